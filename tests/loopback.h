@@ -7,6 +7,8 @@
 
 #include <arpa/inet.h>
 #include <assert.h>
+#include <stdatomic.h>
+#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <sys/socket.h>
@@ -16,12 +18,13 @@ typedef struct {
     char text[64];
 } endpoint_text_t;
 
-/*  A TCP endpoint that nobody listens at. */
-static inline endpoint_text_t loopback_endpoint (void)
+/*  The ports that this process has given out: their servers may not have bound them yet. Weak, so
+ *  that all files of a program share the list. */
+__attribute__ ((weak)) atomic_bool loopback_given[UINT16_MAX + 1];
+
+/*  A port of the host that is free at this moment. */
+static inline uint16_t loopback_port (uint32_t host)
 {
-    uint32_t pid = (uint32_t) getpid ();
-    uint32_t host =
-        127u << 24 | (192 + pid / 65024 % 63) << 16 | pid / 254 % 256 << 8 | (1 + pid % 254);
     /* Not a ZeroMQ socket, which would go on listening for a while after it was closed. */
     int probe = socket (AF_INET, SOCK_STREAM, 0);
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {htonl (host)}};
@@ -31,9 +34,21 @@ static inline endpoint_text_t loopback_endpoint (void)
         rc = getsockname (probe, (struct sockaddr *) &address, &size);
     assert (rc == 0);
     close (probe);
+    return ntohs (address.sin_port);
+}
+
+/*  A TCP endpoint that nobody listens at, and that no other call returns. */
+static inline endpoint_text_t loopback_endpoint (void)
+{
+    uint32_t pid = (uint32_t) getpid ();
+    uint32_t host =
+        127u << 24 | (192 + pid / 65024 % 63) << 16 | pid / 254 % 256 << 8 | (1 + pid % 254);
+    uint16_t port = loopback_port (host);
+    while (atomic_exchange (&loopback_given[port], true))
+        port = loopback_port (host);
     endpoint_text_t endpoint;
     snprintf (endpoint.text, sizeof endpoint.text, "tcp://127.%u.%u.%u:%d", host >> 16 & 255,
-              host >> 8 & 255, host & 255, ntohs (address.sin_port));
+              host >> 8 & 255, host & 255, port);
     return endpoint;
 }
 
