@@ -16,6 +16,9 @@ CLONE_NEWNET = 0x40000000
 PR_SET_PDEATHSIG = 1
 NOBODY = "02:00:00:00:00:01"  # a hardware address that no host has
 HUB = "10.77.0.254"
+# Without a hardware address of its own, a bridge takes the lowest one of its ports. If that host
+# vanishes, the kernel forgets the bridge's neighbours, and the other hosts send to the old address.
+HUB_HARDWARE = "02:00:00:00:00:fe"
 
 libc = ctypes.CDLL(None, use_errno=True)
 
@@ -59,7 +62,7 @@ def enter():
         return "no network namespace can be made (%s): be root" % error
     try:
         _ip("link", "set", "lo", "up")
-        _ip("link", "add", "hub", "type", "bridge")
+        _ip("link", "add", "hub", "address", HUB_HARDWARE, "type", "bridge")
         _ip("addr", "add", HUB + "/24", "dev", "hub")
         _ip("link", "set", "hub", "up")
         Network(1).close()  # that hosts can be made is part of the answer
@@ -87,6 +90,7 @@ class Host:
         self.ip("addr", "add", self.address + "/24", "dev", "eth0")
         self.ip("link", "set", "eth0", "up")
         self.ip("link", "set", "lo", "up")
+        _ip("neigh", "flush", "to", self.address, "dev", "hub", "nud", "all")  # of an earlier host
 
     def enter(self):
         """In a child, before exec: it runs on this host."""
@@ -122,7 +126,6 @@ class Host:
     def restore(self):
         """Another machine is there at the same address."""
         self.open()
-        _ip("neigh", "delete", self.address, "dev", "hub")
 
     def close(self):
         if self.keeper is None:  # it has lost its power
