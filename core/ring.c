@@ -28,9 +28,8 @@ struct ring {
     named_t *named;   /* likewise, as it is written */
     uint64_t *gone;   /* members that have left or were removed, sorted */
     size_t gone_count;
-    stamp_t *stamps;   /* of each member, in the order of the rows */
-    sight_t *sights;   /* likewise: what gossip here last said of each */
-    uint64_t heard_us; /* when the stamps came */
+    sight_t *sights;   /* of each member, in the order of the rows */
+    uint64_t heard_us; /* when they came */
 };
 
 static bool s_power_of_two (uint32_t x)
@@ -122,7 +121,6 @@ ring_t *ring_new (const snapshot_t *snapshot)
     snapshot_t rest = *snapshot;
     rest.slots = (slot_list_t){0};
     codec_copy (&snapshot_schema, &rest, &self->table);
-    self->stamps = memory_new (self->table.members.count, sizeof *self->stamps);
     self->sights = memory_new (self->table.members.count, sizeof *self->sights);
     s_note_gone (self);
     s_seat (self);
@@ -141,7 +139,6 @@ void ring_destroy (ring_t **self_p)
     free (self->slots);
     free (self->named);
     free (self->gone);
-    free (self->stamps);
     free (self->sights);
     free (self->seats);
     free (self);
@@ -156,7 +153,6 @@ static void s_inherit (ring_t *self, const ring_t *before)
         size_t row = s_row (before, self->table.members.items[i].node);
         if (row == before->table.members.count)
             continue;
-        self->stamps[i] = before->stamps[row];
         self->sights[i] = before->sights[row];
     }
 }
@@ -184,7 +180,6 @@ void ring_hear (ring_t *self, const peers_t *peers, uint64_t now_us)
         if (row == self->table.members.count)
             continue;
         self->table.members.items[row].reachable = sight->reachable;
-        self->stamps[row] = sight->stamp;
         self->sights[row] = *sight;
     }
 }
@@ -263,9 +258,10 @@ stamp_t ring_stamp (const ring_t *self, uint64_t node, uint64_t now_us, uint32_t
             return (stamp_t){0};
         return (stamp_t){.nonce = member->nonce, .clock_ms = now_us / 1000};
     }
-    uint64_t age = (now_us - self->heard_us) / 1000;
+    const sight_t *sight = &self->sights[member - self->table.members.items];
+    uint64_t age = (now_us - (sight->stamp_us > 0 ? sight->stamp_us : self->heard_us)) / 1000;
     *age_ms = age < UINT32_MAX ? (uint32_t) age : UINT32_MAX;
-    return self->stamps[member - self->table.members.items];
+    return sight->stamp;
 }
 
 typedef struct {

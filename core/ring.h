@@ -59,8 +59,8 @@ const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *a
  *  known. `slow` gets who has it. */
 uint64_t ring_slowest_ms (const ring_t *self, uint64_t wall_ms, uint64_t now_us,
                           const member_t **slow);
-/*  The newest stamp of `node` (nonce 0: none yet), and how long ago we heard of it, in ms. For `ring_self` it is
- *  now: what this node read long ago is no younger for being its own. */
+/*  The newest stamp of `node` (nonce 0: none yet), and its age in ms. For `ring_self` it is now:
+ *  what this node read long ago is no younger for being its own. */
 stamp_t ring_stamp (const ring_t *self, uint64_t node, uint64_t now_us, uint32_t *age_ms);
 
 /*  The rendezvous order of members for a partition: the lowest comes first. The same everywhere. */

@@ -283,7 +283,8 @@
     R (stamp, stamp) /* its newest; nonce 0: never heard of in its present life */ \
     F (U8, refuses, 0, UINT8_MAX) /* as it said in its last probe */               \
     F (U64, capabilities, 0, UINT64_MAX) /* likewise */                            \
-    F (U64, wall_ms, 0, UINT64_MAX) /* likewise: its wall clock, as it is now; 0: not known */
+    F (U64, wall_ms, 0, UINT64_MAX) /* likewise: its wall clock, as it is now; 0: not known */ \
+    F (U64, stamp_us, 0, UINT64_MAX) /* when the stamp was made, by our clock; 0: just now */
 
 #define FIELDS_peers(F, L, R) /* gossip -> everyone here: each second, and at each change */ \
     L (sight, peers, LIMIT_MEMBERS_COUNT)

@@ -21,7 +21,7 @@
 /* if a tick is so late, this node was suspended: that says nothing about others */
 #define LAG_US 100000u
 #define LAG_GRACE_US 20000u
-#define STAMP_SLACK_MS 1500u /* a stamp can wait in gossip for a second before it gets here */
+#define STAMP_SLACK_MS 500u /* the age of a stamp lacks the time that it was on its way */
 
 bool attempts_unheard (const coordinator_t *self, uint64_t node, uint64_t now_us)
 {

@@ -84,6 +84,7 @@ void announce_peers (gossip_t *self, effects_t *effects)
             list->items[list->count++] = (sight_t){.node = peer->node,
                                                    .reachable = peer->reachable,
                                                    .stamp = peer->stamp,
+                                                   .stamp_us = peer->stamp_us,
                                                    .refuses = peer->refuses,
                                                    .capabilities = peer->capabilities,
                                                    .wall_ms = s_wall_ms (self, peer)};

@@ -211,6 +211,22 @@ static void s_turn (failure_detector_t *self, watched_peer_t *peer, bool reachab
 
 /* ---- evidence ---- */
 
+/*  A frame may have waited while this node was suspended. So its time of arrival is only a bound:
+ *  the peer's clock tells how much later than the last stamp it was made. */
+static void s_restamp (watched_peer_t *peer, uint64_t clock_ms, uint64_t now_us)
+{
+    uint64_t later_ms = clock_ms - peer->stamp.clock_ms;
+    bool waited = later_ms < (now_us - peer->stamp_us) / 1000;
+    peer->stamp_us = waited ? peer->stamp_us + later_ms * 1000 : now_us;
+    peer->stamp.clock_ms = clock_ms;
+}
+
+bool failure_detector_stale (const failure_detector_t *self, uint64_t node, uint64_t now_us)
+{
+    const watched_peer_t *peer = s_find (self, node);
+    return peer != NULL && (now_us - peer->stamp_us) / 1000 > LIMIT_MESSAGE_AGE_MS / 2;
+}
+
 bool failure_detector_hear (failure_detector_t *self, uint64_t node, const origin_t *origin,
                             uint64_t now_us)
 {
@@ -219,7 +235,7 @@ bool failure_detector_hear (failure_detector_t *self, uint64_t node, const origi
         return false;
     if (peer->stamp.nonce == origin->nonce) {
         if (peer->stamp.clock_ms < origin->clock_ms)
-            peer->stamp.clock_ms = origin->clock_ms;
+            s_restamp (peer, origin->clock_ms, now_us);
     } else if (now_us - peer->probed_us >= TIMEOUT_LEAST_US) {
         peer->probe_us = now_us;
         s_appoint (self, peer);
@@ -251,6 +267,8 @@ bool failure_detector_answer (failure_detector_t *self, uint64_t node, const ori
             peer->rtt = (rtt_t){0};
             peer->mark = 0;
         }
+        if (fresh || peer->stamp_us < sent_us) /* this also takes out the drift of the clocks */
+            peer->stamp_us = sent_us;
         rtt_answer (&peer->rtt, now_us - sent_us);
         if (sent_us > peer->newest_us)
             peer->newest_us = sent_us;

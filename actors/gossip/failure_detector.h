@@ -24,6 +24,7 @@
 typedef struct {
     uint64_t node;
     stamp_t stamp;     /* of its newest process; nonce 0: no answer yet */
+    uint64_t stamp_us; /* when the stamp was made, by our clock */
     uint64_t first_ms; /* the clock of that process when it first answered this one */
     uint64_t sent_us[FAILURE_DETECTOR_PROBES]; /* when outstanding probes were sent; 0: none */
     uint64_t newest_us;                        /* when the newest answered probe was sent */
@@ -92,6 +93,8 @@ void failure_detector_unhear (failure_detector_t *self);
  *  process causes a probe at once. */
 bool failure_detector_hear (failure_detector_t *self, uint64_t node, const origin_t *origin,
                             uint64_t now_us);
+/*  Whether the node's stamp is so old that its replica is about to refuse it. */
+bool failure_detector_stale (const failure_detector_t *self, uint64_t node, uint64_t now_us);
 /*  The node answered a probe. Returns whether its process is new to us. */
 bool failure_detector_answer (failure_detector_t *self, uint64_t node, const origin_t *origin,
                               uint64_t sent_us, uint64_t now_us);

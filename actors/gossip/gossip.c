@@ -191,7 +191,10 @@ static bool s_from_here (const message_t *message)
 
 static void s_from_fellow (gossip_t *self, const message_t *message, effects_t *effects)
 {
+    uint64_t node = message->from.node;
+    bool stale = failure_detector_stale (&self->detector, node, self->now_us);
     bool known = s_from_member (self, message);
+    self->peers_late |= stale && !failure_detector_stale (&self->detector, node, self->now_us);
     if (message->type == MESSAGE_digest)
         merge_digest (self, message, effects);
     else if (known && message->type == MESSAGE_probe)

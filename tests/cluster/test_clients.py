@@ -236,12 +236,13 @@ class Cases(Real):
 
     def test_python_stores_no_number(self):
         """Where bytes() would make zeros of it."""
-        client, key = self.connect(), self.new_key()
-        for wrong in (5, None, [5]):
-            with self.assertRaises(TypeError):
-                client.put(key, wrong)
-        client.put(key, bytearray(b"milk"))
-        self.assertEqual(client.get(key).values, [b"milk"])
+        with Client(self.cluster[0].client_endpoint) as client:
+            key = self.new_key()
+            for wrong in (5, None, [5]):
+                with self.assertRaises(TypeError):
+                    client.put(key, wrong)
+            client.put(key, bytearray(b"milk"))
+            self.assertEqual(client.get(key).values, [b"milk"])
 
     def test_the_first_lines_of_the_manuals(self):
         """As they stand there, but for the endpoints."""

@@ -188,6 +188,19 @@ class Paused(Failing):
         self.through(3, "one of three stopped", self.pause_one, lambda cluster: self.victim.resume())
         self.assertTrue(any(self.delivered.values()))
 
+    def test_writes_right_after_a_stop(self):
+        """The node's stamps of its peers are older than the time-out. The owners take its writes."""
+        cluster = self.new_cluster(3, n=1, r=1, w=1)
+        cluster.start()
+        client = self.client_of(cluster[0])
+        client.ping()
+        cluster[0].pause()
+        cluster.wait_down(cluster[0], seconds=MOST_SECONDS)
+        cluster[0].resume()
+        for number in range(50):
+            reply = client.op("put", key=b"%d" % number, value=b"milk", timeout=2000, strict=True)
+            self.assertEqual(reply["status"], "ok", reply)
+
     def test_short_stops(self):
         """Stops that are too short to be noticed cost no more than themselves."""
         cluster = self.new_cluster(3, partitions=PARTITIONS)
