@@ -286,6 +286,8 @@ static int s_commit (store_t *base)
     uint32_t how = self->durability == DURABILITY_BATCH ? DB_TXN_NOSYNC : DB_TXN_WRITE_NOSYNC;
     int error = self->batch->commit (self->batch, how);
     self->batch = NULL;
+    if (!error)
+        error = checkpoint_stall (&self->pages, store_written (base));
     if (error)
         return s_fail (self, "committing", error);
     if (self->changed)
@@ -351,6 +353,7 @@ static int s_checkpoint (store_t *base, bool force, bool *done)
     bdb_t *self = s_self (base);
     if (!s_enter (self))
         return STORE_FAILED;
+    checkpoint_attend (&self->pages);
     uint64_t logged, written = store_written (base), most = self->pages.log_bytes;
     int error = checkpoint_logged (&self->pages, &logged);
     if (error)

@@ -26,6 +26,13 @@
 #define QUICK_US 5000u
 #define FLUSHES_MOST 4u
 
+/* With `log_bytes` of log too much, the writer waits so long for each step: it puts 5 MB/s. */
+#define STALL_STEP_BYTES (256u << 10)
+#define STALL_STEP_US 50000u
+#define STALL_US_MOST 100000u
+#define STALL_LOGS 2u /* times `log_bytes`: a stall begins */
+#define ATTENDED_US 2000000u
+
 /*  The checkpoint that this thread makes, if it makes one. `pause_us` tells the pauses between slices from others, in which
  *  locks are held. */
 static _Thread_local struct {
@@ -59,26 +66,57 @@ static int s_flush_log (DB_ENV *env, unsigned most)
     return error;
 }
 
-int checkpoint_logged (const checkpoint_t *self, uint64_t *bytes)
+static int s_logged_since (const checkpoint_t *self, uint64_t place, uint64_t *bytes)
 {
     DB_LOG_STAT *log;
     int error = self->env->log_stat (self->env, &log, 0);
     if (error)
         return error;
-    *bytes = (uint64_t) log->st_cur_file * LOGS_FILE_BYTES + log->st_cur_offset - self->began_at;
+    *bytes = (uint64_t) log->st_cur_file * LOGS_FILE_BYTES + log->st_cur_offset - place;
     free (log);
     return 0;
 }
 
+int checkpoint_logged (const checkpoint_t *self, uint64_t *bytes)
+{
+    return s_logged_since (self, self->began_at, bytes);
+}
+
+void checkpoint_attend (checkpoint_t *self)
+{
+    if (self->recovery_at == 0)
+        self->recovery_at = self->began_at;
+    self->attended_us = clock_us () + ATTENDED_US;
+}
+
+int checkpoint_stall (checkpoint_t *self, uint64_t written)
+{
+    uint64_t steps = (written - self->paced) / STALL_STEP_BYTES, logged = 0;
+    if (steps == 0)
+        return 0;
+    self->paced = written;
+    uint64_t place = self->recovery_at, most = STALL_LOGS * self->log_bytes;
+    int error = clock_us () < self->attended_us ? s_logged_since (self, place, &logged) : 0;
+    if (logged <= most)
+        return error;
+    uint64_t stall_us = steps * STALL_STEP_US * (logged - most) / self->log_bytes;
+    uint64_t until_us = clock_us () + (stall_us < STALL_US_MOST ? stall_us : STALL_US_MOST);
+    const struct timespec pause = {.tv_nsec = PAUSE_US_LEAST * 1000L};
+    while (self->recovery_at == place && clock_us () < until_us)
+        nanosleep (&pause, NULL);
+    return 0;
+}
+
 /*  Counts the slice that was written, and says how large the next one is. `late`: more of the log that may come until the end has come
- *  than of the pages is written. 0 or an error. */
+ *  than of the pages is written, or writes stall. 0 or an error. */
 static int s_set_pace (bool *late)
 {
     const checkpoint_t *self = s_running.checkpoint;
     uint64_t logged = 0, most = self->log_bytes / 2 + 1;
     int error = checkpoint_logged (self, &logged);
     s_running.pages += s_running.slice_pages;
-    *late = logged * s_running.pages_most > s_running.pages * most;
+    *late = logged * s_running.pages_most > s_running.pages * most ||
+            self->began_at + logged - self->recovery_at > STALL_LOGS * self->log_bytes;
     uint32_t pages = *late ? s_running.slice_pages * 2 : s_running.slice_pages / 2;
     if (pages < SLICE_PAGES)
         pages = SLICE_PAGES;
@@ -165,9 +203,12 @@ int checkpoint_make (checkpoint_t *self, bool hurry)
     s_running.error =
         self->env->set_mp_max_write (self->env, SLICE_PAGES, (db_timeout_t) s_running.pause_us);
     self->began_us = now_us;
+    self->attended_us = UINT64_MAX;
     self->began_at += logged;
     s_begin (self);
     error = self->env->txn_checkpoint (self->env, 0, 0, hurry ? DB_FORCE : 0);
     s_end ();
+    self->recovery_at = self->began_at;
+    checkpoint_attend (self);
     return error ? error : s_running.error;
 }

@@ -23,6 +23,11 @@ int fsync (int file)
     return kernel.fsync ? kernel.fsync (file) : (int) syscall (SYS_fsync, file);
 }
 
+int nanosleep (const struct timespec *pause, struct timespec *left)
+{
+    return kernel.nanosleep ? kernel.nanosleep (pause) : (int) syscall (SYS_nanosleep, pause, left);
+}
+
 ssize_t pwrite (int file, const void *data, size_t size, off_t offset)
 {
     return kernel.pwrite ? kernel.pwrite (file, data, size, offset)

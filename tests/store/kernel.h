@@ -9,6 +9,7 @@ typedef struct {
     int (*clock_gettime) (clockid_t clock, struct timespec *now);
     int (*fdatasync) (int file);
     int (*fsync) (int file);
+    int (*nanosleep) (const struct timespec *pause);
     ssize_t (*pwrite) (int file, const void *data, size_t size, off_t offset);
     int (*sync_file_range) (int file, off_t offset, off_t size, unsigned flags);
     int (*truncate) (const char *path, off_t size);

@@ -109,3 +109,60 @@ Test (checkpoint, the_log_is_flushed_before_pages_are_locked_for_it, .timeout = 
     store_destroy (&store);
     folder_remove (folder);
 }
+
+/* ---- write stalls, on a clock that only pauses advance ---- */
+
+static uint64_t s_paused_ms;
+
+static int s_clock_gettime (clockid_t clock, struct timespec *now)
+{
+    (void) clock;
+    *now = (struct timespec){.tv_sec = (time_t) (1 + s_paused_ms / 1000),
+                             .tv_nsec = (long) (s_paused_ms % 1000) * 1000000};
+    return 0;
+}
+
+static int s_nanosleep (const struct timespec *pause)
+{
+    s_paused_ms += (uint64_t) pause->tv_nsec / 1000000;
+    return 0;
+}
+
+/*  Puts new values of 1 MiB, each in a batch of its own. Returns how long the last one waited. */
+static uint64_t s_stall_ms (store_t *store, unsigned values)
+{
+    static uint8_t value[1u << 20];
+    uint64_t before_ms = 0;
+    for (unsigned i = 0; i < values; i++) {
+        uint64_t key = store_written (store);
+        store_put (store, STORE_DATA, bytes_view (&key, sizeof key),
+                   bytes_view (value, sizeof value));
+        before_ms = s_paused_ms;
+        cr_assert_eq (store_commit (store), STORE_OK);
+    }
+    return s_paused_ms - before_ms;
+}
+
+Test (checkpoint, writes_stall_while_checkpoints_do_not_keep_up)
+{
+    char folder[FOLDER_PATH_BYTES];
+    bool done = false;
+    folder_make (folder);
+    kernel.clock_gettime = s_clock_gettime;
+    kernel.nanosleep = s_nanosleep;
+    store_options_t options = {
+        .folder = folder, .cache_bytes = 32u << 20, .checkpoint_bytes = 2u << 20};
+    store_t *store = bdb_open (&options, bdb_rig_why);
+    cr_assert_eq (store_checkpoint (store, false, &done), STORE_OK);
+    cr_assert_eq (s_stall_ms (store, 3), 0, "less than two intervals of log");
+    uint64_t first_ms = s_stall_ms (store, 1);
+    cr_assert (first_ms > 0 && first_ms < 100);
+    cr_assert_eq (s_stall_ms (store, 2), 100);
+    cr_assert_eq (store_checkpoint (store, false, &done), STORE_OK);
+    cr_assert_eq (s_stall_ms (store, 1), 0, "the checkpoint has caught up");
+    s_paused_ms += 60000;
+    cr_assert_eq (s_stall_ms (store, 5), 0, "no thread makes checkpoints, as during a backup");
+    store_destroy (&store);
+    folder_remove (folder);
+    kernel = (kernel_t){0};
+}
