@@ -16,6 +16,7 @@ libcore_a_SOURCES += \
 	%D%/merkle.c %D%/merkle.h \
 	%D%/object.c %D%/object.h \
 	%D%/rate_limit.c %D%/rate_limit.h \
+	%D%/release.c %D%/release.h \
 	%D%/ring.c %D%/ring.h \
 	%D%/rng.c %D%/rng.h \
 	%D%/role.h \

@@ -247,6 +247,12 @@ uint8_t ring_refuses (const ring_t *self, uint64_t node)
     return row < self->table.members.count ? self->sights[row].refuses : 0;
 }
 
+uint32_t ring_release (const ring_t *self, uint64_t node)
+{
+    size_t row = s_row (self, node);
+    return row < self->table.members.count ? self->sights[row].release : 0;
+}
+
 stamp_t ring_stamp (const ring_t *self, uint64_t node, uint64_t now_us, uint32_t *age_ms)
 {
     *age_ms = 0;

@@ -50,6 +50,8 @@ void ring_enact (ring_t *self, const slot_list_t *slots);
 bool ring_reachable (const ring_t *self, uint64_t node);
 /*  What the node refuses, as it last said: REFUSES_ bits. Not for `ring_self`, whose replica is nearer. */
 uint8_t ring_refuses (const ring_t *self, uint64_t node);
+/*  The version that another node last reported (release.h); 0: none. */
+uint32_t ring_release (const ring_t *self, uint64_t node);
 /*  The same of this node itself, from what its replica says. */
 uint8_t ring_refused (const survey_reply_t *survey);
 /*  A member that has not said that it knows all these CAPABILITY_ bits, or NULL. `asked`: it has

@@ -277,6 +277,7 @@
 #define FIELDS_seen(F, L, R) /* anyone -> gossip here: I have that snapshot */ \
     F (U64, sequence, 0, UINT64_MAX)
 
+#define TAIL_sight(F, L, R) F (U32, release, 0, UINT32_MAX) /* of its last probe */
 #define FIELDS_sight(F, L, R)       /* a peer, as gossip here sees it now */ \
     F (U64, node, 0, UINT64_MAX)                                             \
     F (BOOL, reachable, 0, 1)                                                \
@@ -284,7 +285,8 @@
     F (U8, refuses, 0, UINT8_MAX) /* as it said in its last probe */               \
     F (U64, capabilities, 0, UINT64_MAX) /* likewise */                            \
     F (U64, wall_ms, 0, UINT64_MAX) /* likewise: its wall clock, as it is now; 0: not known */ \
-    F (U64, stamp_us, 0, UINT64_MAX) /* when the stamp was made, by our clock; 0: just now */
+    F (U64, stamp_us, 0, UINT64_MAX) /* when the stamp was made, by our clock; 0: just now */ \
+    TAIL_sight (F, L, R)
 
 #define FIELDS_peers(F, L, R) /* gossip -> everyone here: each second, and at each change */ \
     L (sight, peers, LIMIT_MEMBERS_COUNT)
@@ -394,21 +396,25 @@
     R (charter, charter) /* the cluster's; node is whom the receiver is from now on */ \
     L (member, members, LIMIT_MEMBERS_COUNT)
 
+#define TAIL_probe(F, L, R) F (U32, release, 0, UINT32_MAX) /* core/release.h; 0: not said */
 #define FIELDS_probe(F, L, R) /* each second to each peer; answered at once */ \
     F (U64, sent_us, 0, UINT64_MAX)                                            \
     F (BOOL, data, 0, 1) /* the sender holds a record */                       \
     F (U64, mark, 0, UINT64_MAX) /* its survey_reply's */                      \
     F (U8, refuses, 0, UINT8_MAX) /* REFUSES_ of core/ring.h; 0: nothing, or not said */ \
     F (U64, capabilities, 0, UINT64_MAX) /* as in hello */                     \
-    F (U64, wall_ms, 0, UINT64_MAX) /* the sender's wall clock, since 1970; 0: not said */
+    F (U64, wall_ms, 0, UINT64_MAX) /* the sender's wall clock, since 1970; 0: not said */ \
+    TAIL_probe (F, L, R)
 
+#define TAIL_probe_reply(F, L, R) F (U32, release, 0, UINT32_MAX) /* as in probe */
 #define FIELDS_probe_reply(F, L, R) \
     F (U64, sent_us, 0, UINT64_MAX) \
     F (BOOL, data, 0, 1)            \
     F (U64, mark, 0, UINT64_MAX)    \
     F (U8, refuses, 0, UINT8_MAX)   /* as in probe */ \
     F (U64, capabilities, 0, UINT64_MAX) /* likewise */ \
-    F (U64, wall_ms, 0, UINT64_MAX) /* likewise */
+    F (U64, wall_ms, 0, UINT64_MAX) /* likewise */ \
+    TAIL_probe_reply (F, L, R)
 
 #define FIELDS_vouch(F, L, R) /* somebody is to be removed: do you reach it? */ \
     F (U64, node, 0, UINT64_MAX)                                                \
@@ -464,7 +470,7 @@
     RECORD (rebuilding, ARRAY) \
     RECORD (hint_id, ARRAY)   \
     RECORD (hint, ARRAY)      \
-    RECORD (sight, ARRAY)     \
+    RECORD (sight, TAILED)    \
     RECORD (hello, ARRAY)     \
     RECORD (row_id, ARRAY)    \
     RECORD (hash, BARE)       \
@@ -525,8 +531,8 @@
     MESSAGE (refusal, ARRAY)         \
     MESSAGE (ask_join, ARRAY)        \
     MESSAGE (welcome, ARRAY)         \
-    MESSAGE (probe, ARRAY)           \
-    MESSAGE (probe_reply, ARRAY)     \
+    MESSAGE (probe, TAILED)          \
+    MESSAGE (probe_reply, TAILED)    \
     MESSAGE (digest, ARRAY)          \
     MESSAGE (rows, ARRAY)            \
     MESSAGE (roots, ARRAY)           \

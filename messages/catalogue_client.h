@@ -139,7 +139,8 @@
     F (TEXT, zone, 0, LIMIT_NAME_BYTES)             \
     F (F64, weight, 0, 0)                           \
     F (TEXT, state, 0, LIMIT_NAME_BYTES)            \
-    F (TEXT, key, 0, LIMIT_NAME_BYTES) /* public, in Z85; with CURVE */
+    F (TEXT, key, 0, LIMIT_NAME_BYTES) /* public, in Z85; with CURVE */ \
+    F (TEXT, version, 0, LIMIT_NAME_BYTES) /* of its program, if known */
 
 #define FIELDS_rings(F, L, R)                      \
     FIELDS_HEAD (F)                                \
@@ -165,7 +166,8 @@
     F (U64, rebuilding, 0, UINT64_MAX) /* of its slots, those that answer no reads yet */ \
     F (BOOL, disk_full, 0, 1)  /* it takes no writes */   \
     F (BOOL, hints_full, 0, 1) /* it keeps no more writes for others */ \
-    F (BOOL, contested, 0, 1)  /* another member has its advertise/peer, too */
+    F (BOOL, contested, 0, 1)  /* another member has its advertise/peer, too */ \
+    F (TEXT, version, 0, LIMIT_NAME_BYTES) /* as in peer */
 
 #define FIELDS_transfer(F, L, R)                      \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1) \

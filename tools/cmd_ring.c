@@ -100,8 +100,8 @@ static const peer_t **s_sort (const rings_t *rings)
 
 static void s_print_nodes (const tally_ring_t *tally)
 {
-    static const char *const titles[] = {"NODE",   "ZONE",  ">WEIGHT", "STATE",
-                                         ">SLOTS", ">FAIR", "CLIENT",  NULL};
+    static const char *const titles[] = {"NODE",  "ZONE",   ">WEIGHT", "STATE", ">SLOTS",
+                                         ">FAIR", "CLIENT", "VERSION", NULL};
     table_t table;
     table_begin (&table, titles);
     double fullest = 0;
@@ -123,6 +123,8 @@ static void s_print_nodes (const tally_ring_t *tally)
         table_add (&table, print_format ("%" PRIu64, tally->slots[i]));
         table_add (&table, print_format ("%.1f", fair));
         table_add (&table, print_text (node->client, false));
+        table_add (&table,
+                   node->version.size ? print_text (node->version, false) : memory_string ("-"));
     }
     free (sorted);
     table_print (&table, stdout);

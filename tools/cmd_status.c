@@ -22,8 +22,8 @@ static int s_by_name (const void *left, const void *right)
 
 static void s_print_members (const condition_t *condition)
 {
-    static const char *const titles[] = {"NODE",    "STATE",  "REACHABLE", "ZONE",
-                                         ">WEIGHT", ">SLOTS", "CLIENT",    NULL};
+    static const char *const titles[] = {"NODE",   "STATE",  "REACHABLE", "ZONE", ">WEIGHT",
+                                         ">SLOTS", "CLIENT", "VERSION",   NULL};
     table_t table;
     table_begin (&table, titles);
     for (size_t i = 0; i < condition->members.count; i++) {
@@ -36,6 +36,8 @@ static void s_print_members (const condition_t *condition)
         table_add (&table, print_format ("%.4g", fellow->weight));
         table_add (&table, print_format ("%" PRIu64, fellow->slots));
         table_add (&table, print_text (fellow->client, false));
+        table_add (&table, fellow->version.size ? print_text (fellow->version, false)
+                                                : memory_string ("-"));
     }
     table_print (&table, stdout);
     table_end (&table);
@@ -170,6 +172,8 @@ const command_t command_status = {
         "One sentence of health first, which begins with what clients suffer; then the members: "
         "who is reachable, slots,\n"
         "hints and transfers. The JSON form is the node's reply with the sentence as `health`.\n"
+        "VERSION is `-` if the node that answers has not heard from the member, or runs 0.3.0:\n"
+        "`cartwheel ping` asks each member itself.\n"
         "\n"
         "  --check   exit status 3 unless every key can be read and written\n"
         "  --wait    waits until every key can be; at most so long as --timeout says, where it is "

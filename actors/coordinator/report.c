@@ -10,6 +10,7 @@
 #include "messages/pack.h"
 #include "reply.h"
 #include "plan.h"
+#include "core/release.h"
 #include "core/service.h"
 
 #define PROTOCOL 1
@@ -82,6 +83,13 @@ static bytes_t s_key (const member_t *member)
     return bytes_copy (text, CERTIFICATE_KEY_CHARS);
 }
 
+/*  The version of a member's program; empty if it has not reported one. */
+static bytes_t s_version (const coordinator_t *self, uint64_t node)
+{
+    return node == ring_self (self->ring) ? bytes_text (self->version)
+                                          : release_text (ring_release (self->ring, node));
+}
+
 void report_ring (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
     size_t count;
@@ -99,6 +107,9 @@ void report_ring (coordinator_t *self, operation_t *operation, effects_t *effect
         GIVE (peer, peer, state, bytes_text (member_state_name (members[i].state)));
         if (members[i].public_key.size > 0)
             GIVE (peer, peer, key, s_key (&members[i]));
+        bytes_t version = s_version (self, members[i].node);
+        if (version.size > 0)
+            GIVE (peer, peer, version, version);
         seats[peers.count] = (seat_t){.node = members[i].node, .index = peers.count};
         peers.count++;
     }
@@ -213,8 +224,9 @@ static bool s_contested (const member_t *members, size_t count, const member_t *
     return false;
 }
 
-static fellow_list_t s_fellows (const ring_t *ring, uint8_t refuses)
+static fellow_list_t s_fellows (const coordinator_t *self, uint8_t refuses)
 {
+    const ring_t *ring = self->ring;
     size_t count = 0;
     const member_t *members = ring ? ring_members (ring, &count) : NULL;
     load_t *loads = ring ? s_loads (ring, members, count) : NULL;
@@ -233,6 +245,9 @@ static fellow_list_t s_fellows (const ring_t *ring, uint8_t refuses)
         GIVE (fellow, fellow, client, bytes_lend (members[i].client));
         if (members[i].public_key.size > 0)
             GIVE (fellow, fellow, key, s_key (&members[i]));
+        bytes_t version = s_version (self, members[i].node);
+        if (version.size > 0)
+            GIVE (fellow, fellow, version, version);
         uint8_t lacks = own ? refuses : ring_refuses (ring, members[i].node);
         GIVE (fellow, fellow, rebuilding, loads[i].rebuilding);
         GIVE (fellow, fellow, disk_full, (lacks & REFUSES_WRITES) != 0);
@@ -346,7 +361,7 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     GIVE (condition, &condition, version, self->ring ? ring_version (self->ring) : 0);
     GIVE (condition, &condition, uptime, (now_us - self->started_us) / 1000000);
     GIVE (condition, &condition, ready, s_ready (self, now_us));
-    GIVE (condition, &condition, members, s_fellows (self->ring, ring_refused (&self->survey)));
+    GIVE (condition, &condition, members, s_fellows (self, ring_refused (&self->survey)));
     GIVE (condition, &condition, hints, self->survey.hints);
     transfer_list_t transfers = {.count = s_transfers (self, NULL)};
     transfers.items = memory_new (transfers.count, sizeof *transfers.items);

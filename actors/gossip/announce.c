@@ -87,6 +87,7 @@ void announce_peers (gossip_t *self, effects_t *effects)
                                                    .stamp_us = peer->stamp_us,
                                                    .refuses = peer->refuses,
                                                    .capabilities = peer->capabilities,
+                                                   .release = peer->release,
                                                    .wall_ms = s_wall_ms (self, peer)};
         }
         effects_send_here (effects, s_listeners[i], &message);

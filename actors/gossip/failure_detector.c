@@ -165,6 +165,13 @@ bool failure_detector_know (failure_detector_t *self, uint64_t node, uint64_t ca
     return changed;
 }
 
+void failure_detector_set_release (failure_detector_t *self, uint64_t node, uint32_t release)
+{
+    watched_peer_t *peer = s_find (self, node);
+    if (peer != NULL)
+        peer->release = release;
+}
+
 bool failure_detector_all_reachable (const failure_detector_t *self)
 {
     for (size_t i = 0; i < self->count; i++)

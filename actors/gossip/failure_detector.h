@@ -42,6 +42,7 @@ typedef struct {
     bool heard;            /* it sent a digest of its table, which had no row that ours lacks */
     uint8_t refuses;       /* which data it has no space for: REFUSES_ bits of ring.h */
     uint64_t capabilities; /* what it knows and uses (core/capabilities.h) */
+    uint32_t release;      /* of its program (core/release.h); 0: not known */
     uint64_t wall_ms;      /* its wall clock, ... */
     uint64_t wall_us;      /* ... at this time of ours; 0: not known */
     uint64_t mark;         /* the highest store mark that the process of `stamp` reported */
@@ -82,6 +83,8 @@ bool failure_detector_refuse (failure_detector_t *self, uint64_t node, uint8_t r
  *  changed. */
 bool failure_detector_know (failure_detector_t *self, uint64_t node, uint64_t capabilities,
                             uint64_t wall_ms, uint64_t now_us);
+/*  A member reports the version of its program. */
+void failure_detector_set_release (failure_detector_t *self, uint64_t node, uint32_t release);
 /*  Whether all members are reachable. */
 bool failure_detector_all_reachable (const failure_detector_t *self);
 /*  Whether all members are `heard`; sets it for one; clears it for all. */

@@ -17,6 +17,7 @@
 #include "consent.h"
 #include "assignment.h"
 #include "capabilities.h"
+#include "core/release.h"
 #include "push.h"
 #include "farewell.h"
 #include "bootstrap.h"
@@ -40,6 +41,7 @@ static void *gossip_create (const setup_t *setup)
     self->settings = *setup->settings;
     self->rng = setup->rng;
     self->nonce = setup->nonce;
+    self->release = release_parse (setup->version);
     self->unclean = setup->unclean;
     if (setup->former != NULL)
         self->bootstrap.returns =

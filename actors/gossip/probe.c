@@ -2,6 +2,7 @@
 #include "probe.h"
 
 #include "capabilities.h"
+#include "core/release.h"
 #include "messages/memory.h"
 #include "push.h"
 
@@ -12,6 +13,7 @@ static probe_t s_said (const gossip_t *self)
                      .mark = self->mark,
                      .refuses = self->refuses,
                      .capabilities = gossip_capabilities (self),
+                     .release = self->release,
                      .wall_ms = self->wall_ms};
 }
 
@@ -41,9 +43,15 @@ static void s_note (gossip_t *self, uint64_t node, bool data, uint8_t refuses)
     self->peers_late |= failure_detector_refuse (&self->detector, node, refuses);
 }
 
+static void s_note_release (gossip_t *self, uint64_t node, uint64_t capabilities, uint32_t release)
+{
+    failure_detector_set_release (&self->detector, node, capabilities ? release : RELEASE_0_3_0);
+}
+
 void probe_take (gossip_t *self, const message_t *message, effects_t *effects)
 {
     const probe_t *probe = &message->probe;
+    s_note_release (self, message->from.node, probe->capabilities, probe->release);
     if (!capabilities_hear (self, message->from.node, probe->capabilities, probe->wall_ms))
         return;
     const probe_t said = s_said (self);
@@ -53,6 +61,7 @@ void probe_take (gossip_t *self, const message_t *message, effects_t *effects)
                                          .mark = said.mark,
                                          .refuses = said.refuses,
                                          .capabilities = said.capabilities,
+                                         .release = said.release,
                                          .wall_ms = said.wall_ms};
     s_note (self, message->from.node, probe->data, probe->refuses);
     failure_detector_raise (&self->detector, message->from.node, message->origin.nonce,
@@ -64,6 +73,7 @@ void probe_answered (gossip_t *self, const message_t *message, effects_t *effect
 {
     const probe_reply_t *reply = &message->probe_reply;
     uint64_t node = message->from.node;
+    s_note_release (self, node, reply->capabilities, reply->release);
     if (!capabilities_hear (self, node, reply->capabilities, reply->wall_ms))
         return;
     s_note (self, node, reply->data, reply->refuses);

@@ -122,6 +122,7 @@ struct gossip {
     gossip_phase_t phase;
     uint64_t node; /* this node's id; 0: not known yet */
     uint64_t boots;
+    uint32_t release;   /* of this program (core/release.h) */
     uint32_t used;      /* capabilities in use, by this node's data or by the cluster */
     bool unclean;       /* some writes of the folder's last process may be missing */
     uint64_t beat_us;   /* when the work of each second is due */

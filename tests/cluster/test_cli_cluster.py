@@ -54,6 +54,22 @@ class Commands(ClusterCase):
         self.addCleanup(process.kill)
         return Lines(process)
 
+    def test_versions_of_members(self):
+        cluster = self.new_cluster(2, settings={"cluster/partitions": 4})
+        cluster.start()
+        first, second = cluster.nodes
+        version = Ran("--version").out.split()[1]
+
+        def versions(command):
+            return [line.split()[-1] for line in self.run_on(first, command).out.splitlines() if b"tcp://" in line]
+
+        wait_for(lambda: versions("status") == [version] * 2, "both versions")
+        second.kill()
+        self.assertEqual(versions("ring"), [version] * 2)
+        first.kill()
+        first.start()
+        wait_for(lambda: versions("status") == [version, b"-"], "no version of a member that was not heard")
+
     def test_join_by_hand(self):
         cluster = self.new_cluster(2, n=3, r=2, w=2, interval=200, settings={"cluster/partitions": 16})
         first, second = cluster.nodes
