@@ -295,6 +295,7 @@ static void s_ring (antientropy_t *self, const event_t *event, effects_t *effect
         return;
     schedule_follow (&self->schedule, self->ring, event->now_us);
     rebuild_follow (&self->rebuild, self->ring, event, effects);
+    cleanup_follow (&self->cleanup, self->ring, event->now_us);
     purge_follow (&self->purges, self->ring, event->now_us);
     s_review (self, event, effects);
     size_t now = rebuild_lacking (&self->rebuild);

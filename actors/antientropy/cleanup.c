@@ -4,6 +4,7 @@
 #include "messages/memory.h"
 
 #define LOOK_US 2000000u   /* between two surveys of all partitions */
+#define SOON_US 100000u    /* until the next one, after the ring of a leaving node has changed */
 #define ANSWER_US 5000000u /* a request without an answer is sent again */
 
 static bool s_is_ours (const slot_t *row, uint64_t node)
@@ -145,6 +146,14 @@ void cleanup_answer (cleanup_t *self, const message_t *message, means_t *means)
         self->partitions[self->count] = reply->partitions.items[self->count].number;
     self->next = reply->next;
     self->due_us = means->now_us + (reply->next != 0 ? 0 : LOOK_US);
+}
+
+void cleanup_follow (cleanup_t *self, const ring_t *ring, uint64_t now_us)
+{
+    const member_t *own = ring_member (ring, ring_self (ring));
+    if (own != NULL && own->state == MEMBER_LEAVING && self->asked == 0 &&
+        self->due_us > now_us + SOON_US)
+        self->due_us = now_us + SOON_US;
 }
 
 uint64_t cleanup_wake_us (const cleanup_t *self)

@@ -36,5 +36,7 @@ uint64_t cleanup_wake_us (const cleanup_t *self);
 /*  Whether the pair may be compared: this node has no slot of the partition, and no slot of it
  *  moves. */
 bool cleanup_holds (const ring_t *ring, const pair_t *pair);
+/*  After a new ring. A leaving node looks for its records soon, because its end waits for them. */
+void cleanup_follow (cleanup_t *self, const ring_t *ring, uint64_t now_us);
 
 #endif

@@ -10,11 +10,13 @@
 #include "state.h"
 #include "core/ring.h"
 
-#define CALM_US 3000000u     /* after a change of the membership, before slots with data move */
+#define CALM_US 1000000u     /* after a change of the membership, before slots with data move */
 #define OFFER_US 2000000u    /* when an offer without an answer may be repeated */
 #define DECLINED_US 1000000u /* likewise a declined offer */
 #define PROMISE_US 5000000u
-#define BARE_SURVEYS 3u /* surveys in a row without a record, before a leaving node has left */
+#define HASTE_US 200000u /* between two beats of a node that is about to have left, ... */
+#define HASTY_BEATS 10u  /* ... so many times after its last slots */
+#define BARE_SURVEYS 3u  /* surveys in a row without a record, before a leaving node has left */
 
 void transfers_clear (transfers_t *self)
 {
@@ -128,19 +130,20 @@ static void s_forget (transfers_t *self, proposal_t *proposal)
     *proposal = self->proposals[--self->proposals_count];
 }
 
-/*  Drops overdue offers. Returns how many of the others have no answer yet, or no row in effect. */
+/*  Drops overdue offers, and those of slots that have moved. Returns how many of the others have no
+ *  answer yet, or no row in effect. */
 static size_t s_expire (gossip_t *self)
 {
     transfers_t *transfers = &self->transfers;
     size_t open = 0;
     for (size_t i = transfers->proposals_count; i-- > 0;) {
         proposal_t *proposal = &transfers->proposals[i];
-        if (proposal->due_us <= self->now_us)
+        const slot_t *row =
+            cluster_state_slot (&self->table, proposal->id.partition, proposal->id.slot);
+        if (proposal->due_us <= self->now_us || row->owner != self->node)
             s_forget (transfers, proposal);
         else
-            open += !proposal->declined &&
-                    cluster_state_slot (&self->table, proposal->id.partition, proposal->id.slot)
-                            ->pending == 0;
+            open += !proposal->declined && row->pending == 0;
     }
     return open;
 }
@@ -167,6 +170,8 @@ void transfers_consider (gossip_t *self, const slot_list_t *moves, size_t moving
 {
     transfers_t *transfers = &self->transfers;
     transfers->wanted = moves->count > 0;
+    if (transfers->wanted && self->now_us < transfers->calm_us)
+        self->plan_us = transfers->calm_us;
     if (self->now_us < transfers->calm_us || transfers->paused)
         return;
     size_t busy = moving + s_expire (self);
@@ -262,9 +267,14 @@ static bool s_promise (gossip_t *self, slot_id_t id)
 {
     transfers_t *transfers = &self->transfers;
     size_t kept = 0;
-    for (size_t i = 0; i < transfers->promises_count; i++)
-        if (transfers->promises[i].due_us > self->now_us && !s_same (transfers->promises[i].id, id))
-            transfers->promises[kept++] = transfers->promises[i];
+    for (size_t i = 0; i < transfers->promises_count; i++) {
+        const promise_t *promise = &transfers->promises[i];
+        bool fulfilled =
+            cluster_state_slot (&self->table, promise->id.partition, promise->id.slot)->owner ==
+            self->node;
+        if (promise->due_us > self->now_us && !fulfilled && !s_same (promise->id, id))
+            transfers->promises[kept++] = *promise;
+    }
     transfers->promises_count = kept;
     if (kept == TRANSFERS_IN)
         return false;
@@ -332,6 +342,15 @@ void transfers_merged (gossip_t *self, const rebuilt_t *merged, effects_t *effec
 
 /* ---- each second ---- */
 
+/*  A leaving node needs several beats after its last slot (transfers_survey). They come sooner. */
+static void s_hasten (gossip_t *self)
+{
+    if (self->transfers.haste > 0 && self->beat_us > self->now_us + HASTE_US) {
+        self->beat_us = self->now_us + HASTE_US;
+        self->transfers.haste--;
+    }
+}
+
 void transfers_enacted (gossip_t *self, const slot_list_t *rows, const slot_t *before,
                         effects_t *effects)
 {
@@ -342,8 +361,11 @@ void transfers_enacted (gossip_t *self, const slot_list_t *rows, const slot_t *b
             continue;
         if (row->pending != 0)
             s_publish (self, row, other, "dual", effects);
+        else if (!s_may_hold (self, self->node) && !self->transfers.wanted)
+            self->transfers.haste = HASTY_BEATS;
         push_partition (self, other, row->partition, effects);
     }
+    s_hasten (self);
 }
 
 /*  Gives up a move from or to this node if it cannot go on. */
@@ -394,6 +416,7 @@ void transfers_beat (gossip_t *self, effects_t *effects)
             transfers->merged[kept++] = *merged;
     }
     transfers->merged_count = kept;
+    s_hasten (self);
 }
 
 /* ---- leaving ---- */

@@ -51,6 +51,7 @@ typedef struct {
     merged_t *merged; /* owned */
     size_t merged_count;
     unsigned bare;    /* surveys in a row that found no record here, after the last slot went */
+    unsigned haste;   /* beats that are still to come sooner */
     bool wanted;      /* the last plan had moves that did not begin */
     bool paused;      /* by an operator: no own slot moves */
     uint64_t calm_us; /* when the membership counts as quiet */

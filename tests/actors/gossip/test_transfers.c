@@ -109,9 +109,21 @@ Test (transfers, not_before_the_membership_is_quiet)
     while (cluster_state_member (rig_table (&rig, GIVER), rig_id (&rig, JOINER)) == NULL ||
            rig_id (&rig, JOINER) == 0)
         rig_step (&rig);
-    rig_run (&rig, 2900 * MS);
+    rig_run (&rig, 900 * MS);
     cr_assert_not (s_offered (&rig));
     cr_assert (rig_until (&rig, s_offered, 5 * SECOND));
+    rig_close (&rig);
+}
+
+Test (transfers, a_slot_that_has_moved_makes_room_for_the_next)
+{
+    rig_t rig;
+    rig_open (&rig, 4, 4);
+    rig_leave (&rig, GIVER);
+    cr_assert (rig_until (&rig, s_offered, 5 * SECOND));
+    cr_assert_gt (rig_load (&rig, GIVER), TRANSFERS_OUT);
+    rig_run (&rig, 500 * MS);
+    cr_assert_eq (rig_load (&rig, GIVER), 0);
     rig_close (&rig);
 }
 
