@@ -8,7 +8,7 @@ AC_INIT([cartwheel], [0.4.0])
 AC_CONFIG_SRCDIR([messages/catalogue.h])
 AC_CONFIG_AUX_DIR([build-aux])
 AC_CONFIG_MACRO_DIRS([m4])
-AM_INIT_AUTOMAKE([1.16 foreign subdir-objects no-define color-tests dist-xz no-dist-gzip -Wall])
+AM_INIT_AUTOMAKE([1.16 foreign subdir-objects no-define color-tests dist-xz no-dist-gzip -Wall -Wno-portability])
 AM_SILENT_RULES([yes])
 
 AC_PROG_CC
@@ -85,6 +85,13 @@ AC_COMPILE_IFELSE([AC_LANG_SOURCE([[#include <db.h>
 
 dnl Edits the lines of `cartwheel shell`, which goes without it too. BSD licence.
 PKG_CHECK_MODULES([EDIT], [libedit >= 3.1], [EDIT_CFLAGS="$EDIT_CFLAGS -DHAVE_LIBEDIT"], [:])
+
+AC_ARG_ENABLE([syscall-shim],
+    [AS_HELP_STRING([--disable-syscall-shim], [pass all system calls of libzmq to the kernel])],
+    [], [enable_syscall_shim=yes])
+AS_IF([test "$enable_asan" = yes || test "$enable_tsan" = yes], [enable_syscall_shim=no])
+AS_IF([test "$enable_syscall_shim" = yes], [AC_SEARCH_LIBS([dlsym], [dl])])
+AM_CONDITIONAL([SYSCALL_SHIM], [test "$enable_syscall_shim" = yes])
 
 dnl ---- the service ----
 

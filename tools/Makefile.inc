@@ -6,9 +6,11 @@ cartwheeld_SOURCES = \
 	%D%/cartwheeld.c \
 	%D%/descriptors.c %D%/descriptors.h \
 	%D%/output.c %D%/output.h \
-	%D%/pid.c \
 	%D%/salvage.c %D%/salvage.h \
 	%D%/starter.c %D%/starter.h
+if SYSCALL_SHIM
+cartwheeld_SOURCES += %D%/syscall_shim.c
+endif
 cartwheeld_LDADD = $(node_libraries)
 cartwheel_SOURCES = \
 	%D%/archive.c %D%/archive.h \
