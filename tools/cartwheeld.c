@@ -6,6 +6,7 @@
  */
 #include <czmq.h>
 #include <getopt.h>
+#include <sched.h>
 #include <sys/resource.h>
 #include <sys/signalfd.h>
 
@@ -179,6 +180,14 @@ static void s_raise_limits (void)
     zsys_set_max_sockets (0); /* the most that libzmq can */
 }
 
+/*  With SCHED_BATCH a running thread finishes its turn, and the one that it woke finds more to do.
+ *  All later threads inherit the policy, also those of libzmq. A refusal costs only CPU time. */
+static void s_schedule (const config_t *config)
+{
+    if (config->scheduling_batch && sched_getscheduler (0) == SCHED_OTHER)
+        sched_setscheduler (0, SCHED_BATCH, &(struct sched_param){0});
+}
+
 static void s_announce (const node_t *node, const config_t *config)
 {
     node_log (node, LEVEL_NOTICE,
@@ -275,6 +284,7 @@ int main (int argc, char **argv)
         else if (config) {
             int signals = s_block_signals ();
             zsys_handler_set (NULL); /* CZMQ would take SIGINT and SIGTERM for itself */
+            s_schedule (config);
             s_raise_limits ();
             if (arguments.check)
                 status = s_check (&arguments, config);

@@ -25,6 +25,7 @@ typedef struct {
     /* Paths: absolute, or relative to the current folder; they need not exist. */
     char data[LIMIT_PATH_BYTES + 1]; /* node/data */
 
+    bool scheduling_batch; /* node/scheduling */
     engine_t engine;
     uint64_t cache_bytes;
     uint32_t page_bytes; /* 512 .. 64 KiB, a power of two */

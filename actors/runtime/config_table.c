@@ -24,6 +24,8 @@ static const config_table_row_t s_rows[] = {
     ROW ("node", "data", PATH, data, .required = true, .example = "/var/lib/cartwheel/node1"),
     ROW ("node", "zone", TEXT, settings.zone, .initial = ""),
     ROW ("node", "weight", WEIGHT, settings.weight, .initial = "1.0", .least = 1, .most = 10000),
+    ROW ("node", "scheduling", CHOICE, scheduling_batch, .initial = "normal",
+         .choices = "normal batch"),
     ROW ("listen", "client", LISTEN, client, .required = true, .example = "tcp://127.0.0.1:7101"),
     ROW ("listen", "peer", LISTEN, peer, .required = true, .example = "tcp://127.0.0.1:7102"),
     ROW ("listen", "gossip", LISTEN, gossip, .required = true, .example = "tcp://127.0.0.1:7103"),
