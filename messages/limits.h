@@ -101,6 +101,8 @@
 #define LIMIT_REQUEST_ITEMS 65536u           /* MessagePack values in one client request */
 #define LIMIT_FRAME_ITEMS (8u * 1024 * 1024) /* MessagePack values in one frame between nodes */
 #define LIMIT_PEER_FRAME_BYTES (LIMIT_STATE_BYTES + 24u * 1024 * 1024)
+#define LIMIT_BUNDLE_BYTES 32768u /* of the small frames that travel as one message */
+#define LIMIT_BUNDLED_BYTES 4096u /* a larger frame travels alone */
 #define LIMIT_PART_BYTES \
     (2u * 1024 * 1024) /* a larger frame travels in parts (actors/runtime/fragments.h) */
 #define LIMIT_SEAL_BYTES \

@@ -2,6 +2,7 @@
 
 libactors_a_SOURCES = \
 	%D%/actor.c %D%/actor.h \
+	%D%/bundle.c %D%/bundle.h \
 	%D%/certificates.c %D%/certificates.h \
 	%D%/client_socket.c %D%/client_socket.h \
 	%D%/clients.c %D%/clients.h \
@@ -10,6 +11,7 @@ libactors_a_SOURCES = \
 	%D%/config_table.c %D%/config_table.h \
 	%D%/config_value.c %D%/config_value.h \
 	%D%/connection_limit.c %D%/connection_limit.h \
+	%D%/contacts.c %D%/contacts.h \
 	%D%/drop_counters.c %D%/drop_counters.h \
 	%D%/event_log.c %D%/event_log.h \
 	%D%/failed_handshakes.c %D%/failed_handshakes.h \

@@ -25,6 +25,9 @@
 #define CLIENTS_US 2000u
 #define FLUSH_US 500u /* meanwhile others get what is for them */
 
+/*  In a long turn, as with reads from a slow disk, bundles leave so often. */
+#define BUNDLE_US 1000u
+
 /*  A wish of an idle role that is farther off waits for a common moment: a processor that sleeps wakes once for all threads. */
 #define FAR_US 100000u
 #define COMMON_US 50000u
@@ -137,15 +140,19 @@ static void s_step_kind (shell_t *self, event_kind_t kind)
     s_step (self, &event);
 }
 
-static void s_step_message (shell_t *self, message_t *message)
+/*  Returns when the step began. */
+static uint64_t s_step_message (shell_t *self, message_t *message)
 {
     if (message->type == MESSAGE_snapshot)
         transport_learn (self->transport, &message->snapshot);
+    if (message->type == MESSAGE_peers)
+        transport_hear (self->transport, &message->peers);
     if (message->type == MESSAGE_roster)
         transport_trust (self->transport, &message->roster);
     event_t event = {.kind = EVENT_MESSAGE, .message = message};
     s_step (self, &event);
     message_destroy (&message);
+    return event.now_us;
 }
 
 /*  Returns whether anything was stepped. */
@@ -153,8 +160,13 @@ static bool s_drain_wire (shell_t *self)
 {
     bool stepped = false;
     message_t *message;
+    uint64_t flush_us = 0;
     while ((message = transport_next (self->transport))) {
-        s_step_message (self, message);
+        uint64_t now_us = s_step_message (self, message);
+        if (stepped && now_us >= flush_us)
+            transport_flush_peers (self->transport);
+        if (now_us >= flush_us)
+            flush_us = now_us + BUNDLE_US;
         stepped = true;
     }
     return stepped;
@@ -277,6 +289,7 @@ static void s_turn (shell_t *self)
     bool stepped = s_drain_wire (self);
     if (asked)
         stepped = s_drain_clients (self, &items[ITEM_CLIENTS]) || stepped;
+    transport_flush_peers (self->transport); /* answers wait for no commit or background work */
     stepped = s_tick (self) || stepped;
     if (commanded) {
         s_read_pipe (self);

@@ -1,24 +1,14 @@
 /*  transport.c - see transport.h. */
 #include "transport.h"
 
-#include "core/ring.h"
+#include "core/capabilities.h"
 #include "messages/memory.h"
-#include "peer_sockets.h"
+#include "contacts.h"
 #include "host.h"
 #include "fragments.h"
 #include "poll.h"
 
 #define SPARE_DEALERS (2 * LIMIT_SEEDS_COUNT) /* to seeds and to those that want to join */
-
-/*  Another member. Only two roles bind a ROUTER, so there are at most two DEALERs to it. */
-typedef struct {
-    uint64_t node;
-    bytes_t key;                        /* its public one, with CURVE */
-    bytes_t endpoints[ROLE_COUNT];      /* where that role's ROUTER listens; empty: it has none */
-    peer_socket_t *dealers[ROLE_COUNT]; /* to there, as `dealers` has it; NULL until needed */
-    bytes_t routes[ROLE_COUNT];         /* routing id, at our ROUTER, of the role's newest frame */
-    send_window_t *windows[ROLE_COUNT]; /* what is out to there; NULL until needed */
-} contact_t;
 
 struct transport {
     transport_options_t options;
@@ -29,8 +19,8 @@ struct transport {
     peer_sockets_t *dealers;
     uint64_t cluster; /* ours; 0 before the first snapshot */
     uint64_t node;    /* likewise */
-    contact_t *peers; /* the other members, sorted by node */
-    size_t peer_count;
+    contacts_t contacts;
+    bool bundled;           /* a contact's bundle may have frames */
     buffer_t buffer;        /* a frame on its way out */
     send_window_t *whole;   /* what is out to all peers */
     fragments_t *fragments; /* incomplete frames; NULL: none come in fragments */
@@ -44,21 +34,16 @@ struct transport {
     size_t first_watch;  /* likewise, of what is told about its connection */
     size_t cursor;       /* the item that is being drained */
     size_t taken;        /* from it, this turn */
+    struct {
+        bytes_t message;
+        bytes_t route;
+        size_t offset; /* of its next frame */
+    } arrived;         /* the bundle that is being read */
 };
 
 #define ITEM_INBOX TRANSPORT_SPARE
 
 /* ---- life ---- */
-
-static void s_contact_clear (contact_t *peer)
-{
-    bytes_clear (&peer->key);
-    for (int role = 0; role < ROLE_COUNT; role++) {
-        bytes_clear (&peer->endpoints[role]);
-        bytes_clear (&peer->routes[role]);
-        send_window_destroy (&peer->windows[role]);
-    }
-}
 
 /*  What we send has room for CURVE's seal within the limits, for nodes of 0.3.0 take no larger message than those are. */
 #define GOSSIP_BYTES (LIMIT_GOSSIP_FRAME_BYTES - LIMIT_SEAL_BYTES)
@@ -134,8 +119,7 @@ void transport_destroy (transport_t **self_p)
         return;
     for (int role = 0; role < ROLE_COUNT; role++)
         outbox_destroy (&self->outboxes[role]);
-    for (size_t i = 0; i < self->peer_count; i++)
-        s_contact_clear (&self->peers[i]);
+    contacts_clear (&self->contacts);
     peer_sockets_destroy (&self->dealers);
     fragments_destroy (&self->fragments);
     send_window_destroy (&self->whole);
@@ -143,7 +127,8 @@ void transport_destroy (transport_t **self_p)
     socket_close (&self->router);
     inbox_destroy (&self->inbox);
     buffer_clear (&self->buffer);
-    free (self->peers);
+    bytes_clear (&self->arrived.message);
+    bytes_clear (&self->arrived.route);
     free (self->items);
     free (self);
     *self_p = NULL;
@@ -156,21 +141,6 @@ connection_limit_t *transport_limit (transport_t *self)
 
 /* ---- peers ---- */
 
-static int s_contact_order (const void *a, const void *b)
-{
-    uint64_t one = ((const contact_t *) a)->node;
-    uint64_t other = ((const contact_t *) b)->node;
-    return (one > other) - (one < other);
-}
-
-static contact_t *s_contact (const transport_t *self, uint64_t node)
-{
-    const contact_t wanted = {.node = node};
-    if (self->peer_count == 0)
-        return NULL;
-    return bsearch (&wanted, self->peers, self->peer_count, sizeof wanted, s_contact_order);
-}
-
 /*  The connection to that role of the member; NULL when there is no way to it. */
 static peer_socket_t *s_dealer (transport_t *self, contact_t *peer, role_id_t role)
 {
@@ -180,46 +150,12 @@ static peer_socket_t *s_dealer (transport_t *self, contact_t *peer, role_id_t ro
     return peer->dealers[role];
 }
 
-static bool s_is_member (const member_t *member)
-{
-    return member->node != 0 && member->state != MEMBER_LEFT && member->state != MEMBER_REMOVED;
-}
-
-/*  The other members, sorted by node; what was known of them before is moved. */
-static contact_t *s_contacts (const transport_t *self, const snapshot_t *snapshot, size_t *count)
-{
-    contact_t *peers = memory_new (snapshot->members.count, sizeof *peers);
-    *count = 0;
-    for (size_t i = 0; i < snapshot->members.count; i++) {
-        const member_t *member = &snapshot->members.items[i];
-        if (!s_is_member (member) || member->node == snapshot->charter.node)
-            continue;
-        contact_t *peer = &peers[(*count)++];
-        peer->node = member->node;
-        peer->key = bytes_copy (member->public_key.data, member->public_key.size);
-        peer->endpoints[ROLE_REPLICA] = bytes_copy (member->peer.data, member->peer.size);
-        peer->endpoints[ROLE_GOSSIP] = bytes_copy (member->gossip.data, member->gossip.size);
-        contact_t *before = s_contact (self, member->node);
-        for (int role = 0; before && role < ROLE_COUNT; role++) {
-            peer->routes[role] = bytes_take (&before->routes[role]);
-            before->routes[role] = bytes_view (NULL, 0);
-            peer->windows[role] = before->windows[role];
-            before->windows[role] = NULL;
-        }
-    }
-    qsort (peers, *count, sizeof *peers, s_contact_order);
-    return peers;
-}
-
 void transport_learn (transport_t *self, const snapshot_t *snapshot)
 {
-    size_t count;
-    contact_t *peers = s_contacts (self, snapshot, &count);
-    for (size_t i = 0; i < self->peer_count; i++)
-        s_contact_clear (&self->peers[i]);
-    free (self->peers);
-    self->peers = peers;
-    self->peer_count = count;
+    transport_flush_peers (self);
+    contacts_learn (&self->contacts, snapshot);
+    contact_t *peers = self->contacts.items;
+    size_t count = self->contacts.count;
     self->node = snapshot->charter.node;
     self->cluster = snapshot->charter.cluster;
     peer_sockets_renew (self->dealers);
@@ -230,6 +166,16 @@ void transport_learn (transport_t *self, const snapshot_t *snapshot)
     role_id_t eager = self->options.role == ROLE_GOSSIP ? ROLE_GOSSIP : ROLE_REPLICA;
     for (size_t i = 0; self->options.eager && i < count; i++)
         s_dealer (self, &peers[i], eager);
+}
+
+void transport_hear (transport_t *self, const peers_t *peers)
+{
+    for (size_t i = 0; i < peers->peers.count; i++) {
+        const sight_t *sight = &peers->peers.items[i];
+        contact_t *peer = contacts_find (&self->contacts, sight->node);
+        if (peer)
+            peer->takes_bundles = (sight->capabilities & CAPABILITY_BUNDLES) != 0;
+    }
 }
 
 void transport_trust (transport_t *self, const roster_t *roster)
@@ -249,6 +195,7 @@ static void s_send_here (transport_t *self, role_id_t role, message_t **message_
 
 void transport_flush (transport_t *self)
 {
+    transport_flush_peers (self);
     for (role_id_t role = 0; role < ROLE_COUNT; role++) {
         if (!self->outboxes[role])
             continue;
@@ -310,12 +257,46 @@ static bool s_encode (transport_t *self, message_t *message, role_id_t to)
     return fits;
 }
 
+static void s_send_bundle (transport_t *self, contact_t *peer)
+{
+    if (peer->bundle.count == 0)
+        return;
+    bytes_t message = bundle_message (&peer->bundle);
+    drop_t drop = s_send_frame (self, peer, peer->bundled_for, &message);
+    if (drop != DROP_COUNT)
+        drop_counters_add (self->options.drops, drop, peer->bundle.count,
+                           role_name (peer->bundled_for));
+    bundle_clear (&peer->bundle);
+}
+
+void transport_flush_peers (transport_t *self)
+{
+    for (size_t i = 0; self->bundled && i < self->contacts.count; i++)
+        s_send_bundle (self, &self->contacts.items[i]);
+    self->bundled = false;
+}
+
+/*  Adds the frame in the buffer to the member's bundle. False: it has to travel alone. The frames
+ *  before it have left then, so that the order stays. */
+static bool s_bundle (transport_t *self, contact_t *peer, role_id_t role)
+{
+    if (peer->bundled_for != role)
+        s_send_bundle (self, peer);
+    peer->bundled_for = role;
+    bool added = peer->takes_bundles && role != ROLE_GOSSIP &&
+                 bundle_add (&peer->bundle, buffer_view (&self->buffer));
+    if (!added)
+        s_send_bundle (self, peer);
+    self->bundled |= added;
+    return added;
+}
+
 static void s_send_there (transport_t *self, address_t to, message_t *message)
 {
-    contact_t *peer = s_contact (self, to.node);
+    contact_t *peer = contacts_find (&self->contacts, to.node);
     if (!peer)
         s_count_drop (self, DROP_ADDRESS, "no such member");
-    else if (s_encode (self, message, to.role)) {
+    else if (s_encode (self, message, to.role) && !s_bundle (self, peer, to.role)) {
         bytes_t frame = s_frame (self);
         s_count_drop (self, s_send_frame (self, peer, to.role, &frame), role_name (to.role));
         bytes_clear (&frame);
@@ -337,21 +318,12 @@ void transport_send (transport_t *self, address_t to, message_t **message_p)
     message_destroy (message_p);
 }
 
-/*  The key of the member whose gossip has this endpoint, as far as it is known. */
-static bytes_t s_key_at (const transport_t *self, bytes_t endpoint)
-{
-    for (size_t i = 0; self->options.curve && i < self->peer_count; i++)
-        if (bytes_equal (self->peers[i].endpoints[ROLE_GOSSIP], endpoint))
-            return bytes_lend (self->peers[i].key);
-    return bytes_view (NULL, 0);
-}
-
 void transport_send_endpoint (transport_t *self, bytes_t endpoint, message_t **message_p)
 {
     message_t *message = *message_p;
     message->from.role = self->options.role;
-    peer_socket_t *dealer =
-        peer_sockets_get (self->dealers, endpoint, s_key_at (self, endpoint), false);
+    peer_socket_t *dealer = peer_sockets_get (self->dealers, endpoint,
+                                              contacts_key_at (&self->contacts, endpoint), false);
     if (!dealer)
         s_count_drop (self, DROP_ADDRESS, "no endpoint");
     else if (s_encode (self, message, ROLE_GOSSIP)) {
@@ -390,7 +362,7 @@ static drop_t s_judge (const transport_t *self, const head_t *head)
         return DROP_COUNT; /* it knows best who may say what */
     if (head->origin.cluster != self->cluster)
         return DROP_FOREIGN;
-    return s_contact (self, head->from.node) ? DROP_COUNT : DROP_STRANGERS;
+    return contacts_find (&self->contacts, head->from.node) ? DROP_COUNT : DROP_STRANGERS;
 }
 
 /*  Whether a frame that begins with these bytes may come in; if not, it is counted. */
@@ -425,7 +397,7 @@ static message_t *s_admit (transport_t *self, bytes_t *frame, bytes_t route)
     }
     bytes_t own = bytes_take (frame);
     message_t *message = message_decode (&own, &to, &why);
-    contact_t *peer = s_contact (self, head.from.node);
+    contact_t *peer = contacts_find (&self->contacts, head.from.node);
     if (!message)
         s_count_drop (self, DROP_FRAMES, why);
     else if (peer && route.size > 0)
@@ -433,9 +405,30 @@ static message_t *s_admit (transport_t *self, bytes_t *frame, bytes_t route)
     return message;
 }
 
-/*  What came from a connection: a frame, or a fragment of one. NULL when it is refused, or the frame is not whole yet. */
+/*  The next message of the bundle that is being read; NULL: it has no more. */
+static message_t *s_next_bundled (transport_t *self)
+{
+    message_t *message = NULL;
+    while (!message && self->arrived.offset < self->arrived.message.size) {
+        bytes_t frame = bundle_next (self->arrived.message, &self->arrived.offset);
+        message = s_admit (self, &frame, self->arrived.route);
+        self->taken++;
+    }
+    return message;
+}
+
+/*  Takes a frame, a bundle or a fragment from a connection. NULL when it is refused, or the frame
+ *  is not whole yet. */
 static message_t *s_arrived (transport_t *self, void *handle, bytes_t *body, bytes_t route)
 {
+    if (self->options.role != ROLE_GOSSIP && bundle_is_bundle (*body)) {
+        bytes_clear (&self->arrived.message);
+        bytes_clear (&self->arrived.route);
+        self->arrived.message = bytes_take (body);
+        self->arrived.route = bytes_copy (route.data, route.size);
+        self->arrived.offset = 0;
+        return s_next_bundled (self);
+    }
     if (!self->fragments || !fragments_is_fragment (*body))
         return s_admit (self, body, route);
     head_t head;
@@ -559,6 +552,9 @@ static void s_connected (transport_t *self)
 
 message_t *transport_next (transport_t *self)
 {
+    message_t *bundled = s_next_bundled (self); /* the poll would not see it */
+    if (bundled)
+        return bundled;
     while (self->cursor < self->item_count) {
         zmq_pollitem_t *item = &self->items[self->cursor];
         message_t *message = NULL;

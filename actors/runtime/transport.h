@@ -43,15 +43,20 @@ connection_limit_t *transport_limit (transport_t *self);
 /*  Takes this node's id, and the members with their endpoints, from a ring snapshot. */
 void transport_learn (transport_t *self, const snapshot_t *snapshot);
 
+/*  Notes which members take bundles (bundle.h). */
+void transport_hear (transport_t *self, const peers_t *peers);
+
 /*  Takes the keys of all nodes that have certificates. An unknown endpoint has one of these. */
 void transport_trust (transport_t *self, const roster_t *roster);
 
-/*  Takes the message, and makes this actor its sender. A message to another node leaves at once.
- *  One to an actor of this node leaves with the next transport_flush. */
+/*  Takes the message, and makes this actor its sender. It leaves with the next transport_flush at
+ *  the latest. Messages to one address keep their order. */
 void transport_send (transport_t *self, address_t to, message_t **message_p);
 /*  The same, to the gossip at an endpoint, whichever node that is. */
 void transport_send_endpoint (transport_t *self, bytes_t endpoint, message_t **message_p);
+/*  Sends all that waits; only that for other nodes. */
 void transport_flush (transport_t *self);
+void transport_flush_peers (transport_t *self);
 
 /*  The items to poll (poll.h) before the next transport_next. The first TRANSPORT_SPARE are the
  *  caller's. Valid until the next call. */
@@ -61,7 +66,7 @@ zmq_pollitem_t *transport_items (transport_t *self, size_t *count);
 uint64_t transport_wake_us (const transport_t *self);
 
 /*  The next message of the sockets that are ready, which the caller owns. NULL: poll again. Each
- *  socket gives LIMIT_DRAIN_MESSAGES at most, and the rest of one batch. */
+ *  socket gives LIMIT_DRAIN_MESSAGES at most, and the rest of one batch or bundle. */
 message_t *transport_next (transport_t *self);
 
 #endif

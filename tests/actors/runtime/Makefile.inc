@@ -5,6 +5,7 @@ unit_tests += %D%/unit
 	%D%/toys.h \
 	%D%/transport_rig.h \
 	%D%/test_actor.c \
+	%D%/test_bundle.c \
 	%D%/test_client_socket.c \
 	%D%/test_config.c \
 	%D%/test_config_paths.c \

@@ -2,6 +2,7 @@
 #include "transport_rig.h"
 
 #include "actors/runtime/fragments.h"
+#include "core/capabilities.h"
 
 /*  Node 1's coordinator, and node 2's replica with its ROUTER. */
 typedef struct {
@@ -551,5 +552,36 @@ Test (transport, a_taken_port_is_explained)
     };
     cr_assert_null (transport_new (&options, why));
     cr_assert_not_null (strstr (why, "listen/peer: cannot bind tcp://"), "%s", why);
+    s_clear (&rig);
+}
+
+Test (transport, bundles_keep_the_order_and_the_way_back)
+{
+    enum { MESSAGES_COUNT = 3000 }; /* of several bundles */
+    rig_t rig;
+    s_init (&rig);
+    s_connect (&rig);
+    sight_t sights[] = {{.node = 1, .capabilities = CAPABILITY_BUNDLES},
+                        {.node = 2, .capabilities = CAPABILITY_BUNDLES}};
+    const peers_t peers = {.peers = {.items = sights, .count = 2}};
+    transport_hear (rig.coordinator, &peers);
+    transport_hear (rig.replica, &peers);
+    s_ask (&rig, 0);
+    cr_assert_null (transport_rig_poll (rig.replica, 20), "it waits for the end of the turn");
+    for (uint64_t i = 1; i < MESSAGES_COUNT; i++)
+        s_ask (&rig, i);
+    s_learn (&rig, 2); /* a new ring loses none */
+    for (uint64_t i = 0; i < MESSAGES_COUNT; i++) {
+        message_t *heard = transport_rig_poll (rig.replica, PATIENCE_US / 1000);
+        cr_assert (heard != NULL && heard->scan.request == i);
+        s_reply (&rig, heard);
+        message_destroy (&heard);
+    }
+    transport_flush (rig.replica);
+    for (uint64_t i = 0; i < MESSAGES_COUNT; i++) {
+        message_t *answer = transport_rig_poll (rig.coordinator, PATIENCE_US / 1000);
+        cr_assert (answer != NULL && answer->scan_reply.request == i);
+        message_destroy (&answer);
+    }
     s_clear (&rig);
 }
