@@ -15,6 +15,7 @@ libcore_a_SOURCES += \
 	%D%/in_flight.c %D%/in_flight.h \
 	%D%/merkle.c %D%/merkle.h \
 	%D%/object.c %D%/object.h \
+	%D%/object_codec.c %D%/object_codec.h \
 	%D%/rate_limit.c %D%/rate_limit.h \
 	%D%/release.c %D%/release.h \
 	%D%/ring.c %D%/ring.h \

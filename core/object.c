@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "object_codec.h"
 #include "run_table.h"
 
 /*  In the place of a put_id, which has 16 bytes or none: a program that knows no such sibling takes the state for damaged,
@@ -31,7 +32,10 @@ static bool s_sound (const object_t *object)
         const sibling_t *sibling = &siblings->items[i];
         if (i > 0 && context_compare_dots (siblings->items[i - 1].dot, sibling->dot) >= 0)
             return false;
-        if (!context_covers (&object->context, sibling->dot))
+        /* Without exceptions the last dot of an actor stands for its earlier ones. */
+        bool implied = object->context.ex.count == 0 && i + 1 < siblings->count &&
+                       siblings->items[i + 1].dot.actor == sibling->dot.actor;
+        if (!implied && !context_covers (&object->context, sibling->dot))
             return false;
         latest += sibling->flags & SIBLING_LATEST;
         if (!s_sound_id (sibling))
@@ -45,7 +49,7 @@ int object_decode (bytes_t state, object_t *object)
     memset (object, 0, sizeof *object);
     if (state.size == 0)
         return 0;
-    if (codec_decode (&object_schema, state, object, NULL) != 0)
+    if (object_codec_decode (state, object) != 0)
         return -1;
     if (s_sound (object))
         return 0;
@@ -80,22 +84,20 @@ bytes_t object_encode (const object_t *object)
 {
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
-    int rc = codec_encode (&object_schema, object, &buffer);
+    int rc = object_codec_encode (object, &buffer);
     assert (rc == 0);
     return buffer_take (&buffer);
 }
 
 void object_clear (object_t *object)
 {
-    codec_clear (&object_schema, object);
+    object_codec_clear (object);
 }
 
 sibling_t object_lend (const sibling_t *sibling)
 {
     sibling_t lent = *sibling;
-    lent.put_id = bytes_lend (sibling->put_id);
-    lent.value = bytes_lend (sibling->value);
-    lent.field = bytes_lend (sibling->field);
+    lent.put_id.owner = lent.value.owner = lent.field.owner = NULL;
     return lent;
 }
 
@@ -398,7 +400,7 @@ static void s_drop_twins (const object_t *local, goes_fn *goes, const void *argu
 {
     run_table_t gone;
     size_t count = 0;
-    run_table_init (&gone, local->siblings.count);
+    run_table_init (&gone, local->siblings.count - kept->count);
     for (size_t i = 0; i < local->siblings.count; i++) {
         const sibling_t *sibling = &local->siblings.items[i];
         if (sibling->put_id.size > 0 && goes (sibling, argument))

@@ -6,6 +6,7 @@
 
 #include "messages/memory.h"
 #include "core/hash.h"
+#include "core/object_codec.h"
 #include "core/ring.h"
 #include "store/walk.h"
 
@@ -108,8 +109,7 @@ int records_encode (const object_t *object, buffer_t *buffer, stored_t *record)
 {
     static const uint8_t room[RECORD_HEADER_BYTES];
     buffer->size = 0;
-    if (buffer_append (buffer, room, sizeof room) != 0 ||
-        codec_encode (&object_schema, object, buffer) != 0)
+    if (buffer_append (buffer, room, sizeof room) != 0 || object_codec_encode (object, buffer) != 0)
         return -1;
     bytes_t encoded = bytes_view (buffer->data + sizeof room, buffer->size - sizeof room);
     *record = (stored_t){.flags = (object_ends (object) < UINT64_MAX ? RECORD_ENDS : 0) |

@@ -35,6 +35,7 @@ EXTRA_DIST += \
 	%D%/antientropy.py \
 	%D%/copies.c \
 	%D%/disturbance.py \
+	%D%/fields.py \
 	%D%/overload.py \
 	%D%/pump.py \
 	%D%/slow.c
@@ -86,8 +87,12 @@ bench-coordination: all %D%/coordination$(EXEEXT)
 bench-antientropy bench-disturbance bench-overload: all %D%/pump$(EXEEXT) %D%/slow.so
 	$(environment) $(PYTHON3) $(srcdir)/%D%/$(@:bench-%=%).py
 
+# One field of 1,000 beside one value of the same bytes.
+bench-fields: all
+	$(environment) $(PYTHON3) $(srcdir)/%D%/fields.py
+
 # What membership costs with up to 1,000 nodes, on virtual time. Takes minutes; BENCH_SIZE='100
 # 1024' measures one size.
 bench-gossip: %D%/gossip$(EXEEXT)
 	%D%/gossip$(EXEEXT) $(BENCH_SIZE)
-.PHONY: bench bench-antientropy bench-budgets bench-calls bench-coordination bench-disturbance bench-gossip bench-overload bench-peers
+.PHONY: bench bench-antientropy bench-budgets bench-calls bench-coordination bench-disturbance bench-fields bench-gossip bench-overload bench-peers

@@ -13,6 +13,7 @@ unit_tests += %D%/unit
 	%D%/test_merkle.c \
 	%D%/test_model.c \
 	%D%/test_object.c \
+	%D%/test_object_codec.c \
 	%D%/test_object_expiry.c \
 	%D%/test_ring.c \
 	%D%/test_rng.c \
