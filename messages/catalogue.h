@@ -241,7 +241,9 @@
     F (U64, bytes, 0, UINT64_MAX)           /* of the records, about */ \
     F (U64, served, 0, UINT64_MAX)          /* reads and writes for the clients of any node, since the process started */ \
     F (BOOL, hints_full, 0, 1)              /* limits/hints is reached */ \
-    F (U64, hints_refused, 0, UINT64_MAX)   /* writes that were not kept for it, since the process started */
+    F (U64, hints_refused, 0, UINT64_MAX)   /* writes that were not kept for it, since the process started */ \
+    F (U64, expiring, 0, UINT64_MAX)        /* keys with a value that has a ttl */ \
+    F (U64, expired, 0, UINT64_MAX)         /* values that were removed after their end */
 
 #define FIELDS_recall(F, L, R) /* gossip -> replica here: what did we persist? */ \
     F (U64, request, 0, UINT64_MAX)

@@ -310,7 +310,10 @@
     F (U64, hints_refused, 0, UINT64_MAX)            \
     F (BOOL, hints_full, 0, 1)                       \
     F (BOOL, disk_full, 0, 1)                        \
-    F (U8, paused, 0, UINT8_MAX) /* kinds of background work */
+    F (U8, paused, 0, UINT8_MAX) /* kinds of background work */ \
+    F (U64, adds, 0, UINT64_MAX)                     \
+    F (U64, expiring, 0, UINT64_MAX)                 \
+    F (U64, expired, 0, UINT64_MAX)
 
 #define FIELDS_stats(F, L, R) FIELDS_STATS (F, L, R)
 

@@ -11,6 +11,7 @@ bool add_open (coordinator_t *self, operation_t *operation, const request_t *req
     ticket_t ticket;
     operation->novel = true;
     operation->amount = HAS (request, request, amount) ? request->amount : 1;
+    self->counters.adds += operation->amount != 0;
     if (!HAS (request, request, ticket) || operation->amount == 0)
         return true;
     if (ticket_open (request->ticket, operation->hash, &ticket) != 0) {

@@ -58,6 +58,7 @@ void counters_report (const counters_t *self, stats_t *stats)
     stats->gets = self->gets;
     stats->puts = self->puts;
     stats->deletes = self->deletes;
+    stats->adds = self->adds;
     stats->not_found = self->not_found;
     s_errors (self, &stats->errors);
     stats->conflicts = self->conflicts;

@@ -30,6 +30,7 @@ typedef struct {
     uint64_t gets;
     uint64_t puts;
     uint64_t deletes;
+    uint64_t adds;
     uint64_t not_found;
     uint64_t conflicts;
     uint64_t read_repairs;

@@ -398,6 +398,8 @@ static void s_gather (const coordinator_t *self, stats_t *stats)
     stats->hint_oldest = self->survey.hint_oldest;
     stats->keys = self->survey.keys;
     stats->tombstones = self->survey.tombstones;
+    stats->expiring = self->survey.expiring;
+    stats->expired = self->survey.expired;
     stats->hints_stored = self->survey.hints_stored;
     stats->hints_delivered = self->survey.hints_delivered;
     stats->hints_refused = self->survey.hints_refused;

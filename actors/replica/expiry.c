@@ -50,6 +50,7 @@ static int s_expire (replica_t *self, bytes_t key, uint64_t until_ms, uint64_t w
         return rc == STORE_FAILED ? rc : STORE_OK; /* who asks for it is told of the damage */
     object_expire (&object, until_ms, &left);
     rc = records_save (&self->records, place, &left, &record, wall_ms, NULL);
+    self->expiry.removed += object_live (&object) - object_live (&left);
     object_clear (&left);
     object_clear (&object);
     return rc;

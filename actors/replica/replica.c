@@ -153,6 +153,8 @@ static void s_survey (replica_t *self, const event_t *event, effects_t *effects)
     reply->request = event->message->survey.request;
     reply->keys = self->records.keys;
     reply->tombstones = self->records.tombstones;
+    reply->expiring = self->records.ending;
+    reply->expired = self->expiry.removed;
     reply->bytes = self->records.bytes;
     reply->hints = self->hints.count;
     reply->hint_oldest = hints_oldest_s (&self->hints, event->wall_ms);

@@ -76,6 +76,7 @@ typedef struct {
     bool walking;       /* values are being removed ... */
     uint32_t partition; /* ... from this partition ... */
     uint64_t hash;      /* ... from this key hash on; 0: from its beginning */
+    uint64_t removed;   /* values, since the process started */
 } expiry_t;
 
 #define REPLICA_TAKEN_BUCKETS 4096u

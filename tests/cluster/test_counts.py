@@ -1,7 +1,7 @@
 #!/usr/bin/python3
-"""test_counts.py - counts on real nodes: by all clients, in exports, and exact while nodes are killed and lose their disks.
+"""test_counts.py - counts on real nodes: by all clients, in exports, and exact while nodes are killed, wiped and join.
 
-Environment: COUNT_SECONDS (12), the time for which clients add; CARTWHEEL, CARTWHEEL_BUILD as in harness.py.
+Environment: COUNT_SECONDS (0), the least time for which clients add; CARTWHEEL, CARTWHEEL_BUILD as in harness.py.
 """
 import json
 import os
@@ -9,6 +9,7 @@ import random
 import sys
 import threading
 import time
+from collections import Counter
 
 import harness
 from cluster import Cluster, ask, seeds_all
@@ -18,28 +19,41 @@ from test_wipe import wipe
 sys.path.insert(0, os.path.join(os.environ.get("CARTWHEEL_SOURCE", "."), "client", "python"))
 import cartwheel  # noqa: E402
 
-SECONDS = float(os.environ.get("COUNT_SECONDS", 12))
-CLIENTS = 6
+SECONDS = float(os.environ.get("COUNT_SECONDS", 0))
+CLIENTS = 20
+PARTITIONS = 16
+KEYS = [b"sold %d" % number for number in range(8)]  # so that a node which joins gets some
+
+
+def is_settled(cluster):
+    """Whether all nodes are ready and own slots, and no slot moves."""
+    if cluster.trouble(cluster.nodes) is not None:
+        return False
+    views = [ask(node, op="status") for node in cluster.nodes]
+    return all(view and not view["transfers"] and all(one["slots"] for one in view["members"])
+               for view in views)
 
 
 class Adder(threading.Thread):
     """A program that counts sales, and its own books of them."""
 
-    def __init__(self, endpoints, until):
+    def __init__(self, endpoints, stop):
         super().__init__()
-        self.endpoints, self.until = endpoints, until
-        self.counted = self.unknown = 0
+        self.endpoints, self.stop = endpoints, stop
+        self.counted = 0
+        self.acknowledged, self.unknown = Counter(), Counter()  # by key
 
     def run(self):
         with cartwheel.Client(*random.sample(self.endpoints, len(self.endpoints)), timeout=2) as client:
-            while time.monotonic() < self.until:
-                amount = random.randint(1, 3)
+            while not self.stop.is_set():
+                key, amount = random.choice(KEYS), random.randint(1, 3)
                 try:
-                    client.add("sold", amount)
-                    self.counted += amount
+                    client.add(key, amount)
+                    self.acknowledged[key] += amount
+                    self.counted += 1
                 except cartwheel.CartwheelError as error:
                     if error.status == "unknown":
-                        self.unknown += amount
+                        self.unknown[key] += amount
 
 
 class Counts(harness.Case):
@@ -56,6 +70,7 @@ class Counts(harness.Case):
         return ask(self.cluster[0], 5, op="get", key=key, r=3, strict=True).get("count")
 
     def test_protocol(self):
+        before = ask(self.cluster[0], 30, op="stats")["adds"]
         first = ask(self.cluster[0], 5, op="add", key=b"votes", amount=0)
         self.assertEqual((first["status"], first["count"]), ("ok", 0), first)
         for node in (1, 2, 0):  # sent again through other nodes
@@ -63,6 +78,7 @@ class Counts(harness.Case):
             self.assertEqual((reply["status"], reply["count"]), ("ok", 5), reply)
         self.assertEqual(ask(self.cluster[1], 5, op="add", key=b"votes", amount=-7, ticket=reply["ticket"])["count"], -2)
         self.assertEqual(self.count(b"votes"), -2)
+        self.assertEqual(ask(self.cluster[0], 30, op="stats")["adds"], before + 1)
         self.assertEqual(ask(self.cluster[1], op="add", key=b"other", ticket=reply["ticket"])["status"], "bad_context")
         self.assertEqual(ask(self.cluster[1], op="add", key=b"votes", amount=2 ** 53 + 1)["status"], "bad_request")
         ask(self.cluster[0], op="put", key=b"votes", value=b"text")
@@ -97,28 +113,50 @@ class Counts(harness.Case):
         shown = json.loads(Ran("--node", self.endpoints[0], "get", "shop", "--fields", "--json").out)
         self.assertEqual(shown["fields"][0], {"name": "book", "values": [], "count": 2})
 
-    def test_exact_while_nodes_fail(self):
-        until = time.monotonic() + SECONDS
-        adders = [Adder(self.endpoints, until) for _ in range(CLIENTS)]
+    def disturb(self, cluster, adders):
+        """Kills, wipes and joins in turn, with adds between any two. Returns how many of them."""
+        until, turn = time.monotonic() + SECONDS, 0
+        while True:
+            enough = sum(one.counted for one in adders) + 10 * CLIENTS
+            harness.wait_for(lambda: sum(one.counted for one in adders) > enough, "adds", 60)
+            if turn >= 3 and time.monotonic() >= until:
+                return turn
+            if turn % 3 == 2 and len(cluster.nodes) < 5:
+                node = cluster.add()
+                cluster.set_seeds()
+            else:
+                node = cluster[turn % len(cluster.nodes)]
+                node.kill()
+                if turn % 3 == 1:
+                    wipe(node)
+            node.launch()
+            harness.wait_for(lambda: is_settled(cluster), "all slots to be in place", 120)
+            turn += 1
+
+    def test_exact_while_nodes_fail_and_join(self):
+        cluster = Cluster(3, seeds=seeds_all, partitions=PARTITIONS)
+        self.addCleanup(cluster.close)
+        stop = threading.Event()
+        endpoints = [node.client_endpoint for node in cluster.nodes]
+        adders = [Adder(endpoints, stop) for _ in range(CLIENTS)]
         for adder in adders:
             adder.start()
-        turn = 0
-        while time.monotonic() < until - 2 or turn < 2:
-            node = self.cluster[turn % 3]
-            node.kill()
-            if turn % 2:
-                wipe(node)
-            node.launch()
-            self.cluster.wait_ready()
-            turn += 1
-        for adder in adders:
-            adder.join()
-        counted, unknown = sum(one.counted for one in adders), sum(one.unknown for one in adders)
-        found = self.count(b"sold")
-        print("%d nodes failed; %d counted, %d of unknown outcome, the count is %d" % (turn, counted, unknown, found))
-        self.assertGreater(counted, 0)
-        self.assertLessEqual(counted, found)
-        self.assertLessEqual(found, counted + unknown)
+        try:
+            turns = self.disturb(cluster, adders)
+        finally:
+            stop.set()
+            for adder in adders:
+                adder.join()
+        cluster.wait_drained()
+        least = sum((one.acknowledged for one in adders), Counter())
+        unknown = sum((one.unknown for one in adders), Counter())
+        with cartwheel.Client(*endpoints, timeout=30) as client:
+            found = {key: client.get(key, r=3, strict=True).count for key in KEYS}
+        print("%d kills, wipes and joins; %d acknowledged, %d unknown, %d counted" % (
+            turns, *(sum(books.values()) for books in (least, unknown, found))))
+        for key in KEYS:
+            self.assertLessEqual(least[key], found[key], key)
+            self.assertLessEqual(found[key], least[key] + unknown[key], key)
 
 
 if __name__ == "__main__":

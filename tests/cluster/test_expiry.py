@@ -40,6 +40,7 @@ class Expiry(harness.Case):
             wait_for(lambda: self.values(b"short", node) == [], "the value to end", 10)
             self.assertGreaterEqual(time.time(), began + 2)
             self.assertEqual(self.values(b"long", node), [b"2"])
+        wait_for(lambda: ask(self.cluster[0], 30, op="stats")["expiring"] > 0, "the gauge", 30)
         session = ask(self.cluster[0], op="get", key=b"short")
         self.assertEqual(session["status"], "not_found")
         ask(self.cluster[1], op="put", key=b"short", value=b"3", context=session["context"])

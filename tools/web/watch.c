@@ -286,8 +286,9 @@ static void s_take_stats (station_t *station, json_t *stats)
 {
     double puts = s_rate (station->stats, stats, "puts");
     double deletes = s_rate (station->stats, stats, "deletes");
+    double adds = s_rate (station->stats, stats, "adds"); /* 0.3.0 has none */
     station->reads = s_rate (station->stats, stats, "gets");
-    station->writes = puts < 0 || deletes < 0 ? -1 : puts + deletes;
+    station->writes = puts < 0 || deletes < 0 ? -1 : puts + deletes + (adds > 0 ? adds : 0);
     json_decref (station->stats);
     station->stats = stats;
     if (station->reads >= 0)
