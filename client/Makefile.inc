@@ -25,12 +25,17 @@ libclient_a_SOURCES = \
 	%D%/zmtp.c %D%/zmtp.h
 EXTRA_DIST += \
 	%D%/README.md \
+	%D%/examples/example.h \
 	%D%/node/README.md \
 	%D%/node/arguments.js \
 	%D%/node/certificate.js \
 	%D%/node/cluster.js \
 	%D%/node/error.js \
+	%D%/node/examples/best_seller.js \
 	%D%/node/examples/cart.js \
+	%D%/node/examples/cart_fields.js \
+	%D%/node/examples/session.js \
+	%D%/node/fields.js \
 	%D%/node/index.d.ts \
 	%D%/node/index.js \
 	%D%/node/link.js \
@@ -50,17 +55,27 @@ EXTRA_DIST += \
 	%D%/python/cartwheel/client.py \
 	%D%/python/cartwheel/cluster.py \
 	%D%/python/cartwheel/engine.py \
+	%D%/python/cartwheel/fields.py \
 	%D%/python/cartwheel/link.py \
 	%D%/python/cartwheel/many.py \
 	%D%/python/cartwheel/nodes.py \
 	%D%/python/cartwheel/py.typed \
 	%D%/python/cartwheel/ring.py \
 	%D%/python/cartwheel/short.py \
+	%D%/python/examples/best_seller.py \
 	%D%/python/examples/cart.py \
+	%D%/python/examples/cart_fields.py \
+	%D%/python/examples/session.py \
 	%D%/python/pyproject.toml
 
+test_programs += %D%/examples/best_seller
+%C%_examples_best_seller_LDADD = $(client_libraries)
 test_programs += %D%/examples/cart
 %C%_examples_cart_LDADD = $(client_libraries)
+test_programs += %D%/examples/cart_fields
+%C%_examples_cart_fields_LDADD = $(client_libraries)
+test_programs += %D%/examples/session
+%C%_examples_session_LDADD = $(client_libraries)
 
 # Our own programs hold a copy of the library (libclient.a), so that each runs from the build
 # folder. version-info is current:revision:age of libtool, not the version of the program:

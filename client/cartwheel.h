@@ -338,6 +338,12 @@ cw_status_t cw_remove_key (cw_client_t *self, const void *key, size_t key_size);
  *  all that, which it costs. */
 cw_status_t cw_exists (cw_client_t *self, const void *key, size_t key_size);
 
+/*  As cw_remove_key and cw_exists, for one field of the key: 1 .. 255 bytes. */
+cw_status_t cw_remove_field (cw_client_t *self, const void *key, size_t key_size, const void *field,
+                             size_t field_size);
+cw_status_t cw_field_exists (cw_client_t *self, const void *key, size_t key_size, const void *field,
+                             size_t field_size);
+
 /*  The value of a result, as a key mostly has one: the result's own. NULL where there is none or more than one, and then
  *  cw_error says which. */
 const cw_bytes_t *cw_value (cw_client_t *self, const cw_result_t *result);
@@ -369,6 +375,20 @@ typedef struct {
  *  settle goes on to the next ones, round and round. The client's time-out begins anew with each call that is settled, so it is for
  *  the time in which none is. Returns how many ended with neither CW_OK nor CW_NOT_FOUND; cw_error is about the last of these. */
 size_t cw_many (cw_client_t *self, cw_call_t *calls, size_t count);
+
+/*  Further options of one of many calls, beside cw_call_t, which cannot grow. Begin with
+ *  {.size = sizeof (cw_call_options_t)}, as with cw_put_options_t. */
+typedef struct {
+    size_t size;
+    uint32_t ttl;        /* put: as in cw_put_options_t */
+    cw_bytes_t field;    /* that is read, written or deleted; none: as in a call alone */
+    cw_fields_t *fields; /* get: as in cw_get_options_t; each call needs its own */
+} cw_call_options_t;
+
+/*  As cw_many, with more: `with` is NULL, or an array with one element for each call. The `size`
+ *  of its first element holds for all of them; without it each call is CW_BAD_REQUEST. */
+size_t cw_many_with (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *with,
+                     size_t count);
 
 /* ---- what is there ---- */
 

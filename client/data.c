@@ -126,8 +126,9 @@ static cw_bytes_t *s_values (const value_list_t *list)
     return values;
 }
 
-static void s_deliver_fields (const got_field_list_t *list, cw_fields_t *fields)
+void chore_deliver_fields (const chore_t *self, cw_fields_t *fields)
 {
+    const got_field_list_t *list = &self->reply.got.fields;
     fields->items = memory_new (list->count, sizeof *fields->items);
     for (; fields->count < list->count; fields->count++) {
         const got_field_t *field = &list->items[fields->count];
@@ -174,17 +175,12 @@ void chore_fail (cw_result_t *result)
     result->stale = false;
 }
 
-/* ---- one alone ---- */
+/* ---- a ttl and fields ---- */
 
-/*  What a call says beside cw_options_t. */
-typedef struct {
-    uint32_t ttl;        /* 0: none */
-    cw_bytes_t field;    /* empty: the key's own value */
-    cw_fields_t *fields; /* NULL: they are not asked for */
-} more_t;
-
-static cw_status_t s_check_more (cw_client_t *self, const more_t *more)
+cw_status_t chore_check_more (cw_client_t *self, cw_op_t op, const cw_call_options_t *more)
 {
+    if ((more->ttl > 0 && op != CW_PUT) || (more->fields && op != CW_GET))
+        return call_fail (self, CW_BAD_REQUEST, "`ttl` is for a put, and `fields` for a get");
     if (more->ttl > LIMIT_TTL_S)
         return call_fail (self, CW_BAD_REQUEST, "a ttl has at most %u seconds; this one has %u",
                           LIMIT_TTL_S, more->ttl);
@@ -194,8 +190,9 @@ static cw_status_t s_check_more (cw_client_t *self, const more_t *more)
     return CW_OK;
 }
 
-static void s_add_more (request_t *request, const more_t *more)
+void chore_add_more (chore_t *self, const cw_call_options_t *more)
 {
+    request_t *request = &self->call.request;
     if (more->ttl > 0)
         GIVE (request, request, ttl, more->ttl);
     if (more->field.size > 0)
@@ -204,27 +201,30 @@ static void s_add_more (request_t *request, const more_t *more)
         GIVE (request, request, fields, true);
 }
 
-static cw_status_t s_run (cw_client_t *self, cw_call_t what, more_t more, cw_result_t *result)
+/* ---- one alone ---- */
+
+static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
+                          cw_result_t *result)
 {
     uint8_t drawn[CW_PUT_ID_BYTES];
     chore_t chore = {0};
     cw_status_t status = chore_check (self, &what);
     if (status == CW_OK)
-        status = s_check_more (self, &more);
+        status = chore_check_more (self, what.op, &more);
     if (status == CW_OK) {
         if (what.op != CW_GET && !what.options.put_id) {
             cw_put_id (drawn);
             what.options.put_id = drawn;
         }
         chore_init (&chore, &what);
-        s_add_more (&chore.call.request, &more);
+        chore_add_more (&chore, &more);
         status = call_run (self, &chore.call, chore.check);
     }
     /* Only now: the options may point into it. */
     if (more.fields)
         cw_fields_clear (more.fields);
     if (more.fields && chore.call.frame.data)
-        s_deliver_fields (&chore.reply.got.fields, more.fields);
+        chore_deliver_fields (&chore, more.fields);
     if (result && chore.call.frame.data)
         cw_result_clear (result);
     else if (result)
@@ -253,7 +253,7 @@ cw_status_t cw_get_with (cw_client_t *self, const void *key, size_t key_size,
                          cw_result_t *result)
 {
     assert (self && key && result);
-    more_t more = {0};
+    cw_call_options_t more = {0};
     if (KNOWS (with, field))
         more.field = with->field;
     if (KNOWS (with, fields))
@@ -297,7 +297,7 @@ cw_status_t cw_put_with (cw_client_t *self, const void *key, size_t key_size, co
     assert (self && key && (value || value_size == 0));
     cw_call_t call = s_call (CW_PUT, key, key_size, options);
     call.value = (cw_bytes_t){value, value_size};
-    more_t more = {.ttl = data_ttl (with), .field = data_field (with)};
+    cw_call_options_t more = {.ttl = data_ttl (with), .field = data_field (with)};
     return s_run (self, call, more, result);
 }
 
@@ -312,7 +312,7 @@ cw_status_t cw_delete_with (cw_client_t *self, const void *key, size_t key_size,
                             cw_result_t *result)
 {
     assert (self && key);
-    more_t more = {0};
+    cw_call_options_t more = {0};
     if (KNOWS (with, field))
         more.field = with->field;
     return s_run (self, s_call (CW_DELETE, key, key_size, options), more, result);

@@ -7,6 +7,7 @@
  */
 #include <assert.h>
 #include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -37,7 +38,8 @@ typedef struct {
 typedef struct {
     cw_client_t *client;
     cw_call_t *calls;
-    state_t *states; /* of each call */
+    const cw_call_options_t *with; /* NULL, or one for each call: see s_more */
+    state_t *states;               /* of each call */
     size_t count;
     size_t left;     /* not settled */
     size_t *waiting; /* indexes of those that are to be sent: a ring of `count` places, ... */
@@ -53,8 +55,22 @@ typedef struct {
     bool large; /* there are values that a node may refuse by ending the connection */
     uint64_t until_ms;                /* unless another call is settled before */
     uint64_t patience_ms;             /* for the next answer */
-    char message[CALL_MESSAGE_CHARS]; /* what a node said last of a call that it refused */
+    char message[CALL_MESSAGE_CHARS]; /* the reason of the last refusal */
 } many_t;
+
+/*  The size of cw_call_options_t in the first release that has it. */
+#define MANY_OPTIONS_BYTES (offsetof (cw_call_options_t, fields) + sizeof (cw_fields_t *))
+
+/*  The further options of a call. The caller's elements may have the size of another release. */
+static cw_call_options_t s_more (const many_t *self, size_t index)
+{
+    cw_call_options_t more = {0};
+    size_t size = self->with ? self->with->size : 0;
+    if (size >= MANY_OPTIONS_BYTES)
+        memcpy (&more, (const char *) self->with + index * size,
+                size < sizeof more ? size : sizeof more);
+    return more;
+}
 
 static void s_settle (many_t *self, size_t index, cw_status_t status)
 {
@@ -89,7 +105,9 @@ static bool s_send (many_t *self, link_t *link, size_t index)
     state_t *state = &self->states[index];
     chore_t chore;
     buffer_t buffer;
+    const cw_call_options_t more = s_more (self, index);
     chore_init (&chore, &self->calls[index]);
+    chore_add_more (&chore, &more);
     request_t *request = &chore.call.request;
     envelope_id (self->client, request, state->id);
     state->sent_ms = clock_now_ms ();
@@ -168,6 +186,9 @@ static void s_take (many_t *self, link_t *link, size_t place, bytes_t frame)
         if (call->op == CW_GET)
             self->answer_bytes = (3 * self->answer_bytes + frame.size) / 4;
         cw_result_clear (&call->result); /* only now: the options may point into it */
+        cw_fields_t *fields = s_more (self, index).fields;
+        if (fields)
+            chore_deliver_fields (&chore, fields);
         chore_deliver (&chore, &call->result);
         self->window += self->window < MANY_IN_FLIGHT;
     } else {
@@ -235,16 +256,31 @@ static void s_turn (many_t *self, size_t node)
     }
 }
 
+/*  Empties the call's fields, and says whether a node would take it. */
+static cw_status_t s_prepare (many_t *self, size_t index)
+{
+    const cw_call_options_t more = s_more (self, index);
+    if (more.fields)
+        cw_fields_clear (more.fields);
+    if (self->with && self->with->size < MANY_OPTIONS_BYTES)
+        return call_fail (self->client, CW_BAD_REQUEST,
+                          "set with[0].size to sizeof (cw_call_options_t)");
+    cw_status_t status = chore_check (self->client, &self->calls[index]);
+    return status != CW_OK ? status : chore_check_more (self->client, self->calls[index].op, &more);
+}
+
 /*  Readies the calls; those that no node would take are settled. */
 static void s_begin (many_t *self)
 {
     for (size_t i = 0; i < self->count; i++) {
         cw_call_t *call = &self->calls[i];
-        cw_status_t status = chore_check (self->client, call);
+        cw_status_t status = s_prepare (self, i);
         call->status = CW_NO_NODE;
-        if (status != CW_OK)
+        if (status != CW_OK) {
+            snprintf (self->message, sizeof self->message, "%.*s", (int) sizeof self->message - 1,
+                      self->client->error);
             s_settle (self, i, status);
-        else
+        } else
             s_enqueue (self, i);
         self->large |= call->op == CW_PUT && call->value.size >= MEASURE_LEAST_BYTES;
         if (call->op != CW_GET && !call->options.put_id) {
@@ -312,17 +348,24 @@ static size_t s_end (many_t *self)
     if (failed)
         call_fail (self->client, last, "%zu of %zu calls failed, the last one as %s%s%s", failed,
                    self->count, cw_status_name (last),
-                   self->message[0] ? "; the last thing that a node said: " : "", self->message);
+                   self->message[0] ? "; the last refusal: " : "", self->message);
     return failed;
 }
 
 size_t cw_many (cw_client_t *self, cw_call_t *calls, size_t count)
+{
+    return cw_many_with (self, calls, NULL, count);
+}
+
+size_t cw_many_with (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *with,
+                     size_t count)
 {
     assert (self && (calls || count == 0));
     call_begin (self);
     size_t shares = 1 + (self->given < CALL_SHARES ? self->given : CALL_SHARES);
     many_t many = {.client = self,
                    .calls = calls,
+                   .with = with,
                    .count = count,
                    .left = count,
                    .window = MANY_IN_FLIGHT,

@@ -83,11 +83,50 @@ cw_status_t cw_exists (cw_client_t *self, const void *key, size_t key_size)
     return status;
 }
 
+/*  An empty name would mean the key's own value. */
+static cw_status_t s_refuse_empty_field (cw_client_t *self)
+{
+    return call_fail (self, CW_BAD_REQUEST, "a field has 1 to %u bytes; this one is empty",
+                      LIMIT_FIELD_BYTES);
+}
+
+cw_status_t cw_remove_field (cw_client_t *self, const void *key, size_t key_size, const void *field,
+                             size_t field_size)
+{
+    assert (self && key && (field || field_size == 0));
+    if (field_size == 0)
+        return s_refuse_empty_field (self);
+    const cw_get_options_t what = {.size = sizeof what, .field = {field, field_size}};
+    const cw_delete_options_t with = {.size = sizeof with, .field = what.field};
+    cw_options_t options = {0};
+    cw_result_t seen = {0};
+    cw_status_t status = s_see (self, key, key_size, &what, &options, &seen);
+    if (status == CW_OK)
+        status = cw_delete_with (self, key, key_size, &options, &with, NULL);
+    cw_result_clear (&seen);
+    return status;
+}
+
+cw_status_t cw_field_exists (cw_client_t *self, const void *key, size_t key_size, const void *field,
+                             size_t field_size)
+{
+    assert (self && key && (field || field_size == 0));
+    if (field_size == 0)
+        return s_refuse_empty_field (self);
+    const cw_get_options_t what = {.size = sizeof what, .field = {field, field_size}};
+    cw_result_t seen = {0};
+    cw_status_t status = cw_get_with (self, key, key_size, NULL, &what, &seen);
+    cw_result_clear (&seen);
+    return status;
+}
+
 const cw_bytes_t *cw_value (cw_client_t *self, const cw_result_t *result)
 {
     assert (self && result);
     if (result->count == 1)
         return result->values;
+    if (result->reply.size == 0 && self->error[0]) /* the call failed, and its reason stays */
+        return NULL;
     if (result->count == 0)
         call_fail (self, CW_NOT_FOUND, "the key has no value");
     else

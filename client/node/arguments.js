@@ -15,7 +15,7 @@ const PUT_ID_BYTES = 16;
 
 const shown = (given) => inspect(given, { depth: 0, breakLength: Infinity, maxStringLength: 40, maxArrayLength: 4 });
 
-function refuse (name, wanted, given) {
+export function refuse (name, wanted, given) {
   throw new CartwheelError("bad_request", `${name}: ${wanted}, not ${shown(given)}`);
 }
 
@@ -44,7 +44,7 @@ function keyOf (given) {
   return key;
 }
 
-function valueOf (given) {
+export function valueOf (given) {
   const value = bytesOf("value", given);
   if (value.length > VALUE_BYTES) throw new CartwheelError("too_large", `value: it has at most ${VALUE_BYTES} bytes, not ${value.length}`);
   return value;

@@ -43,7 +43,7 @@ export interface FieldValues extends Array<Buffer> {
 export interface Answer extends Reply {
   /** The one value, as a key mostly has it; null where it has none. Throws a CartwheelError, `conflict`, where there are several. */
   readonly value: Buffer | null;
-  /** Whether there is a value, or a field: of a get, an update or a set. */
+  /** Whether there is a value, a field or a count: of a get, an update or a set. */
   readonly found: boolean;
   /** Of a get with `fields`: the values of each, by its name. A name is a string, or a Buffer
    *  where its bytes are no UTF-8. */
@@ -157,6 +157,23 @@ export class Client {
   /** Whether the key has anything: a value, a field or a count; or whether its `field` has. It
    *  costs a `get` of that. */
   exists (key: Bytes, options?: Omit<GetOptions, "fields">): Promise<boolean>;
+
+  /** The value of each field of a key, by name as in `Answer.fields`. Rejects with `conflict` where
+   *  a field has several. `get` with `fields` shows those, and counts. */
+  getFields (key: Bytes, options?: Options & { r?: Numeric }): Promise<Map<string | Buffer, Buffer>>;
+
+  /** As `set` for each field of a Map or an object; other fields stay. Each is a put of its own,
+   *  with its own `timeout`. After an error some may be stored: call again. */
+  setFields (key: Bytes, fields: ReadonlyMap<Bytes, Bytes> | Record<string, Bytes>,
+    options?: Omit<SetOptions, "field">): Promise<void>;
+
+  /** The key as a set: the names of its fields. */
+  members (key: Bytes, options?: Options & { r?: Numeric }): Promise<Set<string | Buffer>>;
+
+  /** Adds to a set without reading it; `remove` and `exists` take a member as `field`. Each is a
+   *  put of its own, as in `setFields`. */
+  addMembers (key: Bytes, members: ReadonlySet<Bytes> | readonly Bytes[],
+    options?: Omit<SetOptions, "field" | "r">): Promise<void>;
 
   /** All keys that begin with `prefix`, in no order. Keys that come or go meanwhile may or may not show. `timeout` is for each page of
    *  them. */

@@ -9,6 +9,7 @@ import { addRequest, bytesOf, deleteRequest, getRequest, otherRequest, putReques
 import { findCluster } from "./cluster.js";
 import { readPublic, readSecret } from "./certificate.js";
 import { CartwheelError } from "./error.js";
+import { mapOf, writesOfMap, writesOfSet } from "./fields.js";
 import { now, pause } from "./link.js";
 import { Nodes } from "./nodes.js";
 import { replyOf, toBuffer } from "./reply.js";
@@ -54,7 +55,6 @@ const listOf = (items) => (Array.isArray(items) ? items : []);
 const weightOf = ({ value, values, context, fields }) =>
   [value, context, ...listOf(values), ...listOf(fields).flatMap((one) => listOf(one?.values))].reduce((sum, bytes) => sum + sizeOf(bytes), 0);
 
-const hasAny = ({ found, count }) => found || count !== undefined;
 /*  Of the options of a call that reads and writes, those of the read. */
 const seenBy = ({ r, strict, field }) => ({ r, strict, field });
 
@@ -215,7 +215,7 @@ export class Client {
 
   async remove (key, options = {}) {
     return this.#replace(options, (timeout) => this.#look(key, { ...seenBy(options), timeout }), async (seen, timeout) => {
-      const there = hasAny(seen);
+      const there = seen.found;
       if (there) await this.delete(key, seen.context, { ...options, timeout });
       return there;
     });
@@ -242,7 +242,32 @@ export class Client {
   }
 
   async exists (key, options = {}) {
-    return hasAny(await this.#look(key, options));
+    return (await this.#look(key, options)).found;
+  }
+
+  async getFields (key, options = {}) {
+    return mapOf(await this.get(key, { ...options, fields: true }));
+  }
+
+  async setFields (key, fields, options = {}) {
+    const writes = writesOfMap(fields);
+    const { context } = await this.get(key, { ...options, fields: true });
+    await this.#putEach(key, writes, options, context);
+  }
+
+  async members (key, options = {}) {
+    return new Set((await this.get(key, { ...options, fields: true })).fields.keys());
+  }
+
+  async addMembers (key, members, options = {}) {
+    await this.#putEach(key, writesOfSet(members), options);
+  }
+
+  /*  One after the other: each put sends the whole key to its owners. */
+  async #putEach (key, writes, { ttl, w, strict, timeout }, context) {
+    for (const { field, value } of writes) {
+      await this.put(key, value, { ttl, w, strict, timeout, context, field });
+    }
   }
 
   async * keys (prefix = "", { timeout } = {}) {

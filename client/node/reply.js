@@ -11,7 +11,7 @@ function only (values) {
 
 /*  They are no fields: a copy, a comparison or JSON of a reply has what the node said. */
 const SHORT = {
-  found: { get () { return this.values.length > 0 || this.fields.size > 0; } },
+  found: { get () { return this.values.length > 0 || this.fields.size > 0 || this.count !== undefined; } },
   value: { get () { return only(this.values); } },
 };
 const NONE = { fields: { get: () => new Map() }, counts: { get: () => new Map() } };

@@ -133,6 +133,23 @@ const parts = {
     assert.deepEqual([await client.remove("basket", { field: "milk" }), await client.exists("basket", { field: "milk" })], [true, false]);
     assert.deepEqual([await client.exists("basket"), await client.remove("basket"), await client.exists("basket")], [true, true, false]);
     await assert.rejects(() => client.get("basket", { fields: "milk" }), /fields/);
+
+    await client.setFields("map", { milk: "1", eggs: "6" });
+    await client.setFields("map", new Map([["milk", "2"]]));
+    await client.add("map", -1, { field: "visits" });
+    assert.equal((await client.get("map", { field: "visits" })).found, true);
+    for (const wrong of [null, "milk", ["milk"], new Set(), { tea: "1", milk: 2 }, { tea: "1", "": "" }]) {
+      await assert.rejects(() => client.setFields("map", wrong), { status: "bad_request" });
+    }
+    assert.equal(`${[...await client.getFields("map")]}`, "eggs,6,milk,2");
+    await client.put("map", "3", { field: "milk" });
+    await assert.rejects(() => client.getFields("map"), { status: "conflict", message: /milk.*update/ });
+    await client.addMembers("set", new Set(["a", odd]));
+    await client.addMembers("set", ["a", "b"]);
+    for (const wrong of ["cd", odd, ["c", undefined]]) {
+      await assert.rejects(() => client.addMembers("set", wrong), { status: "bad_request" });
+    }
+    assert.deepEqual(await client.members("set"), new Set(["a", "b", odd]));
   },
 
   /*  A call costs the same however many wait. */

@@ -135,3 +135,32 @@ Test (many, time_begins_when_all_are_ready)
         status = s_put_many (300000, 30);
     cr_expect_eq (status, CW_UNKNOWN);
 }
+
+Test (many, options_may_have_the_size_of_a_later_release)
+{
+    server_t *server = server_new (STEPS (STEP_OK));
+    cw_client_t *client = cw_new (server->endpoint, PATIENCE_MS);
+    cw_fields_t fields = {0};
+    cw_call_t calls[] = {s_get ("one"), {.op = CW_PUT, .key = {"two", 3}}, s_get ("three")};
+    struct {
+        cw_call_options_t known;
+        uint64_t later;
+    } with[] = {{.known = {.fields = &fields}},
+                {.known = {.ttl = 60, .field = {"milk", 4}}},
+                {.known = {.ttl = 60}}};
+    cr_expect_eq (cw_many_with (client, calls, &with[0].known, 3), 3);
+    cr_expect (strstr (cw_error (client), "with[0].size"), "%s", cw_error (client));
+    with[0].known.size = sizeof *with;
+    cr_expect_eq (cw_many_with (client, calls, &with[0].known, 3), 1);
+    cr_expect_eq (calls[2].status, CW_BAD_REQUEST, "a get has no ttl");
+    server_stop (server);
+    cr_assert_eq (server->count, 2);
+    cr_expect (server->requests[0].fields);
+    cr_expect_eq (server->requests[1].ttl, 60);
+    cr_expect (bytes_equal (server->requests[1].field, bytes_text ("milk")));
+    cw_fields_clear (&fields);
+    cw_result_clear (&calls[0].result);
+    cw_result_clear (&calls[1].result);
+    cw_destroy (&client);
+    server_destroy (&server);
+}

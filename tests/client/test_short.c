@@ -127,3 +127,27 @@ Test (short, lists_by_prefix_with_nodes_that_know_none)
     cw_destroy (&client);
     server_destroy (&server);
 }
+
+Test (short, an_empty_field_is_not_taken_for_the_own_value)
+{
+    server_t *server = server_new (STEPS (STEP_OK));
+    cw_client_t *client = cw_new (server->endpoint, 20000);
+    cr_expect_eq (cw_remove_field (client, "cart", 4, "", 0), CW_BAD_REQUEST);
+    cr_expect_eq (cw_field_exists (client, "cart", 4, "", 0), CW_BAD_REQUEST);
+    server_stop (server);
+    cr_expect_eq (server->count, 0);
+    cw_destroy (&client);
+    server_destroy (&server);
+}
+
+Test (short, a_failed_get_is_not_called_a_key_without_a_value)
+{
+    server_t *server = server_new (STEPS (STEP_FORBIDDEN));
+    cw_client_t *client = cw_new (server->endpoint, 20000);
+    cw_result_t result = {0};
+    cr_expect_eq (cw_get (client, "cart", 4, NULL, &result), CW_FORBIDDEN);
+    cr_expect_null (cw_value (client, &result));
+    cr_expect_str_neq (cw_error (client), "the key has no value");
+    cw_destroy (&client);
+    server_destroy (&server);
+}

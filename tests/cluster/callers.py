@@ -51,12 +51,12 @@ def shops():
     return found
 
 
-def examples():
-    """How to run the example of each language that is here."""
-    found = [[os.path.join(BUILD, "client/examples/cart")],
-             [sys.executable, os.path.join(SOURCE, "client", "python", "examples", "cart.py")]]
+def examples(name="cart"):
+    """How to run an example in each language that is here."""
+    found = [[os.path.join(BUILD, "client/examples", name)],
+             [sys.executable, os.path.join(SOURCE, "client", "python", "examples", name + ".py")]]
     if has_node():
-        found.append(["node", os.path.join(NODE_CLIENT, "examples", "cart.js")])
+        found.append(["node", os.path.join(NODE_CLIENT, "examples", name + ".js")])
     return found
 
 

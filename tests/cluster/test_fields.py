@@ -5,10 +5,20 @@ Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that
 """
 import json
 import os
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
+import callers
 import harness
 from cluster import Cluster, ask
 from test_cli import ABSENT, DONE, USAGE, Ran
+
+EXAMPLES = {
+    "cart_fields": "cart: bread=1 milk=1\n"
+                   "the phone wants 6 eggs and 3 milk, while the laptop removes milk and bread\n"
+                   "cart: eggs=6 milk=3\n",
+    "session": "hello, anna\nhello, anna\nplease log in\n",
+    "best_seller": "6 Emma\n2 Dracula\n"}
 
 
 class Fields(harness.Case):
@@ -45,6 +55,26 @@ class Fields(harness.Case):
         cart = self.call(0, "get", b"cart", fields=True)["context"]
         self.call(0, "delete", b"cart", context=cart)
         self.call(1, "get", b"cart", "not_found", fields=True)
+
+    def test_two_writes_of_one_field_are_siblings_of_it_alone(self):
+        self.call(0, "put", b"list", field=b"tea", value=b"1")
+        seen = self.call(0, "get", b"list", fields=True)["context"]
+        self.call(1, "put", b"list", field=b"milk", value=b"2", context=seen)
+        self.call(2, "put", b"list", field=b"milk", value=b"3", context=seen)
+        self.assertEqual(self.fields(0, b"list"), {b"milk": [b"2", b"3"], b"tea": [b"1"]})
+        self.call(0, "delete", b"list", context=seen)
+        self.assertEqual(self.fields(0, b"list"), {b"milk": [b"2", b"3"]})
+
+    def test_examples(self):
+        """A cart, a session and a count, in each language."""
+        def run(command):
+            return subprocess.run(command, capture_output=True, text=True, timeout=120,
+                                  env={**os.environ, "CARTWHEEL_NODE": " ".join(self.nodes[1::2])})
+        with ThreadPoolExecutor() as pool:
+            for name, said in EXAMPLES.items():
+                for done in pool.map(run, callers.examples(name)):
+                    self.assertEqual((done.returncode, done.stderr, done.stdout), (0, "", said),
+                                     done.args)
 
     def test_command_line(self):
         run = lambda *words: Ran(*self.nodes, *words)  # noqa: E731

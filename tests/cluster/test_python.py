@@ -79,6 +79,31 @@ class Python(harness.Case):
                 self.assertEqual([type(one).__name__ for one in found], ["Reply", "TypeError", "Reply"])
         asyncio.run(run())
 
+    def test_a_mapping_and_a_set(self):
+        client = self.connect()
+        client.set_fields("map", {"milk": "1", "eggs": "6"})
+        client.set_fields("map", {b"milk": b"2"})
+        client.add("map", field="visits")
+        self.assertTrue(client.get("map", field="visits").found)
+        for wrong in (None, {"tea"}, {"tea": "1", "milk": 2}, {"tea": "1", None: "1"}):
+            self.assertRaises(TypeError, client.set_fields, "map", wrong)
+        self.assertRaises(CartwheelError, client.set_fields, "map", {"tea": "1", "": ""})
+        self.assertEqual(client.get_fields("map"), {b"eggs": b"6", b"milk": b"2"})
+        client.put("map", "3", field="milk")
+        self.assertRaisesRegex(CartwheelError, "conflict.*milk.*update", client.get_fields, "map")
+        client.add_members("set", {"a", "b"})
+        for wrong in ("cd", b"cd", 7, {"c": "d"}, ["c", None]):
+            self.assertRaises(TypeError, client.add_members, "set", wrong)
+
+        async def go_on():
+            async with AsyncClient(self.node.client_endpoint, timeout=30) as other:
+                with self.assertRaises(TypeError):
+                    await other.add_members("set", "cd")
+                await other.add_members("set", ["b", "e"])
+                await other.set_fields("map", {"milk": "4"})
+                return await other.members("set"), (await other.get_fields("map"))[b"milk"]
+        self.assertEqual(asyncio.run(go_on()), ({b"a", b"b", b"e"}, b"4"))
+
     def test_fields(self):
         client = self.connect()
         client.put("basket", b"2", field="milk")

@@ -84,8 +84,8 @@ class Reply:
 
     @property
     def found(self) -> bool:
-        """Whether there is a value, or a field: of a get, an update or a set."""
-        return bool(self.values or self.fields)
+        """Whether there is a value, a field or a count: of a get, an update or a set."""
+        return bool(self.values or self.fields) or self.count is not None
 
     @property
     def value(self) -> Optional[bytes]:

@@ -19,6 +19,7 @@ from .arguments import Bytes, Delete, Get, Put, Request, add_request, checked, s
 from .calls import CartwheelError, Merge, Reply, Steps, T, about_key, add, ask, complete, update
 from .certificate import read_public, read_secret
 from .engine import Engine
+from .fields import FieldMapping, read_mapping, read_set, write_mapping, write_set
 from .link import Link, Map, Own
 from .many import Many
 from .nodes import Nodes, Traffic
@@ -140,6 +141,37 @@ class Client(_Base):
         """Whether the key has anything: a value, a field or a count; or whether its `field` has.
         It costs a `get` of that."""
         return self._run(self._exists(Get(key, None, r, strict, field=field), timeout), timeout)
+
+    def get_fields(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
+                   timeout: Optional[float] = None) -> Dict[bytes, bytes]:
+        """The value of each field of a key, by name. Raises a CartwheelError, `conflict`, where a
+        field has several. `get` with `fields` shows those, and counts."""
+        steps = read_mapping(self._nodes, Get(key, None, r, strict), self._seconds(timeout))
+        return self._run(steps, timeout)
+
+    def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[int] = None,
+                   r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
+                   timeout: Optional[float] = None) -> None:
+        """As `set` for each field of a mapping; other fields stay. Each is a put of its own, with
+        its own `timeout`. After an error some may be stored: call again."""
+        get, put = Get(key, None, r, strict), Put(key, b"", w=w, strict=strict, ttl=ttl)
+        steps = write_mapping(self._nodes, get, put, fields, self._seconds(timeout))
+        self._run(steps, timeout)
+
+    def members(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
+                timeout: Optional[float] = None) -> Set[bytes]:
+        """The key as a set: the names of its fields."""
+        steps = read_set(self._nodes, Get(key, None, r, strict), self._seconds(timeout))
+        return self._run(steps, timeout)
+
+    def add_members(self, key: Bytes, members: Iterable[Bytes], *, ttl: Optional[int] = None,
+                    w: Optional[int] = None, strict: bool = False,
+                    timeout: Optional[float] = None) -> None:
+        """Adds to a set without reading it; `remove` and `exists` take a member as `field`. Each is
+        a put of its own, as in `set_fields`."""
+        put = Put(key, b"", w=w, strict=strict, ttl=ttl)
+        steps = write_set(self._nodes, put, members, self._seconds(timeout))
+        self._run(steps, timeout)
 
     def keys(self, prefix: Bytes = b"", *, timeout: Optional[float] = None) -> Iterator[bytes]:
         """All keys that begin with `prefix`, in no order. Keys that come or go meanwhile may or may not show. `timeout` is for each
@@ -311,6 +343,30 @@ class AsyncClient(_Base):
     async def exists(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
                      field: Optional[Bytes] = None) -> bool:
         return await self._run(self._exists(Get(key, None, r, strict, field=field), timeout))
+
+    async def get_fields(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
+                         timeout: Optional[float] = None) -> Dict[bytes, bytes]:
+        steps = read_mapping(self._nodes, Get(key, None, r, strict), self._seconds(timeout))
+        return await self._run(steps)
+
+    async def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[int] = None,
+                         r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
+                         timeout: Optional[float] = None) -> None:
+        get, put = Get(key, None, r, strict), Put(key, b"", w=w, strict=strict, ttl=ttl)
+        steps = write_mapping(self._nodes, get, put, fields, self._seconds(timeout))
+        await self._run(steps)
+
+    async def members(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
+                      timeout: Optional[float] = None) -> Set[bytes]:
+        steps = read_set(self._nodes, Get(key, None, r, strict), self._seconds(timeout))
+        return await self._run(steps)
+
+    async def add_members(self, key: Bytes, members: Iterable[Bytes], *, ttl: Optional[int] = None,
+                          w: Optional[int] = None, strict: bool = False,
+                          timeout: Optional[float] = None) -> None:
+        put = Put(key, b"", w=w, strict=strict, ttl=ttl)
+        steps = write_set(self._nodes, put, members, self._seconds(timeout))
+        await self._run(steps)
 
     async def keys(self, prefix: Bytes = b"", *, timeout: Optional[float] = None) -> AsyncIterator[bytes]:
         start, patience = to_bytes(prefix, "prefix"), self._seconds(timeout)

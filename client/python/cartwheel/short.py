@@ -42,7 +42,7 @@ def _look(nodes: Nodes, get: Map, left: Callable[[], float]) -> Steps[Tuple[bool
         if error.status != "bad_request" or get["field"] is not None:
             raise
         seen = yield from about_key(nodes, get, left())  # a node of 0.3.0 knows no fields
-    return seen.found or seen.count is not None, seen.context
+    return seen.found, seen.context
 
 
 def exists(nodes: Nodes, get: Map, timeout: float, began: float) -> Steps[bool]:
