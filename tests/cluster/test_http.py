@@ -253,6 +253,33 @@ class Http(ClusterCase):
         for wrong in ("", "[]", "{}", "[", json.dumps([{}] * 10001)):
             self.expect(400, "POST", "/keys", wrong, **{"Content-Type": "application/json"})
 
+    def test_many_with_fields(self):
+        def post(*calls):
+            return self.http.json("POST", "/keys", [{"key": "bag", **call} for call in calls])
+        post({"op": "put", "field": "milk", "value": "1"}, {"op": "put", "field": text(b"\xff")},
+             {"op": "put", "value": "own"})
+        post({"op": "put", "field": "milk", "value": "2"})
+        self.expect(200, "POST", "/keys/bag?field=visits&amount=3")
+        milk, visits, whole = post({"op": "get", "field": "milk"}, {"op": "get", "field": "visits"},
+                                   {"op": "get", "fields": True})
+        self.assertEqual((milk["values"], visits["count"], whole["values"]), (["2"], 3, ["own"]))
+        self.assertEqual(whole["fields"], [
+            {"name": "milk", "values": ["2"]}, {"name": "visits", "values": [], "count": 3},
+            {"name": text(b"\xff"), "values": [""]}])
+        self.expect(304, "GET", "/keys/bag?fields=1", If_None_Match=whole["etag"])
+        post({"op": "delete", "field": "milk", "etag": whole["etag"]},
+             {"op": "delete", "field": "visits"})
+        wrong = [{"op": "delete", "field": name} for name in ("", 7, "f" * 256)]
+        wrong += [{"op": "put", "value": "", "ttl": ttl} for ttl in (0, "1", 1.5, 2 ** 32 + 1)]
+        wrong += [{"op": "get", "ttl": 1}, {"op": "get", "fields": "milk"},
+                  {"op": "get", "fields": True, "field": "milk"}, {"op": "delete", "fields": True}]
+        self.assertEqual({answer["status"] for answer in post(*wrong)}, {"bad_request"})
+        self.assertEqual(post({"op": "get", "fields": True})[0]["fields"], whole["fields"][2:])
+        post({"op": "delete"})
+        self.expect(404, "GET", "/keys/bag?fields=1")
+        self.assertEqual(post({"op": "put", "value": "brief", "ttl": 1})[0]["status"], "ok")
+        harness.wait_for(lambda: post({"op": "get"})[0]["status"] == "not_found", "its end")
+
     def test_refusals(self):
         for path, method in ((path, method.upper()) for path, methods in METHODS.items() for method in methods):
             path = path.replace("{key}", "k")

@@ -11,14 +11,16 @@
 
 #include "gateway.h"
 #include "messages/memory.h"
-#include "tools/print.h"
+#include "siblings.h"
 
 #define BULK_SLICE_COUNT 64u
 
 typedef struct {
     cw_call_t call;
     cw_result_t found; /* what a write without a tag replaces */
-    bytes_t key, value;
+    cw_call_options_t with;
+    cw_fields_t fields; /* of the last read with all fields */
+    bytes_t key, value, field;
     tag_t tag;
     const char *wrong; /* a sentence: the call is none */
 } item_t;
@@ -31,7 +33,7 @@ static const char *s_read_bytes (const json_t *json, bytes_t *run)
     const json_t *coded = json_object_get (json, "base64");
     const json_t *text = coded ? coded : json;
     if (!json_is_string (text))
-        return "a key and a value are a string, or {\"base64\": \"...\"}";
+        return "a key, a field and a value are a string, or {\"base64\": \"...\"}";
     *run = bytes_copy (json_string_value (text), json_string_length (text));
     if (coded && run->size &&
         sodium_base642bin (run->data, run->size, json_string_value (text), run->size, NULL,
@@ -49,6 +51,34 @@ static const char *s_read_tag (const json_t *json, tag_t *tag)
     return good ? NULL : "an etag is that of an answer about this key, with its quotes";
 }
 
+/*  A member of a call; NULL where it is absent or null. */
+static const json_t *s_member (const json_t *json, const char *name)
+{
+    const json_t *member = json_object_get (json, name);
+    return json_is_null (member) ? NULL : member;
+}
+
+/*  The members `field`, `fields` and `ttl`. */
+static const char *s_read_more (const json_t *json, item_t *item)
+{
+    const json_t *field = s_member (json, "field"), *fields = s_member (json, "fields");
+    const json_t *ttl = s_member (json, "ttl");
+    json_int_t seconds = json_integer_value (ttl);
+    if (ttl && (item->call.op != CW_PUT || seconds < 1 || seconds > LIMIT_TTL_S))
+        return "a ttl belongs to a put, and is 1 to 315360000 seconds";
+    if (fields && !json_is_false (fields) &&
+        (!json_is_true (fields) || item->call.op != CW_GET || field))
+        return "`fields` is true or false, and belongs to a get without `field`";
+    const char *wrong = field ? s_read_bytes (field, &item->field) : NULL;
+    if (field && !wrong && (!item->field.size || item->field.size > LIMIT_FIELD_BYTES))
+        wrong = "a field has 1 to 255 bytes";
+    item->with = (cw_call_options_t){.size = sizeof item->with,
+                                     .ttl = (uint32_t) seconds,
+                                     .field = {item->field.data, item->field.size},
+                                     .fields = json_is_true (fields) ? &item->fields : NULL};
+    return wrong;
+}
+
 static const char *s_read_item (const json_t *json, item_t *item)
 {
     static const char *const ops[] = {[CW_GET] = "get", [CW_PUT] = "put", [CW_DELETE] = "delete"};
@@ -60,7 +90,9 @@ static const char *s_read_item (const json_t *json, item_t *item)
         return "a call is an object whose op is get, put or delete";
     item->call.op = (cw_op_t) found;
     const char *wrong = s_read_bytes (json_object_get (json, "key"), &item->key);
-    if (!wrong && item->call.op == CW_PUT)
+    if (!wrong)
+        wrong = s_read_more (json, item);
+    if (!wrong && item->call.op == CW_PUT && (!item->field.size || s_member (json, "value")))
         wrong = s_read_bytes (json_object_get (json, "value"), &item->value);
     if (!wrong && item->call.op != CW_GET)
         wrong = s_read_tag (json_object_get (json, "etag"), &item->tag);
@@ -75,6 +107,8 @@ static void s_clear_item (item_t *item)
     cw_result_clear (&item->found);
     bytes_clear (&item->key);
     bytes_clear (&item->value);
+    bytes_clear (&item->field);
+    cw_fields_clear (&item->fields);
     tag_clear (&item->tag);
 }
 
@@ -85,27 +119,35 @@ static bool s_is_over (const item_t *item)
     return !item->wrong && item->call.op != CW_GET && item->tag.kind == TAG_NONE;
 }
 
-/*  Reads what the writes without a tag replace. One whose read fails is not made. */
-static void s_find (cw_client_t *client, item_t *items, size_t count)
+/*  Reads what the writes without a tag replace. One whose read fails is not made. A delete of a key
+ *  reads its fields too. A node of 0.3.0 refuses that: `again` repeats those reads without them. */
+static void s_find (cw_client_t *client, item_t *items, size_t count, bool again)
 {
     cw_call_t gets[BULK_SLICE_COUNT];
+    cw_call_options_t with[BULK_SLICE_COUNT];
+    item_t *readers[BULK_SLICE_COUNT];
     size_t gets_count = 0;
-    for (size_t i = 0; i < count; i++)
-        if (s_is_over (&items[i]))
-            gets[gets_count++] = (cw_call_t){
-                .op = CW_GET,
-                .key = items[i].call.key,
-                .options = {.r = items[i].call.options.r, .strict = items[i].call.options.strict}};
+    for (item_t *item = items; item < items + count; item++) {
+        const cw_call_t *call = &item->call;
+        bool whole = call->op == CW_DELETE && !item->field.size;
+        if (!s_is_over (item) || (again && !(whole && call->status == CW_BAD_REQUEST)))
+            continue;
+        gets[gets_count] =
+            (cw_call_t){.op = CW_GET,
+                        .key = call->key,
+                        .options = {.r = call->options.r, .strict = call->options.strict}};
+        with[gets_count] = (cw_call_options_t){.size = sizeof *with,
+                                               .field = item->with.field,
+                                               .fields = whole && !again ? &item->fields : NULL};
+        readers[gets_count++] = item;
+    }
     if (!gets_count)
         return;
-    cw_many (client, gets, gets_count);
-    for (size_t i = 0, next = 0; i < count; i++) {
-        if (!s_is_over (&items[i]))
-            continue;
-        const cw_call_t *get = &gets[next++];
-        items[i].found = get->result;
-        items[i].call.options.context = get->result.context;
-        items[i].call.status = get->status;
+    cw_many_with (client, gets, with, gets_count);
+    for (size_t i = 0; i < gets_count; i++) {
+        readers[i]->found = gets[i].result;
+        readers[i]->call.options.context = gets[i].result.context;
+        readers[i]->call.status = gets[i].status;
     }
 }
 
@@ -123,12 +165,18 @@ static bool s_is_due (const item_t *item)
 static void s_carry_out (cw_client_t *client, item_t *items, size_t count)
 {
     cw_call_t calls[BULK_SLICE_COUNT];
+    cw_call_options_t with[BULK_SLICE_COUNT];
     size_t calls_count = 0;
-    s_find (client, items, count);
+    s_find (client, items, count, false);
+    s_find (client, items, count, true);
     for (size_t i = 0; i < count; i++)
-        if (s_is_due (&items[i]))
+        if (s_is_due (&items[i])) {
+            with[calls_count] = items[i].with;
             calls[calls_count++] = items[i].call;
-    cw_many (client, calls, calls_count);
+        }
+    if (!calls_count)
+        return;
+    cw_many_with (client, calls, with, calls_count);
     for (size_t i = 0, next = 0; i < count; i++) {
         bool due = s_is_due (&items[i]);
         if (due)
@@ -143,6 +191,21 @@ static json_t *s_refusal (const char *status, const char *sentence)
     return json_pack ("{s:s,s:s}", "status", status, "message", sentence);
 }
 
+/*  The digest for the tag, as in the answer to a GET or PUT. `shown` is NULL for a put. */
+static uint64_t s_digest (const item_t *item, const json_t *shown)
+{
+    const cw_call_t *call = &item->call;
+    if (!shown)
+        return tag_digest (&call->value, 1, SIBLINGS_NONE);
+    if (!item->with.fields)
+        return tag_digest (call->result.values, call->result.count, SIBLINGS_NONE);
+    char *text = json_dumps (shown, JSON_COMPACT);
+    uint64_t digest =
+        tag_digest (&(cw_bytes_t){text, text ? strlen (text) : 0}, 1, SIBLINGS_FIELDS);
+    free (text);
+    return digest;
+}
+
 static json_t *s_describe (const item_t *item)
 {
     const cw_call_t *call = &item->call;
@@ -154,13 +217,12 @@ static json_t *s_describe (const item_t *item)
     json_t *answer = json_pack ("{s:s}", "status", "ok");
     if (call->op == CW_DELETE)
         return answer;
-    bool get = call->op == CW_GET;
-    char *tag = tag_make (result->context, get ? tag_digest (result->values, result->count, 0)
-                                               : tag_digest (&call->value, 1, 0));
+    json_t *shown = call->op == CW_GET ? siblings_json (result) : NULL;
+    char *tag = tag_make (result->context, s_digest (item, shown));
     json_object_set_new (answer, "etag", json_string (tag));
     free (tag);
-    if (get)
-        json_object_set_new (answer, "values", print_json_values (result));
+    if (shown)
+        json_object_update_new (answer, shown);
     return answer;
 }
 

@@ -55,46 +55,15 @@ static void s_show (visit_t *self)
     free (tag);
 }
 
-static json_t *s_json_values (const value_list_t *list)
-{
-    json_t *values = json_array ();
-    for (size_t i = 0; i < list->count; i++)
-        json_array_append_new (values, print_json_bytes (list->items[i].bytes));
-    return values;
-}
-
-static json_t *s_json_fields (const got_field_list_t *list)
-{
-    json_t *fields = json_array ();
-    for (size_t i = 0; i < list->count; i++) {
-        const got_field_t *field = &list->items[i];
-        json_t *json = json_pack ("{s:o, s:o}", "name", print_json_bytes (field->name), "values",
-                                  s_json_values (&field->values));
-        if (HAS (got_field, field, count))
-            json_object_set_new (json, "count", json_integer (field->count));
-        json_array_append_new (fields, json);
-    }
-    return fields;
-}
-
 /*  All that the key has, as one document; its tag stands for all of it. */
 static void s_show_fields (visit_t *self)
 {
     const cw_result_t *result = &self->order.call.result;
-    got_t got;
-    if (codec_decode (&got_schema, bytes_view (result->reply.data, result->reply.size), &got,
-                      NULL)) {
-        visit_fail (self, CW_INTERNAL, "the reply is malformed");
-        return;
-    }
-    json_t *json = json_pack ("{s:o, s:o}", "values", s_json_values (&got.values), "fields",
-                              s_json_fields (&got.fields));
-    if (HAS (got, &got, count))
-        json_object_set_new (json, "count", json_integer (got.count));
-    codec_clear (&got_schema, &got);
+    json_t *json = siblings_json (result);
     visit_write_json (self, json);
     const cw_bytes_t text = {self->text, strlen (self->text)};
-    char *tag = tag_make (result->context, tag_digest (&text, 1, SIBLINGS_FIELDS));
+    const cw_bytes_t line = {text.data, text.size - 1}; /* without its newline, as in bulk.c */
+    char *tag = tag_make (result->context, tag_digest (&line, 1, SIBLINGS_FIELDS));
     visit_answer (self, s_has_it (self, tag) ? MHD_HTTP_NOT_MODIFIED : MHD_HTTP_OK,
                   "application/json", text.data, text.size);
     visit_add_header (self, MHD_HTTP_HEADER_ETAG, tag);

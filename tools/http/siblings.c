@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "messages/codec.h"
 #include "tools/print.h"
 
 siblings_form_t siblings_form (const char *accept)
@@ -45,4 +46,39 @@ void siblings_answer (visit_t *self, unsigned code, siblings_form_t form)
         visit_answer_json (
             self, code,
             json_pack ("{s:o}", "values", print_json_values (&self->order.call.result)));
+}
+
+static json_t *s_json_values (const value_list_t *list)
+{
+    json_t *values = json_array ();
+    for (size_t i = 0; i < list->count; i++)
+        json_array_append_new (values, print_json_bytes (list->items[i].bytes));
+    return values;
+}
+
+static json_t *s_json_fields (const got_field_list_t *list)
+{
+    json_t *fields = json_array ();
+    for (size_t i = 0; i < list->count; i++) {
+        const got_field_t *field = &list->items[i];
+        json_t *json = json_pack ("{s:o, s:o}", "name", print_json_bytes (field->name), "values",
+                                  s_json_values (&field->values));
+        if (HAS (got_field, field, count))
+            json_object_set_new (json, "count", json_integer (field->count));
+        json_array_append_new (fields, json);
+    }
+    return fields;
+}
+
+json_t *siblings_json (const cw_result_t *result)
+{
+    got_t got; /* the client has decoded the same bytes before */
+    codec_decode (&got_schema, bytes_view (result->reply.data, result->reply.size), &got, NULL);
+    json_t *json = json_pack ("{s:o}", "values", s_json_values (&got.values));
+    if (HAS (got, &got, fields))
+        json_object_set_new (json, "fields", s_json_fields (&got.fields));
+    if (HAS (got, &got, count))
+        json_object_set_new (json, "count", json_integer (got.count));
+    codec_clear (&got_schema, &got);
+    return json;
 }

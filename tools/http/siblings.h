@@ -13,4 +13,7 @@ siblings_form_t siblings_form (const char *accept);
 /*  Answers with the values that the visit's order has got. */
 void siblings_answer (visit_t *self, unsigned code, siblings_form_t form);
 
+/*  The result of a get as an object: `values`, and `fields` and `count` where it has them. */
+json_t *siblings_json (const cw_result_t *result);
+
 #endif
