@@ -72,6 +72,9 @@ cartwheel_library([XXHASH], [libxxhash >= 0.8], [libxxhash], [libxxhash-dev])
 cartwheel_library([MICROHTTPD], [libmicrohttpd >= 0.9.75], [libmicrohttpd], [libmicrohttpd-dev])
 cartwheel_library([JANSSON], [jansson >= 2.13], [jansson], [libjansson-dev])
 
+AC_CHECK_LIB([csv], [csv_parse], [AC_SUBST([CSV_LIBS], [-lcsv])],
+    [AC_MSG_ERROR([libcsv is missing; on Debian 12: apt-get install libcsv-dev])])
+
 m4_define([cartwheel_no_db], [AC_MSG_ERROR([Berkeley DB 5.3 is missing; on Debian 12: apt-get install libdb5.3-dev])])
 AC_CHECK_HEADER([db.h], [], [cartwheel_no_db])
 AC_CHECK_LIB([db], [db_env_create], [DB_LIBS=-ldb], [cartwheel_no_db])

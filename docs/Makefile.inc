@@ -11,6 +11,7 @@ EXTRA_DIST += \
 	%D%/getting-started.md \
 	%D%/glossary.md \
 	%D%/http.md \
+	%D%/import-export.md \
 	%D%/metrics.md \
 	%D%/node.md \
 	%D%/operations.md \
@@ -26,7 +27,7 @@ dist_man_MANS = \
 	%D%/man/libcartwheel.3
 
 # What a user without the sources reads, and starts from.
-guides = c consistency getting-started http metrics node operations protocol python security
+guides = c consistency getting-started http import-export metrics node operations protocol python security
 EXTRA_DIST += %D%/installed.sed
 install-guides:
 	$(MKDIR_P) '$(DESTDIR)$(docdir)/examples/three' '$(DESTDIR)$(docdir)/examples/five' '$(DESTDIR)$(docdir)/examples/prometheus'

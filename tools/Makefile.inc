@@ -101,6 +101,7 @@ EXTRA_DIST += \
 	%D%/setup
 
 include %D%/http/Makefile.inc
+include %D%/text/Makefile.inc
 include %D%/web/Makefile.inc
 
 # `cartwheel tour` runs it.

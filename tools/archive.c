@@ -267,7 +267,8 @@ int archive_open (archive_t *self, FILE *file, const char **why)
     archived_t first;
     *why = s_read (self, &first);
     if (*why || !HAS (exported, &first.record, version))
-        *why = "is no export of `cartwheel export`, or its beginning is damaged";
+        *why = "is no export of `cartwheel export`, or its beginning is damaged; a text file needs "
+               "--json-lines or --csv";
     else if (first.record.version != VERSION)
         *why = "was written by a newer version of cartwheel; use that one";
     self->partial = HAS (exported, &first.record, node);

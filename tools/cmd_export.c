@@ -18,6 +18,7 @@
 #include "meter.h"
 #include "output.h"
 #include "print.h"
+#include "text/text_export.h"
 
 #define CONNECTIONS 4u
 #define DEPTH 32u          /* the first place of each connection lists, the others get */
@@ -35,6 +36,7 @@ typedef struct {
     const options_t *options;
     flights_t *flights;
     archive_t archive;
+    text_export_t text; /* in place of the archive, if it has a file */
     meter_t meter;
     uint32_t partitions;
     uint32_t begun; /* partitions that a lister has taken */
@@ -99,6 +101,11 @@ static bool s_start (export_t *self)
 
 /* ---- answers ---- */
 
+static uint64_t s_written_keys (const export_t *self)
+{
+    return self->text.file ? self->text.keys : self->archive.keys;
+}
+
 static command_exit_t s_take_page (export_t *self, const landing_t *landing)
 {
     lister_t *lister = &self->listers[landing->place / DEPTH];
@@ -126,12 +133,18 @@ static int s_write (export_t *self, bytes_t key, const got_t *got)
 {
     object_t object;
     if (!HAS (got, got, object)) {
+        if (self->text.file)
+            return text_export_add_values (&self->text, key, got->values);
         self->values += got->values.count;
         return got->values.count ? archive_add_values (&self->archive, key, got->values) : 0;
     }
     if (object_decode (got->object, &object) != 0)
         return -2;
-    int rc = object_live (&object) ? archive_add (&self->archive, key, &object) : 0;
+    int rc = 0;
+    if (self->text.file)
+        rc = text_export_add (&self->text, key, &object);
+    else if (object_live (&object))
+        rc = archive_add (&self->archive, key, &object);
     self->values += object_live (&object);
     object_clear (&object);
     return rc;
@@ -147,7 +160,7 @@ static command_exit_t s_take_values (export_t *self, const landing_t *landing)
     codec_clear (&got_schema, &got);
     bytes_clear (key);
     self->idle[self->idle_count++] = landing->place;
-    meter_show (&self->meter, self->archive.keys);
+    meter_show (&self->meter, s_written_keys (self));
     if (rc == 0)
         return COMMAND_DONE;
     if (rc == -2)
@@ -166,7 +179,7 @@ static bool s_names_whole (bytes_t message)
 /*  A node of an older version does not know how to answer with versions: the key is read again without. */
 static void s_read_plain (export_t *self, size_t place)
 {
-    if (!self->plain) {
+    if (!self->plain && !self->text.file) {
         meter_break (&self->meter);
         command_say ("a node is older than this program, and the export has no versions: an import "
                      "of it cannot tell old from new");
@@ -245,7 +258,10 @@ static command_exit_t s_begin (export_t *self, cw_client_t *client, FILE *file)
         command_decode (client, cw_ring (client, &reply), &reply, &rings_schema, &rings);
     if (result == COMMAND_DONE) {
         self->partitions = rings.partitions;
-        if (archive_create (&self->archive, file, rings.cluster, bytes_view (NULL, 0)) != 0) {
+        int rc = options_text_format (self->options)
+                     ? text_export_begin (&self->text, file, self->options->csv)
+                     : archive_create (&self->archive, file, rings.cluster, bytes_view (NULL, 0));
+        if (rc != 0) {
             command_say ("the export cannot be written: %s", strerror (errno));
             result = COMMAND_REFUSED;
         }
@@ -289,13 +305,14 @@ static command_exit_t s_export_to (const options_t *options, cw_client_t *client
         result = s_export (self);
         meter_break (&self->meter);
     }
-    if (result == COMMAND_DONE && archive_finish (&self->archive) != 0) {
+    if (result == COMMAND_DONE &&
+        (self->text.file ? fflush (file) : archive_finish (&self->archive)) != 0) {
         command_say ("the export cannot be written: %s", strerror (errno));
         result = COMMAND_REFUSED;
     }
     if (result == COMMAND_DONE) {
-        char *keys = print_count (self->archive.keys, "key");
-        char *values = print_count (self->values, "value");
+        char *keys = print_count (s_written_keys (self), "key");
+        char *values = print_count (self->text.file ? self->text.values : self->values, "value");
         fprintf (stderr, "exported %s with %s\n", keys, values);
         free (keys);
         free (values);
@@ -329,7 +346,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     char why[LIMIT_SENTENCE_BYTES];
     output_t output;
     uint64_t missing = 0;
-    if (strcmp (path, "-") == 0 && isatty (STDOUT_FILENO)) {
+    if (strcmp (path, "-") == 0 && isatty (STDOUT_FILENO) && !options_text_format (options)) {
         command_say ("an export is no text for a terminal; name a file, or send it on with | or >");
         return COMMAND_USAGE;
     }
@@ -337,6 +354,10 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         command_say ("%s", why);
         return COMMAND_REFUSED;
     }
+    const char *suffix = strrchr (path, '.');
+    if (!options_text_format (options) && suffix &&
+        (!strcmp (suffix, ".csv") || !strncmp (suffix, ".json", 5)))
+        command_say ("%s will be binary; --json-lines or --csv writes text", path);
     bool beside = output.path != NULL;
     command_exit_t result = s_export_to (options, client, output.file, &missing);
     if (result == COMMAND_DONE && output_keep (&output, missing ? ".part" : "", false, why) != 0) {
@@ -359,6 +380,10 @@ const command_t command_export = {
         "times --timeout. Keys that are damaged on all disks are named and left out: then the exit "
         "status is 3, and the\n"
         "others are in FILE.part.\n"
+        "\n"
+        "For other programs, without versions; FILE may be left out:\n"
+        "  --json-lines   one object a key: {\"key\":\"cart\",\"value\":\"milk\"}\n"
+        "  --csv          a header, then one row a value\n"
         "\n"
         "Example:\n"
         "  cartwheel export - | gzip > monday.export.gz\n",

@@ -21,6 +21,7 @@
 #include "meter.h"
 #include "print.h"
 #include "reunion.h"
+#include "text/text_import.h"
 
 #define CONNECTIONS 4u
 #define DEPTH 16u
@@ -248,17 +249,6 @@ static command_exit_t s_check (import_t *self, FILE *file, uint64_t *keys)
     return COMMAND_REFUSED;
 }
 
-/*  Whether the key is among those that are to be taken from the file. */
-static bool s_wanted (const options_t *options, bytes_t key)
-{
-    if (options->prefix && !key_begins (key, options->prefix))
-        return false;
-    bool wanted = options->count == 1;
-    for (size_t i = 1; i < options->count && !wanted; i++)
-        wanted = key_is (key, options->arguments[i]);
-    return wanted;
-}
-
 /*  A newer program has said something of the key that would be lost: it is left out. */
 static void s_refuse_stranger (import_t *self, const archived_t *archived)
 {
@@ -282,7 +272,7 @@ static bool s_send (import_t *self, const char **why)
         archived_t archived;
         if (archive_next (&self->archive, &archived, why) != ARCHIVE_KEY)
             return false;
-        bool wanted = s_wanted (self->options, archived.record.key);
+        bool wanted = key_is_selected (archived.record.key, self->options);
         self->found = self->found || wanted;
         if (wanted && archived.stranger.size > 0)
             s_refuse_stranger (self, &archived);
@@ -359,8 +349,11 @@ static void s_tell (const import_t *self)
     free (deleted);
 }
 
-static command_exit_t s_import_from (const options_t *options, const char *name, FILE *file)
+static command_exit_t s_import_from (const options_t *options, cw_client_t *client,
+                                     const char *name, FILE *file)
 {
+    if (options_text_format (options))
+        return text_import (options, client, name, file);
     import_t *self = memory_new (1, sizeof *self);
     self->options = options;
     self->name = name;
@@ -393,13 +386,13 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     if (result != COMMAND_DONE)
         return result;
     if (!strcmp (path, "-"))
-        return s_import_from (options, "standard input", stdin);
+        return s_import_from (options, client, "standard input", stdin);
     FILE *file = fopen (path, "r");
     if (!file) {
         command_say ("%s cannot be read: %s", path, strerror (errno));
         return COMMAND_REFUSED;
     }
-    result = s_import_from (options, path, file);
+    result = s_import_from (options, client, path, file);
     fclose (file);
     return result;
 }
@@ -422,9 +415,19 @@ const command_t command_import = {
         "from a pipe that is only seen when it comes. What fails is tried again for ten times "
         "--timeout.\n"
         "\n"
+        "JSON Lines and CSV replace the values and counts that they name. FILE may be left out.\n"
+        "  --json-lines     one object a line: {\"key\":\"cart\",\"value\":\"milk\"}. Other "
+        "members:\n"
+        "                   ttl, expires, field, count, siblings, fields; and for bytes\n"
+        "                   base64, key_base64, field_base64\n"
+        "  --csv            a header with those names, then one row a value\n"
+        "  --skip-bad       imports the good lines; without it, one bad line imports nothing\n"
+        "  --encoding NAME  of a file that is neither UTF-8 nor UTF-16, such as windows-1252\n"
+        "\n"
         "Example:\n"
         "  cartwheel import monday.export\n"
         "  cartwheel import monday.export cart\n"
+        "  cartwheel import --csv prices.csv\n"
         "  gunzip < monday.export.gz | cartwheel import -\n",
     .least = 1,
     .most = SIZE_MAX,

@@ -13,15 +13,16 @@ _cartwheel () {
     # The first word that is neither an option nor its value.
     for ((i = 1; i < ${#typed[@]} - 1; i++)); do
         case ${typed[i]} in
-        --strict | --json | --help | --version | --zipfian | --merge | --revive | --raw | --ascii | --lose-data | --check | --wait | --yes | --clean | --all | --short | --*=*) ;;
+        --strict | --json | --help | --version | --zipfian | --merge | --revive | --raw | --ascii | --lose-data | --check | --wait | --yes | --clean | --all | --short | --fields | --json-lines | --skip-bad | --*=*) ;;
         --*) ((i++)) ;;
         *) command=${typed[i]}; break ;;
         esac
     done
 
+    [[ $before != --csv || $command == bench ]] || before=--json-lines # it has no value there
     case $before in
     --csv | --svg | --certificate | --server-key | --token) mapfile -t COMPREPLY < <(compgen -f -- "$word"); return ;;
-    --strict | --json | --help | --version | --zipfian | --merge | --revive | --raw | --ascii | --lose-data | --check | --wait | --yes | --clean | --all | --short) ;;
+    --strict | --json | --help | --version | --zipfian | --merge | --revive | --raw | --ascii | --lose-data | --check | --wait | --yes | --clean | --all | --short | --fields | --json-lines | --skip-bad) ;;
     --*) return ;; # a value that only the user knows
     esac
 
@@ -43,8 +44,9 @@ _cartwheel () {
     timeline) options+=' --since'; words='member peer transfer handoff repair store log stats' ;;
     bench) options+=' --clients --depth --seconds --size --reads --keys --rate --clean --zipfian --csv --svg' ;;
     simulate) options+=' --seed --minutes --lose --cut'; [[ $word == -* ]] || { mapfile -t COMPREPLY < <(compgen -d -- "$word"); return; } ;;
-    import) options+=' --prefix --revive --merge'; [[ $word == -* ]] || { mapfile -t COMPREPLY < <(compgen -f -- "$word"); return; } ;;
-    export | backup) [[ $word == -* ]] || { mapfile -t COMPREPLY < <(compgen -f -- "$word"); return; } ;;
+    import) options+=' --prefix --revive --merge --json-lines --csv --skip-bad --encoding'; [[ $word == -* ]] || { mapfile -t COMPREPLY < <(compgen -f -- "$word"); return; } ;;
+    export) options+=' --json-lines --csv' ;&
+    backup) [[ $word == -* ]] || { mapfile -t COMPREPLY < <(compgen -f -- "$word"); return; } ;;
     esac
     [[ $word != -* ]] || words=$options
     mapfile -t COMPREPLY < <(compgen -W "$words" -- "$word")

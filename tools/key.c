@@ -125,3 +125,13 @@ cw_status_t key_count_partitions (cw_client_t *client, uint32_t *partitions)
     cw_reply_clear (&reply);
     return status;
 }
+
+bool key_is_selected (bytes_t key, const options_t *options)
+{
+    if (options->prefix && !key_begins (key, options->prefix))
+        return false;
+    bool wanted = options->count == 1;
+    for (size_t i = 1; i < options->count && !wanted; i++)
+        wanted = key_is (key, options->arguments[i]);
+    return wanted;
+}

@@ -8,6 +8,7 @@
 
 #include "client/cartwheel.h"
 #include "messages/codec.h"
+#include "options.h"
 
 /*  The key as a text that the caller frees, and the bytes of such a text, owned. */
 char *key_print (bytes_t key);
@@ -30,5 +31,7 @@ bytes_t key_read_prefix (const char *text);
 /*  Whether the key is that of the text, or begins with it, in either reading. */
 bool key_is (bytes_t key, const char *text);
 bool key_begins (bytes_t key, const char *prefix);
+/*  Whether an import takes the key: by --prefix, and by the keys after the file's name. */
+bool key_is_selected (bytes_t key, const options_t *options);
 
 #endif

@@ -128,6 +128,12 @@ static int s_take_ttl (options_t *self, const char *value)
     return -1;
 }
 
+static int s_take_encoding (options_t *self, const char *value)
+{
+    self->encoding = value;
+    return 0;
+}
+
 static int s_take_since (options_t *self, const char *value)
 {
     self->since = value;
@@ -265,6 +271,10 @@ static const option_t s_options[] = {
     FLAG ("--raw", raw, "get"),
     FLAG ("--ascii", ascii, "get or keys"),
     FLAG ("--revive", revive, "import"),
+    FLAG ("--json-lines", json_lines, "export or import"),
+    FLAG ("--csv", csv, "export or import or bench"), /* bench has its own row, with a value */
+    FLAG ("--skip-bad", skip_bad, "import"),
+    {.name = "--encoding", .valued = true, .take = s_take_encoding, .command = "import"},
     FLAG ("--lose-data", lose_data, "remove"),
     FLAG ("--check", check, "status"),
     FLAG ("--wait", wait, "status"),
@@ -302,12 +312,23 @@ static const option_t s_options[] = {
 #define OPTIONS_COUNT (sizeof s_options / sizeof s_options[0])
 _Static_assert(OPTIONS_COUNT <= 64, "options_parse keeps a bit for each");
 
-static const option_t *s_find (const char *text, size_t size)
+/*  Of two rows with one name, the second is for bench. */
+static const option_t *s_find (const char *text, size_t size, bool bench)
 {
-    for (size_t i = 0; i < OPTIONS_COUNT; i++)
+    const option_t *found = NULL;
+    for (size_t i = 0; i < OPTIONS_COUNT && (!found || bench); i++)
         if (strlen (s_options[i].name) == size && !memcmp (s_options[i].name, text, size))
-            return &s_options[i];
-    return NULL;
+            found = &s_options[i];
+    return found;
+}
+
+/*  Whether the command, which may follow its options, is bench. */
+static bool s_is_bench (const options_t *self, int argc, char *argv[])
+{
+    for (int i = 1; i < argc && !self->command; i++)
+        if (!strcmp (argv[i], "bench"))
+            return true;
+    return self->command && !strcmp (self->command, "bench");
 }
 
 /*  Takes the option at argv[*index], `--name value` or `--name=value`, moves *index to its last word, and notes its bit. */
@@ -316,7 +337,7 @@ static int s_take_option (options_t *self, int argc, char *argv[], int *index, u
     const char *word = argv[*index];
     const char *equals = strchr (word, '=');
     size_t size = equals ? (size_t) (equals - word) : strlen (word);
-    const option_t *option = s_find (word, size);
+    const option_t *option = s_find (word, size, s_is_bench (self, argc, argv));
     if (!option) {
         fprintf (
             stderr,
@@ -373,6 +394,26 @@ static int s_check_command (const options_t *self, uint64_t given)
     return 0;
 }
 
+bool options_text_format (const options_t *self)
+{
+    return self->json_lines || self->csv;
+}
+
+/*  Checks the options of export and import against each other. */
+static int s_check_format (const options_t *self)
+{
+    const char *why = NULL;
+    if (self->json_lines && self->csv)
+        why = "give either --json-lines or --csv";
+    else if (options_text_format (self) && (self->merge || self->revive))
+        why = "--merge and --revive need versions, which JSON Lines and CSV do not have";
+    else if (!options_text_format (self) && (self->skip_bad || self->encoding))
+        why = "--skip-bad and --encoding need --json-lines or --csv";
+    if (why)
+        fprintf (stderr, "cartwheel: %s\n", why);
+    return why ? -1 : 0;
+}
+
 static const bench_t s_bench = {
     .clients = 4, .depth = 16, .seconds = 10, .size = 1000, .reads = 90, .keys = 10000};
 
@@ -396,7 +437,9 @@ int options_parse (options_t *self, int argc, char *argv[])
     }
     if (self->command && !strcmp (self->command, "set")) /* as many stores call it */
         self->command = "put";
-    return s_check_command (self, given);
+    if (options_text_format (self) && self->count == 0)
+        self->arguments[self->count++] = "-";
+    return s_check_command (self, given) ? -1 : s_check_format (self);
 }
 
 int options_find_cluster (options_t *self)

@@ -49,14 +49,18 @@ typedef struct {
     bool wait;           /* status: waits for that */
     bool
         merge; /* join: also from a cluster that holds data; import: what was replaced since stays so */
-    bool all;           /* monitor: every member */
-    bool brief;         /* monitor: short lines */
-    bool yes;           /* delete: without a question */
-    bool raw;           /* get: the bytes and nothing else */
-    bool ascii;         /* get, keys: other bytes than printable ASCII as \xNN */
-    bool revive;        /* import: what was replaced or deleted since comes back */
-    bool lose_data;     /* remove: also a member whose data nobody else has */
-    const char **zones; /* each --zone, in order; the array is owned */
+    bool all;             /* monitor: every member */
+    bool brief;           /* monitor: short lines */
+    bool yes;             /* delete: without a question */
+    bool raw;             /* get: the bytes and nothing else */
+    bool ascii;           /* get, keys: other bytes than printable ASCII as \xNN */
+    bool revive;          /* import: what was replaced or deleted since comes back */
+    bool json_lines;      /* export, import: the format */
+    bool csv;             /* likewise */
+    bool skip_bad;        /* import: bad lines do not stop the good ones */
+    const char *encoding; /* import: --encoding, or NULL */
+    bool lose_data;       /* remove: also a member whose data nobody else has */
+    const char **zones;   /* each --zone, in order; the array is owned */
     size_t zones_count;
     double *weights; /* each --weight; owned */
     size_t weights_count;
@@ -87,6 +91,9 @@ int options_parse (options_t *self, int argc, char *argv[]);
  *  error. */
 int options_find_cluster (options_t *self);
 void options_clear (options_t *self);
+
+/*  Whether export or import uses JSON Lines or CSV. */
+bool options_text_format (const options_t *self);
 
 /*  The field that --field names; empty: none. */
 cw_bytes_t options_field (const options_t *self);

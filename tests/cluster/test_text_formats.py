@@ -1,0 +1,149 @@
+#!/usr/bin/python3
+"""test_text_formats.py - docs/import-export.md: JSON Lines and CSV, in and out."""
+import csv
+import datetime
+import io
+import json
+import os
+import re
+import time
+
+import harness
+from test_cli import ABSENT, DONE, REFUSED, USAGE, Ran, environment
+
+PAGE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/import-export.md")
+
+
+def json_lines(*records):
+    return "".join(json.dumps(record) + "\n" for record in records).encode()
+
+
+class TextFormats(harness.Case):
+    options = {"partitions": 2, "value": "64KB"}
+
+    def setUp(self):
+        super().setUp()
+        self.wipe()
+
+    def wipe(self):
+        for partition in range(2):
+            for key in self.client.op("keys", partition=partition)["keys"]:
+                self.delete(key, self.client.op("get", key=key, fields=True)["context"])
+
+    def run_on(self, *arguments, status=DONE, **more):
+        ran = Ran("--node", self.node.client_endpoint, "--timeout", "20000", *arguments, **more)
+        self.assertEqual(ran.status, status, ran)
+        return ran
+
+    def exported(self):
+        return [json.loads(line) for line in self.run_on("export", "--json-lines").out.splitlines()]
+
+    def test_round_trip(self):
+        records = [{"key": "text", "value": ' a,"b"\r\nü\r '}, {"key_base64": "IA==", "value": ""},
+                   {"key_base64": "/wA=", "base64": "AP8="}, {"key": "zero", "count": 0},
+                   {"key": "escape", "base64": "Gw=="},
+                   {"key": "two", "siblings": [{"value": "a"}, {"value": "b"}]},
+                   {"key": "all", "value": "", "count": -2**53, "fields": [
+                       {"field": "a", "siblings": [{"value": "1"}, {"base64": "/w=="}]},
+                       {"field_base64": "/w==", "value": "x", "count": 7}]}]
+        records += [{"key": "k%d" % number, "value": "v"} for number in range(70)]
+        self.run_on("import", "--json-lines", stdin=json_lines(*records))
+        self.expect_values(b"\xff\0", b"\0\xff")
+        self.expect_values(b"two", b"a", b"b")
+        path = os.path.join(self.node.folder, "dump")
+        for form in ("--json-lines", "--csv"):
+            self.run_on(form, "export", path)
+            self.wipe()
+            for _ in range(2):
+                self.run_on("import", form, path)
+                self.assertCountEqual(self.exported(), records)
+        with open(path, newline="", encoding="utf-8") as file:
+            values = {row["key"]: row["value"] for row in csv.DictReader(file)}
+        self.assertEqual(values["text"], records[0]["value"])
+
+    def test_replaces_only_what_it_names(self):
+        self.run_on("import", "--json-lines", stdin=json_lines(
+            {"key": "k", "value": "old", "count": 2**53, "fields": {"a": {"x": 0.1}, "b": 2}}))
+        ran = self.run_on("import", "--csv", "-", "k",
+                          stdin=b"key,field,value,count\nk,,x\nother,,y\nk,b,3\nk,,,-5\nk,,z\n")
+        self.assertIn("line 6 repeats a key", ran.err)
+        self.assertEqual(self.exported(), [
+            {"key": "k", "siblings": [{"value": "x"}, {"value": "z"}], "count": -5,
+             "fields": [{"field": "a", "value": '{"x":0.1}'}, {"field": "b", "value": "3"}]}])
+        self.run_on("import", "--csv", stdin=b"key,count\nk,%d" % 2**53)
+        self.assertEqual(self.get(b"k")["count"], 2**53)
+        self.run_on("import", "--csv", "--prefix", "x", stdin=b"key,value\nk,v", status=ABSENT)
+
+    def test_expiry(self):
+        end = int(time.time()) + 86400
+        zone = datetime.timezone(datetime.timedelta(hours=-5, minutes=-30))
+        ran = self.run_on("import", "--json-lines", stdin=json_lines(
+            {"key": "a", "value": "", "ttl": 86400}, {"key": "b", "value": "", "expires": end},
+            {"key": "c", "value": "", "expires": str(datetime.datetime.fromtimestamp(end, zone))},
+            {"key": "d", "value": "", "expires": "2020-01-01T00:00:00Z"}))
+        self.assertEqual(ran.err.splitlines()[-1], "imported 3 keys: 3 values; 1 value had expired")
+        self.run_on("import", "--csv", stdin=self.run_on("export", "--csv").out)
+        ends = [datetime.datetime.fromisoformat(record["expires"]) for record in self.exported()]
+        self.assertEqual([end <= one.timestamp() < end + 300 for one in ends], [True] * 3)
+
+    def test_the_example_of_the_page(self):
+        with open(PAGE, "rb") as file:
+            example = re.search(rb"```json\n(.*?)```", file.read(), re.S)[1]
+        self.assertIn("5 keys: 6 values, 1 count", self.run_on("import", "--json-lines", stdin=example).err)
+
+    def test_as_spreadsheets_save(self):
+        for encoding, delimiter, end, above in (
+                ("utf-8-sig", ";", "\r\n", "sep=;\r\n"), ("utf-16", "\t", "\r\n", ""),
+                ("utf-16-be", ",", "\r", "Prices\r\r"), ("cp1252", ";", "\r\n", "")):
+            value = 'a;b,"c"\t\n' + ("€" if encoding == "cp1252" else "😀x") * 9000
+            text = io.StringIO(newline="")
+            csv.writer(text, delimiter=delimiter, lineterminator=end).writerows(
+                [["Note", "VALUE", "Key", ""], ["", "", "", ""], ["n", value, encoding, ""]])
+            data = (above + text.getvalue()).encode(encoding)
+            named = ["--encoding", encoding] if encoding == "cp1252" else []
+            if named:
+                self.assertIn("--encoding", self.run_on("import", "--csv", stdin=data, status=REFUSED).err)
+            self.assertIn('"Note" is ignored', self.run_on("import", "--csv", *named, stdin=data).err)
+            self.expect_values(encoding.encode(), value.encode())
+        self.run_on("import", "--csv", stdin=b'key, value\ntyped, 5" disk')
+        self.expect_values(b"typed", b'5" disk')
+
+    def check_bad_lines(self, form, data, numbers):
+        for more, status, kept in (([], REFUSED, []), (["--skip-bad"], DONE, ["first", "last"])):
+            ran = self.run_on("import", form, *more, stdin=data, status=status)
+            self.assertEqual([int(number) for number in re.findall(r", lines? (\d+)", ran.err)], numbers)
+            self.assertCountEqual([record["key"] for record in self.exported()], kept)
+
+    def test_bad_json_lines(self):
+        bad = [{"key": ""}, {"key": "k" * 1025}, {"key": []}, {"value": None}, {"value": "v" * 65537},
+               {"value": None, "base64": "?"}, {"base64": "AA=="}, {"tll": 5}, {"ttl": 1.5},
+               {"expires": "2028-02-30T00:00:00Z"}, {"expires": "2028-01-01 00:00:00"}, {"expires": 60},
+               {"count": "1.000"}, {"count": 2**53 + 1}, {"siblings": [5]}, {"fields": [{"value": ""}]}]
+        data = json_lines(*({"key": "k", "value": "v", **one} for one in [{"key": "first"}, *bad]))
+        data += b'[]\n{"key":\n\xff\n\n{"key":"last","value":1}'
+        self.check_bad_lines("--json-lines", data, list(range(2, len(bad) + 5)))
+
+    def test_bad_rows(self):
+        data = b'key,value\nfirst,"a\nb"\nk,a,b\nk\n,v\nk,"a"b\nlast,v\nk,"open\nk,v\n'
+        self.check_bad_lines("--csv", data, [4, 5, 6, 7, 9])
+
+    def test_bad_files(self):
+        for data, words in ((b"", "no header"), (b"a,b\n", "no header"), (b"key,value,Value\n", "twice"),
+                            (b"PK\3\4", "workbook"), (self.run_on("export", "-").out, "binary export")):
+            self.assertIn(words, self.run_on("import", "--csv", stdin=data, status=REFUSED).err)
+        self.assertIn("--csv", self.run_on("import", "-", stdin=b"key,value\n", status=REFUSED).err)
+        missing = environment(TMPDIR=os.path.join(self.node.folder, "missing"))
+        self.assertIn("TMPDIR", self.run_on("import", "--csv", stdin=b"key,value\nk,v", env=missing, status=REFUSED).err)
+        self.run_on("export", "--csv", "/dev/full", status=REFUSED)
+        for options in (["--csv", "--json-lines"], ["--csv", "--merge"], ["--skip-bad"]):
+            self.run_on("import", "-", *options, status=USAGE)
+
+    def test_a_refusal_of_the_cluster_names_its_line(self):
+        data = json_lines({"key": "good", "value": "v"}, {"key": "k", "siblings": [str(n) for n in range(101)]})
+        ran = self.run_on("import", "--json-lines", stdin=data, status=REFUSED)
+        self.assertIn("line 2: too_many_siblings", ran.err)
+        self.expect_values(b"good", b"v")
+
+
+if __name__ == "__main__":
+    harness.main()

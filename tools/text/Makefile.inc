@@ -1,0 +1,13 @@
+##  Makefile.inc - JSON Lines and CSV, for export and import
+
+cartwheel_SOURCES += \
+	%D%/csv_reader.c %D%/csv_reader.h \
+	%D%/entry.c %D%/entry.h \
+	%D%/line_reader.c %D%/line_reader.h \
+	%D%/loader.c %D%/loader.h \
+	%D%/spool.c %D%/spool.h \
+	%D%/text_export.c %D%/text_export.h \
+	%D%/text_import.c %D%/text_import.h \
+	%D%/timestamp.c %D%/timestamp.h
+cartwheel_LDADD += $(CSV_LIBS)
+EXTRA_DIST += %D%/README.md

@@ -1,0 +1,28 @@
+/*  csv_reader.h - reads the rows of a CSV file as JSON objects, named by the header.
+ *
+ *  libcsv parses the cells. This module finds the header, which also gives the delimiter.
+ */
+#ifndef CARTWHEEL_TEXT_CSV_READER_H
+#define CARTWHEEL_TEXT_CSV_READER_H
+
+#include <jansson.h>
+
+#include "line_reader.h"
+
+typedef struct csv_reader csv_reader_t;
+
+typedef struct {
+    uint64_t line;     /* on which the row begins */
+    json_t *object;    /* the caller's; NULL for a bad row */
+    const char *error; /* of a bad row; constant */
+} csv_row_t;
+
+/*  Reads up to the header, and names ignored lines and columns on standard error. NULL after a
+ *  sentence there. `name` is the file's. */
+csv_reader_t *csv_reader_new (line_reader_t *lines, const char *name);
+void csv_reader_destroy (csv_reader_t **self_p);
+
+/*  The next row that is not empty. False at the end. */
+bool csv_reader_next (csv_reader_t *self, csv_row_t *row);
+
+#endif

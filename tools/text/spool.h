@@ -1,0 +1,27 @@
+/*  spool.h - keeps the entries of an import in a temporary file, and returns them key by key.
+ *
+ *  So a pipe is checked to its end before the first write, and the lines of a key may be anywhere
+ *  in the input. Memory holds only an index, of 24 bytes an entry.
+ */
+#ifndef CARTWHEEL_TEXT_SPOOL_H
+#define CARTWHEEL_TEXT_SPOOL_H
+
+#include "entry.h"
+
+typedef struct spool spool_t;
+
+/*  The file is in $TMPDIR or /tmp, and has no name. See spool_error for a failure. */
+spool_t *spool_new (void);
+void spool_destroy (spool_t **self_p);
+
+void spool_add (spool_t *self, const entry_t *entry);
+/*  Ends the adding. Returns the number of keys. */
+size_t spool_sort (spool_t *self);
+/*  Fills an empty list with the entries of the next key. Those of one field are together: values,
+ *  then counts, each in the order of the input. False at the end or an error. */
+bool spool_next (spool_t *self, entries_t *entries);
+
+/*  The errno of the first failure, after which all calls do nothing; or 0. */
+int spool_error (const spool_t *self);
+
+#endif

@@ -1,0 +1,23 @@
+/*  text_export.h - writes keys as JSON Lines or CSV, with the values that a reader would get. */
+#ifndef CARTWHEEL_TEXT_TEXT_EXPORT_H
+#define CARTWHEEL_TEXT_TEXT_EXPORT_H
+
+#include <stdio.h>
+
+#include "core/object.h"
+
+typedef struct {
+    FILE *file; /* the caller's */
+    bool csv;
+    uint64_t keys;   /* written so far */
+    uint64_t values; /* likewise; a count is one */
+} text_export_t;
+
+/*  Each function returns 0, or -1 with errno if the file cannot be written. */
+int text_export_begin (text_export_t *self, FILE *file, bool csv);
+/*  Writes nothing for a key without a live value or a count. */
+int text_export_add (text_export_t *self, bytes_t key, const object_t *object);
+/*  For a node of 0.3.0, which answers values without their state. */
+int text_export_add_values (text_export_t *self, bytes_t key, value_list_t values);
+
+#endif
