@@ -68,6 +68,7 @@ include %D%/core/Makefile.inc
 include %D%/durability/Makefile.inc
 include %D%/formats/Makefile.inc
 include %D%/fuzz/Makefile.inc
+include %D%/install/Makefile.inc
 include %D%/messages/Makefile.inc
 include %D%/sim/Makefile.inc
 include %D%/store/Makefile.inc
