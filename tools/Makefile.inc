@@ -56,6 +56,7 @@ cartwheel_SOURCES = \
 	%D%/health.c %D%/health.h \
 	%D%/interrupt.c %D%/interrupt.h \
 	%D%/key.c %D%/key.h \
+	%D%/line_editor.c %D%/line_editor.h \
 	%D%/load.c %D%/load.h \
 	%D%/margin.c %D%/margin.h \
 	%D%/meter.c %D%/meter.h \

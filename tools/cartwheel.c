@@ -105,6 +105,8 @@ static command_exit_t s_exit (cw_status_t status)
 command_exit_t command_fail (const cw_client_t *client, cw_status_t status)
 {
     command_say ("%s: %s", cw_status_name (status), cw_error (client));
+    if (status == CW_NO_NODE && strstr (cw_error (client), "at " OPTIONS_NODE " within"))
+        command_say ("`cartwheeld` starts a node there; --node HOST:PORT names another one");
     return s_exit (status);
 }
 
@@ -153,7 +155,7 @@ static void s_help_command (const command_t *command)
             s_options_help);
 }
 
-static const command_t *s_find (const char *name)
+const command_t *command_find (const char *name)
 {
     for (size_t i = 0; i < COMMANDS_COUNT; i++)
         if (!strcmp (s_commands[i]->name, name))
@@ -171,7 +173,7 @@ static const struct {
     {"read", "get"},    {"cat", "get"},        {"write", "put"},    {"store", "put"},
     {"incr", "add"},    {"decr", "add"},       {"info", "status"},  {"members", "status"},
     {"nodes", "ping"},  {"watch", "monitor"},  {"log", "timeline"}, {"dump", "export"},
-    {"load", "import"}, {"restore", "import"},
+    {"load", "import"}, {"restore", "import"}, {"exists", "get"},   {"incrby", "add"},
 };
 
 static command_exit_t s_unknown (const char *name)
@@ -179,8 +181,8 @@ static command_exit_t s_unknown (const char *name)
     const command_t *meant = NULL;
     size_t least = SIZE_MAX;
     for (size_t i = 0; i < sizeof s_elsewhere / sizeof s_elsewhere[0]; i++)
-        if (!strcmp (name, s_elsewhere[i].name))
-            meant = s_find (s_elsewhere[i].meant);
+        if (!strcasecmp (name, s_elsewhere[i].name))
+            meant = command_find (s_elsewhere[i].meant);
     for (size_t i = 0; i < COMMANDS_COUNT && (!meant || least != SIZE_MAX); i++) {
         size_t slips = config_table_slip (name, s_commands[i]->name);
         if (slips < least) {
@@ -219,10 +221,11 @@ static command_exit_t s_check (const command_t *command, const options_t *option
             command->synopsis);
         return COMMAND_USAGE;
     }
-    bool binary =
+    bool piped =
         options->count && !strcmp (options->arguments[0], "-") && !strcmp (command->name, "export");
-    if (options->json && !command->json && (command->offline || binary)) {
-        command_say ("%s prints no table, so it has no --json", command->name);
+    if (options->json && piped) {
+        command_say (
+            "the export takes standard output, so --json cannot; --json-lines exports JSON");
         return COMMAND_USAGE;
     }
     if (command->single && strchr (options->endpoints, ' ')) {
@@ -267,7 +270,7 @@ int main (int argc, char *argv[])
     command_exit_t result = COMMAND_USAGE;
     if (options_parse (&options, argc, argv) == 0) {
         s_take_help (&options);
-        const command_t *command = options.command ? s_find (options.command) : NULL;
+        const command_t *command = options.command ? command_find (options.command) : NULL;
         result = COMMAND_DONE;
         if (options.version)
             printf ("cartwheel %s\n", PACKAGE_VERSION);

@@ -40,9 +40,10 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     command_exit_t result = command_decode (client, status, &reply, &copied_schema, &copied);
     if (result == COMMAND_DONE) {
         char *size = print_bytes (copied.bytes);
-        printf ("%s are in %s on the node's machine; `cartwheeld --verify %s` there says whether "
-                "they are whole\n",
-                size, folder, folder);
+        fprintf (options->json ? stderr : stdout,
+                 "%s are in %s on the node's machine; `cartwheeld --verify %s` there says whether "
+                 "they are whole\n",
+                 size, folder, folder);
         free (size);
         codec_clear (&copied_schema, &copied);
     }

@@ -10,6 +10,7 @@
 #include "messages/certificate.h"
 #include "messages/limits.h"
 #include "output.h"
+#include "print.h"
 
 /*  Makes a file that was not there. -1 after a sentence. */
 static int s_write (const char *path, output_mode_t mode, const char *about, const char *public_key,
@@ -67,8 +68,14 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         unlink (open_path); /* ours, made a moment ago: half a pair is of no use */
         return COMMAND_REFUSED;
     }
-    printf ("%s is public: copy it to whoever is to know %s\n%s is secret: it stays with %s\n",
-            open_path, name, secret_path, name);
+    if (options->json)
+        print_json_line (json_pack ("{s:b,s:o,s:o}", "done", true, "public",
+                                    print_json_bytes (bytes_text (open_path)), "secret",
+                                    print_json_bytes (bytes_text (secret_path))),
+                         stdout, 2);
+    else
+        printf ("%s is public: copy it to whoever is to know %s\n%s is secret: it stays with %s\n",
+                open_path, name, secret_path, name);
     return COMMAND_DONE;
 }
 
@@ -85,6 +92,7 @@ const command_t command_keygen = {
         "  cartwheel keygen node1\n",
     .least = 1,
     .most = 1,
+    .json = true,
     .offline = true,
     .local = true,
     .run = s_run,

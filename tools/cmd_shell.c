@@ -1,27 +1,24 @@
 /*  cmd_shell.c - `cartwheel shell`: a command a line, without the word `cartwheel` before it.
  *
  *  Each line runs this program anew, with the options that the shell was given. So it is the same command by the same code, and
- *  Ctrl-C ends the command and not the shell. Lines are edited by libedit where configure found it.
+ *  Ctrl-C ends the command and not the shell.
  */
+#include <ctype.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
-#ifdef HAVE_LIBEDIT
-#include <editline/readline.h>
-#endif
-
 #include "command.h"
+#include "line_editor.h"
 #include "messages/memory.h"
 #include "print.h"
 
-#define PROMPT "cartwheel> "
 #define COMPLETIONS 200u /* keys that are offered */
 
 /*  Words for a program, each owned, with a NULL at their end. */
@@ -46,7 +43,7 @@ static void s_clear (words_t *self)
 }
 
 /*  How this program was called, without its command: the options hold for each line. */
-static void s_begin (words_t *self)
+static void s_begin (words_t *self, bool keep_json)
 {
     FILE *file = fopen ("/proc/self/cmdline", "r");
     char *word = NULL;
@@ -55,7 +52,7 @@ static void s_begin (words_t *self)
     while (file && getdelim (&word, &room, '\0', file) > 0) {
         bool it = !named && self->count && !strcmp (word, "shell");
         named |= it;
-        if (!it)
+        if (!it && (keep_json || strcmp (word, "--json") != 0))
             s_add (self, memory_string (word));
     }
     free (word);
@@ -66,10 +63,10 @@ static void s_begin (words_t *self)
 }
 
 /*  Adds the words of a line: blanks part them, quotes hold them together, and a backslash stands for itself, since keys have
- *  \xNN in them. -1: a quote is not closed. */
+ *  \xNN in them. The command may be in any case. -1: a quote is not closed. */
 static int s_split (words_t *self, const char *line)
 {
-    while (*(line += strspn (line, " \t\r\n"))) {
+    for (bool first = true; *(line += strspn (line, " \t\r\n")); first = false) {
         char *word = memory_new (strlen (line) + 1, 1);
         size_t size = 0;
         char quote = 0;
@@ -81,6 +78,8 @@ static int s_split (words_t *self, const char *line)
             else
                 word[size++] = *line;
         }
+        for (char *at = word; first && isalpha ((unsigned char) *at); at++)
+            *at = (char) tolower ((unsigned char) *at);
         s_add (self, word);
         if (quote)
             return -1;
@@ -103,8 +102,7 @@ static pid_t s_start (const words_t *words, int output)
     posix_spawnattr_setflags (&attributes, POSIX_SPAWN_SETSIGDEF);
     if (output >= 0) {
         posix_spawn_file_actions_adddup2 (&actions, output, STDOUT_FILENO);
-        posix_spawn_file_actions_addopen (&actions, STDERR_FILENO, "/dev/null", 1 /* O_WRONLY */,
-                                          0);
+        posix_spawn_file_actions_addopen (&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
     }
     int error =
         posix_spawn (&process, "/proc/self/exe", &actions, &attributes, words->items, environ);
@@ -127,7 +125,7 @@ static command_exit_t s_run_line (const char *line)
 {
     words_t words = {0};
     command_exit_t result = COMMAND_USAGE;
-    s_begin (&words);
+    s_begin (&words, true);
     if (s_split (&words, line) != 0)
         command_say ("a quote is not closed");
     else
@@ -138,17 +136,15 @@ static command_exit_t s_run_line (const char *line)
 
 /* ---- lines ---- */
 
-#ifdef HAVE_LIBEDIT
-
 /*  Adds what `cartwheel keys` prints for a prefix. */
 static void s_add_keys (words_t *found, const char *prefix)
 {
     words_t words = {0};
     int pipes[2];
-    if (pipe (pipes) != 0)
+    if (pipe2 (pipes, O_CLOEXEC) != 0)
         return;
-    s_begin (&words);
-    const char *const more[] = {"--timeout", "1000", "keys", "--prefix", prefix};
+    s_begin (&words, false);
+    const char *const more[] = {"keys", "--prefix", prefix};
     for (size_t i = 0; i < sizeof more / sizeof more[0]; i++)
         s_add (&words, memory_string (more[i]));
     pid_t process = s_start (&words, pipes[1]);
@@ -167,94 +163,32 @@ static void s_add_keys (words_t *found, const char *prefix)
     s_clear (&words);
 }
 
-/*  The words that may stand here, in the form that readline wants: what they have in common, then each. */
-static char **s_complete (const char *text, int start, int end)
+static char **s_complete (const char *prefix, bool first)
 {
-    (void) end;
     words_t found = {0};
-    if (start == 0)
-        for (size_t i = 0; command_name (i); i++) {
-            if (!strncmp (command_name (i), text, strlen (text)))
-                s_add (&found, memory_string (command_name (i)));
-        }
-    else
-        s_add_keys (&found, text);
-    rl_attempted_completion_over = 1; /* no names of files */
-    if (!found.count)
-        return NULL;
-    size_t common = strlen (found.items[0]);
-    for (size_t i = 1; i < found.count; i++)
-        for (size_t at = 0; at < common; at++)
-            if (found.items[i][at] != found.items[0][at])
-                common = at;
-    char **matches = memory_new (found.count + 2, sizeof *matches);
-    matches[0] = memory_text (found.items[0], common);
-    memcpy (matches + 1, found.items, found.count * sizeof *matches);
-    free (found.items);
-    return matches;
+    for (size_t i = 0; first && command_name (i); i++)
+        if (!strncasecmp (command_name (i), prefix, strlen (prefix)))
+            s_add (&found, memory_string (command_name (i)));
+    if (!first)
+        s_add_keys (&found, prefix);
+    return found.items;
 }
 
-/*  Where lines are kept; they may hold values, so it is nobody else's. NULL: nowhere. */
-static char *s_history (void)
+/*  After a blank: the command's synopsis, without the arguments that are already typed. */
+static const char *s_hint (const char *line)
 {
-    const char *home = getenv ("HOME");
-    return home && *home ? print_format ("%s/.cartwheel_history", home) : NULL;
+    words_t words = {0};
+    const command_t *command = NULL;
+    if (s_split (&words, line) == 0 && words.count > 0 && line[strlen (line) - 1] == ' ')
+        command = command_find (strcmp (words.items[0], "set") ? words.items[0] : "put");
+    const char *hint = command ? command->synopsis : "";
+    for (size_t i = 1; i < words.count; i++) {
+        const char *next = strchr (hint, ' ');
+        hint = next && isupper ((unsigned char) *hint) && *words.items[i] != '-' ? next + 1 : "";
+    }
+    s_clear (&words);
+    return hint;
 }
-
-static void s_open_lines (void)
-{
-    char *path = s_history ();
-    rl_readline_name = "cartwheel";
-    rl_attempted_completion_function = s_complete;
-    rl_completer_word_break_characters = " \t\n\"'";
-    using_history ();
-    stifle_history (1000);
-    if (path)
-        read_history (path);
-    free (path);
-}
-
-static char *s_next_line (void)
-{
-    char *line = readline (PROMPT);
-    if (line && *line)
-        add_history (line);
-    return line;
-}
-
-static void s_close_lines (void)
-{
-    char *path = s_history ();
-    mode_t mask = umask (077);
-    if (path)
-        write_history (path);
-    umask (mask);
-    free (path);
-}
-
-#else
-
-static void s_open_lines (void)
-{
-}
-
-static char *s_next_line (void)
-{
-    char *line = NULL;
-    size_t room = 0;
-    fputs (PROMPT, stdout);
-    fflush (stdout);
-    if (getline (&line, &room, stdin) > 0)
-        return line;
-    free (line);
-    return NULL;
-}
-
-static void s_close_lines (void)
-{
-}
-
-#endif
 
 /*  A line of a file or pipe. Not by stdio's buffer: a command may read the lines that follow, as `put KEY -` does. */
 static char *s_read_line (void)
@@ -280,23 +214,23 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     bool person = isatty (STDIN_FILENO) && isatty (STDOUT_FILENO);
     command_exit_t result = COMMAND_DONE;
     char *line;
+    line_editor_t *editor = NULL;
     signal (SIGINT, SIG_IGN);
     if (person) {
         puts ("One command a line: `help` lists them, `quit` or Ctrl-D ends.");
-        s_open_lines ();
+        editor = line_editor_new (s_complete, s_hint);
     }
-    while ((line = person ? s_next_line () : s_read_line ())) {
+    while ((line = person ? line_editor_read (editor) : s_read_line ())) {
         const char *word = line + strspn (line, " \t\r\n");
         size_t size = strcspn (word, " \t\r\n");
-        bool ends = size == 4 && (!strncmp (word, "quit", 4) || !strncmp (word, "exit", 4));
+        bool ends = size == 4 && (!strncasecmp (word, "quit", 4) || !strncasecmp (word, "exit", 4));
         if (size && *word != '#' && !ends)
             result = s_run_line (word);
         free (line);
         if (ends)
             break;
     }
-    if (person)
-        s_close_lines ();
+    line_editor_destroy (&editor);
     return result;
 }
 
@@ -315,6 +249,7 @@ const command_t command_shell = {
         "  cartwheel --node localhost:7101 shell\n",
     .least = 0,
     .most = 0,
+    .json = true,
     .offline = true,
     .local = true,
     .run = s_run,

@@ -3,6 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "command.h"
@@ -22,9 +24,8 @@ static void s_become (const char *name, char *const *arguments)
     free (program);
 }
 
-static command_exit_t s_run (const options_t *options, cw_client_t *client)
+static command_exit_t s_become_tour (const options_t *options)
 {
-    (void) client;
     const char **arguments = memory_new (options->count + 2, sizeof *arguments);
     arguments[0] = "tour";
     for (size_t i = 0; i < options->count; i++)
@@ -35,6 +36,26 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
                  strerror (errno));
     free (arguments);
     return COMMAND_REFUSED;
+}
+
+/*  With --json the tour is a child that writes to standard error, so the outcome stands alone. */
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    (void) client;
+    if (!options->json)
+        return s_become_tour (options);
+    int status = 0;
+    pid_t child = fork ();
+    if (child == 0) {
+        prctl (PR_SET_PDEATHSIG, SIGTERM);
+        dup2 (STDERR_FILENO, STDOUT_FILENO);
+        _exit ((int) s_become_tour (options));
+    }
+    if (child < 0 || waitpid (child, &status, 0) < 0) {
+        command_say ("the tour cannot be started: %s", strerror (errno));
+        return COMMAND_REFUSED;
+    }
+    return WIFEXITED (status) ? (command_exit_t) WEXITSTATUS (status) : COMMAND_REFUSED;
 }
 
 const command_t command_tour = {

@@ -69,6 +69,8 @@ command_exit_t command_reach (cw_client_t *client);
 void command_say (const char *format, ...) __attribute__ ((format (printf, 1, 2)));
 /*  The name of the i-th command; NULL: there are no more. */
 const char *command_name (size_t i);
+/*  The command of that name, or NULL. */
+const command_t *command_find (const char *name);
 /*  Whether a person at the terminal says yes to `question`; false where there is none. */
 bool command_agrees (const char *question);
 /*  For a reply that does not hold what its op promises. */

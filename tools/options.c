@@ -46,7 +46,7 @@ static char *s_add_schemes (char *list)
     for (const char *word = list; *word;) {
         size_t blanks = strspn (word, " "), length = strcspn (word + blanks, " ");
         const char *colon = memchr (word + blanks, ':', length);
-        bool bare = colon && colon[1] >= '0' && colon[1] <= '9';
+        bool bare = colon && (word[blanks] == '[' || (colon[1] >= '0' && colon[1] <= '9'));
         memcpy (whole + size, word, blanks);
         size += blanks;
         if (bare) {

@@ -147,7 +147,9 @@ int reunion_make (const archived_t *archived, bytes_t present, bool revive, reun
         if (s_has_value (&now, archived_field (archived, i), values->items[i].bytes))
             continue;
         uint32_t ttl;
-        result->put[i] = s_revives (archived, &now, revive) && archived_ttl (archived, i, &ttl);
+        if (!archived_ttl (archived, i, &ttl)) /* expired, or a share of a count */
+            continue;
+        result->put[i] = s_revives (archived, &now, revive);
         result->newer = result->newer || !result->put[i];
     }
     object_clear (&now);

@@ -6,11 +6,13 @@ Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that
 import json
 import os
 import re
+import select
 import shutil
 import signal
 import subprocess
 import sys
 import tempfile
+import termios
 import time
 import unittest
 
@@ -157,6 +159,43 @@ class Commands(harness.Case):
         self.assertEqual(ran.out, b"milk, bread\n")
         self.assertEqual(self.run_on("shell", stdin=("get %s\nquit\nget %s" % (key, key)).encode()).out, b"milk, bread\n")
         self.run_on("shell", status=USAGE, stdin=b"get 'x")
+
+    def test_shell_at_a_terminal(self):
+        with open(PROGRAM, "rb") as file:
+            if b"libedit.so" not in file.read():
+                self.skipTest("built without libedit")
+        master, slave = os.openpty()
+        self.addCleanup(os.close, master)
+        self.addCleanup(os.close, slave)
+        shell = start("--node", self.node.client_endpoint, "shell", stdin=slave, stdout=slave, stderr=slave,
+                      env=environment(HOME=self.node.folder, TERM="xterm", LC_ALL="C"))
+        self.addCleanup(shell.wait)
+        self.addCleanup(shell.kill)
+
+        def press(keys, pattern):
+            wait_for(lambda: not termios.tcgetattr(slave)[3] & termios.ICANON, "the editor", RUN_SECONDS)
+            os.write(master, keys.encode())
+            seen = b""
+            while not re.search(pattern.encode(), seen, re.S):
+                self.assertTrue(select.select([master], [], [], RUN_SECONDS)[0], (pattern, seen))
+                seen += os.read(master, 4096)
+
+        press("PU\t", "2mKEY .VALUE")
+        press("'süß sauer' ", "2m.VALUE")
+        press("milk\n", "\n.*cartwheel> ")
+        self.expect_values("süß sauer".encode(), b"milk")
+        press("GET sü\t\n", "milk.*cartwheel> ")
+        press("\x1b[A\n", "milk.*cartwheel> ")
+        press("p\t", "put  plan")
+        press("\x15quit\n", "quit")
+        self.assertEqual(shell.wait(RUN_SECONDS), DONE)
+        self.assertEqual(os.stat(os.path.join(self.node.folder, ".cartwheel_history")).st_mode & 0o777, 0o600)
+
+    def test_json_of_commands_without_a_table(self):
+        for words in (["backup", "json-backup"], ["keygen", "json"], ["shell"], ["tour", "--", "--help"]):
+            process = start("--node", self.node.client_endpoint, "--json", *words, cwd=self.node.folder, stdin=subprocess.PIPE)
+            out, err = process.communicate(b"set %s v\n" % self.new_key(), RUN_SECONDS)
+            self.assertIs(json.loads(out)["done"], True, err)
 
     def test_delete_by_prefix(self):
         """Nobody is there to be asked, so nothing is deleted without --yes."""

@@ -74,6 +74,10 @@ class TextFormats(harness.Case):
         self.assertEqual(self.get(b"k")["count"], 2**53)
         self.run_on("import", "--csv", "--prefix", "x", stdin=b"key,value\nk,v", status=ABSENT)
 
+    def test_a_count_of_a_binary_export_is_not_called_outdated(self):
+        self.run_on("add", "sold")
+        self.assertNotIn("newer", self.run_on("import", "-", stdin=self.run_on("export", "-").out).err)
+
     def test_expiry(self):
         end = int(time.time()) + 86400
         zone = datetime.timezone(datetime.timedelta(hours=-5, minutes=-30))

@@ -34,6 +34,8 @@ typedef struct {
     bytes_t ticket; /* for the next add; owned */
     int64_t amount; /* of the add in flight */
     bool written;
+    bool
+        verify; /* a put has removed the count, and an owner that missed it brings its share back */
 } job_t;
 
 typedef struct {
@@ -117,6 +119,12 @@ static int64_t s_amount (int64_t from, int64_t to)
 static bool s_add (loader_t *self, job_t *job, const entry_t *entry)
 {
     if (job->target.counted && job->target.count == entry->count) {
+        if (job->verify) {
+            job->verify = false;
+            s_clear_target (&job->target);
+            s_send (self, job, STEP_GET, &(request_t){0});
+            return true;
+        }
         self->counts++;
         job->written = true;
         return false;
@@ -218,6 +226,7 @@ static command_exit_t s_take (loader_t *self, job_t *job, const landing_t *landi
     if (job->step != STEP_PUT)
         return job->step == STEP_GET ? s_take_get (job, landing) : s_take_add (job, landing);
     self->values++;
+    job->verify |= job->target.counted;
     job->written = true;
     if (job->target.values++ > 0 && entry[0].line != entry[-1].line &&
         (self->siblings++ == 0 || entry->line < self->sibling_line))
