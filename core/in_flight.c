@@ -3,12 +3,10 @@
 
 #include <string.h>
 
-#include "hash.h"
-
-void in_flight_init (in_flight_t *self, uint64_t seed)
+void in_flight_init (in_flight_t *self, size_t most, uint64_t seed)
 {
     memset (self, 0, sizeof *self);
-    rate_limit_init (&self->rate_limit, IN_FLIGHT_STATES);
+    rate_limit_init (&self->rate_limit, most);
     self->request = seed;
     self->due_us = UINT64_MAX;
 }
@@ -40,8 +38,8 @@ bool in_flight_may_fetch (const in_flight_t *self, uint64_t now_us)
            rate_limit_is_free (&self->rate_limit, now_us);
 }
 
-void in_flight_send (in_flight_t *self, uint64_t owner, in_flight_state_t *shipment,
-                     uint64_t now_us, effects_t *effects)
+void in_flight_send (in_flight_t *self, uint64_t owner, in_flight_state_t *state, uint64_t now_us,
+                     effects_t *effects)
 {
     in_flight_entry_t *place;
     uint64_t request;
@@ -51,44 +49,45 @@ void in_flight_send (in_flight_t *self, uint64_t owner, in_flight_state_t *shipm
     } while (place->request != 0);
     *place = (in_flight_entry_t){.request = request,
                                  .owner = owner,
-                                 .node = shipment->node,
-                                 .hash = hash_bytes (shipment->state),
-                                 .bytes = shipment->state.size,
-                                 .counts = shipment->counts};
+                                 .node = state->node,
+                                 .hash = state->hash,
+                                 .bytes = state->state.size,
+                                 .counts = state->counts};
     rate_limit_take (&self->rate_limit, place->bytes, now_us);
     place->due_us = rate_limit_due_us (&self->rate_limit, now_us);
     if (place->due_us < self->due_us)
         self->due_us = place->due_us;
     message_t *message = message_new (MESSAGE_replicate);
     message->replicate.request = request;
-    message->replicate.slot = shipment->slot;
-    message->replicate.stamp = shipment->stamp;
-    message->replicate.key = bytes_take (&shipment->key);
-    message->replicate.state = bytes_take (&shipment->state);
-    shipment->key = shipment->state = bytes_view (NULL, 0);
-    effects_send (effects, (address_t){.node = shipment->node, .role = ROLE_REPLICA}, &message);
+    message->replicate.slot = state->slot;
+    message->replicate.hint = state->hint;
+    message->replicate.stamp = state->stamp;
+    message->replicate.key = bytes_take (&state->key);
+    message->replicate.state = bytes_take (&state->state);
+    state->key = state->state = bytes_view (NULL, 0);
+    effects_send (effects, (address_t){.node = state->node, .role = ROLE_REPLICA}, &message);
 }
 
 /*  Ends an entry, which frees its place. */
-static void s_end (in_flight_t *self, in_flight_entry_t *place, in_flight_entry_t *passage)
+static void s_end (in_flight_t *self, in_flight_entry_t *place, in_flight_entry_t *ended)
 {
-    *passage = *place;
+    *ended = *place;
     rate_limit_give_back (&self->rate_limit, place->bytes);
     place->request = 0;
 }
 
 bool in_flight_settle (in_flight_t *self, const replicate_reply_t *reply, uint64_t node,
-                       in_flight_entry_t *passage, bool *stored)
+                       in_flight_entry_t *ended, bool *stored)
 {
     in_flight_entry_t *place = &self->places[reply->request % IN_FLIGHT_PLACES];
     if (reply->request == 0 || place->request != reply->request || place->node != node)
         return false;
     *stored = reply->result == RESULT_STORED && reply->hash == place->hash;
-    s_end (self, place, passage);
+    s_end (self, place, ended);
     return true;
 }
 
-bool in_flight_expire (in_flight_t *self, uint64_t now_us, in_flight_entry_t *passage)
+bool in_flight_expire (in_flight_t *self, uint64_t now_us, in_flight_entry_t *ended)
 {
     if (self->due_us > now_us)
         return false;
@@ -104,7 +103,7 @@ bool in_flight_expire (in_flight_t *self, uint64_t now_us, in_flight_entry_t *pa
             self->due_us = place->due_us;
     }
     if (overdue != NULL)
-        s_end (self, overdue, passage);
+        s_end (self, overdue, ended);
     return overdue != NULL;
 }
 

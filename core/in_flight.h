@@ -1,5 +1,5 @@
-/*  in_flight.h - states on their way from one replica to another, for all comparisons of
- *  anti-entropy together.
+/*  in_flight.h - states on their way from one replica to another, for anti-entropy and
+ *  for the delivery of hints. Each of the two actors has one table.
  *
  *  `replicate` carries each state, and the receiver merges it. The state's entry stays here until
  *  the acknowledgement comes or is overdue. The number of a request is its place in the table, so
@@ -18,7 +18,7 @@
 /*  A state on its way. */
 typedef struct {
     uint64_t request; /* 0: a free place */
-    uint64_t owner;   /* the comparison that it belongs to */
+    uint64_t owner;   /* the caller's number of its comparison or hint */
     uint64_t node;    /* the receiver; 0: this node */
     uint64_t hash;    /* of the state */
     uint64_t due_us;
@@ -36,8 +36,9 @@ typedef struct {
     in_flight_entry_t places[IN_FLIGHT_PLACES];
 } in_flight_t;
 
-/*  `seed` is random, so an answer to a former process matches no request of this one. */
-void in_flight_init (in_flight_t *self, uint64_t seed);
+/*  `seed` is random, so an answer to a former process matches no request of this one. At most
+ *  `most` states are on their way at once, which is IN_FLIGHT_STATES or fewer. */
+void in_flight_init (in_flight_t *self, size_t most, uint64_t seed);
 
 /*  A number for a request of another kind, never 0. */
 uint64_t in_flight_request (in_flight_t *self);
@@ -53,21 +54,23 @@ bool in_flight_may_fetch (const in_flight_t *self, uint64_t now_us);
 typedef struct {
     uint64_t node; /* 0: this node */
     uint8_t slot;
+    bool hint; /* the receiver keeps it as a hint for the slot */
     stamp_t stamp;
+    uint64_t hash; /* of the state: the acknowledgement must have it */
     bool counts;
     bytes_t key; /* taken, like the state */
     bytes_t state;
 } in_flight_state_t;
 
-void in_flight_send (in_flight_t *self, uint64_t owner, in_flight_state_t *shipment,
-                     uint64_t now_us, effects_t *effects);
+void in_flight_send (in_flight_t *self, uint64_t owner, in_flight_state_t *state, uint64_t now_us,
+                     effects_t *effects);
 
 /*  Ends the entry that a replicate_reply is about. Returns false if there is none. `node` is the
  *  sender of the reply; 0: this node. */
 bool in_flight_settle (in_flight_t *self, const replicate_reply_t *reply, uint64_t node,
-                       in_flight_entry_t *passage, bool *stored);
+                       in_flight_entry_t *ended, bool *stored);
 /*  Ends an overdue entry. Returns false if there is none. */
-bool in_flight_expire (in_flight_t *self, uint64_t now_us, in_flight_entry_t *passage);
+bool in_flight_expire (in_flight_t *self, uint64_t now_us, in_flight_entry_t *ended);
 /*  When the next entry may be overdue, or a pause ends. */
 uint64_t in_flight_wake_us (const in_flight_t *self, uint64_t now_us);
 

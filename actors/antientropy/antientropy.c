@@ -63,7 +63,7 @@ static void *antientropy_create (const setup_t *setup)
     antientropy_t *self = memory_new (1, sizeof *self);
     self->settings = *setup->settings;
     self->rng = setup->rng;
-    in_flight_init (&self->in_flight, rng_next (&self->rng));
+    in_flight_init (&self->in_flight, IN_FLIGHT_STATES, rng_next (&self->rng));
     rebuild_init (&self->rebuild, self->settings.name);
     purge_init (&self->purges);
     return self;
@@ -350,19 +350,19 @@ static void s_answer (antientropy_t *self, message_t *message, uint64_t node, me
     }
 }
 
-static void s_settled (antientropy_t *self, const in_flight_entry_t *passage, bool stored)
+static void s_settled (antientropy_t *self, const in_flight_entry_t *ended, bool stored)
 {
     for (size_t i = 0; i < self->count; i++)
-        if (self->comparisons[i]->number == passage->owner)
-            comparison_settled (self->comparisons[i], stored, passage->counts);
+        if (self->comparisons[i]->number == ended->owner)
+            comparison_settled (self->comparisons[i], stored, ended->counts);
 }
 
 static void s_replicated (antientropy_t *self, const message_t *message, uint64_t node)
 {
-    in_flight_entry_t passage;
+    in_flight_entry_t ended;
     bool stored;
-    if (in_flight_settle (&self->in_flight, &message->replicate_reply, node, &passage, &stored))
-        s_settled (self, &passage, stored);
+    if (in_flight_settle (&self->in_flight, &message->replicate_reply, node, &ended, &stored))
+        s_settled (self, &ended, stored);
 }
 
 /*  What concerns purges; before there is a ring nothing was asked for. */
@@ -458,9 +458,9 @@ static void s_wake (const antientropy_t *self, uint64_t now_us, effects_t *effec
 static void s_advance (antientropy_t *self, const event_t *event, effects_t *effects)
 {
     means_t means = s_means (self, event->now_us, effects);
-    in_flight_entry_t passage;
-    while (in_flight_expire (&self->in_flight, event->now_us, &passage))
-        s_settled (self, &passage, false);
+    in_flight_entry_t ended;
+    while (in_flight_expire (&self->in_flight, event->now_us, &ended))
+        s_settled (self, &ended, false);
     if (self->root_query.peer != 0 && self->root_query.due_us <= event->now_us)
         s_end_round (self, event->now_us);
     s_pump (self, event, &means);

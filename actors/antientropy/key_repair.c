@@ -273,6 +273,7 @@ static void s_send (key_repair_t *self, means_t *means)
         size_t bytes = parcel->state.size;
         if (!in_flight_has_room (means->in_flight, self->owner, bytes, means->now_us))
             return;
+        parcel->hash = hash_bytes (parcel->state);
         in_flight_send (means->in_flight, self->owner, parcel, means->now_us, means->effects);
         means->in_flight->waiting -= bytes;
         self->parcels_next++;

@@ -1,22 +1,20 @@
 /*  handoff.c - delivers hints to the owners of their slots (Dynamo 4.6).
  *
- *  Takes    snapshot, peers (gossip here), allowance (coordinator here), hint_page_reply (the replica here),
- *           replicate_reply (replicas anywhere).
- *  Emits    hint_page, hint_drop to the replica here; replicate to a slot's owner, which may be this node, or to a
- *           fallback; seen; the `handoff` event.
+ *  Takes    snapshot, peers, allowance, hint_page_reply (this node); replicate_reply (any replica).
+ *  Emits    hint_page, hint_drop, seen; replicate to a slot's owner or to a fallback; `handoff`.
  *
- *  A walk goes through all slots that hints are held for: at start, when who is reachable or who owns what has changed,
- *  and every few seconds. It passes over owners out of reach; to others it sends page after page. The owner's stamp is
- *  captured before a page is asked for, so that no state is older than its stamp says (algorithm rule: message age). A hint
- *  is deleted only on an acknowledgement with the hash of what was sent, by the replica only while it still has that hash.
+ *  A walk visits all slots that have hints here: at start, when owners or their reachability
+ *  change, and every few seconds. It skips unreachable owners and sends pages to the others. The
+ *  owner's stamp is taken before a page is requested, so no state is older than its stamp. The
+ *  replica deletes a hint only if the acknowledgement and the stored hint have the sent hash.
  *
- *  A node that leaves waits for no owner: such hints go on to the first fallback in reach of their partition.
+ *  A leaving node waits for no owner: its hints go to the partition's first reachable fallback.
  */
 #include <stdlib.h>
 #include <string.h>
 
 #include "messages/memory.h"
-#include "core/rate_limit.h"
+#include "core/in_flight.h"
 #include "core/ring.h"
 #include "core/role.h"
 
@@ -30,18 +28,15 @@
 #define FALLBACKS_COUNT 8u     /* of a partition that are looked at */
 #define SOON_US 1000000u       /* to the next walk, after one that delivered some and left some */
 
-/*  A state on its way. */
+/*  The hint that an entry of `in_flight` carries. */
 typedef struct {
-    uint64_t request; /* 0: a free place */
-    uint64_t node;
-    uint64_t due_us;
-    size_t bytes;
-    hint_id_t id; /* owns its key */
-} delivery_t;
+    uint64_t node; /* the receiver; 0: a free place */
+    hint_id_t id;  /* owns its key */
+} sent_hint_t;
 
-/*  Who gets hints. */
+/*  The receiver of a slot's hints. */
 typedef struct {
-    uint64_t node; /* 0: nobody can now */
+    uint64_t node; /* 0: there is none */
     uint8_t slot;  /* of the owner of this one, into the slot, ... */
     bool hint;     /* ... or of a fallback, as a hint for it */
 } target_t;
@@ -65,8 +60,7 @@ typedef enum {
 typedef struct {
     settings_t settings;
     ring_t *ring;     /* NULL until gossip has sent one */
-    uint64_t view;    /* who owns what and who is reachable, in one number */
-    uint64_t request; /* the last that was used */
+    uint64_t view;    /* owners and their reachability, in one number */
     uint64_t walk_us; /* when the next walk begins */
     uint64_t rest_us; /* the pause after a walk that delivered nothing of what it sent; grows */
     uint64_t pages;   /* that this walk has asked for */
@@ -80,16 +74,16 @@ typedef struct {
     bytes_t after;          /* the last key of that slot that was fetched; owned */
     uint64_t asked;         /* request of the page that was asked for */
     uint64_t asked_due_us;  /* when it is taken for lost */
-    target_t target;        /* who gets it; */
+    target_t target;        /* its receiver, */
     stamp_t stamp;          /* and its stamp from before the page was asked for */
     hint_page_reply_t page; /* what is to be sent, */
     size_t next;            /* from here on */
     receiver_t *receivers;
     size_t receivers_count;
 
-    delivery_t deliveries[OUTSTANDING_COUNT];
-    rate_limit_t rate_limit; /* knows how many they are */
-    message_t *drops;        /* a hint_drop that gathers what was delivered; NULL: nothing */
+    in_flight_t in_flight;
+    sent_hint_t sent[OUTSTANDING_COUNT]; /* indexed by the `owner` of an entry */
+    message_t *drops; /* a hint_drop that gathers what was delivered; NULL: nothing */
 } handoff_t;
 
 /* ---- life ---- */
@@ -99,9 +93,8 @@ static void *handoff_create (const setup_t *setup)
     handoff_t *self = memory_new (1, sizeof *self);
     rng_t rng = setup->rng;
     self->settings = *setup->settings;
-    self->request = rng_next (&rng); /* an answer to a former process is none to this one */
     self->walk_us = UINT64_MAX;
-    rate_limit_init (&self->rate_limit, OUTSTANDING_COUNT);
+    in_flight_init (&self->in_flight, OUTSTANDING_COUNT, rng_next (&rng));
     return self;
 }
 
@@ -111,7 +104,7 @@ static void handoff_destroy (void **core_p)
     if (self == NULL)
         return;
     for (size_t i = 0; i < OUTSTANDING_COUNT; i++)
-        bytes_clear (&self->deliveries[i].id.key);
+        bytes_clear (&self->sent[i].id.key);
     codec_clear (&hint_page_reply_schema, &self->page);
     message_destroy (&self->drops);
     bytes_clear (&self->after);
@@ -121,13 +114,7 @@ static void handoff_destroy (void **core_p)
     *core_p = NULL;
 }
 
-/* ---- who gets what ---- */
-
-static uint64_t s_next_request (handoff_t *self)
-{
-    self->request += self->request == UINT64_MAX ? 2 : 1;
-    return self->request;
-}
+/* ---- receivers ---- */
 
 /*  The owner of the slot that the walk is at, 0 when there is none. */
 static uint64_t s_owner (const handoff_t *self)
@@ -150,7 +137,7 @@ static receiver_t *s_receiver (handoff_t *self, uint64_t node)
     return &self->receivers[self->receivers_count++];
 }
 
-/*  Whether states may be sent there now. Who was never heard of in its present life would refuse them. */
+/*  Whether states may be sent there. A node refuses states without a stamp of its process. */
 static bool s_can_receive (handoff_t *self, uint64_t node, uint64_t now_us)
 {
     uint32_t age_ms;
@@ -178,16 +165,16 @@ static uint64_t s_fallback (handoff_t *self, uint64_t now_us)
     return 0;
 }
 
-/*  Whether the slot that the walk is at is nobody's, and stays so: not enough members stay for it to become somebody's, or
- *  that waits until we have left (placement.h). */
+/*  Whether the walk's slot is vacant and stays so: too few members stay, or the slot is filled only
+ *  after this node has left (placement.h). */
 static bool s_is_forsaken (const handoff_t *self)
 {
     return s_owner (self) == 0 && ring_heard (self->ring) &&
            (s_leaves (self) || !ring_fillable (self->ring, self->partition));
 }
 
-/*  Who gets the hints of the slot that the walk is at: its owner. Where it is nobody's the owner of another one, from whom
- *  the rest get it: who may own it some day fetches it from those. */
+/*  The receiver of the slot's hints is its owner. If the slot stays vacant, it is another owner of
+ *  the partition, from which a later owner copies them. */
 static target_t s_target (handoff_t *self, uint64_t now_us)
 {
     const charter_t *charter = ring_charter (self->ring);
@@ -215,7 +202,7 @@ static void s_ask_page (handoff_t *self, walk_phase_t phase, uint64_t now_us, ef
     message_t *message = message_new (MESSAGE_hint_page);
     hint_page_t *page = &message->hint_page;
     self->pages++;
-    self->asked = page->request = s_next_request (self);
+    self->asked = page->request = in_flight_request (&self->in_flight);
     page->partition = self->partition;
     page->slot = self->slot;
     page->after = bytes_copy (self->after.data, self->after.size);
@@ -274,8 +261,8 @@ static void s_publish (const handoff_t *self, const receiver_t *receiver, uint64
     effects_publish (effects, "handoff", &handoff_event_schema, &event);
 }
 
-/*  The walk has come to its end. One that got on, but not all the way, is followed by another soon; while none gets on, the
- *  pauses grow. */
+/*  Ends the walk. If it delivered only some hints, the next one follows soon. While walks deliver
+ *  none, the pauses grow. */
 static void s_end (handoff_t *self, const event_t *event, effects_t *effects)
 {
     bool delivered = false;
@@ -305,29 +292,21 @@ static void s_end (handoff_t *self, const event_t *event, effects_t *effects)
 
 static void s_send (handoff_t *self, hint_t *hint, uint64_t now_us, effects_t *effects)
 {
-    delivery_t *delivery = self->deliveries;
-    while (delivery->request != 0)
-        delivery++;
-    message_t *message = message_new (MESSAGE_replicate);
-    replicate_t *replicate = &message->replicate;
-    replicate->request = s_next_request (self);
-    replicate->slot = self->target.slot;
-    replicate->hint = self->target.hint;
-    replicate->stamp = self->stamp;
-    replicate->key = bytes_copy (hint->id.key.data, hint->id.key.size);
-    replicate->state = bytes_take (&hint->state);
-    hint->state = bytes_view (NULL, 0);
-    *delivery = (delivery_t){.request = replicate->request,
-                             .node = self->target.node,
-                             .bytes = replicate->state.size,
-                             .id = hint->id};
-    delivery->id.key = bytes_take (&hint->id.key);
-    hint->id.key = bytes_view (NULL, 0);
-    rate_limit_take (&self->rate_limit, delivery->bytes, now_us);
-    delivery->due_us = rate_limit_due_us (&self->rate_limit, now_us);
-    address_t to = {.node = self->target.node == ring_self (self->ring) ? 0 : self->target.node,
-                    .role = ROLE_REPLICA};
-    effects_send (effects, to, &message);
+    size_t place = 0;
+    while (self->sent[place].node != 0)
+        place++;
+    const target_t *target = &self->target;
+    in_flight_state_t state = {.node = target->node == ring_self (self->ring) ? 0 : target->node,
+                               .slot = target->slot,
+                               .hint = target->hint,
+                               .stamp = self->stamp,
+                               .hash = hint->id.hash,
+                               .key = bytes_copy (hint->id.key.data, hint->id.key.size),
+                               .state = bytes_take (&hint->state)};
+    self->sent[place] = (sent_hint_t){.node = target->node, .id = hint->id};
+    self->sent[place].id.key = bytes_take (&hint->id.key);
+    hint->id.key = hint->state = bytes_view (NULL, 0);
+    in_flight_send (&self->in_flight, place, &state, now_us, effects);
 }
 
 /*  Sends of the page what there is room for; after the last of it, fetches the next. */
@@ -338,7 +317,8 @@ static void s_pump (handoff_t *self, uint64_t now_us, effects_t *effects)
     bool open = now.node != 0 && now.node == self->target.node && now.slot == self->target.slot &&
                 now.hint == self->target.hint;
     while (open && self->next < hints->count &&
-           rate_limit_has_room (&self->rate_limit, hints->items[self->next].state.size, now_us))
+           rate_limit_has_room (&self->in_flight.rate_limit, hints->items[self->next].state.size,
+                                now_us))
         s_send (self, &hints->items[self->next++], now_us, effects);
     if (open && self->next < hints->count)
         return;
@@ -351,15 +331,15 @@ static void s_pump (handoff_t *self, uint64_t now_us, effects_t *effects)
 }
 
 /*  The owner has it, or a fallback: the replica here may forget it. */
-static void s_drop (handoff_t *self, delivery_t *delivery)
+static void s_drop (handoff_t *self, sent_hint_t *sent)
 {
     if (self->drops == NULL) {
         self->drops = message_new (MESSAGE_hint_drop);
         self->drops->hint_drop.hints.items = memory_new (LIMIT_HINTS_COUNT, sizeof (hint_id_t));
     }
     hint_id_list_t *hints = &self->drops->hint_drop.hints;
-    hints->items[hints->count++] = delivery->id;
-    delivery->id.key = bytes_view (NULL, 0);
+    hints->items[hints->count++] = sent->id;
+    sent->id.key = bytes_view (NULL, 0);
 }
 
 static void s_flush_drops (handoff_t *self, effects_t *effects)
@@ -368,29 +348,26 @@ static void s_flush_drops (handoff_t *self, effects_t *effects)
         effects_send_here (effects, ROLE_REPLICA, &self->drops);
 }
 
-static void s_settle (handoff_t *self, delivery_t *delivery, bool delivered)
+static void s_settle (handoff_t *self, sent_hint_t *sent, bool delivered)
 {
-    receiver_t *receiver = s_receiver (self, delivery->node);
+    receiver_t *receiver = s_receiver (self, sent->node);
     if (delivered) {
         receiver->delivered++;
         receiver->failures -= receiver->failures > 0;
-        s_drop (self, delivery);
+        s_drop (self, sent);
     } else {
         receiver->left++;
         receiver->failures++;
     }
-    bytes_clear (&delivery->id.key);
-    rate_limit_give_back (&self->rate_limit, delivery->bytes);
-    delivery->request = 0;
+    bytes_clear (&sent->id.key);
+    sent->node = 0;
 }
 
 static void s_expire (handoff_t *self, uint64_t now_us)
 {
-    for (size_t i = 0; self->rate_limit.states > 0 && i < OUTSTANDING_COUNT; i++) {
-        delivery_t *delivery = &self->deliveries[i];
-        if (delivery->request != 0 && delivery->due_us <= now_us)
-            s_settle (self, delivery, false);
-    }
+    in_flight_entry_t ended;
+    while (in_flight_expire (&self->in_flight, now_us, &ended))
+        s_settle (self, &self->sent[ended.owner], false);
 }
 
 /* ---- messages ---- */
@@ -428,23 +405,20 @@ static void s_page_reply (handoff_t *self, const event_t *event, effects_t *effe
 
 static void s_replicated (handoff_t *self, const message_t *message)
 {
-    const replicate_reply_t *reply = &message->replicate_reply;
     uint64_t node = message->from.node;
-    if (node == 0 && self->ring != NULL)
-        node = ring_self (self->ring);
-    for (size_t i = 0; reply->request != 0 && i < OUTSTANDING_COUNT; i++) {
-        delivery_t *delivery = &self->deliveries[i];
-        if (delivery->request == reply->request && delivery->node == node)
-            s_settle (self, delivery,
-                      reply->result == RESULT_STORED && reply->hash == delivery->id.hash);
-    }
+    if (self->ring != NULL && node == ring_self (self->ring))
+        node = 0;
+    in_flight_entry_t ended;
+    bool stored;
+    if (in_flight_settle (&self->in_flight, &message->replicate_reply, node, &ended, &stored))
+        s_settle (self, &self->sent[ended.owner], stored);
 }
 
-/*  What background work may take. A walk that is paused ends with what is on its way: a page that waits grows too old for
- *  its stamp. */
+/*  Takes the limits of background work. A pause ends the walk, because a waiting page would grow
+ *  too old for its stamp. */
 static void s_allowance (handoff_t *self, const allowance_t *allowance)
 {
-    rate_limit_set (&self->rate_limit, allowance->slices);
+    rate_limit_set (&self->in_flight.rate_limit, allowance->slices);
     self->paused = allowance->hints_paused;
     if (!self->paused || self->phase == WALK_NONE)
         return;
@@ -455,8 +429,7 @@ static void s_allowance (handoff_t *self, const allowance_t *allowance)
     self->again = true;
 }
 
-/*  A number that changes when a slot gets another owner, a node comes into reach or goes, or another process of it is heard
- *  of. */
+/*  A number that changes with a slot's owner, a node's reachability, or a node's process. */
 static uint64_t s_view (const ring_t *ring, uint64_t now_us)
 {
     uint64_t view = ring_version (ring);
@@ -506,7 +479,7 @@ static void s_message (handoff_t *self, const event_t *event, effects_t *effects
 
 /* ---- the step ---- */
 
-/*  What the time asks for, and when it next will. */
+/*  Does all that is due, and sets the next tick. */
 static void s_advance (handoff_t *self, const event_t *event, effects_t *effects)
 {
     uint64_t now_us = event->now_us;
@@ -519,17 +492,16 @@ static void s_advance (handoff_t *self, const event_t *event, effects_t *effects
         s_fetch (self, now_us, effects);
     if (self->phase == WALK_SEND)
         s_pump (self, now_us, effects);
-    if (self->phase == WALK_DRAIN && self->rate_limit.states == 0)
+    if (self->phase == WALK_DRAIN && self->in_flight.rate_limit.states == 0)
         s_end (self, event, effects);
-    for (size_t i = 0; i < OUTSTANDING_COUNT; i++)
-        if (self->deliveries[i].request != 0)
-            effects_wake (effects, self->deliveries[i].due_us);
+    if (self->in_flight.rate_limit.states > 0)
+        effects_wake (effects, self->in_flight.due_us);
     if (self->phase == WALK_SEARCH || self->phase == WALK_FETCH)
         effects_wake (effects, self->asked_due_us);
     if (self->phase == WALK_NONE && !self->paused)
         effects_wake (effects, self->walk_us);
     if (self->phase == WALK_SEND)
-        effects_wake (effects, rate_limit_wake_us (&self->rate_limit, now_us));
+        effects_wake (effects, rate_limit_wake_us (&self->in_flight.rate_limit, now_us));
 }
 
 static void handoff_step (void *core, const event_t *event, effects_t *effects)
