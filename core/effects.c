@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "messages/control.h"
 #include "messages/memory.h"
 
 static void s_effect_clear (effect_t *effect)
@@ -40,10 +41,10 @@ void effects_clear (effects_t *self)
     effects_init (self);
 }
 
-/*  Takes the effect, or frees it when the list is full: to the protocols that is a lost message. */
+/*  Takes the effect. If the list is full, all but control messages are dropped. */
 static void s_append (effects_t *self, effect_t effect)
 {
-    if (self->count == LIMIT_EFFECTS_COUNT) {
+    if (self->count >= LIMIT_EFFECTS_COUNT && !control_is (effect.message)) {
         s_effect_clear (&effect);
         self->lost++;
         return;

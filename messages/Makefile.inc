@@ -9,6 +9,7 @@ libmessages_a_SOURCES = \
 	%D%/catalogue_versions.h \
 	%D%/certificate.c %D%/certificate.h \
 	%D%/codec.c %D%/codec.h \
+	%D%/control.h \
 	%D%/codec_decode.c \
 	%D%/codec_encode.c \
 	%D%/codec_parts.h \

@@ -21,7 +21,6 @@ libsimulator_a_SOURCES += \
 	%D%/scenario.c %D%/scenario.h \
 	%D%/settle.c %D%/settle.h \
 	%D%/stub_roles.c %D%/stub_roles.h \
-	%D%/toil.c %D%/toil.h \
 	%D%/trace.c %D%/trace.h \
 	%D%/transfer_faults.c %D%/transfer_faults.h \
 	%D%/trial.c %D%/trial.h \

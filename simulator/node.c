@@ -10,10 +10,10 @@
 #include "simulator/checkers/fence.h"
 #include "simulator/checkers/hints.h"
 #include "simulator/checkers/last_write_wins.h"
+#include "messages/control.h"
 #include "messages/memory.h"
 #include "network.h"
 #include "simulator/checkers/slot_acks.h"
-#include "toil.h"
 #include "simulator/checkers/ring.h"
 
 static const role_t *const s_roles[] = {&coordinator_role, &replica_role, &gossip_role,
@@ -302,11 +302,7 @@ static bool s_step (sim_t *sim, node_t *self, role_id_t role, event_t event)
         event.message && role == ROLE_REPLICA ? fences_before (sim, self, event.message) : NULL;
     if (drop)
         hints_before (sim, self, drop);
-    if (role == ROLE_REPLICA)
-        toil_before (self, event.message);
     actor->role->step (actor->core, &event, &sim->effects);
-    if (role == ROLE_REPLICA)
-        toil_after (sim, self);
     s_watch_rest (sim, self, role, &event);
     if (drop)
         hints_after (sim, self, drop);
@@ -445,7 +441,8 @@ void node_arrive (sim_t *sim, node_t *self, letter_t **letter_p)
     actor_t *actor = &self->actors[letter->role];
     if (self->up && !actor->role)
         sim->observers->stand_in (sim, self, letter);
-    else if (self->up && actor->count >= sim->plan.mailbox_count && !sim->healed)
+    else if (self->up && actor->count >= sim->plan.mailbox_count && !sim->healed &&
+             !control_is (letter->message))
         sim->score.faults[FAULT_OVERFLOW]++;
     else if (self->up) {
         if (actor->count == actor->capacity) {

@@ -80,14 +80,6 @@ typedef struct {
     message_t *enacting; /* what it was told to persist and has not confirmed */
 } testimony_t;
 
-/*  The rows that a replica was last told to persist: toil.h. */
-typedef struct {
-    uint64_t life; /* of its process */
-    uint64_t request;
-    uint64_t changes; /* of its store, before it took them */
-    bool again;       /* it had taken them before */
-} toil_t;
-
 /*  Where a node stands, as its operator means it. */
 typedef enum {
     STANDING_IN,      /* a member, or on its way to be one */
@@ -132,7 +124,6 @@ struct node {
     bool flushing;
     bool flush_again;
     uint64_t flush_sequence; /* commits that the running flush covers */
-    toil_t toil;
     testimony_t testimony;
 };
 

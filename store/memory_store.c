@@ -376,15 +376,6 @@ void memory_store_fail_flush (store_t *base)
     s_self (base)->fail_flush = true;
 }
 
-uint64_t memory_store_changes (store_t *base)
-{
-    memory_store_t *self = s_self (base);
-    pthread_mutex_lock (&self->lock);
-    uint64_t changes = self->mark + self->count;
-    pthread_mutex_unlock (&self->lock);
-    return changes;
-}
-
 void memory_store_mend (store_t *base)
 {
     s_self (base)->fail_commit = s_self (base)->fail_flush = false;

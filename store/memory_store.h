@@ -26,8 +26,6 @@ void memory_store_fail_commit (store_t *self);
 void memory_store_fail_flush (store_t *self);
 /*  They do not: the disk is whole again. */
 void memory_store_mend (store_t *self);
-/*  Records that were written or deleted since it was made. */
-uint64_t memory_store_changes (store_t *self);
 /*  A flush that takes time: when it ends, what was committed when it began is durable, and nothing that came later. */
 void memory_store_begin_flush (store_t *self);
 /*  STORE_OK or STORE_FAILED, as store_flush. */

@@ -3,6 +3,7 @@
 
 #include "messages/memory.h"
 
+/*  The survey is periodic, so the one timer that it needs anyway also repeats a lost request. */
 #define LOOK_US 2000000u   /* between two surveys of all partitions */
 #define SOON_US 100000u    /* until the next one, after the ring of a leaving node has changed */
 #define ANSWER_US 5000000u /* a request without an answer is sent again */

@@ -47,7 +47,7 @@ static void *gossip_create (const setup_t *setup)
         self->bootstrap.returns =
             hearsay_inherit (&self->bootstrap.hearsay, &self->settings, setup->former);
     self->public_key = bytes_copy (setup->public_key.data, setup->public_key.size);
-    self->wished_us = self->plan_us = UINT64_MAX;
+    self->wake_us = self->plan_us = UINT64_MAX;
     failure_detector_init (&self->detector);
     return self;
 }
@@ -64,8 +64,6 @@ static void gossip_destroy (void **core_p)
     free (self);
     *core_p = NULL;
 }
-
-/* ---- what the parts share ---- */
 
 /* ---- to the replica and back ---- */
 
@@ -292,8 +290,6 @@ static void s_beat (gossip_t *self, effects_t *effects)
     self->beat_us = self->now_us + GOSSIP_SECOND_US;
     if (self->now_us - self->late_us >= GOSSIP_SECOND_US)
         failure_detector_punctual (&self->detector);
-    if (self->phase == GOSSIP_RECALLING)
-        s_ask_recall (effects);
     farewell_beat (self, effects);
     if (gossip_cluster (self) == 0)
         return;
@@ -320,7 +316,6 @@ static void s_work (gossip_t *self, effects_t *effects)
     consent_tick (self, effects);
     if (self->phase == GOSSIP_HALTED)
         return;
-    gossip_resend (self, effects);
     assignment_make (self, effects);
     s_flush (self, effects);
     if (gossip_cluster (self) != 0 &&
@@ -334,20 +329,19 @@ static void s_work (gossip_t *self, effects_t *effects)
 
 static uint64_t s_wake (const gossip_t *self)
 {
-    const uint64_t wishes[] = {self->beat_us,
+    const uint64_t timers[] = {self->beat_us,
                                bootstrap_wake (self),
                                merger_wake (self),
                                incarnation_wake (self),
                                consent_wake (self),
-                               self->flight != NULL ? self->flight_us : UINT64_MAX,
                                self->flight == NULL ? self->plan_us : UINT64_MAX,
                                s_laden (self) ? self->calm_us : UINT64_MAX,
                                self->peers_late ? self->peers_us : UINT64_MAX,
                                failure_detector_wake (&self->detector)};
     uint64_t wake_us = UINT64_MAX;
-    for (size_t i = 0; i < sizeof wishes / sizeof *wishes; i++)
-        if (wishes[i] < wake_us)
-            wake_us = wishes[i];
+    for (size_t i = 0; i < sizeof timers / sizeof *timers; i++)
+        if (timers[i] < wake_us)
+            wake_us = timers[i];
     return wake_us;
 }
 
@@ -358,23 +352,24 @@ static void gossip_step (void *core, const event_t *event, effects_t *effects)
         return;
     self->now_us = event->now_us;
     self->wall_ms = event->wall_ms;
-    if (self->wished_us != UINT64_MAX && self->now_us > self->wished_us + LATE_US) {
-        failure_detector_late (&self->detector, self->now_us - self->wished_us, self->now_us);
+    if (self->wake_us != UINT64_MAX && self->now_us > self->wake_us + LATE_US) {
+        failure_detector_late (&self->detector, self->now_us - self->wake_us, self->now_us);
         self->late_us = self->now_us;
     }
-    if (event->kind == EVENT_START)
+    if (event->kind == EVENT_START) {
         self->started_us = self->beat_us = self->now_us;
-    else if (event->kind == EVENT_MESSAGE)
+        s_ask_recall (effects);
+    } else if (event->kind == EVENT_MESSAGE)
         s_message (self, event->message, effects);
     if (self->phase != GOSSIP_HALTED)
         s_work (self, effects);
     if (self->phase == GOSSIP_HALTED)
         return;
-    self->wished_us = s_wake (self);
-    if (self->wished_us < self->now_us)
+    self->wake_us = s_wake (self);
+    if (self->wake_us < self->now_us)
         /* otherwise work that has just become due would count as late */
-        self->wished_us = self->now_us;
-    effects_wake (effects, self->wished_us);
+        self->wake_us = self->now_us;
+    effects_wake (effects, self->wake_us);
 }
 
 const role_t gossip_role = {

@@ -8,7 +8,6 @@
 #include "messages/memory.h"
 
 #define COMPLAINT_US 10000000u /* between two lines about the same node */
-#define FLIGHT_DOUBLINGS 3u    /* of the second after which an unanswered `enact` is sent again */
 
 uint64_t gossip_cluster (const gossip_t *self)
 {
@@ -94,29 +93,12 @@ void gossip_survey (gossip_t *self, effects_t *effects)
     effects_send_here (effects, ROLE_REPLICA, &survey);
 }
 
-/*  The pause before a repeat grows, because a slow disk needs time and a copy of all rows is
- *  large. */
-static void s_send_flight (gossip_t *self, effects_t *effects)
-{
-    message_t *copy = message_copy (self->flight);
-    effects_send_here (effects, ROLE_REPLICA, &copy);
-    unsigned doublings = self->flights < FLIGHT_DOUBLINGS ? self->flights : FLIGHT_DOUBLINGS;
-    self->flight_us = self->now_us + ((uint64_t) GOSSIP_SECOND_US << doublings);
-    self->flights++;
-}
-
 void gossip_enact (gossip_t *self, message_t **enact_p, effects_t *effects)
 {
     assert (self->flight == NULL);
     self->flight = *enact_p;
     *enact_p = NULL;
     self->flight->enact.request = ++self->request;
-    self->flights = 0;
-    s_send_flight (self, effects);
-}
-
-void gossip_resend (gossip_t *self, effects_t *effects)
-{
-    if (self->flight != NULL && self->now_us >= self->flight_us)
-        s_send_flight (self, effects);
+    message_t *copy = message_copy (self->flight);
+    effects_send_here (effects, ROLE_REPLICA, &copy);
 }

@@ -122,13 +122,13 @@ struct gossip {
     gossip_phase_t phase;
     uint64_t node; /* this node's id; 0: not known yet */
     uint64_t boots;
-    uint32_t release;   /* of this program (core/release.h) */
-    uint32_t used;      /* capabilities in use, by this node's data or by the cluster */
-    bool unclean;       /* some writes of the folder's last process may be missing */
-    uint64_t beat_us;   /* when the work of each second is due */
-    uint64_t late_us;   /* when a step last came late */
-    uint64_t wished_us; /* when the last step wanted the next tick; UINT64_MAX: never */
-    uint64_t request;   /* the newest number of a request to the replica */
+    uint32_t release; /* of this program (core/release.h) */
+    uint32_t used;    /* capabilities in use, by this node's data or by the cluster */
+    bool unclean;     /* some writes of the folder's last process may be missing */
+    uint64_t beat_us; /* when the work of each second is due */
+    uint64_t late_us; /* when a step last came late */
+    uint64_t wake_us; /* when the last step wanted the next tick; UINT64_MAX: never */
+    uint64_t request; /* the newest number of a request to the replica */
 
     bootstrap_t bootstrap;
     merger_t merger;
@@ -136,8 +136,6 @@ struct gossip {
     incarnation_t incarnation;
     cluster_state_t table; /* LOOKING, SERVING, DISSOLVING */
     message_t *flight;     /* an `enact` that is not answered yet, or NULL */
-    uint64_t flight_us;    /* when to send it again */
-    unsigned flights;      /* how often it was sent */
     uint64_t calm_us;      /* when the next one may go */
     slot_list_t gifts;     /* slots that the next `enact` gives away */
     bool turns_again;      /* own slots are in doubt, should their gift fail */
@@ -223,7 +221,5 @@ void gossip_serve (gossip_t *self);
 void gossip_survey (gossip_t *self, effects_t *effects);
 /*  Sends an `enact` to the replica, and takes it. None may be in flight. */
 void gossip_enact (gossip_t *self, message_t **enact_p, effects_t *effects);
-/*  Sends the `enact` in flight again if its answer is overdue. */
-void gossip_resend (gossip_t *self, effects_t *effects);
 
 #endif

@@ -21,7 +21,6 @@
 #define OUTSTANDING_COUNT 64u         /* states on their way at most; rate_limit.h has the rest */
 #define TIRED_COUNT OUTSTANDING_COUNT /* more failures than successes: the owner is passed over */
 #define PAGE_HINTS 128u               /* in a page: no read waits long behind one */
-#define PAGE_US 2000000u              /* a page that was asked for and does not come is lost */
 #define WALK_US 5000000u       /* to the next walk: hints for those in reach come at any time */
 #define WALK_MOST_US 60000000u /* likewise, after a long one */
 #define PAGE_PAUSE_US 1000u    /* so much longer for each page that was asked for */
@@ -73,7 +72,6 @@ typedef struct {
     uint8_t slot;
     bytes_t after;          /* the last key of that slot that was fetched; owned */
     uint64_t asked;         /* request of the page that was asked for */
-    uint64_t asked_due_us;  /* when it is taken for lost */
     target_t target;        /* its receiver, */
     stamp_t stamp;          /* and its stamp from before the page was asked for */
     hint_page_reply_t page; /* what is to be sent, */
@@ -197,7 +195,7 @@ static target_t s_target (handoff_t *self, uint64_t now_us)
 
 /* ---- the walk ---- */
 
-static void s_ask_page (handoff_t *self, walk_phase_t phase, uint64_t now_us, effects_t *effects)
+static void s_ask_page (handoff_t *self, walk_phase_t phase, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_hint_page);
     hint_page_t *page = &message->hint_page;
@@ -209,7 +207,6 @@ static void s_ask_page (handoff_t *self, walk_phase_t phase, uint64_t now_us, ef
     page->limit = phase == WALK_SEARCH ? 1 : PAGE_HINTS;
     effects_send_here (effects, ROLE_REPLICA, &message);
     self->phase = phase;
-    self->asked_due_us = now_us + PAGE_US;
 }
 
 /*  Asks for the next page of the slot that the walk is at, for which there is a target. */
@@ -218,11 +215,11 @@ static void s_fetch (handoff_t *self, uint64_t now_us, effects_t *effects)
     uint32_t age_ms;
     self->target = s_target (self, now_us);
     self->stamp = ring_stamp (self->ring, self->target.node, now_us, &age_ms);
-    s_ask_page (self, WALK_FETCH, now_us, effects);
+    s_ask_page (self, WALK_FETCH, effects);
 }
 
 /*  Passes over what is left of the slot. */
-static void s_next_slot (handoff_t *self, uint64_t now_us, effects_t *effects)
+static void s_next_slot (handoff_t *self, effects_t *effects)
 {
     bytes_clear (&self->after);
     if (++self->slot == LIMIT_N) {
@@ -232,10 +229,10 @@ static void s_next_slot (handoff_t *self, uint64_t now_us, effects_t *effects)
     if (self->partition == LIMIT_PARTITIONS_COUNT)
         self->phase = WALK_DRAIN;
     else
-        s_ask_page (self, WALK_SEARCH, now_us, effects);
+        s_ask_page (self, WALK_SEARCH, effects);
 }
 
-static void s_begin (handoff_t *self, uint64_t now_us, effects_t *effects)
+static void s_begin (handoff_t *self, effects_t *effects)
 {
     self->again = false;
     self->receivers_count = 0;
@@ -243,7 +240,7 @@ static void s_begin (handoff_t *self, uint64_t now_us, effects_t *effects)
     self->partition = 0;
     self->slot = 0;
     bytes_clear (&self->after);
-    s_ask_page (self, WALK_SEARCH, now_us, effects);
+    s_ask_page (self, WALK_SEARCH, effects);
 }
 
 static void s_publish (const handoff_t *self, const receiver_t *receiver, uint64_t wall_ms,
@@ -327,7 +324,7 @@ static void s_pump (handoff_t *self, uint64_t now_us, effects_t *effects)
     if (open)
         s_fetch (self, now_us, effects);
     else
-        s_next_slot (self, now_us, effects);
+        s_next_slot (self, effects);
 }
 
 /*  The owner has it, or a fallback: the replica here may forget it. */
@@ -400,7 +397,7 @@ static void s_page_reply (handoff_t *self, const event_t *event, effects_t *effe
     if (s_target (self, event->now_us).node != 0)
         s_fetch (self, event->now_us, effects);
     else
-        s_next_slot (self, event->now_us, effects);
+        s_next_slot (self, effects);
 }
 
 static void s_replicated (handoff_t *self, const message_t *message)
@@ -485,19 +482,13 @@ static void s_advance (handoff_t *self, const event_t *event, effects_t *effects
     uint64_t now_us = event->now_us;
     s_expire (self, now_us);
     if (self->phase == WALK_NONE && self->walk_us <= now_us && !self->paused)
-        s_begin (self, now_us, effects);
-    if (self->phase == WALK_SEARCH && self->asked_due_us <= now_us)
-        s_ask_page (self, WALK_SEARCH, now_us, effects);
-    if (self->phase == WALK_FETCH && self->asked_due_us <= now_us)
-        s_fetch (self, now_us, effects);
+        s_begin (self, effects);
     if (self->phase == WALK_SEND)
         s_pump (self, now_us, effects);
     if (self->phase == WALK_DRAIN && self->in_flight.rate_limit.states == 0)
         s_end (self, event, effects);
     if (self->in_flight.rate_limit.states > 0)
         effects_wake (effects, self->in_flight.due_us);
-    if (self->phase == WALK_SEARCH || self->phase == WALK_FETCH)
-        effects_wake (effects, self->asked_due_us);
     if (self->phase == WALK_NONE && !self->paused)
         effects_wake (effects, self->walk_us);
     if (self->phase == WALK_SEND)

@@ -59,7 +59,7 @@ static int s_may_give (replica_t *self, const slot_t *row)
     if (now == NULL)
         return 0;
     if (now->version == row->version && now->owner == row->owner)
-        return 1; /* given away already, and the answer was lost */
+        return 1; /* given away already */
     if (now->owner != ring_self (self->ring) || row->version <= now->version)
         return 0;
     bool empty;
@@ -149,27 +149,11 @@ static int s_write (replica_t *self, const enact_t *enact)
     return rc;
 }
 
-/*  Whether this was carried out already. Gossip repeats a request if the disk is slow or the answer
- *  was lost. Writing the rows again would keep the disk busy. The answer waits as the first one
- *  did. */
-static bool s_enacted (replica_t *self, const message_t *message)
-{
-    const message_t *last = self->ratified;
-    uint64_t request = message->enact.request;
-    if (last == NULL || request == 0 || last->enact_reply.request != request)
-        return false;
-    message_t *again = message_copy (last);
-    commit_queue_add (&self->flushes, message->from, &again, true);
-    return true;
-}
-
 /*  Enacted rows take effect in the same step, because this node is the authority on its own
  *  slots. */
 void metadata_enact (replica_t *self, const message_t *message, effects_t *effects)
 {
     const enact_t *enact = &message->enact;
-    if (s_enacted (self, message))
-        return;
     message_t *reply = message_new (MESSAGE_enact_reply);
     reply->enact_reply.request = enact->request;
     if (enact->charter.cluster == self->dissolved)
@@ -196,8 +180,6 @@ void metadata_enact (replica_t *self, const message_t *message, effects_t *effec
         replica_halt (self, effects);
         return;
     }
-    message_destroy (&self->ratified);
-    self->ratified = message_copy (reply);
     /* Rows are on disk before they take effect on other nodes, in every durability. */
     commit_queue_add (&self->flushes, message->from, &reply, true);
 }

@@ -48,7 +48,6 @@ static void replica_destroy (void **core_p)
         return;
     ring_destroy (&self->ring);
     free (self->enacted.items);
-    message_destroy (&self->ratified);
     backlog_clear (&self->backlog);
     dual_writes_clear (&self->forwards);
     damage_clear (&self->damage);

@@ -91,7 +91,6 @@ typedef struct replica {
     uint64_t nonce;      /* of this process */
     ring_t *ring;        /* NULL until gossip has sent one */
     slot_list_t enacted; /* rows that are persisted here, and that no snapshot has shown yet */
-    message_t *ratified; /* the answer to the newest enact; NULL: there was none */
     uint64_t dissolved;  /* the cluster that this node has left behind; 0: none */
     records_t records;
     hints_t hints;

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdatomic.h>
 
+#include "messages/control.h"
 #include "messages/memory.h"
 #include "tsan.h"
 #include "host.h"
@@ -29,7 +30,7 @@ inproc_t inproc_name (const prefix_t *prefix, const char *name)
 
 #define LIGHT_SHARE 4u /* messages without values have a fourth more room than those with */
 
-/*  Bytes between an outbox and whoever takes them; lives until the outbox and its last batch are gone. */
+/*  Bytes between an outbox and its inbox. It lives until the outbox and its last batch are gone. */
 typedef struct {
     atomic_uint_fast64_t bytes;
     atomic_uint_fast64_t users;
@@ -135,8 +136,7 @@ inbox_t *inbox_new (const prefix_t *prefix, role_id_t role)
 {
     inbox_t *self = memory_new (1, sizeof *self);
     self->socket = socket_new (ZMQ_PULL);
-    /* The queue is as long as both ends' marks together; the giver's is 1. */
-    zsock_set_rcvhwm (self->socket, LIMIT_MAILBOX_FRAMES - 1);
+    zsock_set_rcvhwm (self->socket, 0); /* s_has_room bounds the queue */
     self->handle = zsock_resolve (self->socket);
     inproc_t endpoint = inproc_name (prefix, role_name (role));
     int bound = zmq_bind (self->handle, endpoint.text);
@@ -201,7 +201,7 @@ outbox_t *outbox_new (const prefix_t *prefix, role_id_t role)
     outbox_t *self = memory_new (1, sizeof *self);
     self->load = s_load_new ();
     self->socket = socket_new (ZMQ_PUSH);
-    zsock_set_sndhwm (self->socket, 1);
+    zsock_set_sndhwm (self->socket, 0);
     self->handle = zsock_resolve (self->socket);
     inproc_t endpoint = inproc_name (prefix, role_name (role));
     int connected = zmq_connect (self->handle, endpoint.text); /* also before it is bound */
@@ -223,9 +223,13 @@ void outbox_destroy (outbox_t **self_p)
     *self_p = NULL;
 }
 
-/*  Whether a message with values of so many bytes may join those that are under way; the last one may pass the bound. */
+/*  Whether a message with so many bytes of values has room. The last one may pass the bound. */
 static bool s_has_room (const outbox_t *self, uint64_t values)
 {
+    uint64_t users = atomic_load_explicit (&self->load->users, memory_order_relaxed);
+    uint64_t frames = users - 1 - (self->batch != NULL); /* without the outbox and its open batch */
+    if (frames >= LIMIT_MAILBOX_FRAMES)
+        return false;
     uint64_t bytes = atomic_load_explicit (&self->load->bytes, memory_order_relaxed);
     uint64_t most = LIMIT_MAILBOX_BYTES;
     return bytes < (values > 0 ? most : most + most / LIGHT_SHARE);
@@ -234,7 +238,7 @@ static bool s_has_room (const outbox_t *self, uint64_t values)
 size_t outbox_add (outbox_t *self, message_t **message_p)
 {
     uint64_t values = s_values_bytes (*message_p);
-    if (!s_has_room (self, values)) {
+    if (!s_has_room (self, values) && !control_is (*message_p)) {
         message_destroy (message_p);
         return 1;
     }

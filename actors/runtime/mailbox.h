@@ -1,9 +1,9 @@
 /*  mailbox.h - between two roles of a node: a batch of messages as pointers in one inproc frame.
  *
- *  A step's messages to one role go out together, once a turn, because a thread's wake costs far more than a message
- *  (0.23 us as a pointer, 20 us for a wake). Ownership goes with the frame: one that is dropped, or is in a socket
- *  that is closed, frees its messages. What is under way from one role to another is bounded in bytes as well as in
- *  frames. An inbox is a PULL socket that its role binds, an outbox a PUSH that connects.
+ *  A turn's messages to one role go out together, because waking a thread (20 us) costs far more
+ *  than a message (0.23 us). A frame owns its messages, and frees them if its socket is closed.
+ *  The queue from one role to another is bounded in bytes and in frames. Control messages
+ *  (control.h) pass both bounds. An inbox is a PULL socket that binds, an outbox a PUSH socket.
  */
 #ifndef CARTWHEEL_MAILBOX_H
 #define CARTWHEEL_MAILBOX_H
@@ -45,10 +45,10 @@ typedef struct outbox outbox_t;
 
 outbox_t *outbox_new (const prefix_t *prefix, role_id_t role);
 void outbox_destroy (outbox_t **self_p);
-/*  Takes the message into the open batch. Returns how many messages were lost: a full batch goes out first, and one that
- *  finds no room among the bytes that are under way is dropped. */
+/*  Takes the message into the open batch. If the queue is full, the message is dropped, unless it
+ *  is a control message. Returns how many messages were lost. */
 size_t outbox_add (outbox_t *self, message_t **message_p);
-/*  Sends the open batch, if there is one; never waits. Returns how many messages were lost to a full mailbox. */
+/*  Sends the open batch without waiting. Returns how many messages were lost to a closed inbox. */
 size_t outbox_flush (outbox_t *self);
 
 /*  Says a line in the log, and, through an outbox to the monitor, on the monitor stream. For threads that are no role. */

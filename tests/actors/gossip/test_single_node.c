@@ -259,32 +259,22 @@ Test (single_node, each_disagreement_halts_with_a_sentence)
     }
 }
 
-Test (single_node, what_is_not_answered_is_asked_again)
+Test (single_node, a_snapshot_is_repeated_and_a_recall_is_not)
 {
     settings_t settings = drive_settings (4, 1, 1, 1);
     drive_t drive;
     s_start (&drive, &settings, 1);
-    drive_tick (&drive, RETRY_US / 2);
-    cr_assert_eq (drive.effects.count, 0, "not before its time");
-    cr_assert_eq (drive.effects.wake_us, drive.now_us + RETRY_US / 2, "each step wishes anew");
     for (int i = 0; i < 3; i++) {
         drive_tick (&drive, RETRY_US);
-        cr_assert_eq (drive.effects.count, 1);
-        cr_assert_eq (drive_sent_count (&drive, MESSAGE_recall), 1);
+        cr_assert_eq (drive.effects.count, 0);
     }
     drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_recall_reply));
-    message_t *first = s_enacted (&drive);
-    drive_tick (&drive, RETRY_US);
-    message_t *second = s_enacted (&drive);
-    cr_assert (codec_equal (&enact_schema, &first->enact, &second->enact));
-    s_persisted (&drive, first->enact.request);
+    message_t *enact = s_enacted (&drive);
+    s_persisted (&drive, enact->enact.request);
     s_told (&drive, s_all ());
-    s_persisted (&drive, first->enact.request);
-    cr_assert_eq (drive.effects.count, 0, "the answer to the second try");
     drive_tick (&drive, RETRY_US);
     s_told (&drive, s_all ());
-    message_destroy (&first);
-    message_destroy (&second);
+    message_destroy (&enact);
     drive_close (&drive);
 }
 
@@ -374,24 +364,17 @@ Test (single_node, wishes_that_do_not_fit_are_told_why)
     drive_close (&drive);
 }
 
-Test (single_node, rows_that_are_not_answered_are_sent_again_more_and_more_rarely)
+Test (single_node, rows_are_sent_once_to_a_slow_disk)
 {
     settings_t settings = drive_settings (16, 3, 2, 2);
     drive_t drive;
     s_start (&drive, &settings, 1);
     drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_recall_reply));
     message_t *enact = s_enacted (&drive);
-    uint64_t began_us = drive.now_us;
-    unsigned sent = 0;
-    while (drive.now_us < began_us + 60 * 1000 * MS) {
-        drive_tick (&drive, drive.effects.wake_us - drive.now_us);
-        for (size_t i = 0; i < drive_sent_count (&drive, MESSAGE_enact); i++, sent++)
-            cr_assert_eq (drive_sent (&drive, MESSAGE_enact, i)->message->enact.request,
-                          enact->enact.request);
-        cr_assert_eq (sent > 0, drive.now_us >= began_us + 1000 * MS,
-                      "a mailbox may have been full");
+    for (int second = 0; second < 60; second++) {
+        drive_tick (&drive, 1000 * MS);
+        cr_assert_eq (drive_sent_count (&drive, MESSAGE_enact), 0);
     }
-    cr_assert_lt (sent, 12, "a slow disk may need a minute");
     s_persisted (&drive, enact->enact.request);
     s_told (&drive, s_all ());
     message_destroy (&enact);

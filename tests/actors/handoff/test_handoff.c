@@ -366,19 +366,17 @@ Test (handoff, a_change_during_a_walk_begins_another_after_it)
     rig_close (&rig);
 }
 
-Test (handoff, a_page_that_got_lost_is_asked_for_again)
+Test (handoff, a_slow_page_is_requested_once)
 {
     rig_t rig;
     rig_open (&rig);
     rig_keep (&rig, 0, 1, 1, 10);
     drive_message (&rig.drive, 0, ROLE_GOSSIP, drive_snapshot (&rig.settings, 3));
     cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_hint_page), 1);
-    uint64_t lost = drive_sent (&rig.drive, MESSAGE_hint_page, 0)->message->hint_page.request;
-    drive_tick (&rig.drive, 1999 * MS);
+    message_t *request = message_copy (drive_sent (&rig.drive, MESSAGE_hint_page, 0)->message);
+    drive_tick (&rig.drive, 60000 * MS);
     cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_hint_page), 0);
-    drive_tick (&rig.drive, 1 * MS);
-    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_hint_page), 1);
-    cr_assert_neq (drive_sent (&rig.drive, MESSAGE_hint_page, 0)->message->hint_page.request, lost);
+    effects_send_here (&rig.drive.effects, ROLE_REPLICA, &request); /* it arrives at last */
     rig_react (&rig);
     rig_peers (&rig);
     rig_tick (&rig, 0);

@@ -19,7 +19,6 @@ unit_tests += %D%/unit
 	%D%/test_ledger.c \
 	%D%/test_metadata_store.c \
 	%D%/test_minter.c \
-	%D%/test_ratified.c \
 	%D%/test_recent_replies.c \
 	%D%/test_records.c \
 	%D%/test_repair_source.c \

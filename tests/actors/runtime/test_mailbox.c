@@ -2,6 +2,7 @@
 #include "toys.h"
 
 #include "actors/runtime/mailbox.h"
+#include "core/effects.h"
 
 static void s_add (outbox_t *outbox, uint64_t sequence)
 {
@@ -58,25 +59,30 @@ Test (mailbox, what_was_sent_outlives_the_sender)
     inbox_destroy (&inbox);
 }
 
-Test (mailbox, a_full_one_loses_and_counts_without_waiting)
+Test (mailbox, a_full_one_drops_all_but_control_messages)
 {
     prefix_t prefix = prefix_new ();
     inbox_t *inbox = inbox_new (&prefix, ROLE_REPLICA);
     outbox_t *outbox = outbox_new (&prefix, ROLE_REPLICA);
-    size_t sent = 0;
-    size_t lost = 0;
-    for (size_t i = 0; i < LIMIT_MAILBOX_FRAMES + 100; i++) {
+    for (size_t i = 0; i < LIMIT_MAILBOX_FRAMES; i++) {
         s_add (outbox, i);
         s_add (outbox, i);
-        size_t now = outbox_flush (outbox);
-        lost += now;
-        sent += now == 0;
+        cr_assert_eq (outbox_flush (outbox), 0);
     }
-    cr_assert_eq (sent, LIMIT_MAILBOX_FRAMES);
-    cr_assert_eq (lost, 2 * 100);
+    for (size_t i = 0; i < 100; i++) {
+        message_t *control = message_new (MESSAGE_enact), *other = toys_sync (i);
+        cr_assert_eq (outbox_add (outbox, &control), 0);
+        cr_assert_eq (outbox_add (outbox, &other), 1);
+        cr_assert_eq (outbox_flush (outbox), 0);
+    }
     for (size_t i = 0; i < LIMIT_MAILBOX_FRAMES; i++) {
         s_expect (inbox, i);
         s_expect (inbox, i);
+    }
+    for (size_t i = 0; i < 100; i++) {
+        message_t *control = s_next (inbox);
+        cr_assert_eq (control->type, MESSAGE_enact);
+        message_destroy (&control);
     }
     cr_assert_null (s_next (inbox));
     /* With room again, it takes again. */
@@ -84,6 +90,22 @@ Test (mailbox, a_full_one_loses_and_counts_without_waiting)
     AWAIT (outbox_flush (outbox) == 0);
     outbox_destroy (&outbox);
     inbox_destroy (&inbox);
+}
+
+Test (mailbox, a_full_list_of_effects_keeps_control_messages_too)
+{
+    effects_t effects;
+    effects_init (&effects);
+    for (size_t i = 0; i < LIMIT_EFFECTS_COUNT; i++) {
+        bytes_t none = bytes_view (NULL, 0);
+        effects_reply (&effects, none, &none, &none);
+    }
+    message_t *control = message_new (MESSAGE_enact_reply), *other = toys_sync (1);
+    effects_send_here (&effects, ROLE_GOSSIP, &control);
+    effects_send_here (&effects, ROLE_SYNCER, &other);
+    cr_assert_eq (effects.lost, 1);
+    cr_assert_eq (effects.items[effects.count - 1].message->type, MESSAGE_enact_reply);
+    effects_clear (&effects);
 }
 
 static message_t *s_large (void)
