@@ -10,6 +10,7 @@ libsimulator_a_SOURCES += \
 	%D%/feud.c %D%/feud.h \
 	%D%/history.c %D%/history.h \
 	%D%/island.c %D%/island.h \
+	%D%/names.c %D%/names.h \
 	%D%/namesakes.c %D%/namesakes.h \
 	%D%/network.c %D%/network.h \
 	%D%/node.c %D%/node.h \

@@ -4,6 +4,7 @@
 #include "core/ring.h"
 #include "simulator/checkers/lost_disks.h"
 #include "store/record.h"
+#include "simulator/checkers/stock.h"
 
 typedef struct {
     rng_t *rng;
@@ -29,7 +30,7 @@ static bool s_choose (void *argument, bytes_t key, bytes_t value)
 
 void disk_damage_strike (sim_t *sim, node_t *self)
 {
-    if (!sim->witness.founded || losses_damaged (sim) > 0 ||
+    if (!sim->witness.founded || stock_damaged (sim) > 0 ||
         (!sim->plan.reckless && !losses_whole (sim)))
         return;
     choice_t choice = {.rng = &sim->rng_faults, .store = self->store, .database = STORE_HINTS};
@@ -43,7 +44,7 @@ void disk_damage_strike (sim_t *sim, node_t *self)
     const store_database_t database = choice.database;
     size_t prefix = database == STORE_DATA ? RECORD_KEY_PREFIX_BYTES : RECORD_HINT_PREFIX_BYTES;
     if (choice.key.size > 0) {
-        stock_t *before = losses_take_stock (sim, self);
+        stock_t *before = stock_new (sim, self);
         size_t place =
             memory_store_damage (self->store, database, choice.key, rng_next (&sim->rng_faults));
         trace_say (&sim->trace, sim->now_us, "node%zu: byte %zu of its %s of %.*s is changed",
@@ -115,7 +116,7 @@ void disk_damage_watch (sim_t *sim, const node_t *self)
 void disk_damage_cut (sim_t *sim, node_t *self)
 {
     bool partial = self->settings.durability != DURABILITY_BATCH && sim->witness.founded;
-    stock_t *before = partial ? losses_take_stock (sim, self) : NULL;
+    stock_t *before = partial ? stock_new (sim, self) : NULL;
     memory_store_cut (self->store);
     if (!partial)
         return;

@@ -12,6 +12,7 @@
 #include "simulator/checkers/lost_disks.h"
 #include "node.h"
 #include "simulator/checkers/ring.h"
+#include "simulator/checkers/stock.h"
 
 #define CLONE_US 30000000u      /* for longer than it takes a second process to hear of the first */
 #define ALONE_LEAST_US 1000000u /* some hear of the others while they ask, at 3 s */
@@ -100,7 +101,7 @@ bool disks_may_lose (const sim_t *sim, const node_t *node)
 
 static void s_empty (sim_t *sim, node_t *self, unsigned how)
 {
-    stock_t *before = losses_take_stock (sim, self);
+    stock_t *before = stock_new (sim, self);
     memory_store_wipe (self->store);
     losses_count (sim, self, &before, how);
     witness_forget (sim, self);
@@ -267,7 +268,7 @@ static void s_strike_restore (sim_t *sim, node_t *self)
     if (self->unclean || !disks_may_lose (sim, self) || !s_is_known (sim, self))
         return;
     node_kill (sim, self, FAULT_RESTORE);
-    stock_t *before = losses_take_stock (sim, self);
+    stock_t *before = stock_new (sim, self);
     memory_store_restore (self->store, self->copy);
     store_destroy (&self->copy);
     trace_say (&sim->trace, sim->now_us, "node%zu: its folder is the copy%s", self->index + 1,

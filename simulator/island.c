@@ -4,8 +4,8 @@
 #include <stdio.h>
 
 #include "simulator/checkers/membership.h"
-#include "random_clients.h"
 #include "actors/replica/records.h"
+#include "names.h"
 
 #define WRITES_MOST 12u
 
@@ -26,7 +26,7 @@ static void s_write (sim_t *sim, records_t *holdings, uint32_t key)
     const object_t object = {.context = {.vv = {.items = &dot, .count = 1}},
                              .siblings = {.items = &sibling, .count = 1}};
     const stored_t nothing = {0};
-    place_t place = place_of (sim->plan.settings.partitions, client_key (key, name, sizeof name));
+    place_t place = place_of (sim->plan.settings.partitions, names_key (key, name, sizeof name));
     if (records_save (holdings, place, &object, &nothing, 0, NULL) != STORE_OK)
         sim_fail (sim, "contract", "a record cannot be written");
 }

@@ -5,7 +5,6 @@
 #include "random_clients.h"
 #include "actors/replica/metadata_store.h"
 #include "core/ring.h"
-#include "simulator/checkers/slot_rows.h"
 #include "disk_faults.h"
 #include "faults.h"
 #include "feud.h"
@@ -14,6 +13,7 @@
 #include "node.h"
 #include "rivals.h"
 #include "simulator/checkers/ring.h"
+#include "simulator/checkers/slot_table.h"
 
 #define AGAIN_US 2000000u   /* until it wishes again */
 #define PARTED_US 10000000u /* for so long the nodes are on two sides, at most */
@@ -302,7 +302,7 @@ static void s_check_left (sim_t *sim, const node_t *node)
     store_scan (node->store, STORE_HINTS, (bytes_t){0}, (bytes_t){0}, 0, s_any, &any);
     if (any)
         sim_fail (sim, "left", "node%zu says that it has left, and holds records", node->index + 1);
-    for (size_t place = 0; place < deeds_places (sim); place++)
+    for (size_t place = 0; place < slot_table_places (sim); place++)
         if (sim->witness.now[place].owner == sim->witness.nodes[node->index])
             sim_fail (
                 sim, "left", "node%zu says that it has left, and owns slot %u of partition %u",
@@ -311,7 +311,7 @@ static void s_check_left (sim_t *sim, const node_t *node)
 
 void operator_learn (sim_t *sim, const member_t *member)
 {
-    node_t *node = sim->witness.founded ? deeds_node (sim, member->node) : NULL;
+    node_t *node = sim->witness.founded ? slot_table_node (sim, member->node) : NULL;
     if (!node)
         return;
     if (member->state == MEMBER_REMOVED && node->standing == STANDING_DEAD)

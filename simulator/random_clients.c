@@ -14,6 +14,7 @@
 #include "simulator/checkers/read_quorum.h"
 #include "simulator/checkers/stores.h"
 #include "trial_clients.h"
+#include "names.h"
 
 #define LONG_TTL_S 100000u /* no run takes so long */
 
@@ -32,27 +33,6 @@ typedef enum {
 static const status_t s_expected[] = {STATUS_OK,          STATUS_BAD_CONTEXT, STATUS_BAD_CONTEXT,
                                       STATUS_BAD_REQUEST, STATUS_TOO_LARGE,   STATUS_BAD_REQUEST,
                                       STATUS_BAD_REQUEST};
-
-bytes_t client_key (uint32_t key, char *text, size_t size)
-{
-    snprintf (text, size, "key-%u", key);
-    return bytes_text (text);
-}
-
-bytes_t client_field (uint8_t field)
-{
-    static const char *const names[CLIENT_FIELDS] = {"", "milk", "eggs", "tea"};
-    return bytes_text (names[field]);
-}
-
-uint32_t client_number (const sim_t *sim, bytes_t name)
-{
-    char text[32];
-    for (uint32_t key = 0; key < sim->plan.keys_count; key++)
-        if (bytes_equal (name, client_key (key, text, sizeof text)))
-            return key;
-    return UINT32_MAX;
-}
 
 static void s_number (uint8_t *data, uint64_t number)
 {
@@ -93,7 +73,7 @@ static void s_describe_write (const sim_t *sim, const wish_t *wish, const node_t
     if (change->ttl_s > 0)
         GIVE (request, request, ttl, change->ttl_s);
     if (change->field > 0)
-        GIVE (request, request, field, client_field (change->field));
+        GIVE (request, request, field, names_field (change->field));
     if (change->context.size > 0)
         GIVE (request, request, context, bytes_view (change->context.data, change->context.size));
     if (change->has_put_id)
@@ -119,7 +99,7 @@ static void s_describe (const sim_t *sim, const wish_t *wish, const node_t *node
     bool data =
         wish->op == OP_GET || wish->op == OP_PUT || wish->op == OP_DELETE || wish->op == OP_ADD;
     if (data || wish->op == OP_INSPECT)
-        GIVE (request, request, key, client_key (wish->key, key, size));
+        GIVE (request, request, key, names_key (wish->key, key, size));
     if (wish->op == OP_PUT || wish->op == OP_DELETE)
         s_describe_write (sim, wish, node, request);
     if (wish->op == OP_ADD)
@@ -127,7 +107,7 @@ static void s_describe (const sim_t *sim, const wish_t *wish, const node_t *node
     if (wish->fields)
         GIVE (request, request, fields, true);
     if (wish->field > 0)
-        GIVE (request, request, field, client_field (wish->field));
+        GIVE (request, request, field, names_field (wish->field));
     if (wish->r > 0)
         GIVE (request, request, r, wish->r);
     if (data && wish->strict)
@@ -331,7 +311,7 @@ static uint32_t s_new_change (sim_t *sim, uint32_t client, uint32_t key, bool re
     if (!remove && sim->plan.expires && rng_below (&self->rng, 3) > 0)
         change->ttl_s = rng_below (&self->rng, 4) > 0 ? (uint32_t) plan_between (&self->rng, 1, 20)
                                                       : LONG_TTL_S;
-    uint8_t field = sim->plan.fields ? (uint8_t) rng_below (&self->rng, CLIENT_FIELDS) : 0;
+    uint8_t field = sim->plan.fields ? (uint8_t) rng_below (&self->rng, NAMES_FIELDS) : 0;
     if (field > 0 || (sim->plan.fields && !remove))
         history_narrow (&sim->history, index, field);
     return index;
@@ -375,7 +355,7 @@ static wish_t s_wish (sim_t *sim, uint32_t client)
         wish.floor = rng_below (&self->rng, 3) == 0 || sim->plan.expires ? basis : NULL;
         wish.fields = sim->plan.fields && rng_below (&self->rng, 2);
         if (sim->plan.fields && !wish.fields)
-            wish.field = (uint8_t) rng_below (&self->rng, CLIENT_FIELDS);
+            wish.field = (uint8_t) rng_below (&self->rng, NAMES_FIELDS);
     } else {
         wish.op = others[rng_below (&self->rng, sizeof others / sizeof others[0])];
         wish.partition = (uint32_t) rng_below (&self->rng, sim->plan.settings.partitions);

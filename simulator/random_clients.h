@@ -58,12 +58,4 @@ void client_answer (sim_t *sim, const node_t *node, bytes_t connection, bytes_t 
 /*  It must have been answered by now. */
 void client_deadline (sim_t *sim, uint32_t attempt);
 
-/*  The name of a field: of each number below CLIENT_FIELDS. That of 0 is empty. */
-#define CLIENT_FIELDS 4u
-bytes_t client_field (uint8_t field);
-/*  The name of a key. */
-bytes_t client_key (uint32_t key, char *text, size_t size);
-/*  The number of a key by its name, or UINT32_MAX. */
-uint32_t client_number (const sim_t *sim, bytes_t name);
-
 #endif

@@ -2,20 +2,20 @@
 #include "rivals.h"
 
 #include "simulator/checkers/membership.h"
-#include "simulator/checkers/slot_rows.h"
 #include "random_clients.h"
 #include "disk_faults.h"
 #include "node.h"
+#include "simulator/checkers/slot_table.h"
 
 #define ROUNDS 20u /* in which one of the two has to be removed */
 
 bool rivals_begin (sim_t *sim)
 {
     rivals_t *state = &sim->operator.rivals;
-    size_t n = sim->plan.settings.n, partitions = deeds_places (sim) / n;
+    size_t n = sim->plan.settings.n, partitions = slot_table_places (sim) / n;
     const slot_t *row = &sim->witness.now[rng_below (&sim->operator.rng, partitions) * n];
     for (size_t i = 0; i < RIVALS_COUNT; i++) {
-        state->victims[i] = deeds_node (sim, row[i].owner);
+        state->victims[i] = slot_table_node (sim, row[i].owner);
         if (!state->victims[i] || !state->victims[i]->up || !census_has (state->victims[i]))
             return false;
     }

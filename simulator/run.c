@@ -90,6 +90,7 @@ static const observers_t s_observers = {
     .beat = standin_beat,
     .stand_in = standin_take,
     .operator_hears = operator_hear,
+    .member_persisted = operator_learn,
 };
 
 sim_t *sim_new (uint64_t seed, uint32_t ops, bool verbose)

@@ -284,6 +284,8 @@ typedef struct {
     void (*stand_in) (sim_t *sim, node_t *node, letter_t *letter);
     /* The operator gets an answer. */
     void (*operator_hears) (sim_t *sim, uint32_t attempt, status_t status);
+    /* A member's row is on a node's disk. */
+    void (*member_persisted) (sim_t *sim, const member_t *member);
 } observers_t;
 
 struct sim {

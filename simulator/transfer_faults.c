@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "simulator/checkers/slot_rows.h"
+#include "simulator/checkers/slot_table.h"
 
 #define EFFECTS_MOST 12u /* that are carried out before the node dies */
 
@@ -58,11 +58,11 @@ static void s_find (sim_t *sim, const node_t *self, slot_id_t id, node_t **giver
 {
     slot_t row = {.partition = id.partition, .slot = id.slot};
     *giver = *taker = NULL;
-    if (!deeds_fit (sim, &row))
+    if (!slot_table_fit (sim, &row))
         return;
-    row = self->testimony.slots[deeds_place (sim, &row)];
-    *giver = deeds_node (sim, row.owner);
-    *taker = row.pending != 0 ? deeds_node (sim, row.pending) : NULL;
+    row = self->testimony.slots[slot_table_place (sim, &row)];
+    *giver = slot_table_node (sim, row.owner);
+    *taker = row.pending != 0 ? slot_table_node (sim, row.pending) : NULL;
 }
 
 void steps_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *message)
@@ -82,7 +82,7 @@ void steps_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *mes
     for (size_t i = 0; i < sizeof s_clues / sizeof s_clues[0]; i++) {
         if (s_clues[i].role != role || strcmp (s_clues[i].message, name) != 0)
             continue;
-        node_t *other = message->from.node != 0 ? deeds_node (sim, message->from.node) : NULL;
+        node_t *other = message->from.node != 0 ? slot_table_node (sim, message->from.node) : NULL;
         s_strike (sim, s_clues[i].step, self, other);
     }
 }
@@ -91,9 +91,9 @@ void steps_written (sim_t *sim, const slot_t *former, const slot_t *now)
 {
     if (!sim->plan.on[FAULT_STEP] || former->force != now->force)
         return;
-    node_t *giver = deeds_node (sim, former->owner);
+    node_t *giver = slot_table_node (sim, former->owner);
     if (now->pending != 0 && now->pending != former->pending)
-        s_strike (sim, STEP_DUAL, giver, deeds_node (sim, now->pending));
+        s_strike (sim, STEP_DUAL, giver, slot_table_node (sim, now->pending));
     else if (former->owner != 0 && now->owner != former->owner)
-        s_strike (sim, STEP_RETIRE, giver, deeds_node (sim, now->owner));
+        s_strike (sim, STEP_RETIRE, giver, slot_table_node (sim, now->owner));
 }

@@ -11,6 +11,7 @@
 #include "simulator/checkers/lost_disks.h"
 #include "messages/memory.h"
 #include "node.h"
+#include "simulator/checkers/stock.h"
 
 #define LOOK_US 100000u
 #define WELL_MS 180000u    /* after the load, at most */
@@ -307,9 +308,9 @@ static uint64_t s_count_lost (sim_t *sim)
 {
     uint64_t *found = set_new (&sim->history), count = 0;
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
-        stock_t *stock = losses_take_stock (sim, &sim->nodes[i]);
+        stock_t *stock = stock_new (sim, &sim->nodes[i]);
         set_unite (&sim->history, found, stock->puts);
-        losses_drop_stock (&stock);
+        stock_destroy (&stock);
     }
     history_touch (&sim->history);
     for (uint32_t i = 0; i < sim->history.changes_count; i++)

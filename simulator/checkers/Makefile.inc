@@ -17,5 +17,7 @@ libsimulator_a_SOURCES += \
 	%D%/session_time.c %D%/session_time.h \
 	%D%/slot_acks.c %D%/slot_acks.h \
 	%D%/slot_rows.c %D%/slot_rows.h \
+	%D%/slot_table.c %D%/slot_table.h \
 	%D%/space.c %D%/space.h \
+	%D%/stock.c %D%/stock.h \
 	%D%/stores.c %D%/stores.h

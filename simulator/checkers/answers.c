@@ -5,13 +5,13 @@
 #include "core/hash.h"
 #include "core/object.h"
 #include "core/ring.h"
-#include "slot_rows.h"
 #include "store/record.h"
+#include "slot_table.h"
 
 /*  Whether a client's get asks, and not `inspect`, which tells slots apart. One that is over by now may have been either. */
 static bool s_is_get (sim_t *sim, const node_t *self, const message_t *message)
 {
-    const node_t *node = message->from.node != 0 ? deeds_node (sim, message->from.node) : self;
+    const node_t *node = message->from.node != 0 ? slot_table_node (sim, message->from.node) : self;
     const coordinator_t *coordinator = node ? node->actors[ROLE_COORDINATOR].core : NULL;
     for (size_t i = 0; coordinator && i < coordinator->capacity; i++)
         if (coordinator->table[i] && coordinator->table[i]->id == message->read.request)

@@ -19,6 +19,7 @@
 #include "slot_acks.h"
 #include "stores.h"
 #include "merkle.h"
+#include "simulator/names.h"
 
 #define SETTLE_US 6000000 /* longer than the longest time-out and delay together */
 #define ROUNDS 2
@@ -94,7 +95,7 @@ static bytes_t s_list_page (sim_t *sim, uint32_t partition, bytes_t after, uint3
     for (size_t i = 0; i < page.keys.count; i++)
         for (uint32_t key = 0; key < sim->plan.keys_count; key++) {
             char text[32];
-            if (bytes_equal (page.keys.items[i].bytes, client_key (key, text, sizeof text)))
+            if (bytes_equal (page.keys.items[i].bytes, names_key (key, text, sizeof text)))
                 listed[key]++;
         }
     /* A bin of up to 1024 bytes, or nil: two bytes of header, or three. */

@@ -7,6 +7,7 @@
 #include "slot_rows.h"
 #include "read_quorum.h"
 #include "store/record.h"
+#include "slot_table.h"
 
 /*  Whether the message goes by older versions than the node. */
 static bool s_is_behind (const sim_t *sim, const node_t *self, const message_t *message)
@@ -53,10 +54,10 @@ static bool s_is_anothers (const sim_t *sim, const node_t *self, const message_t
     default: return false;
     }
     row.partition = ring_partition (sim->plan.settings.partitions, hash_bytes (key));
-    if (hint || testimony->cluster == 0 || !deeds_fit (sim, &row) ||
+    if (hint || testimony->cluster == 0 || !slot_table_fit (sim, &row) ||
         (stores && message->from.role != ROLE_COORDINATOR && message->from.role != ROLE_REPLICA))
         return false;
-    return testimony->slots[deeds_place (sim, &row)].owner != testimony->node &&
+    return testimony->slots[slot_table_place (sim, &row)].owner != testimony->node &&
            !(stores && deeds_await (sim, &row, testimony->node));
 }
 

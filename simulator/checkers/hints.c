@@ -8,7 +8,7 @@
 #include "core/ring.h"
 #include "messages/memory.h"
 #include "store/record.h"
-#include "ring.h"
+#include "slot_table.h"
 
 #define LOST_US \
     10000000u /* longer than an acknowledgement is on its way that a lost disk had given */
@@ -87,7 +87,7 @@ static bool s_comes_back (sim_t *sim, const hint_id_t *id, bytes_t state)
     const slot_t *rows = &sim->witness.now[(size_t) id->partition * n];
     bool has = false;
     for (uint32_t slot = 0; slot < n && !has && rows[id->slot].phase == SLOT_REBUILD; slot++) {
-        const node_t *owner = witness_owner (sim, id->partition, slot);
+        const node_t *owner = slot_table_owner (sim, id->partition, slot);
         has = owner && slot != id->slot && rows[slot].phase == SLOT_READY &&
               s_has (sim, owner, id, state);
     }
@@ -111,7 +111,7 @@ void hints_after (sim_t *sim, const node_t *self, const hint_drop_t *drop)
     for (size_t i = 0; i < drop->hints.count; i++) {
         const hint_id_t *id = &drop->hints.items[i];
         bytes_t left = s_hint (self, id);
-        const node_t *owner = witness_owner (sim, id->partition, id->slot);
+        const node_t *owner = slot_table_owner (sim, id->partition, id->slot);
         bool lost = owner && owner->lost_us > 0 && owner->lost_us + LOST_US > sim->now_us;
         bytes_t state = sim->dropping[i];
         if (state.size > 0 && left.size == 0 && owner && !lost && !s_has (sim, owner, id, state) &&

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "membership.h"
-#include "simulator/random_clients.h"
 #include "core/hash.h"
 #include "actors/replica/metadata_store.h"
 #include "core/ring.h"
@@ -14,7 +13,9 @@
 #include "messages/memory.h"
 #include "slot_acks.h"
 #include "store/record.h"
-#include "ring.h"
+#include "simulator/names.h"
+#include "slot_table.h"
+#include "stock.h"
 
 void losses_start (sim_t *sim)
 {
@@ -28,83 +29,6 @@ void losses_clear (sim_t *sim)
     for (size_t i = 0; i < SIM_NODES; i++)
         if (sim->nodes[i].copy)
             store_destroy (&sim->nodes[i].copy);
-}
-
-/* ---- stock ---- */
-
-typedef struct {
-    sim_t *sim;
-    stock_t *stock;
-    size_t prefix;
-    size_t damaged;
-} stocktaking_t;
-
-static bool s_visit (void *argument, bytes_t key, bytes_t value)
-{
-    stocktaking_t *taking = argument;
-    stored_t record;
-    object_t object;
-    if (record_decode (value, &record, NULL) != 0 ||
-        codec_decode (&object_schema, record.object, &object, NULL) != 0) {
-        taking->damaged++;
-        return true;
-    }
-    uint32_t number = key.size <= taking->prefix
-                          ? UINT32_MAX
-                          : client_number (taking->sim, bytes_view (key.data + taking->prefix,
-                                                                    key.size - taking->prefix));
-    if (taking->stock && number != UINT32_MAX) {
-        /* A hint is another record than the owner's. */
-        taking->stock->states[number] += record.hash + taking->prefix;
-        for (size_t i = 0; i < object.siblings.count; i++) {
-            uint32_t put = history_put (&taking->sim->history, object.siblings.items[i].value);
-            if (put != NO_CHANGE)
-                set_add (taking->stock->puts, put);
-            if (put != NO_CHANGE && taking->prefix == RECORD_KEY_PREFIX_BYTES)
-                set_add (taking->stock->owned, put);
-        }
-    }
-    codec_clear (&object_schema, &object);
-    return true;
-}
-
-static size_t s_take (sim_t *sim, const node_t *node, stock_t *stock)
-{
-    stocktaking_t taking = {.sim = sim, .stock = stock, .prefix = RECORD_KEY_PREFIX_BYTES};
-    store_scan (node->store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_visit, &taking);
-    taking.prefix = RECORD_HINT_PREFIX_BYTES;
-    store_scan (node->store, STORE_HINTS, (bytes_t){0}, (bytes_t){0}, 0, s_visit, &taking);
-    return taking.damaged;
-}
-
-stock_t *losses_take_stock (sim_t *sim, const node_t *node)
-{
-    stock_t *self = memory_new (1, sizeof *self);
-    self->puts = set_new (&sim->history);
-    self->owned = set_new (&sim->history);
-    self->states = memory_new (sim->plan.keys_count, sizeof *self->states);
-    self->damaged = s_take (sim, node, self);
-    return self;
-}
-
-void losses_drop_stock (stock_t **self_p)
-{
-    stock_t *self = *self_p;
-    if (!self)
-        return;
-    free (self->puts);
-    free (self->owned);
-    free (self->states);
-    free (self);
-    *self_p = NULL;
-}
-
-size_t losses_damaged (sim_t *sim)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        count += s_take (sim, &sim->nodes[i], NULL);
-    return count;
 }
 
 /* ---- losing ---- */
@@ -134,14 +58,14 @@ static void s_ask_renewal (sim_t *sim, const node_t *node)
     recall_reply_t left = {0};
     for (uint32_t p = 0; p < sim->plan.settings.partitions; p++)
         for (uint8_t s = 0; s < n; s++)
-            if (witness_owner (sim, p, s) == node)
+            if (slot_table_owner (sim, p, s) == node)
                 sim->renewed[(size_t) p * n + s] = deeds_newest (sim, node, p, s) + 1;
     metadata_store_recall (node->store, &left);
     for (size_t i = 0; i < left.slots.count; i++) {
         const slot_t *row = &left.slots.items[i];
-        uint64_t *renewed = &sim->renewed[deeds_place (sim, row)];
-        if (witness_owner (sim, row->partition, row->slot) == node &&
-            deeds_node (sim, row->owner) == node && *renewed <= row->version)
+        uint64_t *renewed = &sim->renewed[slot_table_place (sim, row)];
+        if (slot_table_owner (sim, row->partition, row->slot) == node &&
+            slot_table_node (sim, row->owner) == node && *renewed <= row->version)
             *renewed = row->version + 1;
     }
     codec_clear (&recall_reply_schema, &left);
@@ -149,7 +73,7 @@ static void s_ask_renewal (sim_t *sim, const node_t *node)
 
 void losses_count (sim_t *sim, node_t *node, stock_t **before_p, unsigned how)
 {
-    stock_t *after = losses_take_stock (sim, node);
+    stock_t *after = stock_new (sim, node);
     history_touch (&sim->history);
     for (uint32_t i = 0; i < sim->history.changes_count; i++) {
         change_t *change = &sim->history.changes[i];
@@ -167,8 +91,8 @@ void losses_count (sim_t *sim, node_t *node, stock_t **before_p, unsigned how)
             sim->score.forfeits += change->acked_us > 0;
         }
     }
-    losses_drop_stock (&after);
-    losses_drop_stock (before_p);
+    stock_destroy (&after);
+    stock_destroy (before_p);
     node->lost_us = sim->now_us;
     node->lost = true;
     promises_lost (sim, node);
@@ -199,11 +123,11 @@ static bool s_is_equal (sim_t *sim, uint32_t key, stock_t *const *stocks)
 {
     char text[32];
     uint32_t partition = ring_partition (sim->plan.settings.partitions,
-                                         hash_bytes (client_key (key, text, sizeof text)));
+                                         hash_bytes (names_key (key, text, sizeof text)));
     const stock_t *first = NULL;
     unsigned owners = 0;
     for (uint32_t s = 0; s < sim->plan.settings.n; s++) {
-        const node_t *owner = witness_owner (sim, partition, s);
+        const node_t *owner = slot_table_owner (sim, partition, s);
         if (!owner)
             continue;
         assert (stocks[owner->index]);
@@ -223,12 +147,12 @@ void losses_settle (sim_t *sim)
     bool pending = false;
     for (uint32_t i = 0; i < sim->history.changes_count && !pending; i++)
         pending = sim->history.changes[i].lost > 0 || sim->history.changes[i].hazy;
-    if ((losses_whole (sim) && !pending) || !census_whole (sim) || losses_damaged (sim) > 0)
+    if ((losses_whole (sim) && !pending) || !census_whole (sim) || stock_damaged (sim) > 0)
         return;
     stock_t *stocks[SIM_NODES] = {0};
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         sim->nodes[i].lost = sim->nodes[i].restored = false;
-        stocks[i] = losses_take_stock (sim, &sim->nodes[i]);
+        stocks[i] = stock_new (sim, &sim->nodes[i]);
     }
     for (uint32_t key = 0; key < sim->plan.keys_count; key++) {
         bool equal = s_is_equal (sim, key, stocks);
@@ -243,5 +167,5 @@ void losses_settle (sim_t *sim)
         }
     }
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        losses_drop_stock (&stocks[i]);
+        stock_destroy (&stocks[i]);
 }

@@ -1,4 +1,4 @@
-/*  lost_disks.h - disks that lose what they held, and which promises end with them (shared model rebuild; Dynamo 4.7).
+/*  lost_disks.h - disks that lose what they held, and which promises end with them (Dynamo 4.7).
  *
  *  A write that was acknowledged at w survives the loss of w-1 of the disks that held it, until all slots are ready again.
  *  So each loss is counted against the writes that the disk had: exactly, where the write's own value was there and is
@@ -13,25 +13,15 @@
 #define CARTWHEEL_SIM_LOST_DISKS_H
 
 #include "simulator/run.h"
+#include "stock.h"
 
 #define LOSS_UNNOTICED 1u /* it may answer reads before it knows */
 #define LOSS_UNCLEAN 2u   /* it may answer reads before it has asked all others */
 #define LOSS_RECORD 4u    /* one record: the rest of the disk is sound */
 #define LOSS_AGAIN 8u     /* its keys were counted before, all of them */
 
-/*  What a node's store holds: as its process sees it, or as a disk would if that was killed. */
-typedef struct {
-    uint64_t *puts;   /* whose values are there, as a set of events */
-    uint64_t *owned;  /* likewise, not counting hints: what a strict read may see */
-    size_t damaged;   /* records that cannot be read, and are in none of these */
-    uint64_t *states; /* for each key: of all its records; 0: none */
-} stock_t;
-
 void losses_start (sim_t *sim);
 void losses_clear (sim_t *sim);
-
-stock_t *losses_take_stock (sim_t *sim, const node_t *node);
-void losses_drop_stock (stock_t **self_p);
 
 /*  The node's store held `before`, which is taken, and now holds what it holds. `how`: LOSS_ bits. */
 void losses_count (sim_t *sim, node_t *node, stock_t **before_p, unsigned how);
@@ -42,8 +32,5 @@ void losses_settle (sim_t *sim);
 bool losses_whole (const sim_t *sim);
 /*  Nodes that have lost nothing since then. */
 size_t losses_intact (const sim_t *sim);
-
-/*  The number of records in all stores that cannot be read. */
-size_t losses_damaged (sim_t *sim);
 
 #endif

@@ -9,6 +9,7 @@
 #include "core/ring.h"
 #include "slot_rows.h"
 #include "messages/memory.h"
+#include "slot_table.h"
 
 bool census_has (const node_t *node)
 {
@@ -63,7 +64,7 @@ bool census_complete (const sim_t *sim)
         if (!sim->nodes[i].up || testimony->cluster == 0 || testimony->cluster != first->cluster ||
             !testimony->settled || testimony->up_count != count || testimony->known_count != count)
             return false;
-        for (size_t k = 0; k < deeds_places (sim); k++)
+        for (size_t k = 0; k < slot_table_places (sim); k++)
             if (testimony->slots[k].owner != first->slots[k].owner ||
                 testimony->slots[k].version != first->slots[k].version ||
                 (testimony->slots[k].pending != 0 && !census_vacant (sim, k)))
@@ -75,7 +76,7 @@ bool census_complete (const sim_t *sim)
 bool census_renewed (const sim_t *sim)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        for (size_t k = 0; census_has (&sim->nodes[i]) && k < deeds_places (sim); k++)
+        for (size_t k = 0; census_has (&sim->nodes[i]) && k < slot_table_places (sim); k++)
             if (sim->nodes[i].testimony.slots[k].version < sim->renewed[k] &&
                 !census_vacant (sim, k))
                 return false;
@@ -88,7 +89,7 @@ bool census_whole (const sim_t *sim)
         !census_complete (sim) || !census_renewed (sim))
         return false;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        for (size_t k = 0; census_has (&sim->nodes[i]) && k < deeds_places (sim); k++)
+        for (size_t k = 0; census_has (&sim->nodes[i]) && k < slot_table_places (sim); k++)
             if (sim->nodes[i].testimony.slots[k].phase != SLOT_READY && !census_vacant (sim, k))
                 return false;
     return true;
@@ -135,7 +136,7 @@ static void s_check_loads (sim_t *sim, const uint32_t *loads, uint32_t share)
 static uint64_t *s_claim (const sim_t *sim)
 {
     const settings_t *settings = &sim->plan.settings;
-    uint64_t *target = memory_new (deeds_places (sim), sizeof *target);
+    uint64_t *target = memory_new (slot_table_places (sim), sizeof *target);
     recall_reply_t table = {0};
     metadata_store_recall (census_first (sim)->store, &table);
     claim_target (settings->partitions, settings->n, &table.members, target);

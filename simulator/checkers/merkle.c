@@ -8,7 +8,7 @@
 #include "messages/memory.h"
 #include "simulator/node.h"
 #include "store/record.h"
-#include "ring.h"
+#include "slot_table.h"
 
 #define ANSWER_US 1000000u /* to read one's mail takes less */
 #define DISPUTES_MOST 3u
@@ -19,7 +19,7 @@ static size_t s_list (sim_t *sim, const node_t *self, slot_id_t *ids)
     size_t count = 0;
     for (uint32_t p = 0; p < sim->plan.settings.partitions; p++)
         for (uint8_t s = 0; s < sim->plan.settings.n; s++)
-            if (count < LIMIT_ROOTS_COUNT && witness_owner (sim, p, s) == self) {
+            if (count < LIMIT_ROOTS_COUNT && slot_table_owner (sim, p, s) == self) {
                 if (ids)
                     ids[count] = (slot_id_t){.partition = p, .slot = s};
                 count++;

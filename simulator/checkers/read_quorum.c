@@ -1,11 +1,11 @@
 /*  read_quorum.c - see read_quorum.h. */
 #include "read_quorum.h"
 
-#include "simulator/random_clients.h"
 #include "core/hash.h"
 #include "core/ring.h"
-#include "lost_disks.h"
-#include "ring.h"
+#include "simulator/names.h"
+#include "slot_table.h"
+#include "stock.h"
 
 static uint32_t s_partition (const sim_t *sim, bytes_t key)
 {
@@ -20,7 +20,7 @@ static const slot_t *s_row (const sim_t *sim, const node_t *node, uint32_t parti
 static uint32_t s_partition_of (const sim_t *sim, const change_t *change)
 {
     char text[32];
-    return s_partition (sim, client_key (change->key, text, sizeof text));
+    return s_partition (sim, names_key (change->key, text, sizeof text));
 }
 
 /* ---- how many slots there are ---- */
@@ -29,7 +29,7 @@ static uint8_t s_filled (sim_t *sim, uint32_t partition)
 {
     uint8_t filled = 0;
     for (uint32_t s = 0; s < sim->plan.settings.n; s++)
-        if (witness_owner (sim, partition, s))
+        if (slot_table_owner (sim, partition, s))
             filled++;
     return filled;
 }
@@ -65,7 +65,7 @@ static void s_check (sim_t *sim, const node_t *self, uint32_t index, uint32_t pa
     const change_t *change = &sim->history.changes[index];
     uint32_t ready = 0, lack = 0;
     for (uint32_t s = 0; s < sim->plan.settings.n; s++) {
-        const node_t *owner = witness_owner (sim, partition, s);
+        const node_t *owner = slot_table_owner (sim, partition, s);
         /* Who is in a cluster of its own has rows of that, and answers nobody here. */
         bool answers =
             owner && s_row (sim, owner, partition, s)->owner == sim->witness.nodes[owner->index] &&
@@ -89,7 +89,7 @@ void quorums_check (sim_t *sim, const node_t *self, const bool *partitions)
     if (!sim->witness.founded)
         return;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        stocks[i] = losses_take_stock (sim, &sim->nodes[i]);
+        stocks[i] = stock_new (sim, &sim->nodes[i]);
     history_touch (&sim->history);
     for (uint32_t i = 0; i < sim->history.changes_count && !sim->failed; i++) {
         const change_t *change = &sim->history.changes[i];
@@ -99,7 +99,7 @@ void quorums_check (sim_t *sim, const node_t *self, const bool *partitions)
             s_check (sim, self, i, partition, stocks);
     }
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        losses_drop_stock (&stocks[i]);
+        stock_destroy (&stocks[i]);
 }
 
 bool quorums_too_early (const sim_t *sim, const node_t *self, const message_t *message)

@@ -1,4 +1,4 @@
-/*  read_quorum.h - whether each read quorum of ready slots meets each write quorum (shared model rebuild, its invariant).
+/*  read_quorum.h - whether each read quorum of ready slots meets each write quorum.
  *
  *  Checker: `rebuilt-too-early` (a slot answers reads only when no strict read with r + w above the slots that had owners,
  *  at any one time since the write was sent, could miss what that put there and what not too many disks have lost).

@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "simulator/faults.h"
-#include "simulator/random_clients.h"
 #include "messages/memory.h"
+#include "simulator/names.h"
 
 #define QUIET_US 10000000u /* longer than it takes to find out that a node is gone, or back */
 #define PROMPT_US 300000u  /* some round trips, and a flush */
@@ -150,7 +150,7 @@ static void s_judge_field (sim_t *sim, uint32_t key, bytes_t field, const value_
         if (event == NO_CHANGE)
             sim_fail (sim, "invented", "key-%u has a value of %zu bytes that nobody put there", key,
                       values->items[i].bytes.size);
-        else if (!bytes_equal (field, client_field (sim->history.changes[event].field)))
+        else if (!bytes_equal (field, names_field (sim->history.changes[event].field)))
             sim_fail (sim, "invented", "key-%u has the value of put %u in another field", key,
                       event);
         else if (history_is_void (&sim->history.changes[event]))
@@ -167,7 +167,7 @@ static void s_judge_field (sim_t *sim, uint32_t key, bytes_t field, const value_
 uint64_t *judge_values (sim_t *sim, uint32_t key, uint8_t field, const got_t *got)
 {
     uint64_t *set = set_new (&sim->history);
-    s_judge_field (sim, key, client_field (field), &got->values, set);
+    s_judge_field (sim, key, names_field (field), &got->values, set);
     for (size_t i = 0; i < got->fields.count; i++)
         s_judge_field (sim, key, got->fields.items[i].name, &got->fields.items[i].values, set);
     return set;

@@ -9,17 +9,17 @@
 #include "slot_rows.h"
 #include "last_write_wins.h"
 #include "messages/memory.h"
-#include "simulator/operator.h"
 #include "read_quorum.h"
 #include "simulator/transfer_faults.h"
+#include "slot_table.h"
 
 void witness_start (sim_t *sim)
 {
     deeds_start (sim);
     for (size_t i = 0; i < sim->hosts_count; i++) {
         testimony_t *testimony = &sim->nodes[i].testimony;
-        testimony->slots = memory_new (deeds_places (sim), sizeof *testimony->slots);
-        testimony->kept = memory_new (deeds_places (sim), sizeof *testimony->kept);
+        testimony->slots = memory_new (slot_table_places (sim), sizeof *testimony->slots);
+        testimony->kept = memory_new (slot_table_places (sim), sizeof *testimony->kept);
     }
 }
 
@@ -51,7 +51,7 @@ static void s_check_owned (sim_t *sim, const node_t *self)
     uint8_t n = sim->plan.settings.n;
     if (self->standing == STANDING_REMOVED)
         return;
-    for (size_t i = 0; i < deeds_places (sim) && mine->cluster != 0; i++) {
+    for (size_t i = 0; i < slot_table_places (sim) && mine->cluster != 0; i++) {
         if (mine->slots[i].owner != mine->node)
             continue;
         /* While empty slots are given away two givers may think of the same node: it passes one on. In a complete cluster they are
@@ -81,7 +81,7 @@ static bool s_is_apart (const sim_t *sim, const testimony_t *testimony)
 /*  A row of a node's table, once the cluster is complete; an older one than was written then is only late. */
 static void s_check_unmoved (sim_t *sim, const node_t *self, const slot_t *row)
 {
-    const slot_t *first = &sim->witness.first[deeds_place (sim, row)];
+    const slot_t *first = &sim->witness.first[slot_table_place (sim, row)];
     if (sim->witness.founded && !plan_shifts (&sim->plan) && !s_is_apart (sim, &self->testimony) &&
         first->owner != row->owner && first->version <= row->version)
         sim_fail (sim, "unmoved",
@@ -94,7 +94,7 @@ static void s_check_unmoved (sim_t *sim, const node_t *self, const slot_t *row)
 static void s_check_phase (sim_t *sim, const node_t *self, const slot_t *row)
 {
     if (row->phase == SLOT_READY || !sim->witness.founded || s_is_apart (sim, &self->testimony) ||
-        row->version <= sim->witness.first[deeds_place (sim, row)].version)
+        row->version <= sim->witness.first[slot_table_place (sim, row)].version)
         return;
     sim->score.rebuilds++;
     if (!plan_loses (&sim->plan) && !plan_shifts (&sim->plan))
@@ -107,7 +107,7 @@ static void s_check_phase (sim_t *sim, const node_t *self, const slot_t *row)
 /*  Whether its own slots' records are as new as its last loss asks for. */
 static bool s_has_noticed (const sim_t *sim, const testimony_t *testimony)
 {
-    for (size_t i = 0; i < deeds_places (sim); i++)
+    for (size_t i = 0; i < slot_table_places (sim); i++)
         if (testimony->slots[i].owner == testimony->node &&
             testimony->slots[i].version < sim->renewed[i])
             return false;
@@ -146,16 +146,16 @@ static void s_take_snapshot (sim_t *sim, node_t *self, const snapshot_t *snapsho
                   self->index + 1);
     s_take_members (sim, testimony, &snapshot->members);
     if (!same)
-        memset (testimony->slots, 0, deeds_places (sim) * sizeof *testimony->slots);
+        memset (testimony->slots, 0, slot_table_places (sim) * sizeof *testimony->slots);
     for (size_t i = 0; i < snapshot->slots.count && !sim->failed; i++) {
         const slot_t *row = &snapshot->slots.items[i];
-        if (!deeds_fit (sim, row)) {
+        if (!slot_table_fit (sim, row)) {
             sim_fail (sim, "contract", "node%zu has a slot that there is not", self->index + 1);
             return;
         }
-        if (!same ||
-            !deeds_newer (&testimony->slots[deeds_place (sim, row)], row)) /* it may be late */
-            testimony->slots[deeds_place (sim, row)] = *row;
+        if (!same || !slot_table_newer (&testimony->slots[slot_table_place (sim, row)],
+                                        row)) /* it may be late */
+            testimony->slots[slot_table_place (sim, row)] = *row;
         deeds_heard (sim, self, testimony->cluster, row);
         s_check_unmoved (sim, self, row);
         s_check_phase (sim, self, row);
@@ -167,7 +167,7 @@ static void s_take_snapshot (sim_t *sim, node_t *self, const snapshot_t *snapsho
 /*  Puts a row that the replica goes by in its place. Whether a slot of its own has become ready with it. */
 static bool s_go_by (const sim_t *sim, testimony_t *testimony, const slot_t *row)
 {
-    slot_t *place = &testimony->slots[deeds_place (sim, row)];
+    slot_t *place = &testimony->slots[slot_table_place (sim, row)];
     bool turned = place->owner == testimony->node && place->phase != SLOT_READY &&
                   row->owner == testimony->node && row->phase == SLOT_READY;
     *place = *row;
@@ -181,8 +181,8 @@ static void s_obey (sim_t *sim, node_t *self, const slot_list_t *rows)
     bool *turned = memory_new (sim->plan.settings.partitions, sizeof *turned), any = false;
     for (size_t i = 0; i < rows->count; i++) {
         const slot_t *row = &rows->items[i];
-        if (testimony->cluster != 0 && deeds_fit (sim, row) &&
-            deeds_newer (row, &testimony->slots[deeds_place (sim, row)]) &&
+        if (testimony->cluster != 0 && slot_table_fit (sim, row) &&
+            slot_table_newer (row, &testimony->slots[slot_table_place (sim, row)]) &&
             s_go_by (sim, testimony, row))
             any = turned[row->partition] = true;
     }
@@ -198,8 +198,9 @@ static void s_keep_slots (sim_t *sim, testimony_t *testimony, const slot_list_t 
 {
     for (size_t i = 0; i < rows->count; i++) {
         const slot_t *row = &rows->items[i];
-        if (deeds_fit (sim, row) && deeds_newer (row, &testimony->kept[deeds_place (sim, row)]))
-            testimony->kept[deeds_place (sim, row)] = *row;
+        if (slot_table_fit (sim, row) &&
+            slot_table_newer (row, &testimony->kept[slot_table_place (sim, row)]))
+            testimony->kept[slot_table_place (sim, row)] = *row;
     }
 }
 
@@ -224,7 +225,7 @@ static void s_forget (sim_t *sim, testimony_t *testimony)
 {
     testimony->charter = (charter_t){0};
     testimony->members_count = 0;
-    memset (testimony->kept, 0, deeds_places (sim) * sizeof *testimony->kept);
+    memset (testimony->kept, 0, slot_table_places (sim) * sizeof *testimony->kept);
 }
 
 /*  Notes who the node is in the cluster: a joined one, or one that lost its folder and its name with it. */
@@ -270,7 +271,7 @@ static void s_confirmed (sim_t *sim, node_t *self, const enact_reply_t *reply)
     } else if (!enact->dissolve) {
         s_keep (sim, testimony, enact);
         for (size_t i = 0; i < enact->members.count; i++)
-            operator_learn (sim, &enact->members.items[i]);
+            sim->observers->member_persisted (sim, &enact->members.items[i]);
         s_keep_slots (sim, testimony, &reply->gifts);
         s_is_member (sim, self, testimony->charter.cluster, testimony->charter.node);
         deeds_flushed (sim, self);
@@ -300,12 +301,13 @@ static bool s_recalls_slots (const sim_t *sim, const testimony_t *testimony,
                              const recall_reply_t *reply)
 {
     size_t count = 0, found = 0;
-    for (size_t i = 0; i < deeds_places (sim); i++)
+    for (size_t i = 0; i < slot_table_places (sim); i++)
         count += testimony->kept[i].version > 0;
     for (size_t i = 0; i < reply->slots.count; i++) {
         const slot_t *row = &reply->slots.items[i];
-        const slot_t *kept = deeds_fit (sim, row) ? &testimony->kept[deeds_place (sim, row)] : NULL;
-        if (kept && deeds_newer (kept, row))
+        const slot_t *kept =
+            slot_table_fit (sim, row) ? &testimony->kept[slot_table_place (sim, row)] : NULL;
+        if (kept && slot_table_newer (kept, row))
             return false;
         found += kept && kept->version > 0;
     }
@@ -316,7 +318,7 @@ void witness_forget (sim_t *sim, node_t *self)
 {
     s_forget (sim, &self->testimony);
     message_destroy (&self->testimony.enacting);
-    memset (self->testimony.slots, 0, deeds_places (sim) * sizeof *self->testimony.slots);
+    memset (self->testimony.slots, 0, slot_table_places (sim) * sizeof *self->testimony.slots);
     self->testimony.unsure = true;
     deeds_lost (sim, self);
 }
@@ -432,13 +434,4 @@ void witness_said (sim_t *sim, node_t *self, role_id_t role, const node_t *to,
         s_recalled (sim, self, &message->recall_reply);
     else if (role == ROLE_GOSSIP && message->type == MESSAGE_peers)
         s_heard_of_peers (self, &message->peers);
-}
-
-node_t *witness_owner (sim_t *sim, uint32_t partition, uint32_t slot)
-{
-    node_t *owner =
-        deeds_node (sim, sim->witness.now[(size_t) partition * sim->plan.settings.n + slot].owner);
-    bool vacant =
-        owner && (owner->standing == STANDING_LEFT || owner->standing == STANDING_REMOVED);
-    return vacant ? NULL : owner;
 }

@@ -2,8 +2,7 @@
  *
  *  Checkers: `one-owner` (two nodes never go by owning the same slot, a version of a slot has one owner whoever speaks of it,
  *  and in a complete cluster none owns two of a partition and each has its share), `unmoved` (no fault moves a slot of a complete cluster), `kept-ring` (a replica
- *  recalls what it said it had persisted). `two-clusters` (once there is a cluster, no node is in another of its name). It also answers who owns a slot, for the
- *  checkers that look into the stores.
+ *  recalls what it said it had persisted). `two-clusters` (once there is a cluster, no node is in another of its name).
  */
 #ifndef CARTWHEEL_SIM_RING_H
 #define CARTWHEEL_SIM_RING_H
@@ -23,7 +22,5 @@ void witness_ended (node_t *self);
 
 /*  The node's folder is not what it was: nothing that it said it had persisted counts any more. */
 void witness_forget (sim_t *sim, node_t *self);
-/*  The owner of a slot of the complete cluster, or NULL where it is vacant. */
-node_t *witness_owner (sim_t *sim, uint32_t partition, uint32_t slot);
 
 #endif

@@ -3,14 +3,13 @@
 
 #include <stdlib.h>
 
-#include "simulator/random_clients.h"
 #include "core/hash.h"
 #include "core/object.h"
 #include "core/ring.h"
-#include "slot_rows.h"
 #include "messages/memory.h"
 #include "store/record.h"
-#include "ring.h"
+#include "simulator/names.h"
+#include "slot_table.h"
 
 void promises_start (sim_t *sim)
 {
@@ -70,7 +69,7 @@ static uint32_t s_partition (const sim_t *sim, uint32_t key)
 {
     char text[32];
     return ring_partition (sim->plan.settings.partitions,
-                           hash_bytes (client_key (key, text, sizeof text)));
+                           hash_bytes (names_key (key, text, sizeof text)));
 }
 
 /*  The state that a store has of a key; empty when it has none that can be read. False then. */
@@ -133,7 +132,7 @@ void promises_stored (sim_t *sim, const node_t *self, const message_t *message)
                            .request = mint ? mint->request : replicate->request,
                            .slot = mint ? mint->slot : replicate->slot,
                            .hash = mint ? 0 : hash_bytes (replicate->state),
-                           .key = client_number (sim, mint ? mint->key : replicate->key)};
+                           .key = names_key_number (sim, mint ? mint->key : replicate->key)};
     bool known = held.key != UINT32_MAX && held.slot < sim->plan.settings.n;
     if (!known ||
         !(mint ? s_minted (sim, self, mint, &held.covered) : s_merged (replicate, &held.covered))) {
@@ -183,7 +182,7 @@ static bool s_covers (sim_t *sim, const node_t *node, uint32_t key, const contex
     bool flushed = sim->plan.settings.durability == DURABILITY_BATCH;
     store_t *disk = flushed ? memory_store_backup (node->store) : NULL;
     bool has =
-        s_load (disk ? disk : node->store, sim, client_key (key, text, sizeof text), &object) &&
+        s_load (disk ? disk : node->store, sim, names_key (key, text, sizeof text), &object) &&
         context_includes (&object.context, covered);
     object_clear (&object);
     store_destroy (&disk);
@@ -195,7 +194,7 @@ static void s_check_dual (sim_t *sim, const node_t *self, const held_promise_t *
     const slot_t *row =
         &self->testimony
              .slots[(size_t) s_partition (sim, held->key) * sim->plan.settings.n + held->slot];
-    const node_t *taker = deeds_node (sim, held->pending);
+    const node_t *taker = slot_table_node (sim, held->pending);
     if (!taker || row->pending != held->pending || taker->lost || taker->unclean ||
         taker->standing >= STANDING_DEAD)
         return;
@@ -228,7 +227,7 @@ void promises_purged (sim_t *sim, const node_t *self, const purge_t *purge)
 {
     for (size_t i = 0; i < purge->tombs.count; i++) {
         const tomb_t *tomb = &purge->tombs.items[i];
-        uint32_t key = client_number (sim, tomb->key);
+        uint32_t key = names_key_number (sim, tomb->key);
         object_t object;
         if (key == UINT32_MAX)
             continue;
@@ -258,13 +257,13 @@ void promises_lost (sim_t *sim, const node_t *self)
     s_drop_all (sim, self->index); /* stored, and to be acknowledged by a process that runs on */
     for (uint32_t p = 0; p < sim->plan.settings.partitions; p++)
         for (uint8_t s = 0; s < n; s++)
-            if (deeds_node (sim, sim->witness.now[(size_t) p * n + s].owner) == self)
+            if (slot_table_node (sim, sim->witness.now[(size_t) p * n + s].owner) == self)
                 s_release (sim, p, s);
 }
 
 static void s_check_slot (sim_t *sim, const slot_t *row)
 {
-    node_t *owner = deeds_node (sim, row->owner);
+    node_t *owner = slot_table_node (sim, row->owner);
     if (owner && owner->standing == STANDING_REMOVED)
         return; /* it is vacant, whether or not somebody is left to take it */
     for (uint32_t key = 0; owner && key < sim->plan.keys_count && !sim->failed; key++) {
@@ -273,7 +272,7 @@ static void s_check_slot (sim_t *sim, const slot_t *row)
         object_t object;
         if (given->vv.count == 0 || s_partition (sim, key) != row->partition)
             continue;
-        s_load (owner->store, sim, client_key (key, text, sizeof text), &object);
+        s_load (owner->store, sim, names_key (key, text, sizeof text), &object);
         s_add (&object.context, &sim->promises.purged[key]);
         if (!context_includes (&object.context, given))
             sim_fail (sim, "slot-forgets",
@@ -286,7 +285,7 @@ static void s_check_slot (sim_t *sim, const slot_t *row)
 
 void promises_pass (sim_t *sim, const slot_t *former, const slot_t *now)
 {
-    const node_t *taker = deeds_node (sim, now->owner);
+    const node_t *taker = slot_table_node (sim, now->owner);
     if (former->owner == now->owner)
         return;
     if (!taker || now->force != former->force || taker->lost || taker->unclean)
@@ -297,6 +296,6 @@ void promises_pass (sim_t *sim, const slot_t *former, const slot_t *now)
 
 void promises_check (sim_t *sim)
 {
-    for (size_t place = 0; place < deeds_places (sim) && !sim->failed; place++)
+    for (size_t place = 0; place < slot_table_places (sim) && !sim->failed; place++)
         s_check_slot (sim, &sim->witness.now[place]);
 }

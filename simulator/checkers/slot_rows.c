@@ -11,58 +11,30 @@
 #include "read_quorum.h"
 #include "simulator/transfer_faults.h"
 #include "store/record.h"
-#include "ring.h"
+#include "slot_table.h"
 
 #define LEAP \
     1000u /* versions that a node leaps over when it has lost what it wrote: actors/gossip/incarnation.c */
 
-size_t deeds_places (const sim_t *sim)
-{
-    return (size_t) sim->plan.settings.partitions * sim->plan.settings.n;
-}
-
-size_t deeds_place (const sim_t *sim, const slot_t *row)
-{
-    return (size_t) row->partition * sim->plan.settings.n + row->slot;
-}
-
-bool deeds_fit (const sim_t *sim, const slot_t *row)
-{
-    return row->partition < sim->plan.settings.partitions && row->slot < sim->plan.settings.n;
-}
-
-bool deeds_newer (const slot_t *row, const slot_t *than)
-{
-    return row->force != than->force ? row->force > than->force : row->version > than->version;
-}
-
 void deeds_start (sim_t *sim)
 {
-    sim->witness.slots = memory_new (deeds_places (sim), sizeof *sim->witness.slots);
-    sim->witness.first = memory_new (deeds_places (sim), sizeof (slot_t));
-    sim->witness.now = memory_new (deeds_places (sim), sizeof (slot_t));
+    sim->witness.slots = memory_new (slot_table_places (sim), sizeof *sim->witness.slots);
+    sim->witness.first = memory_new (slot_table_places (sim), sizeof (slot_t));
+    sim->witness.now = memory_new (slot_table_places (sim), sizeof (slot_t));
 }
 
 void deeds_clear (sim_t *sim)
 {
-    for (size_t i = 0; i < deeds_places (sim); i++)
+    for (size_t i = 0; i < slot_table_places (sim); i++)
         free (sim->witness.slots[i].items);
     free (sim->witness.slots);
     free (sim->witness.first);
     free (sim->witness.now);
 }
 
-node_t *deeds_node (sim_t *sim, uint64_t id)
-{
-    for (size_t i = 0; i < sim->plan.nodes_count && id != 0; i++)
-        if (sim->witness.nodes[i] == id)
-            return &sim->nodes[i];
-    return NULL;
-}
-
 bool deeds_await (const sim_t *sim, const slot_t *place, uint64_t id)
 {
-    const deeds_t *deeds = &sim->witness.slots[deeds_place (sim, place)];
+    const deeds_t *deeds = &sim->witness.slots[slot_table_place (sim, place)];
     for (size_t i = 0; i < deeds->count; i++)
         if (deeds->items[i].row.pending == id)
             return true;
@@ -73,7 +45,7 @@ bool deeds_await (const sim_t *sim, const slot_t *place, uint64_t id)
 
 static deed_t *s_find (sim_t *sim, uint64_t cluster, const slot_t *row)
 {
-    deeds_t *deeds = &sim->witness.slots[deeds_place (sim, row)];
+    deeds_t *deeds = &sim->witness.slots[slot_table_place (sim, row)];
     for (size_t i = deeds->count; i-- > 0;)
         if (deeds->items[i].cluster == cluster && deeds->items[i].row.version == row->version &&
             deeds->items[i].row.force == row->force)
@@ -84,12 +56,12 @@ static deed_t *s_find (sim_t *sim, uint64_t cluster, const slot_t *row)
 /*  The row that this one replaces, or NULL: not one that its writer alone had, on a disk that was lost. */
 static const slot_t *s_before (const sim_t *sim, uint64_t cluster, const slot_t *row)
 {
-    const deeds_t *deeds = &sim->witness.slots[deeds_place (sim, row)];
+    const deeds_t *deeds = &sim->witness.slots[slot_table_place (sim, row)];
     const slot_t *before = NULL;
     for (size_t i = 0; i < deeds->count; i++)
         if (deeds->items[i].cluster == cluster && (deeds->items[i].kept || !deeds->items[i].lost) &&
-            deeds_newer (row, &deeds->items[i].row) &&
-            (!before || deeds_newer (&deeds->items[i].row, before)))
+            slot_table_newer (row, &deeds->items[i].row) &&
+            (!before || slot_table_newer (&deeds->items[i].row, before)))
             before = &deeds->items[i].row;
     return before;
 }
@@ -106,12 +78,12 @@ static void s_settle (sim_t *sim, size_t place)
         return;
     for (size_t i = 0; i < deeds->count; i++)
         if (deeds->items[i].kept && deeds->items[i].cluster == sim->witness.cluster &&
-            (!newest || deeds_newer (&deeds->items[i].row, newest)))
+            (!newest || slot_table_newer (&deeds->items[i].row, newest)))
             newest = &deeds->items[i].row;
     newest = newest ? newest : &none;
     if (newest->version == former.version && newest->force == former.force)
         return;
-    bool vacant = !witness_owner (sim, newest->partition, newest->slot);
+    bool vacant = !slot_table_owner (sim, newest->partition, newest->slot);
     sim->witness.now[place] = *newest;
     if (vacant)
         quorums_filled (sim, newest->partition);
@@ -123,7 +95,7 @@ static void s_settle (sim_t *sim, size_t place)
 
 static deed_t *s_add (sim_t *sim, uint64_t cluster, const slot_t *row, size_t writer)
 {
-    deeds_t *deeds = &sim->witness.slots[deeds_place (sim, row)];
+    deeds_t *deeds = &sim->witness.slots[slot_table_place (sim, row)];
     deeds->items = memory_resize (deeds->items, deeds->count + 1, sizeof *deeds->items);
     deed_t *deed = &deeds->items[deeds->count++];
     *deed = (deed_t){.cluster = cluster, .row = *row, .writer = writer};
@@ -166,7 +138,7 @@ static bool s_is_orphaned (sim_t *sim, uint32_t partition)
 {
     for (uint32_t s = 0; s < sim->plan.settings.n; s++) {
         const node_t *owner =
-            deeds_node (sim, sim->witness.now[partition * sim->plan.settings.n + s].owner);
+            slot_table_node (sim, sim->witness.now[partition * sim->plan.settings.n + s].owner);
         if (owner && owner->standing < STANDING_DEAD)
             return false;
     }
@@ -177,7 +149,7 @@ static bool s_is_orphaned (sim_t *sim, uint32_t partition)
 static const char *s_objection (sim_t *sim, const node_t *writer, const slot_t *before,
                                 const slot_t *row)
 {
-    const node_t *owner = deeds_node (sim, before->owner);
+    const node_t *owner = slot_table_node (sim, before->owner);
     bool gone = owner && owner->standing >= STANDING_LEFT;
     assert (writer);
     bool survivor = s_owns_any (sim, writer, row->partition) || s_is_orphaned (sim, row->partition);
@@ -233,8 +205,8 @@ void deeds_told (sim_t *sim, const node_t *self, uint64_t cluster, const slot_li
 {
     for (size_t i = 0; i < rows->count && !sim->failed; i++) {
         const slot_t *row = &rows->items[i];
-        deed_t *deed = deeds_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
-        if (!deeds_fit (sim, row))
+        deed_t *deed = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
+        if (!slot_table_fit (sim, row))
             continue;
         if (deed && deed->lost && !deed->kept && !s_same (&deed->row, row)) {
             deed->cluster = 0; /* its writer alone had it, and writes another after the loss */
@@ -249,9 +221,9 @@ void deeds_told (sim_t *sim, const node_t *self, uint64_t cluster, const slot_li
         deed->taken |= 1u << self->index;
         if (deed->writer != self->index && !deed->kept) {
             deed->kept = true; /* its writer has lost it, and told it before */
-            if (deed->lost && sim->renewed[deeds_place (sim, row)] <= row->version)
-                sim->renewed[deeds_place (sim, row)] = row->version + 1;
-            s_settle (sim, deeds_place (sim, row));
+            if (deed->lost && sim->renewed[slot_table_place (sim, row)] <= row->version)
+                sim->renewed[slot_table_place (sim, row)] = row->version + 1;
+            s_settle (sim, slot_table_place (sim, row));
         }
     }
 }
@@ -260,25 +232,25 @@ void deeds_kept (sim_t *sim, uint64_t cluster, const slot_list_t *rows)
 {
     for (size_t i = 0; i < rows->count; i++) {
         const slot_t *row = &rows->items[i];
-        deed_t *deed = deeds_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
+        deed_t *deed = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
         if (!deed || deed->kept)
             continue;
         deed->kept = true;
-        s_settle (sim, deeds_place (sim, row));
+        s_settle (sim, slot_table_place (sim, row));
     }
 }
 
 void deeds_recalled (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows)
 {
     unsigned by = 1u << self->index;
-    for (size_t place = 0; place < deeds_places (sim); place++)
+    for (size_t place = 0; place < slot_table_places (sim); place++)
         for (size_t i = 0; i < sim->witness.slots[place].count; i++)
             sim->witness.slots[place].items[i].recalled &= ~by;
     for (size_t i = 0; i < rows->count && !sim->failed; i++) {
         const slot_t *row = &rows->items[i];
-        deed_t *deed = deeds_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
+        deed_t *deed = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
         /* A gift, and its replica died before it could say so; unless the folder was replaced. */
-        if (!deed && deeds_fit (sim, row) && !self->testimony.unsure) {
+        if (!deed && slot_table_fit (sim, row) && !self->testimony.unsure) {
             s_check_writer (sim, self, cluster, row);
             deed = s_add (sim, cluster, row, self->index);
             deed->taken = by;
@@ -286,7 +258,7 @@ void deeds_recalled (sim_t *sim, const node_t *self, uint64_t cluster, const slo
         if (deed && !deed->kept)
             deed->recalled |= by;
     }
-    for (size_t place = 0; place < deeds_places (sim); place++) {
+    for (size_t place = 0; place < slot_table_places (sim); place++) {
         deeds_t *deeds = &sim->witness.slots[place];
         size_t left = 0;
         for (size_t i = 0; i < deeds->count; i++)
@@ -299,7 +271,7 @@ void deeds_recalled (sim_t *sim, const node_t *self, uint64_t cluster, const slo
 
 void deeds_flushed (sim_t *sim, const node_t *self)
 {
-    for (size_t place = 0; place < deeds_places (sim); place++) {
+    for (size_t place = 0; place < slot_table_places (sim); place++) {
         deeds_t *deeds = &sim->witness.slots[place];
         bool any = false;
         for (size_t i = 0; i < deeds->count; i++) {
@@ -317,7 +289,7 @@ void deeds_flushed (sim_t *sim, const node_t *self)
 
 void deeds_lost (sim_t *sim, const node_t *self)
 {
-    for (size_t place = 0; place < deeds_places (sim); place++) {
+    for (size_t place = 0; place < slot_table_places (sim); place++) {
         deeds_t *deeds = &sim->witness.slots[place];
         for (size_t i = 0; i < deeds->count; i++)
             if (deeds->items[i].taken == 1u << self->index) { /* there, or on its way */
@@ -358,7 +330,7 @@ void deeds_sent (sim_t *sim, const node_t *self, const message_t *message)
         return;
     for (size_t i = 0; i < rows->count && !sim->failed; i++) {
         const slot_t *row = &rows->items[i];
-        const deed_t *deed = deeds_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
+        const deed_t *deed = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
         const slot_t *before = deed && !deed->kept ? s_before (sim, cluster, row) : NULL;
         if (before && deed->writer == self->index &&
             (before->owner != row->owner || before->pending != row->pending))
@@ -374,7 +346,7 @@ void deeds_sent (sim_t *sim, const node_t *self, const message_t *message)
 void deeds_found (sim_t *sim, const slot_t *table)
 {
     sim->witness.founded = true;
-    for (size_t place = 0; place < deeds_places (sim); place++) {
+    for (size_t place = 0; place < slot_table_places (sim); place++) {
         deed_t *deed = s_find (sim, sim->witness.cluster, &table[place]);
         if (!deed && table[place].version > 0)
             deed = s_add (sim, sim->witness.cluster, &table[place], SIM_NODES);
@@ -386,10 +358,10 @@ void deeds_found (sim_t *sim, const slot_t *table)
 
 void deeds_agree (sim_t *sim, const slot_t *table)
 {
-    for (size_t place = 0; place < deeds_places (sim); place++) {
+    for (size_t place = 0; place < slot_table_places (sim); place++) {
         deeds_t *deeds = &sim->witness.slots[place];
         for (size_t i = 0; i < deeds->count; i++)
-            if (deeds_newer (&deeds->items[i].row, &table[place])) {
+            if (slot_table_newer (&deeds->items[i].row, &table[place])) {
                 deeds->items[i].kept = false;
                 deeds->items[i].lost = true;
             }

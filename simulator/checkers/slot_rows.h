@@ -17,14 +17,6 @@
 void deeds_start (sim_t *sim);
 void deeds_clear (sim_t *sim);
 
-/*  Where a slot's row stands in the tables of this run. */
-size_t deeds_place (const sim_t *sim, const slot_t *row);
-size_t deeds_places (const sim_t *sim);
-/*  Whether a row has a place there. */
-bool deeds_fit (const sim_t *sim, const slot_t *row);
-/*  Whether a row replaces another. */
-bool deeds_newer (const slot_t *row, const slot_t *than);
-
 /*  The node's replica is told to persist the rows, for that cluster. */
 void deeds_told (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows);
 /*  Some replica says that it has. */
@@ -49,7 +41,5 @@ void deeds_agree (sim_t *sim, const slot_t *table);
 uint64_t deeds_newest (const sim_t *sim, const node_t *self, uint32_t partition, uint32_t slot);
 /*  Whether the slot was ever pending to the node. */
 bool deeds_await (const sim_t *sim, const slot_t *place, uint64_t id);
-/*  The node of an id in the cluster, or NULL. */
-node_t *deeds_node (sim_t *sim, uint64_t id);
 
 #endif

@@ -7,13 +7,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "simulator/random_clients.h"
 #include "core/hash.h"
 #include "core/object.h"
 #include "core/ring.h"
 #include "messages/memory.h"
 #include "store/record.h"
-#include "ring.h"
+#include "simulator/names.h"
+#include "slot_table.h"
 
 /*  A key can need three passes of 45 s, if its context shrinks and a neighbour goes before it. */
 #define PURGED_US 240000000u
@@ -43,13 +43,13 @@ static uint32_t s_partition (const sim_t *sim, uint32_t key)
 {
     char text[32];
     return ring_partition (sim->plan.settings.partitions,
-                           hash_bytes (client_key (key, text, sizeof text)));
+                           hash_bytes (names_key (key, text, sizeof text)));
 }
 
 static bool s_owns (sim_t *sim, uint32_t key, const node_t *node)
 {
     for (uint32_t s = 0; s < sim->plan.settings.n; s++)
-        if (witness_owner (sim, s_partition (sim, key), s) == node)
+        if (slot_table_owner (sim, s_partition (sim, key), s) == node)
             return true;
     return false;
 }
@@ -151,7 +151,7 @@ static void s_check_key (copies_t *copies, size_t first, size_t count)
         if (items[i].damaged)
             return;
     for (uint32_t s = 0; s < sim->plan.settings.n; s++) {
-        const node_t *owner = witness_owner (sim, partition, s);
+        const node_t *owner = slot_table_owner (sim, partition, s);
         bool holds = false;
         for (size_t i = 0; owner && i < count; i++)
             holds = holds || items[i].node == owner->index;
@@ -340,7 +340,7 @@ static bool s_search (void *argument, bytes_t key, bytes_t value)
     stored_t record;
     object_t object;
     char text[32];
-    bytes_t wanted = client_key (search->change->key, text, sizeof text);
+    bytes_t wanted = names_key (search->change->key, text, sizeof text);
     if (key.size != wanted.size + search->prefix ||
         memcmp (key.data + search->prefix, wanted.data, wanted.size) != 0 ||
         record_decode (value, &record, NULL) != 0 ||
@@ -367,7 +367,7 @@ static unsigned s_stands_for (sim_t *sim, uint32_t partition, const node_t *node
 {
     unsigned vacant = 0;
     for (uint32_t s = 0; s < sim->plan.settings.n; s++) {
-        const node_t *owner = witness_owner (sim, partition, s);
+        const node_t *owner = slot_table_owner (sim, partition, s);
         if (owner == node)
             return 1u << s;
         if (!owner)
@@ -380,7 +380,7 @@ static void s_find_holders (sim_t *sim, const change_t *change, holders_t *holde
 {
     char text[32];
     uint32_t partition = ring_partition (sim->plan.settings.partitions,
-                                         hash_bytes (client_key (change->key, text, sizeof text)));
+                                         hash_bytes (names_key (change->key, text, sizeof text)));
     memset (holders, 0, sizeof *holders);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         store_t *disk = memory_store_backup (sim->nodes[i].store);

@@ -1,5 +1,6 @@
 """circles.py FOLDER ... - finds circles of calls, and of headers, between the files of each folder.
 
+Calls are followed into subfolders too.
 A file calls another one if it names a function that the other one defines and that is not static.
 Prints each circle, with a call or an include for each of its steps. Prints nothing if there is none.
 """
@@ -14,7 +15,8 @@ INCLUDE = re.compile(r'^#include "(?:[^"]*/)?([^"/]+)"', re.M)
 
 def calls(folder):
     """Which file calls which: {file: {other file: function}}."""
-    texts = {path.name: NOISE.sub(' ', path.read_text()) for path in sorted(folder.glob('*.c'))}
+    texts = {str(path.relative_to(folder)): NOISE.sub(' ', path.read_text())
+             for path in sorted(folder.rglob('*.c')) if 'node_modules' not in path.parts}
     home = {name: file for file, text in texts.items() for name in FUNCTION.findall(text)}
     steps = {}
     for file, text in texts.items():

@@ -1,0 +1,39 @@
+/*  slot_table.c - see slot_table.h. */
+#include "slot_table.h"
+
+size_t slot_table_places (const sim_t *sim)
+{
+    return (size_t) sim->plan.settings.partitions * sim->plan.settings.n;
+}
+
+size_t slot_table_place (const sim_t *sim, const slot_t *row)
+{
+    return (size_t) row->partition * sim->plan.settings.n + row->slot;
+}
+
+bool slot_table_fit (const sim_t *sim, const slot_t *row)
+{
+    return row->partition < sim->plan.settings.partitions && row->slot < sim->plan.settings.n;
+}
+
+bool slot_table_newer (const slot_t *row, const slot_t *than)
+{
+    return row->force != than->force ? row->force > than->force : row->version > than->version;
+}
+
+node_t *slot_table_node (sim_t *sim, uint64_t id)
+{
+    for (size_t i = 0; i < sim->plan.nodes_count && id != 0; i++)
+        if (sim->witness.nodes[i] == id)
+            return &sim->nodes[i];
+    return NULL;
+}
+
+node_t *slot_table_owner (sim_t *sim, uint32_t partition, uint32_t slot)
+{
+    node_t *owner = slot_table_node (
+        sim, sim->witness.now[(size_t) partition * sim->plan.settings.n + slot].owner);
+    bool vacant =
+        owner && (owner->standing == STANDING_LEFT || owner->standing == STANDING_REMOVED);
+    return vacant ? NULL : owner;
+}

@@ -1,0 +1,19 @@
+/*  slot_table.h - look-ups in a run's table of slots, which slot_rows.c keeps. */
+#ifndef CARTWHEEL_SIM_SLOT_TABLE_H
+#define CARTWHEEL_SIM_SLOT_TABLE_H
+
+#include "simulator/run.h"
+
+/*  Where a slot's row stands in the tables of this run. */
+size_t slot_table_place (const sim_t *sim, const slot_t *row);
+size_t slot_table_places (const sim_t *sim);
+/*  Whether a row has a place there. */
+bool slot_table_fit (const sim_t *sim, const slot_t *row);
+/*  Whether a row replaces another. */
+bool slot_table_newer (const slot_t *row, const slot_t *than);
+/*  The node of an id in the cluster, or NULL. */
+node_t *slot_table_node (sim_t *sim, uint64_t id);
+/*  The owner of a slot of the complete cluster, or NULL where it is vacant. */
+node_t *slot_table_owner (sim_t *sim, uint32_t partition, uint32_t slot);
+
+#endif

@@ -1,0 +1,15 @@
+/*  names.h - the names of a run's keys and fields. */
+#ifndef CARTWHEEL_SIM_NAMES_H
+#define CARTWHEEL_SIM_NAMES_H
+
+#include "run.h"
+
+/*  The name of a field: of each number below NAMES_FIELDS. That of 0 is empty. */
+#define NAMES_FIELDS 4u
+bytes_t names_field (uint8_t field);
+/*  The name of a key. */
+bytes_t names_key (uint32_t key, char *text, size_t size);
+/*  The number of a key by its name, or UINT32_MAX. */
+uint32_t names_key_number (const sim_t *sim, bytes_t name);
+
+#endif
