@@ -42,7 +42,7 @@ static void s_send (sim_t *sim, uint32_t client)
         wish.ticket = self->ticket;
     }
     self->tries++;
-    client_ask (sim, client, &wish, client_choose_node (sim, client));
+    random_clients_ask (sim, client, &wish, random_clients_choose_node (sim, client));
 }
 
 static void s_drop_ticket (adder_t *self)
@@ -62,7 +62,7 @@ static void s_begin (sim_t *sim, uint32_t client)
     if (rng_below (rng, 3) == 0 || sim->adders->places[key] == ADDERS_MOST) {
         wish_t wish = {
             .op = OP_GET, .client = client, .key = key, .change = NO_CHANGE, .strict = true};
-        client_ask (sim, client, &wish, client_choose_node (sim, client));
+        random_clients_ask (sim, client, &wish, random_clients_choose_node (sim, client));
         return;
     }
     self->add = sim->adders->adds_count++;
@@ -80,7 +80,7 @@ static void s_again (sim_t *sim, uint32_t client)
 {
     const adder_t *self = &sim->adders->items[client];
     if (self->add == NO_CHANGE || self->tries == TRIES_MOST || (self->blind && self->doubtful))
-        client_rest (sim, client);
+        random_clients_rest (sim, client);
     else
         s_send (sim, client);
 }
@@ -125,14 +125,14 @@ static void s_hear (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame
     uint32_t client = sim->history.attempts[attempt].client;
     adder_t *self = &sim->adders->items[client];
     if (self->add == NO_CHANGE) {
-        client_rest (sim, client);
+        random_clients_rest (sim, client);
         return;
     }
     bytes_t ticket = s_ticket (status, frame);
     if (status == STATUS_OK && !self->asks) {
         self->next = ticket;
         self->next_key = sim->adders->adds[self->add].key;
-        client_rest (sim, client);
+        random_clients_rest (sim, client);
         return;
     }
     self->doubtful = self->doubtful || status == STATUS_UNKNOWN;
@@ -143,7 +143,7 @@ static void s_hear (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame
     if (ticket.size > 0)
         self->ticket = ticket;
     if (gone && self->doubtful) /* nobody can know what became of it */
-        client_rest (sim, client);
+        random_clients_rest (sim, client);
     else
         s_again (sim, client);
 }

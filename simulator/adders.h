@@ -32,7 +32,7 @@ typedef struct {
 } adder_t;
 
 typedef struct adders {
-    users_t users; /* who calls them */
+    users_t users; /* their callers */
     added_once_t *adds;
     uint32_t adds_count;
     uint32_t *places; /* by key: the next digit */

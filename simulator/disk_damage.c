@@ -31,7 +31,7 @@ static bool s_choose (void *argument, bytes_t key, bytes_t value)
 void disk_damage_strike (sim_t *sim, node_t *self)
 {
     if (!sim->witness.founded || stock_damaged (sim) > 0 ||
-        (!sim->plan.reckless && !losses_whole (sim)))
+        (!sim->plan.reckless && !lost_disks_whole (sim)))
         return;
     choice_t choice = {.rng = &sim->rng_faults, .store = self->store, .database = STORE_HINTS};
     store_scan (self->store, STORE_HINTS, (bytes_t){0}, (bytes_t){0}, 0, s_choose, &choice);
@@ -50,7 +50,7 @@ void disk_damage_strike (sim_t *sim, node_t *self)
         trace_say (&sim->trace, sim->now_us, "node%zu: byte %zu of its %s of %.*s is changed",
                    self->index + 1, place, database == STORE_DATA ? "record" : "hint",
                    (int) (choice.key.size - prefix), (const char *) choice.key.data + prefix);
-        losses_count (sim, self, &before, LOSS_RECORD);
+        lost_disks_count (sim, self, &before, LOSS_RECORD);
         sim->score.faults[FAULT_DAMAGE]++;
     }
     if (database == STORE_HINTS) { /* a replica that finds it gives it up */
@@ -120,7 +120,7 @@ void disk_damage_cut (sim_t *sim, node_t *self)
     memory_store_cut (self->store);
     if (!partial)
         return;
-    losses_count (sim, self, &before, LOSS_UNCLEAN);
+    lost_disks_count (sim, self, &before, LOSS_UNCLEAN);
     self->unclean = true;
     sim->score.uncleans++;
 }

@@ -11,7 +11,7 @@
 #include "disk_damage.h"
 #include "simulator/checkers/lost_disks.h"
 #include "node.h"
-#include "simulator/checkers/ring.h"
+#include "simulator/checkers/ownership.h"
 #include "simulator/checkers/stock.h"
 
 #define CLONE_US 30000000u      /* for longer than it takes a second process to hear of the first */
@@ -80,31 +80,31 @@ static void s_name_seeds (sim_t *sim, node_t *self)
 
 /* ---- losing all ---- */
 
-/*  Whether the cluster is on another disk too, where others would be in it. Those who only ask to join found none when the
- *  last that is in it has lost its folder. */
+/*  Whether another disk has the cluster too. If the last member loses its folder, nodes that
+ *  only ask to join found no cluster. */
 static bool s_outlives (const sim_t *sim, const node_t *node)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        if (i != node->index && sim->witness.nodes[i] != 0 && census_has (&sim->nodes[i]) &&
+        if (i != node->index && sim->witness.nodes[i] != 0 && membership_has (&sim->nodes[i]) &&
             !sim->nodes[i].lost)
             return true;
     return sim->plan.nodes_count == 1;
 }
 
-bool disks_may_lose (const sim_t *sim, const node_t *node)
+bool disk_faults_may_lose (const sim_t *sim, const node_t *node)
 {
     if (node->clone || node->lost || !sim->witness.founded || node->standing != STANDING_IN ||
         sim->witness.nodes[node->index] == 0 || !s_outlives (sim, node))
         return false;
-    return sim->plan.reckless ? losses_intact (sim) > 2 : losses_whole (sim);
+    return sim->plan.reckless ? lost_disks_intact (sim) > 2 : lost_disks_whole (sim);
 }
 
 static void s_empty (sim_t *sim, node_t *self, unsigned how)
 {
     stock_t *before = stock_new (sim, self);
     memory_store_wipe (self->store);
-    losses_count (sim, self, &before, how);
-    witness_forget (sim, self);
+    lost_disks_count (sim, self, &before, how);
+    ownership_forget (sim, self);
     self->restored = self->unclean = false;
     codec_clear (&recall_reply_schema, &self->former);
 }
@@ -115,7 +115,7 @@ static void s_wipe (sim_t *sim, node_t *self)
     s_name_seeds (sim, self);
 }
 
-void disks_bury (sim_t *sim, node_t *self)
+void disk_faults_bury (sim_t *sim, node_t *self)
 {
     node_end (sim, self);
     memory_store_kill (self->store);
@@ -126,7 +126,7 @@ void disks_bury (sim_t *sim, node_t *self)
 static void s_leave_alone (sim_t *sim, const node_t *self)
 {
     uint64_t until_us = sim->now_us + sim->plan.length_us[FAULT_WIPE] +
-                        plan_between (&sim->rng_faults, ALONE_LEAST_US, ALONE_MOST_US);
+                        scenario_between (&sim->rng_faults, ALONE_LEAST_US, ALONE_MOST_US);
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         sim->links[self->index][i].dead_until_us = sim->links[i][self->index].dead_until_us =
             until_us;
@@ -150,7 +150,7 @@ static void s_move (sim_t *sim, node_t *self)
  *  the time in which it asks them. */
 static void s_come_home (sim_t *sim, node_t *self)
 {
-    uint64_t base_us = plan_between (&sim->rng_faults, HOME_US, 5 * HOME_US);
+    uint64_t base_us = scenario_between (&sim->rng_faults, HOME_US, 5 * HOME_US);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         node_t *node = &sim->nodes[i];
         if (node->up)
@@ -169,7 +169,7 @@ static void s_strike_wipe (sim_t *sim, node_t *self)
 {
     if (sim->plan.homecoming && sim->plan.seeding == SEEDING_SAME)
         self = &sim->nodes[0];
-    if (!disks_may_lose (sim, self))
+    if (!disk_faults_may_lose (sim, self))
         return;
     if (sim->plan.homecoming) {
         s_come_home (sim, self);
@@ -181,7 +181,7 @@ static void s_strike_wipe (sim_t *sim, node_t *self)
         s_leave_alone (sim, self);
 }
 
-void disks_put_aside (sim_t *sim, node_t *self, const char *why)
+void disk_faults_put_aside (sim_t *sim, node_t *self, const char *why)
 {
     trace_say (&sim->trace, sim->now_us, "node%zu puts its folder aside: %s", self->index + 1, why);
     sim->score.asides++;
@@ -199,7 +199,7 @@ void disks_put_aside (sim_t *sim, node_t *self, const char *why)
     s_empty (sim, self, restored ? LOSS_AGAIN : 0);
     self->former = former;
     sim_after (
-        sim, plan_between (&sim->rng_nodes, 1, 1000000),
+        sim, scenario_between (&sim->rng_nodes, 1, 1000000),
         (action_t){.kind = ACTION_RESTART, .who = (uint32_t) self->index, .life = self->life});
 }
 
@@ -245,9 +245,9 @@ static bool s_any_restored (const sim_t *sim)
     return false;
 }
 
-/*  First a copy is taken, while the process runs or when it has ended; then processes come and go on the folder; then the
- *  copy takes its place. One that is put back under the very process that it was taken from is known by what that process
- *  told, to those who run on: so that only happens where all others do until they are asked. */
+/*  Copies a folder, lets processes run on it, and then restores the copy. If the same process
+ *  still runs, only its running peers can detect that. So this happens only while all other
+ *  nodes keep running. */
 static void s_strike_restore (sim_t *sim, node_t *self)
 {
     bool heard = s_is_heard (sim);
@@ -265,7 +265,7 @@ static void s_strike_restore (sim_t *sim, node_t *self)
         node_kill (sim, self, FAULT_KILL);
         return;
     }
-    if (self->unclean || !disks_may_lose (sim, self) || !s_is_known (sim, self))
+    if (self->unclean || !disk_faults_may_lose (sim, self) || !s_is_known (sim, self))
         return;
     node_kill (sim, self, FAULT_RESTORE);
     stock_t *before = stock_new (sim, self);
@@ -273,8 +273,8 @@ static void s_strike_restore (sim_t *sim, node_t *self)
     store_destroy (&self->copy);
     trace_say (&sim->trace, sim->now_us, "node%zu: its folder is the copy%s", self->index + 1,
                same ? ", of the same life" : "");
-    losses_count (sim, self, &before, LOSS_UNNOTICED);
-    witness_forget (sim, self);
+    lost_disks_count (sim, self, &before, LOSS_UNNOTICED);
+    ownership_forget (sim, self);
     self->restored = true;
 }
 
@@ -289,16 +289,16 @@ static void s_strike_clone (sim_t *sim, node_t *self)
     trace_say (&sim->trace, sim->now_us, "node%zu: a second process starts on a copy of its folder",
                self->index + 1);
     node_clone (sim, twin, self);
-    witness_forget (sim, twin);
+    ownership_forget (sim, twin);
     sim->score.faults[FAULT_CLONE]++;
     sim_after (
-        sim, plan_between (&sim->rng_faults, 1, 1000000),
+        sim, scenario_between (&sim->rng_faults, 1, 1000000),
         (action_t){.kind = ACTION_RESTART, .who = (uint32_t) twin->index, .life = twin->life});
     sim_after (sim, CLONE_US,
                (action_t){.kind = ACTION_PROOF, .life = sim->score.faults[FAULT_CLONE]});
 }
 
-void disks_end_clone (sim_t *sim, uint64_t which)
+void disk_faults_end_clone (sim_t *sim, uint64_t which)
 {
     node_t *twin = &sim->nodes[sim->plan.nodes_count];
     if (which == sim->score.faults[FAULT_CLONE] && twin->clone && twin->up)
@@ -306,7 +306,7 @@ void disks_end_clone (sim_t *sim, uint64_t which)
                   CLONE_US / 1000000);
 }
 
-void disks_strike (sim_t *sim, node_t *node, fault_t fault)
+void disk_faults_strike (sim_t *sim, node_t *node, fault_t fault)
 {
     switch ((int) fault) {
     case FAULT_WIPE: s_strike_wipe (sim, node); break;
@@ -317,10 +317,10 @@ void disks_strike (sim_t *sim, node_t *node, fault_t fault)
     }
 }
 
-void disks_check (sim_t *sim)
+void disk_faults_check (sim_t *sim)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        if (sim->nodes[i].restored && !census_renewed (sim))
+        if (sim->nodes[i].restored && !membership_renewed (sim))
             sim_fail (sim, "identity",
                       "node%zu runs on an older copy of its folder, and nobody has noticed", i + 1);
 }

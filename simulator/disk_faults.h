@@ -9,19 +9,19 @@
 #include "run.h"
 
 /*  WIPE, RESTORE, CLONE or DAMAGE strikes the node, where that leaves enough for the promises to mean something. */
-void disks_strike (sim_t *sim, node_t *node, fault_t fault);
+void disk_faults_strike (sim_t *sim, node_t *node, fault_t fault);
 
 /*  Whether the node may lose its disk now. */
-bool disks_may_lose (const sim_t *sim, const node_t *node);
+bool disk_faults_may_lose (const sim_t *sim, const node_t *node);
 /*  The node ends for good, and its disk with it. */
-void disks_bury (sim_t *sim, node_t *self);
+void disk_faults_bury (sim_t *sim, node_t *self);
 
 /*  A role of the node wants its folder put aside. Ends the process. */
-void disks_put_aside (sim_t *sim, node_t *self, const char *why);
+void disk_faults_put_aside (sim_t *sim, node_t *self, const char *why);
 
 /*  The second process must have ended by now: of all that there were the one of this number. */
-void disks_end_clone (sim_t *sim, uint64_t which);
+void disk_faults_end_clone (sim_t *sim, uint64_t which);
 /*  At rest: whether each loss was noticed. */
-void disks_check (sim_t *sim);
+void disk_faults_check (sim_t *sim);
 
 #endif

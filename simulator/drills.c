@@ -22,7 +22,7 @@
 #define FIELDS_FIRST 23u
 
 /*  Nothing goes wrong but that is drawn here. */
-static void s_calm (plan_t *self)
+static void s_calm (scenario_t *self)
 {
     memset (self->on, 0, sizeof self->on);
     memset (self->rate, 0, sizeof self->rate);
@@ -36,7 +36,7 @@ static void s_calm (plan_t *self)
 }
 
 /*  Each key has three replicas, and a write is on disk before it is acknowledged. */
-static void s_keep_three (plan_t *self)
+static void s_keep_three (scenario_t *self)
 {
     if (self->settings.partitions > 16)
         self->settings.partitions = 16;
@@ -50,7 +50,7 @@ static void s_keep_three (plan_t *self)
 }
 
 /*  Two operators remove each other's members, and nothing else goes wrong. */
-static void s_draw_feud (plan_t *self)
+static void s_draw_feud (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x66657564);
@@ -58,7 +58,7 @@ static void s_draw_feud (plan_t *self)
     if (!self->feud)
         return;
     s_calm (self);
-    self->nodes_count = self->first_count = (uint32_t) plan_between (&rng, 4, 6);
+    self->nodes_count = self->first_count = (uint32_t) scenario_between (&rng, 4, 6);
     self->zones_count = rng_below (&rng, 3) ? 1 : 7;
     self->shifts[0] = (shift_t){.kind = SHIFT_REMOVE, .alive = true, .after_us = 10000000};
     self->shifts_count = 1;
@@ -68,7 +68,7 @@ static void s_draw_feud (plan_t *self)
 }
 
 /*  Two machines were given one name. */
-static void s_draw_namesakes (plan_t *self)
+static void s_draw_namesakes (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x6e616d65);
@@ -76,19 +76,19 @@ static void s_draw_namesakes (plan_t *self)
     if (!self->namesakes)
         return;
     s_calm (self);
-    self->first_count = (uint32_t) plan_between (&rng, 2, 5);
+    self->first_count = (uint32_t) scenario_between (&rng, 2, 5);
     self->nodes_count = self->first_count + 2;
     self->shifts[0] = (shift_t){.kind = SHIFT_JOIN, .after_us = 5000000};
     self->shifts_count = 1;
     if (self->settings.partitions > 16)
         self->settings.partitions = 16;
-    self->settings.n = (uint8_t) plan_between (&rng, 2, 3);
+    self->settings.n = (uint8_t) scenario_between (&rng, 2, 3);
     self->settings.r = self->settings.w = 2;
     self->settings.policy = POLICY_SIBLINGS;
 }
 
-/*  Two machines are lost at once, and each is removed by somebody who knows nothing of the other. */
-static void s_draw_rivals (plan_t *self)
+/*  Two machines are lost at once, and two operators remove one each, independently. */
+static void s_draw_rivals (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x726976616c);
@@ -96,7 +96,7 @@ static void s_draw_rivals (plan_t *self)
     if (!self->rivals)
         return;
     s_calm (self);
-    self->nodes_count = self->first_count = (uint32_t) plan_between (&rng, 4, 7);
+    self->nodes_count = self->first_count = (uint32_t) scenario_between (&rng, 4, 7);
     self->zones_count = 1;
     self->shifts[0] = (shift_t){.kind = SHIFT_REMOVE, .after_us = 10000000};
     self->shifts_count = 1;
@@ -107,26 +107,26 @@ static void s_draw_rivals (plan_t *self)
     self->settings.durability = DURABILITY_BATCH;
 }
 
-/*  All disks are slow, at the first start and later; and now and then a node is killed. Who comes or goes may do so. */
-static void s_draw_sluggish (plan_t *self)
+/*  All disks are slow from the first start on, and some nodes are killed. Members may change. */
+static void s_draw_sluggish (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x736c7567);
     if (self->seed % SLUGGISH_EVERY != SLUGGISH_FIRST || self->namesakes || self->rivals ||
-        plan_expels (self))
+        scenario_expels (self))
         return;
     s_calm (self);
-    self->sluggish_us = (uint32_t) plan_between (&rng, 500000, 6000000);
+    self->sluggish_us = (uint32_t) scenario_between (&rng, 500000, 6000000);
     self->on[FAULT_SLOW_DISK] = true;
     self->on[FAULT_KILL] = rng_below (&rng, 2) == 0;
     if (self->on[FAULT_KILL]) {
-        self->mean_us[FAULT_KILL] = plan_between (&rng, 5000000, 30000000);
+        self->mean_us[FAULT_KILL] = scenario_between (&rng, 5000000, 30000000);
         self->length_us[FAULT_KILL] = 1000000;
     }
 }
 
 /*  Values have a ttl, clocks jump, and frames are lost; nothing else goes wrong. */
-static void s_draw_expiry (plan_t *self)
+static void s_draw_expiry (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x657870697279);
@@ -135,9 +135,9 @@ static void s_draw_expiry (plan_t *self)
     s_calm (self);
     self->expires = true;
     self->shifts_count = 0;
-    self->nodes_count = self->first_count = (uint32_t) plan_between (&rng, 3, 5);
+    self->nodes_count = self->first_count = (uint32_t) scenario_between (&rng, 3, 5);
     self->on[FAULT_CLOCK] = true;
-    self->mean_us[FAULT_CLOCK] = plan_between (&rng, 1000000, 30000000);
+    self->mean_us[FAULT_CLOCK] = scenario_between (&rng, 1000000, 30000000);
     self->length_us[FAULT_CLOCK] = 1;
     self->on[FAULT_LOSS] = rng_below (&rng, 2) == 0;
     self->rate[FAULT_LOSS] = self->on[FAULT_LOSS] ? 20000 : 0;
@@ -148,10 +148,10 @@ static void s_draw_expiry (plan_t *self)
 }
 
 /*  Clients count, with all that the seed has drawn but what may take an acknowledged write away. */
-static void s_draw_counts (plan_t *self)
+static void s_draw_counts (scenario_t *self)
 {
     bool other = self->namesakes || self->feud || self->rivals || self->expires || self->lasting ||
-                 self->homecoming || self->purges || plan_expels (self);
+                 self->homecoming || self->purges || scenario_expels (self);
     if (self->seed % COUNTS_EVERY != COUNTS_FIRST || other)
         return;
     self->counts = true;
@@ -166,7 +166,7 @@ static void s_draw_counts (plan_t *self)
 }
 
 /*  Keys have fields, nodes are killed, and frames are lost: homes know less than their clients do. */
-static void s_draw_fields (plan_t *self)
+static void s_draw_fields (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x6669656c6473);
@@ -176,12 +176,12 @@ static void s_draw_fields (plan_t *self)
     s_calm (self);
     self->fields = true;
     self->shifts_count = 0;
-    self->nodes_count = self->first_count = (uint32_t) plan_between (&rng, 3, 5);
+    self->nodes_count = self->first_count = (uint32_t) scenario_between (&rng, 3, 5);
     self->on[FAULT_LOSS] = true;
     self->rate[FAULT_LOSS] = 50000;
     self->on[FAULT_KILL] = rng_below (&rng, 2) == 0;
     if (self->on[FAULT_KILL]) {
-        self->mean_us[FAULT_KILL] = plan_between (&rng, 5000000, 30000000);
+        self->mean_us[FAULT_KILL] = scenario_between (&rng, 5000000, 30000000);
         self->length_us[FAULT_KILL] = 1000000;
     }
     self->keys_count = rng_below (&rng, 2) ? 2 : 5;
@@ -189,7 +189,7 @@ static void s_draw_fields (plan_t *self)
     self->settings.policy = POLICY_SIBLINGS;
 }
 
-void drills_draw (plan_t *self)
+void drills_draw (scenario_t *self)
 {
     s_draw_feud (self);
     s_draw_namesakes (self);

@@ -6,6 +6,6 @@
 #include "scenario.h"
 
 /*  Turns the plan into that of a drill, where its seed is one's. */
-void drills_draw (plan_t *self);
+void drills_draw (scenario_t *self);
 
 #endif

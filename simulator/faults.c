@@ -9,7 +9,7 @@
 
 static void s_appoint (sim_t *sim, fault_t fault)
 {
-    sim_after (sim, plan_wait (&sim->rng_faults, sim->plan.mean_us[fault]),
+    sim_after (sim, scenario_wait (&sim->rng_faults, sim->plan.mean_us[fault]),
                (action_t){.kind = ACTION_FAULT, .what = fault, .life = sim->campaign});
 }
 
@@ -43,7 +43,7 @@ static void s_cut_off (sim_t *sim, size_t node, uint64_t until_us)
 void faults_part (sim_t *sim, uint64_t until_us)
 {
     uint32_t count = sim->plan.nodes_count;
-    uint64_t side = count > 1 ? plan_between (&sim->rng_faults, 1, (1u << count) - 2) : 0;
+    uint64_t side = count > 1 ? scenario_between (&sim->rng_faults, 1, (1u << count) - 2) : 0;
     bool both = rng_below (&sim->rng_faults, 3) != 0;
     for (size_t i = 0; i < count; i++)
         for (size_t k = 0; k < count; k++)
@@ -71,7 +71,7 @@ static void s_end (sim_t *sim, node_t *node, fault_t fault)
     else if (kind <= 3)
         sim->ambush = fault;
     else if (kind <= 5 && fault == FAULT_KILL) {
-        node->doom = (uint32_t) plan_between (&sim->rng_faults, 1, 40);
+        node->doom = (uint32_t) scenario_between (&sim->rng_faults, 1, 40);
         node->doom_by = FAULT_KILL;
     } else
         node_kill (sim, node, fault);
@@ -107,7 +107,7 @@ static void s_stall (sim_t *sim, node_t *node)
 {
     static const role_id_t roles[] = {ROLE_COORDINATOR, ROLE_HANDOFF, ROLE_ANTIENTROPY};
     role_id_t role = roles[rng_below (&sim->rng_faults, 3)];
-    uint64_t until_us = sim->now_us + plan_between (&sim->rng_faults, 1, sim->plan.stall_us);
+    uint64_t until_us = sim->now_us + scenario_between (&sim->rng_faults, 1, sim->plan.stall_us);
     node->actors[role].stalled_until_us = until_us;
     if (role == ROLE_COORDINATOR && until_us > node->resumed_us)
         node->resumed_us = until_us; /* it owes no answer before */
@@ -121,7 +121,7 @@ void faults_strike (sim_t *sim, fault_t fault, uint64_t campaign)
     node_t *node = &sim->nodes[rng_below (&sim->rng_faults, sim->plan.nodes_count)];
     uint64_t most_us = sim->plan.length_us[fault];
     uint64_t least_us = sim->plan.lasting ? most_us / 2 : 1;
-    uint64_t until_us = sim->now_us + plan_between (&sim->rng_faults, least_us, most_us);
+    uint64_t until_us = sim->now_us + scenario_between (&sim->rng_faults, least_us, most_us);
     if (!node->up)
         return;
     sim->changed_us = sim->now_us;
@@ -148,14 +148,14 @@ void faults_strike (sim_t *sim, fault_t fault, uint64_t campaign)
     case FAULT_BROKEN_DISK: s_break_disk (sim, node); break;
     case FAULT_FULL_DISK:
         node->full_until_us = until_us;
-        standin_host (sim, node);
+        stub_roles_host (sim, node);
         break;
     case FAULT_WIPE:
     case FAULT_RESTORE:
     case FAULT_CLONE:
     case FAULT_DAMAGE:
-        losses_settle (sim);
-        disks_strike (sim, node, fault);
+        lost_disks_settle (sim);
+        disk_faults_strike (sim, node, fault);
         break;
     default: break;
     }
@@ -203,6 +203,6 @@ void faults_heal (sim_t *sim)
         node->full_until_us = 0;
         memory_store_mend (node->store);
         if (node->up)
-            standin_host (sim, node);
+            stub_roles_host (sim, node);
     }
 }

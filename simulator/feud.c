@@ -44,7 +44,7 @@ void feud_begin (sim_t *sim)
     rng_t *rng = &sim->operator.rng;
     unsigned count = sim->plan.first_count, all = (1u << count) - 1;
     do
-        feud->side = (unsigned) plan_between (rng, 1, all - 1);
+        feud->side = (unsigned) scenario_between (rng, 1, all - 1);
     while (__builtin_popcount (feud->side) < 2 || __builtin_popcount (all & ~feud->side) < 2);
     /* Each of them has somebody to remove, and maybe all. */
     feud->victims = (unsigned) rng_below (rng, all + 1) | 1u << __builtin_ctz (feud->side) |
@@ -87,10 +87,10 @@ void feud_wish (sim_t *sim)
         if (!s_is_open (sim, i) || sim->now_us < feud->from_us[s_side (sim, i)])
             continue;
         do
-            to = census_draw (sim, &sim->operator.rng);
+            to = membership_draw (sim, &sim->operator.rng);
         while (s_side (sim, to->index) == s_side (sim, i));
         wish.member = sim->nodes[i].settings.name;
-        client_send (sim, &wish, to);
+        random_clients_send (sim, &wish, to);
     }
 }
 
@@ -98,7 +98,7 @@ static void s_check_sides (sim_t *sim)
 {
     unsigned gone[2] = {0};
     for (size_t i = 0; i < sim->plan.first_count; i++)
-        gone[s_side (sim, i)] += !census_has (&sim->nodes[i]);
+        gone[s_side (sim, i)] += !membership_has (&sim->nodes[i]);
     if (gone[0] > 0 && gone[1] > 0)
         sim_fail (sim, "one-side",
                   "two operators removed members of each other's side, and %u of one and %u of the "
@@ -117,10 +117,10 @@ bool feud_is_over (sim_t *sim)
         feud->met = true;
         return false;
     }
-    if (!census_complete (sim))
+    if (!membership_complete (sim))
         return false;
     feud->over = true;
-    deeds_agree (sim, census_first (sim)->testimony.slots);
+    slot_rows_agree (sim, membership_first (sim)->testimony.slots);
     s_check_sides (sim);
     return true;
 }

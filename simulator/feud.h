@@ -1,10 +1,10 @@
-/*  feud.h - the nodes are on two sides, and on each an operator removes members of the other one, who run and serve there. Then
- *  the sides meet. (Dynamo 4.8 leaves removals to people; actors/gossip/exclusion.h has the rule by which all see the same verdict.)
+/*  feud.h - during a partition, an operator on each side removes running members of the other
+ *  side. Then the sides meet (actors/gossip/exclusion.h has the rule).
  *
- *  Nothing else goes wrong meanwhile. Until they agree, who owns what is each side's own affair: checkers that ask for one
- *  owner are silent. What was acknowledged on either side has to be there in the end, as ever.
+ *  No other fault occurs. Until the sides agree, checkers that require one owner are off. Writes
+ *  that either side acknowledged must remain.
  *
- *  Checker: `one-side` (one whole side stays: when members of both had to go, two operators have taken each other's apart).
+ *  Checker: `one-side`: all members of one side stay.
  */
 #ifndef CARTWHEEL_SIM_FEUD_H
 #define CARTWHEEL_SIM_FEUD_H
@@ -15,7 +15,7 @@
 void feud_begin (sim_t *sim);
 /*  Each operator asks a member of his side to remove those that he has not got rid of. */
 void feud_wish (sim_t *sim);
-/*  Whether all agree on who is left. The sides meet when both operators have what they want. */
+/*  Whether all nodes agree on the members. The sides meet when both operators are done. */
 bool feud_is_over (sim_t *sim);
 
 /*  A node ends by itself. After the sides have met it does so because it was removed. */

@@ -48,7 +48,7 @@ const node_t *island_host (sim_t *sim, const node_t *node)
 {
     const node_t *host;
     do
-        host = census_draw (sim, &sim->operator.rng);
+        host = membership_draw (sim, &sim->operator.rng);
     while (host == node);
     return host;
 }

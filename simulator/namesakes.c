@@ -10,7 +10,7 @@
 #include "core/ring.h"
 #include "disk_faults.h"
 
-#define REMOVED_US 60000000u /* from the first wish to its end, at most */
+#define REMOVED_US 60000000u /* from the first command to the end, at most */
 
 /*  The second of the two is the last node. */
 static node_t *s_one (sim_t *sim, size_t which)
@@ -43,7 +43,7 @@ void namesakes_begin (sim_t *sim)
         memcpy (node->seeds[0], seed->settings.gossip, sizeof node->seeds[0]);
         node->settings.seeds_count = 1;
         node->standing = STANDING_IN;
-        sim_after (sim, plan_between (&sim->operator.rng, 1, 3000000),
+        sim_after (sim, scenario_between (&sim->operator.rng, 1, 3000000),
                    (action_t){.kind = ACTION_RESTART, .who = (uint32_t) node->index});
     }
 }
@@ -66,7 +66,7 @@ void namesakes_wish (sim_t *sim)
                          .op = OP_REMOVE,
                          .change = NO_CHANGE,
                          .member = dead->settings.name};
-    client_send (sim, &wish, census_draw (sim, &sim->operator.rng));
+    random_clients_send (sim, &wish, membership_draw (sim, &sim->operator.rng));
 }
 
 /*  How many members have it on their disks that the node is removed. */
@@ -75,7 +75,7 @@ static uint32_t s_count (const sim_t *sim, const node_t *node)
     uint32_t count = 0;
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         recall_reply_t table = {0};
-        if (!census_has (&sim->nodes[i]))
+        if (!membership_has (&sim->nodes[i]))
             continue;
         metadata_store_recall (sim->nodes[i].store, &table);
         for (size_t k = 0; k < table.members.count; k++)
@@ -106,13 +106,13 @@ bool namesakes_are_settled (sim_t *sim)
         return false;
     const node_t *living = dead == s_one (sim, 0) ? s_one (sim, 1) : s_one (sim, 0);
     if (state->ended_us == 0) {
-        disks_bury (sim, dead); /* nobody starts it again */
+        disk_faults_bury (sim, dead); /* nobody starts it again */
         state->ended_us = sim->now_us;
     }
     if (s_count (sim, living) > 0)
         sim_fail (sim, "namesakes", "node%zu lives, and was removed for the dead one of its name",
                   living->index + 1);
-    if (s_count (sim, dead) == census_count (sim))
+    if (s_count (sim, dead) == membership_count (sim))
         return true;
     if (sim->now_us - state->ended_us > REMOVED_US)
         sim_fail (sim, "namesakes",

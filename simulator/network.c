@@ -57,14 +57,14 @@ void network_keep (sim_t *sim, const node_t *to, letter_t **letter_p)
 {
     if ((*letter_p)->client.size > 0 || rng_below (&sim->rng_network, 4) == 0)
         return;
-    sim_after (sim, plan_between (&sim->rng_network, 5000, 300000),
+    sim_after (sim, scenario_between (&sim->rng_network, 5000, 300000),
                (action_t){.kind = ACTION_ARRIVE, .who = (uint32_t) to->index, .letter = *letter_p});
     *letter_p = NULL;
 }
 
 static bool s_strikes (sim_t *sim, fault_t fault)
 {
-    if (sim->healed || !plan_chance (&sim->rng_network, sim->plan.rate[fault]))
+    if (sim->healed || !scenario_chance (&sim->rng_network, sim->plan.rate[fault]))
         return false;
     sim->score.faults[fault]++;
     return true;
@@ -80,8 +80,9 @@ static void s_dispatch (sim_t *sim, node_t *from, node_t *to, role_id_t role, by
     letter->frame = bytes_copy (frame.data, frame.size);
     if (s_strikes (sim, FAULT_GARBAGE))
         letter->frame.size = rng_below (&sim->rng_network, frame.size);
-    uint64_t delay = plan_between (&sim->rng_network, sim->plan.link_delay_us,
-                                   (uint64_t) sim->plan.link_delay_us + sim->plan.link_jitter_us);
+    uint64_t delay =
+        scenario_between (&sim->rng_network, sim->plan.link_delay_us,
+                          (uint64_t) sim->plan.link_delay_us + sim->plan.link_jitter_us);
     uint64_t at = sim->now_us + delay;
     if (again) /* the second copy may come much later */
         at += rng_below (&sim->rng_network, rng_below (&sim->rng_network, 2) ? 1000

@@ -7,10 +7,10 @@
 
 #include "run.h"
 
-/*  What the wire of a role learns from a snapshot that passes: who the node is, and who the members are. */
+/*  Takes the node's id and the members from a snapshot, as an actor's transport does. */
 void network_learn (sim_t *sim, actor_t *actor, const snapshot_t *snapshot);
 
-/*  Who an effect of the actor means; NULL when nobody is there. */
+/*  The receiver of an effect; NULL if there is no such node. */
 node_t *network_find (sim_t *sim, node_t *self, const actor_t *actor, const effect_t *effect);
 
 /*  Whether a frame may come in, by its head: replicas and coordinators hear members of their own cluster and nobody else.

@@ -7,14 +7,14 @@
 
 #include "simulator/checkers/answers.h"
 #include "disk_damage.h"
-#include "simulator/checkers/fence.h"
+#include "simulator/checkers/fences.h"
 #include "simulator/checkers/hints.h"
 #include "simulator/checkers/last_write_wins.h"
 #include "messages/control.h"
 #include "messages/memory.h"
 #include "network.h"
 #include "simulator/checkers/slot_acks.h"
-#include "simulator/checkers/ring.h"
+#include "simulator/checkers/ownership.h"
 
 static const role_t *const s_roles[] = {&coordinator_role, &replica_role, &gossip_role,
                                         &handoff_role, &antientropy_role};
@@ -39,7 +39,7 @@ static void s_seed (sim_t *sim, node_t *self, size_t node)
     (void) sim;
 }
 
-/*  Who joins later names all others. */
+/*  A node that joins later has all others as seeds. */
 static void s_list_all (sim_t *sim, node_t *self)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
@@ -177,11 +177,11 @@ static void s_send (sim_t *sim, node_t *self, role_id_t from, effect_t *effect)
                                      .nonce = self->nonce,
                                      .clock_ms = node_now_us (sim, self) / 1000};
     trace_send (&sim->trace, sim->now_us, self->index, from, to->index, effect->to.role, message);
-    witness_said (sim, self, from, to, message);
+    ownership_said (sim, self, from, to, message);
     if (from == ROLE_REPLICA)
-        promises_said (sim, self, effect->to, message);
+        slot_acks_said (sim, self, effect->to, message);
     if (message->type == MESSAGE_purge && message->purge.step == PURGE_REMOVE) {
-        promises_purged (sim, self, &message->purge);
+        slot_acks_purged (sim, self, &message->purge);
         for (size_t i = 0; i < message->purge.tombs.count; i++) {
             sim->score.purges += message->purge.tombs.items[i].idle.count == 0;
             sim->score.compactions += message->purge.tombs.items[i].idle.count > 0;
@@ -256,8 +256,8 @@ static bool s_dies (sim_t *sim, node_t *self)
 
 static void s_stored (sim_t *sim, const node_t *self, const message_t *message)
 {
-    promises_stored (sim, self, message);
-    latest_stored (sim, self, message);
+    slot_acks_stored (sim, self, message);
+    last_write_wins_stored (sim, self, message);
 }
 
 /*  Whether it asks for a flush that nobody waits for: what a power cut takes of such commits is drawn at the cut. */
@@ -293,7 +293,7 @@ static bool s_step (sim_t *sim, node_t *self, role_id_t role, event_t event)
     if (event.message && event.message->type == MESSAGE_snapshot)
         network_learn (sim, actor, &event.message->snapshot);
     if (event.message)
-        witness_taken (sim, self, role, event.message);
+        ownership_taken (sim, self, role, event.message);
     const hint_drop_t *drop =
         event.message && event.message->type == MESSAGE_hint_drop && role == ROLE_REPLICA
             ? &event.message->hint_drop
@@ -367,15 +367,15 @@ void node_start (sim_t *sim, node_t *self)
     /* Some do not live long: what was on its way to one process then finds the next but one as young as that was. */
     bool young = sim->plan.on[FAULT_KILL] && !sim->plan.lasting && !sim->healed && !sim->truce;
     if (self->up && young && rng_below (&sim->rng_nodes, 4) == 0)
-        self->doom = (uint32_t) plan_between (&sim->rng_nodes, 40, 400);
+        self->doom = (uint32_t) scenario_between (&sim->rng_nodes, 40, 400);
 }
 
 void node_end (sim_t *sim, node_t *self)
 {
     sim->changed_us = sim->now_us;
     s_end_roles (self);
-    witness_ended (self);
-    promises_ended (sim, self);
+    ownership_ended (self);
+    slot_acks_ended (sim, self);
     disk_damage_watch (sim, self); /* what was not on disk yet was written after it was damaged */
     self->paused_until_us = 0;
 }
@@ -397,7 +397,7 @@ void node_kill (sim_t *sim, node_t *self, fault_t fault)
     node_fall (sim, self, fault);
     uint64_t length = sim->healed || sim->truce ? 1000 : sim->plan.length_us[fault];
     sim_after (
-        sim, plan_between (&sim->rng_nodes, 1, length + 1000),
+        sim, scenario_between (&sim->rng_nodes, 1, length + 1000),
         (action_t){.kind = ACTION_RESTART, .who = (uint32_t) self->index, .life = self->life});
 }
 
@@ -415,7 +415,7 @@ static void s_wake_after (sim_t *sim, node_t *self, role_id_t role, uint64_t del
 /*  A thread's wake-up: microseconds, now and then milliseconds. */
 static uint64_t s_scheduling (sim_t *sim)
 {
-    return plan_between (&sim->rng_nodes, 3, rng_below (&sim->rng_nodes, 40) ? 60 : 3000);
+    return scenario_between (&sim->rng_nodes, 3, rng_below (&sim->rng_nodes, 40) ? 60 : 3000);
 }
 
 void node_post (sim_t *sim, node_t *self, role_id_t from, role_id_t to, message_t **message_p)
@@ -508,7 +508,7 @@ void node_wake (sim_t *sim, node_t *self, role_id_t role)
         return;
     }
     actor->woken = false;
-    size_t batch = plan_between (&sim->rng_nodes, 1, sim->plan.batch_count);
+    size_t batch = scenario_between (&sim->rng_nodes, 1, sim->plan.batch_count);
     if (batch > actor->count)
         batch = actor->count;
     for (size_t i = 0; i < batch; i++) {

@@ -12,10 +12,10 @@
 #include "namesakes.h"
 #include "node.h"
 #include "rivals.h"
-#include "simulator/checkers/ring.h"
+#include "simulator/checkers/ownership.h"
 #include "simulator/checkers/slot_table.h"
 
-#define AGAIN_US 2000000u   /* until it wishes again */
+#define AGAIN_US 2000000u   /* until a command is repeated */
 #define PARTED_US 10000000u /* for so long the nodes are on two sides, at most */
 #define MEMBERS_LEAST 2u
 #define DISMISS_S 300u      /* for all members but one to leave */
@@ -75,9 +75,9 @@ static bool s_join (sim_t *sim, appointment_t *errand, const shift_t *plan)
 
 static bool s_leave (sim_t *sim, appointment_t *errand)
 {
-    if (census_count (sim) <= MEMBERS_LEAST)
+    if (membership_count (sim) <= MEMBERS_LEAST)
         return false;
-    node_t *node = census_draw (sim, &sim->operator.rng);
+    node_t *node = membership_draw (sim, &sim->operator.rng);
     errand->node = node->index;
     node->standing = STANDING_LEAVING;
     return true;
@@ -88,12 +88,12 @@ static bool s_bury (sim_t *sim, appointment_t *errand)
 {
     if (sim->plan.rivals)
         return rivals_begin (sim);
-    node_t *node = census_draw (sim, &sim->operator.rng);
-    if (census_count (sim) <= MEMBERS_LEAST || !disks_may_lose (sim, node))
+    node_t *node = membership_draw (sim, &sim->operator.rng);
+    if (membership_count (sim) <= MEMBERS_LEAST || !disk_faults_may_lose (sim, node))
         return false;
     errand->node = node->index;
     sim->operator.grave[node->index] = memory_store_backup (node->store);
-    disks_bury (sim, node);
+    disk_faults_bury (sim, node);
     node->standing = STANDING_DEAD;
     return true;
 }
@@ -113,7 +113,7 @@ static bool s_expel (sim_t *sim, appointment_t *errand)
         feud_begin (sim);
         return true;
     }
-    node_t *node = census_draw (sim, &sim->operator.rng);
+    node_t *node = membership_draw (sim, &sim->operator.rng);
     errand->node = node->index;
     node->standing = STANDING_DEAD;
     s_cut (sim, node->index, UINT64_MAX);
@@ -140,11 +140,11 @@ static bool s_begin (sim_t *sim, uint32_t shift)
                shift_name (errand->kind), errand->node + 1);
     sim->score.shifts[errand->kind]++;
     if (plan->parted)
-        faults_part (sim, sim->now_us + plan_between (&sim->operator.rng, 1, PARTED_US));
+        faults_part (sim, sim->now_us + scenario_between (&sim->operator.rng, 1, PARTED_US));
     return true;
 }
 
-/* ---- wishing ---- */
+/* ---- commands ---- */
 
 /*  Whether it is about a node that comes from a cluster of its own. */
 static bool s_merges (const sim_t *sim, const appointment_t *errand)
@@ -167,9 +167,9 @@ static void s_wish (sim_t *sim, appointment_t *errand)
     if (errand->kind == SHIFT_JOIN) {
         wish.op = OP_JOIN;
         wish.merge = s_merges (sim, errand);
-        wish.seed = census_first (sim)->settings.gossip;
-        if (census_first (sim) == node)
-            wish.seed = census_draw (sim, &sim->operator.rng)->settings.gossip;
+        wish.seed = membership_first (sim)->settings.gossip;
+        if (membership_first (sim) == node)
+            wish.seed = membership_draw (sim, &sim->operator.rng)->settings.gossip;
         if (wish.merge)
             wish.seed = island_host (sim, node)->settings.gossip;
     } else if (errand->kind == SHIFT_LEAVE)
@@ -177,9 +177,9 @@ static void s_wish (sim_t *sim, appointment_t *errand)
     else {
         wish.op = OP_REMOVE;
         wish.member = node->settings.name;
-        to = census_draw (sim, &sim->operator.rng);
+        to = membership_draw (sim, &sim->operator.rng);
     }
-    errand->attempt = client_send (sim, &wish, to);
+    errand->attempt = random_clients_send (sim, &wish, to);
 }
 
 /*  Whether the other one has the node on its disk, as one that is removed or as any. */
@@ -199,7 +199,7 @@ static bool s_knows (const sim_t *sim, const node_t *other, const node_t *node, 
 static bool s_all_know (const sim_t *sim, const node_t *node)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        if (census_has (&sim->nodes[i]) && !s_knows (sim, &sim->nodes[i], node, true))
+        if (membership_has (&sim->nodes[i]) && !s_knows (sim, &sim->nodes[i], node, true))
             return false;
     return true;
 }
@@ -216,7 +216,7 @@ static bool s_is_noted (sim_t *sim, const appointment_t *errand)
         return rivals_are_settled (sim);
     if (s_merges (sim, errand))
         return node->standing >= STANDING_DEAD || island_is_over (sim, node);
-    if (errand->kind == SHIFT_JOIN) /* who is taken out meanwhile joins no more */
+    if (errand->kind == SHIFT_JOIN) /* a node that is removed meanwhile does not join */
         return !node->settings.join_manual || node->testimony.cluster == sim->witness.cluster ||
                node->standing >= STANDING_DEAD;
     if (errand->kind == SHIFT_LEAVE)
@@ -253,13 +253,13 @@ void operator_act (sim_t *sim, uint32_t shift, uint64_t turn)
     s_appoint (sim, shift, (uint64_t) sim->plan.settings.timeout_ms * 1000 + AGAIN_US);
 }
 
-/*  A member that only one knew, who is gone too, is none; were it to come back, it would be one again. One that leaves knows
- *  it as well as any: whoever joins through it hears of it. */
+/*  A member is forgotten if only a lost node knew it, until it returns. A leaving node counts
+ *  too, because nodes that join through it get its rows. */
 static void s_forget (sim_t *sim, node_t *node)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         const node_t *other = &sim->nodes[i];
-        if ((census_has (other) || other->standing == STANDING_LEAVING) &&
+        if ((membership_has (other) || other->standing == STANDING_LEAVING) &&
             s_knows (sim, other, node, false))
             return;
     }
@@ -334,7 +334,7 @@ void operator_return (sim_t *sim)
         if (node->standing != STANDING_REMOVED || !sim->operator.grave[i])
             continue;
         memory_store_restore (node->store, sim->operator.grave[i]);
-        witness_forget (sim, node);
+        ownership_forget (sim, node);
         sim->score.shifts[SHIFT_RETURN]++;
         started++;
         node_start (sim, node);
@@ -347,20 +347,20 @@ void operator_return (sim_t *sim)
     for (size_t i = 0; i < sim->plan.nodes_count && started > 0; i++)
         if (sim->nodes[i].standing == STANDING_REMOVED) {
             memory_store_wipe (sim->nodes[i].store); /* its operator does, too */
-            witness_forget (sim, &sim->nodes[i]);
+            ownership_forget (sim, &sim->nodes[i]);
         }
 }
 
 void operator_dismiss (sim_t *sim)
 {
-    size_t leaving = census_count (sim);
+    size_t leaving = membership_count (sim);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
-        if (!census_has (&sim->nodes[i]))
+        if (!membership_has (&sim->nodes[i]))
             continue;
         const wish_t wish = {
             .client = sim->plan.clients_count + 1, .op = OP_LEAVE, .change = NO_CHANGE};
         sim->nodes[i].standing = STANDING_LEAVING;
-        client_send (sim, &wish, &sim->nodes[i]);
+        random_clients_send (sim, &wish, &sim->nodes[i]);
     }
     for (unsigned spent = 0; spent < DISMISS_S && leaving > 1 && !sim->failed; spent++) {
         sim_pass (sim, sim->now_us + 1000000, false);

@@ -1,8 +1,10 @@
-/*  operator.h - whoever lets nodes join and leave, and removes those that are gone for good.
+/*  operator.h - an operator that adds nodes, lets them leave, and removes dead ones.
  *
- *  Each shift of the plan begins at its time and is wished again and again until the cluster has taken note of it. Checkers:
- *  `left` (who says that it has left holds no slot, no record and no hint). `removed` (a removed node that comes back ends).
- *  `one-stays` (when all members are told to leave at once, all do but one).
+ *  Each change begins at its time, and its command is repeated until the cluster has accepted
+ *  it.
+ *
+ *  Checkers: `left`: a node that has left holds no slot, record or hint. `removed`: a removed
+ *  node ends if it returns. `one-stays`: if all members are told to leave, one stays.
  */
 #ifndef CARTWHEEL_SIM_OPERATOR_H
 #define CARTWHEEL_SIM_OPERATOR_H
@@ -18,7 +20,7 @@ void operator_start (sim_t *sim);
 void operator_act (sim_t *sim, uint32_t shift, uint64_t turn);
 /*  The answer to one of its requests. What becomes of them it sees by itself, but for a node that nobody knows. */
 void operator_hear (sim_t *sim, uint32_t attempt, status_t status);
-/*  Whether nothing is left to be wished. */
+/*  Whether all commands are done. */
 bool operator_is_done (const sim_t *sim);
 /*  At rest: removed nodes come back, where the plan says so, and must end. */
 void operator_return (sim_t *sim);

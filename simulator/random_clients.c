@@ -191,7 +191,7 @@ static bytes_t s_frame (sim_t *sim, const wish_t *wish, const node_t *node, uint
     return buffer_take (&buffer);
 }
 
-uint32_t client_send (sim_t *sim, const wish_t *wish, const node_t *node)
+uint32_t random_clients_send (sim_t *sim, const wish_t *wish, const node_t *node)
 {
     const settings_t *settings = &node->settings;
     uint32_t timeout_ms = wish->timeout_ms ? wish->timeout_ms : settings->timeout_ms;
@@ -211,7 +211,7 @@ uint32_t client_send (sim_t *sim, const wish_t *wish, const node_t *node)
                  .strict = wish->strict,
                  .explain = wish->explain,
                  .usual = wish->timeout_ms == 0,
-                 .quiet = judge_quiet (sim, sim->now_us),
+                 .quiet = replies_quiet (sim, sim->now_us),
                  .floor = wish->floor ? set_copy (&sim->history, wish->floor->shown) : NULL,
                  .before = wish->floor ? wish->floor->elapsed : (elapsed_t){0},
                  .sent_us = sim->now_us,
@@ -220,7 +220,7 @@ uint32_t client_send (sim_t *sim, const wish_t *wish, const node_t *node)
                  .node = (uint32_t) node->index});
     if (wish->change != NO_CHANGE && !wish->mistake) {
         sim->history.changes[wish->change].sent++;
-        quorums_sent (sim, wish->change);
+        read_quorum_sent (sim, wish->change);
     }
     uint8_t connection[8];
     s_number (connection, index + 1);
@@ -231,34 +231,34 @@ uint32_t client_send (sim_t *sim, const wish_t *wish, const node_t *node)
     trace_bytes (&sim->trace, sim->now_us, letter->frame,
                  "client%u sends attempt %u to node%zu: %s of key-%u, change %d", wish->client,
                  index + 1, node->index + 1, op_name (wish->op), wish->key, (int) wish->change);
-    sim_after (sim, plan_between (&sim->rng_clients, 10, 300),
+    sim_after (sim, scenario_between (&sim->rng_clients, 10, 300),
                (action_t){.kind = ACTION_ARRIVE, .who = (uint32_t) node->index, .letter = letter});
     return index;
 }
 
 /* ---- operations ---- */
 
-const node_t *client_choose_node (sim_t *sim, uint32_t client)
+const node_t *random_clients_choose_node (sim_t *sim, uint32_t client)
 {
     client_t *self = &sim->clients[client];
     const node_t *node = &sim->nodes[self->home];
     for (int i = 0; i < 3; i++) {
         if (i > 0 || rng_below (&self->rng, 4) == 0)
             node = &sim->nodes[rng_below (&self->rng, sim->plan.nodes_count)];
-        if ((node->up && census_has (node)) || rng_below (&self->rng, 10) == 0)
+        if ((node->up && membership_has (node)) || rng_below (&self->rng, 10) == 0)
             break;
     }
     return node;
 }
 
-void client_ask (sim_t *sim, uint32_t client, const wish_t *wish, const node_t *node)
+void random_clients_ask (sim_t *sim, uint32_t client, const wish_t *wish, const node_t *node)
 {
     client_t *self = &sim->clients[client];
-    self->attempt = client_send (sim, wish, node);
+    self->attempt = random_clients_send (sim, wish, node);
     self->state = CLIENT_WAITING;
     self->turn++;
     uint64_t wait = sim->history.attempts[self->attempt].due_us + rng_below (&self->rng, 200000);
-    if (plan_chance (&self->rng, sim->plan.rate[FAULT_IMPATIENT])) {
+    if (scenario_chance (&self->rng, sim->plan.rate[FAULT_IMPATIENT])) {
         wait = 1 + rng_below (&self->rng, wait / (1u << rng_below (&self->rng, 10)) + 1);
         sim->score.faults[FAULT_IMPATIENT]++;
     }
@@ -267,10 +267,11 @@ void client_ask (sim_t *sim, uint32_t client, const wish_t *wish, const node_t *
 
 static uint8_t s_quorum (const sim_t *sim, client_t *self, uint8_t usual)
 {
-    uint32_t nodes = census_count (sim);
+    uint32_t nodes = membership_count (sim);
     uint32_t most = sim->plan.settings.n < nodes ? sim->plan.settings.n : nodes;
     bool read = usual == 0; /* one that is removed and has not heard of it must not answer alone */
-    bool alone = sim->plan.lone || plan_merges (&sim->plan) || (read && plan_expels (&sim->plan));
+    bool alone =
+        sim->plan.lone || scenario_merges (&sim->plan) || (read && scenario_expels (&sim->plan));
     uint8_t least = alone ? 2 : 1;
     uint8_t drawn =
         rng_below (&self->rng, 3) ? usual : (uint8_t) (1 + rng_below (&self->rng, most));
@@ -299,7 +300,8 @@ static uint32_t s_new_change (sim_t *sim, uint32_t client, uint32_t key, bool re
     change_t *change = &sim->history.changes[index];
     change->w = s_quorum (sim, self, sim->plan.settings.w);
     change->strict = rng_below (&self->rng, 2) == 0;
-    if (change->w == 1 && plan_expels (&sim->plan)) /* the others have it when that one has ended */
+    if (change->w == 1 &&
+        scenario_expels (&sim->plan)) /* the others have it when that one has ended */
         change->strict = false;
     change->has_put_id = rng_below (&self->rng, 10) < (remove ? 2 : 7);
     if (sim->history.latest && remove) /* it makes a version, which is found by it */
@@ -309,8 +311,9 @@ static uint32_t s_new_change (sim_t *sim, uint32_t client, uint32_t key, bool re
     if (!remove)
         change->value = history_value (index, key, s_value_size (sim, self));
     if (!remove && sim->plan.expires && rng_below (&self->rng, 3) > 0)
-        change->ttl_s = rng_below (&self->rng, 4) > 0 ? (uint32_t) plan_between (&self->rng, 1, 20)
-                                                      : LONG_TTL_S;
+        change->ttl_s = rng_below (&self->rng, 4) > 0
+                            ? (uint32_t) scenario_between (&self->rng, 1, 20)
+                            : LONG_TTL_S;
     uint8_t field = sim->plan.fields ? (uint8_t) rng_below (&self->rng, NAMES_FIELDS) : 0;
     if (field > 0 || (sim->plan.fields && !remove))
         history_narrow (&sim->history, index, field);
@@ -329,7 +332,7 @@ static void s_operate (sim_t *sim, client_t *self, wish_t *wish)
     sim->score.faults[FAULT_WORK]++;
 }
 
-/*  A wish about a key, as the dice fall: mostly reads and writes that follow reads. */
+/*  A random request: mostly reads, and writes that follow reads. */
 static wish_t s_wish (sim_t *sim, uint32_t client)
 {
     static const uint32_t timeouts[] = {0, 0, 0, 30, 300, 1500};
@@ -337,7 +340,7 @@ static wish_t s_wish (sim_t *sim, uint32_t client)
     client_t *self = &sim->clients[client];
     wish_t wish = {.op = OP_GET, .client = client, .change = NO_CHANGE};
     wish.key = (uint32_t) rng_below (&self->rng, sim->plan.keys_count);
-    wish.timeout_ms = plan_calm (&sim->plan) ? 0 : timeouts[rng_below (&self->rng, 6)];
+    wish.timeout_ms = scenario_calm (&sim->plan) ? 0 : timeouts[rng_below (&self->rng, 6)];
     wish.strict = rng_below (&self->rng, 2) == 0 || sim->plan.expires;
     wish.explain = rng_below (&self->rng, 4) == 0;
     const knowledge_t *basis = history_recall (&sim->history, &self->rng, wish.key, client);
@@ -366,7 +369,7 @@ static wish_t s_wish (sim_t *sim, uint32_t client)
     return wish;
 }
 
-/*  Sometimes makes the wish wrong, where that can be done to it. */
+/*  Sometimes makes the request invalid. */
 static void s_err (sim_t *sim, client_t *self, wish_t *wish)
 {
     if (rng_below (&self->rng, 30))
@@ -398,16 +401,16 @@ static void s_begin (sim_t *sim, uint32_t client)
     s_err (sim, self, &wish);
     if (wish.change != NO_CHANGE)
         wish.strict = sim->history.changes[wish.change].strict;
-    client_ask (sim, client, &wish, client_choose_node (sim, client));
+    random_clients_ask (sim, client, &wish, random_clients_choose_node (sim, client));
 }
 
-void client_rest (sim_t *sim, uint32_t client)
+void random_clients_rest (sim_t *sim, uint32_t client)
 {
     client_t *self = &sim->clients[client];
     self->state = CLIENT_IDLE;
     self->turn++;
     bool rests = sim->plan.rest_us > 0 && rng_below (&self->rng, 32) == 0;
-    sim_after (sim, plan_wait (&self->rng, rests ? sim->plan.rest_us : sim->plan.mean_think_us),
+    sim_after (sim, scenario_wait (&self->rng, rests ? sim->plan.rest_us : sim->plan.mean_think_us),
                (action_t){.kind = ACTION_CLIENT, .who = client, .life = self->turn});
 }
 
@@ -419,7 +422,7 @@ static void s_again (sim_t *sim, uint32_t client)
     bool safe = last.change != NO_CHANGE &&
                 (sim->history.changes[last.change].has_put_id || last.op == OP_DELETE);
     if (!safe || self->tries == 3 || rng_below (&self->rng, 4) == 0) {
-        client_rest (sim, client);
+        random_clients_rest (sim, client);
         return;
     }
     self->tries++;
@@ -429,11 +432,12 @@ static void s_again (sim_t *sim, uint32_t client)
                    .change = last.change,
                    .strict = sim->history.changes[last.change].strict};
     const node_t *same = &sim->nodes[last.node];
-    client_ask (sim, client, &wish,
-                rng_below (&self->rng, 8) ? same : client_choose_node (sim, client));
+    random_clients_ask (sim, client, &wish,
+                        rng_below (&self->rng, 8) ? same
+                                                  : random_clients_choose_node (sim, client));
 }
 
-void client_act (sim_t *sim, uint32_t client)
+void random_clients_act (sim_t *sim, uint32_t client)
 {
     if (sim->users)
         sim->users->act (sim, client);
@@ -443,19 +447,19 @@ void client_act (sim_t *sim, uint32_t client)
         s_begin (sim, client);
 }
 
-void client_start (sim_t *sim)
+void random_clients_start (sim_t *sim)
 {
     for (uint32_t i = 0; i <= sim->plan.clients_count; i++) {
         rng_seed (&sim->clients[i].rng, rng_next (&sim->rng_clients));
         sim->clients[i].home = (uint32_t) rng_below (&sim->rng_clients, sim->plan.nodes_count);
         if (i < sim->plan.clients_count)
-            client_rest (sim, i);
+            random_clients_rest (sim, i);
     }
 }
 
 /* ---- replies ---- */
 
-void client_taken (sim_t *sim, const node_t *node, bytes_t connection)
+void random_clients_taken (sim_t *sim, const node_t *node, bytes_t connection)
 {
     uint32_t index = s_attempt (sim, connection);
     call_t *attempt = &sim->history.attempts[index];
@@ -468,7 +472,7 @@ void client_taken (sim_t *sim, const node_t *node, bytes_t connection)
     sim_after (sim, wait, (action_t){.kind = ACTION_DEADLINE, .life = index});
 }
 
-void client_deadline (sim_t *sim, uint32_t index)
+void random_clients_deadline (sim_t *sim, uint32_t index)
 {
     const call_t *attempt = &sim->history.attempts[index];
     const node_t *node = &sim->nodes[attempt->node];
@@ -483,7 +487,7 @@ void client_deadline (sim_t *sim, uint32_t index)
                   node->index + 1, index + 1, op_name (attempt->op), attempt->key);
 }
 
-void client_answer (sim_t *sim, const node_t *node, bytes_t connection, bytes_t frame)
+void random_clients_answer (sim_t *sim, const node_t *node, bytes_t connection, bytes_t frame)
 {
     uint32_t index = s_attempt (sim, connection);
     trace_bytes (&sim->trace, sim->now_us, frame, "node%zu answers attempt %u", node->index + 1,
@@ -497,29 +501,29 @@ void client_answer (sim_t *sim, const node_t *node, bytes_t connection, bytes_t 
         sim_fail (sim, "answered", "node%zu answers attempt %u twice", node->index + 1, index + 1);
         return;
     }
-    judge_reply (sim, index, frame);
-    if (attempt->change != NO_CHANGE && judge_status (frame) == STATUS_OK) {
+    replies_check (sim, index, frame);
+    if (attempt->change != NO_CHANGE && replies_status (frame) == STATUS_OK) {
         if (index % (sim->users ? 64 : 4) == 0) /* a copy of every disk takes its time */
-            replicas_check_durable (sim, attempt->change);
+            stores_check_durable (sim, attempt->change);
         faults_acknowledged (sim);
     }
-    if (attempt->add > 0 && judge_status (frame) == STATUS_OK)
+    if (attempt->add > 0 && replies_status (frame) == STATUS_OK)
         faults_acknowledged (sim);
-    if (!sim->healed && plan_chance (&sim->rng_network, sim->plan.rate[FAULT_LOSS] / 4))
+    if (!sim->healed && scenario_chance (&sim->rng_network, sim->plan.rate[FAULT_LOSS] / 4))
         return; /* the client's connection broke */
     letter_t *letter = letter_new (ROLE_COORDINATOR);
     letter->client = bytes_copy (connection.data, connection.size);
     letter->frame = bytes_copy (frame.data, frame.size);
-    sim_after (sim, plan_between (&sim->rng_clients, 10, 300),
+    sim_after (sim, scenario_between (&sim->rng_clients, 10, 300),
                (action_t){.kind = ACTION_REPLY, .letter = letter});
 }
 
-void client_hear (sim_t *sim, const letter_t *letter)
+void random_clients_hear (sim_t *sim, const letter_t *letter)
 {
     uint32_t index = s_attempt (sim, letter->client);
     const call_t *attempt = &sim->history.attempts[index];
     client_t *self = &sim->clients[attempt->client];
-    status_t status = judge_learn (sim, index, letter->frame);
+    status_t status = replies_learn (sim, index, letter->frame);
     if (attempt->client > sim->plan.clients_count) {
         sim->observers->operator_hears (sim, index, status);
         return;
@@ -537,5 +541,5 @@ void client_hear (sim_t *sim, const letter_t *letter)
              status == STATUS_UNAVAILABLE)
         s_again (sim, attempt->client);
     else
-        client_rest (sim, attempt->client);
+        random_clients_rest (sim, attempt->client);
 }

@@ -35,27 +35,27 @@ typedef struct {
 } wish_t;
 
 /*  Sends it to the node. The attempt. */
-uint32_t client_send (sim_t *sim, const wish_t *wish, const node_t *node);
+uint32_t random_clients_send (sim_t *sim, const wish_t *wish, const node_t *node);
 
-/*  Sends it for a client, who waits somewhat longer than the node may take; the impatient less. */
-void client_ask (sim_t *sim, uint32_t client, const wish_t *wish, const node_t *node);
+/*  Sends a client's request. Only an impatient client gives up before the node's time-out. */
+void random_clients_ask (sim_t *sim, uint32_t client, const wish_t *wish, const node_t *node);
 /*  The client's operation is over; the next one begins after a while. */
-void client_rest (sim_t *sim, uint32_t client);
+void random_clients_rest (sim_t *sim, uint32_t client);
 /*  Mostly its usual node, and mostly one that is up. */
-const node_t *client_choose_node (sim_t *sim, uint32_t client);
+const node_t *random_clients_choose_node (sim_t *sim, uint32_t client);
 
 /*  All clients begin. */
-void client_start (sim_t *sim);
+void random_clients_start (sim_t *sim);
 /*  The client goes on: with a new operation, or after waiting for too long. */
-void client_act (sim_t *sim, uint32_t client);
+void random_clients_act (sim_t *sim, uint32_t client);
 /*  A reply comes to the client. */
-void client_hear (sim_t *sim, const letter_t *letter);
+void random_clients_hear (sim_t *sim, const letter_t *letter);
 
 /*  A coordinator took the request of that connection: from now on it owes one answer. */
-void client_taken (sim_t *sim, const node_t *node, bytes_t connection);
+void random_clients_taken (sim_t *sim, const node_t *node, bytes_t connection);
 /*  A coordinator answered it. */
-void client_answer (sim_t *sim, const node_t *node, bytes_t connection, bytes_t frame);
+void random_clients_answer (sim_t *sim, const node_t *node, bytes_t connection, bytes_t frame);
 /*  It must have been answered by now. */
-void client_deadline (sim_t *sim, uint32_t attempt);
+void random_clients_deadline (sim_t *sim, uint32_t attempt);
 
 #endif

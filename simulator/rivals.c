@@ -16,7 +16,7 @@ bool rivals_begin (sim_t *sim)
     const slot_t *row = &sim->witness.now[rng_below (&sim->operator.rng, partitions) * n];
     for (size_t i = 0; i < RIVALS_COUNT; i++) {
         state->victims[i] = slot_table_node (sim, row[i].owner);
-        if (!state->victims[i] || !state->victims[i]->up || !census_has (state->victims[i]))
+        if (!state->victims[i] || !state->victims[i]->up || !membership_has (state->victims[i]))
             return false;
     }
     for (size_t i = 0; i < RIVALS_COUNT; i++) {
@@ -29,9 +29,9 @@ bool rivals_begin (sim_t *sim)
 void rivals_wish (sim_t *sim)
 {
     rng_t *rng = &sim->operator.rng;
-    const node_t *first = census_draw (sim, rng), *other;
+    const node_t *first = membership_draw (sim, rng), *other;
     do
-        other = census_draw (sim, rng);
+        other = membership_draw (sim, rng);
     while (other == first);
     for (size_t i = 0; i < RIVALS_COUNT; i++) {
         const wish_t wish = {.client = sim->plan.clients_count + 1,
@@ -39,7 +39,7 @@ void rivals_wish (sim_t *sim)
                              .change = NO_CHANGE,
                              .member = sim->operator.rivals.victims[i]->settings.name,
                              .replicated = true};
-        client_send (sim, &wish, i == 0 ? first : other);
+        random_clients_send (sim, &wish, i == 0 ? first : other);
     }
     sim->operator.rivals.rounds++;
 }
@@ -62,7 +62,7 @@ bool rivals_are_settled (sim_t *sim)
     for (size_t i = 0; i < RIVALS_COUNT; i++) {
         node_t *node = state->victims[i];
         if (node->standing == STANDING_REMOVED) {
-            disks_bury (sim, node);
+            disk_faults_bury (sim, node);
             continue;
         }
         node->standing = STANDING_IN;

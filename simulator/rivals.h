@@ -1,9 +1,9 @@
-/*  rivals.h - two machines die that hold both replicas of some partitions, and two operators remove one each at the same moment, by
- *  two members. Either removal alone loses nothing. Both ask that the last replica of nothing be removed.
+/*  rivals.h - two machines die that hold both replicas of some partitions.
  *
- *  Who is not removed is started again, with its disk.
+ *  Two operators remove one each at the same moment, through two members, without allowing loss
+ *  of data. The node that is not removed starts again with its disk.
  *
- *  Checker: `last-replica` (not both are removed, and one is).
+ *  Checker: `last-replica`: exactly one is removed.
  */
 #ifndef CARTWHEEL_SIM_RIVALS_H
 #define CARTWHEEL_SIM_RIVALS_H

@@ -20,7 +20,7 @@
 #include "operator.h"
 #include "simulator/checkers/slot_acks.h"
 #include "stub_roles.h"
-#include "simulator/checkers/ring.h"
+#include "simulator/checkers/ownership.h"
 
 #define START_US 1000000000u /* machines have been running for a while */
 #define WALL_MS 1700000000000u
@@ -42,8 +42,8 @@ static void s_on_node (sim_t *self, action_t *action)
     case ACTION_ARRIVE: node_arrive (self, node, &action->letter); break;
     case ACTION_WAKE: node_wake (self, node, (role_id_t) action->what); break;
     case ACTION_TICK: node_tick (self, node, (role_id_t) action->what); break;
-    case ACTION_FLUSHED: standin_flushed (self, node); break;
-    case ACTION_BEAT: standin_beat (self, node); break;
+    case ACTION_FLUSHED: stub_roles_flushed (self, node); break;
+    case ACTION_BEAT: stub_roles_beat (self, node); break;
     default: break;
     }
 }
@@ -60,12 +60,12 @@ static void s_act (sim_t *self, action_t *action)
     case ACTION_RESTART: s_on_node (self, action); break;
     case ACTION_CLIENT:
         if (self->clients[action->who].turn == action->life)
-            client_act (self, action->who);
+            random_clients_act (self, action->who);
         break;
-    case ACTION_REPLY: client_hear (self, action->letter); break;
-    case ACTION_DEADLINE: client_deadline (self, (uint32_t) action->life); break;
+    case ACTION_REPLY: random_clients_hear (self, action->letter); break;
+    case ACTION_DEADLINE: random_clients_deadline (self, (uint32_t) action->life); break;
     case ACTION_SHIFT: operator_act (self, action->who, action->life); break;
-    case ACTION_PROOF: disks_end_clone (self, action->life); break;
+    case ACTION_PROOF: disk_faults_end_clone (self, action->life); break;
     case ACTION_FAULT: faults_strike (self, (fault_t) action->what, action->life); break;
     }
     letter_destroy (&action->letter);
@@ -83,25 +83,25 @@ static void s_halted (sim_t *self, node_t *node)
 static const observers_t s_observers = {
     .act = s_act,
     .silences = feud_silences,
-    .taken = client_taken,
-    .answered = client_answer,
+    .taken = random_clients_taken,
+    .answered = random_clients_answer,
     .halted = s_halted,
-    .put_aside = disks_put_aside,
-    .beat = standin_beat,
-    .stand_in = standin_take,
+    .put_aside = disk_faults_put_aside,
+    .beat = stub_roles_beat,
+    .stand_in = stub_roles_take,
     .operator_hears = operator_hear,
     .member_persisted = operator_learn,
 };
 
 sim_t *sim_new (uint64_t seed, uint32_t ops, bool verbose)
 {
-    plan_t plan;
-    plan_draw (&plan, seed, ops);
+    scenario_t plan;
+    scenario_draw (&plan, seed, ops);
     drills_draw (&plan);
     return sim_new_planned (&plan, verbose);
 }
 
-sim_t *sim_new_planned (const plan_t *plan, bool verbose)
+sim_t *sim_new_planned (const scenario_t *plan, bool verbose)
 {
     sim_t *self = memory_new (1, sizeof *self);
     uint64_t seed = plan->seed;
@@ -126,9 +126,9 @@ sim_t *sim_new_planned (const plan_t *plan, bool verbose)
     self->hosts_count = self->plan.nodes_count + self->plan.on[FAULT_CLONE];
     for (size_t i = 0; i < self->plan.nodes_count; i++)
         node_init (self, i);
-    witness_start (self);
-    losses_start (self);
-    promises_start (self);
+    ownership_start (self);
+    lost_disks_start (self);
+    slot_acks_start (self);
     operator_init (self);
     return self;
 }
@@ -138,9 +138,9 @@ void sim_destroy (sim_t **self_p)
     sim_t *self = *self_p;
     if (!self)
         return;
-    witness_clear (self);
-    losses_clear (self);
-    promises_clear (self);
+    ownership_clear (self);
+    lost_disks_clear (self);
+    slot_acks_clear (self);
     operator_clear (self);
     for (size_t i = 0; i < self->hosts_count; i++)
         node_clear (&self->nodes[i]);
@@ -160,7 +160,7 @@ void sim_destroy (sim_t **self_p)
 void sim_bring_up (sim_t *self)
 {
     for (uint32_t i = 0; i < self->plan.first_count; i++)
-        sim_after (self, plan_between (&self->rng_nodes, 1, self->plan.start_us),
+        sim_after (self, scenario_between (&self->rng_nodes, 1, self->plan.start_us),
                    (action_t){.kind = ACTION_RESTART, .who = i});
     self->truce = self->plan.early_us == 0;
     if (!self->truce)
@@ -172,15 +172,15 @@ void sim_bring_up (sim_t *self)
     if (self->now_us < split_us)
         sim_pass (self, split_us, false);
     faults_pause (self);
-    examiner_await_cluster (self);
+    settle_await_cluster (self);
     if (!self->failed)
-        census_found (self);
+        membership_found (self);
 }
 
 void sim_conclude (sim_t *self)
 {
     if (!self->failed)
-        finale_run (self);
+        at_rest_check (self);
     for (size_t i = 0; i < self->plan.nodes_count && !self->failed; i++)
         node_stop (self, &self->nodes[i]);
     self->score.us = self->now_us - START_US;
@@ -189,14 +189,14 @@ void sim_conclude (sim_t *self)
 void sim_run (sim_t *self)
 {
     sim_bring_up (self);
-    if (!plan_compares (&self->plan) && !self->failed)
-        examiner_pause (self);
-    client_start (self);
+    if (!scenario_compares (&self->plan) && !self->failed)
+        settle_pause (self);
+    random_clients_start (self);
     operator_start (self);
     faults_start (self);
     while (self->clients_left > 0 && !self->failed) {
         sim_pass (self, self->now_us + 100000, false);
-        losses_settle (self);
+        lost_disks_settle (self);
     }
     sim_conclude (self);
 }

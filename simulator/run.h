@@ -167,7 +167,7 @@ typedef struct {
     deeds_t *slots;            /* partition * n + slot */
     slot_t *first;             /* likewise: the table when the cluster was founded */
     slot_t *now;               /* likewise: the newest rows that are on their writers' disks */
-    uint64_t nodes[SIM_NODES]; /* who is who in it, also while one is in a cluster of its own */
+    uint64_t nodes[SIM_NODES]; /* their ids, also while one is in a cluster of its own */
 } witness_t;
 
 /*  What a slot has acknowledged: slot_acks.h. */
@@ -178,7 +178,7 @@ typedef struct {
     uint32_t key;
     uint64_t hash;     /* of the state that came; 0: the write was minted here */
     uint64_t pending;  /* whom the slot was moving to when the write was stored; 0: to nobody */
-    context_t covered; /* what whoever has the write covers; owned */
+    context_t covered; /* a replica with the write covers this; owned */
 } held_promise_t;
 
 #define SIM_PROMISES 512u /* writes that a replica may owe an answer for, and more */
@@ -191,7 +191,7 @@ typedef struct {
     context_t *purged; /* by key: what purges took of its context */
 } promises_t;
 
-/*  A wish of the operator: operator.h. */
+/*  A command of the operator: operator.h. */
 typedef struct {
     shift_kind_t kind;
     size_t node;      /* that it is about */
@@ -221,7 +221,7 @@ typedef struct {
 /*  Two that are removed at once: rivals.h. */
 typedef struct {
     node_t *victims[RIVALS_COUNT];
-    unsigned rounds; /* of wishes */
+    unsigned rounds; /* of commands */
 } rivals_t;
 
 typedef struct {
@@ -290,7 +290,7 @@ typedef struct {
 
 struct sim {
     const observers_t *observers;
-    plan_t plan;
+    scenario_t plan;
     trace_t trace;
     score_t score;
     queue_t queue;
@@ -305,9 +305,8 @@ struct sim {
     size_t hosts_count; /* of nodes, and a clone */
     link_t links[SIM_NODES][SIM_NODES];
     history_t history;
-    client_t *clients; /* plan.clients_count, and the examiner after them */
-    struct users
-        *users; /* who take the place of the clients of random_clients.h; NULL: nobody does */
+    client_t *clients;     /* plan.clients_count, and the examiner after them */
+    struct users *users;   /* in place of random_clients.h; NULL: none */
     struct adders *adders; /* likewise, where the plan counts */
     uint32_t ops_left;
     uint32_t clients_left;
@@ -337,7 +336,7 @@ struct sim {
 /*  A run of the seed from start to end. `ops`: client operations, 0 for what the seed draws. */
 sim_t *sim_new (uint64_t seed, uint32_t ops, bool verbose);
 /*  The same for a plan that was not drawn. */
-sim_t *sim_new_planned (const plan_t *plan, bool verbose);
+sim_t *sim_new_planned (const scenario_t *plan, bool verbose);
 void sim_run (sim_t *self);
 void sim_destroy (sim_t **self_p);
 

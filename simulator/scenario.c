@@ -36,17 +36,17 @@ const char *shift_name (shift_kind_t kind)
     return names[kind];
 }
 
-bool plan_chance (rng_t *rng, uint32_t rate)
+bool scenario_chance (rng_t *rng, uint32_t rate)
 {
     return rate > 0 && rng_below (rng, MILLION) < rate;
 }
 
-uint64_t plan_between (rng_t *rng, uint64_t least, uint64_t most)
+uint64_t scenario_between (rng_t *rng, uint64_t least, uint64_t most)
 {
     return least + rng_below (rng, most - least + 1);
 }
 
-uint64_t plan_wait (rng_t *rng, uint64_t mean_us)
+uint64_t scenario_wait (rng_t *rng, uint64_t mean_us)
 {
     /* The minimum of a few draws leans towards short waits as an exponential does, without its logarithm, whose last
      * bit may differ between two machines. */
@@ -85,7 +85,7 @@ static uint32_t s_pick (rng_t *rng, const uint32_t *choices, size_t count)
     s_pick (rng, (const uint32_t[]){__VA_ARGS__}, \
             sizeof ((const uint32_t[]){__VA_ARGS__}) / sizeof (uint32_t))
 
-static void s_draw_settings (plan_t *self, rng_t *rng)
+static void s_draw_settings (scenario_t *self, rng_t *rng)
 {
     settings_t *settings = &self->settings;
     snprintf (settings->cluster, sizeof settings->cluster, "sim");
@@ -93,8 +93,8 @@ static void s_draw_settings (plan_t *self, rng_t *rng)
     settings->partitions = PICK (rng, 1, 4, 4, 4, 4, 16, 16, 128);
     settings->n = (uint8_t) PICK (rng, 1, 2, 2, 3, 3, 3, 3, 3, 3, 3, 4, 5, 6, 7);
     uint8_t reach = settings->n < self->nodes_count ? settings->n : (uint8_t) self->nodes_count;
-    settings->r = (uint8_t) plan_between (rng, 1, reach);
-    settings->w = (uint8_t) plan_between (rng, 1, reach);
+    settings->r = (uint8_t) scenario_between (rng, 1, reach);
+    settings->w = (uint8_t) scenario_between (rng, 1, reach);
     if (reach == 3 && rng_below (rng, 2))
         settings->r = settings->w = 2;
     if (rng_below (rng, 6) == 0) /* what a minority can do */
@@ -114,7 +114,7 @@ static void s_draw_settings (plan_t *self, rng_t *rng)
     settings->monitor_ms = 1000;
 }
 
-static void s_draw_faults (plan_t *self, rng_t *rng)
+static void s_draw_faults (scenario_t *self, rng_t *rng)
 {
     /* One seed in ten has none: what must hold there is stronger (replies.c). */
     bool calm = rng_below (rng, 10) == 0;
@@ -143,17 +143,18 @@ static void s_draw_faults (plan_t *self, rng_t *rng)
     for (size_t i = 0; i < sizeof timed / sizeof timed[0]; i++)
         if (self->on[timed[i]]) {
             self->mean_us[timed[i]] = s_magnitude (rng, least_us, least_us * 20);
-            /* Long ones are found out by gossip, short ones only by those who wait for an answer. */
+            /* Gossip detects long ones. Short ones only delay answers. */
             self->length_us[timed[i]] = s_magnitude (rng, 5000, long_ones ? 12000000 : 2500000);
         }
     /* A write waits for its flush, and the examiner must not: see at_rest.c. */
     if (self->length_us[FAULT_SLOW_DISK] > 2500000)
         self->length_us[FAULT_SLOW_DISK] = 2500000;
-    self->mailbox_count = self->on[FAULT_OVERFLOW] ? (uint32_t) plan_between (rng, 3, 40) : 100000;
+    self->mailbox_count =
+        self->on[FAULT_OVERFLOW] ? (uint32_t) scenario_between (rng, 3, 40) : 100000;
 }
 
 /*  Turns off what keeps a node from living on and from being heard, but for one fault. */
-static void s_spare_the_nodes (plan_t *self, fault_t but)
+static void s_spare_the_nodes (scenario_t *self, fault_t but)
 {
     const fault_t off[] = {FAULT_CUT_OFF,  FAULT_PARTITION, FAULT_KILL,
                            FAULT_POWER,    FAULT_PAUSE,     FAULT_BROKEN_DISK,
@@ -168,12 +169,12 @@ static void s_spare_the_nodes (plan_t *self, fault_t but)
 }
 
 /*  Disks that are lost, and how what is missing is found. Drawn apart, so that the rest of a seed stays what it was. */
-static void s_draw_losses (plan_t *self)
+static void s_draw_losses (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x6c6f73736573);
     self->settings.repair_s = PICK (&rng, 1, 1, 5, 10, 30, 3600, 3600, 3600);
-    bool none = plan_calm (self) || self->lasting || self->nodes_count == 1;
+    bool none = scenario_calm (self) || self->lasting || self->nodes_count == 1;
     const uint32_t shares[] = {[FAULT_WIPE] = 30,
                                [FAULT_RESTORE] = 20,
                                [FAULT_CLONE] = 8,
@@ -183,7 +184,7 @@ static void s_draw_losses (plan_t *self)
         self->on[i] = !none && rng_below (&rng, 100) < shares[i];
     if (self->settings.n == 1) /* what a lone replica has lost, nobody has */
         self->on[FAULT_RESTORE] = false;
-    if (self->nodes_count == 1 && !plan_calm (self) && !self->lasting)
+    if (self->nodes_count == 1 && !scenario_calm (self) && !self->lasting)
         self->on[FAULT_DAMAGE] = self->seed % 3 == 0;
     self->reads_off = !none && rng_below (&rng, 8) == 0;
     self->reckless = rng_below (&rng, 4) == 0;
@@ -194,8 +195,8 @@ static void s_draw_losses (plan_t *self)
         s_spare_the_nodes (self, FAULT_RESTORE);
         self->on[FAULT_DAMAGE] = false;
     }
-    /* Who lost its disk takes seconds to be one of them again. */
-    if (plan_loses (self))
+    /* A wiped node takes seconds to become a member again. */
+    if (scenario_loses (self))
         self->rest_us = (uint32_t) (60000000u * 32 / self->ops_count * self->clients_count);
     for (int i = FAULT_WIPE; i <= FAULT_DAMAGE; i++)
         if (self->on[i]) {
@@ -205,10 +206,10 @@ static void s_draw_losses (plan_t *self)
         }
 }
 
-/*  Whether who lost its disk may found a cluster of its own. What one node acknowledges alone it alone has: so nothing is
- *  asked of one node. One is lost at a time, and no other is emptied meanwhile, for of two clusters without a key either
- *  may give way. Drawn apart too. */
-static void s_draw_lone (plan_t *self)
+/*  Whether a wiped node may found its own cluster. Such runs have no quorum of one node, because
+ *  only that node would have the write. One disk is lost at a time, because either of two empty
+ *  clusters may yield. Drawn apart too. */
+static void s_draw_lone (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x6c6f6e65);
@@ -218,9 +219,9 @@ static void s_draw_lone (plan_t *self)
     self->lone = rng_below (&rng, 2) && may;
 }
 
-/*  A founder that lost its disk in a power cut, and keeps its seeds, boots beside others who look at their folders. Nothing but
- *  frames is lost besides, so that it hears of them before it may found. Drawn apart too. */
-static void s_draw_homecoming (plan_t *self)
+/*  A founder loses its disk in a power cut, keeps its seeds, and boots with the others. Only
+ *  frames are lost besides, so it finds them before it may found. Drawn apart too. */
+static void s_draw_homecoming (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x686f6d65);
@@ -240,8 +241,8 @@ static void s_draw_homecoming (plan_t *self)
     self->rest_us = (uint32_t) (60000000u * 32 / self->ops_count * self->clients_count);
 }
 
-/*  What the operator wishes, at which times. Every third wish comes with the one before. */
-static void s_draw_wishes (plan_t *self, rng_t *rng)
+/*  The operator's commands and their times. Every third comes with the one before. */
+static void s_draw_wishes (scenario_t *self, rng_t *rng)
 {
     static const shift_kind_t kinds[] = {SHIFT_JOIN,  SHIFT_JOIN,   SHIFT_JOIN,  SHIFT_LEAVE,
                                          SHIFT_LEAVE, SHIFT_REMOVE, SHIFT_REMOVE};
@@ -249,7 +250,7 @@ static void s_draw_wishes (plan_t *self, rng_t *rng)
     uint32_t members = self->nodes_count;
     for (size_t i = 0; i < most && self->shifts_count < PLAN_SHIFTS; i++) {
         shift_t shift = {.kind = kinds[rng_below (rng, sizeof kinds / sizeof kinds[0])],
-                         .after_us = plan_between (rng, 1, LOAD_US),
+                         .after_us = scenario_between (rng, 1, LOAD_US),
                          .manual = rng_below (rng, 2) == 0,
                          .parted = rng_below (rng, 3) == 0 && self->on[FAULT_PARTITION]};
         if (self->shifts_count > 0 && rng_below (rng, 3) == 0)
@@ -264,19 +265,19 @@ static void s_draw_wishes (plan_t *self, rng_t *rng)
         self->nodes_count += joins;
         self->shifts[self->shifts_count++] = shift;
         if (removes && rng_below (rng, 2) && self->shifts_count < PLAN_SHIFTS)
-            self->shifts[self->shifts_count++] = (shift_t){
-                .kind = SHIFT_RETURN, .after_us = shift.after_us + plan_between (rng, 1, LOAD_US)};
+            self->shifts[self->shifts_count++] =
+                (shift_t){.kind = SHIFT_RETURN,
+                          .after_us = shift.after_us + scenario_between (rng, 1, LOAD_US)};
     }
 }
 
-/*  Members come and go. Older copies of folders and second processes are for others: who is who then is enough to look at.
- *  Drawn apart too. */
-static void s_draw_shifts (plan_t *self)
+/*  Members come and go. These runs have no restored folders or clones. Drawn apart too. */
+static void s_draw_shifts (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x736869667473);
     self->first_count = self->nodes_count;
-    bool calm = plan_calm (self);
+    bool calm = scenario_calm (self);
     if (rng_below (&rng, PLAN_SHIFT_EVERY) || self->lasting || self->lone || self->homecoming ||
         self->on[FAULT_CLONE] || self->on[FAULT_RESTORE] || !(PLAN_MOVES || PLAN_REMOVES))
         return;
@@ -297,7 +298,7 @@ static void s_draw_shifts (plan_t *self)
 }
 
 /*  Nothing but nodes and links that are gone for long, one after the other. */
-static void s_draw_lasting (plan_t *self, rng_t *rng)
+static void s_draw_lasting (scenario_t *self, rng_t *rng)
 {
     const fault_t silent[] = {FAULT_CUT_OFF, FAULT_PARTITION, FAULT_KILL, FAULT_PAUSE};
     self->lasting = true;
@@ -322,7 +323,7 @@ static void s_draw_lasting (plan_t *self, rng_t *rng)
 
 /*  Nothing but frames that are lost, so that there are hints, and that come again much later; and now and then a kill. All
  *  members are nearly always in reach, so purges go on all the time. */
-static void s_draw_squall (plan_t *self, rng_t *rng)
+static void s_draw_squall (scenario_t *self, rng_t *rng)
 {
     memset (self->on, 0, sizeof self->on);
     memset (self->rate, 0, sizeof self->rate);
@@ -343,7 +344,7 @@ static void s_draw_squall (plan_t *self, rng_t *rng)
     self->mailbox_count = 100000;
     self->settings.partitions = PICK (rng, 1, 4);
     self->settings.n = (uint8_t) PICK (rng, 2, 3);
-    self->settings.r = self->settings.w = (uint8_t) plan_between (rng, 1, 2);
+    self->settings.r = self->settings.w = (uint8_t) scenario_between (rng, 1, 2);
     self->settings.in_flight_count = 4096;
     self->settings.hints_bytes = 1u << 30;
     self->settings.siblings_count = 100;
@@ -353,7 +354,7 @@ static void s_draw_squall (plan_t *self, rng_t *rng)
 }
 
 /*  A few keys that always change, for minutes: their contexts shrink all the same (actors/replica/compaction.h). */
-static void s_draw_restless (plan_t *self, rng_t *rng, uint32_t ops_count)
+static void s_draw_restless (scenario_t *self, rng_t *rng, uint32_t ops_count)
 {
     self->restless = true;
     self->keys_count = PICK (rng, 1, 1, 2);
@@ -362,12 +363,12 @@ static void s_draw_restless (plan_t *self, rng_t *rng, uint32_t ops_count)
     self->mean_think_us = (uint32_t) s_magnitude (rng, 700000, 3000000);
     self->rest_us = 0;
     if (ops_count == 0)
-        self->ops_count = (uint32_t) plan_between (rng, 120, 240) * self->clients_count;
+        self->ops_count = (uint32_t) scenario_between (rng, 120, 240) * self->clients_count;
 }
 
 /*  Purges take minutes of peace: a short grace, and few bursts of operations with pauses between, in which now and then
  *  something goes wrong still. Drawn apart, too. */
-static void s_draw_purges (plan_t *self, uint32_t ops_count)
+static void s_draw_purges (scenario_t *self, uint32_t ops_count)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x707572676573);
@@ -376,16 +377,16 @@ static void s_draw_purges (plan_t *self, uint32_t ops_count)
     if (!self->purges)
         return;
     self->settings.grace_s = PICK (&rng, 1, 1, 1, 5, 30);
-    if (!plan_compares (self))
+    if (!scenario_compares (self))
         self->settings.repair_s = PICK (&rng, 5, 30);
     self->deletes = 25;
-    self->clients_count = (uint32_t) plan_between (&rng, 1, 3);
+    self->clients_count = (uint32_t) scenario_between (&rng, 1, 3);
     if (ops_count == 0)
-        self->ops_count = (uint32_t) plan_between (&rng, 40, 120) * self->clients_count;
+        self->ops_count = (uint32_t) scenario_between (&rng, 40, 120) * self->clients_count;
     self->keys_count = PICK (&rng, 2, 5, 20);
     self->rest_us = (uint32_t) s_magnitude (&rng, 40000000, 120000000);
     if (self->on[FAULT_DUPLICATE] || rng_below (&rng, 3) == 0) {
-        self->on[FAULT_DUPLICATE] = self->on[FAULT_DUPLICATE] || !plan_calm (self);
+        self->on[FAULT_DUPLICATE] = self->on[FAULT_DUPLICATE] || !scenario_calm (self);
         self->linger_us = 60000000;
         if (self->on[FAULT_DUPLICATE])
             self->rate[FAULT_DUPLICATE] = PICK (&rng, 20000, 200000, 500000);
@@ -395,7 +396,7 @@ static void s_draw_purges (plan_t *self, uint32_t ops_count)
     for (int i = 0; i < FAULT_COUNT; i++)
         if (self->on[i] && self->mean_us[i] > 0)
             self->mean_us[i] = s_magnitude (&rng, 10000000, 160000000);
-    if (!plan_calm (self) && rng_below (&rng, 3) == 0)
+    if (!scenario_calm (self) && rng_below (&rng, 3) == 0)
         s_draw_squall (self, &rng);
     self->settings.idle_count = PICK (&rng, 1, 1, 2, 4, 32);
     if (rng_below (&rng, 3) == 0)
@@ -403,13 +404,13 @@ static void s_draw_purges (plan_t *self, uint32_t ops_count)
 }
 
 /*  Where the last write wins, clocks jump, unless nothing goes wrong at all or it is waited for tombstones to age. */
-static void s_draw_policy (plan_t *self)
+static void s_draw_policy (scenario_t *self)
 {
     rng_t rng;
     if (self->seed % LATEST_EVERY != LATEST_FIRST)
         return;
     self->settings.policy = POLICY_LAST_WRITE_WINS;
-    if (plan_calm (self) || self->lasting || self->purges)
+    if (scenario_calm (self) || self->lasting || self->purges)
         return;
     rng_seed (&rng, self->seed ^ 0x6c6174657374);
     self->on[FAULT_CLOCK] = true;
@@ -420,7 +421,7 @@ static void s_draw_policy (plan_t *self)
 /*  Whether the node that joins comes from a cluster of its own. One that only looks for a cluster could find that one: so it
  *  is the only newcomer, and nobody loses a folder. What one node acknowledges no checker could follow: so nothing is asked
  *  of one node. */
-static void s_draw_merger (plan_t *self)
+static void s_draw_merger (scenario_t *self)
 {
     shift_t *joins = NULL;
     size_t count = 0;
@@ -438,12 +439,12 @@ static void s_draw_merger (plan_t *self)
 
 /*  Whether the member that is removed runs, and is only out of reach. It hands over what it holds where it was in touch before:
  *  so nothing else goes wrong, and replicas are compared often. */
-static void s_draw_expulsion (plan_t *self)
+static void s_draw_expulsion (scenario_t *self)
 {
     for (size_t i = 0; i < self->shifts_count; i++)
         if (self->shifts[i].kind == SHIFT_RETURN)
             return;
-    if (self->shifts_count == 0 || plan_merges (self) || self->purges || self->settings.r < 2 ||
+    if (self->shifts_count == 0 || scenario_merges (self) || self->purges || self->settings.r < 2 ||
         self->settings.n < 3 || self->first_count < 4 || self->settings.policy != POLICY_SIBLINGS ||
         self->shifts[0].kind != SHIFT_REMOVE)
         return;
@@ -459,7 +460,7 @@ static void s_draw_expulsion (plan_t *self)
     memset (self->mean_us, 0, sizeof self->mean_us);
 }
 
-void plan_draw (plan_t *self, uint64_t seed, uint32_t ops_count)
+void scenario_draw (scenario_t *self, uint64_t seed, uint32_t ops_count)
 {
     memset (self, 0, sizeof *self);
     self->seed = seed;
@@ -469,9 +470,9 @@ void plan_draw (plan_t *self, uint64_t seed, uint32_t ops_count)
     self->zones_count = PICK (&rng, 1, 1, 2, 3, 3, 7);
     self->seeding = (seeding_t) rng_below (&rng, SEEDING_COUNT);
     self->start_us = PICK (&rng, 1, 10000, 1000000, 5000000);
-    self->clients_count = (uint32_t) plan_between (&rng, 1, 8);
+    self->clients_count = (uint32_t) scenario_between (&rng, 1, 8);
     self->keys_count = PICK (&rng, 1, 2, 5, 5, 20);
-    self->ops_count = ops_count ? ops_count : (uint32_t) plan_between (&rng, 150, 900);
+    self->ops_count = ops_count ? ops_count : (uint32_t) scenario_between (&rng, 150, 900);
     self->mean_think_us = (uint32_t) s_magnitude (&rng, 200, 200000);
     self->value_bytes = PICK (&rng, 16, 40, 200, 900);
     self->link_delay_us = (uint32_t) s_magnitude (&rng, 20, 3000);
@@ -483,7 +484,7 @@ void plan_draw (plan_t *self, uint64_t seed, uint32_t ops_count)
     s_draw_faults (self, &rng);
     if (self->nodes_count > 1 && rng_below (&rng, 10) == 0)
         s_draw_lasting (self, &rng);
-    if (plan_calm (self) && rng_below (&rng, 2)) { /* reads that overtake writes */
+    if (scenario_calm (self) && rng_below (&rng, 2)) { /* reads that overtake writes */
         self->settings.r = self->settings.w = 1;
         self->mean_think_us = 300;
     }
@@ -497,18 +498,18 @@ void plan_draw (plan_t *self, uint64_t seed, uint32_t ops_count)
     s_draw_expulsion (self);
 }
 
-bool plan_loses (const plan_t *self)
+bool scenario_loses (const scenario_t *self)
 {
     return self->on[FAULT_WIPE] || self->on[FAULT_RESTORE] || self->on[FAULT_DAMAGE] ||
            (self->on[FAULT_POWER] && self->settings.durability != DURABILITY_BATCH);
 }
 
-bool plan_shifts (const plan_t *self)
+bool scenario_shifts (const scenario_t *self)
 {
     return self->shifts_count > 0;
 }
 
-bool plan_expels (const plan_t *self)
+bool scenario_expels (const scenario_t *self)
 {
     for (size_t i = 0; i < self->shifts_count; i++)
         if (self->shifts[i].alive)
@@ -516,7 +517,7 @@ bool plan_expels (const plan_t *self)
     return false;
 }
 
-bool plan_merges (const plan_t *self)
+bool scenario_merges (const scenario_t *self)
 {
     for (size_t i = 0; i < self->shifts_count; i++)
         if (self->shifts[i].merges)
@@ -524,12 +525,12 @@ bool plan_merges (const plan_t *self)
     return false;
 }
 
-bool plan_compares (const plan_t *self)
+bool scenario_compares (const scenario_t *self)
 {
     return self->settings.repair_s <= 30;
 }
 
-bool plan_calm (const plan_t *self)
+bool scenario_calm (const scenario_t *self)
 {
     for (int i = 0; i < FAULT_COUNT; i++)
         if (self->on[i])
@@ -537,7 +538,7 @@ bool plan_calm (const plan_t *self)
     return true;
 }
 
-void plan_print (const plan_t *self)
+void scenario_print (const scenario_t *self)
 {
 #define SEEDING(upper, lower) #lower,
     static const char *const seedings[] = {SEEDINGS (SEEDING)};
@@ -576,8 +577,8 @@ void plan_print (const plan_t *self)
                     (double) self->mean_us[i] / 1e6, (double) self->length_us[i] / 1e6);
         else if (self->on[i])
             printf (" %s %u", fault_name ((fault_t) i), self->mailbox_count);
-    printf ("%s", plan_calm (self) ? " none" : "");
-    if (plan_shifts (self))
+    printf ("%s", scenario_calm (self) ? " none" : "");
+    if (scenario_shifts (self))
         printf ("; %u nodes found the cluster", self->first_count);
     for (size_t i = 0; i < self->shifts_count; i++)
         printf (

@@ -66,7 +66,7 @@ typedef struct {
 #define PLAN_NODES 9u
 #define TRIAL_NODES 24u /* that an operator may have (trial.h) */
 
-/*  Who is listed in whose `seeds`. */
+/*  Which nodes each node has as `seeds`. */
 #define SEEDINGS(SEEDING)                                                           \
     SEEDING (FIRST, first)   /* node 1 in all of them */                            \
     SEEDING (SAME, same)     /* all nodes in all of them, in one order */           \
@@ -89,7 +89,7 @@ typedef struct {
     uint32_t early_us; /* for so long the timed faults strike before the cluster is complete */
     uint32_t split_us; /* for so long they are on two sides when they start */
     bool reckless;     /* disks are lost also while others are being rebuilt */
-    bool lone;         /* who lost its disk founds a cluster where it reaches nobody */
+    bool lone;         /* an isolated wiped node founds a cluster */
     bool
         homecoming; /* the power fails, a founder's disk is lost, and the machines boot at different moments */
     bool feud;      /* two operators on two sides remove each other's members */
@@ -119,8 +119,7 @@ typedef struct {
     uint32_t flush_us;       /* the usual length of a flush */
     uint32_t mailbox_count;  /* letters that one mailbox holds */
     uint32_t batch_count;    /* messages between two EVENT_DRAINED, at most: 1 .. 64 */
-    bool
-        keep_wishes; /* a wish to be called holds until the call, as in actors/runtime/actor.c; else each step wishes anew */
+    bool keep_wishes; /* a timer holds until its tick, as in the runtime; else each step sets it */
     shift_t shifts[PLAN_SHIFTS];
     size_t shifts_count;
     bool on[FAULT_COUNT]; /* whether this seed has the fault at all */
@@ -129,33 +128,33 @@ typedef struct {
     uint64_t mean_us[FAULT_COUNT];   /* the others: mean time between two of them */
     uint64_t length_us[FAULT_COUNT]; /* how long one lasts, at most */
     settings_t settings;             /* but for what differs from node to node */
-} plan_t;
+} scenario_t;
 
-void plan_draw (plan_t *self, uint64_t seed, uint32_t ops_count);
+void scenario_draw (scenario_t *self, uint64_t seed, uint32_t ops_count);
 
 /*  Whether a disk may be lost in this seed, or what was not flushed to it. */
-bool plan_loses (const plan_t *self);
+bool scenario_loses (const scenario_t *self);
 /*  Whether members come or go in this seed. */
-bool plan_shifts (const plan_t *self);
+bool scenario_shifts (const scenario_t *self);
 /*  Whether a member is removed while it runs. */
-bool plan_expels (const plan_t *self);
+bool scenario_expels (const scenario_t *self);
 /*  Whether one of them comes from a cluster of its own. */
-bool plan_merges (const plan_t *self);
+bool scenario_merges (const scenario_t *self);
 /*  Whether anti-entropy comes round in a time that can be waited for. */
-bool plan_compares (const plan_t *self);
+bool scenario_compares (const scenario_t *self);
 /*  Whether nothing at all goes wrong in this seed. */
-bool plan_calm (const plan_t *self);
+bool scenario_calm (const scenario_t *self);
 
 /*  One line for a person. */
-void plan_print (const plan_t *self);
+void scenario_print (const scenario_t *self);
 
 /* ---- drawing ---- */
 
 /*  True `rate` times in a million. */
-bool plan_chance (rng_t *rng, uint32_t rate);
+bool scenario_chance (rng_t *rng, uint32_t rate);
 /*  least .. most, both included. */
-uint64_t plan_between (rng_t *rng, uint64_t least, uint64_t most);
+uint64_t scenario_between (rng_t *rng, uint64_t least, uint64_t most);
 /*  A waiting time with that mean, at most ten times as long. */
-uint64_t plan_wait (rng_t *rng, uint64_t mean_us);
+uint64_t scenario_wait (rng_t *rng, uint64_t mean_us);
 
 #endif

@@ -5,7 +5,7 @@
 #include "core/ring.h"
 #include "simulator/checkers/replies.h"
 #include "operator.h"
-#include "simulator/checkers/ring.h"
+#include "simulator/checkers/ownership.h"
 
 #define TRIES 10
 #define TRY_US 500000u
@@ -24,16 +24,16 @@ static status_t s_try (sim_t *sim, wish_t *wish, const node_t *node)
     wish->change = NO_CHANGE;
     sim->answered = false;
     self->state = CLIENT_WAITING;
-    self->attempt = client_send (sim, wish, node);
+    self->attempt = random_clients_send (sim, wish, node);
     sim_pass (sim, sim->now_us + (uint64_t) sim->plan.settings.timeout_ms * 1000 + 500000, true);
-    return sim->answered ? judge_status (sim->answer) : STATUS_COUNT;
+    return sim->answered ? replies_status (sim->answer) : STATUS_COUNT;
 }
 
-bool examiner_ask (sim_t *sim, wish_t *wish)
+bool settle_ask (sim_t *sim, wish_t *wish)
 {
     status_t status = STATUS_COUNT;
     for (int i = 0; i < TRIES && !sim->failed; i++) {
-        const node_t *node = census_draw (sim, &sim->rng_clients);
+        const node_t *node = membership_draw (sim, &sim->rng_clients);
         status = s_try (sim, wish, node);
         if (status == STATUS_OK || status == STATUS_NOT_FOUND)
             return true;
@@ -62,11 +62,11 @@ static bool s_all_ready (sim_t *sim, bool peace)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         condition_t condition;
-        if (!census_has (&sim->nodes[i]))
+        if (!membership_has (&sim->nodes[i]))
             continue;
         if (!s_status (sim, &sim->nodes[i], &condition))
             return false;
-        bool ready = condition.ready && condition.members.count == census_count (sim);
+        bool ready = condition.ready && condition.members.count == membership_count (sim);
         for (size_t k = 0; peace && k < condition.members.count; k++)
             ready = ready && condition.members.items[k].reachable;
         ready = ready && (!peace || condition.hints == 0);
@@ -77,35 +77,36 @@ static bool s_all_ready (sim_t *sim, bool peace)
     return true;
 }
 
-void examiner_await_cluster (sim_t *sim)
+void settle_await_cluster (sim_t *sim)
 {
     uint64_t most_us = COMPLETE_US + (uint64_t) COMMITS * sim->plan.sluggish_us;
     uint64_t until_us = sim->now_us + most_us;
-    while (!sim->failed && !(census_complete (sim) && s_all_ready (sim, false))) {
+    while (!sim->failed && !(membership_complete (sim) && s_all_ready (sim, false))) {
         if (sim->now_us > until_us) {
             sim_fail (sim, "ready", "left in peace for %u s, the nodes have not become a cluster%s",
-                      (unsigned) (most_us / 1000000), census_complete (sim) ? " that says so" : "");
+                      (unsigned) (most_us / 1000000),
+                      membership_complete (sim) ? " that says so" : "");
             return;
         }
         sim_pass (sim, sim->now_us + LOOK_US, false);
     }
 }
 
-void examiner_pause (sim_t *sim)
+void settle_pause (sim_t *sim)
 {
     wish_t wish = {.op = OP_BACKGROUND, .work = "anti_entropy", .pause = true};
     for (size_t i = 0; i < sim->plan.nodes_count && !sim->failed; i++)
-        if (census_has (&sim->nodes[i]))
+        if (membership_has (&sim->nodes[i]))
             s_try (sim, &wish, &sim->nodes[i]);
 }
 
-/*  Whether the node has work for the cluster: who leaves is to pass on all that it has. */
+/*  Whether the node has work for the cluster: a leaving node must hand over its data. */
 static bool s_works (const node_t *node)
 {
-    return census_has (node) || node->standing == STANDING_LEAVING;
+    return membership_has (node) || node->standing == STANDING_LEAVING;
 }
 
-void examiner_resume (sim_t *sim)
+void settle_resume (sim_t *sim)
 {
     wish_t wish = {.op = OP_BACKGROUND, .work = "all"};
     for (size_t i = 0; i < sim->plan.nodes_count && !sim->failed; i++) {
@@ -142,8 +143,8 @@ static const slot_t *s_unready (const sim_t *sim)
 {
     size_t count = (size_t) sim->plan.settings.partitions * sim->plan.settings.n;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        for (size_t k = 0; census_has (&sim->nodes[i]) && k < count; k++)
-            if (sim->nodes[i].testimony.slots[k].phase != SLOT_READY && !census_vacant (sim, k))
+        for (size_t k = 0; membership_has (&sim->nodes[i]) && k < count; k++)
+            if (sim->nodes[i].testimony.slots[k].phase != SLOT_READY && !membership_vacant (sim, k))
                 return &sim->nodes[i].testimony.slots[k];
     return NULL;
 }
@@ -151,13 +152,13 @@ static const slot_t *s_unready (const sim_t *sim)
 /*  From the end of all faults to the last hint's delivery, at most; slots that are on their way take theirs. */
 static uint64_t s_peace_us (const sim_t *sim)
 {
-    return plan_shifts (&sim->plan) ? MOVES_US : PEACE_US;
+    return scenario_shifts (&sim->plan) ? MOVES_US : PEACE_US;
 }
 
 /*  Whether each slot is where it is to be. */
 static bool s_is_placed (const sim_t *sim)
 {
-    return !plan_shifts (&sim->plan) || census_shared (sim);
+    return !scenario_shifts (&sim->plan) || membership_shared (sim);
 }
 
 /*  The time is over. */
@@ -165,7 +166,7 @@ static void s_no_peace (sim_t *sim)
 {
     uint64_t hints = s_hints (sim);
     const slot_t *slot = s_unready (sim);
-    if (!census_united (sim))
+    if (!membership_united (sim))
         sim_fail (sim, "ready", "%u s after the last fault some node does not reach another",
                   (unsigned) (s_peace_us (sim) / 1000000));
     else if (slot)
@@ -176,22 +177,23 @@ static void s_no_peace (sim_t *sim)
     else if (hints > 0)
         sim_fail (sim, "hints-drained", "%u s after the last fault nodes hold %d hints",
                   (unsigned) (s_peace_us (sim) / 1000000), (int) hints);
-    else if (!census_renewed (sim))
+    else if (!membership_renewed (sim))
         sim_fail (sim, "identity", "%u s after the last fault a lost disk has not been noticed",
                   (unsigned) (s_peace_us (sim) / 1000000));
     else if (!s_is_placed (sim))
-        census_check_shares (sim);
+        membership_check_shares (sim);
     else
         sim_fail (sim, "ready", "%u s after the last fault some node does not say so in `status`",
                   (unsigned) (s_peace_us (sim) / 1000000));
 }
 
-void examiner_await_peace (sim_t *sim)
+void settle_await_peace (sim_t *sim)
 {
     uint64_t until_us = sim->now_us + s_peace_us (sim);
     sim->score.hints = s_hints (sim);
-    while (!sim->failed && !(operator_is_done (sim) && census_united (sim) && census_whole (sim) &&
-                             s_is_placed (sim) && s_hints (sim) == 0 && s_all_ready (sim, true))) {
+    while (!sim->failed &&
+           !(operator_is_done (sim) && membership_united (sim) && membership_whole (sim) &&
+             s_is_placed (sim) && s_hints (sim) == 0 && s_all_ready (sim, true))) {
         if (sim->now_us > until_us) {
             s_no_peace (sim); /* where another checker's word alone counts, the run goes on */
             return;

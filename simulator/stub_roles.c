@@ -3,7 +3,7 @@
 
 #include "messages/skim.h"
 #include "node.h"
-#include "simulator/checkers/merkle.h"
+#include "simulator/checkers/trees.h"
 
 #define BEAT_US 1000000
 #define PLENTY_BYTES ((uint64_t) 1 << 40)
@@ -18,13 +18,14 @@ static void s_send (sim_t *sim, node_t *self, role_id_t from, role_id_t to, mess
 
 static void s_begin_flush (sim_t *sim, node_t *self)
 {
-    uint64_t length = plan_between (&sim->rng_nodes, 1, sim->plan.flush_us);
+    uint64_t length = scenario_between (&sim->rng_nodes, 1, sim->plan.flush_us);
     if (self->slow_until_us > sim->now_us) {
         length += rng_below (&sim->rng_nodes, sim->plan.length_us[FAULT_SLOW_DISK]);
         sim->score.faults[FAULT_SLOW_DISK]++;
     }
     if (sim->plan.sluggish_us > 0 && !sim->healed)
-        length += plan_between (&sim->rng_nodes, sim->plan.sluggish_us / 4, sim->plan.sluggish_us);
+        length +=
+            scenario_between (&sim->rng_nodes, sim->plan.sluggish_us / 4, sim->plan.sluggish_us);
     self->flushing = true;
     self->flush_again = false;
     self->flush_sequence = store_sequence (self->store);
@@ -34,7 +35,7 @@ static void s_begin_flush (sim_t *sim, node_t *self)
         (action_t){.kind = ACTION_FLUSHED, .who = (uint32_t) self->index, .life = self->life});
 }
 
-void standin_flushed (sim_t *sim, node_t *self)
+void stub_roles_flushed (sim_t *sim, node_t *self)
 {
     bool done;
     self->flushing = false;
@@ -73,7 +74,7 @@ static void s_notice (sim_t *sim, const node_t *self, const notice_t *notice)
                   self->index + 1, why ? why : "empty");
 }
 
-void standin_host (sim_t *sim, node_t *self)
+void stub_roles_host (sim_t *sim, node_t *self)
 {
     const role_id_t to[] = {ROLE_COORDINATOR, ROLE_REPLICA};
     for (size_t i = 0; i < sizeof to / sizeof to[0]; i++) {
@@ -88,7 +89,7 @@ void standin_host (sim_t *sim, node_t *self)
 
 /* ---- all of them ---- */
 
-void standin_take (sim_t *sim, node_t *self, letter_t *letter)
+void stub_roles_take (sim_t *sim, node_t *self, letter_t *letter)
 {
     const message_t *message = letter->message;
     if (!message)
@@ -101,13 +102,13 @@ void standin_take (sim_t *sim, node_t *self, letter_t *letter)
         trees_judge (sim, self, &message->roots_reply);
 }
 
-void standin_beat (sim_t *sim, node_t *self)
+void stub_roles_beat (sim_t *sim, node_t *self)
 {
     bool done;
-    standin_host (sim, self);
+    stub_roles_host (sim, self);
     /* Where nobody waits for a flush, checkpoints are all that reaches the disk. */
     if (sim->plan.settings.durability == DURABILITY_NONE && rng_below (&sim->rng_nodes, 4) == 0)
         store_checkpoint (self->store, true, &done);
-    sim_after (sim, plan_between (&sim->rng_nodes, BEAT_US / 2, BEAT_US),
+    sim_after (sim, scenario_between (&sim->rng_nodes, BEAT_US / 2, BEAT_US),
                (action_t){.kind = ACTION_BEAT, .who = (uint32_t) self->index, .life = self->life});
 }

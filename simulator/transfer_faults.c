@@ -32,14 +32,15 @@ static void s_doom (sim_t *sim, node_t *node)
     bool power = rng_below (&sim->rng_faults, 2) == 0;
     if (!node || !node->up || node->doom > 0)
         return;
-    node->doom = (uint32_t) plan_between (&sim->rng_faults, 1, EFFECTS_MOST);
+    node->doom = (uint32_t) scenario_between (&sim->rng_faults, 1, EFFECTS_MOST);
     node->doom_by = power ? FAULT_POWER : FAULT_STEP;
 }
 
 /*  Strikes one of the two, or both. */
 static void s_strike (sim_t *sim, step_t step, node_t *giver, node_t *taker)
 {
-    if (sim->healed || sim->truce || !plan_chance (&sim->rng_faults, sim->plan.rate[FAULT_STEP]))
+    if (sim->healed || sim->truce ||
+        !scenario_chance (&sim->rng_faults, sim->plan.rate[FAULT_STEP]))
         return;
     uint64_t whom = rng_below (&sim->rng_faults, 5);
     trace_say (&sim->trace, sim->now_us, "the step %s of node%zu and node%zu is struck",
@@ -65,7 +66,7 @@ static void s_find (sim_t *sim, const node_t *self, slot_id_t id, node_t **giver
     *taker = row.pending != 0 ? slot_table_node (sim, row.pending) : NULL;
 }
 
-void steps_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *message)
+void transfer_faults_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *message)
 {
     node_t *giver = NULL, *taker = NULL;
     if (!sim->plan.on[FAULT_STEP] || !sim->witness.founded)
@@ -87,7 +88,7 @@ void steps_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *mes
     }
 }
 
-void steps_written (sim_t *sim, const slot_t *former, const slot_t *now)
+void transfer_faults_written (sim_t *sim, const slot_t *former, const slot_t *now)
 {
     if (!sim->plan.on[FAULT_STEP] || former->force != now->force)
         return;

@@ -10,8 +10,8 @@
 const char *step_name (step_t step);
 
 /*  A role of the node is about to take the message. */
-void steps_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *message);
+void transfer_faults_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *message);
 /*  A slot of the node has that step behind it, on its disk. */
-void steps_written (sim_t *sim, const slot_t *former, const slot_t *now);
+void transfer_faults_written (sim_t *sim, const slot_t *former, const slot_t *now);
 
 #endif

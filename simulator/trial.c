@@ -24,7 +24,7 @@
 /* ---- the plan ---- */
 
 /*  What the checkers go by, where nodes may differ in it, is what the least careful one does. */
-static void s_plan_settings (plan_t *plan)
+static void s_plan_settings (scenario_t *plan)
 {
     plan->settings = plan->own[0];
     for (size_t i = 1; i < plan->nodes_count; i++) {
@@ -43,23 +43,23 @@ static void s_plan_settings (plan_t *plan)
     }
 }
 
-static void s_plan (plan_t *plan, const trial_order_t *order)
+static void s_plan (scenario_t *plan, const trial_order_t *order)
 {
-    *plan = (plan_t){.seed = order->seed,
-                     .own = order->nodes,
-                     .nodes_count = (uint32_t) order->nodes_count,
-                     .first_count = (uint32_t) order->nodes_count,
-                     .start_us = 1000000,
-                     .clients_count = TRIAL_CLIENTS,
-                     .keys_count = TRIAL_KEYS,
-                     .ops_count = TRIAL_REQUESTS,
-                     .value_bytes = TRIAL_VALUE_BYTES,
-                     .link_delay_us = TRIAL_LINK_LEAST_US,
-                     .link_jitter_us = TRIAL_LINK_MOST_US - TRIAL_LINK_LEAST_US,
-                     .flush_us = TRIAL_FLUSH_MOST_US,
-                     .mailbox_count = 100000,
-                     .batch_count = 64,
-                     .keep_wishes = true};
+    *plan = (scenario_t){.seed = order->seed,
+                         .own = order->nodes,
+                         .nodes_count = (uint32_t) order->nodes_count,
+                         .first_count = (uint32_t) order->nodes_count,
+                         .start_us = 1000000,
+                         .clients_count = TRIAL_CLIENTS,
+                         .keys_count = TRIAL_KEYS,
+                         .ops_count = TRIAL_REQUESTS,
+                         .value_bytes = TRIAL_VALUE_BYTES,
+                         .link_delay_us = TRIAL_LINK_LEAST_US,
+                         .link_jitter_us = TRIAL_LINK_MOST_US - TRIAL_LINK_LEAST_US,
+                         .flush_us = TRIAL_FLUSH_MOST_US,
+                         .mailbox_count = 100000,
+                         .batch_count = 64,
+                         .keep_wishes = true};
     s_plan_settings (plan);
     /* With less room than this a node may refuse also when it knows whom it reaches. */
     plan->lasting = plan->settings.timeout_ms >= 200 && plan->settings.in_flight_count >= 100 &&
@@ -92,13 +92,13 @@ static void s_draw (trial_t *self, uint64_t seed)
 trial_t *trial_new (const trial_order_t *order)
 {
     trial_t *self = memory_new (1, sizeof *self);
-    plan_t plan;
+    scenario_t plan;
     s_plan (&plan, order);
     self->minutes = order->minutes;
     self->forgetful = order->forgetful;
     self->sim = sim_new_planned (&plan, false);
     self->sim->trace.muted = true;
-    users_init (self->sim, &self->users);
+    trial_clients_init (self->sim, &self->users);
     for (size_t i = 0; i < order->troubles_count; i++)
         self->troubles[self->troubles_count++] = order->troubles[i];
     if (order->troubles_count == 0)
@@ -114,7 +114,7 @@ void trial_destroy (trial_t **self_p)
     for (size_t i = 0; i < self->occurrences_count; i++)
         free (self->occurrences[i].text);
     free (self->occurrences);
-    users_clear (&self->users);
+    trial_clients_clear (&self->users);
     sim_destroy (&self->sim);
     free (self);
     *self_p = NULL;
@@ -154,7 +154,7 @@ static bool s_count (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-/*  Who keeps hints: "node1 12, node4 9"; empty: nobody. */
+/*  The nodes with hints: "node1 12, node4 9"; empty: none. */
 static const char *s_keepers (const trial_t *self, char text[TEXT_BYTES])
 {
     size_t size = 0;
@@ -195,7 +195,7 @@ static void s_begin (trial_t *self, const trouble_t *trouble)
     switch (trouble->kind) {
     case TROUBLE_LOST:
         if (node->up && (self->forgetful >> trouble->node & 1))
-            disks_bury (sim, node);
+            disk_faults_bury (sim, node);
         else if (node->up)
             node_fall (sim, node, FAULT_POWER);
         s_say (self, "%s is lost: its machine has no power", name);
@@ -286,7 +286,8 @@ static bool s_is_noticed (const sim_t *sim)
 static bool s_is_well (const trial_t *self)
 {
     char keepers[TEXT_BYTES];
-    return census_united (self->sim) && census_whole (self->sim) && !*s_keepers (self, keepers);
+    return membership_united (self->sim) && membership_whole (self->sim) &&
+           !*s_keepers (self, keepers);
 }
 
 static void s_look (trial_t *self)
@@ -326,11 +327,11 @@ static void s_fill (trial_t *self)
     sim_t *sim = self->sim;
     uint32_t think_us = sim->plan.mean_think_us;
     sim->plan.mean_think_us = FILL_THINK_US;
-    client_start (sim);
+    random_clients_start (sim);
     sim_pass (sim, sim->now_us + FILL_US, false);
     sim->plan.mean_think_us = think_us;
     sim_pass (sim, sim->now_us + 10 * FILL_THINK_US, false);
-    users_reset (&self->users);
+    trial_clients_reset (&self->users);
     self->began_us = sim->now_us;
 }
 
@@ -348,7 +349,7 @@ void trial_run (trial_t *self)
            (s_now_ms (self) < end_ms || (!self->well && s_now_ms (self) < end_ms + WELL_MS))) {
         s_trouble (self);
         sim_pass (sim, sim->now_us + LOOK_US, false);
-        losses_settle (sim);
+        lost_disks_settle (sim);
         s_look (self);
     }
     if (!self->well && !sim->failed)

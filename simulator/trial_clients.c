@@ -29,19 +29,19 @@ struct visit {
     status_t status; /* what was last said */
 };
 
-void users_clear (users_t *self)
+void trial_clients_clear (users_t *self)
 {
     free (self->visits);
     self->visits = NULL;
 }
 
-void users_reset (users_t *self)
+void trial_clients_reset (users_t *self)
 {
     memset (self->reads, 0, sizeof self->reads);
     memset (self->writes, 0, sizeof self->writes);
 }
 
-bool users_are_served (status_t status)
+bool trial_clients_are_served (status_t status)
 {
     return status == STATUS_OK || status == STATUS_NOT_FOUND;
 }
@@ -69,7 +69,7 @@ static void s_ask (sim_t *sim, uint32_t client)
         const node_t *node = &sim->nodes[self->home];
         wish_t wish = {
             .op = visit->op, .client = client, .key = visit->key, .change = visit->change};
-        self->attempt = client_send (sim, &wish, node);
+        self->attempt = random_clients_send (sim, &wish, node);
         visit->life = node->life;
         visit->due_us = sim->now_us + sim->history.attempts[self->attempt].due_us;
         visit->tries++;
@@ -96,7 +96,7 @@ static void s_begin_write (sim_t *sim, uint32_t client, status_t status)
     client_t *self = &sim->clients[client];
     uint32_t key = sim->users->visits[client].key;
     bool remove = status == STATUS_OK && rng_below (&self->rng, 100) < DELETES_PERCENT;
-    const knowledge_t *basis = users_are_served (status)
+    const knowledge_t *basis = trial_clients_are_served (status)
                                    ? sim->history.learnt
                                    : history_recall (&sim->history, &self->rng, key, client);
     uint32_t index = history_add_change (&sim->history, key, remove, basis);
@@ -117,7 +117,8 @@ static void s_end (sim_t *sim, uint32_t client, status_t status, size_t values)
 {
     users_t *users = sim->users;
     const visit_t *visit = &users->visits[client];
-    bool read = visit->op == OP_GET, served = users_are_served (status), first = visit->first;
+    bool read = visit->op == OP_GET, served = trial_clients_are_served (status),
+         first = visit->first;
     phase_t phase = users->phase == PHASE_DURING ? PHASE_DURING : visit->phase;
     experience_t *experience = read ? &users->reads[phase] : &users->writes[phase];
     experience->count++;
@@ -128,7 +129,7 @@ static void s_end (sim_t *sim, uint32_t client, status_t status, size_t values)
     if (read && (first || rng_below (&sim->clients[client].rng, 100) < WRITES_PERCENT))
         s_begin_write (sim, client, status);
     if (sim->clients[client].state == CLIENT_IDLE)
-        s_wait (sim, client, plan_wait (&sim->clients[client].rng, sim->plan.mean_think_us));
+        s_wait (sim, client, scenario_wait (&sim->clients[client].rng, sim->plan.mean_think_us));
 }
 
 /*  This try has come to nothing. A write whose outcome is open goes to the same node once more, which knows its put_id. */
@@ -207,7 +208,7 @@ static void s_hear (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame
     s_go_on (sim, client, same);
 }
 
-void users_init (sim_t *sim, users_t *self)
+void trial_clients_init (sim_t *sim, users_t *self)
 {
     *self = (users_t){.visits = memory_new (sim->plan.clients_count, sizeof *self->visits),
                       .act = s_act,

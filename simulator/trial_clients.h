@@ -1,9 +1,8 @@
-/*  trial_clients.h - ordinary applications, in place of those of random_clients.h, who are out for trouble: they read, and write over what they
- *  read, one request at a time, with the defaults of the node that they ask.
+/*  trial_clients.h - ordinary applications: they read, and write over what they read, one
+ *  request at a time, with the node's defaults.
  *
- *  They do what the client libraries do (client/README.md): stay with the node that answered last; go to the next one where
- *  a node is silent, gone, or cannot serve them; send a write again under its put_id. What counts is how each request
- *  ended in all, and when it was: before anything went wrong, in part while something did, or after it.
+ *  They retry as the client libraries do (client/README.md). Each request's final outcome is
+ *  counted as before, during or after the faults.
  */
 #ifndef CARTWHEEL_SIM_TRIAL_CLIENTS_H
 #define CARTWHEEL_SIM_TRIAL_CLIENTS_H
@@ -26,7 +25,7 @@ typedef struct {
 typedef struct visit visit_t;
 
 typedef struct users {
-    /* They take the place of client_act and client_hear. */
+    /* They take the place of random_clients_act and random_clients_hear. */
     void (*act) (sim_t *sim, uint32_t client);
     void (*hear) (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame);
     visit_t *visits; /* one for each client */
@@ -37,14 +36,14 @@ typedef struct users {
     experience_t writes[PHASE_COUNT]; /* puts, and one delete in ten */
 } users_t;
 
-/*  From now on they are the sim's clients; client_start has them begin. */
-void users_init (sim_t *sim, users_t *self);
-void users_clear (users_t *self);
+/*  From now on they are the sim's clients; random_clients_start has them begin. */
+void trial_clients_init (sim_t *sim, users_t *self);
+void trial_clients_clear (users_t *self);
 
 /*  Forgets what was counted so far. */
-void users_reset (users_t *self);
+void trial_clients_reset (users_t *self);
 
 /*  Whether the outcome is one that an application can go on with. */
-bool users_are_served (status_t status);
+bool trial_clients_are_served (status_t status);
 
 #endif

@@ -21,7 +21,7 @@ static uint64_t s_failed (const experience_t *experience)
 {
     uint64_t failed = 0;
     for (int status = 0; status <= USERS_NO_NODE; status++)
-        failed += users_are_served ((status_t) status) ? 0 : experience->outcomes[status];
+        failed += trial_clients_are_served ((status_t) status) ? 0 : experience->outcomes[status];
     return failed;
 }
 
@@ -52,7 +52,7 @@ bool verdict_is_good (const trial_t *trial)
 /*  Why nodes may not find each other. */
 static void s_write_stranger (const trial_t *trial, FILE *file)
 {
-    const plan_t *plan = &trial->sim->plan;
+    const scenario_t *plan = &trial->sim->plan;
     for (size_t i = 0; i < plan->nodes_count; i++)
         for (size_t k = 0; k < plan->own[i].seeds_count; k++) {
             bool known = false;
@@ -187,7 +187,7 @@ static void s_print_notes (const trial_t *trial)
 
 void verdict_print (const trial_t *trial)
 {
-    const plan_t *plan = &trial->sim->plan;
+    const scenario_t *plan = &trial->sim->plan;
     const settings_t *settings = &plan->settings;
     char *sentence = s_sentence (trial);
     print_escaped (stdout, bytes_text (sentence), false);

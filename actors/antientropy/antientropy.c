@@ -49,7 +49,7 @@ typedef struct {
     in_flight_t in_flight;
     comparison_t *comparisons[COMPARISONS_COUNT]; /* owned */
     size_t count;
-    size_t turn;     /* who is served first */
+    size_t turn;     /* the comparison that is served first */
     uint64_t number; /* of the last comparison */
     uint64_t exchanges;
     uint64_t repairs;

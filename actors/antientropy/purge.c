@@ -179,7 +179,7 @@ static purge_step_t s_step (const purge_batch_t *batch)
     return PURGE_REMOVE;
 }
 
-/*  Asks those who have not answered. */
+/*  Asks the nodes that have not answered. */
 static void s_ask (purge_batch_t *batch, means_t *means)
 {
     for (size_t i = 0; i < batch->nodes_count; i++) {

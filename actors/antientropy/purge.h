@@ -47,7 +47,7 @@ typedef struct {
 void purge_init (purges_t *self);
 void purge_clear (purges_t *self);
 
-/*  After a new ring, and after news of who is reachable. */
+/*  After a new ring, and when reachability changes. */
 void purge_follow (purges_t *self, const ring_t *ring, uint64_t now_us);
 /*  Forgets all that has begun: it is paused. */
 void purge_stop (purges_t *self);

@@ -124,7 +124,8 @@ static bool s_any_clears_out (const ring_t *ring)
     return false;
 }
 
-/*  Notes whether the slot waits for who clears out. What that had may have gone to an owner that was merged before. */
+/*  Notes whether the slot waits for a node that hands over its records. They may have gone to an
+ *  owner that was merged before. */
 static void s_await (recovery_t *recovery, bool awaits)
 {
     if (recovery->awaits && !awaits)

@@ -287,7 +287,7 @@ size_t schedule_pick (schedule_t *self, uint64_t now_us, pair_t *pairs, size_t m
     return count;
 }
 
-/*  Only who compares a pair puts it back: after a change of hands it is another's turn already. */
+/*  Only the node that compares a pair puts it back. After a change of owners another node does. */
 static void s_put_back (schedule_t *self, const pair_t *pair, uint64_t now_us, uint64_t wait_us)
 {
     turn_t *turn = s_find (self, pair);

@@ -49,7 +49,7 @@ typedef struct {
 void schedule_init (schedule_t *self, rng_t rng, uint32_t interval_s, uint64_t now_us);
 void schedule_clear (schedule_t *self);
 
-/*  After a new ring; and after news of who is reachable. */
+/*  After a new ring, and when reachability changes. */
 void schedule_follow (schedule_t *self, const ring_t *ring, uint64_t now_us);
 void schedule_hear (schedule_t *self, const ring_t *ring, uint64_t now_us);
 

@@ -7,7 +7,7 @@
 #include "hello.h"
 #include "core/ring.h"
 
-/*  Who works from the ring. */
+/*  The actors that need the ring. */
 static const role_id_t s_listeners[] = {ROLE_COORDINATOR, ROLE_REPLICA, ROLE_HANDOFF,
                                         ROLE_ANTIENTROPY};
 #define LISTENERS (sizeof s_listeners / sizeof *s_listeners)

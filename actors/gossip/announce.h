@@ -1,5 +1,5 @@
-/*  announce.h - what gossip tells the roles of its own node, and the world: the ring, who is reachable, what changed.
- */
+/*  announce.h - gossip's messages to the actors of its node (ring, reachable peers), and its
+ *  events. */
 #ifndef CARTWHEEL_ANNOUNCE_H
 #define CARTWHEEL_ANNOUNCE_H
 

@@ -30,7 +30,7 @@ static int s_ruling_order (const void *a, const void *b)
 
 /* ---- verdicts ---- */
 
-/*  Whether the node wrote the exclusion, or was reached by who did. */
+/*  Whether the node is the exclusion's author, or the author reached it. */
 static bool s_beside (const exclusion_t *self, uint64_t node)
 {
     if (self->author == node)
@@ -76,7 +76,7 @@ static bool s_contradicts (const ruling_t *rulings, const ruling_t *earlier, con
         return false;
     if (!s_beside (one, later->victim) && !s_beside (other, earlier->victim))
         return false;
-    /* Who reached the other author was on one side with it. */
+    /* An author that reached the other author was on its side. */
     return !s_beside (one, other->author) && !s_beside (other, one->author) &&
            !s_knew (rulings, earlier, later);
 }
@@ -104,7 +104,7 @@ void exclusion_judge (ruling_t *rulings, size_t count)
 
 /* ---- sets ---- */
 
-/*  Whether the set has it already, or has the same one from a node that says who wrote it. */
+/*  Whether the set has the exclusion already, or the same one with its author. */
 static bool s_has (const exclusion_list_t *self, const exclusion_t *item)
 {
     for (size_t i = 0; i < self->count; i++)

@@ -52,7 +52,7 @@ static int s_order (const void *a, const void *b)
     return (one > other) - (one < other);
 }
 
-/*  A horizon behind which is half of those who went, or fewer. */
+/*  A horizon that hides at most half of the former members. */
 static uint64_t s_raise (const cluster_state_t *table)
 {
     uint64_t *times = memory_new (table->members_count, sizeof *times);

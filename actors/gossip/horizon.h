@@ -1,13 +1,14 @@
-/*  horizon.h - members that went long ago make room in the table, which holds at most LIMIT_MEMBERS_COUNT rows.
+/*  horizon.h - drops rows of former members, because the table has at most LIMIT_MEMBERS_COUNT.
  *
- *  Each member's row says up to which Lamport time it forgets who went; the highest of all counts, and each member takes it
- *  over, so it never falls. A row that went no later is dropped, and taken from nobody any more: all tables stay equal.
- *  A member raises the horizon when the table is nearly full, and only while every member answers, has shown the same table
- *  and knows of horizons (nodes of 0.3.0 do not), and as far as no slot names one of those. A forgotten node that comes back
- *  joined before the horizon, and is told that it was removed.
+ *  Each member's row has a horizon, a Lamport time. All members adopt the highest one, so it
+ *  never falls. They drop and refuse rows of members that went no later, so all tables stay
+ *  equal.
  *
- *  The claim follows from all who came and went (claim.h), so slots may move when rows are dropped: that is once in thousands
- *  of members.
+ *  A member raises the horizon when the table is nearly full. Each member must answer, have the
+ *  same table, and know horizons (0.3.0 does not). No slot may name a dropped member. If a
+ *  forgotten node returns, it is told that it was removed.
+ *
+ *  The claim depends on all former members (claim.h), so slots may move when rows are dropped.
  */
 #ifndef CARTWHEEL_HORIZON_H
 #define CARTWHEEL_HORIZON_H
@@ -19,7 +20,7 @@
 /*  Each second: raises the horizon when it is time, takes over that of others, and drops the rows. */
 void horizon_tick (gossip_t *self);
 
-/*  Whether who says that it joined then, and is not in the table, was a member that is forgotten. */
+/*  Whether an unknown node with this time of joining is a forgotten member. */
 bool horizon_hides (const gossip_t *self, uint64_t joined);
 
 #endif

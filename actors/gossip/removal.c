@@ -20,7 +20,7 @@ void removal_enter (gossip_t *self, uint64_t node)
     cluster_state_exclude (&self->table, node, self->node, &side);
 }
 
-/* ---- who was removed ---- */
+/* ---- removed members ---- */
 
 void removal_succeed (gossip_t *self, effects_t *effects)
 {

@@ -18,7 +18,7 @@
 #include "simulator/operator.h"
 #include "slot_acks.h"
 #include "stores.h"
-#include "merkle.h"
+#include "trees.h"
 #include "simulator/names.h"
 
 #define SETTLE_US 6000000 /* longer than the longest time-out and delay together */
@@ -61,20 +61,20 @@ static void s_check_values (sim_t *sim, uint32_t key, const uint64_t *values)
 static void s_read_all (sim_t *sim, size_t *live)
 {
     const settings_t *settings = &sim->plan.settings;
-    uint32_t nodes = census_count (sim);
+    uint32_t nodes = membership_count (sim);
     history_touch (&sim->history);
     for (uint32_t key = 0; key < sim->plan.keys_count && !sim->failed; key++) {
         wish_t wish = {.op = OP_GET, .key = key, .fields = sim->plan.fields, .strict = true};
         wish.r = settings->n < nodes ? settings->n : (uint8_t) nodes;
         got_t got;
         live[key] = 1;
-        if (!examiner_ask (sim, &wish) && !sim->failed)
+        if (!settle_ask (sim, &wish) && !sim->failed)
             continue; /* a record is there all the same, and listed */
         if (sim->failed || codec_decode (&got_schema, sim->answer, &got, NULL) != 0)
             return;
-        uint64_t *values = judge_values (sim, key, 0, &got);
+        uint64_t *values = replies_values (sim, key, 0, &got);
         if (sim->history.latest)
-            latest_check (sim, key, values);
+            last_write_wins_check (sim, key, values);
         else
             s_check_values (sim, key, values);
         live[key] = got.values.count + got.fields.count + HAS (got, &got, count);
@@ -90,7 +90,7 @@ static bytes_t s_list_page (sim_t *sim, uint32_t partition, bytes_t after, uint3
     wish_t wish = {.op = OP_KEYS, .partition = partition, .after = after, .limit = 2};
     listed_t page;
     bytes_t next = {0};
-    if (!examiner_ask (sim, &wish) || codec_decode (&listed_schema, sim->answer, &page, NULL) != 0)
+    if (!settle_ask (sim, &wish) || codec_decode (&listed_schema, sim->answer, &page, NULL) != 0)
         return next;
     for (size_t i = 0; i < page.keys.count; i++)
         for (uint32_t key = 0; key < sim->plan.keys_count; key++) {
@@ -136,49 +136,50 @@ static uint64_t s_longest_us (const sim_t *sim)
 /*  Whether it is reads alone that mend what is left to mend. An operator's nodes do as they are told. */
 static bool s_reads_mend (const sim_t *sim)
 {
-    return !plan_compares (&sim->plan) && !sim->plan.own;
+    return !scenario_compares (&sim->plan) && !sim->plan.own;
 }
 
-void finale_run (sim_t *sim)
+void at_rest_check (sim_t *sim)
 {
     size_t *live = memory_new (sim->plan.keys_count, sizeof *live);
     faults_heal (sim);
     if (s_reads_mend (sim))
-        examiner_pause (sim);
+        settle_pause (sim);
     sim_pass (sim, sim->now_us + SETTLE_US + s_longest_us (sim), false);
     if (sim->plan.on[FAULT_WORK])
-        examiner_resume (sim);
+        settle_resume (sim);
     if (s_reads_mend (sim))
-        examiner_pause (sim);
-    examiner_await_peace (sim);
-    disks_check (sim);
-    replicas_check_delivered (sim);
-    if (plan_compares (&sim->plan) && !sim->failed)
-        replicas_await_equal (sim);
-    losses_settle (sim);
-    if (plan_shifts (&sim->plan) && !sim->failed)
-        census_check_shares (sim);
+        settle_pause (sim);
+    settle_await_peace (sim);
+    disk_faults_check (sim);
+    stores_check_delivered (sim);
+    if (scenario_compares (&sim->plan) && !sim->failed)
+        stores_await_equal (sim);
+    lost_disks_settle (sim);
+    if (scenario_shifts (&sim->plan) && !sim->failed)
+        membership_check_shares (sim);
     if (!sim->failed)
-        promises_check (sim);
+        slot_acks_check (sim);
     if (!sim->failed)
         operator_return (sim);
     if (!sim->failed)
         space_check (sim);
     if (!sim->failed)
-        replicas_await_purged (sim);
+        stores_await_purged (sim);
     if (!sim->failed)
         trees_check (sim);
     for (int i = 0; i < ROUNDS && !sim->failed; i++) {
         s_read_all (sim, live);
         sim_pass (sim, sim->now_us + 3000000, false);
         if (sim->plan.on[FAULT_DAMAGE]) /* it was read, and so found */
-            examiner_await_peace (sim);
+            settle_await_peace (sim);
     }
     if (!sim->failed)
-        replicas_check (sim);
-    if (!sim->failed && sim->plan.settings.r <= census_count (sim)) /* else there is no listing */
+        stores_check (sim);
+    if (!sim->failed &&
+        sim->plan.settings.r <= membership_count (sim)) /* else there is no listing */
         s_check_listing (sim, live);
-    if (!sim->failed && plan_shifts (&sim->plan) && !sim->plan.own) {
+    if (!sim->failed && scenario_shifts (&sim->plan) && !sim->plan.own) {
         operator_dismiss (sim);
         if (!sim->failed)
             s_read_all (sim, live);

@@ -7,6 +7,6 @@
 
 #include "simulator/run.h"
 
-void finale_run (sim_t *sim);
+void at_rest_check (sim_t *sim);
 
 #endif

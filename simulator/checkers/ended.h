@@ -1,8 +1,7 @@
-/*  ended.h - whether a value with a ttl is shown until its end, by the clock of who answers, and
- *  not after it.
+/*  ended.h - whether a value with a ttl is shown exactly until its end, by the coordinator's
+ *  clock.
  *
- *  Checker: `ended`. That a value is missing before its end is found by replies.c, which asks here
- *  whether it may be.
+ *  Checker: `ended`. If a value is missing, replies.c asks here whether it may have ended.
  */
 #ifndef CARTWHEEL_SIM_ENDED_H
 #define CARTWHEEL_SIM_ENDED_H

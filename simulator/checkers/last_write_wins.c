@@ -7,7 +7,7 @@
 #include "core/ring.h"
 #include "store/record.h"
 
-uint32_t latest_change (const sim_t *sim, const mint_t *mint)
+uint32_t last_write_wins_change (const sim_t *sim, const mint_t *mint)
 {
     const history_t *history = &sim->history;
     if (!mint->remove)
@@ -34,13 +34,13 @@ static bool s_load (const sim_t *sim, const node_t *node, const mint_t *mint, ob
            record_decode (value, &record, NULL) == 0 && object_decode (record.object, object) == 0;
 }
 
-void latest_stored (sim_t *sim, const node_t *self, const message_t *message)
+void last_write_wins_stored (sim_t *sim, const node_t *self, const message_t *message)
 {
     object_t object;
     if (!sim->history.latest || message->type != MESSAGE_mint)
         return;
     const mint_t *mint = &message->mint;
-    uint32_t index = latest_change (sim, mint);
+    uint32_t index = last_write_wins_change (sim, mint);
     if (index == NO_CHANGE || !s_load (sim, self, mint, &object))
         return;
     change_t *change = &sim->history.changes[index];
@@ -86,7 +86,7 @@ static bool s_may_be_purged (const sim_t *sim, const change_t *change)
     return sim->plan.purges && deleted;
 }
 
-void latest_check (sim_t *sim, uint32_t key, const uint64_t *values)
+void last_write_wins_check (sim_t *sim, uint32_t key, const uint64_t *values)
 {
     const history_t *history = &sim->history;
     uint32_t winner = s_winner (sim, key, values);

@@ -17,13 +17,13 @@
 #include "slot_table.h"
 #include "stock.h"
 
-void losses_start (sim_t *sim)
+void lost_disks_start (sim_t *sim)
 {
     size_t count = (size_t) sim->plan.settings.partitions * sim->plan.settings.n;
     sim->renewed = memory_new (count, sizeof *sim->renewed);
 }
 
-void losses_clear (sim_t *sim)
+void lost_disks_clear (sim_t *sim)
 {
     free (sim->renewed);
     for (size_t i = 0; i < SIM_NODES; i++)
@@ -49,9 +49,9 @@ static bool s_took (const sim_t *sim, uint32_t index, const stock_t *before, con
     return (how & LOSS_UNNOTICED) || before->states[change->key] != after->states[change->key];
 }
 
-/*  From now on its slots' records in other versions than those that were known so far say that they were rebuilt. One that
- *  was neither told to another node nor is on the disk that is left comes again. One that is on that disk, and gives the slot
- *  away, says it as well: who got it has all of it. */
+/*  From here on, a new version of one of the node's slots means that the slot was rebuilt. A
+ *  version may be made again if no other node and no remaining disk has it. A row on the
+ *  remaining disk that gives the slot away counts too: the new owner has all data. */
 static void s_ask_renewal (sim_t *sim, const node_t *node)
 {
     uint8_t n = sim->plan.settings.n;
@@ -59,7 +59,7 @@ static void s_ask_renewal (sim_t *sim, const node_t *node)
     for (uint32_t p = 0; p < sim->plan.settings.partitions; p++)
         for (uint8_t s = 0; s < n; s++)
             if (slot_table_owner (sim, p, s) == node)
-                sim->renewed[(size_t) p * n + s] = deeds_newest (sim, node, p, s) + 1;
+                sim->renewed[(size_t) p * n + s] = slot_rows_newest (sim, node, p, s) + 1;
     metadata_store_recall (node->store, &left);
     for (size_t i = 0; i < left.slots.count; i++) {
         const slot_t *row = &left.slots.items[i];
@@ -71,7 +71,7 @@ static void s_ask_renewal (sim_t *sim, const node_t *node)
     codec_clear (&recall_reply_schema, &left);
 }
 
-void losses_count (sim_t *sim, node_t *node, stock_t **before_p, unsigned how)
+void lost_disks_count (sim_t *sim, node_t *node, stock_t **before_p, unsigned how)
 {
     stock_t *after = stock_new (sim, node);
     history_touch (&sim->history);
@@ -95,12 +95,12 @@ void losses_count (sim_t *sim, node_t *node, stock_t **before_p, unsigned how)
     stock_destroy (before_p);
     node->lost_us = sim->now_us;
     node->lost = true;
-    promises_lost (sim, node);
+    slot_acks_lost (sim, node);
     if (!(how & LOSS_RECORD))
         s_ask_renewal (sim, node);
 }
 
-bool losses_whole (const sim_t *sim)
+bool lost_disks_whole (const sim_t *sim)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         if (sim->nodes[i].lost)
@@ -108,11 +108,11 @@ bool losses_whole (const sim_t *sim)
     return true;
 }
 
-size_t losses_intact (const sim_t *sim)
+size_t lost_disks_intact (const sim_t *sim)
 {
     size_t count = 0;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        count += census_has (&sim->nodes[i]) && !sim->nodes[i].lost;
+        count += membership_has (&sim->nodes[i]) && !sim->nodes[i].lost;
     return count;
 }
 
@@ -142,12 +142,12 @@ static bool s_is_equal (sim_t *sim, uint32_t key, stock_t *const *stocks)
     return true;
 }
 
-void losses_settle (sim_t *sim)
+void lost_disks_settle (sim_t *sim)
 {
     bool pending = false;
     for (uint32_t i = 0; i < sim->history.changes_count && !pending; i++)
         pending = sim->history.changes[i].lost > 0 || sim->history.changes[i].hazy;
-    if ((losses_whole (sim) && !pending) || !census_whole (sim) || stock_damaged (sim) > 0)
+    if ((lost_disks_whole (sim) && !pending) || !membership_whole (sim) || stock_damaged (sim) > 0)
         return;
     stock_t *stocks[SIM_NODES] = {0};
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {

@@ -20,17 +20,17 @@
 #define LOSS_RECORD 4u    /* one record: the rest of the disk is sound */
 #define LOSS_AGAIN 8u     /* its keys were counted before, all of them */
 
-void losses_start (sim_t *sim);
-void losses_clear (sim_t *sim);
+void lost_disks_start (sim_t *sim);
+void lost_disks_clear (sim_t *sim);
 
 /*  The node's store held `before`, which is taken, and now holds what it holds. `how`: LOSS_ bits. */
-void losses_count (sim_t *sim, node_t *node, stock_t **before_p, unsigned how);
+void lost_disks_count (sim_t *sim, node_t *node, stock_t **before_p, unsigned how);
 
 /*  Looks whether what was lost is rebuilt. */
-void losses_settle (sim_t *sim);
+void lost_disks_settle (sim_t *sim);
 /*  Whether no disk was lost since all slots were ready. */
-bool losses_whole (const sim_t *sim);
+bool lost_disks_whole (const sim_t *sim);
 /*  Nodes that have lost nothing since then. */
-size_t losses_intact (const sim_t *sim);
+size_t lost_disks_intact (const sim_t *sim);
 
 #endif

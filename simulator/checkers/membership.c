@@ -11,37 +11,37 @@
 #include "messages/memory.h"
 #include "slot_table.h"
 
-bool census_has (const node_t *node)
+bool membership_has (const node_t *node)
 {
     return node->standing == STANDING_IN;
 }
 
-uint32_t census_count (const sim_t *sim)
+uint32_t membership_count (const sim_t *sim)
 {
     uint32_t count = 0;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        count += census_has (&sim->nodes[i]);
+        count += membership_has (&sim->nodes[i]);
     return count;
 }
 
-node_t *census_draw (sim_t *sim, rng_t *rng)
+node_t *membership_draw (sim_t *sim, rng_t *rng)
 {
-    uint64_t nth = rng_below (rng, census_count (sim));
+    uint64_t nth = rng_below (rng, membership_count (sim));
     size_t i = 0;
-    while (!census_has (&sim->nodes[i]) || nth-- > 0)
+    while (!membership_has (&sim->nodes[i]) || nth-- > 0)
         i++;
     return &sim->nodes[i];
 }
 
-const node_t *census_first (const sim_t *sim)
+const node_t *membership_first (const sim_t *sim)
 {
     size_t i = 0;
-    while (!census_has (&sim->nodes[i]))
+    while (!membership_has (&sim->nodes[i]))
         i++;
     return &sim->nodes[i];
 }
 
-bool census_vacant (const sim_t *sim, size_t place)
+bool membership_vacant (const sim_t *sim, size_t place)
 {
     uint64_t owner = sim->witness.now[place].owner;
     for (size_t i = 0; i < sim->plan.nodes_count && owner != 0; i++)
@@ -51,15 +51,15 @@ bool census_vacant (const sim_t *sim, size_t place)
     return true;
 }
 
-bool census_complete (const sim_t *sim)
+bool membership_complete (const sim_t *sim)
 {
-    const testimony_t *first = &census_first (sim)->testimony;
-    uint32_t count = census_count (sim);
+    const testimony_t *first = &membership_first (sim)->testimony;
+    uint32_t count = membership_count (sim);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         const testimony_t *testimony = &sim->nodes[i].testimony;
         if (sim->nodes[i].standing == STANDING_LEAVING || sim->nodes[i].standing == STANDING_DEAD)
             return false;
-        if (!census_has (&sim->nodes[i]))
+        if (!membership_has (&sim->nodes[i]))
             continue;
         if (!sim->nodes[i].up || testimony->cluster == 0 || testimony->cluster != first->cluster ||
             !testimony->settled || testimony->up_count != count || testimony->known_count != count)
@@ -67,39 +67,40 @@ bool census_complete (const sim_t *sim)
         for (size_t k = 0; k < slot_table_places (sim); k++)
             if (testimony->slots[k].owner != first->slots[k].owner ||
                 testimony->slots[k].version != first->slots[k].version ||
-                (testimony->slots[k].pending != 0 && !census_vacant (sim, k)))
+                (testimony->slots[k].pending != 0 && !membership_vacant (sim, k)))
                 return false;
     }
     return true;
 }
 
-bool census_renewed (const sim_t *sim)
+bool membership_renewed (const sim_t *sim)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        for (size_t k = 0; census_has (&sim->nodes[i]) && k < slot_table_places (sim); k++)
+        for (size_t k = 0; membership_has (&sim->nodes[i]) && k < slot_table_places (sim); k++)
             if (sim->nodes[i].testimony.slots[k].version < sim->renewed[k] &&
-                !census_vacant (sim, k))
+                !membership_vacant (sim, k))
                 return false;
     return true;
 }
 
-bool census_whole (const sim_t *sim)
+bool membership_whole (const sim_t *sim)
 {
-    if (!sim->witness.founded || census_first (sim)->testimony.cluster != sim->witness.cluster ||
-        !census_complete (sim) || !census_renewed (sim))
+    if (!sim->witness.founded ||
+        membership_first (sim)->testimony.cluster != sim->witness.cluster ||
+        !membership_complete (sim) || !membership_renewed (sim))
         return false;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        for (size_t k = 0; census_has (&sim->nodes[i]) && k < slot_table_places (sim); k++)
-            if (sim->nodes[i].testimony.slots[k].phase != SLOT_READY && !census_vacant (sim, k))
+        for (size_t k = 0; membership_has (&sim->nodes[i]) && k < slot_table_places (sim); k++)
+            if (sim->nodes[i].testimony.slots[k].phase != SLOT_READY && !membership_vacant (sim, k))
                 return false;
     return true;
 }
 
-bool census_united (const sim_t *sim)
+bool membership_united (const sim_t *sim)
 {
-    uint32_t count = census_count (sim);
+    uint32_t count = membership_count (sim);
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        if (census_has (&sim->nodes[i]) &&
+        if (membership_has (&sim->nodes[i]) &&
             (!sim->nodes[i].up || sim->nodes[i].testimony.reached_count + 1 < count))
             return false;
     return true;
@@ -113,7 +114,7 @@ static unsigned s_owners (const sim_t *sim, size_t partition, const uint64_t *ta
         size_t place = partition * sim->plan.settings.n + i;
         uint64_t owner = target ? target[place] : sim->witness.now[place].owner;
         for (size_t k = 0; k < sim->plan.nodes_count; k++)
-            if (owner != 0 && sim->witness.nodes[k] == owner && census_has (&sim->nodes[k]))
+            if (owner != 0 && sim->witness.nodes[k] == owner && membership_has (&sim->nodes[k]))
                 owners |= 1u << k;
     }
     return owners;
@@ -122,11 +123,11 @@ static unsigned s_owners (const sim_t *sim, size_t partition, const uint64_t *ta
 /*  Where zones leave it free each node has its share. */
 static void s_check_loads (sim_t *sim, const uint32_t *loads, uint32_t share)
 {
-    uint32_t count = census_count (sim);
+    uint32_t count = membership_count (sim);
     assert (count > 0); /* somebody is always left */
     for (uint32_t i = 0; i < sim->plan.nodes_count; i++) {
         bool fair = loads[i] >= share / count && loads[i] <= (share + count - 1) / count;
-        if (census_has (&sim->nodes[i]) ? sim->plan.zones_count == 1 && !fair : loads[i] > 0)
+        if (membership_has (&sim->nodes[i]) ? sim->plan.zones_count == 1 && !fair : loads[i] > 0)
             sim_fail (sim, "one-owner", "node%u owns %u of %u slots, and there are %u nodes", i + 1,
                       loads[i], share, count);
     }
@@ -138,7 +139,7 @@ static uint64_t *s_claim (const sim_t *sim)
     const settings_t *settings = &sim->plan.settings;
     uint64_t *target = memory_new (slot_table_places (sim), sizeof *target);
     recall_reply_t table = {0};
-    metadata_store_recall (census_first (sim)->store, &table);
+    metadata_store_recall (membership_first (sim)->store, &table);
     claim_target (settings->partitions, settings->n, &table.members, target);
     codec_clear (&recall_reply_schema, &table);
     return target;
@@ -148,13 +149,13 @@ static uint64_t *s_claim (const sim_t *sim)
 static bool s_is_shared (const sim_t *sim, size_t partition, const uint64_t *target)
 {
     uint8_t n = sim->plan.settings.n;
-    uint32_t count = census_count (sim);
+    uint32_t count = membership_count (sim);
     unsigned owners = s_owners (sim, partition, NULL);
     return owners == s_owners (sim, partition, target) &&
            (uint32_t) __builtin_popcount (owners) == (n < count ? n : count);
 }
 
-bool census_shared (const sim_t *sim)
+bool membership_shared (const sim_t *sim)
 {
     uint64_t *target = s_claim (sim);
     bool shared = true;
@@ -164,10 +165,10 @@ bool census_shared (const sim_t *sim)
     return shared;
 }
 
-void census_check_shares (sim_t *sim)
+void membership_check_shares (sim_t *sim)
 {
     const settings_t *settings = &sim->plan.settings;
-    uint32_t count = census_count (sim), loads[SIM_NODES] = {0};
+    uint32_t count = membership_count (sim), loads[SIM_NODES] = {0};
     uint32_t each = settings->n < count ? settings->n : count;
     uint64_t *target = s_claim (sim);
     for (size_t p = 0; p < settings->partitions; p++) {
@@ -182,12 +183,12 @@ void census_check_shares (sim_t *sim)
     free (target);
 }
 
-void census_found (sim_t *sim)
+void membership_found (sim_t *sim)
 {
-    sim->witness.cluster = census_first (sim)->testimony.cluster;
+    sim->witness.cluster = membership_first (sim)->testimony.cluster;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        if (census_has (&sim->nodes[i]))
+        if (membership_has (&sim->nodes[i]))
             sim->witness.nodes[i] = sim->nodes[i].testimony.node;
-    deeds_found (sim, census_first (sim)->testimony.slots);
-    census_check_shares (sim);
+    slot_rows_found (sim, membership_first (sim)->testimony.slots);
+    membership_check_shares (sim);
 }

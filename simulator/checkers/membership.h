@@ -10,32 +10,32 @@
 #include "simulator/run.h"
 
 /*  Whether the node is to be a member. */
-bool census_has (const node_t *node);
+bool membership_has (const node_t *node);
 /*  How many are. */
-uint32_t census_count (const sim_t *sim);
+uint32_t membership_count (const sim_t *sim);
 /*  One of them, drawn. */
-node_t *census_draw (sim_t *sim, rng_t *rng);
+node_t *membership_draw (sim_t *sim, rng_t *rng);
 /*  The first of them. */
-const node_t *census_first (const sim_t *sim);
+const node_t *membership_first (const sim_t *sim);
 
 /*  Whether nobody has the slot: its owner, if it has one, has left or is removed. */
-bool census_vacant (const sim_t *sim, size_t place);
+bool membership_vacant (const sim_t *sim, size_t place);
 
 /*  Whether they know each other as members that are up, and nobody else, all their tables are equal, and no slot is on its way. */
-bool census_complete (const sim_t *sim);
+bool membership_complete (const sim_t *sim);
 /*  Whether that is so, and each slot answers reads, in a version that is not older than its last loss asks for. */
-bool census_whole (const sim_t *sim);
+bool membership_whole (const sim_t *sim);
 /*  Whether each of them knows of each slot a version that is not older. */
-bool census_renewed (const sim_t *sim);
+bool membership_renewed (const sim_t *sim);
 /*  Whether the gossip of each reaches every other. */
-bool census_united (const sim_t *sim);
+bool membership_united (const sim_t *sim);
 /*  Whether each partition has the owners that the claim gives it: a slot that holds records waits some seconds, after its
  *  members have changed, before it begins to move. */
-bool census_shared (const sim_t *sim);
+bool membership_shared (const sim_t *sim);
 
 /*  From now on the cluster is complete: the load begins. */
-void census_found (sim_t *sim);
+void membership_found (sim_t *sim);
 /*  In a complete cluster. */
-void census_check_shares (sim_t *sim);
+void membership_check_shares (sim_t *sim);
 
 #endif

@@ -40,13 +40,13 @@ static void s_raise (change_t *change, uint8_t filled)
         change->filled = filled;
 }
 
-void quorums_sent (sim_t *sim, uint32_t index)
+void read_quorum_sent (sim_t *sim, uint32_t index)
 {
     change_t *change = &sim->history.changes[index];
     s_raise (change, s_filled (sim, s_partition_of (sim, change)));
 }
 
-void quorums_filled (sim_t *sim, uint32_t partition)
+void read_quorum_filled (sim_t *sim, uint32_t partition)
 {
     uint8_t filled = s_filled (sim, partition);
     for (uint32_t i = 0; i < sim->history.changes_count; i++)
@@ -55,7 +55,7 @@ void quorums_filled (sim_t *sim, uint32_t partition)
             s_raise (&sim->history.changes[i], filled);
 }
 
-/* ---- who lacks what ---- */
+/* ---- slots that lack a write ---- */
 
 /*  One write: how many of the slots that answer reads lack it. A slot that was given up since takes its copy with it, and
  *  asks no less of a read: what counts is how many there were. */
@@ -66,7 +66,7 @@ static void s_check (sim_t *sim, const node_t *self, uint32_t index, uint32_t pa
     uint32_t ready = 0, lack = 0;
     for (uint32_t s = 0; s < sim->plan.settings.n; s++) {
         const node_t *owner = slot_table_owner (sim, partition, s);
-        /* Who is in a cluster of its own has rows of that, and answers nobody here. */
+        /* A node in a cluster of its own has other rows, and answers no read here. */
         bool answers =
             owner && s_row (sim, owner, partition, s)->owner == sim->witness.nodes[owner->index] &&
             owner->standing != STANDING_DEAD &&
@@ -83,7 +83,7 @@ static void s_check (sim_t *sim, const node_t *self, uint32_t index, uint32_t pa
                   change->filled);
 }
 
-void quorums_check (sim_t *sim, const node_t *self, const bool *partitions)
+void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions)
 {
     stock_t *stocks[SIM_NODES];
     if (!sim->witness.founded)
@@ -102,7 +102,7 @@ void quorums_check (sim_t *sim, const node_t *self, const bool *partitions)
         stock_destroy (&stocks[i]);
 }
 
-bool quorums_too_early (const sim_t *sim, const node_t *self, const message_t *message)
+bool read_quorum_too_early (const sim_t *sim, const node_t *self, const message_t *message)
 {
     if (message->type != MESSAGE_read || message->read.hint || self->testimony.cluster == 0 ||
         message->read.slot >= sim->plan.settings.n)

@@ -9,12 +9,12 @@
 #include "simulator/run.h"
 
 /*  A write is sent. */
-void quorums_sent (sim_t *sim, uint32_t index);
+void read_quorum_sent (sim_t *sim, uint32_t index);
 /*  A slot of the partition that was vacant has got an owner. */
-void quorums_filled (sim_t *sim, uint32_t partition);
+void read_quorum_filled (sim_t *sim, uint32_t partition);
 /*  A slot of these partitions (a flag each) has become ready on the node. */
-void quorums_check (sim_t *sim, const node_t *self, const bool *partitions);
+void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions);
 /*  Whether the read, which a replica is about to take, must be refused because the slot is not ready. */
-bool quorums_too_early (const sim_t *sim, const node_t *self, const message_t *message);
+bool read_quorum_too_early (const sim_t *sim, const node_t *self, const message_t *message);
 
 #endif

@@ -19,7 +19,7 @@
     (BIT (BAD_REQUEST) | BIT (BAD_CONTEXT) | BIT (TOO_LARGE) | BIT (TOO_MANY_SIBLINGS) | \
      BIT (UNAVAILABLE) | BIT (OVERLOADED) | BIT (READ_ONLY) | BIT (FORBIDDEN))
 
-status_t judge_status (bytes_t frame)
+status_t replies_status (bytes_t frame)
 {
     failure_t head;
     if (codec_decode (&failure_schema, frame, &head, NULL) != 0)
@@ -79,18 +79,18 @@ static void s_judge_head (sim_t *sim, uint32_t index, bytes_t frame, status_t st
     codec_clear (&failure_schema, &head);
 }
 
-bool judge_quiet (const sim_t *sim, uint64_t since_us)
+bool replies_quiet (const sim_t *sim, uint64_t since_us)
 {
     return sim->plan.lasting && faults_changed_us (sim) + QUIET_US < since_us;
 }
 
-/*  A node that has had the time to find out who is gone waits for nobody: it writes what one copy is enough for, and
- *  says of anything at once whether it can be had. */
+/*  A node that has had time to detect failures does not wait. It accepts writes that need one
+ *  copy, and refuses impossible requests at once. */
 static void s_judge_available (sim_t *sim, uint32_t index, status_t status)
 {
     const call_t *attempt = &sim->history.attempts[index];
     bool write = attempt->op == OP_PUT || attempt->op == OP_DELETE;
-    if (!attempt->quiet || !attempt->usual || !judge_quiet (sim, attempt->sent_us))
+    if (!attempt->quiet || !attempt->usual || !replies_quiet (sim, attempt->sent_us))
         return;
     if (status == STATUS_TIMEOUT || status == STATUS_UNKNOWN)
         sim_fail (sim, "available",
@@ -134,7 +134,7 @@ static void s_judge_status (sim_t *sim, uint32_t index, status_t status)
         BIT (UNKNOWN) | BIT (TIMEOUT) | BIT (UNAVAILABLE) | BIT (OVERLOADED) | BIT (INTERNAL);
     if (settings->in_flight_count < 100)
         failures &= ~BIT (OVERLOADED);
-    if (plan_calm (&sim->plan) && !plan_shifts (&sim->plan) && (failures >> status & 1))
+    if (scenario_calm (&sim->plan) && !scenario_shifts (&sim->plan) && (failures >> status & 1))
         sim_fail (sim, "calm", "attempt %u, a %s, was answered %s, and nothing had gone wrong",
                   index + 1, op, status_name (status));
 }
@@ -164,7 +164,7 @@ static void s_judge_field (sim_t *sim, uint32_t key, bytes_t field, const value_
     }
 }
 
-uint64_t *judge_values (sim_t *sim, uint32_t key, uint8_t field, const got_t *got)
+uint64_t *replies_values (sim_t *sim, uint32_t key, uint8_t field, const got_t *got)
 {
     uint64_t *set = set_new (&sim->history);
     s_judge_field (sim, key, names_field (field), &got->values, set);
@@ -285,7 +285,7 @@ static void s_judge_get (sim_t *sim, uint32_t index, status_t status, bytes_t fr
     if (sim->history.latest && got.values.count > 1)
         sim_fail (sim, "contract", "attempt %u, a get, shows %zu values, where the last write wins",
                   index + 1, got.values.count);
-    uint64_t *values = judge_values (sim, attempt->key, attempt->field, &got);
+    uint64_t *values = replies_values (sim, attempt->key, attempt->field, &got);
     bool whole = attempt->strict || status == STATUS_NOT_FOUND; /* which owners alone can say */
     if (whole || attempt->floor)
         history_touch (&sim->history);
@@ -300,7 +300,7 @@ static void s_judge_get (sim_t *sim, uint32_t index, status_t status, bytes_t fr
     s_judge_explained (sim, index, status, &got);
     /* Whose disk was lost may answer before it knows: only at rest all must be there. */
     counted_check (sim, attempt->key, HAS (got, &got, count) ? got.count : 0,
-                   plan_loses (&sim->plan) ? 0 : attempt->sent_us);
+                   scenario_loses (&sim->plan) ? 0 : attempt->sent_us);
     free (values);
     codec_clear (&got_schema, &got);
 }
@@ -377,10 +377,10 @@ static void s_judge_form (sim_t *sim, uint32_t index, bytes_t frame)
                   op_name (sim->history.attempts[index].op), why);
 }
 
-void judge_reply (sim_t *sim, uint32_t index, bytes_t frame)
+void replies_check (sim_t *sim, uint32_t index, bytes_t frame)
 {
     const call_t *attempt = &sim->history.attempts[index];
-    status_t status = judge_status (frame);
+    status_t status = replies_status (frame);
     if (status == STATUS_COUNT) {
         sim_fail (sim, "contract", "the reply to attempt %u has no status", index + 1);
         return;
@@ -403,17 +403,17 @@ void judge_reply (sim_t *sim, uint32_t index, bytes_t frame)
         s_judge_form (sim, index, frame);
 }
 
-status_t judge_learn (sim_t *sim, uint32_t index, bytes_t frame)
+status_t replies_learn (sim_t *sim, uint32_t index, bytes_t frame)
 {
     const call_t *attempt = &sim->history.attempts[index];
-    status_t status = judge_status (frame);
+    status_t status = replies_status (frame);
     rng_t *rng = &sim->rng_clients;
     if (sim->failed || attempt->expects != STATUS_OK)
         return status;
     if (attempt->op == OP_GET && (status == STATUS_OK || status == STATUS_NOT_FOUND)) {
         got_t got;
         codec_decode (&got_schema, frame, &got, NULL);
-        uint64_t *values = judge_values (sim, attempt->key, attempt->field, &got);
+        uint64_t *values = replies_values (sim, attempt->key, attempt->field, &got);
         if (got.context.size > 0)
             history_learn (&sim->history, rng, attempt->key, attempt->client, got.context, values,
                            NO_CHANGE, attempt->elapsed);

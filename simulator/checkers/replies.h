@@ -11,19 +11,19 @@
 #include "simulator/run.h"
 
 /*  A node has answered: checks the reply, and notes what it promises. */
-void judge_reply (sim_t *sim, uint32_t attempt, bytes_t frame);
+void replies_check (sim_t *sim, uint32_t attempt, bytes_t frame);
 
 /*  The client has got the reply: it keeps the context, and what came with it. The status. */
-status_t judge_learn (sim_t *sim, uint32_t attempt, bytes_t frame);
+status_t replies_learn (sim_t *sim, uint32_t attempt, bytes_t frame);
 
 /*  The events of the values, as a set to be freed; reports values that nobody put there. */
-uint64_t *judge_values (sim_t *sim, uint32_t key, uint8_t field, const got_t *got);
+uint64_t *replies_values (sim_t *sim, uint32_t key, uint8_t field, const got_t *got);
 
 /*  Whether nodes and links were left alone for long enough before `since_us` that everyone has found out what they were
  *  like, and since. Only ever so in runs whose faults last. */
-bool judge_quiet (const sim_t *sim, uint64_t since_us);
+bool replies_quiet (const sim_t *sim, uint64_t since_us);
 
 /*  The status of a reply, STATUS_COUNT when it has none. */
-status_t judge_status (bytes_t frame);
+status_t replies_status (bytes_t frame);
 
 #endif

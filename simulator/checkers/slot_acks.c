@@ -11,7 +11,7 @@
 #include "simulator/names.h"
 #include "slot_table.h"
 
-void promises_start (sim_t *sim)
+void slot_acks_start (sim_t *sim)
 {
     size_t count = (size_t) sim->plan.settings.n * sim->plan.keys_count;
     sim->promises.given = memory_new (count, sizeof *sim->promises.given);
@@ -31,12 +31,12 @@ static void s_drop_all (sim_t *sim, size_t node)
         s_drop_held (&held[i]);
 }
 
-void promises_ended (sim_t *sim, const node_t *self)
+void slot_acks_ended (sim_t *sim, const node_t *self)
 {
     s_drop_all (sim, self->index);
 }
 
-void promises_clear (sim_t *sim)
+void slot_acks_clear (sim_t *sim)
 {
     size_t count = (size_t) sim->plan.settings.n * sim->plan.keys_count;
     for (size_t i = 0; i < SIM_NODES; i++) {
@@ -121,7 +121,7 @@ static bool s_merged (const replicate_t *replicate, context_t *covered)
     return true;
 }
 
-void promises_stored (sim_t *sim, const node_t *self, const message_t *message)
+void slot_acks_stored (sim_t *sim, const node_t *self, const message_t *message)
 {
     const mint_t *mint = message->type == MESSAGE_mint ? &message->mint : NULL;
     const replicate_t *replicate = message->type == MESSAGE_replicate ? &message->replicate : NULL;
@@ -205,7 +205,7 @@ static void s_check_dual (sim_t *sim, const node_t *self, const held_promise_t *
                   self->index + 1, held->key, held->slot, row->partition, taker->index + 1);
 }
 
-void promises_said (sim_t *sim, const node_t *self, address_t to, const message_t *message)
+void slot_acks_said (sim_t *sim, const node_t *self, address_t to, const message_t *message)
 {
     const replicate_reply_t *stored = &message->replicate_reply;
     const mint_reply_t *minted = &message->mint_reply;
@@ -223,7 +223,7 @@ void promises_said (sim_t *sim, const node_t *self, address_t to, const message_
 
 /* ---- purges ---- */
 
-void promises_purged (sim_t *sim, const node_t *self, const purge_t *purge)
+void slot_acks_purged (sim_t *sim, const node_t *self, const purge_t *purge)
 {
     for (size_t i = 0; i < purge->tombs.count; i++) {
         const tomb_t *tomb = &purge->tombs.items[i];
@@ -251,7 +251,7 @@ static void s_release (sim_t *sim, uint32_t partition, uint32_t slot)
             context_clear (s_given (sim, slot, key));
 }
 
-void promises_lost (sim_t *sim, const node_t *self)
+void slot_acks_lost (sim_t *sim, const node_t *self)
 {
     uint8_t n = sim->plan.settings.n;
     s_drop_all (sim, self->index); /* stored, and to be acknowledged by a process that runs on */
@@ -283,7 +283,7 @@ static void s_check_slot (sim_t *sim, const slot_t *row)
     }
 }
 
-void promises_pass (sim_t *sim, const slot_t *former, const slot_t *now)
+void slot_acks_pass (sim_t *sim, const slot_t *former, const slot_t *now)
 {
     const node_t *taker = slot_table_node (sim, now->owner);
     if (former->owner == now->owner)
@@ -294,7 +294,7 @@ void promises_pass (sim_t *sim, const slot_t *former, const slot_t *now)
         s_check_slot (sim, now);
 }
 
-void promises_check (sim_t *sim)
+void slot_acks_check (sim_t *sim)
 {
     for (size_t place = 0; place < slot_table_places (sim) && !sim->failed; place++)
         s_check_slot (sim, &sim->witness.now[place]);

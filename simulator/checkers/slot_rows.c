@@ -16,14 +16,14 @@
 #define LEAP \
     1000u /* versions that a node leaps over when it has lost what it wrote: actors/gossip/incarnation.c */
 
-void deeds_start (sim_t *sim)
+void slot_rows_start (sim_t *sim)
 {
     sim->witness.slots = memory_new (slot_table_places (sim), sizeof *sim->witness.slots);
     sim->witness.first = memory_new (slot_table_places (sim), sizeof (slot_t));
     sim->witness.now = memory_new (slot_table_places (sim), sizeof (slot_t));
 }
 
-void deeds_clear (sim_t *sim)
+void slot_rows_clear (sim_t *sim)
 {
     for (size_t i = 0; i < slot_table_places (sim); i++)
         free (sim->witness.slots[i].items);
@@ -32,7 +32,7 @@ void deeds_clear (sim_t *sim)
     free (sim->witness.now);
 }
 
-bool deeds_await (const sim_t *sim, const slot_t *place, uint64_t id)
+bool slot_rows_await (const sim_t *sim, const slot_t *place, uint64_t id)
 {
     const deeds_t *deeds = &sim->witness.slots[slot_table_place (sim, place)];
     for (size_t i = 0; i < deeds->count; i++)
@@ -86,11 +86,11 @@ static void s_settle (sim_t *sim, size_t place)
     bool vacant = !slot_table_owner (sim, newest->partition, newest->slot);
     sim->witness.now[place] = *newest;
     if (vacant)
-        quorums_filled (sim, newest->partition);
+        read_quorum_filled (sim, newest->partition);
     sim->score.moves += former.owner != 0 && newest->owner != 0 && former.owner != newest->owner &&
                         former.force == newest->force;
-    promises_pass (sim, &former, newest);
-    steps_written (sim, &former, newest);
+    slot_acks_pass (sim, &former, newest);
+    transfer_faults_written (sim, &former, newest);
 }
 
 static deed_t *s_add (sim_t *sim, uint64_t cluster, const slot_t *row, size_t writer)
@@ -102,7 +102,7 @@ static deed_t *s_add (sim_t *sim, uint64_t cluster, const slot_t *row, size_t wr
     return deed;
 }
 
-/* ---- who may write what ---- */
+/* ---- permitted writers ---- */
 
 static bool s_any (void *argument, bytes_t key, bytes_t value)
 {
@@ -154,7 +154,7 @@ static const char *s_objection (sim_t *sim, const node_t *writer, const slot_t *
     assert (writer);
     bool survivor = s_owns_any (sim, writer, row->partition) || s_is_orphaned (sim, row->partition);
     if (row->force > before->force) {
-        if (owner && !gone) /* or it is nobody's: who lost its folder as it joined is another now */
+        if (owner && !gone) /* or vacant: a node that was wiped as it joined has a new id */
             return "its owner is neither removed nor dead";
         return survivor ? NULL : "its writer has no slot of the partition";
     }
@@ -173,7 +173,7 @@ static void s_check_writer (sim_t *sim, const node_t *writer, uint64_t cluster, 
     const slot_t *before = s_before (sim, cluster, row);
     if (!sim->witness.founded || cluster != sim->witness.cluster || !before)
         return;
-    /* Who lost its folder knows only what others told it. */
+    /* A wiped node has only the rows that it received. */
     bool leapt = row->version >= before->version + LEAP && row->phase == SLOT_REBUILD;
     const char *why = leapt && writer->lost_us > 0 ? NULL : s_objection (sim, writer, before, row);
     if (why)
@@ -189,7 +189,7 @@ static bool s_same (const slot_t *one, const slot_t *other)
     return one->owner == other->owner && one->pending == other->pending;
 }
 
-/*  Under one version a slot has one owner, whoever says so. */
+/*  A version of a slot has one owner, on all nodes. */
 static void s_check_same (sim_t *sim, const node_t *self, const deed_t *deed, const slot_t *row)
 {
     if (!s_same (&deed->row, row))
@@ -201,7 +201,7 @@ static void s_check_same (sim_t *sim, const node_t *self, const deed_t *deed, co
 
 /* ---- what is overheard ---- */
 
-void deeds_told (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows)
+void slot_rows_told (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows)
 {
     for (size_t i = 0; i < rows->count && !sim->failed; i++) {
         const slot_t *row = &rows->items[i];
@@ -228,7 +228,7 @@ void deeds_told (sim_t *sim, const node_t *self, uint64_t cluster, const slot_li
     }
 }
 
-void deeds_kept (sim_t *sim, uint64_t cluster, const slot_list_t *rows)
+void slot_rows_kept (sim_t *sim, uint64_t cluster, const slot_list_t *rows)
 {
     for (size_t i = 0; i < rows->count; i++) {
         const slot_t *row = &rows->items[i];
@@ -240,7 +240,7 @@ void deeds_kept (sim_t *sim, uint64_t cluster, const slot_list_t *rows)
     }
 }
 
-void deeds_recalled (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows)
+void slot_rows_recalled (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows)
 {
     unsigned by = 1u << self->index;
     for (size_t place = 0; place < slot_table_places (sim); place++)
@@ -269,7 +269,7 @@ void deeds_recalled (sim_t *sim, const node_t *self, uint64_t cluster, const slo
     }
 }
 
-void deeds_flushed (sim_t *sim, const node_t *self)
+void slot_rows_flushed (sim_t *sim, const node_t *self)
 {
     for (size_t place = 0; place < slot_table_places (sim); place++) {
         deeds_t *deeds = &sim->witness.slots[place];
@@ -287,7 +287,7 @@ void deeds_flushed (sim_t *sim, const node_t *self)
     }
 }
 
-void deeds_lost (sim_t *sim, const node_t *self)
+void slot_rows_lost (sim_t *sim, const node_t *self)
 {
     for (size_t place = 0; place < slot_table_places (sim); place++) {
         deeds_t *deeds = &sim->witness.slots[place];
@@ -300,7 +300,7 @@ void deeds_lost (sim_t *sim, const node_t *self)
     }
 }
 
-void deeds_heard (sim_t *sim, const node_t *self, uint64_t cluster, const slot_t *row)
+void slot_rows_heard (sim_t *sim, const node_t *self, uint64_t cluster, const slot_t *row)
 {
     const deed_t *deed = s_find (sim, cluster, row);
     if (deed)
@@ -322,7 +322,7 @@ static const slot_list_t *s_rows (const message_t *message)
     }
 }
 
-void deeds_sent (sim_t *sim, const node_t *self, const message_t *message)
+void slot_rows_sent (sim_t *sim, const node_t *self, const message_t *message)
 {
     const slot_list_t *rows = s_rows (message);
     uint64_t cluster = message->origin.cluster;
@@ -343,7 +343,7 @@ void deeds_sent (sim_t *sim, const node_t *self, const message_t *message)
 
 /* ---- the complete cluster ---- */
 
-void deeds_found (sim_t *sim, const slot_t *table)
+void slot_rows_found (sim_t *sim, const slot_t *table)
 {
     sim->witness.founded = true;
     for (size_t place = 0; place < slot_table_places (sim); place++) {
@@ -356,7 +356,7 @@ void deeds_found (sim_t *sim, const slot_t *table)
     }
 }
 
-void deeds_agree (sim_t *sim, const slot_t *table)
+void slot_rows_agree (sim_t *sim, const slot_t *table)
 {
     for (size_t place = 0; place < slot_table_places (sim); place++) {
         deeds_t *deeds = &sim->witness.slots[place];
@@ -366,10 +366,10 @@ void deeds_agree (sim_t *sim, const slot_t *table)
                 deeds->items[i].lost = true;
             }
     }
-    deeds_found (sim, table);
+    slot_rows_found (sim, table);
 }
 
-uint64_t deeds_newest (const sim_t *sim, const node_t *self, uint32_t partition, uint32_t slot)
+uint64_t slot_rows_newest (const sim_t *sim, const node_t *self, uint32_t partition, uint32_t slot)
 {
     const deeds_t *deeds = &sim->witness.slots[(size_t) partition * sim->plan.settings.n + slot];
     uint64_t newest = 0;

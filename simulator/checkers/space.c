@@ -42,7 +42,7 @@ void space_check (sim_t *sim)
     sim_pass (sim, sim->now_us + wait_ms * 1000, false);
     for (size_t i = 0; i < sim->plan.nodes_count && !sim->failed; i++) {
         search_t search = {.until_ms = last_ms};
-        if (!census_has (&sim->nodes[i]))
+        if (!membership_has (&sim->nodes[i]))
             continue;
         store_scan (sim->nodes[i].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_look,
                     &search);

@@ -192,13 +192,13 @@ static void s_compare_all (copies_t *copies)
     free (copies->items);
 }
 
-void replicas_check (sim_t *sim)
+void stores_check (sim_t *sim)
 {
     copies_t copies = {.sim = sim, .checker = "equal-replicas"};
     s_compare_all (&copies);
 }
 
-void replicas_await_equal (sim_t *sim)
+void stores_await_equal (sim_t *sim)
 {
     uint64_t until_us = sim->now_us + sim->plan.settings.repair_s * 4000000u + EXCHANGE_US;
     while (!sim->failed) {
@@ -231,7 +231,7 @@ static bool s_find_tombstone (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-void replicas_await_purged (sim_t *sim)
+void stores_await_purged (sim_t *sim)
 {
     /* The grace of what was seen by a clock that was ahead begins anew once that is noticed. */
     uint64_t until_us = sim->now_us + 2 * sim->plan.settings.grace_s * 1000000u + PURGED_US;
@@ -293,9 +293,9 @@ static bool s_all_hinted (const sim_t *sim)
     return sim->plan.settings.hints_bytes > 1000000;
 }
 
-/*  Whether the change gets to all owners by its coordinator or by a hint, or only once they are compared: where who minted it was
- *  leaving (it takes no hints then, and where all others are owners nobody does), where a node that had it died for good, with
- *  its hints, and where it came along with a node from another cluster, so that nobody here minted it. */
+/*  Whether its coordinator or a hint brings the change to all owners. Only anti-entropy does in
+ *  three cases. The minter was leaving, and took no hints. A node died for good with its hints.
+ *  The change came from another cluster. */
 static bool s_is_hinted (const sim_t *sim, const change_t *change)
 {
     if (change->minter == 0 || change->lost > 0)
@@ -304,7 +304,7 @@ static bool s_is_hinted (const sim_t *sim, const change_t *change)
     return standing != STANDING_LEAVING && standing != STANDING_LEFT;
 }
 
-void replicas_check_delivered (sim_t *sim)
+void stores_check_delivered (sim_t *sim)
 {
     const history_t *history = &sim->history;
     for (size_t node = 0; s_all_hinted (sim) && node < sim->plan.nodes_count; node++) {
@@ -361,8 +361,8 @@ typedef struct {
     unsigned hints[SIM_NODES];
 } holders_t;
 
-/*  The slot, as a bit, that the node has its data of the partition for: its own; else one that is nobody's, for who gave it up
- *  has still to see that the owners have it all. */
+/*  The slot, as a bit, for which the node holds the partition's data. That is its own slot, or a
+ *  vacant one whose data it still has to hand over. */
 static unsigned s_stands_for (sim_t *sim, uint32_t partition, const node_t *node)
 {
     unsigned vacant = 0;
@@ -410,7 +410,7 @@ static uint32_t s_match (const sim_t *sim, const holders_t *holders, size_t node
     return best;
 }
 
-void replicas_check_durable (sim_t *sim, uint32_t index)
+void stores_check_durable (sim_t *sim, uint32_t index)
 {
     const change_t *change = &sim->history.changes[index];
     holders_t holders;

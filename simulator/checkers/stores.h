@@ -12,18 +12,18 @@
 #include "simulator/run.h"
 
 /*  At rest, before anybody has read: lets anti-entropy make them equal, and says which are not. */
-void replicas_await_equal (sim_t *sim);
+void stores_await_equal (sim_t *sim);
 
 /*  Where the seed has purges: all tombstones go within their grace and four minutes. */
-void replicas_await_purged (sim_t *sim);
+void stores_await_purged (sim_t *sim);
 
 /*  At rest. */
-void replicas_check (sim_t *sim);
+void stores_check (sim_t *sim);
 
 /*  All hints are delivered, and nothing was read since. */
-void replicas_check_delivered (sim_t *sim);
+void stores_check_delivered (sim_t *sim);
 
 /*  The put was answered `ok` just now. */
-void replicas_check_durable (sim_t *sim, uint32_t change);
+void stores_check_durable (sim_t *sim, uint32_t change);
 
 #endif

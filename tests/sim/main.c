@@ -77,7 +77,7 @@ static void s_report_failure (const sim_t *sim, const options_t *options)
 {
     printf ("FAILED seed %" PRIu64 " checker %s: %s\n    ", sim->plan.seed, sim->checker,
             sim->what);
-    plan_print (&sim->plan);
+    scenario_print (&sim->plan);
     printf ("    replay: sim --seed %" PRIu64, sim->plan.seed);
     if (options->ops > 0)
         printf (" --ops %u", options->ops);
@@ -104,7 +104,7 @@ static void s_run (uint64_t seed, const options_t *options, totals_t *totals)
     sim_t *first = sim_new (seed, options->ops, options->verbose);
     first->only = options->checker;
     if (options->verbose)
-        plan_print (&first->plan);
+        scenario_print (&first->plan);
     sim_run (first);
     s_add (&totals->score, &first->score);
     if (options->twice > 0 && totals->seeds % options->twice == 0)

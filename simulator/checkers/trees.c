@@ -1,5 +1,5 @@
-/*  merkle.c - see merkle.h. */
-#include "merkle.h"
+/*  trees.c - see trees.h. */
+#include "trees.h"
 
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
-/*  fence.c - see fence.h. */
-#include "fence.h"
+/*  fences.c - see fences.h. */
+#include "fences.h"
 
 #include "core/hash.h"
 #include "actors/replica/state.h"
@@ -58,7 +58,7 @@ static bool s_is_anothers (const sim_t *sim, const node_t *self, const message_t
         (stores && message->from.role != ROLE_COORDINATOR && message->from.role != ROLE_REPLICA))
         return false;
     return testimony->slots[slot_table_place (sim, &row)].owner != testimony->node &&
-           !(stores && deeds_await (sim, &row, testimony->node));
+           !(stores && slot_rows_await (sim, &row, testimony->node));
 }
 
 /*  Whether it reads what is damaged on this disk. */
@@ -82,7 +82,7 @@ const char *fences_before (const sim_t *sim, const node_t *self, const message_t
         return "retired";
     if (s_is_behind (sim, self, message))
         return "fence";
-    if (quorums_too_early (sim, self, message))
+    if (read_quorum_too_early (sim, self, message))
         return "rebuilt-too-early";
     return sim->plan.on[FAULT_DAMAGE] && s_is_damaged (sim, self, message) ? "damage" : NULL;
 }

@@ -1,5 +1,5 @@
-/*  ring.c - see ring.h. */
-#include "ring.h"
+/*  ownership.c - see ownership.h. */
+#include "ownership.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -13,9 +13,9 @@
 #include "simulator/transfer_faults.h"
 #include "slot_table.h"
 
-void witness_start (sim_t *sim)
+void ownership_start (sim_t *sim)
 {
-    deeds_start (sim);
+    slot_rows_start (sim);
     for (size_t i = 0; i < sim->hosts_count; i++) {
         testimony_t *testimony = &sim->nodes[i].testimony;
         testimony->slots = memory_new (slot_table_places (sim), sizeof *testimony->slots);
@@ -23,9 +23,9 @@ void witness_start (sim_t *sim)
     }
 }
 
-void witness_clear (sim_t *sim)
+void ownership_clear (sim_t *sim)
 {
-    deeds_clear (sim);
+    slot_rows_clear (sim);
     for (size_t i = 0; i < sim->hosts_count; i++) {
         testimony_t *testimony = &sim->nodes[i].testimony;
         free (testimony->slots);
@@ -34,14 +34,14 @@ void witness_clear (sim_t *sim)
     }
 }
 
-void witness_ended (node_t *self)
+void ownership_ended (node_t *self)
 {
     self->testimony.cluster = 0; /* nothing that it went by counts any more */
     self->testimony.reached_count = 0;
     self->testimony.settled = false;
 }
 
-/* ---- who owns what ---- */
+/* ---- owners ---- */
 
 /*  What this node goes by, against what the others go by at this moment. A removed one that comes back goes by what it knew
  *  until it hears so, and others that were removed before it may know no better. */
@@ -82,8 +82,9 @@ static bool s_is_apart (const sim_t *sim, const testimony_t *testimony)
 static void s_check_unmoved (sim_t *sim, const node_t *self, const slot_t *row)
 {
     const slot_t *first = &sim->witness.first[slot_table_place (sim, row)];
-    if (sim->witness.founded && !plan_shifts (&sim->plan) && !s_is_apart (sim, &self->testimony) &&
-        first->owner != row->owner && first->version <= row->version)
+    if (sim->witness.founded && !scenario_shifts (&sim->plan) &&
+        !s_is_apart (sim, &self->testimony) && first->owner != row->owner &&
+        first->version <= row->version)
         sim_fail (sim, "unmoved",
                   "by node%zu slot %u of partition %u has moved, in version %d, and nobody joined "
                   "or left",
@@ -97,7 +98,7 @@ static void s_check_phase (sim_t *sim, const node_t *self, const slot_t *row)
         row->version <= sim->witness.first[slot_table_place (sim, row)].version)
         return;
     sim->score.rebuilds++;
-    if (!plan_loses (&sim->plan) && !plan_shifts (&sim->plan))
+    if (!scenario_loses (&sim->plan) && !scenario_shifts (&sim->plan))
         sim_fail (sim, "unmoved",
                   "by node%zu slot %u of partition %u is being rebuilt, in version %d, and no disk "
                   "was lost",
@@ -140,8 +141,8 @@ static void s_take_snapshot (sim_t *sim, node_t *self, const snapshot_t *snapsho
     testimony->node = snapshot->charter.node;
     testimony->settled = snapshot->settled;
     sim->score.apart += !same && sim->witness.founded && s_is_apart (sim, testimony);
-    if (sim->witness.founded && !sim->plan.lone && !sim->plan.own && !plan_shifts (&sim->plan) &&
-        testimony->cluster != sim->witness.cluster)
+    if (sim->witness.founded && !sim->plan.lone && !sim->plan.own &&
+        !scenario_shifts (&sim->plan) && testimony->cluster != sim->witness.cluster)
         sim_fail (sim, "two-clusters", "node%zu is in a second cluster of the name",
                   self->index + 1);
     s_take_members (sim, testimony, &snapshot->members);
@@ -156,7 +157,7 @@ static void s_take_snapshot (sim_t *sim, node_t *self, const snapshot_t *snapsho
         if (!same || !slot_table_newer (&testimony->slots[slot_table_place (sim, row)],
                                         row)) /* it may be late */
             testimony->slots[slot_table_place (sim, row)] = *row;
-        deeds_heard (sim, self, testimony->cluster, row);
+        slot_rows_heard (sim, self, testimony->cluster, row);
         s_check_unmoved (sim, self, row);
         s_check_phase (sim, self, row);
     }
@@ -188,7 +189,7 @@ static void s_obey (sim_t *sim, node_t *self, const slot_list_t *rows)
     }
     s_check_owned (sim, self);
     if (any)
-        quorums_check (sim, self, turned);
+        read_quorum_check (sim, self, turned);
     free (turned);
 }
 
@@ -228,11 +229,11 @@ static void s_forget (sim_t *sim, testimony_t *testimony)
     memset (testimony->kept, 0, slot_table_places (sim) * sizeof *testimony->kept);
 }
 
-/*  Notes who the node is in the cluster: a joined one, or one that lost its folder and its name with it. */
+/*  Notes the node's id, after it has joined, or has lost its folder and its name. */
 static void s_is_member (sim_t *sim, const node_t *self, uint64_t cluster, uint64_t id)
 {
     bool joins = self->standing == STANDING_IN || self->standing == STANDING_LEAVING;
-    if (sim->witness.founded && plan_shifts (&sim->plan) && joins && !self->clone && id != 0 &&
+    if (sim->witness.founded && scenario_shifts (&sim->plan) && joins && !self->clone && id != 0 &&
         cluster == sim->witness.cluster)
         sim->witness.nodes[self->index] = id;
 }
@@ -274,10 +275,10 @@ static void s_confirmed (sim_t *sim, node_t *self, const enact_reply_t *reply)
             sim->observers->member_persisted (sim, &enact->members.items[i]);
         s_keep_slots (sim, testimony, &reply->gifts);
         s_is_member (sim, self, testimony->charter.cluster, testimony->charter.node);
-        deeds_flushed (sim, self);
-        deeds_kept (sim, testimony->charter.cluster, &enact->slots);
-        deeds_told (sim, self, testimony->charter.cluster, &reply->gifts);
-        deeds_kept (sim, testimony->charter.cluster, &reply->gifts);
+        slot_rows_flushed (sim, self);
+        slot_rows_kept (sim, testimony->charter.cluster, &enact->slots);
+        slot_rows_told (sim, self, testimony->charter.cluster, &reply->gifts);
+        slot_rows_kept (sim, testimony->charter.cluster, &reply->gifts);
         s_obey (sim, self, &reply->gifts);
     }
     message_destroy (&testimony->enacting);
@@ -314,13 +315,13 @@ static bool s_recalls_slots (const sim_t *sim, const testimony_t *testimony,
     return found == count;
 }
 
-void witness_forget (sim_t *sim, node_t *self)
+void ownership_forget (sim_t *sim, node_t *self)
 {
     s_forget (sim, &self->testimony);
     message_destroy (&self->testimony.enacting);
     memset (self->testimony.slots, 0, slot_table_places (sim) * sizeof *self->testimony.slots);
     self->testimony.unsure = true;
-    deeds_lost (sim, self);
+    slot_rows_lost (sim, self);
 }
 
 /*  What a folder holds that was replaced is what its node has persisted. */
@@ -341,7 +342,7 @@ static void s_recalled (sim_t *sim, node_t *self, const recall_reply_t *reply)
 {
     testimony_t *testimony = &self->testimony;
     const message_t *enacting = testimony->enacting;
-    deeds_recalled (sim, self, reply->charter.cluster, &reply->slots);
+    slot_rows_recalled (sim, self, reply->charter.cluster, &reply->slots);
     if (testimony->unsure) {
         s_learn (sim, testimony, reply);
         return;
@@ -372,7 +373,7 @@ static void s_recalled (sim_t *sim, node_t *self, const recall_reply_t *reply)
 
 static void s_minting (sim_t *sim, const node_t *at, const mint_t *mint)
 {
-    uint32_t put = latest_change (sim, mint);
+    uint32_t put = last_write_wins_change (sim, mint);
     if (put == NO_CHANGE)
         return;
     change_t *change = &sim->history.changes[put];
@@ -395,9 +396,9 @@ static uint64_t s_cluster (const node_t *self, const enact_t *enact)
     return enact->charter.node != 0 ? enact->charter.cluster : self->testimony.charter.cluster;
 }
 
-void witness_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *message)
+void ownership_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *message)
 {
-    steps_taken (sim, self, role, message);
+    transfer_faults_taken (sim, self, role, message);
     if (role != ROLE_REPLICA)
         return;
     if (message->type == MESSAGE_snapshot)
@@ -406,7 +407,7 @@ void witness_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *m
         message_destroy (&self->testimony.enacting);
         self->testimony.enacting = message_copy (message);
         if (!message->enact.dissolve) {
-            deeds_told (sim, self, s_cluster (self, &message->enact), &message->enact.slots);
+            slot_rows_told (sim, self, s_cluster (self, &message->enact), &message->enact.slots);
             s_obey (sim, self, &message->enact.slots);
         }
     }
@@ -421,11 +422,11 @@ static void s_heard_of_peers (node_t *self, const peers_t *peers)
             peers->peers.items[i].reachable && peers->peers.items[i].node != testimony->node;
 }
 
-void witness_said (sim_t *sim, node_t *self, role_id_t role, const node_t *to,
-                   const message_t *message)
+void ownership_said (sim_t *sim, node_t *self, role_id_t role, const node_t *to,
+                     const message_t *message)
 {
     if (to != self)
-        deeds_sent (sim, self, message);
+        slot_rows_sent (sim, self, message);
     if (message->type == MESSAGE_mint)
         s_minting (sim, to, &message->mint);
     else if (role == ROLE_REPLICA && message->type == MESSAGE_enact_reply)

@@ -1,9 +1,9 @@
-/*  merkle.h - asks each replica for the roots of its trees, and counts them up again from its store.
+/*  trees.h - asks each replica for the roots of its trees, and counts them up again from its store.
  *
  *  Checker: `tree` (what a replica compares with others is what it holds).
  */
-#ifndef CARTWHEEL_SIM_MERKLE_H
-#define CARTWHEEL_SIM_MERKLE_H
+#ifndef CARTWHEEL_SIM_TREES_H
+#define CARTWHEEL_SIM_TREES_H
 
 #include "simulator/run.h"
 

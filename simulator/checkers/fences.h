@@ -1,12 +1,12 @@
-/*  fence.h - watches a replica take a message that it must refuse.
+/*  fences.h - watches a replica take a message that it must refuse.
  *
  *  Checkers: `fence` (one that goes by older versions of the slots than the replica: what is acknowledged under an older one
  *  may be missing from a slot that was rebuilt under the newer), `rebuilt-too-early` (a read of a slot that is not ready),
  *  `retired` (anything about a slot that is another's, but for a state of one that is on its way here), `damage` (a read
  *  of a record that cannot be read: that is no absence).
  */
-#ifndef CARTWHEEL_SIM_FENCE_H
-#define CARTWHEEL_SIM_FENCE_H
+#ifndef CARTWHEEL_SIM_FENCES_H
+#define CARTWHEEL_SIM_FENCES_H
 
 #include "simulator/run.h"
 
