@@ -14,7 +14,6 @@ import sys
 import tempfile
 import termios
 import time
-import unittest
 
 import msgpack
 import zmq

@@ -358,15 +358,15 @@ class Faked(Clients):
                                          "nodes": [{"client": home.endpoint, "key": load_certificate(second)[0].decode()}]}, first)
                 nodes, order, chosen = {language: [node, home]}, {language: []}, {language: CALLERS[language]}
 
-                def ask(server, timeout):
+                def get_through(server, timeout):
                     CALLERS[language].connect([node.endpoint], direct=True, timeout=timeout, certificate=mine, server_keys=[server])
                     return again()
 
                 def again():
                     CALLERS[language].send("get", key=b"key")
                     return self.serve(chosen, nodes, order)[language]["status"]
-                self.assertEqual(ask(second, 300), "no_node", language)
-                self.assertEqual(ask(first, 5000), "ok", language)
+                self.assertEqual(get_through(second, 300), "no_node", language)
+                self.assertEqual(get_through(first, 5000), "ok", language)
                 wait_for(lambda: again() == "ok" and home.requests, "%s to go straight home" % language)
                 node.close()
                 home.close()

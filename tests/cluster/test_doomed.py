@@ -9,7 +9,6 @@ import signal
 import unittest
 
 import harness
-from harness import wait_for
 from test_moves import KEYS, Moving
 
 RUNS = int(os.environ.get("RUNS", 2))

@@ -20,14 +20,13 @@ import socket
 import subprocess
 import tempfile
 import threading
-import unittest
 import urllib.parse
 
 import harness
 from cluster import Cluster, ClusterCase
 from fakes import FakeNode, pack, proper
 from harness import address, wait_for
-from test_cli import DONE, PROGRAM, USAGE, Ran, environment, start
+from test_cli import DONE, USAGE, Ran, environment, start
 from test_guides import SOURCE, blocks, pattern
 
 SECONDS = 30

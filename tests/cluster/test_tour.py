@@ -11,7 +11,6 @@ import signal
 import subprocess
 import sys
 import tempfile
-import unittest
 
 import msgpack
 import zmq

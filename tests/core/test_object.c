@@ -67,7 +67,8 @@ static context_t s_context (uint32_t set, rng_t *rng)
 
 static uint32_t s_some (rng_t *rng)
 {
-    return (uint32_t) (rng_next (rng) & rng_next (rng) & ((1u << DOTS) - 1)) |
+    uint64_t half = rng_next (rng);
+    return (uint32_t) (half & rng_next (rng) & ((1u << DOTS) - 1)) |
            (uint32_t) (rng_below (rng, 2) ? rng_next (rng) & ((1u << DOTS) - 1) : 0);
 }
 

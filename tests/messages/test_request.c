@@ -234,7 +234,7 @@ Test (request, values_are_counted)
     memcpy (text, "{'op' 'ping' 'x' [", 19);
     size_t length = strlen (text);
     for (size_t i = 0; i < LIMIT_REQUEST_ITEMS; i++, length += 2)
-        memcpy (text + length, "1 ", 2);
+        memcpy (text + length, (char[]){'1', ' '}, 2);
     memcpy (text + length, "]}", 3);
     s_check_bad (&(bad_t){text, "too many values", NULL});
     free (text);

@@ -17,7 +17,7 @@ static bool s_agrees (const msgpack_object *value, const msgpack_object *tree)
     case MSGPACK_OBJECT_NEGATIVE_INTEGER: return value->via.i64 == tree->via.i64;
     case MSGPACK_OBJECT_FLOAT32:
     case MSGPACK_OBJECT_FLOAT64:
-        return memcmp (&value->via.f64, &tree->via.f64, sizeof tree->via.f64) == 0;
+        return value->via.u64 == tree->via.u64; /* the bits, also of a NaN */
     case MSGPACK_OBJECT_STR:
         return bytes_equal (bytes_view (value->via.str.ptr, value->via.str.size),
                             bytes_view (tree->via.str.ptr, tree->via.str.size));

@@ -82,7 +82,7 @@ Test (coordinator, answers_in_any_order_find_their_requests)
     rig_open (&rig, 1, 1, 1);
     uint64_t requests[COUNT];
     uint8_t ids[COUNT];
-    for (uint8_t i = 0; i < COUNT; i++) {
+    for (uint8_t i = 0; i < (uint8_t) COUNT; i++) {
         request_t request = rig_about ("get");
         ids[i] = i;
         GIVE (request, &request, id, bytes_view (&ids[i], 1));

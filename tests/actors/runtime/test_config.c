@@ -540,7 +540,7 @@ Test (config, what_is_no_configuration_file)
     chmod (s_path, 0600);
 
     memset (large, '\n', TEXT_BYTES);
-    memcpy (large, MINIMAL, strlen (MINIMAL));
+    memcpy (large, MINIMAL, sizeof MINIMAL - 1);
     config_t *config = s_load_text (large, LIMIT_CONFIG_BYTES, said);
     cr_assert_not_null (config, "%s", said);
     config_destroy (&config);

@@ -50,7 +50,7 @@ static bool s_connect (rig_t *rig, int wait_ms)
 {
     int client = socket (AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
     cr_assert_geq (client, 0, "the last descriptor was taken");
-    connect (client, (struct sockaddr *) &rig->address, sizeof rig->address);
+    (void) connect (client, (struct sockaddr *) &rig->address, sizeof rig->address);
     struct pollfd made = {.fd = client, .events = POLLIN};
     if (poll (&made, 1, wait_ms) != 1) {
         close (client);
