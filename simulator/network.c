@@ -110,8 +110,9 @@ void network_send (sim_t *sim, node_t *from, node_t *to, role_id_t role, const m
     else if (sim->links[from->index][to->index].dead_until_us > sim->now_us && !sim->healed)
         sim->score.faults[FAULT_CUT_OFF]++;
     else if (!s_strikes (sim, FAULT_LOSS)) {
-        /* A queue may keep a frame for a process that is not there yet. One that comes twice does so within a
-         * connection, which ends with the receiver's process: both copies do. */
+        /* TCP doubles no frame, but actors repeat requests after a time-out. This fault makes such
+         * repeats frequent (broken/mint-carried-out-twice, refused-then-carried-out). Both copies
+         * end with the receiver's process; a single frame may wait for the next one. */
         bool twice = s_strikes (sim, FAULT_DUPLICATE);
         s_dispatch (sim, from, to, role, buffer_view (&buffer), twice ? to->life : 0, false);
         if (twice)

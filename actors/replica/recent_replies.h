@@ -2,6 +2,10 @@
  *
  *  A coordinator repeats a read after a short time-out. A large reply can take longer than that, so
  *  the replica ignores repeats while the reply may still be on its way.
+ *
+ *  One longer time-out cannot replace this, because only the replica knows a reply's size. A value
+ *  of 16 MiB needs a second, a request's whole default time: a lost read would never be repeated.
+ *  Hedging does not help if all reachable owners are needed.
  */
 #ifndef CARTWHEEL_RECENT_REPLIES_H
 #define CARTWHEEL_RECENT_REPLIES_H

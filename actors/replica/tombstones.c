@@ -17,8 +17,9 @@
 
 /* ---- the steps ---- */
 
-/*  Whether it was sent before the newest PREPARE that has come: a frame that comes again so late would take marks away, or
- *  remove what was just marked. What was late and is still wanted is asked for again. */
+/*  Whether the step was sent before the newest PREPARE. It would remove marks, or tombstones that
+ *  were just marked. This needs no doubled frame: purge.c repeats steps, and after a reconnect the
+ *  new connection can overtake the old one. */
 static bool s_is_late (replica_t *self, const message_t *message)
 {
     const purge_t *purge = &message->purge;
