@@ -11,6 +11,7 @@ set -euo pipefail
 
 root=$(cd "$(dirname "$0")/../.." && pwd)
 seeds=${SEEDS:-400}
+schedules=30
 cc=${CC:-cc}
 read -r -a flags <<<"${CFLAGS:--O1}"
 read -r -a whole <<<"${WHOLE:-}"
@@ -83,6 +84,18 @@ try () {
         return 1
     fi
     [ "$checker" = same-trace ] || twice=0
+    # A change of an actor shifts the timing of all runs. The scenario of the named seed still suits
+    # the mistake, so other schedules of it come before other seeds.
+    local schedule
+    for schedule in ${first:+$(seq 0 "$schedules")}; do
+        output=$("$own/broken" --seed "$first" --schedule "$schedule" --checker "$checker" \
+            --twice "$twice" 2>&1) || true
+        if grep -q "^FAILED seed $first checker $checker:" <<<"$output"; then
+            echo "caught $name by $checker at seed $first, schedule $schedule"
+            rm -rf "$own"
+            return 0
+        fi
+    done
     output=$("$own/broken" --first "${first:-1}" --seeds "$most" --stop --checker "$checker" --twice "$twice" 2>&1) || true
     seed=$(sed -n "s/^FAILED seed \([0-9]*\) checker $checker:.*/\1/p" <<<"$output" | head -n 1)
     if [ -z "$seed" ]; then

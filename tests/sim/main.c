@@ -3,6 +3,7 @@
  *      sim [--seeds N] [--first S] [--kept FILE] [--ops K]     seeds S .. S+N-1, after the kept ones
  *      sim --seed S [--ops K] [--verbose]                      one seed, with all that happens
  *      sim --stop [--checker NAME]                             up to the first failure; only this checker's count
+ *      sim --seed S --schedule N                               the same scenario, other timing
  *      sim --twice N                                           only each Nth seed runs twice; 0: none does
  *      sim --hashes                                            also a hash of each seed's whole run: a change that changes no run keeps it
  *      sim --for SECONDS [--first S]                           as many as there is time for, up to the first failure
@@ -23,8 +24,9 @@
 typedef struct {
     uint64_t first;
     uint64_t count;
-    uint64_t seconds; /* 0: as many as `count` says */
-    uint64_t twice;   /* each so many-th seed runs twice; 0: none */
+    uint64_t seconds;  /* 0: as many as `count` says */
+    uint64_t twice;    /* each so many-th seed runs twice; 0: none */
+    uint64_t schedule; /* other delays and losses for the same scenario; 0: its own */
     uint32_t ops;
     bool verbose;
     bool hashes;
@@ -81,15 +83,27 @@ static void s_report_failure (const sim_t *sim, const options_t *options)
     printf ("    replay: sim --seed %" PRIu64, sim->plan.seed);
     if (options->ops > 0)
         printf (" --ops %u", options->ops);
+    if (options->schedule > 0)
+        printf (" --schedule %" PRIu64, options->schedule);
     printf (" --verbose\n");
     fflush (stdout);
+}
+
+static sim_t *s_new (uint64_t seed, const options_t *options, bool verbose)
+{
+    sim_t *sim = sim_new (seed, options->ops, verbose);
+    sim->only = options->checker;
+    if (options->schedule > 0) {
+        rng_seed (&sim->rng_nodes, rng_next (&sim->rng_nodes) + options->schedule);
+        rng_seed (&sim->rng_network, rng_next (&sim->rng_network) + options->schedule);
+    }
+    return sim;
 }
 
 /*  Runs the seed again, for a run depends on nothing but its seed. */
 static void s_run_again (sim_t *first, const options_t *options, totals_t *totals)
 {
-    sim_t *second = sim_new (first->plan.seed, options->ops, false);
-    second->only = options->checker;
+    sim_t *second = s_new (first->plan.seed, options, false);
     sim_run (second);
     totals->twice++;
     bool same =
@@ -101,8 +115,7 @@ static void s_run_again (sim_t *first, const options_t *options, totals_t *total
 
 static void s_run (uint64_t seed, const options_t *options, totals_t *totals)
 {
-    sim_t *first = sim_new (seed, options->ops, options->verbose);
-    first->only = options->checker;
+    sim_t *first = s_new (seed, options, options->verbose);
     if (options->verbose)
         scenario_print (&first->plan);
     sim_run (first);
@@ -175,7 +188,7 @@ static int s_usage (void)
     fprintf (
         stderr,
         "usage: sim [--seeds N] [--first S] [--seed S] [--kept FILE] [--ops K] [--checker NAME] "
-        "[--for SECONDS] [--twice N] [--stop] [--hashes] [--verbose]\n");
+        "[--schedule N] [--for SECONDS] [--twice N] [--stop] [--hashes] [--verbose]\n");
     return 2;
 }
 
@@ -206,6 +219,8 @@ static int s_options (int argc, char **argv, options_t *options)
             options->count = number;
         else if (strcmp (argv[i], "--twice") == 0 && numeric)
             options->twice = number;
+        else if (strcmp (argv[i], "--schedule") == 0 && numeric)
+            options->schedule = number;
         else if (strcmp (argv[i], "--for") == 0 && numeric)
             options->seconds = number;
         else if (strcmp (argv[i], "--first") == 0 && numeric)
