@@ -1,8 +1,10 @@
 /*  cmd_put.c - `cartwheel put KEY VALUE`, `cartwheel put KEY -`, `cartwheel put KEY --field NAME`. */
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "client/clock.h"
 #include "command.h"
 #include "key.h"
 #include "messages/bytes.h"
@@ -26,6 +28,14 @@ static int s_read_input (buffer_t *buffer)
     return -1;
 }
 
+#define STARTING_PAUSE_MS 20
+
+/*  A node answers a moment before it has founded its cluster, or has read it from its disk. */
+static bool s_is_starting (const cw_client_t *client, cw_status_t status)
+{
+    return status == CW_UNAVAILABLE && strstr (cw_error (client), "not a member of a cluster");
+}
+
 /*  What is there, and the context to replace it. A write is not refused because a read is: where too few owners can say
  *  what they have, one is asked, and where not even one can, nothing is known and nothing is replaced. */
 static cw_status_t s_read (const options_t *options, cw_client_t *client, bytes_t key,
@@ -33,9 +43,17 @@ static cw_status_t s_read (const options_t *options, cw_client_t *client, bytes_
 {
     cw_options_t with = {.r = options->r, .strict = options->strict};
     const cw_get_options_t more = {.size = sizeof more, .field = options_field (options)};
+    uint64_t end_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
     cw_status_t status = cw_get_with (client, key.data, key.size, &with, &more, result);
+    bool starting = s_is_starting (client, status);
+    while (starting && status == CW_UNAVAILABLE) { /* its slots follow its membership */
+        if (clock_now_ms () >= end_ms)
+            break;
+        poll (NULL, 0, STARTING_PAUSE_MS);
+        status = cw_get_with (client, key.data, key.size, &with, &more, result);
+    }
     bool few = status == CW_UNAVAILABLE || status == CW_TIMEOUT;
-    if (!few || options->strict || options->r != 0)
+    if (!few || s_is_starting (client, status) || options->strict || options->r != 0)
         return status;
     with.r = 1;
     status = cw_get_with (client, key.data, key.size, &with, &more, result);

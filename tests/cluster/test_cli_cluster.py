@@ -70,6 +70,20 @@ class Commands(ClusterCase):
         first.start()
         wait_for(lambda: versions("status") == [version, b"-"], "no version of a member that was not heard")
 
+    def test_put_waits_for_a_node_that_starts(self):
+        cluster = self.new_cluster(2, n=2, r=1, w=1, settings={"cluster/partitions": 4})
+        first, second = cluster.nodes
+        second.launch()  # it has no cluster until its seed runs
+        put = start("--node", second.client_endpoint, "--timeout", "50000", "put", "cart", "milk")
+        self.addCleanup(put.kill)
+        self.run_on(second, "--timeout", "50000", "ping")
+        client = harness.Client(second.client_endpoint)
+        self.addCleanup(client.close)
+        wait_for(lambda: client.op("stats")["errors"]["unavailable"] > 6, "more tries than one put makes")
+        first.launch()
+        _, err = put.communicate()
+        self.assertEqual(put.returncode, DONE, err)
+
     def test_join_by_hand(self):
         cluster = self.new_cluster(2, n=3, r=2, w=2, interval=200, settings={"cluster/partitions": 16})
         first, second = cluster.nodes
