@@ -32,7 +32,7 @@ EXTRA_DIST += %D%/installed.sed
 install-guides:
 	$(MKDIR_P) '$(DESTDIR)$(docdir)/examples/three' '$(DESTDIR)$(docdir)/examples/five' '$(DESTDIR)$(docdir)/examples/prometheus'
 	for guide in $(guides); do \
-	    $(SED) -E -f '$(srcdir)/%D%/installed.sed' "$(srcdir)/%D%/$$guide.md" | $(SED) 's|@docdir@|$(docdir)|g' \
+	    $(SED) -E -f '$(srcdir)/%D%/installed.sed' "$(srcdir)/%D%/$$guide.md" | $(SED) 's|{docdir}|$(docdir)|g' \
 	        >"$(DESTDIR)$(docdir)/$$guide.md" || exit 1; \
 	done
 	$(INSTALL_DATA) '$(srcdir)/config/node.cfg' '$(DESTDIR)$(docdir)/examples/'
