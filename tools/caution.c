@@ -8,15 +8,13 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "client/link.h"
+#include "client/call.h"
 #include "curve.h"
 #include "messages/memory.h"
 #include "print.h"
 
 #define LOOK_MS 200
 #define MEMBER_MS 1000 /* for one member's answer */
-
-typedef enum { HARM_NONE, HARM_ENDS, HARM_LOSES } harm_t;
 
 typedef struct {
     const options_t *options;
@@ -120,14 +118,19 @@ static void s_read_w (caution_t *self, cw_client_t *client)
 
 /*  Finds out all of that by one look. There is no forecast where the node calls the question wrong, for then the order is too, or was
  *  carried out before; nor where a node that leaves cannot tell, for that loses nothing. */
-static command_exit_t s_look (caution_t *self, cw_client_t *client, const char *name)
+static cw_status_t s_look (caution_t *self, cw_client_t *client, const char *name)
 {
     cw_reply_t reply = {0};
     condition_t condition;
     s_clear (self);
     cw_status_t status = cw_status (client, &reply);
-    command_exit_t result = command_decode (client, status, &reply, &condition_schema, &condition);
-    if (result == COMMAND_DONE) {
+    const char *why = NULL;
+    if (status == CW_OK &&
+        codec_decode (&condition_schema, bytes_view (reply.data, reply.size), &condition, &why))
+        status = call_fail (
+            client, CW_INTERNAL,
+            "the node's reply is malformed (%s); is its version much older or newer?", why);
+    else if (status == CW_OK) {
         self->name = name ? memory_string (name) : print_text (condition.node, false);
         self->own = bytes_equal (bytes_text (self->name), condition.node);
         self->down = memory_string ("");
@@ -137,24 +140,24 @@ static command_exit_t s_look (caution_t *self, cw_client_t *client, const char *
         if (status == CW_OK) {
             s_ask_others (self, &condition);
             s_read_w (self, client);
-        } else if (status != CW_BAD_REQUEST && !self->leaves)
-            result = command_fail (client, status);
+        } else if (status == CW_BAD_REQUEST || self->leaves)
+            status = CW_OK;
         codec_clear (&condition_schema, &condition);
     }
     cw_reply_clear (&reply);
-    return result;
+    return status;
 }
 
 /*  Looks until the node knows who is dead, or the time of a request is over. */
-static command_exit_t s_foresee (caution_t *self, cw_client_t *client, const char *name)
+static cw_status_t s_foresee (caution_t *self, cw_client_t *client, const char *name)
 {
     uint64_t until_us = clock_now_us () + (uint64_t) self->options->timeout_ms * 1000;
-    command_exit_t result = s_look (self, client, name);
-    while (result == COMMAND_DONE && self->silent && clock_now_us () < until_us) {
+    cw_status_t status = s_look (self, client, name);
+    while (status == CW_OK && self->silent && clock_now_us () < until_us) {
         nanosleep (&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
-        result = s_look (self, client, name);
+        status = s_look (self, client, name);
     }
-    return result;
+    return status;
 }
 
 static harm_t s_judge (const caution_t *self)
@@ -195,35 +198,53 @@ static void s_foretell (const caution_t *self)
     codec_clear (&planned_schema, &planned);
 }
 
-static void s_warn (const caution_t *self, harm_t harm)
+static char *s_danger (const caution_t *self, harm_t harm)
 {
     char *partitions = print_count (harm == HARM_LOSES ? self->lost : self->below_r, "partition");
+    char *text;
     if (harm == HARM_LOSES)
-        command_say ("without %s the data of %s is lost: no other member has all of it", self->name,
-                     partitions);
+        text = print_format ("without %s the data of %s is lost: no other member has all of it",
+                             self->name, partitions);
     else if (!self->below_r)
-        command_say ("without %s all writes are refused", self->name);
+        text = print_format ("without %s all writes are refused", self->name);
     else
-        command_say ("without %s reads of %s%s are refused", self->name, partitions,
-                     self->staying < self->w ? ", and all writes," : "");
+        text = print_format ("without %s reads of %s%s are refused", self->name, partitions,
+                             self->staying < self->w ? ", and all writes," : "");
     free (partitions);
-    if (*self->down)
-        command_say ("first start what is down, which brings its data along: %s", self->down);
-    else
-        command_say ("first have another node join");
+    return text;
+}
+
+static char *s_advice (const caution_t *self)
+{
+    if (self->down && *self->down)
+        return print_format ("first start what is down, which brings its data along: %s",
+                             self->down);
+    return memory_string ("first have another node join");
+}
+
+static char *s_refusal (const caution_t *self)
+{
+    if (self->own)
+        return memory_string ("a node cannot remove itself: use leave");
+    return print_format ("%s answers: stop it first, or use leave on it", self->name);
+}
+
+/*  Says the sentence, and frees it. */
+static void s_say (const char *prefix, char *sentence)
+{
+    command_say ("%s%s", prefix, sentence);
+    free (sentence);
 }
 
 /*  Whether the order may be sent in spite of that harm. */
 static command_exit_t s_ask_user (const caution_t *self, harm_t harm)
 {
     if (s_is_refused (self)) {
-        if (self->own)
-            command_say ("bad_request: a node cannot remove itself: use leave");
-        else
-            command_say ("bad_request: %s answers: stop it first, or use leave on it", self->name);
+        s_say ("bad_request: ", s_refusal (self));
         return COMMAND_REFUSED;
     }
-    s_warn (self, harm);
+    s_say ("", s_danger (self, harm));
+    s_say ("", s_advice (self));
     if (isatty (STDIN_FILENO) && isatty (STDERR_FILENO)) {
         if (command_agrees (self->leaves ? "leave all the same?" : "remove it all the same?"))
             return COMMAND_DONE;
@@ -242,8 +263,9 @@ command_exit_t caution_take (const options_t *options, cw_client_t *client, cons
     caution_t self = {.options = options, .leaves = !name};
     harm_t agreed = options->lose_data ? HARM_LOSES : HARM_NONE;
     bool foretold = false;
-    command_exit_t result;
-    while ((result = s_foresee (&self, client, name)) == COMMAND_DONE) {
+    command_exit_t result = COMMAND_DONE;
+    cw_status_t status;
+    while ((status = s_foresee (&self, client, name)) == CW_OK) {
         harm_t harm = s_judge (&self);
         if (!foretold)
             s_foretell (&self);
@@ -258,5 +280,46 @@ command_exit_t caution_take (const options_t *options, cw_client_t *client, cons
     }
     s_clear (&self);
     *loses = agreed == HARM_LOSES;
-    return result;
+    return status == CW_OK ? result : command_fail (client, status);
+}
+
+cw_status_t caution_assess (const options_t *options, cw_client_t *client, const char *name,
+                            risk_t *risk)
+{
+    caution_t self = {.options = options, .leaves = !name};
+    *risk = (risk_t){0};
+    cw_status_t status = s_foresee (&self, client, name);
+    self.own = false; /* the caller's user has not chosen the node that is reached */
+    if (status == CW_OK && s_is_refused (&self))
+        risk->refusal = s_refusal (&self);
+    else if (status == CW_OK) {
+        risk->harm = s_judge (&self);
+        risk->forecast = self.forecast;
+        self.forecast = (cw_reply_t){0};
+    }
+    if (risk->harm != HARM_NONE) {
+        risk->danger = s_danger (&self, risk->harm);
+        risk->advice = s_advice (&self);
+    }
+    s_clear (&self);
+    return status;
+}
+
+void caution_clear (risk_t *risk)
+{
+    cw_reply_clear (&risk->forecast);
+    free (risk->danger);
+    free (risk->advice);
+    free (risk->refusal);
+    *risk = (risk_t){0};
+}
+
+cw_status_t caution_remove (cw_client_t *client, const char *name, bool loses, cw_reply_t *reply)
+{
+    if (!loses) {
+        cw_status_t status = cw_remove_replicated (client, name, reply);
+        if (status != CW_BAD_REQUEST || !strstr (cw_error (client), "replicated"))
+            return status;
+    }
+    return cw_remove (client, name, reply);
 }

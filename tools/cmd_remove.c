@@ -1,7 +1,6 @@
 /*  cmd_remove.c - `cartwheel remove NODE`: a dead member is taken out for good; follows that until its slots are rebuilt. */
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #include "caution.h"
 #include "command.h"
@@ -26,18 +25,6 @@ static void s_print (const options_t *options, const followed_t *followed)
             followed->members == 1 ? "member is" : "members are");
 }
 
-/*  Sends the order. Nobody has agreed that data may be lost, unless `loses`: then the nodes see to it that none is, also when
- *  another member is removed at this moment. Those of 0.3.0 take no such order. */
-static cw_status_t s_order (cw_client_t *client, const char *name, bool loses, cw_reply_t *reply)
-{
-    if (!loses) {
-        cw_status_t status = cw_remove_replicated (client, name, reply);
-        if (status != CW_BAD_REQUEST || !strstr (cw_error (client), "replicated"))
-            return status;
-    }
-    return cw_remove (client, name, reply);
-}
-
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     bool loses;
@@ -45,7 +32,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     if (result != COMMAND_DONE)
         return result;
     cw_reply_t reply = {0};
-    cw_status_t status = s_order (client, options->arguments[0], loses, &reply);
+    cw_status_t status = caution_remove (client, options->arguments[0], loses, &reply);
     cw_reply_clear (&reply);
     if (status != CW_OK)
         return command_fail (client, status);

@@ -29,9 +29,11 @@ static int s_catch_signals (void)
 static void s_serve (server_t *server, watch_t *watch, events_t *events, int signals)
 {
     enum { SIGNALS, BROWSERS, OTHERS };
-    struct pollfd items[OTHERS + 2 * LIMIT_WEB_STATIONS_COUNT + LIMIT_WEB_INQUIRIES_COUNT];
+    struct pollfd items[OTHERS + 2 * LIMIT_WEB_STATIONS_COUNT + LIMIT_WEB_INQUIRIES_COUNT +
+                        GATEWAY_POLL_COUNT];
+    gateway_t *gateway = &server->proxy.gateway;
     items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
-    items[BROWSERS] = (struct pollfd){.fd = site_descriptor (&server->site), .events = POLLIN};
+    items[BROWSERS] = (struct pollfd){.fd = site_descriptor (&gateway->site), .events = POLLIN};
     do {
         watch_work (watch);
         events_work (events, watch);
@@ -39,8 +41,11 @@ static void s_serve (server_t *server, watch_t *watch, events_t *events, int sig
         size_t count = OTHERS + watch_poll (watch, items + OTHERS);
         count += events_poll (events, items + count);
         count += inquiries_poll (&server->inquiries, items + count);
+        struct pollfd *store = items + count;
+        count += gateway_poll (gateway, store);
         items[SIGNALS].revents = 0;
-        poll (items, count, (int) site_patience (&server->site, WEB_TICK_MS));
+        poll (items, count, (int) site_patience (&gateway->site, WEB_TICK_MS));
+        gateway_work (gateway, store);
     } while (!items[SIGNALS].revents);
 }
 
@@ -57,12 +62,13 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         command_say ("\"%s\" is no endpoint; one looks like " OPTIONS_NODE, options->endpoints);
     else if (!events_begin (&events, monitor && *monitor ? monitor : NULL, options)) {
         int signals = s_catch_signals ();
-        result = server_begin (&server, listen, &watch, &events);
+        result = server_begin (&server, listen, options, &watch, &events);
         if (result == COMMAND_DONE) {
-            command_say ("http://%s/ shows the cluster until Ctrl-C%s", listen,
-                         server.site.local
+            command_say ("http://%s/ shows the cluster until Ctrl-C%s%s", listen,
+                         server.proxy.gateway.site.local
                              ? ""
-                             : "; whoever reaches that address can look, without a password");
+                             : "; whoever reaches that address can look, without a password",
+                         options->operate ? "; the token allows changes of keys and members" : "");
             s_serve (&server, &watch, &events, signals);
         }
         close (signals);
@@ -77,19 +83,25 @@ const command_t command_web = {
     .name = "web",
     .synopsis = "",
     .summary = "Serves a page that shows the cluster, and metrics for Prometheus",
-    .help =
-        "Finds all members from the --node that it is given, and asks them every second. It only "
-        "shows: nothing can\n"
-        "be changed through it, and no value is read. Ends with Ctrl-C.\n"
-        "  --listen ADDRESS:PORT   where to serve (" WEB_LISTEN ")\n"
-        "  --monitor ENDPOINT      the monitor stream to take events from ($CARTWHEEL_MONITOR, "
-        "else those of all\n"
-        "                          nodes)\n"
-        "\n"
-        "/ is the page, /metrics is for Prometheus, /api/status is the same as JSON.\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel web --listen 127.0.0.1:8080 --node tcp://127.0.0.1:7101\n",
+    .help = "Finds all members from the --node that it is given, and asks them every second. Ends "
+            "with Ctrl-C.\n"
+            "The page shows keys and values too: with the token, or without one on a loopback "
+            "address and\n"
+            "without --certificate. It changes nothing without --operate.\n"
+            "  --token FILE            the secret that the page asks for before it shows keys and "
+            "values\n"
+            "  --operate               with the token the page may write keys, and have nodes "
+            "join, leave or be\n"
+            "                          removed; needs --token or $CARTWHEEL_HTTP_TOKEN\n"
+            "  --listen ADDRESS:PORT   where to serve (" WEB_LISTEN ")\n"
+            "  --monitor ENDPOINT      the monitor stream to take events from ($CARTWHEEL_MONITOR, "
+            "else those of all\n"
+            "                          nodes)\n"
+            "\n"
+            "/ is the page, /metrics is for Prometheus, /api/status is the same as JSON.\n"
+            "\n"
+            "Example:\n"
+            "  cartwheel web --listen 127.0.0.1:8080 --node tcp://127.0.0.1:7101\n",
     .least = 0,
     .most = 0,
     .offline = true,

@@ -13,7 +13,7 @@ _cartwheel () {
     # The first word that is neither an option nor its value.
     for ((i = 1; i < ${#typed[@]} - 1; i++)); do
         case ${typed[i]} in
-        --strict | --json | --help | --version | --zipfian | --merge | --revive | --raw | --ascii | --lose-data | --check | --wait | --yes | --clean | --all | --short | --fields | --json-lines | --skip-bad | --*=*) ;;
+        --strict | --json | --help | --version | --zipfian | --merge | --revive | --raw | --ascii | --lose-data | --operate | --check | --wait | --yes | --clean | --all | --short | --fields | --json-lines | --skip-bad | --*=*) ;;
         --*) ((i++)) ;;
         *) command=${typed[i]}; break ;;
         esac
@@ -22,7 +22,7 @@ _cartwheel () {
     [[ $before != --csv || $command == bench ]] || before=--json-lines # it has no value there
     case $before in
     --csv | --svg | --certificate | --server-key | --token) mapfile -t COMPREPLY < <(compgen -f -- "$word"); return ;;
-    --strict | --json | --help | --version | --zipfian | --merge | --revive | --raw | --ascii | --lose-data | --check | --wait | --yes | --clean | --all | --short | --fields | --json-lines | --skip-bad) ;;
+    --strict | --json | --help | --version | --zipfian | --merge | --revive | --raw | --ascii | --lose-data | --operate | --check | --wait | --yes | --clean | --all | --short | --fields | --json-lines | --skip-bad) ;;
     --*) return ;; # a value that only the user knows
     esac
 
@@ -39,7 +39,7 @@ _cartwheel () {
     plan) options+=' --zone --weight'; [ "$before" != plan ] || words='join leave lose' ;;
     pause | resume) words='transfers hints anti_entropy all' ;;
     monitor) options+=' --monitor --all --short'; words='stats member peer transfer handoff repair store log' ;;
-    web) options+=' --monitor --listen' ;;
+    web) options+=' --monitor --listen --token --operate' ;;
     http) options+=' --listen --token' ;;
     timeline) options+=' --since'; words='member peer transfer handoff repair store log stats' ;;
     bench) options+=' --clients --depth --seconds --size --reads --keys --rate --clean --zipfian --csv --svg' ;;

@@ -45,6 +45,7 @@ typedef struct {
     const char *token;   /* --token, a file, or NULL */
     const char *prefix;  /* --prefix, or NULL */
     const char *since;   /* --since, or NULL */
+    bool operate;        /* web: the page may change keys and members */
     bool check;          /* status: ends with 3 unless all can be read and written */
     bool wait;           /* status: waits for that */
     bool

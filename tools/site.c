@@ -32,6 +32,14 @@ bool site_foreign (const char *fetch_site)
     return fetch_site && strcmp (fetch_site, "same-origin") && strcmp (fetch_site, "none");
 }
 
+bool site_other_origin (const char *origin, const char *host)
+{
+    if (!origin)
+        return false;
+    const char *at = strstr (origin, "://");
+    return !at || !host || strcasecmp (at + 3, host);
+}
+
 /* ---- the address ---- */
 
 static bool s_local (const struct sockaddr_storage *address)
@@ -71,9 +79,16 @@ command_exit_t site_find (site_t *self, const char *listen, const char *example)
 
 /* ---- the loop ---- */
 
+/*  Paths and parameters stay as they came: a key may have any byte in it, also a NUL. */
+static size_t s_keep (void *argument, struct MHD_Connection *connection, char *text)
+{
+    (void) argument;
+    (void) connection;
+    return strlen (text);
+}
+
 command_exit_t site_begin (site_t *self, const char *listen, const site_options_t *options)
 {
-    static const struct MHD_OptionItem none = {MHD_OPTION_END, 0, NULL};
     unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME;
     if (self->address.ss_family == AF_INET6)
         flags |= MHD_USE_IPv6;
@@ -84,7 +99,7 @@ command_exit_t site_begin (site_t *self, const char *listen, const site_options_
                           options->completed, options->argument, MHD_OPTION_CONNECTION_LIMIT,
                           options->connections, MHD_OPTION_CONNECTION_MEMORY_LIMIT,
                           options->connection_bytes, MHD_OPTION_CONNECTION_TIMEOUT, options->idle_s,
-                          MHD_OPTION_ARRAY, options->more ? options->more : &none, MHD_OPTION_END);
+                          MHD_OPTION_UNESCAPE_CALLBACK, s_keep, NULL, MHD_OPTION_END);
     if (self->daemon)
         return COMMAND_DONE;
     command_say ("%s cannot be listened on: %s; choose another with --listen ADDRESS:PORT", listen,

@@ -29,13 +29,12 @@ typedef struct {
     unsigned connections;
     size_t connection_bytes; /* a request with its headers, and what is being sent */
     unsigned idle_s;
-    const struct MHD_OptionItem *more; /* ends with MHD_OPTION_END */
 } site_options_t;
 
 /*  Finds the address to listen on, ADDRESS:PORT as in `example`. COMMAND_DONE, or after a sentence
  *  what to end with. */
 command_exit_t site_find (site_t *self, const char *listen, const char *example);
-/*  Binds it. Likewise. */
+/*  Binds it. Likewise. Paths and parameters reach `handle` with their percent signs. */
 command_exit_t site_begin (site_t *self, const char *listen, const site_options_t *options);
 
 /*  The file descriptor to poll for input, and how long it may be left alone, at most `most_ms`.
@@ -48,5 +47,7 @@ long site_patience (const site_t *self, long most_ms);
 bool site_meant (const site_t *self, const char *host);
 /*  Whether the browser says, in the header Sec-Fetch-Site, that another site's page wants this. */
 bool site_foreign (const char *fetch_site);
+/*  Whether there is a header Origin that names another server than the header Host. */
+bool site_other_origin (const char *origin, const char *host);
 
 #endif

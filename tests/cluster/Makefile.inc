@@ -60,6 +60,7 @@ cluster_tests = \
 	%D%/test_vanished.py \
 	%D%/test_versions.py \
 	%D%/test_web.py \
+	%D%/test_web_operate.py \
 	%D%/test_wipe.py \
 	%D%/test_words.py \
 	%D%/test_wrecks.py

@@ -27,6 +27,7 @@ from harness import NoReply, wait_for
 from test_direct import Caller
 from test_cli import DONE, PROGRAM, REFUSED, USAGE, Ran, environment, start
 from test_script import SCRIPT, SOURCE
+from test_web import TOKEN, Web, token_file
 
 FOLDERS = ("nodes", "clients", "operators")
 SOCKETS = ("client_endpoint", "peer", "gossip", "monitor")
@@ -336,6 +337,11 @@ class Curve(harness.Case):
                 return False
             return all('cartwheel_node_up{node="%s"} 1' % name in metrics for name in names)
         wait_for(seen, "the web page to reach the nodes")
+        with self.assertRaisesRegex(OSError, "403"):  # it lends its certificate to nobody without a token
+            urllib.request.urlopen("http://127.0.0.1:%d/api/keys" % port, timeout=30)
+        with Web(node, more=("--certificate", self.certificates["shop"], "--token", token_file(self),
+                             "--server-key", self.certificates[node.name])) as page:
+            wait_for(lambda: page.ask("/api/keys?limit=1", headers={"Authorization": "Bearer " + TOKEN})[0] == 200, "keys")
 
     def test_the_library_goes_straight_to_homes(self):
         node = self.cluster[0]

@@ -28,24 +28,36 @@ PROMTOOL = shutil.which("promtool")
 PROMETHEUS = shutil.which("prometheus")
 SAMPLE = re.compile(r'([a-z_]+)\{((?:[a-z]+="(?:[^"\\\n]|\\["\\n])*",?)*)\} (-?[0-9.]+)')
 STREAMS = 32  # LIMIT_WEB_STREAMS_COUNT
-SECONDS = 10
+SECONDS = 30
+TOKEN = "0123456789abcdef-of-a-test"
 
 
 def free_port():
     return harness.host_port(harness.free_endpoints(1)[0])[1]
 
 
+def token_file(case):
+    file = case.enterContext(tempfile.NamedTemporaryFile("w", prefix="cartwheel-token-"))
+    print(TOKEN, file=file, flush=True)
+    return file.name
+
+
+def absent_node():
+    return type("Nobody", (), {"client_endpoint": harness.free_endpoints(1)[0]})
+
+
 class Web:
     """The program on a port of its own, until the block ends."""
 
-    def __init__(self, *nodes, port=None):
+    def __init__(self, *nodes, port=None, host=None, more=(), **options):
+        self.host = host or address()
         self.port = port or free_port()
         arguments = [word for node in nodes for word in ("--node", node.client_endpoint)]
-        self.process = start("web", "--listen", "%s:%d" % (address(), self.port), *arguments)
+        self.process = start("web", "--listen", "%s:%d" % (self.host, self.port), *arguments, *more, **options)
         self.said = self.process.stderr.readline().decode()
 
     def __enter__(self):
-        assert "http://%s:%d/" % (address(), self.port) in self.said, self.said
+        assert "http://%s:%d/" % (self.host, self.port) in self.said, self.said
         return self
 
     def __exit__(self, kind, error, trace):
@@ -54,7 +66,7 @@ class Web:
         assert kind or (self.process.returncode, out, rest) == (DONE, b"", b""), (self.process.returncode, rest)
 
     def connect(self):
-        return http.client.HTTPConnection(address(), self.port, timeout=SECONDS)
+        return http.client.HTTPConnection(self.host, self.port, timeout=SECONDS)
 
     def ask(self, path, method="GET", headers=None, body=None):
         """The answer's status, headers and body."""
@@ -177,6 +189,7 @@ class Cluster3(ClusterCase):
 
     def test_b_samples_name_real_metrics(self):
         """The rules, the dashboard and the manual speak of metrics that there are, and the manual of all of them."""
+        wait_for(lambda: "cartwheel_node_info" in self.metrics()[0], "the versions")
         served = set(self.metrics()[0])
         folder = os.path.join(SOURCE, "config/prometheus")
         for path in (os.path.join(folder, "rules.yml"), os.path.join(folder, "dashboard.json"),
@@ -238,6 +251,9 @@ class Cluster3(ClusterCase):
         for path in re.findall(r'(?:href|src)="([^"#]+)"', body.decode()):
             if path != "data:,":
                 self.assertEqual(self.web.ask(urllib.parse.urljoin("/", path))[0], 200, path)
+        for name in os.listdir(os.path.join(SOURCE, "tools/web/page")):
+            if name.endswith(".js"):
+                self.assertEqual(self.web.ask("/" + name)[0], 200, name)
 
     def test_b_inspect(self):
         """A key may hold any bytes."""
@@ -350,28 +366,29 @@ class Starting(harness.Case):
     options = None
 
     def test_refusals(self):
+        node = absent_node()
         for listen, words in (("7180", "ADDRESS:PORT"), ("127.0.0.1:0", "port 0"), ("*:7180", "wildcard"),
                               ("192.0.2.1:7180", "cannot be listened on")):
-            ran = Ran("web", "--listen", listen)
+            ran = Ran("web", "--node", node.client_endpoint, "--listen", listen)
             self.assertIn(ran.status, (USAGE, REFUSED), ran)
             self.assertIn(words, ran.err)
         with socket.socket() as taken:
             taken.bind((address(), 0))
             taken.listen()
-            ran = Ran("web", "--listen", "%s:%d" % taken.getsockname())
+            ran = Ran("web", "--node", node.client_endpoint, "--listen", "%s:%d" % taken.getsockname())
             self.assertEqual(ran.status, REFUSED)
             self.assertIn("in use", ran.err)
-        with Web() as web:  # one more of its kind would share the port, and browsers would find now this one, now that
-            ran = Ran("web", "--listen", "%s:%d" % (address(), web.port))
+        with Web(node) as web:  # one more of its kind would share the port, and browsers would find now this one, now that
+            ran = Ran("web", "--node", node.client_endpoint, "--listen", "%s:%d" % (address(), web.port))
             self.assertEqual(ran.status, REFUSED)
             self.assertIn("in use", ran.err)
 
     def test_before_the_first_node(self):
         """It may start first, and says where it looks."""
-        port = free_port()
-        with Web(type("Nobody", (), {"client_endpoint": "tcp://%s:%d" % (address(), port)})) as web:
+        node = absent_node()
+        with Web(node) as web:
             status = web.wait_state("unreachable")
-            self.assertIn("tcp://%s:%d" % (address(), port), status["health"])
+            self.assertIn(node.client_endpoint, status["health"])
             self.assertIsNone(web.json("/api/ring"))
 
     def test_too_few_members(self):

@@ -1,8 +1,9 @@
 /*  look.js - a browser for test_page.py: takes a line of JSON, looks at the page so, and answers with one.
  *
- *  {url, width, scheme, again: whether the page that is open is used,
+ *  {url, scheme, again: whether the page that is open is used,
  *   until: {selector: how its text must begin}, tab: selector to reach by the Tab key, type: text and then Enter,
- *   then: as until, texts: [selectors], picture: path}
+ *   steps: [[a method of Playwright's page, its arguments ...]], then: as until, texts: [selectors],
+ *   picture: path without `.png`, of four pictures: desk and phone, light and dark}
  */
 'use strict';
 
@@ -20,7 +21,7 @@ async function until (page, wanted = {})
             const element = document.querySelector(selector);
             return element && element.checkVisibility() && element.textContent.trim().startsWith(text);
         }, [selector, text], {timeout: PATIENCE_MS}).catch(async () => {
-            throw new Error(`${selector} never began with "${text}": ${await page.textContent('body')}`);
+            throw new Error(`${selector} never began with "${text}": ${await page.innerText('body')}`);
         });
 }
 
@@ -34,12 +35,34 @@ async function tab (page, selector)
     throw new Error(`no Tab leads to ${selector}`);
 }
 
+/*  Leaves the pictures, and says whether the page was too wide for one of them. */
+async function photograph (page, path)
+{
+    let wide = false;
+    await page.evaluate(() => { // its requests wait, so that all pictures show one moment
+        const {fetch} = window, {promise, resolve} = Promise.withResolvers();
+        window.fetch = path => promise.then(() => fetch(path));
+        window.thaw = () => resolve(window.fetch = fetch);
+    });
+    for (const [device, width] of [['phone', 360], ['desk', 1280]])
+        for (const colorScheme of ['dark', 'light']) {
+            await page.setViewportSize({width, height: 900});
+            await page.emulateMedia({colorScheme});
+            await page.screenshot({path: `${path}-${device}-${colorScheme}.png`, fullPage: true});
+            wide ||= await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
+        }
+    await page.evaluate(() => window.thaw());
+    return wide;
+}
+
 async function look (browser, pages, wish)
 {
     if (!wish.again) {
         await pages.pop()?.close();
-        const page = await browser.newPage({viewport: {width: wish.width || 1280, height: 900}, colorScheme: wish.scheme || 'light'});
+        const page = await browser.newPage({viewport: {width: 1280, height: 900}, colorScheme: wish.scheme || 'light'});
         page.errors = [];
+        page.setDefaultTimeout(PATIENCE_MS);
+        page.on('dialog', dialog => dialog.accept());
         page.on('pageerror', error => page.errors.push(error.message));
         page.on('console', message => /policy/i.test(message.text()) && page.errors.push(message.text()));
         page.on('request', request => request.url().startsWith(wish.url) || request.url().startsWith('data:') ||
@@ -55,15 +78,15 @@ async function look (browser, pages, wish)
         await page.keyboard.type(wish.type);
         await page.keyboard.press('Enter');
     }
+    for (const [method, ...rest] of wish.steps || [])
+        await page[method](...rest);
     await until(page, wish.then);
     const texts = {}; // before the picture, which takes longer than some things stay
     for (const selector of wish.texts || [])
         texts[selector] = await page.locator(selector).allInnerTexts();
-    if (wish.picture)
-        await page.screenshot({path: wish.picture, fullPage: true});
     return {
         texts, errors: page.errors, title: await page.title(),
-        wide: await page.evaluate(() => document.documentElement.scrollWidth > innerWidth),
+        wide: Boolean(wish.picture) && await photograph(page, wish.picture),
         ground: await page.evaluate(() => getComputedStyle(document.body).backgroundColor),
     };
 }

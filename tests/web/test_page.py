@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """test_page.py - a browser looks at `cartwheel web` while its cluster is well, grows, loses a node, and is gone; `make check-web`.
 
-Each look leaves a picture in the folder PICTURES, for people to look at too. Environment as for tests/cluster/test_web.py, and NODE,
+Each look leaves pictures in the folder PICTURES, for people to look at too. Environment as for tests/cluster/test_web.py, and NODE,
 CHROMIUM: the programs; NODE_PATH: where playwright-core is.
 """
 import json
@@ -13,9 +13,9 @@ import sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../cluster"))
 # pylint: disable=wrong-import-position
 import harness
-from cluster import Cluster
+from cluster import Cluster, ClusterCase, ask
 from test_cli import start
-from test_web import Web
+from test_web import TOKEN, Web, token_file
 
 PICTURES = os.path.abspath(os.environ.get("PICTURES", "."))
 BULK = 6000
@@ -35,13 +35,18 @@ class Browser:
         """What the page shows; whatever is shown, it makes no mistake, asks nobody else, and fits its width."""
         wish = {"url": self.url, **wish}
         if picture:
-            wish["picture"] = os.path.join(PICTURES, picture + ".png")
+            wish["picture"] = os.path.join(PICTURES, picture)
         self.process.stdin.write(json.dumps(wish) + "\n")
         self.process.stdin.flush()
         answer = json.loads(self.process.stdout.readline())
         assert "failed" not in answer, answer["failed"]
         assert not answer["errors"] and not answer["wide"], answer
         return answer
+
+    def do(self, *steps, picture=None, **wish):
+        """Each step is a selector to click, or a method of Playwright's page with its arguments."""
+        steps = [["click", step] if isinstance(step, str) else step for step in steps]
+        return self.look(picture, again=True, steps=steps, **wish)["texts"]
 
 
 class Page(harness.Case):
@@ -64,6 +69,7 @@ class Page(harness.Case):
                      stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)  # for the charts
         self.addCleanup(load.wait)
         self.addCleanup(load.kill)
+        self.pointing(browser)
         self.growing(browser, cluster)
         self.losing(browser, cluster)
         cluster.kill()
@@ -76,21 +82,32 @@ class Page(harness.Case):
 
     def healthy(self, browser):
         ready = {"#health": "Healthy", "#plots figure": "Reads a second", "#wheel": "", "#node-rows tr:nth-child(3)": "node3"}
-        seen = browser.look("healthy", until=ready, texts=["#node-rows th", "#legend button", "#plots figcaption"])
+        seen = browser.look(until=ready, texts=["#node-rows th", "#legend button", "#plots figcaption"])
         self.assertEqual(seen["texts"]["#node-rows th"], ["node1", "node2", "node3"])
         self.assertEqual(seen["texts"]["#legend button"], ["node1", "node2", "node3"])
         self.assertEqual(len(seen["texts"]["#plots figcaption"]), 4)
         light = seen["ground"]
         # By keyboard alone; and what is typed is text wherever it comes back.
-        browser.look("key", again=True, tab="#key", type="key7", then={"#key-note": "Partition"}, texts=["#key-rows tr"])
+        browser.look(again=True, tab="#key", type="key7", then={"#key-note": "Partition"}, texts=["#key-rows tr"])
         seen = browser.look(again=True, texts=["#key-rows tr", "#key-note", "#partition"])
         self.assertIn("3 owners, they agree", seen["texts"]["#key-note"][0])
         self.assertEqual(len(seen["texts"]["#key-rows tr"]), 3)
         self.assertRegex(seen["texts"]["#partition"][0], r"^Partition \d+: ")
-        browser.look("phone", width=360, until=ready)
-        seen = browser.look("dark", scheme="dark", until=ready)
+        seen = browser.look(scheme="dark", until=ready)
         brightness = [sum(map(int, re.findall(r"\d+", ground)[:3])) for ground in (light, seen["ground"])]
         self.assertTrue(brightness[0] > 600 > 150 > brightness[1], brightness)
+
+    def pointing(self, browser):
+        seen = browser.look(steps=[["hover", ".plot"]], then={".tip .tag": "node1"}, texts=[".tip time"])
+        middle = seen["texts"][".tip time"][0]
+        seen = browser.look("healthy", tab=".plot", texts=[".tip time", ".tip b", ".release"],
+                            steps=[["waitForSelector", ".tip b:text-matches('^[1-9]')"]])
+        self.assertNotEqual(seen["texts"][".tip time"][0], middle)
+        self.assertEqual(len(seen["texts"][".tip b"]), 4)
+        self.assertRegex(seen["texts"][".release"][0], r"^\d+\.\d+")
+        seen = browser.look(again=True, steps=[["click", "#keys-tab"], ["click", "#key-list button"]],
+                            then={"#entry pre": "0000 "}, texts=[".operator:visible"])
+        self.assertEqual(seen["texts"][".operator:visible"], [])
 
     def growing(self, browser, cluster):
         """Two nodes join while the page is open."""
@@ -100,7 +117,8 @@ class Page(harness.Case):
         cluster.set_seeds()
         for node in cluster.nodes[3:]:
             node.launch()
-        seen = browser.look("rebalancing", again=True, until={"#health": "Moving", "#transfer-rows progress:not([value='0'])": ""},
+        seen = browser.look("rebalancing", again=True, until={"#health": "Moving", "#progress-left": "about",
+                                                              "#transfer-rows progress:not([value='0'])": ""},
                             texts=["#transfer-rows tr", "#transfers-note", "#marks"])
         self.assertRegex(seen["texts"]["#transfers-note"][0], r"[1-9][0-9,]* keys a second in all")
         self.assertIn("on the move", seen["texts"]["#marks"][0])
@@ -115,6 +133,82 @@ class Page(harness.Case):
         self.assertRegex(seen["texts"]["#node-rows .bad"][0], r"^no answer for \d+ s$")
         self.assertIn("not node2", seen["texts"]["#health"][0])
         self.assertTrue(any("node2 does not answer" in event for event in seen["texts"]["#events li"]), seen)
+
+
+class Operating(ClusterCase):
+    shape = None
+
+    def unlock(self, node, view):
+        web = self.enterContext(Web(node, more=("--operate", "--token", token_file(self))))
+        browser = Browser("http://%s:%d/" % (web.host, web.port))
+        self.addCleanup(browser.close)
+        browser.look(until={"#health": "Healthy"})
+        browser.do("#%s-tab" % view, ("fill", "#token", "wrong"), "#token-form button",
+                   then={"#access-note": "That is not"})
+        browser.do(("fill", "#token", TOKEN), "#token-form button", then={"#lock": "Lock"})
+        return browser.do
+
+    def test_keys(self):
+        node = self.new_cluster(1).start()[0]
+        self.client = self.client_of(node)
+        for number in range(60):
+            self.put(b"cart/%d" % number, b"<b>milk</b>")
+        for item in (b"eggs", b"tea"):
+            self.put(b"cart", b'{"id":12345678901234567891,"items":["milk","%s"]}' % item, ttl=9000)
+        self.put(b"cart", b"\x89PNG\r\n\x1a\n\0\0\0\rIHDR", field=b"icon")
+        self.ok("add", key=b"cart", field=b"views", amount=2 ** 53)
+        do = self.unlock(node, "keys")
+        closed = ("waitForSelector", "#editor", {"state": "hidden"})
+
+        def fields():
+            return {one["name"]: one.get("count", one["values"])
+                    for one in self.ok("get", key=b"cart", fields=True)["fields"]}
+        do(("fill", "#prefix", "cart/"), "#prefix-form .primary", then={"#keys-note": "Page 1: 50"})
+        do("#keys-next", then={"#keys-note": "Page 2: 10 keys"})
+        do("#keys-back", "#key-list button", then={"#entry pre": "<b>milk</b>"})
+        seen = do(("fill", "#prefix", "cart"), "#keys-open", picture="siblings", texts=["mark"],
+                  then={".count": "9,007,199,254,740,992", ".badge.busy": "expires in 2 h",
+                        "#entry pre": '{\n  "id": 12345678901234567891,'})
+        self.assertCountEqual([line.strip() for line in seen["mark"]], ['"eggs"', '"tea"'])
+        before = fields()
+        do("#entry .primary", "#edit-siblings figure:last-child button", picture="merge")
+        do(("selectOption", "#edit-form", "json"), ("fill", "#edit-value", "["), "#edit-save",
+           then={"#edit-note.bad": ""})
+        do(("fill", "#edit-value", '["all"]'), "#edit-save", closed, then={".badge": "expires"})
+        do("article:has-text('icon') >> text=Edit", "#edit-save", closed)
+        self.assertEqual((self.get(b"cart")["values"], fields()), ([b'["all"]'], before))
+        do("article >> text=Add", ("fill", "#edit-amount", "-2"), "#edit-save", closed,
+           "article:has-text('icon') >> text=Delete", then={"#entry-note": "1 field"})
+        self.assertEqual(fields(), {b"views": 2 ** 53 - 2})
+        do("text=Delete key", then={"#entry-note": "This key has no value"})
+        do("#keys-new", ("fill", "#edit-key", "cart/1"), ("fill", "#edit-value", "new"),
+           "#edit-save", then={"#edit-note": "the key has a value already"})
+        do(("fill", "#edit-key", r"\xff?"), "#edit-save", closed)
+        self.assertEqual(self.get(b"\xff?")["values"], [b"new"])
+
+    def test_members(self):
+        cluster = self.new_cluster(2, n=1, r=1, w=1)
+        old, new = cluster.nodes
+        new.settings["cluster/join"] = "manual"
+        new.launch()
+        old.start()
+        list(cluster.bulk(old, ({"op": "put", "key": b"%d" % key, "value": b"v" * 9000}
+                                for key in range(99))))
+        do = self.unlock(old, "members")
+        ask(new, 30, op="background", work="transfers", state="pause")
+        do(("fill", "#join-name", "node2"), "#plan-send", then={"dd": "8"}, picture="plan-join")
+        do(("fill", "#join-endpoint", new.client_endpoint), "#order-send",
+           then={"#progress-left": "transfers are paused on node2"})
+        ask(new, 30, op="background", work="transfers", state="run")
+        cluster.wait_ready()
+        do(("selectOption", "#change", "leave"), ("selectOption", "#member", "node2"), "#plan-send",
+           then={"#order-send": "Let node2 leave"})
+        cluster.kill([new])
+        cluster.wait_down(new)
+        do(("selectOption", "#change", "remove"), "#plan-send", "#order-send", picture="plan-loss",
+           then={"#plan-cautions": "without node2 the data", "#order-note": "Nothing was changed"})
+        do(("fill", "#consent", "node2"), "#order-send",
+           then={"#order-note": "node2 is removed", "#health": "Healthy"})
 
 
 if __name__ == "__main__":

@@ -65,13 +65,6 @@ int gate_read_token (const char *file, char **token)
 
 /* ---- who may ask ---- */
 
-/*  Whether a page of this very site asks: its Origin is where the request went. */
-static bool s_own (const char *origin, const char *host)
-{
-    const char *at = strstr (origin, "://");
-    return at && host && !strcasecmp (at + 3, host);
-}
-
 static bool s_knows (const char *authorization, const char *token)
 {
     size_t size = strlen (token);
@@ -93,7 +86,7 @@ bool gate_admits (visit_t *self)
                       "--listen was given; with a token any name will do");
         return false;
     }
-    if (site_foreign (visit_header (self, "Sec-Fetch-Site")) || (origin && !s_own (origin, host))) {
+    if (site_foreign (visit_header (self, "Sec-Fetch-Site")) || site_other_origin (origin, host)) {
         visit_refuse (self, MHD_HTTP_FORBIDDEN, "foreign_page",
                       "a page of another site may not ask here; let its server ask");
         return false;

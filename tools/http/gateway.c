@@ -52,13 +52,7 @@ static void s_ping (visit_t *self)
     crew_give (self->gateway->crew, &self->order.task);
 }
 
-/*  Which methods a path has. A path that ends with a slash has more behind it. */
-static const struct {
-    const char *path;
-    const char *method;
-    void (*begin) (visit_t *self);
-    size_t body; /* bytes that it may have */
-} s_routes[] = {
+static const gateway_route_t s_routes[] = {
     {"/keys/", "GET", object_begin, 0},
     {"/keys/", "HEAD", object_begin, 0},
     {"/keys/", "DELETE", object_begin, 0},
@@ -68,8 +62,8 @@ static const struct {
     {"/keys", "POST", bulk_begin, LIMIT_HTTP_BULK_BYTES},
     {"/ping", "GET", s_ping, 0},
     {"/openapi.json", "GET", s_show_description, 0},
+    {0},
 };
-#define ROUTES_COUNT (sizeof s_routes / sizeof *s_routes)
 
 /*  The path of a request target. A client that takes this server for a proxy names it in front (RFC
  *  9112, 3.2.2). */
@@ -111,21 +105,20 @@ static int s_take_key (visit_t *self, const char *text)
 static void s_route (visit_t *self, const char *path, const char *method)
 {
     char allowed[64] = "";
-    for (size_t i = 0; i < ROUTES_COUNT; i++) {
-        size_t size = s_match (s_routes[i].path, path);
+    for (const gateway_route_t *route = self->gateway->routes; route->path; route++) {
+        size_t size = s_match (route->path, path);
         if (!size)
             continue;
-        if (strcmp (method, s_routes[i].method)) {
+        if (strcmp (method, route->method)) {
             size_t end = strlen (allowed);
-            snprintf (allowed + end, sizeof allowed - end, "%s%s", end ? ", " : "",
-                      s_routes[i].method);
+            snprintf (allowed + end, sizeof allowed - end, "%s%s", end ? ", " : "", route->method);
             continue;
         }
-        self->begin = s_routes[i].begin;
+        self->begin = route->begin;
         self->removes = !strcmp (method, MHD_HTTP_METHOD_DELETE);
         self->writes = self->removes || !strcmp (method, MHD_HTTP_METHOD_PUT);
-        buffer_init (&self->body, s_routes[i].body);
-        if (s_routes[i].path[size - 1] == '/')
+        buffer_init (&self->body, route->body);
+        if (route->path[size - 1] == '/')
             s_take_key (self, path + size);
         return;
     }
@@ -203,14 +196,14 @@ static enum MHD_Result s_send (visit_t *self)
 
 /*  Called for a request when its headers are there, for each piece of its body, when it is whole,
  *  and when its connection wakes. */
-static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connection,
-                                 const char *path, const char *method, const char *version,
-                                 const char *upload, size_t *upload_size, void **state)
+enum MHD_Result gateway_handle (void *argument, struct MHD_Connection *connection, const char *path,
+                                const char *method, const char *version, const char *upload,
+                                size_t *upload_size, void **state)
 {
-    (void) version;
     visit_t *self = *state;
     if (!self) {
         *state = self = s_meet (argument, connection, s_path (path), method);
+        self->http_1_0 = !strcmp (version, MHD_HTTP_VERSION_1_0);
         /* An answer before the request is whole ends the connection. */
         return self->code && s_announced (self) > GATEWAY_IGNORED_BYTES ? s_send (self) : MHD_YES;
     }
@@ -231,8 +224,8 @@ static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connecti
     return MHD_YES;
 }
 
-static void s_completed (void *argument, struct MHD_Connection *connection, void **state,
-                         enum MHD_RequestTerminationCode how)
+void gateway_completed (void *argument, struct MHD_Connection *connection, void **state,
+                        enum MHD_RequestTerminationCode how)
 {
     (void) connection;
     (void) how;
@@ -256,15 +249,49 @@ static void s_completed (void *argument, struct MHD_Connection *connection, void
     *state = NULL;
 }
 
-/* ---- start and stop ---- */
+/* ---- the store ---- */
 
-/*  Paths and parameters stay as they came: a key may have any byte in it, also a NUL. */
-static size_t s_keep (void *argument, struct MHD_Connection *connection, char *text)
+int gateway_connect (gateway_t *self, size_t threads)
 {
-    (void) argument;
-    (void) connection;
-    return strlen (text);
+    self->crew = crew_new (self->options, threads);
+    self->long_crew = self->crew ? crew_new (self->options, LIMIT_HTTP_LONG_COUNT) : NULL;
+    if (!self->long_crew)
+        return -1;
+    self->lane = lane_new (self->options, self->crew);
+    return 0;
 }
+
+void gateway_disconnect (gateway_t *self)
+{
+    lane_destroy (&self->lane);
+    crew_destroy (&self->crew);
+    crew_destroy (&self->long_crew);
+}
+
+enum { POLL_CREW, POLL_LONG_CREW, POLL_NODES };
+
+size_t gateway_poll (const gateway_t *self, struct pollfd *items)
+{
+    if (!self->lane)
+        return 0;
+    items[POLL_CREW] = (struct pollfd){.fd = crew_descriptor (self->crew), .events = POLLIN};
+    items[POLL_LONG_CREW] =
+        (struct pollfd){.fd = crew_descriptor (self->long_crew), .events = POLLIN};
+    return POLL_NODES + lane_poll (self->lane, items + POLL_NODES);
+}
+
+void gateway_work (gateway_t *self, const struct pollfd *items)
+{
+    if (!self->lane)
+        return;
+    lane_work (self->lane);
+    if (items[POLL_CREW].revents)
+        crew_work (self->crew);
+    if (items[POLL_LONG_CREW].revents)
+        crew_work (self->long_crew);
+}
+
+/* ---- start and stop ---- */
 
 static void s_raise_files (void)
 {
@@ -278,7 +305,7 @@ static void s_raise_files (void)
 
 command_exit_t gateway_begin (gateway_t *self, const char *listen, const options_t *options)
 {
-    *self = (gateway_t){.options = options};
+    *self = (gateway_t){.options = options, .routes = s_routes};
     command_exit_t result = site_find (&self->site, listen, "127.0.0.1:7190");
     if (result != COMMAND_DONE)
         return result;
@@ -291,20 +318,14 @@ command_exit_t gateway_begin (gateway_t *self, const char *listen, const options
         return COMMAND_USAGE;
     }
     s_raise_files ();
-    self->crew = crew_new (options, LIMIT_HTTP_THREADS_COUNT);
-    self->long_crew = self->crew ? crew_new (options, LIMIT_HTTP_LONG_COUNT) : NULL;
-    if (!self->long_crew)
+    if (gateway_connect (self, LIMIT_HTTP_THREADS_COUNT))
         return COMMAND_REFUSED;
-    self->lane = lane_new (options, self->crew);
-    const struct MHD_OptionItem more[] = {{MHD_OPTION_UNESCAPE_CALLBACK, (intptr_t) s_keep, NULL},
-                                          {MHD_OPTION_END, 0, NULL}};
-    const site_options_t serving = {.handle = s_handle,
-                                    .completed = s_completed,
+    const site_options_t serving = {.handle = gateway_handle,
+                                    .completed = gateway_completed,
                                     .argument = self,
                                     .connections = LIMIT_HTTP_CONNECTIONS_COUNT,
                                     .connection_bytes = LIMIT_HTTP_CONNECTION_BYTES,
-                                    .idle_s = GATEWAY_IDLE_S,
-                                    .more = more};
+                                    .idle_s = GATEWAY_IDLE_S};
     return site_begin (&self->site, listen, &serving);
 }
 
@@ -319,23 +340,17 @@ static void s_close (gateway_t *self)
 
 void gateway_serve (gateway_t *self, int signals)
 {
-    enum { SIGNALS, CLIENTS, CREW, LONG_CREW, NODES };
-    struct pollfd items[NODES + LANE_NODES_COUNT];
+    enum { SIGNALS, CLIENTS, STORE };
+    struct pollfd items[STORE + GATEWAY_POLL_COUNT];
     items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
     items[CLIENTS] = (struct pollfd){.fd = site_descriptor (&self->site), .events = POLLIN};
-    items[CREW] = (struct pollfd){.fd = crew_descriptor (self->crew), .events = POLLIN};
-    items[LONG_CREW] = (struct pollfd){.fd = crew_descriptor (self->long_crew), .events = POLLIN};
     uint64_t until_ms = UINT64_MAX;
     while (!self->ends || self->asleep || (self->visits && clock_now_ms () < until_ms)) {
-        size_t count = NODES + lane_poll (self->lane, items + NODES);
-        items[SIGNALS].revents = items[CREW].revents = items[LONG_CREW].revents = 0;
+        size_t count = STORE + gateway_poll (self, items + STORE);
+        items[SIGNALS].revents = 0;
         long most_ms = self->visits ? GATEWAY_LOOK_MS : GATEWAY_IDLE_LOOK_MS;
         poll (items, count, (int) site_patience (&self->site, most_ms));
-        lane_work (self->lane);
-        if (items[CREW].revents)
-            crew_work (self->crew);
-        if (items[LONG_CREW].revents)
-            crew_work (self->long_crew);
+        gateway_work (self, items + STORE);
         MHD_run (self->site.daemon);
         if (!items[SIGNALS].revents || !interrupt_take (signals))
             continue;
@@ -350,9 +365,7 @@ void gateway_end (gateway_t *self)
     if (self->site.daemon)
         MHD_stop_daemon (self->site.daemon);
     self->site.daemon = NULL;
-    lane_destroy (&self->lane);
-    crew_destroy (&self->crew);
-    crew_destroy (&self->long_crew);
+    gateway_disconnect (self);
     if (self->token)
         memset (self->token, 0, strlen (self->token));
     free (self->token);

@@ -9,8 +9,17 @@
 #include "tools/site.h"
 #include "visit.h"
 
+/*  One method of a path. A path that ends with a slash has a key behind it. */
+typedef struct {
+    const char *path; /* NULL: the end of a table */
+    const char *method;
+    void (*begin) (visit_t *self);
+    size_t body; /* bytes that it may have */
+} gateway_route_t;
+
 typedef struct gateway {
     site_t site;
+    const gateway_route_t *routes;
     const options_t *options;
     char *token; /* owned; NULL: whoever reaches the address may ask */
     crew_t *crew;
@@ -27,6 +36,26 @@ command_exit_t gateway_begin (gateway_t *self, const char *listen, const options
 /*  Serves until `signals` (interrupt.h) tell of one; then finishes what has begun. */
 void gateway_serve (gateway_t *self, int signals);
 void gateway_end (gateway_t *self);
+
+/* ---- for a server with a loop and routes of its own (tools/web/proxy.h) ---- */
+
+/*  Makes the crews and the lane for the nodes of `options`. -1 after a sentence. */
+int gateway_connect (gateway_t *self, size_t threads);
+/*  Ends them. No request may be asleep. */
+void gateway_disconnect (gateway_t *self);
+
+/*  Writes GATEWAY_POLL_COUNT poll items at most, and returns their number. */
+#define GATEWAY_POLL_COUNT (2 + LANE_NODES_COUNT)
+size_t gateway_poll (const gateway_t *self, struct pollfd *items);
+/*  Takes the store's answers, after a poll of these items. */
+void gateway_work (gateway_t *self, const struct pollfd *items);
+
+/*  The two callbacks of site_options_t. `argument` is the gateway. */
+enum MHD_Result gateway_handle (void *argument, struct MHD_Connection *connection, const char *path,
+                                const char *method, const char *version, const char *upload,
+                                size_t *upload_size, void **state);
+void gateway_completed (void *argument, struct MHD_Connection *connection, void **state,
+                        enum MHD_RequestTerminationCode how);
 
 /* ---- the resources: each begins a visit when its request is whole ---- */
 

@@ -226,10 +226,10 @@ static int s_take_condition (visit_t *self)
         s_refuse_condition (self, "If-Match wants one ETag of an answer about this key, or `*`");
         return -1;
     }
-    const write_t writes[] = {[TAG_NONE] = WRITE_OVER,
-                              [TAG_ANY] = WRITE_EXISTING,
-                              [TAG_CONTEXT] = WRITE_BLIND,
-                              [TAG_HASH] = WRITE_SAME};
+    const write_mode_t writes[] = {[TAG_NONE] = WRITE_OVER,
+                                   [TAG_ANY] = WRITE_EXISTING,
+                                   [TAG_CONTEXT] = WRITE_BLIND,
+                                   [TAG_HASH] = WRITE_SAME};
     self->write = writes[self->tag.kind];
     return 0;
 }

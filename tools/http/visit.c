@@ -109,6 +109,11 @@ const char *visit_advice (cw_status_t status)
     return s_outcome (status).advice;
 }
 
+unsigned visit_code (cw_status_t status)
+{
+    return s_outcome (status).code;
+}
+
 void visit_fail (visit_t *self, cw_status_t status, const char *why)
 {
     outcome_t outcome = s_outcome (status);

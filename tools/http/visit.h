@@ -20,7 +20,7 @@ typedef enum {
     WRITE_NEW,      /* If-None-Match: *, only where nothing is */
     WRITE_EXISTING, /* If-Match: *, only where something is */
     WRITE_SAME      /* what the tag names by its hash */
-} write_t;
+} write_mode_t;
 
 typedef struct visit visit_t;
 
@@ -46,7 +46,8 @@ struct visit {
     buffer_t body;
     uint8_t put_id[CW_PUT_ID_BYTES];
     tag_t tag;
-    write_t write;
+    write_mode_t write;
+    bool http_1_0;
     bool writes;      /* PUT or DELETE */
     bool removes;     /* DELETE */
     unsigned rereads; /* that a write has needed to find what it is based on */
@@ -82,6 +83,8 @@ void visit_add_header (visit_t *self, const char *name, const char *value);
 
 /*  What a program can do about a status; the word of a status is cw_status_name. */
 const char *visit_advice (cw_status_t status);
+/*  The HTTP code of a status. */
+unsigned visit_code (cw_status_t status);
 
 /* ---- parameters ---- */
 

@@ -2,16 +2,43 @@
 
 cartwheel_SOURCES += \
 	%D%/events.c %D%/events.h \
+	%D%/expiry.c %D%/expiry.h \
 	%D%/feed.c %D%/feed.h \
 	%D%/files.h \
 	%D%/history.c %D%/history.h \
 	%D%/inquiry.c %D%/inquiry.h \
+	%D%/members.c %D%/members.h \
 	%D%/metrics.c \
+	%D%/proxy.c %D%/proxy.h \
+	%D%/rebalance.c %D%/rebalance.h \
 	%D%/report.c %D%/report.h \
 	%D%/server.c %D%/server.h \
 	%D%/watch.c %D%/watch.h
-page_files = %D%/page.html %D%/page.css %D%/page.js
-EXTRA_DIST += %D%/README.md $(page_files)
+page_files = \
+	%D%/page/access.js \
+	%D%/page/bytes.js \
+	%D%/page/charts.js \
+	%D%/page/cluster.css \
+	%D%/page/dom.js \
+	%D%/page/editor.js \
+	%D%/page/entry.js \
+	%D%/page/events.js \
+	%D%/page/format.js \
+	%D%/page/health.js \
+	%D%/page/keys.js \
+	%D%/page/members.js \
+	%D%/page/nodes.js \
+	%D%/page/operate.css \
+	%D%/page/page.css \
+	%D%/page/page.html \
+	%D%/page/page.js \
+	%D%/page/replicas.js \
+	%D%/page/request.js \
+	%D%/page/ring.js \
+	%D%/page/store.js \
+	%D%/page/transfers.js \
+	%D%/page/value.js
+EXTRA_DIST += %D%/README.md %D%/page/api.d.ts %D%/page/tsconfig.json $(page_files)
 
 # The files of the page as arrays, so that the program is all there is.
 nodist_cartwheel_SOURCES += %D%/files.c

@@ -78,6 +78,8 @@ static json_t *s_replica (const holding_t *holding)
     json_object_set_new (replica, "values", s_said (holding->values));
     json_object_set_new (replica, "bytes", s_said (holding->bytes));
     json_object_set_new (replica, "tombstone", s_said (holding->tombstone));
+    if (HAS (holding, holding, fields))
+        json_object_set_new (replica, "fields", json_integer (holding->fields));
     free (node);
     free (role);
     return replica;

@@ -116,6 +116,21 @@ static void s_up (FILE *out, const watch_t *watch)
         }
 }
 
+static void s_info (FILE *out, const watch_t *watch)
+{
+    const station_t *station;
+    s_head (out, "node_info", "gauge", "Always 1, with the version of the node's program.");
+    for (size_t i = 0; (station = s_each (watch, &i));) {
+        const char *version = json_string_value (json_object_get (station->pong, "version"));
+        if (!version)
+            continue;
+        s_sample (out, "node_info", station);
+        fputs (",version=", out);
+        s_quote (out, version);
+        fputs ("} 1\n", out);
+    }
+}
+
 static void s_metric (FILE *out, const watch_t *watch, const metric_t *metric)
 {
     const station_t *station;
@@ -225,6 +240,7 @@ char *report_metrics (const watch_t *watch)
     if (!out)
         return memory_string ("");
     s_up (out, watch);
+    s_info (out, watch);
     for (size_t i = 0; i < sizeof s_metrics / sizeof *s_metrics; i++)
         s_metric (out, watch, &s_metrics[i]);
     s_errors (out, watch);

@@ -4,10 +4,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "messages/memory.h"
 #include "tools/print.h"
+#include "tools/text/timestamp.h"
 
 static const char *s_health_name (health_t health)
 {
@@ -67,7 +67,7 @@ static json_t *s_rate (double rate)
 /*  One node. What it said itself is there only while it answers, so that nothing old passes for new. */
 static json_t *s_node (const watch_t *watch, const station_t *station, const json_t *view)
 {
-    static const char *const of_member[] = {"state", "zone", "weight", "slots", NULL};
+    static const char *const of_member[] = {"state", "zone", "weight", "slots", "rebuilding", NULL};
     static const char *const of_status[] = {
         "ready",      "uptime",      "version",      "hints",  "keys", "unreadable",
         "unwritable", "spare_reads", "spare_writes", "paused", NULL};
@@ -86,6 +86,7 @@ static json_t *s_node (const watch_t *watch, const station_t *station, const jso
     if (!answers)
         return node;
     s_copy (node, station->status, of_status);
+    json_object_set (node, "release", json_object_get (station->pong, "version"));
     json_object_set_new (node, "stream",
                          json_boolean (station->heard_ms && now_ms < station->heard_ms + 10000));
     json_object_set_new (node, "reads", s_rate (station->reads));
@@ -117,13 +118,6 @@ static station_t **s_shown (const watch_t *watch, size_t *count)
     return shown;
 }
 
-static uint64_t s_wall_ms (void)
-{
-    struct timespec now;
-    clock_gettime (CLOCK_REALTIME, &now);
-    return (uint64_t) now.tv_sec * 1000 + (uint64_t) now.tv_nsec / 1000000;
-}
-
 /*  Says that nobody answers. */
 static json_t *s_silence (const watch_t *watch)
 {
@@ -136,37 +130,6 @@ static json_t *s_silence (const watch_t *watch)
     json_t *json = json_string (sentence);
     free (sentence);
     return json;
-}
-
-/*  Adds a node's transfers to `found`, a map by slot. Giver and taker both tell of a move; who has counted the keys is right. */
-static void s_add_transfers (json_t *found, const json_t *transfers)
-{
-    size_t i;
-    json_t *transfer;
-    json_array_foreach (transfers, i, transfer)
-    {
-        char slot[48];
-        snprintf (slot, sizeof slot, "%" JSON_INTEGER_FORMAT "/%" JSON_INTEGER_FORMAT,
-                  json_integer_value (json_object_get (transfer, "partition")),
-                  json_integer_value (json_object_get (transfer, "slot")));
-        const json_t *other = json_object_get (found, slot);
-        if (!other || json_integer_value (json_object_get (other, "total")) <
-                          json_integer_value (json_object_get (transfer, "total")))
-            json_object_set (found, slot, transfer);
-    }
-}
-
-static json_t *s_values (json_t *map)
-{
-    const char *name;
-    json_t *value;
-    json_t *values = json_array ();
-    json_object_foreach (map, name, value)
-    {
-        json_array_append (values, value);
-    }
-    json_decref (map);
-    return values;
 }
 
 /*  The cluster's health and the sentence for it, by the node that is worst off, as `state` and `health`. */
@@ -184,7 +147,7 @@ json_t *report_status (const watch_t *watch)
     const station_t *speaker = watch_speaker (watch);
     const json_t *view = speaker ? speaker->status : NULL;
     json_t *json = json_object ();
-    json_object_set_new (json, "time", json_integer ((json_int_t) s_wall_ms ()));
+    json_object_set_new (json, "time", json_integer ((json_int_t) timestamp_now_ms ()));
     s_add_health (watch, json);
     json_object_set_new (json, "view", speaker ? json_string (speaker->name) : json_null ());
     json_t *version = json_object_get (watch->ring, "version");
@@ -192,17 +155,15 @@ json_t *report_status (const watch_t *watch)
     json_object_set (json, "version", version ? version : json_null ()); /* of /api/ring */
     json_object_set (json, "cluster", cluster ? cluster : json_null ());
     json_t *nodes = json_array ();
-    json_t *transfers = json_object ();
     size_t count;
     station_t **shown = s_shown (watch, &count);
-    for (size_t i = 0; i < count; i++) {
+    for (size_t i = 0; i < count; i++)
         json_array_append_new (nodes, s_node (watch, shown[i], view));
-        if (watch_answers (shown[i]))
-            s_add_transfers (transfers, json_object_get (shown[i]->status, "transfers"));
-    }
     free (shown);
     json_object_set_new (json, "nodes", nodes);
-    json_object_set_new (json, "transfers", s_values (transfers));
+    json_object_set_new (json, "transfers", watch_transfers (watch));
+    json_object_set_new (json, "progress",
+                         speaker ? rebalance_json (&watch->progress) : json_null ());
     return json;
 }
 

@@ -58,10 +58,19 @@ static enum MHD_Result s_refuse (struct MHD_Connection *connection, unsigned cod
 
 /* ---- who may ask ---- */
 
-/*  Whether the browser says that another site's page wants this. The page itself may be linked to from anywhere. */
-static bool s_foreign (const char *site, const char *path)
+static const char *s_header (struct MHD_Connection *connection, const char *name)
 {
-    return site_foreign (site) && strcmp (path, "/");
+    return MHD_lookup_connection_value (connection, MHD_HEADER_KIND, name);
+}
+
+/*  Whether the browser says that another site's page wants this. The page itself may be linked to
+ *  from anywhere. Its scripts are fetched with an Origin, which is not Host behind a web server. */
+static bool s_foreign (struct MHD_Connection *connection, const char *path)
+{
+    if (site_foreign (s_header (connection, "Sec-Fetch-Site")))
+        return strcmp (path, "/");
+    return !strstr (path, ".js") &&
+           site_other_origin (s_header (connection, "Origin"), s_header (connection, "Host"));
 }
 
 /* ---- what there is ---- */
@@ -118,10 +127,11 @@ static enum MHD_Result s_feed (server_t *self, struct MHD_Connection *connection
 
 static enum MHD_Result s_inspect (server_t *self, struct MHD_Connection *connection, void **state)
 {
-    const char *key = NULL;
-    size_t size = 0;
-    MHD_lookup_connection_value_n (connection, MHD_GET_ARGUMENT_KIND, "key", 3, &key, &size);
-    if (!key || !size || size > LIMIT_KEY_BYTES)
+    const char *text = MHD_lookup_connection_value (connection, MHD_GET_ARGUMENT_KIND, "key");
+    char key[3 * LIMIT_KEY_BYTES + 2]; /* a text that is cut here is still too long */
+    snprintf (key, sizeof key, "%s", text ? text : "");
+    size_t size = MHD_http_unescape (key);
+    if (!size || size > LIMIT_KEY_BYTES)
         return s_refuse (connection, MHD_HTTP_BAD_REQUEST,
                          "Give a key of 1 to 1024 bytes: /api/inspect?key=cart");
     const station_t *speaker = watch_speaker (self->watch);
@@ -159,15 +169,24 @@ static enum MHD_Result s_find (server_t *self, struct MHD_Connection *connection
                      "/api/history, /api/events and /api/inspect?key=KEY.");
 }
 
+/*  Whether the state of a request is an inquiry. Others are the server, or a visit of the proxy. */
+static bool s_is_inquiry (const server_t *self, const void *state)
+{
+    for (size_t i = 0; i < LIMIT_WEB_INQUIRIES_COUNT; i++)
+        if (state == &self->inquiries.items[i])
+            return true;
+    return false;
+}
+
 /*  Called for a request when its headers are there, when it is whole, and, with its inquiry as its state, when that is over. */
 static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connection,
                                  const char *path, const char *method, const char *version,
                                  const char *upload, size_t *upload_size, void **state)
 {
-    (void) version;
-    (void) upload;
-    (void) upload_size;
     server_t *self = argument;
+    if (proxy_serves (path))
+        return gateway_handle (&self->proxy.gateway, connection, path, method, version, upload,
+                               upload_size, state);
     if (*state && *state != self) {
         inquiry_t *inquiry = *state;
         char *text = inquiry->text;
@@ -179,18 +198,16 @@ static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connecti
     }
     if (strcmp (method, MHD_HTTP_METHOD_GET) && strcmp (method, MHD_HTTP_METHOD_HEAD))
         return s_refuse (connection, MHD_HTTP_METHOD_NOT_ALLOWED,
-                         "This server only shows; the command line changes things.");
+                         "This path only shows; it takes GET and HEAD.");
     if (!*state) { /* an answer before the request is whole would end the connection */
         *state = self;
         return MHD_YES;
     }
-    if (!site_meant (&self->site,
-                     MHD_lookup_connection_value (connection, MHD_HEADER_KIND, "Host")))
+    if (!site_meant (&self->proxy.gateway.site, s_header (connection, "Host")))
         return s_refuse (connection, MHD_HTTP_MISDIRECTED_REQUEST,
                          "Ask for this server by its address, by localhost, or by the name that "
                          "--listen was given.");
-    if (s_foreign (MHD_lookup_connection_value (connection, MHD_HEADER_KIND, "Sec-Fetch-Site"),
-                   path))
+    if (s_foreign (connection, path))
         return s_refuse (connection, MHD_HTTP_FORBIDDEN,
                          "Another site's page may not read this; open its address yourself.");
     return s_find (self, connection, path, state);
@@ -199,45 +216,45 @@ static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connecti
 static void s_completed (void *argument, struct MHD_Connection *connection, void **state,
                          enum MHD_RequestTerminationCode how)
 {
-    (void) connection;
-    (void) how;
-    if (*state && *state != argument)
+    server_t *self = argument;
+    if (s_is_inquiry (self, *state))
         inquiry_end (*state);
+    else if (*state != self)
+        gateway_completed (&self->proxy.gateway, connection, state, how);
     *state = NULL;
 }
 
 /* ---- start and stop ---- */
 
-command_exit_t server_begin (server_t *self, const char *listen, const watch_t *watch,
-                             const events_t *events)
+command_exit_t server_begin (server_t *self, const char *listen, const options_t *options,
+                             const watch_t *watch, const events_t *events)
 {
     *self = (server_t){.watch = watch, .feed = {.events = events}};
-    command_exit_t result = site_find (&self->site, listen, "127.0.0.1:7180");
+    command_exit_t result = site_find (&self->proxy.gateway.site, listen, "127.0.0.1:7180");
     if (result != COMMAND_DONE)
         return result;
-    const site_options_t options = {.handle = s_handle,
+    if (proxy_begin (&self->proxy, options, watch))
+        return COMMAND_USAGE;
+    const site_options_t serving = {.handle = s_handle,
                                     .completed = s_completed,
                                     .argument = self,
                                     .connections = LIMIT_WEB_CONNECTIONS_COUNT,
                                     .connection_bytes = LIMIT_WEB_CONNECTION_BYTES,
                                     .idle_s = SERVER_IDLE_S};
-    return site_begin (&self->site, listen, &options);
+    return site_begin (&self->proxy.gateway.site, listen, &serving);
 }
 
 void server_end (server_t *self)
 {
-    if (!self->site.daemon)
-        return;
     /* Whoever sleeps must be woken before the end. */
     inquiries_work (&self->inquiries, true);
     feed_wake (&self->feed, true);
-    MHD_stop_daemon (self->site.daemon);
-    self->site.daemon = NULL;
+    proxy_end (&self->proxy);
 }
 
 void server_work (server_t *self)
 {
     inquiries_work (&self->inquiries, false);
     feed_wake (&self->feed, false);
-    MHD_run (self->site.daemon);
+    MHD_run (self->proxy.gateway.site.daemon);
 }

@@ -13,6 +13,9 @@
 
 #define WATCH_ROUND_MS 1000  /* between two questions for a node's status */
 #define WATCH_ANSWER_MS 3000 /* a question without an answer for so long is given up */
+/*  A plan of a large ring is costly: the next waits so many times as long as it took, or so many ms. */
+#define WATCH_PLAN_PAUSE 20
+#define WATCH_PLAN_MS 8000
 
 /* ---- stations ---- */
 
@@ -69,6 +72,7 @@ static void s_destroy (station_t *station)
     link_clear (&station->link);
     json_decref (station->status);
     json_decref (station->stats);
+    json_decref (station->pong);
     free (station->sentence);
     free (station->stream);
     free (station->name);
@@ -299,6 +303,17 @@ static void s_take_stats (station_t *station, json_t *stats)
     s_note_latency (station, HISTORY_WRITE, "put_p99");
 }
 
+/*  Drops the reply. */
+static void s_take_plan (watch_t *self, const station_t *station, json_t *plan)
+{
+    uint64_t now_ms = clock_now_ms ();
+    self->moves = (uint64_t) s_number (plan, "moves");
+    self->planned = s_number (station->status, "version");
+    uint64_t pause_ms = WATCH_PLAN_PAUSE * (now_ms - station->asked_ms);
+    self->plan_due_ms = now_ms + (pause_ms < WATCH_PLAN_MS ? pause_ms : WATCH_PLAN_MS);
+    json_decref (plan);
+}
+
 static void s_take (watch_t *self, station_t *station, bytes_t frame)
 {
     if (station->ask == ASK_STATUS)
@@ -310,13 +325,61 @@ static void s_take (watch_t *self, station_t *station, bytes_t frame)
             json_decref (reply);
         else if (station->ask == ASK_STATS)
             s_take_stats (station, reply);
-        else {
+        else if (station->ask == ASK_PLAN)
+            s_take_plan (self, station, reply);
+        else if (station->ask == ASK_PING) {
+            json_decref (station->pong);
+            station->pong = reply;
+            station->pinged = link_number (&station->link);
+        } else {
             json_decref (self->ring);
             self->ring = reply;
             bytes_clear (&self->ring_frame);
             self->ring_frame = bytes_copy (frame.data, frame.size);
         }
     }
+}
+
+/* ---- slots on the move ---- */
+
+/*  Adds a node's transfers to `found`, a map by slot. Giver and taker both tell of a move; who has counted the keys is right. */
+static void s_add_transfers (json_t *found, const json_t *transfers)
+{
+    size_t i;
+    json_t *transfer;
+    json_array_foreach (transfers, i, transfer)
+    {
+        char slot[48];
+        snprintf (slot, sizeof slot, "%" JSON_INTEGER_FORMAT "/%" JSON_INTEGER_FORMAT,
+                  json_integer_value (json_object_get (transfer, "partition")),
+                  json_integer_value (json_object_get (transfer, "slot")));
+        const json_t *other = json_object_get (found, slot);
+        if (!other || json_integer_value (json_object_get (other, "total")) <
+                          json_integer_value (json_object_get (transfer, "total")))
+            json_object_set (found, slot, transfer);
+    }
+}
+
+static json_t *s_values (json_t *map)
+{
+    const char *name;
+    json_t *value;
+    json_t *values = json_array ();
+    json_object_foreach (map, name, value)
+    {
+        json_array_append (values, value);
+    }
+    json_decref (map);
+    return values;
+}
+
+json_t *watch_transfers (const watch_t *self)
+{
+    json_t *found = json_object ();
+    for (size_t i = 0; i < self->count; i++)
+        if (watch_answers (self->stations[i]) && watch_shows (self, self->stations[i]))
+            s_add_transfers (found, json_object_get (self->stations[i]->status, "transfers"));
+    return s_values (found);
 }
 
 /* ---- questions ---- */
@@ -339,16 +402,33 @@ int watch_ask (link_t *link, request_t *request, uint64_t number)
 /*  Whether the ring that is shown is another than the speaker's. */
 static bool s_ring_old (const watch_t *self, const station_t *station)
 {
+    json_int_t version = s_number (station->status, "version");
     return station == watch_speaker (self) &&
-           (!self->ring ||
-            s_number (self->ring, "version") != s_number (station->status, "version"));
+           (!self->ring || s_number (self->ring, "version") != version);
+}
+
+static bool s_plan_old (const watch_t *self, const station_t *station)
+{
+    json_int_t version = s_number (station->status, "version"); /* 0: it has no ring */
+    return station == watch_speaker (self) && version && version != self->planned &&
+           clock_now_ms () >= self->plan_due_ms;
+}
+
+/*  Whether the answer to the station's next question is known already. */
+static bool s_is_known (const watch_t *self, station_t *station)
+{
+    if (station->ask == ASK_PING)
+        return station->pong && station->pinged == link_number (&station->link);
+    if (station->ask == ASK_RING)
+        return !s_ring_old (self, station);
+    return station->ask == ASK_PLAN && !s_plan_old (self, station);
 }
 
 static void s_next (watch_t *self, station_t *station)
 {
-    station->ask++;
-    if (station->ask == ASK_RING && !s_ring_old (self, station))
+    do
         station->ask++;
+    while (s_is_known (self, station));
     if (station->ask == ASK_NOTHING) {
         station->ask = ASK_STATUS;
         station->due_ms = clock_now_ms () + WATCH_ROUND_MS;
@@ -357,7 +437,7 @@ static void s_next (watch_t *self, station_t *station)
 
 static void s_work (watch_t *self, station_t *station)
 {
-    static const char *const ops[ASK_NOTHING] = {"status", "stats", "ring"};
+    static const char *const ops[ASK_NOTHING] = {"status", "stats", "ping", "ring", "plan"};
     uint64_t ignored = 0;
     bytes_t frame;
     uint64_t now_ms = clock_now_ms ();
@@ -412,7 +492,12 @@ void watch_work (watch_t *self)
     for (size_t i = 0; i < self->count; i++)
         s_work (self, self->stations[i]);
     uint64_t now_ms = clock_now_ms ();
-    if (now_ms > self->swept_ms + WATCH_ROUND_MS && watch_speaker (self)) {
+    const station_t *speaker = watch_speaker (self);
+    if (now_ms > self->swept_ms + WATCH_ROUND_MS && speaker) {
+        json_t *transfers = watch_transfers (self);
+        rebalance_note (&self->progress, now_ms, self->moves,
+                        json_object_get (speaker->status, "members"), transfers);
+        json_decref (transfers);
         s_forget (self);
         self->swept_ms = now_ms;
     }

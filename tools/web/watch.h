@@ -11,10 +11,11 @@
 
 #include "client/link.h"
 #include "history.h"
+#include "rebalance.h"
 #include "tools/health.h"
 #include "tools/options.h"
 
-typedef enum { ASK_STATUS, ASK_STATS, ASK_RING, ASK_NOTHING } ask_t;
+typedef enum { ASK_STATUS, ASK_STATS, ASK_PING, ASK_RING, ASK_PLAN, ASK_NOTHING } ask_t;
 
 /*  A node, or an endpoint at which there should be one. */
 typedef struct {
@@ -32,7 +33,9 @@ typedef struct {
     char *sentence; /* of health.h */
     json_t *status; /* its last replies; NULL: none */
     json_t *stats;
-    double reads; /* a second; below 0: not known */
+    json_t *pong;
+    uint64_t pinged; /* the link_number of that reply: a new process has a new connection */
+    double reads;    /* a second; below 0: not known */
     double writes;
     history_t history;
 } station_t;
@@ -41,10 +44,14 @@ typedef struct {
     const cw_certificate_t *own; /* NULL: without CURVE */
     station_t **stations;
     size_t count;
-    json_t *ring;       /* the reply to `ring` of one of them; NULL: none yet */
-    bytes_t ring_frame; /* as it came; owned */
-    uint64_t id;        /* of the last question */
-    uint64_t swept_ms;  /* when those that are gone were last forgotten */
+    json_t *ring;         /* the reply to `ring` of one of them; NULL: none yet */
+    bytes_t ring_frame;   /* as it came; owned */
+    uint64_t id;          /* of the last question */
+    uint64_t swept_ms;    /* when those that are gone were last forgotten */
+    uint64_t moves;       /* slots that have yet to move, by the reply to an empty `plan` */
+    json_int_t planned;   /* the version of the ring of that reply */
+    uint64_t plan_due_ms; /* no plan is asked for earlier */
+    rebalance_t progress;
 } watch_t;
 
 /*  Begins with the nodes of the command line. -1 with errno where one is none, or there are too many. */
@@ -70,6 +77,9 @@ bool watch_shows (const watch_t *self, const station_t *station);
 const station_t *watch_speaker (const watch_t *self);
 /*  The node that is worst off by its own account; NULL: none answers. */
 const station_t *watch_worst (const watch_t *self);
+
+/*  The slots that move or are rebuilt, each once: a new array. */
+json_t *watch_transfers (const watch_t *self);
 
 /*  The monitor stream of the node of that name lives. */
 void watch_hear (watch_t *self, const char *name);

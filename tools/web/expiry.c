@@ -1,0 +1,60 @@
+/*  expiry.c - see expiry.h. */
+#include "expiry.h"
+
+#include "client/data.h"
+#include "core/object.h"
+#include "tools/print.h"
+#include "tools/text/timestamp.h"
+
+static json_t *s_list (const object_t *object)
+{
+    json_t *list = json_array ();
+    if (object_ends (object) == UINT64_MAX)
+        return list;
+    uint64_t now_ms = timestamp_now_ms ();
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        if ((sibling->flags & ~SIBLING_LATEST) || (sibling->ends && sibling->ends <= now_ms))
+            continue;
+        json_t *ttl = sibling->ends
+                          ? json_integer ((json_int_t) ((sibling->ends - now_ms + 999) / 1000))
+                          : NULL;
+        json_array_append_new (list, json_pack ("{s:o,s:o,s:o?}", "field",
+                                                print_json_bytes (sibling->field), "value",
+                                                print_json_bytes (sibling->value), "ttl", ttl));
+    }
+    return list;
+}
+
+/*  In a thread of the crew. */
+static void s_run (task_t *task, cw_client_t *client)
+{
+    visit_t *visit = (visit_t *) task;
+    cw_call_t *call = &visit->order.call;
+    chore_t chore;
+    chore_init (&chore, call);
+    GIVE (request, &chore.call.request, whole, true);
+    call->status = call_run (client, &chore.call, NULL);
+    if (call->status == CW_OK || call->status == CW_NOT_FOUND) {
+        object_t object;
+        if (object_decode (chore.reply.got.object, &object))
+            call->status = call_fail (client, CW_INTERNAL, "the key's state is malformed");
+        else {
+            call->status = CW_OK;
+            visit_write_json (visit, s_list (&object));
+            object_clear (&object);
+        }
+        chore_deliver (&chore, NULL);
+    }
+    snprintf (visit->order.why, sizeof visit->order.why, "%s", cw_error (client));
+}
+
+void expiry_begin (visit_t *visit)
+{
+    if (visit_quorum (visit))
+        return;
+    visit->order.call.op = CW_GET;
+    visit->order.call.key = (cw_bytes_t){visit->key.data, visit->key.size};
+    visit->order.task = (task_t){.run = s_run, .done = visit_show_text};
+    crew_give (visit->gateway->crew, &visit->order.task);
+}

@@ -1,0 +1,245 @@
+/*  members.c - see members.h. */
+#include "members.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "client/call.h"
+#include "messages/memory.h"
+#include "tools/caution.h"
+#include "tools/curve.h"
+#include "tools/print.h"
+
+typedef enum { CHANGE_JOIN, CHANGE_LEAVE, CHANGE_REMOVE } change_kind_t;
+
+static const char *const s_kinds[] = {"join", "leave", "remove", NULL};
+static const char *const s_harms[] = {"none", "outage", "data_loss", NULL}; /* by harm_t */
+
+typedef struct {
+    task_t task; /* it comes first */
+    visit_t *visit;
+    const options_t *options;
+    bool acts;
+    /* The request. Texts lend from `body`. */
+    json_t *body;
+    change_kind_t kind;
+    harm_t accepted;
+    cw_candidate_t node;
+    const char *endpoint; /* of a node that joins: its listen/client, */
+    const char *key;      /* its public key with CURVE, */
+    const char *seed;     /* and the gossip endpoint that it asks; NULL: its own seeds */
+    /* The outcome. */
+    risk_t risk;
+    cw_status_t status;
+    char *why; /* of a failure; owned */
+} change_t;
+
+/* ---- in a thread of the crew ---- */
+
+/*  Notes how a call of this client ended. Returns whether it went well. */
+static bool s_went (change_t *self, const cw_client_t *client, cw_status_t status)
+{
+    self->status = status;
+    if (status != CW_OK)
+        self->why = print_text (bytes_text (cw_error (client)), false);
+    return status == CW_OK;
+}
+
+/*  Whether the client reaches the node that the plan is about. */
+static bool s_is_meant (change_t *self, cw_client_t *node)
+{
+    cw_reply_t reply = {0};
+    pong_t pong = {0};
+    cw_status_t status = cw_ping (node, &reply);
+    if (status == CW_OK &&
+        (codec_decode (&pong_schema, bytes_view (reply.data, reply.size), &pong, NULL) ||
+         !bytes_equal (pong.node, bytes_text (self->node.name))))
+        status =
+            call_fail (node, CW_BAD_REQUEST,
+                       "the node at that endpoint is not %s; see its node/name", self->node.name);
+    codec_clear (&pong_schema, &pong);
+    cw_reply_clear (&reply);
+    return s_went (self, node, status);
+}
+
+/*  A client of the node that joins or leaves. NULL after a failure. */
+static cw_client_t *s_reach (change_t *self, const char *endpoint, bytes_t key)
+{
+    cw_client_t *node =
+        strpbrk (endpoint, " \t\n,") || !*endpoint
+            ? NULL
+            : curve_member (self->options, endpoint, key, self->options->timeout_ms);
+    if (!node) {
+        self->status = CW_BAD_REQUEST;
+        self->why = print_format ("give the node's client endpoint, like " OPTIONS_NODE "%s",
+                                  self->options->certificate ? ", and its public key" : "");
+    } else if (!s_is_meant (self, node))
+        cw_destroy (&node);
+    return node;
+}
+
+/*  Likewise, by the list of members. Of two with the name, the one that answers leaves. */
+static cw_client_t *s_reach_member (change_t *self, cw_client_t *client)
+{
+    cw_reply_t reply = {0};
+    condition_t condition = {0};
+    const fellow_t *found = NULL;
+    cw_client_t *node = NULL;
+    if (s_went (self, client, cw_status (client, &reply)) &&
+        !codec_decode (&condition_schema, bytes_view (reply.data, reply.size), &condition, NULL))
+        for (size_t i = 0; i < condition.members.count; i++) {
+            const fellow_t *fellow = &condition.members.items[i];
+            if (fellow->reachable && bytes_equal (fellow->name, bytes_text (self->node.name)))
+                found = fellow;
+        }
+    if (found) {
+        char *endpoint = print_text (found->client, false);
+        node = s_reach (self, endpoint, found->key);
+        free (endpoint);
+    } else if (self->status == CW_OK)
+        s_went (self, client,
+                call_fail (
+                    client, CW_BAD_REQUEST,
+                    "%s does not answer, so it cannot hand its slots over: start it, or remove it",
+                    self->node.name));
+    codec_clear (&condition_schema, &condition);
+    cw_reply_clear (&reply);
+    return node;
+}
+
+/*  Asks one node for its plan, which also checks the name. */
+static bool s_plan (change_t *self, cw_client_t *client)
+{
+    const cw_plan_t plans[] = {
+        [CHANGE_JOIN] = {.join = &self->node, .join_count = 1},
+        [CHANGE_LEAVE] = {.leave = &self->node.name, .leave_count = 1},
+        [CHANGE_REMOVE] = {.lose = &self->node.name, .lose_count = 1},
+    };
+    return s_went (self, client, cw_plan (client, &plans[self->kind], &self->risk.forecast));
+}
+
+/*  Takes the worst plan of all members instead. Returns whether the order is to be sent. */
+static bool s_assess (change_t *self, cw_client_t *client, const char *name)
+{
+    caution_clear (&self->risk);
+    cw_status_t status = caution_assess (self->options, client, name, &self->risk);
+    if (self->risk.refusal)
+        status = call_fail (client, CW_BAD_REQUEST, "%s", self->risk.refusal);
+    else if (status == CW_OK && !self->risk.forecast.size)
+        status = call_fail (client, CW_UNAVAILABLE, "the members have just changed; plan again");
+    return s_went (self, client, status) && self->acts && self->risk.harm <= self->accepted;
+}
+
+static void s_run (task_t *task, cw_client_t *client)
+{
+    change_t *self = (change_t *) task;
+    cw_client_t *node = NULL;
+    cw_reply_t reply = {0};
+    if (!s_plan (self, client))
+        return;
+    switch (self->kind) {
+    case CHANGE_JOIN:
+        node = self->acts ? s_reach (self, self->endpoint, bytes_text (self->key)) : NULL;
+        if (node)
+            s_went (self, node, cw_join (node, self->seed, &reply));
+        break;
+    case CHANGE_LEAVE:
+        node = s_reach_member (self, client);
+        if (node && s_assess (self, node, NULL))
+            s_went (self, node, cw_leave (node, &reply));
+        break;
+    case CHANGE_REMOVE:
+        if (s_assess (self, client, self->node.name))
+            s_went (self, client,
+                    caution_remove (client, self->node.name, self->accepted == HARM_LOSES, &reply));
+        break;
+    }
+    cw_reply_clear (&reply);
+    cw_destroy (&node);
+}
+
+/* ---- the request and its answer ---- */
+
+static void s_show_plan (const change_t *self)
+{
+    const risk_t *risk = &self->risk;
+    json_t *json = print_json (bytes_view (risk->forecast.data, risk->forecast.size));
+    json_object_del (json, "id");
+    json_object_set_new (json, "harm", json_string (s_harms[risk->harm]));
+    json_object_set_new (json, "cautions", json_pack ("[s*,s*]", risk->danger, risk->advice));
+    visit_answer_json (self->visit, self->acts ? MHD_HTTP_ACCEPTED : MHD_HTTP_OK, json);
+}
+
+static void s_done (task_t *task)
+{
+    change_t *self = (change_t *) task;
+    if (self->status != CW_OK)
+        visit_refuse (self->visit, visit_code (self->status), cw_status_name (self->status),
+                      self->why);
+    else if (self->acts && self->risk.harm > self->accepted) {
+        self->why =
+            print_format ("nothing was changed: %s; %s", self->risk.danger, self->risk.advice);
+        visit_refuse (self->visit, MHD_HTTP_CONFLICT, s_harms[self->risk.harm], self->why);
+    } else
+        s_show_plan (self);
+    caution_clear (&self->risk);
+    json_decref (self->body);
+    free (self->why);
+    free (self);
+}
+
+/*  The place of a word in a list that ends with NULL, or -1. */
+static int s_index (const char *const *words, const char *word)
+{
+    for (int i = 0; words[i]; i++)
+        if (!strcmp (words[i], word))
+            return i;
+    return -1;
+}
+
+/*  Reads the body. NULL, or a sentence that says what is wrong, owned. */
+static char *s_read (change_t *self, bytes_t body)
+{
+    json_error_t error;
+    const char *change = "", *accept = "none";
+    self->body = json_loadb (body.size ? (const char *) body.data : "", body.size,
+                             JSON_REJECT_DUPLICATES, &error);
+    if (!self->body ||
+        json_unpack_ex (self->body, &error, JSON_STRICT, "{s:s,s:s,s?s,s?s,s?F,s?s,s?s,s?s}",
+                        "change", &change, "node", &self->node.name, "accept", &accept, "zone",
+                        &self->node.zone, "weight", &self->node.weight, "endpoint", &self->endpoint,
+                        "key", &self->key, "seed", &self->seed)) {
+        char *text = print_text (bytes_text (error.text), false);
+        char *sentence = print_format ("send a JSON object with `change` and `node`: %s", text);
+        free (text);
+        return sentence;
+    }
+    int kind = s_index (s_kinds, change), harm = s_index (s_harms, accept);
+    if (kind < 0)
+        return memory_string ("change wants join, leave or remove");
+    if (harm < 0)
+        return memory_string ("accept wants none, outage or data_loss");
+    if (self->node.weight <= 0)
+        return memory_string ("weight wants a number from 0.01 to 100");
+    self->kind = (change_kind_t) kind;
+    self->accepted = (harm_t) harm;
+    return NULL;
+}
+
+void members_begin (visit_t *visit, bool acts)
+{
+    change_t *self = memory_new (1, sizeof *self);
+    *self = (change_t){.task = {.run = s_run, .done = s_done},
+                       .visit = visit,
+                       .options = visit->gateway->options,
+                       .acts = acts,
+                       .node = {.weight = 1},
+                       .endpoint = "",
+                       .key = ""};
+    self->why = s_read (self, buffer_view (&visit->body));
+    if (self->why) {
+        self->status = CW_BAD_REQUEST;
+        s_done (&self->task);
+    } else
+        crew_give (visit->gateway->long_crew, &self->task);
+}

@@ -1,0 +1,39 @@
+/*  access.js - asks for the token, and shows the parts of the page that the server allows. */
+import {$, input, onSubmit, say} from './dom.js';
+import {refused, send, setToken} from './request.js';
+
+const RETRY_MS = 2000;
+
+async function enter ()
+{
+    /** @type {Access} */
+    const access = await (await send('/api/access')).json();
+    document.body.classList.add('reads');
+    document.body.classList.toggle('operates', access.operate);
+    document.body.classList.toggle('curve', access.curve);
+    $('access').hidden = true;
+}
+
+/** @param {() => void} entered is called once keys may be read */
+export function beginAccess (entered)
+{
+    onSubmit('token-form', 'access-note', async () => {
+        setToken(input('token').value.trim());
+        await enter().catch(error => {
+            throw refused(error, 401) ? new Error('That is not the token of this server.') : error;
+        });
+        input('token').value = '';
+        $('lock').hidden = false;
+        entered();
+    });
+    $('lock').addEventListener('click', () => location.reload());
+    const attempt = () => enter().then(entered, error => {
+        const locked = refused(error, 401);
+        $('access').hidden = false;
+        $('token-form').hidden = !locked;
+        say('access-note', locked ? 'It is in the file that --token names.' : error.message);
+        if (!locked && !refused(error, 403))
+            setTimeout(attempt, RETRY_MS);
+    });
+    attempt();
+}

@@ -1,0 +1,119 @@
+/*  api.d.ts - the JSON that `cartwheel web` serves (../README.md), for the type checker. */
+
+interface NodeStatus {
+    name: string;
+    client: string;
+    answers: boolean;
+    silent: number | null;
+    missed_by: string[];
+    state?: string;
+    slots?: number;
+    rebuilding?: number;
+    release?: string;
+    ready?: boolean;
+    stream?: boolean;
+    paused?: string[];
+    hints?: number;
+    keys?: number;
+    reads?: number | null;
+    writes?: number | null;
+    stats?: Record<string, number | undefined> | null;
+}
+
+interface Transfer {
+    partition: number;
+    from: string;
+    to: string;
+    phase: string;
+    done: number;
+    total: number;
+    rate?: number;
+    waits?: string;
+}
+
+interface Status {
+    state: string;
+    health: string;
+    view: string | null;
+    cluster: string | null;
+    version: number | null;
+    nodes: NodeStatus[];
+    transfers: Transfer[];
+    progress: {total: number, left: number, seconds: number, seconds_left: number | null} | null;
+}
+
+interface Ring {
+    version: number;
+    partitions: number;
+    n: number;
+    r: number;
+    w: number;
+    nodes: {name: string}[];
+    owners?: number[][];
+}
+
+type Series = 'reads' | 'writes' | 'read_p99' | 'write_p99';
+
+interface Samples {
+    step: number;
+    nodes: Record<string, Record<Series, (number | null)[]>>;
+}
+
+/** The other fields depend on the topic (docs/protocol.md, The monitor stream). */
+interface MonitorEvent {
+    topic: string;
+    node: string;
+    time: number;
+    [field: string]: string | number | boolean;
+}
+
+interface Replica {
+    node: string;
+    role: string;
+    digest: string | null;
+    values: number | null;
+    bytes: number | null;
+    tombstone: boolean | null;
+    fields?: number;
+}
+
+interface Inspection {
+    partition: number;
+    replicas: Replica[];
+}
+
+interface Access {
+    operate: boolean;
+    curve: boolean;
+}
+
+interface Plan {
+    moves: number;
+    bytes: number;
+    load: Record<string, number>;
+    below_r: number;
+    below_w: number;
+    lost: number;
+    warnings: string[];
+    harm: 'none' | 'outage' | 'data_loss';
+    cautions: string[];
+}
+
+type Bytes = Uint8Array<ArrayBuffer>;
+type JsonBytes = string | {base64: string};
+
+interface JsonField {
+    name?: JsonBytes;
+    values: JsonBytes[];
+    count?: bigint;
+}
+
+interface JsonKey extends JsonField {
+    fields?: JsonField[];
+}
+
+interface Expiry {
+    field: JsonBytes;
+    value: JsonBytes;
+    ttl: number | null;
+}

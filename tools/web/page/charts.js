@@ -1,0 +1,155 @@
+/*  charts.js - rates and latencies of the last minutes. A pointer, a finger or the arrow keys
+ *  show each node's figure at one time. */
+import {$, assign, draw, make, paint, tag} from './dom.js';
+import {clock, known, latency, whole} from './format.js';
+import {ask} from './request.js';
+
+/**
+ * @typedef {object} Measure
+ * @property {(value: number) => string} unit
+ * @property {(values: number[]) => number} all one figure for all nodes
+ * @property {string} word for that figure
+ */
+/** @type {Measure} */
+const RATE = {unit: whole, all: values => values.reduce((sum, one) => sum + one), word: 'all'};
+/** @type {Measure} */
+const TIME = {unit: us => `${latency(us)} ms`, all: values => Math.max(...values), word: 'worst'};
+
+/** @type {Samples} */
+let history = {step: 1000, nodes: {}};
+let fetched = 0; // when
+/** @type {string | null} */
+let only = null;
+
+/** The next of 1, 2, 5, 10, 20 ... @param {number} value */
+function ceiling (value)
+{
+    const power = 10 ** Math.floor(Math.log10(Math.max(value, 1)));
+    return power * ([1, 2, 5].find(factor => factor * power >= value) ?? 10);
+}
+
+/** @param {(number | null)[]} values @param {number} most */
+const line = (values, most) => values.map((value, index) => {
+    if (value === null)
+        return '';
+    const point = `${index} ${(100 - 100 * value / most).toFixed(1)}`;
+    // The short stroke makes a point alone visible.
+    return known(values[index - 1]) ? `L${point}` : `M${point}h${-values.length / 1200}`;
+}).join('');
+
+class Chart {
+    now = make('strong');
+    most = make('div', {class: 'most'});
+    ago = make('span');
+    svg = draw('svg', {preserveAspectRatio: 'none', role: 'img'});
+    cursor = make('div', {class: 'cursor', hidden: ''});
+    tip = make('div', {class: 'tip', role: 'status', hidden: ''});
+    /** @type {{name: string, values: (number | null)[]}[]} */
+    rows = [];
+    last = 1; // the index of the newest step
+    /** Where it is pointed at, 0 to 1. @type {number | null} */
+    share = null;
+
+    /** @param {Series} series @param {string} title @param {Measure} measure */
+    constructor (series, title, measure)
+    {
+        this.series = series;
+        this.title = title;
+        this.measure = measure;
+        const plot = make('div', {class: 'plot', tabindex: 0}, this.svg, this.cursor, this.tip);
+        $('plots').append(make('figure', {}, make('figcaption', {}, title, this.now), this.most,
+            plot, make('div', {class: 'times'}, this.ago, make('span', {}, 'now'))));
+        plot.onpointermove = plot.onpointerdown = event => {
+            const box = plot.getBoundingClientRect();
+            this.point((event.clientX - box.left) / box.width);
+        };
+        plot.onpointerleave = event => event.pointerType === 'touch' || this.point(null);
+        plot.onblur = plot.onpointercancel = () => this.point(null);
+        plot.onfocus = () => this.point(this.share ?? 1);
+        plot.onkeydown = event => {
+            const step = {ArrowRight: 1, ArrowLeft: -1}[event.key];
+            if (step)
+                this.point((this.share ?? 1) + step / this.last);
+        };
+    }
+
+    /** @param {number} index @param {Chart['rows']} rows */
+    figure (index, rows = this.rows)
+    {
+        const values = rows.map(row => row.values[index]).filter(known);
+        return values.length ? this.measure.unit(this.measure.all(values)) : '–';
+    }
+
+    /** @param {number | null} share */
+    point (share)
+    {
+        this.share = share === null ? null : Math.min(1, Math.max(0, share));
+        this.cursor.hidden = this.tip.hidden = this.share === null;
+        if (this.share === null)
+            return;
+        const index = Math.round(this.share * this.last);
+        this.cursor.style.left = `${100 * index / this.last}%`;
+        this.tip.style.setProperty('--at', this.cursor.style.left);
+        this.tip.classList.toggle('before', index > this.last / 2);
+        this.tip.replaceChildren(
+            make('time', {}, clock(fetched - (this.last - index + 1) * history.step)),
+            ...this.rows.flatMap(row => [tag(row.name), make('b', {}, this.figure(index, [row]))]));
+        if (this.rows.length > 1)
+            this.tip.append(make('span', {}, this.measure.word), make('b', {}, this.figure(index)));
+    }
+
+    /** @param {number} minutes */
+    show (minutes)
+    {
+        const steps = minutes * 60000 / history.step;
+        this.last = steps - 1;
+        this.rows = Object.entries(history.nodes).filter(([name]) => only === null || name === only)
+            .map(([name, node]) => ({name, values: node[this.series].slice(-steps)}));
+        const values = this.rows.flatMap(row => row.values).filter(known);
+        const most = ceiling(Math.max(0, ...values)), now = this.figure(this.last);
+        this.now.textContent = now;
+        this.most.textContent = values.length ? this.measure.unit(most) : '\u00a0';
+        this.ago.textContent = `${minutes} min ago`;
+        assign(this.svg, {viewBox: `0 0 ${this.last} 100`,
+            'aria-label': `${this.title}, now ${now}, at most ${this.measure.unit(most)}`});
+        this.svg.replaceChildren(...this.rows.map(row =>
+            paint(draw('path', {d: line(row.values, most)}), row.name)));
+        this.point(this.share);
+    }
+}
+
+const charts = [
+    new Chart('reads', 'Reads a second', RATE),
+    new Chart('writes', 'Writes a second', RATE),
+    new Chart('read_p99', 'Read p99, worst in 5 s', TIME),
+    new Chart('write_p99', 'Write p99, worst in 5 s', TIME),
+];
+
+/** The charts go back no further than something is known, so that young ones are not empty. */
+function show ()
+{
+    const steps = Math.max(0, ...Object.values(history.nodes).flatMap(node => Object.values(node))
+        .filter(row => row.some(known)).map(row => row.length - row.findIndex(known)));
+    const minutes = [1, 2, 5].find(minutes => minutes * 60000 >= steps * history.step) || 10;
+    $('charts-title').textContent = minutes === 1 ? 'Last minute' : `Last ${minutes} minutes`;
+    charts.forEach(chart => chart.show(minutes));
+}
+
+/** @param {string | null} name */
+export function singleInCharts (name)
+{
+    only = name;
+    show();
+}
+
+export async function followHistory ()
+{
+    /** @type {Samples | null} */
+    const reply = await ask('/api/history').catch(() => null);
+    if (reply) {
+        history = reply;
+        fetched = Date.now();
+        show();
+    }
+    setTimeout(followHistory, history.step);
+}

@@ -1,0 +1,116 @@
+/*  editor.js - the dialog that writes a value, merges siblings, or adds to a count.
+ *
+ *  A write replaces only the values that the page has shown. A newer one stays as a sibling.
+ */
+import {fromHex, fromText, toHex, toText} from './bytes.js';
+import {$, button, enable, find, input, onSubmit, say} from './dom.js';
+import {add, write} from './store.js';
+import {asJson, showValues} from './value.js';
+
+/** @import {Entry, Field, Value} from './store.js' */
+
+/** @type {Record<string, number>} */
+const UNITS = {'': 1, s: 1, m: 60, h: 3600, d: 86400};
+
+const dialog = find('editor', HTMLDialogElement);
+const area = find('edit-value', HTMLTextAreaElement);
+const forms = find('edit-form', HTMLSelectElement);
+let form = 'text'; // of the text in the area
+let tag = '';
+/** @type {(key: string) => void} */
+let saved = () => {};
+
+/** A text area changes line ends, so a carriage return needs hex. @param {Bytes} bytes */
+const editable = bytes => bytes.includes(13) ? null : toText(bytes);
+const typed = () => form === 'hex' ? fromHex(area.value) : fromText(area.value);
+
+/** @param {string} name */
+function setForm (name)
+{
+    form = forms.value = name;
+    enable('edit-as-value', name !== 'count');
+    enable('edit-as-count', name === 'count');
+}
+
+/** @param {Bytes} bytes */
+function load (bytes)
+{
+    const text = editable(bytes);
+    area.value = text ?? toHex(bytes);
+    setForm(text === null ? 'hex' : asJson(bytes) ? 'json' : 'text');
+}
+
+function ttl ()
+{
+    const text = input('edit-ttl').value.trim();
+    const found = /^([1-9]\d*) ?([smhd]?)$/.exec(text);
+    if (text && !found)
+        throw new Error('A time to live looks like 90s, 30m, 12h or 7d.');
+    return found ? Number(found[1]) * UNITS[found[2]] : 0;
+}
+
+/** @param {Value[]} values */
+function offer (values)
+{
+    const {siblings} = showValues(values);
+    siblings.querySelectorAll('button').forEach((one, index) => one.replaceWith(
+        button('Start from this', () => load(values[index].bytes), {class: 'link'})));
+    return siblings;
+}
+
+/**
+ * @param {Entry | null} entry null: a new key
+ * @param {Field | null} field null: a new one
+ * @param {(key: string) => unknown} then is called after the write
+ */
+export function edit (entry, field, then)
+{
+    const values = field?.values ?? [];
+    const counts = field !== null && field.count !== null;
+    tag = entry && field ? entry.tag : '';
+    saved = then;
+    $('edit-title').textContent = values.length > 1 ? `Merge ${values.length} siblings`
+        : field ? 'Edit' : entry?.fields.length ? 'New field' : 'New key';
+    Object.assign(input('edit-key'), {value: entry?.key ?? '', disabled: entry !== null});
+    Object.assign(input('edit-field'), {value: field?.name ?? '', disabled: field !== null});
+    $('edit-siblings').replaceChildren(values.length > 1 ? offer(values) : '');
+    $('edit-count-warning').hidden = !counts;
+    load(values[0]?.bytes ?? new Uint8Array());
+    if (counts && !values.length)
+        setForm('count');
+    // The new value lives as long as the longest of those that it replaces.
+    const left = Math.ceil((Math.max(...values.map(value => value.ends)) - Date.now()) / 1000);
+    input('edit-ttl').value = Number.isFinite(left) ? `${Math.max(left, 1)}s` : '';
+    input('edit-amount').value = '1';
+    say('edit-note', '');
+    dialog.showModal();
+    if (field)
+        (form === 'count' ? input('edit-amount') : area).focus();
+}
+
+forms.addEventListener('change', () => {
+    try {
+        const text = forms.value === 'hex' ? toHex(typed()) : editable(typed());
+        if (text === null && forms.value !== 'count')
+            throw new Error('These bytes cannot be edited as text.');
+        area.value = text ?? '';
+        setForm(forms.value);
+        say('edit-note', '');
+    } catch (error) {
+        forms.value = form;
+        say('edit-note', error);
+    }
+});
+$('edit-cancel').addEventListener('click', () => dialog.close());
+
+onSubmit('edit', 'edit-note', async () => {
+    const key = input('edit-key').value, field = input('edit-field').value;
+    if (form === 'json')
+        JSON.parse(area.value); // its error says where the mistake is
+    if (form === 'count')
+        await add(key, field, input('edit-amount').value);
+    else
+        await write(key, field, tag, typed(), ttl());
+    dialog.close();
+    saved(key);
+});

@@ -1,0 +1,78 @@
+/*  entry.js - the key that is open: its own value, its fields and their counts. */
+import {$, button, make, say} from './dom.js';
+import {edit} from './editor.js';
+import {count} from './format.js';
+import {read, remove} from './store.js';
+import {showValues} from './value.js';
+
+/** @import {Entry, Field} from './store.js' */
+
+let turn = 0; // of the last read: an earlier one may be answered later
+
+/** Shows a key after a write, and tells the list of keys. @param {string} key */
+export function changed (key)
+{
+    $('entry').dispatchEvent(new Event('written'));
+    return openKey(key);
+}
+
+/** @param {Entry} entry @param {string} field none: the whole key */
+function deleteButton (entry, field)
+{
+    const what = field ? `the field ${field} of ${entry.key}` : `${entry.key} with all it holds`;
+    return button(field ? 'Delete' : 'Delete key', () => {
+        if (confirm(`Delete ${what}? This cannot be undone.`))
+            remove(entry, field).then(() => changed(entry.key), error => say('entry-note', error));
+    }, {class: 'operator bad'});
+}
+
+/** @param {Entry} entry @param {Field} field */
+function showField (entry, field)
+{
+    const {name, values} = field;
+    const conflict = values.length > 1;
+    const title = name ? make('code', {}, name) : values.length ? 'Value' : 'Count';
+    const head = make('div', {class: 'bar'}, make('h3', {}, title, ' ',
+        conflict ? make('span', {class: 'badge warn'}, `${values.length} siblings`) : ''));
+    const element = make('article', {}, head);
+    if (field.count !== null)
+        element.append(make('p', {class: 'count'}, field.count.toLocaleString('en'),
+            name || values.length ? make('small', {class: 'note'}, ' counted') : ''));
+    if (values.length) {
+        const {forms, siblings} = showValues(values);
+        head.append(forms);
+        element.append(siblings);
+    }
+    head.append(button(conflict ? 'Merge' : values.length ? 'Edit' : 'Add',
+        () => edit(entry, field, changed), {class: `operator ${conflict ? 'primary' : ''}`}),
+    name && deleteButton(entry, name));
+    return element;
+}
+
+/** @param {Entry} entry */
+function show (entry)
+{
+    const fields = entry.fields.filter(field => field.name).length;
+    const found = entry.fields.length > 0;
+    const conflict = entry.fields.some(field => field.values.length > 1);
+    say('entry-note', !found ? 'This key has no value.'
+        : (fields ? `${count(fields, 'field')}. ` : '') +
+            (conflict ? 'Siblings were written concurrently; their differences are marked.' : ''));
+    $('entry-actions').append(button(found ? 'New field' : 'Create',
+        () => edit(entry, null, changed), {class: 'operator'}),
+    found ? deleteButton(entry, '') : '');
+    $('entry-fields').replaceChildren(...entry.fields.map(field => showField(entry, field)));
+}
+
+/** @param {string} key */
+export async function openKey (key)
+{
+    const mine = ++turn;
+    $('entry-title').replaceChildren(make('code', {}, key));
+    $('entry-actions').replaceChildren(button('Reload', () => openKey(key)));
+    $('entry-fields').replaceChildren();
+    say('entry-note', 'Reading …');
+    await read(key).then(entry => mine === turn && show(entry),
+        error => mine === turn && say('entry-note', error));
+    $('entry').scrollIntoView({block: 'nearest'});
+}

@@ -1,0 +1,85 @@
+/*  events.js - the list of events, from /api/events. */
+import {$, find, make, tag} from './dom.js';
+import {clock, count, whole} from './format.js';
+
+const MOST_EVENTS = 200;
+
+/** @type {Record<string, (event: MonitorEvent) => string>} */
+const SENTENCES = {
+    member: ({member, state}) => `${member} ${state === 'left' ? 'has' : 'is'} ${state}`,
+    peer: ({peer, reachable}) => `${peer} ${reachable ? 'answers' : 'does not answer'}`,
+    transfer: ({from, to, phase}) => `a slot from ${from || 'nobody'} to ${to}: ${phase}`,
+    handoff: ({delivered, peer, left}) =>
+        `delivered ${count(Number(delivered), 'hint')} to ${peer}, ${whole(Number(left))} left`,
+    repair: ({keys, peer, kind}) => `mended ${count(Number(keys), 'key')} with ${peer} after a ` +
+        (kind === 'read' ? 'read' : 'comparison'),
+    store: ({event, message}) => `${event}: ${message}`,
+    log: ({level, message}) => level === 'notice' ? `${message}` : `${level}: ${message}`,
+};
+
+const topics = find('topic', HTMLSelectElement);
+const rows = $('event-rows').getElementsByTagName('li');
+/** @type {EventSource | null} */
+let source = null;
+
+/** @param {HTMLElement} row */
+function filter (row)
+{
+    row.hidden = topics.value !== '' && row.dataset.topic !== topics.value;
+}
+
+/**
+ * Adds an event on top. A repeated one is counted. The log often repeats another topic.
+ * @param {MonitorEvent} event
+ */
+function add (event)
+{
+    const {topic, node, time, ...rest} = event;
+    const sentence = SENTENCES[topic]?.(event) ?? `${topic}: ${JSON.stringify(rest)}`;
+    const tone = {warning: 'warn', error: 'bad'}[String(event.level)] || '';
+    const said = `${node} ${sentence}`;
+    const before = [...rows].slice(0, 10).find(row => row.dataset.said === said);
+    if (before && topic === 'log' && before.dataset.topic !== 'log')
+        return;
+    const again = before && (topic === 'transfer' || before === rows[0]);
+    const times = again ? Number(before.dataset.times) + 1 : 1;
+    const row = make('li', {'data-topic': topic, 'data-said': said, 'data-times': times},
+        make('time', {}, clock(time)), tag(node),
+        make('span', {class: tone}, times > 1 ? `${sentence} (${times} times)` : sentence));
+    filter(row);
+    if (again)
+        before.remove();
+    $('event-rows').prepend(row);
+    rows.item(MOST_EVENTS)?.remove();
+    if (![...topics.options].some(option => option.value === topic))
+        topics.append(make('option', {}, topic));
+}
+
+export function followEvents ()
+{
+    source?.close();
+    source = new EventSource('/api/events');
+    source.addEventListener('open', () => $('event-rows').replaceChildren());
+    source.addEventListener('message', message => add(JSON.parse(message.data)));
+    source.addEventListener('error', () => {
+        if (source?.readyState === EventSource.CLOSED) // refused: it does not try again by itself
+            setTimeout(followEvents, 10000);
+    });
+}
+
+/** @param {NodeStatus[]} nodes */
+export function showStreams (nodes)
+{
+    const mute = nodes.filter(node => node.stream === false).map(node => node.name).join(', ');
+    $('events-note').textContent =
+        mute && `None from ${mute}: listen/monitor is not set, or cannot be reached from here.`;
+}
+
+// A browser's tabs share a few connections to one server, so a hidden tab gives its own back.
+document.addEventListener('visibilitychange', () => {
+    if (document.hidden)
+        source?.close();
+    else if (source)
+        followEvents();
+});
+topics.addEventListener('change', () => [...rows].forEach(filter));

@@ -1,0 +1,46 @@
+/*  format.js - numbers, sizes and times as text. */
+
+/** @typedef {number | null | undefined} Figure */
+
+/**
+ * @template T
+ * @param {T} value
+ * @returns {value is NonNullable<T>}
+ */
+export const known = value => value !== null && value !== undefined;
+
+/** @param {Figure} number */
+export const whole = number => known(number) ? Math.round(number).toLocaleString('en') : '–';
+
+/** @param {number} number @param {string} word */
+export const count = (number, word) => `${whole(number)} ${word}${number === 1 ? '' : 's'}`;
+
+/** Milliseconds with three figures; 0 is of an interval without requests. @param {Figure} us */
+export function latency (us)
+{
+    return us ? (us / 1000).toFixed(us < 1e4 ? 2 : us < 1e5 ? 1 : 0) : '–';
+}
+
+/** @param {Figure} bytes */
+export function size (bytes)
+{
+    if (!known(bytes))
+        return '–';
+    const units = ['B', 'KB', 'MB', 'GB', 'TB', 'PB'];
+    let unit = 0;
+    for (; bytes >= 1000 && unit < 5; unit++)
+        bytes /= 1024;
+    return `${bytes.toFixed(bytes < 10 && unit ? 1 : 0)} ${units[unit]}`;
+}
+
+/** @param {number} seconds */
+export function span (seconds)
+{
+    if (seconds < 7200)
+        return seconds < 120 ? `${seconds} s` : `${Math.floor(seconds / 60)} min`;
+    const hours = Math.floor(seconds / 3600);
+    return hours < 48 ? `${hours} h` : count(Math.floor(hours / 24), 'day');
+}
+
+/** @param {number} ms */
+export const clock = ms => new Date(ms).toLocaleTimeString('en-GB');

@@ -1,0 +1,141 @@
+/*  members.js - plans a join, a leave or a removal, shows the plan, and carries it out. */
+import {$, enable, find, input, make, onSubmit, paint, say, tag} from './dom.js';
+import {size, whole} from './format.js';
+import {refused, send} from './request.js';
+
+/** @typedef {{change: string, node: string, zone?: string, weight?: number}} Change */
+
+/** @type {Record<string, {help: string, order: string, done: string}>} */
+const WORDS = {
+    join: {
+        help: 'A new node takes its share of the slots. Zone and weight are for the plan: ' +
+            'give those of its configuration.',
+        order: 'Let % join',
+        done: '% is admitted, and gets its slots.',
+    },
+    leave: {
+        help: 'A running node hands its slots over while it serves, and then is no member.',
+        order: 'Let % leave',
+        done: '% hands its slots over. Stop it when it has left.',
+    },
+    remove: {
+        help: 'Only for a dead node that will not come back. Writes that it alone has ' +
+            'acknowledged are lost. There is no way back: its data folder is refused afterwards.',
+        order: 'Remove % for good',
+        done: '% is removed. The other members rebuild its slots.',
+    },
+};
+
+const kinds = find('change', HTMLSelectElement);
+const members = find('member', HTMLSelectElement);
+/** @type {NodeStatus[]} */
+let nodes = [];
+/** The plan that is shown. @type {{change: Change, harm: Plan['harm']} | null} */
+let shown = null;
+
+/** @param {string} path @param {object} body @returns {Promise<Plan>} */
+const post = async (path, body) => (await send(path, {method: 'POST', body: JSON.stringify(body),
+    headers: {'Content-Type': 'application/json'}})).json();
+
+/** @param {Change} change @param {'order' | 'done'} which */
+const words = ({change, node}, which) => WORDS[change][which].split('%').join(node);
+
+/** @returns {Change} */
+const typed = () => kinds.value !== 'join' ? {change: kinds.value, node: members.value}
+    : {change: 'join', node: input('join-name').value.trim(), zone: input('join-zone').value.trim(),
+        weight: input('join-weight').valueAsNumber};
+
+/** A plan holds only for the form as it was sent. */
+function reset ()
+{
+    shown = null;
+    $('order').hidden = true;
+    say('order-note', 'A plan shows what would move, and what would be at risk.');
+    $('change-help').textContent = WORDS[kinds.value].help;
+    enable('of-join', kinds.value === 'join');
+    enable('of-member', kinds.value !== 'join');
+}
+
+/** @param {Plan} plan */
+function loadRows (plan)
+{
+    const now = new Map(nodes.map(node => [node.name, node.slots]));
+    const after = new Map(Object.entries(plan.load));
+    const most = Math.max(1, ...after.values());
+    return [...new Set([...now.keys(), ...after.keys()])].sort().map(name => {
+        const gain = (after.get(name) ?? 0) - (now.get(name) ?? 0);
+        const figures = [whole(now.get(name)), whole(after.get(name)),
+            gain.toLocaleString('en', {signDisplay: 'exceptZero'})];
+        return make('tr', {}, make('th', {scope: 'row'}, tag(name)),
+            ...figures.map(text => make('td', {class: 'number'}, text)),
+            make('td', {class: 'wide share'},
+                paint(make('progress', {max: most, value: after.get(name) ?? 0}), name)));
+    });
+}
+
+/** @param {string} title @param {string} text @param {string} tone where it is not 0 */
+const figure = (title, text, tone = '') => make('div', {}, make('dt', {}, title),
+    make('dd', {class: text === '0' ? '' : tone}, text));
+
+async function showPlan ()
+{
+    reset();
+    const change = typed();
+    const plan = await post('/api/plan', change);
+    if (JSON.stringify(change) !== JSON.stringify(typed()))
+        return;
+    shown = {change, harm: plan.harm};
+    $('plan-figures').replaceChildren(figure('Slots to move', whole(plan.moves)),
+        figure('Data, about', size(plan.bytes)),
+        figure('Partitions below r', whole(plan.below_r), 'warn'),
+        figure('Partitions below w', whole(plan.below_w), 'warn'),
+        figure('Partitions lost', whole(plan.lost), 'bad'));
+    $('plan-rows').replaceChildren(...loadRows(plan));
+    $('plan-warnings').replaceChildren(...plan.warnings.map(text => make('li', {}, text)));
+    $('plan-cautions').replaceChildren(...plan.cautions.map(text => make('li', {}, text)));
+    enable('order-join', change.change === 'join');
+    enable('order-consent', plan.harm !== 'none');
+    input('consent').value = '';
+    $('consent-words').textContent = `Type ${change.node} to accept ` +
+        (plan.harm === 'data_loss' ? 'that this data is lost for good' : 'this outage');
+    $('order-send').textContent = words(change, 'order');
+    $('order-send').classList.toggle('danger', plan.harm !== 'none' || change.change === 'remove');
+    say('order-note', '');
+    $('order').hidden = false;
+}
+
+async function order ()
+{
+    if (!shown)
+        return;
+    const {change, harm} = shown;
+    if (harm !== 'none' && input('consent').value.trim() !== change.node)
+        throw new Error(`Nothing was changed: type ${change.node} first.`);
+    const [endpoint, seed, key] = ['endpoint', 'seed', 'key']
+        .map(name => input(`join-${name}`).value.trim() || undefined);
+    try {
+        await post('/api/members', {...change, accept: harm, endpoint, seed, key});
+    } catch (error) {
+        if (refused(error, 409)) // more is at stake than the plan has shown
+            await showPlan();
+        throw error;
+    }
+    reset();
+    say('order-note', words(change, 'done'));
+}
+
+/** @param {NodeStatus[]} all */
+export function showMembers (all)
+{
+    nodes = all.filter(node => ['joining', 'up', 'leaving'].includes(node.state ?? ''));
+    const chosen = members.value;
+    const options = [new Option('Choose …', ''), ...nodes.map(({name, answers}) =>
+        new Option(answers ? name : `${name} (no answer)`, name, false, name === chosen))];
+    if (options.map(option => option.text).join('') !== members.textContent)
+        members.replaceChildren(...options);
+}
+
+$('plan').addEventListener('input', reset);
+onSubmit('plan', 'plan-note', showPlan);
+onSubmit('order', 'order-note', order);
+reset();

@@ -1,0 +1,75 @@
+/*  page.js - starts the page, switches between its views, and asks for /api/status each second. */
+import {beginAccess} from './access.js';
+import {followHistory, singleInCharts} from './charts.js';
+import {$, place} from './dom.js';
+import {followEvents, showStreams} from './events.js';
+import {showHealth, showLoss} from './health.js';
+import {beginKeys} from './keys.js';
+import {showMembers} from './members.js';
+import {showLegend, showNodes} from './nodes.js';
+import './replicas.js';
+import {ask} from './request.js';
+import {showRing, singleInRing} from './ring.js';
+import {showProgress, showTransfers} from './transfers.js';
+
+const VIEWS = ['cluster', 'keys', 'members'];
+
+/** @type {Ring | null} */
+let ring = null;
+let begun = false;
+
+function showView ()
+{
+    const view = VIEWS.find(name => location.hash === `#${name}`) ?? 'cluster';
+    document.body.dataset.view = view;
+    for (const name of VIEWS) {
+        $(`${name}-view`).hidden = name !== view;
+        $(`${name}-tab`).setAttribute('aria-current', name === view ? 'page' : 'false');
+    }
+    if (view === 'keys' && document.body.classList.contains('reads'))
+        beginKeys();
+}
+
+/** @param {Status} status */
+function show (status)
+{
+    const names = status.nodes.map(node => node.name || node.client);
+    names.forEach(place); // before others are seen in events
+    if (!begun) {
+        begun = true;
+        followEvents();
+        followHistory();
+    }
+    showHealth(status, ring);
+    showProgress(status);
+    showLegend(names, name => {
+        singleInRing(name);
+        singleInCharts(name);
+    });
+    showNodes(status.nodes);
+    showRing(status, ring);
+    showTransfers(status);
+    showStreams(status.nodes);
+    showMembers(status.nodes);
+}
+
+async function round ()
+{
+    try {
+        /** @type {Status | null} */
+        const status = await ask('/api/status').catch(() => null);
+        showLoss(!status);
+        if (!status)
+            return;
+        if (status.version !== (ring?.version ?? null))
+            ring = await ask('/api/ring').catch(() => ring);
+        show(status);
+    } finally {
+        setTimeout(round, 1000);
+    }
+}
+
+addEventListener('hashchange', showView);
+showView();
+beginAccess(showView);
+round();

@@ -1,0 +1,46 @@
+/*  replicas.js - which nodes hold a key, and whether they agree. It shows no value. */
+import {encode} from './bytes.js';
+import {$, input, make, onSubmit, say, tag} from './dom.js';
+import {count, size} from './format.js';
+import {ask} from './request.js';
+import {point} from './ring.js';
+
+/** @param {Inspection} found */
+function verdict ({partition, replicas})
+{
+    const owners = replicas.filter(replica => replica.role === 'owner');
+    const told = owners.filter(replica => replica.digest !== null);
+    const hints = replicas.length - owners.length;
+    const all = count(owners.length, 'owner');
+    const some = told.length < owners.length ? `${told.length} of ${all} answer` : all;
+    const what = told.every(one => !one.values && !one.tombstone) ? 'nobody holds this key'
+        : new Set(told.map(one => one.digest)).size > 1 ? 'they differ: a read mends that'
+            : told.length > 1 ? 'they agree' : 'it holds the key';
+    return `Partition ${partition}: ${told.length ? `${some}, ${what}` : 'no owner answers'}.` +
+        (hints ? ` ${count(hints, 'hint')} on the way to an owner.` : '');
+}
+
+/** @param {Replica} replica */
+function holds ({digest, tombstone, values, fields, bytes})
+{
+    if (digest === null)
+        return 'no answer';
+    if (tombstone)
+        return 'a tombstone: the key was deleted';
+    const parts = fields ? `${count(fields, 'field')}, ` : '';
+    return values ? `${parts}${count(values, 'value')}, ${size(bytes)}` : 'nothing';
+}
+
+onSubmit('key-form', 'key-note', async () => {
+    $('key-table').hidden = true;
+    /** @type {Inspection} */
+    const found = await ask(`/api/inspect?key=${encode(input('key').value)}`);
+    say('key-note', verdict(found));
+    $('key-rows').replaceChildren(...found.replicas.map(replica => make('tr', {},
+        make('th', {scope: 'row'}, tag(replica.node)),
+        make('td', {}, replica.role === 'owner' ? 'owner' : 'holds a hint'),
+        make('td', {}, holds(replica)),
+        make('td', {}, make('code', {}, replica.digest?.slice(0, 8) ?? '–')))));
+    $('key-table').hidden = false;
+    point(found.partition);
+});

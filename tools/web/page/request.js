@@ -1,0 +1,58 @@
+/*  request.js - requests to the page's server. The token stays in this tab's memory: it is in no
+ *  address, cookie or storage. */
+
+const FIGURES_MS = 5000;
+const STORE_MS = 60000;
+
+let token = '';
+
+/** @param {string} text */
+export function setToken (text)
+{
+    token = text;
+}
+
+export class Refusal extends Error {
+    /** @param {number} code HTTP's @param {string} message */
+    constructor (code, message)
+    {
+        super(message);
+        this.code = code;
+    }
+}
+
+/** @param {unknown} error @param {number} code */
+export const refused = (error, code) => error instanceof Refusal && error.code === code;
+
+/** @param {Response} reply */
+async function check (reply)
+{
+    if (reply.status < 400)
+        return reply;
+    const json = reply.headers.get('Content-Type') === 'application/json';
+    throw new Refusal(reply.status, json ? (await reply.json()).message : await reply.text());
+}
+
+/**
+ * Figures of the cluster, which need no token.
+ * @template T
+ * @param {string} path
+ * @returns {Promise<T>}
+ */
+export async function ask (path)
+{
+    return (await check(await fetch(path, {signal: AbortSignal.timeout(FIGURES_MS)}))).json();
+}
+
+/** A request with the token. @param {string} path @param {RequestInit} options */
+export async function send (path, options = {})
+{
+    const headers = new Headers(options.headers);
+    if (token)
+        headers.set('Authorization', `Bearer ${token}`);
+    const signal = AbortSignal.timeout(STORE_MS);
+    return check(await fetch(path, {...options, headers, signal, cache: 'no-store'}).catch(() => {
+        throw new Error('cartwheel web does not answer.' +
+            (options.method ? ' The request may have been carried out: check that first.' : ''));
+    }));
+}

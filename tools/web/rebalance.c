@@ -1,0 +1,62 @@
+/*  rebalance.c - see rebalance.h. */
+#include "rebalance.h"
+
+#include <math.h>
+
+/*  The parts of slots that the transfers have copied, added up. */
+static double s_copied (const json_t *transfers)
+{
+    size_t i;
+    json_t *transfer;
+    double slots = 0;
+    json_array_foreach (transfers, i, transfer)
+    {
+        double total = json_number_value (json_object_get (transfer, "total"));
+        if (total > 0)
+            slots += fmin (1, json_number_value (json_object_get (transfer, "done")) / total);
+    }
+    return slots;
+}
+
+void rebalance_note (rebalance_t *self, uint64_t now_ms, uint64_t moves, const json_t *members,
+                     const json_t *transfers)
+{
+    size_t i;
+    json_t *member;
+    uint64_t left = moves;
+    json_array_foreach (members, i, member)
+    {
+        left += (uint64_t) json_integer_value (json_object_get (member, "rebuilding"));
+    }
+    if (left < json_array_size (transfers)) /* nodes of 0.3.0 do not count their rebuilds */
+        left = json_array_size (transfers);
+    if (!left) {
+        *self = (rebalance_t){0};
+        return;
+    }
+    if (!self->total)
+        self->began_ms = now_ms;
+    if (left > self->total) { /* more work has come: earlier samples give no pace */
+        self->total = left;
+        self->count = 0;
+    }
+    self->left = left;
+    self->samples[self->count++ % REBALANCE_SAMPLES_COUNT] =
+        (rebalance_sample_t){.time_ms = now_ms, .left = (double) left - s_copied (transfers)};
+}
+
+json_t *rebalance_json (const rebalance_t *self)
+{
+    if (!self->total)
+        return json_null ();
+    size_t oldest =
+        self->count < REBALANCE_SAMPLES_COUNT ? 0 : self->count % REBALANCE_SAMPLES_COUNT;
+    const rebalance_sample_t *first = &self->samples[oldest];
+    const rebalance_sample_t *last = &self->samples[(self->count - 1) % REBALANCE_SAMPLES_COUNT];
+    double done = first->left - last->left;
+    double took_s = (double) (last->time_ms - first->time_ms) / 1000;
+    json_t *left_s = done > 0 ? json_real (ceil (last->left * took_s / done)) : NULL;
+    return json_pack ("{s:I,s:I,s:I,s:o?}", "total", (json_int_t) self->total, "left",
+                      (json_int_t) self->left, "seconds",
+                      (json_int_t) (last->time_ms - self->began_ms) / 1000, "seconds_left", left_s);
+}
