@@ -5,7 +5,8 @@
  *
  *  One longer time-out cannot replace this, because only the replica knows a reply's size. A value
  *  of 16 MiB needs a second, a request's whole default time: a lost read would never be repeated.
- *  Hedging does not help if all reachable owners are needed.
+ *  Hedging does not help if all reachable owners are needed. A time-out of 250 ms already fails
+ *  the test degraded/who_is_late_once_is_asked_again_and_not_stood_in_for.
  */
 #ifndef CARTWHEEL_RECENT_REPLIES_H
 #define CARTWHEEL_RECENT_REPLIES_H

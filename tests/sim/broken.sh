@@ -12,6 +12,7 @@ set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 seeds=${SEEDS:-400}
 schedules=30
+rare_from=50
 cc=${CC:-cc}
 read -r -a flags <<<"${CFLAGS:--O1}"
 read -r -a whole <<<"${WHOLE:-}"
@@ -85,9 +86,10 @@ try () {
     fi
     [ "$checker" = same-trace ] || twice=0
     # A change of an actor shifts the timing of all runs. The scenario of the named seed still suits
-    # the mistake, so other schedules of it come before other seeds.
+    # the mistake, so other schedules of it come before other seeds. A low seed means a common
+    # mistake, which the next seeds find sooner.
     local schedule
-    for schedule in ${first:+$(seq 0 "$schedules")}; do
+    for ((schedule = 0; ${first:-1} >= rare_from && schedule <= schedules; schedule++)); do
         output=$("$own/broken" --seed "$first" --schedule "$schedule" --checker "$checker" \
             --twice "$twice" 2>&1) || true
         if grep -q "^FAILED seed $first checker $checker:" <<<"$output"; then
