@@ -3,6 +3,7 @@
 libstore_a_SOURCES = \
 	%D%/backup.c %D%/backup.h \
 	%D%/bdb.c \
+	%D%/btrees.c %D%/btrees.h \
 	%D%/checkpoint.c %D%/checkpoint.h \
 	%D%/clock.h \
 	%D%/fault.c %D%/fault.h \
@@ -13,6 +14,7 @@ libstore_a_SOURCES = \
 	%D%/logs.c %D%/logs.h \
 	%D%/map.c %D%/map.h \
 	%D%/memory_store.c %D%/memory_store.h \
+	%D%/pieces.c %D%/pieces.h \
 	%D%/progress.c %D%/progress.h \
 	%D%/record.c %D%/record.h \
 	%D%/relics.c %D%/relics.h \

@@ -2,7 +2,7 @@
  *
  *  There is no lock subsystem (it costs a third more for each operation): only the replica's thread touches the
  *  handles of the databases, and beside it others only flush the log, checkpoint and copy, which Berkeley DB guards with its
- *  own mutexes. Reads therefore see the open batch without being part of it. In place of environment-wide locks
+ *  own mutexes. In place of environment-wide locks
  *  between processes, the folder is locked before anything in it is opened.
  *
  *  Every error is final (a failed fsync has lost what it was to write, and a second one would not tell), see store.h.
@@ -23,6 +23,7 @@
 #include <unistd.h>
 
 #include "backup.h"
+#include "btrees.h"
 #include "checkpoint.h"
 #include "clock.h"
 #include "fault.h"
@@ -40,8 +41,6 @@
 #define LOG_BUFFER_BYTES (1024u * 1024)
 #define CACHE_BYTES_LEAST (1024u * 1024)
 #define CHECKPOINT_BYTES (48u * 1024 * 1024) /* 7 to 10 ms of recovery each MiB */
-#define ROOM_BYTES_KEPT (1024u * 1024)       /* a buffer that grew past this is not kept */
-#define KEY_ROOM_BYTES 2048u                 /* longer than any key, to begin with */
 #define FILE_MODE 0640
 
 static const char *const s_files[STORE_DATABASES] = {
@@ -50,12 +49,6 @@ static const char *const s_files[STORE_DATABASES] = {
     [STORE_SLOTS] = "slots.db",
     [STORE_MEMBERS] = "members.db",
 };
-
-/*  Memory that Berkeley DB copies a key or a value into. */
-typedef struct {
-    uint8_t *data;
-    size_t size;
-} room_t;
 
 typedef struct {
     store_t base;
@@ -69,11 +62,8 @@ typedef struct {
     _Atomic uint64_t checkpointed; /* what was written when the last one began */
     DB_ENV *env;
     DB *databases[STORE_DATABASES];
-    DB_TXN *batch; /* open, or NULL */
-    bool changed;  /* the batch holds a change */
+    btrees_t *trees; /* their content, and the open batch */
     uint64_t sequence;
-    room_t key;
-    room_t value;
     atomic_bool failed;
     atomic_bool
         damaged; /* of those failures, one that says that what is stored is not as it was written */
@@ -133,23 +123,7 @@ static bool s_enter (bdb_t *self)
     return !error;
 }
 
-/* ---- reads ---- */
-
-/*  Room for at least `least` bytes, as a DBT. */
-static DBT s_room (room_t *room, size_t least)
-{
-    if (room->size < least || (room->size > ROOM_BYTES_KEPT && least <= ROOM_BYTES_KEPT)) {
-        free (room->data);
-        room->data = memory_new (least, 1);
-        room->size = least;
-    }
-    return (DBT){.data = room->data, .ulen = (uint32_t) room->size, .flags = DB_DBT_USERMEM};
-}
-
-static DBT s_lend (bytes_t bytes)
-{
-    return (DBT){.data = bytes.data, .size = (uint32_t) bytes.size};
-}
+/* ---- the replica's thread ---- */
 
 static int s_get (store_t *base, store_database_t database, bytes_t key, bytes_t *value)
 {
@@ -157,47 +131,10 @@ static int s_get (store_t *base, store_database_t database, bytes_t key, bytes_t
     *value = (bytes_t){0};
     if (!s_enter (self))
         return STORE_FAILED;
-    DB *db = self->databases[database];
-    DBT key_dbt = s_lend (key);
-    DBT value_dbt = s_room (&self->value, KEY_ROOM_BYTES);
-    int error = db->get (db, NULL, &key_dbt, &value_dbt, 0);
-    if (error == DB_BUFFER_SMALL) {
-        value_dbt = s_room (&self->value, value_dbt.size);
-        error = db->get (db, NULL, &key_dbt, &value_dbt, 0);
-    }
+    int error = btrees_get (self->trees, database, key, value);
     if (error == DB_NOTFOUND)
         return STORE_ABSENT;
-    if (error)
-        return s_fail (self, "reading", error);
-    *value = bytes_view (value_dbt.data, value_dbt.size);
-    return STORE_OK;
-}
-
-/*  One step of a cursor, with as much room as it takes. `first` is looked for by DB_SET_RANGE. */
-static int s_step (bdb_t *self, DBC *cursor, uint32_t how, bytes_t first, size_t prefix, DBT *key,
-                   DBT *value)
-{
-    size_t key_least = first.size > KEY_ROOM_BYTES ? first.size : KEY_ROOM_BYTES;
-    size_t value_least = prefix > KEY_ROOM_BYTES ? prefix : KEY_ROOM_BYTES;
-    for (;;) {
-        *key = s_room (&self->key, key_least);
-        *value = s_room (&self->value, value_least);
-        if (how == DB_SET_RANGE) {
-            memcpy (key->data, first.data, first.size);
-            key->size = (uint32_t) first.size;
-        }
-        if (prefix > 0) {
-            value->flags |= DB_DBT_PARTIAL;
-            value->dlen = (uint32_t) prefix;
-        }
-        int error = cursor->get (cursor, key, value, how);
-        if (error != DB_BUFFER_SMALL)
-            return error;
-        if (key->size > key_least)
-            key_least = key->size;
-        if (value->size > value_least)
-            value_least = value->size;
-    }
+    return error ? s_fail (self, "reading", error) : STORE_OK;
 }
 
 static int s_scan (store_t *base, store_database_t database, bytes_t first, bytes_t end,
@@ -206,72 +143,26 @@ static int s_scan (store_t *base, store_database_t database, bytes_t first, byte
     bdb_t *self = s_self (base);
     if (!s_enter (self))
         return STORE_FAILED;
-    DB *db = self->databases[database];
-    DBC *cursor;
-    int error = db->cursor (db, NULL, &cursor, 0);
-    if (error)
-        return s_fail (self, "opening a cursor", error);
-    uint32_t how = first.size > 0 ? DB_SET_RANGE : DB_FIRST;
-    for (bool more = true; more; how = DB_NEXT) {
-        DBT key, value;
-        error = s_step (self, cursor, how, first, prefix, &key, &value);
-        if (error)
-            break;
-        bytes_t found = bytes_view (key.data, key.size);
-        if (end.size > 0 && bytes_compare (found, end) >= 0)
-            break;
-        more = visit (argument, found, bytes_view (value.data, value.size));
-    }
-    int closed = cursor->close (cursor);
-    if (error && error != DB_NOTFOUND)
-        return s_fail (self, "reading a range", error);
-    if (closed)
-        return s_fail (self, "closing a cursor", closed);
-    return STORE_OK;
-}
-
-/* ---- writes ---- */
-
-/*  Opens the batch at its first write. */
-static int s_begin (bdb_t *self)
-{
-    if (!s_enter (self))
-        return STORE_FAILED;
-    if (self->batch)
-        return STORE_OK;
-    int error = self->env->txn_begin (self->env, NULL, &self->batch, 0);
-    return error ? s_fail (self, "beginning a batch", error) : STORE_OK;
+    int error = btrees_scan (self->trees, database, first, end, prefix, visit, argument);
+    return error ? s_fail (self, "reading a range", error) : STORE_OK;
 }
 
 static int s_put (store_t *base, store_database_t database, bytes_t key, bytes_t value)
 {
     bdb_t *self = s_self (base);
-    if (s_begin (self))
+    if (!s_enter (self))
         return STORE_FAILED;
-    DB *db = self->databases[database];
-    DBT key_dbt = s_lend (key);
-    DBT value_dbt = s_lend (value);
-    int error = db->put (db, self->batch, &key_dbt, &value_dbt, 0);
-    if (error)
-        return s_fail (self, "writing", error);
-    self->changed = true;
-    return STORE_OK;
+    int error = btrees_put (self->trees, database, key, value);
+    return error ? s_fail (self, "writing", error) : STORE_OK;
 }
 
 static int s_delete (store_t *base, store_database_t database, bytes_t key)
 {
     bdb_t *self = s_self (base);
-    if (s_begin (self))
+    if (!s_enter (self))
         return STORE_FAILED;
-    DB *db = self->databases[database];
-    DBT key_dbt = s_lend (key);
-    int error = db->del (db, self->batch, &key_dbt, 0);
-    if (error == DB_NOTFOUND)
-        return STORE_OK;
-    if (error)
-        return s_fail (self, "deleting", error);
-    self->changed = true;
-    return STORE_OK;
+    int error = btrees_delete (self->trees, database, key);
+    return error ? s_fail (self, "deleting", error) : STORE_OK;
 }
 
 static int s_commit (store_t *base)
@@ -279,20 +170,17 @@ static int s_commit (store_t *base)
     bdb_t *self = s_self (base);
     if (!s_enter (self))
         return STORE_FAILED;
-    if (!self->batch)
+    if (!btrees_changed (self->trees))
         return STORE_OK;
     /* WRITE_NOSYNC hands the log to the kernel, which outlives this process; NOSYNC leaves it in our memory until the
      * flush that the acknowledgement waits for. */
     uint32_t how = self->durability == DURABILITY_BATCH ? DB_TXN_NOSYNC : DB_TXN_WRITE_NOSYNC;
-    int error = self->batch->commit (self->batch, how);
-    self->batch = NULL;
+    int error = btrees_commit (self->trees, how);
     if (!error)
         error = checkpoint_stall (&self->pages, store_written (base));
     if (error)
         return s_fail (self, "committing", error);
-    if (self->changed)
-        self->sequence++;
-    self->changed = false;
+    self->sequence++;
     return STORE_OK;
 }
 
@@ -488,6 +376,8 @@ static int s_open (bdb_t *self, store_options_t *options)
     hooks_set (false, options->visit);
     for (int i = 0; i < STORE_DATABASES && !error; i++)
         error = s_database_open (self, (store_database_t) i, options->page_bytes);
+    if (!error)
+        error = btrees_open (&self->trees, self->env, self->databases);
     /* A process that was killed between making a file and putting its name on disk left that to us. */
     if (!error && folder_sync (self->folder))
         error = errno;
@@ -509,6 +399,7 @@ static int s_open (bdb_t *self, store_options_t *options)
 
 static void s_close (bdb_t *self)
 {
+    btrees_destroy (&self->trees);
     /* After damage the process may go on with another store: without this the cache would stay behind. */
     if (self->env && atomic_load (&self->failed))
         self->env->set_flags (self->env, DB_NOPANIC, 1);
@@ -522,8 +413,6 @@ static void s_close (bdb_t *self)
         close (self->lock_file);
     fault_serve (NULL);
     pthread_mutex_destroy (&self->lock);
-    free (self->key.data);
-    free (self->value.data);
     free (self->folder);
     free (self);
 }
@@ -532,8 +421,7 @@ static void s_destroy (store_t **base_p)
 {
     bdb_t *self = s_self (*base_p);
     bool whole = s_enter (self);
-    if (self->batch)
-        self->batch->abort (self->batch);
+    btrees_destroy (&self->trees);
     if (whole && checkpoint_make (&self->pages, true) == 0)
         progress_note (&self->progress);
     s_close (self);

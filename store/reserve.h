@@ -2,7 +2,8 @@
  *
  *  A write that is refused does no harm, and a disk that is full ends the node. So what was taken must find room later:
  *  - Its pages. They are in the cache until a checkpoint writes them. A value of just more than a quarter of a page has a page of its
- *    own, whatever the page's size, so a byte that is put takes RESERVE_PAGES_SHARE bytes at most; and no more wait than the cache holds.
+ *    own where its key is too long for pieces (pieces.h), whatever the page's size.
+ *    So a byte that is put takes RESERVE_PAGES_SHARE bytes at most; and no more wait than the cache holds.
  *  - The log. It is on disk when a write is acknowledged. Its rest, with what a node writes that refuses all writes of clients, is in
  *    LIMIT_DISK_RESERVE_BYTES, which holds two files of it.
  *  Where little is left, checkpoints come more often, so that little waits for them. Any disk can therefore be used up to that reserve, whatever

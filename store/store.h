@@ -4,6 +4,9 @@
  *  all at once or not at all; a read in between sees them. One thread, the replica's, calls everything but the last
  *  group, which may run beside it: a flush waits for the disk, and a read never waits for a flush.
  *
+ *  A value of STORE_DATA or STORE_HINTS that has lost a piece (pieces.h) is read as a shorter one: its record tells the damage
+ *  (record.h), and one key is repaired instead of the store. The key "pieces" of STORE_SLOTS belongs to the engine.
+ *
  *  Every function that returns int: STORE_OK, STORE_ABSENT where it says so, or STORE_FAILED. After STORE_FAILED the
  *  store is broken for good: store_error says why and what to do, nothing is to be acknowledged, and the process ends.
  */
@@ -65,7 +68,7 @@ struct store {
 
 /*  The value of a key, or STORE_ABSENT. `value` is a view, good until the next call on this store. */
 int store_get (store_t *self, store_database_t database, bytes_t key, bytes_t *value);
-/*  Writes into the open batch. */
+/*  Writes into the open batch; cheapest right after a get of the same key. */
 int store_put (store_t *self, store_database_t database, bytes_t key, bytes_t value);
 /*  Removes in the open batch; STORE_OK also when the key was absent. */
 int store_delete (store_t *self, store_database_t database, bytes_t key);

@@ -31,6 +31,9 @@ EXTRA_PROGRAMS += %D%/coordination %D%/gossip %D%/pump
 %C%_gossip_SOURCES = %D%/gossip.c %D%/crowd.c %D%/crowd.h
 %C%_gossip_LDADD = libsimulator.a libcore.a libmessages.a $(MSGPACK_LIBS) $(XXHASH_LIBS)
 %C%_pump_LDADD = $(node_libraries)
+EXTRA_PROGRAMS += %D%/space
+%C%_space_LDADD = $(node_libraries)
+CLEANFILES += %D%/space$(EXEEXT)
 EXTRA_DIST += \
 	%D%/antientropy.py \
 	%D%/copies.c \
@@ -76,6 +79,15 @@ bench-budgets: all %D%/bench$(EXEEXT) %D%/copies.so
 # What a request costs in system calls, in a few seconds.
 bench-calls: all %D%/bench$(EXEEXT)
 	%D%/bench$(EXEEXT) --rounds 1 --seconds 0.3 --only '^(one|three): (get|put), (1|64) client' $(abs_builddir)/cartwheeld loads
+
+# Disk, bytes written and CPU time of the store alone, by the size of a value.
+BENCH_SPACE_KEYS = 50000
+BENCH_PAGE = 4096
+BENCH_KEY_BYTES = 10
+BENCH_VALUES = 100 500 700 1000 1200 1500 1800 2000
+bench-space: %D%/space$(EXEEXT)
+	%D%/space$(EXEEXT) $(BENCH_SPACE_KEYS) $(BENCH_PAGE) $(BENCH_KEY_BYTES) $(BENCH_VALUES)
+.PHONY: bench-space
 
 # Latency through any node and straight to a home (Dynamo 6.4).
 BENCH_REQUESTS = 20000

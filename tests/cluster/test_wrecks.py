@@ -28,13 +28,14 @@ def wound(node, database, key=None):
 
 class Alone(harness.Case):
     options = None
+    padding = b""
 
     def setUp(self):
         super().setUp()
         self.one = Node()
         self.addCleanup(self.one.close)
         for key in "abc":
-            self.assertEqual(self.one.client.op("put", key=key.encode(), value=b"value " + key.encode())["status"], "ok")
+            self.assertEqual(self.one.client.op("put", key=key.encode(), value=b"value " + key.encode() + self.padding)["status"], "ok")
         self.assertEqual(wound(self.one, "data", "b"), 1)
 
     def status(self, op, **fields):
@@ -80,7 +81,7 @@ class Alone(harness.Case):
         self.assertRegex(said, r"\bb\b.* damaged")
         with open(path, "rb") as file:
             self.assertEqual(file.read(), b"of yesterday")
-        self.assertEqual(archive(path + ".part"), {b"a": [b"value a"], b"c": [b"value c"]})
+        self.assertEqual(archive(path + ".part"), {b"a": [b"value a" + self.padding], b"c": [b"value c" + self.padding]})
 
     def test_an_export_has_the_others(self):
         path = os.path.join(self.one.folder, "export")
@@ -103,6 +104,11 @@ class Alone(harness.Case):
         self.assertNotEqual(status, 0)
         self.assertIn("a record in data.db is damaged", said)
         self.assertIn("keys whole: 2", said)
+
+
+class AloneInPieces(Alone):
+    """The same with values that the store cuts into pieces."""
+    padding = b"." * 1000
 
 
 class Moves(ClusterCase):

@@ -28,6 +28,8 @@ typedef struct {
     uint64_t flushed;   /* sequence that was */
 } syncer_t;
 
+#define CHURNED_KEY "again and again"
+
 static void s_die (store_t *store, const char *what)
 {
     fprintf (stderr, "kill_store: %s: %s\n", what, store ? store_error (store) : "");
@@ -133,10 +135,11 @@ static void s_committed (syncer_t *self, bool flush)
 /*  In another database: a record that each batch writes again, and one that it makes and the next one removes. */
 static void s_churn (store_t *store, uint64_t number)
 {
-    static const uint8_t fixed[] = "again and again";
     uint8_t key[16], value[VALUE_BYTES_MOST];
     bytes_t content = s_value (value, number);
-    if (store_put (store, STORE_HINTS, bytes_view (fixed, sizeof fixed), content) ||
+    bytes_t before; /* read first, as a replica does */
+    if (store_get (store, STORE_HINTS, bytes_text (CHURNED_KEY), &before) == STORE_FAILED ||
+        store_put (store, STORE_HINTS, bytes_text (CHURNED_KEY), content) ||
         store_put (store, STORE_HINTS, s_key (key, number), content) ||
         store_delete (store, STORE_HINTS, s_key (key, number > 50 ? number - 50 : 0)))
         s_die (store, "churn");
@@ -191,6 +194,19 @@ static bool s_count (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
+/*  The record that each batch writes again is that of the last batch, in all its pieces. */
+static void s_check_churned (store_t *store, uint64_t number)
+{
+    uint8_t value[VALUE_BYTES_MOST];
+    bytes_t found;
+    if (store_get (store, STORE_HINTS, bytes_text (CHURNED_KEY), &found) == STORE_FAILED)
+        s_die (store, "get");
+    if (number > 0 && !bytes_equal (found, s_value (value, number - 1))) {
+        fprintf (stderr, "kill_store: the rewritten record is not that of the last batch\n");
+        exit (1);
+    }
+}
+
 static void s_read (const char *folder, uint64_t acked)
 {
     store_t *store = s_open (folder, DURABILITY_BATCH);
@@ -205,6 +221,7 @@ static void s_read (const char *folder, uint64_t acked)
     if (store_scan (store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_count, &all) ||
         store_scan (store, STORE_HINTS, (bytes_t){0}, (bytes_t){0}, 0, s_count, &(uint64_t){0}))
         s_die (store, "scan");
+    s_check_churned (store, number);
     if (all != number) {
         fprintf (stderr, "kill_store: %llu keys without a gap, but %llu in all\n",
                  (unsigned long long) number, (unsigned long long) all);

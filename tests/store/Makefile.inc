@@ -7,12 +7,14 @@ unit_tests += %D%/unit
 	%D%/kernel.c %D%/kernel.h \
 	%D%/test_backup.c \
 	%D%/test_bdb.c \
+	%D%/test_btrees.c \
 	%D%/test_checkpoint.c \
 	%D%/test_fault.c \
 	%D%/test_logs.c \
 	%D%/test_map.c \
 	%D%/test_marks.c \
 	%D%/test_memory_store.c \
+	%D%/test_pieces.c \
 	%D%/test_record.c \
 	%D%/test_remains.c \
 	%D%/test_reserve.c \

@@ -32,7 +32,7 @@ static inline store_t *bdb_rig_open (const char *folder)
     return store;
 }
 
-/* ---- records: number i has a value of 50 to 149 bytes, and each 20th one of 6,000 ---- */
+/* ---- records: number i has a value of 50 to 149 bytes, or of 6,000, or one in pieces ---- */
 
 #define BDB_RIG_RECORDS 400
 
@@ -44,7 +44,7 @@ static inline bytes_t bdb_rig_key (char *text, int i)
 
 static inline bytes_t bdb_rig_value (uint8_t *data, int i)
 {
-    size_t size = i % 20 == 0 ? 6000 : 50 + (size_t) (i % 100);
+    size_t size = i % 20 == 0 ? 6000 : i % 20 == 7 ? 1000 + (size_t) i : 50 + (size_t) (i % 100);
     for (size_t j = 0; j < size; j++)
         data[j] = (uint8_t) (i * 31 + (int) j);
     return bytes_view (data, size);

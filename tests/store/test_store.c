@@ -10,11 +10,13 @@
 
 #include "messages/limits.h"
 #include "store/memory_store.h"
+#include "store/pieces.h"
 #include "store/store.h"
 
 typedef struct {
     bool on_disk;
     durability_t durability;
+    uint32_t page_bytes;
     char folder[FOLDER_PATH_BYTES];
     store_t *store;
 } rig_t;
@@ -26,7 +28,7 @@ static void s_open (rig_t *rig)
         .folder = rig->folder,
         .durability = rig->durability,
         .cache_bytes = 1u << 20,
-        .page_bytes = 4096,
+        .page_bytes = rig->page_bytes,
     };
     rig->store = bdb_open (&options, why);
     cr_assert_not_null (rig->store, "%s", why);
@@ -36,6 +38,7 @@ static void s_rig_init (rig_t *rig, bool on_disk, durability_t durability)
 {
     memset (rig, 0, sizeof *rig);
     rig->on_disk = on_disk;
+    rig->page_bytes = 4096;
     rig->durability = durability;
     if (on_disk) {
         folder_make (rig->folder);
@@ -236,9 +239,11 @@ CONTRACT (a_checkpoint_waits_until_much_was_logged)
     s_expect (rig, STORE_DATA, "one", "1");
 }
 
-/*  The i-th byte of value number `seed`. */
+/*  The i-th byte of value number `seed`. Each fifth value begins like a piece. */
 static uint8_t s_byte (uint32_t seed, size_t i)
 {
+    if (seed % 5 == 0 && i < PIECE_TAG_BYTES)
+        return (uint8_t) (i == 0 ? PIECE_MAGIC : seed & 0x33);
     return (uint8_t) ((seed * 2654435761u + (uint32_t) i * 40503u) >> 11);
 }
 
@@ -310,6 +315,7 @@ typedef struct {
 
 typedef struct {
     uint64_t random;
+    int database, key;        /* of the last call */
     bytes_t keys[MODEL_KEYS]; /* in order */
     entry_t now[STORE_DATABASES][MODEL_KEYS];
     entry_t committed[STORE_DATABASES][MODEL_KEYS];
@@ -326,17 +332,24 @@ static int s_order (const void *a, const void *b)
     return bytes_compare (*(const bytes_t *) a, *(const bytes_t *) b);
 }
 
-/*  Keys over a small alphabet, so that many are prefixes of others, and some very long; the last byte keeps them apart. */
+/*  Keys over a small alphabet, so that many are prefixes of others, and some very long; the last byte keeps them apart.
+ *  Half of them are the key before with a zero byte, as the key of a piece is. */
 static void s_model_init (model_t *model, uint64_t seed)
 {
     memset (model, 0, sizeof *model);
     model->random = seed;
     for (int i = 0; i < MODEL_KEYS; i++) {
+        if (i % 6 >= 3) {
+            bytes_t before = model->keys[i - 1];
+            model->keys[i] = bytes_own (calloc (before.size + 1, 1), before.size + 1);
+            memcpy (model->keys[i].data, before.data, before.size);
+            continue;
+        }
         size_t size = 1 + s_random (model, i % 10 == 0 ? 1033 : 4);
         uint8_t *data = malloc (size);
         for (size_t j = 0; j < size; j++)
             data[j] = (uint8_t) (s_random (model, 3) * 127);
-        data[size - 1] = (uint8_t) i;
+        data[size - 1] = (uint8_t) (i + 1);
         model->keys[i] = bytes_own (data, size);
     }
     qsort (model->keys, MODEL_KEYS, sizeof model->keys[0], s_order);
@@ -392,7 +405,7 @@ static void s_random_scan (rig_t *rig, model_t *model, int database, bool all)
     if (!all) {
         walk.at = (int) s_random (model, MODEL_KEYS);
         walk.end = (int) s_random (model, MODEL_KEYS);
-        walk.prefix = s_random (model, 3) * 16;
+        walk.prefix = s_random (model, 3) * (1 + s_random (model, rig->page_bytes / 4));
         walk.left = 1 + s_random (model, 100);
         first = model->keys[walk.at];
         end = model->keys[walk.end];
@@ -406,9 +419,8 @@ static void s_random_scan (rig_t *rig, model_t *model, int database, bool all)
     cr_assert (walk.left == 0 || walk.at == walk.end);
 }
 
-static void s_random_change (rig_t *rig, model_t *model, int database)
+static void s_random_change (rig_t *rig, model_t *model, int database, int i)
 {
-    int i = (int) s_random (model, MODEL_KEYS);
     entry_t *entry = &model->now[database][i];
     if (s_random (model, 3) == 0) {
         *entry = (entry_t){0};
@@ -418,15 +430,17 @@ static void s_random_change (rig_t *rig, model_t *model, int database)
     }
     entry->seed = 1 + s_random (model, 1000000);
     entry->size = s_random (model, s_random (model, 20) == 0 ? 20000 : 200);
+    if (s_random (model, 3) > 0) /* around the sizes that are cut */
+        entry->size =
+            rig->page_bytes / 5 + s_random (model, rig->page_bytes / (entry->seed % 2 ? 3 : 10));
     bytes_t value = s_value (entry->seed, entry->size);
     cr_assert_eq (store_put (rig->store, (store_database_t) database, model->keys[i], value),
                   STORE_OK);
     bytes_clear (&value);
 }
 
-static void s_random_get (rig_t *rig, model_t *model, int database)
+static void s_random_get (rig_t *rig, model_t *model, int database, int i)
 {
-    int i = (int) s_random (model, MODEL_KEYS);
     bytes_t value;
     int result = store_get (rig->store, (store_database_t) database, model->keys[i], &value);
     const entry_t *entry = &model->now[database][i];
@@ -437,13 +451,18 @@ static void s_random_get (rig_t *rig, model_t *model, int database)
 
 static void s_random_call (rig_t *rig, model_t *model)
 {
-    int database = (int) s_random (model, STORE_DATABASES);
+    if (s_random (model, 2) == 0) { /* else the call meets the cursor of the last one */
+        model->database = (int) s_random (model, STORE_DATABASES);
+        model->key = (int) s_random (model, MODEL_KEYS);
+    } else if (s_random (model, 3) == 0)
+        model->key = (model->key + 1) % MODEL_KEYS;
+    int database = model->database;
     uint32_t dice = s_random (model, 1000);
     bool done;
     if (dice < 500)
-        s_random_change (rig, model, database);
+        s_random_change (rig, model, database, model->key);
     else if (dice < 750)
-        s_random_get (rig, model, database);
+        s_random_get (rig, model, database, model->key);
     else if (dice < 850)
         s_random_scan (rig, model, database, false);
     else if (dice < 950) {
@@ -480,6 +499,17 @@ CONTRACT (random_calls_do_what_the_model_does)
     }
 }
 
+Test (store_bdb, random_calls_on_pages_of_other_sizes)
+{
+    for (uint32_t page_bytes = 512; page_bytes <= 65536; page_bytes *= 128) {
+        rig_t rig = {.on_disk = true, .page_bytes = page_bytes};
+        folder_make (rig.folder);
+        s_open (&rig);
+        s_random_calls_do_what_the_model_does (&rig);
+        s_rig_destroy (&rig);
+    }
+}
+
 /* ---- threads beside the replica's ---- */
 
 typedef struct {
@@ -513,7 +543,8 @@ CONTRACT (flushes_and_checkpoints_run_beside)
     model_t *model = malloc (sizeof *model);
     s_model_init (model, 77);
     for (int i = 0; i < 20000; i++) {
-        s_random_change (rig, model, (int) s_random (model, STORE_DATABASES));
+        int database = (int) s_random (model, STORE_DATABASES);
+        s_random_change (rig, model, database, (int) s_random (model, MODEL_KEYS));
         if (i % 8 == 7)
             cr_assert_eq (store_commit (rig->store), STORE_OK);
         if (i % 1000 == 999)

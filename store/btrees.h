@@ -1,0 +1,35 @@
+/*  btrees.h - gets, puts, deletes and scans on the four B-trees of bdb.c, in one transaction; values in pieces (pieces.h).
+ *
+ *  Each tree has one cursor, which stays on the key that was read last. A replica reads a key before it writes it, so the
+ *  write needs no second search, and knows which pieces it replaces. Reads are therefore part of the transaction. A transaction
+ *  that has only read stays open: it holds no lock, no page and no log.
+ *
+ *  Only the replica's thread calls this. Functions return 0 or an error of Berkeley DB; store.h describes their arguments.
+ */
+#ifndef CARTWHEEL_BTREES_H
+#define CARTWHEEL_BTREES_H
+
+#include <db.h>
+
+#include "store.h"
+
+typedef struct btrees btrees_t;
+
+/*  Borrows the environment and its STORE_DATABASES open databases. `*self_p` is to be destroyed after an error too. */
+int btrees_open (btrees_t **self_p, DB_ENV *env, DB *const *databases);
+/*  Aborts the transaction. */
+void btrees_destroy (btrees_t **self_p);
+
+/*  DB_NOTFOUND for an absent key. */
+int btrees_get (btrees_t *self, store_database_t database, bytes_t key, bytes_t *value);
+int btrees_put (btrees_t *self, store_database_t database, bytes_t key, bytes_t value);
+int btrees_delete (btrees_t *self, store_database_t database, bytes_t key);
+int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes_t end,
+                 size_t prefix, store_visit_fn *visit, void *argument);
+
+/*  Whether the transaction holds a change. */
+bool btrees_changed (const btrees_t *self);
+/*  Commits a transaction that holds a change, with the flags of DB_TXN->commit. */
+int btrees_commit (btrees_t *self, uint32_t flags);
+
+#endif

@@ -1,0 +1,194 @@
+/*  test_btrees.c - the entries that values leave in the B-trees, seen and damaged through Berkeley DB itself. */
+#include "bdb_rig.h"
+
+#include <db.h>
+#include <sys/stat.h>
+
+#include "messages/codec.h"
+
+enum { WHOLE = 100, IN_TWO = 1500, IN_THREE = 1149, OVERFLOWING = 3000 }; /* under the key "k" */
+
+static char s_folder[FOLDER_PATH_BYTES];
+static uint8_t s_data[OVERFLOWING];
+static DB_ENV *s_env;
+
+static void s_init (void)
+{
+    folder_make (s_folder);
+    for (size_t i = 0; i < sizeof s_data; i++)
+        s_data[i] = (uint8_t) (i % 251);
+}
+
+static void s_fini (void)
+{
+    folder_remove (s_folder);
+}
+
+TestSuite (btrees, .init = s_init, .fini = s_fini);
+
+static DB *s_raw_open (const char *file)
+{
+    DB *db;
+    uint32_t flags =
+        DB_CREATE | DB_RECOVER | DB_PRIVATE | DB_INIT_TXN | DB_INIT_LOG | DB_INIT_MPOOL;
+    cr_assert_eq (db_env_create (&s_env, 0), 0);
+    cr_assert_eq (s_env->open (s_env, s_folder, flags, 0), 0);
+    cr_assert_eq (db_create (&db, s_env, 0), 0);
+    cr_assert_eq (db->open (db, NULL, file, NULL, DB_BTREE, DB_AUTO_COMMIT, 0), 0);
+    return db;
+}
+
+static void s_raw_close (DB *db)
+{
+    cr_assert_eq (db->close (db, 0), 0);
+    cr_assert_eq (s_env->close (s_env, 0), 0);
+}
+
+/*  Replaces the entry of a piece of "k" with `size` bytes without a tag; 0 deletes it. */
+static void s_raw_write (uint32_t index, uint32_t size)
+{
+    char name[4] = "k";
+    DB *db = s_raw_open ("data.db");
+    DBT key = {.data = name, .size = 1 + index}, entry = {.data = s_data, .size = size};
+    cr_assert_eq (size ? db->put (db, NULL, &key, &entry, 0) : db->del (db, NULL, &key, 0), 0);
+    s_raw_close (db);
+}
+
+static uint32_t s_entries (const char *file)
+{
+    DB_BTREE_STAT *status;
+    DB *db = s_raw_open (file);
+    cr_assert_eq (db->stat (db, NULL, &status, 0), 0);
+    uint32_t count = status->bt_ndata;
+    free (status);
+    s_raw_close (db);
+    return count;
+}
+
+/*  Puts "k" with so many bytes; 0 deletes it. */
+static void s_write (size_t size)
+{
+    store_t *store = bdb_rig_open (s_folder);
+    bytes_t key = bytes_text ("k");
+    cr_assert_eq (size ? store_put (store, STORE_DATA, key, bytes_view (s_data, size))
+                       : store_delete (store, STORE_DATA, key),
+                  STORE_OK);
+    cr_assert_eq (store_commit (store), STORE_OK);
+    store_destroy (&store);
+}
+
+static bool s_sum (void *argument, bytes_t key, bytes_t value)
+{
+    (void) key;
+    *(size_t *) argument += value.size;
+    return true;
+}
+
+/*  A get of "k" finds the first `size` bytes (0: nothing); a scan finds those and `others`. */
+static void s_expect (size_t size, size_t others)
+{
+    store_t *store = bdb_rig_open (s_folder);
+    bytes_t value, none = {0};
+    size_t sum = 0;
+    cr_assert_eq (store_get (store, STORE_DATA, bytes_text ("k"), &value),
+                  size ? STORE_OK : STORE_ABSENT);
+    cr_assert (bytes_equal (value, bytes_view (s_data, size)), "%zu, not %zu", value.size, size);
+    cr_assert_eq (store_scan (store, STORE_DATA, none, none, 0, s_sum, &sum), STORE_OK);
+    cr_assert_eq (sum, size + others);
+    store_destroy (&store);
+}
+
+Test (btrees, a_value_that_changes_its_size_leaves_no_piece_behind)
+{
+    const size_t sizes[] = {IN_THREE, IN_TWO, IN_THREE, WHOLE, IN_TWO, OVERFLOWING, IN_THREE, 0};
+    const uint32_t entries[] = {3, 2, 3, 1, 2, 1, 3, 0};
+    for (size_t i = 0; i < sizeof sizes / sizeof sizes[0]; i++) {
+        s_write (sizes[i]);
+        s_expect (sizes[i], 0);
+        cr_assert_eq (s_entries ("data.db"), entries[i], "step %zu", i);
+    }
+}
+
+Test (btrees, a_value_of_0_3_0_is_cut_when_it_is_written_and_0_3_0_is_locked_out)
+{
+    s_write (WHOLE);
+    s_raw_write (0, IN_TWO);
+    s_expect (IN_TWO, 0);
+    cr_assert_eq (s_entries ("slots.db"), 0);
+    s_write (IN_TWO);
+    s_expect (IN_TWO, 0);
+    cr_assert_eq (s_entries ("data.db"), 2);
+    DB *db = s_raw_open ("slots.db");
+    char name[] = "pieces";
+    DBT key = {.data = name, .size = sizeof name - 1}, row = {0};
+    slot_t slot;
+    cr_assert_eq (db->get (db, NULL, &key, &row, 0), 0);
+    cr_assert_neq (codec_decode (&slot_schema, bytes_view (row.data, row.size), &slot, NULL), 0);
+    s_raw_close (db);
+}
+
+Test (btrees, a_value_ends_before_a_missing_piece_and_is_mended_by_a_write)
+{
+    for (uint32_t index = 0; index < 3; index++) {
+        s_write (IN_THREE);
+        s_raw_write (index, 0);
+        s_expect (index * IN_THREE / 3, 0);
+        s_write (IN_THREE);
+        s_expect (IN_THREE, 0);
+        s_write (0);
+        cr_assert_eq (s_entries ("data.db"), 0);
+    }
+}
+
+Test (btrees, an_entry_without_its_tag_is_no_part_of_the_value)
+{
+    s_write (IN_THREE);
+    s_raw_write (1, WHOLE);
+    s_expect (IN_THREE / 3, WHOLE);
+    s_write (0);
+    s_expect (0, WHOLE);
+    cr_assert_eq (s_entries ("data.db"), 1);
+}
+
+static off_t s_file_bytes (const char *name)
+{
+    char path[2 * FOLDER_PATH_BYTES];
+    struct stat status;
+    snprintf (path, sizeof path, "%s/%s", s_folder, name);
+    return stat (path, &status) == 0 ? status.st_size : -1;
+}
+
+Test (btrees, records_and_hints_of_1_kb_take_less_than_twice_their_size)
+{
+    store_t *store = bdb_rig_open (s_folder);
+    uint64_t hash = 1;
+    for (int i = 0; i < 2000; i++) {
+        hash = hash * 6364136223846793005u + 1442695040888963407u;
+        uint8_t key[20] = {0};
+        bytes_write_number (key, hash, 8);
+        cr_assert_eq (store_put (store, i % 2 ? STORE_DATA : STORE_HINTS,
+                                 bytes_view (key, sizeof key), bytes_view (s_data, 1091)),
+                      STORE_OK);
+    }
+    cr_assert_eq (store_commit (store), STORE_OK);
+    store_destroy (&store);
+    cr_assert_leq (s_file_bytes ("data.db") + s_file_bytes ("hints.db"), 2000 * 1850);
+}
+
+/*  A read opens a transaction, and no commit may follow for days. */
+Test (btrees, a_read_does_not_hold_back_a_checkpoint)
+{
+    s_write (WHOLE);
+    store_t *store = bdb_rig_open (s_folder);
+    bytes_t value, key = bytes_text ("k"), large = bytes_own (calloc (1, 1u << 20), 1u << 20);
+    bool done;
+    while (s_file_bytes ("log.0000000002") < 0) {
+        cr_assert_eq (store_put (store, STORE_DATA, key, large), STORE_OK);
+        cr_assert_eq (store_commit (store), STORE_OK);
+        cr_assert_eq (store_get (store, STORE_DATA, key, &value), STORE_OK);
+    }
+    cr_assert_eq (store_checkpoint (store, true, &done), STORE_OK);
+    cr_assert_lt (s_file_bytes ("log.0000000001"), 0);
+    store_destroy (&store);
+    bytes_clear (&large);
+}
