@@ -219,13 +219,13 @@ static char *s_advice (const caution_t *self)
     if (self->down && *self->down)
         return print_format ("first start what is down, which brings its data along: %s",
                              self->down);
-    return memory_string ("first have another node join");
+    return print_format ("first have another node join");
 }
 
 static char *s_refusal (const caution_t *self)
 {
     if (self->own)
-        return memory_string ("a node cannot remove itself: use leave");
+        return print_format ("a node cannot remove itself: use leave");
     return print_format ("%s answers: stop it first, or use leave on it", self->name);
 }
 
