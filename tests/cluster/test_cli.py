@@ -490,7 +490,7 @@ class Usage(harness.Case):
         self.refused("--frob", "get", "a", word="--frob")
         self.refused("get", "a", "--timeout", word="--timeout")
         self.refused("get", "a", "--strict=1", word="--strict")
-        self.refused("tour", "--json", word="--json")
+        self.refused("export", "-", "--json", word="--json-lines")
         self.refused("get", "a", "--prefix", "p", word="--prefix")
         self.refused("get", "a", "--monitor", "tcp://127.0.0.1:1", word="--monitor")
         self.refused("get", "a", "--node", "nonsense", word="nonsense")
