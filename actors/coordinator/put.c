@@ -159,7 +159,10 @@ static void s_answer_refusal (coordinator_t *self, operation_t *operation, statu
                               effects_t *effects)
 {
     const char *text = "no owner of this key takes the write; try again later";
-    if (status == STATUS_TOO_MANY_SIBLINGS)
+    if (status == STATUS_TOO_MANY_SIBLINGS && operation->field.size > 0)
+        text = "the field has too many siblings, or the key's values have reached 4 times "
+               "limits/value: put with the context of a get of the field, or remove other fields";
+    else if (status == STATUS_TOO_MANY_SIBLINGS)
         text = "the key has too many siblings: get it, merge its values, and put the result with "
                "the context of that get";
     else if (status == STATUS_READ_ONLY)

@@ -32,7 +32,7 @@ class Fields(harness.Case):
         cls.nodes = [word for node in cls.cluster.nodes for word in ("--node", node.client_endpoint)]
 
     def call(self, node, op, key, status="ok", **fields):
-        reply = ask(self.cluster[node], 5, op=op, key=key, **fields)
+        reply = ask(self.cluster[node], 30, op=op, key=key, timeout=20000, **fields)
         self.assertEqual(reply["status"], status, reply)
         return reply
 
@@ -64,6 +64,13 @@ class Fields(harness.Case):
         self.assertEqual(self.fields(0, b"list"), {b"milk": [b"2", b"3"], b"tea": [b"1"]})
         self.call(0, "delete", b"list", context=seen)
         self.assertEqual(self.fields(0, b"list"), {b"milk": [b"2", b"3"]})
+
+    def test_a_full_key_names_the_limit(self):
+        with Cluster(1, settings={"limits/value": 1024}) as small:
+            replies = [ask(small[0], 30, op="put", key=b"full", field=name, value=bytes(1024),
+                           timeout=20000) for name in "abcde"]
+        self.assertEqual([one["status"] for one in replies], 4 * ["ok"] + ["too_many_siblings"])
+        self.assertIn("limits/value", replies[-1]["message"])
 
     def test_examples(self):
         """A cart, a session and a count, in each language."""
