@@ -13,9 +13,10 @@
 
 #define CAPABILITY_TYPES 1u /* values that end, fields, counts: the tails of sibling and context */
 #define CAPABILITY_BUNDLES 2u /* several frames in one message; between two nodes, never `used` */
+#define CAPABILITY_HEARTBEATS 4u /* probes pass on heartbeats; between two nodes, never `used` */
 
 /*  All that this program knows. */
-#define CAPABILITIES_KNOWN (CAPABILITY_TYPES | CAPABILITY_BUNDLES)
+#define CAPABILITIES_KNOWN (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

@@ -23,6 +23,7 @@
 
 #include "bytes.h"
 #include "catalogue_client.h"
+#include "catalogue_probe.h"
 #include "catalogue_slots.h"
 #include "catalogue_versions.h"
 #include "limits.h"
@@ -398,26 +399,6 @@
     R (charter, charter) /* the cluster's; node is whom the receiver is from now on */ \
     L (member, members, LIMIT_MEMBERS_COUNT)
 
-#define TAIL_probe(F, L, R) F (U32, release, 0, UINT32_MAX) /* core/release.h; 0: not said */
-#define FIELDS_probe(F, L, R) /* each second to each peer; answered at once */ \
-    F (U64, sent_us, 0, UINT64_MAX)                                            \
-    F (BOOL, data, 0, 1) /* the sender holds a record */                       \
-    F (U64, mark, 0, UINT64_MAX) /* its survey_reply's */                      \
-    F (U8, refuses, 0, UINT8_MAX) /* REFUSES_ of core/ring.h; 0: nothing, or not said */ \
-    F (U64, capabilities, 0, UINT64_MAX) /* as in hello */                     \
-    F (U64, wall_ms, 0, UINT64_MAX) /* the sender's wall clock, since 1970; 0: not said */ \
-    TAIL_probe (F, L, R)
-
-#define TAIL_probe_reply(F, L, R) F (U32, release, 0, UINT32_MAX) /* as in probe */
-#define FIELDS_probe_reply(F, L, R) \
-    F (U64, sent_us, 0, UINT64_MAX) \
-    F (BOOL, data, 0, 1)            \
-    F (U64, mark, 0, UINT64_MAX)    \
-    F (U8, refuses, 0, UINT8_MAX)   /* as in probe */ \
-    F (U64, capabilities, 0, UINT64_MAX) /* likewise */ \
-    F (U64, wall_ms, 0, UINT64_MAX) /* likewise */ \
-    TAIL_probe_reply (F, L, R)
-
 #define FIELDS_vouch(F, L, R) /* somebody is to be removed: do you reach it? */ \
     F (U64, node, 0, UINT64_MAX)                                                \
     F (U64, series, 0, UINT64_MAX) /* of questions, which the answer repeats; 0: not said */
@@ -474,6 +455,7 @@
     RECORD (hint, ARRAY)      \
     RECORD (sight, TAILED)    \
     RECORD (hello, ARRAY)     \
+    RECORD (heartbeat, ARRAY) \
     RECORD (row_id, ARRAY)    \
     RECORD (hash, BARE)       \
     RECORD (badge, BARE)      \

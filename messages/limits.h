@@ -37,6 +37,7 @@
 #define LIMIT_PARTITIONS_COUNT 65536u
 #define LIMIT_SLOTS_COUNT (LIMIT_PARTITIONS_COUNT * LIMIT_N)
 #define LIMIT_MEMBERS_COUNT 4096u
+#define LIMIT_MESH_COUNT 10u /* up to so many members, each probes and connects to all others */
 #define LIMIT_NAME_BYTES 255u
 #define LIMIT_ENDPOINT_BYTES 255u
 #define LIMIT_SENTENCE_BYTES 1024u
@@ -117,6 +118,7 @@
 #define LIMIT_MAILBOX_FRAMES 4096u  /* high-water mark of an inproc mailbox, in frames */
 #define LIMIT_MAILBOX_BYTES \
     (256u << 20)                       /* from one role to another, in messages that carry values */
+#define LIMIT_WAITING_FRAMES 256u      /* for a connection that is opened on demand */
 #define LIMIT_PEER_FRAMES 4096u        /* high-water mark towards a peer, in frames ... */
 #define LIMIT_PEER_BYTES (64u << 20)   /* ... and in bytes, of a role's connection */
 #define LIMIT_PEERS_BYTES (256u << 20) /* of a role's connections to all peers */

@@ -20,6 +20,8 @@
 #define COUNTS_FIRST 9u
 #define FIELDS_EVERY 61u
 #define FIELDS_FIRST 23u
+#define LARGE_FIRST 1000000u /* all seeds from here ... */
+#define LARGE_LAST 1999999u  /* ... to here */
 
 /*  Nothing goes wrong but that is drawn here. */
 static void s_calm (scenario_t *self)
@@ -189,6 +191,22 @@ static void s_draw_fields (scenario_t *self)
     self->settings.policy = POLICY_SIBLINGS;
 }
 
+/*  The cluster is so large that its members do not all probe each other, or becomes so by a join.
+ *  All else is what the seed has drawn. */
+static void s_draw_large (scenario_t *self)
+{
+    rng_t rng;
+    rng_seed (&rng, self->seed ^ 0x6c61726765);
+    if (self->seed < LARGE_FIRST || self->seed > LARGE_LAST || self->namesakes || self->feud ||
+        self->rivals)
+        return;
+    uint32_t joining = self->nodes_count - self->first_count;
+    self->first_count = (uint32_t) scenario_between (&rng, LIMIT_MESH_COUNT + (joining == 0), 16);
+    self->nodes_count = self->first_count + joining;
+    if (self->settings.partitions > 16)
+        self->settings.partitions = 16;
+}
+
 void drills_draw (scenario_t *self)
 {
     s_draw_feud (self);
@@ -198,4 +216,5 @@ void drills_draw (scenario_t *self)
     s_draw_expiry (self);
     s_draw_counts (self);
     s_draw_fields (self);
+    s_draw_large (self);
 }

@@ -7,12 +7,26 @@
 #include "placement.h"
 #include "removal.h"
 
+#define MANY_PARTITIONS 1024u /* a ring with more is meant for a large cluster */
+#define SURVEY_US 10000000u   /* for new members to report whether they hold a record */
+
 /*  Whether the cluster is only being founded: nobody in it has restarted, lost a folder or holds a record, as far as it is
  *  known. */
 static bool s_founding (const gossip_t *self)
 {
     return !self->resumed && !self->table.charter.adopted && !gossip_own_data (self) &&
            failure_detector_empty (&self->detector);
+}
+
+/*  When slots may be given. While a large cluster is founded, there is mostly a member that has not
+ *  answered yet. To wait for it is cheaper than to have thousands of empty slots rebuilt. */
+static uint64_t s_quiet_us (const gossip_t *self)
+{
+    bool large = failure_detector_large (&self->detector) ||
+                 self->table.charter.partitions > MANY_PARTITIONS;
+    bool waits = large && !self->resumed && !self->table.charter.adopted && !gossip_data (self) &&
+                 !failure_detector_empty (&self->detector);
+    return self->quiet_us + (waits ? SURVEY_US : 0);
 }
 
 bool assignment_leaves (const gossip_t *self)
@@ -56,8 +70,8 @@ void assignment_make (gossip_t *self, effects_t *effects)
     self->plan_us = UINT64_MAX;
     transfers_consider (self, &plan.moves, plan.moving, effects);
     if (plan.assigned.count + plan.gifts.count + plan.vacated.count > 0) {
-        if (self->now_us < self->quiet_us || self->flight != NULL)
-            self->plan_us = self->quiet_us;
+        if (self->now_us < s_quiet_us (self) || self->flight != NULL)
+            self->plan_us = s_quiet_us (self);
         else {
             for (size_t i = 0; i < plan.assigned.count; i++)
                 cluster_state_offer_slot (&self->table, &plan.assigned.items[i]);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/capabilities.h"
 #include "messages/memory.h"
 
 #define INTERVAL_US 1000000u
@@ -13,6 +14,14 @@
 #define TIMEOUT_MOST_US 2000000u
 #define MISSES 3u
 #define STRAIN_MOST 8u
+
+/* In a large cluster: */
+#define DOUBT_US 3500000u /* of silence, before the first probe: TRIES of them end at SILENCE_US */
+#define TRIES 4u
+#define PAUSE_MOST_US 4000000u
+#define REFRESH_US (LIMIT_MESSAGE_AGE_MS * 1000ull / 3) /* a stamp of this age causes a probe */
+#define PRECISION_US 500000u                            /* of the age of a stamp */
+#define PROBE_COST_US 200000u /* the budget grows by one probe in this time */
 
 void failure_detector_init (failure_detector_t *self)
 {
@@ -40,13 +49,39 @@ static bool s_awaited (const watched_peer_t *peer)
     return peer->reachable || !peer->settled;
 }
 
+bool failure_detector_large (const failure_detector_t *self)
+{
+    return self->count >= LIMIT_MESH_COUNT;
+}
+
+/*  Whether the peer is probed only for a reason. An older release sends no heartbeats. */
+static bool s_on_demand (const failure_detector_t *self, const watched_peer_t *peer)
+{
+    return failure_detector_large (self) &&
+           (!peer->reachable || (peer->capabilities & CAPABILITY_HEARTBEATS) != 0);
+}
+
+/*  When there is such a reason. `probe_us` is the earliest time that pause and budget allow. */
+static uint64_t s_demand_us (const failure_detector_t *self, const watched_peer_t *peer)
+{
+    if (peer->wanted || !peer->settled)
+        return peer->probe_us;
+    if (!peer->reachable)
+        return UINT64_MAX;
+    uint64_t due_us = peer->since_us + (uint64_t) DOUBT_US * self->strain;
+    if (peer->stamp_us + REFRESH_US < due_us)
+        due_us = peer->stamp_us + REFRESH_US;
+    return due_us > peer->probe_us ? due_us : peer->probe_us;
+}
+
 /*  Enters in the timers when the peer is due: call it after each change of the peer. */
 static void s_appoint (failure_detector_t *self, const watched_peer_t *peer)
 {
-    uint64_t due_us = peer->probe_us;
+    bool on_demand = s_on_demand (self, peer);
+    uint64_t due_us = on_demand ? s_demand_us (self, peer) : peer->probe_us;
     if (peer->suspect_us != 0 && peer->suspect_us < due_us)
         due_us = peer->suspect_us;
-    if (s_awaited (peer) && s_silent_us (self, peer) < due_us)
+    if (!on_demand && s_awaited (peer) && s_silent_us (self, peer) < due_us)
         due_us = s_silent_us (self, peer);
     timers_set (&self->timers, (size_t) (peer - self->items), due_us);
 }
@@ -162,6 +197,8 @@ bool failure_detector_know (failure_detector_t *self, uint64_t node, uint64_t ca
     peer->capabilities = capabilities;
     peer->wall_ms = wall_ms;
     peer->wall_us = now_us;
+    if (changed)
+        s_appoint (self, peer);
     return changed;
 }
 
@@ -234,13 +271,56 @@ bool failure_detector_stale (const failure_detector_t *self, uint64_t node, uint
     return peer != NULL && (now_us - peer->stamp_us) / 1000 > LIMIT_MESSAGE_AGE_MS / 2;
 }
 
+/*  In a large cluster: the process `sign.nonce` of the peer ran at `sign.clock_ms`. */
+static void s_sign (failure_detector_t *self, watched_peer_t *peer, stamp_t sign, uint64_t now_us)
+{
+    if (sign.nonce != peer->stamp.nonce)
+        peer->wanted = true;
+    else if (sign.clock_ms > peer->stamp.clock_ms) {
+        /* If the stamp seems to be from the future, only an answer can tell its age. */
+        uint64_t possible_ms = (now_us - peer->stamp_us + PRECISION_US) / 1000;
+        peer->wanted |= !peer->reachable || sign.clock_ms - peer->stamp.clock_ms > possible_ms;
+        s_restamp (peer, sign.clock_ms, now_us);
+        bool owes = peer->vague || peer->probed_us > peer->newest_us;
+        if (peer->reachable && !owes && peer->since_us < peer->stamp_us)
+            peer->since_us = peer->stamp_us;
+    }
+    s_appoint (self, peer);
+}
+
+bool failure_detector_relayed (failure_detector_t *self, uint64_t node, stamp_t said,
+                               uint64_t now_us)
+{
+    watched_peer_t *peer = s_find (self, node);
+    if (peer == NULL || said.nonce == 0 || !s_on_demand (self, peer))
+        return false;
+    s_sign (self, peer, said, now_us);
+    return said.nonce == peer->stamp.nonce &&
+           (said.nonce != peer->said.nonce || said.clock_ms > peer->said.clock_ms);
+}
+
+void failure_detector_date (failure_detector_t *self, uint64_t node, stamp_t said)
+{
+    watched_peer_t *peer = s_find (self, node);
+    if (peer != NULL)
+        peer->said = said;
+}
+
 bool failure_detector_hear (failure_detector_t *self, uint64_t node, const origin_t *origin,
                             uint64_t now_us)
 {
     watched_peer_t *peer = s_find (self, node);
     if (peer == NULL)
         return false;
-    if (peer->stamp.nonce == origin->nonce) {
+    if (s_on_demand (self, peer)) {
+        if (origin->nonce != peer->stamp.nonce && origin->nonce != peer->stranger) {
+            peer->stranger = origin->nonce;
+            peer->tries = 0;
+            peer->probe_us = peer->probed_us + TIMEOUT_LEAST_US;
+        }
+        s_sign (self, peer, (stamp_t){.nonce = origin->nonce, .clock_ms = origin->clock_ms},
+                now_us);
+    } else if (peer->stamp.nonce == origin->nonce) {
         if (peer->stamp.clock_ms < origin->clock_ms)
             s_restamp (peer, origin->clock_ms, now_us);
     } else if (now_us - peer->probed_us >= TIMEOUT_LEAST_US) {
@@ -280,6 +360,9 @@ bool failure_detector_answer (failure_detector_t *self, uint64_t node, const ori
         if (sent_us > peer->newest_us)
             peer->newest_us = sent_us;
         peer->since_us = now_us;
+        peer->tries = 0;
+        peer->wanted = false;
+        peer->vague = (fresh || peer->vague) && now_us - sent_us > PRECISION_US;
         s_turn (self, peer, true);
         s_appoint (self, peer);
         return fresh;
@@ -312,7 +395,7 @@ uint64_t failure_detector_mark (const failure_detector_t *self, uint64_t node, u
 static void s_probe (watched_peer_t *peer, uint64_t now_us, const probe_t *said, effects_t *effects)
 {
     message_t *probe = message_new (MESSAGE_probe);
-    probe->probe = *said;
+    codec_copy (&probe_schema, said, &probe->probe);
     probe->probe.sent_us = now_us;
     peer->sent_us[peer->sent++ % FAILURE_DETECTOR_PROBES] = peer->probed_us = now_us;
     effects_send (effects, (address_t){.node = peer->node, .role = ROLE_GOSSIP}, &probe);
@@ -351,6 +434,51 @@ void failure_detector_accuse (failure_detector_t *self, uint64_t node, uint64_t 
     s_appoint (self, peer);
 }
 
+/*  Takes one probe from the budget, which holds TRIES for each peer. False: none is left. */
+static bool s_spend (failure_detector_t *self, uint64_t now_us)
+{
+    if (self->budget_us < now_us)
+        self->budget_us = now_us;
+    if (self->budget_us - now_us >= (uint64_t) self->count * TRIES * PROBE_COST_US)
+        return false;
+    self->budget_us += PROBE_COST_US;
+    return true;
+}
+
+/*  The pause after a probe doubles with every second try. A slow peer or node makes it longer. */
+static uint64_t s_pause (const failure_detector_t *self, const watched_peer_t *peer)
+{
+    unsigned doublings = peer->tries / 2 < TRIES ? peer->tries / 2 : TRIES;
+    uint64_t pause_us = ((uint64_t) SOON_US << doublings) * self->strain;
+    if (pause_us < peer->rtt.mean_us)
+        pause_us = peer->rtt.mean_us;
+    return pause_us < PAUSE_MOST_US ? pause_us : PAUSE_MOST_US;
+}
+
+/*  There is a reason to probe the peer. The budget only delays finding a peer down: it never keeps
+ *  a peer down, or a stamp useless. */
+static void s_demand (failure_detector_t *self, watched_peer_t *peer, uint64_t now_us,
+                      const probe_t *said, effects_t *effects)
+{
+    uint64_t silent_us = s_silent_us (self, peer);
+    if (s_awaited (peer) && peer->tries >= TRIES && now_us >= silent_us) {
+        s_turn (self, peer, false);
+        return;
+    }
+    if (peer->reachable && !peer->wanted && !s_spend (self, now_us)) {
+        /* A peer that was probed in vain comes first. All others wake this node together. */
+        uint64_t step_us = peer->tries > 0 ? SOON_US : INTERVAL_US;
+        peer->probe_us = now_us - now_us % step_us + step_us;
+        return;
+    }
+    s_probe (peer, now_us, said, effects);
+    peer->probe_us = now_us + s_pause (self, peer);
+    peer->tries++;
+    peer->wanted = peer->wanted && peer->tries < TRIES;
+    if (s_awaited (peer) && peer->tries > TRIES && silent_us < peer->probe_us)
+        peer->probe_us = silent_us;
+}
+
 /*  Does what is due for one peer. */
 static void s_visit (failure_detector_t *self, watched_peer_t *peer, uint64_t now_us,
                      const probe_t *said, effects_t *effects)
@@ -362,6 +490,12 @@ static void s_visit (failure_detector_t *self, watched_peer_t *peer, uint64_t no
             s_turn (self, peer, false);
         else
             s_probe (peer, now_us, said, effects);
+    }
+    if (s_on_demand (self, peer)) {
+        if (now_us >= s_demand_us (self, peer))
+            s_demand (self, peer, now_us, said, effects);
+        s_appoint (self, peer);
+        return;
     }
     if (now_us >= peer->probe_us) {
         s_probe (peer, now_us, said, effects);

@@ -1,15 +1,17 @@
-/*  failure_detector.h - which members this node reaches, by its own evidence (Dynamo 4.8.3).
+/*  failure_detector.h - which members this node reaches (Dynamo 4.8.3).
  *
- *  The result routes requests, and never moves data. Each member gets a probe each second, and only
- *  answers to our probes count. A peer is down after 5 s without an answer, or when a request to it
- *  timed out and then 3 probes in a row did. One answer brings it up again. Frames of an ended
- *  process can arrive late, so only the process that answered the newest probe counts.
+ *  The result routes requests, and never moves data. A peer is down after 5 s of silence, or when a
+ *  request to it timed out and then 3 probes in a row did. Only its own answer brings it up. Frames
+ *  of an ended process can arrive late, so only the process that answered the newest probe counts.
+ *
+ *  Up to LIMIT_MESH_COUNT members, each gets a probe each second. In a larger cluster a heartbeat
+ *  that others pass on (probe.h) ends the silence too, unless the peer owes this node an answer. A
+ *  silent peer gets 4 probes before it is down. Those probes have a budget, and ever longer pauses.
  *
  *  A slow node must not accuse others (Lifeguard, Dadgar et al. 2017). A delay of this node is not
  *  counted as silence of its peers, and doubles the time-outs, up to 8 times.
  *
- *  With n peers there are 2 n messages a second, so each may cost O(log n) at most: timers hold
- *  which peer is due, and counters answer questions about all peers.
+ *  News of a peer costs O(log n): timers hold which peer is due, and counters sum up all peers.
  */
 #ifndef CARTWHEEL_FAILURE_DETECTOR_H
 #define CARTWHEEL_FAILURE_DETECTOR_H
@@ -47,6 +49,12 @@ typedef struct {
     uint64_t wall_us;      /* ... at this time of ours; 0: not known */
     uint64_t mark;         /* the highest store mark that the process of `stamp` reported */
     rtt_t rtt;
+    /* These matter in a large cluster only. */
+    stamp_t said;      /* when it reported `data`, `refuses`, `capabilities` and `wall_ms` */
+    uint64_t stranger; /* the nonce in the last frame that was not from the process of `stamp` */
+    unsigned tries;    /* probes that were due since its last answer */
+    bool vague;        /* all answers of its process were late: `stamp_us` may be too early */
+    bool wanted;       /* there is a reason for a probe, other than silence */
 } watched_peer_t;
 
 typedef struct {
@@ -59,6 +67,7 @@ typedef struct {
     size_t unsurveyed;   /* number of peers that are not `surveyed`, */
     size_t with_data;    /* that have `data`, */
     size_t unheard;      /* that are not `heard` */
+    uint64_t budget_us;  /* when the budget of probes is full again */
 } failure_detector_t;
 
 void failure_detector_init (failure_detector_t *self);
@@ -96,6 +105,14 @@ void failure_detector_unhear (failure_detector_t *self);
  *  process causes a probe at once. */
 bool failure_detector_hear (failure_detector_t *self, uint64_t node, const origin_t *origin,
                             uint64_t now_us);
+/*  Whether the cluster has more than LIMIT_MESH_COUNT members. */
+bool failure_detector_large (const failure_detector_t *self);
+/*  Another member passes on a heartbeat of the node. Returns whether it is news from the process
+ *  that we know. A heartbeat of any other process only causes a probe. */
+bool failure_detector_relayed (failure_detector_t *self, uint64_t node, stamp_t said,
+                               uint64_t now_us);
+/*  Notes when the node made the report that is entered now. */
+void failure_detector_date (failure_detector_t *self, uint64_t node, stamp_t said);
 /*  Whether the node's stamp is so old that its replica is about to refuse it. */
 bool failure_detector_stale (const failure_detector_t *self, uint64_t node, uint64_t now_us);
 /*  The node answered a probe. Returns whether its process is new to us. */

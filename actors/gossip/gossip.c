@@ -32,6 +32,7 @@
 #define LATE_US 100000u  /* if a step comes so much late, this node is slow */
 #define CALM_SLOTS 2048u /* for so many slots, the pause between two flights is 1 ms longer */
 #define CALM_MEMBERS 64u /* likewise for so many members */
+#define CALM_LARGE 8u    /* its factor in a large cluster, where changes come from many sides */
 
 /* ---- life ---- */
 
@@ -120,6 +121,8 @@ static void s_take_effect (gossip_t *self, const enact_t *enact, const slot_list
     const charter_t *charter = &self->table.charter;
     uint64_t calm_ms = (uint64_t) charter->partitions * charter->n / CALM_SLOTS +
                        self->table.members_count / CALM_MEMBERS;
+    if (failure_detector_large (&self->detector))
+        calm_ms *= CALM_LARGE;
     self->calm_us = self->now_us + calm_ms * 1000;
     if (!(first && self->resumed))
         announce_members (self, &enact->members, effects);
@@ -297,6 +300,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
         announce_again (self, effects);
     gossip_survey (self, effects);
     announce_peers (self, effects);
+    probe_beat (self, effects);
     push_beat (self, effects);
     transfers_beat (self, effects);
     self->replan |= self->transfers.wanted;

@@ -1,10 +1,16 @@
 /*  probe.c - see probe.h. */
 #include "probe.h"
 
+#include <stdlib.h>
+
 #include "capabilities.h"
+#include "core/capabilities.h"
 #include "core/release.h"
 #include "messages/memory.h"
 #include "push.h"
+
+#define EXCHANGES 2u    /* of heartbeats, that a node begins each second */
+#define MANY_PEERS 128u /* above so many one more, so that a heartbeat reaches all within 3.5 s */
 
 /*  The fields of this node's own probes. */
 static probe_t s_said (const gossip_t *self)
@@ -36,12 +42,96 @@ void probe_tick (gossip_t *self, effects_t *effects)
         failure_detector_tick (&self->detector, self->now_us, &said, effects);
 }
 
-/*  Notes what the sender of a probe, or of a reply to one, reports about itself. */
-static void s_note (gossip_t *self, uint64_t node, bool data, uint8_t refuses)
+/* ---- heartbeats ---- */
+
+/*  The heartbeats of all members in reach. The caller frees the items. */
+static heartbeat_list_t s_heartbeats (const failure_detector_t *detector)
 {
-    self->replan |= failure_detector_survey (&self->detector, node, data);
-    self->peers_late |= failure_detector_refuse (&self->detector, node, refuses);
+    heartbeat_list_t list = {.items = memory_new (detector->count, sizeof *list.items)};
+    for (size_t i = 0; i < detector->count; i++) {
+        const watched_peer_t *peer = &detector->items[i];
+        if (peer->reachable && peer->said.nonce == peer->stamp.nonce)
+            list.items[list.count++] = (heartbeat_t){.node = peer->node,
+                                                     .nonce = peer->said.nonce,
+                                                     .clock_ms = peer->said.clock_ms,
+                                                     .data = peer->data,
+                                                     .mark = peer->mark,
+                                                     .refuses = peer->refuses,
+                                                     .capabilities = peer->capabilities,
+                                                     .wall_ms = peer->wall_ms};
+    }
+    return list;
 }
+
+/*  Probes up to `most` random peers: of those that exchange heartbeats, or of those that are down. */
+static void s_ask_some (gossip_t *self, size_t most, bool up, const probe_t *said,
+                        effects_t *effects)
+{
+    uint64_t *nodes = memory_new (self->detector.count, sizeof *nodes);
+    size_t count = 0;
+    for (size_t i = 0; i < self->detector.count; i++) {
+        const watched_peer_t *peer = &self->detector.items[i];
+        bool fits = up ? (peer->capabilities & CAPABILITY_HEARTBEATS) != 0 : peer->settled;
+        if (peer->reachable == up && fits)
+            nodes[count++] = peer->node;
+    }
+    for (; most > 0 && count > 0; most--) {
+        size_t chosen = (size_t) rng_below (&self->rng, count);
+        failure_detector_ask (&self->detector, nodes[chosen], self->now_us, said, effects);
+        nodes[chosen] = nodes[--count];
+    }
+    free (nodes);
+}
+
+void probe_beat (gossip_t *self, effects_t *effects)
+{
+    if (!failure_detector_large (&self->detector))
+        return;
+    probe_t said = s_said (self);
+    s_ask_some (self, 1, false, &said, effects);
+    said.heartbeats = s_heartbeats (&self->detector);
+    s_ask_some (self, EXCHANGES + (self->detector.count > MANY_PEERS), true, &said, effects);
+    free (said.heartbeats.items);
+}
+
+/*  Notes what a member reports about itself. False: it lacks a capability that is used. */
+static bool s_note (gossip_t *self, const heartbeat_t *beat)
+{
+    if (!capabilities_hear (self, beat->node, beat->capabilities, beat->wall_ms))
+        return false;
+    self->replan |= failure_detector_survey (&self->detector, beat->node, beat->data);
+    self->peers_late |= failure_detector_refuse (&self->detector, beat->node, beat->refuses);
+    failure_detector_raise (&self->detector, beat->node, beat->nonce, beat->mark);
+    failure_detector_date (&self->detector, beat->node,
+                           (stamp_t){.nonce = beat->nonce, .clock_ms = beat->clock_ms});
+    return true;
+}
+
+static void s_note_relayed (gossip_t *self, const heartbeat_list_t *list)
+{
+    failure_detector_t *detector = &self->detector;
+    for (size_t i = 0; i < list->count; i++) {
+        const heartbeat_t *beat = &list->items[i];
+        stamp_t said = {.nonce = beat->nonce, .clock_ms = beat->clock_ms};
+        bool stale = failure_detector_stale (detector, beat->node, self->now_us);
+        if (failure_detector_relayed (detector, beat->node, said, self->now_us))
+            s_note (self, beat);
+        self->peers_late |= stale && !failure_detector_stale (detector, beat->node, self->now_us);
+    }
+}
+
+/* ---- what comes in ---- */
+
+/*  The heartbeat of the sender of a probe, or of a reply. */
+#define SENDER(message, body)                               \
+    (&(heartbeat_t){.node = (message)->from.node,           \
+                    .nonce = (message)->origin.nonce,       \
+                    .clock_ms = (message)->origin.clock_ms, \
+                    .data = (body)->data,                   \
+                    .mark = (body)->mark,                   \
+                    .refuses = (body)->refuses,             \
+                    .capabilities = (body)->capabilities,   \
+                    .wall_ms = (body)->wall_ms})
 
 static void s_note_release (gossip_t *self, uint64_t node, uint64_t capabilities, uint32_t release)
 {
@@ -52,7 +142,7 @@ void probe_take (gossip_t *self, const message_t *message, effects_t *effects)
 {
     const probe_t *probe = &message->probe;
     s_note_release (self, message->from.node, probe->capabilities, probe->release);
-    if (!capabilities_hear (self, message->from.node, probe->capabilities, probe->wall_ms))
+    if (!s_note (self, SENDER (message, probe)))
         return;
     const probe_t said = s_said (self);
     message_t *reply = message_new (MESSAGE_probe_reply);
@@ -63,9 +153,9 @@ void probe_take (gossip_t *self, const message_t *message, effects_t *effects)
                                          .capabilities = said.capabilities,
                                          .release = said.release,
                                          .wall_ms = said.wall_ms};
-    s_note (self, message->from.node, probe->data, probe->refuses);
-    failure_detector_raise (&self->detector, message->from.node, message->origin.nonce,
-                            probe->mark);
+    if (probe->heartbeats.count > 0)
+        reply->probe_reply.heartbeats = s_heartbeats (&self->detector);
+    s_note_relayed (self, &probe->heartbeats);
     gossip_send (self, message->from.node, bytes_view (NULL, 0), &reply, effects);
 }
 
@@ -74,9 +164,9 @@ void probe_answered (gossip_t *self, const message_t *message, effects_t *effect
     const probe_reply_t *reply = &message->probe_reply;
     uint64_t node = message->from.node;
     s_note_release (self, node, reply->capabilities, reply->release);
-    if (!capabilities_hear (self, node, reply->capabilities, reply->wall_ms))
+    if (!s_note (self, SENDER (message, reply)))
         return;
-    s_note (self, node, reply->data, reply->refuses);
+    s_note_relayed (self, &reply->heartbeats);
     if (failure_detector_answer (&self->detector, node, &message->origin, reply->sent_us,
                                  self->now_us)) {
         self->peers_late = true; /* the peer refuses messages with its old stamp */

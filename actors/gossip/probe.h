@@ -2,6 +2,11 @@
  *
  *  A probe and its reply also report the sender's capabilities and clock, how far its store has
  *  come, and what its disk has no room for. failure_detector.h draws the conclusions.
+ *
+ *  In a large cluster a node probes a few members a second, at random (SWIM, Das et al. 2002).
+ *  These probes and their replies pass on the newest such report of each member, its heartbeat
+ *  (van Renesse et al. 1998). SWIM spreads only suspicions. That would not do here: a write needs a
+ *  recent reading of each owner's clock, its stamp. A heartbeat is never changed on its way.
  */
 #ifndef CARTWHEEL_GOSSIP_PROBE_H
 #define CARTWHEEL_GOSSIP_PROBE_H
@@ -10,6 +15,8 @@
 
 /*  Sends the probes that are due. */
 void probe_tick (gossip_t *self, effects_t *effects);
+/*  Each second, in a large cluster: exchanges heartbeats, and probes one member that is down. */
+void probe_beat (gossip_t *self, effects_t *effects);
 /*  Sends a probe to this member at once. */
 void probe_ask (gossip_t *self, uint64_t node, effects_t *effects);
 /*  The coordinator here reports that this member did not answer a request in time. */

@@ -9,8 +9,10 @@
 #include "core/ring.h"
 
 #define PUSHES 3
-#define ODDS 10            /* one second in so many has these extra greetings */
-#define MEMBERS_MOST 1024u /* rows in a message: within LIMIT_GOSSIP_FRAME_BYTES */
+#define ODDS 10                /* one second in so many has these extra greetings */
+#define MEMBERS_MOST 1024u     /* rows in a message: within LIMIT_GOSSIP_FRAME_BYTES */
+#define ROW_PAUSE_US 250u      /* for each slot row that a digest called for, ... */
+#define PAUSE_MOST_US 6000000u /* ... up to this */
 
 /* ---- rows on their way out ---- */
 
@@ -186,9 +188,11 @@ void push_beat (gossip_t *self, effects_t *effects)
     if (peer == NULL)
         peer = s_pick (self, WHO_NEW, NULL);
     bool alone = peer == NULL;
-    if (peer != NULL && peer->heard)
+    bool pauses = self->now_us < self->digest_us;
+    if (peer != NULL && peer->heard && !pauses)
         push_digest (self, peer->node, bytes_view (NULL, 0), false, effects);
-    s_ask_unheard (self, effects);
+    if (!pauses)
+        s_ask_unheard (self, effects);
     s_greet_down (self, effects);
     if (alone || rng_below (&self->rng, ODDS) == 0)
         s_greet_seed (self, effects);
@@ -246,7 +250,24 @@ static bool s_wanted (const digest_t *digest, uint64_t nonce, const member_t *ro
            s_excludes_others (digest, &told, row);
 }
 
-/*  Packs the slots of each group that differs. Returns whether any did. */
+/*  While many slots move, each digest makes both sides send most of their tables, and the more so
+ *  the further a busy node is behind. So a node of a large cluster pauses its own digests. */
+static void s_pause_digests (gossip_t *self, uint64_t rows)
+{
+    if (!failure_detector_large (&self->detector))
+        return;
+    uint64_t pause_us = self->digest_us > self->now_us ? self->digest_us - self->now_us : 0;
+    pause_us += rows * ROW_PAUSE_US;
+    self->digest_us = self->now_us + (pause_us < PAUSE_MOST_US ? pause_us : PAUSE_MOST_US);
+}
+
+/*  Whether this node has sent so many rows that it passes over digests which call for more. */
+static bool s_overdrawn (const gossip_t *self)
+{
+    return self->digest_us > self->now_us + PAUSE_MOST_US / 2;
+}
+
+/*  Packs the slots of each group that differs, unless overdrawn. Returns whether any did. */
 static bool s_put_groups (parcel_t *parcel, const digest_t *digest)
 {
     cluster_state_t *table = &parcel->gossip->table;
@@ -256,9 +277,13 @@ static bool s_put_groups (parcel_t *parcel, const digest_t *digest)
         differs[i] = cluster_state_group_hash (table, i) != digest->groups.items[i].hash;
         any = any || differs[i];
     }
+    if (s_overdrawn (parcel->gossip))
+        return any;
     for (uint32_t partition = 0; any && partition < table->charter.partitions; partition++)
-        if (differs[cluster_state_group (table, partition)])
+        if (differs[cluster_state_group (table, partition)]) {
             s_put_partition (parcel, partition);
+            s_pause_digests (parcel->gossip, table->charter.n);
+        }
     return any;
 }
 
@@ -277,13 +302,14 @@ void push_missing (gossip_t *self, const message_t *message, effects_t *effects)
         s_put_member (&parcel, row);
         differs = true;
     }
+    bool overdrawn = s_overdrawn (self);
     bool groups = s_put_groups (&parcel, digest);
     differs |= groups;
     s_dispatch (&parcel);
     if (!lacking && !groups &&
         failure_detector_recent (&self->detector, message->from.node, &message->origin))
         failure_detector_listen (&self->detector, message->from.node);
-    if ((differs || digest->unheard) && !digest->answer)
+    if ((differs || digest->unheard) && !digest->answer && !(groups && overdrawn))
         push_digest (self, message->from.node, digest->hello.gossip, true, effects);
 }
 

@@ -160,12 +160,13 @@ struct gossip {
     transfers_t transfers;
 
     failure_detector_t detector;
-    bool surveyed;   /* `data` is known */
-    bool read_only;  /* the disk is nearly full */
-    uint8_t refuses; /* what this node's disk has no room for: REFUSES_ bits of ring.h */
-    bool data;       /* this node holds a record */
-    uint64_t mark;   /* store_mark, by the newest survey */
-    uint64_t survey; /* request of the newest survey */
+    uint64_t digest_us; /* this node begins no exchange of digests before (push.c) */
+    bool surveyed;      /* `data` is known */
+    bool read_only;     /* the disk is nearly full */
+    uint8_t refuses;    /* what this node's disk has no room for: REFUSES_ bits of ring.h */
+    bool data;          /* this node holds a record */
+    uint64_t mark;      /* store_mark, by the newest survey */
+    uint64_t survey;    /* request of the newest survey */
     message_t *applicants[GOSSIP_APPLICANTS]; /* requests to join, until the survey is answered */
     size_t applicants_count;
     /* requests to join, until their sender answers a greeting; a ring */

@@ -27,6 +27,11 @@
     (ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | \
      ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH)
 
+typedef struct {
+    bytes_t frame;
+    uint64_t since_us;
+} waiting_t;
+
 struct peer_socket {
     peer_sockets_t *dealers;
     bytes_t endpoint;
@@ -45,11 +50,12 @@ struct peer_socket {
     send_window_t *window; /* what is out to it */
     uint64_t number;       /* of the last frame */
     bool kept;
-    bool met;         /* it was connected once */
-    bool used;        /* something was sent since peer_sockets_note_used */
-    uint64_t used_us; /* the last time that someone asked for it */
-    bytes_t waiting;  /* a frame for the first connection; empty: none */
-    uint64_t waiting_us;
+    bool met;           /* it was connected once */
+    bool used;          /* something was sent since peer_sockets_note_used */
+    uint64_t used_us;   /* the last time that someone asked for it */
+    waiting_t *waiting; /* for the first connection, the oldest first */
+    size_t waiting_count;
+    size_t waiting_bytes;
 };
 
 struct peer_sockets {
@@ -57,6 +63,7 @@ struct peer_sockets {
     peer_socket_t **items;
     size_t count;
     size_t capacity;
+    size_t queue_frames; /* that may wait for one connection */
     bool changed;
     badge_list_t keys; /* of all nodes */
     uint64_t look_us;  /* when names that have no address yet are asked for again */
@@ -69,6 +76,7 @@ peer_sockets_t *peer_sockets_new (peer_sockets_options_t options)
 {
     peer_sockets_t *self = memory_new (1, sizeof *self);
     self->options = options;
+    self->queue_frames = 1;
     self->changed = true;
     self->look_us = UINT64_MAX;
     return self;
@@ -81,6 +89,15 @@ static void s_disconnect (peer_socket_t *self)
     self->dealers->changed = true;
 }
 
+static void s_clear_waiting (peer_socket_t *self)
+{
+    for (size_t i = 0; i < self->waiting_count; i++)
+        bytes_clear (&self->waiting[i].frame);
+    free (self->waiting);
+    self->waiting = NULL;
+    self->waiting_count = self->waiting_bytes = 0;
+}
+
 static void s_close (peer_sockets_t *self, size_t i)
 {
     peer_socket_t *dealer = self->items[i];
@@ -88,7 +105,7 @@ static void s_close (peer_sockets_t *self, size_t i)
     send_window_destroy (&dealer->window);
     bytes_clear (&dealer->endpoint);
     bytes_clear (&dealer->key);
-    bytes_clear (&dealer->waiting);
+    s_clear_waiting (dealer);
     free (dealer);
     self->items[i] = self->items[--self->count];
 }
@@ -371,15 +388,28 @@ void peer_sockets_prune (peer_sockets_t *self)
 
 /* ---- frames ---- */
 
-/*  Keeps the frame for the connection, instead of one that waits already: news replace old ones. */
+void peer_sockets_queue (peer_sockets_t *self, size_t frames)
+{
+    assert (frames > 0);
+    self->queue_frames = frames;
+}
+
+/*  Keeps the frame for the connection. If there is no room, it replaces the oldest ones. */
 static int s_keep_waiting (peer_socket_t *self, bytes_t frame)
 {
-    bool lost = self->waiting.size > 0;
-    self->dealers->changed = self->dealers->changed || !lost;
-    bytes_clear (&self->waiting);
-    self->waiting = bytes_copy (frame.data, frame.size);
-    self->waiting_us = host_now_us ();
-    return lost ? -1 : 0;
+    size_t before = self->waiting_count;
+    self->dealers->changed = self->dealers->changed || before == 0;
+    while (self->waiting_count >= self->dealers->queue_frames ||
+           self->waiting_bytes + frame.size > WAIT_BYTES) {
+        self->waiting_bytes -= self->waiting[0].frame.size;
+        bytes_clear (&self->waiting[0].frame);
+        memmove (self->waiting, self->waiting + 1, --self->waiting_count * sizeof *self->waiting);
+    }
+    self->waiting = memory_resize (self->waiting, self->waiting_count + 1, sizeof *self->waiting);
+    self->waiting[self->waiting_count++] =
+        (waiting_t){.frame = bytes_copy (frame.data, frame.size), .since_us = host_now_us ()};
+    self->waiting_bytes += frame.size;
+    return self->waiting_count > before ? 0 : -1;
 }
 
 static int s_send (peer_socket_t *self, bytes_t *frame)
@@ -399,15 +429,18 @@ static int s_send (peer_socket_t *self, bytes_t *frame)
     return sent;
 }
 
-/*  The connection stands: sends the frame that waits for it, unless it is too old. 0, or -1 when it is lost. */
+/*  The connection stands: sends the frames that wait for it, unless they are too old. 0, or -1 when
+ *  one is lost. */
 static int s_send_waiting (peer_socket_t *self)
 {
-    if (self->waiting.size == 0)
+    if (self->waiting_count == 0)
         return 0;
-    int sent = -1;
-    if (host_now_us () - self->waiting_us <= WAIT_US)
-        sent = s_send (self, &self->waiting);
-    bytes_clear (&self->waiting);
+    int sent = 0;
+    for (size_t i = 0; i < self->waiting_count; i++)
+        if (host_now_us () - self->waiting[i].since_us > WAIT_US ||
+            s_send (self, &self->waiting[i].frame) != 0)
+            sent = -1;
+    s_clear_waiting (self);
     self->dealers->changed = true;
     return sent;
 }
@@ -447,7 +480,7 @@ bool peer_sockets_items (peer_sockets_t *self, zmq_pollitem_t *items, zmq_pollit
     bool watched = false;
     for (size_t i = 0; i < self->count; i++) {
         const peer_socket_t *dealer = self->items[i];
-        bool waits = dealer->waiting.size > 0;
+        bool waits = dealer->waiting_count > 0;
         /* Neither a socket nor a descriptor: the poll passes it over. */
         items[i] = (zmq_pollitem_t){
             .socket = dealer->socket ? zsock_resolve (dealer->socket) : NULL,

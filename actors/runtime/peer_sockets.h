@@ -1,7 +1,7 @@
 /*  peer_sockets.h - connections to the ROUTERs of other nodes: one DEALER for each endpoint.
  *
  *  A frame to a peer that is not connected is lost at once, so a dead peer costs nothing. Only the
- *  first connection has one frame wait for it, a second at most. Other nodes name endpoints too, so
+ *  first connection has frames wait for it, a second at most. Other nodes name endpoints too, so
  *  sockets that no member needs are few: the one that was idle longest is closed.
  *
  *  libzmq gets addresses alone. If a host name has several, they are tried in turn, and the
@@ -39,6 +39,9 @@ void peer_sockets_destroy (peer_sockets_t **self_p);
 /*  With CURVE: replaces the keys to try. */
 void peer_sockets_trust (peer_sockets_t *self, const badge_list_t *keys);
 
+/*  So many frames may wait for a first connection; 1 at the start. One more replaces the oldest. */
+void peer_sockets_queue (peer_sockets_t *self, size_t frames);
+
 /*  The socket for `endpoint`, opened if there is none. With CURVE, `key` is the node's, or empty if
  *  it is not known. With `keep`, the socket is valid until peer_sockets_renew, else until the next
  *  peer_sockets_get. NULL if `endpoint` is no tcp://HOST:PORT, there is no key, or no file
@@ -70,8 +73,8 @@ bool peer_sockets_items (peer_sockets_t *self, zmq_pollitem_t *items, zmq_pollit
 void peer_sockets_note_used (peer_sockets_t *self, zmq_pollitem_t *items);
 /*  To be called if the i-th watch is readable: the key was right, or the next one is tried. */
 void peer_sockets_notice (peer_sockets_t *self, size_t i);
-/*  To be called if the socket of the i-th item has room: sends the frame that waits for it. 0, or
- *  -1 if that frame is lost. */
+/*  To be called if the socket of the i-th item has room: sends the frames that wait for it. 0, or
+ *  -1 if one is lost. */
 int peer_sockets_connected (peer_sockets_t *self, size_t i);
 
 #endif

@@ -164,7 +164,10 @@ void transport_learn (transport_t *self, const snapshot_t *snapshot)
             peer_sockets_keep (self->dealers, peers[i].endpoints[role], peers[i].key);
     peer_sockets_prune (self->dealers);
     role_id_t eager = self->options.role == ROLE_GOSSIP ? ROLE_GOSSIP : ROLE_REPLICA;
-    for (size_t i = 0; self->options.eager && i < count; i++)
+    /* In a large cluster, only the requests of clients must not wait for a connection. */
+    bool lazy = count >= LIMIT_MESH_COUNT && self->options.role != ROLE_COORDINATOR;
+    peer_sockets_queue (self->dealers, lazy && eager == ROLE_REPLICA ? LIMIT_WAITING_FRAMES : 1);
+    for (size_t i = 0; self->options.eager && !lazy && i < count; i++)
         s_dealer (self, &peers[i], eager);
 }
 

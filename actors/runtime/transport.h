@@ -23,11 +23,12 @@
 typedef struct {
     const prefix_t *prefix;
     role_id_t role;
-    uint64_t nonce;         /* of the process, in the head of each frame; not 0 */
-    listen_t peers;         /* the ROUTER for other nodes; without an endpoint there is none */
-    const curve_t *curve;   /* NULL: connections are in the clear */
-    resolver_t *resolver;   /* must outlive the transport; NULL: host names cannot be reached */
-    bool eager;             /* connects to each member's replica (gossip: its gossip) in advance */
+    uint64_t nonce;       /* of the process, in the head of each frame; not 0 */
+    listen_t peers;       /* the ROUTER for other nodes; without an endpoint there is none */
+    const curve_t *curve; /* NULL: connections are in the clear */
+    resolver_t *resolver; /* must outlive the transport; NULL: host names cannot be reached */
+    bool
+        eager; /* connects to each member's replica (gossip: its gossip) in advance; in a large cluster only the coordinator does */
     drop_counters_t *drops; /* the caller's; must outlive the transport */
 } transport_options_t;
 

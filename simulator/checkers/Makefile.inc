@@ -18,6 +18,7 @@ libsimulator_a_SOURCES += \
 	%D%/slot_rows.c %D%/slot_rows.h \
 	%D%/slot_table.c %D%/slot_table.h \
 	%D%/space.c %D%/space.h \
+	%D%/stamps.c %D%/stamps.h \
 	%D%/stock.c %D%/stock.h \
 	%D%/stores.c %D%/stores.h \
 	%D%/trees.c %D%/trees.h

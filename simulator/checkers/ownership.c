@@ -7,6 +7,7 @@
 #include "core/ring.h"
 #include "actors/gossip/cluster_state.h"
 #include "slot_rows.h"
+#include "stamps.h"
 #include "last_write_wins.h"
 #include "messages/memory.h"
 #include "read_quorum.h"
@@ -433,6 +434,8 @@ void ownership_said (sim_t *sim, node_t *self, role_id_t role, const node_t *to,
         s_confirmed (sim, self, &message->enact_reply);
     else if (role == ROLE_REPLICA && message->type == MESSAGE_recall_reply)
         s_recalled (sim, self, &message->recall_reply);
-    else if (role == ROLE_GOSSIP && message->type == MESSAGE_peers)
+    else if (role == ROLE_GOSSIP && message->type == MESSAGE_peers) {
         s_heard_of_peers (self, &message->peers);
+        stamps_check (sim, self, &message->peers);
+    }
 }

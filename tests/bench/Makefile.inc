@@ -41,6 +41,7 @@ EXTRA_DIST += \
 	%D%/fields.py \
 	%D%/overload.py \
 	%D%/pump.py \
+	%D%/scale.py \
 	%D%/slow.c
 CLEANFILES += bench.json bench.svg bench-peers.json bench-peers.svg %D%/copies.so %D%/slow.so \
 	%D%/coordination$(EXEEXT) %D%/gossip$(EXEEXT) %D%/pump$(EXEEXT)
@@ -107,4 +108,8 @@ bench-fields: all
 # 1024' measures one size.
 bench-gossip: %D%/gossip$(EXEEXT)
 	%D%/gossip$(EXEEXT) $(BENCH_SIZE)
-.PHONY: bench bench-antientropy bench-budgets bench-calls bench-coordination bench-disturbance bench-fields bench-gossip bench-overload bench-peers
+
+# What a real node costs in clusters of 10, 40 and 100. CLUSTERS, RING, KEYS, SECONDS: see there.
+bench-scale: all
+	$(environment) PYTHONPATH='$(abs_srcdir)/client/python' $(PYTHON3) -B $(srcdir)/%D%/scale.py
+.PHONY: bench bench-antientropy bench-budgets bench-calls bench-coordination bench-disturbance bench-fields bench-gossip bench-overload bench-peers bench-scale

@@ -31,10 +31,11 @@ static const struct {
 
 /*  What there is to print of one size. */
 typedef struct {
-    double rest_bytes; /* that a node sends in a second */
-    double rest_steps; /* of a node in a second */
-    double step_us;    /* of the processor, at rest */
-    double join_s;     /* from the first member that knows of the change to the last */
+    double rest_bytes;  /* that a node sends in a second */
+    double rest_frames; /* likewise */
+    double rest_steps;  /* of a node in a second */
+    double step_us;     /* of the processor, at rest */
+    double join_s;      /* from the first member that knows of the change to the last */
     double join_settled_s;
     double join_bytes; /* that a node sends beyond what it sends at rest */
     double update_s;
@@ -75,6 +76,7 @@ static void s_rest (crowd_t *crowd, row_t *row)
     const counts_t *counts = &crowd->counts;
     double seconds = (double) crowd->count * REST_S;
     row->rest_bytes = (double) counts->bytes / seconds;
+    row->rest_frames = (double) counts->frames / seconds;
     row->rest_steps = (double) counts->steps / seconds;
     row->step_us = (double) counts->step_ns / 1000 / (double) counts->timed;
     for (size_t type = 0; getenv ("BENCH_TYPES") != NULL && type < MESSAGE_COUNT; type++)
@@ -189,7 +191,7 @@ static void s_measure (size_t nodes, uint32_t partitions)
     crowd_t *crowd = crowd_new (nodes, partitions);
     crowd_pass (crowd, 2 * SECOND);
     crowd_hear_all (crowd);
-    crowd_pass (crowd, SECOND);
+    crowd_pass (crowd, 4 * SECOND); /* until heartbeats have replaced the first probes */
     row.gossip_kib = (s_heap_kib () - before_kib) / (double) nodes;
     s_rest (crowd, &row);
     s_join (crowd, &row);
@@ -198,11 +200,11 @@ static void s_measure (size_t nodes, uint32_t partitions)
     s_ring (crowd, &row);
     crowd_destroy (&crowd);
     printf ("| %zu | %u | %.2f | %.2f | %.1f | %.2f | %.1f | %.1f | %.0f | %.1f | %.2f | %.0f | "
-            "%.0f | %.1f | %.2f | %.0f | %.0f | %.0f |\n",
+            "%.0f | %.1f | %.2f | %.0f | %.0f | %.0f | %.1f |\n",
             nodes, partitions, row.join_s, row.join_settled_s, row.join_bytes / 1024, row.update_s,
             row.update_bytes / 1024, row.rest_bytes / 1024, row.rest_steps, row.step_us,
             row.rest_steps * row.step_us / 1000, row.gossip_kib, row.ring_kib, row.claim_ms,
-            row.claimed_ms, row.follow_us, row.hear_us, row.lookup_ns);
+            row.claimed_ms, row.follow_us, row.hear_us, row.lookup_ns, row.rest_frames);
     fflush (stdout);
 }
 
@@ -211,9 +213,9 @@ int main (int argc, char **argv)
     printf ("| nodes | partitions | join known s | settled s | join KiB | update known s | update "
             "KiB | rest KiB/s | steps/s | us/step | CPU ms/s | gossip KiB | ring KiB | claim ms | "
             "join's claim ms | "
-            "follow us | hear us | lookup ns |\n");
+            "follow us | hear us | lookup ns | rest messages/s |\n");
     printf ("| --: | --: | --: | --: | --: | --: | --: | --: | --: | --: | --: | --: | --: | --: | "
-            "--: | --: | --: | --: |\n");
+            "--: | --: | --: | --: | --: |\n");
     if (argc == 3) {
         s_measure (strtoul (argv[1], NULL, 10), (uint32_t) strtoul (argv[2], NULL, 10));
         return 0;

@@ -33,6 +33,7 @@ cluster_tests = \
 	%D%/test_judgement.py \
 	%D%/test_kill.py \
 	%D%/test_kill_all.py \
+	%D%/test_large.py \
 	%D%/test_lasting.py \
 	%D%/test_latest.py \
 	%D%/test_monitor.py \

@@ -10,6 +10,7 @@ unit_tests += %D%/unit
 	%D%/test_capabilities.c \
 	%D%/test_cluster_state.c \
 	%D%/test_exclusion.c \
+	%D%/test_failure_detector.c \
 	%D%/test_farewell.c \
 	%D%/test_horizon.c \
 	%D%/test_incarnation.c \

@@ -1,0 +1,129 @@
+/*  test_failure_detector.c - the detector of a cluster of 101: what heartbeats prove, and what
+ *  silence costs. */
+#include <criterion/criterion.h>
+
+#include "actors/gossip/failure_detector.h"
+#include "core/capabilities.h"
+#include "core/ring.h"
+
+#define PEERS 100u
+#define NONCE 7u
+#define STEP_US 50000u
+
+static failure_detector_t s_detector;
+static effects_t s_effects;
+static uint64_t s_now_us = 1000000000;
+static const probe_t s_said;
+
+static const watched_peer_t *s_peer (uint64_t node)
+{
+    return failure_detector_find (&s_detector, node);
+}
+
+static void s_answer (uint64_t node, uint64_t nonce)
+{
+    const origin_t origin = {.nonce = nonce, .clock_ms = s_now_us / 1000};
+    failure_detector_hear (&s_detector, node, &origin, s_now_us);
+    failure_detector_answer (&s_detector, node, &origin, s_peer (node)->probed_us, s_now_us);
+}
+
+/*  Time passes with heartbeats of the peers from `first` on, and no answer. Returns the number of
+ *  probes. */
+static size_t s_pass (uint64_t ms, uint64_t first)
+{
+    size_t probes = 0;
+    for (uint64_t end_us = s_now_us + ms * 1000; s_now_us < end_us;) {
+        s_now_us += STEP_US;
+        const stamp_t said = {.nonce = NONCE, .clock_ms = s_now_us / 1000};
+        for (uint64_t node = first; node <= PEERS; node++)
+            failure_detector_relayed (&s_detector, node, said, s_now_us);
+        failure_detector_tick (&s_detector, s_now_us, &s_said, &s_effects);
+        probes += s_effects.count;
+        effects_reset (&s_effects);
+    }
+    return probes;
+}
+
+static void s_begin (void)
+{
+    static entry_t members[PEERS];
+    for (size_t i = 0; i < PEERS; i++)
+        members[i].now = members[i].newest = (member_t){.node = i + 1, .state = MEMBER_UP};
+    const cluster_state_t table = {.members = members, .members_count = PEERS};
+    effects_init (&s_effects);
+    failure_detector_init (&s_detector);
+    failure_detector_follow (&s_detector, &table, PEERS + 1, s_now_us);
+    cr_assert_eq (s_pass (50, 1), PEERS);
+    for (uint64_t node = 1; node <= PEERS; node++) {
+        failure_detector_know (&s_detector, node, CAPABILITIES_KNOWN, 0, s_now_us);
+        s_answer (node, NONCE);
+    }
+}
+
+static void s_end (void)
+{
+    failure_detector_clear (&s_detector);
+    effects_clear (&s_effects);
+}
+
+TestSuite (failure_detector, .init = s_begin, .fini = s_end);
+
+Test (failure_detector, heartbeats_replace_probes)
+{
+    cr_assert_eq (s_pass (60000, 1), 0);
+    cr_assert (failure_detector_all_reachable (&s_detector));
+    cr_assert_eq (s_peer (1)->stamp.clock_ms, s_now_us / 1000);
+}
+
+Test (failure_detector, half_of_all_are_down_after_five_seconds)
+{
+    cr_assert_eq (s_pass (4950, 51), 4 * 50);
+    cr_assert (failure_detector_all_reachable (&s_detector));
+    s_pass (50, 51);
+    for (uint64_t node = 1; node <= PEERS; node++)
+        cr_assert_eq (s_peer (node)->reachable, node > 50);
+    cr_assert_eq (s_pass (60000, 51), 0);
+}
+
+Test (failure_detector, a_peer_that_only_others_reach_is_down_until_it_answers)
+{
+    s_pass (1000, 1);
+    failure_detector_ask (&s_detector, 1, s_now_us, &s_said, &s_effects);
+    s_pass (5000, 1);
+    cr_assert_not (s_peer (1)->reachable);
+    size_t probes = s_pass (60000, 1);
+    cr_assert (probes > 10 && probes < 20, "%zu", probes);
+    cr_assert_not (s_peer (1)->reachable);
+    s_answer (1, NONCE);
+    cr_assert (s_peer (1)->reachable);
+}
+
+Test (failure_detector, another_process_has_to_answer_itself)
+{
+    s_pass (1000, 1);
+    const stamp_t other = {.nonce = NONCE + 1, .clock_ms = UINT64_MAX};
+    cr_assert_not (failure_detector_relayed (&s_detector, 1, other, s_now_us));
+    cr_assert_eq (s_peer (1)->stamp.clock_ms, s_now_us / 1000);
+    cr_assert_eq (s_pass (50, 2), 1);
+    s_answer (1, other.nonce);
+    cr_assert_eq (s_peer (1)->stamp.nonce, other.nonce);
+}
+
+Test (failure_detector, an_older_release_is_probed_each_second)
+{
+    failure_detector_know (&s_detector, 1, 0, 0, s_now_us);
+    cr_assert_eq (s_pass (3000, 1), 3);
+}
+
+Test (failure_detector, late_answers_cost_less_than_a_cluster_of_ten)
+{
+    size_t probes = 0;
+    for (unsigned round = 0; round < 100; round++) {
+        probes += s_pass (4000, PEERS + 1);
+        for (uint64_t node = 1; node <= PEERS; node++)
+            if (s_peer (node)->tries > 0)
+                s_answer (node, NONCE);
+    }
+    cr_assert_lt (probes, 400 * 7);
+    cr_assert (failure_detector_all_reachable (&s_detector));
+}
