@@ -7,8 +7,9 @@
 #include "placement.h"
 #include "removal.h"
 
-#define MANY_PARTITIONS 1024u /* a ring with more is meant for a large cluster */
-#define SURVEY_US 10000000u   /* for new members to report whether they hold a record */
+#define MANY_PARTITIONS 1024u    /* a ring with more is meant for a large cluster */
+#define SURVEY_US 10000000u      /* for new members to report whether they hold a record */
+#define SURVEY_MANY_US 60000000u /* likewise, with such a ring */
 
 /*  Whether the cluster is only being founded: nobody in it has restarted, lost a folder or holds a record, as far as it is
  *  known. */
@@ -22,11 +23,12 @@ static bool s_founding (const gossip_t *self)
  *  answered yet. To wait for it is cheaper than to have thousands of empty slots rebuilt. */
 static uint64_t s_quiet_us (const gossip_t *self)
 {
-    bool large = failure_detector_large (&self->detector) ||
-                 self->table.charter.partitions > MANY_PARTITIONS;
+    bool many = self->table.charter.partitions > MANY_PARTITIONS;
+    bool large = failure_detector_large (&self->detector) || many;
     bool waits = large && !self->resumed && !self->table.charter.adopted && !gossip_data (self) &&
                  !failure_detector_empty (&self->detector);
-    return self->quiet_us + (waits ? SURVEY_US : 0);
+    uint64_t survey_us = many ? SURVEY_MANY_US : SURVEY_US;
+    return self->quiet_us + (waits ? survey_us : 0);
 }
 
 bool assignment_leaves (const gossip_t *self)
