@@ -228,7 +228,7 @@ class Copies(harness.Case):
             self.addCleanup(self.client.close)
             gone = [b"gone/%d" % number for number in range(1500)]  # more than go with one record
             for key in gone:
-                self.client.send({"op": "put", "key": key, "value": b"old"})
+                self.client.send({"op": "put", "key": key, "value": b"old", "timeout": 20000})
             for _ in gone:
                 self.assertEqual(self.client.receive()["status"], "ok")
             self.put(b"cart", b"old")
