@@ -79,6 +79,13 @@ static int s_verify (const char *folder)
 /*  Takes the configuration of the user's own node. As s_arguments. */
 static int s_begin_alone (arguments_t *arguments)
 {
+    /* The data folder would remember these, and the next plain `cartwheeld` could not start. */
+    for (size_t i = 0; i < arguments->override_count; i++)
+        if (strncmp (arguments->overrides[i], "cluster/", strlen ("cluster/")) == 0) {
+            fputs ("cartwheeld: settings of a cluster need its configuration: give --config FILE\n",
+                   stderr);
+            return EXIT_USAGE;
+        }
     char why[LIMIT_SENTENCE_BYTES];
     arguments->starter = starter_file (why);
     arguments->file = arguments->starter;
