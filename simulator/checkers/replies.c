@@ -222,9 +222,15 @@ static void s_judge_floor (sim_t *sim, uint32_t index, const got_t *got, const u
                 index + 1, attempt->key, e);
 }
 
+static uint32_t s_nodes_named (const sim_t *sim, bytes_t name)
+{
+    const char *twice = sim->nodes[sim->plan.nodes_count - 1].settings.name;
+    return sim->plan.namesakes && bytes_equal (name, bytes_text (twice)) ? 2 : 1;
+}
+
 /*  Distinct nodes that are said to have answered `first` or `second`; owners, or also fallbacks. */
-static uint32_t s_explained (const attempt_list_t *attempts, const char *first, const char *second,
-                             bool owners)
+static uint32_t s_explained (const sim_t *sim, const attempt_list_t *attempts, const char *first,
+                             const char *second, bool owners)
 {
     uint32_t count = 0;
     for (size_t i = 0; i < attempts->count; i++) {
@@ -232,14 +238,15 @@ static uint32_t s_explained (const attempt_list_t *attempts, const char *first, 
         bool counts = bytes_equal (attempt->result, bytes_text (first)) ||
                       bytes_equal (attempt->result, bytes_text (second));
         counts = counts && (!owners || bytes_equal (attempt->role, bytes_text ("owner")));
-        for (size_t k = 0; k < i && counts; k++) {
+        uint32_t before = 0;
+        for (size_t k = 0; k < i; k++) {
             const attempt_t *other = &attempts->items[k];
             bool said = bytes_equal (other->result, bytes_text (first)) ||
                         bytes_equal (other->result, bytes_text (second));
             said = said && (!owners || bytes_equal (other->role, bytes_text ("owner")));
-            counts = !(said && bytes_equal (other->node, attempt->node));
+            before += said && bytes_equal (other->node, attempt->node);
         }
-        count += counts;
+        count += counts && before < s_nodes_named (sim, attempt->node);
     }
     return count;
 }
@@ -254,8 +261,8 @@ static void s_judge_explained (sim_t *sim, uint32_t index, status_t status, cons
         sim_fail (sim, "contract", "the reply to attempt %u, a get, does not explain", index + 1);
         return;
     }
-    uint32_t owners = s_explained (&got->explain, "found", "absent", true);
-    uint32_t all = s_explained (&got->explain, "found", "absent", attempt->strict);
+    uint32_t owners = s_explained (sim, &got->explain, "found", "absent", true);
+    uint32_t all = s_explained (sim, &got->explain, "found", "absent", attempt->strict);
     if (status == STATUS_NOT_FOUND && owners < attempt->r)
         sim_fail (sim, "not-found",
                   "attempt %u, a get with r=%u, was answered not_found, and %u owners said so",
@@ -334,12 +341,12 @@ static void s_judge_write (sim_t *sim, uint32_t index, status_t status, bytes_t 
         sim_fail (sim, "contract", "attempt %u, a write, was answered ok without a context",
                   index + 1);
     if (status == STATUS_OK && attempt->explain &&
-        s_explained (&written.explain, "stored", "hinted", change->strict) < acks)
+        s_explained (sim, &written.explain, "stored", "hinted", change->strict) < acks)
         sim_fail (sim, "no-double-count",
                   "attempt %u, a write, was answered ok with %u acks, and %u different nodes have "
                   "stored it",
                   index + 1, acks,
-                  s_explained (&written.explain, "stored", "hinted", change->strict));
+                  s_explained (sim, &written.explain, "stored", "hinted", change->strict));
     if (status == STATUS_OK && change->acked_us == 0) {
         change->acked_us = sim->now_us;
         change->acked_w = change->w;
