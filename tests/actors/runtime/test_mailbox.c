@@ -11,6 +11,12 @@ static void s_add (outbox_t *outbox, uint64_t sequence)
     cr_assert_null (message);
 }
 
+static void s_add_control (outbox_t *outbox)
+{
+    message_t *message = message_new (MESSAGE_recall);
+    cr_assert_eq (outbox_add (outbox, &message), 0);
+}
+
 /*  The next message, of this batch or the next one. */
 static message_t *s_next (inbox_t *inbox)
 {
@@ -166,8 +172,9 @@ Test (mailbox, nothing_leaks_when_ends_close_early)
     }
     s_expect (inbox, 0); /* one is taken out, nine are in the frame at hand, twenty in the queue */
     inbox_destroy (&inbox);
-    AWAIT ((s_add (outbox, 1), outbox_flush (outbox) == 1)); /* nobody is there any more */
-    s_add (outbox, 2);
+    /* Control messages, because the queue may fill before ZeroMQ has closed it. */
+    AWAIT ((s_add_control (outbox), outbox_flush (outbox) == 1));
+    s_add_control (outbox);
     outbox_destroy (&outbox);
 
     outbox = outbox_new (&prefix, ROLE_GOSSIP); /* its inbox never comes */
