@@ -10,7 +10,8 @@ import harness
 
 DOCS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "docs")
 SECONDS = 30
-REQUEST = re.compile(r'\w: (?P<op>get|put|delete) \w+(?: "(?P<value>.*?)")?(?: +context=(?P<sent>\w+))? +→ (?P<status>\w+)'
+REQUEST = re.compile(r'\w: (?P<op>get|put|delete) \w+(?: "(?P<value>.*?)")?(?: +ttl=(?P<ttl>\d+))?'
+                     r'(?: +context=(?P<sent>\w+))? +→ (?P<status>\w+)'
                      r'(?:, values (?P<values>\[.*?\]))?(?:, context (?P<told>\w+))?(?: +\(.*\))?')
 
 
@@ -73,7 +74,8 @@ class Consistency(harness.Case):
             if number == 0:
                 for value in values:
                     self.put(key, value)
-            fields = {"value": step["value"] and step["value"].encode(), "context": contexts.get(step["sent"])}
+            fields = {"value": step["value"] and step["value"].encode(), "context": contexts.get(step["sent"]),
+                      "ttl": step["ttl"] and int(step["ttl"])}
             reply = self.client.op(step["op"], key=key, **{name: field for name, field in fields.items() if field is not None})
             self.assertEqual((reply["status"], sorted(reply.get("values", []))), (step["status"], values), line)
             if step["told"]:
