@@ -24,7 +24,7 @@ SOURCE = os.environ.get("CARTWHEEL_SOURCE") or os.path.join(os.path.dirname(os.p
 FEW = {"BENCH_LOADS": "^(one|three|memcached): put, 64 clients", "BENCH_BUDGETS": "one node, get p50|idle", "BENCH_SIZE": "10 64"}
 SMALL = {"BENCH_ROUNDS": "1", "BENCH_SECONDS": "0.05", "BENCH_REQUESTS": "1000", "BENCH_KEYS": "1000", "BENCH_OPERATIONS": "1000",
          "KEYS": "1000", "SIZE": "100", "ROUNDS": "1", "SECONDS": "0.3", "DIFFERENT": "100", "TIMES": "1",
-         "CLUSTERS": "12", "RING": "64",
+         "CLUSTERS": "12", "RING": "64", "BENCH_SPACE_KEYS": "500", "NODES": "1", "REQUESTS": "20",
          "PHASES": "hints moves"}  # a checkpoint comes after minutes of writes
 
 
