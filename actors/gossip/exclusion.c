@@ -59,12 +59,16 @@ static const ruling_t *s_base (const ruling_t *rulings, size_t end, const exclus
     return NULL;
 }
 
-/*  Whether the author of `later` knew the earlier one: it is among those on top of which that was written. */
+/*  Whether the author of `later` knew the earlier one, or a removal that it only repeats: that is
+ *  among those on top of which `later` was written. */
 static bool s_knew (const ruling_t *rulings, const ruling_t *earlier, const ruling_t *later)
 {
-    while (later != NULL && s_order (later->item, earlier->item) > 0)
-        later = s_base (rulings, (size_t) (later - rulings), later->item);
-    return later != NULL && s_order (later->item, earlier->item) == 0;
+    while ((later = s_base (rulings, (size_t) (later - rulings), later->item)) != NULL) {
+        int order = s_order (later->item, earlier->item);
+        if (order == 0 || (order < 0 && later->victim == earlier->victim))
+            return true;
+    }
+    return false;
 }
 
 static bool s_contradicts (const ruling_t *rulings, const ruling_t *earlier, const ruling_t *later)

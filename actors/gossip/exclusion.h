@@ -5,7 +5,7 @@
  *  is equal by author. One does not stand
  *  - when an earlier one that stands has taken its author out;
  *  - when it contradicts an earlier one that stands: one of the two took out somebody who was on the side of the other, and
- *    neither author knew of the other's;
+ *    neither author knew of the other's, or of an earlier removal of that member;
  *  - when it was written on top of one that does not stand.
  *  So the side that was first stays, and what another side wrote since the cut is undone. The author of the last one that
  *  stands is a member: somebody is always left.
