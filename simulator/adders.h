@@ -14,10 +14,11 @@
 /*  An add, however often it was sent. */
 typedef struct {
     uint32_t key;
-    uint32_t place;    /* of its digit */
-    uint32_t sent;     /* tries */
-    uint32_t refused;  /* tries of which the node said that they counted nothing */
-    uint64_t acked_us; /* when a node first answered `ok`; 0: never */
+    uint32_t place;     /* of its digit */
+    uint32_t sent;      /* tries */
+    uint32_t refused;   /* tries of which the node said that they counted nothing */
+    uint64_t acked_us;  /* when a node first answered `ok`; 0: never */
+    uint64_t strict_us; /* likewise, by owners alone */
 } added_once_t;
 
 typedef struct {

@@ -78,7 +78,7 @@ static void s_read_all (sim_t *sim, size_t *live)
         else
             s_check_values (sim, key, values);
         live[key] = got.values.count + got.fields.count + HAS (got, &got, count);
-        counted_check (sim, key, HAS (got, &got, count) ? got.count : 0, sim->now_us);
+        counted_check (sim, key, HAS (got, &got, count) ? got.count : 0, COUNTED_AT_REST);
         free (values);
         codec_clear (&got_schema, &got);
     }

@@ -27,6 +27,8 @@ void counted_answer (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
                   added.acks);
     if (counted && add->acked_us == 0)
         add->acked_us = sim->now_us;
+    if (counted && attempt->strict && add->strict_us == 0)
+        add->strict_us = sim->now_us;
     codec_clear (&added_schema, &added);
 }
 
@@ -37,12 +39,14 @@ void counted_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us)
         unsigned times = (unsigned) (count >> 2 * add->place & 3);
         if (add->key != key)
             continue;
+        /* Until the cluster is at rest, a copy of a sloppy add may be a hint. */
+        uint64_t due_us = since_us == COUNTED_AT_REST ? add->acked_us : add->strict_us;
         if (times > 1)
             sim_fail (sim, "counted", "add %u of key-%u is counted %u times", i, key, times);
         else if (times > 0 && add->refused >= add->sent)
             sim_fail (sim, "counted", "add %u of key-%u is counted, and each try was refused", i,
                       key);
-        else if (times == 0 && add->acked_us > 0 && add->acked_us < since_us)
+        else if (times == 0 && due_us > 0 && due_us < since_us)
             sim_fail (sim, "counted", "add %u of key-%u was answered ok, and is not counted", i,
                       key);
     }

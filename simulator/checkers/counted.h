@@ -11,7 +11,9 @@
 /*  An add was answered. */
 void counted_answer (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame);
 
-/*  A get shows this count. It must have all adds that were answered `ok` before `since_us`. */
+/*  Judges a key's count. It must have each strict add that was acknowledged before `since_us`, and
+ *  with COUNTED_AT_REST each acknowledged add. */
+#define COUNTED_AT_REST UINT64_MAX
 void counted_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us);
 
 #endif
