@@ -30,8 +30,8 @@ enum { EXIT_DONE = 0, EXIT_FAILED = 1, EXIT_USAGE = 2 };
 
 typedef struct {
     const char *file;
-    char *starter; /* the file, where none was given; owned */
-    char **overrides;
+    char *starter;    /* the file, where none was given; owned */
+    char **overrides; /* NULL follows the last one */
     size_t override_count;
     bool check;
     const char *verify; /* a folder; NULL: none */
@@ -80,8 +80,8 @@ static int s_verify (const char *folder)
 static int s_begin_alone (arguments_t *arguments)
 {
     /* The data folder would remember these, and the next plain `cartwheeld` could not start. */
-    for (size_t i = 0; i < arguments->override_count; i++)
-        if (strncmp (arguments->overrides[i], "cluster/", strlen ("cluster/")) == 0) {
+    for (char **override = arguments->overrides; *override; override++)
+        if (strncmp (*override, "cluster/", strlen ("cluster/")) == 0) {
             fputs ("cartwheeld: settings of a cluster need its configuration: give --config FILE\n",
                    stderr);
             return EXIT_USAGE;
