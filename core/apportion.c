@@ -9,14 +9,14 @@
 
 #define OPEN UINT32_MAX /* a part that is not known yet */
 
-/*  What rounding leaves of a part. */
+/*  The remainder of a part after rounding down. */
 typedef struct {
     uint64_t left;
     size_t part;
 } remainder_t;
 
-/*  Gives each part that would exceed its room exactly its room, until all others fit. `*total` is
- *  then what is left for the others. Returns the sum of their weights. */
+/*  Caps each part that would exceed its room, until all others fit, and subtracts the capped parts
+ *  from `*total`. Returns the sum of the weights of the others. */
 static uint64_t s_cap (const uint64_t *weights, const uint32_t *rooms, uint32_t *parts,
                        size_t count, uint64_t *total)
 {

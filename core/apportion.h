@@ -8,8 +8,8 @@
 #include <stdint.h>
 
 /*  Divides `total` into `parts` by `weights`. No part exceeds its room; all rooms together hold
- *  `total`. What rounding leaves over goes to the largest remainders, one each, the first of equals
- *  first. Overwrites `weights`. */
+ *  `total`. The units left by rounding go to the largest remainders, one each; the lower index wins
+ *  a tie. Overwrites `weights`. */
 void apportion (uint64_t *weights, const uint32_t *rooms, uint32_t *parts, size_t count,
                 uint64_t total);
 

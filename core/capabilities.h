@@ -1,10 +1,10 @@
-/*  capabilities.h - what only newer programs understand, a bit each: how old and new nodes form
- *  one cluster.
+/*  capabilities.h - one bit for each feature that only newer programs support, so that old and new
+ *  nodes can form one cluster.
  *
- *  A node that does not know a thing loses it when it writes a state back. So nothing that needs a
- *  capability is stored before every member has said that it knows it. From the first use on the
- *  capability is `used`, for good, and who does not know it may not join any more. Both travel in
- *  one number: what a node knows in the low half, what is used in the high one.
+ *  A node that lacks a feature loses that feature's data when it writes a state back. So such data
+ *  is stored only after every member has reported the capability. From its first use the capability
+ *  is `used` for good, and a node without it cannot join. One number carries both sets: the known
+ *  bits in the low half, the used bits in the high half.
  */
 #ifndef CARTWHEEL_CAPABILITIES_H
 #define CARTWHEEL_CAPABILITIES_H
@@ -15,7 +15,7 @@
 #define CAPABILITY_BUNDLES 2u /* several frames in one message; between two nodes, never `used` */
 #define CAPABILITY_HEARTBEATS 4u /* probes pass on heartbeats; between two nodes, never `used` */
 
-/*  All that this program knows. */
+/*  The capabilities of this program. */
 #define CAPABILITIES_KNOWN (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))

@@ -1,14 +1,15 @@
-/*  claim.c - see claim.h. A fold over the membership log: each member that joins or leaves is one step of it.
+/*  claim.c - see claim.h. A fold over the membership log; each join and each leave is one step:
  *
- *      shares   how many slots each member should hold: water poured over the zones, then over the members of each, by
- *               weight, so that no share is larger than its holder can take; in whole numbers, for equal results anywhere
- *      fill     vacant slots go to whoever is furthest below its share
- *      spread   replicas leave a zone that holds more of their partition than it needs to
- *      shift    members below their share take slots from those above it, one by one while that goes, else along the
- *               shortest chain of members that each hand one on
+ *  - share: computes how many slots each member should hold. Slots are divided by weight among the
+ *    zones, then among the members of each, up to their capacity. Integers give the same result on
+ *    every machine.
+ *  - fill: gives each vacant slot to the member that is furthest below its share.
+ *  - spread: moves replicas out of a zone that holds more of a partition than necessary.
+ *  - shift: members below their share take slots from members above it. If that is not possible
+ *    directly, slots move along the shortest chain of members.
  *
- *  A slot changes hands in its place, and nothing else moves, so what stays keeps its slot number. Partitions are taken
- *  in an order of each member's own, so that what one node holds is shared with all others alike.
+ *  A slot keeps its number when its owner changes. Each member visits the partitions in an order of
+ *  its own, so it shares its partitions evenly with all other members.
  */
 #include "claim.h"
 
@@ -22,15 +23,15 @@
 #include "apportion.h"
 #include "ring.h"
 
-#define PASSES 4           /* of shifting: one member's gain can open a way for another */
-#define UNITS (1ull << 32) /* the heaviest member's weight; others are their share of it */
+#define PASSES 4           /* of s_shift: one member's gain can open a chain for another */
+#define UNITS (1ull << 32) /* the largest weight; the others are scaled to it */
 #define WEIGHT_MOST 1e9
 #define NOBODY GRID_NOBODY
 
 /*  A member, in the order of joining. */
 typedef struct {
     uint64_t node;
-    const member_t *member; /* of the present call's list */
+    const member_t *member; /* in the list of the current call */
     uint64_t units;         /* its weight, as a whole number */
     uint32_t zone;
     bool here; /* joined, and not left yet */
@@ -38,12 +39,12 @@ typedef struct {
     uint32_t share;
 } holder_t;
 
-/*  A line of the log. */
+/*  An entry of the membership log. */
 typedef struct {
     uint64_t at; /* Lamport time */
     uint64_t node;
     bool leaves;
-    size_t row;   /* in the present call's list */
+    size_t row;   /* in the list of the current call */
     uint32_t who; /* the holder */
 } change_t;
 
@@ -53,7 +54,7 @@ typedef struct {
     size_t place;
 } hop_t;
 
-/*  What one holder could hand on. */
+/*  A slot that one holder could hand over. */
 typedef struct {
     size_t place;
     uint32_t holder;
@@ -64,24 +65,24 @@ struct claim {
     uint8_t n;
     change_t *changes; /* the log */
     size_t changes_count;
-    size_t done; /* lines of it that are folded */
+    size_t done; /* entries that are folded */
     holder_t *holders;
     size_t count;
-    uint32_t zones;     /* how many there are; members number theirs from 0 */
+    uint32_t zones;     /* their number; zones are numbered from 0 */
     uint32_t *by_zone;  /* the holders, zone by zone */
-    size_t *zone_first; /* where each zone's begin; one more than there are zones */
-    grid_t grid;        /* who holds what: places in `holders` */
+    size_t *zone_first; /* each zone's start in `by_zone`, and one entry for the end */
+    grid_t grid;        /* the owner of each slot, as an index in `holders` */
     uint64_t *weights;  /* scratch of apportion: of zones or holders */
     uint32_t *rooms;
     uint32_t *parts;
-    hop_t *hops; /* scratch of a search: of each holder */
+    hop_t *hops; /* scratch of a search: one for each holder */
     uint32_t *queue;
     giver_t *givers;
 };
 
 /* ---- shares ---- */
 
-/*  Counts the members that are here: of each zone into `rooms`; in all as the result. */
+/*  Counts the current members of each zone into `rooms`. Returns their total. */
 static uint32_t s_count_here (claim_t *self)
 {
     uint32_t here = 0;
@@ -93,7 +94,8 @@ static uint32_t s_count_here (claim_t *self)
     return here;
 }
 
-/*  How many replicas of a partition one zone must be allowed, for all to have a place: 1 where there are n zones. */
+/*  The fewest replicas of a partition that one zone must be allowed to hold, so that all have a
+ *  place. With n zones that is 1. */
 static uint32_t s_zone_most (const claim_t *self, uint32_t replicas)
 {
     for (uint32_t most = 1;; most++) {
@@ -105,7 +107,7 @@ static uint32_t s_zone_most (const claim_t *self, uint32_t replicas)
     }
 }
 
-/*  The share of each member of the zone, `total` together. */
+/*  Divides `total` slots among the members of the zone. */
 static void s_share_zone (claim_t *self, uint32_t zone, uint64_t total)
 {
     const uint32_t *ours = self->by_zone + self->zone_first[zone];
@@ -145,7 +147,7 @@ static void s_share (claim_t *self)
 
 /* ---- orders that differ from member to member ---- */
 
-/*  A number drawn from a purpose, a partition and a node: the same everywhere, whatever the byte order. */
+/*  A hash of a purpose, a partition and a node. It does not depend on the byte order. */
 static uint64_t s_draw (char tag, uint32_t partition, uint64_t node)
 {
     uint8_t data[13] = {(uint8_t) tag};
@@ -154,8 +156,8 @@ static uint64_t s_draw (char tag, uint32_t partition, uint64_t node)
     return hash_bytes (bytes_view (data, sizeof data));
 }
 
-/*  The i-th partition in the order of `seed`. Each line is a bijection of the numbers below a power of two, so no table
- *  is sorted and none is left out. */
+/*  The i-th partition in the order of `seed`. Each operation is a bijection modulo a power of two,
+ *  so the result is a permutation that needs no table. */
 static uint32_t s_nth (const claim_t *self, uint64_t seed, uint32_t i)
 {
     uint32_t mask = self->partitions - 1;
@@ -169,7 +171,7 @@ static uint32_t s_nth (const claim_t *self, uint64_t seed, uint32_t i)
     return mask == 0 ? 0 : x;
 }
 
-/* ---- who needs what ---- */
+/*  ---- surplus and need ---- */
 
 static int64_t s_surplus (const claim_t *self, uint32_t holder)
 {
@@ -185,7 +187,7 @@ static void s_give (claim_t *self, size_t place, uint32_t to)
     grid_give (&self->grid, place, to);
 }
 
-/*  Whether `one` is further below its share than `other`, as a part of it. */
+/*  Whether `one` is further below its share than `other`, relative to the share. */
 static bool s_needier (const claim_t *self, uint32_t partition, uint32_t one, uint32_t other)
 {
     const holder_t *a = &self->holders[one], *b = &self->holders[other];
@@ -198,7 +200,8 @@ static bool s_needier (const claim_t *self, uint32_t partition, uint32_t one, ui
     return drawn != drawn_other ? drawn < drawn_other : a->node < b->node;
 }
 
-/*  The neediest that may take `gone`'s slot of the partition, or a vacant one; NOBODY when none may. */
+/*  The neediest holder that may take `gone`'s slot of the partition, or a vacant slot. NOBODY if
+ *  there is none. */
 static uint32_t s_neediest (const claim_t *self, uint32_t partition, uint32_t gone)
 {
     uint32_t best = NOBODY;
@@ -226,7 +229,7 @@ static void s_fill (claim_t *self)
     }
 }
 
-/*  Moves one replica of the partition out of a zone that holds too many. False: none does. */
+/*  Moves one replica of the partition out of a zone that holds too many. Returns whether it did. */
 static bool s_spread_one (claim_t *self, uint32_t partition)
 {
     const uint32_t *row = grid_row (&self->grid, partition);
@@ -253,7 +256,7 @@ static void s_spread (claim_t *self)
             ;
 }
 
-/*  Lets `who` take slots from those that hold more than their share. */
+/*  Lets `who` take slots from holders that are above their share. */
 static bool s_take (claim_t *self, uint32_t who)
 {
     bool moved = false;
@@ -275,7 +278,7 @@ static bool s_take (claim_t *self, uint32_t who)
     return moved;
 }
 
-/*  Whether the chain from `holder` back to where the search began changes the partition already. */
+/*  Whether the chain from `holder` back to `start` already changes the partition. */
 static bool s_on_chain (const claim_t *self, uint32_t holder, uint32_t start, uint32_t partition)
 {
     for (; holder != start; holder = self->hops[holder].to)
@@ -290,7 +293,8 @@ static int s_by_place (const void *a, const void *b)
     return (one->place > other->place) - (one->place < other->place);
 }
 
-/*  Looks at what `who` could take, for a search from `start`; returns the first with more than its share, or NOBODY. */
+/*  Extends the search from `start` by the slots that `who` could take. Returns the first giver that
+ *  is above its share, or NOBODY. */
 static uint32_t s_reach (claim_t *self, uint32_t start, uint32_t who, size_t *queued)
 {
     size_t places = grid_places (&self->grid), count = 0;
@@ -314,7 +318,7 @@ static uint32_t s_reach (claim_t *self, uint32_t start, uint32_t who, size_t *qu
     return NOBODY;
 }
 
-/*  Gives `start` one slot more and somebody above its share one less, over as few others as can be. */
+/*  Moves one slot to `start` from a holder above its share, along the shortest chain. */
 static bool s_chain (claim_t *self, uint32_t start)
 {
     size_t queued = 1;
@@ -339,7 +343,7 @@ static void s_shift (claim_t *self)
     bool moved = true;
     for (unsigned pass = 0; moved && pass < PASSES; pass++) {
         moved = false;
-        for (uint32_t who = (uint32_t) self->count; who-- > 0;) { /* the newest needs most */
+        for (uint32_t who = (uint32_t) self->count; who-- > 0;) { /* the newest member needs most */
             if (!self->holders[who].here || s_surplus (self, who) >= 0)
                 continue;
             moved |= s_take (self, who);
@@ -350,7 +354,7 @@ static void s_shift (claim_t *self)
     grid_forget (&self->grid); /* the next step may have other zones */
 }
 
-/*  One line of the log. */
+/*  Folds one entry of the log. */
 static void s_step (claim_t *self, uint32_t who, bool leaves)
 {
     size_t places = (size_t) self->partitions * self->n;
@@ -376,7 +380,7 @@ static int s_change_order (const void *a, const void *b)
     return one->leaves - other->leaves;
 }
 
-/*  Writes the log, and who it speaks of into the holders, in its order. */
+/*  Builds the log from the members, and the holders in the order of the log. */
 static void s_log (claim_t *self, const member_list_t *members)
 {
     for (size_t i = 0; i < members->count; i++) {
@@ -408,7 +412,7 @@ static void s_log (claim_t *self, const member_list_t *members)
     free (holders);
 }
 
-/*  A weight that is none counts as the least there is; it may come from another node, so it may be anything. */
+/*  A weight from another node may be any value. An invalid weight counts as the smallest. */
 static double s_weight (const member_t *member)
 {
     if (!(member->weight > 0))
@@ -438,19 +442,19 @@ static int s_zone_order (const void *a, const void *b)
     return order != 0 ? order : (*one > *other) - (*one < *other);
 }
 
-/*  Zones as numbers, in the order in which the log first speaks of them. */
+/*  Numbers the zones in the order in which they first appear in the log. */
 static void s_number_zones (claim_t *self)
 {
     holder_t **sorted = memory_new (self->count, sizeof (holder_t *));
     for (size_t i = 0; i < self->count; i++)
         sorted[i] = &self->holders[i];
     qsort (sorted, self->count, sizeof (holder_t *), s_zone_order);
-    for (size_t i = 0; i < self->count; i++) { /* first each one's first fellow ... */
+    for (size_t i = 0; i < self->count; i++) { /* the first holder of each zone */
         bool same = i > 0 && bytes_equal (sorted[i]->member->zone, sorted[i - 1]->member->zone);
         sorted[i]->zone = same ? sorted[i - 1]->zone : (uint32_t) (sorted[i] - self->holders);
     }
     free (sorted);
-    for (uint32_t i = 0; i < self->count; i++) { /* ... then that one's number */
+    for (uint32_t i = 0; i < self->count; i++) { /* then that holder's zone number */
         uint32_t first = self->holders[i].zone;
         self->holders[i].zone = first == i ? self->zones++ : self->holders[first].zone;
         self->grid.zones[i] = self->holders[i].zone;
@@ -464,7 +468,7 @@ static void s_number_zones (claim_t *self)
         self->by_zone[self->zone_first[self->holders[i].zone + 1]++] = i;
 }
 
-/* ---- one log after the other ---- */
+/*  ---- continuing an earlier fold ---- */
 
 static void s_clear (claim_t *self)
 {
@@ -481,7 +485,7 @@ static void s_clear (claim_t *self)
     free (self->givers);
 }
 
-/*  What there is to fold of these members; nothing is yet. */
+/*  A claim for these members, with no entry folded yet. */
 static claim_t s_read (const claim_t *before, const member_list_t *members)
 {
     size_t count = members->count;
@@ -503,7 +507,7 @@ static claim_t s_read (const claim_t *before, const member_list_t *members)
     return self;
 }
 
-/*  Whether what was folded before is how the log begins now, too. */
+/*  Whether the new log begins with the entries that `before` has folded. */
 static bool s_continues (const claim_t *self, const claim_t *before)
 {
     if (before->done > self->changes_count || before->count > self->count)

@@ -78,7 +78,7 @@ bool context_covers (const context_t *self, dot_t dot)
            context_find_dot (&self->ex, dot) < 0;
 }
 
-/*  A scope as a context of its own, which lends its lists. */
+/*  A scope as a context that borrows the scope's lists. */
 static context_t s_part (const scope_t *scope)
 {
     return (context_t){.vv = scope->vv, .ex = scope->ex};
@@ -135,7 +135,7 @@ static uint64_t s_count_between (const dot_list_t *list, uint64_t actor, uint64_
     return count;
 }
 
-/*  Whether what it covers of all fields includes that of the other. */
+/*  Whether the common part of `self` includes that of `other`. */
 static bool s_includes (const context_t *self, const context_t *other)
 {
     for (size_t i = 0; i < other->vv.count; i++) {
@@ -172,7 +172,7 @@ static void s_join_vectors (const dot_list_t *a, const dot_list_t *b, dot_list_t
     }
 }
 
-/*  The union of what they cover of all fields. */
+/*  The union of the two common parts. */
 static void s_join (const context_t *a, const context_t *b, context_t *result)
 {
     memset (result, 0, sizeof *result);
@@ -195,7 +195,7 @@ static void s_join (const context_t *a, const context_t *b, context_t *result)
     }
 }
 
-/*  All that it covers of a field, as what a context covers of all. */
+/*  The common part joined with the field's scope, as a context without scopes. */
 static void s_view (const context_t *self, bytes_t field, context_t *result)
 {
     const scope_t *scope = s_scope (self, field);
@@ -215,7 +215,7 @@ bool context_includes (const context_t *self, const context_t *other)
     return includes;
 }
 
-/*  Drops the actors of which a part covers no more than `common`, which it includes. */
+/*  Drops the actors for which `part` covers no more than `common`. `part` includes `common`. */
 static void s_trim (const context_t *common, context_t *part)
 {
     size_t entries = 0, exceptions = 0, next = 0;
@@ -234,7 +234,7 @@ static void s_trim (const context_t *common, context_t *part)
     part->ex.count = exceptions;
 }
 
-/*  Appends a scope; takes the lists of the part. One that covers nothing is none. */
+/*  Appends a scope and takes the lists of `part`. An empty scope is dropped. */
 static void s_append (context_t *self, bytes_t field, context_t *part)
 {
     if (part->vv.count == 0) {
@@ -321,7 +321,7 @@ void context_except_in (context_t *self, bytes_t field, dot_t dot)
     scope->ex = part.ex;
 }
 
-/*  Whether its lists are as they have to be. */
+/*  Whether the lists are sorted and unique, and the vector reaches each exception. */
 static bool s_valid (const context_t *self)
 {
     for (size_t i = 1; i < self->vv.count; i++)

@@ -14,11 +14,11 @@
 
 #include "messages/codec.h"
 
-/*  A key may have fields, with versions of their own. Whoever reads or writes one field has seen
- *  nothing of the others. So a context has `scopes`: what it covers of single fields, beside what
- *  it covers of all of them. There stand only actors of which a scope covers more than the common
- *  part, so that equal contexts have equal bytes. Nearly all contexts have none. The key's own
- *  value is the field without a name. */
+/*  A key may have fields, each with versions of its own. A client that reads or writes one field
+ *  has not seen the others. So a context has `scopes`: the dots that it covers of single fields,
+ *  beyond the common part for all fields. A scope lists only actors for which it covers more than
+ *  the common part, so equal contexts have equal bytes. Nearly all contexts have no scope. The
+ *  key's own value is the field without a name. */
 
 /*  Order of dots: by actor, then by counter. Returns <0, 0 or >0. */
 int context_compare_dots (dot_t a, dot_t b);
@@ -29,10 +29,10 @@ ptrdiff_t context_find_dot (const dot_list_t *list, dot_t dot);
 /*  The largest counter of the actor in the vector; 0 if it has none. */
 uint64_t context_counter (const context_t *self, uint64_t actor);
 
-/*  The same with its scopes: whether it has heard of any version of the actor beyond. */
+/*  The largest counter of the actor in the vector and in all scopes. */
 uint64_t context_reach (const context_t *self, uint64_t actor);
 
-/*  Whether it covers the dot, whichever field that is of. */
+/*  Whether the common part covers the dot, which then holds for every field. */
 bool context_covers (const context_t *self, dot_t dot);
 
 /*  Whether it covers a dot of that field. */
@@ -44,14 +44,14 @@ bool context_includes (const context_t *self, const context_t *other);
 /*  Writes the union of both contexts to `result`, which must be empty. The caller clears it. */
 void context_join (const context_t *a, const context_t *b, context_t *result);
 
-/*  Writes what `self` covers of that field, and nothing of any other, to `result`, as above. */
+/*  Writes the dots that `self` covers of that field to `result`, as its only scope. The caller
+ *  clears it. */
 void context_restrict (const context_t *self, bytes_t field, context_t *result);
 
 /*  Adds one dot: the same as a join with a context of that dot alone. */
 void context_add (context_t *self, dot_t dot);
 
-/*  Removes a dot from what is covered of all fields: it becomes an exception, if the vector
- *  reaches it. */
+/*  Removes a dot from the common part. If the vector reaches the dot, it becomes an exception. */
 void context_except (context_t *self, dot_t dot);
 
 /*  The same for a dot of that field, also from its scope. */
@@ -59,27 +59,26 @@ void context_except_in (context_t *self, bytes_t field, dot_t dot);
 
 bool context_valid (const context_t *self);
 
-/*  Copies what it lends, so that it outlives the bytes that it was decoded from. */
+/*  Copies the borrowed field names, so that the context outlives the bytes it was decoded from. */
 void context_own (context_t *self);
 
 void context_clear (context_t *self);
 
 /* ---- the blob that clients carry ---- */
 
-/*  What a client has seen beside versions. */
+/*  The facts that a blob carries beside the context. */
 typedef struct {
     uint64_t hlc;    /* the newest hybrid clock */
-    uint64_t hidden; /* the latest end of the values that were hidden from it; ms since 1970 */
-    bool fields;     /* that the key has fields */
+    uint64_t hidden; /* the latest expiry of values hidden from the client; ms since 1970 */
+    bool fields;     /* the key has fields */
 } seen_times_t;
 
 /*  Encodes a context as opaque bytes, bound to its key and guarded by a checksum. The caller
  *  owns them. */
 bytes_t context_seal (const context_t *self, uint64_t key_hash, seen_times_t seen);
 
-/*  Decodes such a blob into `self`, which the caller clears, and what its client has seen beside.
- *  An empty blob covers nothing. Returns -1 if the blob is damaged, has another format, or
- *  belongs to another key. */
+/*  Decodes such a blob into `seen` and `self`, which the caller clears. An empty blob covers
+ *  nothing. Returns -1 if the blob is damaged, has another format, or belongs to another key. */
 int context_open (bytes_t blob, uint64_t key_hash, context_t *self, seen_times_t *seen);
 
 #endif

@@ -99,7 +99,7 @@ void effects_publish (effects_t *self, const char *topic, const schema_t *schema
     effects_send_here (self, ROLE_MONITOR, &message);
 }
 
-/*  Appends an effect that is a sentence. */
+/*  Appends an effect that carries a text. */
 static void s_say (effects_t *self, effect_kind_t kind, level_t level, const char *format,
                    va_list arguments)
 {

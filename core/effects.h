@@ -1,7 +1,7 @@
-/*  effects.h - what a role wants done: the only way out.
+/*  effects.h - the output of a role: the actions that a step requests.
  *
- *  A bounded list that a step appends to and the shell carries out, in order, after the step. Effects own: whoever
- *  carries one out frees it (style of the house: "an event lends, effects own").
+ *  A step appends to a bounded list. After the step, the shell carries the effects out in order. An
+ *  effect owns its data, and the code that carries it out frees it.
  */
 #ifndef CARTWHEEL_EFFECTS_H
 #define CARTWHEEL_EFFECTS_H
@@ -15,7 +15,7 @@ typedef enum {
     EFFECT_REPLY, /* `frame` to `client` */
     EFFECT_LOG,   /* `text` at `level`; notice and above is published too */
     EFFECT_HALT,  /* the node cannot go on: `text` is the process's last line */
-    EFFECT_ASIDE /* likewise with this store: it is to be moved aside, and the node to begin anew without it */
+    EFFECT_ASIDE  /* as HALT, but the node moves its folder aside and starts with an empty one */
 } effect_kind_t;
 
 typedef struct {
@@ -25,8 +25,8 @@ typedef struct {
     message_t *message;
     bytes_t client;
     bytes_t frame;
-    bytes_t
-        instead; /* REPLY: a small one for a client that has no room for `frame`; may be empty */
+    /* REPLY: a small substitute if the client has no room for `frame`; may be empty */
+    bytes_t instead;
     level_t level;
     char *text;
 } effect_t;
@@ -35,7 +35,7 @@ typedef struct {
     effect_t *items;
     size_t count;
     size_t capacity;
-    uint64_t wake_us; /* earliest time for the next EVENT_TICK; UINT64_MAX: none wanted */
+    uint64_t wake_us; /* the deadline for the next EVENT_TICK; UINT64_MAX: none */
     uint64_t lost;    /* effects dropped because the list was full */
 } effects_t;
 
@@ -48,22 +48,24 @@ void effects_clear (effects_t *self);
 void effects_send (effects_t *self, address_t to, message_t **message_p);
 /*  To a role of this node. */
 void effects_send_here (effects_t *self, role_id_t role, message_t **message_p);
-/*  To gossip at an endpoint, of whatever node that is. Takes the message; copies `endpoint`. */
+/*  To gossip at an endpoint, whichever node that is. Takes the message; copies `endpoint`. */
 void effects_send_endpoint (effects_t *self, bytes_t endpoint, message_t **message_p);
-/*  Takes the frame, and the one that a client gets instead who does not read enough to have room for it; copies
- *  `client`. */
+/*  Takes both frames and copies `client`. If the client reads too slowly to have room for `frame`,
+ *  it gets `instead`. */
 void effects_reply (effects_t *self, bytes_t client, bytes_t *frame, bytes_t *instead);
-/*  An event for the monitor stream: a record of the catalogue, which stays the caller's. */
+/*  Publishes a record of the catalogue on the monitor stream. The caller keeps the record. */
 void effects_publish (effects_t *self, const char *topic, const schema_t *schema,
                       const void *event);
 void effects_log (effects_t *self, level_t level, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
 void effects_halt (effects_t *self, const char *format, ...)
     __attribute__ ((format (printf, 2, 3)));
-/*  As effects_halt, but the node begins anew with an empty folder; the old one stays beside it, under another name. */
+/*  As effects_halt, but the node starts again with an empty folder. The old folder stays beside it
+ *  under another name. */
 void effects_aside (effects_t *self, const char *format, ...)
     __attribute__ ((format (printf, 2, 3)));
-/*  Asks for an EVENT_TICK at `at_us` or soon after; the earliest wish of a step counts, and each step wishes anew. */
+/*  Requests an EVENT_TICK at `at_us` or soon after. The earliest deadline of a step counts, and
+ *  each step sets its deadlines again. */
 void effects_wake (effects_t *self, uint64_t at_us);
 
 /*  "error", "warning", "notice", "info", "debug". */

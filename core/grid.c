@@ -57,7 +57,7 @@ bool grid_may (const grid_t *self, uint32_t partition, uint32_t who, uint32_t go
     return neighbours < self->zone_most;
 }
 
-/* ---- the first that may be taken ---- */
+/*  ---- the cache of first places ---- */
 
 void grid_forget (grid_t *self)
 {
@@ -67,7 +67,7 @@ void grid_forget (grid_t *self)
     }
 }
 
-/*  Looks through all places once, for all holders. */
+/*  Fills the cache of `who` for all holders, in one pass over the places. */
 static void s_look (grid_t *self, uint32_t who)
 {
     size_t places = grid_places (self);
@@ -88,7 +88,8 @@ void grid_give (grid_t *self, size_t place, uint32_t to)
     uint32_t partition = (uint32_t) (place / self->n);
     uint32_t *row = grid_row (self, partition);
     self->owners[place] = to;
-    /* What may be taken in this partition now may be the first. What was, and may not be any more, is found out when asked for. */
+    /* A place of this partition may have become the first. Cached places that cannot be taken any
+     * more are skipped by grid_first. */
     for (uint32_t who = 0; who < self->count; who++)
         for (uint8_t slot = 0; slot < self->n && self->firsts[who] != NULL; slot++) {
             uint32_t at = (uint32_t) (row - self->owners) + slot;

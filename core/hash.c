@@ -1,4 +1,4 @@
-/*  hash.c - see hash.h. The library's inline form keeps the role objects free of foreign symbols. */
+/*  hash.c - see hash.h. The inline form of the library keeps foreign symbols out of the roles. */
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 

@@ -1,5 +1,6 @@
-/*  hash.h - the one hash of Cartwheel: XXH3-64 with seed 0, from libxxhash. It places keys on the ring, names states and
- *  guards contexts against damage; it is no defence against someone who wants a collision, and nothing relies on that.
+/*  hash.h - the one hash of Cartwheel: XXH3-64 with seed 0, from libxxhash. It places keys on the
+ *  ring, identifies states and detects damaged contexts. It does not resist deliberate collisions,
+ *  and nothing relies on such resistance.
  */
 #ifndef CARTWHEEL_HASH_H
 #define CARTWHEEL_HASH_H

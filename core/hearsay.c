@@ -10,7 +10,7 @@
 
 #define QUIET_US 3000000u /* three questions, of which two may be lost */
 
-#define LOOKS_MS 10000u /* for longer than version 0.3.0 looks at its folder */
+#define LOOKS_MS 10000u /* longer than version 0.3.0 takes to check its folder */
 
 outlook_t hearsay_outlook (const hello_t *hello)
 {
@@ -18,7 +18,7 @@ outlook_t hearsay_outlook (const hello_t *hello)
         return OUTLOOK_MEMBER;
     if (hello->outlook != OUTLOOK_UNSAID)
         return hello->outlook < OUTLOOK_UNSURE ? (outlook_t) hello->outlook : OUTLOOK_UNSURE;
-    /* A folder that was opened before may hold a cluster, and such a node looks at it first. */
+    /* A folder that was opened before may hold a cluster, and its node checks that first. */
     bool looks = !hello->founding && hello->boots > 1 && hello->uptime_ms < LOOKS_MS;
     return looks ? OUTLOOK_UNSURE : OUTLOOK_NONE;
 }
@@ -31,7 +31,7 @@ void hearsay_clear (hearsay_t *self)
     *self = (hearsay_t){0};
 }
 
-/*  Its place among the witnesses; `count` when it is none. */
+/*  The endpoint's index among the witnesses; `count` if it is none. */
 static size_t s_find (const hearsay_t *self, bytes_t endpoint)
 {
     size_t i = 0;
@@ -81,7 +81,7 @@ bool hearsay_inherit (hearsay_t *self, const settings_t *settings, const recall_
 void hearsay_take (hearsay_t *self, const settings_t *settings, const hello_t *hello,
                    uint64_t now_us)
 {
-    /* What else differs does not matter: the operator has mistaken a setting, and there is a cluster all the same. */
+    /* Only the name must match: with another setting wrong, the cluster still exists. */
     if (!bytes_equal (hello->cluster_name, bytes_text (settings->cluster)))
         return;
     outlook_t outlook = hearsay_outlook (hello);

@@ -1,9 +1,12 @@
-/*  hearsay.h - who told a node that is in no cluster that there is one, or may be: beside them it founds none.
+/*  hearsay.h - keeps a node without a cluster from founding one while its cluster may exist.
  *
- *  A witness is the gossip endpoint of a node that said so: a member of a cluster of our name, or a node that still makes sure
- *  that its own folder is the newest. It is asked until it says otherwise, however long it is gone meanwhile, for the cluster
- *  is on its disk. Who is in no cluster and has witnesses of its own says that too: while it does, we wait. It is no witness
- *  itself, so nodes that have nothing but each other's word all give it up, and found.
+ *  A witness is the gossip endpoint of a member of a cluster with our name, or of a node that still
+ *  checks whether its folder is the newest. The node asks each witness until it reports no cluster.
+ *  A witness that is down stays one, because the cluster is on its disk.
+ *
+ *  A node that has witnesses but no cluster reports that, and other nodes wait while it does. Such
+ *  a node is no witness itself. So nodes that only have each other's reports stop waiting, and
+ *  found a cluster.
  */
 #ifndef CARTWHEEL_HEARSAY_H
 #define CARTWHEEL_HEARSAY_H
@@ -12,38 +15,40 @@
 #include "rng.h"
 #include "settings.h"
 
-/*  What a node that says hello knows of a cluster. The numbers are on the wire. */
+/*  The relation of a hello's sender to a cluster. The numbers are on the wire. */
 typedef enum {
-    OUTLOOK_UNSAID, /* version 0.3.0 says no more than whether it is in one */
-    OUTLOOK_NONE,   /* it is in none, and nobody told it of one */
-    OUTLOOK_TOLD, /* it is in none, and was told of one, or was in one before it lost its folder */
-    OUTLOOK_UNSURE, /* it is about to be in one: it looks whether its folder is the newest, or writes the first rows down */
-    OUTLOOK_MEMBER  /* it is in one; said by `cluster` */
+    OUTLOOK_UNSAID, /* version 0.3.0 reports only whether it is in a cluster */
+    OUTLOOK_NONE,   /* in no cluster, and without witnesses */
+    OUTLOOK_TOLD,   /* in no cluster, but it has witnesses, perhaps from a folder it lost */
+    OUTLOOK_UNSURE, /* about to be in one: it checks its folder, or writes the first rows */
+    OUTLOOK_MEMBER  /* in a cluster, which `cluster` names */
 } outlook_t;
-/*  Never OUTLOOK_UNSAID: it is concluded from what else is said. */
+/*  Never returns OUTLOOK_UNSAID: the other fields of the hello decide then. */
 outlook_t hearsay_outlook (const hello_t *hello);
 
 typedef struct {
-    bytes_t *witnesses; /* owned, as each endpoint is */
+    bytes_t *witnesses; /* owned, like each endpoint */
     size_t count;
-    uint64_t
-        told_us; /* when somebody without a cluster last said that it has witnesses; 0: never */
+    /* When a node without a cluster last reported that it has witnesses; 0: never. */
+    uint64_t told_us;
 } hearsay_t;
 
 void hearsay_clear (hearsay_t *self);
 
-/*  An empty folder took the place of one that was moved aside, and `former` is what that knew: the members are witnesses, or
- *  the seeds where no member is known. Whether this node is a member still, as far as that tells. */
+/*  For an empty folder that replaces a folder that was moved aside; `former` has the old rows. The
+ *  former members become witnesses, or the seeds if no member is known. Returns whether this node
+ *  is still a member by those rows. */
 bool hearsay_inherit (hearsay_t *self, const settings_t *settings, const recall_reply_t *former);
 
-/*  A node said this of itself. */
+/*  Adds or drops the sender of the hello as a witness. */
 void hearsay_take (hearsay_t *self, const settings_t *settings, const hello_t *hello,
                    uint64_t now_us);
 
-/*  Whether a cluster may be founded, as far as others have told. */
+/*  Whether the reports of other nodes allow this node to found a cluster. */
 bool hearsay_permits (const hearsay_t *self, uint64_t now_us);
 
-/*  Some witnesses to ask, each time others where there are many; `some` has room for HEARSAY_ASKED and borrows them. */
+/*  Chooses witnesses to ask; with many witnesses the choice is random. `some` has room for
+ *  HEARSAY_ASKED endpoints and borrows them. */
 #define HEARSAY_ASKED 16u
 size_t hearsay_choose (const hearsay_t *self, rng_t *rng, bytes_t *some);
 

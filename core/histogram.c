@@ -1,4 +1,6 @@
-/*  histogram.c - bucket layout: values below 64 have a bucket each; above, each power of two is cut into 64. */
+/*  histogram.c - see histogram.h. Each value below 64 has a bucket of its own. Above that, each
+ *  power of two has 64 buckets.
+ */
 #include "histogram.h"
 
 #include <string.h>
@@ -57,7 +59,7 @@ uint64_t histogram_percentile (const histogram_t *self, double percent)
 {
     if (self->count == 0)
         return 0;
-    /* 99.9 is no binary fraction: its rounding must not make the 999th of 1000 values the slowest. */
+    /* 99.9 is no binary fraction: rounding must not turn rank 999 of 1000 into rank 1000. */
     double exact = percent / 100.0 * (double) self->count * (1 - 1e-12);
     uint64_t rank = (uint64_t) exact;
     if ((double) rank < exact || rank == 0)

@@ -29,7 +29,7 @@ typedef struct {
 typedef struct {
     rate_limit_t rate_limit;
     uint64_t request; /* the newest number */
-    uint64_t due_us;  /* none is overdue before */
+    uint64_t due_us;  /* no entry is overdue earlier */
     size_t fetches;   /* answers with states that are awaited */
     size_t waiting;   /* bytes of states that were fetched and not sent yet */
     uint64_t first;   /* the comparison whose next state needs more room than is left; 0: none */

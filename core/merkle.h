@@ -33,7 +33,7 @@ uint32_t merkle_node (uint32_t partitions, unsigned depth, uint64_t key_hash);
  *  After the last node of the last partition that is 2^64, which is 0 here. */
 uint64_t merkle_first (uint32_t partitions, uint32_t partition, unsigned depth, uint64_t node);
 
-/*  What a key with this state adds to its leaf, by XOR. */
+/*  The hash that a key with this state adds to its leaf, by XOR. */
 uint64_t merkle_key_hash (uint64_t key_hash, uint64_t state_hash);
 
 void merkle_init (merkle_t *self, uint32_t partitions);

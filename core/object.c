@@ -9,8 +9,8 @@
 #include "object_codec.h"
 #include "run_table.h"
 
-/*  In the place of a put_id, which has 16 bytes or none: a program that knows no such sibling takes the state for damaged,
- *  and not its bytes for a value. */
+/*  Replaces the put_id, which otherwise has 16 bytes or none. So a program that does not know
+ *  SIBLING_DAMAGED refuses the state, and does not return its bytes as a value. */
 static const char s_wreck[] = "damaged";
 
 static bool s_sound_id (const sibling_t *sibling)
@@ -57,7 +57,7 @@ int object_decode (bytes_t state, object_t *object)
     return -1;
 }
 
-/*  More than a sibling's fields, or a dot, take beside the value. */
+/*  Upper bounds for the encoding of a sibling without its value, and of a dot. */
 #define SIBLING_BYTES 64u
 #define DOT_BYTES 20u
 
@@ -101,7 +101,7 @@ sibling_t object_lend (const sibling_t *sibling)
     return lent;
 }
 
-/*  Keeps the newest of those siblings of which only one stays. */
+/*  Keeps only the newest of the siblings with SIBLING_LATEST. */
 static void s_keep_latest (sibling_list_t *siblings)
 {
     size_t newest = siblings->count, kept = 0;
@@ -131,11 +131,11 @@ void object_merge (const object_t *a, const object_t *b, object_t *result)
                         ? -1
                         : context_compare_dots (a->siblings.items[i].dot, b->siblings.items[j].dot);
         const sibling_t *sibling = order <= 0 ? &a->siblings.items[i] : &b->siblings.items[j];
-        /* Of one version with and without its value, the one without is later. */
+        /* If one side has the version without its value, that side is the later one. */
         if (order == 0 && (b->siblings.items[j].flags & SIBLING_DELETED))
             sibling = &b->siblings.items[j];
         flags |= sibling->flags;
-        /* One side alone has it: the other has not seen it yet, or has seen it replaced. */
+        /* If only one side has the sibling, the other has not seen it or has seen it replaced. */
         bool live = order == 0 || !context_covers_in (order < 0 ? &b->context : &a->context,
                                                       sibling->field, sibling->dot);
         i += order <= 0;
@@ -252,7 +252,7 @@ uint64_t object_ends (const object_t *object)
     return first;
 }
 
-/*  Whether a sibling is of that actor. */
+/*  Whether the actor has a sibling. */
 static bool s_needs (const object_t *object, uint64_t actor)
 {
     for (size_t i = 0; i < object->siblings.count; i++)
@@ -327,7 +327,7 @@ void object_forget (const object_t *object, const dot_list_t *dots, context_t *c
     context->scopes.count = kept;
 }
 
-/*  The dots of actors of which a sibling is. */
+/*  The dots of the actors that have a sibling. */
 static dot_list_t s_needed (const object_t *object, const dot_list_t *dots)
 {
     dot_list_t needed = {.items = memory_new (dots->count, sizeof (dot_t))};
@@ -363,16 +363,17 @@ const sibling_t *object_find_put (const object_t *object, bytes_t field, bytes_t
     return NULL;
 }
 
-/*  Whether a sibling goes, by what `argument` says. */
+/*  Whether a sibling is to be dropped. */
 typedef bool (goes_fn) (const sibling_t *sibling, const void *argument);
 
-/*  Whether a write takes its context for its field alone. A delete of no field is of all. */
+/*  Whether a write applies its context to its field alone. A delete without a field applies to all
+ *  fields. */
 static bool s_is_scoped (const write_t *write)
 {
     return write->field.size > 0 || (write->fields && !(write->flags & SIBLING_DELETED));
 }
 
-/*  Whether a put of a field has the same value, for as long. */
+/*  Whether a put of a field has the sibling's value, and expires no earlier. */
 static bool s_is_renewed (const sibling_t *sibling, const write_t *write)
 {
     bool longer = write->ends == 0 || (sibling->ends > 0 && sibling->ends <= write->ends);
@@ -380,7 +381,7 @@ static bool s_is_renewed (const sibling_t *sibling, const write_t *write)
            bytes_equal (sibling->value, write->value);
 }
 
-/*  The argument is a write, whose context covers it; every write replaces what is damaged. */
+/*  The argument is a write: whether it replaces the sibling. Every write replaces a damaged one. */
 static bool s_is_replaced (const sibling_t *sibling, const void *argument)
 {
     const write_t *write = argument;
@@ -394,7 +395,8 @@ static bool s_is_replaced (const sibling_t *sibling, const void *argument)
            (write->field.size > 0 && s_is_renewed (sibling, write));
 }
 
-/*  Drops siblings that were made by the puts of those that go. One put_id may have served several fields. */
+/*  Drops siblings that have the put_id and the field of a dropped sibling. One put_id may have
+ *  served several fields. */
 static void s_drop_twins (const object_t *local, goes_fn *goes, const void *argument,
                           sibling_list_t *kept)
 {
@@ -432,7 +434,7 @@ static void s_keep (const object_t *local, goes_fn *goes, const void *argument,
         s_drop_twins (local, goes, argument, kept);
 }
 
-/*  The argument is the time. Where the latest alone stays a version does. */
+/*  The argument is the time. Under last-write-wins an expired version stays. */
 static bool s_has_ended (const sibling_t *sibling, const void *argument)
 {
     const uint64_t *wall_ms = argument;
@@ -465,8 +467,8 @@ void object_insert (sibling_list_t *siblings, sibling_t sibling)
     siblings->count++;
 }
 
-/*  The context of a reply about one field: the request's, and what the state has of that field, without the siblings that the
- *  client has neither seen nor made. */
+/*  The context of a reply about one field: the request's, joined with the state's for that field.
+ *  It excepts the siblings that the client has neither seen nor made. */
 static void s_reply_field (const object_t *state, const write_t *write, const dot_t *made,
                            context_t *reply)
 {
@@ -483,11 +485,12 @@ static void s_reply_field (const object_t *state, const write_t *write, const do
     context_clear (&own);
 }
 
-/*  The reply's context: the state's and the request's, without the siblings that the client has neither seen nor made. */
+/*  The context of a reply: the request's, joined with the state's. It excepts the siblings that the
+ *  client has neither seen nor made. */
 static void s_reply (const object_t *state, const context_t *seen, const dot_t *made,
                      context_t *reply)
 {
-    /* A put that came again may come with a context that its first try had not. */
+    /* A repeated put may carry a context that its first attempt did not have. */
     context_join (&state->context, seen, reply);
     for (size_t i = 0; i < state->siblings.count; i++) {
         dot_t dot = state->siblings.items[i].dot;
@@ -507,7 +510,7 @@ static void s_reply_put (const object_t *state, const write_t *write, const dot_
         s_reply (state, write->context, made, reply);
 }
 
-/*  The state's context after a write: it remembers also what the write's covers, of its field or of all. */
+/*  The state's context after a write: joined with the write's, for its field or for all fields. */
 static void s_remember (const context_t *local, const write_t *write, context_t *result)
 {
     if (!s_is_scoped (write)) {

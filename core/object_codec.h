@@ -2,7 +2,7 @@
  *
  *  A key with 1,000 fields has 1,000 siblings, and each request decodes them all. The generic codec
  *  interprets a schema for each of their 10,000 values, which costs more than the rest of the
- *  request. Each function here has the result of its namesake in messages/codec.h with
+ *  request. Each function here has the result of its counterpart in messages/codec.h with
  *  object_schema; tests/core/test_object_codec.c compares them.
  */
 #ifndef CARTWHEEL_OBJECT_CODEC_H

@@ -35,12 +35,12 @@ void rate_limit_set (rate_limit_t *self, uint32_t slices);
 bool rate_limit_has_room (const rate_limit_t *self, size_t bytes, uint64_t now_us);
 /*  Whether the time for the sent states is over, so that more may be read or sent. */
 bool rate_limit_is_free (const rate_limit_t *self, uint64_t now_us);
-/*  A state goes; its answer came, or it is lost. */
+/*  Count a state when it is sent, and release it when it is answered or lost. */
 void rate_limit_take (rate_limit_t *self, size_t bytes, uint64_t now_us);
 void rate_limit_give_back (rate_limit_t *self, size_t bytes);
 /*  When a state that goes at `now_us` counts as lost. */
 uint64_t rate_limit_due_us (const rate_limit_t *self, uint64_t now_us);
-/*  Work has read so many bytes. */
+/*  Charges bytes that background work has read. */
 void rate_limit_spend (rate_limit_t *self, size_t bytes, uint64_t now_us);
 
 /*  How many states to ask for at once, at most `most`. */

@@ -9,13 +9,13 @@
 #include "capabilities.h"
 #include "hash.h"
 
-/*  Whom a slot's row names. */
+/*  The nodes that a slot's row names. */
 typedef struct {
     uint64_t owner;
     uint64_t pending;
 } named_t;
 
-/*  Where a member's row is. */
+/*  The index of a member's row. */
 typedef struct {
     uint64_t node;
     size_t row;
@@ -24,12 +24,12 @@ typedef struct {
 struct ring {
     snapshot_t table; /* our own copy, without the slots */
     seat_t *seats;    /* of the members, sorted by node */
-    slot_t *slots;    /* partition * n + slot: vacant where there is no row, or its owner is gone */
-    named_t *named;   /* likewise, as it is written */
+    slot_t *slots;    /* partition * n + slot; vacant if it has no row or its owner is gone */
+    named_t *named;   /* likewise, as the rows were written */
     uint64_t *gone;   /* members that have left or were removed, sorted */
     size_t gone_count;
     sight_t *sights;   /* of each member, in the order of the rows */
-    uint64_t heard_us; /* when they came */
+    uint64_t heard_us; /* when the sights came */
 };
 
 static bool s_power_of_two (uint32_t x)
@@ -53,8 +53,7 @@ static void s_note_gone (ring_t *self)
     qsort (self->gone, self->gone_count, sizeof *self->gone, s_by_id);
 }
 
-/*  Puts a row at its place. An owner who has left, or was removed, owns nothing, and gives nothing away any more: what it had
- *  is vacant. */
+/*  Stores a row. If its owner has left or was removed, the slot is vacant and has no transfer. */
 static void s_put (ring_t *self, const slot_t *row)
 {
     size_t i = (size_t) row->partition * self->table.charter.n + row->slot;
@@ -64,7 +63,7 @@ static void s_put (ring_t *self, const slot_t *row)
         self->slots[i].owner = self->slots[i].pending = 0;
 }
 
-/*  Puts each row at its place. False when a row has no place, or two have the same. */
+/*  Stores all rows. Returns false if a row is out of range, or two rows name the same slot. */
 static bool s_place (ring_t *self, const slot_list_t *rows)
 {
     const charter_t *charter = &self->table.charter;
@@ -102,7 +101,7 @@ static void s_seat (ring_t *self)
     qsort (self->seats, members->count, sizeof *self->seats, s_by_node);
 }
 
-/*  The member's row in the table; as many as there are when it has none. */
+/*  The index of the member's row; the number of rows if it has none. */
 static size_t s_row (const ring_t *self, uint64_t node)
 {
     const seat_t key = {.node = node};
@@ -145,7 +144,7 @@ void ring_destroy (ring_t **self_p)
     *self_p = NULL;
 }
 
-/*  What `self` knows of who is reachable, taken over from the ring before. */
+/*  Copies the sights of the members from the previous ring. */
 static void s_inherit (ring_t *self, const ring_t *before)
 {
     self->heard_us = before->heard_us;

@@ -1,9 +1,11 @@
-/*  ring.h - who holds what: Q equal partitions of the hash space, N slots each, and a table of slot records that names
- *  each slot's owner (Dynamo 6.2, strategy 3; there is no walk around a circle).
+/*  ring.h - which node holds which data. The hash space has Q equal partitions with N slots each,
+ *  and a table of rows names each slot's owner (Dynamo 6.2, strategy 3). There is no walk around a
+ *  circle.
  *
- *  A slot is a logical replica; quorums count slots on distinct nodes. A slot's record is written by its owner alone,
- *  under a version that only rises, so two tables merge record by record. A ring_t is one snapshot of that table with
- *  the members, made anew from each MESSAGE_snapshot; what this node sees of the others comes with MESSAGE_peers.
+ *  A slot is a logical replica; quorums count slots on distinct nodes. Only the owner writes a
+ *  slot's row, under a version that only rises, so two tables merge row by row. A ring_t is one
+ *  snapshot of that table and the members, built from each MESSAGE_snapshot. MESSAGE_peers adds
+ *  this node's view of the other members.
  */
 #ifndef CARTWHEEL_RING_H
 #define CARTWHEEL_RING_H
@@ -16,15 +18,15 @@ typedef enum {
     MEMBER_LEAVING,
     MEMBER_LEFT,
     MEMBER_REMOVED,
-    MEMBER_FORGOTTEN /* to the store alone: the row is deleted (horizon.h) */
+    MEMBER_FORGOTTEN /* only sent to the store: the row is deleted (horizon.h) */
 } member_state_t;
 
-/*  What a slot's owner knows of its content. A slot that is not READY takes writes and answers no read before it has merged
- *  from the owners of all other filled slots (REBUILD), or of those that can be reached (DOUBT: nothing but the end of the
- *  last machine's run may be missing, where the operator chose not to sync each write). */
+/*  Whether a slot has its data. A slot that is not READY takes writes, but answers no read until it
+ *  has merged from other owners. REBUILD needs the owners of all other filled slots. DOUBT needs
+ *  only the reachable ones: it can lack only the last unsynced writes before a machine stopped. */
 typedef enum { SLOT_READY, SLOT_REBUILD, SLOT_DOUBT } slot_phase_t;
 
-/*  What a node has no room for, as it tells the others: bits. */
+/*  Bits by which a node tells the others that it is out of space. */
 enum {
     REFUSES_WRITES = 1, /* its disk is nearly full */
     REFUSES_HINTS = 2   /* limits/hints is reached: it keeps no more writes for others */
@@ -32,52 +34,54 @@ enum {
 
 typedef struct ring ring_t;
 
-/*  From a snapshot, deep-copied. NULL when it contradicts itself (a slot out of range or twice, no such partitions). */
+/*  Makes a deep copy of a snapshot. Returns NULL if the snapshot is invalid: a slot is out of range
+ *  or occurs twice, or the number of partitions or n is impossible. */
 ring_t *ring_new (const snapshot_t *snapshot);
 void ring_destroy (ring_t **self_p);
 
-/*  Takes a MESSAGE_snapshot in place of the ring that `ring_p` holds (or NULL) and tells its sender that it was seen. One
- *  that contradicts itself is passed over. */
+/*  Replaces `*ring_p`, which may be NULL, with the ring of a MESSAGE_snapshot, and acknowledges the
+ *  message. Ignores an invalid snapshot. */
 void ring_follow (ring_t **ring_p, const message_t *message, effects_t *effects);
 
-/*  Takes a MESSAGE_peers: who is reachable, and the newest stamp of each. `now_us` is when it came. */
+/*  Applies a MESSAGE_peers that came at `now_us`: each member's reachability and newest stamp. */
 void ring_hear (ring_t *self, const peers_t *peers, uint64_t now_us);
 
-/*  Puts rows with higher versions in place: for the replica, which is the authority on its own slots. */
+/*  Applies rows with higher versions. The replica calls it, as the authority on its own slots. */
 void ring_enact (ring_t *self, const slot_list_t *slots);
 
-/*  Whether this node reaches `node`; itself always, a stranger never. */
+/*  Whether this node reaches `node`. It always reaches itself, and never a non-member. */
 bool ring_reachable (const ring_t *self, uint64_t node);
-/*  What the node refuses, as it last said: REFUSES_ bits. Not for `ring_self`, whose replica is nearer. */
+/*  The REFUSES_ bits that another node last reported. For `ring_self` use ring_refused. */
 uint8_t ring_refuses (const ring_t *self, uint64_t node);
 /*  The version that another node last reported (release.h); 0: none. */
 uint32_t ring_release (const ring_t *self, uint64_t node);
-/*  The same of this node itself, from what its replica says. */
+/*  The REFUSES_ bits of this node, from a survey of its replica. */
 uint8_t ring_refused (const survey_reply_t *survey);
-/*  A member that has not said that it knows all these CAPABILITY_ bits, or NULL. `asked`: it has
- *  not said anything yet, and may be reached. This node itself knows them. */
+/*  A member that has not reported all these CAPABILITY_ bits, or NULL. `asked` is set if that
+ *  member is reachable and has not reported anything yet. This node itself has all capabilities. */
 const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *asked);
-/*  The slowest wall clock of all members, of which this node's shows `wall_ms`; 0: one is not
- *  known. `slow` gets who has it. */
+/*  The time on the slowest wall clock of all members, or 0 if a clock is unknown. `wall_ms` is this
+ *  node's time. `slow` gets the member with that clock. */
 uint64_t ring_slowest_ms (const ring_t *self, uint64_t wall_ms, uint64_t now_us,
                           const member_t **slow);
-/*  The newest stamp of `node` (nonce 0: none yet), and its age in ms. For `ring_self` it is now:
- *  what this node read long ago is no younger for being its own. */
+/*  The newest stamp of `node` (nonce 0: none yet), and its age in ms. For `ring_self` the stamp is
+ *  the current time, so that data which this node read long ago ages like any other. */
 stamp_t ring_stamp (const ring_t *self, uint64_t node, uint64_t now_us, uint32_t *age_ms);
 
-/*  The rendezvous order of members for a partition: the lowest comes first. The same everywhere. */
+/*  A member's rank in the rendezvous order of a partition, lowest first. Equal on all nodes. */
 uint64_t ring_score (uint32_t partition, uint64_t node);
-/*  Members that are no owners of the partition, in rendezvous order of (partition, node), so that a dead node's load
- *  spreads over all (Dynamo 4.6). Returns how many there are, at most `most`. */
+/*  The members that own no slot of the partition, in rendezvous order, so that a dead node's load
+ *  spreads over all (Dynamo 4.6). Returns their number, at most `most`. */
 size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint64_t *nodes, size_t most);
 
-/*  Whether no slot is vacant, or held by another than the claim wants, that could be held. */
+/*  Whether every slot that can have an owner has the owner that the claim names. */
 bool ring_settled (const ring_t *self);
 
-/*  Whether each member has shown us its whole table since this process started, so that what looks vacant is. */
+/*  Whether each member has sent its whole table since this process started. Only then is a slot
+ *  without a row known to be vacant. */
 bool ring_heard (const ring_t *self);
 
-/*  Whether the ring has a newer version of any slot than the list, which may be empty: then it has not. */
+/*  Whether the ring has a newer version of any slot than the list. False for an empty list. */
 bool ring_is_ahead (const ring_t *self, uint32_t partition, const revision_list_t *versions);
 /*  Fills a list, which owns its items, with the partition's rows, as they were written. */
 void ring_rows (const ring_t *self, uint32_t partition, slot_list_t *rows);
@@ -88,12 +92,12 @@ const charter_t *ring_charter (const ring_t *self);
 uint64_t ring_self (const ring_t *self);
 
 const member_t *ring_members (const ring_t *self, size_t *count);
-/*  NULL when there is none of that id. */
+/*  NULL if no member has that id. */
 const member_t *ring_member (const ring_t *self, uint64_t node);
-/*  Its name, lent; empty when there is none. */
+/*  The member's name, borrowed; empty if there is no such member. */
 bytes_t ring_name (const ring_t *self, uint64_t node);
-/*  Whether a vacant slot of the partition can become somebody's: a member owns none of its slots, and is there to stay
- *  (joining or up). */
+/*  Whether a vacant slot of the partition can be filled: a member that is joining or up owns none
+ *  of its slots. */
 bool ring_fillable (const ring_t *self, uint32_t partition);
 
 /*  How many of a key hash's top bits name its partition: log2 (Q). */
@@ -101,28 +105,30 @@ unsigned ring_partition_bits (uint32_t partitions);
 /*  The partition of a key's hash. */
 uint32_t ring_partition (uint32_t partitions, uint64_t hash);
 
-/*  The record of a slot; owner 0, and nobody pending, when it is vacant, also when its owner has left or was removed. */
+/*  The row of a slot. If the slot is vacant, or its owner has left or was removed, `owner` and
+ *  `pending` are 0. */
 const slot_t *ring_slot (const ring_t *self, uint32_t partition, uint8_t slot);
 /*  The owner of the partition's first slot that is not vacant; 0 when all are. */
 uint64_t ring_first (const ring_t *self, uint32_t partition);
 /*  The slot of the partition that `node` owns, or -1. */
 int ring_slot_of (const ring_t *self, uint32_t partition, uint64_t node);
 
-/*  Whether a slot of the partition had an owner, and is nobody's now. */
+/*  Whether a slot of the partition had an owner and is vacant. */
 bool ring_vacated (const ring_t *self, uint32_t partition);
-/*  Whether the member leaves and owns no slot any more: what it still holds it hands on before it has left. */
+/*  Whether the member is leaving and owns no slot. It still hands over its remaining data. */
 bool ring_clears_out (const ring_t *self, uint64_t node);
 
-/*  Whether nothing of the partition moves or is rebuilt: each slot is READY at a member, or vacant. */
+/*  Whether no slot of the partition moves or is rebuilt: each is READY at a member, or vacant. */
 bool ring_calm (const ring_t *self, uint32_t partition);
-/*  Who may hold data or hints, in one number: equal where two nodes know of the same members. */
+/*  A hash of the members that may hold data or hints. It is equal on nodes with the same
+ *  members. */
 uint64_t ring_roll (const ring_t *self);
 
-/*  The version of a table: the sum of all its rows' versions, so it rises with each change and is equal where the
- *  tables are. */
+/*  The version of a table: the sum of the versions of its rows. It rises with each change, and
+ *  equal tables have equal sums. */
 uint64_t ring_sum (const snapshot_t *snapshot);
 
-/*  Whether the member leaves, and owns none of these slots any more. */
+/*  Whether the member is leaving and owns none of these slots. */
 bool member_gave_up (const member_t *self, const slot_t *slots, size_t count);
 /*  "joining", "up", "leaving", "left", "removed". */
 const char *member_state_name (uint8_t state);

@@ -1,5 +1,5 @@
-/*  rng.c - xoshiro256** (Blackman and Vigna, "Scrambled linear pseudorandom number generators", 2018), seeded through
- *  splitmix64 (Steele, Lea and Flood 2014), as its authors advise.
+/*  rng.c - xoshiro256** (Blackman and Vigna, "Scrambled linear pseudorandom number generators",
+ *  2018), seeded through splitmix64 (Steele, Lea and Flood 2014), as its authors advise.
  */
 #include "rng.h"
 

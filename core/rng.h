@@ -1,7 +1,7 @@
-/*  rng.h - a seeded generator (xoshiro256**, Blackman and Vigna 2018): the only randomness that a role has.
+/*  rng.h - a seeded generator (xoshiro256**, Blackman and Vigna 2018): a role's only randomness.
  *
- *  The shell seeds it from getrandom, the simulator from its seed; never from a node's name, time or process number,
- *  because an actor id that comes twice is a lost write (docs/algorithms.md).
+ *  The shell seeds it from getrandom, the simulator from its seed. A node's name, the time or a
+ *  process id is no safe seed: an actor id that occurs twice loses a write (docs/algorithms.md).
  */
 #ifndef CARTWHEEL_RNG_H
 #define CARTWHEEL_RNG_H
@@ -15,7 +15,7 @@ typedef struct {
 /*  From one number (through splitmix64), for tests and the simulator. */
 void rng_seed (rng_t *self, uint64_t seed);
 uint64_t rng_next (rng_t *self);
-/*  The next one that is not 0, which stands for no id. */
+/*  The next number that is not 0, because 0 means "no id". */
 uint64_t rng_id (rng_t *self);
 /*  0 .. bound - 1, without bias; bound > 0. */
 uint64_t rng_below (rng_t *self, uint64_t bound);

@@ -1,6 +1,7 @@
-/*  role.h - a role is a pure function from an event to effects, and this is its table row.
+/*  role.h - a role is an actor's logic: a pure function from an event to effects.
  *
- *  The shell in actors/ and the simulator in simulator/ run the same rows, so a protocol that holds in one holds in both.
+ *  The shell in actors/runtime/ and the simulator run the same role_t tables, so the simulator
+ *  tests the code that a real node runs.
  */
 #ifndef CARTWHEEL_ROLE_H
 #define CARTWHEEL_ROLE_H
@@ -10,24 +11,25 @@
 #include "rng.h"
 #include "settings.h"
 
-/*  What a role is born with. It copies what it keeps; the store stays the node's, and only the replica gets one. */
+/*  The arguments of `create`. A role copies the values that it keeps. The node owns the store. */
 typedef struct {
     const settings_t *settings;
-    store_t *store;               /* NULL for all but the replica */
-    rng_t rng;                    /* the role's own */
-    uint64_t nonce;               /* of this process, random; the same for all roles of a node */
-    const char *version;          /* of the program, for `ping` */
-    bytes_t public_key;           /* of this node, with CURVE; else empty */
-    const recall_reply_t *former; /* for gossip: what a folder knew that was moved aside, or NULL */
-    bool
-        unclean; /* the machine stopped under the folder's last process, and not each write was synced */
+    store_t *store;      /* NULL for all but the replica */
+    rng_t rng;           /* the role's own */
+    uint64_t nonce;      /* of this process, random; the same for all roles of a node */
+    const char *version; /* of the program, for `ping` */
+    bytes_t public_key;  /* of this node, with CURVE; else empty */
+    /* For gossip: the rows of a folder that was moved aside, or NULL. */
+    const recall_reply_t *former;
+    /* The machine stopped under the folder's last process, and not every write was synced. */
+    bool unclean;
 } setup_t;
 
 typedef struct {
     role_id_t id;
     void *(*create) (const setup_t *setup);
     void (*step) (void *core, const event_t *event, effects_t *effects);
-    /*  After EVENT_STOP: whether it still owes answers. NULL: never. */
+    /* After EVENT_STOP: whether the role still has replies to send. NULL: it never has. */
     bool (*busy) (const void *core);
     void (*destroy) (void **core_p);
 } role_t;

@@ -1,4 +1,4 @@
-/*  row.h - whether a row of the cluster's table, a member's or a slot's, may come into it. */
+/*  row.h - checks the row of a member or a slot before it enters the cluster's table. */
 #ifndef CARTWHEEL_ROW_H
 #define CARTWHEEL_ROW_H
 
@@ -6,7 +6,7 @@
 
 #define ROW_VERSION_MOST ((uint64_t) 1 << 62) /* so that adding to one never wraps around */
 
-/*  Names that can be shown, numbers within their ranges, a version. */
+/*  Whether the texts are printable, the numbers are in range, and the row has a version. */
 bool member_valid (const member_t *row);
 bool slot_valid (const charter_t *charter, const slot_t *row);
 

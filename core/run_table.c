@@ -21,7 +21,7 @@ void run_table_clear (run_table_t *self)
     *self = (run_table_t){.entries = NULL};
 }
 
-/*  The entry of the run, or the free one where it belongs. */
+/*  The entry of `run`, or the free entry where it belongs. */
 static run_entry_t *s_entry (const run_table_t *self, bytes_t run)
 {
     size_t at = hash_bytes (run) & self->mask;

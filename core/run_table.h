@@ -1,8 +1,8 @@
-/*  run_table.h - a number for each of many runs of bytes, so that a list is compared with itself in one pass: which siblings
- *  one put has made, and which values are equal.
+/*  run_table.h - a hash map from byte strings to numbers. It finds the duplicates in a list in one
+ *  pass: the siblings of one put, or equal values.
  *
- *  The table lends the runs, and takes one block of memory for as many as it is made for. Runs are hashed without a seed:
- *  who sends colliding ones makes their key slow, and no other.
+ *  The map borrows its keys, and allocates one block for a fixed number of entries. The hash has no
+ *  seed, so a client that sends colliding strings slows down requests for that key only.
  */
 #ifndef CARTWHEEL_RUN_TABLE_H
 #define CARTWHEEL_RUN_TABLE_H
@@ -20,13 +20,13 @@ typedef struct {
     size_t mask;
 } run_table_t;
 
-/*  Room for so many runs at most. */
+/*  Makes room for `most` entries. */
 void run_table_init (run_table_t *self, size_t most);
 void run_table_clear (run_table_t *self);
 
-/*  The number of the run: `number`, unless it has one already. It may be changed until the table is cleared. */
+/*  Adds `run` with `number`, unless it is present. Returns its number, which the caller may change
+ *  until the map is cleared. */
 uint32_t *run_table_add (run_table_t *self, bytes_t run, size_t number);
-/*  Whether the run has a number. */
 bool run_table_has (const run_table_t *self, bytes_t run);
 
 #endif

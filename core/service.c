@@ -5,14 +5,15 @@
 
 #include "messages/memory.h"
 
-/*  What a member can do now. */
+/*  The requests that a member can serve. */
 typedef struct {
-    bool reads;     /* it is reached */
+    bool reads;     /* it is reachable */
     bool writes;    /* and has room on its disk */
     bool stands_in; /* and takes hints */
 } ability_t;
 
-/*  Of each member, in the order of the ring's; `stand_ins` gets how many can be. The caller's, to be freed. */
+/*  The ability of each member, in the ring's order; the caller frees the array. `stand_ins` gets
+ *  the number of possible fallbacks. */
 static ability_t *s_abilities (const ring_t *ring, uint8_t refuses, size_t *stand_ins)
 {
     size_t count;
@@ -37,7 +38,7 @@ static void s_least (uint64_t *least, uint64_t value)
     *least = value < *least ? value : *least;
 }
 
-/*  Adds one partition up. */
+/*  Adds one partition to the totals. */
 static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abilities,
                     size_t stand_ins, uint8_t r, uint8_t w, service_t *service)
 {
@@ -52,7 +53,7 @@ static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abi
         filled++;
         reading += ability->reads && slot->phase == SLOT_READY;
         writing += ability->writes;
-        writing -= ability->stands_in; /* an owner stands in for nobody here */
+        writing -= ability->stands_in; /* an owner is no fallback for its own partition */
     }
     service->unreadable += reading < r;
     service->unwritable += writing < w || filled < w; /* a slot is acknowledged once */

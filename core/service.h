@@ -1,9 +1,9 @@
-/*  service.h - what clients can have, as this node sees the cluster: for each partition, whether a read and a write find the nodes
- *  that they want.
+/*  service.h - which partitions can be read and written, as this node sees the cluster.
  *
- *  A read wants r owners that are reached and whose slots are READY, or it could not say that there is nothing. A write wants w nodes
- *  with room on their disks: others stand in for owners (Dynamo 4.5, 4.6) while they have room for hints. Both by the cluster's own r
- *  and w; a request that names others may fare better or worse.
+ *  A read needs r reachable owners whose slots are READY; with fewer it cannot prove that a key is
+ *  absent. A write needs w nodes with free disk space. Fallbacks count while they have room for
+ *  hints (Dynamo 4.5, 4.6). Both use the cluster's r and w; a request with other quorums may have
+ *  another outcome.
  */
 #ifndef CARTWHEEL_SERVICE_H
 #define CARTWHEEL_SERVICE_H
@@ -11,15 +11,15 @@
 #include "ring.h"
 
 typedef struct {
-    uint64_t unreadable; /* partitions that have too few for a read */
+    uint64_t unreadable; /* partitions with too few nodes for a read */
     uint64_t unwritable; /* likewise for a write */
-    uint64_t
-        spare_reads; /* how many more nodes may fail, whichever they are, before one is unreadable */
+    /* How many more nodes may fail, whichever they are, before a partition is unreadable. */
+    uint64_t spare_reads;
     uint64_t spare_writes; /* likewise */
 } service_t;
 
-/*  `refuses`: what this node itself has no room for, as REFUSES_ bits. Without a ring (NULL) there is nothing to be had of all
- *  `partitions`. */
+/*  `refuses` has the REFUSES_ bits of this node. If `ring` is NULL, all `partitions` are unreadable
+ *  and unwritable. */
 service_t service_look (const ring_t *ring, uint32_t partitions, uint8_t r, uint8_t w,
                         uint8_t refuses);
 

@@ -1,6 +1,8 @@
-/*  settings.h - what a role needs to know of the configuration; docs/man/cartwheel.cfg.5 has the meaning.
+/*  settings.h - the part of the configuration that roles need; docs/man/cartwheel.cfg.5 explains
+ *  it.
  *
- *  Plain values, fixed from start to stop: actors/runtime/config.h fills them from the file, the simulator from its seed.
+ *  The values are fixed from start to stop. actors/runtime/config.h reads them from the file, and
+ *  the simulator draws them from its seed.
  */
 #ifndef CARTWHEEL_SETTINGS_H
 #define CARTWHEEL_SETTINGS_H
@@ -14,13 +16,13 @@ typedef struct {
     char name[LIMIT_NAME_BYTES + 1]; /* node/name */
     char zone[LIMIT_NAME_BYTES + 1];
     double weight;
-    char client[LIMIT_ENDPOINT_BYTES + 1]; /* what others are told to connect to */
+    char client[LIMIT_ENDPOINT_BYTES + 1]; /* the endpoints that this node advertises */
     char peer[LIMIT_ENDPOINT_BYTES + 1];
     char gossip[LIMIT_ENDPOINT_BYTES + 1];
     char monitor[LIMIT_ENDPOINT_BYTES + 1]; /* listen/monitor, as bound; empty: no monitor stream */
     char cluster[LIMIT_NAME_BYTES + 1];
-    char (*seeds)[LIMIT_ENDPOINT_BYTES +
-                  1]; /* gossip endpoints, in order; as long as the node lives */
+    /* Gossip endpoints, in order; valid while the node runs. */
+    char (*seeds)[LIMIT_ENDPOINT_BYTES + 1];
     size_t seeds_count;
     bool join_manual; /* wait for the op `join` */
     uint32_t partitions;
@@ -36,7 +38,7 @@ typedef struct {
     uint64_t hints_bytes;
     uint32_t in_flight_count;
     uint64_t grace_s;
-    uint32_t idle_count; /* 0: LIMIT_IDLE_COUNT; nobody but tests sets another */
+    uint32_t idle_count; /* 0: LIMIT_IDLE_COUNT; only tests set another value */
     uint32_t expire_ms;  /* 0: EXPIRY_PERIOD_MS of actors/replica/expiry.h; likewise */
     uint32_t repair_s;
     uint32_t monitor_ms;

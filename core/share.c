@@ -15,7 +15,7 @@ static bool s_is_of (const sibling_t *sibling, bytes_t field)
     return s_is_share (sibling) && bytes_equal (sibling->field, field);
 }
 
-/*  The sum, or the end that it would pass. */
+/*  A saturating sum. */
 static int64_t s_plus (int64_t a, int64_t b)
 {
     int64_t sum;

@@ -25,8 +25,8 @@ bool share_add (const object_t *local, const addition_t *addition, object_t *res
 /*  The count of a field, or the key's own. Returns whether anything was counted there. */
 bool share_sum (const object_t *object, bytes_t field, int64_t *sum);
 
-/*  Adds a sibling to a sum, if it is a share that can be read. Returns whether it is. The sum stops at
- *  the ends: a state from outside may have more shares than fit together. */
+/*  If the sibling is a readable share, adds it to the sum and returns true. The sum saturates,
+ *  because the shares of a state from outside may overflow it. */
 bool share_take (const sibling_t *sibling, int64_t *sum);
 
 #endif
