@@ -2,14 +2,16 @@
 
 libcore_a_SOURCES += \
 	%D%/apportion.c %D%/apportion.h \
+	%D%/assignment.c %D%/assignment.h \
+	%D%/availability.c %D%/availability.h \
+	%D%/bootstrap_guard.c %D%/bootstrap_guard.h \
+	%D%/bytes_map.c %D%/bytes_map.h \
 	%D%/capabilities.h \
 	%D%/claim.c %D%/claim.h \
 	%D%/context.c %D%/context.h \
 	%D%/effects.c %D%/effects.h \
 	%D%/event.h \
-	%D%/grid.c %D%/grid.h \
 	%D%/hash.c %D%/hash.h \
-	%D%/hearsay.c %D%/hearsay.h \
 	%D%/histogram.c %D%/histogram.h \
 	%D%/hlc.c %D%/hlc.h \
 	%D%/in_flight.c %D%/in_flight.h \
@@ -23,8 +25,6 @@ libcore_a_SOURCES += \
 	%D%/role.h \
 	%D%/row.c %D%/row.h \
 	%D%/rtt.c %D%/rtt.h \
-	%D%/run_table.c %D%/run_table.h \
-	%D%/service.c %D%/service.h \
 	%D%/settings.h \
 	%D%/share.c %D%/share.h \
 	%D%/ticket.c %D%/ticket.h

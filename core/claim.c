@@ -18,7 +18,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
-#include "grid.h"
+#include "assignment.h"
 #include "hash.h"
 #include "apportion.h"
 #include "ring.h"
@@ -26,7 +26,7 @@
 #define PASSES 4           /* of s_shift: one member's gain can open a chain for another */
 #define UNITS (1ull << 32) /* the largest weight; the others are scaled to it */
 #define WEIGHT_MOST 1e9
-#define NOBODY GRID_NOBODY
+#define NOBODY ASSIGNMENT_NOBODY
 
 /*  A member, in the order of joining. */
 typedef struct {
@@ -68,11 +68,11 @@ struct claim {
     size_t done; /* entries that are folded */
     holder_t *holders;
     size_t count;
-    uint32_t zones;     /* their number; zones are numbered from 0 */
-    uint32_t *by_zone;  /* the holders, zone by zone */
-    size_t *zone_first; /* each zone's start in `by_zone`, and one entry for the end */
-    grid_t grid;        /* the owner of each slot, as an index in `holders` */
-    uint64_t *weights;  /* scratch of apportion: of zones or holders */
+    uint32_t zones;          /* their number; zones are numbered from 0 */
+    uint32_t *by_zone;       /* the holders, zone by zone */
+    size_t *zone_first;      /* each zone's start in `by_zone`, and one entry for the end */
+    assignment_t assignment; /* the owner of each slot, as an index in `holders` */
+    uint64_t *weights;       /* scratch of apportion: of zones or holders */
     uint32_t *rooms;
     uint32_t *parts;
     hop_t *hops; /* scratch of a search: one for each holder */
@@ -126,10 +126,10 @@ static void s_share (claim_t *self)
 {
     uint32_t here = s_count_here (self);
     uint32_t replicas = here < self->n ? here : self->n;
-    self->grid.zone_most = s_zone_most (self, replicas);
+    self->assignment.zone_most = s_zone_most (self, replicas);
     for (uint32_t zone = 0; zone < self->zones; zone++) {
-        uint32_t most =
-            self->rooms[zone] < self->grid.zone_most ? self->rooms[zone] : self->grid.zone_most;
+        uint32_t most = self->rooms[zone] < self->assignment.zone_most ? self->rooms[zone]
+                                                                       : self->assignment.zone_most;
         self->rooms[zone] = most * self->partitions;
         self->weights[zone] = 0;
     }
@@ -180,11 +180,11 @@ static int64_t s_surplus (const claim_t *self, uint32_t holder)
 
 static void s_give (claim_t *self, size_t place, uint32_t to)
 {
-    if (self->grid.owners[place] != NOBODY)
-        self->holders[self->grid.owners[place]].held--;
+    if (self->assignment.owners[place] != NOBODY)
+        self->holders[self->assignment.owners[place]].held--;
     if (to != NOBODY)
         self->holders[to].held++;
-    grid_give (&self->grid, place, to);
+    assignment_give (&self->assignment, place, to);
 }
 
 /*  Whether `one` is further below its share than `other`, relative to the share. */
@@ -206,7 +206,7 @@ static uint32_t s_neediest (const claim_t *self, uint32_t partition, uint32_t go
 {
     uint32_t best = NOBODY;
     for (uint32_t who = 0; who < self->count; who++)
-        if (self->holders[who].here && grid_may (&self->grid, partition, who, gone) &&
+        if (self->holders[who].here && assignment_may (&self->assignment, partition, who, gone) &&
             (best == NOBODY || s_needier (self, partition, who, best)))
             best = who;
     return best;
@@ -221,8 +221,9 @@ static void s_fill (claim_t *self)
         uint32_t partition = s_nth (self, seed, i);
         for (uint8_t slot = 0; slot < self->n; slot++) {
             size_t place = (size_t) partition * self->n + slot;
-            uint32_t who =
-                self->grid.owners[place] == NOBODY ? s_neediest (self, partition, NOBODY) : NOBODY;
+            uint32_t who = self->assignment.owners[place] == NOBODY
+                               ? s_neediest (self, partition, NOBODY)
+                               : NOBODY;
             if (who != NOBODY)
                 s_give (self, place, who);
         }
@@ -232,12 +233,12 @@ static void s_fill (claim_t *self)
 /*  Moves one replica of the partition out of a zone that holds too many. Returns whether it did. */
 static bool s_spread_one (claim_t *self, uint32_t partition)
 {
-    const uint32_t *row = grid_row (&self->grid, partition);
+    const uint32_t *row = assignment_row (&self->assignment, partition);
     int worst = -1;
     for (uint8_t slot = 0; slot < self->n; slot++) {
         if (row[slot] == NOBODY ||
-            grid_in_zone (&self->grid, partition, self->holders[row[slot]].zone) <=
-                self->grid.zone_most)
+            assignment_in_zone (&self->assignment, partition, self->holders[row[slot]].zone) <=
+                self->assignment.zone_most)
             continue;
         if (worst < 0 || s_surplus (self, row[slot]) > s_surplus (self, row[worst]))
             worst = slot;
@@ -263,12 +264,12 @@ static bool s_take (claim_t *self, uint32_t who)
     uint64_t seed = s_draw ('m', 0, self->holders[who].node);
     for (uint32_t i = 0; i < self->partitions && s_surplus (self, who) < 0; i++) {
         uint32_t partition = s_nth (self, seed, i);
-        const uint32_t *row = grid_row (&self->grid, partition);
+        const uint32_t *row = assignment_row (&self->assignment, partition);
         int best = -1;
         for (uint8_t slot = 0; slot < self->n; slot++)
             if (row[slot] != NOBODY && s_surplus (self, row[slot]) > 0 &&
                 (best < 0 || s_surplus (self, row[slot]) > s_surplus (self, row[best])) &&
-                grid_may (&self->grid, partition, who, row[slot]))
+                assignment_may (&self->assignment, partition, who, row[slot]))
                 best = slot;
         if (best < 0)
             continue;
@@ -297,13 +298,13 @@ static int s_by_place (const void *a, const void *b)
  *  is above its share, or NOBODY. */
 static uint32_t s_reach (claim_t *self, uint32_t start, uint32_t who, size_t *queued)
 {
-    size_t places = grid_places (&self->grid), count = 0;
+    size_t places = assignment_places (&self->assignment), count = 0;
     for (uint32_t holder = 0; holder < self->count; holder++) {
         if (holder == start || self->hops[holder].to != NOBODY || self->holders[holder].held == 0)
             continue;
-        size_t place = grid_first (&self->grid, who, holder);
+        size_t place = assignment_first (&self->assignment, who, holder);
         while (place < places && s_on_chain (self, who, start, (uint32_t) (place / self->n)))
-            place = grid_next (&self->grid, who, holder, place + 1);
+            place = assignment_next (&self->assignment, who, holder, place + 1);
         if (place < places)
             self->givers[count++] = (giver_t){.place = place, .holder = holder};
     }
@@ -351,7 +352,7 @@ static void s_shift (claim_t *self)
                 moved = true;
         }
     }
-    grid_forget (&self->grid); /* the next step may have other zones */
+    assignment_forget (&self->assignment); /* the next step may have other zones */
 }
 
 /*  Folds one entry of the log. */
@@ -360,7 +361,7 @@ static void s_step (claim_t *self, uint32_t who, bool leaves)
     size_t places = (size_t) self->partitions * self->n;
     self->holders[who].here = !leaves;
     for (size_t place = 0; leaves && place < places; place++)
-        if (self->grid.owners[place] == who)
+        if (self->assignment.owners[place] == who)
             s_give (self, place, NOBODY);
     s_share (self);
     s_fill (self);
@@ -457,7 +458,7 @@ static void s_number_zones (claim_t *self)
     for (uint32_t i = 0; i < self->count; i++) { /* then that holder's zone number */
         uint32_t first = self->holders[i].zone;
         self->holders[i].zone = first == i ? self->zones++ : self->holders[first].zone;
-        self->grid.zones[i] = self->holders[i].zone;
+        self->assignment.zones[i] = self->holders[i].zone;
     }
     self->zone_first = memory_new (self->zones + 2, sizeof *self->zone_first);
     for (size_t i = 0; i < self->count; i++)
@@ -476,7 +477,7 @@ static void s_clear (claim_t *self)
     free (self->holders);
     free (self->by_zone);
     free (self->zone_first);
-    grid_clear (&self->grid);
+    assignment_clear (&self->assignment);
     free (self->weights);
     free (self->rooms);
     free (self->parts);
@@ -501,7 +502,7 @@ static claim_t s_read (const claim_t *before, const member_list_t *members)
                     .queue = memory_new (count, sizeof (uint32_t)),
                     .givers = memory_new (count, sizeof (giver_t))};
     s_log (&self, members);
-    grid_init (&self.grid, self.partitions, self.n, (uint32_t) self.count);
+    assignment_init (&self.assignment, self.partitions, self.n, (uint32_t) self.count);
     s_weigh (&self);
     s_number_zones (&self);
     return self;
@@ -525,9 +526,9 @@ static bool s_continues (const claim_t *self, const claim_t *before)
 
 static void s_take_over (claim_t *self, claim_t *before)
 {
-    free (self->grid.owners);
-    self->grid.owners = before->grid.owners;
-    before->grid.owners = NULL;
+    free (self->assignment.owners);
+    self->assignment.owners = before->assignment.owners;
+    before->assignment.owners = NULL;
     self->done = before->done;
     for (size_t i = 0; i < before->count; i++) {
         self->holders[i].here = before->holders[i].here;
@@ -556,15 +557,16 @@ void claim_destroy (claim_t **self_p)
 void claim_follow (claim_t *self, const member_list_t *members, uint64_t *owners)
 {
     claim_t now = s_read (self, members);
-    if (self->grid.owners != NULL && s_continues (&now, self))
+    if (self->assignment.owners != NULL && s_continues (&now, self))
         s_take_over (&now, self);
     s_clear (self);
     *self = now;
     for (; self->done < self->changes_count; self->done++)
         s_step (self, self->changes[self->done].who, self->changes[self->done].leaves);
     for (size_t place = 0; place < (size_t) self->partitions * self->n; place++)
-        owners[place] =
-            self->grid.owners[place] == NOBODY ? 0 : self->holders[self->grid.owners[place]].node;
+        owners[place] = self->assignment.owners[place] == NOBODY
+                            ? 0
+                            : self->holders[self->assignment.owners[place]].node;
 }
 
 void claim_target (uint32_t partitions, uint8_t n, const member_list_t *members, uint64_t *owners)

@@ -7,16 +7,16 @@
 
 #include "messages/memory.h"
 #include "object_codec.h"
-#include "run_table.h"
+#include "bytes_map.h"
 
 /*  Replaces the put_id, which otherwise has 16 bytes or none. So a program that does not know
  *  SIBLING_DAMAGED refuses the state, and does not return its bytes as a value. */
-static const char s_wreck[] = "damaged";
+static const char s_damaged_id[] = "damaged";
 
 static bool s_sound_id (const sibling_t *sibling)
 {
     if (sibling->flags & SIBLING_DAMAGED)
-        return bytes_equal (sibling->put_id, bytes_text (s_wreck));
+        return bytes_equal (sibling->put_id, bytes_text (s_damaged_id));
     if ((sibling->flags & SIBLING_SHARE) && sibling->value.size != SHARE_BYTES)
         return false;
     return sibling->put_id.size == 0 || sibling->put_id.size == LIMIT_PUT_ID_BYTES;
@@ -147,7 +147,7 @@ void object_merge (const object_t *a, const object_t *b, object_t *result)
         s_keep_latest (&result->siblings);
 }
 
-void object_wreck (bytes_t record, dot_t dot, object_t *result)
+void object_make_damaged (bytes_t record, dot_t dot, object_t *result)
 {
     memset (result, 0, sizeof *result);
     context_add (&result->context, dot);
@@ -157,19 +157,19 @@ void object_wreck (bytes_t record, dot_t dot, object_t *result)
     if (kept.size > LIMIT_VALUE_BYTES)
         kept.size = LIMIT_VALUE_BYTES;
     result->siblings.items[0] = (sibling_t){
-        .dot = dot, .put_id = bytes_text (s_wreck), .flags = SIBLING_DAMAGED, .value = kept};
+        .dot = dot, .put_id = bytes_text (s_damaged_id), .flags = SIBLING_DAMAGED, .value = kept};
 }
 
-bool object_wrecked (const object_t *object)
+bool object_is_damaged (const object_t *object)
 {
-    bool wrecked = false;
+    bool damaged = false;
     for (size_t i = 0; i < object->siblings.count; i++) {
         uint8_t flags = object->siblings.items[i].flags;
         if ((flags & (SIBLING_DAMAGED | SIBLING_DELETED)) == 0)
             return false;
-        wrecked = wrecked || (flags & SIBLING_DAMAGED);
+        damaged = damaged || (flags & SIBLING_DAMAGED);
     }
-    return wrecked;
+    return damaged;
 }
 
 size_t object_live (const object_t *object)
@@ -226,18 +226,18 @@ size_t object_versions (const object_t *object, bytes_t field)
 
 size_t object_fields (const object_t *object, size_t *most)
 {
-    run_table_t names;
+    bytes_map_t names;
     size_t count = 0;
     *most = object_versions (object, bytes_view (NULL, 0));
-    run_table_init (&names, object->siblings.count);
+    bytes_map_init (&names, object->siblings.count);
     for (size_t i = 0; i < object->siblings.count; i++) {
         if (object->siblings.items[i].field.size == 0)
             continue;
-        uint32_t *versions = run_table_add (&names, object->siblings.items[i].field, 0);
+        uint32_t *versions = bytes_map_add (&names, object->siblings.items[i].field, 0);
         count += ++*versions == 1;
         *most = *versions > *most ? *versions : *most;
     }
-    run_table_clear (&names);
+    bytes_map_clear (&names);
     return count;
 }
 
@@ -400,26 +400,26 @@ static bool s_is_replaced (const sibling_t *sibling, const void *argument)
 static void s_drop_twins (const object_t *local, goes_fn *goes, const void *argument,
                           sibling_list_t *kept)
 {
-    run_table_t gone;
+    bytes_map_t gone;
     size_t count = 0;
-    run_table_init (&gone, local->siblings.count - kept->count);
+    bytes_map_init (&gone, local->siblings.count - kept->count);
     for (size_t i = 0; i < local->siblings.count; i++) {
         const sibling_t *sibling = &local->siblings.items[i];
         if (sibling->put_id.size > 0 && goes (sibling, argument))
-            run_table_add (&gone, sibling->put_id, i);
+            bytes_map_add (&gone, sibling->put_id, i);
     }
     for (size_t i = 0; i < kept->count; i++) {
         const sibling_t *sibling = &kept->items[i];
         bool twin = false;
-        if (sibling->put_id.size > 0 && run_table_has (&gone, sibling->put_id)) {
-            uint32_t first = *run_table_add (&gone, sibling->put_id, i);
+        if (sibling->put_id.size > 0 && bytes_map_has (&gone, sibling->put_id)) {
+            uint32_t first = *bytes_map_add (&gone, sibling->put_id, i);
             twin = bytes_equal (local->siblings.items[first].field, sibling->field);
         }
         if (!twin)
             kept->items[count++] = *sibling;
     }
     kept->count = count;
-    run_table_clear (&gone);
+    bytes_map_clear (&gone);
 }
 
 /*  The local siblings that stay, with room for one more. */

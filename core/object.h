@@ -50,7 +50,7 @@ void object_insert (sibling_list_t *siblings, sibling_t sibling);
 /*  sibling_t.flags */
 #define SIBLING_LATEST 1u  /* of all siblings with this flag only the newest stays */
 #define SIBLING_DELETED 2u /* a delete under that policy; no client sees it */
-#define SIBLING_DAMAGED 4u /* stands for an unreadable record (object_wreck) */
+#define SIBLING_DAMAGED 4u /* stands for an unreadable record (object_make_damaged) */
 #define SIBLING_SHARE 8u   /* one actor's part of a count (share.h) */
 #define SHARE_BYTES 8u     /* of its value: a signed integer, big-endian */
 
@@ -63,9 +63,9 @@ void object_merge (const object_t *a, const object_t *b, object_t *result);
  *  value nor as an absence. It is replicated and merged like any state, and every put or delete
  *  replaces it, whatever the context. Programs that do not know the flag refuse the whole state.
  *  `dot` is fresh. `result` borrows the bytes. */
-void object_wreck (bytes_t record, dot_t dot, object_t *result);
+void object_make_damaged (bytes_t record, dot_t dot, object_t *result);
 /*  Whether it has such a sibling, and no value beside it. */
-bool object_wrecked (const object_t *object);
+bool object_is_damaged (const object_t *object);
 
 /*  The number of siblings that are values, or stand for unreadable ones. 0: a tombstone. */
 size_t object_live (const object_t *object);

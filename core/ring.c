@@ -170,7 +170,7 @@ void ring_follow (ring_t **ring_p, const message_t *message, effects_t *effects)
     effects_send (effects, message->from, &seen);
 }
 
-void ring_hear (ring_t *self, const peers_t *peers, uint64_t now_us)
+void ring_apply_peers (ring_t *self, const peers_t *peers, uint64_t now_us)
 {
     self->heard_us = now_us;
     for (size_t i = 0; i < peers->peers.count; i++) {
@@ -457,7 +457,7 @@ bool ring_calm (const ring_t *self, uint32_t partition)
     return true;
 }
 
-uint64_t ring_roll (const ring_t *self)
+uint64_t ring_members_hash (const ring_t *self)
 {
     uint64_t sum = 0;
     size_t count;

@@ -44,7 +44,7 @@ void ring_destroy (ring_t **self_p);
 void ring_follow (ring_t **ring_p, const message_t *message, effects_t *effects);
 
 /*  Applies a MESSAGE_peers that came at `now_us`: each member's reachability and newest stamp. */
-void ring_hear (ring_t *self, const peers_t *peers, uint64_t now_us);
+void ring_apply_peers (ring_t *self, const peers_t *peers, uint64_t now_us);
 
 /*  Applies rows with higher versions. The replica calls it, as the authority on its own slots. */
 void ring_enact (ring_t *self, const slot_list_t *slots);
@@ -122,7 +122,7 @@ bool ring_clears_out (const ring_t *self, uint64_t node);
 bool ring_calm (const ring_t *self, uint32_t partition);
 /*  A hash of the members that may hold data or hints. It is equal on nodes with the same
  *  members. */
-uint64_t ring_roll (const ring_t *self);
+uint64_t ring_members_hash (const ring_t *self);
 
 /*  The version of a table: the sum of the versions of its rows. It rises with each change, and
  *  equal tables have equal sums. */

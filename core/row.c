@@ -15,7 +15,7 @@ static bool s_exclusions_valid (const exclusion_list_t *exclusions)
     return true;
 }
 
-bool member_valid (const member_t *row)
+bool row_member_valid (const member_t *row)
 {
     const bytes_t texts[] = {row->name, row->client, row->peer, row->gossip, row->zone};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
@@ -29,7 +29,7 @@ bool member_valid (const member_t *row)
            (row->public_key.size == 0 || row->public_key.size == LIMIT_PUBLIC_KEY_BYTES);
 }
 
-bool slot_valid (const charter_t *charter, const slot_t *row)
+bool row_slot_valid (const charter_t *charter, const slot_t *row)
 {
     return row->partition < charter->partitions && row->slot < charter->n && row->version > 0 &&
            row->version < ROW_VERSION_MOST && (row->owner != 0 || row->pending == 0) &&

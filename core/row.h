@@ -7,7 +7,7 @@
 #define ROW_VERSION_MOST ((uint64_t) 1 << 62) /* so that adding to one never wraps around */
 
 /*  Whether the texts are printable, the numbers are in range, and the row has a version. */
-bool member_valid (const member_t *row);
-bool slot_valid (const charter_t *charter, const slot_t *row);
+bool row_member_valid (const member_t *row);
+bool row_slot_valid (const charter_t *charter, const slot_t *row);
 
 #endif

@@ -3,7 +3,7 @@
  *
  *  It begins with a word for the state and a colon. Then comes what clients suffer, where they do; then why; then how many more
  *  nodes may fail, whichever they are, before reads or writes stop. What each partition can serve the node has worked out itself
- *  (core/service.h); for a node of 0.3.0, which does not, margin.h does.
+ *  (core/availability.h); for a node of 0.3.0, which does not, margin.h does.
  */
 #ifndef CARTWHEEL_HEALTH_H
 #define CARTWHEEL_HEALTH_H

@@ -1,5 +1,5 @@
 /*  margin.h - what clients can have of a cluster, worked out from the replies to `status` and `ring`: nodes of 0.3.0 do not say it
- *  in `status` themselves (core/service.h).
+ *  in `status` themselves (core/availability.h).
  *
  *  The ring does not tell which slots are being rebuilt, nor whose disk is full: so this may be too hopeful.
  */

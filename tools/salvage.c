@@ -43,7 +43,7 @@ static bool s_is_whole (bytes_t state)
     object_t object;
     if (object_decode (state, &object) != 0)
         return false;
-    bool whole = !object_wrecked (&object);
+    bool whole = !object_is_damaged (&object);
     object_clear (&object);
     return whole;
 }

@@ -309,7 +309,7 @@ static void s_peers (antientropy_t *self, const event_t *event, effects_t *effec
 {
     if (self->ring == NULL)
         return;
-    ring_hear (self->ring, &event->message->peers, event->now_us);
+    ring_apply_peers (self->ring, &event->message->peers, event->now_us);
     schedule_hear (&self->schedule, self->ring, event->now_us);
     purge_follow (&self->purges, self->ring, event->now_us);
     s_review (self, event, effects);

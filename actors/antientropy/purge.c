@@ -190,7 +190,7 @@ static void s_ask (purge_batch_t *batch, means_t *means)
         purge->request = batch->request;
         purge->step = (uint8_t) s_step (batch);
         purge->partition = batch->partition;
-        purge->members = ring_roll (means->ring);
+        purge->members = ring_members_hash (means->ring);
         s_put_tombs (batch, &purge->tombs);
         purge->versions.count = ring_charter (means->ring)->n;
         purge->versions.items = memory_new (purge->versions.count, sizeof *purge->versions.items);

@@ -287,7 +287,7 @@ void attempts_hear (coordinator_t *self, const event_t *event, effects_t *effect
             peer_health_back (&self->peer_health, ring_self (self->ring), event->now_us);
     } else if (self->ring != NULL) {
         look = s_lost_sight (self, &message->peers, event->now_us);
-        ring_hear (self->ring, &message->peers, event->now_us);
+        ring_apply_peers (self->ring, &message->peers, event->now_us);
     }
     for (size_t i = 0; i < self->capacity && look && self->ring != NULL; i++) {
         if (self->table[i] == NULL)

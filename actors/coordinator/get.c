@@ -137,7 +137,7 @@ static uint64_t s_show (const coordinator_t *self, const operation_t *operation,
 static void s_answer (coordinator_t *self, operation_t *operation, const object_t *object,
                       bool stale, uint64_t now_us, effects_t *effects)
 {
-    if (object_wrecked (object)) {
+    if (object_is_damaged (object)) {
         reply_failure (self, operation, effects, STATUS_INTERNAL,
                        "what the cluster holds of this key is damaged, and there is no other copy: "
                        "put it anew, or delete it; a backup or an export may have it");

@@ -11,7 +11,7 @@
 #include "reply.h"
 #include "plan.h"
 #include "core/release.h"
-#include "core/service.h"
+#include "core/availability.h"
 
 #define PROTOCOL 1
 #define PAUSABLE 3u /* kinds of background work */
@@ -328,20 +328,20 @@ static size_t s_transfers (const coordinator_t *self, transfer_t *transfers)
     return count;
 }
 
-/*  What clients can have (service.h), and what background work is paused: `paused` has room for all kinds. */
+/*  What clients can have (availability.h), and what background work is paused: `paused` has room for all kinds. */
 static void s_serve (const coordinator_t *self, condition_t *condition, label_t *paused)
 {
     const settings_t *settings = &self->settings;
-    service_t service = service_look (self->ring, settings->partitions, settings->r, settings->w,
-                                      ring_refused (&self->survey));
+    availability_t availability = availability_compute (
+        self->ring, settings->partitions, settings->r, settings->w, ring_refused (&self->survey));
     GIVE (condition, condition, partitions, settings->partitions);
     GIVE (condition, condition, n, settings->n);
     GIVE (condition, condition, r, settings->r);
     GIVE (condition, condition, w, settings->w);
-    GIVE (condition, condition, unreadable, service.unreadable);
-    GIVE (condition, condition, unwritable, service.unwritable);
-    GIVE (condition, condition, spare_reads, service.spare_reads);
-    GIVE (condition, condition, spare_writes, service.spare_writes);
+    GIVE (condition, condition, unreadable, availability.unreadable);
+    GIVE (condition, condition, unwritable, availability.unwritable);
+    GIVE (condition, condition, spare_reads, availability.spare_reads);
+    GIVE (condition, condition, spare_writes, availability.spare_writes);
     label_list_t list = {.items = paused};
     if (self->allowance.hints_paused)
         paused[list.count++].name = bytes_text ("hints");

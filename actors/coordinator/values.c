@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
-#include "core/run_table.h"
+#include "core/bytes_map.h"
 #include "core/share.h"
 
 static bool s_is_value (const sibling_t *sibling)
@@ -41,13 +41,13 @@ static void s_add (shown_t *shown, const sibling_t *sibling)
 }
 
 /*  Notes of each put which of its siblings is the earliest. */
-static void s_note_puts (group_t group, run_table_t *puts)
+static void s_note_puts (group_t group, bytes_map_t *puts)
 {
     for (size_t i = 0; i < group.count; i++) {
         const sibling_t *sibling = group.items[i];
         if (sibling->put_id.size == 0)
             continue;
-        uint32_t *first = run_table_add (puts, sibling->put_id, i);
+        uint32_t *first = bytes_map_add (puts, sibling->put_id, i);
         if (sibling->hlc < group.items[*first]->hlc)
             *first = (uint32_t) i;
     }
@@ -55,20 +55,20 @@ static void s_note_puts (group_t group, run_table_t *puts)
 
 static void s_choose (group_t group, shown_t *shown)
 {
-    run_table_t puts, seen;
-    run_table_init (&puts, group.count);
-    run_table_init (&seen, group.count);
+    bytes_map_t puts, seen;
+    bytes_map_init (&puts, group.count);
+    bytes_map_init (&seen, group.count);
     s_note_puts (group, &puts);
     for (size_t i = 0; i < group.count; i++) {
         const sibling_t *sibling = group.items[i];
-        bool twin = sibling->put_id.size > 0 && *run_table_add (&puts, sibling->put_id, i) != i;
+        bool twin = sibling->put_id.size > 0 && *bytes_map_add (&puts, sibling->put_id, i) != i;
         if (twin || !s_is_value (sibling))
             continue;
-        if (s_has_ended (sibling, shown->wall_ms) || *run_table_add (&seen, sibling->value, i) == i)
+        if (s_has_ended (sibling, shown->wall_ms) || *bytes_map_add (&seen, sibling->value, i) == i)
             s_add (shown, sibling);
     }
-    run_table_clear (&seen);
-    run_table_clear (&puts);
+    bytes_map_clear (&seen);
+    bytes_map_clear (&puts);
 }
 
 /*  The values of a group into an empty list; the latest end that was hidden. */

@@ -31,7 +31,7 @@ void bootstrap_clear (gossip_t *self)
 {
     bytes_clear (&self->bootstrap.target);
     bytes_clear (&self->bootstrap.seed);
-    hearsay_clear (&self->bootstrap.hearsay);
+    bootstrap_guard_clear (&self->bootstrap.guard);
 }
 
 void bootstrap_forget (gossip_t *self)
@@ -181,7 +181,7 @@ static void s_seek (gossip_t *self, gossip_phase_t phase, effects_t *effects)
 
 static void s_begin (gossip_t *self, effects_t *effects)
 {
-    bool told = self->bootstrap.hearsay.count > 0;
+    bool told = self->bootstrap.guard.count > 0;
     if (self->settings.join_manual && !self->bootstrap.returns) {
         self->phase = GOSSIP_IDLE;
         effects_log (effects, LEVEL_NOTICE,
@@ -212,10 +212,10 @@ static void s_resume (gossip_t *self, const recall_reply_t *recalled, effects_t 
     self->resumed = true;
     cluster_state_init (&self->table, &charter);
     for (size_t i = 0; i < recalled->members.count; i++)
-        if (member_valid (&recalled->members.items[i]))
+        if (row_member_valid (&recalled->members.items[i]))
             cluster_state_recall_member (&self->table, &recalled->members.items[i]);
     for (size_t i = 0; i < recalled->slots.count; i++)
-        if (slot_valid (&self->table.charter, &recalled->slots.items[i]))
+        if (row_slot_valid (&self->table.charter, &recalled->slots.items[i]))
             cluster_state_recall_slot (&self->table, &recalled->slots.items[i]);
     if (removal_ends (self, effects))
         return;
@@ -241,7 +241,7 @@ void bootstrap_recalled (gossip_t *self, const recall_reply_t *recalled, effects
     self->boots = known ? charter->boots + 1 : 1;
     gossip_survey (self, effects); /* so that the other roles have an answer at once */
     if (known && charter->cluster != 0) {
-        hearsay_clear (&self->bootstrap.hearsay); /* the folder knows more */
+        bootstrap_guard_clear (&self->bootstrap.guard); /* the folder knows more */
         s_resume (self, recalled, effects);
     } else
         s_begin (self, effects);
@@ -253,11 +253,11 @@ void bootstrap_recalled (gossip_t *self, const recall_reply_t *recalled, effects
  *  does. */
 static void s_say_lonely (gossip_t *self, effects_t *effects)
 {
-    const hearsay_t *hearsay = &self->bootstrap.hearsay;
+    const bootstrap_guard_t *guard = &self->bootstrap.guard;
     if (self->now_us - self->bootstrap.heard_us < LONELY_US ||
         !gossip_may_complain (self, bytes_text (self->settings.gossip)))
         return;
-    if (hearsay->count == 0)
+    if (guard->count == 0)
         effects_log (effects, LEVEL_WARNING,
                      "no seed has answered yet that there is a cluster: are they started, is "
                      "cluster/seeds right, does advertise/gossip lead to this node, and with "
@@ -267,14 +267,14 @@ static void s_say_lonely (gossip_t *self, effects_t *effects)
                      "cluster %s exists, and nobody who knows it answers (%.*s%s): start its "
                      "members; only if none of them will ever be back, start this node with an "
                      "empty folder, to found the cluster anew",
-                     self->settings.cluster, HELLO_TEXT (hearsay->witnesses[0]),
-                     hearsay->count > 1 ? " ..." : "");
+                     self->settings.cluster, HELLO_TEXT (guard->witnesses[0]),
+                     guard->count > 1 ? " ..." : "");
 }
 
 static void s_greet_seeds (gossip_t *self, effects_t *effects)
 {
-    bytes_t witnesses[HEARSAY_ASKED];
-    size_t count = hearsay_choose (&self->bootstrap.hearsay, &self->rng, witnesses);
+    bytes_t witnesses[BOOTSTRAP_GUARD_ASKED];
+    size_t count = bootstrap_guard_choose (&self->bootstrap.guard, &self->rng, witnesses);
     for (size_t i = 0; i < count; i++)
         hello_greet (self, witnesses[i], effects);
     if (self->bootstrap.seed.size > 0)
@@ -328,7 +328,7 @@ void bootstrap_tick (gossip_t *self, effects_t *effects)
         return;
     uint64_t spent_us = self->now_us - bootstrap->since_us;
     s_identify (self, effects);
-    bool permitted = hearsay_permits (&bootstrap->hearsay, self->now_us);
+    bool permitted = bootstrap_guard_permits (&bootstrap->guard, self->now_us);
     if (self->phase == GOSSIP_FOUNDING && spent_us >= GREET_FOR_US && permitted) {
         if (bootstrap->identified)
             s_found (self, effects);
@@ -352,7 +352,7 @@ uint64_t bootstrap_wake (const gossip_t *self)
 void bootstrap_listen (gossip_t *self, const hello_t *hello)
 {
     if (self->phase == GOSSIP_FOUNDING || self->phase == GOSSIP_JOINING)
-        hearsay_take (&self->bootstrap.hearsay, &self->settings, hello, self->now_us);
+        bootstrap_guard_take (&self->bootstrap.guard, &self->settings, hello, self->now_us);
 }
 
 void bootstrap_hear (gossip_t *self, const hello_t *hello, effects_t *effects)
@@ -405,7 +405,7 @@ void bootstrap_dissolve (gossip_t *self, const hello_t *hello, effects_t *effect
         "%.*s (%.*s) is in another cluster of this name, and this one is empty: joining it",
         HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip));
     s_pass_on (self, hello, effects);
-    hearsay_take (&self->bootstrap.hearsay, &self->settings, hello, self->now_us);
+    bootstrap_guard_take (&self->bootstrap.guard, &self->settings, hello, self->now_us);
     bytes_clear (&self->bootstrap.target);
     self->bootstrap.target = bytes_copy (hello->gossip.data, hello->gossip.size);
     self->bootstrap.cluster = hello->cluster;

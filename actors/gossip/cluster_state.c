@@ -499,7 +499,7 @@ void cluster_state_enacted (cluster_state_t *self, const member_list_t *members,
     }
     for (size_t i = 0; i < slots->count; i++) {
         const slot_t *row = &slots->items[i];
-        if (!slot_valid (&self->charter, row))
+        if (!row_slot_valid (&self->charter, row))
             continue;
         self->slots[s_place (self, row)] = *row;
         if (s_slot_wins (row, &self->newest[s_place (self, row)]))

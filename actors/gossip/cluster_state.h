@@ -6,7 +6,7 @@
  *  two rows of each id: the one in effect and the newest known. cluster_state_flush returns the
  *  rows that are not on disk yet. If several rows of an id wait, only the newest is kept.
  *
- *  Rows from other nodes are checked by member_valid and slot_valid (row.h) before they get
+ *  Rows from other nodes are checked by row_member_valid and row_slot_valid (row.h) before they get
  *  here.
  */
 #ifndef CARTWHEEL_CLUSTER_STATE_H

@@ -46,7 +46,7 @@ static void *gossip_create (const setup_t *setup)
     self->unclean = setup->unclean;
     if (setup->former != NULL)
         self->bootstrap.returns =
-            hearsay_inherit (&self->bootstrap.hearsay, &self->settings, setup->former);
+            bootstrap_guard_inherit (&self->bootstrap.guard, &self->settings, setup->former);
     self->public_key = bytes_copy (setup->public_key.data, setup->public_key.size);
     self->wake_us = self->plan_us = UINT64_MAX;
     failure_detector_init (&self->detector);

@@ -100,7 +100,7 @@ static void s_rise (gossip_t *self, uint64_t version)
     renewed.version++;
     renewed.boots = self->boots;
     renewed.nonce = self->nonce;
-    if (member_valid (&renewed)) /* a row that is not valid would be refused by all members */
+    if (row_member_valid (&renewed)) /* a row that is not valid would be refused by all members */
         cluster_state_offer_member (&self->table, &renewed);
     codec_clear (&member_schema, &renewed);
 }
@@ -262,7 +262,7 @@ void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *ef
     if (cluster_state_find (&self->table, hello->node) == NULL &&
         hello->cluster != self->table.charter.cluster)
         return; /* a node outside the cluster cannot have a folder put aside */
-    if (you->count == 0 || you->items[0].node != self->node || !member_valid (&you->items[0]))
+    if (you->count == 0 || you->items[0].node != self->node || !row_member_valid (&you->items[0]))
         return;
     bool outlives = removal_outlived (self, &greeting->greeting, effects);
     if (self->phase == GOSSIP_SERVING)

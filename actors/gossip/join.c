@@ -228,7 +228,7 @@ static uint64_t s_suitor_since (gossip_t *self, uint64_t node)
 /*  Whether the request is consistent, and its row may enter a table. */
 static bool s_ask_valid (const ask_join_t *ask)
 {
-    return member_valid (&ask->member) && ask->member.node == ask->hello.node &&
+    return row_member_valid (&ask->member) && ask->member.node == ask->hello.node &&
            bytes_equal (ask->member.name, ask->hello.name) &&
            bytes_equal (ask->member.gossip, ask->hello.gossip);
 }

@@ -66,7 +66,7 @@ static bool s_welcome_valid (const gossip_t *self, const welcome_t *welcome)
     bool here = false;
     for (size_t i = 0; i < welcome->members.count; i++) {
         const member_t *row = &welcome->members.items[i];
-        if (!member_valid (row))
+        if (!row_member_valid (row))
             return false;
         here |= row->node == charter->node && row->state <= MEMBER_LEAVING &&
                 bytes_equal (row->name, bytes_text (settings->name));
@@ -119,7 +119,7 @@ void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *ef
     incarnation_renew (
         self); /* this node's endpoints may have changed since its row was written, */
     incarnation_clear (self); /* and its former endpoints are unused */
-    hearsay_clear (&self->bootstrap.hearsay);
+    bootstrap_guard_clear (&self->bootstrap.guard);
     self->bootstrap.returns = false;
     effects_log (effects, LEVEL_NOTICE, "joining cluster %s through %.*s", self->settings.cluster,
                  HELLO_TEXT (self->bootstrap.target));

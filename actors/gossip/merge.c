@@ -29,10 +29,10 @@ static size_t s_take_partition (gossip_t *self, const slot_list_t *slots, size_t
 static bool s_rows_valid (const gossip_t *self, const rows_t *rows)
 {
     for (size_t i = 0; i < rows->members.count; i++)
-        if (!member_valid (&rows->members.items[i]))
+        if (!row_member_valid (&rows->members.items[i]))
             return false;
     for (size_t i = 0; i < rows->slots.count; i++)
-        if (!slot_valid (&self->table.charter, &rows->slots.items[i]))
+        if (!row_slot_valid (&self->table.charter, &rows->slots.items[i]))
             return false;
     return true;
 }

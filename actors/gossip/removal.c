@@ -58,7 +58,7 @@ bool removal_ends (gossip_t *self, effects_t *effects)
 static void s_learn (gossip_t *self, const member_list_t *rows)
 {
     for (size_t i = 0; i < rows->count; i++)
-        if (!member_valid (&rows->items[i]))
+        if (!row_member_valid (&rows->items[i]))
             return;
     cluster_state_hear (&self->table, rows);
     for (size_t i = 0; i < rows->count; i++)

@@ -22,7 +22,7 @@ static void s_write (gossip_t *self, slot_t row, slot_phase_t phase, uint64_t la
     row.phase = (uint8_t) phase;
     if (phase != SLOT_READY)
         row.pending = 0; /* it stays until it is whole */
-    if (slot_valid (&self->table.charter, &row))
+    if (row_slot_valid (&self->table.charter, &row))
         cluster_state_offer_slot (&self->table, &row);
 }
 
@@ -74,7 +74,7 @@ slot_t slot_phase_row (const gossip_t *self, const slot_t *row)
     const entry_t *own = cluster_state_find (&self->table, self->node);
     if (s_is_robbed (self, known, row)) {
         taken = placement_force (row, self->node, self->node, known->phase);
-        return slot_valid (&self->table.charter, &taken) ? taken : *known;
+        return row_slot_valid (&self->table.charter, &taken) ? taken : *known;
     }
     if (row->owner == self->node && own != NULL && own->newest.state >= MEMBER_LEFT)
         return *known; /* the writer did not know yet that this node leaves: the slot is vacant */
@@ -86,7 +86,7 @@ slot_t slot_phase_row (const gossip_t *self, const slot_t *row)
     if (!whole && cluster_state_takes_slot (&self->table, row)) {
         taken.version += lost ? s_leap (self) : 1;
         taken.phase = SLOT_REBUILD;
-        return slot_valid (&self->table.charter, &taken) ? taken : *known;
+        return row_slot_valid (&self->table.charter, &taken) ? taken : *known;
     }
     if (row->owner != self->node || !lost)
         return taken;
@@ -97,7 +97,7 @@ slot_t slot_phase_row (const gossip_t *self, const slot_t *row)
         return taken;
     taken.version += s_leap (self);
     taken.phase = SLOT_REBUILD;
-    return slot_valid (&self->table.charter, &taken) ? taken : *known;
+    return row_slot_valid (&self->table.charter, &taken) ? taken : *known;
 }
 
 void slot_phase_turn (gossip_t *self, slot_phase_t phase)

@@ -15,7 +15,7 @@
 #define CARTWHEEL_GOSSIP_STATE_H
 
 #include "core/claim.h"
-#include "core/hearsay.h"
+#include "core/bootstrap_guard.h"
 #include "core/ring.h"
 #include "core/role.h"
 #include "failure_detector.h"
@@ -45,13 +45,13 @@ typedef struct {
     uint64_t next_us;  /* when to greet or ask again */
     /* when it last heard of a cluster, or of a founder that stands before it */
     uint64_t heard_us;
-    uint64_t refused_us; /* no member of that cluster is asked before */
-    bytes_t target;      /* gossip endpoint of the member that it asks to join; empty: none */
-    uint64_t cluster;    /* of the target, or of the last one */
-    unsigned asked;      /* requests without an answer */
-    bytes_t seed;        /* where an operator's `join` sent it; empty: nowhere */
-    hearsay_t hearsay;   /* nodes that told it of a cluster */
-    bool returns;        /* its folder was put aside: to the other nodes it is a member */
+    uint64_t refused_us;     /* no member of that cluster is asked before */
+    bytes_t target;          /* gossip endpoint of the member that it asks to join; empty: none */
+    uint64_t cluster;        /* of the target, or of the last one */
+    unsigned asked;          /* requests without an answer */
+    bytes_t seed;            /* where an operator's `join` sent it; empty: nowhere */
+    bootstrap_guard_t guard; /* nodes that told it of a cluster */
+    bool returns;            /* its folder was put aside: to the other nodes it is a member */
 } bootstrap_t;
 
 /*  The node's way from its own cluster into another one (merger.h). */

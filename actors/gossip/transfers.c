@@ -111,7 +111,7 @@ static void s_write (gossip_t *self, const slot_t *now, uint64_t owner, uint64_t
     row.version++;
     row.owner = owner;
     row.pending = pending;
-    if (slot_valid (&self->table.charter, &row))
+    if (row_slot_valid (&self->table.charter, &row))
         cluster_state_offer_slot (&self->table, &row);
 }
 

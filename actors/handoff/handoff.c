@@ -461,7 +461,7 @@ static void s_message (handoff_t *self, const event_t *event, effects_t *effects
     case MESSAGE_snapshot: ring_follow (&self->ring, message, effects); break;
     case MESSAGE_peers:
         if (self->ring != NULL)
-            ring_hear (self->ring, &message->peers, event->now_us);
+            ring_apply_peers (self->ring, &message->peers, event->now_us);
         break;
     case MESSAGE_allowance: s_allowance (self, &message->allowance); break;
     case MESSAGE_hint_page_reply: s_page_reply (self, event, effects); break;

@@ -345,7 +345,7 @@ int hints_wreck (hints_t *self, place_t place, uint8_t slot, rng_t *rng)
     hint_actor_t *own = hints_actor (self, place, slot, true, rng);
     bytes_t left = bytes_copy (value.data, value.size);
     object_t wreck;
-    object_wreck (left, (dot_t){.actor = own->actor, .counter = ++own->counter}, &wreck);
+    object_make_damaged (left, (dot_t){.actor = own->actor, .counter = ++own->counter}, &wreck);
     rc = hints_discard (self, key);
     uint64_t most = self->most;
     self->most = UINT64_MAX; /* it takes the room that was taken */

@@ -83,7 +83,7 @@ int hints_page (hints_t *self, uint32_t partitions, const hint_page_t *page,
 bool hints_place (bytes_t key, uint32_t partitions, place_t *place, uint8_t *slot);
 /*  Deletes what stands there, however damaged it is. STORE_OK or STORE_FAILED. */
 int hints_discard (hints_t *self, bytes_t key);
-/*  Writes object_wreck in the place of a hint that cannot be read. STORE_OK or STORE_FAILED. */
+/*  Writes object_make_damaged in the place of a hint that cannot be read. STORE_OK or STORE_FAILED. */
 int hints_wreck (hints_t *self, place_t place, uint8_t slot, rng_t *rng);
 
 /*  Deletes the hint if it is still the state of that hash. STORE_OK or STORE_FAILED. */

@@ -209,7 +209,7 @@ static bool s_fences (const replica_t *self, uint32_t partition, const slot_t *r
 {
     const slot_t *now = s_counterpart (self, row);
     uint64_t here = ring_self (self->ring);
-    return now != NULL && slot_valid (ring_charter (self->ring), row) &&
+    return now != NULL && row_slot_valid (ring_charter (self->ring), row) &&
            row->partition == partition && row->version > now->version && now->owner != here &&
            row->owner != here;
 }

@@ -315,7 +315,7 @@ int records_wreck (records_t *self, place_t place, dot_t dot)
     static const stored_t none = {.live = 0};
     bytes_t left = bytes_copy (value.data, value.size);
     object_t wreck;
-    object_wreck (left, dot, &wreck);
+    object_make_damaged (left, dot, &wreck);
     rc = records_drop (self, place);
     if (rc == STORE_OK)
         rc = records_save (self, place, &wreck, &none, 0, NULL);

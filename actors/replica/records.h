@@ -71,7 +71,7 @@ int records_save (records_t *self, place_t place, const object_t *object, const 
 /*  Deletes what is stored there, however damaged it is, in the open batch. STORE_OK or STORE_FAILED. */
 int records_drop (records_t *self, place_t place);
 
-/*  Writes object_wreck in the place of a record that cannot be read, in the open batch. STORE_OK or STORE_FAILED. */
+/*  Writes object_make_damaged in the place of a record that cannot be read, in the open batch. STORE_OK or STORE_FAILED. */
 int records_wreck (records_t *self, place_t place, dot_t dot);
 
 /*  Deletes at most `most` records of a partition in the open batch; `done`: none is left. STORE_OK or STORE_FAILED. */

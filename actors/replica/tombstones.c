@@ -55,7 +55,7 @@ static bool s_is_quiet (const replica_t *self, const purge_t *purge)
     const uint64_t wait_us = LIMIT_PURGE_WAIT_MS * 1000ull;
     const uint64_t *moved = self->tombstones.moved_us;
     uint64_t moved_us = moved != NULL ? moved[purge->partition] : 0;
-    if (purge->members != ring_roll (self->ring))
+    if (purge->members != ring_members_hash (self->ring))
         return false; /* somebody who may have a hint is not asked */
     if (self->now_us - self->started_us < wait_us)
         return false; /* what a former process had delivered may be on its way */

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "core/hearsay.h"
+#include "core/bootstrap_guard.h"
 #include "messages/memory.h"
 #include "store/folder.h"
 #include "store/relics.h"
@@ -52,10 +52,10 @@ static recall_reply_t s_find (const char *folder)
 bool legacy_names (const char *folder, const settings_t *settings)
 {
     recall_reply_t former = s_find (folder);
-    hearsay_t hearsay = {.count = 0};
-    bool names = former.members.count > 0 && hearsay_inherit (&hearsay, settings, &former) &&
-                 hearsay.count > 0;
-    hearsay_clear (&hearsay);
+    bootstrap_guard_t guard = {.count = 0};
+    bool names = former.members.count > 0 && bootstrap_guard_inherit (&guard, settings, &former) &&
+                 guard.count > 0;
+    bootstrap_guard_clear (&guard);
     codec_clear (&recall_reply_schema, &former);
     return names;
 }

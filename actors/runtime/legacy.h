@@ -1,7 +1,7 @@
 /*  legacy.h - what a data folder that is moved aside leaves to the empty one in its place: who was in its cluster.
  *
  *  The node that begins anew was a member, and is one to the others. With their endpoints it finds them without an operator
- *  or a seed, and founds no second cluster while they are away (core/hearsay.h). A small file holds that: it stays in the
+ *  or a seed, and founds no second cluster while they are away (core/bootstrap_guard.h). A small file holds that: it stays in the
  *  folder when the rest is moved, and goes with the folder when an operator empties it.
  */
 #ifndef CARTWHEEL_LEGACY_H

@@ -93,7 +93,7 @@ static bool s_is_wreck (bytes_t state)
     object_t object;
     if (state.size == 0 || object_decode (state, &object) != 0)
         return false;
-    bool wrecked = object_wrecked (&object);
+    bool wrecked = object_is_damaged (&object);
     object_clear (&object);
     return wrecked;
 }

@@ -167,7 +167,7 @@ static void s_ring (const crowd_t *crowd, row_t *row)
     row->follow_us = (s_cpu_s () - before_s) * 1e6 / REPEAT;
     before_s = s_cpu_s ();
     for (unsigned i = 0; i < REPEAT; i++)
-        ring_hear (ring, &crowd->peers->peers, crowd->now_us);
+        ring_apply_peers (ring, &crowd->peers->peers, crowd->now_us);
     row->hear_us = (s_cpu_s () - before_s) * 1e6 / REPEAT;
     size_t count, found = 0;
     const member_t *members = ring_members (ring, &count);

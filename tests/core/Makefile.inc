@@ -3,11 +3,12 @@
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/drive.h \
+	%D%/test_assignment.c \
+	%D%/test_availability.c \
+	%D%/test_bootstrap_guard.c \
 	%D%/test_claim.c \
 	%D%/test_context.c \
 	%D%/test_fields.c \
-	%D%/test_grid.c \
-	%D%/test_hearsay.c \
 	%D%/test_histogram.c \
 	%D%/test_hlc.c \
 	%D%/test_merkle.c \
@@ -18,7 +19,6 @@ unit_tests += %D%/unit
 	%D%/test_ring.c \
 	%D%/test_rng.c \
 	%D%/test_rtt.c \
-	%D%/test_service.c \
 	%D%/test_share.c \
 	%D%/test_ticket.c
 EXTRA_DIST += \

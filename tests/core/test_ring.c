@@ -218,7 +218,7 @@ Test (ring, what_is_heard_of_peers_outlives_a_snapshot)
                         {.node = 3, .reachable = false},
                         {.node = 9, .reachable = true}};
     peers_t peers = {.peers = {.items = sights, .count = 3}};
-    ring_hear (ring, &peers, 5000000);
+    ring_apply_peers (ring, &peers, 5000000);
     cr_assert (ring_reachable (ring, 1), "itself");
     cr_assert (ring_reachable (ring, 2));
     cr_assert_not (ring_reachable (ring, 3));

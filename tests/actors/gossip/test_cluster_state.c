@@ -167,18 +167,18 @@ Test (cluster_state, what_is_known_may_be_newer_than_what_is_in_effect)
     cluster_state_t table;
     cluster_state_init (&table, &s_charter);
     slot_t row = {.partition = 1, .version = 3, .owner = 5, .phase = SLOT_DOUBT};
-    cr_assert (slot_valid (&table.charter, &row));
+    cr_assert (row_slot_valid (&table.charter, &row));
     cr_assert (cluster_state_takes_slot (&table, &row));
     cluster_state_offer_slot (&table, &row);
     cr_assert_not (cluster_state_takes_slot (&table, &row));
     cr_assert_eq (cluster_state_newest_slot (&table, 1, 0)->version, 3);
     cr_assert_eq (cluster_state_slot (&table, 1, 0)->version, 0);
     row.phase = SLOT_DOUBT + 1;
-    cr_assert_not (slot_valid (&table.charter, &row));
+    cr_assert_not (row_slot_valid (&table.charter, &row));
     row = (slot_t){.partition = 1, .version = 4};
-    cr_assert (slot_valid (&table.charter, &row), "it may become vacant again");
+    cr_assert (row_slot_valid (&table.charter, &row), "it may become vacant again");
     row.pending = 5;
-    cr_assert_not (slot_valid (&table.charter, &row), "who could give it?");
+    cr_assert_not (row_slot_valid (&table.charter, &row), "who could give it?");
     cluster_state_clear (&table);
 }
 

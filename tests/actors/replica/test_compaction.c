@@ -78,7 +78,7 @@ static int s_step (rig_t *rig, purge_step_t step, const tomb_t *tomb)
     purge_t *purge = &message->purge;
     purge->request = ++rig->request;
     purge->step = (uint8_t) step;
-    purge->members = ring_roll (ring);
+    purge->members = ring_members_hash (ring);
     purge->tombs.items = memory_new (1, sizeof *purge->tombs.items);
     purge->tombs.count = 1;
     codec_copy (&tomb_schema, tomb, &purge->tombs.items[0]);

@@ -525,7 +525,7 @@ Test (fence, damage_beside_slots_that_are_rebuilt_stays_damage_and_has_the_slot_
         object_t object;
         cr_assert_eq (reply->copies.count, 1);
         cr_assert_eq (object_decode (reply->copies.items[0].state, &object), 0);
-        cr_assert_eq (object_wrecked (&object), !again, "a value that another one has is shown");
+        cr_assert_eq (object_is_damaged (&object), !again, "a value that another one has is shown");
         object_clear (&object);
         rig_close (&rig);
     }

@@ -406,7 +406,7 @@ Test (hint_writes, where_nobody_has_the_key_word_of_the_loss_is_delivered)
     object_t object;
     cr_assert_eq (page->hint_page_reply.hints.count, 1);
     cr_assert_eq (object_decode (page->hint_page_reply.hints.items[0].state, &object), 0);
-    cr_assert (object_wrecked (&object));
+    cr_assert (object_is_damaged (&object));
     object_clear (&object);
     s_delivered (&rig, page);
     message_destroy (&page);

@@ -49,7 +49,7 @@ static message_t *s_purge (rig_t *rig, purge_step_t step, uint64_t hash)
     purge_t *purge = &message->purge;
     purge->request = ++rig->request;
     purge->step = (uint8_t) step;
-    purge->members = ring_roll (ring);
+    purge->members = ring_members_hash (ring);
     purge->tombs.items = memory_new (1, sizeof *purge->tombs.items);
     purge->tombs.items[0] = (tomb_t){.key = bytes_copy (KEY, strlen (KEY)), .hash = hash};
     purge->tombs.count = 1;

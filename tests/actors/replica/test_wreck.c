@@ -50,7 +50,7 @@ static void s_read (rig_t *rig)
     object_t object;
     cr_assert_eq (reply->result, RESULT_FOUND);
     cr_assert_eq (object_decode (reply->state, &object), 0);
-    cr_assert (object_wrecked (&object));
+    cr_assert (object_is_damaged (&object));
     object_clear (&object);
     drive_kind (&rig->drive, EVENT_DRAINED);
 }
@@ -169,7 +169,7 @@ Test (wreck, who_compares_gets_it)
         object_t object;
         cr_assert_eq (reply->copies.count, 1);
         cr_assert_eq (object_decode (reply->copies.items[0].state, &object), 0);
-        cr_assert (object_wrecked (&object));
+        cr_assert (object_is_damaged (&object));
         object_clear (&object);
         context_clear (&before);
         rig_close (&rig);

@@ -1,12 +1,12 @@
-/*  service.h - which partitions can be read and written, as this node sees the cluster.
+/*  availability.h - which partitions can be read and written, as this node sees the cluster.
  *
  *  A read needs r reachable owners whose slots are READY; with fewer it cannot prove that a key is
  *  absent. A write needs w nodes with free disk space. Fallbacks count while they have room for
  *  hints (Dynamo 4.5, 4.6). Both use the cluster's r and w; a request with other quorums may have
  *  another outcome.
  */
-#ifndef CARTWHEEL_SERVICE_H
-#define CARTWHEEL_SERVICE_H
+#ifndef CARTWHEEL_AVAILABILITY_H
+#define CARTWHEEL_AVAILABILITY_H
 
 #include "ring.h"
 
@@ -16,11 +16,11 @@ typedef struct {
     /* How many more nodes may fail, whichever they are, before a partition is unreadable. */
     uint64_t spare_reads;
     uint64_t spare_writes; /* likewise */
-} service_t;
+} availability_t;
 
 /*  `refuses` has the REFUSES_ bits of this node. If `ring` is NULL, all `partitions` are unreadable
  *  and unwritable. */
-service_t service_look (const ring_t *ring, uint32_t partitions, uint8_t r, uint8_t w,
-                        uint8_t refuses);
+availability_t availability_compute (const ring_t *ring, uint32_t partitions, uint8_t r, uint8_t w,
+                                     uint8_t refuses);
 
 #endif

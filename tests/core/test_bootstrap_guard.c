@@ -1,4 +1,4 @@
-/*  test_hearsay.c - a node that was told of a cluster, or of a seed that does not know yet, founds none; and nobody waits for a
+/*  test_bootstrap_guard.c - a node that was told of a cluster, or of a seed that does not know yet, founds none; and nobody waits for a
  *  cluster that is gone.
  */
 #include "tests/actors/gossip/mesh.h"
@@ -36,7 +36,7 @@ static void s_check_one (const mesh_t *mesh, uint64_t cluster)
     }
 }
 
-Test (hearsay, a_seed_that_looks_at_its_folder_is_waited_for)
+Test (bootstrap_guard, a_seed_that_looks_at_its_folder_is_waited_for)
 {
     /* After a power cut all but one have lost their disks, and that one boots a little later. */
     for (size_t count = 2; count <= 3; count++)
@@ -58,7 +58,7 @@ Test (hearsay, a_seed_that_looks_at_its_folder_is_waited_for)
         }
 }
 
-Test (hearsay, who_was_told_of_a_cluster_founds_none)
+Test (bootstrap_guard, who_was_told_of_a_cluster_founds_none)
 {
     /* The first seed is replaced on another address, and those who told it of their cluster are slow to take it in, or gone. */
     for (int gone = 0; gone < 2; gone++) {
@@ -87,7 +87,7 @@ Test (hearsay, who_was_told_of_a_cluster_founds_none)
     }
 }
 
-Test (hearsay, nobody_waits_for_a_cluster_that_is_gone)
+Test (bootstrap_guard, nobody_waits_for_a_cluster_that_is_gone)
 {
     /* The founder told the others of its cluster, and loses its disk before it takes them in. */
     mesh_t mesh;
@@ -106,7 +106,7 @@ Test (hearsay, nobody_waits_for_a_cluster_that_is_gone)
     mesh_close (&mesh);
 }
 
-Test (hearsay, a_cluster_of_other_settings_is_one)
+Test (bootstrap_guard, a_cluster_of_other_settings_is_one)
 {
     /* The first seed lost its disk, and its new configuration has a mistake. */
     mesh_t mesh;
@@ -133,7 +133,7 @@ static void s_set_aside (mesh_t *mesh, size_t node)
     mesh->nodes[node].log[0] = '\0';
 }
 
-Test (hearsay, a_folder_that_was_moved_aside_leaves_its_cluster)
+Test (bootstrap_guard, a_folder_that_was_moved_aside_leaves_its_cluster)
 {
     /* The founder has no seeds, the last node waits for operators; each comes back, also when nobody is there at first. */
     for (size_t which = 0; which < 3; which += 2)
@@ -165,7 +165,7 @@ Test (hearsay, a_folder_that_was_moved_aside_leaves_its_cluster)
         }
 }
 
-Test (hearsay, nodes_that_all_begin_anew_found_one_cluster)
+Test (bootstrap_guard, nodes_that_all_begin_anew_found_one_cluster)
 {
     for (size_t missing = 0; missing < 2; missing++) {
         mesh_t mesh;
@@ -186,7 +186,7 @@ Test (hearsay, nodes_that_all_begin_anew_found_one_cluster)
     }
 }
 
-Test (hearsay, who_was_no_member_any_more_inherits_nothing)
+Test (bootstrap_guard, who_was_no_member_any_more_inherits_nothing)
 {
     settings_t settings = drive_settings (16, 3, 1, 1);
     member_t rows[2] = {{.node = 1, .state = MEMBER_UP}, {.node = 2, .state = MEMBER_UP}};
@@ -201,30 +201,32 @@ Test (hearsay, who_was_no_member_any_more_inherits_nothing)
                                          .node = 1,
                                          .node_name = bytes_text (settings.name)},
                              .members = {.items = rows, .count = 2}};
-    hearsay_t hearsay = {.count = 0};
-    cr_assert (hearsay_inherit (&hearsay, &settings, &former));
-    cr_assert_eq (hearsay.count, 1);
-    hearsay_clear (&hearsay);
+    bootstrap_guard_t guard = {.count = 0};
+    cr_assert (bootstrap_guard_inherit (&bootstrap_guard, &settings, &former));
+    cr_assert_eq (bootstrap_guard.count, 1);
+    bootstrap_guard_clear (&bootstrap_guard);
     rows[0].state = MEMBER_LEFT;
-    cr_assert_not (hearsay_inherit (&hearsay, &settings, &former));
+    cr_assert_not (bootstrap_guard_inherit (&bootstrap_guard, &settings, &former));
     rows[0].state = MEMBER_UP;
     former.charter.node_name = bytes_text ("another");
-    cr_assert_not (hearsay_inherit (&hearsay, &settings, &former), "its operator renamed it");
-    cr_assert_eq (hearsay.count, 0);
+    cr_assert_not (bootstrap_guard_inherit (&bootstrap_guard, &settings, &former),
+                   "its operator renamed it");
+    cr_assert_eq (bootstrap_guard.count, 0);
 }
 
-Test (hearsay, what_an_older_node_does_not_say_is_concluded)
+Test (bootstrap_guard, what_an_older_node_does_not_say_is_concluded)
 {
     hello_t hello = {.cluster = 7, .outlook = OUTLOOK_NONE};
-    cr_assert_eq (hearsay_outlook (&hello), OUTLOOK_MEMBER);
+    cr_assert_eq (bootstrap_guard_outlook (&hello), OUTLOOK_MEMBER);
     hello = (hello_t){.outlook = UINT8_MAX};
-    cr_assert_eq (hearsay_outlook (&hello), OUTLOOK_UNSURE, "a later version knows more words");
+    cr_assert_eq (bootstrap_guard_outlook (&hello), OUTLOOK_UNSURE,
+                  "a later version knows more words");
     hello = (hello_t){.boots = 1, .uptime_ms = 100};
-    cr_assert_eq (hearsay_outlook (&hello), OUTLOOK_NONE, "its folder is new");
+    cr_assert_eq (bootstrap_guard_outlook (&hello), OUTLOOK_NONE, "its folder is new");
     hello.boots = 2;
-    cr_assert_eq (hearsay_outlook (&hello), OUTLOOK_UNSURE, "it may look at its folder");
+    cr_assert_eq (bootstrap_guard_outlook (&hello), OUTLOOK_UNSURE, "it may look at its folder");
     hello.founding = true;
-    cr_assert_eq (hearsay_outlook (&hello), OUTLOOK_NONE);
+    cr_assert_eq (bootstrap_guard_outlook (&hello), OUTLOOK_NONE);
     hello = (hello_t){.boots = 2, .uptime_ms = 60000};
-    cr_assert_eq (hearsay_outlook (&hello), OUTLOOK_NONE, "it has looked for long enough");
+    cr_assert_eq (bootstrap_guard_outlook (&hello), OUTLOOK_NONE, "it has looked for long enough");
 }

@@ -1,7 +1,7 @@
-/*  test_service.c - what clients can have of each partition, by who is reached, what is rebuilt, and who has room. */
+/*  test_availability.c - what clients can have of each partition, by who is reached, what is rebuilt, and who has room. */
 #include "drive.h"
 
-#include "core/service.h"
+#include "core/availability.h"
 
 typedef struct {
     settings_t settings;
@@ -17,7 +17,7 @@ static scene_t s_scene (size_t members)
 }
 
 /*  Looks, as node 1 sees the scene, and ends it. */
-static service_t s_look (scene_t *scene)
+static availability_t s_look (scene_t *scene)
 {
     const member_list_t *members = &scene->snapshot->snapshot.members;
     ring_t *ring = ring_new (&scene->snapshot->snapshot);
@@ -27,79 +27,79 @@ static service_t s_look (scene_t *scene)
         sights[peers.peers.count++] = (sight_t){.node = members->items[i].node,
                                                 .reachable = members->items[i].reachable,
                                                 .refuses = scene->refuses[i + 1]};
-    ring_hear (ring, &peers, 1);
-    service_t service = service_look (ring, 4, 2, 2, scene->refuses[1]);
+    ring_apply_peers (ring, &peers, 1);
+    availability_t availability = availability_compute (ring, 4, 2, 2, scene->refuses[1]);
     ring_destroy (&ring);
     message_destroy (&scene->snapshot);
-    return service;
+    return availability;
 }
 
-static void s_expect (scene_t scene, service_t wanted)
+static void s_expect (scene_t scene, availability_t wanted)
 {
-    service_t found = s_look (&scene);
+    availability_t found = s_look (&scene);
     cr_assert_eq (found.unreadable, wanted.unreadable);
     cr_assert_eq (found.unwritable, wanted.unwritable);
     cr_assert_eq (found.spare_reads, wanted.spare_reads);
     cr_assert_eq (found.spare_writes, wanted.spare_writes);
 }
 
-Test (service, all_is_served_and_some_may_fail)
+Test (availability, all_is_served_and_some_may_fail)
 {
-    s_expect (s_scene (3), (service_t){.spare_reads = 1, .spare_writes = 1});
-    s_expect (s_scene (5), (service_t){.spare_reads = 1, .spare_writes = 3});
+    s_expect (s_scene (3), (availability_t){.spare_reads = 1, .spare_writes = 1});
+    s_expect (s_scene (5), (availability_t){.spare_reads = 1, .spare_writes = 3});
 }
 
-Test (service, without_a_ring_there_is_nothing)
+Test (availability, without_a_ring_there_is_nothing)
 {
-    service_t service = service_look (NULL, 4, 2, 2, 0);
-    cr_assert_eq (service.unreadable, 4);
-    cr_assert_eq (service.unwritable, 4);
+    availability_t availability = availability_compute (NULL, 4, 2, 2, 0);
+    cr_assert_eq (availability.unreadable, 4);
+    cr_assert_eq (availability.unwritable, 4);
 }
 
-Test (service, too_few_members_serve_nothing)
+Test (availability, too_few_members_serve_nothing)
 {
-    s_expect (s_scene (1), (service_t){.unreadable = 4, .unwritable = 4});
-    s_expect (s_scene (2), (service_t){0});
+    s_expect (s_scene (1), (availability_t){.unreadable = 4, .unwritable = 4});
+    s_expect (s_scene (2), (availability_t){0});
 }
 
-Test (service, others_stand_in_for_owners_in_writes_alone)
+Test (availability, others_stand_in_for_owners_in_writes_alone)
 {
     scene_t scene = s_scene (5);
     member_t *members = scene.snapshot->snapshot.members.items;
     members[1].reachable = members[2].reachable = false;
     /* Partitions 0, 1 and 2 have two of the nodes 2 and 3 each, or one of them; the last has none. */
-    service_t service = s_look (&scene);
-    cr_assert_eq (service.unreadable, 2);
-    cr_assert_eq (service.unwritable, 0);
-    cr_assert_eq (service.spare_writes, 1);
+    availability_t availability = s_look (&scene);
+    cr_assert_eq (availability.unreadable, 2);
+    cr_assert_eq (availability.unwritable, 0);
+    cr_assert_eq (availability.spare_writes, 1);
 }
 
-Test (service, a_slot_that_is_rebuilt_answers_no_read)
+Test (availability, a_slot_that_is_rebuilt_answers_no_read)
 {
     scene_t scene = s_scene (3);
     slot_t *slot = scene.snapshot->snapshot.slots.items;
     slot->phase = SLOT_REBUILD;
-    s_expect (scene, (service_t){.spare_writes = 1});
+    s_expect (scene, (availability_t){.spare_writes = 1});
     scene = s_scene (3);
     slot = scene.snapshot->snapshot.slots.items;
     slot[0].phase = slot[1].phase = SLOT_REBUILD;
-    s_expect (scene, (service_t){.unreadable = 1, .spare_writes = 1});
+    s_expect (scene, (availability_t){.unreadable = 1, .spare_writes = 1});
 }
 
-Test (service, a_full_disk_takes_no_writes)
+Test (availability, a_full_disk_takes_no_writes)
 {
     scene_t scene = s_scene (3);
     scene.refuses[2] = REFUSES_WRITES;
-    s_expect (scene, (service_t){.spare_reads = 1});
+    s_expect (scene, (availability_t){.spare_reads = 1});
     scene = s_scene (3);
     scene.refuses[1] = scene.refuses[2] = REFUSES_WRITES;
-    s_expect (scene, (service_t){.unwritable = 4, .spare_reads = 1});
+    s_expect (scene, (availability_t){.unwritable = 4, .spare_reads = 1});
 }
 
-Test (service, who_has_no_room_for_hints_stands_in_for_nobody)
+Test (availability, who_has_no_room_for_hints_stands_in_for_nobody)
 {
     scene_t scene = s_scene (4);
     for (size_t i = 1; i <= 4; i++)
         scene.refuses[i] = REFUSES_HINTS;
-    s_expect (scene, (service_t){.spare_reads = 1, .spare_writes = 1});
+    s_expect (scene, (availability_t){.spare_reads = 1, .spare_writes = 1});
 }

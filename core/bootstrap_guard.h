@@ -1,4 +1,5 @@
-/*  hearsay.h - keeps a node without a cluster from founding one while its cluster may exist.
+/*  bootstrap_guard.h - keeps a node without a cluster from founding one while its cluster may
+ *  exist.
  *
  *  A witness is the gossip endpoint of a member of a cluster with our name, or of a node that still
  *  checks whether its folder is the newest. The node asks each witness until it reports no cluster.
@@ -8,8 +9,8 @@
  *  a node is no witness itself. So nodes that only have each other's reports stop waiting, and
  *  found a cluster.
  */
-#ifndef CARTWHEEL_HEARSAY_H
-#define CARTWHEEL_HEARSAY_H
+#ifndef CARTWHEEL_BOOTSTRAP_GUARD_H
+#define CARTWHEEL_BOOTSTRAP_GUARD_H
 
 #include "effects.h"
 #include "rng.h"
@@ -24,32 +25,33 @@ typedef enum {
     OUTLOOK_MEMBER  /* in a cluster, which `cluster` names */
 } outlook_t;
 /*  Never returns OUTLOOK_UNSAID: the other fields of the hello decide then. */
-outlook_t hearsay_outlook (const hello_t *hello);
+outlook_t bootstrap_guard_outlook (const hello_t *hello);
 
 typedef struct {
     bytes_t *witnesses; /* owned, like each endpoint */
     size_t count;
     /* When a node without a cluster last reported that it has witnesses; 0: never. */
     uint64_t told_us;
-} hearsay_t;
+} bootstrap_guard_t;
 
-void hearsay_clear (hearsay_t *self);
+void bootstrap_guard_clear (bootstrap_guard_t *self);
 
 /*  For an empty folder that replaces a folder that was moved aside; `former` has the old rows. The
  *  former members become witnesses, or the seeds if no member is known. Returns whether this node
  *  is still a member by those rows. */
-bool hearsay_inherit (hearsay_t *self, const settings_t *settings, const recall_reply_t *former);
+bool bootstrap_guard_inherit (bootstrap_guard_t *self, const settings_t *settings,
+                              const recall_reply_t *former);
 
 /*  Adds or drops the sender of the hello as a witness. */
-void hearsay_take (hearsay_t *self, const settings_t *settings, const hello_t *hello,
-                   uint64_t now_us);
+void bootstrap_guard_take (bootstrap_guard_t *self, const settings_t *settings,
+                           const hello_t *hello, uint64_t now_us);
 
 /*  Whether the reports of other nodes allow this node to found a cluster. */
-bool hearsay_permits (const hearsay_t *self, uint64_t now_us);
+bool bootstrap_guard_permits (const bootstrap_guard_t *self, uint64_t now_us);
 
 /*  Chooses witnesses to ask; with many witnesses the choice is random. `some` has room for
- *  HEARSAY_ASKED endpoints and borrows them. */
-#define HEARSAY_ASKED 16u
-size_t hearsay_choose (const hearsay_t *self, rng_t *rng, bytes_t *some);
+ *  BOOTSTRAP_GUARD_ASKED endpoints and borrows them. */
+#define BOOTSTRAP_GUARD_ASKED 16u
+size_t bootstrap_guard_choose (const bootstrap_guard_t *self, rng_t *rng, bytes_t *some);
 
 #endif

@@ -1,5 +1,5 @@
-/*  service.c - see service.h. */
-#include "service.h"
+/*  availability.c - see availability.h. */
+#include "availability.h"
 
 #include <stdlib.h>
 
@@ -40,7 +40,7 @@ static void s_least (uint64_t *least, uint64_t value)
 
 /*  Adds one partition to the totals. */
 static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abilities,
-                    size_t stand_ins, uint8_t r, uint8_t w, service_t *service)
+                    size_t stand_ins, uint8_t r, uint8_t w, availability_t *availability)
 {
     size_t count, filled = 0, reading = 0, writing = stand_ins;
     const member_t *members = ring_members (ring, &count);
@@ -55,22 +55,22 @@ static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abi
         writing += ability->writes;
         writing -= ability->stands_in; /* an owner is no fallback for its own partition */
     }
-    service->unreadable += reading < r;
-    service->unwritable += writing < w || filled < w; /* a slot is acknowledged once */
-    s_least (&service->spare_reads, reading < r ? 0 : reading - r);
-    s_least (&service->spare_writes, writing < w || filled < w ? 0 : writing - w);
+    availability->unreadable += reading < r;
+    availability->unwritable += writing < w || filled < w; /* a slot is acknowledged once */
+    s_least (&availability->spare_reads, reading < r ? 0 : reading - r);
+    s_least (&availability->spare_writes, writing < w || filled < w ? 0 : writing - w);
 }
 
-service_t service_look (const ring_t *ring, uint32_t partitions, uint8_t r, uint8_t w,
-                        uint8_t refuses)
+availability_t availability_compute (const ring_t *ring, uint32_t partitions, uint8_t r, uint8_t w,
+                                     uint8_t refuses)
 {
     if (ring == NULL)
-        return (service_t){.unreadable = partitions, .unwritable = partitions};
-    service_t service = {.spare_reads = UINT64_MAX, .spare_writes = UINT64_MAX};
+        return (availability_t){.unreadable = partitions, .unwritable = partitions};
+    availability_t availability = {.spare_reads = UINT64_MAX, .spare_writes = UINT64_MAX};
     size_t stand_ins;
     ability_t *abilities = s_abilities (ring, refuses, &stand_ins);
     for (uint32_t partition = 0; partition < ring_charter (ring)->partitions; partition++)
-        s_look (ring, partition, abilities, stand_ins, r, w, &service);
+        s_look (ring, partition, abilities, stand_ins, r, w, &availability);
     free (abilities);
-    return service;
+    return availability;
 }

@@ -1,5 +1,5 @@
-/*  hearsay.c - see hearsay.h. */
-#include "hearsay.h"
+/*  bootstrap_guard.c - see bootstrap_guard.h. */
+#include "bootstrap_guard.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -12,7 +12,7 @@
 
 #define LOOKS_MS 10000u /* longer than version 0.3.0 takes to check its folder */
 
-outlook_t hearsay_outlook (const hello_t *hello)
+outlook_t bootstrap_guard_outlook (const hello_t *hello)
 {
     if (hello->cluster != 0)
         return OUTLOOK_MEMBER;
@@ -23,16 +23,16 @@ outlook_t hearsay_outlook (const hello_t *hello)
     return looks ? OUTLOOK_UNSURE : OUTLOOK_NONE;
 }
 
-void hearsay_clear (hearsay_t *self)
+void bootstrap_guard_clear (bootstrap_guard_t *self)
 {
     for (size_t i = 0; i < self->count; i++)
         bytes_clear (&self->witnesses[i]);
     free (self->witnesses);
-    *self = (hearsay_t){0};
+    *self = (bootstrap_guard_t){0};
 }
 
 /*  The endpoint's index among the witnesses; `count` if it is none. */
-static size_t s_find (const hearsay_t *self, bytes_t endpoint)
+static size_t s_find (const bootstrap_guard_t *self, bytes_t endpoint)
 {
     size_t i = 0;
     while (i < self->count && !bytes_equal (self->witnesses[i], endpoint))
@@ -40,7 +40,7 @@ static size_t s_find (const hearsay_t *self, bytes_t endpoint)
     return i;
 }
 
-static void s_add (hearsay_t *self, const settings_t *settings, bytes_t endpoint)
+static void s_add (bootstrap_guard_t *self, const settings_t *settings, bytes_t endpoint)
 {
     if (bytes_equal (endpoint, bytes_text (settings->gossip)) ||
         s_find (self, endpoint) < self->count || self->count == LIMIT_MEMBERS_COUNT)
@@ -49,7 +49,7 @@ static void s_add (hearsay_t *self, const settings_t *settings, bytes_t endpoint
     self->witnesses[self->count++] = bytes_copy (endpoint.data, endpoint.size);
 }
 
-static void s_drop (hearsay_t *self, bytes_t endpoint)
+static void s_drop (bootstrap_guard_t *self, bytes_t endpoint)
 {
     size_t i = s_find (self, endpoint);
     if (i == self->count)
@@ -58,7 +58,8 @@ static void s_drop (hearsay_t *self, bytes_t endpoint)
     self->witnesses[i] = self->witnesses[--self->count];
 }
 
-bool hearsay_inherit (hearsay_t *self, const settings_t *settings, const recall_reply_t *former)
+bool bootstrap_guard_inherit (bootstrap_guard_t *self, const settings_t *settings,
+                              const recall_reply_t *former)
 {
     const charter_t *charter = &former->charter;
     const member_list_t *members = &former->members;
@@ -70,7 +71,7 @@ bool hearsay_inherit (hearsay_t *self, const settings_t *settings, const recall_
         if (members->items[i].node == charter->node && members->items[i].state > MEMBER_LEAVING)
             return false;
     for (size_t i = 0; i < members->count; i++)
-        if (members->items[i].node != charter->node && member_valid (&members->items[i]) &&
+        if (members->items[i].node != charter->node && row_member_valid (&members->items[i]) &&
             members->items[i].state <= MEMBER_LEAVING)
             s_add (self, settings, members->items[i].gossip);
     for (size_t i = 0; i < settings->seeds_count && members->count == 0; i++)
@@ -78,13 +79,13 @@ bool hearsay_inherit (hearsay_t *self, const settings_t *settings, const recall_
     return true;
 }
 
-void hearsay_take (hearsay_t *self, const settings_t *settings, const hello_t *hello,
-                   uint64_t now_us)
+void bootstrap_guard_take (bootstrap_guard_t *self, const settings_t *settings,
+                           const hello_t *hello, uint64_t now_us)
 {
     /* Only the name must match: with another setting wrong, the cluster still exists. */
     if (!bytes_equal (hello->cluster_name, bytes_text (settings->cluster)))
         return;
-    outlook_t outlook = hearsay_outlook (hello);
+    outlook_t outlook = bootstrap_guard_outlook (hello);
     if (outlook == OUTLOOK_MEMBER || outlook == OUTLOOK_UNSURE)
         s_add (self, settings, hello->gossip);
     else
@@ -93,14 +94,14 @@ void hearsay_take (hearsay_t *self, const settings_t *settings, const hello_t *h
         self->told_us = now_us;
 }
 
-bool hearsay_permits (const hearsay_t *self, uint64_t now_us)
+bool bootstrap_guard_permits (const bootstrap_guard_t *self, uint64_t now_us)
 {
     return self->count == 0 && (self->told_us == 0 || now_us - self->told_us >= QUIET_US);
 }
 
-size_t hearsay_choose (const hearsay_t *self, rng_t *rng, bytes_t *some)
+size_t bootstrap_guard_choose (const bootstrap_guard_t *self, rng_t *rng, bytes_t *some)
 {
-    size_t count = self->count < HEARSAY_ASKED ? self->count : HEARSAY_ASKED;
+    size_t count = self->count < BOOTSTRAP_GUARD_ASKED ? self->count : BOOTSTRAP_GUARD_ASKED;
     size_t first = count < self->count ? (size_t) rng_below (rng, self->count) : 0;
     for (size_t i = 0; i < count; i++)
         some[i] = self->witnesses[(first + i) % self->count];

@@ -1,0 +1,54 @@
+/*  assignment.h - the owners of all slots while a claim is computed, and which holder may take
+ *  which slot. A holder has at most one slot of a partition, and a zone at most `zone_most`.
+ *
+ *  The search for a chain of holders often asks for the first slot that one holder may take from
+ *  another. With many slots, a scan for each question takes seconds in all. So the answers are
+ *  cached, and each change of an owner corrects the cache.
+ */
+#ifndef CARTWHEEL_ASSIGNMENT_H
+#define CARTWHEEL_ASSIGNMENT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define ASSIGNMENT_NOBODY UINT32_MAX
+
+typedef struct {
+    uint32_t partitions;
+    uint8_t n;
+    uint32_t *owners; /* place = partition * n + slot: a holder, or ASSIGNMENT_NOBODY */
+    uint32_t count;   /* holders */
+    uint32_t *zones;  /* of each holder */
+    /* The most replicas of a partition in one zone; call assignment_forget after a change. */
+    uint32_t zone_most;
+    /* The cache, by taker and then by holder: no earlier place may be taken; NULL: not computed. */
+    uint32_t **firsts;
+} assignment_t;
+
+/*  Makes all slots vacant, and puts each holder in zone 0. */
+void assignment_init (assignment_t *self, uint32_t partitions, uint8_t n, uint32_t count);
+void assignment_clear (assignment_t *self);
+
+/*  The holders of a partition's slots. */
+uint32_t *assignment_row (const assignment_t *self, uint32_t partition);
+size_t assignment_places (const assignment_t *self);
+
+/*  How many replicas of the partition are in the zone. */
+uint32_t assignment_in_zone (const assignment_t *self, uint32_t partition, uint32_t zone);
+/*  Whether `who` may hold a slot of the partition after `gone` (a holder, or ASSIGNMENT_NOBODY) has
+ *  given its slot up. */
+bool assignment_may (const assignment_t *self, uint32_t partition, uint32_t who, uint32_t gone);
+
+/*  Changes the holder of the place. */
+void assignment_give (assignment_t *self, size_t place, uint32_t to);
+
+/*  The first place that `who` may take from `holder`, which is not `who`. Returns assignment_places
+ *  if there is none. */
+size_t assignment_first (assignment_t *self, uint32_t who, uint32_t holder);
+/*  The next such place, from `place` on. */
+size_t assignment_next (const assignment_t *self, uint32_t who, uint32_t holder, size_t place);
+/*  Drops the cache of assignment_first. */
+void assignment_forget (assignment_t *self);
+
+#endif
