@@ -202,16 +202,15 @@ Test (bootstrap_guard, who_was_no_member_any_more_inherits_nothing)
                                          .node_name = bytes_text (settings.name)},
                              .members = {.items = rows, .count = 2}};
     bootstrap_guard_t guard = {.count = 0};
-    cr_assert (bootstrap_guard_inherit (&bootstrap_guard, &settings, &former));
-    cr_assert_eq (bootstrap_guard.count, 1);
-    bootstrap_guard_clear (&bootstrap_guard);
+    cr_assert (bootstrap_guard_inherit (&guard, &settings, &former));
+    cr_assert_eq (guard.count, 1);
+    bootstrap_guard_clear (&guard);
     rows[0].state = MEMBER_LEFT;
-    cr_assert_not (bootstrap_guard_inherit (&bootstrap_guard, &settings, &former));
+    cr_assert_not (bootstrap_guard_inherit (&guard, &settings, &former));
     rows[0].state = MEMBER_UP;
     former.charter.node_name = bytes_text ("another");
-    cr_assert_not (bootstrap_guard_inherit (&bootstrap_guard, &settings, &former),
-                   "its operator renamed it");
-    cr_assert_eq (bootstrap_guard.count, 0);
+    cr_assert_not (bootstrap_guard_inherit (&guard, &settings, &former), "its operator renamed it");
+    cr_assert_eq (guard.count, 0);
 }
 
 Test (bootstrap_guard, what_an_older_node_does_not_say_is_concluded)
