@@ -104,11 +104,11 @@
 #define LIMIT_PEER_FRAME_BYTES (LIMIT_STATE_BYTES + 24u * 1024 * 1024)
 #define LIMIT_BUNDLE_BYTES 32768u /* of the small frames that travel as one message */
 #define LIMIT_BUNDLED_BYTES 4096u /* a larger frame travels alone */
-#define LIMIT_PART_BYTES \
+#define LIMIT_FRAGMENT_BYTES \
     (2u * 1024 * 1024) /* a larger frame travels in parts (actors/runtime/fragments.h) */
 #define LIMIT_SEAL_BYTES \
     33u /* CURVE's own in each ZeroMQ message, which ZeroMQ counts where it limits them */
-#define LIMIT_PARTS_BYTES \
+#define LIMIT_REASSEMBLY_BYTES \
     (LIMIT_PEER_FRAME_BYTES + (128u << 20)) /* of frames that have come in part, together */
 
 /* Actors. */

@@ -15,30 +15,31 @@
 #define ITEM_PIPE 0
 #define ITEM_CLIENTS 1
 
-/*  While the node stops, it tells clients to use another node. After QUIET_US without a request, and
- *  after QUIET_MOST_US in any case, it reads no more requests. */
+/*  While the node stops, it tells clients to use another node. After QUIET_US without a request,
+ *  and after QUIET_MOST_US in any case, it reads no more requests. */
 #define QUIET_US 50000u
 #define QUIET_MOST_US 1000000u
 
 /*  Requests of clients are read for longer than other messages, because a request that still waits
  *  in the socket is not refused in time. */
 #define CLIENTS_US 2000u
-#define FLUSH_US 500u /* meanwhile others get what is for them */
+#define FLUSH_US 500u /* between two flushes while clients are read */
 
-/*  In a long turn, as with reads from a slow disk, bundles leave so often. */
+/*  In a long turn, as with reads from a slow disk, bundles are sent at this interval. */
 #define BUNDLE_US 1000u
 
-/*  A wish of an idle role that is farther off waits for a common moment: a processor that sleeps wakes once for all threads. */
+/*  If the timer of an idle role is FAR_US away or more, it is rounded up to a multiple of
+ *  COMMON_US. A sleeping processor then wakes once for all threads. */
 #define FAR_US 100000u
 #define COMMON_US 50000u
 
 struct actor {
     zactor_t *thread;
     const actor_options_t *options; /* while it starts */
-    char *why;                      /* likewise: where to say what failed */
+    char *why;                      /* likewise: gets the reason for a failure */
 };
 
-/*  What the thread has. */
+/*  The state of the thread. */
 typedef struct {
     const role_t *role;
     void *core;
@@ -50,13 +51,13 @@ typedef struct {
     effects_t effects;
     drop_counters_t drops;
     uint64_t effects_lost; /* of effects.lost, how many are counted */
-    uint64_t wake_us;      /* when the role wants its next tick */
-    uint64_t patience_us;
-    uint64_t stop_us;  /* when patience ends; UINT64_MAX: not stopping */
-    uint64_t asked_us; /* when a client asked last, ... */
-    uint64_t shut_us;  /* ... and until when they are listened to; once it stops */
+    uint64_t wake_us;      /* the time of the role's next tick */
+    uint64_t stop_timeout_us;
+    uint64_t stop_us;  /* the end of the stop time-out; UINT64_MAX: not stopping */
+    uint64_t asked_us; /* the time of the last client request */
+    uint64_t shut_us;  /* while stopping: clients are read until this time at most */
     char *halted;      /* the sentence, once the role has halted */
-    bool aside;        /* the node is to begin anew without its store */
+    bool aside;        /* the node must restart with an empty store */
     bool replied;      /* something was sent to a client since the last wait */
     bool killed;
 } shell_t;
@@ -86,7 +87,7 @@ static void s_reply (shell_t *self, effect_t *effect)
 
 static void s_send (shell_t *self, effect_t *effect)
 {
-    /* Gossip makes the snapshots, so it sees none; what it sends next needs the new members all the same. */
+    /* Gossip makes the snapshots and receives none, but its transport needs the new members too. */
     if (effect->message->type == MESSAGE_snapshot)
         transport_learn (self->transport, &effect->message->snapshot);
     if (effect->endpoint.size > 0)
@@ -127,7 +128,8 @@ static void s_step (shell_t *self, event_t *event)
     event->wall_ms = wall_us / 1000;
     event->wall_us = (uint16_t) (wall_us % 1000);
     self->role->step (self->core, event, &self->effects);
-    /* A wish holds until the next tick: a tick too many does no harm, one that is forgotten stalls a protocol. */
+    /* A timer stays set until the next tick. An extra tick is harmless; a missed one stalls a
+     * protocol. */
     if (self->effects.wake_us < self->wake_us)
         self->wake_us = self->effects.wake_us;
     s_carry_out (self);
@@ -146,7 +148,7 @@ static uint64_t s_step_message (shell_t *self, message_t *message)
     if (message->type == MESSAGE_snapshot)
         transport_learn (self->transport, &message->snapshot);
     if (message->type == MESSAGE_peers)
-        transport_hear (self->transport, &message->peers);
+        transport_note_peers (self->transport, &message->peers);
     if (message->type == MESSAGE_roster)
         transport_trust (self->transport, &message->roster);
     event_t event = {.kind = EVENT_MESSAGE, .message = message};
@@ -156,7 +158,7 @@ static uint64_t s_step_message (shell_t *self, message_t *message)
 }
 
 /*  Returns whether anything was stepped. */
-static bool s_drain_wire (shell_t *self)
+static bool s_drain_transport (shell_t *self)
 {
     bool stepped = false;
     message_t *message;
@@ -172,7 +174,7 @@ static bool s_drain_wire (shell_t *self)
     return stepped;
 }
 
-/*  As many as from other sockets at least. */
+/*  Reads for CLIENTS_US, or up to LIMIT_DRAIN_MESSAGES if that takes longer. */
 static bool s_drain_clients (shell_t *self, zmq_pollitem_t *item)
 {
     bool stepped = false;
@@ -228,7 +230,7 @@ static void s_read_pipe (shell_t *self)
     if (command && streq (command, "$KILL"))
         self->killed = true;
     if (command && streq (command, "$TERM") && !s_stopping (self)) {
-        self->stop_us = host_now_us () + self->patience_us;
+        self->stop_us = host_now_us () + self->stop_timeout_us;
         self->shut_us = host_now_us () + QUIET_MOST_US;
         s_step_kind (self, EVENT_STOP);
     }
@@ -264,7 +266,7 @@ static void s_set_item (zmq_pollitem_t *item, void *handle, bool used)
         poll_used (item);
 }
 
-static void s_count_gates (shell_t *self)
+static void s_count_limits (shell_t *self)
 {
     connection_limit_t *peers = transport_limit (self->transport);
     if (self->clients)
@@ -286,7 +288,7 @@ static void s_turn (shell_t *self)
         return; /* a signal */
     bool commanded = (items[ITEM_PIPE].revents & ZMQ_POLLIN) != 0;
     bool asked = (items[ITEM_CLIENTS].revents & ZMQ_POLLIN) != 0;
-    bool stepped = s_drain_wire (self);
+    bool stepped = s_drain_transport (self);
     if (asked)
         stepped = s_drain_clients (self, &items[ITEM_CLIENTS]) || stepped;
     transport_flush_peers (self->transport); /* answers wait for no commit or background work */
@@ -297,7 +299,7 @@ static void s_turn (shell_t *self)
     }
     if (stepped)
         s_step_kind (self, EVENT_DRAINED);
-    s_count_gates (self);
+    s_count_limits (self);
     char line[LIMIT_SENTENCE_BYTES];
     while (drop_counters_line (&self->drops, host_now_us (), line, sizeof line))
         s_log (self, LEVEL_WARNING, line);
@@ -315,7 +317,7 @@ static bool s_done (const shell_t *self)
     return (!s_busy (self) && quiet) || now_us >= self->stop_us;
 }
 
-/*  Tells the node, and waits to be ended by it. */
+/*  Reports the halt to the node, and waits until the node stops this actor. */
 static void s_report_halt (shell_t *self)
 {
     transport_flush (self->transport);
@@ -332,7 +334,7 @@ static int s_shell_init (shell_t *self, const actor_options_t *options, zsock_t 
     self->role = options->role;
     self->log = options->log;
     self->pipe = pipe;
-    self->patience_us = (uint64_t) options->patience_ms * 1000;
+    self->stop_timeout_us = (uint64_t) options->stop_timeout_ms * 1000;
     self->wake_us = self->stop_us = UINT64_MAX;
     effects_init (&self->effects);
     self->main = socket_new (ZMQ_PUSH);

@@ -13,11 +13,11 @@
 #include "messages/badges.h"
 #include "messages/memory.h"
 
-#define SECRET "_secret" /* behind the name of the half that its owner keeps, as CZMQ has it */
+#define SECRET "_secret" /* CZMQ's suffix for the file with the secret key */
 #define OTHERS (S_IRWXG | S_IRWXO)
 
-/*  Reads a certificate. 0, or -1 with errno, which is EINVAL for a file that is none. `shared`: others than its owner may
- *  read or write it. */
+/*  Reads a certificate. 0, or -1 with errno, which is EINVAL if the file is no certificate.
+ *  `shared`: the group or others have access to the file. */
 static int s_read (const char *path, certificate_t *certificate, bool *shared)
 {
     char text[CERTIFICATE_BYTES];
@@ -95,8 +95,9 @@ static void s_add (const char *folder, const char *name, const char *setting, ba
     badges->items[badges->count++].key = bytes_copy (key, CERTIFICATE_KEY_CHARS);
 }
 
-/*  0, or -1 with a sentence when the folder cannot be read. One that is not there is empty, unless `known` has certificates
- *  that were in it: it may be away for a moment, and everybody would be locked out. */
+/*  0, or -1 with a sentence if the folder cannot be read. A missing folder counts as empty, unless
+ *  `known` has certificates from it. It may then be missing only briefly, and an empty list would
+ *  refuse all connections. */
 static int s_folder (const char *folder, const char *setting, const badge_list_t *known,
                      badge_list_t *badges, char *why)
 {

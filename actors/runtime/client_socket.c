@@ -7,10 +7,10 @@
 #include "messages/memory.h"
 #include "clients.h"
 
-/*  How long closing waits for replies that are on their way; what was acknowledged should also be heard. */
+/*  The time that closing waits for queued replies, so that clients get their acknowledgements. */
 #define LINGER_MS 1000
 
-#define NUMBER_BYTES 4u /* with which a REQ socket that is told to correlate begins its messages */
+#define NUMBER_BYTES 4u /* the request number of ZMQ_REQ_CORRELATE */
 #define IDENTITY_BYTES 255u
 
 struct client_socket {
@@ -20,7 +20,7 @@ struct client_socket {
     clients_t *clients;
     connection_limit_t *limit;
     bool guarded;                                       /* with CURVE */
-    zmq_msg_t identity;                                 /* of the message at hand */
+    zmq_msg_t identity;                                 /* of the current message */
     uint8_t address[1 + NUMBER_BYTES + IDENTITY_BYTES]; /* likewise: where its reply goes */
     zmq_msg_t body;
 };
@@ -38,7 +38,8 @@ client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_
     socket_limit (self->socket, listen.curve, 2 * value_bytes > least ? 2 * value_bytes : least,
                   LIMIT_CLIENT_FRAMES);
     zsock_set_linger (self->socket, LINGER_MS);
-    zsock_set_router_mandatory (self->socket, 1); /* else a reply to nobody would pass for sent */
+    /* Else a reply to a closed connection counts as sent. */
+    zsock_set_router_mandatory (self->socket, 1);
     zmq_msg_init (&self->identity);
     zmq_msg_init (&self->body);
     self->limit = connection_limit_new (self->socket, CONNECTION_LIMIT_CLIENTS, listen);
@@ -76,15 +77,15 @@ static bytes_t s_view (zmq_msg_t *frame)
     return bytes_view (zmq_msg_data (frame), zmq_msg_size (frame));
 }
 
-/*  The public key of the client's connection, as the ZAP handler told it; nothing without CURVE. */
+/*  The public key of the client's connection, from the ZAP handler; empty without CURVE. */
 static bytes_t s_key (const client_socket_t *self, zmq_msg_t *frame)
 {
     const char *key = self->guarded ? zmq_msg_gets (frame, "User-Id") : NULL;
     return key ? bytes_text (key) : bytes_view (NULL, 0);
 }
 
-/*  Reads up to the empty frame, past the number of a REQ socket. Returns the address of the reply, [size of the number][number]
- *  [identity], or nothing where there is no empty frame. */
+/*  Reads up to the empty frame, past the number of a REQ socket. Returns the reply's address, [size
+ *  of the number][number][identity]. Without an empty frame, the result is empty. */
 static bytes_t s_delimited (client_socket_t *self)
 {
     bytes_t identity = s_view (&self->identity);
@@ -103,9 +104,9 @@ static bytes_t s_delimited (client_socket_t *self)
     return bytes_view (self->address, 1 + *number + identity.size);
 }
 
-/*  Whether the client has so much to read that not even a refusal finds room; if not, it has asked once more. Notes in the
- *  event how much it has of either. */
-static bool s_is_deaf (client_socket_t *self, event_t *event)
+/*  Whether the client has so many unread replies that not even a refusal has room. If not, the
+ *  request is counted. Sets `crowded` and `asked` in the event. */
+static bool s_is_backed_up (client_socket_t *self, event_t *event)
 {
     client_t *client = clients_get (self->clients, s_view (&self->identity));
     event->crowded = send_window_crowded (client->window);
@@ -122,14 +123,14 @@ client_socket_outcome_t client_socket_next (client_socket_t *self, event_t *even
 {
     if (socket_receive (self->handle, &self->identity) < 0)
         return CLIENT_SOCKET_EMPTY;
-    /* The parts of one message arrive together, so what follows is there. */
+    /* The parts of one message arrive together, so the rest can be read at once. */
     event->client = s_delimited (self);
     if (event->client.size == 0) {
         socket_skip (self->handle);
         drop_counters_add (self->drops, DROP_UNDELIMITED, 1, NULL);
         return CLIENT_SOCKET_DROPPED;
     }
-    if (s_is_deaf (self, event)) {
+    if (s_is_backed_up (self, event)) {
         socket_skip (self->handle);
         return CLIENT_SOCKET_DROPPED;
     }

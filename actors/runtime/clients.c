@@ -61,7 +61,8 @@ static entry_t **s_chain (const clients_t *self, bytes_t name)
     return &self->chains[hash_bytes (name) & (self->capacity - 1)];
 }
 
-/*  Forgets those who have read everything and wait for nothing, and makes at least twice as many places as there are others. */
+/*  Removes clients without requests and unread replies. Then makes at least two chains for each
+ *  remaining client. */
 static void s_renew (clients_t *self)
 {
     entry_t *kept = NULL;

@@ -1,8 +1,8 @@
-/*  config.c - the configuration of one node; see config.h.
+/*  config.c - see config.h. config_table.c has the rows.
  *
- *  In this order: the --set strings find their rows; each line of the file is read by its row; the --set values and the
- *  defaults follow; then what concerns more than one row is checked, among the rows whose own values are good, so that
- *  one mistake is not told twice. config_table.c has the rows.
+ *  The loader first finds the row of each --set. It then reads the lines of the file, the --set
+ *  values and the defaults. Last come the checks that span several rows. They skip rows with
+ *  invalid values, so that no error is reported twice.
  */
 #include "config.h"
 #include "config_table.h"
@@ -25,13 +25,12 @@
 
 #define UNKNOWN_BYTES 64u
 
-/*  What is known of a row. */
+/*  Where a row is given, and whether its value is valid. */
 typedef struct {
     unsigned line;      /* where the file has it first; 0: nowhere */
     config_place_t set; /* the last --set of it; set.override is NULL when there is none */
-    bool
-        attempted; /* something stands for it that is a mistake already, so it is not missing as well */
-    bool good;     /* its value was read */
+    bool attempted;     /* it has an error, so it is not reported as missing too */
+    bool good;          /* its value was read */
 } given_t;
 
 typedef struct {
@@ -44,7 +43,7 @@ typedef struct {
         [CONFIG_TABLE_SECTIONS_MAXIMUM]; /* where a misspelt name stands for the section */
     given_t given[CONFIG_TABLE_ROWS_MAXIMUM];
     size_t section; /* of the line that is read now; config_table_sections () in an unknown one */
-    char unknown[UNKNOWN_BYTES + 1]; /* what that one is called, or how it begins */
+    char unknown[UNKNOWN_BYTES + 1]; /* the name of an unknown section, cut to fit */
 } loader_t;
 
 static void s_error (loader_t *self, config_place_t place, const char *subject, const char *format,
@@ -75,7 +74,7 @@ static const char *s_subject (size_t row, char *subject)
     return subject;
 }
 
-/* ---- names that nobody knows ---- */
+/* ---- unknown names ---- */
 
 /*  The names of a section, or all sections where it is NULL: "name, data, zone". */
 static char *s_list (const char *section, char *list)
@@ -180,7 +179,7 @@ static void s_read_name (loader_t *self, const zpl_line_t *line)
 {
     char subject[SUBJECT_BYTES];
     if (self->section == config_table_sections () && !self->unknown[0])
-        return; /* no section yet: the scanner has said so */
+        return; /* no section yet: the scanner has reported it */
     if (self->section == config_table_sections ()) {
         char unknown[2 * UNKNOWN_BYTES + 2];
         snprintf (unknown, sizeof unknown, "%s/%.*s", self->unknown, (int) UNKNOWN_BYTES,
@@ -201,7 +200,7 @@ static void s_read_name (loader_t *self, const zpl_line_t *line)
                  "the name is given twice, on line %u first; keep one", given->line);
     else
         given->line = line->number;
-    if (given->set.override) /* then what stands here needs not be right */
+    if (given->set.override) /* the file's value is then not checked */
         return;
     if (!line->usable)
         given->attempted = true;
@@ -213,7 +212,7 @@ static void s_read_name (loader_t *self, const zpl_line_t *line)
         s_read_value (self, row, s_line (line->number), line->value);
 }
 
-/*  What a syntax error is about: its name as far as it can be told. */
+/*  The subject of a syntax error: section and name, as far as they are known. */
 static const char *s_line_subject (const loader_t *self, const zpl_line_t *line, char *subject)
 {
     const char *section =
@@ -249,8 +248,7 @@ static void s_read_lines (loader_t *self, bytes_t text)
     self->last_line = zpl.number > 0 ? zpl.number : 1;
 }
 
-/*  Reads what `descriptor` has into `text`, which has room for one byte more than a file may have. The size, or -1 with
- *  errno. */
+/*  Reads the file into `text`, which holds LIMIT_CONFIG_BYTES + 1. The size, or -1 with errno. */
 static ssize_t s_read_all (int descriptor, uint8_t *text)
 {
     struct stat status;
@@ -272,7 +270,7 @@ static ssize_t s_read_all (int descriptor, uint8_t *text)
     return (ssize_t) size;
 }
 
-/*  The whole file, owned by the result; false, after a mistake, where there is none. */
+/*  Reads the whole file into `text`, which the caller owns. False after an error. */
 static bool s_read_file (loader_t *self, const char *file, bytes_t *text)
 {
     uint8_t *data = memory_new (LIMIT_CONFIG_BYTES + 1, 1);
@@ -331,7 +329,7 @@ static void s_note_overrides (loader_t *self, char *const *overrides, size_t cou
     }
 }
 
-/*  Gives the rows that the file did not what --set or the defaults say. */
+/*  Sets rows from --set, and the rows that are not given from their defaults. */
 static void s_fill (loader_t *self)
 {
     char why[LIMIT_SENTENCE_BYTES];
@@ -343,14 +341,14 @@ static void s_fill (loader_t *self)
         else if (!given->line && !given->attempted && initial) {
             given->good = config_value_read (self->config, config_table_row (row), initial,
                                              self->folder, why);
-            if (!given->good) /* a path, in a folder whose own is too long */
+            if (!given->good) /* a path, if the folder's path is too long */
                 s_error (self, s_line (self->last_line), config_table_row (row)->section, "%s",
                          why);
         }
     }
 }
 
-/* ---- what concerns more than one row ---- */
+/* ---- checks of several rows ---- */
 
 static size_t s_row (const char *section, const char *name)
 {
@@ -390,7 +388,7 @@ static void s_check_missing (loader_t *self)
     }
 }
 
-/*  r and w are at most n; where they are not given, they make room for a smaller one. */
+/*  r and w are at most n. If they are not given, they are lowered to n. */
 static void s_check_quorum (loader_t *self)
 {
     settings_t *settings = &self->config->settings;
@@ -421,7 +419,8 @@ static bool s_endpoint (const loader_t *self, size_t row, endpoint_t *endpoint)
 
 static const char *const s_sockets[] = {"client", "peer", "gossip", "monitor"};
 
-/*  What a node binds: no wildcard that is not advertised as something else, nothing twice, and nothing in the open. */
+/*  Checks the endpoints to bind. A wildcard needs an advertised endpoint, no port is used twice,
+ *  and a public address needs CURVE or security/trusted. */
 static void s_check_listen (loader_t *self)
 {
     const config_t *config = self->config;
@@ -436,7 +435,7 @@ static void s_check_listen (loader_t *self)
         if (!s_endpoint (self, row, &mine))
             continue;
         s_subject (row, subject);
-        /* Others are told no host of `monitor`, so any advertised socket shows that the addresses were thought of. */
+        /* `monitor` has no advertised host, so any advertised socket permits its wildcard. */
         bool advertised = false;
         for (size_t j = 0; j < 3; j++)
             advertised = advertised || ((i == j || i == 3) &&
@@ -463,7 +462,7 @@ static void s_check_listen (loader_t *self)
     }
 }
 
-/*  What others are told: three different endpoints, `listen` where nothing else is given. */
+/*  The three advertised endpoints must differ. Each defaults to its `listen`. */
 static void s_check_advertise (loader_t *self)
 {
     bool known[3];
@@ -490,7 +489,8 @@ static void s_check_advertise (loader_t *self)
     }
 }
 
-/*  Hands the seeds on. The node's own, bound or advertised, is written as others know it: so it is told by its text. */
+/*  Puts the seeds into the settings. The node's own seed, bound or advertised, is rewritten as the
+ *  advertised endpoint, so that a comparison of texts finds it. */
 static void s_settle_seeds (loader_t *self)
 {
     config_t *config = self->config;
@@ -507,7 +507,7 @@ static void s_settle_seeds (loader_t *self)
     }
 }
 
-/* ---- the whole ---- */
+/* ---- loading ---- */
 
 config_t *config_load (const char *file, char *const *overrides, size_t count, buffer_t *mistakes)
 {

@@ -1,10 +1,11 @@
-/*  config.h - the configuration of one node: read, checked whole, and kept as plain values.
+/*  config.h - the configuration of one node: read, checked as a whole, and kept as plain values.
  *
- *  docs/man/cartwheel.cfg.5 says what each name means; config_table.c has them as rows. A file is refused
- *  with every mistake in it at once, so that mending it takes one round and not ten. zpl.c reads the lines, and not
- *  CZMQ's zconfig, which keeps no line numbers and stops at its first syntax error; both read the same values.
+ *  docs/man/cartwheel.cfg.5 explains each name; config_table.c has a row for each. All errors of a
+ *  file are reported at once, so one round of edits fixes them. zpl.c reads the lines, because
+ *  CZMQ's zconfig keeps no line numbers and stops at the first syntax error. Both read the same
+ *  values.
  *
- *  Nothing here touches the network or creates a folder: that is node.c's.
+ *  This module uses no network and creates no folder; node.c does.
  */
 #ifndef CARTWHEEL_CONFIG_H
 #define CARTWHEEL_CONFIG_H
@@ -15,9 +16,10 @@
 typedef enum { ENGINE_BDB, ENGINE_MEMORY } engine_t;
 
 typedef struct {
-    settings_t settings; /* client, peer, gossip: as advertised to others; seeds: those below */
+    settings_t settings; /* with the advertised endpoints; its seeds point to `seeds` below */
 
-    /* What the node binds, beside settings.monitor: tcp://ADDRESS:PORT with a numeric address; an IPv6 one needs ZMQ_IPV6. */
+    /* The endpoints that the node binds, besides settings.monitor: tcp://ADDRESS:PORT with a
+     * numeric address. An IPv6 address needs ZMQ_IPV6. */
     char client[LIMIT_ENDPOINT_BYTES + 1];
     char peer[LIMIT_ENDPOINT_BYTES + 1];
     char gossip[LIMIT_ENDPOINT_BYTES + 1];
@@ -42,14 +44,16 @@ typedef struct {
     char operators[LIMIT_PATH_BYTES + 1];
 } config_t;
 
-/*  Reads `file`, lays the `count` strings "section/name=value" of `overrides` over it (the last one of a name wins), and
- *  checks all. Returns a whole configuration, or NULL; then `mistakes` has got each mistake as a line that ends in \n,
+/*  Reads `file`, applies the `count` `overrides` ("section/name=value"), and checks the result. The
+ *  last override of a name wins. Returns a complete configuration, or NULL. After NULL, `mistakes`
+ *  has a line for each error, ending in \n:
  *
  *      FILE:LINE: section/name: what is wrong; what would be right
  *      --set section/name=value: section/name: what is wrong; what would be right
  *
- *  those of the file first, by line. Where no name can be told the section stands there, or `file`. `mistakes` is the
- *  caller's and needs a maximum of some 300 KB to hold the LIMIT_MISTAKES_COUNT that are listed at most. */
+ *  Errors of the file come first, by line. If the name is unknown, the section or `file` takes its
+ *  place. The caller owns `mistakes`. It needs a maximum of about 300 KB for the
+ *  LIMIT_MISTAKES_COUNT errors that are listed at most. */
 config_t *config_load (const char *file, char *const *overrides, size_t count, buffer_t *mistakes);
 
 /*  Frees it and sets the pointer to NULL. */

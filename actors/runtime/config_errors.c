@@ -1,4 +1,4 @@
-/*  config_errors.c - what is wrong with a configuration; see config_errors.h. */
+/*  config_errors.c - see config_errors.h. */
 #include "config_errors.h"
 #include "messages/memory.h"
 

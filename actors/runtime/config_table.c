@@ -136,8 +136,8 @@ static size_t s_least (size_t a, size_t b)
     return a < b ? a : b;
 }
 
-/*  How many letters to insert, drop, change, or swap with their neighbours, to get from one word to the other, without
- *  regard to case (the "optimal string alignment" distance). */
+/*  The "optimal string alignment" distance, ignoring case: the number of insertions, deletions,
+ *  changes and swaps of neighbours between two words. */
 static size_t s_distance (const char *a, const char *b)
 {
     size_t rows[3][GUESS_BYTES + 1];

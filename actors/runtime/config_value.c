@@ -12,7 +12,7 @@
 #define DIGITS "0123456789"
 #define SIZE_BYTES 24u /* "18446744073709551615" and a unit */
 
-/*  What a reader says of a value that it refuses, to go behind the value in quotes; NULL: it was taken. */
+/*  The reason why a value is refused, printed after the quoted value. NULL: it is accepted. */
 typedef const char *wrong_t;
 
 /*  A size as the file would have it: in the largest unit that divides it. */
@@ -102,9 +102,9 @@ static wrong_t s_read_text (char *field, const char *value)
     return NULL;
 }
 
-/*  Gives a path that leads out of the working folder its whole name: that folder may be removed while the node runs, and nothing is
- *  found from there any more. */
-static void s_make_whole (char path[LIMIT_PATH_BYTES + 1])
+/*  Makes a path absolute if it leads out of the working folder. That folder may be removed while
+ *  the node runs, and relative paths then fail. */
+static void s_make_absolute (char path[LIMIT_PATH_BYTES + 1])
 {
     char whole[LIMIT_PATH_BYTES + 1];
     const char *rest = path;
@@ -135,7 +135,7 @@ static wrong_t s_read_path (char *field, const char *value, const char *folder)
         return "is too long a path";
     snprintf (field, LIMIT_PATH_BYTES + 1, "%s", folder);
     snprintf (field + before, LIMIT_PATH_BYTES + 1 - before, "%s", value);
-    s_make_whole (field);
+    s_make_absolute (field);
     return NULL;
 }
 
@@ -225,7 +225,8 @@ static wrong_t s_read_number (const config_table_row_t *row, void *field, const 
     return NULL;
 }
 
-/*  Digits, and perhaps a point and more digits. Not strtod, which knows locales, exponents and infinities. */
+/*  Reads digits with an optional fraction. strtod would also accept locales, exponents and
+ *  infinities. */
 static wrong_t s_read_weight (const config_table_row_t *row, double *field, const char *value)
 {
     size_t whole = strspn (value, DIGITS);

@@ -13,14 +13,14 @@
 #include "failed_handshakes.h"
 
 #define RESERVE 24u        /* for the store's files, and sockets within the node */
-#define RESERVE_SHARE 8u   /* and an eighth of all: connections to peers; */
-#define RESERVE_MOST 1000u /* they are no more than this */
-#define QUEUE_SHARE 32u /* connections that the kernel may have let in: a thirty-second of all, */
-#define QUEUE_LEAST 8u  /* at least this, */
-#define QUEUE_MOST 100u /* and at most as many as is ZeroMQ's custom */
-#define HELD_MORE 8u /* descriptors are held for so many more: those are left when all has come */
-#define RETRY_MS 100 /* to the next look at a socket that is shut */
-#define NOTICES_MOST 1000u /* looked at in one go */
+#define RESERVE_SHARE 8u   /* plus an eighth of all, for connections to peers */
+#define RESERVE_MOST 1000u /* the maximum of that eighth */
+#define QUEUE_SHARE 32u    /* the listen backlog is a thirty-second of all descriptors */
+#define QUEUE_LEAST 8u     /* its minimum */
+#define QUEUE_MOST 100u    /* its maximum, ZeroMQ's default */
+#define HELD_MORE 8u       /* descriptors held beyond the backlog */
+#define RETRY_MS 100       /* between two checks of a shut socket */
+#define NOTICES_MOST 1000u /* read at a time */
 
 struct connection_limit {
     void *socket;                    /* the caller's */
@@ -28,27 +28,28 @@ struct connection_limit {
     failed_handshakes_t *handshakes; /* NULL: without CURVE */
     int listener;                    /* the kernel's socket, ZeroMQ's; -1: not bound yet */
     rlim_t most;                     /* descriptors that this process may have */
-    rlim_t reserve;                  /* of them, that are to stay free */
+    rlim_t reserve;                  /* of those, the number that must stay free */
     int held[QUEUE_MOST + HELD_MORE];
     size_t held_count;
     bool shut;
-    atomic_uint *open; /* how many sockets are: all of the node's, */
-    atomic_uint alone; /* or this one */
+    atomic_uint *open; /* the number of open sockets of the node */
+    atomic_uint alone; /* replaces that number if `listen` has none */
     bool stopped;      /* libzmq sends no more notices */
     atomic_uint news;  /* how often it was shut; the owner's thread reads it */
     pthread_t thread;
-    bool running; /* there is one */
+    bool running; /* the thread was started */
 };
 
 /* ---- descriptors ---- */
 
-/*  A descriptor, of nothing; -1 when there is none. */
+/*  Opens a placeholder descriptor; -1 if none is left. */
 static int s_take (void)
 {
     return open ("/", O_PATH | O_DIRECTORY | O_CLOEXEC);
 }
 
-/*  Whether so many descriptors are free, and the machine has one. Looks from the last one down, where most of them are. */
+/*  Whether `wanted` descriptors are free, and the machine has one. Searches from the highest down,
+ *  where most are free. */
 static bool s_free (const connection_limit_t *self, rlim_t wanted)
 {
     int next = s_take ();
@@ -60,20 +61,20 @@ static bool s_free (const connection_limit_t *self, rlim_t wanted)
     return wanted == 0;
 }
 
-/*  Connections that the kernel may have let in before ZeroMQ takes them. */
+/*  The backlog: connections that the kernel may accept before ZeroMQ takes them. */
 static unsigned s_queue (const connection_limit_t *self)
 {
     rlim_t share = self->most / QUEUE_SHARE;
     return share < QUEUE_LEAST ? QUEUE_LEAST : share > QUEUE_MOST ? QUEUE_MOST : (unsigned) share;
 }
 
-/*  How many are held for those, while the socket is open. */
+/*  The number of descriptors held for the backlog while the socket is open. */
 static size_t s_quota (const connection_limit_t *self)
 {
     return s_queue (self) + HELD_MORE;
 }
 
-/*  Whether all are held that are to be. */
+/*  Fills the quota of held descriptors. False if too few are left. */
 static bool s_hold (connection_limit_t *self)
 {
     while (self->held_count < s_quota (self)) {
@@ -85,7 +86,7 @@ static bool s_hold (connection_limit_t *self)
     return true;
 }
 
-static void s_let_go (connection_limit_t *self)
+static void s_release (connection_limit_t *self)
 {
     while (self->held_count > 0)
         close (self->held[--self->held_count]);
@@ -102,7 +103,7 @@ static void s_notice (connection_limit_t *self, int event, uint32_t value)
         failed_handshakes_notice (self->handshakes, event, value);
 }
 
-/*  Reads what there is. Whether it was anything. */
+/*  Reads the waiting notices. Returns whether there were any. */
 static bool s_notices (connection_limit_t *self)
 {
     unsigned count = 0;
@@ -115,7 +116,7 @@ static bool s_notices (connection_limit_t *self)
     return count > 0;
 }
 
-/*  Whether the kernel has done as told. */
+/*  Attaches or detaches the filter. Returns whether that succeeded. */
 static bool s_filter (connection_limit_t *self, bool shut)
 {
     struct sock_filter nothing[] = {BPF_STMT (BPF_RET | BPF_K, 0)};
@@ -142,16 +143,16 @@ static void s_open (connection_limit_t *self)
     atomic_fetch_add (self->open, 1);
 }
 
-/*  What is held is for the store, and for those whom the kernel has let in already: while another socket is open, its crowd
- *  would take it. */
-static void s_look (connection_limit_t *self)
+/*  The held descriptors are for the store and for connections in the backlog. They are released
+ *  only when all sockets are shut, because new connections to an open one would take them. */
+static void s_check (connection_limit_t *self)
 {
     if (!self->shut && !s_free (self, self->reserve))
         s_shut (self);
     else if (self->shut && s_free (self, self->reserve + s_quota (self) - self->held_count))
         s_open (self);
     if (self->shut && atomic_load (self->open) == 0)
-        s_let_go (self);
+        s_release (self);
 }
 
 /*  The thread. */
@@ -163,7 +164,7 @@ static void *s_watch (void *argument)
     while (!self->stopped) {
         zmq_poll (&item, 1, self->shut ? RETRY_MS : -1);
         if (s_notices (self) || self->shut)
-            s_look (self);
+            s_check (self);
     }
     return NULL;
 }
@@ -178,7 +179,7 @@ connection_limit_t *connection_limit_new (void *socket, connection_limit_kind_t 
     self->listener = -1;
     atomic_init (&self->news, 0);
     struct rlimit limit;
-    getrlimit (RLIMIT_NOFILE, &limit); /* which cannot fail, nor be without end */
+    getrlimit (RLIMIT_NOFILE, &limit); /* cannot fail, and the limit is finite */
     self->most = limit.rlim_cur;
     rlim_t share = self->most / RESERVE_SHARE;
     self->reserve = (RESERVE + (share < RESERVE_MOST ? share : RESERVE_MOST)) /
@@ -203,14 +204,14 @@ void connection_limit_destroy (connection_limit_t **self_p)
     connection_limit_t *self = *self_p;
     if (!self)
         return;
-    zmq_socket_monitor (zsock_resolve (self->socket), NULL, 0); /* which the thread is told */
+    zmq_socket_monitor (zsock_resolve (self->socket), NULL, 0); /* this ends the thread */
     if (self->running)
         pthread_join (self->thread, NULL);
     socket_close (&self->watch);
     failed_handshakes_destroy (&self->handshakes);
     if (!self->shut)
         atomic_fetch_sub (self->open, 1);
-    s_let_go (self);
+    s_release (self);
     free (self);
     *self_p = NULL;
 }

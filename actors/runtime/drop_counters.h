@@ -14,21 +14,21 @@
 #define DROP_COUNTERS_QUIET_US 10000000u
 
 /*  DROP (NAME, words that follow the number in the log) */
-#define DROP_COUNTERS(DROP)                                                                   \
-    DROP (MAILBOX, "lost: messages to another role whose mailbox is full or closed")          \
-    DROP (PEER, "lost: messages to a peer that is not connected or does not keep up")         \
-    DROP (ADDRESS, "lost: messages to an address where nobody is known")                      \
-    DROP (SIZE, "lost: messages too large for a frame between nodes")                         \
-    DROP (PARTS, "lost: parts of large frames between nodes, others of which did not come")   \
-    DROP (EFFECTS, "lost: what a step wanted done beyond what its list holds")                \
-    DROP (REPLIES, "lost: replies to clients that are gone or do not keep up")                \
-    DROP (FRAMES, "refused: malformed frames at the sockets for peers")                       \
-    DROP (VERSION, "refused: frames of nodes of another version of Cartwheel: all need one")  \
-    DROP (STRANGERS, "refused: frames from a node that is not a member")                      \
-    DROP (FOREIGN, "refused: frames from a node of another cluster")                          \
-    DROP (MISDIRECTED, "refused: frames with a message that this role does not take outside") \
-    DROP (UNDELIMITED, "dropped: client messages without an empty frame in front")            \
-    DROP (SHUT, "times shut to new connections: nearly no file descriptors left (ulimit -n)") \
+#define DROP_COUNTERS(DROP)                                                                     \
+    DROP (MAILBOX, "lost: messages to another role whose mailbox is full or closed")            \
+    DROP (PEER, "lost: messages to a peer that is not connected or does not keep up")           \
+    DROP (ADDRESS, "lost: messages to an address where nobody is known")                        \
+    DROP (SIZE, "lost: messages too large for a frame between nodes")                           \
+    DROP (FRAGMENTS, "lost: parts of large frames between nodes, others of which did not come") \
+    DROP (EFFECTS, "lost: what a step wanted done beyond what its list holds")                  \
+    DROP (REPLIES, "lost: replies to clients that are gone or do not keep up")                  \
+    DROP (FRAMES, "refused: malformed frames at the sockets for peers")                         \
+    DROP (VERSION, "refused: frames of nodes of another version of Cartwheel: all need one")    \
+    DROP (STRANGERS, "refused: frames from a node that is not a member")                        \
+    DROP (FOREIGN, "refused: frames from a node of another cluster")                            \
+    DROP (MISDIRECTED, "refused: frames with a message that this role does not take outside")   \
+    DROP (UNDELIMITED, "dropped: client messages without an empty frame in front")              \
+    DROP (SHUT, "times shut to new connections: nearly no file descriptors left (ulimit -n)")   \
     DROP (UNREAD, "dropped: requests of clients that do not read their replies")
 
 #define DROP(name, text) DROP_##name,

@@ -81,7 +81,7 @@ static int s_open (event_log_t *self)
     return 0;
 }
 
-/*  Has an open file with room for so many bytes. */
+/*  Opens a file that has room for `size` bytes. */
 static int s_make_room (event_log_t *self, size_t size)
 {
     if (self->file < 0 && s_open (self) != 0)
@@ -156,7 +156,7 @@ typedef struct {
     uint64_t count; /* of all that were found */
 } find_t;
 
-/*  What a file holds, up to its bound; empty when there is none. */
+/*  The content of a file, up to its bound; empty if there is no file. */
 static bytes_t s_load (const event_log_t *self, const char *name)
 {
     char path[PATH_MAX];
@@ -195,7 +195,7 @@ static void s_find (bytes_t rest, find_t *find)
             moment.time >= find->since_ms)
             find->items[find->count++ % find->limit] = event;
         rest = bytes_view (rest.data + step, rest.size - step);
-        if (event.size == 0 && rest.size > 0) { /* damage: on to where one may begin */
+        if (event.size == 0 && rest.size > 0) { /* damage: skip to the next magic */
             uint8_t *next = memmem (rest.data, rest.size, s_magic, sizeof s_magic);
             rest = next ? bytes_view (next, rest.size - (size_t) (next - rest.data))
                         : bytes_view (NULL, 0);

@@ -6,7 +6,7 @@
 #include "messages/memory.h"
 #include "zap.h"
 
-#define HANDSHAKES_COUNT 64u /* handshakes take a moment, and so few of them are under way */
+#define HANDSHAKES_COUNT 64u /* handshakes are short, so few are in progress */
 
 typedef struct {
     int fd;
@@ -42,7 +42,7 @@ void failed_handshakes_destroy (failed_handshakes_t **self_p)
     *self_p = NULL;
 }
 
-/*  Keeps where a new connection comes from. */
+/*  Keeps the address of a new connection. */
 static void s_accepted (failed_handshakes_t *self, int fd)
 {
     union {
@@ -82,7 +82,7 @@ void failed_handshakes_notice (failed_handshakes_t *self, int event, uint32_t va
     else if (event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL)
         self->failed = !self->peers;
     else if (event == ZMQ_EVENT_DISCONNECTED) {
-        /* libzmq's one thread for the network tells both of a connection, one right after the other. */
+        /* libzmq's single I/O thread sends the failure and the disconnect in direct succession. */
         if (self->failed)
             s_refused (self, (int) value);
         self->failed = false;

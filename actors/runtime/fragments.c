@@ -11,8 +11,8 @@
 #define AT_NUMBER 1u
 #define AT_OFFSET 9u
 #define AT_TOTAL 17u
-#define PATIENCE_US 10000000u /* from one fragment to the next */
-#define JOINTS_MOST 256u      /* frames that are not whole yet */
+#define TIMEOUT_US 10000000u /* from one fragment to the next */
+#define PARTIALS_MOST 256u   /* frames that are not whole yet */
 
 /* ---- the sender ---- */
 
@@ -50,14 +50,14 @@ typedef struct {
     bytes_t source;
     uint64_t number;
     uint64_t total;
-    buffer_t buffer; /* what has come so far */
+    buffer_t buffer; /* the bytes received so far */
     uint64_t touched_us;
-} joint_t;
+} partial_t;
 
 struct fragments {
     uint64_t most;
     uint64_t held;
-    joint_t *items;
+    partial_t *items;
     size_t count;
     size_t capacity;
 };
@@ -69,12 +69,12 @@ fragments_t *fragments_new (uint64_t most)
     return self;
 }
 
-static void s_drop (fragments_t *self, joint_t *joint)
+static void s_drop (fragments_t *self, partial_t *partial)
 {
-    self->held -= joint->buffer.size;
-    buffer_clear (&joint->buffer);
-    bytes_clear (&joint->source);
-    *joint = self->items[--self->count];
+    self->held -= partial->buffer.size;
+    buffer_clear (&partial->buffer);
+    bytes_clear (&partial->source);
+    *partial = self->items[--self->count];
 }
 
 void fragments_destroy (fragments_t **self_p)
@@ -102,7 +102,7 @@ bytes_t fragments_beginning (bytes_t fragment)
     return bytes_view (fragment.data + FRAGMENTS_HEAD_BYTES, fragment.size - FRAGMENTS_HEAD_BYTES);
 }
 
-static joint_t *s_find (fragments_t *self, bytes_t source)
+static partial_t *s_find (fragments_t *self, bytes_t source)
 {
     for (size_t i = 0; i < self->count; i++)
         if (bytes_equal (self->items[i].source, source))
@@ -110,24 +110,24 @@ static joint_t *s_find (fragments_t *self, bytes_t source)
     return NULL;
 }
 
-static joint_t *s_begin (fragments_t *self, bytes_t source, uint64_t number, uint64_t total)
+static partial_t *s_begin (fragments_t *self, bytes_t source, uint64_t number, uint64_t total)
 {
     if (self->count == self->capacity) {
         self->capacity = self->capacity ? 2 * self->capacity : 4;
         self->items = memory_resize (self->items, self->capacity, sizeof *self->items);
     }
-    joint_t *joint = &self->items[self->count++];
-    *joint = (joint_t){
+    partial_t *partial = &self->items[self->count++];
+    *partial = (partial_t){
         .source = bytes_copy (source.data, source.size), .number = number, .total = total};
-    buffer_init (&joint->buffer, total);
-    return joint;
+    buffer_init (&partial->buffer, total);
+    return partial;
 }
 
-/*  Makes room for `size` bytes more, at the cost of others than those of `source`. False when that is not enough. */
+/*  Makes room for `size` bytes by dropping frames of other sources. False if that is not enough. */
 static bool s_make_room (fragments_t *self, bytes_t source, size_t size)
 {
-    while (self->held + size > self->most || self->count > JOINTS_MOST) {
-        joint_t *oldest = NULL;
+    while (self->held + size > self->most || self->count > PARTIALS_MOST) {
+        partial_t *oldest = NULL;
         for (size_t i = 0; i < self->count; i++)
             if (!bytes_equal (self->items[i].source, source) &&
                 (!oldest || self->items[i].touched_us < oldest->touched_us))
@@ -149,32 +149,32 @@ fragments_outcome_t fragments_join (fragments_t *self, bytes_t source, bytes_t f
     uint64_t total = bytes_read_number (fragment.data + AT_TOTAL, 8);
     bytes_t piece =
         bytes_view (fragment.data + FRAGMENTS_HEAD_BYTES, fragment.size - FRAGMENTS_HEAD_BYTES);
-    joint_t *joint = s_find (self, source);
-    if (joint && offset == 0) { /* the sender gave up the frame before */
-        s_drop (self, joint);
-        joint = NULL;
+    partial_t *partial = s_find (self, source);
+    if (partial && offset == 0) { /* the sender abandoned the previous frame */
+        s_drop (self, partial);
+        partial = NULL;
     }
     bool room = total <= self->most && s_make_room (self, source, piece.size);
-    joint = s_find (self, source); /* others may have moved */
-    if (!joint && offset == 0 && room && piece.size < total)
-        joint = s_begin (self, source, number, total);
-    if (!joint)
+    partial = s_find (self, source); /* others may have moved */
+    if (!partial && offset == 0 && room && piece.size < total)
+        partial = s_begin (self, source, number, total);
+    if (!partial)
         return FRAGMENTS_LOST;
-    bool fits = room && joint->number == number && joint->total == total &&
-                joint->buffer.size == offset &&
-                buffer_append (&joint->buffer, piece.data, piece.size) == 0;
+    bool fits = room && partial->number == number && partial->total == total &&
+                partial->buffer.size == offset &&
+                buffer_append (&partial->buffer, piece.data, piece.size) == 0;
     if (!fits) {
-        s_drop (self, joint);
+        s_drop (self, partial);
         return FRAGMENTS_LOST;
     }
     self->held += piece.size;
-    joint->touched_us = now_us;
-    if (joint->buffer.size < total)
+    partial->touched_us = now_us;
+    if (partial->buffer.size < total)
         return FRAGMENTS_WAIT;
-    self->held -= joint->buffer.size;
-    *frame = buffer_share (&joint->buffer, 0);
-    joint->buffer.size = 0; /* it is held no more */
-    s_drop (self, joint);
+    self->held -= partial->buffer.size;
+    *frame = buffer_share (&partial->buffer, 0);
+    partial->buffer.size = 0; /* it is held no more */
+    s_drop (self, partial);
     return FRAGMENTS_WHOLE;
 }
 
@@ -182,7 +182,7 @@ size_t fragments_expire (fragments_t *self, uint64_t now_us)
 {
     size_t expired = 0;
     for (size_t i = self->count; i > 0; i--)
-        if (now_us - self->items[i - 1].touched_us > PATIENCE_US) {
+        if (now_us - self->items[i - 1].touched_us > TIMEOUT_US) {
             s_drop (self, &self->items[i - 1]);
             expired++;
         }

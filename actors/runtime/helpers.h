@@ -1,8 +1,8 @@
 /*  helpers.h - the roles without a protocol: syncer, checkpointer, monitor.
  *
- *  They run under the same shell as the roles of core/ and have the same table row, but are not pure: they are where
- *  the node waits for its disk and looks at its machine, so that no role with a protocol has to. The simulator has
- *  its own in their place. Each `create` gets a helper_setup_t, of which `setup` is the first member.
+ *  They run in the same shell as the five actors, but are not pure. They wait for the disk and
+ *  measure the machine, so that no role with a protocol has to. The simulator has its own versions.
+ *  Each `create` gets a helper_setup_t, whose first member is `setup`.
  */
 #ifndef CARTWHEEL_HELPERS_H
 #define CARTWHEEL_HELPERS_H
@@ -18,16 +18,20 @@ typedef struct {
 } helper_setup_t;
 
 /*  Takes   sync {sequence}.
- *  Emits   synced {sequence} to the replica, once all commits up to there are on disk: one flush for all that asked.
- *  What is asked for `later` waits until sync_ms after the begin of the last flush. Halts when a flush fails. */
+ *  Emits   synced {sequence} to the replica, once all commits up to there are on disk.
+ *  One flush serves all waiting requests. A request with `later` waits until sync_ms after the
+ *  start of the last flush. If a flush fails, the role halts. */
 extern const role_t syncer_role;
 
-/*  Takes   errand of `backup`. Each second it asks the store whether a checkpoint is due.
- *  Emits   errand_reply; `store` events: "recovery" at the start, "checkpoint", "backup". Halts when a checkpoint fails. */
+/*  Takes   errand of `backup`.
+ *  Emits   errand_reply; `store` events: "recovery" at the start, "checkpoint", "backup".
+ *  Four times a second it asks the store whether a checkpoint is due. If one fails, it halts. */
 extern const role_t checkpointer_role;
 
-/*  Takes   notice {topic, event}, publishes it in two frames, and keeps it (event_log.h); errand of `events`.
- *  Emits   host to coordinator and replica, at once and each monitor_ms; errand_reply. */
+/*  Takes   notice {topic, event}, which it publishes in two frames and keeps (event_log.h); errand
+ *          of `events`.
+ *  Emits   host to coordinator and replica, at once and then each monitor_ms, or each second if
+ *          that is shorter; errand_reply. */
 extern const role_t monitor_role;
 
 #endif

@@ -1,7 +1,8 @@
-/*  host.h - what a role may not ask for itself: the clocks, entropy, and the machine's memory and disk.
+/*  host.h - the clocks, entropy, and the machine's memory and disk.
  *
- *  The roles in core/ are pure, so the shell asks here and puts the answer into an event. The steady clock is
- *  CLOCK_BOOTTIME: it goes on while a machine sleeps, and a deadline that passed meanwhile has passed.
+ *  The five actors are pure, so the shell calls these functions and puts the results into events.
+ *  The steady clock is CLOCK_BOOTTIME. It runs while the machine sleeps, so deadlines pass then
+ *  too.
  */
 #ifndef CARTWHEEL_HOST_H
 #define CARTWHEEL_HOST_H
@@ -19,22 +20,22 @@ uint64_t host_wall_ms (void);
 
 /*  Fills `data` from the kernel's generator; ends the process when there is none. */
 void host_random (void *data, size_t size);
-/*  A generator that no other one repeats: its whole state is the kernel's. */
+/*  A generator whose whole state comes from the kernel, so that no other one repeats it. */
 rng_t host_rng (void);
 
 /*  Bytes of memory that this process has resident; 0 when the kernel does not say. */
 uint64_t host_rss (void);
 /*  Microseconds of processor time that this process has used. */
 uint64_t host_cpu_us (void);
-/*  Gives memory that is free in this process back to the kernel, where the C library can; takes some milliseconds. */
+/*  Returns free memory to the kernel, if the C library can. Takes some milliseconds. */
 void host_trim (void);
-/*  Bytes that the files in `folder` and its folders take on the disk; what cannot be read counts as 0. */
+/*  Bytes on disk of the files in `folder` and its subfolders. Unreadable files count as 0. */
 uint64_t host_disk (const char *folder);
-/*  Bytes that an unprivileged process may still write on the file system of `folder`; UINT64_MAX when unknown, so
- *  that a failing question is never taken for a full disk. */
+/*  Bytes that an unprivileged process may still write on the file system of `folder`. UINT64_MAX if
+ *  unknown, so that a failed call does not look like a full disk. */
 uint64_t host_disk_free (const char *folder);
 
-/*  Creates `folder`, for its owner alone, and what is missing above it. 0, or -1 with errno. */
+/*  Creates `folder`, for its owner alone, and its missing parents. 0, or -1 with errno. */
 int host_make_folder (const char *folder);
 
 #endif

@@ -1,8 +1,9 @@
-/*  legacy.h - what a data folder that is moved aside leaves to the empty one in its place: who was in its cluster.
+/*  legacy.h - keeps the list of members when a data folder is moved aside.
  *
- *  The node that begins anew was a member, and is one to the others. With their endpoints it finds them without an operator
- *  or a seed, and founds no second cluster while they are away (core/bootstrap_guard.h). A small file holds that: it stays in the
- *  folder when the rest is moved, and goes with the folder when an operator empties it.
+ *  A node that restarts with an empty store is still a member for the others. With their endpoints
+ *  it finds them without an operator or a seed. It also founds no second cluster while they are
+ *  down (core/bootstrap_guard.h). The list is a small file that stays in the data folder when the
+ *  rest is moved. An operator who empties the folder removes it too.
  */
 #ifndef CARTWHEEL_LEGACY_H
 #define CARTWHEEL_LEGACY_H
@@ -10,10 +11,10 @@
 #include "core/settings.h"
 #include "messages/message.h"
 
-/*  Writes the file from what can be read of the store, which is closed; on disk when it returns. Where nothing can, there was
- *  a cluster whose members are not known. 0, or -1 with errno. */
+/*  Writes the file from the readable part of the closed store, and returns when it is on disk. If
+ *  nothing is readable, the file records a cluster with unknown members. 0, or -1 with errno. */
 int legacy_leave (const char *folder, const settings_t *settings);
-/*  Whether it would name another node. The store may be open, and damaged. */
+/*  Whether the file would name another node. The store may be open, and damaged. */
 bool legacy_names (const char *folder, const settings_t *settings);
 
 /*  Reads the file; `former` stays empty without one. The caller clears it (recall_reply_schema). */

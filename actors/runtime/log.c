@@ -16,13 +16,13 @@ void log_init (log_t *self, const char *node, level_t level)
     self->fd = STDERR_FILENO;
 }
 
-/*  Whether the log says lines of this level at all. */
-static bool s_says (const log_t *self, level_t level)
+static bool s_is_enabled (const log_t *self, level_t level)
 {
     return level <= self->level;
 }
 
-/*  Writes the text in quotes, `most` bytes of it, into twice the room and three bytes. Keeps UTF-8 as it is; a line stays one line. */
+/*  Quotes up to `most` bytes of the text into `to`, which holds 2 * most + 3. UTF-8 is kept;
+ *  control characters become spaces. */
 static void s_quote (char *to, const char *text, size_t most)
 {
     *to++ = '"';
@@ -37,7 +37,7 @@ static void s_quote (char *to, const char *text, size_t most)
 
 void log_write (const log_t *self, const char *who, level_t level, const char *text)
 {
-    if (!s_says (self, level))
+    if (!s_is_enabled (self, level))
         return;
     uint64_t wall_ms = host_wall_ms ();
     time_t seconds = (time_t) (wall_ms / 1000);
@@ -52,12 +52,12 @@ void log_write (const log_t *self, const char *who, level_t level, const char *t
     snprintf (line, sizeof line, "time=%s.%03uZ level=%s node=%s thread=%s message=%s\n", stamp,
               (unsigned) (wall_ms % 1000), level_name (level), node, who, message);
     while (write (self->fd, line, strlen (line)) < 0 && errno == EINTR)
-        ; /* any other failure leaves nobody to tell */
+        ; /* other failures cannot be reported */
 }
 
 bytes_t log_event (const log_t *self, level_t level, const char *text)
 {
-    if (level > LEVEL_NOTICE || !s_says (self, level))
+    if (level > LEVEL_NOTICE || !s_is_enabled (self, level))
         return bytes_view (NULL, 0);
     size_t size = strlen (text);
     log_event_t event = {.has = 0};

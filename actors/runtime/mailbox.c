@@ -26,7 +26,7 @@ inproc_t inproc_name (const prefix_t *prefix, const char *name)
     return endpoint;
 }
 
-/* ---- what is under way ---- */
+/* ---- bytes in flight ---- */
 
 #define LIGHT_SHARE 4u /* messages without values have a fourth more room than those with */
 
@@ -78,7 +78,8 @@ static uint64_t s_values_bytes (const message_t *message)
     case MESSAGE_mint_reply:      return message->mint_reply.state.size;
     case MESSAGE_replicate:       return message->replicate.state.size;
     case MESSAGE_scan_reply:      return message->scan_reply.keys.count * 2 * sizeof (name_t);
-    case MESSAGE_leaves_reply:    return message->leaves_reply.entries.count * sizeof (leaf_entry_t);
+    case MESSAGE_leaves_reply:
+        return message->leaves_reply.entries.count * sizeof (leaf_entry_t);
     case MESSAGE_fetch_reply:     return s_copies_bytes (&message->fetch_reply.copies);
     case MESSAGE_hint_page_reply: return s_hints_bytes (&message->hint_page_reply.hints);
     default:                      return 0; /* the protocols themselves bound those */
@@ -115,7 +116,7 @@ static void s_batch_destroy (batch_t *batch)
     free (batch);
 }
 
-/*  Called by libzmq, in whichever thread lets go of the frame last. */
+/*  Called by libzmq, in the thread that releases the frame last. */
 static void s_batch_free (void *data, void *hint)
 {
     (void) hint;
@@ -128,7 +129,7 @@ static void s_batch_free (void *data, void *hint)
 struct inbox {
     zsock_t *socket;
     void *handle;
-    zmq_msg_t frame; /* the batch at hand; empty before the first */
+    zmq_msg_t frame; /* the current batch; empty before the first */
     batch_t *batch;  /* in `frame`, or NULL */
 };
 
@@ -175,7 +176,7 @@ message_t *inbox_take (inbox_t *self)
 bool inbox_receive (inbox_t *self)
 {
     self->batch = NULL;
-    int received = socket_receive (self->handle, &self->frame); /* closes the frame at hand first */
+    int received = socket_receive (self->handle, &self->frame); /* closes the current frame first */
     if (received < 0) {
         zmq_msg_close (&self->frame);
         zmq_msg_init (&self->frame);
@@ -266,7 +267,7 @@ size_t outbox_flush (outbox_t *self)
     if (!batch)
         return 0;
     self->batch = NULL;
-    size_t count = batch->count; /* after the send the batch is the taker's */
+    size_t count = batch->count; /* after the send, the receiver owns the batch */
     zmq_msg_t frame;
     zmq_msg_init_data (&frame, batch, sizeof *batch, s_batch_free, NULL);
     TSAN_GIVE (batch);
@@ -287,7 +288,7 @@ void outbox_log (outbox_t *self, const log_t *log, const char *who, level_t leve
     if (event.size == 0)
         return;
     message_t *message = message_new (MESSAGE_notice);
-    message->from.role = ROLE_MONITOR; /* the thread is no role; nobody answers a notice */
+    message->from.role = ROLE_MONITOR; /* the thread is no role; a notice has no reply */
     message->notice.topic = bytes_text ("log");
     message->notice.event = event;
     outbox_add (self, &message);

@@ -24,22 +24,22 @@ typedef struct {
 } inproc_t;
 inproc_t inproc_name (const prefix_t *prefix, const char *name);
 
-/* ---- the taker's side ---- */
+/* ---- the receiver ---- */
 
 typedef struct inbox inbox_t;
 
 /*  Binds the mailbox of `role`. Never NULL: the name is the node's own. */
 inbox_t *inbox_new (const prefix_t *prefix, role_id_t role);
-/*  Frees what was not taken. */
+/*  Frees the messages that were not taken. */
 void inbox_destroy (inbox_t **self_p);
 /*  The ZeroMQ socket, to be polled. */
 void *inbox_handle (inbox_t *self);
-/*  The next message of the batch at hand, which the caller then owns; NULL when the batch has no more. */
+/*  The next message of the current batch, which the caller then owns; NULL at its end. */
 message_t *inbox_take (inbox_t *self);
-/*  Takes the next batch from the queue in place of the one at hand, and frees what that still held. False: none. */
+/*  Frees the rest of the current batch, and takes the next one from the queue. False: none. */
 bool inbox_receive (inbox_t *self);
 
-/* ---- the giver's side ---- */
+/* ---- the sender ---- */
 
 typedef struct outbox outbox_t;
 
@@ -51,7 +51,8 @@ size_t outbox_add (outbox_t *self, message_t **message_p);
 /*  Sends the open batch without waiting. Returns how many messages were lost to a closed inbox. */
 size_t outbox_flush (outbox_t *self);
 
-/*  Says a line in the log, and, through an outbox to the monitor, on the monitor stream. For threads that are no role. */
+/*  Writes a line to the log, and through this outbox to the monitor stream. For threads that run no
+ *  role. */
 void outbox_log (outbox_t *self, const log_t *log, const char *who, level_t level,
                  const char *text);
 

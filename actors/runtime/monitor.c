@@ -1,8 +1,9 @@
-/*  monitor.c - the PUB socket of the monitor stream, and the eye on the machine (helpers.h; docs/protocol.md 4).
+/*  monitor.c - publishes the monitor stream, and measures the machine (helpers.h; docs/protocol.md
+ *  4).
  *
- *  Whatever roles publish comes here, so that they share one socket that never makes them wait: PUB drops for a
- *  subscriber that does not keep up. With an endpoint or without, the events are kept in the event log; of `stats`, which
- *  would soon fill it, one in five minutes.
+ *  All roles publish through one PUB socket, which never blocks: it drops events for a slow
+ *  subscriber. The events also go to the event log, even without an endpoint. `stats` would soon
+ *  fill that log, so only one in five minutes is kept.
  */
 #include "helpers.h"
 
@@ -16,39 +17,41 @@
 #include "event_log.h"
 
 #define MEASURE_MS 1000u
-/* With less free than this the disk alone is looked at more often: the fastest writes take so long to what is kept. */
+/*  With less free space than this, the disk is checked every NEAR_MS, because fast writes could
+ *  soon reach the reserve. */
 #define NEAR_BYTES (16 * (uint64_t) LIMIT_DISK_RESERVE_BYTES)
 #define NEAR_MS 50u
 #define BUSY_SHARE 4u   /* a fourth of a processor's time: memory is in use */
-#define QUIET_SHARE 20u /* a twentieth: what was used is not, and can be given back */
+#define QUIET_SHARE 20u /* a twentieth: the node is idle, and free memory can be returned */
 #define TRIMS 4u
 #define TRIM_US 10000000u
 #define STATS_US 300000000u /* from one `stats` in the event log to the next */
-/* `stats` takes coordinator and replica to make. While it comes they are alive; one that is late may be behind a slow disk. */
+/*  `stats` needs coordinator and replica, so its arrival shows that both are alive. A slow disk may
+ *  delay it. */
 #define SILENCE_TURNS 3u
 #define SILENCE_US 10000000u
-#define LINGER_MS 200 /* the last lines of a node that stops are the ones that are wanted */
+#define LINGER_MS 200 /* so that subscribers get the last lines of a node that stops */
 
 typedef struct {
     void *socket; /* NULL: no stream */
     listen_t listen;
     char *folder;
     event_log_t *event_log;
-    uint64_t stats_us;   /* when the next `stats` goes there */
-    bool unkept;         /* that an event could not be kept was said */
-    uint64_t heard_us;   /* when the last `stats` came */
-    uint64_t silence_us; /* that the watchdog is told nothing after */
+    uint64_t stats_us;      /* when the next `stats` goes there */
+    bool unkept;            /* a failure of the event log was reported */
+    uint64_t last_stats_us; /* when the last `stats` came */
+    uint64_t silence_us;    /* after so long without `stats`, the watchdog is not notified */
     bool watched;
     uint64_t interval_us;
     uint64_t due_us;
-    uint64_t free_bytes; /* of the disk, as the replica was told last */
-    uint64_t aside;      /* bytes that were moved aside, likewise */
-    uint64_t glance_us;  /* when the disk alone is looked at; UINT64_MAX: there is much room */
+    uint64_t free_bytes;    /* of the disk, as last sent to the replica */
+    uint64_t aside;         /* bytes that were moved aside, likewise */
+    uint64_t disk_check_us; /* the next check of the disk alone; UINT64_MAX: there is much room */
     connection_limit_t *limit; /* of the socket */
-    uint64_t looked_us;        /* when the machine was looked at last, ... */
-    uint64_t cpu_us;           /* ... and the time that the process had used then */
-    unsigned trims;            /* how often memory is still to be given back, ... */
-    uint64_t trim_us;          /* ... the next time from here on */
+    uint64_t measured_us;      /* the time of the last measurement */
+    uint64_t cpu_us;           /* the processor time of the process then */
+    unsigned trims;            /* the remaining calls of host_trim */
+    uint64_t trim_us;          /* the earliest time of the next one */
 } monitor_t;
 
 static void *monitor_create (const setup_t *setup)
@@ -95,15 +98,16 @@ static void s_open (monitor_t *self, effects_t *effects)
         effects_halt (effects, "%s", why);
 }
 
-/*  After work that took much memory the C library keeps what was freed; when it is quiet again the kernel gets it. Some
- *  times, for what waits for a connection is free only when that is given up. */
-static void s_give_back (monitor_t *self, uint64_t now_us)
+/*  The C library keeps freed memory after heavy work. When the node is idle again, the memory is
+ *  returned to the kernel. This is repeated, because frames that wait for a connection are freed
+ *  only when it is closed. */
+static void s_trim (monitor_t *self, uint64_t now_us)
 {
     uint64_t cpu_us = host_cpu_us ();
     uint64_t used_us = cpu_us - self->cpu_us;
-    uint64_t over_us = now_us - self->looked_us;
+    uint64_t over_us = now_us - self->measured_us;
     self->cpu_us = cpu_us;
-    self->looked_us = now_us;
+    self->measured_us = now_us;
     if (used_us > over_us / BUSY_SHARE) {
         self->trims = TRIMS;
         self->trim_us = 0;
@@ -142,7 +146,7 @@ static void s_publish (const monitor_t *self, const notice_t *notice)
 }
 
 /*  The line that `systemctl status` shows. */
-static void s_tell_manager (bytes_t event)
+static void s_tell_systemd (bytes_t event)
 {
     stats_t stats;
     if (!systemd_listens () || codec_decode (&stats_schema, event, &stats, NULL) != 0)
@@ -154,7 +158,7 @@ static void s_tell_manager (bytes_t event)
     codec_clear (&stats_schema, &stats);
 }
 
-static void s_recount (const monitor_t *self, const errand_t *errand, effects_t *effects)
+static void s_send_events (const monitor_t *self, const errand_t *errand, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_errand_reply);
     message->errand_reply.request = errand->request;
@@ -182,11 +186,11 @@ static void s_message (monitor_t *self, const event_t *event, effects_t *effects
         s_publish (self, &message->notice);
         s_keep (self, &message->notice, event->now_us, effects);
         if (bytes_equal (message->notice.topic, bytes_text ("stats"))) {
-            self->heard_us = event->now_us;
-            s_tell_manager (message->notice.event);
+            self->last_stats_us = event->now_us;
+            s_tell_systemd (message->notice.event);
         }
     } else if (message->type == MESSAGE_errand)
-        s_recount (self, &message->errand, effects);
+        s_send_events (self, &message->errand, effects);
     else if (message->type == MESSAGE_tidy)
         s_tidy (self, effects);
 }
@@ -200,7 +204,7 @@ static void s_tell (role_id_t role, const host_t *host, effects_t *effects)
     effects_send_here (effects, role, &message);
 }
 
-/*  Tells those whose decisions depend on it how the machine is. */
+/*  Sends the machine's measurements to coordinator and replica. */
 static void s_measure (monitor_t *self, effects_t *effects)
 {
     const host_t host = {
@@ -215,8 +219,8 @@ static void s_measure (monitor_t *self, effects_t *effects)
     self->aside = host.aside;
 }
 
-/*  Between two measurements: whether the disk is about to be full, or has room again. */
-static void s_glance (monitor_t *self, effects_t *effects)
+/*  Between two measurements: tells the replica if the free space has changed. */
+static void s_check_disk (monitor_t *self, effects_t *effects)
 {
     const host_t host = {.disk_free = host_disk_free (self->folder), .aside = self->aside};
     if (host.disk_free != self->free_bytes)
@@ -229,28 +233,28 @@ static void monitor_step (void *core, const event_t *event, effects_t *effects)
     monitor_t *self = core;
     if (event->kind == EVENT_START) {
         s_open (self, effects);
-        self->heard_us = event->now_us;
+        self->last_stats_us = event->now_us;
     }
     if (event->kind == EVENT_MESSAGE)
         s_message (self, event, effects);
     if (event->now_us >= self->due_us) {
         s_measure (self, effects);
-        if (self->watched && event->now_us - self->heard_us <= self->silence_us)
+        if (self->watched && event->now_us - self->last_stats_us <= self->silence_us)
             systemd_tell ("WATCHDOG=1");
-        s_give_back (self, event->now_us);
+        s_trim (self, event->now_us);
         self->due_us = event->now_us + self->interval_us;
-    } else if (event->now_us >= self->glance_us)
-        s_glance (self, effects);
+    } else if (event->now_us >= self->disk_check_us)
+        s_check_disk (self, effects);
     if (self->free_bytes >= NEAR_BYTES)
-        self->glance_us = UINT64_MAX;
-    else if (self->glance_us == UINT64_MAX || event->now_us >= self->glance_us)
-        self->glance_us = event->now_us + NEAR_MS * 1000;
+        self->disk_check_us = UINT64_MAX;
+    else if (self->disk_check_us == UINT64_MAX || event->now_us >= self->disk_check_us)
+        self->disk_check_us = event->now_us + NEAR_MS * 1000;
     if (self->limit && connection_limit_news (self->limit) > 0)
         effects_log (effects, LEVEL_WARNING,
                      "nearly no file descriptors are left: no new subscribers for now; raise the "
                      "limit of open files (ulimit -n)");
     effects_wake (effects, self->due_us);
-    effects_wake (effects, self->glance_us);
+    effects_wake (effects, self->disk_check_us);
 }
 
 const role_t monitor_role = {

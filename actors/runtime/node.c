@@ -11,9 +11,9 @@
 #include "roles.h"
 #include "security.h"
 
-/*  A folder that breaks again and again is on a disk that must be looked at. */
+/*  If a store is damaged this often, an operator must check the disk. */
 #define ASIDES_MOST 4
-/*  The sockets of the node as it was are closed in libzmq's own time, and their ports free only then. */
+/*  libzmq closes sockets in the background, so a renewed node may have to wait for its ports. */
 #define PORTS_MS 5000
 #define PORTS_PAUSE_MS 50
 
@@ -23,20 +23,20 @@ struct node {
     log_t log;
     int lock;        /* of the data folder; -1: the engine needs none */
     bool unclean;    /* the machine stopped under the last process, which did not sync each write */
-    prefix_t prefix; /* from here on: until it is renewed */
+    prefix_t prefix; /* node_renew replaces the fields from here on */
     uint64_t nonce;
     security_t *security; /* NULL: without CURVE */
     resolver_t *resolver; /* for all roles */
     outbox_t *monitor;    /* for lines of the log */
     zsock_t *failures;    /* PULL: the sentences of roles that halted */
     bool failed;
-    bool aside;   /* likewise, and a role wants it to begin anew */
-    bool damaged; /* the store could not be opened because it is */
+    bool aside;   /* a role asked for a restart with an empty store */
+    bool damaged; /* the store could not be opened because it is damaged */
     store_t *store;
-    recall_reply_t former; /* what a folder knew that was moved aside */
+    recall_reply_t former; /* the members known to a store that was moved aside */
     uint64_t recovery_us;
     actor_t *actors[ROLES_MOST]; /* as roles_rows */
-    atomic_uint accepting;       /* of the sockets that these listen at */
+    atomic_uint accepting;       /* the number of listening sockets that are open */
 };
 
 /* ---- the data folder ---- */
@@ -79,8 +79,8 @@ static int s_open_store (node_t *self, char *why)
     return self->store ? 0 : -1;
 }
 
-/*  Whether the store is damaged and other nodes have what it held, as far as the configuration tells, or what can be read of
- *  the store. */
+/*  Whether the store is damaged and other nodes have its data, according to the configuration or
+ *  the readable part of the store. */
 static bool s_replaceable (const node_t *self)
 {
     const settings_t *settings = &self->config->settings;
@@ -92,8 +92,8 @@ static bool s_replaceable (const node_t *self)
     return others || legacy_names (self->config->data, settings);
 }
 
-/*  Says what to do where the disk has no room for what was moved aside and for the same once more. */
-static void s_weigh_aside (node_t *self, const char *name)
+/*  Logs advice if the disk has no room for a second copy of the data that was moved aside. */
+static void s_check_aside_space (node_t *self, const char *name)
 {
     const char *folder = self->config->data;
     uint64_t free_bytes = host_disk_free (folder), bytes = folder_aside_bytes (folder, false);
@@ -109,7 +109,7 @@ static void s_weigh_aside (node_t *self, const char *name)
     log_write (&self->log, "main", LEVEL_ERROR, text);
 }
 
-/*  Moves what is in the folder aside. 0, or -1 with a sentence in place of the one that told why. */
+/*  Moves the store aside. `why` has the cause. 0, or -1 with a new sentence in `why`. */
 static int s_set_aside (node_t *self, char *why)
 {
     const config_t *config = self->config;
@@ -139,7 +139,7 @@ static int s_set_aside (node_t *self, char *why)
         "one, which the others fill; delete the old one once this node is ready: %.500s",
         config->data, name, cause);
     log_write (&self->log, "main", LEVEL_ERROR, text);
-    s_weigh_aside (self, name);
+    s_check_aside_space (self, name);
     return unclean_stop_begin (config->data, config->settings.durability, &self->unclean, why);
 }
 
@@ -161,9 +161,9 @@ static listen_t s_listen (node_t *self, listen_id_t id)
     return (listen_t){NULL, NULL, NULL, NULL};
 }
 
-/*  Whether the role is told whose certificates are good: gossip connects to nodes that it knows nothing else of, and the
- *  coordinator asks whether a client is an operator. */
-static bool s_hears_roster (role_id_t role)
+/*  Whether the role gets the accepted certificates. Gossip needs them to connect to unknown nodes,
+ *  and the coordinator to recognise operators. */
+static bool s_needs_roster (role_id_t role)
 {
     return role == ROLE_GOSSIP || role == ROLE_COORDINATOR;
 }
@@ -194,9 +194,9 @@ static actor_t *s_start (node_t *self, const roles_row_t *row, char *why)
         .peers = s_listen (self, row->peers),
         .curve = curve,
         .resolver = self->resolver,
-        .roster = s_hears_roster (row->role->id) ? security_roster (self->security) : NULL,
+        .roster = s_needs_roster (row->role->id) ? security_roster (self->security) : NULL,
         .eager = row->eager,
-        .patience_ms = row->patience_ms,
+        .stop_timeout_ms = row->stop_timeout_ms,
     };
     return actor_new (&options, why);
 }
@@ -211,12 +211,12 @@ static int s_start_all (node_t *self, char *why)
     return 0;
 }
 
-/*  Everything that is not the folder's: 0, or -1 with a sentence, and s_end is due. */
+/*  Starts everything but the folder. 0, or -1 with a sentence; s_end must follow. */
 static int s_begin (node_t *self, char *why)
 {
     self->prefix = prefix_new ();
     self->nonce = 0;
-    while (self->nonce == 0) /* which stands for none */
+    while (self->nonce == 0) /* 0 stands for none */
         host_random (&self->nonce, sizeof self->nonce);
     self->monitor = outbox_new (&self->prefix, ROLE_MONITOR);
     self->failures = socket_new (ZMQ_PULL);
@@ -311,7 +311,7 @@ void node_reload (node_t *self)
         node_log (self, LEVEL_WARNING, "%s", why);
     const message_t *roster = security_roster (self->security);
     for (role_id_t role = 0; role < ROLE_COUNT; role++) {
-        if (!s_hears_roster (role))
+        if (!s_needs_roster (role))
             continue;
         outbox_t *outbox = outbox_new (&self->prefix, role);
         message_t *copy = message_copy (roster);
@@ -327,14 +327,14 @@ void node_reload (node_t *self)
 
 /* ---- end ---- */
 
-/*  Stops what s_begin started. `why` gets the sentence of what fails only now. */
+/*  Undoes s_begin. `why` gets the reason for a failure during the stop. */
 static void s_end (node_t *self, char *why)
 {
     if (self->store)
         store_hurry (self->store);
     for (size_t i = roles_count; i > 0; i--) {
         actor_destroy (&self->actors[i - 1], self->failed);
-        s_failure (self, why); /* the others then need not try */
+        s_failure (self, why); /* after a failure, the other actors stop at once */
     }
     security_end (self->security);
     store_destroy (&self->store);
@@ -347,7 +347,7 @@ int node_renew (node_t *self, char *why)
     s_end (self, NULL);
     if (s_set_aside (self, why) != 0)
         return -1;
-    self->unclean = false; /* there is nothing left to doubt */
+    self->unclean = false; /* an empty store has no doubtful writes */
     int result = s_begin (self, why);
     for (int ms = 0; result != 0 && !self->damaged && ms < PORTS_MS; ms += PORTS_PAUSE_MS) {
         s_end (self, NULL);

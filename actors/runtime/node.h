@@ -1,8 +1,8 @@
-/*  node.h - one node of Cartwheel: a store, and the actors on it.
+/*  node.h - one node of Cartwheel: a store and its actors.
  *
- *  Nodes share nothing, so a process may run several. A role that halts makes the node fail as a whole: a half node is
- *  worse than none, and the rest of the cluster knows how to go on without one. One whose store is damaged, or is an
- *  older copy, begins anew: the store is moved aside, and the other nodes fill an empty one.
+ *  Nodes share nothing, so a process may run several. If a role halts, the whole node fails: the
+ *  cluster copes better with a missing node than with half of one. If the store is damaged or an
+ *  older copy, it is moved aside, and the other nodes fill an empty one.
  */
 #ifndef CARTWHEEL_NODE_H
 #define CARTWHEEL_NODE_H
@@ -11,36 +11,39 @@
 
 typedef struct node node_t;
 
-/*  Opens the store (a damaged one is set aside as below) and starts everything; the node serves when this returns. `config` and `version` (of the program)
- *  stay the caller's and must outlive the node. NULL when it cannot: nothing is left running then, and `why`
- *  (LIMIT_SENTENCE_BYTES) says what is wrong and what to do. */
+/*  Opens the store and starts all roles; the node serves when this returns. A damaged store is
+ *  moved aside as below. `config` and `version` (of the program) stay the caller's and must outlive
+ *  the node. After a failure the result is NULL, and nothing is left running. `why`
+ *  (LIMIT_SENTENCE_BYTES) then says what is wrong and what to do. */
 node_t *node_new (const config_t *config, const char *version, char *why);
 
 typedef enum {
     NODE_RUNS,
     NODE_FAILED, /* to be destroyed: it cannot go on */
-    NODE_ASIDE   /* to be renewed: it cannot go on with this store, and others have what it held */
+    NODE_ASIDE   /* to be renewed: its store is unusable, and other nodes have the data */
 } node_state_t;
 
-/*  Waits until a role has halted, or `fd` can be read (-1: no such wish), or `timeout_ms` are over (-1: never). Of a node
- *  that does not run, `why` has the sentence. A damaged store is to be set aside where cluster/n is over 1 and cluster/seeds,
- *  or what can be read of the store, names another node; otherwise the node has failed. */
+/*  Waits until a role halts, `fd` is readable (-1: none), or `timeout_ms` are over (-1: never).
+ *  Unless the node runs, `why` has the reason. A damaged store gives NODE_ASIDE if cluster/n is
+ *  over 1 and another node is known, from cluster/seeds or from the store. Otherwise it gives
+ *  NODE_FAILED. */
 node_state_t node_wait (node_t *self, int fd, int timeout_ms, char *why);
 
-/*  After NODE_ASIDE, with its `why`: stops everything, moves the store's files into a folder inside the data folder,
- *  whose lock it keeps, and starts again with an empty store, as a node whose folder was wiped. It serves when this
- *  returns 0; or -1 with a sentence in `why`, and is only to be destroyed. */
+/*  To be called after NODE_ASIDE, with its `why`. Stops all roles, and moves the store's files into
+ *  a subfolder of the data folder, which stays locked. Then starts with an empty store, like a
+ *  wiped node. After 0 the node serves. After -1, `why` has a sentence, and the node must be
+ *  destroyed. */
 int node_renew (node_t *self, char *why);
 
-/*  Reads the folders of certificates again, where there is CURVE, and says so in the log. Connections stay. */
+/*  With CURVE: reads the folders of certificates again, and logs that. Connections stay. */
 void node_reload (node_t *self);
 
 /*  A line in the node's log, and so on its monitor stream. */
 void node_log (const node_t *self, level_t level, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
 
-/*  Stops it. Requests that were begun are finished first, within bounds, unless the node has failed. What was
- *  acknowledged is on disk afterwards. 0, or -1 with the sentence in `why` when something failed on the way. */
+/*  Stops the node. Unless it has failed, requests in progress are finished first, within a time
+ *  limit. Acknowledged writes are on disk afterwards. 0, or -1 with a sentence in `why`. */
 int node_destroy (node_t **self_p, char *why);
 
 #endif

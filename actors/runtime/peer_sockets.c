@@ -14,15 +14,13 @@
 #define WAIT_US 1000000u /* for the first connection, and no more than WAIT_BYTES */
 #define WAIT_BYTES (1024u * 1024)
 #define IDLE_US 60000000u
-#define LOOK_US 5000u /* until a name is asked for again whose address is not known yet ... */
-#define LOOK_US_MOST 1000000u /* ... and at most, for it takes twice as long each time */
-#define FOLLOW_US 10000000u   /* between two questions whether a name has moved */
+#define LOOK_US 5000u         /* until a name without an address is looked up again */
+#define LOOK_US_MOST 1000000u /* that pause doubles each time, up to this */
+#define FOLLOW_US 10000000u   /* between two checks whether a name's address has changed */
 #define ROUTING_ID_BYTES 16
-#define REST_US \
-    1000000u /* after all keys were tried: none is right, or the other side does not take ours */
-#define PATIENCE_US \
-    5000000u             /* with a socket that finds no connection, then a new one has its turn */
-#define TURN_US 1000000u /* where the name has another address to try, the first time round */
+#define REST_US 1000000u  /* the pause after all keys have failed */
+#define RENEW_US 5000000u /* a socket without a connection is replaced after this time */
+#define TURN_US 1000000u  /* the same in the first round, if the name has several addresses */
 #define TRIED_EVENTS                                                        \
     (ZMQ_EVENT_HANDSHAKE_SUCCEEDED | ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | \
      ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL | ZMQ_EVENT_HANDSHAKE_FAILED_AUTH)
@@ -35,24 +33,24 @@ typedef struct {
 struct peer_socket {
     peer_sockets_t *dealers;
     bytes_t endpoint;
-    endpoint_t place; /* the same, taken apart */
-    char address
-        [RESOLVER_ADDRESS_BYTES]; /* of the host's name, that the socket is for; empty: none is known */
-    size_t turn;                  /* which of its addresses that is */
-    uint64_t news;                /* of the resolver, when the name was last asked for ... */
-    uint64_t follow_us;           /* ... and when it will be again */
-    bytes_t key;                  /* with CURVE, of the node there, as far as it is known */
-    void *socket;                 /* NULL: no key was right, and it rests; or no address is known */
-    void *watch;       /* tells how the handshake went, while keys are tried; else NULL */
-    size_t tried;      /* keys that were wrong, `key` among them if there is one */
-    uint64_t renew_us; /* not before it is the socket given up, or the next round of keys begun */
-    bool well;         /* a frame found a connection since the socket was opened */
+    endpoint_t place; /* the same, parsed */
+    /* The host name's address in use; empty: none is known. */
+    char address[RESOLVER_ADDRESS_BYTES];
+    size_t turn;           /* which of its addresses that is */
+    uint64_t news;         /* resolver_news at the last look-up of the name */
+    uint64_t follow_us;    /* the time of the next look-up */
+    bytes_t key;           /* with CURVE, of the node there, as far as it is known */
+    void *socket;          /* NULL: all keys have failed, or no address is known */
+    void *watch;           /* tells how the handshake went, while keys are tried; else NULL */
+    size_t tried;          /* keys that were wrong, `key` among them if there is one */
+    uint64_t renew_us;     /* the earliest time to replace the socket, or to try the keys again */
+    bool worked;           /* a frame found a connection since the socket was opened */
     send_window_t *window; /* what is out to it */
     uint64_t number;       /* of the last frame */
     bool kept;
-    bool met;           /* it was connected once */
+    bool was_connected;
     bool used;          /* something was sent since peer_sockets_note_used */
-    uint64_t used_us;   /* the last time that someone asked for it */
+    uint64_t used_us;   /* the time of the last peer_sockets_get */
     waiting_t *waiting; /* for the first connection, the oldest first */
     size_t waiting_count;
     size_t waiting_bytes;
@@ -66,8 +64,8 @@ struct peer_sockets {
     size_t queue_frames; /* that may wait for one connection */
     bool changed;
     badge_list_t keys; /* of all nodes */
-    uint64_t look_us;  /* when names that have no address yet are asked for again */
-    uint64_t pause_us; /* between two such looks */
+    uint64_t look_us;  /* the next look-up of names without an address */
+    uint64_t pause_us; /* between two such look-ups */
 };
 
 /* ---- life ---- */
@@ -131,7 +129,8 @@ void peer_sockets_destroy (peer_sockets_t **self_p)
     *self_p = NULL;
 }
 
-/*  Where to connect to: the endpoint, or the address whose turn it is in place of its name. False while none is known. */
+/*  Writes the endpoint to connect to, with the current address in place of a host name. False if no
+ *  address is known. */
 static bool s_locate (peer_socket_t *self, char target[ENDPOINT_TEXT_BYTES])
 {
     const endpoint_t *place = &self->place;
@@ -144,23 +143,23 @@ static bool s_locate (peer_socket_t *self, char target[ENDPOINT_TEXT_BYTES])
         host = self->address;
     }
     endpoint_write (target, bytes_text (host), place->port);
-    uint64_t patience_us = count > 1 ? TURN_US * (1 + self->turn / count) : PATIENCE_US;
-    self->renew_us = host_now_us () + (patience_us < PATIENCE_US ? patience_us : PATIENCE_US);
+    uint64_t timeout_us = count > 1 ? TURN_US * (1 + self->turn / count) : RENEW_US;
+    self->renew_us = host_now_us () + (timeout_us < RENEW_US ? timeout_us : RENEW_US);
     return count > 0;
 }
 
-/*  Notes that the dealer waits for its name. */
+/*  Schedules the next look-up of names without an address. */
 static void s_look_later (peer_sockets_t *self)
 {
     self->look_us = host_now_us () + self->pause_us;
 }
 
-/*  Opens the socket, which is on its way to the endpoint then. Without one there is none to be had. */
+/*  Opens the socket and starts to connect. After a failure, `socket` is NULL. */
 static void s_connect (peer_socket_t *self, bytes_t key)
 {
     const peer_sockets_options_t *options = &self->dealers->options;
     char target[ENDPOINT_TEXT_BYTES];
-    self->well = false;
+    self->worked = false;
     if (!s_locate (self, target)) {
         s_look_later (self->dealers);
         return;
@@ -211,14 +210,15 @@ static void s_try (peer_socket_t *self)
 }
 
 /*  A new socket, and all keys from the first one on. */
-static void s_begin_anew (peer_socket_t *self)
+static void s_reopen (peer_socket_t *self)
 {
     s_disconnect (self);
     self->tried = 0;
     s_try (self);
 }
 
-/*  Whether there is no connection, and nothing on its way in either direction. Else the queue is merely full. */
+/*  Whether there is no connection, and no frame in flight in either direction. Otherwise the queue
+ *  is only full. */
 static bool s_is_stranded (const peer_socket_t *self)
 {
     int events = 0;
@@ -227,20 +227,20 @@ static bool s_is_stranded (const peer_socket_t *self)
     return events == 0 && send_window_held (self->window) == 0;
 }
 
-/*  A frame found no connection: makes it anew, if that is due, to the next address where this one never was any good. libzmq
- *  connects again by itself after most failures, but gives a connection up for good when the other side broke the protocol, as
- *  a node does that was started with or without CURVE by mistake. */
+/*  Called if a frame found no connection. Replaces the socket when that is due, and takes the next
+ *  address if this one never worked. libzmq reconnects after most failures, but not after a
+ *  protocol error. A node with the wrong CURVE setting causes such an error. */
 static void s_renew (peer_socket_t *self)
 {
     if (host_now_us () < self->renew_us || (self->socket && !s_is_stranded (self)))
         return;
-    self->turn += !self->well;
+    self->turn += !self->worked;
     if (self->place.kind == HOST_NAME)
         resolver_doubt (self->dealers->options.resolver, self->place.host);
-    s_begin_anew (self);
+    s_reopen (self);
 }
 
-/*  Goes where the name has moved to. */
+/*  Reconnects if the name's address has changed. */
 static void s_follow (peer_socket_t *self)
 {
     resolver_t *resolver = self->dealers->options.resolver;
@@ -250,7 +250,7 @@ static void s_follow (peer_socket_t *self)
     self->news = news;
     self->follow_us = now_us + FOLLOW_US;
     if (!resolver_knows (resolver, self->place.host, self->address) && self->socket)
-        s_begin_anew (self);
+        s_reopen (self);
 }
 
 uint64_t peer_sockets_look (peer_sockets_t *self)
@@ -294,7 +294,7 @@ void peer_sockets_trust (peer_sockets_t *self, const badge_list_t *keys)
     self->keys.count = keys->count;
 }
 
-/* ---- which ones there are ---- */
+/* ---- the set of sockets ---- */
 
 static peer_socket_t *s_find (const peer_sockets_t *self, bytes_t endpoint, bytes_t key)
 {
@@ -306,7 +306,7 @@ static peer_socket_t *s_find (const peer_sockets_t *self, bytes_t endpoint, byte
     return NULL;
 }
 
-/*  Closes those that nobody keeps, but for `most` of the most recently used. */
+/*  Closes the sockets that are not kept, except for the `most` most recently used. */
 static void s_shrink (peer_sockets_t *self, size_t most)
 {
     for (;;) {
@@ -423,14 +423,14 @@ static int s_send (peer_socket_t *self, bytes_t *frame)
         sent = fragments_send (self->window, zsock_resolve (self->socket), bytes_view (NULL, 0),
                                frame, options->fragment_bytes, ++self->number);
     if (sent == 0)
-        self->well = true;
+        self->worked = true;
     else
         s_renew (self);
     return sent;
 }
 
-/*  The connection stands: sends the frames that wait for it, unless they are too old. 0, or -1 when
- *  one is lost. */
+/*  Sends the frames that waited for the connection, unless they are too old. 0, or -1 if one is
+ *  lost. */
 static int s_send_waiting (peer_socket_t *self)
 {
     if (self->waiting_count == 0)
@@ -450,16 +450,16 @@ int peer_socket_send (peer_socket_t *self, bytes_t *frame)
     bytes_t lent = bytes_lend (*frame);
     if (!send_window_has_room (self->window, frame->size))
         return -1;
-    if (s_send (self, self->met ? frame : &lent) == 0) {
-        self->met = true;
-        return s_send_waiting (self); /* a loss of that one is told with this */
+    if (s_send (self, self->was_connected ? frame : &lent) == 0) {
+        self->was_connected = true;
+        return s_send_waiting (self); /* reports the loss of a waiting frame */
     }
-    return self->met || frame->size > WAIT_BYTES ? -1 : s_keep_waiting (self, lent);
+    return self->was_connected || frame->size > WAIT_BYTES ? -1 : s_keep_waiting (self, lent);
 }
 
 int peer_sockets_connected (peer_sockets_t *self, size_t i)
 {
-    self->items[i]->met = true;
+    self->items[i]->was_connected = true;
     return s_send_waiting (self->items[i]);
 }
 

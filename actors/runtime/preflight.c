@@ -48,8 +48,8 @@ static void s_nearest (const char *folder, char path[LIMIT_PATH_BYTES + 1])
         memmove (path, dirname (path), strlen (dirname (path)) + 1);
 }
 
-/*  Whether a new store has room. Rights are not looked at, for the user who runs --check need not be the one who runs the node. 0, or
- *  -1 with a sentence in `why`. */
+/*  Checks that a new store has room. Permissions are not checked, because another user may run the
+ *  node. 0, or -1 with a sentence in `why`. */
 static int s_check_folder (const config_t *config, char *why)
 {
     char path[LIMIT_PATH_BYTES + 1];
@@ -66,7 +66,8 @@ static int s_check_folder (const config_t *config, char *why)
     return -1;
 }
 
-/*  Whether the configuration is that of the node whose folder it is. What cannot be read is for the start to say, which may mend it. */
+/*  Checks that the configuration matches the node in the folder. An unreadable store passes,
+ *  because the start may repair it. */
 static int s_check_charter (const config_t *config, char *why)
 {
     glance_t glance;
@@ -143,7 +144,7 @@ bool preflight (const config_t *config, const char *file, buffer_t *faults)
     certificate_t own;
     if (preflight_descriptors (config, why) != 0) {
         buffer_print (faults, "%s: %s\n", file, why);
-        return false; /* no socket could be had to look further */
+        return false; /* further checks need sockets */
     }
     port_t *ports = memory_new (PORTS_COUNT, sizeof *ports);
     s_try_ports (config, ports);

@@ -1,18 +1,19 @@
-/*  preflight.h - what would end a start of this node on this machine, beside the mistakes in its configuration.
+/*  preflight.h - finds problems of this machine that would stop a node with a valid configuration.
  *
- *  Nothing is created or changed. A node that runs already holds its data folder and its ports, and that is no fault. Of a file that has
- *  addresses of another machine nothing can be said here.
+ *  The check creates and changes nothing. It is no fault if the node already runs and holds its
+ *  folder and ports. A file with the addresses of another machine is not checked.
  */
 #ifndef CARTWHEEL_PREFLIGHT_H
 #define CARTWHEEL_PREFLIGHT_H
 
 #include "config.h"
 
-/*  Adds a line "FILE: section/name: what is wrong; what would be right" for each fault to `faults`. True when there is none. */
+/*  Adds a line "FILE: section/name: what is wrong; what would be right" to `faults` for each fault.
+ *  True if there is none. */
 bool preflight (const config_t *config, const char *file, buffer_t *faults);
 
-/*  Whether the process may open as many files and sockets as a node needs for itself: libzmq ends the process that cannot. -1 with
- *  a sentence in `why` (LIMIT_SENTENCE_BYTES). */
+/*  Checks that the process may open the files and sockets that a node needs; libzmq would abort
+ *  otherwise. 0, or -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES). */
 int preflight_descriptors (const config_t *config, char *why);
 
 #endif

@@ -1,5 +1,4 @@
-/*  roles.h - which roles a node runs, in the order in which they start: a row each, with its sockets.
- */
+/*  roles.h - the roles of a node and their sockets, a row each, in the order of their start. */
 #ifndef CARTWHEEL_ROLES_H
 #define CARTWHEEL_ROLES_H
 
@@ -19,7 +18,7 @@ typedef struct {
     listen_id_t peers;   /* the ROUTER for other nodes */
     bool store;          /* gets the store: one thread reads and writes, two beside it flush */
     bool eager; /* connects to each member in advance: its first request should not be lost */
-    uint32_t patience_ms; /* to finish what it began, when the node stops */
+    uint32_t stop_timeout_ms; /* for work in progress when the node stops */
 } roles_row_t;
 
 /*  A role comes after those it sends to when it starts, and stops before them. */

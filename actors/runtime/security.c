@@ -17,7 +17,7 @@ security_t *security_new (const config_t *config, const log_t *log, char *why)
     certificate_t own;
     self->config = config;
     self->log = log;
-    if (!zmq_has ("curve")) /* whose sockets would then be open to everybody */
+    if (!zmq_has ("curve")) /* the sockets would accept all connections */
         snprintf (
             why, LIMIT_SENTENCE_BYTES,
             "security/curve: ZeroMQ was built without CURVE here; install one with libsodium");

@@ -1,8 +1,7 @@
-/*  security.h - a node's CURVE: its own certificate, those that it takes, and the ZAP handler that
- *  holds connections against them.
+/*  security.h - a node's CURVE: its own certificate, the accepted ones, and the ZAP handler.
  *
- *  Everything that security/curve = yes adds to a node is behind this; without it there is no
- *  security_t, and NULL is taken everywhere.
+ *  This module has all that security/curve = yes adds to a node. Without CURVE there is no
+ *  security_t, and the functions from security_destroy to security_roster accept NULL.
  */
 #ifndef CARTWHEEL_SECURITY_H
 #define CARTWHEEL_SECURITY_H
@@ -17,20 +16,20 @@ typedef struct security security_t;
 security_t *security_new (const config_t *config, const log_t *log, char *why);
 void security_destroy (security_t **self_p);
 
-/*  Makes the context for the sockets to other processes, and the ZAP handler in it; before the
- *  node's roles start. 0, or -1 with a sentence in `why`. */
+/*  Creates the context for sockets to other processes, and its ZAP handler. To be called before the
+ *  roles start. 0, or -1 with a sentence in `why`. */
 int security_begin (security_t *self, const prefix_t *prefix, char *why);
-/*  Ends both, once the roles have closed their sockets: waits until what they sent has left, or its
- *  time is over. */
+/*  Ends both, after the roles have closed their sockets. Waits until queued frames are sent or
+ *  their linger time is over. */
 void security_end (security_t *self);
 
 /*  Between those two calls. */
 const curve_t *security_curve (const security_t *self);
-/*  Whose certificates are good. */
+/*  The accepted certificates. */
 const message_t *security_roster (const security_t *self);
 
-/*  Reads the folders again, and tells the ZAP handler. `why` has a warning, or is empty. -1 when
- *  they cannot be read, with a sentence in `why`: what was known holds on. */
+/*  Reads the folders again, and tells the ZAP handler. `why` has a warning, or is empty. If they
+ *  cannot be read, the result is -1 with a sentence in `why`, and the old certificates stay. */
 int security_reload (security_t *self, char *why);
 
 #endif

@@ -42,7 +42,7 @@ send_window_t *send_window_new (send_window_t *whole, uint64_t most)
     return self;
 }
 
-/*  The last one out, in whichever thread, frees it. */
+/*  The last user frees the window, in any thread. */
 static void s_leave (send_window_t *self)
 {
     while (self && atomic_fetch_sub_explicit (&self->users, 1, memory_order_acq_rel) == 1) {
@@ -58,7 +58,7 @@ void send_window_destroy (send_window_t **self_p)
     *self_p = NULL;
 }
 
-/* ---- what is out ---- */
+/* ---- bytes in flight ---- */
 
 uint64_t send_window_held (const send_window_t *self)
 {
@@ -77,7 +77,7 @@ static void s_discount (send_window_t *self, uint64_t bytes)
         atomic_fetch_sub_explicit (&self->held, bytes, memory_order_relaxed);
 }
 
-/*  What this window may hold now. */
+/*  The current bound of this window. */
 static uint64_t s_bound (const send_window_t *self)
 {
     if (!self->whole)
@@ -102,7 +102,7 @@ bool send_window_crowded (const send_window_t *self)
 
 /* ---- frames ---- */
 
-/*  Called by libzmq, in whichever thread lets go of the frame last. */
+/*  Called by libzmq, in the thread that releases the frame last. */
 static void s_free (void *data, void *hint)
 {
     (void) data;

@@ -6,9 +6,8 @@
 #include "messages/memory.h"
 #include "host.h"
 
-/*  A peer that is gone without a word, as a machine that lost its power, is given up after this long. */
-#define DEAD_PEER_MS \
-    20000 /* the longest that a request may take: a client that is merely busy keeps its replies */
+/*  The connection to a silent peer, such as a machine without power, is closed after this time. */
+#define DEAD_PEER_MS 20000 /* the longest request: a busy client keeps its replies */
 #define IDLE_PROBE_S 60
 #define FRAMES_LEAST 2u /* one is worked on while the next one comes */
 
@@ -68,9 +67,9 @@ static const char *s_advice (int error)
     }
 }
 
-/*  Whoever connects is let in by the ZAP handler (zap.h), which is there before the socket and after it: without one libzmq
- *  would let everybody in. */
-static void s_guard (void *self, listen_t listen)
+/*  The ZAP handler (zap.h) decides on each connection. It must exist as long as the socket does,
+ *  because without one libzmq accepts all. */
+static void s_require_curve (void *self, listen_t listen)
 {
     const int yes = 1;
     void *handle = zsock_resolve (self);
@@ -84,7 +83,7 @@ int socket_bind (void *self, listen_t listen, char *why)
 {
     zsock_set_ipv6 (self, strchr (listen.endpoint, '[') != NULL);
     if (listen.curve)
-        s_guard (self, listen);
+        s_require_curve (self, listen);
     if (zmq_bind (zsock_resolve (self), listen.endpoint) == 0)
         return 0;
     int error = zmq_errno ();
@@ -109,7 +108,7 @@ void *socket_watch (void *self, const curve_t *curve, int events)
     snprintf (endpoint, sizeof endpoint, "inproc://watch-%016" PRIx64, name);
     zmq_socket_monitor (zsock_resolve (self), endpoint, events);
     void *watch = socket_open (curve, ZMQ_PAIR);
-    /* Without a bound, for libzmq would wait for room, and hold up all connections meanwhile. */
+    /* No bound, because libzmq would wait for room and block all connections meanwhile. */
     zsock_set_rcvhwm (watch, 0);
     zmq_connect (zsock_resolve (watch), endpoint);
     return watch;
@@ -142,7 +141,8 @@ int socket_notice (void *watch, uint32_t *value)
 
 void socket_limit (void *self, const curve_t *curve, uint64_t frame_bytes, uint32_t frames_out)
 {
-    /* The option is 64 bits wide, CZMQ's setter only 32. libzmq holds it against what is on the wire. */
+    /* The option has 64 bits, CZMQ's setter only 32. libzmq compares it with the size on the
+     * wire. */
     int64_t most = (int64_t) frame_bytes + (curve ? LIMIT_SEAL_BYTES : 0);
     zmq_setsockopt (zsock_resolve (self), ZMQ_MAXMSGSIZE, &most, sizeof most);
     uint64_t frames_in = LIMIT_ARRIVED_BYTES / frame_bytes;
@@ -152,7 +152,8 @@ void socket_limit (void *self, const curve_t *curve, uint64_t frame_bytes, uint3
         frames_in = frames_out;
     zsock_set_sndhwm (self, (int) frames_out);
     zsock_set_rcvhwm (self, (int) frames_in);
-    /* The kernel's own timers and not ZeroMQ's heartbeats: those would wake an idle node for each connection. */
+    /* The kernel's timers, because ZeroMQ's heartbeats would wake an idle node for each
+     * connection. */
     zsock_set_tcp_maxrt (self, DEAD_PEER_MS);
     zsock_set_tcp_keepalive (self, 1);
     zsock_set_tcp_keepalive_idle (self, IDLE_PROBE_S);
@@ -167,7 +168,7 @@ int socket_receive (void *handle, zmq_msg_t *frame)
     return size;
 }
 
-/*  A frame of ZeroMQ's that is owned together. */
+/*  A ZeroMQ frame with shared ownership. */
 typedef struct {
     shared_t shared;
     zmq_msg_t frame;
@@ -182,7 +183,8 @@ static void s_shared_free (shared_t *shared)
 
 bytes_t socket_bytes (zmq_msg_t *frame)
 {
-    /* Small frames also lie in memory that libzmq reads many into: to keep one would keep all of that. */
+    /* libzmq reads many small frames into one block, and a kept frame would keep the whole
+     * block. */
     if (zmq_msg_size (frame) < BYTES_SHARED_LEAST)
         return bytes_view (zmq_msg_data (frame), zmq_msg_size (frame));
     shared_frame_t *self = memory_new (1, sizeof *self);

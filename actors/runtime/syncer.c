@@ -1,9 +1,10 @@
-/*  syncer.c - the two threads that wait for the disk in the replica's place (helpers.h; docs/consistency.md, durability).
+/*  syncer.c - syncer and checkpointer, the two threads that wait for the disk in place of the
+ *  replica (helpers.h; docs/consistency.md, durability).
  *
- *  Group commit: the syncer drains its mailbox, flushes once for the highest commit that was asked for, and tells the
- *  replica; what is asked meanwhile waits in the mailbox for the next flush. A checkpoint takes up to a second, so it
- *  has a thread of its own and never stands in front of a flush. What nobody waits for is flushed within sync_ms of its
- *  commit; while nothing is written the syncer sleeps.
+ *  Group commit: the syncer drains its mailbox, flushes once for the highest requested commit, and
+ *  tells the replica. Requests that arrive meanwhile wait for the next flush. Commits without a
+ *  waiting request are flushed within sync_ms. While nothing is written, the syncer sleeps. A
+ *  checkpoint takes up to a second, so it has its own thread and delays no flush.
  */
 #include "helpers.h"
 
@@ -16,17 +17,16 @@
 #include "host.h"
 
 #define CHECKPOINT_INTERVAL_US 250000u /* a fast disk takes much of the log in a second */
-#define REMEMBERED_US \
-    60000000u /* at most; who asks for the same backup until then hears how it ended */
+#define REMEMBERED_US 60000000u        /* the longest time that the result of a backup is kept */
 
 /* ---- syncer ---- */
 
 typedef struct {
     store_t *store;
-    uint64_t period_us; /* between two flushes that nobody waits for */
+    uint64_t period_us; /* between two flushes without a waiting request */
     uint64_t due_us;    /* when the next of them may be */
     uint64_t wanted;    /* the highest sequence that was asked for */
-    bool asked;         /* somebody waits for it */
+    bool asked;         /* a request waits for the flush */
     bool written;       /* there is something to flush */
 } syncer_t;
 
@@ -49,7 +49,7 @@ static bool s_flush (syncer_t *self, effects_t *effects)
 static void s_answer (syncer_t *self, uint64_t now_us, effects_t *effects)
 {
     self->asked = self->written = false;
-    self->due_us = now_us + self->period_us; /* it has nothing that is committed from now on */
+    self->due_us = now_us + self->period_us; /* later commits are not in this flush */
     if (!s_flush (self, effects))
         return;
     message_t *message = message_new (MESSAGE_synced);
@@ -91,9 +91,9 @@ typedef struct {
     char node[LIMIT_NAME_BYTES + 1];
     uint64_t recovery_us;
     bytes_t folder;       /* of the last backup; empty: there was none */
-    errand_reply_t reply; /* how it ended, ... */
-    uint64_t ended_us;    /* when, ... */
-    uint64_t took_us;     /* ... and after how long */
+    errand_reply_t reply; /* its result */
+    uint64_t ended_us;    /* its end */
+    uint64_t took_us;     /* its duration */
 } checkpointer_t;
 
 static void *checkpointer_create (const setup_t *setup)
@@ -151,7 +151,7 @@ static void s_checkpoint (const checkpointer_t *self, const event_t *event, effe
                event->wall_ms + took_us / 1000, effects);
 }
 
-/* ---- backup: here, because no checkpoint may come between ---- */
+/* ---- backup: in this thread, so that no checkpoint runs meanwhile ---- */
 
 static void s_back_up (checkpointer_t *self, const event_t *event, effects_t *effects)
 {
@@ -177,8 +177,9 @@ static void s_back_up (checkpointer_t *self, const event_t *event, effects_t *ef
     s_publish (self, "backup", took_us, text, event->wall_ms + took_us / 1000, effects);
 }
 
-/*  Whether it is asked again how the last backup ended, which nobody has heard. Not when somebody has taken the copy away; and a
- *  failure is only remembered for as long as it took: what was refused at once was heard, and its reason may be gone. */
+/*  Whether the request repeats the last backup, whose result was not delivered. It does not if the
+ *  copy was removed. A failure is kept only for as long as the backup took: a prompt refusal was
+ *  delivered, and its cause may be gone. */
 static bool s_is_asked_again (const checkpointer_t *self, const errand_t *errand, uint64_t now_us)
 {
     if (!bytes_equal (errand->folder, self->folder) || now_us > self->ended_us + REMEMBERED_US)
@@ -190,7 +191,8 @@ static bool s_is_asked_again (const checkpointer_t *self, const errand_t *errand
                                            : now_us < self->ended_us + self->took_us;
 }
 
-/*  A backup may take longer than a request. Whoever asks again meanwhile waits in the mailbox, and hears how it ended. */
+/*  A backup may outlast its request. A repeated request waits in the mailbox, and gets the
+ *  result. */
 static void s_errand (checkpointer_t *self, const event_t *event, effects_t *effects)
 {
     const errand_t *errand = &event->message->errand;
@@ -200,8 +202,7 @@ static void s_errand (checkpointer_t *self, const event_t *event, effects_t *eff
     codec_copy (&errand_reply_schema, &self->reply, &message->errand_reply);
     message->errand_reply.request = errand->request;
     effects_send_here (effects, ROLE_COORDINATOR, &message);
-    if (host_now_us () <
-        errand->deadline_us) /* it is heard: who asks from here on wants another one */
+    if (host_now_us () < errand->deadline_us) /* delivered: the next request starts a new backup */
         bytes_clear (&self->folder);
 }
 

@@ -22,7 +22,7 @@ bool systemd_watches (void)
 
 static void s_tell (const char *text)
 {
-    (void) sd_notify (0, text); /* a manager that does not hear is its own trouble */
+    (void) sd_notify (0, text); /* a failure does not concern the node */
 }
 
 #else

@@ -8,7 +8,7 @@
 #include "fragments.h"
 #include "poll.h"
 
-#define SPARE_DEALERS (2 * LIMIT_SEEDS_COUNT) /* to seeds and to those that want to join */
+#define SPARE_DEALERS (2 * LIMIT_SEEDS_COUNT) /* to seeds and to joining nodes */
 
 struct transport {
     transport_options_t options;
@@ -31,7 +31,7 @@ struct transport {
     bool routed;           /* something was sent by the ROUTER since they were last waited for */
     size_t item_count;
     size_t first_dealer; /* the item of the first of `dealers` */
-    size_t first_watch;  /* likewise, of what is told about its connection */
+    size_t first_watch;  /* likewise, of the first watch */
     size_t cursor;       /* the item that is being drained */
     size_t taken;        /* from it, this turn */
     struct {
@@ -45,17 +45,18 @@ struct transport {
 
 /* ---- life ---- */
 
-/*  What we send has room for CURVE's seal within the limits, for nodes of 0.3.0 take no larger message than those are. */
+/*  Sent messages leave room for CURVE's overhead within the limits, because nodes of 0.3.0 accept
+ *  no larger ones. */
 #define GOSSIP_BYTES (LIMIT_GOSSIP_FRAME_BYTES - LIMIT_SEAL_BYTES)
-#define FRAGMENT_BYTES (LIMIT_PART_BYTES - LIMIT_SEAL_BYTES)
+#define FRAGMENT_BYTES (LIMIT_FRAGMENT_BYTES - LIMIT_SEAL_BYTES)
 
-/*  Gossip hears strangers, so its frames are small. */
+/*  Gossip accepts frames from non-members, so its frames are small. */
 static uint64_t s_frame_bytes (role_id_t role)
 {
     return role == ROLE_GOSSIP ? GOSSIP_BYTES : LIMIT_PEER_FRAME_BYTES;
 }
 
-/*  Larger ones travel in fragments; gossip's never do, for a stranger must not have us hold any. */
+/*  Larger frames travel in fragments. Gossip's never do, so non-members cannot occupy memory. */
 static size_t s_fragment_bytes (role_id_t role)
 {
     return role == ROLE_GOSSIP ? GOSSIP_BYTES : FRAGMENT_BYTES;
@@ -64,7 +65,8 @@ static size_t s_fragment_bytes (role_id_t role)
 /*  The largest ZeroMQ message that may come from a node, without the seal. */
 static uint64_t s_message_bytes (role_id_t role)
 {
-    return role == ROLE_GOSSIP ? LIMIT_GOSSIP_FRAME_BYTES : LIMIT_PART_BYTES + FRAGMENTS_HEAD_BYTES;
+    return role == ROLE_GOSSIP ? LIMIT_GOSSIP_FRAME_BYTES
+                               : LIMIT_FRAGMENT_BYTES + FRAGMENTS_HEAD_BYTES;
 }
 
 static uint32_t s_frames (role_id_t role)
@@ -78,7 +80,7 @@ static int s_open_router (transport_t *self, const transport_options_t *options,
     void *router = socket_open (options->peers.curve, ZMQ_ROUTER);
     socket_limit (router, options->peers.curve, s_message_bytes (options->role),
                   s_frames (options->role));
-    zsock_set_router_mandatory (router, 1); /* else a message to nobody would pass for sent */
+    zsock_set_router_mandatory (router, 1); /* else a message without a route counts as sent */
     zsock_set_router_handover (router,
                                1); /* a peer that reconnects before we notice keeps its id */
     self->router = router;
@@ -95,7 +97,7 @@ transport_t *transport_new (const transport_options_t *options, char *why)
     self->inbox = inbox_new (options->prefix, options->role);
     self->whole = send_window_new (NULL, LIMIT_PEERS_BYTES);
     if (options->role != ROLE_GOSSIP)
-        self->fragments = fragments_new (LIMIT_PARTS_BYTES);
+        self->fragments = fragments_new (LIMIT_REASSEMBLY_BYTES);
     self->dealers = peer_sockets_new ((peer_sockets_options_t){
         .message_bytes = s_message_bytes (options->role),
         .fragment_bytes = s_fragment_bytes (options->role),
@@ -171,7 +173,7 @@ void transport_learn (transport_t *self, const snapshot_t *snapshot)
         s_dealer (self, &peers[i], eager);
 }
 
-void transport_hear (transport_t *self, const peers_t *peers)
+void transport_note_peers (transport_t *self, const peers_t *peers)
 {
     for (size_t i = 0; i < peers->peers.count; i++) {
         const sight_t *sight = &peers->peers.items[i];
@@ -207,15 +209,15 @@ void transport_flush (transport_t *self)
     }
 }
 
-/*  The frame in the buffer, to be cleared: a view of a small one, so that the buffer is kept; a large one with its memory, so
- *  that nobody copies it. */
+/*  The frame in the buffer, which the caller clears. A small one is a view, so the buffer is
+ *  reused. A large one takes the buffer's memory, to avoid a copy. */
 static bytes_t s_frame (transport_t *self)
 {
     return self->buffer.size < BYTES_SHARED_LEAST ? buffer_view (&self->buffer)
                                                   : buffer_take (&self->buffer);
 }
 
-/*  Sends a frame, as fragments_send does. The reason for which it is lost; DROP_COUNT: it is not. */
+/*  Sends a frame as fragments_send does. Returns the reason for its loss, or DROP_COUNT if sent. */
 static drop_t s_send_frame (transport_t *self, contact_t *peer, role_id_t role, bytes_t *frame)
 {
     if (peer->endpoints[role].size > 0) {
@@ -239,7 +241,7 @@ static drop_t s_send_frame (transport_t *self, contact_t *peer, role_id_t role, 
 
 static void s_count_drop (transport_t *self, drop_t drop, const char *detail)
 {
-    /* Gossip writes to the dead on purpose, to notice their return, and says itself who is not there. */
+    /* Gossip writes to dead nodes on purpose, to notice their return, and reports them itself. */
     bool expected = drop == DROP_PEER && self->options.role == ROLE_GOSSIP;
     if (drop != DROP_COUNT && !expected)
         drop_counters_add (self->options.drops, drop, 1, detail);
@@ -341,7 +343,8 @@ void transport_send_endpoint (transport_t *self, bytes_t endpoint, message_t **m
 
 /* ---- in ---- */
 
-/*  Whether a message may come from another node; the others would let a peer speak for a role of ours. */
+/*  Whether a message may come from another node. Other types would let a peer act as a local
+ *  role. */
 static bool s_travels (message_type_t type)
 {
     return type <= MESSAGE_TRAVELS_LAST;
@@ -357,19 +360,19 @@ static void s_remember (contact_t *peer, role_id_t role, bytes_t route)
 }
 
 /*  Why a frame with this head is refused; DROP_COUNT: it is not. */
-static drop_t s_judge (const transport_t *self, const head_t *head)
+static drop_t s_refusal (const transport_t *self, const head_t *head)
 {
     if (head->to != self->options.role || !s_travels (head->type))
         return DROP_MISDIRECTED;
     if (self->options.role == ROLE_GOSSIP)
-        return DROP_COUNT; /* it knows best who may say what */
+        return DROP_COUNT; /* gossip checks its senders itself */
     if (head->origin.cluster != self->cluster)
         return DROP_FOREIGN;
     return contacts_find (&self->contacts, head->from.node) ? DROP_COUNT : DROP_STRANGERS;
 }
 
 /*  Whether a frame that begins with these bytes may come in; if not, it is counted. */
-static bool s_welcome (transport_t *self, bytes_t beginning, head_t *head)
+static bool s_accepts (transport_t *self, bytes_t beginning, head_t *head)
 {
     const char *why = NULL;
     int rc = message_peek (beginning, head, &why);
@@ -381,20 +384,20 @@ static bool s_welcome (transport_t *self, bytes_t beginning, head_t *head)
         s_count_drop (self, DROP_FRAMES, why ? why : "no process has the nonce 0");
         return false;
     }
-    drop_t drop = s_judge (self, head);
+    drop_t drop = s_refusal (self, head);
     if (drop != DROP_COUNT)
         s_count_drop (self, drop, message_schema (head->type)->name);
     return drop == DROP_COUNT;
 }
 
-/*  The message in a frame that came from outside through our ROUTER (`route` then has the connection) or a DEALER;
- *  NULL when it is refused. Takes the frame. */
+/*  Decodes a frame from our ROUTER (`route` is then the connection) or from a DEALER. Takes the
+ *  frame. NULL if it is refused. */
 static message_t *s_admit (transport_t *self, bytes_t *frame, bytes_t route)
 {
     head_t head;
     role_id_t to;
     const char *why = NULL;
-    if (!s_welcome (self, *frame, &head)) {
+    if (!s_accepts (self, *frame, &head)) {
         bytes_clear (frame);
         return NULL;
     }
@@ -436,19 +439,20 @@ static message_t *s_arrived (transport_t *self, void *handle, bytes_t *body, byt
         return s_admit (self, body, route);
     head_t head;
     bytes_t beginning = fragments_beginning (*body);
-    if (beginning.size > 0 && !s_welcome (self, beginning, &head))
-        return NULL; /* nobody else has us hold anything */
+    if (beginning.size > 0 && !s_accepts (self, beginning, &head))
+        return NULL; /* a refused frame must occupy no memory */
     bytes_t source = route.size > 0 ? route : bytes_view (&handle, sizeof handle);
     bytes_t frame = bytes_view (NULL, 0);
     switch (fragments_join (self->fragments, source, *body, host_now_us (), &frame)) {
     case FRAGMENTS_WHOLE: return s_admit (self, &frame, route);
-    case FRAGMENTS_LOST: s_count_drop (self, DROP_PARTS, NULL); break;
+    case FRAGMENTS_LOST: s_count_drop (self, DROP_FRAGMENTS, NULL); break;
     case FRAGMENTS_WAIT: break;
     }
     return NULL;
 }
 
-/*  Reads one message from a socket for peers. False: the socket is empty. NULL in `message`: it was refused. */
+/*  Reads one message from a socket for peers. False: the socket is empty. `message` is NULL if it
+ *  was refused or is incomplete. */
 static bool s_receive (transport_t *self, void *handle, bool routed, message_t **message)
 {
     zmq_msg_t route;
@@ -511,7 +515,7 @@ zmq_pollitem_t *transport_items (transport_t *self, size_t *count)
         poll_used (&self->items[ITEM_INBOX + 1]);
     self->routed = false;
     if (self->fragments && fragments_held (self->fragments) > 0)
-        drop_counters_add (self->options.drops, DROP_PARTS,
+        drop_counters_add (self->options.drops, DROP_FRAGMENTS,
                            fragments_expire (self->fragments, host_now_us ()), NULL);
     self->cursor = ITEM_INBOX;
     self->taken = 0;
@@ -519,7 +523,8 @@ zmq_pollitem_t *transport_items (transport_t *self, size_t *count)
     return self->items;
 }
 
-/*  The next message of the inbox: the batch at hand to its end, since the poll would not see what is left of it. */
+/*  The next message of the inbox. The current batch is read to its end, because a poll would not
+ *  report its rest. */
 static message_t *s_next_here (transport_t *self)
 {
     message_t *message = inbox_take (self->inbox);
@@ -566,7 +571,7 @@ message_t *transport_next (transport_t *self)
                 message = s_next_here (self);
             self->taken += message != NULL;
         } else if (s_stale (self))
-            return NULL; /* the sockets of `items` may be closed: they have their turn after the next poll */
+            return NULL; /* sockets of `items` may be closed: poll again first */
         else if (self->cursor >= self->first_watch) {
             if (item->revents)
                 peer_sockets_notice (self->dealers, self->cursor - self->first_watch);

@@ -46,7 +46,7 @@ connection_limit_t *transport_limit (transport_t *self);
 void transport_learn (transport_t *self, const snapshot_t *snapshot);
 
 /*  Notes which members take bundles (bundle.h). */
-void transport_hear (transport_t *self, const peers_t *peers);
+void transport_note_peers (transport_t *self, const peers_t *peers);
 
 /*  Takes the keys of all nodes that have certificates. An unknown endpoint has one of these. */
 void transport_trust (transport_t *self, const roster_t *roster);

@@ -16,13 +16,13 @@
 #define FILE_MODE 0640
 #define WORD_BYTES 64
 
-/*  The file's one line: the machine's start, and what a process that began then may lose with it. */
+/*  The file's one line: the machine's boot id, and the durability of the process. */
 typedef struct {
     char machine[WORD_BYTES];
     char durability[WORD_BYTES];
 } note_t;
 
-/*  Besides the words for a durability: what the machine's stop may have taken is still to be found out. */
+/*  In place of a durability: the machine stopped, and writes may still be missing. */
 static const char s_unclean[] = "unclean";
 
 static const char *s_word (durability_t durability)
@@ -96,7 +96,8 @@ void unclean_stop_end (const char *folder)
 {
     char path[PATH_MAX];
     snprintf (path, sizeof path, "%s/" BOOT_FILE, folder);
-    /* Should the name come back after a power cut, the next start is called unclean: no harm but work. */
+    /* If the file reappears after a power cut, the next start counts as unclean. That only costs
+     * work. */
     if (unlink (path) == 0)
         folder_sync (folder);
 }

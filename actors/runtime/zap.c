@@ -10,23 +10,25 @@
 #include "host.h"
 
 #define ZAP "inproc://zeromq.zap.01"
-/*  No status of ZAP's, which makes libzmq close the connection at once; its client tries again, so that a certificate may be
- *  added while its owner waits. After 400 it would never try again, and after 300 the connection hangs for half a minute. */
+/*  This is no ZAP status, so libzmq closes the connection at once. The client then tries again, and
+ *  succeeds once its certificate is added. After 400 it would never try again, and after 300 the
+ *  connection hangs for half a minute. */
 #define REFUSED "refused"
 #define QUIET_US 10000000u /* between two lines of a kind */
-#define HOLD_US \
-    2000000u /* a connection that was gone at once: its owner will knock again, and show its address */
+#define HOLD_US                                                                                   \
+    /* If a connection closed before its address was read, the line waits so long for a retry. */ \
+    2000000u
 
-/*  A kind of refusal, and those that no line has told of yet. */
+/*  The refusals of one kind that are not logged yet. */
 typedef struct {
     uint64_t count;
     zap_refused_t last;
     char key[CERTIFICATE_KEY_CHARS + 1]; /* of the last one */
     uint64_t next_us;                    /* no line before this time */
-    bool held;                           /* because an address is still to be learnt */
-} tally_refused_t;
+    bool held;                           /* the line waits for an address */
+} refusals_t;
 
-/*  Refused for their key: at the sockets for nodes, at those for clients. And those who showed none. */
+/*  The kinds of refusal: an unknown key of a node, an unknown key of a client, and no key. */
 #define KEYLESS 2
 #define KINDS 3
 
@@ -37,7 +39,7 @@ struct zap {
     message_t *roster;
     void *zap;     /* REP */
     void *refused; /* PULL, of zap_refused_t */
-    tally_refused_t tallies[KINDS];
+    refusals_t counters[KINDS];
 };
 
 zap_kind_t zap_kind (const char *setting)
@@ -46,17 +48,18 @@ zap_kind_t zap_kind (const char *setting)
     return nodes ? ZAP_NODES : ZAP_CLIENTS;
 }
 
-/* ---- who is refused ---- */
+/* ---- refusals ---- */
 
-static void s_say (zap_t *self, int kind)
+static void s_log (zap_t *self, int kind)
 {
     static const char *const folders[] = {"security/nodes", "security/clients"};
-    tally_refused_t *tally = &self->tallies[kind];
+    refusals_t *counter = &self->counters[kind];
     char text[LIMIT_SENTENCE_BYTES];
-    const char *address = *tally->last.address ? tally->last.address : "an address that was gone";
+    const char *address =
+        *counter->last.address ? counter->last.address : "an address that was gone";
     int used = snprintf (text, sizeof text, "refused %llu connection%s, the last to %s from %s: ",
-                         (unsigned long long) tally->count, tally->count == 1 ? "" : "s",
-                         tally->last.setting, address);
+                         (unsigned long long) counter->count, counter->count == 1 ? "" : "s",
+                         counter->last.setting, address);
     size_t left = sizeof text - (size_t) used;
     if (kind == KEYLESS)
         snprintf (text + used, left,
@@ -66,41 +69,41 @@ static void s_say (zap_t *self, int kind)
         snprintf (text + used, left,
                   "its key %s is in no certificate in %s; if it may connect, put its public "
                   "certificate there and send this node SIGHUP",
-                  tally->key, folders[kind]);
+                  counter->key, folders[kind]);
     outbox_log (self->monitor, self->log, "guard", LEVEL_WARNING, text);
-    tally->count = 0;
-    tally->held = false;
-    tally->next_us = host_now_us () + QUIET_US;
+    counter->count = 0;
+    counter->held = false;
+    counter->next_us = host_now_us () + QUIET_US;
 }
 
 static void s_count (zap_t *self, int kind, const zap_refused_t *refusal, const char *key)
 {
-    tally_refused_t *tally = &self->tallies[kind];
+    refusals_t *counter = &self->counters[kind];
     uint64_t now_us = host_now_us ();
     bool known = *refusal->address != '\0';
-    if (tally->count++ == 0 || known) {
-        tally->last = *refusal;
-        snprintf (tally->key, sizeof tally->key, "%s", key);
+    if (counter->count++ == 0 || known) {
+        counter->last = *refusal;
+        snprintf (counter->key, sizeof counter->key, "%s", key);
     }
-    if (!known && !tally->held && now_us >= tally->next_us) {
-        tally->held = true;
-        tally->next_us = now_us + HOLD_US;
-    } else if (known && tally->held)
-        tally->next_us = now_us;
-    if (now_us >= tally->next_us)
-        s_say (self, kind);
+    if (!known && !counter->held && now_us >= counter->next_us) {
+        counter->held = true;
+        counter->next_us = now_us + HOLD_US;
+    } else if (known && counter->held)
+        counter->next_us = now_us;
+    if (now_us >= counter->next_us)
+        s_log (self, kind);
 }
 
-/*  Says what is due. Milliseconds until something else is; -1: never. */
+/*  Logs the lines that are due. Returns the milliseconds until the next one; -1: none. */
 static long s_pending (zap_t *self)
 {
     uint64_t now_us = host_now_us (), next_us = UINT64_MAX;
     for (int kind = 0; kind < KINDS; kind++) {
-        const tally_refused_t *tally = &self->tallies[kind];
-        if (tally->count > 0 && now_us >= tally->next_us)
-            s_say (self, kind);
-        else if (tally->count > 0 && tally->next_us < next_us)
-            next_us = tally->next_us;
+        const refusals_t *counter = &self->counters[kind];
+        if (counter->count > 0 && now_us >= counter->next_us)
+            s_log (self, kind);
+        else if (counter->count > 0 && counter->next_us < next_us)
+            next_us = counter->next_us;
     }
     return next_us == UINT64_MAX ? -1 : (long) ((next_us - now_us) / 1000 + 1);
 }
@@ -168,7 +171,8 @@ static void s_answer (zap_t *self)
     zmsg_append (reply, &id);
     zmsg_addstr (reply, status);
     zmsg_addstr (reply, enters ? "OK" : "no certificate");
-    /* What each message of the connection then has as its User-Id. Of an answer that refuses libzmq leaks long frames. */
+    /* The User-Id of each message of the connection. It is empty in a refusal, because libzmq leaks
+     * long frames of those. */
     zmsg_addstr (reply, enters ? key : "");
     zmsg_addmem (reply, NULL, 0);
     zmsg_send (&reply, self->zap);
@@ -177,7 +181,7 @@ static void s_answer (zap_t *self)
 
 /* ---- the thread ---- */
 
-/*  Takes a new roster, or says that the ZAP handler is to end. */
+/*  Takes a new roster from the pipe. False: the handler must end. */
 static bool s_command (zap_t *self, zsock_t *pipe)
 {
     message_t *roster = NULL;

@@ -38,7 +38,7 @@ static void s_mistake (zpl_line_t *line, const char *sentence)
         line->mistakes[line->mistakes_count++] = sentence;
 }
 
-/*  Copies the next line, as far as it can be used, into `text` with its end trimmed; false at the end. */
+/*  Copies the usable part of the next line into `text`, with its end trimmed. False at the end. */
 static bool s_take (zpl_t *self, zpl_line_t *line, char *text)
 {
     if (self->at >= self->size)
@@ -90,7 +90,7 @@ static char *s_name (zpl_line_t *line, char *at)
     return at + size;
 }
 
-/*  Reads a value in quotes that begins at `at`; returns where a comment begins, or the end of the line. */
+/*  Reads the quoted value at `at`. Returns the start of a comment, or the end of the line. */
 static char *s_quoted (zpl_line_t *line, char *at)
 {
     char *end = strchr (at + 1, *at);
@@ -110,7 +110,7 @@ static char *s_quoted (zpl_line_t *line, char *at)
     return at;
 }
 
-/*  Reads what stands behind a name; returns where a comment begins, or the end of the line. */
+/*  Reads the text after a name. Returns the start of a comment, or the end of the line. */
 static char *s_value (zpl_line_t *line, char *at)
 {
     at += strspn (at, SPACES);
@@ -154,7 +154,7 @@ static void s_check_bytes (zpl_line_t *line, const char *text, const char *comme
             line->usable = false;
 }
 
-/*  The level of a line that `indent` leads; a guess, and a mistake, where that is not whole levels of spaces. */
+/*  Sets the line's level from its indentation. Wrong indentation gives an error and a guess. */
 static void s_level (zpl_t *self, zpl_line_t *line, const char *text, size_t indent)
 {
     if (strcspn (text, "\t") < indent) /* s_check_bytes says so */

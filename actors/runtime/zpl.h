@@ -1,9 +1,9 @@
-/*  zpl.h - reads ZPL, the configuration format of CZMQ, a line at a time, and goes on after a syntax error.
+/*  zpl.h - reads ZPL, CZMQ's configuration format, a line at a time, and continues after errors.
  *
- *  CZMQ's zconfig gives the same names and values (tests/actors/runtime/test_config.c compares the two), but it forgets line
- *  numbers and gives up at the first error. Stricter than zconfig, because each of these reads as something else than
- *  was meant: tabs, control bytes, lines over the limit (zconfig reads their rest as lines), and a comment where a
- *  value should be (`name = # note` has the value "# note" there).
+ *  CZMQ's zconfig gives the same names and values (tests/actors/runtime/test_config.c compares the
+ *  two), but keeps no line numbers and stops at the first error. This reader also refuses what
+ *  zconfig misreads: tabs, control bytes, overlong lines, and a comment in place of a value.
+ *  zconfig reads the rest of a long line as new lines, and `name = # note` as the value "# note".
  *
  *      section                  # names have letters, digits and $-_@.&+/
  *          name = a value       # four spaces a level
@@ -22,10 +22,10 @@
 typedef struct {
     unsigned number; /* of the line, from 1 */
     unsigned level;  /* 0: not indented; a guess where the indentation is wrong */
-    char name[LIMIT_CONFIG_LINE_BYTES + 1];  /* empty when none can be told */
+    char name[LIMIT_CONFIG_LINE_BYTES + 1];  /* empty if there is no valid name */
     char value[LIMIT_CONFIG_LINE_BYTES + 1]; /* without its quotes */
     bool assigned;                           /* there is an `=` */
-    bool usable; /* the value is what was written, whatever is wrong beside it */
+    bool usable; /* the value is intact, despite other errors of the line */
     const char *mistakes[ZPL_MISTAKES_COUNT]; /* "what is wrong; what would be right" */
     size_t mistakes_count;
 } zpl_line_t;

@@ -147,7 +147,7 @@ static void s_prepare (rig_t *rig)
     rig->options.setup = &rig->setup;
     rig->options.prefix = &rig->prefix;
     rig->options.log = &rig->log;
-    rig->options.patience_ms = 20000;
+    rig->options.stop_timeout_ms = 20000;
 }
 
 static void s_start (rig_t *rig)
@@ -367,7 +367,7 @@ Test (actor, patience_ends)
     rig_t rig;
     s_prepare (&rig);
     rig.toy.owes = true;
-    rig.options.patience_ms = 50;
+    rig.options.stop_timeout_ms = 50;
     s_start (&rig);
     uint64_t began_us = host_now_us ();
     actor_destroy (&rig.actor, false);
@@ -381,7 +381,7 @@ Test (actor, in_a_hurry_it_ends_at_once)
     rig_t rig;
     s_prepare (&rig);
     rig.toy.owes = true;
-    rig.options.patience_ms = UINT32_MAX;
+    rig.options.stop_timeout_ms = UINT32_MAX;
     s_start (&rig);
     actor_destroy (&rig.actor, true);
     cr_assert_eq (rig.toy.stopped, 0);

@@ -290,7 +290,8 @@ Test (transport, garbage_is_refused_and_survived)
     zmq_send (handle, former, sizeof former, 0);
     transport_rig_send (hand, transport_rig_scan (9), from, ROLE_REPLICA);
     s_expect_last (&rig, 9);
-    cr_assert_eq (rig.drops[1].count[DROP_FRAMES] + rig.drops[1].count[DROP_PARTS], refused + 2);
+    cr_assert_eq (rig.drops[1].count[DROP_FRAMES] + rig.drops[1].count[DROP_FRAGMENTS],
+                  refused + 2);
     cr_assert_eq (rig.drops[1].count[DROP_VERSION], 1);
     zsock_destroy (&hand);
     s_clear (&rig);
@@ -329,7 +330,7 @@ Test (transport, a_large_state_travels_in_fragments)
     rig_t rig;
     s_init (&rig);
     s_connect (&rig);
-    static const size_t sizes[] = {LIMIT_PART_BYTES - 100, LIMIT_PART_BYTES, 40u << 20};
+    static const size_t sizes[] = {LIMIT_FRAGMENT_BYTES - 100, LIMIT_FRAGMENT_BYTES, 40u << 20};
     for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++) {
         message_t *message = s_state (MESSAGE_replicate, sizes[i]);
         transport_send (rig.coordinator, (address_t){2, ROLE_REPLICA}, &message);
@@ -400,13 +401,13 @@ Test (transport, a_stranger_has_us_hold_nothing)
     cr_assert_eq (message_encode (message, ROLE_REPLICA, &buffer), 0);
     send_window_t *window = send_window_new (NULL, UINT64_MAX);
     bytes_t frame = buffer_view (&buffer);
-    fragments_send (window, zsock_resolve (hand), bytes_view (NULL, 0), &frame, LIMIT_PART_BYTES,
-                    1);
+    fragments_send (window, zsock_resolve (hand), bytes_view (NULL, 0), &frame,
+                    LIMIT_FRAGMENT_BYTES, 1);
     transport_rig_send (hand, transport_rig_scan (9), (address_t){1, ROLE_COORDINATOR},
                         ROLE_REPLICA);
     s_expect_last (&rig, 9);
     cr_assert_eq (rig.drops[1].count[DROP_STRANGERS], 1);
-    cr_assert_eq (rig.drops[1].count[DROP_PARTS], 1);
+    cr_assert_eq (rig.drops[1].count[DROP_FRAGMENTS], 1);
     send_window_destroy (&window);
     buffer_clear (&buffer);
     message_destroy (&message);
@@ -564,8 +565,8 @@ Test (transport, bundles_keep_the_order_and_the_way_back)
     sight_t sights[] = {{.node = 1, .capabilities = CAPABILITY_BUNDLES},
                         {.node = 2, .capabilities = CAPABILITY_BUNDLES}};
     const peers_t peers = {.peers = {.items = sights, .count = 2}};
-    transport_hear (rig.coordinator, &peers);
-    transport_hear (rig.replica, &peers);
+    transport_note_peers (rig.coordinator, &peers);
+    transport_note_peers (rig.replica, &peers);
     s_ask (&rig, 0);
     cr_assert_null (transport_rig_poll (rig.replica, 20), "it waits for the end of the turn");
     for (uint64_t i = 1; i < MESSAGES_COUNT; i++)

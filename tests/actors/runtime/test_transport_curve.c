@@ -121,7 +121,8 @@ Test (transport_curve, states_of_any_size_arrive)
     rig_t rig;
     s_init (&rig);
     s_open_replica (&rig);
-    static const size_t sizes[] = {1000, LIMIT_PART_BYTES - 100, LIMIT_PART_BYTES, 9u << 20};
+    static const size_t sizes[] = {1000, LIMIT_FRAGMENT_BYTES - 100, LIMIT_FRAGMENT_BYTES,
+                                   9u << 20};
     for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++) {
         s_carry (rig.coordinator, rig.replica, (address_t){2, ROLE_REPLICA}, MESSAGE_replicate,
                  sizes[i]);
