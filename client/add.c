@@ -1,7 +1,8 @@
-/*  add.c - cw_add: a ticket first, then the add, again with the same ticket until its outcome is known
+/*  add.c - cw_add: gets a ticket, then sends the add with it until the outcome is known
  *  (docs/protocol.md, Counts).
  *
- *  A ticket that is void, or whose node is out of reach, is replaced as long as no try is in doubt.
+ *  If the ticket is void or its node is unreachable, the client gets a new one, unless a try is in
+ *  doubt.
  */
 #include <assert.h>
 #include <poll.h>
@@ -9,7 +10,7 @@
 #include "data.h"
 #include "tickets.h"
 
-#define PAUSE_MS 20 /* before nodes are asked again that have all said no; it doubles */
+#define PAUSE_MS 20 /* first pause after all nodes have refused; it doubles */
 
 typedef struct {
     cw_client_t *client;
@@ -30,8 +31,8 @@ static bool s_is_whole (const void *reply)
            bytes_equal (added->status, bytes_text ("ok"));
 }
 
-/*  One request: without a ticket it gets one, and counts nothing. The ticket of the reply takes the place
- *  of the one that was sent. */
+/*  Sends one request. Without a ticket, it only fetches one and counts nothing. The reply's ticket
+ *  replaces the ticket sent. */
 static cw_status_t s_send (adding_t *self, bool *is_void)
 {
     added_t added;
@@ -63,7 +64,7 @@ static cw_status_t s_send (adding_t *self, bool *is_void)
     return CW_OK;
 }
 
-/*  Whether there is time for another try, after a pause: one that had none would hide what this one said. */
+/*  Pauses if time remains for another try. A try without time would hide this try's status. */
 static bool s_may_wait (adding_t *self)
 {
     if (clock_now_ms () + 2 * (uint64_t) self->pause_ms >= self->deadline_ms)
@@ -73,14 +74,14 @@ static bool s_may_wait (adding_t *self)
     return true;
 }
 
-/*  Whether another try can settle what this answer has not. */
+/*  Whether a retry can help after this status. */
 static bool s_is_open (cw_status_t status)
 {
     return status == CW_UNKNOWN || status == CW_UNAVAILABLE || status == CW_OVERLOADED ||
            status == CW_READ_ONLY;
 }
 
-/*  Adds with tickets until it is counted, or the time is over. */
+/*  Retries until the amount is counted or the deadline passes. */
 static cw_status_t s_run (adding_t *self)
 {
     bool doubtful = false, is_void = false;

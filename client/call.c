@@ -1,9 +1,9 @@
 /*  call.c - see call.h.
  *
- *  The time of a call is shared out evenly: one try for each of up to three nodes, and one more for a write. A write that
- *  got no answer goes to the same node first (which knows its put_id), a read goes to the next node at once. A node that
- *  answers "not me, not now" is asked once; a call ends when each has said so, with an answer that settles it, or with
- *  its time.
+ *  The time-out is divided evenly: one try for each of up to three nodes, and one more for a write.
+ *  An unanswered write goes to the same node again first, because that node knows its put_id. A
+ *  read goes to the next node at once. A node that declines is tried once. The call ends with a
+ *  final reply, when all nodes have declined, or at its deadline.
  */
 #include "call.h"
 
@@ -20,8 +20,8 @@
 #include "messages/memory.h"
 #include "turn.h"
 
-/*  Of the nodes that only the ring names, a call asks no more than these for an answer that settles it: in a large cluster
- *  under load each refusal would else cause a thousand more requests. */
+/*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
+ *  large overloaded cluster could cause a thousand more requests. */
 #define CALL_STRANGERS_COUNT 8u
 
 typedef struct {
@@ -30,12 +30,12 @@ typedef struct {
     unsigned tries;
     bool brief;          /* this try has less than its share */
     size_t node;         /* index of the link */
-    uint64_t sent_ms;    /* the last try, ... */
-    uint64_t took_us;    /* ... and how long it took */
-    unsigned unanswered; /* tries at this node without an answer, one after the other */
+    uint64_t sent_ms;    /* when the last try was sent */
+    uint64_t took_us;    /* duration of the last try */
+    unsigned unanswered; /* consecutive unanswered tries at this node */
     size_t inconclusive; /* answers so far that did not settle the call */
     bool sent;           /* some try left this process */
-    bool doubtful;       /* a write whose outcome is not known left this process */
+    bool doubtful;       /* a write was sent, and its outcome is unknown */
     cw_status_t status;  /* of the last answer; CW_NO_NODE: there was none */
     char message[CALL_MESSAGE_CHARS];
 } plan_t;
@@ -49,7 +49,7 @@ cw_status_t call_fail (cw_client_t *client, cw_status_t status, const char *form
     return status;
 }
 
-/*  A node's sentence as text that is safe to log: one line, no control bytes. */
+/*  Copies a node's message so that it is safe to log: one line, no control bytes. */
 static void s_keep_message (char text[CALL_MESSAGE_CHARS], bytes_t message)
 {
     size_t size = message.size < CALL_MESSAGE_CHARS ? message.size : CALL_MESSAGE_CHARS - 1;
@@ -69,7 +69,7 @@ void call_begin (cw_client_t *client)
     for (size_t i = 0; i < client->count; i++)
         if (client->links[i].zmtp) {
             link_close (&client->links[i]);
-            link_open (&client->links[i]); /* its endpoint was good before */
+            link_open (&client->links[i]); /* cannot fail: the endpoint was accepted earlier */
         }
 }
 
@@ -106,7 +106,7 @@ static link_outcome_t s_try (cw_client_t *client, call_t *call, plan_t *plan)
     envelope_limit (&call->request, call->write, link, now_ms, until_ms);
     plan->sent_ms = now_ms;
     buffer_t buffer;
-    /* Each part is within its own limit, so that the whole cannot pass this one. */
+    /* Each part is within its own limit, so the whole cannot exceed this limit. */
     buffer_init (&buffer, LIMIT_PEER_FRAME_BYTES);
     if (codec_encode (&request_schema, &call->request, &buffer)) {
         buffer_clear (&buffer);
@@ -212,14 +212,14 @@ bool call_leaves_doubt (cw_status_t status)
     return true;
 }
 
-/*  Nodes that a call asks before it takes no for an answer. */
+/*  The number of nodes that must refuse before the call fails. */
 static size_t s_most (const cw_client_t *client)
 {
     size_t most = client->given + CALL_STRANGERS_COUNT;
     return client->reach < most ? client->reach : most;
 }
 
-/*  Takes an answer in; true when the call has ended. */
+/*  Handles a reply. Returns true if the call has ended. */
 static bool s_answered (cw_client_t *client, call_t *call, plan_t *plan,
                         bool (*check) (const void *reply))
 {
@@ -237,8 +237,8 @@ static bool s_answered (cw_client_t *client, call_t *call, plan_t *plan,
         plan->doubtful = true;
     if (call_settles (plan->status, call->write) || call->is_void)
         return true;
-    /* Two words a node and one more: enough for a resend after `unknown`, and an end to any loop. What ran out of a brief
-     * try's time is tried again at length. */
+    /* The limit allows a resend after `unknown`, and ends any loop. A time-out of a brief try does
+     * not count, so that the node gets a try of full length. */
     plan->inconclusive +=
         !plan->brief || (plan->status != CW_TIMEOUT && plan->status != CW_UNKNOWN);
     if (call->write && in_doubt && plan->unanswered++ == 0)
@@ -247,7 +247,7 @@ static bool s_answered (cw_client_t *client, call_t *call, plan_t *plan,
     return plan->inconclusive >= s_most (client) + (plan->doubtful ? 1 : 0);
 }
 
-/*  The end of a write that left in doubt whether it was stored. */
+/*  Ends a write whose outcome is unknown. */
 static cw_status_t s_doubt (cw_client_t *client, const plan_t *plan)
 {
     bool answered = plan->status != CW_NO_NODE;
@@ -258,7 +258,7 @@ static cw_status_t s_doubt (cw_client_t *client, const plan_t *plan)
                       answered ? plan->message : "");
 }
 
-/*  How the call ends, and the sentence for it. */
+/*  Returns the call's final status, and sets the client's error. */
 static cw_status_t s_conclude (cw_client_t *client, const plan_t *plan, int timeout_ms)
 {
     const char *endpoint = client->links[plan->node].endpoint;

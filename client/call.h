@@ -1,7 +1,7 @@
-/*  call.h - one request through all its tries: the same node again, the next node, until the time is over.
+/*  call.h - one request with its retries and failovers, up to its deadline.
  *
- *  The one rule that is easy to get wrong: once a try of a write went out and its outcome is not known, a later
- *  "nothing was stored" speaks for that later try alone, so the call as a whole ends as `unknown`.
+ *  Once a try of a write has an unknown outcome, a later "nothing was stored" applies only to the
+ *  later try. The call as a whole then ends as `unknown`.
  */
 #ifndef CARTWHEEL_CALL_H
 #define CARTWHEEL_CALL_H
@@ -11,65 +11,64 @@
 
 #include <sys/types.h>
 
-/*  Shares are for so many nodes at most: with more of them a try would be too short for a cluster in trouble. */
+/*  The time-out is divided among this many nodes at most. Shorter tries would fail on a slow
+ *  cluster. */
 #define CALL_SHARES 3u
-/*  And while there are others, no node is waited for longer than this at first: it is what a node takes at most unless it
- *  is configured otherwise. Later tries have their whole share, for a cluster that is slow as a whole. */
+/*  Limit of a first try if other nodes remain; a node's default time-out. Later tries get their
+ *  full share, in case the whole cluster is slow. */
 #define CALL_TRY_MS 1000u
-/*  With another node to go to, nobody waits longer than this for a connection; it is made all the same, and the node's
- *  turn comes again. */
+/*  Limit of the wait for a connection if another node remains. Connecting continues, and the node
+ *  is tried again later. */
 #define CALL_CONNECT_MS 100u
-/*  But for a write that may be known there, if the node still lives. */
+/*  The same limit for resending a write to a node that may have received it. */
 #define CALL_CONNECT_AGAIN_MS 250u
 
 struct cw_client {
-    pid_t process;           /* that the connections belong to: a fork has its own */
+    pid_t process;           /* owner of the connections; a forked child opens its own */
     cw_certificate_t *own;   /* with CURVE; else NULL */
     link_t *links;           /* to the nodes of cw_new, then to those that only the ring names */
     size_t count;            /* of all links */
-    size_t given;            /* of the first ones, those of cw_new */
+    size_t given;            /* the first links, those of cw_new */
     struct tickets *tickets; /* for adds, from earlier replies (tickets.h); NULL: none */
-    size_t reach;            /* so many of them may be asked by the call of this moment */
-    size_t current;          /* of the given nodes the one that answered last */
-    struct homes *homes;     /* who holds which key; NULL: a call begins with any node */
+    size_t reach;            /* the current call may use this many links */
+    size_t current;          /* the node of cw_new that replied last */
+    struct homes *homes;     /* state of direct routing; NULL: it is off */
     int timeout_ms;
     uint64_t id; /* of the last try; starts at a random number */
     cw_traffic_t traffic;
-    cw_log_t *log; /* NULL: nobody is told */
+    cw_log_t *log; /* may be NULL */
     void *log_argument;
     char error[LIMIT_SENTENCE_BYTES + 512];
 };
 
 typedef struct {
-    request_t request;      /* all but id and timeout, which each try gets its own */
-    bool write;             /* it may change something: a try without an answer leaves a doubt */
-    bool keyed;             /* it is about request.key, so its homes are the best to ask */
+    request_t request;      /* without id and timeout, which each try sets */
+    bool write;             /* an unanswered try may have changed something */
+    bool keyed;             /* concerns request.key, so the key's homes are preferred */
     int timeout_ms;         /* 0: the client's */
     const schema_t *schema; /* of the reply */
-    void *
-        reply; /* out: the reply's record, views into `frame`; clear it after CW_OK, CW_NOT_FOUND */
-    bytes_t
-        frame; /* out: the reply, owned by the caller after CW_OK and CW_NOT_FOUND, else empty */
-    uint64_t clock_ms; /* out: of the node, from the reply; 0: it did not tell */
-    bool is_void;      /* out: an add's ticket is void, and no node will count it */
+    void *reply;            /* out: points into `frame`; clear it after CW_OK and CW_NOT_FOUND */
+    bytes_t frame;          /* out: the caller owns it after CW_OK and CW_NOT_FOUND; else empty */
+    uint64_t clock_ms;      /* out: the node's clock in the reply; 0: absent */
+    bool is_void;           /* out: an add's ticket is void, and no node will count it */
 } call_t;
 
-/*  Carries the call out and says how it ended; after anything but CW_OK the client's error is a sentence. `check`
- *  refuses a reply that lacks what its op promises; NULL: nothing to check. */
+/*  Runs the call and returns its status. Any status but CW_OK sets the client's error. `check`,
+ *  which may be NULL, rejects a reply that lacks a required field. */
 cw_status_t call_run (cw_client_t *client, call_t *call, bool (*check) (const void *reply));
 
 #define CALL_MESSAGE_CHARS (LIMIT_SENTENCE_BYTES + 1)
 
-/*  Reads the reply in call->frame. `message` is the node's sentence, or says what is wrong with a reply that is none of
- *  this op, which is CW_INTERNAL. */
+/*  Decodes the reply in call->frame, and copies the node's message to `message`. If the reply does
+ *  not fit the op, returns CW_INTERNAL with the reason in `message`. */
 cw_status_t call_read (call_t *call, char message[CALL_MESSAGE_CHARS],
                        bool (*check) (const void *reply));
-/*  Whether such an answer speaks for its own try only, so that an earlier one without an outcome leaves the write in doubt. */
+/*  Whether this status applies only to its own try, so that an earlier try stays in doubt. */
 bool call_leaves_doubt (cw_status_t status);
-/*  Whether an answer ends the call whatever other nodes might say. */
+/*  Whether this status is final, so that no other node is tried. */
 bool call_settles (cw_status_t status, bool write);
 
-/*  To be called before anything is sent: after a fork the child makes connections of its own, and leaves the parent's alone. */
+/*  Call this before sending. After a fork, it gives the child its own connections. */
 void call_begin (cw_client_t *client);
 
 /*  Sets the client's error and returns the status. */

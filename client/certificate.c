@@ -1,4 +1,4 @@
-/*  certificate.c - a certificate out of its file; see cartwheel.h. */
+/*  certificate.c - reads a certificate file; see cartwheel.h. */
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
@@ -13,7 +13,7 @@
 
 _Static_assert(CW_KEY_BYTES == LIMIT_PUBLIC_KEY_BYTES, "the public name of one number");
 
-/*  0, or -1 with errno, which is EINVAL for a file that is no certificate. */
+/*  Returns 0, or -1 with errno. EINVAL: the file is not a certificate. */
 static int s_read (const char *path, certificate_t *certificate, mode_t *mode)
 {
     char text[CERTIFICATE_BYTES];
@@ -31,7 +31,7 @@ static int s_read (const char *path, certificate_t *certificate, mode_t *mode)
     return certificate_parse (bytes_view (text, (size_t) size), certificate);
 }
 
-/*  The same of FILE_secret. */
+/*  Like s_read, for FILE_secret. */
 static int s_read_secret (const char *file, certificate_t *certificate, mode_t *mode)
 {
     size_t size = strlen (file) + sizeof "_secret";

@@ -16,45 +16,45 @@
 #include "messages/memory.h"
 #include "messages/resolver.h"
 
-/*  Between two tries to connect; it doubles. */
+/*  Pause between two attempts to connect; it doubles. */
 #define PAUSE_MS 10u
 #define PAUSE_MS_MOST 160u
-/*  An address that says nothing for so long gives way to the next one, or to a new try: the kernel's own are seconds apart. It
- *  doubles with each round. */
+/*  Time-out of one attempt to connect; it doubles with each round of the addresses. The kernel's
+ *  own retries are seconds apart. */
 #define TRY_MS 250u
 #define TRY_MS_MOST 4000u
-/*  A machine that has gone without a word is noticed after so long: while something is on its way to it, and while nothing is. */
+/*  Detection of a vanished machine: DEAD_MS with unacknowledged data, TCP keepalive without. */
 #define DEAD_MS 5000u
 #define IDLE_S 10
 #define PROBE_S 2
 #define PROBES 3
-/*  Read at once at the least. */
+/*  Minimum size of the receive buffer. */
 #define ROOM_BYTES 16384u
 
 struct channel {
     char *host;
     char port[8];
-    resolver_t *resolver; /* of a host that is a name; NULL: it is none, or nobody asked yet */
-    pid_t process;        /* that has the resolver */
-    size_t addresses;     /* that the host has; 0: none is known */
+    resolver_t *resolver; /* NULL: the host is numeric, or no lookup has started */
+    pid_t process;        /* owner of the resolver */
+    size_t addresses;     /* number of the host's known addresses */
     int fd;               /* -1: none */
     bool connecting;
     uint64_t number;
-    uint64_t again_ms; /* no new connection before */
-    uint64_t until_ms; /* connecting: the address gives way then */
+    uint64_t again_ms; /* earliest time of the next attempt */
+    uint64_t until_ms; /* deadline of the current attempt */
     uint64_t pause_ms;
     uint64_t try_ms;
-    size_t next; /* whose turn it is, counted round and round */
+    size_t next; /* the address to try, modulo `addresses` */
     const char *trouble;
-    uint8_t *in; /* what has come: in[begin .. end) */
+    uint8_t *in; /* received bytes: in[begin .. end) */
     size_t room, begin, end;
-    buffer_t out; /* what waits, from `gone` on */
+    buffer_t out; /* unsent bytes, from `gone` on */
     size_t gone;
 };
 
 /* ---- addresses ---- */
 
-/*  A host that is an address. */
+/*  Parses a numeric host. */
 static int s_read_address (const char *host, const char *port, struct sockaddr_storage *address)
 {
     const struct addrinfo hints = {.ai_socktype = SOCK_STREAM,
@@ -67,7 +67,7 @@ static int s_read_address (const char *host, const char *port, struct sockaddr_s
     return 0;
 }
 
-/*  The address whose turn it is. -1: none is known yet. */
+/*  Gets the address to try. Returns -1 if none is known yet. */
 static int s_find_address (channel_t *self, struct sockaddr_storage *address)
 {
     char text[RESOLVER_ADDRESS_BYTES];
@@ -82,7 +82,7 @@ static int s_find_address (channel_t *self, struct sockaddr_storage *address)
     return self->addresses > 0 ? s_read_address (text, self->port, address) : -1;
 }
 
-/* ---- life ---- */
+/* ---- creation and destruction ---- */
 
 channel_t *channel_new (const char *endpoint)
 {
@@ -111,7 +111,7 @@ void channel_destroy (channel_t **self_p)
         return;
     if (self->fd >= 0)
         close (self->fd);
-    if (self->process == getpid ()) /* a fork may have its lock closed for ever */
+    if (self->process == getpid ()) /* in a forked child, the lock may stay held for ever */
         resolver_destroy (&self->resolver);
     buffer_clear (&self->out);
     free (self->host);
@@ -154,7 +154,7 @@ const char *channel_trouble (const channel_t *self)
 
 /* ---- connecting ---- */
 
-/*  What an error means for whoever wants a connection. */
+/*  Describes a connection error for the user. */
 static const char *s_explain (int error)
 {
     switch (error) {
@@ -171,7 +171,7 @@ static const char *s_explain (int error)
     }
 }
 
-/*  The next address is tried next; after the last one the first, with more time. */
+/*  Moves to the next address. After the last, starts over with a longer time-out. */
 static void s_give_way (channel_t *self, const char *why)
 {
     channel_close (self, why);
@@ -187,7 +187,7 @@ static void s_give_way (channel_t *self, const char *why)
 
 static void s_set (int fd, int level, int name, int value)
 {
-    setsockopt (fd, level, name, &value, sizeof value); /* without it things go on, only slower */
+    setsockopt (fd, level, name, &value, sizeof value); /* a failure only costs speed */
 }
 
 static void s_connect (channel_t *self, uint64_t now_ms)
@@ -218,7 +218,7 @@ static void s_connect (channel_t *self, uint64_t now_ms)
         s_give_way (self, s_explain (errno));
 }
 
-/*  Whether the connection that is being made is there. */
+/*  Checks whether the pending connection is established. */
 static void s_look (channel_t *self, uint64_t now_ms)
 {
     struct pollfd item = {.fd = self->fd, .events = POLLOUT};
@@ -303,7 +303,7 @@ int channel_write (channel_t *self, bytes_t head, bytes_t body)
     }
     size_t of_head = sent < head.size ? sent : head.size;
     size_t of_body = sent - of_head;
-    /* A part of it has left, perhaps; so the rest is kept, or the connection is of no use. */
+    /* A part may have been sent. If the rest cannot be queued, the connection is unusable. */
     if (buffer_append (&self->out, head.data + of_head, head.size - of_head) != 0 ||
         buffer_append (&self->out, body.data + of_body, body.size - of_body) != 0) {
         channel_close (self, "the node does not read what it is sent");

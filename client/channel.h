@@ -1,7 +1,8 @@
-/*  channel.h - one TCP connection to an endpoint, made anew when it breaks; bytes in, bytes out.
+/*  channel.h - a TCP connection to one endpoint, which reconnects when it breaks.
  *
- *  It belongs to the caller's thread and needs no other one. Only channel_wait waits; connecting, writing and reading go on in
- *  the calls below. What the kernel does not take at once is kept, and goes out with the next calls.
+ *  A channel runs in the caller's thread. Only channel_wait blocks; the other calls advance
+ *  connecting, writing and reading. Bytes that the kernel does not accept are queued for later
+ *  calls.
  */
 #ifndef CARTWHEEL_CHANNEL_H
 #define CARTWHEEL_CHANNEL_H
@@ -12,33 +13,33 @@
 
 typedef struct channel channel_t;
 
-/*  NULL with EINVAL when the endpoint is not tcp://HOST:PORT. Connects when it is first asked for. */
+/*  Returns NULL with EINVAL unless the endpoint is tcp://HOST:PORT. Connects on first use. */
 channel_t *channel_new (const char *endpoint);
 void channel_destroy (channel_t **self_p);
 
-/*  Goes on with connecting where that is due. Whether there is a connection. */
+/*  Advances connecting. Returns whether the channel is connected. */
 bool channel_open (channel_t *self);
-/*  Which connection it is: 0 while there was none, and another number for each. */
+/*  A number that differs for each connection; 0 before the first. */
 uint64_t channel_number (const channel_t *self);
-/*  Ends the connection; `why` is a text that stays, for channel_trouble. The next one is made after a pause, which grows until
- *  channel_praise: then the connection has been of use. */
+/*  Closes the connection. `why` must outlive the channel; channel_trouble returns it. The pause
+ *  before reconnecting grows until channel_praise reports a working connection. */
 void channel_close (channel_t *self, const char *why);
 void channel_praise (channel_t *self);
-/*  Why there was no connection lately; empty: nothing is known. */
+/*  The cause of the last connection failure, or an empty string. */
 const char *channel_trouble (const channel_t *self);
 
-/*  What to wait for with poll, in a program that waits for more than this; channel_flush is to be called after it. */
+/*  The descriptor and events for the caller's own poll. Call channel_flush after the poll. */
 struct pollfd channel_awaited (const channel_t *self);
-/*  Sends what waits, as far as the kernel takes it. */
+/*  Sends as many queued bytes as the kernel accepts. */
 void channel_flush (channel_t *self);
-/*  Waits for bytes, for a connection or for the time to make one; `most_ms` at the longest. */
+/*  Waits at most `most_ms` for bytes, a connection, or the next attempt to connect. */
 void channel_wait (channel_t *self, uint64_t most_ms);
 
-/*  Sends `head` and `body` behind each other. -1: there is no connection, or no more. */
+/*  Sends `head`, then `body`. Returns -1 if the connection is absent or breaks. */
 int channel_write (channel_t *self, bytes_t head, bytes_t body);
 
-/*  What has come and was not taken yet; `wanted`: read more where it is less than that. The bytes may be changed, and hold until
- *  the next call for them. */
+/*  Returns the received bytes that are not taken yet; reads more if they are fewer than `wanted`.
+ *  The caller may modify them. They are valid until the next channel_peek. */
 bytes_t channel_peek (channel_t *self, size_t wanted);
 void channel_take (channel_t *self, size_t size);
 

@@ -1,4 +1,4 @@
-/*  client.c - a client's birth and end, and what it says about itself. */
+/*  client.c - creates and destroys a client; its error, counters and log. */
 #include "call.h"
 
 #include <assert.h>
@@ -19,7 +19,7 @@
 #define CLIENT_ENDPOINTS_COUNT 256u
 #define CLIENT_TIMEOUT_MS 3600000
 
-/* The public names are the node's own, number for number. */
+/* The public statuses have the same numbers as the protocol's. */
 #define STATUS(upper, lower) _Static_assert((int) CW_##upper == (int) STATUS_##upper, #lower);
 STATUSES (STATUS)
 #undef STATUS
@@ -30,7 +30,7 @@ const char *cw_status_name (cw_status_t status)
     return status == CW_NO_NODE ? "no_node" : status_name ((status_t) status);
 }
 
-/*  Random bytes; the system's generator does not fail for so few once the machine is up. */
+/*  For so few bytes, getrandom does not fail once the machine has booted. */
 static void s_random (void *data, size_t size)
 {
     while (getrandom (data, size, 0) != (ssize_t) size)
@@ -48,8 +48,8 @@ typedef struct {
     size_t count;
 } nodes_t;
 
-/*  Adds a link for each endpoint. -1 when there is none, too many, one without a certificate, or one that is not
- *  tcp://HOST:PORT. */
+/*  Adds a link for each endpoint. Returns -1 if there are none or too many, or if one lacks a
+ *  certificate or is not tcp://HOST:PORT. */
 static int s_link_all (cw_client_t *self, const char *endpoints, nodes_t nodes)
 {
     char *copy = memory_string (endpoints);
@@ -106,7 +106,7 @@ cw_client_t *cw_new_curve (void *zmq_context, const char *endpoints, int timeout
 {
     (void) zmq_context;
     assert (own && nodes);
-    if (sodium_init () < 0) { /* it would connect in the clear */
+    if (sodium_init () < 0) { /* never fall back to an unencrypted connection */
         errno = ENOTSUP;
         return NULL;
     }

@@ -1,4 +1,4 @@
-/*  clock.h - the time since the machine started, which nobody can set. */
+/*  clock.h - the monotonic clock: time since the machine started. */
 #ifndef CARTWHEEL_CLIENT_CLOCK_H
 #define CARTWHEEL_CLIENT_CLOCK_H
 

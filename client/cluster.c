@@ -1,6 +1,7 @@
-/*  cluster.c - which cluster a client is for: the caller's endpoints, $CARTWHEEL_NODE, a file, the node on loopback.
+/*  cluster.c - finds the cluster: the caller's endpoints, $CARTWHEEL_NODE, a file, or loopback.
  *
- *  The file has one `name = value` a line, as a node's configuration has; cartwheel.h shows it.
+ *  The file has one `name = value` a line, like a node's configuration. cartwheel.h has an
+ *  example.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -14,7 +15,7 @@
 #include "messages/saved.h"
 
 #define LOOPBACK "tcp://127.0.0.1:7101"
-#define FILE_BYTES (1u << 16) /* more than 256 nodes take */
+#define FILE_BYTES (1u << 16) /* enough for 256 nodes */
 #define PATH_BYTES 4096u
 #define SPACES " \t\v\f\r"
 
@@ -23,7 +24,7 @@ typedef struct {
     const char *path;
     unsigned line;
     cw_cluster_t *cluster;
-    size_t keys; /* nodes that have one */
+    size_t keys; /* nodes that have a key */
     char *why;
     size_t size;
 } reading_t;
@@ -36,7 +37,7 @@ void cw_cluster_clear (cw_cluster_t *cluster)
     *cluster = (cw_cluster_t){0};
 }
 
-/* ---- where the file is ---- */
+/* ---- finding the file ---- */
 
 static bool s_exists (const char *path)
 {
@@ -44,7 +45,8 @@ static bool s_exists (const char *path)
     return stat (path, &status) == 0;
 }
 
-/*  Whether there is one; its path is then in `path`. One that $CARTWHEEL_CLUSTER names is there, or missed later. */
+/*  Writes the cluster file's path to `path`; returns false if there is no file. A path from
+ *  $CARTWHEEL_CLUSTER is not checked here: opening it reports the error. */
 static bool s_find (char path[PATH_BYTES])
 {
     const char *named = getenv ("CARTWHEEL_CLUSTER");
@@ -63,16 +65,16 @@ static bool s_find (char path[PATH_BYTES])
     return s_exists (path);
 }
 
-/* ---- what it says ---- */
+/* ---- parsing the file ---- */
 
-/*  Always -1. */
+/*  Writes an error with file and line. Returns -1. */
 static int s_wrong (const reading_t *self, const char *what)
 {
     snprintf (self->why, self->size, "%s:%u: %s", self->path, self->line, what);
     return -1;
 }
 
-/*  A certificate that the file names, from the file's own folder unless the path is absolute. */
+/*  Reads a certificate. A relative path starts at the cluster file's folder. */
 static int s_read_certificate (const reading_t *self, cw_certificate_t *certificate,
                                const char *value, bool own)
 {
@@ -122,7 +124,7 @@ static int s_take (reading_t *self, const char *name, const char *value)
                     "one `certificate = FILE`");
 }
 
-/*  Ends the text at its first blank that only blanks follow, and returns where it begins. */
+/*  Trims blanks from both ends, in place. */
 static char *s_trim (char *text)
 {
     text += strspn (text, SPACES);
@@ -133,7 +135,7 @@ static char *s_trim (char *text)
     return text;
 }
 
-/*  One line: nothing, a comment, or `name = value`, whose value may stand in quotes. */
+/*  Parses a line: empty, a comment, or `name = value`. The value may be quoted. */
 static int s_take_line (reading_t *self, char *line)
 {
     char *name = s_trim (line);
@@ -200,7 +202,7 @@ static int s_read (cw_cluster_t *cluster, const char *path, char *why, size_t si
 
 /* ---- the caller's endpoints ---- */
 
-/*  Where the endpoint stands among those of the cluster; nodes_count: nowhere. */
+/*  Returns the endpoint's index in the cluster, or nodes_count if it is absent. */
 static size_t s_place (const cw_cluster_t *cluster, const char *endpoint, size_t size)
 {
     const char *text = cluster->endpoints;
@@ -213,7 +215,7 @@ static size_t s_place (const cw_cluster_t *cluster, const char *endpoint, size_t
     return cluster->nodes_count;
 }
 
-/*  Leaves those nodes alone; with their keys, where the file has a key for each. */
+/*  Keeps only the given endpoints, with their keys if the file has a key for each. */
 static void s_choose (cw_cluster_t *cluster, const char *endpoints)
 {
     cw_cluster_t chosen = {.endpoints = memory_string (endpoints)};
@@ -253,7 +255,7 @@ int cw_find_cluster (cw_cluster_t *cluster, const char *endpoints, char *why, si
     int rc = s_read (cluster, path, why, size);
     if (rc)
         cw_cluster_clear (cluster);
-    if (endpoints) /* which count whatever the file is like */
+    if (endpoints) /* given endpoints work even if the file is bad */
         s_choose (cluster, endpoints);
     return endpoints ? 0 : rc;
 }

@@ -15,7 +15,7 @@ enum { MORE = 1, COMMAND = 4, BOXED_COMMAND = 2 };
 
 _Static_assert(CW_KEY_BYTES == crypto_box_PUBLICKEYBYTES, "keys are Curve25519's");
 
-/*  A command begins with its name, which has its length before it and no NUL behind it. */
+/*  Writes a command's name: a length byte, then the letters, without a NUL. */
 static void s_name (uint8_t *command, const char *name, size_t size)
 {
     memcpy (command, name, size);
@@ -43,7 +43,7 @@ int curve_begin (curve_t *self, const uint8_t node[CW_KEY_BYTES], uint8_t hello[
         return -1;
     memset (hello, 0, CURVE_HELLO_BYTES);
     s_name (hello, "\x05HELLO\x01",
-            7); /* version 1.0, and 72 zeros, so that no answer is longer than its question */
+            7); /* version 1.0, and 72 zeros, so that HELLO is no shorter than its reply */
     memcpy (hello + 80, self->public_key, CW_KEY_BYTES);
     bytes_write_number (hello + 112, self->sent, NUMBER_BYTES);
     s_count_nonce (nonce, "CurveZMQHELLO---", self->sent);
@@ -56,7 +56,7 @@ size_t curve_introduce (curve_t *self, const cw_certificate_t *own,
 {
     uint8_t nonce[NONCE_BYTES], opened[CW_KEY_BYTES + CURVE_COOKIE_BYTES];
     uint8_t plain[CURVE_INITIATE_BYTES], vouch[2 * CW_KEY_BYTES];
-    const size_t head = 9 + CURVE_COOKIE_BYTES + NUMBER_BYTES; /* what stands before the box */
+    const size_t head = 9 + CURVE_COOKIE_BYTES + NUMBER_BYTES; /* the bytes before the box */
     size_t size = 2 * CW_KEY_BYTES + LONG_NONCE_BYTES + MAC_BYTES + CW_KEY_BYTES + metadata.size;
     if (welcome.size != WELCOME_BYTES || head + MAC_BYTES + size > CURVE_INITIATE_BYTES)
         return 0;
@@ -66,7 +66,7 @@ size_t curve_introduce (curve_t *self, const cw_certificate_t *own,
         crypto_box_beforenm (self->shared_key, opened, self->secret_key) != 0)
         return 0;
 
-    /* The client's lasting key, a vouch by it for the key of this connection, and what it says of itself. */
+    /* The client's long-term key, its vouch for the transient key, and the metadata. */
     uint8_t *at = plain;
     memcpy (at, own->public_key, CW_KEY_BYTES);
     at += CW_KEY_BYTES;
@@ -90,7 +90,7 @@ size_t curve_introduce (curve_t *self, const cw_certificate_t *own,
     return head + MAC_BYTES + size;
 }
 
-/*  Opens, in its own place, a box that stands behind a name and its number, which has to rise. */
+/*  Decrypts in place the box that follows a name and a nonce. The nonce must increase. */
 static int s_open (curve_t *self, const char letters[16], size_t name, bytes_t box, bytes_t *plain)
 {
     uint8_t nonce[NONCE_BYTES];
@@ -121,7 +121,7 @@ void curve_seal (curve_t *self, uint8_t flags, bytes_t frame, uint8_t *box)
     s_name (box, "\x07MESSAGE", HEAD_BYTES);
     bytes_write_number (box + HEAD_BYTES, ++self->sent, NUMBER_BYTES);
     s_count_nonce (nonce, "CurveZMQMESSAGEC", self->sent);
-    /* The frame stands where its box will, behind its flags: libsodium takes both for one place. */
+    /* Flags and frame are copied to the box's place: libsodium encrypts in place. */
     inner[0] = (uint8_t) ((flags & MORE) | (flags & COMMAND ? BOXED_COMMAND : 0));
     if (frame.size > 0)
         memmove (inner + 1, frame.data, frame.size);

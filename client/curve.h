@@ -1,10 +1,9 @@
-/*  curve.h - the client's side of CurveZMQ (ZeroMQ RFC 26): who the node is, that it is the client who it says, and frames that
- *  nobody else can read or change.
+/*  curve.h - the client's side of CurveZMQ (ZeroMQ RFC 26): mutual authentication and encryption.
  *
- *      client ── hello: a key for this connection ──▶ node
- *             ◀── welcome: the node's, and a cookie ──
- *             ── initiate: the cookie, the client's key, and a vouch that both keys are its own ──▶
- *             ◀── ready ──                                       then each frame travels in a box
+ *      client ── hello: the client's transient key ──▶ node
+ *             ◀── welcome: the node's transient key, and a cookie ──
+ *             ── initiate: the cookie, the client's long-term key, and a vouch ──▶
+ *             ◀── ready ──                    then each frame travels in a box
  */
 #ifndef CARTWHEEL_CURVE_H
 #define CARTWHEEL_CURVE_H
@@ -18,28 +17,31 @@
 #define CURVE_BOX_BYTES 33u       /* what a box adds to a frame */
 
 typedef struct {
-    uint8_t public_key[CW_KEY_BYTES]; /* of this connection */
+    uint8_t public_key[CW_KEY_BYTES]; /* transient: for this connection only */
     uint8_t secret_key[CW_KEY_BYTES];
-    uint8_t shared_key[CW_KEY_BYTES]; /* with the node's of this connection */
-    uint64_t sent;                    /* the number of the last box from here, ... */
-    uint64_t received;                /* ... and of the last one from there */
+    uint8_t shared_key[CW_KEY_BYTES]; /* computed with the node's transient key */
+    uint64_t sent;                    /* nonce of the last box sent */
+    uint64_t received;                /* nonce of the last box received */
 } curve_t;
 
-/*  Begins with new keys. `node` is the node's lasting public key. -1: libsodium cannot serve. */
+/*  Generates transient keys and writes `hello`. `node` is the node's long-term public key. Returns
+ *  -1 if libsodium fails. */
 int curve_begin (curve_t *self, const uint8_t node[CW_KEY_BYTES], uint8_t hello[CURVE_HELLO_BYTES]);
-/*  Answers the node's `welcome` with an `initiate` that carries `metadata`. Its size; 0: the welcome is not that node's. */
+/*  Answers `welcome` with an `initiate` that carries `metadata`. Returns its size, or 0 if the
+ *  welcome is not authentic. */
 size_t curve_introduce (curve_t *self, const cw_certificate_t *own,
                         const uint8_t node[CW_KEY_BYTES], bytes_t welcome, bytes_t metadata,
                         uint8_t initiate[CURVE_INITIATE_BYTES]);
-/*  Whether `ready` is the node's. */
+/*  Whether `ready` is authentic. */
 bool curve_confirm (curve_t *self, bytes_t ready);
 
-/*  Writes the box of a frame, whose flags are those of ZMTP (1: more, 4: a command), in size + CURVE_BOX_BYTES. */
+/*  Encrypts a frame into `box`, which needs frame.size + CURVE_BOX_BYTES. `flags` are ZMTP's: 1 for
+ *  more, 4 for a command. */
 void curve_seal (curve_t *self, uint8_t flags, bytes_t frame, uint8_t *box);
-/*  Opens a box in its own place. -1: it is damaged, or was seen before. */
+/*  Decrypts a box in place. Returns -1 if it is damaged or replayed. */
 int curve_unseal (curve_t *self, bytes_t box, uint8_t *flags, bytes_t *frame);
 
-/*  Forgets the keys. */
+/*  Wipes the keys. */
 void curve_end (curve_t *self);
 
 #endif

@@ -1,4 +1,4 @@
-/*  data.c - get, put and delete: what the contract says of one key. */
+/*  data.c - get, put and delete of one key. */
 #include "data.h"
 
 #include <assert.h>
@@ -91,7 +91,7 @@ static void s_init_write (chore_t *self, const cw_call_t *what)
     if (what->op == CW_PUT)
         GIVE (request, request, value, s_view (what->value));
     GIVE (request, request, put_id, bytes_view (what->options.put_id, CW_PUT_ID_BYTES));
-    /* The contract wants the field of a delete; an empty context covers nothing. */
+    /* The protocol requires a context in a delete; an empty context covers nothing. */
     if (what->op == CW_DELETE || what->options.context.size)
         GIVE (request, request, context, s_view (what->options.context));
     if (what->options.w)
@@ -201,7 +201,7 @@ void chore_add_more (chore_t *self, const cw_call_options_t *more)
         GIVE (request, request, fields, true);
 }
 
-/* ---- one alone ---- */
+/* ---- a single call ---- */
 
 static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
                           cw_result_t *result)
@@ -220,7 +220,7 @@ static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t m
         chore_add_more (&chore, &more);
         status = call_run (self, &chore.call, chore.check);
     }
-    /* Only now: the options may point into it. */
+    /* Cleared this late because the options may point into the result. */
     if (more.fields)
         cw_fields_clear (more.fields);
     if (more.fields && chore.call.frame.data)

@@ -1,7 +1,7 @@
 /*  envelope.c - see envelope.h. */
 #include "envelope.h"
 
-/*  The node answers so much before the client stops waiting. */
+/*  The node should reply this long before the client's deadline. */
 #define MARGIN_MS 10u
 
 void envelope_id (cw_client_t *client, request_t *request, uint8_t wire[LINK_ID_BYTES])
@@ -20,7 +20,7 @@ void envelope_limit (request_t *request, bool write, const link_t *link, uint64_
     uint64_t least_ms = time_ms > 2 * MARGIN_MS ? time_ms - MARGIN_MS : 1 + time_ms / 2;
     uint32_t limit_ms = least_ms < LIMIT_TIMEOUT_MS ? (uint32_t) least_ms : LIMIT_TIMEOUT_MS;
     GIVE (request, request, timeout, limit_ms);
-    request->has &= ~CODEC_BIT (request, until); /* that another node was given */
+    request->has &= ~CODEC_BIT (request, until); /* it was computed for another node's clock */
     uint64_t until = write ? link_clock (link, now_ms + limit_ms) : 0;
     if (until > 0)
         GIVE (request, request, until, until);

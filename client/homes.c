@@ -10,22 +10,22 @@
 
 /*  Dynamo's clients ask a random node every 10 s. */
 #define HOMES_AGE_MS 10000u
-/*  And at first so soon after a failure. */
+/*  Delay of the first refresh after a failure. */
 #define HOMES_HURRY_MS 1000u
-/*  A question without an answer for so long is put to another node. */
+/*  After this time without a reply, another node is asked for the ring. */
 #define HOMES_PATIENCE_MS 2000u
-/*  A ring of a lower version, or of another cluster, comes from a node that is behind or lost. But if nobody has confirmed
- *  ours for so long, it is ours that is gone: a cluster that was founded anew begins at a low version. */
+/*  A ring of a lower version or of another cluster is ignored, unless no node has confirmed ours
+ *  for this long. A cluster that was founded anew starts at a low version. */
 #define HOMES_TRUST_MS 30000u
 #define HOMES_CONNECTIONS_COUNT 128u
-/*  At the limit a connection that was not wanted for so long gives way to another one. */
+/*  At the limit, a connection that was unused for this long is closed to make room. */
 #define HOMES_IDLE_MS 30000u
-/*  A home is passed over for the next one while it takes more than twice as long, and so much more. Two nodes that are
- *  as quick as each other keep their keys, and with them their caches and the keys' one coordinator. */
+/*  A home is skipped while its latency exceeds twice the next home's plus this margin. Equally fast
+ *  nodes thus keep their keys, which keeps caches warm and one coordinator for each key. */
 #define HOMES_SLOWER_US 2000u
-/*  What is known of a home's slowness halves in so long, so that it is tried again. */
+/*  Half-life of a home's measured latency, so that a slow home is tried again. */
 #define HOMES_HALF_MS 1000u
-/*  A connection takes no longer, unless there is nobody. */
+/*  Time in which a live node accepts a connection. */
 #define HOMES_CONNECT_MS 100u
 #define HOMES_CLOSED SIZE_MAX
 
@@ -49,7 +49,7 @@ void homes_destroy (homes_t **self_p)
 
 /* ---- connections ---- */
 
-/*  Closes the connection that was wanted least lately, if that is long ago. */
+/*  Closes the least recently used connection, if it has been idle long enough. */
 static void s_make_room (cw_client_t *client, uint64_t now_ms)
 {
     homes_t *self = client->homes;
@@ -82,7 +82,7 @@ int homes_open (cw_client_t *client, size_t node, uint64_t now_ms)
     return 0;
 }
 
-/* ---- taking a ring ---- */
+/* ---- adopting a ring ---- */
 
 typedef struct {
     const char *endpoint;
@@ -94,7 +94,7 @@ static int s_by_endpoint (const void *left, const void *right)
     return strcmp (((const place_t *) left)->endpoint, ((const place_t *) right)->endpoint);
 }
 
-/*  The client's links by endpoint; the caller frees the list, which lends from them. */
+/*  Sorts the client's links by endpoint. The caller frees the list, which points into the links. */
 static place_t *s_places (const cw_client_t *client)
 {
     place_t *places = memory_new (client->count, sizeof *places);
@@ -104,28 +104,29 @@ static place_t *s_places (const cw_client_t *client)
     return places;
 }
 
-/*  Makes of the client's links those of cw_new, where they are, and one for each other node of the route: who stays keeps
- *  its connection, who has left the ring loses it. `self->links` tells where each node's went. */
+/*  Rebuilds the client's links: those of cw_new keep their places, and each other node of the route
+ *  gets one. Remaining nodes keep their connections; departed nodes lose them. `self->links` maps
+ *  the route's nodes to the new links. */
 static void s_relink (cw_client_t *client, const route_t *route)
 {
     homes_t *self = client->homes;
     place_t *places = s_places (client);
     link_t *links = memory_new (client->given + route->nodes_count, sizeof *links);
-    size_t *moved = memory_new (client->count, sizeof *moved); /* where each old one went */
+    size_t *moved = memory_new (client->count, sizeof *moved); /* new index of each old link */
     size_t count = client->given;
     memcpy (links, client->links, client->given * sizeof *links);
     for (size_t i = 0; i < client->count; i++)
         moved[i] = i < client->given ? i : HOMES_CLOSED;
     for (size_t i = 0; i < route->nodes_count; i++) {
         if (!route->endpoints[i])
-            continue; /* it is nobody's home */
+            continue; /* the node is no key's home */
         place_t wanted = {.endpoint = route->endpoints[i]};
         const place_t *place =
             bsearch (&wanted, places, client->count, sizeof *places, s_by_endpoint);
         if (place && moved[place->link] == HOMES_CLOSED) {
             links[count] = client->links[place->link];
             if (memcmp (links[count].key, route->keys[i], CW_KEY_BYTES) != 0 && client->own) {
-                link_close (&links[count]); /* another node is there now */
+                link_close (&links[count]); /* the endpoint belongs to another node */
                 memcpy (links[count].key, route->keys[i], CW_KEY_BYTES);
             }
             moved[place->link] = count++;
@@ -157,7 +158,7 @@ static void s_adopt (cw_client_t *client, route_t *route)
     *route = (route_t){0};
 }
 
-/*  Takes a ring that is newer than ours. */
+/*  Adopts the ring if it is newer than ours. */
 static void s_consider (cw_client_t *client, route_t *route)
 {
     homes_t *self = client->homes;
@@ -177,7 +178,7 @@ static void s_consider (cw_client_t *client, route_t *route)
     client->traffic.rings++;
 }
 
-/*  Takes the reply that was asked for, if it is there. */
+/*  Reads the reply to the ring request, if it has arrived. */
 static void s_take (cw_client_t *client)
 {
     homes_t *self = client->homes;
@@ -196,7 +197,7 @@ static void s_take (cw_client_t *client)
     bytes_clear (&frame);
 }
 
-/* ---- asking for a ring ---- */
+/* ---- requesting a ring ---- */
 
 void homes_doubt (cw_client_t *client)
 {
@@ -238,7 +239,7 @@ void homes_ask (cw_client_t *client, size_t node, uint64_t now_ms)
     self->doubted = false;
 }
 
-/* ---- which home ---- */
+/* ---- choosing a home ---- */
 
 void homes_served (cw_client_t *client, size_t node, bool write, uint64_t took_us)
 {
@@ -246,15 +247,15 @@ void homes_served (cw_client_t *client, size_t node, bool write, uint64_t took_u
         return;
     link_t *link = &client->links[node];
     uint64_t mean_us = link->took_us[write];
-    /* One answer that was late by chance, as the first one on a connection often is, is no slow node: a mean rises in steps,
-     * so that it takes three in a row. */
+    /* One late reply, such as the first on a connection, must not mark a node as slow. Samples are
+     * capped, so that it takes three in a row. */
     uint64_t most_us = HOMES_SLOWER_US / 2 + 4 * mean_us;
     took_us = took_us < most_us ? took_us : most_us;
     link->took_us[write] = mean_us ? (7 * mean_us + took_us) / 8 : took_us;
     link->took_ms[write] = clock_now_ms ();
 }
 
-/*  How slow it was lately, which counts for less and less. */
+/*  The node's mean latency, decayed by its age. */
 static uint64_t s_slowness_us (const link_t *link, bool write, uint64_t now_ms)
 {
     uint64_t age_ms = now_ms > link->took_ms[write] ? now_ms - link->took_ms[write] : 0;
@@ -262,15 +263,16 @@ static uint64_t s_slowness_us (const link_t *link, bool write, uint64_t now_ms)
     return halvings < 64 ? link->took_us[write] >> halvings : 0;
 }
 
-/*  Whether the second of two homes is so much quicker that it goes first. */
+/*  Whether the second home is so much faster that it goes first. */
 static bool s_slower (const link_t *first, const link_t *second, bool write, uint64_t now_ms)
 {
     uint64_t quick_us = second->took_us[write];
     return quick_us && s_slowness_us (first, write, now_ms) > 2 * quick_us + HOMES_SLOWER_US;
 }
 
-/*  A home that said nothing lately may be a machine that has vanished, whose connection seems to be up for seconds. Another request
- *  would wait there; a new connection is up only where the node lives, and nobody waits for it. */
+/*  Reconnects to a home that did not reply. If its machine has vanished, the old connection looks
+ *  alive for seconds, and requests would wait on it. A new connection succeeds only to a live node,
+ *  and no request waits for it. */
 static void s_prove (cw_client_t *client, size_t node, uint64_t now_ms)
 {
     homes_t *self = client->homes;
@@ -280,7 +282,7 @@ static void s_prove (cw_client_t *client, size_t node, uint64_t now_ms)
     if (self->asked && self->asked_link == node)
         self->asked = false;
     link_close (link);
-    link_open (link); /* its endpoint was good before */
+    link_open (link); /* cannot fail: the endpoint was accepted earlier */
     link->opened_ms = now_ms;
 }
 
@@ -302,10 +304,11 @@ size_t homes_first (cw_client_t *client, bytes_t key, bool write, size_t otherwi
             continue;
         s_prove (client, node, now_ms);
         if (!link_connected (link)) {
-            /* It is on its way, or the node has gone, perhaps to another place. */
+            /* The connection is pending, or the node has left or moved. */
             self->doubted |= now_ms >= link->opened_ms + HOMES_HURRY_MS;
             if (best == HOMES_CLOSED && now_ms < link->opened_ms + HOMES_CONNECT_MS)
-                return otherwise; /* or a key would have one home at first, and then another */
+                /* Otherwise the key would start at one home and then move to another. */
+                return otherwise;
         } else if (best == HOMES_CLOSED || s_slower (&client->links[best], link, write, now_ms))
             best = node;
     }

@@ -1,12 +1,13 @@
-/*  homes.h - client-driven coordination (Dynamo 6.4): the client knows the homes of a key, and begins with one of them.
+/*  homes.h - direct routing (Dynamo 6.4): a call starts at one of its key's homes.
  *
- *  No request ever waits for it. The ring is asked for behind a request that was answered, on the same connection, and its
- *  reply is taken when the next request begins. Connections to homes are begun when a key of theirs is asked for, and used
- *  once they are up. Until then, and whenever the table is wrong, the call goes as it goes without (turn.h), since any
- *  node serves any key.
- *  Nothing in a reply says that the ring has changed, so the table is renewed by age, as Dynamo does, and sooner after
- *  a failure; each time that this brings nothing new, the next one waits twice as long, up to the age.
- *  Where the client does not go direct (client->homes is NULL), all of these do nothing.
+ *  No request waits for routing. The client requests the ring after an answered call, on the same
+ *  connection, and reads the reply when the next call begins. It connects to a home when a key of
+ *  that home is used. Until the connection is up, or if the table is wrong, turn.h chooses the
+ *  node: any node serves any key.
+ *
+ *  Replies do not announce ring changes. The table is refreshed by age, as in Dynamo, and sooner
+ *  after a failure. Each early refresh that finds no change doubles the next delay, up to the age.
+ *  If client->homes is NULL, these functions do nothing.
  */
 #ifndef CARTWHEEL_HOMES_H
 #define CARTWHEEL_HOMES_H
@@ -18,31 +19,32 @@ typedef struct homes {
     route_t route;
     size_t *links;         /* of each node of the route, an index into the client's links */
     size_t opened;         /* connections to nodes that only the ring names */
-    bool asked;            /* a question is under way ... */
-    size_t asked_link;     /* ... to this node */
-    uint64_t asked_ms;     /* the last one */
-    uint64_t due_ms;       /* of the next one */
-    bool doubted;          /* something failed since ... */
-    uint64_t hurry_ms;     /* ... and then it is due at this time */
-    uint64_t pause_ms;     /* between questions out of doubt */
-    uint64_t confirmed_ms; /* when a node was last asked that knew the same ring */
+    bool asked;            /* a ring request is pending */
+    size_t asked_link;     /* the link that it was sent on */
+    uint64_t asked_ms;     /* time of the last ring request */
+    uint64_t due_ms;       /* time of the next one */
+    bool doubted;          /* a node has failed since the last one */
+    uint64_t hurry_ms;     /* if so, the earlier time of the next one */
+    uint64_t pause_ms;     /* delay of a refresh after a failure */
+    uint64_t confirmed_ms; /* when a node last confirmed this ring */
 } homes_t;
 
 homes_t *homes_new (void);
-/*  The links that it brought stay the client's. */
+/*  The client keeps the links that were added. */
 void homes_destroy (homes_t **self_p);
 
-/*  Begins a call about a key: takes in a ring that has come, lets the call go to all nodes that are known, and says which
- *  home it begins with; `otherwise` where no home is connected and well. The links may have moved afterwards. */
+/*  Starts a call about a key: adopts a received ring, and lets the call use all known nodes.
+ *  Returns the home to try first, or `otherwise` if no home is connected and healthy. The links may
+ *  move. */
 size_t homes_first (cw_client_t *client, bytes_t key, bool write, size_t otherwise,
                     uint64_t now_ms);
-/*  Readies the node's link if it is closed. -1: there are too many connections. */
+/*  Opens the node's link if it is closed. Returns -1 if there are too many connections. */
 int homes_open (cw_client_t *client, size_t node, uint64_t now_ms);
-/*  A node answered a call, in so much time. */
+/*  Records the latency of a reply. */
 void homes_served (cw_client_t *client, size_t node, bool write, uint64_t took_us);
-/*  A node failed a call: the ring may have changed. */
+/*  Records a node's failure, which may mean that the ring has changed. */
 void homes_doubt (cw_client_t *client);
-/*  Ends a call: asks the node for the ring if that is due. */
+/*  Ends a call: requests the ring from the node if a refresh is due. */
 void homes_ask (cw_client_t *client, size_t node, uint64_t now_ms);
 
 #endif

@@ -7,12 +7,12 @@
 
 #include "messages/memory.h"
 
-/*  In the place of an id: a reply with any will do. */
+/*  A wildcard id, which matches any reply. */
 static const uint8_t s_any[LINK_ID_BYTES];
 
 typedef enum { RECEIVED_REPLY, RECEIVED_OTHER, RECEIVED_NOTHING } received_t;
 
-/*  Messages that are taken at most to find the answer to a question, so that a node that floods us delays nobody. */
+/*  link_answer reads at most this many messages, so that a flood cannot delay the caller. */
 #define LINK_LOOK_MESSAGES 16
 
 void link_init (link_t *self, const char *endpoint, const cw_certificate_t *own, const uint8_t *key)
@@ -76,7 +76,8 @@ int link_wait_connected (link_t *self, uint64_t deadline_ms)
     return 0;
 }
 
-/*  Is it a map with this id? The answer to a question is kept; any other id belongs to an earlier try. */
+/*  Checks that `body` is a map with this id. A reply to link_ask is kept for link_answer. Any other
+ *  id belongs to an earlier try. */
 static received_t s_judge (link_t *self, bytes_t body, const uint8_t *id, uint64_t *late,
                            uint64_t *refused)
 {
@@ -97,7 +98,7 @@ static received_t s_judge (link_t *self, bytes_t body, const uint8_t *id, uint64
     return ours ? RECEIVED_REPLY : RECEIVED_OTHER;
 }
 
-/*  One message, if there is one. `id`: of the reply that is waited for, or NULL. */
+/*  Receives one message, if there is one. `id` is the expected reply's, or NULL. */
 static received_t s_receive (link_t *self, const uint8_t *id, bytes_t *frame, uint64_t *late,
                              uint64_t *refused)
 {
@@ -124,7 +125,7 @@ static link_outcome_t s_await (link_t *self, const uint8_t *id, uint64_t deadlin
             self->silent = 0;
             return LINK_ANSWERED;
         }
-        /* Also after a message: a node that floods us with others must not keep us past the deadline. */
+        /* Checked after each message too, so that a flood cannot extend the wait. */
         uint64_t now_ms = clock_now_ms ();
         if (now_ms >= deadline_ms) {
             self->silent = zmtp_number (self->zmtp);
@@ -160,12 +161,12 @@ link_outcome_t link_next (link_t *self, uint64_t deadline_ms, bytes_t *frame, ui
     return s_await (self, s_any, deadline_ms, frame, late, refused);
 }
 
-/*  The node read its clock after the request had left, so the difference is never too small, and too large by the time that
- *  the request took to get there. */
+/*  The node read its clock after the request was sent. The offset is therefore never too small, and
+ *  too large by the request's travel time. */
 void link_set_clock (link_t *self, uint64_t clock_ms, uint64_t sent_ms)
 {
     self->timed = link_number (self);
-    self->ahead_ms = clock_ms - sent_ms; /* modulo 2^64, where our clock is ahead */
+    self->ahead_ms = clock_ms - sent_ms; /* modulo 2^64 if our clock is ahead */
 }
 
 uint64_t link_clock (const link_t *self, uint64_t time_ms)

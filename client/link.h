@@ -1,6 +1,7 @@
-/*  link.h - one endpoint and its connection: send a request, wait for the reply that carries its id.
+/*  link.h - one endpoint and its connection: sends a request, and waits for the reply with its id.
  *
- *  Not a REQ, which takes one request at a time. The id in the request is echoed by contract, so a late reply to a try that was given up is told from the one that is wanted.
+ *  Unlike a REQ socket, a link allows several requests at a time. Each reply repeats its request's
+ *  id, which separates late replies from the expected one.
  */
 #ifndef CARTWHEEL_LINK_H
 #define CARTWHEEL_LINK_H
@@ -10,88 +11,87 @@
 #include "messages/codec.h"
 #include "zmtp.h"
 
-/*  A request's id on the wire: a MessagePack bin of 8 bytes, which no node has a reason to write differently. */
+/*  Size of an encoded request id: a MessagePack bin of 8 bytes, which nodes repeat unchanged. */
 #define LINK_ID_BYTES 10
 
 typedef struct {
     char *endpoint;
     const cw_certificate_t *own; /* with CURVE, the client's; else NULL */
-    uint8_t key[CW_KEY_BYTES];   /* likewise, the node's public one */
+    uint8_t key[CW_KEY_BYTES];   /* with CURVE, the node's public key */
     zmtp_t *zmtp;                /* NULL: it is closed */
-    uint64_t
-        silent; /* the connection on which the last request had no answer in time; 0: it had one */
-    /* A question beside the requests, whose answer may come at any time: */
+    uint64_t silent; /* number of the connection if its last request timed out; else 0 */
+    /* The background request of link_ask, whose reply may arrive at any time: */
     bool asked;
     uint8_t asked_id[LINK_ID_BYTES];
-    bytes_t answer; /* that came while something else was waited for */
+    bytes_t answer; /* its reply, if that arrived during a wait for another */
     /* The node's clock, from the replies on one connection: */
-    uint64_t timed;    /* which connection; 0: there was no reply with a clock */
-    uint64_t ahead_ms; /* of this machine's clock, at most */
-    /* turn.c's: */
-    uint64_t call;             /* the number of the last call that asked it */
-    uint64_t avoided_until_ms; /* it failed, and is asked after the others until then */
-    unsigned failures;         /* one after the other, up to where the time grows no more */
-    /* measure.c's: */
-    uint64_t measured;    /* the connection on which the node said, ... */
-    uint64_t value_bytes; /* ... how large a value may be */
-    /* homes.c's: */
-    uint64_t home;       /* the number of the last call about a key that this node is a home of */
-    uint64_t wanted_ms;  /* when that was */
-    uint64_t opened_ms;  /* when it was readied */
-    uint64_t took_us[2]; /* what a read and a write took lately, a moving mean; 0: not known */
-    uint64_t took_ms[2]; /* when that was */
+    uint64_t timed;    /* number of that connection; 0: no reply had a clock */
+    uint64_t ahead_ms; /* upper bound of its lead over this machine's clock */
+    /* For turn.c: */
+    uint64_t call;             /* number of the last call that tried this node */
+    uint64_t avoided_until_ms; /* after a failure, the node is tried last until then */
+    unsigned failures;         /* consecutive failures, capped at the longest backoff */
+    /* For measure.c: */
+    uint64_t measured;    /* number of the connection on which the node reported its limit */
+    uint64_t value_bytes; /* that limit */
+    /* For homes.c: */
+    uint64_t home;       /* number of the last call whose key has this node as a home */
+    uint64_t wanted_ms;  /* time of that call */
+    uint64_t opened_ms;  /* when the link was opened */
+    uint64_t took_us[2]; /* moving mean of read and write latency; 0: unknown */
+    uint64_t took_ms[2]; /* when each was updated */
 } link_t;
 
 typedef enum {
     LINK_ANSWERED, /* `frame` is a well-formed map with the id that was asked for */
     LINK_UNSENT,   /* no connection within the time; nothing left this process */
-    LINK_REFUSED,  /* nothing was sent: the node would not take it */
+    LINK_REFUSED,  /* nothing was sent, because the node would refuse it */
     LINK_SILENT,   /* sent, and no answer in time */
     LINK_LOST      /* sent, and the connection broke: no answer will come on it */
 } link_outcome_t;
 
-/*  Copies the endpoint, and connects to nobody yet. With CURVE `own` is the client's certificate, which outlives the link,
- *  and `key` the node's; else they are NULL. */
+/*  Copies the endpoint; does not connect. With CURVE, `own` is the client's certificate, which must
+ *  outlive the link, and `key` is the node's public key. Otherwise both are NULL. */
 void link_init (link_t *self, const char *endpoint, const cw_certificate_t *own,
                 const uint8_t *key);
-/*  Readies the link, which connects when it is first asked whether it is connected. -1 with EINVAL when the endpoint is not
+/*  Opens the link, which connects on first use. Returns -1 with EINVAL unless the endpoint is
  *  tcp://HOST:PORT. */
 int link_open (link_t *self);
-/*  Why there was no connection lately, as the end of a sentence; empty: nothing is known. */
+/*  The cause of the last connection failure, as the end of a sentence; may be empty. */
 const char *link_trouble (const link_t *self);
 /*  Ends the connection; link_open may follow. */
 void link_close (link_t *self);
 void link_clear (link_t *self);
 
-/*  What to wait for with poll, in a program that waits for several; link_connected is to be called after it. */
+/*  The descriptor and events for the caller's own poll. Call link_connected after the poll. */
 struct pollfd link_awaited (const link_t *self);
-/*  Which connection it is; 0 while there is none. */
+/*  The current connection's number; 0 while there is none. */
 uint64_t link_number (const link_t *self);
 /*  Whether a connection is up now. */
 bool link_connected (link_t *self);
-/*  0 as soon as a connection is up, -1 when there is none by `deadline_ms`. The link is ready. */
+/*  Waits until an open link is connected. Returns 0, or -1 at `deadline_ms`. */
 int link_wait_connected (link_t *self, uint64_t deadline_ms);
 
-/*  Sends `request` and waits for its reply. `frame` is owned by the caller after LINK_ANSWERED; `late` and `refused`
- *  are counted up. To be called after link_wait_connected. */
+/*  Sends `request` and waits for its reply; call link_wait_connected first. After LINK_ANSWERED the
+ *  caller owns `frame`. Increments `late` and `refused` for other messages. */
 link_outcome_t link_exchange (link_t *self, bytes_t request, const uint8_t id[LINK_ID_BYTES],
                               uint64_t deadline_ms, bytes_t *frame, uint64_t *late,
                               uint64_t *refused);
 
-/*  The two halves of an exchange, for many at once. Sends a request; -1: there is no connection. */
+/*  For pipelining: sends a request without waiting. Returns -1 if there is no connection. */
 int link_send (link_t *self, bytes_t request);
-/*  Waits for the next reply, whichever request it belongs to, also one that was given up. */
+/*  Waits for the next reply to any request, even an abandoned one. */
 link_outcome_t link_next (link_t *self, uint64_t deadline_ms, bytes_t *frame, uint64_t *late,
                           uint64_t *refused);
 
-/*  A request that was sent then had a reply with this reading of the node's clock. */
+/*  Records the node's clock from the reply to a request that was sent at `sent_ms`. */
 void link_set_clock (link_t *self, uint64_t clock_ms, uint64_t sent_ms);
-/*  The node's clock at a time of this machine's clock, or somewhat later; 0: not known. */
+/*  Converts local time to the node's clock, possibly a little late. Returns 0 if it is unknown. */
 uint64_t link_clock (const link_t *self, uint64_t time_ms);
 
-/*  Sends a question that nobody waits for, in the place of an earlier one. -1: there is no connection. */
+/*  Sends a background request, which replaces any earlier one. Returns -1 without a connection. */
 int link_ask (link_t *self, bytes_t request, const uint8_t id[LINK_ID_BYTES]);
-/*  Whether its answer is there, without waiting. `frame` is owned by the caller then, who may ask again. */
+/*  Returns whether its reply has arrived, without waiting. If so, the caller owns `frame`. */
 bool link_answer (link_t *self, bytes_t *frame, uint64_t *late, uint64_t *refused);
 
 #endif

@@ -1,9 +1,10 @@
-/*  many.c - cw_many: many calls over one connection at a time.
+/*  many.c - cw_many: a batch of calls, pipelined to one node at a time.
  *
- *  The calls wait in a queue. A node has its turn: a window of them goes there, and their answers are taken in any order. What a
- *  node did not settle goes back to the end of the queue, and the turn is over when everything in it was refused, when the node
- *  keeps silent, or when the connection breaks; then it is the next node's. That goes on as long as the time-out allows, which begins
- *  anew with each call that is settled. A write keeps its put_id through all of this, so it is never two values.
+ *  The calls wait in a queue. In its turn, a node gets a window of calls and replies in any order.
+ *  Calls without a final reply return to the end of the queue. The turn ends when the node has
+ *  refused all remaining calls, stops replying, or disconnects. The nodes take turns until the
+ *  time-out, which restarts with each completed call. A write keeps its put_id, so retries add no
+ *  siblings.
  */
 #include <assert.h>
 #include <poll.h>
@@ -18,21 +19,21 @@
 #include "turn.h"
 
 #define MANY_IN_FLIGHT 256u
-#define MANY_IN_FLIGHT_BYTES (4u << 20) /* and a call more */
-#define MANY_ANSWER_BYTES (1u << 20)    /* that a get may bring, until answers say more */
-/*  After a round of all nodes that settled nothing; it doubles. */
+#define MANY_IN_FLIGHT_BYTES (4u << 20) /* may be exceeded by one call */
+#define MANY_ANSWER_BYTES (1u << 20)    /* assumed size of a get's reply, at first */
+/*  Pause after a round of all nodes that completed no call; it doubles. */
 #define MANY_PAUSE_MS 20u
 #define MANY_PAUSE_MS_MOST 500u
 
 typedef struct {
     uint8_t put_id[CW_PUT_ID_BYTES];
     uint8_t id[LINK_ID_BYTES]; /* of the last try */
-    unsigned turn;             /* in which that was, ... */
-    uint64_t sent_ms;          /* ... and when */
-    uint64_t bytes;            /* that it weighs on its way, with its answer */
+    unsigned turn;             /* turn of the last try */
+    uint64_t sent_ms;          /* time of the last try */
+    uint64_t bytes;            /* size of the request and its expected reply */
     bool settled;
     bool sent;
-    bool doubtful; /* a write, and a try of it had no outcome */
+    bool doubtful; /* a try of this write has an unknown outcome */
 } state_t;
 
 typedef struct {
@@ -41,20 +42,20 @@ typedef struct {
     const cw_call_options_t *with; /* NULL, or one for each call: see s_more */
     state_t *states;               /* of each call */
     size_t count;
-    size_t left;     /* not settled */
-    size_t *waiting; /* indexes of those that are to be sent: a ring of `count` places, ... */
-    size_t first, waiting_count;   /* ... of which these are taken */
-    size_t flying[MANY_IN_FLIGHT]; /* indexes of those under way */
+    size_t left;                   /* not settled */
+    size_t *waiting;               /* circular queue of `count` places: indexes of calls to send */
+    size_t first, waiting_count;   /* its occupied part */
+    size_t flying[MANY_IN_FLIGHT]; /* indexes of the calls in flight */
     size_t flying_count;
     uint64_t flying_bytes;
-    uint64_t answer_bytes; /* that the next get may bring, as the last ones did */
-    size_t window;         /* so many may be: fewer where nodes shed load, or connections break */
+    uint64_t answer_bytes; /* expected size of a get's reply, from recent replies */
+    size_t window;         /* limit of calls in flight; shrinks on overload or disconnection */
     unsigned turn;
-    bool slow;  /* a node had too little time, in this round: each has more in the next one */
-    bool doubt; /* likewise, a write was left without an outcome */
-    bool large; /* there are values that a node may refuse by ending the connection */
-    uint64_t until_ms;                /* unless another call is settled before */
-    uint64_t patience_ms;             /* for the next answer */
+    bool slow;            /* a node timed out in this round, so the next round allows more time */
+    bool doubt;           /* a write's outcome became unknown in this round */
+    bool large;           /* some values are so large that a node may disconnect */
+    uint64_t until_ms;    /* deadline; each completed call extends it */
+    uint64_t patience_ms; /* time-out for the next reply */
     char message[CALL_MESSAGE_CHARS]; /* the reason of the last refusal */
 } many_t;
 
@@ -81,7 +82,7 @@ static void s_settle (many_t *self, size_t index, cw_status_t status)
     self->until_ms = clock_now_ms () + (uint64_t) self->client->timeout_ms;
 }
 
-/*  In so many ms, or when the time is over. */
+/*  The time `ms` from now, capped at the deadline. */
 static uint64_t s_until (const many_t *self, uint64_t ms)
 {
     uint64_t then_ms = clock_now_ms () + ms;
@@ -128,7 +129,7 @@ static bool s_send (many_t *self, link_t *link, size_t index)
     return true;
 }
 
-/*  Fills the window with calls that this turn has not seen. False when there is no connection. */
+/*  Fills the window with calls not yet sent in this turn. Returns false without a connection. */
 static bool s_fill (many_t *self, link_t *link, uint64_t most_bytes)
 {
     while (self->waiting_count > 0 && self->flying_count < self->window &&
@@ -147,7 +148,7 @@ static bool s_fill (many_t *self, link_t *link, uint64_t most_bytes)
     return true;
 }
 
-/*  Takes a call out of those under way. */
+/*  Removes a call from those in flight, and returns its index. */
 static size_t s_land (many_t *self, size_t place)
 {
     size_t index = self->flying[place];
@@ -156,7 +157,7 @@ static size_t s_land (many_t *self, size_t place)
     return index;
 }
 
-/*  Which of the calls under way a reply belongs to; flying_count: none, it is to a try that was given up. */
+/*  Finds a reply's call among those in flight. Returns flying_count for an abandoned try. */
 static size_t s_find (const many_t *self, bytes_t frame)
 {
     failure_t head;
@@ -170,7 +171,7 @@ static size_t s_find (const many_t *self, bytes_t frame)
     return place;
 }
 
-/*  Takes in the reply to a call under way. */
+/*  Handles the reply to a call in flight. */
 static void s_take (many_t *self, link_t *link, size_t place, bytes_t frame)
 {
     size_t index = s_land (self, place);
@@ -185,7 +186,7 @@ static void s_take (many_t *self, link_t *link, size_t place, bytes_t frame)
     if (call->status == CW_OK || call->status == CW_NOT_FOUND) {
         if (call->op == CW_GET)
             self->answer_bytes = (3 * self->answer_bytes + frame.size) / 4;
-        cw_result_clear (&call->result); /* only now: the options may point into it */
+        cw_result_clear (&call->result); /* not earlier: the options may point into it */
         cw_fields_t *fields = s_more (self, index).fields;
         if (fields)
             chore_deliver_fields (&chore, fields);
@@ -205,7 +206,7 @@ static void s_take (many_t *self, link_t *link, size_t place, bytes_t frame)
         s_enqueue (self, index);
 }
 
-/*  Waits for answers until one call has one; false when none comes. */
+/*  Waits for a reply to a call in flight. Returns false if none arrives. */
 static bool s_listen (many_t *self, link_t *link)
 {
     cw_traffic_t *traffic = &self->client->traffic;
@@ -220,14 +221,13 @@ static bool s_listen (many_t *self, link_t *link)
         }
         traffic->late++;
         bytes_clear (&frame);
-        if (clock_now_ms () >=
-            deadline_ms) /* a node that floods us with others keeps us no longer */
+        if (clock_now_ms () >= deadline_ms) /* a flood of other messages must not extend the wait */
             return false;
     }
     return false;
 }
 
-/*  Sends what waits to one node, and takes the answers. */
+/*  Sends the queued calls to one node, and handles the replies. */
 static void s_turn (many_t *self, size_t node)
 {
     link_t *link = &self->client->links[node];
@@ -246,7 +246,7 @@ static void s_turn (many_t *self, size_t node)
         there = s_listen (self, link) && s_fill (self, link, most_bytes);
     if (link_number (link) != 0)
         self->slow |= self->flying_count > 0;
-    else if (self->flying_count > 0) /* all of them again may be too much again */
+    else if (self->flying_count > 0) /* the same window could overload the node again */
         self->window = (self->flying_count + 1) / 2;
     while (self->flying_count > 0) { /* they had no answer */
         size_t index = s_land (self, 0);
@@ -256,7 +256,7 @@ static void s_turn (many_t *self, size_t node)
     }
 }
 
-/*  Empties the call's fields, and says whether a node would take it. */
+/*  Clears the call's fields, and validates the call. */
 static cw_status_t s_prepare (many_t *self, size_t index)
 {
     const cw_call_options_t more = s_more (self, index);
@@ -269,7 +269,7 @@ static cw_status_t s_prepare (many_t *self, size_t index)
     return status != CW_OK ? status : chore_check_more (self->client, self->calls[index].op, &more);
 }
 
-/*  Readies the calls; those that no node would take are settled. */
+/*  Prepares the calls. Invalid calls fail at once. */
 static void s_begin (many_t *self)
 {
     for (size_t i = 0; i < self->count; i++) {
@@ -290,7 +290,7 @@ static void s_begin (many_t *self)
     }
 }
 
-/*  All nodes in turn, until all calls are settled or none was within the time-out. */
+/*  Gives each node a turn, until all calls are complete or the time-out passes without progress. */
 static void s_go_round (many_t *self)
 {
     cw_client_t *client = self->client;
@@ -299,7 +299,7 @@ static void s_go_round (many_t *self)
     while (self->left > 0 && clock_now_ms () < self->until_ms) {
         size_t left = self->left;
         s_turn (self, node);
-        if (self->doubt) /* the node knows the put_id of what it has taken */
+        if (self->doubt) /* retry at the same node, which knows the put_ids */
             s_turn (self, node);
         if (self->left == 0) {
             turn_served (client, node);
@@ -324,7 +324,7 @@ static void s_go_round (many_t *self)
     }
 }
 
-/*  Says of each call how it ended, and returns how many failed. */
+/*  Sets each call's final status, and returns the number of failures. */
 static size_t s_end (many_t *self)
 {
     size_t failed = 0;
@@ -378,7 +378,7 @@ size_t cw_many_with (cw_client_t *self, cw_call_t *calls, const cw_call_options_
     self->traffic.requests += count;
     self->reach = self->given;
     s_begin (&many);
-    /* Only now: on a busy machine a million calls take their time to be readied. */
+    /* The time-out starts here: preparing a million calls takes long on a busy machine. */
     many.until_ms = clock_now_ms () + (uint64_t) self->timeout_ms;
     s_go_round (&many);
     size_t failed = s_end (&many);

@@ -1,20 +1,21 @@
-/*  measure.h - the largest value that a node takes, which is asked of it before a large one is sent.
+/*  measure.h - asks a node for its limit on values before the client sends a large one.
  *
- *  A node answers `too_large` to a value that is over its limits/value. But its transport ends the connection on a frame that is
- *  more than a MiB over it, without a word, and with it go all requests that are under way there.
+ *  A node answers `too_large` to a value over limits/value. If a frame exceeds that limit by more
+ *  than a MiB, the transport disconnects instead. All requests in flight on the connection are then
+ *  lost.
  */
 #ifndef CARTWHEEL_MEASURE_H
 #define CARTWHEEL_MEASURE_H
 
 #include "call.h"
 
-/*  What is smaller gets an answer from every node. */
+/*  Every node replies to a value below this size. */
 #define MEASURE_LEAST_BYTES (900u * 1024)
 
-/*  Of a node that is connected, and has no request of this client under way; UINT64_MAX: it does not say. Asked once for each
- *  connection, so that a node which was restarted with another limit is asked again. */
+/*  Returns the node's limit, or UINT64_MAX if it reports none. The link must be connected and have
+ *  no request in flight. The limit is cached for each connection, since a restart may change it. */
 uint64_t measure_value (cw_client_t *client, size_t node, uint64_t deadline_ms);
-/*  The sentence for a value that is too large. */
+/*  Writes the error message for a value that is too large. */
 void measure_refuse (char message[CALL_MESSAGE_CHARS], uint64_t size, uint64_t most);
 
 #endif

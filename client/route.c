@@ -16,13 +16,13 @@ _Static_assert(LIMIT_MEMBERS_COUNT < ROUTE_NOBODY, "a node's index has 16 bits")
 
 /* ---- owners: an array with an array for each partition, of indexes into the nodes ---- */
 
-/*  What is left to read of bytes that the codec found to be one well-formed value. */
+/*  The unread part of a value that the codec has checked to be well-formed. */
 typedef struct {
     const uint8_t *data;
     size_t size;
 } cursor_t;
 
-/*  A number of `width` bytes behind the head; -1 where the bytes end. */
+/*  Reads a number of `width` bytes after the type byte. Returns -1 if the input is too short. */
 static int s_number (cursor_t *cursor, size_t width, uint64_t *number)
 {
     if (cursor->size < 1 + width)
@@ -33,7 +33,7 @@ static int s_number (cursor_t *cursor, size_t width, uint64_t *number)
     return 0;
 }
 
-/*  The head of an array: how many items follow. */
+/*  Reads an array's header into `count`. */
 static int s_array (cursor_t *cursor, uint64_t *count)
 {
     uint8_t head = cursor->size ? cursor->data[0] : 0;
@@ -68,7 +68,7 @@ static bool s_among (const uint16_t *homes, size_t count, uint16_t node)
     return false;
 }
 
-/*  The homes of one partition; a node that stands there twice counts once. */
+/*  Reads the homes of one partition, without duplicates. */
 static int s_read_partition (const route_t *self, cursor_t *cursor, uint16_t *homes)
 {
     uint64_t count;
@@ -102,7 +102,7 @@ static int s_read_owners (route_t *self, bytes_t owners)
 
 /* ---- the reply ---- */
 
-/*  A node's endpoint, where it is one. */
+/*  Copies a node's endpoint, or returns NULL if it is invalid. */
 static char *s_endpoint (bytes_t text)
 {
     bytes_t host;
@@ -110,7 +110,7 @@ static char *s_endpoint (bytes_t text)
     return endpoint_split (text, &host, &port) ? NULL : memory_text (text.data, text.size);
 }
 
-/*  What is wrong with the fields by themselves, or NULL. */
+/*  Validates the reply's fields. Returns the fault, or NULL. */
 static const char *s_judge (const rings_t *rings)
 {
     if (!bytes_equal (rings->status, bytes_text ("ok")))
@@ -188,7 +188,7 @@ size_t route_homes (const route_t *self, bytes_t key, uint16_t homes[LIMIT_N])
     size_t count = 0;
     while (count < self->n && all[count] != ROUTE_NOBODY)
         count++;
-    /* The lowest bits, which have no part in the partition: at most 16 of 64 have. */
+    /* Uses the hash's lowest bits: the partition uses at most the top 16. */
     for (size_t i = 0; i < count; i++)
         homes[i] = all[((hash & 0xffff) + i) % count];
     return count;

@@ -1,13 +1,14 @@
-/*  short.c - what everybody does with a key, as one call: set, remove, exists, the one value, and keys by prefix.
+/*  short.c - common operations as single calls: set, remove, exists, value, and keys by prefix.
  *
- *  A set and a remove read first, and then replace exactly what was read. A value that another client writes in between was seen by
- *  nobody, so it stays beside: no acknowledged write is lost (docs/consistency.md, Set and remove).
+ *  Set and remove read first, then replace exactly the versions read. A value that another client
+ *  writes in between survives, so no acknowledged write is lost (docs/consistency.md, Set and
+ *  remove).
  */
 #include "data.h"
 
 #include <assert.h>
 
-/*  Reads all that the key has, its fields too. */
+/*  Reads the whole key, including its fields. */
 static cw_status_t s_see_all (cw_client_t *self, const void *key, size_t key_size,
                               const cw_options_t *options, cw_result_t *seen)
 {
@@ -20,8 +21,8 @@ static cw_status_t s_see_all (cw_client_t *self, const void *key, size_t key_siz
     return status;
 }
 
-/*  Reads what is to go, which is all of the key where `what` is NULL. Readies the options of the
- *  write over what was found, which has the rest of the time. */
+/*  Reads the versions to replace: the whole key if `what` is NULL. Sets the context and the
+ *  remaining time in `options`, for the write. */
 static cw_status_t s_see (cw_client_t *self, const void *key, size_t key_size,
                           const cw_get_options_t *what, cw_options_t *options, cw_result_t *seen)
 {
@@ -125,7 +126,7 @@ const cw_bytes_t *cw_value (cw_client_t *self, const cw_result_t *result)
     assert (self && result);
     if (result->count == 1)
         return result->values;
-    if (result->reply.size == 0 && self->error[0]) /* the call failed, and its reason stays */
+    if (result->reply.size == 0 && self->error[0]) /* the call failed: keep its error */
         return NULL;
     if (result->count == 0)
         call_fail (self, CW_NOT_FOUND, "the key has no value");

@@ -15,7 +15,7 @@ typedef struct {
 
 struct tickets {
     kept_t items[KEPT_COUNT];
-    size_t next; /* the place of the next one */
+    size_t next; /* the place for the next ticket */
 };
 
 static void s_clear (kept_t *kept)

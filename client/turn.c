@@ -11,13 +11,13 @@ bool turn_avoided (const cw_client_t *client, size_t node, uint64_t now_ms)
     return now_ms < client->links[node].avoided_until_ms;
 }
 
-/*  Calls are numbered by the client's counter of them. */
+/*  A call's number is the value of traffic.requests. */
 static bool s_asked (const cw_client_t *client, size_t node)
 {
     return client->links[node].call == client->traffic.requests;
 }
 
-/*  Of the key that the call is about. */
+/*  Whether the node is a home of the current call's key. */
 static bool s_home (const cw_client_t *client, size_t node)
 {
     return client->links[node].home == client->traffic.requests;

@@ -1,8 +1,8 @@
-/*  update.c - cw_update: read, have the application merge, write over what was read, and look whether that is all.
+/*  update.c - cw_update: reads, lets the application merge, writes, and checks for siblings.
  *
- *  A store that never refuses a write for a conflict cannot tell a writer that somebody came between: the put is ok, and
- *  both values stand side by side. Only the next read shows it. So the key is read once more, and merged again while
- *  there are siblings: when all writers merge alike, they come to equal values, which count as one.
+ *  A put succeeds even if another client wrote concurrently; only the next read shows the siblings.
+ *  So the update reads again, and merges while there are siblings. If all writers merge alike, they
+ *  reach equal values, which count as one.
  */
 #include "data.h"
 
@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/*  Puts of one update. After the last one siblings may remain: nothing is lost, and the next update merges them. */
+/*  Maximum puts of one update. Siblings may remain afterwards; the next update merges them. */
 #define UPDATE_ROUNDS 4u
 
 typedef struct {
@@ -27,7 +27,7 @@ typedef struct {
     unsigned rounds;   /* puts that were acknowledged */
 } update_t;
 
-/*  Gives the next request what is left of the time. */
+/*  Gives the next request the remaining time. */
 static cw_status_t s_hurry (update_t *self)
 {
     uint64_t now_ms = clock_now_ms ();
@@ -48,8 +48,8 @@ static cw_status_t s_read (update_t *self)
     return cw_get_with (self->client, self->key, self->key_size, &options, &with, &self->seen);
 }
 
-/*  Whether the result of the merge is to be put, which changes the value or its end; then `merged`
- *  is to be freed. */
+/*  Calls the merge function. Returns true if the value or its expiry changes; the caller then puts
+ *  and frees `merged`. */
 static bool s_merge (update_t *self, cw_bytes_t *merged)
 {
     const cw_result_t *seen = &self->seen;
@@ -72,7 +72,7 @@ static cw_status_t s_write (update_t *self, cw_bytes_t merged)
         cw_put_with (self->client, self->key, self->key_size, merged.size ? merged.data : "",
                      merged.size, &options, self->with, &result);
     free ((void *) merged.data);
-    /* It belongs to one value; the next round has another one. */
+    /* A put_id belongs to one value, and the next round writes another. */
     self->options.put_id = NULL;
     if (status != CW_OK)
         return status;
@@ -82,7 +82,7 @@ static cw_status_t s_write (update_t *self, cw_bytes_t merged)
     return CW_OK;
 }
 
-/*  One read, and one write if it takes one. `more` says whether another round may be needed. */
+/*  One read, and one write if needed. `more` receives whether another round may be needed. */
 static cw_status_t s_round (update_t *self, bool *more)
 {
     *more = false;
@@ -134,7 +134,7 @@ cw_status_t cw_update_with (cw_client_t *self, const void *key, size_t key_size,
     for (unsigned round = 0; more && round < UPDATE_ROUNDS; round++)
         status = s_round (&update, &more);
     bool fine = status == CW_OK || (status == CW_NOT_FOUND && !update.rounds);
-    /* What was acknowledged stays done, even when looking at it afterwards failed or found nothing. */
+    /* An acknowledged put is a success, even if the following read failed or found nothing. */
     if (!fine)
         cw_result_clear (&update.seen);
     if (!fine && update.rounds) {
@@ -142,7 +142,7 @@ cw_status_t cw_update_with (cw_client_t *self, const void *key, size_t key_size,
         self->error[0] = 0;
     }
     cw_result_t *last = update.rounds && !update.seen.reply.data ? &update.wrote : &update.seen;
-    /* Only now: the options may point into it. */
+    /* Cleared this late because the options may point into the result. */
     if (result) {
         cw_result_clear (result);
         *result = *last;

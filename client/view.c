@@ -1,4 +1,4 @@
-/*  view.c - what is there: keys, a key's replicas, the ring, the node; and the membership's change, planned or done. */
+/*  view.c - listing keys, inspecting nodes and the ring, membership, backup and background work. */
 #include "call.h"
 
 #include <assert.h>
@@ -17,7 +17,7 @@ void cw_page_clear (cw_page_t *page)
     *page = (cw_page_t){0};
 }
 
-/*  The bytes in one encoded MessagePack value: a bin of up to 65535 bytes. Empty for nil; false for anything else. */
+/*  Decodes a MessagePack bin of up to 65535 bytes. Nil is empty. Returns false for other types. */
 static bool s_read_bin (bytes_t value, bytes_t *run)
 {
     *run = bytes_view (NULL, 0);
@@ -46,7 +46,7 @@ static bool s_listed_whole (const void *reply)
            s_read_bin (listed->next, &next);
 }
 
-/*  `asked`: what the node is to look for; `prefix`: what the page has. */
+/*  `asked` is the prefix sent to the node; `prefix` filters the page in the client. */
 static cw_status_t s_list (cw_client_t *self, uint32_t partition, bytes_t asked, bytes_t prefix,
                            cw_bytes_t after, unsigned limit, cw_page_t *page)
 {
@@ -62,8 +62,8 @@ static cw_status_t s_list (cw_client_t *self, uint32_t partition, bytes_t asked,
         GIVE (request, &call.request, prefix, asked);
     cw_status_t status = call_run (self, &call, s_listed_whole);
     if (status == CW_BAD_REQUEST && asked.size)
-        return status; /* `page` may hold `after`, and is wanted once more */
-    /* Only now: `after` may point into it. */
+        return status; /* `page` may hold `after`, which the retry needs */
+    /* Cleared this late because `after` may point into the page. */
     cw_page_clear (page);
     if (!call.frame.data)
         return status;
@@ -168,7 +168,7 @@ cw_status_t cw_events (cw_client_t *self, uint64_t since_ms, unsigned limit, cw_
 
 /* ---- plan ---- */
 
-/*  The names as a list of the request, lent. -1 when one has no fit size, or they are too many. */
+/*  Fills a request's list, which borrows the names. Returns -1 for a bad size or too many names. */
 static int s_plan_names (const char *const *names, size_t count, label_list_t *list)
 {
     if (count > LIMIT_MEMBERS_COUNT)

@@ -1,7 +1,7 @@
 /*  zmtp.c - see zmtp.h.
  *
- *  Greeting and first command go out together as soon as there is a connection, so that a handshake without CURVE costs one way
- *  there and back.
+ *  The greeting and the first command are sent together, so a handshake without CURVE costs one
+ *  round trip.
  */
 #include "zmtp.h"
 
@@ -21,28 +21,29 @@
 
 enum { MORE = 1, LONG = 2, COMMAND = 4 };
 
-/*  The type of each socket, as READY and INITIATE have it. */
+/*  The Socket-Type metadata of READY and INITIATE. */
 static const char s_dealer[] = "\x0bSocket-Type\0\0\0\x06"
                                "DEALER\x08Identity\0\0\0"; /* and the last 0 */
 static const char s_sub[] = "\x0bSocket-Type\0\0\0\x03"
                             "SUB";
 
-/*  ESTRANGED: the other side speaks otherwise, and will hang up. It is left to do so, for it logs who that was. */
+/*  ESTRANGED: the peer uses another mechanism. The client waits for the peer to disconnect, so that
+ *  the peer logs the client's address. */
 typedef enum { GREETING, WELCOME, READY, OPEN, ESTRANGED } phase_t;
 
 struct zmtp {
     channel_t *channel;
     bytes_t metadata;
-    size_t frame_bytes; /* that a frame may have */
+    size_t frame_bytes; /* maximum size of a frame */
     bool subscribes;    /* it is a SUB */
     const cw_certificate_t *own;
     uint8_t node[CW_KEY_BYTES];
     curve_t curve;
     uint64_t number;                 /* of the connection that `phase` is about */
-    phase_t phase;                   /* what is waited for */
-    bool delimited;                  /* the first frame of a message has come, ... */
-    bool odd;                        /* ... or one that is of another shape */
-    bool told;                       /* why this connection is of no use */
+    phase_t phase;                   /* the next step of the handshake */
+    bool delimited;                  /* the first frame of a message has arrived */
+    bool odd;                        /* the current message has an unexpected shape */
+    bool told;                       /* the cause of this connection's failure is recorded */
     uint8_t topic[ZMTP_TOPIC_BYTES]; /* of the last message */
     size_t topic_size;
     char trouble[192];
@@ -100,7 +101,7 @@ static void s_hang_up (zmtp_t *self, const char *why)
 
 /* ---- frames ---- */
 
-/*  Writes a frame's head; its size. */
+/*  Writes a frame's header, and returns its size. */
 static size_t s_write_head (uint8_t head[HEAD_BYTES_MOST], uint8_t flags, size_t size)
 {
     if (size > UINT8_MAX) {
@@ -113,7 +114,7 @@ static size_t s_write_head (uint8_t head[HEAD_BYTES_MOST], uint8_t flags, size_t
     return 2;
 }
 
-/*  Takes the next frame, if all of it has come. It holds until the next bytes are read. */
+/*  Takes the next frame if it is complete. It is valid until the next read. */
 static bool s_next_frame (zmtp_t *self, uint8_t *flags, bytes_t *frame)
 {
     size_t wanted = 2;
@@ -148,7 +149,7 @@ static int s_send_command (zmtp_t *self, bytes_t command)
 
 /* ---- handshake ---- */
 
-/*  Says hello on a new connection. */
+/*  Starts the handshake on a new connection. */
 static void s_begin (zmtp_t *self)
 {
     uint8_t greeting[GREETING_BYTES] = {0xff, 0, 0, 0, 0, 0, 0, 0, 1, 0x7f, 3, 0};
@@ -170,7 +171,7 @@ static void s_begin (zmtp_t *self)
         s_send_command (self, bytes_view (hello, size));
 }
 
-/*  Reads the greeting; false: it has not come, or the node speaks otherwise than this client. */
+/*  Reads the greeting. Returns false if it is incomplete or incompatible. */
 static bool s_greeted (zmtp_t *self)
 {
     bytes_t in = channel_peek (self->channel, GREETING_BYTES);
@@ -203,7 +204,7 @@ static bool s_is (bytes_t command, const char *name)
            memcmp (command.data + 1, name, size) == 0;
 }
 
-/*  The node's reason why it refuses the connection: a text behind its length. */
+/*  Handles ERROR, which carries the node's reason: a length byte and a text. */
 static void s_refused (zmtp_t *self, bytes_t command)
 {
     bytes_t reason =
@@ -215,7 +216,7 @@ static void s_refused (zmtp_t *self, bytes_t command)
     s_hang_up (self, why);
 }
 
-/*  Takes a command of the handshake. */
+/*  Handles a command of the handshake. */
 static void s_shake (zmtp_t *self, bytes_t command)
 {
     if (s_is (command, "ERROR"))
@@ -239,7 +240,7 @@ static void s_shake (zmtp_t *self, bytes_t command)
         s_hang_up (self, "whoever listens there is no node");
 }
 
-/*  Goes on with the handshake. */
+/*  Advances the handshake. */
 static void s_go_on (zmtp_t *self)
 {
     if (self->number != channel_number (self->channel))
@@ -265,7 +266,7 @@ bool zmtp_ready (zmtp_t *self)
         return false;
     s_go_on (self);
     if (channel_number (self->channel) == 0 && (self->told || self->phase == ESTRANGED))
-        channel_close (self->channel, ""); /* why is known better here */
+        channel_close (self->channel, ""); /* this layer has the more precise cause */
     else if (channel_number (self->channel) == 0)
         s_hang_up (self, self->own ? "it refuses this client: is its certificate in the node's "
                                      "security/clients or security/operators, and is the node's "
@@ -299,7 +300,7 @@ struct pollfd zmtp_awaited (const zmtp_t *self)
 
 /* ---- messages ---- */
 
-/*  Writes a frame in its box to `at`; the bytes that it takes. */
+/*  Writes an encrypted frame to `at`, and returns its size. */
 static size_t s_seal (zmtp_t *self, uint8_t flags, bytes_t frame, uint8_t *at)
 {
     size_t size = frame.size + CURVE_BOX_BYTES;
@@ -328,7 +329,7 @@ int zmtp_send (zmtp_t *self, bytes_t body)
     return rc;
 }
 
-/*  A message that begins with 1, as ZMTP 3.0 has it. */
+/*  In ZMTP 3.0, a subscription is a message that begins with the byte 1. */
 int zmtp_subscribe (zmtp_t *self, bytes_t topic)
 {
     uint8_t message[1 + ZMTP_TOPIC_BYTES] = {1};
@@ -339,11 +340,11 @@ int zmtp_subscribe (zmtp_t *self, bytes_t topic)
     return zmtp_send (self, bytes_view (message, 1 + topic.size));
 }
 
-/*  Answers a ping, which a node sends to learn whether anybody is there: its text comes back behind another name. */
+/*  Answers a node's PING with a PONG that repeats its context. */
 static void s_command (zmtp_t *self, bytes_t command)
 {
     uint8_t pong[5 + PING_CONTEXT_BYTES] = "\x04PONG";
-    const size_t head = 7; /* of a ping, with how long it waits for an answer */
+    const size_t head = 7; /* the name and the TTL of a PING */
     if (!s_is (command, "PING") || command.size > head + PING_CONTEXT_BYTES)
         return;
     size_t size = command.size > head ? command.size - head : 0;
@@ -358,7 +359,7 @@ static void s_command (zmtp_t *self, bytes_t command)
     channel_write (self->channel, bytes_view (box, size), (bytes_t){0});
 }
 
-/*  Takes the first of a message's two frames. Whether it is as it should be. */
+/*  Handles the first of a message's two frames. Returns whether it is valid. */
 static bool s_take_first (zmtp_t *self, bytes_t frame)
 {
     if (frame.size > (self->subscribes ? ZMTP_TOPIC_BYTES : 0))

@@ -1,9 +1,12 @@
-/*  zmtp.h - ZMTP 3 (ZeroMQ RFC 23) as a DEALER, on one connection of the caller's thread: messages of an empty delimiter and one
- *  frame, as a node's ROUTER reads and writes them. Or as a SUB, for a monitor stream: messages of a topic and one frame. With CURVE
- *  each frame travels in a box (curve.h).
+/*  zmtp.h - ZMTP 3 (ZeroMQ RFC 23) on one connection, in the caller's thread.
  *
- *  A message is sent on a connection that is up, or not at all; and what was sent on one that broke has no answer. So it is known
- *  what may have reached the node. What comes from there is refused where it breaks the protocol, and the connection made anew.
+ *  As a DEALER, a message is an empty delimiter and one frame, as a node's ROUTER expects. As a
+ *  SUB, for a monitor stream, it is a topic and one frame. With CURVE each frame is encrypted
+ *  (curve.h).
+ *
+ *  Messages are never queued for a later connection, and a broken connection delivers no replies.
+ *  The caller therefore knows which requests may have reached the node. A protocol violation by the
+ *  node causes a reconnect.
  */
 #ifndef CARTWHEEL_ZMTP_H
 #define CARTWHEEL_ZMTP_H
@@ -18,34 +21,35 @@
 
 typedef struct zmtp zmtp_t;
 
-/*  With CURVE `own` is the client's certificate, which outlives this, and `node` the node's public key; else they are NULL. NULL
- *  with EINVAL when the endpoint is not tcp://HOST:PORT. */
+/*  With CURVE, `own` is the client's certificate, which must outlive the result, and `node` is the
+ *  node's public key. Otherwise both are NULL. Returns NULL with EINVAL unless the endpoint is
+ *  tcp://HOST:PORT. */
 zmtp_t *zmtp_new (const char *endpoint, const cw_certificate_t *own, const uint8_t *node);
 /*  The same as a SUB. Frames are twice LIMIT_EVENT_BYTES at most. */
 zmtp_t *zmtp_new_sub (const char *endpoint, const cw_certificate_t *own, const uint8_t *node);
 void zmtp_destroy (zmtp_t **self_p);
 
-/*  Goes on with connecting. Whether messages can be sent. */
+/*  Advances connecting. Returns whether messages can be sent. */
 bool zmtp_ready (zmtp_t *self);
-/*  Sends what could not be sent, and notices that a connection has ended, which a client that did nothing for a while does not
- *  know. */
+/*  Flushes queued bytes, and detects a connection that closed while the client was idle. */
 void zmtp_look (zmtp_t *self);
-/*  Which connection it is; 0 while there is none. */
+/*  The current connection's number; 0 while there is none. */
 uint64_t zmtp_number (const zmtp_t *self);
-/*  Why there is none, as the end of a sentence; empty: nothing is known. */
+/*  The cause of the last connection failure, as the end of a sentence; may be empty. */
 const char *zmtp_trouble (const zmtp_t *self);
-/*  Waits for news, `most_ms` at the longest. */
+/*  Waits at most `most_ms` for activity on the connection. */
 void zmtp_wait (zmtp_t *self, uint64_t most_ms);
-/*  What to wait for with poll, in a program that waits for more than this; zmtp_look is to be called after it. */
+/*  The descriptor and events for the caller's own poll. Call zmtp_look after the poll. */
 struct pollfd zmtp_awaited (const zmtp_t *self);
 
 /*  -1: there is no connection. */
 int zmtp_send (zmtp_t *self, bytes_t body);
-/*  As a SUB: asks for the messages whose topic begins with this one. It holds for this connection alone. */
+/*  As a SUB: subscribes to topics with this prefix, for the current connection only. */
 int zmtp_subscribe (zmtp_t *self, bytes_t topic);
-/*  1 and a view of the next message's frame, which holds until the next call; 0: none is there; -1: one of another shape came. */
+/*  Returns 1 with the next message's frame, which is valid until the next call. Returns 0 if there
+ *  is no message, and -1 for a message of the wrong shape. */
 int zmtp_receive (zmtp_t *self, bytes_t *body);
-/*  As a SUB: the topic of the message that zmtp_receive gave last. */
+/*  As a SUB: the topic of the last message from zmtp_receive. */
 bytes_t zmtp_topic (const zmtp_t *self);
 
 #endif

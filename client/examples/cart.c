@@ -1,9 +1,9 @@
-/*  cart.c - why a shopping cart can live without strong consistency: cart [ENDPOINT [ENDPOINT]]
+/*  cart.c - a shopping cart that needs no strong consistency: cart [ENDPOINT [ENDPOINT]]
  *
- *  Because a cart can be a set of what happened to it, a line each: `+ITEM TAG`, it was put in, and `-ITEM TAG`, that one was
- *  taken out. The union of two such sets is a cart that has seen both, in whatever order and however often they are
- *  united. So nobody has to wait for anybody: the store keeps what two devices write at the same time, and the next one
- *  to look unites it.
+ *  The cart is a set of events, one a line. `+ITEM TAG` adds an item, and `-ITEM TAG` removes the
+ *  item with that tag. The union of two carts has the changes of both, in any order and however
+ *  often it is repeated. So no device waits for another: the store keeps concurrent writes as
+ *  siblings, and the next reader merges them.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,7 +19,7 @@
 typedef struct {
     cw_client_t *client;
     const char *key;
-    cw_result_t seen; /* what it read last */
+    cw_result_t seen; /* its last read */
 } device_t;
 
 static int s_by_text (const void *one, const void *other)
@@ -27,7 +27,7 @@ static int s_by_text (const void *one, const void *other)
     return strcmp (*(char *const *) one, *(char *const *) other);
 }
 
-/*  The merge: all that happened, and the change, each line once and in order. */
+/*  The merge: the sorted union of the lines of all siblings and of the change. */
 static int s_unite (void *change, const cw_bytes_t *siblings, size_t count, cw_bytes_t *merged)
 {
     char *all = NULL, *united = NULL, *lines[CART_LINES], *state = NULL;
@@ -48,10 +48,10 @@ static int s_unite (void *change, const cw_bytes_t *siblings, size_t count, cw_b
     fclose (text);
     free (all);
     *merged = (cw_bytes_t){united, size};
-    return line ? -1 : 0; /* a full cart stays as it is, rather than lose a line */
+    return line ? -1 : 0; /* fail if the cart is full, rather than lose a line */
 }
 
-/*  Whether this line of a cart put something in that no other one takes out. */
+/*  Whether this line adds an item that no other line removes. */
 static bool s_is_in (const char *cart, const char *line)
 {
     char taken_out[CART_CHANGE_CHARS];
@@ -64,17 +64,17 @@ static const char *s_next (const char *line)
     return line + strcspn (line, "\n") + 1;
 }
 
-/*  Adds to a change that an item is put in. */
+/*  Appends a line that adds an item. */
 static void s_put_in (char *change, const char *item)
 {
-    uint8_t tag[CW_PUT_ID_BYTES]; /* random bytes: two cartons of milk are not one */
+    uint8_t tag[CW_PUT_ID_BYTES]; /* random, so that two cartons of milk stay two */
     cw_put_id (tag);
     size_t size = strlen (change);
     snprintf (change + size, CART_CHANGE_CHARS - size, "+%s %02x%02x%02x%02x\n", item, tag[0],
               tag[1], tag[2], tag[3]);
 }
 
-/*  Adds to a change that all of an item that the device has seen is taken out. */
+/*  Appends lines that remove each unit of an item that the device has seen. */
 static void s_take_out (char *change, const device_t *device, const char *item)
 {
     cw_bytes_t cart;
@@ -104,7 +104,7 @@ static void s_show (const char *what, const device_t *device)
     free ((void *) cart.data);
 }
 
-/* ---- what a device does; each ends the program when it fails ---- */
+/* ---- actions of a device; a failure ends the program ---- */
 
 static void s_check (const device_t *device, cw_status_t status)
 {
@@ -126,7 +126,7 @@ static void s_update (device_t *device, char *change)
                                 NULL, &device->seen));
 }
 
-/*  Writes over what the device has seen, and nothing else. */
+/*  Replaces only the versions that the device has seen. */
 static void s_write (device_t *device, char *change)
 {
     cw_options_t options = {.context = device->seen.context};
@@ -156,7 +156,7 @@ int main (int argc, char **argv)
     s_update (&phone, filled);
     s_show ("the phone fills a cart:", &phone);
 
-    /* Both look, and then both write, each over what it has seen. Neither write waits, and neither is refused. */
+    /* Both read, then both write with the context of their read. Neither write waits or fails. */
     s_look (&phone);
     s_look (&laptop);
     s_put_in (on_phone, "eggs");
