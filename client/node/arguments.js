@@ -1,6 +1,7 @@
-/*  arguments.js - what a caller gives becomes a request, or is refused by its name, before anything waits or is sent.
+/*  arguments.js - validates a call's arguments and builds its request, before anything is queued.
  *
- *  What a node would refuse too has the node's status. Numbers may come as text, as from process.env, or as a BigInt.
+ *  An error names the argument, and has the status that a node would return. Numbers may be given
+ *  as text, as from process.env, or as a BigInt.
  */
 import { randomBytes } from "node:crypto";
 import { inspect } from "node:util";
@@ -19,7 +20,7 @@ export function refuse (name, wanted, given) {
   throw new CartwheelError("bad_request", `${name}: ${wanted}, not ${shown(given)}`);
 }
 
-/*  What stands for a number, as one; anything else as it is. */
+/*  Converts numeric text or a BigInt to a number. Returns anything else unchanged. */
 function toNumber (given) {
   const isText = typeof given === "string" && given.trim() !== "";
   return isText || typeof given === "bigint" ? Number(given) : given;
@@ -76,7 +77,7 @@ const FIELDS = {
   ttl: ["ttl", countOf], field: ["field", bytesOf], fields: ["fields", flagOf],
 };
 
-/*  The request for an op on a key, with those of the options that are `named` and were given. */
+/*  Builds the request for an op on a key, with the `named` options that were given. */
 function request (op, key, options, named) {
   const found = { op, key: keyOf(key) };
   for (const name of [...named, "strict", "explain"]) {
@@ -90,7 +91,7 @@ function request (op, key, options, named) {
 
 export const getRequest = (key, options) => request("get", key, options, ["floor", "r", "field", "fields"]);
 
-/*  The contract wants the context of a delete; an empty one covers nothing. */
+/*  The protocol requires a context in a delete; an empty one covers nothing. */
 export function deleteRequest (key, context, options) {
   const found = request("delete", key, options, ["putId", "w", "field"]);
   found.put_id ??= randomBytes(PUT_ID_BYTES);
@@ -98,7 +99,8 @@ export function deleteRequest (key, context, options) {
 }
 
 export function putRequest (key, value, options) {
-  if (ArrayBuffer.isView(options)) refuse("options", "an object, such as { context }", options); // without it the put would replace nothing
+  // A context passed in place of the options would be ignored, and the put would replace nothing.
+  if (ArrayBuffer.isView(options)) refuse("options", "an object, such as { context }", options);
   const found = request("put", key, options, ["context", "putId", "w", "ttl", "field"]);
   found.put_id ??= randomBytes(PUT_ID_BYTES);
   found.value = valueOf(value);
@@ -109,7 +111,7 @@ export function addRequest (key, amount, options) {
   return { ...request("add", key, options, ["w", "field"]), amount: countOf("amount", amount) };
 }
 
-/*  The request for any op, with fields that only the node knows. */
+/*  Builds the request for any op. Only the node validates its fields. */
 export function otherRequest (op, fields) {
   if (typeof op !== "string") refuse("op", "the name of an op, such as \"status\"", op);
   const found = { op };

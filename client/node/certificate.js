@@ -1,4 +1,4 @@
-/*  certificate.js - keys out of the files that `cartwheel keygen` and CZMQ make, in Z85 as ZeroMQ takes them. */
+/*  certificate.js - reads keys, in Z85, from the files of `cartwheel keygen` and CZMQ. */
 import { existsSync, readFileSync, statSync } from "node:fs";
 
 function read (path, kind) {
@@ -9,7 +9,7 @@ function read (path, kind) {
 
 export const readPublic = (path) => read(path, "public");
 
-/*  It is in `path`_secret or in the file itself, and its owner's alone. */
+/*  Reads the secret key from `path`_secret or from `path`. Only its owner may access that file. */
 export function readSecret (path) {
   const secret = existsSync(`${path}_secret`) ? `${path}_secret` : path;
   if (statSync(secret).mode & 0o077) throw new Error(`${secret}: others may read the secret key; chmod 600 it`);

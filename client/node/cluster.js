@@ -1,4 +1,4 @@
-/*  cluster.js - the cluster that this machine's user speaks to unless told otherwise (client/cartwheel.h, cw_find_cluster). */
+/*  cluster.js - finds the default cluster, like cw_find_cluster in client/cartwheel.h. */
 import { existsSync, readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
@@ -12,7 +12,8 @@ function pathOf (env) {
   return [join(settings, "cartwheel", "cluster"), "/etc/cartwheel/cluster"].find(existsSync);
 }
 
-/*  A file as editors save it: UTF-16 is told by its mark, or by the half of its first character that is zero. */
+/*  Decodes a file. UTF-16 is detected by its byte order mark, or by a zero byte in the first
+ *  character. */
 function textOf (saved) {
   const [first, second] = saved.length % 2 === 0 ? saved : [];
   const little = (first === 0xff && second === 0xfe) || (first > 0 && first < 0x80 && second === 0);
@@ -44,7 +45,8 @@ function read (path) {
   return { endpoints, certificate, serverKeys };
 }
 
-/*  The nodes in $CARTWHEEL_NODE, else what the cluster file says, else the node on loopback: { endpoints, certificate, serverKeys }. */
+/*  Returns { endpoints, certificate, serverKeys } from $CARTWHEEL_NODE, else from the cluster file,
+ *  else for the node on loopback. */
 export function findCluster (env = process.env) {
   const endpoints = (env.CARTWHEEL_NODE ?? "").split(/\s+/).filter(Boolean);
   const path = endpoints.length > 0 ? undefined : pathOf(env);

@@ -1,4 +1,4 @@
-/*  error.js - what a call rejects with. */
+/*  error.js - the error that a call rejects with. */
 
 export class CartwheelError extends Error {
   constructor (status, message) {

@@ -1,4 +1,4 @@
-/*  fields.js - a Map or a Set becomes the fields of a key, and those become a Map. */
+/*  fields.js - converts a Map or a Set to the fields of a key, and fields to a Map. */
 // @ts-check
 import { bytesOf, refuse, valueOf } from "./arguments.js";
 import { CartwheelError } from "./error.js";

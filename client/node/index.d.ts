@@ -7,208 +7,218 @@
  *      console.log(`${(await client.get("greeting")).value}`);
  *      client.close();
  *
- *  A plain `put` replaces what its `context` covers, and without one nothing: the values stand side by side until somebody merges
- *  them, so that no write is lost. `set` reads first, and replaces what is there. What the store promises is in docs/protocol.md and docs/consistency.md. All times are in milliseconds.
+ *  `put` replaces only the versions that its `context` covers. Other values remain as siblings
+ *  until the application merges them, so no write is lost. `set` reads first and replaces what it
+ *  read. docs/protocol.md and docs/consistency.md have the store's promises. Times are in
+ *  milliseconds, except for `ttl`.
  */
 /// <reference types="node" />
 
 /** Keys and values are bytes; a string is sent as UTF-8. */
 export type Bytes = string | Uint8Array;
 
-/** A BigInt, or a number as text, such as one of process.env, is taken too. */
+/** A number, a BigInt, or numeric text such as a value of process.env. */
 export type Numeric = number | bigint | string;
 
 export interface Reply {
-  /** Every live sibling. None: the key has no value. Several: merge them and put the result with `context`. */
+  /** All live siblings; empty if the key has no value. If there are several, merge them and put the
+   *  result with `context`. */
   values: Buffer[];
   /** For the next put or delete of this key. */
   context: Buffer;
-  /** Of a write: nodes that had confirmed. */
+  /** For a write: the number of nodes that acknowledged it. */
   acks: number;
-  /** Of a get with a floor: the answer does not cover it. */
+  /** For a get with a floor: the reply does not cover the floor. */
   stale: boolean;
-  /** Of a get: the count of the key, where something was added to it. */
+  /** For a get: the key's count, if it has one. */
   count?: number;
-  /** What each replica did, where `explain` was asked for. */
+  /** With the option `explain`: what each replica did. */
   explain?: Array<Record<string, unknown>>;
 }
 
-/** The values of a field: a list, mostly of one. */
+/** The siblings of a field; usually one. */
 export interface FieldValues extends Array<Buffer> {
-  /** As that of an `Answer`: the one value, or null; throws where there are several. */
+  /** The only value, or null if there is none. Throws if there are several. */
   readonly value: Buffer | null;
 }
 
-/** A reply as the client makes it. */
+/** A reply with convenience accessors. */
 export interface Answer extends Reply {
-  /** The one value, as a key mostly has it; null where it has none. Throws a CartwheelError, `conflict`, where there are several. */
+  /** The only value, or null if there is none. Throws a CartwheelError with the status `conflict`
+   *  if there are several. */
   readonly value: Buffer | null;
-  /** Whether there is a value, a field or a count: of a get, an update or a set. */
+  /** For a get, an update or a set: whether there is a value, a field or a count. */
   readonly found: boolean;
-  /** Of a get with `fields`: the values of each, by its name. A name is a string, or a Buffer
-   *  where its bytes are no UTF-8. */
+  /** For a get with `fields`: the values of each field, by name. A name is a string, or a Buffer if
+   *  it is not UTF-8. */
   readonly fields: Map<string | Buffer, FieldValues>;
-  /** Likewise the counts of those where something was added. */
+  /** For a get with `fields`: the counts of the fields that have one. */
   readonly counts: Map<string | Buffer, number>;
 }
 
 export interface Options {
-  /** The time that the call may take in all, with every resend, from when its turn comes; else
-   *  the client's. Answers that came while the program computed are taken, however long that
-   *  was. */
+  /** Limits the whole call, with all retries, from the moment it leaves the client's queue. The
+   *  default is the client's. A reply that arrives while the event loop is blocked still counts. */
   timeout?: Numeric;
-  /** Only owners count, no stand-ins. */
+  /** Only owners count towards the quorum, no fallbacks. */
   strict?: boolean;
   explain?: boolean;
 }
 
-/** For the calls that are about a key, or about one field of it: a value under a name of its
- *  own, which merges by itself. */
+/** For calls that can address one field of a key. A field is a named value that is merged
+ *  independently of the others. */
 export interface FieldOptions {
-  /** Its name. */
+  /** The field's name. */
   field?: Bytes;
 }
 
 export interface GetOptions extends Options, FieldOptions {
-  /** All fields too: the reply has them in `fields`, and its context covers them. */
+  /** Also reads all fields. The reply has them in `fields`, and its context covers them. */
   fields?: boolean;
-  /** A context from an earlier reply about this key: the answer covers it, or says `stale`. */
+  /** A context from an earlier reply about this key. A reply that does not cover it is `stale`. */
   floor?: Uint8Array;
-  /** Replicas that have to answer; else the cluster's. */
+  /** Replicas that must reply. The default is the cluster's. */
   r?: Numeric;
 }
 
-/** For both requests: `r` is of the read, and `w` of the write. */
+/** `r` applies to the read, `w` to the write, and the other options to both. */
 export interface RemoveOptions extends Options, FieldOptions {
   r?: Numeric;
   w?: Numeric;
 }
 
 export interface SetOptions extends RemoveOptions {
-  /** As of a put. */
+  /** As for a put. */
   ttl?: number;
 }
 
 export interface DeleteOptions extends Options, FieldOptions {
-  /** Replicas that have to store it; else the cluster's. */
+  /** Replicas that must store the write. The default is the cluster's. */
   w?: Numeric;
-  /** 16 random bytes, the same for each retry; drawn for this call where it is left out. */
+  /** 16 random bytes, the same for each retry. By default the client generates them. */
   putId?: Uint8Array;
 }
 
 export interface PutOptions extends DeleteOptions {
-  /** Of the reply on which the write is based: the put replaces exactly the versions that it covers. Without one, none. */
+  /** From the reply that the write is based on. The put replaces exactly the versions that it
+   *  covers: none without a context. */
   context?: Uint8Array;
-  /** Seconds after which the value is gone, as if it were deleted: 1 to 315360000. Without it the value stays. */
+  /** Seconds until the value expires: 1 to 315360000. By default it never expires. */
   ttl?: number;
 }
 
-/** What a client has done since it was made. */
+/** A client's counters since its creation. */
 export interface Traffic {
-  /** Calls that needed a node; a `set` has two of them. */
+  /** Calls that needed a node; a `set` counts twice. */
   requests: number;
   /** Further tries after the first one. */
   resends: number;
-  /** Times that a call went on to another node. */
+  /** Switches to another node. */
   failovers: number;
 }
 
 /** The release of this package. */
 export const version: string;
 
-/** `status` is the node's own word (docs/protocol.md, Replies); or `no_node`: none could be reached, and nothing was sent; or
- *  `conflict`: the `value` of a reply was asked for where there are several. An argument
- *  that no node would take is named in `message`, mostly as `bad_request`, before anything is sent; a wrong time-out is a RangeError.
- *  After `unknown` a write may or may not have been stored: send it again with the same `putId` and context, or read first. */
+/** `status` is a status of the protocol (docs/protocol.md, Replies), or one of these:
+ *  - `no_node`: no node was reachable, and nothing was sent.
+ *  - `conflict`: the program read the `value` of a reply that has several.
+ *
+ *  An invalid argument fails before anything is sent, usually as `bad_request`, and `message` names
+ *  it. An invalid time-out is a RangeError. After `unknown`, a write may or may not be stored:
+ *  either read first, or repeat it with the same `putId` and context. */
 export class CartwheelError extends Error {
   constructor (status: string, message: string);
   status: string;
 }
 
-/** A client of the nodes at `endpoints`: begins with the first, goes on to the next when one does not answer or cannot serve it,
- *  and stays with the one that did. Any node serves any key, so give each client all of them, in an order of its own. Calls need
- *  not wait for each other: up to 256 are under way at a time over one connection to each node, and fewer where values are large. What
- *  goes wrong rejects with a CartwheelError. The process goes on until `close`. */
+/** A client of the nodes at `endpoints`. Any node serves any key, so give each client all
+ *  endpoints, each client in a different order. The client starts with the first node. If a node
+ *  does not reply or cannot serve a request, the client tries the next, and stays with the node
+ *  that served it.
+ *
+ *  Calls may be concurrent. Up to 256 are in flight, fewer with large values, on one connection to
+ *  each node. A failed call rejects with a CartwheelError. The client keeps the process alive until
+ *  `close`. */
 export class Client {
-  /** `timeout`: 2000 unless given. `direct`: go straight to a node that holds the key, which saves a way through another one. The
-   *  client then asks for the ring now and then, and connects to the nodes at the endpoints that they announce: not for one
-   *  behind a load balancer or a firewall. `certificate`, `serverKeys`: for nodes with `security/curve`, the file of the client's own
-   *  certificate, whose secret half stands beside it, and those of the nodes' public ones, one for each endpoint. A node that does
-   *  not know the client answers nothing. Without `endpoints` the client speaks to the nodes in $CARTWHEEL_NODE, else to those in
-   *  the cluster file (client/README.md), else to the one at tcp://127.0.0.1:7101. `logger`, such as `console`, is told each time that a
-   *  node fails and the next one is asked. */
+  /** Without `endpoints`, the client uses $CARTWHEEL_NODE, else the cluster file
+   *  (client/README.md), else tcp://127.0.0.1:7101.
+   *  - `timeout`: 2000 by default.
+   *  - `direct`: sends requests straight to a node that holds the key, which saves one hop. The
+   *    client fetches the ring periodically, and connects to the endpoints that the nodes announce.
+   *    Leave it off behind a load balancer or a firewall.
+   *  - `certificate`: for nodes with `security/curve`, the client's certificate file, with its
+   *    secret key beside it. A node does not reply to an unknown client.
+   *  - `serverKeys`: the nodes' public certificate files, one for each endpoint.
+   *  - `logger`: an object such as `console`, which gets a warning for each failover. */
   constructor (endpoints?: string | string[], options?: {
     timeout?: Numeric; direct?: boolean; certificate?: string; serverKeys?: string[]; logger?: { warn (sentence: string): void } | null;
   });
 
-  /** Counters, as they stand. */
+  /** The current counters. */
   readonly traffic: Traffic;
 
-  /** Stores a value in place of the one that the key has, or its `field`: reads it, and puts
-   *  over what was read. What another client, or another promise, writes between these two stays
-   *  beside the value, so for a key that several write at a time use `update`. After `unknown`
-   *  call again. */
+  /** Replaces the value of a key or of its `field`: reads it, then puts with the context of that
+   *  read. A value that another client or promise writes in between remains as a sibling. Use
+   *  `update` for keys with concurrent writers. After `unknown`, call again. */
   set (key: Bytes, value: Bytes, options?: SetOptions): Promise<Answer>;
 
-  /** Removes whatever the key has, its fields too, or with `field` that one alone. It reads
-   *  first, so what another client writes at the same moment stays. Whether there was anything. */
+  /** Removes a key with all its fields, or only `field`. It reads first, so a concurrent write
+   *  survives. Resolves to whether there was anything to remove. */
   remove (key: Bytes, options?: RemoveOptions): Promise<boolean>;
 
-  /** Whether the key has anything: a value, a field or a count; or whether its `field` has. It
-   *  costs a `get` of that. */
+  /** Whether the key has a value, a field or a count. With `field`, checks only that field. It
+   *  costs a `get` of the same data. */
   exists (key: Bytes, options?: Omit<GetOptions, "fields">): Promise<boolean>;
 
-  /** The value of each field of a key, by name as in `Answer.fields`. Rejects with `conflict` where
-   *  a field has several. `get` with `fields` shows those, and counts. */
+  /** The value of each field of a key, by name as in `Answer.fields`. Rejects with `conflict` if a
+   *  field has several values. Use `get` with `fields` to read siblings and counts. */
   getFields (key: Bytes, options?: Options & { r?: Numeric }): Promise<Map<string | Buffer, Buffer>>;
 
-  /** As `set` for each field of a Map or an object; other fields stay. Each is a put of its own,
-   *  with its own `timeout`. After an error some may be stored: call again. */
+  /** Like `set` for each entry of a Map or an object; other fields are unchanged. Each entry is a
+   *  separate put with its own `timeout`. After an error some may be stored: call again. */
   setFields (key: Bytes, fields: ReadonlyMap<Bytes, Bytes> | Record<string, Bytes>,
     options?: Omit<SetOptions, "field">): Promise<void>;
 
   /** The key as a set: the names of its fields. */
   members (key: Bytes, options?: Options & { r?: Numeric }): Promise<Set<string | Buffer>>;
 
-  /** Adds to a set without reading it; `remove` and `exists` take a member as `field`. Each is a
-   *  put of its own, as in `setFields`. */
+  /** Adds members to a set without reading it. Each is a separate put, as in `setFields`. `remove`
+   *  and `exists` take a member as `field`. */
   addMembers (key: Bytes, members: ReadonlySet<Bytes> | readonly Bytes[],
     options?: Omit<SetOptions, "field" | "r">): Promise<void>;
 
-  /** All keys that begin with `prefix`, in no order. Keys that come or go meanwhile may or may not show. `timeout` is for each page of
-   *  them. */
+  /** Yields the keys that begin with `prefix`, in no particular order. Keys that are created or
+   *  deleted meanwhile may or may not appear. `timeout` applies to each page. */
   keys (prefix?: Bytes, options?: { timeout?: Numeric }): AsyncGenerator<Buffer, void, undefined>;
 
-  /** Every live value of a key, or of one field of it. */
+  /** Reads all live values of a key, or of one field. */
   get (key: Bytes, options?: GetOptions): Promise<Answer>;
 
-  /** Stores a value over what `options.context` covers. With `field` it is the value of that
-   *  field, and replaces nothing else; an empty one makes the key a set of names. */
+  /** Stores a value, and replaces the versions that `options.context` covers. With `field`, it
+   *  changes only that field. Fields with empty values make the key a set of names. */
   put (key: Bytes, value: Bytes, options?: PutOptions): Promise<Answer>;
 
-  /** Removes exactly the versions that the context covers, or those of one field among them; a
+  /** Deletes exactly the versions that the context covers; with `field`, only in that field. A
    *  concurrent put survives. */
   delete (key: Bytes, context: Uint8Array, options?: DeleteOptions): Promise<Answer>;
 
-  /** Adds to the count of a key, and resolves to the count as one node knows it; `get` has it as
-   *  `count`. It is counted once, however often it had to be sent. With `field` it is the count
-   *  of that field of the key. After `unknown` it was counted once or not at all: do not add it
-   *  again. */
+  /** Adds to the count of a key or of its `field`, once, regardless of retries. Resolves to the new
+   *  count as one node knows it; `get` returns it as `count`. After `unknown`, the amount was
+   *  counted once or not at all: do not add it again. */
   add (key: Bytes, amount?: Numeric, options?: { field?: Bytes; timeout?: Numeric; strict?: boolean; w?: Numeric }): Promise<number>;
 
-  /** Reads a key, or one field of it, has `merge` make one value of all its siblings (none where
-   *  the key has no value) with the change that the update is about in it, and puts that over
-   *  what was read; again where another writer came between. So making the change twice must be
-   *  as making it once. A merge that returns null or undefined leaves the key as it is. With a
-   *  `ttl` the value is written also where the merge does not change it, so that it lasts
-   *  longer. */
+  /** Reads a key or one field, calls `merge`, and puts its result over the versions read. `merge`
+   *  combines the siblings, which may be none, and applies the change. It is called again after a
+   *  concurrent write, so the change must be idempotent. If it returns null or undefined, the key
+   *  is unchanged. With a `ttl`, even an unchanged value is written, which extends its life. */
   update (key: Bytes, merge: (siblings: Buffer[]) => Bytes | null | undefined | Promise<Bytes | null | undefined>,
     options?: Omit<GetOptions, "fields"> & Omit<PutOptions, "context">): Promise<Answer>;
 
-  /** The whole reply to another op that changes nothing, such as `status`, `ring`, `inspect` or
-   *  `keys`, with its fields. */
+  /** Sends another read-only op, such as `status`, `ring`, `inspect` or `keys`, with the given
+   *  fields. Resolves to the whole reply. */
   ask (op: string, fields?: { timeout?: Numeric; [field: string]: unknown }): Promise<Record<string, unknown>>;
 
-  /** Closes all connections, for good. What has left may still be carried out. */
+  /** Closes all connections permanently. A node may still execute a request that was sent. */
   close (): void;
 }

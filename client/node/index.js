@@ -1,8 +1,8 @@
-/*  index.js - the client: what a call does with the nodes. Its manual is index.d.ts.
+/*  index.js - the client's calls, with retries and failover. index.d.ts is the manual.
  *
- *  The rules are those of libcartwheel (client/README.md, What happens to a request). The one that is easy to get wrong: once a
- *  try of a write went out and its outcome is not known, a later "nothing was stored" speaks for that later try alone, so the
- *  call as a whole ends as `unknown`.
+ *  The rules are those of libcartwheel (client/README.md). Once a try of a write has an unknown
+ *  outcome, a later "nothing was stored" applies only to the later try. The call as a whole then
+ *  ends as `unknown`.
  */
 import { createRequire } from "node:module";
 import { addRequest, bytesOf, deleteRequest, getRequest, otherRequest, putRequest, timeoutOf } from "./arguments.js";
@@ -19,22 +19,24 @@ export { CartwheelError };
 export const { version } = createRequire(import.meta.url)("./package.json");
 
 const TIMEOUT_MS = 2000;
-const SHARES = 3; // a call's time is shared out evenly among so many nodes at most
-const TRY_MS = 1000; // that the first tries take at most, while there are other nodes to go to
-const CONNECT_MS = 100; // and so long for a connection; it is made all the same, and the node's turn comes again
-const CONNECT_AGAIN_MS = 250; // to a node that may know our write: ZeroMQ connects again after 100 to 200 ms
-const SHED_MS = 20; // until nodes that shed load are asked again; it doubles ...
+const SHARES = 3; // a call's time-out is divided evenly among this many nodes at most
+const TRY_MS = 1000; // limit of a first try if other nodes remain
+const CONNECT_MS = 100; // limit of the wait for a connection; connecting continues afterwards
+const CONNECT_AGAIN_MS = 250; // the same to resend a write: ZeroMQ reconnects after 100 to 200 ms
+const SHED_MS = 20; // pause before retrying nodes that shed load; it doubles
 const SHED_MS_MOST = 500;
-const HOPELESS = 2; // times its time-out that a call waits for its turn while no node answers any
-const ROUNDS = 4; // puts of one update; after the last one siblings may remain, and the next update merges them
+const HOPELESS = 2; // time-outs that a queued call waits while no node replies at all
+const ROUNDS = 4; // maximum puts of one update; the next update merges remaining siblings
 
 const SETTLED = new Set(["bad_request", "bad_context", "too_large", "too_many_siblings", "forbidden"]);
 const STATUSES = new Set([...SETTLED, "ok", "not_found", "unavailable", "timeout", "unknown", "overloaded", "read_only", "internal"]);
-const FINAL = new Set(["bad_request", "bad_context", "too_large", "internal"]); // whatever became of earlier tries
+// Statuses that end a call regardless of earlier tries.
+const FINAL = new Set(["bad_request", "bad_context", "too_large", "internal"]);
 
-const VOID = Symbol("void"); // of the error of an add whose ticket no node will count
-const OPEN = new Set(["unknown", "unavailable", "overloaded", "read_only"]); // of an add: another try may settle it
-const TICKETS = 64; // that a client keeps, each for the next add to another key
+const VOID = Symbol("void"); // marks the error of an add whose ticket no node will count
+// Statuses of an add after which a retry can help.
+const OPEN = new Set(["unknown", "unavailable", "overloaded", "read_only"]);
+const TICKETS = 64; // cached add tickets, one for each key
 const isBytes = (value) => value instanceof Uint8Array;
 
 const areBytes = (values) => Array.isArray(values) && values.every(isBytes);
@@ -49,16 +51,16 @@ function hasFields (op, { status, values, context, acks, count, ticket, fields =
   return (op !== "put" && op !== "delete") || (isBytes(context) && Number.isInteger(acks));
 }
 
-/*  The bytes that count in a request or a reply. */
+/*  The payload size of a request or a reply. */
 const sizeOf = (bytes) => (isBytes(bytes) ? bytes.length : 0);
 const listOf = (items) => (Array.isArray(items) ? items : []);
 const weightOf = ({ value, values, context, fields }) =>
   [value, context, ...listOf(values), ...listOf(fields).flatMap((one) => listOf(one?.values))].reduce((sum, bytes) => sum + sizeOf(bytes), 0);
 
-/*  Of the options of a call that reads and writes, those of the read. */
+/*  The options for the read of a call that reads and writes. */
 const seenBy = ({ r, strict, field }) => ({ r, strict, field });
 
-/*  One call on its way through the nodes. */
+/*  One call with its retries and failovers. */
 class Call {
   #nodes;
   #turns;
@@ -70,9 +72,9 @@ class Call {
   #message = "";
   #sent = false;
   #doubtful = false;
-  #unanswered = 0; // tries at this node, one after the other
-  #inconclusive = 0; // answers that did not settle the call, in this round of all nodes
-  #shed = 0; // those of them that were `overloaded`
+  #unanswered = 0; // consecutive tries at this node
+  #inconclusive = 0; // replies in this round of the nodes that were not final
+  #shed = 0; // how many of them were `overloaded`
   #shedMs = SHED_MS;
 
   constructor (nodes, turns, request, timeout) {
@@ -114,9 +116,9 @@ class Call {
     throw this.#error(link);
   }
 
-  /*  After a round of all nodes: where most of them shed load they are asked again, a little later. */
+  /*  After a round in which most nodes shed load, pauses before the next round. */
   async #slowDown (deadline) {
-    const ms = this.#shedMs * (1 + Math.random()) / 2; // so that not all calls come back together
+    const ms = this.#shedMs * (1 + Math.random()) / 2; // jitter spreads the retries
     if (2 * this.#shed < this.#inconclusive || now() + ms >= deadline) return false;
     await pause(ms);
     this.#shedMs = Math.min(2 * this.#shedMs, SHED_MS_MOST);
@@ -124,11 +126,12 @@ class Call {
     return true;
   }
 
-  /*  Whether the reply is what the call was made for. Throws what no other node would say otherwise. */
+  /*  Returns whether the reply completes the call. Throws if it is a final error. */
   #take (reply, link, brief) {
     this.#turns.heard();
     this.#status = reply.status;
-    this.#message = typeof reply.message === "string" ? reply.message.replace(/\p{C}/gu, " ").slice(0, 1000) : ""; // safe to log
+    // Control characters are replaced, so that the message is safe to log.
+    this.#message = typeof reply.message === "string" ? reply.message.replace(/\p{C}/gu, " ").slice(0, 1000) : "";
     if (!STATUSES.has(reply.status)) {
       this.#status = "internal";
       this.#message = "the reply has no status that is known here";
@@ -148,12 +151,13 @@ class Call {
       this.#shed++;
       this.#turns.shed();
     }
-    // What ran out of a brief try's time is tried again at length.
+    // A time-out of a brief try does not count, so that the node gets a try of full length.
     if (!brief || (this.#status !== "timeout" && this.#status !== "unknown")) this.#inconclusive++;
     return false;
   }
 
-  /*  Whether the same node is next: a write without an outcome goes there once more, since it knows the put_id. */
+  /*  Whether to retry at the same node. A write in doubt goes there once more, because that node
+   *  knows its put_id. */
   #again (reply, sent) {
     const inDoubt = this.#write && (reply ? this.#status === "unknown" : sent);
     if (inDoubt) {
@@ -185,7 +189,7 @@ export class Client {
   #nodes;
   #timeout;
   #turns = new Turns();
-  #filters = true; // nodes list keys by prefix, until one says that it cannot
+  #filters = true; // nodes filter keys by prefix; false after one has refused to
   #tickets = new Map(); // by key, from the replies to adds
 
   constructor (endpoints, { timeout = TIMEOUT_MS, direct = false, certificate = null, serverKeys = [], logger = null } = {}) {
@@ -221,7 +225,7 @@ export class Client {
     });
   }
 
-  /*  Has `read` say what there is, and `write` replace that, in the time that is left. */
+  /*  Calls `read`, then `write` with its result, within one time-out. */
   async #replace ({ timeout }, read, write) {
     const deadline = now() + this.#checked(timeout);
     const seen = await read(timeout);
@@ -230,7 +234,7 @@ export class Client {
     return write(seen, ms);
   }
 
-  /*  Reads all that a key has, its fields too, or the one of the options. */
+  /*  Reads the whole key with its fields, or only the field in the options. */
   async #look (key, options) {
     const one = options.field !== undefined && options.field !== null;
     try {
@@ -263,7 +267,7 @@ export class Client {
     await this.#putEach(key, writesOfSet(members), options);
   }
 
-  /*  One after the other: each put sends the whole key to its owners. */
+  /*  Sequential, because each put sends the whole key to its owners. */
   async #putEach (key, writes, { ttl, w, strict, timeout }, context) {
     for (const { field, value } of writes) {
       await this.put(key, value, { ttl, w, strict, timeout, context, field });
@@ -289,7 +293,7 @@ export class Client {
       return await this.ask("keys", { ...fields, prefix });
     } catch (error) {
       if (error.status !== "bad_request") throw error;
-      this.#filters = false; // a node that does not know the field lists all keys
+      this.#filters = false; // a node without this feature lists all keys
       return this.ask("keys", fields);
     }
   }
@@ -334,7 +338,7 @@ export class Client {
 
   async update (key, merge, options = {}) {
     if (typeof merge !== "function") throw new CartwheelError("bad_request", `merge: a function of the siblings, not ${typeof merge}`);
-    putRequest(key, "", { ...options, context: null }); // its arguments are refused before anything is read
+    putRequest(key, "", { ...options, context: null }); // validates the arguments before the read
     const deadline = now() + this.#checked(options.timeout);
     const left = () => {
       const ms = deadline - now();
@@ -343,19 +347,22 @@ export class Client {
     };
     let { floor, putId } = options;
     let wrote = null;
-    for (let round = 1; round <= ROUNDS; round++, putId = undefined) { // the id belongs to one value
+    // A put id belongs to one value, so only the first round uses the caller's.
+    for (let round = 1; round <= ROUNDS; round++, putId = undefined) {
       try {
         const seen = await this.get(key, { ...options, floor, timeout: left() });
         if (wrote !== null && seen.values.length <= 1) return seen;
         const made = await merge([...seen.values]) ?? null;
         const merged = made === null ? null : bytesOf("what merge returns", made);
         const same = seen.values.length === 1 && merged !== null && Buffer.compare(merged, seen.values[0]) === 0;
-        if (merged === null || (same && !options.ttl)) return seen; // with a ttl the value is to last longer
+        // With a ttl, an unchanged value is written to extend its life.
+        if (merged === null || (same && !options.ttl)) return seen;
         const done = await this.put(key, merged, { ...options, context: seen.context, putId, timeout: left() });
         wrote = replyOf({ ...done, values: [merged] });
         floor = done.context;
       } catch (error) {
-        if (wrote !== null && error instanceof CartwheelError) break; // what was acknowledged stays done
+        // An acknowledged put is a success, even if a later request fails.
+        if (wrote !== null && error instanceof CartwheelError) break;
         if (error.status !== "too_many_siblings" || round === ROUNDS) throw error;
       }
     }
@@ -380,11 +387,11 @@ export class Client {
       request.fields ? fields : undefined);
   }
 
-  /*  One request through all its tries, when its turn has come. */
+  /*  Waits for room in the window, then runs one request with all its tries. */
   async #send (request, timeout) {
     const turn = { sends: weightOf(request), reads: request.op === "get" };
     const wait = this.#turns.take(turn);
-    if (wait) await wait; // else the request leaves at once, whatever the program does next
+    if (wait) await wait; // otherwise the request is sent synchronously
     try {
       if (this.#turns.isHopeless(turn, HOPELESS * timeout)) {
         throw new CartwheelError("no_node", `no node answered any call for ${HOPELESS * timeout} ms, while this one waited for its turn; nothing was sent`);

@@ -1,8 +1,8 @@
-/*  link.js - one endpoint, its DEALER, and the requests that are under way there.
+/*  link.js - one endpoint, its DEALER socket, and its requests in flight.
  *
- *  A socket queues nothing for a node that is not connected (ZMQ_IMMEDIATE), so it is known whether a request has left. Whether a
- *  connection is up comes from the socket's events: to read `writable` or `readable` while a receive waits makes zeromq.js miss
- *  what comes at that moment.
+ *  With ZMQ_IMMEDIATE a socket queues nothing while it is disconnected, so the client knows whether
+ *  a request was sent. The connection's state comes from the socket's events. Reading `writable` or
+ *  `readable` during a pending receive makes zeromq.js miss messages.
  */
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
@@ -10,31 +10,31 @@ import { decode, encode } from "@msgpack/msgpack";
 import { Dealer } from "zeromq";
 
 const FRAME_BYTES = 2 ** 30; // a larger reply closes the connection
-const MARGIN_MS = 10; // the node is asked to answer so much earlier than we stop waiting, so that its "timeout" arrives
-const TIMEOUT_MS = 20000; // the longest time that a node can be asked for
-const PATIENCE_MS = 5000; // that a socket has to find its connection
-const CONNECTING_MS = 5; // how often it is looked for a connection that a request waits for ...
-const LOOK_MS = 25; // ... and for requests whose time is over
-const HELD_UP_MS = 50; // a timer that is so late was kept from running by a computation
-const CATCH_UP_TURNS = 8; // of the event loop; in each some hundred answers are taken
-const CONNECT_MS = 2000; // the kernel would try a machine that has gone for two minutes
-const DEAD_PEER_MS = 20000; // a machine that is gone without a word is given up after this long, as nodes do it
+const MARGIN_MS = 10; // the node's time-out is this much shorter, so that its "timeout" arrives
+const TIMEOUT_MS = 20000; // the longest time-out that a node accepts
+const PATIENCE_MS = 5000; // a socket that does not connect in this time is replaced
+const CONNECTING_MS = 5; // polling interval while a request waits for a connection
+const LOOK_MS = 25; // polling interval for expired requests
+const HELD_UP_MS = 50; // a timer that is this late means that the event loop was blocked
+const CATCH_UP_TURNS = 8; // turns of the event loop; each reads a few hundred replies
+const CONNECT_MS = 2000; // the kernel would keep trying a vanished machine for two minutes
+const DEAD_PEER_MS = 20000; // time to detect a vanished machine, the same as in the nodes
 const IDLE_PROBE_S = 60;
-const LARGE_BYTES = 900 * 1024; // what is smaller gets an answer from every node
+const LARGE_BYTES = 900 * 1024; // every node replies to a value below this size
 
-let number = Math.floor(Math.random() * 2 ** 48); // of the last request; a late reply is known by its own
+let number = Math.floor(Math.random() * 2 ** 48); // id of the last request
 
 export const now = () => performance.now();
 export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 const turnOfTheLoop = () => new Promise((resolve) => setImmediate(resolve));
 
-/*  TCP to one place, and nothing else that ZeroMQ would do with a text that a node sent. */
+/*  Accepts only a single TCP address: ZeroMQ must not interpret other syntax from a node. */
 export const isTcp = (endpoint) => typeof endpoint === "string" && /^tcp:\/\/[!-)+-.0-:<-~]+$/.test(endpoint);
 
-/*  The map that a frame holds, or null for anything else. */
+/*  Decodes a frame. Returns null unless it is a map. */
 function read (frame) {
   try {
-    const most = frame.length; // no count is believed that the frame could not hold
+    const most = frame.length; // no length can exceed the frame's size
     const found = decode(frame, { maxArrayLength: most, maxMapLength: most, maxStrLength: most, maxBinLength: most });
     return found !== null && Object.getPrototypeOf(found) === Object.prototype ? found : null;
   } catch {
@@ -47,15 +47,17 @@ export class Link {
   #sent = new Map(); // by id: { until, resolve }
   #watching = null;
   #closed = false;
-  #taken = 0; // messages that came
-  #window = Infinity; // requests that may be under way: half of those that the last connection took with it, and one more for each answer
-  #hidesLimit = false; // a node before 0.4.0 does not say how large a value may be
+  #taken = 0; // messages received
+  // Limit of requests in flight. A broken connection sets it to half of the requests lost, and each
+  // reply adds one.
+  #window = Infinity;
+  #hidesLimit = false; // a node before 0.4.0 does not report its limit on values
   #ipv6;
-  #hasBoth = false; // the name has addresses of both kinds
-  #aheadMs = null; // the node's clock of ours, at most; null: not known for this connection
-  #limit = null; // a promise of the largest value that the node takes, for this connection
+  #hasBoth = false; // the host has both IPv4 and IPv6 addresses
+  #aheadMs = null; // upper bound of the node's clock minus ours; null: unknown
+  #limit = null; // promise of the node's limit on values, for this connection
 
-  /*  With CURVE `own` has the client's keys, and `key` is the node's public one. */
+  /*  With CURVE, `own` has the client's keys, and `key` is the node's public key. */
   constructor (endpoint, own = null, key = null) {
     this.endpoint = endpoint;
     this.#ipv6 = endpoint.includes("[");
@@ -63,18 +65,18 @@ export class Link {
     this.key = key;
     this.openedAt = 0;
     this.connected = false;
-    this.silent = false; // the last request had no answer in time
-    this.failures = 0; // one after the other
+    this.silent = false; // the last request timed out
+    this.failures = 0; // consecutive
     this.avoidedUntil = 0;
   }
 
   get isOpen () { return this.#socket !== null; }
   get busy () { return this.#sent.size > 0; }
 
-  /*  Whether a request may have had no answer because its value is too large. */
+  /*  Whether the value's size may be the reason for a missing reply. */
   mayRefuse ({ value }) { return this.#hidesLimit && value?.length >= LARGE_BYTES; }
 
-  /*  Begins to connect. An endpoint that is none stays without a socket, as a node that is not there. */
+  /*  Starts connecting. An invalid endpoint gets no socket, and behaves like an absent node. */
   open () {
     if (this.#socket !== null || this.#closed) return;
     const curve = this.own && { curveServerKey: this.key, curvePublicKey: this.own.publicKey, curveSecretKey: this.own.secretKey };
@@ -86,7 +88,7 @@ export class Link {
     socket.events.on("handshake", () => {
       if (socket !== this.#socket) return;
       this.connected = true;
-      this.#limit = this.#aheadMs = null; // the node may have been started with another one, or on another machine
+      this.#limit = this.#aheadMs = null; // the node may have restarted with another limit or clock
     });
     socket.events.on("disconnect", async () => {
       if (socket !== this.#socket) return;
@@ -94,10 +96,10 @@ export class Link {
       const last = number;
       await this.#catchUp();
       if (this.busy) this.#window = Math.ceil(this.#sent.size / 2);
-      this.#end((request, id) => id <= last); // no more answers will come on a connection that broke
+      this.#end((request, id) => id <= last); // a broken connection delivers no more replies
     });
     try {
-      socket.connect(this.endpoint); // now that no event is missed
+      socket.connect(this.endpoint); // last, so that no event is missed
     } catch {
       socket.close();
       return;
@@ -108,7 +110,7 @@ export class Link {
     this.#choose(socket);
   }
 
-  /*  ZeroMQ takes a name's IPv4 address, or an IPv6 one where the socket is told to, and never tries both. */
+  /*  Chooses the address family. ZeroMQ resolves a name to either IPv4 or IPv6, never to both. */
   async #choose (socket) {
     const host = /^tcp:\/\/([^[\]]*):\d+$/.exec(this.endpoint)?.[1];
     if (!host || isIP(host)) return;
@@ -127,8 +129,8 @@ export class Link {
     this.connected = this.silent = false;
   }
 
-  /*  Whether a request would have an answer, as far as is known. A node that said nothing lately may be a machine that has vanished, whose
-   *  connection seems to be up for seconds: it has a new one to make, which is up only where the node lives. */
+  /*  Whether the link is connected and healthy. Reconnects after a time-out: the old connection to
+   *  a vanished machine looks alive for seconds, but a new one succeeds only to a live node. */
   prove () {
     if (this.silent && !this.busy) {
       this.#drop();
@@ -137,16 +139,19 @@ export class Link {
     return this.connected && !this.silent;
   }
 
-  /*  For good. */
+  /*  Closes the link permanently. */
   close () {
     this.#closed = true;
     this.#drop();
     this.#end(() => true);
   }
 
-  /*  Sends a request if a connection is up by `connectUntil`, and waits for its reply: { reply, sent, silent, heldUp }, without
-   *  a reply where none came by `until` or the connection broke. `silent`: the node did not even say what it takes. `heldUp`: so long
-   *  the program let nothing be sent, and both times are later by that. */
+  /*  Sends a request if a connection is up by `connectUntil`, and waits for its reply until
+   *  `until`. Returns { reply, sent, silent, heldUp }, with no reply after a time-out or a broken
+   *  connection.
+   *  - `silent`: the node did not even report its limit on values.
+   *  - `heldUp`: the time for which the event loop was blocked. Both deadlines are extended by
+   *    it. */
   async exchange (request, connectUntil, until) {
     let heldUp = 0;
     this.#renew();
@@ -165,7 +170,8 @@ export class Link {
     }
   }
 
-  /*  Opens the socket, and anew where it finds no connection: ZeroMQ gives one up for good where the other side broke the protocol. */
+  /*  Opens the socket, or replaces one that does not connect. After a peer's protocol violation,
+   *  ZeroMQ never reconnects. */
   #renew () {
     if (!this.connected && !this.busy && now() > this.openedAt + PATIENCE_MS) {
       if (this.#hasBoth) this.#ipv6 = !this.#ipv6;
@@ -174,8 +180,8 @@ export class Link {
     this.open();
   }
 
-  /*  As #send. The node is asked how large a value may be before a large one leaves: its transport ends the connection on a frame that
-   *  is far too large, without a word, and with it go all requests that are under way there. */
+  /*  Like #send, but first asks for the node's limit if the value is large. A frame far over the
+   *  limit makes the node disconnect, which loses all requests in flight. */
   async #try (request, until) {
     const size = request.value?.length ?? 0;
     if (size >= LARGE_BYTES) {
@@ -194,7 +200,7 @@ export class Link {
     return this.#send(request, until);
   }
 
-  /*  Sends a request and waits for its reply; null: there is no connection just now. */
+  /*  Sends a request and waits for its reply. Returns null if there is no connection. */
   async #send (request, until) {
     const id = ++number;
     const sentAt = Math.floor(now());
@@ -203,7 +209,8 @@ export class Link {
     const timeout = Math.max(1, Math.min(Math.max(time - MARGIN_MS, time >> 1), TIMEOUT_MS));
     const message = { ...request, id, timeout };
     if (this.#aheadMs !== null && (request.op === "put" || request.op === "delete")) {
-      message.until = sentAt + this.#aheadMs + timeout; // a write that comes later is not carried out
+      // The node does not execute a write that arrives later.
+      message.until = sentAt + this.#aheadMs + timeout;
     }
     try {
       await this.#socket.send(["", encode(message)]);
@@ -222,7 +229,8 @@ export class Link {
         const reply = frames.length === 2 && frames[0].length === 0 ? read(frames[1]) : null;
         const request = this.#sent.get(reply?.id);
         this.#sent.delete(reply?.id);
-        if (request && Number.isInteger(reply.clock)) this.#aheadMs = reply.clock - request.sentAt; // read after the request had left
+        // The node read its clock after the request was sent, so this is an upper bound.
+        if (request && Number.isInteger(reply.clock)) this.#aheadMs = reply.clock - request.sentAt;
         if (request) this.silent = false;
         if (request) this.#window++;
         request?.resolve({ reply, sent: true });
@@ -232,7 +240,8 @@ export class Link {
     }
   }
 
-  /*  Has all be taken that has come: after a long computation the timers are first, and then the sockets. */
+  /*  Lets the sockets deliver pending replies. After a blocked event loop, timers would run
+   *  first. */
   async #catchUp () {
     for (let turn = 0, before = -1; turn < 2 || (turn < CATCH_UP_TURNS && before !== this.#taken); turn++) {
       before = this.#taken;
@@ -240,7 +249,7 @@ export class Link {
     }
   }
 
-  /*  Ends what has no answer in time. */
+  /*  Ends the requests that have timed out. */
   async #watch () {
     const time = now();
     const isOver = (request) => time >= request.until;

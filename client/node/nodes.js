@@ -1,25 +1,28 @@
-/*  nodes.js - which node a call begins with, which one is next, which one is avoided for a while, and who holds which key.
+/*  nodes.js - chooses the nodes that a call tries: failover, backoff and direct routing.
  *
- *  Any node serves any key, so a client stays with the one that answered last. One that failed is asked after the others, for
- *  half a second at first and for 16 s at most. A client that goes direct also knows the ring (Dynamo 6.4): it begins with a home
- *  of the key that is connected and well, and nothing ever waits for the ring or for a new connection.
+ *  Any node serves any key, so a client stays with the node that replied last. A failed node is
+ *  tried last, for half a second at first and 16 s at most. With direct routing (Dynamo 6.4), a
+ *  call starts at a connected and healthy home of its key. No call waits for the ring, or for a new
+ *  connection to a home.
  */
 import { createXXHash3 } from "hash-wasm";
 import { isTcp, Link, now } from "./link.js";
 
 const AVOID_MS = 500; // doubled by each further failure ...
 const DOUBLINGS = 5; // ... up to 16 s
-const STRANGERS = 8; // of the nodes that only the ring names, a call asks no more for an answer that settles it
-const CONNECTIONS = 128; // to such nodes
-const RING_AGE_MS = 10000; // Dynamo's clients ask a random node every 10 s ...
-const RING_HURRY_MS = 1000; // ... and these at first so soon after a failure, then more rarely while that brings nothing new
+const STRANGERS = 8; // a call tries at most this many nodes beyond the given ones
+const CONNECTIONS = 128; // limit of connections to such nodes
+const RING_AGE_MS = 10000; // Dynamo's clients ask a random node every 10 s
+const RING_HURRY_MS = 1000; // first refresh after a failure; the delay grows while nothing changes
 const RING_PATIENCE_MS = 2000;
-const RING_TRUST_MS = 30000; // ours is gone when nobody has confirmed it for so long: a new cluster begins at a low version
+// After this time without confirmation, any ring replaces ours: a new cluster starts at a low
+// version.
+const RING_TRUST_MS = 30000;
 const PARTITIONS = 65536;
 const NODES = 4096;
 const SLOTS = 7;
 
-/*  What the reply to `ring` says, taken whole or not at all: null for one that the contract does not allow. */
+/*  Parses the reply to `ring`. Returns null if any part of it is invalid. */
 export function readRing (reply) {
   const { status, hash, version, cluster, partitions, nodes, owners } = reply ?? {};
   if (status !== "ok" || hash !== "xxh3-64" || !Number.isInteger(version) || !Array.isArray(nodes) || nodes.length > NODES ||
@@ -34,14 +37,15 @@ export function readRing (reply) {
     if (!Array.isArray(entry) || entry.length > SLOTS || !entry.every(isNode)) return null;
     homes.push([...new Set(entry.map((index) => endpoints[index]).filter((endpoint) => endpoint !== null))]);
   }
-  // Each endpoint with the node's public key where the cluster speaks CURVE.
+  // Maps each endpoint to the node's public key, if the cluster uses CURVE.
   const keys = nodes.map((node) => (/^[!-~]{40}$/.test(node?.key) ? node.key : null));
   const known = endpoints.map((endpoint, index) => [endpoint, keys[index]]).filter(([endpoint]) => endpoint !== null);
   return { cluster, version, homes, endpoints: new Map(known) };
 }
 
-/*  The endpoints of the nodes that hold a key with this hash (16 hexadecimal digits). They do not begin with the first in
- *  preference order, but with the one that the hash says: so the load is even, and all clients have one coordinator for a key. */
+/*  Returns the endpoints of the homes of a key with this hash (16 hexadecimal digits). The hash
+ *  rotates the preference list. That spreads the load, and gives a key the same coordinator for all
+ *  clients. */
 export function homesOf (ring, hash) {
   const homes = ring.homes[Math.floor(parseInt(hash.slice(0, 4), 16) * ring.homes.length / 65536)];
   const first = parseInt(hash.slice(-4), 16) % (homes.length || 1);
@@ -61,16 +65,16 @@ export class Nodes {
   #logger;
   traffic = { requests: 0, resends: 0, failovers: 0 };
 
-  /*  `keys`: of the nodes at `endpoints`; like `own`, only with CURVE. */
+  /*  With CURVE, `own` has the client's keys, and `keys` has a public key for each endpoint. */
   constructor (endpoints, own, keys, direct, logger) {
     this.#logger = logger;
     this.given = endpoints.map((endpoint, index) => new Link(endpoint, own, keys[index]));
     this.own = own;
-    this.others = new Map(); // those that only the ring names, by endpoint
+    this.others = new Map(); // links to the other nodes of the ring, by endpoint
     this.direct = direct;
     this.#current = this.given[0];
     this.closed = false;
-    // Until it is there, and where there is no WebAssembly, requests go to any node.
+    // Until the hasher is ready, or without WebAssembly, requests go to any node.
     if (direct) createXXHash3().then((hasher) => { this.#hasher = hasher; }, () => {});
   }
 
@@ -81,9 +85,9 @@ export class Nodes {
 
   #all () { return [...this.given, ...this.others.values()]; }
 
-  // ---- whose turn it is ----
+  // ---- choosing a node ----
 
-  /*  The links to a key's homes; none where the client does not go direct, or does not know yet. */
+  /*  The links to a key's homes; empty without direct routing or before the ring is known. */
   homes (key) {
     if (this.#ring === null || this.#hasher === null || key === undefined) return [];
     const hash = this.#hasher.init().update(key).digest("hex");
@@ -106,7 +110,7 @@ export class Nodes {
     return turns.find((link) => time >= link.avoidedUntil) ?? this.#current;
   }
 
-  /*  Who is asked after `link`: who was not asked yet, and among those who did not fail lately. */
+  /*  The node to try after `link`. Prefers untried nodes, then nodes without a recent failure. */
   next (link, asked, homes) {
     const time = now();
     const everyone = this.direct ? this.#all() : this.given;
@@ -116,15 +120,15 @@ export class Nodes {
       .reduce((best, one) => (best === link || merit(one) > merit(best) ? one : best), link);
   }
 
-  /*  How many nodes a call may ask. */
+  /*  The number of nodes that a call may try. */
   get reach () { return this.given.length + (this.direct ? Math.min(this.others.size, STRANGERS) : 0); }
 
-  /*  A call goes on to another node. */
+  /*  Records a node's failure and the call's failover. */
   failed (link, reason) {
     const time = now();
     this.#doubted = true;
     this.traffic.failovers++;
-    if (time < link.avoidedUntil) return; // many calls may find out together, and that is one failure
+    if (time < link.avoidedUntil) return; // concurrent failures count as one
     const pause = AVOID_MS * 2 ** link.failures;
     this.#logger?.warn(`cartwheel: ${link.endpoint}: ${reason}; for ${pause} ms it is asked after the other nodes`);
     link.avoidedUntil = time + pause;
@@ -138,7 +142,7 @@ export class Nodes {
 
   // ---- the ring ----
 
-  /*  Ends a call: asks the node for the ring if that is due. Nobody waits for it. */
+  /*  Ends a call: requests the ring in the background if a refresh is due. */
   async askRing (link) {
     const time = now();
     if (!this.direct || this.closed || this.#asking || (time < this.#due && !(this.#doubted && time >= this.#hurry))) return;
@@ -163,7 +167,8 @@ export class Nodes {
       return;
     }
     const newer = same && ring.version > ours.version;
-    if (ours !== null && !newer && time < this.#confirmed + RING_TRUST_MS) return; // from a node that is behind, or lost
+    // Ignore the ring of a node that lags or is in another cluster.
+    if (ours !== null && !newer && time < this.#confirmed + RING_TRUST_MS) return;
     this.#ring = ring;
     this.#confirmed = time;
     this.#pause = RING_HURRY_MS;

@@ -1,5 +1,7 @@
-/*  prepare.js - has `npm install FOLDER` give a client that works: npm makes a link to such a folder, and leaves out what the package
- *  in it needs. Of a package from a registry, an archive or a repository npm gets that by itself.
+/*  prepare.js - installs the dependencies for `npm install FOLDER`.
+ *
+ *  npm only links to a folder, and does not install its dependencies. For a registry, an archive or
+ *  a repository, npm installs them itself.
  */
 import { spawnSync } from "node:child_process";
 import { createRequire } from "node:module";

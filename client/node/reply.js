@@ -1,4 +1,4 @@
-/*  reply.js - an answer about a key, with short forms of its values. */
+/*  reply.js - a reply about a key, with convenience accessors. */
 import { CartwheelError } from "./error.js";
 
 export const toBuffer = (bytes) => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -9,14 +9,14 @@ function only (values) {
     "`update` merges them, and `values` has them all");
 }
 
-/*  They are no fields: a copy, a comparison or JSON of a reply has what the node said. */
+/*  Not enumerable, so that a copy, a comparison or the JSON of a reply has only the node's data. */
 const SHORT = {
   found: { get () { return this.values.length > 0 || this.fields.size > 0 || this.count !== undefined; } },
   value: { get () { return only(this.values); } },
 };
 const NONE = { fields: { get: () => new Map() }, counts: { get: () => new Map() } };
 
-/*  The name of a field is text, so that a Map finds it, unless its bytes are none. */
+/*  A field's name as a string, so that a Map finds it; a Buffer if it is not UTF-8. */
 function nameOf (bytes) {
   const name = toBuffer(bytes);
   const text = name.toString();
@@ -25,7 +25,7 @@ function nameOf (bytes) {
 
 const valuesOf = ({ values }) => Object.defineProperty(values.map(toBuffer), "value", { get () { return only(this); } });
 
-/*  `fields`: those of the node's reply, where it was asked for them. */
+/*  `fields` is the list in the node's reply, if the request asked for it. */
 export function replyOf (found, fields) {
   if (fields === undefined) return Object.defineProperties(found, { ...SHORT, ...NONE });
   found.fields = new Map(fields.map((one) => [nameOf(one.name), valuesOf(one)]));

@@ -1,24 +1,24 @@
-/*  turns.js - how many calls of a client are under way at a time. The others wait for their turn, and the first is next.
+/*  turns.js - limits a client's calls in flight. Further calls wait in a FIFO queue.
  *
- *  They are bounded by number and by bytes: a node sheds load that is too much for it, and many large values share one line. What a
- *  read will bring is not known, so it is taken to weigh as much as calls did lately.
+ *  The limit is by number, because a node sheds excess load, and by bytes, because large values
+ *  share one connection. The size of a read's reply is estimated from recent calls.
  */
 import { now } from "./link.js";
 
 const IN_FLIGHT = 256;
-const IN_FLIGHT_FIRST = 128; // until it is known how much calls weigh
-const IN_FLIGHT_BYTES = 4 * 2 ** 20; // and a call more
-const LATELY = 16; // calls
-const GONE = 1024; // places at the front of the queue that are kept, though they are empty
+const IN_FLIGHT_FIRST = 128; // until the usual size of a call is known
+const IN_FLIGHT_BYTES = 4 * 2 ** 20; // may be exceeded by one call
+const LATELY = 16; // calls in the moving mean
+const GONE = 1024; // empty places that may remain at the front of the queue
 
 export class Turns {
   #flying = 0;
   #bytes = 0;
-  #window = IN_FLIGHT_FIRST; // so many may be: fewer where nodes shed load
-  #usual = 0; // bytes of a call
-  #heardAt = 0; // when a node last answered anything
+  #window = IN_FLIGHT_FIRST; // limit of calls in flight; shrinks when nodes shed load
+  #usual = 0; // mean bytes of a call
+  #heardAt = 0; // when any node last replied
   #waiting = [];
-  #first = 0; // of those who wait. To shift a long array moves all of it.
+  #first = 0; // index of the queue's head; shifting a long array would move all of it
 
   get #hasRoom () { return this.#flying < this.#window && this.#bytes < IN_FLIGHT_BYTES; }
 
@@ -28,14 +28,15 @@ export class Turns {
     this.#bytes += turn.weight;
   }
 
-  /*  Takes { sends: bytes, reads: whether values will come }. Returns a promise where it has to wait. */
+  /*  Takes { sends: bytes, reads: whether the reply has values }. Returns a promise if the call
+   *  must wait. */
   take (turn) {
     turn.since = now();
     if (this.#first === this.#waiting.length && this.#hasRoom) return this.#begin(turn);
     return new Promise((resolve) => this.#waiting.push({ turn, resolve }));
   }
 
-  /*  The call is over. */
+  /*  Releases a finished call's place. */
   end (turn) {
     this.#flying--;
     this.#bytes = this.#flying > 0 ? this.#bytes - turn.weight : 0;
@@ -51,17 +52,17 @@ export class Turns {
     }
   }
 
-  /*  Whether no node has answered anybody for so long while this one waited. */
+  /*  Whether no node has replied to any call for `ms` while this call waited. */
   isHopeless (turn, ms) { return now() >= Math.max(turn.since, this.#heardAt) + ms; }
 
   heard () { this.#heardAt = now(); }
 
-  /*  A node has carried a call out, of so many bytes with its answer. */
+  /*  Records a successful call, and the bytes of its request and reply. */
   served (bytes) {
     this.#usual += (bytes - this.#usual) / LATELY;
     this.#window = Math.min(this.#window + 1, IN_FLIGHT);
   }
 
-  /*  A node was asked for more than it could do. */
+  /*  Halves the window after a node has shed load. */
   shed () { this.#window = Math.max(1, Math.min(this.#window, this.#flying) >> 1); }
 }

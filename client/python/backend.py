@@ -1,7 +1,7 @@
-"""backend.py - makes the package `cartwheel` for pip (PEP 517 and 660), with nothing but Python.
+"""backend.py - builds the package `cartwheel` for pip (PEP 517 and 660), with Python alone.
 
-The package is files to be copied, so there is nothing to build. pip then fetches no tool for that, which works without a network too,
-and nothing is left in this folder.
+The package only needs copying. pip therefore fetches no build tool, works offline, and leaves
+nothing in this folder.
 """
 import base64
 import hashlib
@@ -43,7 +43,7 @@ def _metadata():
 
 
 def _files(*folders):
-    """Names and contents, but for what Python leaves beside them."""
+    """Yields names and contents, without Python's caches."""
     for folder in folders:
         for name in sorted(os.listdir(os.path.join(FOLDER, folder))):
             if name.endswith((".py", ".typed")):
@@ -58,7 +58,7 @@ def _wheel(folder, files):
     name = "cartwheel-%s-py3-none-any.whl" % _version()
     with zipfile.ZipFile(os.path.join(folder, name), "w", zipfile.ZIP_DEFLATED) as archive:
         for path, data in [*files, (info + "RECORD", (record + info + "RECORD,,\n").encode())]:
-            entry = zipfile.ZipInfo(path)  # of 1980: the same files make the same wheel
+            entry = zipfile.ZipInfo(path)  # dated 1980, so that the wheel is reproducible
             entry.external_attr = 0o644 << 16
             archive.writestr(entry, data, zipfile.ZIP_DEFLATED)
     return name

@@ -1,8 +1,9 @@
-/*  cart.js - why a shopping cart can live without strong consistency: cart.js [ENDPOINT ...]
+/*  cart.js - a shopping cart that needs no strong consistency: cart.js [ENDPOINT ...]
  *
- *  Because a cart can be a set of what happened to it, a line each: `+ITEM TAG`, it was put in, and `-ITEM TAG`, that one was taken
- *  out. The union of two such sets is a cart that has seen both, in whatever order and however often they are united. So nobody
- *  has to wait for anybody: the store keeps what two devices write at the same time, and the next one to look unites it.
+ *  The cart is a set of events, one a line. `+ITEM TAG` adds an item, and `-ITEM TAG` removes the
+ *  item with that tag. The union of two carts has the changes of both, in any order and however
+ *  often it is repeated. So no device waits for another: the store keeps concurrent writes as
+ *  siblings, and the next reader merges them.
  */
 import { randomBytes } from "node:crypto";
 import { Client } from "cartwheel";
@@ -10,17 +11,18 @@ import { Client } from "cartwheel";
 const tag = () => randomBytes(4).toString("hex");
 const key = `cart/${tag()}`;
 
-/*  The merge: all that happened, and the change. */
+/*  The merge: the sorted union of the lines of all siblings and of the change. */
 const linesOf = (cart) => cart.toString().split("\n").slice(0, -1);
 const unite = (siblings, change = []) =>
   [...new Set([...siblings.flatMap(linesOf), ...change])].sort().map((line) => `${line}\n`).join("");
 
-/*  The lines that put something in which no other one takes out. */
+/*  The lines that add an item that no other line removes. */
 function left (siblings) {
   const lines = linesOf(unite(siblings));
   return lines.filter((line) => line.startsWith("+") && !lines.includes(`-${line.slice(1)}`));
 }
-const putIn = (...items) => items.map((item) => `+${item} ${tag()}`); // two cartons of milk are not one
+// The random tag keeps two cartons of milk apart.
+const putIn = (...items) => items.map((item) => `+${item} ${tag()}`);
 const takeOut = (siblings, item) => left(siblings).filter((line) => line.startsWith(`+${item} `)).map((line) => `-${line.slice(1)}`);
 const items = (siblings) => left(siblings).map((line) => line.slice(1).split(" ")[0]).join(", ");
 
@@ -31,7 +33,7 @@ const laptop = new Client([...endpoints].reverse());
 let cart = await phone.update(key, (siblings) => unite(siblings, putIn("milk", "bread")));
 console.log("the phone fills a cart:", items(cart.values));
 
-// Both look, and then both write, each over what it has seen. Neither write waits for the other, and neither is refused.
+// Both read, then both write with the context of their read. Neither write waits or fails.
 const [onPhone, onLaptop] = await Promise.all([phone.get(key), laptop.get(key)]);
 await Promise.all([
   phone.put(key, unite(onPhone.values, putIn("eggs")), { context: onPhone.context }),

@@ -5,10 +5,11 @@
     with Client("tcp://127.0.0.1:7101") as client:
         client.set("greeting", "hello")
         print(client.get("greeting").value)
-        client.update("cart", lambda siblings: b"\\n".join({b"milk", *b"\\n".join(siblings).split(b"\\n")}))
+        client.update(
+            "cart", lambda siblings: b"\\n".join({b"milk", *b"\\n".join(siblings).split(b"\\n")}))
 
-A plain `put` replaces what its `context` covers, and without one nothing: the values stand side by side. What the store promises is in
-docs/protocol.md and docs/consistency.md.
+`put` replaces only the versions that its `context` covers; other values remain as siblings.
+docs/protocol.md and docs/consistency.md have the store's promises.
 """
 from .calls import CartwheelError, Field, Reply
 from .client import AsyncClient, Client, Delete, Get, Put

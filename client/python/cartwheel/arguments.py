@@ -1,4 +1,6 @@
-"""arguments.py - what a caller gives, checked before anything is queued: a wrong one is a TypeError or ValueError that names it."""
+"""arguments.py - validates a call's arguments before anything is queued.
+
+An invalid argument raises a TypeError or a ValueError that names it."""
 from __future__ import annotations
 
 import operator
@@ -15,7 +17,7 @@ Bytes = Union[bytes, str]
 
 
 def to_bytes(value: Bytes, name: str = "value") -> bytes:
-    """A TypeError for what is no bytes: `bytes(5)` would be five zeros."""
+    """Raises TypeError unless the value is text or bytes: `bytes(5)` would be five zeros."""
     try:
         return value.encode() if isinstance(value, str) else bytes(memoryview(value))
     except TypeError:
@@ -25,7 +27,7 @@ def to_bytes(value: Bytes, name: str = "value") -> bytes:
 
 
 def _opaque(value: Optional[bytes], name: str) -> Optional[bytes]:
-    """Bytes that are no text: a context, or a put_id."""
+    """Accepts bytes but no text: for a context or a put_id."""
     if value is None:
         return None
     try:
@@ -47,19 +49,19 @@ def _number(value: Optional[int], name: str) -> Optional[int]:
 
 
 def _name(field: Optional[Bytes]) -> Optional[bytes]:
-    """Of a field of a key."""
+    """Converts a field's name."""
     return None if field is None else to_bytes(field, "field")
 
 
 def _flag(value: bool, name: str) -> Optional[bool]:
-    """A TypeError for what only looks true: `fields="milk"` was to be a `field`."""
+    """Raises TypeError unless the value is a bool: `fields="milk"` is a typo for `field`."""
     if not isinstance(value, bool):
         raise TypeError("%s: True or False is wanted, not %s" % (name, type(value).__name__))
     return value or None
 
 
 def checked(fields: Map) -> Map:
-    """The fields of any other op: each must be something that MessagePack can carry."""
+    """Checks that MessagePack can encode each field of another op."""
     for name, value in fields.items():
         try:
             msgpack.packb(value)

@@ -1,8 +1,8 @@
-"""calls.py - what a call does, apart from sockets: a generator that yields each try and is sent what came of it.
+"""calls.py - the logic of a call, without sockets: a generator that yields each try.
 
-The rules are those of libcartwheel (client/README.md, What happens to a request). The one that is easy to get wrong: once a
-try of a write went out and its outcome is not known, a later "nothing was stored" speaks for that later try alone, so the
-call as a whole ends as `unknown`.
+The engine sends each try's outcome back. The rules are those of libcartwheel (client/README.md).
+Once a try of a write has an unknown outcome, a later "nothing was stored" applies only to the
+later try. The call as a whole then ends as `unknown`.
 """
 from __future__ import annotations
 
@@ -17,35 +17,42 @@ from .arguments import Bytes, to_bytes
 from .link import Answer, Link, Map, Try
 from .nodes import Nodes
 
-SHARES = 3           # a call's time is shared out evenly among so many nodes at most
-TRY = 1.0            # seconds that the first tries take at most, while there are other nodes to go to
-CONNECT = 0.1        # and so long for a connection; it is made all the same, and the node's turn comes again
-CONNECT_AGAIN = 0.25 # to a node that may know our write: ZeroMQ connects again after 0.1 to 0.2 s
-LARGE = 900 * 1024   # bytes of a value from which on a node is asked for its limit first: it ends the connection on one far over that
-SHED = 0.02          # seconds until nodes that shed load are asked again; doubled by each further round ...
-SHED_MOST = 0.5      # ... up to this
-ROUNDS = 4           # puts of one update; after the last one siblings may remain, and the next update merges them
+SHARES = 3           # a call's time-out is divided evenly among this many nodes at most
+TRY = 1.0            # seconds: limit of a first try if other nodes remain
+CONNECT = 0.1        # limit of the wait for a connection; connecting continues afterwards
+CONNECT_AGAIN = 0.25 # the same to resend a write: ZeroMQ reconnects after 0.1 to 0.2 s
+LARGE = 900 * 1024   # bytes: for such a value the client first asks for the node's limit
+SHED = 0.02          # seconds before retrying nodes that shed load; doubles with each round
+SHED_MOST = 0.5      # the longest such pause
+ROUNDS = 4           # maximum puts of one update; the next update merges remaining siblings
 
 SETTLED = frozenset(("bad_request", "bad_context", "too_large", "too_many_siblings", "forbidden"))
-OPEN = frozenset(("unknown", "unavailable", "overloaded", "read_only"))  # of an add: another try may settle it
-TICKETS = 64  # that a client keeps, each for the next add to another key
+# Statuses of an add after which a retry can help.
+OPEN = frozenset(("unknown", "unavailable", "overloaded", "read_only"))
+TICKETS = 64  # cached add tickets, one for each key
 STATUSES = SETTLED | {"ok", "not_found", "unavailable", "timeout", "unknown", "overloaded", "read_only", "internal"}
 
 Merge = Callable[[List[bytes]], Optional[Bytes]]
 T = TypeVar("T")
-Steps = Generator[Try, Answer, T]  # that end with a T
+Steps = Generator[Try, Answer, T]  # steps that return a T
 
 
 class CartwheelError(Exception):
-    """`status` is the node's own word (docs/protocol.md, Replies); or `no_node`: none could be reached, and nothing was sent; or
-    `conflict`: `Reply.value` was asked for where there are several. After `unknown` a write may or may not have been stored: send it again with the same put_id, or read first."""
+    """A failed call.
+
+    `status` is a status of the protocol (docs/protocol.md, Replies), or one of these:
+    - `no_node`: no node was reachable, and nothing was sent.
+    - `conflict`: the program read `Reply.value`, and there are several values.
+
+    After `unknown`, a write may or may not be stored: either read first, or repeat it with the
+    same put_id."""
 
     def __init__(self, status: str, message: str) -> None:
         super().__init__(message)
         self.status = status
 
     def __reduce__(self) -> Tuple[Any, ...]:
-        """So that it reaches the caller out of a worker process."""
+        """Supports pickling, so that the error can leave a worker process."""
         return type(self), (self.status, self.args[0]), self.__dict__
 
     def __str__(self) -> str:
@@ -60,36 +67,36 @@ def _only(values: List[bytes]) -> Optional[bytes]:
 
 
 class Field(List[bytes]):
-    """The values of one field of a key: a list, mostly of one."""
+    """The siblings of one field of a key; usually one."""
 
     @property
     def value(self) -> Optional[bytes]:
-        """As `Reply.value`: the one value, None, or a CartwheelError, `conflict`."""
+        """Like `Reply.value`: the only value or None. Raises `conflict` if there are several."""
         return _only(self)
 
 
 @dataclass(frozen=True)
 class Reply:
-    """An answer about a key, or a field of it. `value` is the one that it mostly has; `values` are
-    all."""
-    values: List[bytes] = field(default_factory=list)  # every live sibling; none: not found; several: merge them and put
+    """A reply about a key or a field. `values` has all siblings, and `value` the only one."""
+    # All live siblings; empty if not found. If there are several, merge them and put the result.
+    values: List[bytes] = field(default_factory=list)
     context: bytes = b""         # for the next put or delete of this key
-    acks: int = 0                # of a write: nodes that had confirmed
-    stale: bool = False          # of a get with a floor: the answer does not cover it
+    acks: int = 0                # for a write: nodes that acknowledged it
+    stale: bool = False          # for a get with a floor: the reply does not cover the floor
     explain: Optional[List[Map]] = None
-    count: Optional[int] = None  # of a get, where something was added
-    # Of a get with `fields`: the values of each, and the counts of those that have one, by name.
+    count: Optional[int] = None  # for a get: the count, if there is one
+    # For a get with `fields`: the values and the counts of the fields, by name.
     fields: Dict[bytes, Field] = field(default_factory=dict)
     counts: Dict[bytes, int] = field(default_factory=dict)
 
     @property
     def found(self) -> bool:
-        """Whether there is a value, a field or a count: of a get, an update or a set."""
+        """For a get, an update or a set: whether there is a value, a field or a count."""
         return bool(self.values or self.fields) or self.count is not None
 
     @property
     def value(self) -> Optional[bytes]:
-        """The value, or None where there is none. Raises a CartwheelError, `conflict`, where there are several."""
+        """The only value or None. Raises a CartwheelError, `conflict`, if there are several."""
         return _only(self.values)
 
 
@@ -98,7 +105,7 @@ def _are_bytes(values: object) -> bool:
 
 
 def _is_got(reply: Map) -> bool:
-    """Whether a get was answered with all that it has to have."""
+    """Whether the reply to a get has all required fields."""
     values, fields = reply.get("values"), reply.get("fields", [])
     return isinstance(reply.get("context"), bytes) and _are_bytes(values) and isinstance(fields, list) and \
         all(isinstance(one, dict) and isinstance(one.get("name"), bytes) and _are_bytes(one.get("values")) for one in fields) and \
@@ -114,30 +121,31 @@ def _has_fields(op: str, reply: Map) -> bool:
 
 
 def _sentence(text: object) -> str:
-    """A node's sentence as text that is safe to log."""
+    """Makes a node's message safe to log."""
     return "".join(sign if sign.isprintable() else " " for sign in str(text))[:1000]
 
 
 class Call:
-    """One call on its way through the nodes."""
+    """One call with its retries and failovers."""
 
     def __init__(self, nodes: Nodes, request: Map, timeout: float, began: float = math.inf) -> None:
         self.nodes, self.request, self.timeout = nodes, request, timeout
-        self.began = began  # of a call that may have waited for its turn
+        self.began = began  # before any wait in a queue
         self.write = request["op"] in ("put", "delete") or "ticket" in request
-        self.void = False  # an add's ticket is, and no node will count it
+        self.void = False  # an add's ticket is void: no node will count it
         self.size = len(request["value"]) if request["op"] == "put" and isinstance(request.get("value"), bytes) else 0
         self.homes = nodes.homes(request.get("key"))
         self.status, self.message = "no_node", ""
         self.sent = self.doubtful = False
-        self.unmeasured = False  # the value is large, and the node, one before 0.4.0, does not tell its limit
-        self.unanswered = self.inconclusive = 0  # tries at this node; answers that did not settle the call, in this round of all nodes
-        self.shed = 0                            # those of them that were `overloaded`
+        self.unmeasured = False  # the value is large, and the node (before 0.4.0) reports no limit
+        # Unanswered tries at this node, and replies in this round that were not final.
+        self.unanswered = self.inconclusive = 0
+        self.shed = 0                            # how many were `overloaded`
 
     def steps(self) -> Steps[Map]:
         now = time.monotonic()
-        # Who waits for other threads has no more time for that; of calls that are many by themselves, who has waited for his turn while
-        # no node answered anybody has waited for the nodes.
+        # Time spent waiting for other threads counts against the time-out. For concurrent calls,
+        # time in the queue counts only since the last reply of any node.
         came = max(self.began, self.nodes.heard) if self.nodes.insist else self.began
         deadline, reach = min(now, came) + self.timeout, self.nodes.reach()
         share = self.timeout / (min(reach, SHARES) + self.write)
@@ -168,7 +176,7 @@ class Call:
                 self.nodes.failed(link, now, self.reason(answer))
                 link = self.nodes.next(link, asked, self.homes, now)
             if self.inconclusive >= reach + self.doubtful:
-                until = now + pause * random.uniform(0.5, 1)  # so that not all calls come back together
+                until = now + pause * random.uniform(0.5, 1)  # jitter spreads the retries
                 if not self.nodes.insist or 2 * self.shed < self.inconclusive or until >= deadline:
                     break
                 yield Try(link, {}, until, until)
@@ -177,7 +185,7 @@ class Call:
         raise self.error(link)
 
     def fits(self, ping: Try) -> Steps[bool]:
-        """Whether the node is there to take the value; an error where that is more than it takes."""
+        """Returns whether the node is there to accept the value. Raises if it is too large."""
         answer = yield ping
         self.sent |= answer.sent
         most = value_limit(answer.reply)
@@ -191,7 +199,7 @@ class Call:
         return CartwheelError("too_large", "value: %d bytes are more than limits/value, %d" % (self.size, most))
 
     def take(self, reply: Map, link: Link, brief: bool) -> bool:
-        """Whether the reply is what the call was made for. Raises what no other node would say otherwise."""
+        """Returns whether the reply completes the call. Raises if it is a final error."""
         self.nodes.heard = time.monotonic()
         status, message = reply.get("status"), reply.get("message", "")
         if not isinstance(status, str) or status not in STATUSES:
@@ -206,19 +214,19 @@ class Call:
         self.void = self.write and status == "unavailable" and "ticket" in reply
         if status in SETTLED or self.void or (self.write and status == "internal"):
             raise self.error(link)
-        # What ran out of a brief try's time is tried again at length.
+        # A time-out of a brief try does not count, so that the node gets a try of full length.
         self.inconclusive += not brief or status not in ("timeout", "unknown")
         self.shed += status == "overloaded"
         return False
 
     def again(self, answer: Answer) -> bool:
-        """Whether the same node is next: a write without an outcome goes there once more, since it knows the put_id."""
+        """Whether to retry at the same node, which knows the put_id of a write in doubt."""
         in_doubt = answer.sent if answer.reply is None else self.status == "unknown"
         self.unanswered += in_doubt
         return self.write and in_doubt and self.unanswered == 1
 
     def reason(self, answer: Answer) -> str:
-        """Why a node did not settle the call, for the log."""
+        """Describes the node's failure for the log."""
         if answer.reply is not None:
             return "%s: %s" % (self.status, self.message)
         return "no answer" if answer.sent else "no connection"
@@ -242,13 +250,13 @@ class Call:
 
 
 def value_limit(pong: Optional[Map]) -> Optional[int]:
-    """The largest value that a node takes, if it said so."""
+    """The node's limit on values, if its reply has one."""
     most = pong.get("value_limit") if pong is not None else None
     return most if isinstance(most, int) else None
 
 
 def complete(request: Map) -> Map:
-    """A request as it is sent: without what was not given, and a write with a put_id."""
+    """Drops the fields that were not given, and gives a write a put_id."""
     found = {name: value for name, value in request.items() if value is not None}
     if found["op"] in ("put", "delete"):
         found.setdefault("put_id", os.urandom(16))
@@ -263,7 +271,7 @@ def to_reply(found: Map) -> Reply:
 
 
 def ask(nodes: Nodes, request: Map, timeout: float, began: float = math.inf) -> Steps[Map]:
-    """One request through all its tries; returns the whole reply, `ok` or `not_found`."""
+    """Runs one request with all its tries. Returns the whole reply, `ok` or `not_found`."""
     return (yield from Call(nodes, {name: value for name, value in request.items() if value is not None}, timeout,
                             began).steps())
 
@@ -274,8 +282,10 @@ def about_key(nodes: Nodes, request: Map, timeout: float, began: float = math.in
 
 
 def add(nodes: Nodes, request: Map, tickets: Dict[bytes, bytes], timeout: float, began: float) -> Steps[int]:
-    """A ticket first, then the add, again with the same ticket until its outcome is known. A ticket that is void, or whose node is
-    out of reach, is replaced as long as no try is in doubt. `tickets` has those of earlier replies, by key."""
+    """Gets a ticket, then sends the add with it until the outcome is known.
+
+    If the ticket is void or its node is unreachable, gets a new one, unless a try is in doubt.
+    `tickets` has the tickets of earlier replies, by key."""
     deadline = (time.monotonic() if nodes.insist else began) + timeout
     request = {name: value for name, value in request.items() if value is not None}
     ticket, doubtful, pause = tickets.pop(request["key"], None), False, SHED
@@ -309,9 +319,11 @@ def add(nodes: Nodes, request: Map, tickets: Dict[bytes, bytes], timeout: float,
 
 
 def update(nodes: Nodes, get: Map, put: Map, merge: Merge, timeout: float, began: float) -> Steps[Reply]:
-    """Reads, merges, writes over what was read, and looks whether that is all: a store that never refuses a write for a
-    conflict cannot tell a writer that somebody came between. When all writers merge alike they come to equal values, which
-    count as one. What the merge does not change is not written, but for a `ttl`: the value is to last longer."""
+    """Reads, merges, writes over the versions read, and reads again to check for siblings.
+
+    A put succeeds even if another client wrote concurrently; only the next read shows that. If
+    all writers merge alike, they reach equal values, which count as one. An unchanged value is
+    written only with a `ttl`, to extend its life."""
     deadline = (time.monotonic() if nodes.insist else began) + timeout
     wrote: Optional[Reply] = None
 
@@ -332,12 +344,12 @@ def update(nodes: Nodes, get: Map, put: Map, merge: Merge, timeout: float, began
             done = yield from about_key(nodes, {**put, "value": value, "context": seen.context}, left())
         except CartwheelError as error:
             if wrote is not None:
-                return wrote  # what was acknowledged stays done, even when looking at it afterwards failed
+                return wrote  # an acknowledged put is a success, even if a later request fails
             if error.status != "too_many_siblings" or not more:
                 raise
         else:
             wrote = Reply([value], done.context, done.acks)
             get = {**get, "floor": done.context}
-        put = {**put, "put_id": None}  # it belongs to one value
+        put = {**put, "put_id": None}  # a put_id belongs to one value
     assert wrote is not None  # the last round raised otherwise
     return wrote

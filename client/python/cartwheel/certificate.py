@@ -1,4 +1,4 @@
-"""certificate.py - keys out of the files that `cartwheel keygen` and CZMQ make."""
+"""certificate.py - reads keys from the files of `cartwheel keygen` and CZMQ."""
 from __future__ import annotations
 
 import os
@@ -6,12 +6,12 @@ import re
 
 
 def read_public(path: str) -> bytes:
-    """The public key in a certificate, in Z85 as ZeroMQ takes it."""
+    """Reads a certificate's public key, in Z85."""
     return _read(path, "public")
 
 
 def read_secret(path: str) -> bytes:
-    """The secret key of a certificate, which is in `path`_secret or in the file itself, and its owner's alone."""
+    """Reads the secret key from `path`_secret or `path`. Only its owner may access that file."""
     secret = path + "_secret" if os.path.exists(path + "_secret") else path
     if os.stat(secret).st_mode & 0o077:
         raise ValueError("%s: others may read the secret key; chmod 600 it" % secret)

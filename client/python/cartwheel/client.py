@@ -36,7 +36,7 @@ def _checked(request: Request) -> Map:
 
 
 class _Base:
-    """What both clients have: where they connect, and how a call begins."""
+    """The part that both clients share: the nodes, and the start of each call."""
 
     def __init__(self, endpoints: Sequence[str], timeout: float, direct: bool, certificate: Optional[str],
                  server_keys: Sequence[str], context: Optional["zmq.Context[Any]"], watch: Callable[[int], object],
@@ -62,8 +62,9 @@ class _Base:
 
     @property
     def traffic(self) -> Traffic:
-        """Counters, as they stand: `requests`, `resends` and `failovers` to another node. The logger `cartwheel` names each node that
-        failed, at the level WARNING."""
+        """The current counters: `requests`, `resends` and `failovers`.
+
+        The logger `cartwheel` names each failed node at the level WARNING."""
         return replace(self._nodes.traffic)
 
     def _seconds(self, timeout: Optional[float]) -> float:
@@ -95,21 +96,26 @@ class _Base:
 
 
 class Client(_Base):
-    """A client of the nodes at `endpoints`: begins with the first, goes on to the next when one does not answer or cannot
-    serve it, and stays with the one that did. Any node serves any key, so give each client all of them, in an order of its
-    own. Without endpoints it speaks to the nodes in $CARTWHEEL_NODE, else to those in the cluster file (client/README.md), else to
-    the one at tcp://127.0.0.1:7101. `timeout` is the time in seconds that a call may take in all, with every resend.
+    """A client of the nodes at `endpoints`.
 
-    `direct`: go straight to a node that holds the key, which saves a way through another one. The client then asks for the ring
-    now and then, and connects to the nodes at the endpoints that they announce: not for one behind a load balancer or a
-    firewall. Needs the package `xxhash`; without it any node is asked.
+    Any node serves any key, so give each client all endpoints, each client in a different order.
+    The client starts with the first node. If a node does not reply or cannot serve a request,
+    the client tries the next, and stays with the node that served it. Without endpoints, it uses
+    $CARTWHEEL_NODE, else the cluster file (client/README.md), else tcp://127.0.0.1:7101.
 
-    `certificate`, `server_keys`: for nodes with `security/curve`, the file of the client's own certificate, whose secret half stands
-    beside it, and those of the nodes' public ones, one for each endpoint. A node that does not know the client answers nothing.
+    - `timeout`: seconds for a whole call, including all retries.
+    - `direct`: sends requests straight to a node that holds the key, which saves one hop. The
+      client fetches the ring periodically, and connects to the endpoints that the nodes
+      announce. Leave it off behind a load balancer or a firewall. It has no effect without the
+      package `xxhash`.
+    - `certificate`: for nodes with `security/curve`, the client's certificate file, with its
+      secret key beside it. A node does not reply to an unknown client.
+    - `server_keys`: the nodes' public certificate files, one for each endpoint.
 
-    Threads that share a client take turns, so give each one of its own. After a `fork` both processes may go on with it. Keys and
-    values are bytes; a str is sent as UTF-8. What goes wrong raises CartwheelError, and a wrong argument a TypeError or ValueError
-    that names it."""
+    Threads that share a client wait for each other, so give each thread its own. After a `fork`,
+    both processes may use it. Keys and values are bytes; a str is sent as UTF-8. A failed call
+    raises CartwheelError. An invalid argument raises a TypeError or a ValueError that names
+    it."""
 
     def __init__(self, *endpoints: str, timeout: float = TIMEOUT, direct: bool = False,
                  certificate: Optional[str] = None, server_keys: Sequence[str] = (),
@@ -123,37 +129,43 @@ class Client(_Base):
 
     def set(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None, r: Optional[int] = None, w: Optional[int] = None,
             strict: bool = False, timeout: Optional[float] = None, field: Optional[Bytes] = None) -> Reply:
-        """Stores a value in place of the one that the key has, or its `field`: reads it, and
-        puts over what was read. What another client writes between these two stays beside the
-        value, so for a key that several write at a time use `update`. `ttl`, `r`, `w`: as of
-        `put` and `get`. After `unknown` call again."""
+        """Replaces the value of a key or of its `field`: reads it, then puts with that context.
+
+        A value that another client writes in between remains as a sibling. Use `update` for keys
+        with concurrent writers. `ttl`, `r` and `w` are as in `put` and `get`. After `unknown`,
+        call again."""
         return self._run(self._set(Get(key, None, r, strict, field=field), Put(key, value, None, None, w, strict, ttl=ttl, field=field), timeout), timeout)
 
     def remove(self, key: Bytes, *, r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
                timeout: Optional[float] = None, field: Optional[Bytes] = None) -> bool:
-        """Removes whatever the key has, its fields too, or with `field` that one alone. It reads
-        first, so what another client writes at the same moment stays. Whether there was
-        anything."""
+        """Removes a key with all its fields, or only `field`. Returns whether there was anything.
+
+        It reads first, so a concurrent write survives."""
         return self._run(self._remove(Get(key, None, r, strict, field=field), Delete(key, b"", w, strict, field=field), timeout), timeout)
 
     def exists(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
                field: Optional[Bytes] = None) -> bool:
-        """Whether the key has anything: a value, a field or a count; or whether its `field` has.
-        It costs a `get` of that."""
+        """Whether the key has a value, a field or a count. With `field`, checks only that field.
+
+        It costs a `get` of the same data."""
         return self._run(self._exists(Get(key, None, r, strict, field=field), timeout), timeout)
 
     def get_fields(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
                    timeout: Optional[float] = None) -> Dict[bytes, bytes]:
-        """The value of each field of a key, by name. Raises a CartwheelError, `conflict`, where a
-        field has several. `get` with `fields` shows those, and counts."""
+        """Returns the value of each field of a key, by name.
+
+        Raises a CartwheelError, `conflict`, if a field has several values. Use `get` with
+        `fields` to read siblings and counts."""
         steps = read_mapping(self._nodes, Get(key, None, r, strict), self._seconds(timeout))
         return self._run(steps, timeout)
 
     def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[int] = None,
                    r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
                    timeout: Optional[float] = None) -> None:
-        """As `set` for each field of a mapping; other fields stay. Each is a put of its own, with
-        its own `timeout`. After an error some may be stored: call again."""
+        """Like `set` for each entry of a mapping; other fields are unchanged.
+
+        Each entry is a separate put with its own `timeout`. After an error some may be stored:
+        call again."""
         get, put = Get(key, None, r, strict), Put(key, b"", w=w, strict=strict, ttl=ttl)
         steps = write_mapping(self._nodes, get, put, fields, self._seconds(timeout))
         self._run(steps, timeout)
@@ -167,15 +179,19 @@ class Client(_Base):
     def add_members(self, key: Bytes, members: Iterable[Bytes], *, ttl: Optional[int] = None,
                     w: Optional[int] = None, strict: bool = False,
                     timeout: Optional[float] = None) -> None:
-        """Adds to a set without reading it; `remove` and `exists` take a member as `field`. Each is
-        a put of its own, as in `set_fields`."""
+        """Adds members to a set without reading it.
+
+        Each is a separate put, as in `set_fields`. `remove` and `exists` take a member as
+        `field`."""
         put = Put(key, b"", w=w, strict=strict, ttl=ttl)
         steps = write_set(self._nodes, put, members, self._seconds(timeout))
         self._run(steps, timeout)
 
     def keys(self, prefix: Bytes = b"", *, timeout: Optional[float] = None) -> Iterator[bytes]:
-        """All keys that begin with `prefix`, in no order. Keys that come or go meanwhile may or may not show. `timeout` is for each
-        page of them."""
+        """Yields the keys that begin with `prefix`, in no particular order.
+
+        Keys that are created or deleted meanwhile may or may not appear. `timeout` applies to
+        each page."""
         start, patience = to_bytes(prefix, "prefix"), self._seconds(timeout)
         for partition in range(self._run(short.partitions(self._nodes, patience), timeout)):
             after: Optional[bytes] = b""
@@ -185,58 +201,67 @@ class Client(_Base):
 
     def get(self, key: Bytes, *, floor: Optional[bytes] = None, r: Optional[int] = None, strict: bool = False,
             explain: bool = False, timeout: Optional[float] = None, field: Optional[Bytes] = None, fields: bool = False) -> Reply:
-        """Every live value of a key, or of one `field` of it; no values where there is none.
-        With `fields` the reply also has all fields, and its context covers them. `floor`: a
-        context from an earlier reply about this key, which the answer covers, or says `stale`.
-        `r`: replicas that have to answer."""
+        """Reads all live values of a key or of one `field`. A missing key has no values.
+
+        - `fields`: the reply also has all fields, and its context covers them.
+        - `floor`: a context from an earlier reply about this key. A reply that does not cover it
+          is `stale`.
+        - `r`: replicas that must reply."""
         return self._run(self._one(Get(key, floor, r, strict, explain, field, fields), timeout), timeout)
 
     def put(self, key: Bytes, value: Bytes, context: Optional[bytes] = None, *, put_id: Optional[bytes] = None,
             w: Optional[int] = None, strict: bool = False, explain: bool = False, timeout: Optional[float] = None,
             ttl: Optional[int] = None, field: Optional[Bytes] = None) -> Reply:
-        """Stores a value over exactly the versions that `context` covers, which is that of the
-        reply on which the write is based; without one it replaces nothing. After `unknown` call
-        again with the same `put_id`, 16 random bytes that you gave the first time too, and the
-        same context. `w`: replicas that have to store it. `ttl`: seconds after which the value
-        is gone, as if it were deleted. `field`: the value is that of a field of the key, under
-        this name, and replaces nothing else; an empty one makes the key a set of names."""
+        """Stores a value, and replaces exactly the versions that `context` covers.
+
+        - `context`: from the reply that the write is based on. Without it, nothing is replaced.
+        - `put_id`: 16 random bytes. After `unknown`, call again with the same `put_id` and
+          context.
+        - `w`: replicas that must store the value.
+        - `ttl`: seconds until the value expires.
+        - `field`: changes only this field. Fields with empty values make the key a set of
+          names."""
         return self._run(self._one(Put(key, value, context, put_id, w, strict, explain, ttl, field), timeout), timeout)
 
     def delete(self, key: Bytes, context: bytes, *, w: Optional[int] = None, strict: bool = False, explain: bool = False,
                timeout: Optional[float] = None, put_id: Optional[bytes] = None, field: Optional[Bytes] = None) -> Reply:
-        """Removes exactly the versions that the context covers, or those of one `field` among
-        them; a concurrent put survives. `put_id`: as for a put; it matters where the last write
-        wins."""
+        """Deletes exactly the versions that the context covers; with `field`, only in that field.
+
+        A concurrent put survives. `put_id` is as in `put`, and matters with last-write-wins."""
         return self._run(self._one(Delete(key, context, w, strict, explain, put_id, field), timeout), timeout)
 
     def add(self, key: Bytes, amount: int = 1, *, field: Optional[Bytes] = None, w: Optional[int] = None, strict: bool = False,
             timeout: Optional[float] = None) -> int:
-        """Adds to the count of a key, and returns the count as one node knows it; `get` has it as `count`. With `field`
-        it is the count of that field of the key. It is counted once, however often it had to be sent. After `unknown` it was counted once or not at all: do not add it again."""
+        """Adds to the count of a key or of its `field`, once, regardless of retries.
+
+        Returns the new count as one node knows it; `get` returns it as `count`. After `unknown`,
+        the amount was counted once or not at all: do not add it again."""
         return self._run(self._add(key, amount, field, w, strict, timeout), timeout)
 
     def update(self, key: Bytes, merge: Merge, *, floor: Optional[bytes] = None, put_id: Optional[bytes] = None,
                r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
                timeout: Optional[float] = None, ttl: Optional[int] = None, field: Optional[Bytes] = None) -> Reply:
-        """Reads a key, or one `field` of it, has `merge` make one value of all its siblings (a
-        list, empty where there are none) with the change that the update is about in it, and
-        puts that over what was read; again where another writer came between. So making the
-        change twice must be as making it once. A merge that returns None leaves the key as it
-        is. `ttl`: as of a put, and the value is written also where the merge does not change it,
-        so that it lasts longer."""
+        """Reads a key or one `field`, calls `merge`, and puts its result over the versions read.
+
+        `merge` combines a list of siblings, which may be empty, and applies the change. It is
+        called again after a concurrent write, so the change must be idempotent. If it returns
+        None, the key is unchanged. With a `ttl`, even an unchanged value is written, which
+        extends its life."""
         return self._run(self._update(Get(key, floor, r, strict, field=field), Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field), merge, timeout), timeout)
 
     def many(self, requests: Iterable[Request], *, timeout: Optional[float] = None) -> List[Union[Reply, CartwheelError]]:
-        """Many gets, puts and deletes at once over one connection, in no order among them. Returns a reply, or an error that
-        is not raised, for each. `timeout` begins anew with each call that is settled: so many of them may take as long as they need,
-        through restarts of all nodes in turn, and end soon when no node is there."""
+        """Runs a batch of gets, puts and deletes, pipelined and in no particular order.
+
+        Returns a reply or an error for each; the errors are not raised. `timeout` restarts
+        whenever a call completes. A large batch therefore outlasts a rolling restart, but fails
+        soon if no node is reachable."""
         wanted = [complete(_checked(one)) for one in requests]
         with self._turn(timeout):
-            self._engine.step()  # what came since the last call, such as a ring
+            self._engine.step()  # reads pending messages, such as a ring
             return Many(self._engine, wanted, self._seconds(timeout), self._drive).run()
 
     def ask(self, op: str, *, timeout: Optional[float] = None, **fields: Any) -> Map:
-        """The whole reply to another op that changes nothing, such as `status`, `ring`, `inspect` or `keys`."""
+        """Sends a read-only op: `status`, `ring`, `inspect`, `keys`, ... Returns the reply."""
         return self._run(self._any(op, fields, timeout), timeout)
 
     def close(self) -> None:
@@ -252,7 +277,7 @@ class Client(_Base):
     def _run(self, steps: Steps[T], timeout: Optional[float]) -> T:
         ends: List[Any] = []
         with self._turn(timeout):
-            self._engine.step()  # what came since the last call, such as a ring
+            self._engine.step()  # reads pending messages, such as a ring
             self._engine.begin(steps, lambda result, error: ends.append((result, error)))
             self._drive(lambda: bool(ends))
         [(result, error)] = ends
@@ -262,7 +287,7 @@ class Client(_Base):
 
     @contextlib.contextmanager
     def _turn(self, timeout: Optional[float]) -> Iterator[None]:
-        """One thread at a time. An exception that ends a call in its middle, such as KeyboardInterrupt, leaves nothing of it."""
+        """Admits one thread at a time. Cleans up after an exception such as KeyboardInterrupt."""
         waits = self._seconds(timeout)
         lock = self._lock
         if not lock.acquire(timeout=waits):
@@ -278,28 +303,30 @@ class Client(_Base):
             lock.release()
 
     def _drive(self, over: Callable[[], bool], until: float = math.inf) -> None:
-        """Carries calls on until `over` says so, or the time has come."""
+        """Runs the engine until `over` returns true or `until` passes."""
         renewals = self._engine.renewals
         due = self._engine.step()
         while not over() and time.monotonic() < until:
             when = until if due is None else min(due, until)
             self._poll.poll(None if when == math.inf else max(0, int(1000 * (when - time.monotonic())) + 1) if when else 0)
-            if self._engine.renewals != renewals:  # by a fork or an interrupted call in a merge or a signal's handler
+            # A fork or an interrupted call, inside a merge or a signal handler, resets the engine.
+            if self._engine.renewals != renewals:
                 raise CartwheelError("unknown", "the client lost its connections in the middle of this call; read the key, or send "
                                      "it again with the same put_id")
             due = self._engine.step()
 
     def _forked(self) -> None:
-        """In the child: ZeroMQ's connections and threads are the parent's, and so is a lock that another thread holds."""
+        """Resets a forked child: ZeroMQ's sockets, its threads and the lock are the parent's."""
         self._lock = threading.RLock()
         self._poll = select.poll()
-        self._tickets.clear()  # an add of each process with one ticket would be one add
+        self._tickets.clear()  # two adds with the same ticket would count as one
         self._engine.renew(forked=True)
 
 
-# No WeakSet: that runs Python code when a client is freed, and there an exception of a signal's handler, such as Ctrl-C, is lost.
+# Not a WeakSet: its callback runs when a client is freed, and would swallow an exception from a
+# signal handler, such as Ctrl-C.
 _clients: Set["weakref.ref[Client]"] = set()
-FREED = 64  # clients that are remembered at most though they are gone
+FREED = 64  # limit of references to freed clients in _clients
 
 
 def _remember(client: Client) -> None:
@@ -319,8 +346,9 @@ os.register_at_fork(after_in_child=_forked)
 
 
 class AsyncClient(_Base):
-    """Client for asyncio: the same calls, each to be awaited, and any number of them at once over one connection. To be made
-    and used in one running event loop."""
+    """A client for asyncio. It has the calls of Client, as coroutines that may run concurrently.
+
+    Create it and use it in one running event loop."""
 
     def __init__(self, *endpoints: str, timeout: float = TIMEOUT, direct: bool = False,
                  certificate: Optional[str] = None, server_keys: Sequence[str] = (),
@@ -403,8 +431,8 @@ class AsyncClient(_Base):
             Get(key, floor, r, strict, field=field), Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field), merge, timeout))
 
     async def many(self, requests: Iterable[Request], *, timeout: Optional[float] = None) -> List[Union[Reply, CartwheelError]]:
-        """As Client.many, but that `timeout` is for each call, from when its turn comes."""
-        calls = [self._one(one, timeout) for one in requests]  # a wrong one is found before any begins
+        """Like Client.many, but `timeout` applies to each call, from when it leaves the queue."""
+        calls = [self._one(one, timeout) for one in requests]  # validates all before any starts
         ends = await asyncio.gather(*[self._run(one) for one in calls], return_exceptions=True)
         for end in ends:
             if not isinstance(end, (Reply, CartwheelError)):

@@ -1,4 +1,4 @@
-"""cluster.py - the cluster that this machine's user speaks to unless told otherwise (client/cartwheel.h, cw_find_cluster)."""
+"""cluster.py - finds the default cluster, like cw_find_cluster in client/cartwheel.h."""
 from __future__ import annotations
 
 import os
@@ -10,14 +10,14 @@ _LINE = re.compile(r"""\s* ([\w-]+) \s* = \s* (?: "([^"]*)" | '([^']*)' | ([^#]*
 
 
 class Cluster(NamedTuple):
-    """What a client is made with: `certificate` and `server_keys` are paths, with CURVE."""
+    """A client's arguments. With CURVE, `certificate` and `server_keys` are paths."""
     endpoints: Tuple[str, ...]
     certificate: Optional[str] = None
     server_keys: Tuple[str, ...] = ()
 
 
 def find() -> Cluster:
-    """The nodes in $CARTWHEEL_NODE, else what the cluster file says, else the node on loopback."""
+    """Uses $CARTWHEEL_NODE, else the cluster file, else the node on loopback."""
     named = os.environ.get("CARTWHEEL_NODE", "").split()
     path = None if named else _path()
     if path is not None:
@@ -35,7 +35,7 @@ def _path() -> Optional[str]:
 
 
 def _text(saved: bytes) -> str:
-    """A file as editors save it: UTF-16 is told by its mark, or by the half of its first character that is zero."""
+    """Decodes a file. A byte order mark, or a zero byte in the first character, means UTF-16."""
     encoding = "utf-8"
     if len(saved) % 2 == 0 and saved:
         if saved[:2] == b"\xff\xfe" or (0 < saved[0] < 0x80 and saved[1] == 0):

@@ -1,8 +1,8 @@
-"""engine.py - carries calls out: many at once, over one connection to each node, and never waiting itself.
+"""engine.py - runs many calls at once, over one connection to each node. It never blocks.
 
-Who drives it (client.py) calls `step` whenever a descriptor that it was told to watch is readable, when the time that the
-last step returned has come, and after each `begin`. ZeroMQ's descriptors only say that something changed, so a step goes on
-until nothing does.
+client.py calls `step` after each `begin`, when a watched descriptor is readable, and at the time
+that the last step returned. ZeroMQ's descriptors are edge-triggered, so a step repeats until
+nothing changes.
 """
 from __future__ import annotations
 
@@ -18,24 +18,24 @@ from .calls import Steps
 from .link import Answer, Link, Own, Try
 from .nodes import Nodes
 
-IN_FLIGHT = 256     # calls at a time; the others wait for their turn ...
-IN_FLIGHT_BYTES = 4 << 20  # ... as they do for the bytes of the values that are under way
-PASSES = 64         # over all connections in one step, so that a node that floods us delays nobody's time-out
-RING_SECONDS = 2.0  # the patience with a node that was asked for the ring
+IN_FLIGHT = 256     # limit of calls in flight; the others wait in a queue
+IN_FLIGHT_BYTES = 4 << 20  # limit of the bytes of their values
+PASSES = 64         # limit of passes in one step, so that a flood cannot delay time-outs
+RING_SECONDS = 2.0  # time-out of a ring request
 
 Done = Callable[[Any, Optional[BaseException]], None]
 
-_inherited: List[Any] = []  # sockets of the process that forked: they are its own, and to be closed by nobody else
+_inherited: List[Any] = []  # the parent's sockets, which a forked child must not close
 
 
 def _raise(result: Any, error: Optional[BaseException]) -> None:
-    """For what fails only where a signal's handler raises."""
+    """The `done` of a call that fails only if a signal handler raises."""
     if error is not None:
         raise error
 
 
 class Flight:
-    """A call that was begun; `done` is told its result or its error, once."""
+    """A started call. `done` is called once, with its result or its error."""
 
     def __init__(self, steps: Steps[Any], done: Done) -> None:
         self.steps, self.done = steps, done
@@ -55,7 +55,7 @@ class Engine:
         self._links: Dict[Link, None] = {}  # those with a socket
         self._waiting: Deque[Flight] = deque()
         self._flying: Set[Flight] = set()
-        self._bytes = 0  # of those in _flying
+        self._bytes = 0  # bytes of the calls in _flying
         self._times: List[Tuple[float, int, Try, bytes]] = []
         self._order = itertools.count()
 
@@ -66,11 +66,11 @@ class Engine:
         return flight
 
     def has_room(self) -> bool:
-        """Whether a call that begins now goes out at once."""
+        """Whether a new call would be sent at once."""
         return len(self._flying) < IN_FLIGHT and self._bytes < IN_FLIGHT_BYTES
 
     def cancel(self, flight: Flight) -> None:
-        """Gives a call up. What has left may still be carried out."""
+        """Abandons a call. A node may still execute a request that was sent."""
         if not flight.ended:
             flight.steps.close()
             if flight.attempt is not None:
@@ -78,17 +78,17 @@ class Engine:
             self._end(flight, None, None)
 
     def step(self) -> Optional[float]:
-        """Does what can be done now, and returns when to come again though no descriptor may be readable by then."""
+        """Does all pending work. Returns the time of the next step, if no descriptor fires."""
         busy = True
         for _ in range(PASSES):
             if busy:
                 busy = any([self._look(link) for link in list(self._links)])
-        busy |= self._expire()  # only now: an answer that lay here for long is one
+        busy |= self._expire()  # after reading, so that a received reply never times out
         busy |= self._take_off()
         return 0.0 if busy else self._times[0][0] if self._times else None
 
     def close(self) -> None:
-        """Closes all connections, for good, and ends all calls."""
+        """Closes all connections permanently, and ends all calls."""
         self.nodes.closed = True
         for link in self.nodes.links():
             for attempt in [*link.waiting, *link.sent.values()]:
@@ -101,8 +101,9 @@ class Engine:
             pass
 
     def renew(self, forked: bool = False) -> None:
-        """Forgets all calls and connections, in whatever state an exception or a `fork` left them; the next call connects anew.
-        What has not left is never sent."""
+        """Drops all calls and connections, in any state that an exception or a `fork` left.
+
+        Unsent requests are never sent. The next call reconnects."""
         self.renewals += 1
         for link in self.nodes.links():
             if forked:
@@ -119,7 +120,7 @@ class Engine:
     # ---- calls ----
 
     def _take_off(self) -> bool:
-        """Begins the calls whose turn it is. Whether there was one."""
+        """Starts queued calls while there is room. Returns whether it started any."""
         began = False
         while self._waiting and self.has_room():
             flight = self._waiting.popleft()
@@ -136,7 +137,7 @@ class Engine:
             attempt = flight.steps.send(answer)  # type: ignore[arg-type]
         except StopIteration as end:
             self._end(flight, end.value, None)
-        except Exception as error:  # also one of the application's merge
+        except Exception as error:  # including errors of the application's merge
             self._end(flight, None, error)
         else:
             flight.attempt, attempt.flight = attempt, flight
@@ -185,7 +186,7 @@ class Engine:
             try:
                 if not link.send(attempt, now):
                     return
-            except Exception as error:  # what the caller gave was changed after it was checked
+            except Exception as error:  # the caller changed an argument after validation
                 self._forget(attempt)
                 attempt.flight.attempt = None
                 attempt.flight.steps.close()
@@ -195,7 +196,7 @@ class Engine:
             self._remind(attempt, attempt.until)
 
     def _forget(self, attempt: Try) -> bool:
-        """Takes a try out; whether it had been sent."""
+        """Removes a try. Returns whether it was sent."""
         if attempt in attempt.link.waiting:
             attempt.link.waiting.remove(attempt)
         return attempt.link.sent.pop(attempt.id, None) is not None
@@ -205,12 +206,12 @@ class Engine:
             self._resume(attempt.flight, answer)
 
     def _look(self, link: Link) -> bool:
-        """Takes in what has come and sends what waits. Whether there was anything."""
+        """Receives replies and sends waiting tries. Returns whether anything happened."""
         events = link.events()
         link.connected = bool(events & zmq.POLLOUT)
         link.reached |= link.connected
         if not link.connected:
-            link.ahead_ms = None  # the next node there may be another one
+            link.ahead_ms = None  # the next connection may reach another node
         if events & zmq.POLLIN:
             found = link.receive()
             if found is not None:
@@ -222,7 +223,7 @@ class Engine:
         if link.waiting and link.has_room():
             self._send(link)
             return True
-        if not link.connected and link.sent:  # no answer will come on a connection that broke
+        if not link.connected and link.sent:  # a broken connection delivers no replies
             lost, link.sent = list(link.sent.values()), {}
             link.window = (len(lost) + 1) // 2
             for attempt in lost:
@@ -231,7 +232,7 @@ class Engine:
         return False
 
     def _expire(self) -> bool:
-        """Ends one try whose time is over."""
+        """Ends one try that has timed out."""
         now = time.monotonic()
         while self._times:
             when, _, attempt, identity = self._times[0]
@@ -256,7 +257,7 @@ class Engine:
         try:
             link.open(self._context or zmq.Context.instance(), self._own)
         except zmq.ZMQError:
-            return  # its tries wait as for a node that is not there
+            return  # its tries wait as for an absent node
         link.opened = time.monotonic()
         self._links[link] = None
         self._watch(link.descriptor)

@@ -1,7 +1,8 @@
-"""link.py - one endpoint, its DEALER, and the tries that are under way there.
+"""link.py - one endpoint, its DEALER socket, and its tries in flight.
 
-A socket queues nothing for a node that is not connected (ZMQ_IMMEDIATE), so it is known whether a request has left; and
-with no mark for its queue it is writable exactly while a connection is up.
+With ZMQ_IMMEDIATE a socket queues nothing while it is disconnected, so the client knows whether
+a request was sent. The socket has no high-water mark, so it is writable exactly while it is
+connected.
 """
 from __future__ import annotations
 
@@ -18,15 +19,15 @@ import zmq
 import zmq.asyncio
 
 FRAME_BYTES = 1 << 30  # a larger reply closes the connection
-MARGIN_MS = 10         # the node is asked to answer so much earlier than we stop waiting, so that its "timeout" arrives
-TIMEOUT_MS = 20000     # the longest time that a node can be asked for
-PATIENCE = 5.0         # s that a socket has to find its connection ...
-NAME_PATIENCE = 1.0    # ... and the first ones to a host name, which may have an address of the other family only
-CONNECT_MS = 2000      # the kernel would try a machine that has gone for two minutes
-DEAD_MS = 20000        # a machine that has gone without a word is noticed after so long while something is on its way to it, ...
-IDLE_S = 60            # ... and is asked for a sign of life after so long while nothing is: as the nodes do (actors/runtime/socket.c)
+MARGIN_MS = 10         # the node's time-out is this much shorter, so that its "timeout" arrives
+TIMEOUT_MS = 20000     # the longest time-out that a node accepts
+PATIENCE = 5.0         # seconds after which a socket that does not connect is replaced
+NAME_PATIENCE = 1.0    # the same for a host name never reached: it may need the other family
+CONNECT_MS = 2000      # the kernel would keep trying a vanished machine for two minutes
+DEAD_MS = 20000        # time to detect a vanished machine while data is unacknowledged
+IDLE_S = 60            # idle time before TCP keepalive, as in actors/runtime/socket.c
 
-# TCP to one place, and nothing else that ZeroMQ would do with a text that a node sent.
+# Accepts only a single TCP address: ZeroMQ must not interpret other syntax from a node.
 _TCP = re.compile(r"tcp://[!-)+-.0-:<-~]+\Z")
 _NAME = re.compile(r"tcp://[^\[]*[A-Za-z]")
 _numbers = itertools.count(int.from_bytes(os.urandom(7), "big"))
@@ -40,22 +41,23 @@ def is_tcp(endpoint: object) -> bool:
 
 @dataclass(eq=False)
 class Try:
-    """A request that is to go to one node: sent by `connect_until` or not at all, answered by `until` or given up. One without
-    fields is a pause."""
+    """A request to one node, which must be sent by `connect_until` and answered by `until`.
+
+    A try with an empty request is a pause."""
     link: "Link"
     request: Map
     connect_until: float
     until: float
-    id: bytes = b""  # once it is sent; each try has its own, so that a reply to an earlier one is known as that
+    id: bytes = b""  # set when sent; unique, so that late replies are recognised
     flight: Any = None
-    patience: float = 0.0  # where there is one, `until` counts from the sending, and anew with each answer on the connection
-    weight: int = 0        # bytes that count as under way meanwhile
+    patience: float = 0.0  # if set, a time-out that restarts at the sending and with each reply
+    weight: int = 0        # bytes that count as in flight
     sent_ms: int = 0
 
 
 @dataclass(frozen=True)
 class Answer:
-    """What came of a try: a reply, or none, and then whether the request had left."""
+    """The outcome of a try: its reply, or else whether the request was sent."""
     reply: Optional[Map] = None
     sent: bool = True
 
@@ -70,26 +72,28 @@ class Own:
 @dataclass(eq=False)
 class Link:
     endpoint: str
-    key: Optional[bytes] = None  # with CURVE, the node's public one
+    key: Optional[bytes] = None  # with CURVE, the node's public key
     socket: Optional["zmq.Socket[bytes]"] = None
     descriptor: int = -1
     connected: bool = False
     opened: float = 0.0
     heard: float = 0.0
-    silent: bool = False   # the last request had no answer in time
-    reached: bool = False  # once at least
-    ahead_ms: Optional[int] = None  # the node's clock of ours, at most; None: not known for this connection
+    silent: bool = False   # the last request timed out
+    reached: bool = False  # connected at least once
+    ahead_ms: Optional[int] = None  # upper bound of the node's clock minus ours; None: unknown
     ipv6: bool = False     # libzmq looks for addresses of one family at a time
-    failures: int = 0  # one after the other
+    failures: int = 0  # consecutive
     avoided_until: float = 0.0
     waiting: List[Try] = field(default_factory=list)  # for the connection
     sent: Dict[bytes, Try] = field(default_factory=dict)
-    window: float = math.inf  # so many may be under way: half of those that the last connection took with it, and one more for each answer
+    # Limit of tries in flight. A broken connection sets it to half of the tries lost, and each
+    # reply adds one.
+    window: float = math.inf
 
     def open(self, context: "zmq.Context[Any]", own: Optional[Own]) -> None:
-        """Begins to connect; raises zmq.ZMQError for an endpoint that is none, or when there is no socket to be had."""
+        """Starts connecting. Raises zmq.ZMQError for a bad endpoint, or if sockets run out."""
         if self.is_name():
-            self.ipv6 = self.opened > 0 and not self.ipv6  # each family has its turn
+            self.ipv6 = self.opened > 0 and not self.ipv6  # alternate between the families
         else:
             self.ipv6 = "[" in self.endpoint
         socket = _dealer(context)
@@ -116,7 +120,7 @@ class Link:
         self.socket, self.connected = None, False
 
     def abandon(self) -> None:
-        """Forgets the socket and all that is under way."""
+        """Drops the socket, without closing it, and all tries."""
         self.socket, self.connected = None, False
         self.waiting, self.sent = [], {}
 
@@ -127,19 +131,19 @@ class Link:
         return _NAME.match(self.endpoint) is not None
 
     def patience(self) -> float:
-        """The time in seconds that a socket has to find its connection."""
+        """The seconds that a socket gets to connect."""
         return PATIENCE if self.reached or not self.is_name() else NAME_PATIENCE
 
     def events(self) -> int:
-        """What the socket is ready for now; asking also makes it take note of connections that came and went."""
+        """The socket's current events. Reading them also makes it process connection changes."""
         return int(self.socket.get(zmq.EVENTS)) if self.socket is not None else 0
 
     def stranded(self) -> bool:
-        """Whether a new socket should have its turn: ZeroMQ gives a connection up for good where the other side broke the protocol."""
+        """Whether to replace the socket. After a protocol violation, ZeroMQ never reconnects."""
         return not (self.connected or self.waiting or self.sent or self.events()) and time.monotonic() > self.opened + self.patience()
 
     def send(self, one: Try, now: float) -> bool:
-        """Sends the request of a try; False where the connection is gone."""
+        """Sends a try's request. Returns False if the connection is gone."""
         assert self.socket is not None
         if one.patience:
             one.until = now + one.patience
@@ -148,18 +152,18 @@ class Link:
         one.request["id"] = identity
         timeout = one.request["timeout"] = max(1, min(max(time_ms - MARGIN_MS, time_ms // 2), TIMEOUT_MS))
         if self.ahead_ms is not None and one.request["op"] in ("put", "delete"):
-            one.request["until"] = one.sent_ms + self.ahead_ms + timeout  # a write that comes later is not carried out
+            # The node does not execute a write that arrives later.
+            one.request["until"] = one.sent_ms + self.ahead_ms + timeout
         try:
             self.socket.send_multipart((b"", msgpack.packb(one.request)), zmq.DONTWAIT)
         except zmq.Again:
             return False
-        one.id = identity  # not before: one that was not sent is still known by its lack of an id
+        one.id = identity  # set last: an empty id marks an unsent try
         self.sent[identity] = one
         return True
 
     def receive(self) -> Optional[Tuple[Try, Map]]:
-        """Takes one message: a reply and the try that it belongs to, or None for a frame that is no reply and for a reply to
-        a try that was given up."""
+        """Receives one message. Returns its try and reply, or None if it is malformed or late."""
         assert self.socket is not None
         try:
             frames = self.socket.recv_multipart(zmq.DONTWAIT)
@@ -171,13 +175,13 @@ class Link:
         if one is None or reply is None:
             return None
         clock = reply.get("clock")
-        if isinstance(clock, int):  # read after the request had left
+        if isinstance(clock, int):  # an upper bound: the node read it after the sending
             self.ahead_ms = clock - one.sent_ms
         return one, reply
 
 
 def _dealer(context: "zmq.Context[Any]") -> "zmq.Socket[bytes]":
-    """A socket that answers at once, also from a context whose own sockets answer with futures."""
+    """Creates a synchronous socket, even from an asyncio context."""
     socket: "zmq.Socket[bytes]"
     if not isinstance(context, zmq.asyncio.Context):
         socket = context.socket(zmq.DEALER)
@@ -187,12 +191,12 @@ def _dealer(context: "zmq.Context[Any]") -> "zmq.Socket[bytes]":
         try:
             socket.setsockopt(option, value)
         except zmq.ZMQError:
-            pass  # it is for sockets of another type
+            pass  # the option is for another type of socket
     return socket
 
 
 def read(frame: bytes) -> Optional[Map]:
-    """The map that a frame holds, or None for anything else."""
+    """Decodes a frame. Returns None unless it is a map."""
     try:
         found = msgpack.unpackb(frame, raw=False)
     except (ValueError, TypeError, msgpack.UnpackException):

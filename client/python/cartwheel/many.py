@@ -1,10 +1,11 @@
-"""many.py - Client.many: many calls over one connection at a time, as cw_many has them (client/many.c).
+"""many.py - Client.many: a batch of calls, pipelined to one node at a time (like client/many.c).
 
-The calls wait in a queue. A node has its turn: a window of them goes there, and their answers are taken in any order. What it did not
-settle goes back to the end of the queue, and then it is the next node's turn. That goes on as long as the time-out allows, which begins anew
-with each call that is settled. A write keeps its put_id through all of this, so it is never two values.
+The calls wait in a queue. In its turn, a node gets a window of calls and replies in any order.
+Calls without a final reply return to the end of the queue. The nodes take turns until the
+time-out, which restarts with each completed call. A write keeps its put_id, so retries add no
+siblings.
 
-A client that goes direct sends each call to a home of its key first, and to the node whose turn it is where that failed.
+With direct routing, each call first goes to a home of its key.
 """
 from __future__ import annotations
 
@@ -16,12 +17,13 @@ from .calls import CONNECT, LARGE, SHARES, TRY, Call, CartwheelError, Reply, Ste
 from .engine import IN_FLIGHT, Engine, Flight
 from .link import Answer, Link, Map, Try
 
-PAUSE = 0.02       # seconds, after a round of all nodes that settled nothing; doubled by each further one ...
-PAUSE_MOST = 0.5   # ... up to this
-ANSWER = 1 << 20   # bytes that a get may bring, until answers say more
-SLOW_WINDOW = 16   # a node that runs out of time is asked for less at once, down to this
+PAUSE = 0.02       # seconds after a round of all nodes that completed no call; it doubles
+PAUSE_MOST = 0.5   # the longest such pause
+ANSWER = 1 << 20   # assumed size of a get's reply, at first
+SLOW_WINDOW = 16   # time-outs shrink the window down to this
 
-Drive = Callable[[Callable[[], bool], float], None]  # carries calls on until the function says so, or the time has come
+# Runs the engine until the function returns true or the time passes.
+Drive = Callable[[Callable[[], bool], float], None]
 
 
 def _once(one: Try) -> Steps[Answer]:
@@ -37,29 +39,29 @@ class Many:
         self.nodes.traffic.requests += self.left
         self.waiting: Deque[int] = deque(range(self.left))
         self.flying: Dict[int, Flight] = {}
-        self.window = IN_FLIGHT       # so many may be under way: fewer where nodes shed load
-        self.answer = float(ANSWER)   # bytes that the next get may bring, as the last ones did
+        self.window = IN_FLIGHT       # limit of calls in flight; shrinks when nodes shed load
+        self.answer = float(ANSWER)   # expected size of a get's reply, from recent replies
         self.large = any(call.size >= LARGE for call in self.calls)
-        self.turns = [0] * self.left  # in which each call was sent last
+        self.turns = [0] * self.left  # the turn of each call's last try
         self.turn = 0
         self.link = self.nodes.first([], time.monotonic())
-        self.over = False             # this turn: the node is silent, or its connection broke
-        self.doubt = False            # a write was left without an outcome in this turn
-        self.slow = False             # a node had too little time in this round: each has more in the next one
+        self.over = False             # the turn has ended: the node timed out or disconnected
+        self.doubt = False            # a write's outcome became unknown in this turn
+        self.slow = False             # a node timed out, so the next round allows more time
         self.news = False
         reach = self.nodes.reach()
-        self.patience = timeout / (1 + min(reach, SHARES))  # for the next answer
+        self.patience = timeout / (1 + min(reach, SHARES))  # time-out for the next reply
         if reach > 1:
             self.patience = min(self.patience, TRY)
-        self.until = time.monotonic() + timeout             # unless another call is settled before
+        self.until = time.monotonic() + timeout             # each completed call extends it
 
     def run(self) -> List[Union[Reply, CartwheelError]]:
-        """All nodes in turn, until all calls are settled or none was within the time-out."""
+        """Gives each node a turn, until all calls are complete or the time-out passes."""
         pause, idle = PAUSE, 0
         while self.left and time.monotonic() < self.until and not self.nodes.closed:
             left = self.left
             self._turn()
-            if self.doubt and self.left:  # the node knows the put_id of what it has taken
+            if self.doubt and self.left:  # retry at the same node, which knows the put_ids
                 self._turn()
             if not self.left:
                 break
@@ -83,7 +85,7 @@ class Many:
         return call.error(self.link)
 
     def _turn(self) -> None:
-        """Sends what waits to the node, and takes the answers."""
+        """Sends the queued calls to the node, and handles the replies."""
         self.turn += 1
         self.over = self.doubt = False
         most = self._measure() if self.large else None
@@ -94,7 +96,7 @@ class Many:
             self.drive(lambda: self.news, self.until)
             if not self.over:
                 self._fill(most)
-        for index, flight in list(self.flying.items()):  # the time is over
+        for index, flight in list(self.flying.items()):  # the deadline has passed
             sent = flight.attempt is not None and bool(flight.attempt.id)
             self.engine.cancel(flight)
             self._take(index, self.link, Answer(sent=sent))
@@ -105,7 +107,7 @@ class Many:
         return Try(link, request, min(self.until, now + connect), now + self.patience, patience=self.patience, weight=size)
 
     def _measure(self) -> Optional[int]:
-        """The largest value that the node takes, where it says so."""
+        """Asks for the node's limit on values. Returns None if it reports none."""
         answers: List[Answer] = []
 
         def done(answer: Optional[Answer], error: Optional[BaseException]) -> None:
@@ -120,7 +122,7 @@ class Many:
         return value_limit(answers[0].reply)
 
     def _fill(self, most: Optional[int]) -> None:
-        """Fills the window with calls that this turn has not seen."""
+        """Fills the window with calls not yet sent in this turn."""
         while self.waiting and len(self.flying) < min(self.window, self.link.window) and self.engine.has_room():
             index = self.waiting[0]
             if self.turns[index] == self.turn:
@@ -138,7 +140,7 @@ class Many:
 
     def _send(self, index: int, link: Link) -> None:
         def done(answer: Optional[Answer], error: Optional[BaseException]) -> None:
-            if error is not None:  # of a signal's handler: it ends all calls
+            if error is not None:  # raised by a signal handler: it ends all calls
                 raise error
             if answer is not None:
                 self._take(index, link, answer)
@@ -148,13 +150,13 @@ class Many:
         self.flying[index] = self.engine.begin(_once(self._try(link, dict(call.request), weight)), done)
 
     def _take(self, index: int, link: Link, answer: Answer) -> None:
-        """What came of a call's try."""
+        """Handles the outcome of a call's try."""
         del self.flying[index]
         self.news = True
         call = self.calls[index]
         call.sent |= answer.sent
         if answer.reply is None:
-            self.slow |= link.silent  # a broken connection says nothing about the node's pace
+            self.slow |= link.silent  # a broken connection does not mean a slow node
             self.over |= link is self.link
             if call.write and answer.sent:
                 call.doubtful = self.doubt = True

@@ -1,8 +1,9 @@
-"""nodes.py - which node a call begins with, which one is next, and which one is avoided for a while.
+"""nodes.py - chooses the nodes that a call tries: failover, backoff and direct routing.
 
-Any node serves any key, so a client stays with the one that answered last. One that failed is asked after the others, for
-half a second at first and for 16 s at most. A client that goes direct also knows the ring: it begins with a home of the
-key that is connected and well, and nothing ever waits for the ring or for a new connection.
+Any node serves any key, so a client stays with the node that replied last. A failed node is
+tried last, for half a second at first and 16 s at most. With direct routing, a call starts at a
+connected and healthy home of its key. No call waits for the ring, or for a new connection to a
+home.
 """
 from __future__ import annotations
 
@@ -15,35 +16,37 @@ from .ring import Ring
 
 AVOID = 0.5         # seconds, doubled by each further failure ...
 DOUBLINGS = 5       # ... up to 16
-STRANGERS = 8       # of the nodes that only the ring names, a call asks no more for an answer that settles it
-CONNECTIONS = 128   # to such nodes
-RING_AGE = 10.0     # Dynamo's clients ask a random node every 10 s ...
-RING_HURRY = 1.0    # ... and these at first so soon after a failure, then more rarely while that brings nothing new
-RING_TRUST = 30.0   # ours is gone when nobody has confirmed it for so long: a cluster founded anew begins at a low version
+STRANGERS = 8       # a call tries at most this many nodes beyond the given ones
+CONNECTIONS = 128   # limit of connections to such nodes
+RING_AGE = 10.0     # Dynamo's clients ask a random node every 10 s
+RING_HURRY = 1.0    # first refresh after a failure; the delay grows while nothing changes
+# After this time without confirmation, any ring replaces ours: a new cluster starts at a low
+# version.
+RING_TRUST = 30.0
 
 log = logging.getLogger("cartwheel")
-log.addHandler(logging.NullHandler())  # a program that sets up no log hears nothing
+log.addHandler(logging.NullHandler())  # silent unless the program configures logging
 
 
 @dataclass
 class Traffic:
-    """What a client has done since it was made, as cw_traffic_t has it (client/cartwheel.h)."""
-    requests: int = 0   # calls that needed a node; a `set` has two of them
+    """A client's counters since its creation, like cw_traffic_t in client/cartwheel.h."""
+    requests: int = 0   # calls that needed a node; a `set` counts twice
     resends: int = 0    # further tries after the first one
-    failovers: int = 0  # times that it went on to another node
+    failovers: int = 0  # switches to another node
 
 
 class Nodes:
     def __init__(self, given: List[Link], direct: bool, open_link: Callable[[Link], None],
                  close_link: Callable[[Link], None]) -> None:
         self.given = given
-        self.others: Dict[str, Link] = {}  # those that only the ring names, by endpoint
+        self.others: Dict[str, Link] = {}  # the other nodes of the ring, by endpoint
         self.direct = direct
         self.closed = False
         self.traffic = Traffic()
-        self.filters = True  # nodes list keys by prefix, until one says that it cannot
-        self.heard = 0.0  # when a node answered a call last
-        self.insist = False  # calls come many at a time, so what all nodes shed is tried again
+        self.filters = True  # nodes filter keys by prefix; False after one has refused to
+        self.heard = 0.0  # when any node last replied to a call
+        self.insist = False  # calls are concurrent, so a call that all nodes shed is retried
         self._open, self._close = open_link, close_link
         self._current = self.given[0]
         self._ring: Optional[Ring] = None
@@ -55,13 +58,13 @@ class Nodes:
         return [*self.given, *self.others.values()]
 
     def renew(self) -> None:
-        """All connections are gone, and with them a question for the ring."""
+        """Forgets a pending ring request after all connections were dropped."""
         self._asking = False
 
-    # ---- whose turn it is ----
+    # ---- choosing a node ----
 
     def homes(self, key: Optional[bytes]) -> List[Link]:
-        """The links to a key's homes; none where the client does not go direct."""
+        """The links to a key's homes; empty without direct routing."""
         if self._ring is None or key is None:
             return []
         known = {**self.others, **{link.endpoint: link for link in self.given}}
@@ -80,15 +83,17 @@ class Nodes:
         return next((link for link in turns if now >= link.avoided_until), self._current)
 
     def _proven(self, link: Link) -> bool:
-        """Whether a home is connected and well. One that said nothing lately may be a machine that has vanished, whose connection seems
-        to be up for seconds: it has a new one to make, which is up only where the node lives, and for which nobody waits."""
+        """Whether a home is connected and healthy.
+
+        Reconnects after a time-out, without waiting. The old connection to a vanished machine
+        looks alive for seconds, but a new one succeeds only to a live node."""
         if link.silent and not link.waiting and not link.sent:
             self._close(link)
             self._open(link)
         return link.connected and not link.silent
 
     def next(self, link: Link, asked: Collection[Link], homes: List[Link], now: float) -> Link:
-        """Who is asked after `link`: who was not asked yet, and among those who did not fail lately."""
+        """The node to try after `link`. Prefers untried nodes, then nodes that have not failed."""
         everyone = self.links() if self.direct else self.given
         start = everyone.index(link) + 1 if link in everyone else 0
         turns = [one for one in everyone[start:] + everyone[:start] if one is not link]
@@ -96,14 +101,14 @@ class Nodes:
             one not in asked, now >= one.avoided_until, one in homes, one in self.given))
 
     def reach(self) -> int:
-        """How many nodes a call may ask."""
+        """The number of nodes that a call may try."""
         return len(self.given) + (min(len(self.others), STRANGERS) if self.direct else 0)
 
     def failed(self, link: Link, now: float, reason: str) -> None:
-        """A call goes on to another node, where there is one."""
+        """Records a node's failure, and a failover if there is another node."""
         self._doubted, others = True, self.reach() > 1
         self.traffic.failovers += others
-        if now >= link.avoided_until:  # many calls may find out together, and that is one failure
+        if now >= link.avoided_until:  # concurrent failures count as one
             pause = AVOID * 2 ** link.failures
             if others:
                 log.warning("%s: %s; for %g s it is asked after the other nodes", link.endpoint, reason, pause)
@@ -118,7 +123,7 @@ class Nodes:
     # ---- the ring ----
 
     def wants_ring(self, now: float) -> bool:
-        """Whether it is to be asked for now; the answer goes to `take_ring`."""
+        """Whether a refresh of the ring is due. Pass the reply to `take_ring`."""
         if not self.direct or self.closed or self._asking or (
                 now < self._due and not (self._doubted and now >= self._hurry)):
             return False
@@ -141,7 +146,7 @@ class Nodes:
                 self._confirmed = now
                 return
             if now < self._confirmed + RING_TRUST and not (same and ring.version > ours.version):
-                return  # from a node that is behind, or lost
+                return  # from a node that lags or is in another cluster
         self._ring, self._confirmed, self._pause = ring, now, RING_HURRY
         given = {link.endpoint for link in self.given}
         secure = self.given[0].key is not None

@@ -1,6 +1,7 @@
-"""ring.py - who holds which key: what a client makes of the reply to `ring` (Dynamo 6.4).
+"""ring.py - the client's routing table, built from the reply to `ring` (Dynamo 6.4).
 
-A reply is taken whole or not at all. What it says is only ever advice, since any node serves any key.
+A reply is accepted whole or not at all. Any node serves any key, so a wrong table only costs a
+hop.
 """
 from __future__ import annotations
 
@@ -20,7 +21,7 @@ SLOTS = 7
 
 
 class Ring:
-    """Raises ValueError for a reply that the contract does not allow."""
+    """Raises ValueError for an invalid reply."""
 
     def __init__(self, reply: Dict[str, Any]) -> None:
         owners, nodes = reply.get("owners"), reply.get("nodes")
@@ -32,7 +33,7 @@ class Ring:
         if count != reply.get("partitions") or not 0 < count <= PARTITIONS or count & (count - 1):
             raise ValueError("there is an entry for each partition, and a power of two of them")
         endpoints = [_endpoint(node) for node in nodes]
-        # Each with the node's public key where the cluster speaks CURVE.
+        # Maps each endpoint to the node's public key, if the cluster uses CURVE.
         self.endpoints = {endpoint: _key(node) for node, endpoint in zip(nodes, endpoints) if endpoint is not None}
         self.cluster: object = reply.get("cluster")
         version = reply.get("version")
@@ -43,8 +44,10 @@ class Ring:
         self._shift = 64 - (count.bit_length() - 1)
 
     def homes(self, key: bytes) -> List[str]:
-        """The endpoints of the nodes that hold the key. They do not begin with the first in preference order, but with the
-        one that the key's hash says: so the load is even, and all clients have one coordinator for a key."""
+        """Returns the endpoints of the key's homes.
+
+        The key's hash rotates the preference list. That spreads the load, and gives a key the
+        same coordinator for all clients."""
         if xxhash is None:
             return []
         number = xxhash.xxh3_64_intdigest(key)

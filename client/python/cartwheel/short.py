@@ -1,7 +1,8 @@
-"""short.py - what everybody does with a key: a read and a write as one call, and pages of keys.
+"""short.py - common operations as single calls: set, remove, exists, and pages of keys.
 
-The read says what there is, and the write replaces exactly that. A value that another client writes in between was seen by nobody,
-so it stays beside: no acknowledged write is lost (docs/consistency.md, Set and remove).
+Set and remove read first, then replace exactly the versions read. A value that another client
+writes in between survives, so no acknowledged write is lost (docs/consistency.md, Set and
+remove).
 """
 from __future__ import annotations
 
@@ -14,7 +15,7 @@ from .nodes import Nodes
 
 
 def countdown(nodes: Nodes, timeout: float, began: float) -> Callable[[], float]:
-    """The seconds that are left of one call's time, for the next of its requests."""
+    """Returns a function that gives the seconds left for the call's next request."""
     deadline = (time.monotonic() if nodes.insist else began) + timeout
 
     def left() -> float:
@@ -26,7 +27,7 @@ def countdown(nodes: Nodes, timeout: float, began: float) -> Callable[[], float]
 
 
 def replace(nodes: Nodes, get: Map, put: Map, timeout: float, began: float) -> Steps[Reply]:
-    """Puts the value over all that the key has."""
+    """Reads the key, and puts the value over the versions read."""
     left = countdown(nodes, timeout, began)
     seen = yield from about_key(nodes, get, left())
     done = yield from about_key(nodes, {**put, "context": seen.context}, left())
@@ -34,8 +35,7 @@ def replace(nodes: Nodes, get: Map, put: Map, timeout: float, began: float) -> S
 
 
 def _look(nodes: Nodes, get: Map, left: Callable[[], float]) -> Steps[Tuple[bool, bytes]]:
-    """Whether there is anything, and the context that covers it: of one field, or of all that
-    the key has."""
+    """Reads one field or the whole key. Returns whether it exists, and its context."""
     try:
         seen = yield from about_key(nodes, {**get, "fields": get["field"] is None or None}, left())
     except CartwheelError as error:
@@ -51,7 +51,7 @@ def exists(nodes: Nodes, get: Map, timeout: float, began: float) -> Steps[bool]:
 
 
 def remove(nodes: Nodes, get: Map, delete: Map, timeout: float, began: float) -> Steps[bool]:
-    """Deletes all that the key, or the field, has; whether there was anything."""
+    """Deletes the key or the field. Returns whether there was anything."""
     left = countdown(nodes, timeout, began)
     there, context = yield from _look(nodes, get, left)
     if there:
@@ -64,13 +64,13 @@ def partitions(nodes: Nodes, timeout: float) -> Steps[int]:
 
 
 def page(nodes: Nodes, partition: int, prefix: bytes, after: Optional[bytes], timeout: float) -> Steps[Tuple[List[bytes], Optional[bytes]]]:
-    """The next keys of a partition that begin with the prefix, and where to go on: None at the end."""
+    """Returns a partition's next keys with the prefix, and a cursor that is None at the end."""
     request = {"op": "keys", "partition": partition, "after": after or None}
     try:
         found = yield from ask(nodes, {**request, "prefix": prefix if prefix and nodes.filters else None}, timeout)
     except CartwheelError as error:
         if error.status != "bad_request" or not (prefix and nodes.filters):
             raise
-        nodes.filters = False  # a node that does not know the field lists all keys
+        nodes.filters = False  # a node without this feature lists all keys
         found = yield from ask(nodes, request, timeout)
     return [key for key in found["keys"] if key.startswith(prefix)], found["next"]

@@ -1,31 +1,34 @@
 #!/usr/bin/python3
-"""cart.py - why a shopping cart can live without strong consistency: cart.py [ENDPOINT ...]
+"""cart.py - a shopping cart that needs no strong consistency: cart.py [ENDPOINT ...]
 
-Because a cart can be a set of what happened to it, a line each: `+ITEM TAG`, it was put in, and `-ITEM TAG`, that one was taken
-out. The union of two such sets is a cart that has seen both, in whatever order and however often they are united. So nobody
-has to wait for anybody: the store keeps what two devices write at the same time, and the next one to look unites it.
+The cart is a set of events, one a line. `+ITEM TAG` adds an item, and `-ITEM TAG` removes the
+item with that tag. The union of two carts has the changes of both, in any order and however
+often it is repeated. So no device waits for another: the store keeps concurrent writes as
+siblings, and the next reader merges them.
 """
 import os
 import sys
 
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))  # not needed once it is installed
+# The next line is not needed once the package is installed.
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
 from cartwheel import Client  # noqa: E402
 
 KEY = "cart/" + os.urandom(4).hex()
 
 
 def unite(siblings, change=()):
-    """The merge: all that happened, and the change."""
+    """The merge: the sorted union of the lines of all siblings and of the change."""
     lines = set(change).union(*(cart.decode().splitlines() for cart in siblings))
     return "".join(line + "\n" for line in sorted(lines))
 
 
 def put_in(*items):
-    return ["+%s %s" % (item, os.urandom(4).hex()) for item in items]  # two cartons of milk are not one
+    # The random tag keeps two cartons of milk apart.
+    return ["+%s %s" % (item, os.urandom(4).hex()) for item in items]
 
 
 def left(siblings):
-    """The lines that put something in which no other one takes out."""
+    """The lines that add an item that no other line removes."""
     lines = unite(siblings).splitlines()
     return [line for line in lines if line[0] == "+" and "-" + line[1:] not in lines]
 
@@ -43,7 +46,7 @@ with Client(*endpoints) as phone, Client(*reversed(endpoints)) as laptop:
     cart = phone.update(KEY, lambda siblings: unite(siblings, put_in("milk", "bread")))
     print("the phone fills a cart:", items(cart.values))
 
-    # Both look, and then both write, each over what it has seen. Neither write waits, and neither is refused.
+    # Both read, then both write with the context of their read. Neither write waits or fails.
     on_phone, on_laptop = phone.get(KEY), laptop.get(KEY)
     phone.put(KEY, unite(on_phone.values, put_in("eggs")), on_phone.context)
     laptop.put(KEY, unite(on_laptop.values, put_in("apples") + take_out(on_laptop.values, "milk")), on_laptop.context)
