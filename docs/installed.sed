@@ -3,6 +3,7 @@
 /^## Build it$/,/^## Three nodes$/{/^## Three nodes$/!d;}
 s/\]\(\.\.\/config\/(node\.cfg|three|five|prometheus)/](examples\/\1/g
 s/(\]\(examples\/[a-z]+\/)README\.md/\1/g
-s/\[([^]]*)\]\((\.\.|man|algorithms|benchmarks|comparison|disk-format|glossary|simulation|README)[^)]*\)/\1 (in the sources)/g
+s/\[([^]]*)\]\(man\/[^)]*\)/\1/g
+s/\[([^]]*)\]\((\.\.|algorithms|benchmarks|comparison|disk-format|glossary|simulation|README)[^)]*\)/\1 (in the sources)/g
 s/(^|[^a-z/.])config\/(node\.cfg|three|five|prometheus)/\1{docdir}\/examples\/\2/g
 s/(^|[^a-z/.])docs\/([a-z-]+\.md)/\1\2/g
