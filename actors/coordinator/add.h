@@ -1,13 +1,13 @@
-/*  add.h - adding to a count (core/share.h): a put that one home alone may mint, the one that gave
- *  the ticket.
+/*  add.h - adds to a count (core/share.h): a put that only the home that gave the ticket may mint.
  *
- *  An add that comes without a ticket gets one first, from any home. The home of the ticket counts
- *  the add once, however often it is asked (core/ticket.h), and put.c takes the result to the other
- *  slots. Nobody stands in for that home, since no other node can know what it has counted.
+ *  An add without a ticket first gets one from any home. That home counts the add once, however
+ *  often it is asked (core/ticket.h), and put.c sends the result to the other slots. The home has
+ *  no fallback, because no other node knows which adds it has counted.
  *
- *  Only a coordinator that has not asked the home may say that nothing was counted. If it sees that
- *  the ticket is void, as the home has restarted or holds the key no more, it gives the client a new
- *  one with that answer. The home cannot know what its former process did: it says `unknown`.
+ *  Only a coordinator that has not asked the home may reply that nothing was counted. A ticket is
+ *  void if its home has restarted or does not hold the key. If the coordinator sees that, its reply
+ *  has a new ticket. The home itself replies `unknown`, because its former process may have
+ *  counted.
  */
 #ifndef CARTWHEEL_COORDINATOR_ADD_H
 #define CARTWHEEL_COORDINATOR_ADD_H

@@ -2,9 +2,9 @@
 #include "admission.h"
 
 #define INTERVAL_US 100000u
-#define CROWD_US 1000000u
+#define OVERLOAD_US 1000000u
 #define RISE_SHARE 8u    /* it rises by an eighth */
-#define MANY_REQUESTS 8u /* who has so many in progress leaves ... */
+#define MANY_REQUESTS 8u /* a client with so many in progress leaves ... */
 #define OTHERS_SHARE 4u  /* ... a fourth to others */
 
 void admission_init (admission_t *self, uint64_t most)
@@ -32,10 +32,10 @@ static uint64_t s_next (const admission_t *self)
 
 uint64_t admission_limit (const admission_t *self, uint64_t now_us)
 {
-    return now_us < self->crowd_us ? self->limit : self->most;
+    return now_us < self->overload_us ? self->limit : self->most;
 }
 
-/*  What one with so many of its own may bring it to. */
+/*  The limit for a client with `own` requests in progress. */
 static uint64_t s_share (const admission_t *self, uint32_t own, uint64_t now_us)
 {
     uint64_t limit = admission_limit (self, now_us);
@@ -52,10 +52,10 @@ bool admission_allows (admission_t *self, size_t in_progress, uint32_t own, uint
     }
     if (in_progress > self->reached)
         self->reached = in_progress;
-    if (in_progress == 0) /* who left has gone */
-        self->crowd_us = 0;
+    if (in_progress == 0) /* the overload is over */
+        self->overload_us = 0;
     bool allowed = in_progress < s_share (self, own, now_us);
     if (!allowed)
-        self->crowd_us = now_us + CROWD_US;
+        self->overload_us = now_us + OVERLOAD_US;
     return allowed;
 }

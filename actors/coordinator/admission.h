@@ -1,12 +1,13 @@
-/*  admission.h - how many requests may be in progress before new ones are refused: limits/in_flight, and while there is a
- *  crowd only as many as are answered in a moment.
+/*  admission.h - limits the requests in progress: to limits/in_flight, and under overload to as
+ *  many as can be answered quickly.
  *
- *  A queue that is bounded by a number alone is a long wait where each request takes long. But who sends that many at once and
- *  then waits for them is to be served, however slow the disk is. So nobody is refused until that number is reached, which such
- *  a client does not do; from then on the limit follows the wait, as in CoDel (Nichols and Jacobson 2012), until nothing is in
- *  progress or nobody has been refused for a second. A wait is judged by the least time that an answer took in the last tenth of a second: a burst is
- *  over by then, a queue that stands is not. While that is over ADMISSION_TARGET_US the limit goes down by as much, and else it
- *  rises again.
+ *  If requests are slow, a queue with a fixed bound means a long wait. But a client that sends a
+ *  batch and waits for it must be served, however slow the disk is. So no request is refused until
+ *  limits/in_flight is reached. From then on the limit follows the delay, as in CoDel (Nichols and
+ *  Jacobson 2012). Overload ends when no request is in progress, or none was refused for a second.
+ *
+ *  The delay is the shortest answer time of the last 100 ms, because a burst is over by then and a
+ *  standing queue is not. Above ADMISSION_TARGET_US the limit falls in proportion; else it rises.
  */
 #ifndef CARTWHEEL_ADMISSION_H
 #define CARTWHEEL_ADMISSION_H
@@ -16,24 +17,25 @@
 #include <stdint.h>
 
 #define ADMISSION_TARGET_US 20000u
-#define ADMISSION_LEAST 256u /* it never falls below that */
+#define ADMISSION_LEAST 256u /* the lowest limit */
 
 typedef struct {
-    uint64_t most;     /* limits/in_flight */
-    uint64_t limit;    /* in a crowd, now */
-    uint64_t reached;  /* the most that were in progress, in this tenth of a second */
-    uint64_t least_us; /* that an answer took in it; UINT64_MAX: there was none */
-    uint64_t until_us; /* when it ends */
-    uint64_t crowd_us; /* until when there is a crowd, if nobody else is refused */
+    uint64_t most;        /* limits/in_flight */
+    uint64_t limit;       /* under overload */
+    uint64_t reached;     /* the most requests in progress in this interval */
+    uint64_t least_us;    /* the shortest answer time in it; UINT64_MAX: no answer */
+    uint64_t until_us;    /* the end of the interval */
+    uint64_t overload_us; /* the end of overload, unless another request is refused */
 } admission_t;
 
 void admission_init (admission_t *self, uint64_t most);
 
-/*  This node has answered itself after so long. What waits for other nodes or for the disk's flush says nothing. */
+/*  Notes an answer time of this node's replica. Waits for other nodes or a flush must not be
+ *  noted. */
 void admission_note (admission_t *self, uint64_t took_us);
 
-/*  Whether one more may begin beside those in progress, for a client that has so many of them: in a crowd one with many leaves
- *  room to others. */
+/*  Whether another request may begin. `own` is the client's number of requests in progress. Under
+ *  overload, a client with many leaves room for others. */
 bool admission_allows (admission_t *self, size_t in_progress, uint32_t own, uint64_t now_us);
 
 /*  How many requests may be in progress now. */

@@ -4,7 +4,7 @@
 #include "core/capabilities.h"
 #include "reply.h"
 
-/*  Whether the operation needs what is not in use yet. */
+/*  Whether the operation needs a capability that is not in use yet. */
 static bool s_needs (const coordinator_t *self, const operation_t *operation)
 {
     return operation->novel && !(ring_charter (self->ring)->used & CAPABILITY_TYPES);

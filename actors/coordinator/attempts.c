@@ -82,7 +82,7 @@ void attempts_send (const coordinator_t *self, uint64_t node, message_t **messag
 /*  The time-out of an acknowledgement after a flush. */
 static uint64_t s_flush_timeout (const coordinator_t *self, uint64_t node)
 {
-    return peer_health_timeout (&self->peer_health, node, PACE_FLUSH, FIRST_WRITE_US);
+    return peer_health_timeout (&self->peer_health, node, PEER_HEALTH_FLUSH, FIRST_WRITE_US);
 }
 
 /*  The time-out of an answer to this message. */
@@ -95,7 +95,7 @@ static uint64_t s_timeout (const coordinator_t *self, uint64_t node, const messa
     uint64_t more_us = bytes / BYTES_A_US + self->bytes / QUEUED_A_US;
     if (message->type == MESSAGE_replicate || (mint && !message->mint.state_wanted))
         return s_flush_timeout (self, node) + more_us;
-    uint64_t timeout_us = peer_health_timeout (&self->peer_health, node, PACE_QUICK,
+    uint64_t timeout_us = peer_health_timeout (&self->peer_health, node, PEER_HEALTH_QUICK,
                                                mint ? FIRST_MINT_US : FIRST_READ_US);
     return message->type == MESSAGE_scan && timeout_us < SCAN_US ? SCAN_US : timeout_us + more_us;
 }
@@ -264,7 +264,7 @@ static bool s_lost_sight (coordinator_t *self, const peers_t *peers, uint64_t no
         lost = lost || (before && !sight->reachable);
         if (before || !sight->reachable)
             continue;
-        peer_health_forgive (&self->peer_health, sight->node);
+        peer_health_reset (&self->peer_health, sight->node);
         /* otherwise this node may have been the one that was cut off */
         if (!attempts_unheard (self, sight->node, now_us))
             peer_health_back (&self->peer_health, sight->node, now_us);
@@ -272,7 +272,7 @@ static bool s_lost_sight (coordinator_t *self, const peers_t *peers, uint64_t no
     return lost;
 }
 
-void attempts_hear (coordinator_t *self, const event_t *event, effects_t *effects)
+void attempts_follow (coordinator_t *self, const event_t *event, effects_t *effects)
 {
     const message_t *message = event->message;
     bool look = true;

@@ -1,18 +1,18 @@
-/*  attempts.h - the requests of an operation to replicas: to which nodes, with which time-out and stamp.
+/*  attempts.h - an operation's requests to replicas: their nodes, time-outs and stamps.
  *
  *  An attempt is one slot of the operation's quorum and the node that is asked for it (quorum.h).
- *  Times are those of the event at hand.
+ *  Times are those of the current event.
  */
 #ifndef CARTWHEEL_ATTEMPTS_H
 #define CARTWHEEL_ATTEMPTS_H
 
 #include "state.h"
 
-/*  Whether this process has not heard from the member yet. */
+/*  Whether this process has had no message from the member yet. */
 bool attempts_unheard (const coordinator_t *self, uint64_t node, uint64_t now_us);
-/*  Whether the operation should wait, because this process started a moment ago and an owner has not
- *  answered it yet. Without the wait, a write would go to fallbacks only, and a read of the owners
- *  would miss it. The wait takes half of the client's time at most. */
+/*  Whether the operation should wait, because this process started a moment ago and an owner has
+ *  not answered it yet. Without the wait, a write would go to fallbacks only, and a read of the
+ *  owners would miss it. The wait takes half of the client's time at most. */
 bool attempts_is_early (const coordinator_t *self, const operation_t *operation, uint64_t now_us);
 
 /*  Fills the operation's quorum with the slots of its partition, in the order in which to ask them.
@@ -30,13 +30,13 @@ void attempts_ask (const coordinator_t *self, operation_t *operation, attempt_st
 void attempts_wait (const coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                     uint64_t now_us);
 
-/*  Whether an answer to the attempt is likely: its node is up and not suspected, it has not refused,
- *  and it has not missed several time-outs. */
+/*  Whether an answer to the attempt is likely: its node is up and not suspected, it has not
+ *  refused, and it has not missed several time-outs. */
 bool attempts_counts_on (const coordinator_t *self, const attempt_state_t *attempt);
 
-/*  A time on the clock of `node` from before the operation began: it bounds the age of all that the
- *  operation reads or writes. `patience_ms`, unless NULL, gets for how long after that time the
- *  client waits. */
+/*  A time on the clock of `node` from before the operation began. It bounds the age of all that the
+ *  operation reads or writes. `patience_ms`, unless NULL, gets how long the client waits from
+ *  then. */
 stamp_t attempts_stamp (const coordinator_t *self, const operation_t *operation, uint64_t node,
                         uint64_t now_us, uint32_t *patience_ms);
 
@@ -52,12 +52,12 @@ bool attempts_overdue (coordinator_t *self, attempt_state_t *attempt, uint64_t n
 void attempts_note_overdue (coordinator_t *self, operation_t *operation, uint64_t now_us,
                             effects_t *effects);
 
-/*  Whether the budget of read repair allows to repair one more key on `node`. If so, it is counted. */
+/*  Whether the budget of read repair allows one more key on `node`. If so, the key is counted. */
 bool attempts_may_repair (coordinator_t *self, uint64_t node, uint64_t now_us);
 /*  Publishes the read repairs since the last call: one event for each peer. */
 void attempts_publish_repairs (coordinator_t *self, effects_t *effects);
 
 /*  Takes MESSAGE_peers or MESSAGE_snapshot. Attempts at nodes that became unreachable are down. */
-void attempts_hear (coordinator_t *self, const event_t *event, effects_t *effects);
+void attempts_follow (coordinator_t *self, const event_t *event, effects_t *effects);
 
 #endif

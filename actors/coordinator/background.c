@@ -54,15 +54,15 @@ static bool s_idle (const coordinator_t *self)
            self->survey.hints_delivered == self->surveyed.hints_delivered;
 }
 
-/*  Whether clients may have waited for this node in the last second: its own, or those of others for its replica. */
-static bool s_in_front (const coordinator_t *self)
+/*  Whether clients may have waited for this coordinator or this replica in the last second. */
+static bool s_has_foreground (const coordinator_t *self)
 {
     return self->unanswered > 0 || !self->surveyed_since ||
            self->survey.served != self->surveyed.served;
 }
 
-/*  The next look needs to know more of the replica, unless there is nothing to do. */
-static void s_look (coordinator_t *self, bool idle, effects_t *effects)
+/*  Starts the next second. Asks the replica for a new survey, unless there is no work. */
+static void s_next_second (coordinator_t *self, bool idle, effects_t *effects)
 {
     self->exchanges = self->progress.exchanges;
     self->surveyed = self->survey;
@@ -81,14 +81,14 @@ void background_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
     if (self->background_us <= now_us) /* the machine slept */
         self->background_us = now_us + TURN_US;
     bool idle = s_idle (self);
-    if (s_in_front (self))
+    if (s_has_foreground (self))
         throttle_arrived (&self->throttle);
     self->allowance.slices = throttle_turn (&self->throttle, idle);
-    s_look (self, idle, effects);
+    s_next_second (self, idle, effects);
     s_tell (self, effects);
 }
 
-void background_hear (coordinator_t *self, message_t *message)
+void background_progress (coordinator_t *self, message_t *message)
 {
     codec_clear (&progress_schema, &self->progress);
     self->progress = message->progress;

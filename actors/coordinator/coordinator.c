@@ -1,5 +1,5 @@
-/*  coordinator.c - see state.h. The order of checks is the contract's: the map, op, fields (request_decode), then
- *  sizes, context, permission, quorum.
+/*  coordinator.c - see state.h. Requests are checked in the protocol's order: the map, op, fields
+ *  (request_decode), then sizes, context, permission, quorum.
  */
 #include "add.h"
 #include "attempts.h"
@@ -26,9 +26,9 @@
 #include "restore.h"
 #include "core/context.h"
 
-#define STANDSTILL_US 2000000u /* without a step, of which there is one a second: we were not run */
+#define PAUSE_US 2000000u /* a longer gap between steps means that the process was paused */
 #define TABLE_BITS OPERATION_PLACE_BITS
-#define EARLY_US 10000u /* how often it is looked whether an early operation may begin */
+#define EARLY_US 10000u /* between two checks whether an early operation may begin */
 #define LINGER_SHARE 2u /* answered operations may take as many places again as unanswered ones */
 
 /* ---- life ---- */
@@ -39,7 +39,7 @@ static void *coordinator_create (const setup_t *setup)
     self->settings = *setup->settings;
     snprintf (self->version, sizeof self->version, "%s", setup->version);
     self->rng = setup->rng;
-    /* Not from 0: an answer to the process before this one must not find an operation of ours. */
+    /* A random start, so that replies to the previous process match no operation. */
     self->generation = rng_next (&self->rng);
     self->next_due_us = UINT64_MAX;
     counters_init (&self->counters);
@@ -72,10 +72,10 @@ static bool coordinator_busy (const void *core)
 
 /* ---- the table ---- */
 
-/*  Puts the operation into a free place and gives it its id. False when the table is at its maximum. */
+/*  Puts the operation into a free place and sets its id. False if the table is full. */
 static bool s_enter (coordinator_t *self, operation_t *operation)
 {
-    bool own = operation->client.size == 0; /* for which there is always a place */
+    bool own = operation->client.size == 0; /* an internal operation always has a place */
     size_t most = (size_t) self->settings.in_flight_count * LINGER_SHARE + own;
     if (self->used >= most || self->used >= (1u << TABLE_BITS))
         return false;
@@ -115,8 +115,8 @@ static void s_leave (coordinator_t *self, operation_t *operation)
 
 /* ---- a request's checks ---- */
 
-/*  Whether a write comes in time. One that waited in a socket is refused once its client has given it up: the client may have
- *  written by another node since then, and deleted what it wrote. */
+/*  Whether a write arrives before its `until`. A later one is refused: the client may have repeated
+ *  it at another node, and deleted the value since. */
 static bool s_in_time (coordinator_t *self, const request_t *request, const event_t *event,
                        effects_t *effects)
 {
@@ -131,7 +131,7 @@ static bool s_in_time (coordinator_t *self, const request_t *request, const even
     return false;
 }
 
-/*  The checks that come after request_decode and need no operation. True when the request may go on. */
+/*  Checks the sizes of key, field and value. False: the client has its refusal. */
 static bool s_sizes_fit (coordinator_t *self, const request_t *request, bytes_t client,
                          effects_t *effects)
 {
@@ -237,12 +237,12 @@ static bool s_page_fits (coordinator_t *self, const request_t *request, operatio
     return true;
 }
 
-/*  The time of a write where the latest wins: its request's, by this node's clock, and after the write before. Decided once,
- *  so that a home which was asked first and mints last makes no later version than the one that the client heard of. */
+/*  The time of a write under last-write-wins: this node's clock, and later than the previous write.
+ *  It is fixed once, so a home that mints late makes no newer version than the acknowledged one. */
 static uint64_t s_time (coordinator_t *self, const event_t *event)
 {
     uint64_t now = hlc_at (event->wall_ms, event->wall_us), last = self->write_hlc;
-    /* A clock that was put right is believed. */
+    /* If the clock was set back by much, the new time is used. */
     bool follows = last >= now && !hlc_is_ahead (last, event->wall_ms);
     self->write_hlc = follows ? last + 1 : now;
     return self->write_hlc;
@@ -286,10 +286,11 @@ static operation_t *s_operation (coordinator_t *self, op_t op, const request_t *
 
 /* ---- ops ---- */
 
-/*  Starts what is asked of replicas, now or when their owners had the time to be heard from. Returns whether it is over. */
+/*  Starts the requests to replicas, unless the operation must wait for its owners or for a
+ *  capability. Returns whether it is over. */
 static bool s_ask (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
-    if (operation->early && now_us >= operation->deadline_us) { /* this process was not run */
+    if (operation->early && now_us >= operation->deadline_us) { /* this process was paused */
         reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                        "this node started a moment ago and has yet to hear from the key's owners; "
                        "nothing was asked of them; try again");
@@ -403,8 +404,8 @@ static void s_request (coordinator_t *self, const event_t *event, effects_t *eff
 
 /* ---- answers ---- */
 
-/*  Whether the time that this answer took is that of the queue here, and not of other nodes, of the disk's flush, or of what
- *  takes long by itself. */
+/*  Whether this answer's time measures the local queue, and not another node, a flush or a slow
+ *  op. */
 static bool s_has_queued (const coordinator_t *self, const operation_t *operation,
                           const message_t *message)
 {
@@ -459,22 +460,34 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
     message_t *message = event->message;
     /* clang-format off */
     switch ((int) message->type) {
-    case MESSAGE_read_reply:      s_answered (self, message->read_reply.request, event, effects); break;
-    case MESSAGE_mint_reply:      s_answered (self, message->mint_reply.request, event, effects); break;
-    case MESSAGE_replicate_reply: s_answered (self, message->replicate_reply.request, event, effects); break;
-    case MESSAGE_scan_reply:      s_answered (self, message->scan_reply.request, event, effects); break;
+    case MESSAGE_read_reply:
+        s_answered (self, message->read_reply.request, event, effects);
+        break;
+    case MESSAGE_mint_reply:
+        s_answered (self, message->mint_reply.request, event, effects);
+        break;
+    case MESSAGE_replicate_reply:
+        s_answered (self, message->replicate_reply.request, event, effects);
+        break;
+    case MESSAGE_scan_reply:
+        s_answered (self, message->scan_reply.request, event, effects);
+        break;
     case MESSAGE_survey_reply:
         background_survey (self, &message->survey_reply, event->now_us);
         s_answered (self, message->survey_reply.request, event, effects);
         break;
-    case MESSAGE_admin_reply:     s_answered (self, message->admin_reply.request, event, effects); break;
-    case MESSAGE_errand_reply:    s_answered (self, message->errand_reply.request, event, effects); break;
-    case MESSAGE_snapshot:        attempts_hear (self, event, effects); break;
-    case MESSAGE_peers:           attempts_hear (self, event, effects); break;
+    case MESSAGE_admin_reply:
+        s_answered (self, message->admin_reply.request, event, effects);
+        break;
+    case MESSAGE_errand_reply:
+        s_answered (self, message->errand_reply.request, event, effects);
+        break;
+    case MESSAGE_snapshot:        attempts_follow (self, event, effects); break;
+    case MESSAGE_peers:           attempts_follow (self, event, effects); break;
     case MESSAGE_host:            self->host = message->host; break;
     case MESSAGE_roster:          permission_learn (self, &message->roster); break;
-    case MESSAGE_progress:        background_hear (self, message); break;
-    default: break; /* not ours: someone else's mistake, and harmless */
+    case MESSAGE_progress:        background_progress (self, message); break;
+    default: break; /* a misdirected message is harmless */
     }
     /* clang-format on */
 }
@@ -499,8 +512,8 @@ static bool s_tick_one (coordinator_t *self, operation_t *operation, uint64_t no
     /* clang-format on */
 }
 
-static bool s_look (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                    effects_t *effects)
+static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                       effects_t *effects)
 {
     operation->due_us = now_us < operation->deadline_us ? operation->deadline_us : UINT64_MAX;
     if (operation->early)
@@ -515,7 +528,7 @@ static bool s_look (coordinator_t *self, operation_t *operation, uint64_t now_us
     return false;
 }
 
-/*  Looks at each operation whose time has come, and finds the next time. */
+/*  Advances each operation that is due, and finds the next due time. */
 static void s_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
 {
     if (now_us < self->next_due_us)
@@ -526,14 +539,14 @@ static void s_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
         operation_t *operation = self->table[i];
         if (operation == NULL)
             continue;
-        if (operation->due_us <= now_us && s_look (self, operation, now_us, effects))
+        if (operation->due_us <= now_us && s_advance (self, operation, now_us, effects))
             s_leave (self, operation);
         else
             s_note_due (self, operation->due_us);
     }
 }
 
-/*  Publishes what was repaired, and has the `stats` event made: like a request for `stats` that comes from nobody. */
+/*  Publishes the read repairs, and starts the `stats` event as an operation without a client. */
 static void s_publish (coordinator_t *self, uint64_t now_us, effects_t *effects)
 {
     if (now_us < self->publish_us)
@@ -559,7 +572,7 @@ static void coordinator_step (void *core, const event_t *event, effects_t *effec
 {
     coordinator_t *self = core;
     self->wall_ms = event->wall_ms;
-    if (self->ring != NULL && event->now_us > self->stepped_us + STANDSTILL_US)
+    if (self->ring != NULL && event->now_us > self->stepped_us + PAUSE_US)
         peer_health_back (&self->peer_health, ring_self (self->ring), event->now_us);
     self->stepped_us = event->now_us;
     if (event->kind == EVENT_START) {

@@ -16,22 +16,22 @@ void counters_init (counters_t *self)
     memset (self, 0, sizeof *self);
 }
 
-static void s_grow (growth_t *growth, const histogram_t *latency)
+static void s_accumulate (durations_t *durations, const histogram_t *latency)
 {
     uint64_t below[COUNTERS_STEPS];
     histogram_below (latency, s_bounds_us, COUNTERS_STEPS, below);
     for (size_t i = 0; i < COUNTERS_STEPS; i++)
-        growth->below[i] += below[i];
-    growth->count += latency->count;
-    growth->sum_us += latency->sum_us;
+        durations->below[i] += below[i];
+    durations->count += latency->count;
+    durations->sum_us += latency->sum_us;
 }
 
 void counters_turn (counters_t *self)
 {
     self->last = self->filling;
-    s_grow (&self->get, &self->last.get);
-    s_grow (&self->put, &self->last.put);
-    s_grow (&self->settle, &self->last.settle);
+    s_accumulate (&self->get, &self->last.get);
+    s_accumulate (&self->put, &self->last.put);
+    s_accumulate (&self->settle, &self->last.settle);
     memset (&self->filling, 0, sizeof self->filling);
 }
 
@@ -79,21 +79,21 @@ void counters_report (const counters_t *self, stats_t *stats)
     stats->has = ((uint64_t) 1 << stats_schema.count) - 1;
 }
 
-static void s_spread (const growth_t *growth, const char *op, spread_t *spread)
+static void s_spread (const durations_t *durations, const char *op, spread_t *spread)
 {
     bucket_list_t buckets = {.items = memory_new (COUNTERS_STEPS + 1, sizeof (bucket_t)),
                              .count = COUNTERS_STEPS + 1};
     for (size_t i = 0; i < COUNTERS_STEPS; i++) {
         GIVE (bucket, &buckets.items[i], most, s_bounds_us[i]);
-        GIVE (bucket, &buckets.items[i], count, growth->below[i]);
+        GIVE (bucket, &buckets.items[i], count, durations->below[i]);
     }
-    GIVE (bucket, &buckets.items[COUNTERS_STEPS], count, growth->count);
+    GIVE (bucket, &buckets.items[COUNTERS_STEPS], count, durations->count);
     GIVE (spread, spread, op, bytes_text (op));
-    GIVE (spread, spread, sum, growth->sum_us);
+    GIVE (spread, spread, sum, durations->sum_us);
     GIVE (spread, spread, buckets, buckets);
 }
 
-void counters_spread (const counters_t *self, spread_list_t *spreads)
+void counters_durations (const counters_t *self, spread_list_t *spreads)
 {
     *spreads = (spread_list_t){.items = memory_new (3, sizeof (spread_t)), .count = 3};
     s_spread (&self->get, "get", &spreads->items[0]);

@@ -24,7 +24,7 @@ typedef struct {
     uint64_t below[COUNTERS_STEPS]; /* number of requests up to the step's bound */
     uint64_t count;
     uint64_t sum_us;
-} growth_t;
+} durations_t;
 
 typedef struct {
     uint64_t gets;
@@ -39,9 +39,9 @@ typedef struct {
     uint64_t errors[STATUS_COUNT];
     latencies_t filling;
     latencies_t last; /* the last whole interval */
-    growth_t get;     /* up to the end of that interval */
-    growth_t put;
-    growth_t settle;
+    durations_t get;  /* up to the end of that interval */
+    durations_t put;
+    durations_t settle;
 } counters_t;
 
 void counters_init (counters_t *self);
@@ -54,6 +54,6 @@ void counters_turn (counters_t *self);
 void counters_report (const counters_t *self, stats_t *stats);
 /*  The durations of requests from the start of the process to the last interval's end. The caller
  *  owns the list's items. */
-void counters_spread (const counters_t *self, spread_list_t *spreads);
+void counters_durations (const counters_t *self, spread_list_t *spreads);
 
 #endif

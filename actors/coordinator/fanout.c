@@ -47,7 +47,7 @@ static void s_cover (coordinator_t *self, operation_t *operation, uint8_t slot, 
                      effects_t *effects)
 {
     while (quorum_lacks (&operation->quorum, slot)) {
-        attempt_state_t *attempt = quorum_stand_in (&operation->quorum, self->ring, slot);
+        attempt_state_t *attempt = quorum_add_fallback (&operation->quorum, self->ring, slot);
         if (attempt == NULL)
             attempt = s_here (self, operation, slot);
         if (attempt == NULL)
@@ -146,7 +146,7 @@ bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *
     attempt->status = (status_t) reply->status;
     if (stored) {
         attempt->result = attempt->hint ? RESULT_HINTED : RESULT_STORED;
-        peer_health_answer (&self->peer_health, attempt->node, PACE_FLUSH, attempt->took_us);
+        peer_health_answer (&self->peer_health, attempt->node, PEER_HEALTH_FLUSH, attempt->took_us);
     } else if (attempt->status != STATUS_UNAVAILABLE ||
                fence_is_elsewhere (self, operation, attempt))
         attempt->result = RESULT_REFUSED;

@@ -97,7 +97,7 @@ bool fence_refused (coordinator_t *self, operation_t *operation, attempt_state_t
         return false;
     if (!newer && attempt->edition == operation->edition)
         return true; /* it refused an earlier message: nothing is known about the last one */
-    /* If put.c has repeated the mint, one refusal does not tell what became of the other copy. */
+    /* If put.c has repeated the mint, one refusal does not show the outcome of the other try. */
     operation->doubtful = operation->doubtful || (attempt->minting && attempt->mints > 1);
     if (!newer) {
         attempt->setbacks = 0;

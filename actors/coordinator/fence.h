@@ -47,7 +47,7 @@ void fence_follow (coordinator_t *self, operation_t *operation, uint64_t now_us)
 /*  Whether the attempt's slot has another owner than the node that was asked. */
 bool fence_is_elsewhere (const coordinator_t *self, const operation_t *operation,
                          const attempt_state_t *attempt);
-/*  Adds an attempt for each slot that has a new owner and is neither acknowledged nor kept as a hint. */
+/*  Adds an attempt for each slot with a new owner, unless it is acknowledged or kept as a hint. */
 void fence_add_owners (const coordinator_t *self, operation_t *operation);
 
 #endif

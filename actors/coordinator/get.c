@@ -12,7 +12,7 @@
 #include "core/hash.h"
 #include "core/share.h"
 
-#define LATE_US 200000u /* how long the reply's own operation waits for late answers to mend */
+#define LATE_US 200000u /* from the start: how long read repair waits for late answers */
 #define ASK_ALL_ONE_IN 10u
 #define FLOOR_MARGIN_US \
     20000u /* a reply that waits for its floor leaves this much before the deadline, */
@@ -39,7 +39,7 @@ bool get_take (coordinator_t *self, operation_t *operation, message_t *message, 
     attempt_state_t *attempt = attempts_find (self, operation, message, reply->slot, now_us);
     if (attempt == NULL)
         return false;
-    peer_health_answer (&self->peer_health, attempt->node, PACE_QUICK, attempt->took_us);
+    peer_health_answer (&self->peer_health, attempt->node, PEER_HEALTH_QUICK, attempt->took_us);
     bool answer = reply->result == RESULT_FOUND || reply->result == RESULT_ABSENT;
     if (answer && !fence_counts (operation, attempt, reply->version))
         return false;
@@ -60,8 +60,8 @@ bool get_take (coordinator_t *self, operation_t *operation, message_t *message, 
     return true;
 }
 
-/*  Merges all states that came, into an object that lends from them and from `merged`; clear the object first. Who sent one that
- *  is none has refused. */
+/*  Merges all received states. The object borrows from them and from `merged`, so clear it first.
+ *  An undecodable state counts as a refusal. */
 static void s_merge (coordinator_t *self, operation_t *operation, object_t *object, bytes_t *merged)
 {
     memset (object, 0, sizeof *object);
@@ -83,7 +83,7 @@ static void s_merge (coordinator_t *self, operation_t *operation, object_t *obje
         }
         object_t result;
         object_merge (object, &other, &result);
-        if (!object_fits (&result)) { /* the larger half is served; nothing is mended */
+        if (!object_fits (&result)) { /* the merge is too large: this state is left out */
             object_clear (&result);
             object_clear (&other);
             continue;
@@ -98,14 +98,16 @@ static void s_merge (coordinator_t *self, operation_t *operation, object_t *obje
     }
 }
 
-/*  By which values have ended: this node's clock, or a later time at which the client's floor says
- *  that one had. Its session would else see that value again where a clock is behind. */
+/*  The time that decides which values have ended: this node's clock, or a later end from the
+ *  client's floor. A session would otherwise see an ended value again on a node with a slow
+ *  clock. */
 static uint64_t s_time_ms (const coordinator_t *self, const operation_t *operation)
 {
     return operation->hidden > self->wall_ms ? operation->hidden : self->wall_ms;
 }
 
-/*  The context of the reply: it covers what that shows. Of a key without fields that is all. */
+/*  The context of the reply, which covers the values shown. Without fields, that is the whole
+ *  key. */
 static bytes_t s_context (const operation_t *operation, const object_t *object, uint64_t hidden)
 {
     bool fields = operation->field.size > 0 || object_has_fields (object);
@@ -119,7 +121,7 @@ static bytes_t s_context (const operation_t *operation, const object_t *object, 
     return blob;
 }
 
-/*  The values that the reader asked for, into the reply; the latest end that is hidden. */
+/*  Puts the requested values into the reply. Returns the latest end of a hidden value. */
 static uint64_t s_show (const coordinator_t *self, const operation_t *operation,
                         const object_t *object, got_t *got)
 {
@@ -167,7 +169,7 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
     hedge_note (&self->hedge, took_us);
 }
 
-/*  Whether all who answered have the same state, in the slots that they were asked for. */
+/*  Whether all answers have the same state, in the slots that were asked for. */
 static bool s_agree (const operation_t *operation)
 {
     const bytes_t *first = NULL;
@@ -214,7 +216,7 @@ static void s_repair (coordinator_t *self, operation_t *operation, uint64_t now_
     bytes_clear (&merged);
 }
 
-/* ---- whom to ask ---- */
+/* ---- requests ---- */
 
 /*  Asks the next owner that was not asked. False when there is none. */
 static bool s_ask_owner (coordinator_t *self, operation_t *operation, uint64_t now_us,
@@ -250,8 +252,9 @@ static void s_hedge (coordinator_t *self, operation_t *operation, uint64_t now_u
         s_ask_owner (self, operation, now_us, effects);
 }
 
-/*  Asks a fallback for a slot whose owner is not to be counted on, or the next one when that one is late. Any earlier it
- *  would count beside owners that live, and r + w > n would promise nothing. False when there is none. */
+/*  Asks a fallback for a slot whose owner is unlikely to answer, or the next one if the last is
+ *  late. An earlier fallback would count beside live owners, and r + w > n would guarantee nothing.
+ *  False if there is none. */
 static bool s_ask_fallback (coordinator_t *self, operation_t *operation, uint64_t now_us,
                             effects_t *effects)
 {
@@ -262,7 +265,7 @@ static bool s_ask_fallback (coordinator_t *self, operation_t *operation, uint64_
         if (owner == NULL || attempts_counts_on (self, owner) ||
             !quorum_lacks (&operation->quorum, slot))
             continue;
-        attempt_state_t *attempt = quorum_stand_in (&operation->quorum, self->ring, slot);
+        attempt_state_t *attempt = quorum_add_fallback (&operation->quorum, self->ring, slot);
         if (attempt == NULL)
             return false;
         get_ask (self, operation, attempt, now_us, effects);
@@ -271,7 +274,7 @@ static bool s_ask_fallback (coordinator_t *self, operation_t *operation, uint64_
     return false;
 }
 
-/*  Asks those again who let their time-out pass: the request or its answer may have been lost. */
+/*  Repeats the attempts that have timed out: the request or its answer may be lost. */
 static void s_ask_again (coordinator_t *self, operation_t *operation, uint64_t now_us,
                          effects_t *effects)
 {
@@ -282,11 +285,12 @@ static void s_ask_again (coordinator_t *self, operation_t *operation, uint64_t n
     }
 }
 
-/*  Asks until r are waited for that are within their time-outs, or have answered; when nobody is left, once more. */
+/*  Asks until r nodes have answered or are within their time-outs. If no node is left, repeats the
+ *  attempts that have timed out. */
 static void s_ask_enough (coordinator_t *self, operation_t *operation, uint64_t now_us,
                           effects_t *effects)
 {
-    while (quorum_hopeful (&operation->quorum, operation->strict) < operation->need)
+    while (quorum_expected (&operation->quorum, operation->strict) < operation->need)
         if (!s_ask_owner (self, operation, now_us, effects) &&
             !s_ask_fallback (self, operation, now_us, effects)) {
             s_ask_again (self, operation, now_us, effects);
@@ -301,7 +305,7 @@ static void s_ask_owners (coordinator_t *self, operation_t *operation, uint64_t 
         ;
 }
 
-/*  What came is not good enough: asks all owners, and who stands in for them. */
+/*  The answers are insufficient: asks all owners and their fallbacks. */
 static void s_ask_all (coordinator_t *self, operation_t *operation, uint64_t now_us,
                        effects_t *effects)
 {
@@ -311,10 +315,10 @@ static void s_ask_all (coordinator_t *self, operation_t *operation, uint64_t now
     s_ask_again (self, operation, now_us, effects);
 }
 
-/* ---- what to say ---- */
+/* ---- the reply ---- */
 
-/*  When a reply that does not cover its floor goes out all the same. */
-static uint64_t s_patient_until (const operation_t *operation)
+/*  The time at which a reply is sent even if it does not cover its floor. */
+static uint64_t s_floor_deadline (const operation_t *operation)
 {
     uint64_t margin_us = (operation->deadline_us - operation->began_us) / FLOOR_MARGIN_SHARE;
     return operation->deadline_us - (margin_us < FLOOR_MARGIN_US ? margin_us : FLOOR_MARGIN_US);
@@ -336,23 +340,23 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
     bytes_t merged;
     s_merge (self, operation, &object, &merged);
     bool stale = operation->has_floor && !context_includes (&object.context, &operation->floor);
-    /* That a key has no value takes r owners: a fallback knows no more than what it was told. */
+    /* `not_found` needs r owners, because a fallback has only its hints. */
     const bytes_t *field = operation->fields ? NULL : &operation->field;
-    bool hollow = values_none (&object, field, s_time_ms (self, operation)) &&
-                  quorum_count (quorum, QUORUM_READ, true) < operation->need;
-    hollow = hollow || !s_knows_enough (operation); /* a state could not be read */
-    if (stale || hollow)
+    bool unconfirmed = values_none (&object, field, s_time_ms (self, operation)) &&
+                       quorum_count (quorum, QUORUM_READ, true) < operation->need;
+    unconfirmed = unconfirmed || !s_knows_enough (operation); /* a state could not be read */
+    if (stale || unconfirmed)
         s_ask_all (self, operation, now_us, effects);
-    bool last = now_us >= s_patient_until (operation) || quorum_outstanding (quorum) == 0;
+    bool last = now_us >= s_floor_deadline (operation) || quorum_outstanding (quorum) == 0;
     if (stale && !last)
-        operation_wake (operation, s_patient_until (operation));
-    if (!hollow && (!stale || last))
+        operation_wake (operation, s_floor_deadline (operation));
+    if (!unconfirmed && (!stale || last))
         s_answer (self, operation, &object, stale, now_us, effects);
     object_clear (&object);
     bytes_clear (&merged);
 }
 
-/*  After each change: answers, fails, mends, or goes on waiting. */
+/*  After each change: replies, fails, repairs, or keeps waiting. */
 static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
                        effects_t *effects)
 {
@@ -400,7 +404,7 @@ bool get_reply (coordinator_t *self, operation_t *operation, message_t *message,
            s_advance (self, operation, now_us, effects);
 }
 
-/*  The time is over: says so. */
+/*  Sends the failure for a deadline that has passed. */
 static void s_give_up (coordinator_t *self, operation_t *operation, uint64_t now_us,
                        effects_t *effects)
 {

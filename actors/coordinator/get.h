@@ -1,13 +1,13 @@
-/*  get.h - reading a key (Dynamo 4.5): ask r owners first, answer when r have answered, mend whoever differs.
+/*  get.h - reads a key (Dynamo 4.5): asks r owners, replies after r answers, and repairs replicas.
  *
- *  One read in ten, and each whose answers differ from what is asked of it, goes to all owners. Whoever does not answer
- *  in its time-out is not waited for alone: the next owner is asked, or the same once more. Who is down, refuses or stays
- *  silent is stood in for by fallbacks with their hints, unless the request is strict. Stand-ins count toward r, but that
- *  there is no value takes r owners to say.
+ *  One read in ten goes to all owners, as does each read whose answers are insufficient. After a
+ *  time-out the next owner is asked, or the same one again. Unless the request is strict, fallbacks
+ *  answer from their hints for owners that are down, refuse or stay silent. Fallbacks count toward
+ *  r, but `not_found` needs r owners.
  *
- *  After the reply the operation waits a little for the others' answers and sends the merged state to each owner that
- *  holds another one (read repair, Dynamo 4.7), within a budget: equality is that of whole states, never of their
- *  contexts alone.
+ *  After the reply, the operation briefly waits for the other answers. It then sends the merged
+ *  state to each owner that differs, within a budget (read repair, Dynamo 4.7). It compares whole
+ *  states, never contexts alone.
  *
  *  Each function returns whether the operation is over and may be destroyed.
  */
@@ -25,7 +25,7 @@ bool get_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, eff
 void get_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
               uint64_t now_us, effects_t *effects);
 
-/*  Takes a read_reply in. False when it is late, twice, or nobody's. */
+/*  Takes a read_reply. False if it is late, a duplicate, or matches no attempt. */
 bool get_take (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
                effects_t *effects);
 

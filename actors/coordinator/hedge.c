@@ -1,5 +1,5 @@
-/*  hedge.c - see hedge.h. The percentile is followed, not counted: each read that took longer moves it up by 19 steps, each
- *  other one down by one, so that it rests where one in 20 took longer.
+/*  hedge.c - see hedge.h. The percentile is estimated: a slower read raises it by 19 steps, and any
+ *  other lowers it by one. It settles where one read in 20 is slower.
  */
 #include "hedge.h"
 
@@ -7,7 +7,7 @@
 #define MOST_US 200000u
 #define SCALE 256u
 #define READS 20u       /* for a hedge, and for one that takes longer than usual */
-#define STEP_SHARE 512u /* a step, of what it is */
+#define STEP_SHARE 512u /* a step is this fraction of the estimate */
 #define OWED_MOST 1000u /* some 50 reads are under way when a node begins to be slow */
 
 uint64_t hedge_begin (hedge_t *self)
@@ -20,7 +20,7 @@ uint64_t hedge_begin (hedge_t *self)
 void hedge_note (hedge_t *self, uint64_t took_us)
 {
     if (self->usual < (uint64_t) LEAST_US * SCALE / 2)
-        self->usual = (uint64_t) LEAST_US * SCALE / 2; /* below is all the same */
+        self->usual = (uint64_t) LEAST_US * SCALE / 2; /* lower values change nothing */
     uint64_t step = self->usual / STEP_SHARE;
     if (took_us * SCALE <= self->usual)
         self->usual -= step;

@@ -42,7 +42,7 @@ static bytes_t s_digest (bytes_t state)
     return buffer_take (&buffer);
 }
 
-/*  Fills in what a replica said it holds, if that can be read. */
+/*  Describes a replica's state, if it can be decoded. */
 static void s_tell (holding_t *holding, bytes_t state)
 {
     object_t object;
@@ -76,7 +76,7 @@ static void s_holding (const coordinator_t *self, uint8_t slot, uint64_t node, c
     GIVE (holding, holding, tombstone, bytes_view (NULL, 0));
 }
 
-/*  By slot; of a slot its owner before those that stand in. */
+/*  By slot; within a slot, the owner before the fallbacks. */
 static int s_by_slot (const void *a, const void *b)
 {
     const holding_t *one = a, *other = b;
@@ -150,7 +150,7 @@ static void s_ask_holders (coordinator_t *self, operation_t *operation, effects_
         }
 }
 
-/*  Takes in what a member says of its hint. False when that is not what the message is about. */
+/*  Takes a member's answer about its hint. False if the message is about something else. */
 static bool s_take (coordinator_t *self, operation_t *operation, message_t *message)
 {
     read_reply_t *reply = &message->read_reply;

@@ -1,5 +1,5 @@
-/*  inspect.h - each replica's state of a key, side by side, and each hint that a member keeps for one of its slots: always
- *  answered, with nil for what nobody told us.
+/*  inspect.h - reports each replica's state of a key, and each hint for one of its slots. The reply
+ *  has nil for replicas that did not answer.
  *
  *  Each function returns whether the operation is over and may be destroyed.
  */

@@ -28,7 +28,7 @@ static uint64_t s_page_bytes (const scan_reply_t *page)
     return bytes;
 }
 
-/*  Asks up to so many owners that were not asked yet; when all were, those who let their time-out pass. */
+/*  Asks up to `count` owners that were not asked yet. If all were, asks those that timed out. */
 static void s_ask (coordinator_t *self, operation_t *operation, size_t count, uint64_t now_us,
                    effects_t *effects)
 {
@@ -63,8 +63,8 @@ bool keys_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, e
     return false;
 }
 
-/*  The smallest head of the pages, from where each has been read to; NULL at the end of all. Replicas of 0.3.0 know no prefix
- *  and list every key, so keys without it are passed over here. */
+/*  The smallest key at the positions `at` of the pages; NULL at the end of all. Replicas of 0.3.0
+ *  ignore the prefix, so keys without it are skipped here. */
 static const bytes_t *s_head (const operation_t *operation, size_t *at)
 {
     const bytes_t *least = NULL;
@@ -81,7 +81,7 @@ static const bytes_t *s_head (const operation_t *operation, size_t *at)
     return least;
 }
 
-/*  Where the merged page must end: the earliest end of a page whose partition goes on. Empty: nowhere. */
+/*  The end of the merged page: the earliest `next` of any page. Empty: no page has one. */
 static bytes_t s_bound (const operation_t *operation)
 {
     bytes_t bound = bytes_view (NULL, 0);

@@ -1,7 +1,7 @@
-/*  keys.h - a page of a partition's keys, as what any of r owners has live, in the order of (hash, key) on all of them.
+/*  keys.h - lists a page of a partition's keys that are live on any of r owners, by (hash, key).
  *
- *  An owner's page may end before the partition does; the merged page then ends there too, so that no key is passed over.
- *  Each function returns whether the operation is over and may be destroyed.
+ *  If an owner's page ends before the partition does, the merged page ends there too, so that no
+ *  key is skipped. Each function returns whether the operation is over and may be destroyed.
  */
 #ifndef CARTWHEEL_KEYS_H
 #define CARTWHEEL_KEYS_H

@@ -72,7 +72,7 @@ bytes_t operation_keep (operation_t *self, bytes_t run)
 attempt_state_t *operation_attempt (operation_t *self, uint64_t node, uint8_t slot, uint64_t now_us)
 {
     attempt_state_t *attempt = quorum_find (&self->quorum, slot, node);
-    /* One that was found down after it was asked may answer all the same. */
+    /* A node that was marked down after the request may still answer. */
     if (attempt == NULL || !attempt->asked ||
         (attempt->result != RESULT_PENDING && attempt->result != RESULT_DOWN))
         return NULL;

@@ -60,20 +60,21 @@ void peer_health_heard (peer_health_t *self, uint64_t node)
         peer->misses = 0;
 }
 
-void peer_health_answer (peer_health_t *self, uint64_t node, pace_t pace, uint64_t took_us)
+void peer_health_answer (peer_health_t *self, uint64_t node, peer_health_kind_t kind,
+                         uint64_t took_us)
 {
     peer_entry_t *peer = peer_health_entry (self, node);
     if (peer == NULL)
         return;
     peer->misses = 0;
-    rtt_answer (&peer->rtt[pace], took_us);
+    rtt_answer (&peer->rtt[kind], took_us);
 }
 
 void peer_health_late (peer_health_t *self, uint64_t node, uint64_t waited_us)
 {
     peer_entry_t *peer = s_find (self, node);
     if (peer != NULL)
-        rtt_answer (&peer->rtt[PACE_QUICK], waited_us);
+        rtt_answer (&peer->rtt[PEER_HEALTH_QUICK], waited_us);
 }
 
 bool peer_health_miss (peer_health_t *self, uint64_t node, uint64_t sent_us, uint64_t now_us)
@@ -92,7 +93,7 @@ bool peer_health_miss (peer_health_t *self, uint64_t node, uint64_t sent_us, uin
     return true;
 }
 
-void peer_health_forgive (peer_health_t *self, uint64_t node)
+void peer_health_reset (peer_health_t *self, uint64_t node)
 {
     peer_entry_t *peer = s_find (self, node);
     if (peer == NULL)
@@ -114,13 +115,13 @@ bool peer_health_suspects (const peer_health_t *self, uint64_t node)
     return peer != NULL && peer->misses >= MISSES_MOST;
 }
 
-uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, pace_t pace,
+uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, peer_health_kind_t kind,
                               uint64_t first_us)
 {
     const peer_entry_t *peer = s_find (self, node);
-    if (peer == NULL || peer->rtt[pace].mean_us == 0)
+    if (peer == NULL || peer->rtt[kind].mean_us == 0)
         return first_us;
-    return rtt_timeout (&peer->rtt[pace], LEAST_US, MOST_US);
+    return rtt_timeout (&peer->rtt[kind], LEAST_US, MOST_US);
 }
 
 /* ---- order ---- */
@@ -129,7 +130,7 @@ uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, pace_t p
 static uint64_t s_mean (const peer_health_t *self, uint64_t node)
 {
     const peer_entry_t *peer = s_find (self, node);
-    return peer != NULL ? peer->rtt[PACE_QUICK].mean_us : 0;
+    return peer != NULL ? peer->rtt[PEER_HEALTH_QUICK].mean_us : 0;
 }
 
 static bool s_lacks (const peer_health_t *self, uint64_t node, uint64_t now_us)

@@ -15,11 +15,11 @@
 #include "quorum.h"
 
 /*  A peer answers at once, or after a flush of its disk. */
-typedef enum { PACE_QUICK, PACE_FLUSH, PACE_COUNT } pace_t;
+typedef enum { PEER_HEALTH_QUICK, PEER_HEALTH_FLUSH, PEER_HEALTH_KINDS } peer_health_kind_t;
 
 typedef struct {
     uint64_t node;
-    rtt_t rtt[PACE_COUNT];
+    rtt_t rtt[PEER_HEALTH_KINDS];
     unsigned misses;     /* time-outs in a row since the peer's last message */
     uint64_t missed_us;  /* when the last miss was counted */
     uint64_t accused_us; /* when gossip was last asked to check */
@@ -41,21 +41,22 @@ peer_entry_t *peer_health_entry (peer_health_t *self, uint64_t node);
 /*  A message of the peer came, so it runs. */
 void peer_health_heard (peer_health_t *self, uint64_t node);
 /*  The peer answered a request of this kind after `took_us`. */
-void peer_health_answer (peer_health_t *self, uint64_t node, pace_t pace, uint64_t took_us);
+void peer_health_answer (peer_health_t *self, uint64_t node, peer_health_kind_t kind,
+                         uint64_t took_us);
 /*  The peer has not given a quick answer for so long. Only its place in the order changes. */
 void peer_health_late (peer_health_t *self, uint64_t node, uint64_t waited_us);
 /*  A request that was sent at `sent_us` has timed out. Returns whether gossip should check the
  *  peer. */
 bool peer_health_miss (peer_health_t *self, uint64_t node, uint64_t sent_us, uint64_t now_us);
 /*  Gossip reaches the peer again: its time-outs are forgotten. */
-void peer_health_forgive (peer_health_t *self, uint64_t node);
+void peer_health_reset (peer_health_t *self, uint64_t node);
 
 /*  The peer was away, and may lack recent writes for a while. */
 void peer_health_back (peer_health_t *self, uint64_t node, uint64_t now_us);
 
 bool peer_health_suspects (const peer_health_t *self, uint64_t node);
 /*  The peer's time-out; `first_us` if it has not given such an answer yet. */
-uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, pace_t pace,
+uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, peer_health_kind_t kind,
                               uint64_t first_us);
 
 /*  Orders the slots of a new quorum. Last are suspected peers; before them, peers that may lack

@@ -1,8 +1,8 @@
-/*  permission.h - what a client may have done, by its certificate (docs/security.md).
+/*  permission.h - decides which operations a client's certificate allows (docs/security.md).
  *
- *  With CURVE the shell says with each request whose key its connection has, and main says which keys are good, at the
- *  start and each time that the folders of certificates are read again. A connection outlives its certificate, so each
- *  request is looked at. Without CURVE nobody tells of either, and everybody may do everything.
+ *  With CURVE, each request has the key of its connection. The main thread sends the accepted keys
+ *  at the start and after each reload. A connection can outlive its certificate, so each request is
+ *  checked. Without CURVE, all operations are allowed.
  */
 #ifndef CARTWHEEL_PERMISSION_H
 #define CARTWHEEL_PERMISSION_H
@@ -13,7 +13,7 @@
 /*  Moves the keys out of the message. */
 void permission_learn (coordinator_t *self, roster_t *roster);
 
-/*  Whether the client may have this done; if not, it has been told. */
+/*  Whether the operation is allowed. If not, the client has its refusal. */
 bool permission_given (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
                        effects_t *effects);
 

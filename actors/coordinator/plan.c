@@ -54,7 +54,7 @@ typedef struct {
     size_t count;
 } names_t;
 
-/* ---- who would be there ---- */
+/* ---- members after the change ---- */
 
 static bool s_wrong (char *why, size_t size, const char *field, bytes_t name, const char *what)
 {
@@ -111,7 +111,7 @@ static bool s_depart (plan_t *self, const label_list_t *names, const char *field
 }
 
 /*  An id for a node that has none yet: one that no member has, the same each time. */
-static uint64_t s_imagine_id (const plan_t *self, bytes_t name)
+static uint64_t s_invent_id (const plan_t *self, bytes_t name)
 {
     uint64_t id = hash_bytes (name);
     for (size_t i = 0; i < self->members.count; i++)
@@ -137,7 +137,7 @@ static bool s_arrive (plan_t *self, const candidate_list_t *candidates, char *wh
         bool weighs = HAS (candidate, candidate, weight);
         self->fates[self->members.count] = FATE_JOINS;
         self->members.items[self->members.count++] =
-            (member_t){.node = s_imagine_id (self, candidate->name),
+            (member_t){.node = s_invent_id (self, candidate->name),
                        .name = bytes_lend (candidate->name),
                        .zone = bytes_lend (candidate->zone),
                        .weight = weighs ? candidate->weight : 1,
@@ -162,7 +162,7 @@ static size_t s_count_remaining (const plan_t *self)
     return count;
 }
 
-static bool s_people (plan_t *self, const request_t *request, char *why, size_t size)
+static bool s_members (plan_t *self, const request_t *request, char *why, size_t size)
 {
     size_t known;
     const member_t *members = ring_members (self->ring, &known);
@@ -208,7 +208,7 @@ static size_t s_seat (const plan_t *self, uint64_t node)
     return seat != NULL && self->fates[seat->index] != FATE_GONE ? seat->index : NOBODY;
 }
 
-static void s_aim (plan_t *self)
+static void s_target (plan_t *self)
 {
     const charter_t *charter = ring_charter (self->ring);
     for (size_t i = 0; i < self->members.count; i++)
@@ -230,7 +230,7 @@ typedef struct {
 } health_t;
 
 /*  Counts one present slot. */
-static void s_look_now (plan_t *self, const slot_t *slot, health_t *health)
+static void s_count_present (plan_t *self, const slot_t *slot, health_t *health)
 {
     size_t owner = s_seat (self, slot->owner);
     if (owner == NOBODY)
@@ -248,8 +248,8 @@ static void s_look_now (plan_t *self, const slot_t *slot, health_t *health)
 }
 
 /*  Counts one slot after the change. `wanted` are the partition's owners then. */
-static void s_look_then (plan_t *self, uint32_t partition, const uint64_t *wanted, uint8_t slot,
-                         health_t *health)
+static void s_count_target (plan_t *self, uint32_t partition, const uint64_t *wanted, uint8_t slot,
+                            health_t *health)
 {
     size_t owner = s_seat (self, wanted[slot]);
     if (owner == NOBODY)
@@ -284,8 +284,8 @@ static void s_walk (plan_t *self)
         const uint64_t *wanted = self->target + (size_t) partition * charter->n;
         health_t health = {0};
         for (uint8_t slot = 0; slot < charter->n; slot++) {
-            s_look_now (self, ring_slot (self->ring, partition, slot), &health);
-            s_look_then (self, partition, wanted, slot, &health);
+            s_count_present (self, ring_slot (self->ring, partition, slot), &health);
+            s_count_target (self, partition, wanted, slot, &health);
         }
         uint32_t reading = health.after, writing = health.after;
         if (self->loses && health.reading < reading)
@@ -407,7 +407,7 @@ static void s_warn_of_weights (plan_t *self)
                 s_names (&names));
 }
 
-static void s_warn_of_today (plan_t *self)
+static void s_warn_of_present (plan_t *self)
 {
     names_t names = {.text = ""};
     for (size_t i = 0; i < self->members.count; i++)
@@ -427,7 +427,7 @@ static void s_warn_of_today (plan_t *self)
 }
 
 /*  Estimates the bytes from this node's own slots. Warns if this node has no room for its part. */
-static uint64_t s_weigh (plan_t *self, plan_disk_t disk)
+static uint64_t s_estimate_bytes (plan_t *self, plan_disk_t disk)
 {
     const charter_t *charter = ring_charter (self->ring);
     uint64_t own = 0;
@@ -449,7 +449,7 @@ static uint64_t s_weigh (plan_t *self, plan_disk_t disk)
     return bytes < 9e18 ? (uint64_t) bytes : (uint64_t) 9e18;
 }
 
-/* ---- the whole ---- */
+/* ---- the reply ---- */
 
 /*  A map from each member after the change to its slots. */
 static bytes_t s_load (const plan_t *self)
@@ -471,8 +471,8 @@ static void s_tell (plan_t *self, plan_disk_t disk)
     s_warn_of_members (self);
     s_warn_of_zones (self);
     s_warn_of_weights (self);
-    GIVE (planned, planned, bytes, s_weigh (self, disk));
-    s_warn_of_today (self);
+    GIVE (planned, planned, bytes, s_estimate_bytes (self, disk));
+    s_warn_of_present (self);
     GIVE (planned, planned, moves, self->moves);
     GIVE (planned, planned, load, s_load (self));
     GIVE (planned, planned, below_r, self->below_r);
@@ -487,9 +487,9 @@ bool plan_make (const ring_t *ring, const request_t *request, const settings_t *
     assert (ring != NULL && size > 0);
     memset (planned, 0, sizeof *planned);
     plan_t self = {.ring = ring, .settings = settings, .planned = planned};
-    bool fits = s_people (&self, request, why, size);
+    bool fits = s_members (&self, request, why, size);
     if (fits) {
-        s_aim (&self);
+        s_target (&self);
         s_walk (&self);
         s_tell (&self, disk);
     }

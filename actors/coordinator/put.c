@@ -39,8 +39,8 @@ static void s_mint (coordinator_t *self, operation_t *operation, attempt_state_t
     attempts_ask (self, operation, home, &message, now_us, effects);
 }
 
-/*  Asks the next home that was not asked yet to mint; when none is left to wait for, a fallback. False when there is
- *  nobody. */
+/*  Asks the next unasked home to mint. If no home is left to wait for, asks a fallback. False if no
+ *  node was asked. */
 static bool s_next_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
                          effects_t *effects)
 {
@@ -59,7 +59,7 @@ static bool s_next_home (coordinator_t *self, operation_t *operation, uint64_t n
     for (uint8_t slot = 0; slot < LIMIT_N && !waiting; slot++) {
         if (quorum_slot (quorum, slot) == NULL || !quorum_lacks (quorum, slot))
             continue;
-        attempt_state_t *fallback = quorum_stand_in (quorum, self->ring, slot);
+        attempt_state_t *fallback = quorum_add_fallback (quorum, self->ring, slot);
         if (fallback != NULL)
             s_mint (self, operation, fallback, now_us, effects);
         return fallback != NULL;
@@ -90,8 +90,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, size_t acks, 
         histogram_add (&self->counters.filling.put, now_us - operation->began_us);
 }
 
-/*  With what a client has to send a write again whose outcome is unknown. */
-static const char *s_means (const operation_t *operation)
+/*  The fields that a client must repeat to retry a write with an unknown outcome. */
+static const char *s_retry_fields (const operation_t *operation)
 {
     return operation->op == OP_ADD ? "ticket" : "put_id and context";
 }
@@ -112,8 +112,8 @@ static bool s_settled (const operation_t *operation)
     return true;
 }
 
-/*  Whether a replica that was passed over may yet tell of a version that it has made of this write. Only who is there then can
- *  take it out: what the client deletes would come back. */
+/*  Whether a replica that was passed over may still report its own version of this write. Only this
+ *  operation can remove that twin, which would otherwise reappear after a delete. */
 static bool s_awaits_twin (const operation_t *operation)
 {
     for (size_t i = 0; i < operation->quorum.count; i++) {
@@ -137,7 +137,7 @@ static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now
         reply_failure (self, operation, effects, STATUS_UNKNOWN,
                        "only %zu of w=%u nodes stored it and no other can; it may become "
                        "visible; send it again with the same %s",
-                       acks, operation->need, s_means (operation));
+                       acks, operation->need, s_retry_fields (operation));
     if (!operation->answered || !fanout_done (operation) || s_awaits_twin (operation))
         return false;
     if (s_settled (operation))
@@ -207,7 +207,7 @@ bool put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, ef
     return true;
 }
 
-/*  Whether a replica that was asked to mint may still say what came of it, or is to be asked again on a newer ring. */
+/*  Whether a mint may still be answered, or will be repeated on a newer ring. */
 static bool s_minting (const operation_t *operation)
 {
     for (size_t i = 0; i < operation->quorum.count; i++) {
@@ -218,7 +218,7 @@ static bool s_minting (const operation_t *operation)
     return false;
 }
 
-/*  Whether no replica can have minted: none was asked that has not said that it did not. */
+/*  Whether no replica can have minted: each one that was asked has refused. */
 static bool s_unminted (const operation_t *operation)
 {
     bool asked = operation->minted || s_is_doubtful (operation);
@@ -227,14 +227,14 @@ static bool s_unminted (const operation_t *operation)
     return !asked || add_seeks (operation);
 }
 
-/*  A home that refused has written nothing, if it was asked but once. */
+/*  A home that refused has written nothing, if it was asked only once. */
 static bool s_refused (coordinator_t *self, operation_t *operation, attempt_state_t *home,
                        status_t status, uint64_t now_us, effects_t *effects)
 {
     home->minting = false;
     home->status = status;
     operation->doubtful = operation->doubtful || status == STATUS_UNKNOWN;
-    /* Who is not in a position to mint may well take the state, unless the slot is another's. */
+    /* A home that cannot mint may still take the state, unless the slot has another owner. */
     if (status != STATUS_UNAVAILABLE || fence_is_elsewhere (self, operation, home))
         home->result = RESULT_REFUSED;
     home->due_us = UINT64_MAX;
@@ -245,8 +245,8 @@ static bool s_refused (coordinator_t *self, operation_t *operation, attempt_stat
     fence_add_owners (self, operation);
     bool elsewhere = status == STATUS_READ_ONLY || status == STATUS_UNAVAILABLE ||
                      status == STATUS_OVERLOADED ||
-                     status == STATUS_INTERNAL; /* it cannot read what it has of the key */
-    /* Where too few are left to reach w, nothing is to be stored elsewhere either. */
+                     status == STATUS_INTERNAL; /* it cannot read its record of the key */
+    /* If too few nodes are left for w, no other node is asked to mint. */
     bool enough =
         quorum_available (&operation->quorum, self->ring, operation->strict) >= operation->need;
     if (elsewhere && enough && s_next_home (self, operation, now_us, effects))
@@ -257,13 +257,14 @@ static bool s_refused (coordinator_t *self, operation_t *operation, attempt_stat
         reply_failure (self, operation, effects, STATUS_UNKNOWN,
                        "no node confirmed it, and one may have stored it; it may become visible; "
                        "send it again with the same %s",
-                       s_means (operation));
+                       s_retry_fields (operation));
     else
         s_answer_refusal (self, operation, status, effects);
     return true;
 }
 
-/*  Goes on after a refusal for being behind: where nothing is waited for, what was refused is sent again at once. */
+/*  Continues after a refusal for an old ring. If no answer is awaited, the request is repeated at
+ *  once. */
 static bool s_go_on (coordinator_t *self, operation_t *operation, uint64_t now_us,
                      effects_t *effects)
 {
@@ -276,8 +277,8 @@ static bool s_go_on (coordinator_t *self, operation_t *operation, uint64_t now_u
     return false;
 }
 
-/*  The only slot's home has minted, and its slot changed since: nobody else has the state. Asked again it finds the same
- *  version by its put_id. */
+/*  The home of the only slot has minted, but the slot has changed, and no other node has the state.
+ *  A repeated mint finds the same version by its put_id. */
 static bool s_mint_anew (coordinator_t *self, operation_t *operation, attempt_state_t *home,
                          uint64_t now_us, effects_t *effects)
 {
@@ -296,7 +297,7 @@ static bool s_twin (coordinator_t *self, operation_t *operation, mint_reply_t *r
     context_join (&operation->context, &reply->context, &both);
     context_clear (&operation->context);
     operation->context = both;
-    if (reply->hlc > operation->hlc) /* what the client is told covers both */
+    if (reply->hlc > operation->hlc) /* the client's context covers both */
         operation->hlc = reply->hlc;
     fanout_twin (self, operation, reply->state, now_us, effects);
     return s_advance (self, operation, now_us, effects);
@@ -328,7 +329,7 @@ static bool s_minted (coordinator_t *self, operation_t *operation, message_t *me
         return s_mint_anew (self, operation, home, now_us, effects);
     if (operation->minted && !counts) {
         fence_expire (self, operation, home);
-        operation_wake (operation, now_us); /* whoever owns the slot gets the state of both */
+        operation_wake (operation, now_us); /* the slot's owner gets the merged state */
     }
     if (operation->minted) {
         if (home->result == RESULT_DOWN)
@@ -352,9 +353,9 @@ static bool s_minted (coordinator_t *self, operation_t *operation, message_t *me
         fence_expire (self, operation, home);
     else if (reply->durable) {
         home->result = home->hint ? RESULT_HINTED : RESULT_STORED;
-        peer_health_answer (&self->peer_health, home->node, PACE_FLUSH, home->took_us);
+        peer_health_answer (&self->peer_health, home->node, PEER_HEALTH_FLUSH, home->took_us);
     } else {
-        peer_health_answer (&self->peer_health, home->node, PACE_QUICK, home->took_us);
+        peer_health_answer (&self->peer_health, home->node, PEER_HEALTH_QUICK, home->took_us);
         attempts_wait (self, operation, home, now_us); /* for its acknowledgement */
     }
     fanout_state (self, operation, now_us, effects);
@@ -372,8 +373,8 @@ bool put_reply (coordinator_t *self, operation_t *operation, message_t *message,
     return s_advance (self, operation, now_us, effects);
 }
 
-/*  Asks again where a mint was not answered in its time: the same home, another, or all that were asked when there is no
- *  other. */
+/*  Repeats mints that have timed out: at the same home, at another, or at all asked homes if no
+ *  other is left. */
 static void s_mint_again (coordinator_t *self, operation_t *operation, uint64_t now_us,
                           effects_t *effects)
 {
@@ -426,11 +427,12 @@ bool put_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, eff
                        "no owner of this key took the write in time, for the ring is changing; "
                        "nothing was written; try again");
     else if (!operation->answered)
-        reply_failure (
-            self, operation, effects, STATUS_UNKNOWN,
-            "only %zu of w=%u nodes confirmed within %llu ms; it may become visible; "
-            "send it again with the same %s",
-            quorum_count (&operation->quorum, QUORUM_STORED, operation->strict), operation->need,
-            (unsigned long long) ((now_us - operation->began_us) / 1000), s_means (operation));
+        reply_failure (self, operation, effects, STATUS_UNKNOWN,
+                       "only %zu of w=%u nodes confirmed within %llu ms; it may become visible; "
+                       "send it again with the same %s",
+                       quorum_count (&operation->quorum, QUORUM_STORED, operation->strict),
+                       operation->need,
+                       (unsigned long long) ((now_us - operation->began_us) / 1000),
+                       s_retry_fields (operation));
     return true;
 }

@@ -1,13 +1,14 @@
-/*  put.h - writing and deleting a key (Dynamo 4.5, 5): one home mints, the others merge what it made.
+/*  put.h - writes or deletes a key (Dynamo 4.5, 5): one home mints, and the others merge its state.
  *
- *  The minter is this node where it is a home, else a home that is reachable, not suspected and not slow. Its replica
- *  drops what the context covers, adds the new version and answers with the resulting state, which fanout.c takes to the
- *  other slots; the client is answered at w durable acknowledgements on distinct nodes.
+ *  This node mints if it is a home; otherwise a reachable home that is neither suspected nor slow.
+ *  Its replica drops the versions that the context covers, adds the new one, and returns the state.
+ *  fanout.c sends that to the other slots. The client's reply needs w durable acknowledgements from
+ *  distinct nodes.
  *
- *  Each put has a put_id, the client's or a random one. So a mint that was not answered in its time is sent again, and
- *  when its home is down, or silent three times, another home mints with the same put_id: at worst the version has a
- *  twin, which goes wherever it goes. Where no home can be reached, a fallback mints into its hint. A write that may have
- *  been carried out somewhere is never called a failure.
+ *  Each put has a put_id, the client's or a random one, so a mint can be repeated after a time-out.
+ *  If its home is down or times out three times, another home mints with the same put_id. At worst
+ *  the version then has a twin, which is removed with it. If no home is reachable, a fallback mints
+ *  into its hint. A write that may have been stored is never reported as failed.
  *
  *  Each function returns whether the operation is over and may be destroyed.
  */

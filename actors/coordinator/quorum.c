@@ -79,7 +79,7 @@ static size_t s_unused (const quorum_t *self, const ring_t *ring, uint64_t *firs
     return unused;
 }
 
-attempt_state_t *quorum_stand_in (quorum_t *self, const ring_t *ring, uint8_t slot)
+attempt_state_t *quorum_add_fallback (quorum_t *self, const ring_t *ring, uint8_t slot)
 {
     uint64_t node;
     /* The last places are for hints at this node itself. */
@@ -90,8 +90,8 @@ attempt_state_t *quorum_stand_in (quorum_t *self, const ring_t *ring, uint8_t sl
 
 /* ---- counting ---- */
 
-/*  Of a set of attempts (a bit each) so many as have distinct slots and distinct nodes. Owners come first: that a node
- *  keeps another's hint must not take away from what it stored itself. */
+/*  Counts the attempts of `set` (a bit each) with distinct slots and nodes. Owners come first, so
+ *  that a node's hint does not displace its own slot. */
 static size_t s_distinct (const quorum_t *self, uint32_t set)
 {
     unsigned slots = 0;
@@ -124,7 +124,7 @@ size_t quorum_count (const quorum_t *self, unsigned results, bool owners_only)
     return s_distinct (self, set);
 }
 
-size_t quorum_hopeful (const quorum_t *self, bool owners_only)
+size_t quorum_expected (const quorum_t *self, bool owners_only)
 {
     uint32_t set = 0;
     for (size_t i = 0; i < self->count; i++) {

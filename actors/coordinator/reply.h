@@ -1,4 +1,5 @@
-/*  reply.h - replies to clients: a status, the request's id, and the op's own fields (docs/protocol.md, Replies).
+/*  reply.h - replies to clients: status, the request's id, and the op's fields (docs/protocol.md,
+ *  Replies).
  */
 #ifndef CARTWHEEL_REPLY_H
 #define CARTWHEEL_REPLY_H

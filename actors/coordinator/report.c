@@ -16,9 +16,9 @@
 #define PROTOCOL 1
 #define PAUSABLE 3u /* kinds of background work */
 #define HASH_NAME "xxh3-64"
-#define FOUND_DOWN_US 5000000u /* who said nothing for so long after the start is found down */
-#define PATIENCE_US 500000u    /* with the replica; what it last said is then good enough, ... */
-#define QUOTABLE_US 30000000u  /* ... for so long: then its disk is not slow but dead */
+#define FOUND_DOWN_US 5000000u  /* a member that is silent so long after the start counts as down */
+#define SURVEY_WAIT_US 500000u  /* the wait for a survey; then the previous one is used */
+#define SURVEY_AGE_US 30000000u /* the age limit of that one: the disk then counts as dead */
 
 void report_ping (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
@@ -32,7 +32,7 @@ void report_ping (coordinator_t *self, operation_t *operation, effects_t *effect
 
 /* ---- ring ---- */
 
-/*  A node and its place in a list, for lists that are looked through for each slot. */
+/*  A node and its place in a list, for a binary search by node. */
 typedef struct {
     uint64_t node;
     size_t index;
@@ -73,7 +73,7 @@ static bytes_t s_owners (const ring_t *ring, const seat_t *seats, size_t count)
     return buffer_take (&buffer);
 }
 
-/*  A member's public key as text, or nothing. The caller's. */
+/*  A member's public key as text, or empty. The caller owns it. */
 static bytes_t s_key (const member_t *member)
 {
     char text[CERTIFICATE_KEY_CHARS + 1];
@@ -165,7 +165,8 @@ static bool s_slots_ready (const ring_t *ring)
     return true;
 }
 
-/*  Whether each other member has been heard from in this process's life, or had the time to be found down. */
+/*  Whether each other member has sent a message to this process, or had the time to be found
+ *  down. */
 static bool s_all_known (const coordinator_t *self, uint64_t now_us)
 {
     size_t count;
@@ -186,13 +187,13 @@ static bool s_ready (const coordinator_t *self, uint64_t now_us)
            s_all_known (self, now_us);
 }
 
-/*  What a member has of slots. */
+/*  The slots of a member. */
 typedef struct {
     uint64_t slots;
     uint64_t rebuilding; /* of these */
 } load_t;
 
-/*  Of each member, in the members' order: the caller's, to be freed. */
+/*  The load of each member, in the members' order. The caller frees the result. */
 static load_t *s_loads (const ring_t *ring, const member_t *members, size_t count)
 {
     seat_t *seats = memory_new (count, sizeof *seats);
@@ -214,7 +215,8 @@ static load_t *s_loads (const ring_t *ring, const member_t *members, size_t coun
     return loads;
 }
 
-/*  Whether another member says that it is reached where this one is: then one of the two gets nothing of what is meant for it. */
+/*  Whether another member advertises the same peer endpoint. One of the two then gets no
+ *  messages. */
 static bool s_contested (const member_t *members, size_t count, const member_t *one)
 {
     for (size_t i = 0; i < count && one->peer.size > 0; i++)
@@ -234,7 +236,7 @@ static fellow_list_t s_fellows (const coordinator_t *self, uint8_t refuses)
     for (size_t i = 0; i < count; i++) {
         bool own = members[i].node == ring_self (ring);
         if (members[i].state > MEMBER_LEAVING && !own)
-            continue; /* it is none any more */
+            continue; /* a former member */
         fellow_t *fellow = &fellows.items[fellows.count++];
         GIVE (fellow, fellow, name, bytes_lend (members[i].name));
         GIVE (fellow, fellow, state, bytes_text (member_state_name (members[i].state)));
@@ -258,8 +260,8 @@ static fellow_list_t s_fellows (const coordinator_t *self, uint8_t refuses)
     return fellows;
 }
 
-/*  What becomes of a slot here; NULL: it stands still, or concerns others alone. What antientropy said of it may be a second
- *  old. */
+/*  This node's part in a slot's transfer or rebuild; NULL: none. The slot may come from
+ *  anti-entropy's report, which is up to a second old. */
 static const char *s_phase (const ring_t *ring, slot_id_t id)
 {
     if (id.partition >= ring_charter (ring)->partitions || id.slot >= ring_charter (ring)->n)
@@ -274,7 +276,8 @@ static const char *s_phase (const ring_t *ring, slot_id_t id)
     return row->owner == ring_self (ring) ? "dual" : NULL;
 }
 
-/*  How far antientropy has come with a slot; NULL: it does nothing with it. It names one a partition, rising. */
+/*  Anti-entropy's progress with a slot, or NULL. Its list has one slot a partition, in rising
+ *  order. */
 static const rebuilding_t *s_progress (const coordinator_t *self, slot_id_t id)
 {
     const rebuilding_list_t *slots = &self->progress.slots;
@@ -291,7 +294,7 @@ static const rebuilding_t *s_progress (const coordinator_t *self, slot_id_t id)
     return found ? &slots->items[least] : NULL;
 }
 
-/*  One of those that move or are rebuilt. A rebuild is told of once antientropy knows of it. */
+/*  Describes a slot that moves or is rebuilt. A rebuild is listed once anti-entropy reports it. */
 static bool s_transfer (const coordinator_t *self, slot_id_t id, transfer_t *transfer)
 {
     const char *phase = s_phase (self->ring, id);
@@ -315,7 +318,7 @@ static bool s_transfer (const coordinator_t *self, slot_id_t id, transfer_t *tra
     return true;
 }
 
-/*  Counts them, and fills `transfers` (NULL: it does not), which has room. */
+/*  Counts those slots, and fills `transfers` unless it is NULL. It must have room for all. */
 static size_t s_transfers (const coordinator_t *self, transfer_t *transfers)
 {
     size_t count = 0;
@@ -328,7 +331,7 @@ static size_t s_transfers (const coordinator_t *self, transfer_t *transfers)
     return count;
 }
 
-/*  What clients can have (availability.h), and what background work is paused: `paused` has room for all kinds. */
+/*  Fills in availability (availability.h) and paused work. `paused` has room for all kinds. */
 static void s_serve (const coordinator_t *self, condition_t *condition, label_t *paused)
 {
     const settings_t *settings = &self->settings;
@@ -442,7 +445,7 @@ static void s_stats (coordinator_t *self, operation_t *operation, effects_t *eff
     GIVE (tally, &tally, stats, s_event (&stats));
     GIVE (tally, &tally, interval, self->settings.monitor_ms);
     spread_list_t spreads;
-    counters_spread (&self->counters, &spreads);
+    counters_durations (&self->counters, &spreads);
     GIVE (tally, &tally, spreads, spreads);
     REPLY (self, operation, tally, &tally, STATUS_OK, effects);
     codec_clear (&tally_schema, &tally);
@@ -456,8 +459,8 @@ bool report_begin (operation_t *operation, effects_t *effects)
     bool asked = operation->client.size > 0; /* the event has its interval: an idle node sleeps */
     if (asked) {
         uint64_t half_us = (operation->deadline_us - operation->began_us) / 2;
-        operation_wake (operation,
-                        operation->began_us + (half_us < PATIENCE_US ? half_us : PATIENCE_US));
+        operation_wake (operation, operation->began_us +
+                                       (half_us < SURVEY_WAIT_US ? half_us : SURVEY_WAIT_US));
     }
     return false;
 }
@@ -483,7 +486,7 @@ bool report_reply (coordinator_t *self, operation_t *operation, uint64_t now_us,
 
 bool report_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
-    if (self->surveyed_us > 0 && now_us < self->surveyed_us + QUOTABLE_US)
+    if (self->surveyed_us > 0 && now_us < self->surveyed_us + SURVEY_AGE_US)
         return report_reply (self, operation, now_us, effects);
     if (now_us < operation->deadline_us)
         return false;

@@ -1,20 +1,19 @@
-/*  report.h - what a node says of itself: ping, ring, plan, status, stats, and the `stats` event.
- */
+/*  report.h - a node's reports: ping, ring, plan, status, stats, and the `stats` event. */
 #ifndef CARTWHEEL_REPORT_H
 #define CARTWHEEL_REPORT_H
 
 #include "state.h"
 
-/*  Answered at once from what the coordinator knows. */
+/*  Answered at once from the coordinator's own state. */
 void report_ping (coordinator_t *self, operation_t *operation, effects_t *effects);
 void report_ring (coordinator_t *self, operation_t *operation, effects_t *effects);
 /*  The reply to `plan`: the effect of a change of the membership (plan.h). */
 void report_plan (coordinator_t *self, operation_t *operation, const request_t *request,
                   effects_t *effects);
 
-/*  Asks the replica here how much it holds; report_reply then answers `status` or `stats`, or publishes the event when
- *  the operation has no client, and report_tick does so with what the replica last said where a slow disk holds it up.
- *  Returns whether the operation is over. */
+/*  report_begin asks this node's replica for a survey. report_reply then answers `status` or
+ *  `stats`, or publishes the event if the operation has no client. If a slow disk delays the
+ *  survey, report_tick uses the previous one. Each returns whether the operation is over. */
 bool report_begin (operation_t *operation, effects_t *effects);
 bool report_reply (coordinator_t *self, operation_t *operation, uint64_t now_us,
                    effects_t *effects);

@@ -6,15 +6,15 @@
 #include "core/hlc.h"
 #include "core/object.h"
 
-/*  Fits the siblings to this cluster's policy, which may be another than that of the cluster that made them, and leaves out what
- *  stands for a damaged record. */
+/*  Adapts the siblings to this cluster's policy, which may differ from that of their origin. Drops
+ *  the marks of damaged records. */
 static void s_adapt (const coordinator_t *self, object_t *object)
 {
     bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS;
     size_t kept = 0;
     for (size_t i = 0; i < object->siblings.count; i++) {
         sibling_t sibling = object->siblings.items[i];
-        bool share = sibling.flags & SIBLING_SHARE; /* which no policy concerns */
+        bool share = sibling.flags & SIBLING_SHARE; /* the policy does not apply to shares */
         if ((sibling.flags & SIBLING_DAMAGED) || (!latest && (sibling.flags & SIBLING_DELETED)))
             continue;
         bool wins = latest && !share && sibling.field.size == 0;
@@ -25,7 +25,7 @@ static void s_adapt (const coordinator_t *self, object_t *object)
     object->siblings.count = kept;
 }
 
-/*  What a client may not write with a put it may not restore either. */
+/*  Applies the limits of a put to the restored state. */
 static bool s_is_allowed (coordinator_t *self, operation_t *operation, const object_t *object,
                           effects_t *effects)
 {
@@ -74,7 +74,8 @@ bool restore_take (coordinator_t *self, operation_t *operation, const request_t 
     }
     s_adapt (self, &object);
     bool allowed = s_is_allowed (self, operation, &object, effects);
-    object_merge (&object, &empty, &whole); /* of several that are to be the latest one stays */
+    /* Under last-write-wins, only the latest sibling stays. */
+    object_merge (&object, &empty, &whole);
     if (allowed) {
         bytes_t state = object_encode (&whole);
         memory_budget_keep (self, operation, &operation->state, &state);

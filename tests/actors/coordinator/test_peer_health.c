@@ -33,27 +33,27 @@ Test (peer_health, who_is_back_is_forgiven)
     for (uint64_t i = 1; i <= 3; i++)
         peer_health_miss (&health, PEER, i * MS, i * MS);
     cr_assert (peer_health_suspects (&health, PEER));
-    peer_health_forgive (&health, PEER);
+    peer_health_reset (&health, PEER);
     cr_assert_not (peer_health_suspects (&health, PEER));
-    peer_health_forgive (&health, PEER + 1);
+    peer_health_reset (&health, PEER + 1);
     peer_health_clear (&health);
 }
 
 Test (peer_health, time_outs_are_learned_within_bounds)
 {
     peer_health_t health = {0};
-    cr_assert_eq (peer_health_timeout (&health, PEER, PACE_QUICK, 123), 123);
+    cr_assert_eq (peer_health_timeout (&health, PEER, PEER_HEALTH_QUICK, 123), 123);
     for (int i = 0; i < 50; i++)
-        peer_health_answer (&health, PEER, PACE_QUICK, 300);
-    cr_assert_eq (peer_health_timeout (&health, PEER, PACE_QUICK, 123), 20 * MS);
+        peer_health_answer (&health, PEER, PEER_HEALTH_QUICK, 300);
+    cr_assert_eq (peer_health_timeout (&health, PEER, PEER_HEALTH_QUICK, 123), 20 * MS);
     for (int i = 0; i < 50; i++)
-        peer_health_answer (&health, PEER, PACE_QUICK, 100 * MS);
-    uint64_t timeout_us = peer_health_timeout (&health, PEER, PACE_QUICK, 123);
+        peer_health_answer (&health, PEER, PEER_HEALTH_QUICK, 100 * MS);
+    uint64_t timeout_us = peer_health_timeout (&health, PEER, PEER_HEALTH_QUICK, 123);
     cr_assert_geq (timeout_us, 90 * MS);
     cr_assert_leq (timeout_us, 300 * MS);
     for (int i = 0; i < 50; i++)
-        peer_health_answer (&health, PEER, PACE_QUICK, 60000 * MS);
-    cr_assert_eq (peer_health_timeout (&health, PEER, PACE_QUICK, 123), 2000 * MS);
+        peer_health_answer (&health, PEER, PEER_HEALTH_QUICK, 60000 * MS);
+    cr_assert_eq (peer_health_timeout (&health, PEER, PEER_HEALTH_QUICK, 123), 2000 * MS);
     peer_health_clear (&health);
 }
 
@@ -62,11 +62,11 @@ Test (peer_health, a_slow_disk_is_not_measured_by_quick_reads)
     peer_health_t health = {0};
     for (int i = 0; i < 100; i++) {
         for (int k = 0; k < 9; k++)
-            peer_health_answer (&health, PEER, PACE_QUICK, 300);
-        peer_health_answer (&health, PEER, PACE_FLUSH, 60 * MS);
+            peer_health_answer (&health, PEER, PEER_HEALTH_QUICK, 300);
+        peer_health_answer (&health, PEER, PEER_HEALTH_FLUSH, 60 * MS);
     }
-    cr_assert_eq (peer_health_timeout (&health, PEER, PACE_QUICK, 123), 20 * MS);
-    cr_assert_geq (peer_health_timeout (&health, PEER, PACE_FLUSH, 123), 60 * MS);
+    cr_assert_eq (peer_health_timeout (&health, PEER, PEER_HEALTH_QUICK, 123), 20 * MS);
+    cr_assert_geq (peer_health_timeout (&health, PEER, PEER_HEALTH_FLUSH, 123), 60 * MS);
     peer_health_clear (&health);
 }
 
@@ -90,10 +90,10 @@ Test (peer_health, suspects_are_last_and_the_slow_before_them)
 {
     peer_health_t health = {0};
     cr_assert_eq (s_order (&health, 1), 1234);
-    peer_health_answer (&health, 1, PACE_QUICK, 90 * MS);
-    peer_health_answer (&health, 2, PACE_QUICK, 80 * MS);
-    peer_health_answer (&health, 3, PACE_QUICK, 1 * MS);
-    peer_health_answer (&health, 4, PACE_QUICK, 2 * MS);
+    peer_health_answer (&health, 1, PEER_HEALTH_QUICK, 90 * MS);
+    peer_health_answer (&health, 2, PEER_HEALTH_QUICK, 80 * MS);
+    peer_health_answer (&health, 3, PEER_HEALTH_QUICK, 1 * MS);
+    peer_health_answer (&health, 4, PEER_HEALTH_QUICK, 2 * MS);
     cr_assert_eq (s_order (&health, 1), 1342, "this node is first, however busy it is");
     cr_assert_eq (s_order (&health, 9), 3412);
     for (uint64_t i = 1; i <= 3; i++)
@@ -117,8 +117,8 @@ Test (peer_health, who_was_away_is_asked_after_those_who_were_there)
 Test (peer_health, those_that_are_not_ready_stand_between_the_slow_and_the_suspects)
 {
     peer_health_t health = {0};
-    peer_health_answer (&health, 3, PACE_QUICK, 1 * MS);
-    peer_health_answer (&health, 4, PACE_QUICK, 80 * MS);
+    peer_health_answer (&health, 3, PEER_HEALTH_QUICK, 1 * MS);
+    peer_health_answer (&health, 4, PEER_HEALTH_QUICK, 80 * MS);
     for (uint64_t i = 1; i <= 3; i++)
         peer_health_miss (&health, 2, i * MS, i * MS);
     quorum_t quorum = {0};
@@ -139,10 +139,10 @@ Test (peer_health, strangers_are_forgotten)
     message_destroy (&message);
     peer_health_t health = {0};
     for (uint64_t node = 1; node <= 6; node++)
-        peer_health_answer (&health, node, PACE_QUICK, 1000 * node);
+        peer_health_answer (&health, node, PEER_HEALTH_QUICK, 1000 * node);
     peer_health_follow (&health, ring);
     cr_assert_eq (health.count, 3);
-    cr_assert_eq (peer_health_entry (&health, 2)->rtt[PACE_QUICK].mean_us, 2000);
+    cr_assert_eq (peer_health_entry (&health, 2)->rtt[PEER_HEALTH_QUICK].mean_us, 2000);
     peer_health_clear (&health);
     ring_destroy (&ring);
 }

@@ -142,19 +142,20 @@ Test (quorum, fallbacks_come_in_rendezvous_order_each_for_one_slot)
     quorum_t quorum;
     quorum_init (&quorum, ring, 0, 0);
     for (size_t i = 0; i < 4; i++) {
-        const attempt_state_t *attempt = quorum_stand_in (&quorum, ring, (uint8_t) (1 + i % 2));
+        const attempt_state_t *attempt = quorum_add_fallback (&quorum, ring, (uint8_t) (1 + i % 2));
         cr_assert_eq (attempt->node, nodes[i]);
         cr_assert_eq (attempt->slot, 1 + i % 2);
         cr_assert (attempt->hint);
         cr_assert_eq (attempt->result, RESULT_PENDING);
     }
-    cr_assert_null (quorum_stand_in (&quorum, ring, 1), "all are used");
+    cr_assert_null (quorum_add_fallback (&quorum, ring, 1), "all are used");
     cr_assert_eq (quorum_slot (&quorum, 1)->node, 2, "the owner stays the owner");
     ring_destroy (&ring);
     ring = s_ring (3, 7, 1u << nodes[0] | 1u << nodes[2]);
     quorum_init (&quorum, ring, 0, 0);
-    cr_assert_eq (quorum_stand_in (&quorum, ring, 1)->node, nodes[1], "those that are reachable");
-    cr_assert_eq (quorum_stand_in (&quorum, ring, 1)->node, nodes[3]);
+    cr_assert_eq (quorum_add_fallback (&quorum, ring, 1)->node, nodes[1],
+                  "those that are reachable");
+    cr_assert_eq (quorum_add_fallback (&quorum, ring, 1)->node, nodes[3]);
     ring_destroy (&ring);
 }
 
