@@ -201,7 +201,7 @@ void faults_heal (sim_t *sim)
         node->slow_until_us = 0;
         node->clock_ms = 0;
         node->full_until_us = 0;
-        memory_store_mend (node->store);
+        memory_store_clear_faults (node->store);
         if (node->up)
             stub_roles_host (sim, node);
     }

@@ -6,23 +6,23 @@ libstore_a_SOURCES = \
 	%D%/btrees.c %D%/btrees.h \
 	%D%/checkpoint.c %D%/checkpoint.h \
 	%D%/clock.h \
-	%D%/fault.c %D%/fault.h \
-	%D%/flushed.c %D%/flushed.h \
+	%D%/control_file.c %D%/control_file.h \
+	%D%/diagnosis.c %D%/diagnosis.h \
 	%D%/folder.c %D%/folder.h \
-	%D%/glance.c %D%/glance.h \
-	%D%/hooks.c %D%/hooks.h \
-	%D%/logs.c %D%/logs.h \
+	%D%/io_error.c %D%/io_error.h \
+	%D%/log_files.c %D%/log_files.h \
 	%D%/map.c %D%/map.h \
+	%D%/members_file.c %D%/members_file.h \
 	%D%/memory_store.c %D%/memory_store.h \
+	%D%/overlay.c %D%/overlay.h \
 	%D%/pieces.c %D%/pieces.h \
-	%D%/progress.c %D%/progress.h \
 	%D%/record.c %D%/record.h \
-	%D%/relics.c %D%/relics.h \
-	%D%/remains.c %D%/remains.h \
+	%D%/recovery_check.c %D%/recovery_check.h \
 	%D%/reserve.c %D%/reserve.h \
 	%D%/store.c %D%/store.h \
-	%D%/trouble.c %D%/trouble.h \
-	%D%/verify.c %D%/verify.h
+	%D%/verify.c %D%/verify.h \
+	%D%/vfs.c %D%/vfs.h \
+	%D%/watermark.c %D%/watermark.h
 EXTRA_DIST += \
 	%D%/README.md
 # The actors walk over a store, so this is as pure as they are.

@@ -15,8 +15,8 @@
 
 #include "messages/limits.h"
 #include "messages/memory.h"
-#include "fault.h"
-#include "flushed.h"
+#include "io_error.h"
+#include "control_file.h"
 #include "folder.h"
 
 #define FOLDER_MODE 0750
@@ -25,15 +25,15 @@
 #define COPIED_FILE "copied"
 #define FILES_MOST 65536u /* logs, 32 MB each */
 
-/*  One that is under way. Berkeley DB calls back with the environment, whose store leads here. */
+/*  A running backup. Berkeley DB's callbacks reach it through the environment and its store. */
 struct backup {
     const backup_source_t *source;
     const char *folder;
     char *why;
     status_t status; /* of the first failure */
-    int file;        /* that is being written; -1: none */
+    int file;        /* being written; -1: none */
     uint64_t bytes;
-    char **names; /* of files that were made */
+    char **names; /* of the files created */
     size_t count;
 };
 
@@ -83,8 +83,8 @@ static const char *s_name (const struct backup *self)
     return self->names[self->count - 1];
 }
 
-/*  Writes a piece and has the disk begin with it, but waits for the one before: so the kernel never holds a burst, behind which
- *  the flushes of the log would stand. */
+/*  Writes a chunk, starts its write-back, and waits for that of the previous chunk. The kernel thus
+ *  never holds a burst that would delay the flushes of the log. */
 static int s_write (struct backup *self, const void *data, size_t size, off_t offset)
 {
     if (self->source->store->hurried) {
@@ -100,9 +100,9 @@ static int s_write (struct backup *self, const void *data, size_t size, off_t of
             return s_fail (self, s_name (self), written < 0 ? errno : ENOSPC);
         done += (size_t) written;
     }
-    int error = fault_write_out (self->file, offset, (off_t) size, false);
+    int error = io_error_write_out (self->file, offset, (off_t) size, false);
     if (!error && offset >= PIECE_BYTES)
-        error = fault_write_out (self->file, offset - PIECE_BYTES, PIECE_BYTES, true);
+        error = io_error_write_out (self->file, offset - PIECE_BYTES, PIECE_BYTES, true);
     self->bytes += size;
     return error ? s_fail (self, s_name (self), error) : 0;
 }
@@ -112,13 +112,13 @@ static int s_close (struct backup *self)
     if (self->file < 0)
         return 0;
     int error = fsync (self->file) ? s_fail (self, s_name (self), errno) : 0;
-    (void) posix_fadvise (self->file, 0, 0, POSIX_FADV_DONTNEED); /* nobody will read it soon */
+    (void) posix_fadvise (self->file, 0, 0, POSIX_FADV_DONTNEED); /* spare the page cache */
     close (self->file);
     self->file = -1;
     return error;
 }
 
-/* ---- databases: Berkeley DB reads, and keeps its writers from the pages that it reads ---- */
+/* ---- databases: Berkeley DB reads the pages, and locks out writers meanwhile ---- */
 
 static int s_database_open (DB_ENV *env, const char *name, const char *target, void **handle)
 {
@@ -127,8 +127,8 @@ static int s_database_open (DB_ENV *env, const char *name, const char *target, v
     return s_open (*handle, name);
 }
 
-/*  Whether s_read_page in hooks.c has spoiled a page that was read alone. One that was never written yet is a hole in the file:
- *  recovery makes it, and takes it for damage if it has another content. */
+/*  Whether vfs.c has overwritten a page that was read alone. A page that was never written must
+ *  stay a hole: recovery creates it, and takes other content for damage. */
 static bool s_is_spoiled (const uint8_t *data, size_t size)
 {
     size_t i = 0;
@@ -192,15 +192,15 @@ static void s_copy_file (struct backup *self, const char *name)
     close (from);
 }
 
-/*  All of the log, and notes of how far it goes for certain: recovery holds it against them. */
+/*  Copies the log, and writes the control file against which the next open checks it. */
 static void s_copy_log (struct backup *self)
 {
     const backup_source_t *source = self->source;
     char **logs = NULL;
-    flushed_t flushed = {0};
-    int note = flushed_open (source->folder);
+    control_file_t flushed = {0};
+    int note = control_file_open (source->folder);
     bool known = store_flush (source->store) == STORE_OK && note >= 0 &&
-                 flushed_read (note, &flushed) &&
+                 control_file_read (note, &flushed) &&
                  source->env->log_archive (source->env, &logs, DB_ARCH_LOG) == 0;
     if (note >= 0)
         close (note);
@@ -217,16 +217,16 @@ static void s_copy_log (struct backup *self)
     if (s_open (self, COPIED_FILE) == 0)
         s_write (self, text, (size_t) size, 0);
     s_close (self);
-    int copy = self->status == STATUS_OK ? flushed_create (self->folder) : -1;
+    int copy = self->status == STATUS_OK ? control_file_create (self->folder) : -1;
     if (copy < 0) {
-        s_fail (self, FLUSHED_FILE, errno);
+        s_fail (self, CONTROL_FILE_NAME, errno);
         return;
     }
-    int error = flushed_write (copy, flushed);
+    int error = control_file_write (copy, flushed);
     if (!error && (fsync (copy) || folder_sync (self->folder)))
         error = errno;
     if (error)
-        s_fail (self, FLUSHED_FILE, error);
+        s_fail (self, CONTROL_FILE_NAME, error);
     close (copy);
 }
 
@@ -242,7 +242,7 @@ uint64_t backup_mark (const char *folder, bool forget)
     if (fgets (text, sizeof text, file))
         mark = strtoull (text, NULL, 10);
     if (mark == 0)
-        mark = 1; /* before everything: it is a copy, whatever its note has become */
+        mark = 1; /* an unreadable mark counts as the oldest */
     fclose (file);
     if (forget && unlink (path) == 0)
         (void) folder_sync (folder);
@@ -251,7 +251,7 @@ uint64_t backup_mark (const char *folder, bool forget)
 
 /* ---- the folder ---- */
 
-/*  Whether there is room for all files, and as much besides as a node wants to keep free. */
+/*  Refuses the backup unless the disk has room for the databases and a node's reserve. */
 static void s_check_room (struct backup *self)
 {
     const backup_source_t *source = self->source;
@@ -271,7 +271,7 @@ static void s_check_room (struct backup *self)
               self->folder, ((uint64_t) disk.f_bavail * disk.f_frsize) >> 20, need >> 20);
 }
 
-/*  Has an empty folder of an absolute name, outside the one that is copied. */
+/*  Creates or accepts the target: an empty folder with an absolute path, outside the source. */
 static void s_make_folder (struct backup *self, bool *made)
 {
     char from[PATH_MAX], to[PATH_MAX];
@@ -283,7 +283,7 @@ static void s_make_folder (struct backup *self, bool *made)
         return;
     }
     *made = mkdir (self->folder, FOLDER_MODE) == 0;
-    /* rmdir and mkdir would tell as well whether it is empty, and take its owner from it. */
+    /* An existing folder is kept, with its owner. */
     if ((!*made && errno != EEXIST) || !realpath (self->folder, to) ||
         !realpath (self->source->folder, from)) {
         s_refuse (self, STATUS_BAD_REQUEST,
@@ -301,7 +301,7 @@ static void s_make_folder (struct backup *self, bool *made)
                   "folder: %.512s is not empty; a backup goes into a new folder", self->folder);
 }
 
-/*  Takes back what was made. */
+/*  Removes the incomplete copy. */
 static void s_undo (struct backup *self, bool made)
 {
     char path[PATH_MAX];
@@ -309,7 +309,7 @@ static void s_undo (struct backup *self, bool made)
         s_path (self->folder, self->names[i], path);
         (void) unlink (path);
     }
-    s_path (self->folder, FLUSHED_FILE, path);
+    s_path (self->folder, CONTROL_FILE_NAME, path);
     if (self->count > 0)
         (void) unlink (path);
     if (made)

@@ -1,11 +1,11 @@
-/*  backup.h - a copy of an environment on Berkeley DB, made while it is read and written.
+/*  backup.h - an online copy of a Berkeley DB environment.
  *
- *  First the databases, page by page between their writes, then the log up to what is on disk. No checkpoint may come between:
- *  recovery sets out from the last one and brings each page up to date, whenever it was copied, as after a kill. So a copy is a
- *  data folder like any other, and a node starts with it.
+ *  The databases are copied first, page by page between writes, then the log up to its flushed end.
+ *  No checkpoint may run meanwhile: recovery starts at the last one and brings each copied page up
+ *  to date, as after a kill. The copy is an ordinary data folder.
  *
- *  A node that is given an older copy of its folder is noticed by store_mark, which is where the log ends. Whoever opens a copy
- *  only to look at it makes its log longer. So the copy has a note, FILE `copied`, of where the log ended when it was made.
+ *  A node detects an older copy of its folder by store_mark, the end of the log. Opening a copy
+ *  makes its log longer, so the file `copied` records where the log ended at the backup.
  */
 #ifndef CARTWHEEL_BACKUP_H
 #define CARTWHEEL_BACKUP_H
@@ -14,9 +14,8 @@
 
 #include "store.h"
 
-/*  What is copied. */
 typedef struct {
-    store_t *store; /* what DB_ENV.app_private points to, too */
+    store_t *store; /* also in DB_ENV.app_private */
     DB_ENV *env;
     const char *folder;
     const char *const *databases; /* names of files */
@@ -27,8 +26,8 @@ typedef struct {
 status_t backup_make (const backup_source_t *source, const char *folder, uint64_t *bytes,
                       char *why);
 
-/*  Where the log ended when the folder was copied, as store_mark has it; 0: it is no copy. `forget`: a node begins to live in it,
- *  and it is none any more. */
+/*  The end of the log at the backup, in the form of store_mark; 0 if the folder is no backup.
+ *  `forget` removes that record, because a node starts to use the folder. */
 uint64_t backup_mark (const char *folder, bool forget);
 
 #endif

@@ -1,11 +1,10 @@
-/*  bdb.c - the engine on Berkeley DB 5.3: one environment in one folder, four B-trees, one open transaction at most.
+/*  bdb.c - the engine on Berkeley DB 5.3: one environment, four B-trees, one open transaction.
  *
- *  There is no lock subsystem (it costs a third more for each operation): only the replica's thread touches the
- *  handles of the databases, and beside it others only flush the log, checkpoint and copy, which Berkeley DB guards with its
- *  own mutexes. In place of environment-wide locks
- *  between processes, the folder is locked before anything in it is opened.
+ *  The lock subsystem is off, because it adds a third to each operation. Only the replica's thread
+ *  uses the database handles. Other threads flush, checkpoint and copy, which Berkeley DB guards
+ *  with its own mutexes. The folder's lock keeps other processes out.
  *
- *  Every error is final (a failed fsync has lost what it was to write, and a second one would not tell), see store.h.
+ *  Every error is final: a failed fsync has lost its data, and a second one would succeed.
  */
 #include "store.h"
 
@@ -26,17 +25,17 @@
 #include "btrees.h"
 #include "checkpoint.h"
 #include "clock.h"
-#include "fault.h"
-#include "flushed.h"
+#include "io_error.h"
+#include "control_file.h"
 #include "folder.h"
-#include "hooks.h"
-#include "logs.h"
+#include "vfs.h"
+#include "log_files.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
-#include "progress.h"
-#include "remains.h"
+#include "watermark.h"
+#include "recovery_check.h"
 #include "reserve.h"
-#include "trouble.h"
+#include "diagnosis.h"
 
 #define LOG_BUFFER_BYTES (1024u * 1024)
 #define CACHE_BYTES_LEAST (1024u * 1024)
@@ -53,22 +52,21 @@ static const char *const s_files[STORE_DATABASES] = {
 typedef struct {
     store_t base;
     char *folder;
-    int lock_file; /* open and locked as long as the store is open; -1: the lock is the caller's */
-    progress_t progress;
-    fault_t fault;
+    int lock_file; /* holds the folder's lock; -1: the caller holds it */
+    watermark_t watermark;
+    io_error_t io_error;
     durability_t durability;
     uint64_t cache_bytes;
     checkpoint_t pages;
-    _Atomic uint64_t checkpointed; /* what was written when the last one began */
+    _Atomic uint64_t checkpointed; /* store_written at the start of the last checkpoint */
     DB_ENV *env;
     DB *databases[STORE_DATABASES];
     btrees_t *trees; /* their content, and the open batch */
     uint64_t sequence;
     atomic_bool failed;
-    atomic_bool
-        damaged; /* of those failures, one that says that what is stored is not as it was written */
-    pthread_mutex_t lock; /* guards all below, which any thread may write when something fails */
-    char said[LIMIT_SENTENCE_BYTES]; /* by Berkeley DB, its first sentences */
+    atomic_bool damaged;             /* the failure is damage (store_damaged) */
+    pthread_mutex_t lock;            /* guards the fields below, which any thread may write */
+    char said[LIMIT_SENTENCE_BYTES]; /* Berkeley DB's first messages */
     char error[LIMIT_SENTENCE_BYTES];
 } bdb_t;
 
@@ -82,7 +80,7 @@ static bdb_t *s_self (store_t *base)
 
 /* ---- errors ---- */
 
-static void s_said (const DB_ENV *env, const char *prefix, const char *sentence)
+static void s_keep_message (const DB_ENV *env, const char *prefix, const char *sentence)
 {
     (void) prefix;
     bdb_t *self = env->app_private;
@@ -92,32 +90,32 @@ static void s_said (const DB_ENV *env, const char *prefix, const char *sentence)
     pthread_mutex_unlock (&self->lock);
 }
 
-/*  Progress of recovery, which nobody needs to see. */
-static void s_told (const DB_ENV *env, const char *sentence)
+/*  Drops the progress messages of recovery. */
+static void s_ignore_message (const DB_ENV *env, const char *sentence)
 {
     (void) env;
     (void) sentence;
 }
 
-/*  Breaks the store for good; the first failure is the one that is told. */
+/*  Marks the store as failed. Only the first failure is reported. */
 static int s_fail (bdb_t *self, const char *doing, int error)
 {
     pthread_mutex_lock (&self->lock);
     if (self->error[0] == '\0' &&
-        trouble_explain (self->error, self->folder, doing, error, self->said))
+        diagnosis_explain (self->error, self->folder, doing, error, self->said))
         atomic_store (&self->damaged, true);
     pthread_mutex_unlock (&self->lock);
     atomic_store (&self->failed, true);
     return STORE_FAILED;
 }
 
-/*  To be asked by each thread before it calls Berkeley DB: whether the store is whole. */
+/*  Each thread calls this before it calls Berkeley DB. Returns false if the store has failed. */
 static bool s_enter (bdb_t *self)
 {
     if (atomic_load (&self->failed))
         return false;
-    fault_serve (&self->fault);
-    int error = fault_found ();
+    io_error_bind (&self->io_error);
+    int error = io_error_first ();
     if (error)
         s_fail (self, "writing", error);
     return !error;
@@ -172,8 +170,8 @@ static int s_commit (store_t *base)
         return STORE_FAILED;
     if (!btrees_changed (self->trees))
         return STORE_OK;
-    /* WRITE_NOSYNC hands the log to the kernel, which outlives this process; NOSYNC leaves it in our memory until the
-     * flush that the acknowledgement waits for. */
+    /* WRITE_NOSYNC hands the log to the kernel. NOSYNC leaves it in the log buffer until the flush
+     * that precedes the acknowledgement. */
     uint32_t how = self->durability == DURABILITY_BATCH ? DB_TXN_NOSYNC : DB_TXN_WRITE_NOSYNC;
     int error = btrees_commit (self->trees, how);
     if (!error)
@@ -210,30 +208,30 @@ static uint64_t s_reserve (const store_t *base)
 
 static uint64_t s_mark (const store_t *base)
 {
-    return atomic_load (&((const bdb_t *) base)->progress.mark);
+    return atomic_load (&((const bdb_t *) base)->watermark.mark);
 }
 
-/* ---- beside the replica's thread ---- */
+/* ---- other threads ---- */
 
 static int s_flush (store_t *base)
 {
     bdb_t *self = s_self (base);
     if (!s_enter (self))
         return STORE_FAILED;
-    uint64_t before = atomic_load (&self->progress.mark);
+    uint64_t before = atomic_load (&self->watermark.mark);
     int error = self->env->log_flush (self->env, NULL);
     if (!error)
-        error = progress_note (&self->progress);
+        error = watermark_note (&self->watermark);
     if (!error)
-        error = logs_roll (self->env, before, atomic_load (&self->progress.mark));
+        error = log_files_roll (self->env, before, atomic_load (&self->watermark.mark));
     return error ? s_fail (self, "flushing the log", error) : STORE_OK;
 }
 
-/*  After a checkpoint: notes it, and only then lets go of the logs before it. 0 or an error. */
-static int s_let_go (bdb_t *self, bool gently)
+/*  Records the last checkpoint, and only then removes the logs before it. Returns 0 or an error. */
+static int s_release_logs (bdb_t *self, bool gently)
 {
-    int error = progress_note_checkpoint (&self->progress);
-    return error ? error : logs_drop (self->env, self->folder, gently);
+    int error = watermark_note_checkpoint (&self->watermark);
+    return error ? error : log_files_drop (self->env, self->folder, gently);
 }
 
 static int s_checkpoint (store_t *base, bool force, bool *done)
@@ -251,11 +249,11 @@ static int s_checkpoint (store_t *base, bool force, bool *done)
         most = reserve_log_bytes (most, (uint64_t) disk.f_bavail * disk.f_frsize);
     if (!force && logged < most)
         return STORE_OK;
-    /* Where the disk is nearly full, writes may wait for it. */
+    /* If the disk is nearly full, writes may be waiting for this checkpoint. */
     error = checkpoint_make (&self->pages, force || most < self->pages.log_bytes);
     if (!error) {
         atomic_store (&self->checkpointed, written);
-        error = s_let_go (self, true);
+        error = s_release_logs (self, true);
     }
     if (error)
         return s_fail (self, "checkpointing", error);
@@ -274,7 +272,7 @@ static status_t s_backup (store_t *base, const char *folder, uint64_t *bytes, ch
     }
     status_t status = backup_make (&source, folder, bytes, why);
     pthread_mutex_lock (&self->lock);
-    self->said[0] = '\0'; /* of the copy, and not of the store */
+    self->said[0] = '\0'; /* those messages concern the copy */
     pthread_mutex_unlock (&self->lock);
     return status;
 }
@@ -285,14 +283,14 @@ static int s_environment_set (DB_ENV *env, bdb_t *self)
 {
     uint64_t cache = self->cache_bytes;
     env->app_private = self;
-    env->set_errcall (env, s_said);
-    env->set_msgcall (env, s_told);
+    env->set_errcall (env, s_keep_message);
+    env->set_msgcall (env, s_ignore_message);
     int error = env->set_cachesize (env, (uint32_t) (cache >> 30),
                                     (uint32_t) (cache & ((1u << 30) - 1)), 1);
     if (!error)
         error = env->set_lg_bsize (env, LOG_BUFFER_BYTES);
     if (!error)
-        error = env->set_lg_max (env, LOGS_FILE_BYTES);
+        error = env->set_lg_max (env, LOG_FILES_BYTES);
     return error;
 }
 
@@ -301,7 +299,7 @@ static int s_environment_open (bdb_t *self, store_options_t *options)
     int error = db_env_create (&self->env, 0);
     if (error)
         return error;
-    self->progress.env = self->env;
+    self->watermark.env = self->env;
     self->pages = (checkpoint_t){.env = self->env,
                                  .folder = self->folder,
                                  .files = s_files,
@@ -322,9 +320,9 @@ static int s_environment_open (bdb_t *self, store_options_t *options)
     return error;
 }
 
-/*  Cuts off what lies behind the end of the log. After a power cut that can be whole records of the former life behind
- *  a hole. Berkeley DB writes over them from the front, and should its records ever end where one of those begins, the
- *  next recovery would replay it. */
+/*  Truncates the log file at the end of the log. After a power cut, valid old records can follow a
+ *  hole there. If a new record ended exactly where an old one begins, the next recovery would
+ *  replay the old one. */
 static int s_log_trim (bdb_t *self)
 {
     DB_LOG_STAT *log;
@@ -362,45 +360,45 @@ static int s_database_open (bdb_t *self, store_database_t database, uint32_t pag
 
 static int s_open (bdb_t *self, store_options_t *options)
 {
-    place_in_log_t end = {0, 0};
-    hooks_set (true, options->visit);
-    self->progress.file = flushed_open (self->folder);
-    int error = self->progress.file < 0 && errno != ENOENT ? errno : 0;
-    if (!error && self->progress.file >= 0)
-        error = remains_check (self->folder, self->progress.file, s_files, STORE_DATABASES, &end,
-                               self->said);
+    lsn_t end = {0, 0};
+    vfs_install (true, options->overlay);
+    self->watermark.file = control_file_open (self->folder);
+    int error = self->watermark.file < 0 && errno != ENOENT ? errno : 0;
+    if (!error && self->watermark.file >= 0)
+        error = recovery_check_folder (self->folder, self->watermark.file, s_files, STORE_DATABASES,
+                                       &end, self->said);
     if (!error)
         error = s_environment_open (self, options);
     if (!error)
         error = s_log_trim (self);
-    hooks_set (false, options->visit);
+    vfs_install (false, options->overlay);
     for (int i = 0; i < STORE_DATABASES && !error; i++)
         error = s_database_open (self, (store_database_t) i, options->page_bytes);
     if (!error)
         error = btrees_open (&self->trees, self->env, self->databases);
-    /* A process that was killed between making a file and putting its name on disk left that to us. */
+    /* An earlier process may have been killed before it synced the name of a new file. */
     if (!error && folder_sync (self->folder))
         error = errno;
-    if (!error && self->progress.file < 0) {
-        self->progress.file = flushed_create (self->folder);
-        error = self->progress.file < 0 ? errno : 0;
+    if (!error && self->watermark.file < 0) {
+        self->watermark.file = control_file_create (self->folder);
+        error = self->watermark.file < 0 ? errno : 0;
     }
     if (!error)
         error = checkpoint_logged (&self->pages, &self->pages.began_at);
     if (!error)
-        error = s_let_go (self, false); /* recovery has made one */
-    if (!error && end.file > 0)         /* what opening writes makes no copy newer */
-        atomic_store (&self->progress.mark, (uint64_t) end.file << 32 | end.offset);
-    uint64_t copied = error ? 0 : backup_mark (self->folder, !options->visit);
-    if (copied > 0 && copied < atomic_load (&self->progress.mark))
-        atomic_store (&self->progress.mark, copied);
+        error = s_release_logs (self, false); /* recovery has made a checkpoint */
+    if (!error && end.file > 0)               /* the open's own records do not raise the mark */
+        atomic_store (&self->watermark.mark, (uint64_t) end.file << 32 | end.offset);
+    uint64_t copied = error ? 0 : backup_mark (self->folder, !options->overlay);
+    if (copied > 0 && copied < atomic_load (&self->watermark.mark))
+        atomic_store (&self->watermark.mark, copied);
     return error;
 }
 
 static void s_close (bdb_t *self)
 {
     btrees_destroy (&self->trees);
-    /* After damage the process may go on with another store: without this the cache would stay behind. */
+    /* After damage the process may open another store. Without this flag the cache would leak. */
     if (self->env && atomic_load (&self->failed))
         self->env->set_flags (self->env, DB_NOPANIC, 1);
     for (int i = 0; i < STORE_DATABASES; i++)
@@ -408,10 +406,10 @@ static void s_close (bdb_t *self)
             self->databases[i]->close (self->databases[i], DB_NOSYNC);
     if (self->env)
         self->env->close (self->env, 0);
-    progress_clear (&self->progress);
+    watermark_clear (&self->watermark);
     if (self->lock_file >= 0)
         close (self->lock_file);
-    fault_serve (NULL);
+    io_error_bind (NULL);
     pthread_mutex_destroy (&self->lock);
     free (self->folder);
     free (self);
@@ -423,7 +421,7 @@ static void s_destroy (store_t **base_p)
     bool whole = s_enter (self);
     btrees_destroy (&self->trees);
     if (whole && checkpoint_make (&self->pages, true) == 0)
-        progress_note (&self->progress);
+        watermark_note (&self->watermark);
     s_close (self);
     *base_p = NULL;
 }
@@ -451,7 +449,7 @@ store_t *bdb_open (store_options_t *options, char *why)
     self->base.vtable = &s_vtable;
     self->folder = memory_string (options->folder);
     self->lock_file = -1;
-    progress_init (&self->progress);
+    watermark_init (&self->watermark);
     self->durability = options->durability;
     self->cache_bytes =
         options->cache_bytes > CACHE_BYTES_LEAST ? options->cache_bytes : CACHE_BYTES_LEAST;
@@ -465,10 +463,10 @@ store_t *bdb_open (store_options_t *options, char *why)
         s_close (self);
         return NULL;
     }
-    fault_serve (&self->fault);
+    io_error_bind (&self->io_error);
     int error = s_open (self, options);
     if (error) {
-        options->damaged = trouble_explain (why, self->folder, "opening", error, self->said);
+        options->damaged = diagnosis_explain (why, self->folder, "opening", error, self->said);
         atomic_store (&self->failed, true);
         s_close (self);
         return NULL;
@@ -476,8 +474,8 @@ store_t *bdb_open (store_options_t *options, char *why)
     return &self->base;
 }
 
-/*  The note goes last: as long as it stands there without the databases, an open says that they are missing. */
+/*  The control file moves last, so an open after an incomplete move reports missing databases. */
 int bdb_aside (const char *folder, char *name, size_t size)
 {
-    return folder_aside (folder, FLUSHED_FILE, name, size);
+    return folder_aside (folder, CONTROL_FILE_NAME, name, size);
 }

@@ -28,7 +28,7 @@ typedef struct {
     DBC *cursor; /* in the transaction, or NULL */
     uint32_t page_bytes;
     bool cuts;     /* its values may be in pieces */
-    room_t key;    /* that was read last; PIECES_MOST zeros follow it */
+    room_t key;    /* read last; PIECES_MOST zeros follow it */
     bool current;  /* the two fields below still hold for that key */
     piece_t first; /* the tag of the key's entry */
     unsigned held; /* entries that were read from there on; the cursor is on the last */
@@ -38,13 +38,13 @@ struct btrees {
     DB_ENV *env;
     DB_TXN *batch; /* open, or NULL */
     bool changed;  /* the batch holds a change */
-    bool looked;   /* for GUARD_KEY */
-    bool guarded;  /* it is stored: there may be pieces */
+    bool looked;   /* GUARD_KEY was looked up */
+    bool guarded;  /* GUARD_KEY exists: there may be pieces */
     btree_t trees[STORE_DATABASES];
     room_t key;    /* of the entry that a cursor has stepped to */
-    room_t value;  /* that is lent to the caller */
+    room_t value;  /* lent to the caller */
     room_t former; /* a value that a write replaces */
-    room_t piece;  /* that is read or written */
+    room_t piece;  /* being read or written */
 };
 
 /* ---- memory and cursors ---- */
@@ -116,8 +116,8 @@ static int s_cursor_close (btree_t *tree)
 
 /* ---- reads ---- */
 
-/*  Moves the cursor, and reads `most` bytes (0: all) of that entry into `room`. DB_SET and DB_SET_RANGE look for `sought`.
- *  All moves but DB_SET leave the entry's key in self->key. */
+/*  Moves the cursor, and reads `most` bytes (0: all) of its entry into `room`. DB_SET and
+ *  DB_SET_RANGE look for `sought`. All moves but DB_SET leave the entry's key in self->key. */
 static int s_move (btrees_t *self, btree_t *tree, uint32_t how, bytes_t sought, size_t most,
                    room_t *room)
 {
@@ -150,11 +150,12 @@ static piece_t s_tag (const btree_t *tree, bytes_t key, const room_t *room)
 /*  The value in a room, behind the tag of its first piece. */
 static bytes_t s_value (const btree_t *tree, const room_t *room)
 {
-    size_t tag = tree->first.count > 0 ? PIECE_TAG_BYTES : 0;
+    size_t tag = tree->first.count > 0 ? PIECES_TAG_BYTES : 0;
     return bytes_view (room->data + tag, room->size - tag);
 }
 
-/*  Appends the other pieces of tree->key to the first one in `room`. The value ends before a piece that is missing. */
+/*  Appends the other pieces of tree->key to the first one in `room`. A missing piece ends the
+ *  value. */
 static int s_gather (btrees_t *self, btree_t *tree, room_t *room)
 {
     for (tree->held = 1; tree->held < tree->first.count; tree->held++) {
@@ -168,15 +169,16 @@ static int s_gather (btrees_t *self, btree_t *tree, room_t *room)
                 s_move (self, tree, DB_SET, s_piece_key (tree, tree->held - 1), 1, &self->piece);
             return error == DB_NOTFOUND ? DB_VERIFY_BAD : error; /* keys are out of order */
         }
-        size_t size = self->piece.size - PIECE_TAG_BYTES;
+        size_t size = self->piece.size - PIECES_TAG_BYTES;
         s_grow (room, room->size + size);
-        memcpy (room->data + room->size, self->piece.data + PIECE_TAG_BYTES, size);
+        memcpy (room->data + room->size, self->piece.data + PIECES_TAG_BYTES, size);
         room->size += size;
     }
     return 0;
 }
 
-/*  Makes a key the current one, present or not, and reads its value; of the first entry `most` bytes (0: all). */
+/*  Makes a key current, present or not, and reads its value. `most` limits the first entry (0: no
+ *  limit). */
 static int s_find (btrees_t *self, btree_t *tree, bytes_t key, size_t most, room_t *room)
 {
     int error = s_cursor_open (self, tree);
@@ -214,7 +216,7 @@ int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes
                  size_t prefix, store_visit_fn *visit, void *argument)
 {
     btree_t *tree = &self->trees[database];
-    size_t most = prefix > 0 ? prefix + PIECE_TAG_BYTES : 0;
+    size_t most = prefix > 0 ? prefix + PIECES_TAG_BYTES : 0;
     int error = s_cursor_open (self, tree);
     tree->current = false;
     for (uint32_t how = first.size > 0 ? DB_SET_RANGE : DB_FIRST; !error; how = DB_NEXT) {
@@ -250,7 +252,7 @@ static bool s_is_current (const btree_t *tree, bytes_t key)
 /*  Makes a key the current one for a write, unless a read has just done so. */
 static int s_seek (btrees_t *self, btree_t *tree, bytes_t key)
 {
-    return s_is_current (tree, key) ? 0 : s_find (self, tree, key, PIECE_TAG_BYTES, &self->former);
+    return s_is_current (tree, key) ? 0 : s_find (self, tree, key, PIECES_TAG_BYTES, &self->former);
 }
 
 /*  Writes one entry: with DB_CURRENT where the cursor is, with DB_KEYLAST after a search. */
@@ -269,14 +271,14 @@ static int s_erase (btree_t *tree)
     return error ? error : s_cursor_close (tree);
 }
 
-/*  Deletes the entries of tree->key with `from` <= index < `to`. Entries of other keys in these places stay. */
+/*  Deletes the pieces of tree->key with `from` <= index < `to`. Entries of other keys stay. */
 static int s_erase_pieces (btrees_t *self, btree_t *tree, unsigned from, unsigned to)
 {
     for (unsigned i = from; i < to; i++) {
         bytes_t key = s_piece_key (tree, i);
         int error = s_cursor_open (self, tree);
         if (!error)
-            error = s_move (self, tree, DB_SET, key, PIECE_TAG_BYTES, &self->piece);
+            error = s_move (self, tree, DB_SET, key, PIECES_TAG_BYTES, &self->piece);
         if (!error && s_tag (tree, key, &self->piece).index == i)
             error = s_erase (tree);
         if (error && error != DB_NOTFOUND)
@@ -290,11 +292,12 @@ static bytes_t s_entry (btrees_t *self, bytes_t value, unsigned index, unsigned 
 {
     if (count == 1 && !pieces_ambiguous (value))
         return value;
-    uint8_t *data = s_room (&self->piece, PIECE_TAG_BYTES + value.size).data;
+    uint8_t *data = s_room (&self->piece, PIECES_TAG_BYTES + value.size).data;
     return pieces_encode (data, value, (piece_t){index, count});
 }
 
-/*  Writes the first `count` pieces over the entries that the current key holds, backwards from the cursor. */
+/*  Overwrites the current key's entries with the first `count` pieces, backwards from the
+ *  cursor. */
 static int s_overwrite (btrees_t *self, btree_t *tree, bytes_t value, unsigned count)
 {
     if (tree->held == 0)
@@ -311,7 +314,7 @@ static int s_overwrite (btrees_t *self, btree_t *tree, bytes_t value, unsigned c
     return error;
 }
 
-/*  Replaces the value of the current key. It stays in one piece if another key is in the way of the others. */
+/*  Replaces the current key's value. It stays whole if another record has the key of a piece. */
 static int s_replace (btrees_t *self, btree_t *tree, bytes_t value, unsigned count)
 {
     int error = s_overwrite (self, tree, value, count);
@@ -325,7 +328,8 @@ static int s_replace (btrees_t *self, btree_t *tree, bytes_t value, unsigned cou
     return error ? error : s_erase_pieces (self, tree, 1, PIECES_MOST);
 }
 
-/*  The current key's entry is a piece of a shorter key: stores that key's value in one piece, and returns to `key`. */
+/*  The current key's entry is a piece of a shorter key. Stores that key's value whole, and returns
+ *  to `key`. */
 static int s_evict (btrees_t *self, btree_t *tree, bytes_t key)
 {
     bytes_t owner = bytes_view (key.data, key.size - tree->first.index);
@@ -335,7 +339,8 @@ static int s_evict (btrees_t *self, btree_t *tree, bytes_t key)
     return error ? error : s_seek (self, tree, key);
 }
 
-/*  Done at the first put, not at the open: the data of a folder with a damaged slots.db can still be exported. */
+/*  Runs at the first put and not at the open, so a folder with a damaged slots.db can still be
+ *  exported. */
 static int s_find_guard (btrees_t *self)
 {
     btree_t *slots = &self->trees[STORE_SLOTS];

@@ -1,10 +1,11 @@
-/*  btrees.h - gets, puts, deletes and scans on the four B-trees of bdb.c, in one transaction; values in pieces (pieces.h).
+/*  btrees.h - reads and writes on the four B-trees of bdb.c, with values in pieces (pieces.h).
  *
- *  Each tree has one cursor, which stays on the key that was read last. A replica reads a key before it writes it, so the
- *  write needs no second search, and knows which pieces it replaces. Reads are therefore part of the transaction. A transaction
- *  that has only read stays open: it holds no lock, no page and no log.
+ *  Each tree has one cursor, which stays on the key that was read last. A replica reads a key
+ *  before it writes it, so the write needs no second search. Reads are therefore part of the
+ *  transaction. A transaction that has only read stays open: it holds no lock, page or log.
  *
- *  Only the replica's thread calls this. Functions return 0 or an error of Berkeley DB; store.h describes their arguments.
+ *  Only the replica's thread calls these functions. They return 0 or an error of Berkeley DB;
+ *  store.h describes their arguments.
  */
 #ifndef CARTWHEEL_BTREES_H
 #define CARTWHEEL_BTREES_H
@@ -15,7 +16,8 @@
 
 typedef struct btrees btrees_t;
 
-/*  Borrows the environment and its STORE_DATABASES open databases. `*self_p` is to be destroyed after an error too. */
+/*  Borrows the environment and its STORE_DATABASES open databases. The caller destroys `*self_p`
+ *  after an error too. */
 int btrees_open (btrees_t **self_p, DB_ENV *env, DB *const *databases);
 /*  Aborts the transaction. */
 void btrees_destroy (btrees_t **self_p);

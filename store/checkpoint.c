@@ -11,8 +11,8 @@
 #include <unistd.h>
 
 #include "clock.h"
-#include "fault.h"
-#include "logs.h"
+#include "io_error.h"
+#include "log_files.h"
 
 #define FILES_MOST 8u
 
@@ -22,7 +22,7 @@
 #define PAUSE_US_MOST 50000u
 #define SPREAD_US_MOST 5000000u
 
-/* After a flush that took longer there may be much again that is not on disk. */
+/* After a slower flush, much new log may be waiting, so the flush is repeated. */
 #define QUICK_US 5000u
 #define FLUSHES_MOST 4u
 
@@ -33,14 +33,14 @@
 #define STALL_LOGS 2u /* times `log_bytes`: a stall begins */
 #define ATTENDED_US 2000000u
 
-/*  The checkpoint that this thread makes, if it makes one. `pause_us` tells the pauses between slices from others, in which
- *  locks are held. */
+/*  This thread's running checkpoint. `pause_us` distinguishes the pauses between slices from
+ *  Berkeley DB's other pauses, in which it holds locks. */
 static _Thread_local struct {
     const checkpoint_t *checkpoint;
     unsigned long pause_us;
-    uint32_t slice_pages;  /* of the next one */
-    uint64_t pages;        /* that are written */
-    uint64_t pages_most;   /* that were changed when it began */
+    uint32_t slice_pages;  /* of the next slice */
+    uint64_t pages;        /* written so far */
+    uint64_t pages_most;   /* dirty at the start */
     int files[FILES_MOST]; /* of the databases; -1: left to the sync at the end */
     int error;
 } s_running;
@@ -50,7 +50,7 @@ static int s_begin_to_write (void)
     int error = 0;
     for (size_t i = 0; i < s_running.checkpoint->count && !error; i++)
         if (s_running.files[i] >= 0)
-            error = fault_note (fault_write_out (s_running.files[i], 0, 0, false));
+            error = io_error_note (io_error_write_out (s_running.files[i], 0, 0, false));
     return error;
 }
 
@@ -72,7 +72,7 @@ static int s_logged_since (const checkpoint_t *self, uint64_t place, uint64_t *b
     int error = self->env->log_stat (self->env, &log, 0);
     if (error)
         return error;
-    *bytes = (uint64_t) log->st_cur_file * LOGS_FILE_BYTES + log->st_cur_offset - place;
+    *bytes = (uint64_t) log->st_cur_file * LOG_FILES_BYTES + log->st_cur_offset - place;
     free (log);
     return 0;
 }
@@ -107,8 +107,8 @@ int checkpoint_stall (checkpoint_t *self, uint64_t written)
     return 0;
 }
 
-/*  Counts the slice that was written, and says how large the next one is. `late`: more of the log that may come until the end has come
- *  than of the pages is written, or writes stall. 0 or an error. */
+/*  Counts the written slice and sizes the next one. Sets `late` if the log has used more of its
+ *  allowance than the share of pages written, or if writes stall. Returns 0 or an error. */
 static int s_set_pace (bool *late)
 {
     const checkpoint_t *self = s_running.checkpoint;
@@ -151,8 +151,8 @@ int checkpoint_pause (unsigned long seconds, unsigned long us)
     return 0;
 }
 
-/*  How long to pause after each slice, so that all take half the time between two checkpoints: an odd number, which no other
- *  pause has. */
+/*  The pause after each slice that spreads the checkpoint over half an interval. The number is odd,
+ *  unlike those of Berkeley DB's other pauses. */
 static db_timeout_t s_pause_us (const checkpoint_t *self, uint64_t now_us)
 {
     DB_MPOOL_STAT *cache;

@@ -1,4 +1,4 @@
-/*  clock.h - the time that only goes on, for how long something took. */
+/*  clock.h - the monotonic clock, for durations. */
 #ifndef CARTWHEEL_CLOCK_H
 #define CARTWHEEL_CLOCK_H
 

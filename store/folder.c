@@ -14,7 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "trouble.h"
+#include "diagnosis.h"
 
 #define FILE_MODE 0640
 #define FOLDER_MODE 0750
@@ -33,7 +33,7 @@ int folder_lock (const char *folder, char *why)
         if (file >= 0 && flock (file, LOCK_EX | LOCK_NB) == 0)
             return file;
     }
-    trouble_explain (why, folder, "locking", errno, "");
+    diagnosis_explain (why, folder, "locking", errno, "");
     if (file >= 0)
         close (file);
     return -1;
@@ -59,7 +59,7 @@ bool folder_empty (const char *folder)
     while (readdir (entries))
         count++;
     closedir (entries);
-    return count <= 2; /* itself, and the one above */
+    return count <= 2; /* "." and ".." */
 }
 
 int folder_sync (const char *folder)
@@ -86,7 +86,7 @@ int folder_sync_of (const char *path)
 
 /* ---- aside ---- */
 
-/*  Makes a folder of which the name tells the time. */
+/*  Creates a subfolder that is named after the time. */
 static int s_make (const char *folder, char *name, size_t size)
 {
     time_t now = time (NULL);
@@ -109,7 +109,7 @@ static int s_make (const char *folder, char *name, size_t size)
     return -1;
 }
 
-/*  Renames one file into the folder aside; a folder stays where it is. */
+/*  Moves a regular file into the subfolder `name`; skips anything else. */
 static int s_move (const char *folder, const char *name, const char *file)
 {
     char from[PATH_MAX], to[PATH_MAX];
@@ -156,8 +156,9 @@ int folder_aside (const char *folder, const char *last, char *name, size_t size)
     return folder_sync (folder);
 }
 
-/*  Bytes of the regular files in one folder; with `clear` of those that cannot be deleted. */
-static uint64_t s_weigh (int parent, const char *name, bool clear)
+/*  The bytes of a folder's regular files. With `clear`, deletes them and counts those that
+ *  remain. */
+static uint64_t s_size (int parent, const char *name, bool clear)
 {
     int file = openat (parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
     DIR *entries = file < 0 ? NULL : fdopendir (file);
@@ -188,7 +189,7 @@ uint64_t folder_aside_bytes (const char *folder, bool clear)
     struct dirent *entry;
     while ((entry = readdir (entries)))
         if (strncmp (entry->d_name, FOLDER_ASIDE, strlen (FOLDER_ASIDE)) == 0)
-            bytes += s_weigh (dirfd (entries), entry->d_name, clear);
+            bytes += s_size (dirfd (entries), entry->d_name, clear);
     closedir (entries);
     return bytes;
 }

@@ -1,7 +1,7 @@
-/*  folder.h - the folder that holds a store, as names: locked, put on disk, moved aside.
+/*  folder.h - the data folder: its lock, the sync of its names, and stores that were moved aside.
  *
- *  The lock is the folder's and not the engine's, so that it can be held while one store is closed and the next one
- *  opened in its place.
+ *  The lock belongs to the folder and not to the engine. A node can therefore hold it while it
+ *  replaces one store by another.
  */
 #ifndef CARTWHEEL_FOLDER_H
 #define CARTWHEEL_FOLDER_H
@@ -10,37 +10,37 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/*  Names of folders that were moved aside begin so. */
+/*  The prefix of a subfolder with a store that was moved aside. */
 #define FOLDER_ASIDE "aside-"
-/*  The files that stay when the rest is moved aside: the lock, and what the node is to know (actors/runtime/legacy.h). */
+/*  These files are not moved aside; actors/runtime/legacy.h describes the second. */
 #define FOLDER_LOCK "lock"
 #define FOLDER_LEGACY "legacy"
 
-/*  Locks the folder against other processes, for as long as the descriptor stays open. -1: it cannot; `why`
- *  (LIMIT_SENTENCE_BYTES) then says what is wrong and what to do. */
+/*  Locks the folder against other processes while the returned descriptor is open. On failure,
+ *  returns -1 with cause and remedy in `why` (LIMIT_SENTENCE_BYTES). */
 int folder_lock (const char *folder, char *why);
 
 /*  Whether another process holds that lock. */
 bool folder_locked (const char *folder);
 
-/*  Whether nothing is in it; no when it cannot be read. */
+/*  False also if the folder cannot be read. */
 bool folder_empty (const char *folder);
 
-/*  Puts the names in a folder on disk. 0, or -1 with errno. */
+/*  Syncs the names in a folder. Returns 0, or -1 with errno. */
 int folder_sync (const char *folder);
-/*  Likewise of the folder that a file is in. */
+/*  The same for the folder that contains `path`. */
 int folder_sync_of (const char *path);
 
-/*  Moves all files of the folder but these two into a new folder in it, named FOLDER_ASIDE and the time, which is
- *  written to `name` (`size` bytes). `last` is moved after all others: as long as it stands there, the store was not
- *  moved whole. All of it is on disk then. 0, or -1 with errno. */
+/*  Moves all files but those two into a new subfolder, and syncs both folders. `name` (`size`
+ *  bytes) gets the subfolder's name: FOLDER_ASIDE and the time. The file `last` moves last, so its
+ *  presence shows an incomplete move. Returns 0, or -1 with errno. */
 int folder_aside (const char *folder, const char *last, char *name, size_t size);
 
-/*  How many folders stand in it that were moved aside. */
+/*  The number of such subfolders. */
 size_t folder_asides (const char *folder);
 
-/*  Bytes of the files in them; `clear` deletes these files first. The empty folders stay, and so does the count of what went
- *  wrong here: it is the operator who looks at the disk. */
+/*  The bytes of the files in them; `clear` deletes the files first. The empty subfolders stay, so
+ *  the operator still sees how often a store was lost. */
 uint64_t folder_aside_bytes (const char *folder, bool clear);
 
 #endif

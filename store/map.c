@@ -1,4 +1,4 @@
-/*  map.c - the skip list of map.h. A path of links into each level is found once and serves find, put and delete. */
+/*  map.c - see map.h. One search for the links into each level serves find, put and delete. */
 #include "map.h"
 
 #include <assert.h>
@@ -32,7 +32,7 @@ void map_clear (map_t *self)
     map_init (self);
 }
 
-/*  In `path`, for each level, the links (of a node or of the map) whose entry at that level leads to `key` or past it. */
+/*  For each level, `path` gets the links whose entry at that level leads to `key` or past it. */
 static map_node_t *s_path (const map_t *self, bytes_t key, map_node_t *const *path[])
 {
     map_node_t *const *links = self->first;
@@ -77,7 +77,7 @@ static map_node_t *s_node_new (unsigned int height, bytes_t key, bytes_t value)
     return node;
 }
 
-/*  The path is found through const links; the map that they lie in is ours to change here. */
+/*  Casts away the const of s_path, for callers that own the map. */
 static map_node_t **s_links (map_node_t *const *links)
 {
     return (map_node_t **) (uintptr_t) links;

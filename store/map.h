@@ -1,7 +1,6 @@
-/*  map.h - an ordered map of bytes to bytes, for the engine in memory: a skip list (Pugh, 1990).
+/*  map.h - an ordered map of bytes to bytes for the memory engine: a skip list (Pugh, 1990).
  *
- *  Towers are drawn from the map's own generator with a fixed seed, so that two runs with the same calls do the same
- *  work in the same order.
+ *  Tower heights come from a generator with a fixed seed, so equal calls do equal work.
  */
 #ifndef CARTWHEEL_MAP_H
 #define CARTWHEEL_MAP_H
@@ -32,8 +31,8 @@ void map_clear (map_t *self);
 map_node_t *map_seek (const map_t *self, bytes_t key);
 /*  The node with this key, or NULL. */
 map_node_t *map_find (const map_t *self, bytes_t key);
-/*  Sets the value of `key`, which is copied; the value becomes the map's. The former value is moved to `former` and
- *  is then the caller's. Returns whether there was one. */
+/*  Copies `key` and takes ownership of `value`. The previous value moves to `former`, which the
+ *  caller then owns. Returns whether the key existed. */
 bool map_put (map_t *self, bytes_t key, bytes_t value, bytes_t *former);
 /*  Removes the key. As map_put for `former` and the result. */
 bool map_delete (map_t *self, bytes_t key, bytes_t *former);

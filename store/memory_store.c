@@ -1,13 +1,13 @@
-/*  memory_store.c - four ordered maps, and a list of how to take back what a disk would not hold yet.
+/*  memory_store.c - four ordered maps, and an undo log of the changes that are not durable.
  *
- *  The maps are what the process sees. Each change leaves its opposite at the end of `changes`; a commit and a flush only
- *  move marks along that list, and a kill or a power cut takes changes back from its end to the mark. So a commit costs
- *  nothing, whatever the size of the maps:
+ *  The maps are the visible image. Each change appends its inverse to `changes`. A commit or a
+ *  flush only moves a position in that list, whatever the size of the maps. A kill or a power cut
+ *  undoes changes from the end of the list.
  *
  *      changes:  [ committed, not flushed | open batch ]
  *                0                  committed          count
  *
- *  The mutex is for a node that runs on this engine: there the syncer flushes beside the replica's thread.
+ *  The mutex is for a real node on this engine, whose syncer flushes beside the replica's thread.
  */
 #include "memory_store.h"
 
@@ -19,10 +19,10 @@
 #include "map.h"
 #include "messages/memory.h"
 
-/* As in bdb.c: the log that calls for a checkpoint. Here it bounds what is kept for taking back. */
+/* The log between two checkpoints, as in bdb.c. Here it bounds the undo log. */
 #define CHECKPOINT_BYTES (48u * 1024 * 1024)
 
-/*  How to take one change back. */
+/*  An entry of the undo log. */
 typedef struct {
     store_database_t database;
     bool existed;   /* the key had `former`; else it was absent */
@@ -36,16 +36,16 @@ typedef struct {
     map_t maps[STORE_DATABASES];
     uint64_t sequence;    /* commits since open */
     bool fail_commit;     /* faults: the next one fails */
-    atomic_bool failed;   /* for good, until the process is killed */
+    atomic_bool failed;   /* until the next simulated kill */
     pthread_mutex_t lock; /* guards all below, which a flush in another thread changes */
     bool fail_flush;
     change_t *changes; /* oldest first */
     size_t count;
     size_t capacity;
     size_t committed;   /* changes before this one were committed */
-    size_t flushing;    /* changes before this one are what a flush under way will make durable */
+    size_t flushing;    /* a running flush covers the changes before this one */
     uint64_t log_bytes; /* keys and values changed since the last checkpoint */
-    uint64_t mark;      /* changes flushed, over the life of what the disk holds */
+    uint64_t mark;      /* changes flushed over the life of the durable image */
 } memory_store_t;
 
 static const store_vtable_t s_vtable;
@@ -62,7 +62,7 @@ static const memory_store_t *s_self_const (const store_t *base)
     return (const memory_store_t *) base;
 }
 
-/*  Remembers how a change is taken back; takes `former`. */
+/*  Appends to the undo log; takes ownership of `former`. */
 static void s_remember (memory_store_t *self, store_database_t database, bytes_t key, bool existed,
                         bytes_t former, size_t bytes)
 {
@@ -163,7 +163,7 @@ static const char *s_error (const store_t *base)
     return "the store in memory was told to fail: restart it";
 }
 
-/*  Forgets how to take back the changes before `mark`: they are durable now. The lock is held. */
+/*  Drops the undo entries before `mark`, which are durable. The caller holds the lock. */
 static void s_settle (memory_store_t *self, size_t mark)
 {
     for (size_t i = 0; i < mark; i++) {
@@ -177,7 +177,7 @@ static void s_settle (memory_store_t *self, size_t mark)
     self->flushing = self->flushing > mark ? self->flushing - mark : 0;
 }
 
-/*  Makes what was committed durable, or only that of it which the flush under way found. */
+/*  Makes all commits durable, or only those that the running flush covers. */
 static int s_flush_to (memory_store_t *self, bool all)
 {
     if (atomic_load (&self->failed))
@@ -221,7 +221,7 @@ static uint64_t s_mark (const store_t *base)
     return mark;
 }
 
-/*  Takes changes back, newest first, until `mark` of them are left. Only the thread of the simulator calls it. */
+/*  Undoes changes, newest first, until `mark` are left. Only the simulator's thread calls it. */
 static void s_take_back (memory_store_t *self, size_t mark)
 {
     while (self->count > mark) {
@@ -281,7 +281,7 @@ store_t *memory_store_new (durability_t durability)
     return &self->base;
 }
 
-/*  What a process finds that opens the store anew. */
+/*  Resets the state as a new process would find it. */
 static void s_reopen (memory_store_t *self)
 {
     self->sequence = 0;
@@ -313,7 +313,7 @@ void memory_store_wipe (store_t *base)
     s_reopen (self);
 }
 
-/*  Fills `self`, which is empty, with what a disk below `other` holds. */
+/*  Fills the empty `self` with the durable image of `other`. */
 static void s_copy_durable (memory_store_t *self, const memory_store_t *other)
 {
     self->mark = other->mark;
@@ -376,7 +376,7 @@ void memory_store_fail_flush (store_t *base)
     s_self (base)->fail_flush = true;
 }
 
-void memory_store_mend (store_t *base)
+void memory_store_clear_faults (store_t *base)
 {
     s_self (base)->fail_commit = s_self (base)->fail_flush = false;
 }

@@ -19,12 +19,12 @@ static size_t s_item_bytes (size_t size)
            ITEM_INDEX_BYTES;
 }
 
-/*  The bytes that a value in `count` pieces takes of leaf pages with that much room; SIZE_MAX if an item would overflow. */
+/*  The leaf bytes that a value in `count` pieces takes; SIZE_MAX if an item would overflow. */
 static size_t s_leaf_bytes (size_t room, size_t key_bytes, size_t value_bytes, unsigned count)
 {
     size_t sum = 0, most = room / 4 - ITEM_MARGIN_BYTES;
     for (unsigned i = 0; i < count; i++) {
-        size_t size = (value_bytes + i) / count + (count > 1 ? PIECE_TAG_BYTES : 0);
+        size_t size = (value_bytes + i) / count + (count > 1 ? PIECES_TAG_BYTES : 0);
         if (size > most || key_bytes + i > most)
             return SIZE_MAX;
         sum += s_item_bytes (key_bytes + i) + s_item_bytes (size);
@@ -55,10 +55,10 @@ bytes_t pieces_encode (uint8_t *data, bytes_t value, piece_t piece)
 {
     size_t from = value.size * piece.index / piece.count;
     size_t size = value.size * (piece.index + 1) / piece.count - from;
-    data[0] = PIECE_MAGIC;
+    data[0] = PIECES_MAGIC;
     data[1] = (uint8_t) (piece.index << 4 | piece.count);
-    memcpy (data + PIECE_TAG_BYTES, value.data + from, size);
-    return bytes_view (data, PIECE_TAG_BYTES + size);
+    memcpy (data + PIECES_TAG_BYTES, value.data + from, size);
+    return bytes_view (data, PIECES_TAG_BYTES + size);
 }
 
 piece_t pieces_decode (bytes_t key, bytes_t entry)

@@ -1,10 +1,11 @@
-/*  pieces.h - which values are cut into pieces, and how a piece is recognised; docs/disk-format.md has the bytes.
+/*  pieces.h - which values are cut into pieces, and their tags; docs/disk-format.md has the bytes.
  *
- *  Berkeley DB gives a value of more than a quarter of a page an overflow page, so 1 KB takes 4 KB. Larger pages would avoid
- *  that, but a power cut can tear them. So such a value is stored as a few equal pieces, each an entry of the B-tree.
+ *  Berkeley DB gives a value of more than a quarter of a page an overflow page, so 1 KB takes 4 KB.
+ *  Larger pages would avoid that, but a power cut can tear them. So such a value is stored as a few
+ *  pieces, each an entry of the B-tree.
  *
- *  Piece i has the value's key and i zero bytes. These keys are the immediate successors of the value's key: no other key sorts
- *  between them. They are valid keys too, so only the tag before its bytes marks an entry as a piece.
+ *  Piece i has the value's key and i zero bytes, so no other key sorts between two pieces. These
+ *  are valid keys too: only its tag marks an entry as a piece.
  */
 #ifndef CARTWHEEL_PIECES_H
 #define CARTWHEEL_PIECES_H
@@ -12,27 +13,29 @@
 #include "messages/bytes.h"
 
 #define PIECES_MOST 3u
-#define PIECE_TAG_BYTES 2u
-#define PIECE_MAGIC 0xbcu /* differs in each bit from the first byte of a record */
+#define PIECES_TAG_BYTES 2u
+#define PIECES_MAGIC 0xbcu /* differs in each bit from the first byte of a record */
 
 typedef struct {
     unsigned index; /* from 0 */
     unsigned count; /* of the value's pieces; 0: the entry is a whole value, without a tag */
 } piece_t;
 
-/*  The number of pieces for a value, by how many such values then fit into a page: 1 to PIECES_MOST. */
+/*  The number of pieces, 1 to PIECES_MOST, with which most such values fit into a page. */
 unsigned pieces_count (size_t page_bytes, size_t key_bytes, size_t value_bytes);
 
 /*  Whether a value needs a tag even in one piece, because it begins like a tag. */
 static inline bool pieces_ambiguous (bytes_t value)
 {
-    return value.size >= PIECE_TAG_BYTES && value.data[0] == PIECE_MAGIC;
+    return value.size >= PIECES_TAG_BYTES && value.data[0] == PIECES_MAGIC;
 }
 
-/*  Writes that piece of `value` with its tag, and returns a view of it. `data` has room for the value and a tag. */
+/*  Writes a piece of `value` with its tag, and returns a view of it. `data` has room for the value
+ *  and a tag. */
 bytes_t pieces_encode (uint8_t *data, bytes_t value, piece_t piece);
 
-/*  Which piece an entry is. With a tag that is invalid or does not fit the key, the entry counts as a whole value. */
+/*  Reads an entry's tag. If the tag is invalid or does not fit the key, the entry is a whole
+ *  value. */
 piece_t pieces_decode (bytes_t key, bytes_t entry);
 
 #endif

@@ -1,8 +1,8 @@
-/*  record.c - the fixed header before an encoded object, byte by byte; docs/disk-format.md has the table.
+/*  record.c - see record.h.
  *
- *  Every number is big-endian. The checksum stands last in the header, so that what it covers is two plain runs: the
- *  28 bytes before it, and the object after it. It guards what Berkeley DB's page checksum cannot see: a wrong offset
- *  in memory, a value cut short by us, bytes restored by hand.
+ *  Numbers are big-endian. The checksum is the header's last field, and covers the 28 bytes before
+ *  it and the object. It finds damage that a page's checksum cannot: a wrong offset in memory, a
+ *  missing piece, bytes restored by hand.
  */
 #include "record.h"
 
@@ -14,7 +14,7 @@
 
 #include "messages/limits.h"
 
-/* Where each field lies; README.md, "A record". */
+/* The offsets of the header's fields. */
 enum { AT_MAGIC = 0, AT_VERSION = 2, AT_FLAGS = 3, AT_LIVE = 4 };
 enum { AT_HASH = 8, AT_SEEN = 16, AT_SIZE = 24, AT_CHECKSUM = 28 };
 
@@ -70,7 +70,7 @@ static int s_refuse (const char **why, const char *sentence)
     return -1;
 }
 
-/*  Reads and checks the header; `*size` is what it says of the object. */
+/*  Decodes and checks the header; `*size` gets the object's size. */
 static int s_header (bytes_t input, stored_t *record, size_t *size, const char **why)
 {
     memset (record, 0, sizeof *record);

@@ -5,7 +5,7 @@
 
 #define LOG_BYTES_LEAST (1024u * 1024)
 
-/* Berkeley DB takes up to a fourth more than it is told. */
+/* Berkeley DB makes its cache up to a quarter larger than configured. */
 #define CACHE_PERCENT 125u
 
 uint64_t reserve_bytes (uint64_t waiting, uint64_t cache_bytes)
@@ -14,7 +14,8 @@ uint64_t reserve_bytes (uint64_t waiting, uint64_t cache_bytes)
     return LIMIT_DISK_RESERVE_BYTES + (pages < most ? pages : most);
 }
 
-/*  Half of what is free above the reserve is for the pages of so much log, the other half for what comes while they are written. */
+/*  Half of the space above the reserve is for this checkpoint's pages, and half for the writes that
+ *  arrive meanwhile. */
 uint64_t reserve_log_bytes (uint64_t most, uint64_t free_bytes)
 {
     uint64_t room =

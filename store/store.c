@@ -1,7 +1,7 @@
-/*  store.c - the calls of store.h, each handed to the engine that the store was opened with.
+/*  store.c - passes the calls of store.h to the engine.
  *
- *  Nothing is decided here but what holds for every engine: keys are not empty, and a range that ends before it begins
- *  holds nothing.
+ *  Two rules hold for every engine: keys are not empty, and a range that ends before it begins is
+ *  empty.
  */
 #include "store.h"
 

@@ -1,14 +1,15 @@
-/*  store.h - what a replica needs of a storage engine, as a table of functions: Berkeley DB (bdb.c), memory (memory_store.c).
+/*  store.h - the interface of a storage engine: Berkeley DB (bdb.c) or memory (memory_store.c).
  *
- *  Four ordered maps of bytes to bytes. Writes gather in one open batch, which store_commit makes visible to a restart
- *  all at once or not at all; a read in between sees them. One thread, the replica's, calls everything but the last
- *  group, which may run beside it: a flush waits for the disk, and a read never waits for a flush.
+ *  A store is four ordered maps of bytes to bytes. Writes gather in one open batch, which reads see
+ *  at once and store_commit makes atomic. The replica's thread calls everything but the group
+ *  "other threads". A read never waits for a flush.
  *
- *  A value of STORE_DATA or STORE_HINTS that has lost a piece (pieces.h) is read as a shorter one: its record tells the damage
- *  (record.h), and one key is repaired instead of the store. The key "pieces" of STORE_SLOTS belongs to the engine.
+ *  A value of STORE_DATA or STORE_HINTS that has lost a piece (pieces.h) reads as a shorter one.
+ *  Its record then shows the damage (record.h), and one key is repaired instead of the store. The
+ *  key "pieces" of STORE_SLOTS belongs to the engine.
  *
- *  Every function that returns int: STORE_OK, STORE_ABSENT where it says so, or STORE_FAILED. After STORE_FAILED the
- *  store is broken for good: store_error says why and what to do, nothing is to be acknowledged, and the process ends.
+ *  An int result is STORE_OK, STORE_ABSENT where stated, or STORE_FAILED. STORE_FAILED is final:
+ *  store_error has cause and remedy, the node acknowledges nothing more, and the process ends.
  */
 #ifndef CARTWHEEL_STORE_H
 #define CARTWHEEL_STORE_H
@@ -32,7 +33,7 @@ typedef enum {
 
 enum { STORE_OK = 0, STORE_ABSENT = 1, STORE_FAILED = -1 };
 
-/*  Called for each record of a scan, with views that end with the call. Returns false to stop the scan after it. */
+/*  Called for each record of a scan; the views end with the call. False stops the scan. */
 typedef bool (store_visit_fn) (void *argument, bytes_t key, bytes_t value);
 
 typedef struct store store_t;
@@ -49,74 +50,73 @@ typedef struct {
     int (*flush) (store_t *self);
     int (*checkpoint) (store_t *self, bool force, bool *done);
     void (*destroy) (store_t **self_p);
-    bool (*damaged) (const store_t *self); /* NULL: this engine's data cannot be */
+    bool (*damaged) (const store_t *self); /* NULL: the engine detects no damage */
     uint64_t (*mark) (const store_t *self);
     status_t (*backup) (store_t *self, const char *folder, uint64_t *bytes,
                         char *why);            /* NULL: this engine has nothing on disk */
     uint64_t (*reserve) (const store_t *self); /* likewise */
 } store_vtable_t;
 
-/*  The beginning of every engine's struct. */
+/*  The first member of every engine's struct. */
 struct store {
     const store_vtable_t *vtable;
     _Atomic uint64_t written; /* by the replica's thread alone */
-    struct backup *backup;    /* that is under way */
+    struct backup *backup;    /* the running backup, or NULL */
     _Atomic bool hurried;     /* store_hurry */
 };
 
 /* ---- the replica's thread ---- */
 
-/*  The value of a key, or STORE_ABSENT. `value` is a view, good until the next call on this store. */
+/*  The value of a key, or STORE_ABSENT. `value` is a view, valid until the next call. */
 int store_get (store_t *self, store_database_t database, bytes_t key, bytes_t *value);
 /*  Writes into the open batch; cheapest right after a get of the same key. */
 int store_put (store_t *self, store_database_t database, bytes_t key, bytes_t value);
 /*  Removes in the open batch; STORE_OK also when the key was absent. */
 int store_delete (store_t *self, store_database_t database, bytes_t key);
-/*  Visits the records with first <= key < end in order (an empty `end`: to the last). Of each value only the first
- *  `prefix` bytes are read (0: all of it), so that a walk over headers never reads the values. `visit` must not call
- *  the store. */
+/*  Visits the records with first <= key < end in order; an empty `end` means no upper bound. Only
+ *  the first `prefix` bytes of a value are read (0: all). `visit` must not call the store. */
 int store_scan (store_t *self, store_database_t database, bytes_t first, bytes_t end, size_t prefix,
                 store_visit_fn *visit, void *argument);
 /*  Whether no record has first <= key < end, as above. */
 int store_empty (store_t *self, store_database_t database, bytes_t first, bytes_t end, bool *empty);
-/*  Ends the open batch. With DURABILITY_BATCH what was committed may vanish until a flush; otherwise it survives the
- *  end of the process. Without writes it does nothing and the sequence stays. */
+/*  Commits the open batch. With DURABILITY_BATCH a kill can lose the commit until the next flush.
+ *  An empty batch is not committed, and the sequence stays. */
 int store_commit (store_t *self);
 /*  The number of commits so far, from 0 at open. */
 uint64_t store_sequence (const store_t *self);
 /*  Bytes of keys and values that were put since it was opened. */
 uint64_t store_written (const store_t *self);
-/*  How much must be free on the disk for what it has taken (reserve.h). With less, a checkpoint may fill the disk, and nothing more
- *  should be put. */
+/*  The free disk space needed for accepted writes (reserve.h). With less, a checkpoint may fill the
+ *  disk, and the caller should stop writing. */
 uint64_t store_reserve (const store_t *self);
-/*  A sentence about the first failure, with what to do; "" when there was none. */
+/*  The cause and remedy of the first failure; "" if there was none. */
 const char *store_error (const store_t *self);
-/*  Whether it failed because what it holds is not as it was written: a page, the log, a missing file. Then what the
- *  disk holds is of no use, and another copy is wanted; not so when the disk failed, or is full. Any thread may ask. */
+/*  Whether the failure is damage: a corrupt page or log, or a missing file. The store must then be
+ *  replaced. A failed or full disk is not damage. Any thread may call this. */
 bool store_damaged (const store_t *self);
-/*  How far its content has come over the life of the folder: it only rises, and is never more than what is on disk for
- *  certain. At open it is what was found there, later what the last flush or checkpoint reached; no crash takes it back,
- *  so a folder whose mark is lower than one that was seen is an older copy. Any thread may ask. */
+/*  The durable position of the content, over the life of the folder. The open sets it, and flushes
+ *  and checkpoints raise it. No crash lowers it, so a folder with a lower mark than one seen
+ *  earlier is an older copy. Any thread may call this. */
 uint64_t store_mark (const store_t *self);
 
-/* ---- beside it ---- */
+/* ---- other threads ---- */
 
 /*  Puts every commit that ended before this call on disk. */
 int store_flush (store_t *self);
-/*  Moves the log's content into the databases and drops logs that are not needed. Does nothing while little was
- *  logged since the last one, unless `force`; `done` tells. */
+/*  Writes the dirty pages and removes obsolete logs. Without `force` it does nothing until enough
+ *  was logged. `done` tells whether a checkpoint was made. */
 int store_checkpoint (store_t *self, bool force, bool *done);
 
-/*  Writes a copy of all that is in it into `folder`, which is empty or not there yet, while others read and write. The copy can
- *  be opened in the place of the original. Takes as long as the disk does, and no checkpoint may come between, so it is for
- *  the thread that makes those. STATUS_OK and how many bytes that are; else nothing is left of it, and `why`
- *  (LIMIT_SENTENCE_BYTES) says what to do. */
+/*  Copies the store into `folder`, which is empty or absent, while reads and writes go on. The copy
+ *  can replace the original. No checkpoint may run meanwhile, so the checkpointer's thread calls
+ *  this. Returns STATUS_OK and the size in `bytes`. On failure the copy is removed, and `why`
+ *  (LIMIT_SENTENCE_BYTES) has the remedy. */
 status_t store_backup (store_t *self, const char *folder, uint64_t *bytes, char *why);
-/*  The node is about to end: a backup that is under way ends unfinished, as all that are asked for later, and a checkpoint no
- *  longer takes its time. Any thread. */
+/*  Prepares a shutdown: cancels running and later backups, and ends the pauses of checkpoints. Any
+ *  thread may call this. */
 void store_hurry (store_t *self);
 
-/*  Closes it: what was committed is on disk afterwards. Nobody else may be using it. */
+/*  Closes the store and syncs all commits. No other thread may be using it. */
 void store_destroy (store_t **self_p);
 
 /* ---- engines ---- */
@@ -125,23 +125,22 @@ typedef struct {
     const char *folder; /* of the engine's files; must exist */
     durability_t durability;
     uint64_t cache_bytes;
-    uint32_t page_bytes; /* 512 .. 64 KiB, a power of two; only counts when the database is made */
+    uint32_t page_bytes;       /* 512 .. 64 KiB, a power of two; for new databases only */
     uint64_t checkpoint_bytes; /* of log between two checkpoints; 0: 48 MiB */
-    bool locked; /* the caller holds the folder's lock (folder.h), and goes on holding it */
-    bool visit;  /* only to look at it: what is a backup stays one, and not the life of a node */
-    uint64_t recovery_us; /* out: how long recovery took */
-    bool damaged; /* out: it cannot be opened because it is damaged, as store_damaged says */
+    bool locked;               /* the caller holds and keeps the folder's lock (folder.h) */
+    bool overlay;              /* the folder is a shadow (overlay.h); a backup stays one */
+    uint64_t recovery_us;      /* out: how long recovery took */
+    bool damaged;              /* out: the open failed on damage (store_damaged) */
 } store_options_t;
 
-/*  Opens or creates a Berkeley DB environment, after locking the folder and running recovery. NULL when it cannot: `why`
- *  (at least LIMIT_SENTENCE_BYTES) then says what is wrong and what to do. */
+/*  Locks the folder, runs recovery, and opens or creates the databases. On failure, returns NULL
+ *  with cause and remedy in `why` (LIMIT_SENTENCE_BYTES). */
 store_t *bdb_open (store_options_t *options, char *why);
-/*  Moves what lies in the folder into a new one inside it, of which `name` (`size` bytes) gets the name; on disk when it
- *  returns. The store must be closed, and the folder's lock held. 0, or -1 with errno. */
+/*  Moves the store's files into a new subfolder, as folder_aside does. The store must be closed,
+ *  and the folder's lock held. Returns 0, or -1 with errno. */
 int bdb_aside (const char *folder, char *name, size_t size);
 
-/*  An empty engine in memory, for tests and caches. With DURABILITY_BATCH it keeps what was not flushed apart, as a
- *  disk would (see memory_store.h for its faults). Never NULL. */
+/*  An empty memory engine, for tests and caches; memory_store.h has its faults. Never NULL. */
 store_t *memory_store_new (durability_t durability);
 
 #endif

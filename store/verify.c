@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "messages/codec.h"
-#include "flushed.h"
-#include "glance.h"
+#include "control_file.h"
+#include "overlay.h"
 #include "record.h"
 #include "store.h"
 
@@ -20,8 +20,8 @@ typedef struct {
     uint64_t hints;
     char node[LIMIT_NAME_BYTES + 1];
     char cluster[LIMIT_NAME_BYTES + 1];
-    const char *wrong; /* of the first record that is damaged */
-    const char *where; /* it is */
+    const char *wrong; /* the error of the first damaged record */
+    const char *where; /* that record's database */
     uint64_t damaged;  /* records */
 } verify_t;
 
@@ -31,7 +31,7 @@ static void s_keep (char name[LIMIT_NAME_BYTES + 1], bytes_t text)
         snprintf (name, LIMIT_NAME_BYTES + 1, "%.*s", (int) text.size, (const char *) text.data);
 }
 
-/*  A record of the catalogue; what it lends ends with the visit. */
+/*  Decodes a row of slots.db or members.db. Returns NULL, or the error. */
 static const char *s_row (verify_t *self, bytes_t key, bytes_t value)
 {
     const char *why = NULL;
@@ -102,7 +102,7 @@ static int s_read (store_t *store, verify_t *self, char *sentence)
 
 static int s_verify (verify_t *self, const char *folder, char *sentence)
 {
-    store_options_t options = {.folder = folder, .cache_bytes = CACHE_BYTES, .visit = true};
+    store_options_t options = {.folder = folder, .cache_bytes = CACHE_BYTES, .overlay = true};
     store_t *store = bdb_open (&options, sentence);
     if (!store)
         return -1;
@@ -120,18 +120,19 @@ static int s_verify (verify_t *self, const char *folder, char *sentence)
 int verify_folder (const char *folder, char *sentence)
 {
     verify_t self = {.wrong = NULL};
-    glance_t glance;
-    if (!flushed_exists (folder)) { /* an empty folder would become an empty store */
+    overlay_t overlay;
+    if (!control_file_exists (folder)) { /* an empty folder would become an empty store */
         snprintf (sentence, LIMIT_SENTENCE_BYTES,
-                  "there is no `" FLUSHED_FILE "` in %.512s: it is no node's data folder, and no "
+                  "there is no `" CONTROL_FILE_NAME
+                  "` in %.512s: it is no node's data folder, and no "
                   "backup that was finished",
                   folder);
         return -1;
     }
-    int result = glance_open (&glance, folder, sentence);
+    int result = overlay_open (&overlay, folder, sentence);
     if (result == 0)
-        result = s_verify (&self, glance.shadow, sentence);
-    glance_explain (&glance, sentence);
-    glance_close (&glance);
+        result = s_verify (&self, overlay.shadow, sentence);
+    overlay_explain (&overlay, sentence);
+    overlay_close (&overlay);
     return result;
 }

@@ -1,10 +1,9 @@
-/*  verify.h - reads a folder from end to end and says whether it is whole: for backups, and for a node that is stopped.
- */
+/*  verify.h - checks every record of a backup, or of a stopped node's folder. */
 #ifndef CARTWHEEL_VERIFY_H
 #define CARTWHEEL_VERIFY_H
 
-/*  Recovers it, as a node's start does, but leaves the folder as it is (glance.h), and reads each record of each database. 0 when all
- *  are whole, else -1; `sentence` (LIMIT_SENTENCE_BYTES) says whose it is and what is in it, or what is wrong. */
+/*  Recovers the store in an overlay (overlay.h) and reads each record. Returns 0 if all are valid,
+ *  else -1. `sentence` (LIMIT_SENTENCE_BYTES) gets a summary of the content, or the error. */
 int verify_folder (const char *folder, char *sentence);
 
 #endif

@@ -12,8 +12,8 @@
 #include "core/object.h"
 #include "messages/memory.h"
 #include "output.h"
-#include "store/flushed.h"
-#include "store/glance.h"
+#include "store/control_file.h"
+#include "store/overlay.h"
 #include "store/record.h"
 
 #define PAGE_KEYS 256u /* read at once, since nothing else may be asked of a store during a scan */
@@ -220,18 +220,18 @@ static int s_database (salvage_t *self, store_database_t database)
 
 /* ---- the folder and the file ---- */
 
-static store_t *s_open (const config_t *config, glance_t *glance, char *sentence)
+static store_t *s_open (const config_t *config, overlay_t *overlay, char *sentence)
 {
     if (config->engine == ENGINE_MEMORY ||
-        !flushed_exists (config->data)) { /* an empty folder would become an empty store */
+        !control_file_exists (config->data)) { /* an empty folder would become an empty store */
         snprintf (sentence, LIMIT_SENTENCE_BYTES, "node/data: %.512s holds no node's data",
                   config->data);
         return NULL;
     }
-    if (glance_open (glance, config->data, sentence) != 0)
+    if (overlay_open (overlay, config->data, sentence) != 0)
         return NULL;
     store_options_t options = {
-        .folder = glance->shadow, .cache_bytes = config->cache_bytes, .visit = true};
+        .folder = overlay->shadow, .cache_bytes = config->cache_bytes, .overlay = true};
     return bdb_open (&options, sentence);
 }
 
@@ -263,13 +263,13 @@ int salvage (const config_t *config, const char *path, char *sentence)
 {
     salvage_t *self = memory_new (1, sizeof *self);
     output_t output = {0};
-    glance_t glance = {.lock = -1, .held = -1};
+    overlay_t overlay = {.lock = -1, .held = -1};
     int result = -1;
     if (strcmp (path, "-") == 0 && isatty (STDOUT_FILENO))
         snprintf (sentence, LIMIT_SENTENCE_BYTES,
                   "an export is no text for a terminal; name a file, or send it on with | or >");
     else {
-        self->store = s_open (config, &glance, sentence);
+        self->store = s_open (config, &overlay, sentence);
         if (self->store && output_open (&output, path, OUTPUT_SECRET, sentence) == 0)
             result = s_export (self, config, output.file, sentence);
     }
@@ -289,8 +289,8 @@ int salvage (const config_t *config, const char *path, char *sentence)
     }
     output_drop (&output);
     store_destroy (&self->store);
-    glance_explain (&glance, sentence);
-    glance_close (&glance);
+    overlay_explain (&overlay, sentence);
+    overlay_close (&overlay);
     free (self);
     return result;
 }

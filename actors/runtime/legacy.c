@@ -11,7 +11,7 @@
 #include "core/bootstrap_guard.h"
 #include "messages/memory.h"
 #include "store/folder.h"
-#include "store/relics.h"
+#include "store/members_file.h"
 
 #define FILE_MODE 0640
 #define FILE_BYTES_MOST (16u << 20) /* of LIMIT_MEMBERS_COUNT rows, and more */
@@ -45,7 +45,7 @@ static bool s_row (void *argument, bytes_t key, bytes_t value)
 static recall_reply_t s_find (const char *folder)
 {
     recall_reply_t former = {.charter = {.cluster = 0}};
-    relics_members (folder, s_row, &former);
+    members_file_scan (folder, s_row, &former);
     return former;
 }
 

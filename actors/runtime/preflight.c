@@ -12,9 +12,9 @@
 
 #include "actors/gossip/charter.h"
 #include "messages/memory.h"
-#include "store/flushed.h"
+#include "store/control_file.h"
 #include "store/folder.h"
-#include "store/glance.h"
+#include "store/overlay.h"
 #include "store/store.h"
 #include "certificates.h"
 #include "host.h"
@@ -70,17 +70,17 @@ static int s_check_folder (const config_t *config, char *why)
  *  because the start may repair it. */
 static int s_check_charter (const config_t *config, char *why)
 {
-    glance_t glance;
+    overlay_t overlay;
     bytes_t value = {0};
     charter_t charter;
     char error[LIMIT_SENTENCE_BYTES];
     int result = 0;
-    if (config->engine == ENGINE_MEMORY || !flushed_exists (config->data) ||
+    if (config->engine == ENGINE_MEMORY || !control_file_exists (config->data) ||
         folder_locked (config->data))
         return 0;
-    if (glance_open (&glance, config->data, error) == 0) {
+    if (overlay_open (&overlay, config->data, error) == 0) {
         store_options_t options = {
-            .folder = glance.shadow, .cache_bytes = LOOK_CACHE_BYTES, .visit = true};
+            .folder = overlay.shadow, .cache_bytes = LOOK_CACHE_BYTES, .overlay = true};
         store_t *store = bdb_open (&options, error);
         if (store && store_get (store, STORE_MEMBERS, bytes_text ("charter"), &value) == STORE_OK &&
             codec_decode (&charter_schema, value, &charter, NULL) == 0) {
@@ -91,7 +91,7 @@ static int s_check_charter (const config_t *config, char *why)
         if (store)
             store_destroy (&store);
     }
-    glance_close (&glance);
+    overlay_close (&overlay);
     return result;
 }
 

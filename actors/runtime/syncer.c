@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "messages/memory.h"
-#include "store/flushed.h"
+#include "store/control_file.h"
 #include "store/store.h"
 #include "host.h"
 
@@ -184,8 +184,8 @@ static bool s_is_asked_again (const checkpointer_t *self, const errand_t *errand
 {
     if (!bytes_equal (errand->folder, self->folder) || now_us > self->ended_us + REMEMBERED_US)
         return false;
-    char note[LIMIT_PATH_BYTES + sizeof FLUSHED_FILE + 1]; /* the last file of a copy */
-    snprintf (note, sizeof note, "%.*s/" FLUSHED_FILE, (int) self->folder.size,
+    char note[LIMIT_PATH_BYTES + sizeof CONTROL_FILE_NAME + 1]; /* the last file of a copy */
+    snprintf (note, sizeof note, "%.*s/" CONTROL_FILE_NAME, (int) self->folder.size,
               (const char *) self->folder.data);
     return self->reply.status == STATUS_OK ? access (note, F_OK) == 0
                                            : now_us < self->ended_us + self->took_us;

@@ -9,13 +9,13 @@ unit_tests += %D%/unit
 	%D%/test_bdb.c \
 	%D%/test_btrees.c \
 	%D%/test_checkpoint.c \
-	%D%/test_fault.c \
-	%D%/test_logs.c \
+	%D%/test_io_error.c \
+	%D%/test_log_files.c \
 	%D%/test_map.c \
 	%D%/test_marks.c \
 	%D%/test_memory_store.c \
 	%D%/test_pieces.c \
 	%D%/test_record.c \
-	%D%/test_remains.c \
+	%D%/test_recovery_check.c \
 	%D%/test_reserve.c \
 	%D%/test_store.c

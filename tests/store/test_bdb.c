@@ -55,8 +55,8 @@ static bool s_all_scanned (store_t *store, const char *what)
 }
 
 /*  With this content of data.db, whether opening or reading told that it is damaged. */
-static bool s_damage_is_told (const char *folder, const uint8_t *data, size_t size, bool scan,
-                              const char *what)
+static bool s_damage_is_ignore_message (const char *folder, const uint8_t *data, size_t size,
+                                        bool scan, const char *what)
 {
     folder_write (folder, "data.db", data, size);
     store_t *store = bdb_rig_try (folder);
@@ -95,7 +95,7 @@ Test (bdb, a_damaged_page_is_never_read_as_something_else)
             snprintf (what, sizeof what, "byte %zu", at);
             memcpy (bad, good, size);
             bad[at] ^= (uint8_t) (1 << (rounds % 8));
-            told += s_damage_is_told (folder, bad, size, i, what);
+            told += s_damage_is_ignore_message (folder, bad, size, i, what);
         }
     cr_assert_eq (told, rounds, "%d of %d damages were told", told, rounds);
     free (good);
@@ -114,12 +114,14 @@ Test (bdb, lost_and_misplaced_pages_are_never_read_as_something_else)
     for (size_t page = 0; page < size; page += 4096) {
         memcpy (bad, good, size);
         memset (bad + page, 0, 4096);
-        silent += !s_damage_is_told (folder, bad, size, page & 4096, "a page of zeros");
+        silent += !s_damage_is_ignore_message (folder, bad, size, page & 4096, "a page of zeros");
         memcpy (bad, good, size);
         memcpy (bad + page, good + (page + 4096) % size, 4096);
-        silent += !s_damage_is_told (folder, bad, size, page & 4096, "a page of another place");
+        silent +=
+            !s_damage_is_ignore_message (folder, bad, size, page & 4096, "a page of another place");
         if (page > 0)
-            silent += !s_damage_is_told (folder, good, page, page & 4096, "a file cut short");
+            silent +=
+                !s_damage_is_ignore_message (folder, good, page, page & 4096, "a file cut short");
     }
     cr_assert_eq (silent, 0, "%d damages were not told", silent);
     free (good);
@@ -328,7 +330,7 @@ static bool s_mount_small (const char *folder)
     return mount ("none", folder, "tmpfs", 0, "size=6m") == 0;
 }
 
-Test (bdb, a_full_disk_is_told_and_what_was_flushed_is_kept)
+Test (bdb, a_full_disk_is_ignore_message_and_what_was_flushed_is_kept)
 {
     char folder[FOLDER_PATH_BYTES];
     folder_make (folder);

@@ -96,7 +96,7 @@ static uint64_t s_live (const char *folder, durability_t durability, int writes)
     return mark;
 }
 
-Test (marks, what_was_told_is_there_after_a_kill)
+Test (marks, what_was_ignore_message_is_there_after_a_kill)
 {
     for (int durability = DURABILITY_BATCH; durability <= DURABILITY_NONE; durability++) {
         char folder[FOLDER_PATH_BYTES];

@@ -242,8 +242,8 @@ CONTRACT (a_checkpoint_waits_until_much_was_logged)
 /*  The i-th byte of value number `seed`. Each fifth value begins like a piece. */
 static uint8_t s_byte (uint32_t seed, size_t i)
 {
-    if (seed % 5 == 0 && i < PIECE_TAG_BYTES)
-        return (uint8_t) (i == 0 ? PIECE_MAGIC : seed & 0x33);
+    if (seed % 5 == 0 && i < PIECES_TAG_BYTES)
+        return (uint8_t) (i == 0 ? PIECES_MAGIC : seed & 0x33);
     return (uint8_t) ((seed * 2654435761u + (uint32_t) i * 40503u) >> 11);
 }
 

@@ -1,5 +1,5 @@
-/*  glance.c - see glance.h. */
-#include "glance.h"
+/*  overlay.c - see overlay.h. */
+#include "overlay.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -17,14 +17,13 @@
 #include "folder.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
-#include "trouble.h"
+#include "diagnosis.h"
 
 #define FILE_MODE 0600
 #define BELOW ".below" /* beside each database: a link to the original */
-#define HEAD_BYTES \
-    (64u * 1024) /* of a database: its first page, which is read in another way too */
+#define HEAD_BYTES (64u * 1024)
 #define PIECE_BYTES (1u << 20)
-#define SHADOW "cartwheel-look." /* the names of such folders begin so */
+#define SHADOW "cartwheel-look." /* prefix of a shadow's name */
 #define YOUNG_S 60
 
 static bool s_ends (const char *name, const char *end)
@@ -53,8 +52,9 @@ static int s_copy (int from, int to, off_t most)
     return error;
 }
 
-/*  Puts one file into the shadow. 0 or an errno. */
-static int s_shade (const glance_t *self, const char *name)
+/*  Puts one file into the shadow. Of a database only the head is copied, because Berkeley DB also
+ *  reads the first page without pread. Returns 0 or an errno. */
+static int s_mirror (const overlay_t *self, const char *name)
 {
     char original[PATH_MAX], shadow[PATH_MAX], link[PATH_MAX + 8], whole[PATH_MAX];
     snprintf (original, sizeof original, "%s/%s", self->folder, name);
@@ -82,8 +82,8 @@ static int s_shade (const glance_t *self, const char *name)
     return error;
 }
 
-/*  All that a store consists of: databases, logs, and notes about them. */
-static int s_shade_all (const glance_t *self)
+/*  Mirrors the databases, the logs, the control file and a backup's mark. */
+static int s_mirror_all (const overlay_t *self)
 {
     DIR *entries = opendir (self->folder);
     int error = 0;
@@ -92,13 +92,13 @@ static int s_shade_all (const glance_t *self)
     for (struct dirent *entry; !error && (entry = readdir (entries)) != NULL;)
         if (s_ends (entry->d_name, ".db") || strncmp (entry->d_name, "log.", 4) == 0 ||
             strcmp (entry->d_name, "flushed") == 0 || strcmp (entry->d_name, "copied") == 0)
-            error = s_shade (self, entry->d_name);
+            error = s_mirror (self, entry->d_name);
     closedir (entries);
     return error;
 }
 
-/*  Locks the original against a node, without writing to it. False after a sentence. */
-static bool s_lock (glance_t *self, char *why)
+/*  Locks the original against a node, without writing to it. On failure, fills `why`. */
+static bool s_lock (overlay_t *self, char *why)
 {
     char path[PATH_MAX];
     snprintf (path, sizeof path, "%s/" FOLDER_LOCK, self->folder);
@@ -106,7 +106,7 @@ static bool s_lock (glance_t *self, char *why)
     if ((self->lock < 0 && errno == ENOENT) ||
         (self->lock >= 0 && flock (self->lock, LOCK_EX | LOCK_NB) == 0))
         return true;
-    trouble_explain (why, self->folder, "locking", errno, "");
+    diagnosis_explain (why, self->folder, "locking", errno, "");
     return false;
 }
 
@@ -121,7 +121,7 @@ static void s_remove (const char *path)
     (void) rmdir (path);
 }
 
-/*  A descriptor of the folder, if nobody else holds it; else -1. */
+/*  Returns a descriptor that locks the folder, or -1. */
 static int s_hold (const char *path)
 {
     int folder = open (path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
@@ -132,8 +132,9 @@ static int s_hold (const char *path)
     return -1;
 }
 
-/*  Removes what those have left who were killed. One that is young may be about to be held. */
-static void s_tidy (const char *tmp)
+/*  Removes the shadows of killed processes. A new shadow stays: its owner may not have locked it
+ *  yet. */
+static void s_remove_stale (const char *tmp)
 {
     DIR *entries = opendir (tmp);
     for (struct dirent *entry; entries && (entry = readdir (entries)) != NULL;) {
@@ -154,21 +155,21 @@ static void s_tidy (const char *tmp)
         closedir (entries);
 }
 
-int glance_open (glance_t *self, const char *folder, char *why)
+int overlay_open (overlay_t *self, const char *folder, char *why)
 {
     const char *tmp = getenv ("TMPDIR");
     char path[PATH_MAX];
     tmp = tmp && *tmp ? tmp : "/tmp";
-    *self = (glance_t){.folder = folder, .lock = -1, .held = -1};
+    *self = (overlay_t){.folder = folder, .lock = -1, .held = -1};
     if (!s_lock (self, why))
         return -1;
-    s_tidy (tmp);
+    s_remove_stale (tmp);
     snprintf (path, sizeof path, "%s/" SHADOW "XXXXXX", tmp);
     int error = mkdtemp (path) ? 0 : errno;
     if (!error) {
         self->shadow = memory_string (path);
         self->held = s_hold (path);
-        error = s_shade_all (self);
+        error = s_mirror_all (self);
     }
     if (!error)
         return 0;
@@ -180,7 +181,7 @@ int glance_open (glance_t *self, const char *folder, char *why)
     return -1;
 }
 
-void glance_close (glance_t *self)
+void overlay_close (overlay_t *self)
 {
     if (self->shadow)
         s_remove (self->shadow);
@@ -189,10 +190,10 @@ void glance_close (glance_t *self)
     if (self->lock >= 0)
         close (self->lock);
     free (self->shadow);
-    *self = (glance_t){.lock = -1, .held = -1};
+    *self = (overlay_t){.lock = -1, .held = -1};
 }
 
-void glance_explain (const glance_t *self, char *sentence)
+void overlay_explain (const overlay_t *self, char *sentence)
 {
     char *at = self->shadow ? strstr (sentence, self->shadow) : NULL;
     while (at) { /* Berkeley DB names files of it too */
@@ -211,7 +212,7 @@ static bool s_is_empty (const uint8_t *data, size_t size)
     return size == 0 || (data[0] == 0 && memcmp (data, data + 1, size - 1) == 0);
 }
 
-ssize_t glance_read (int file, void *data, size_t size, off_t offset)
+ssize_t overlay_read (int file, void *data, size_t size, off_t offset)
 {
     ssize_t got = pread (file, data, size, offset);
     if (got <= 0 || !s_is_empty (data, (size_t) got)) /* a page that was written has a checksum */
@@ -227,5 +228,5 @@ ssize_t glance_read (int file, void *data, size_t size, off_t offset)
         return errno == ENOENT ? got : -1; /* a log */
     ssize_t found = pread (below, data, (size_t) got, offset);
     close (below);
-    return found < 0 ? -1 : got; /* behind the end of the original it stays empty */
+    return found < 0 ? -1 : got; /* zeros past the end of the original */
 }

@@ -1,5 +1,5 @@
-/*  logs.c - see logs.h. */
-#include "logs.h"
+/*  log_files.c - see log_files.h. */
+#include "log_files.h"
 
 #include <errno.h>
 #include <limits.h>
@@ -11,9 +11,9 @@
 #include <unistd.h>
 
 #include "clock.h"
-#include "fault.h"
+#include "io_error.h"
 
-/* A file is nearly full when it would be so in a few turns, or when so little is left. */
+/* A file is nearly full if a few more flushes would fill it, within these bounds. */
 #define ROLL_TURNS 5u
 #define ROLL_BYTES_LEAST (64u * 1024)
 #define ROLL_BYTES_MOST (2048u * 1024)
@@ -21,13 +21,13 @@
 /* A flush that took less found an idle disk. */
 #define IDLE_US 5000u
 
-/* Of a note in the log, which recovery passes over; Berkeley DB takes up to 2047. */
+/* The size of a padding record, which recovery skips; Berkeley DB allows 2047. */
 #define NOTE_BYTES 2000
 
 #define PIECE_BYTES (1024 * 1024)
 #define PIECE_PAUSE_NS 5000000
 
-/*  The file that is written now, and for how much it has room. 0 or an error. */
+/*  The current log file and its free bytes. Returns 0 or an error. */
 static int s_look (DB_ENV *env, uint32_t *file, uint32_t *left)
 {
     DB_LOG_STAT *log;
@@ -40,8 +40,8 @@ static int s_look (DB_ENV *env, uint32_t *file, uint32_t *left)
     return 0;
 }
 
-/*  Fills the file with notes until so much is left; 0: until the next one has begun. Nothing is done where it has, for a replica
- *  may have come first. 0 or an error. */
+/*  Pads `file` until `least` bytes are left; with 0, until the next file starts. Does nothing if
+ *  the replica has started the next file already. Returns 0 or an error. */
 static int s_fill (DB_ENV *env, uint32_t file, uint32_t least)
 {
     uint32_t now, left;
@@ -55,7 +55,7 @@ static int s_fill (DB_ENV *env, uint32_t file, uint32_t least)
     return error;
 }
 
-/*  Flushes the log, while others may write. `idle`: whether the disk had nothing else to do. 0 or an error. */
+/*  Flushes the log without blocking writers. `idle`: the flush was quick. Returns 0 or an error. */
 static int s_flush (DB_ENV *env, bool *idle)
 {
     uint64_t began_us = clock_us ();
@@ -64,14 +64,14 @@ static int s_flush (DB_ENV *env, bool *idle)
     return error;
 }
 
-int logs_roll (DB_ENV *env, uint64_t before, uint64_t mark)
+int log_files_roll (DB_ENV *env, uint64_t before, uint64_t mark)
 {
     uint32_t file = (uint32_t) (mark >> 32), offset = (uint32_t) mark;
     uint32_t logged = file == before >> 32 ? offset - (uint32_t) before : offset;
-    uint32_t left = LOGS_FILE_BYTES - offset;
+    uint32_t left = LOG_FILES_BYTES - offset;
     if (left > ROLL_BYTES_LEAST + ROLL_TURNS * logged || left > ROLL_BYTES_MOST)
         return 0;
-    /* Others wait for the flush at the file's end, so all but a rest is flushed before it. */
+    /* The flush at the end of a file blocks writers, so most of the padding is flushed earlier. */
     const uint32_t rests[] = {ROLL_BYTES_LEAST + logged / 4, 0};
     bool idle = true;
     int error = 0;
@@ -83,7 +83,8 @@ int logs_roll (DB_ENV *env, uint64_t before, uint64_t mark)
     return error;
 }
 
-/*  All but its head, by which Berkeley DB knows it until it is gone. The more files there are, the faster, for others come. 0 or an errno. */
+/*  Truncates a log file in steps, down to its head, which Berkeley DB still reads. The more files
+ *  await removal, the shorter the pauses. Returns 0 or an errno. */
 static int s_cut_down (const char *path, size_t files)
 {
     const struct timespec pause = {.tv_nsec = PIECE_PAUSE_NS / (long) files};
@@ -98,7 +99,7 @@ static int s_cut_down (const char *path, size_t files)
     return 0;
 }
 
-int logs_drop (DB_ENV *env, const char *folder, bool gently)
+int log_files_drop (DB_ENV *env, const char *folder, bool gently)
 {
     char **logs = NULL;
     size_t count = 0;
@@ -108,9 +109,9 @@ int logs_drop (DB_ENV *env, const char *folder, bool gently)
     for (char **log = logs; !error && log && *log; log++) {
         char path[PATH_MAX];
         snprintf (path, sizeof path, "%s/%s", folder, *log);
-        error = gently ? fault_note (s_cut_down (path, count)) : 0;
+        error = gently ? io_error_note (s_cut_down (path, count)) : 0;
         if (!error)
-            error = fault_note (unlink (path) ? errno : 0);
+            error = io_error_note (unlink (path) ? errno : 0);
     }
     free (logs);
     return error;

@@ -1,4 +1,4 @@
-/*  test_fault.c - a disk that fails one call and then works again, as Linux does after it has told of lost data: the store must not
+/*  test_io_error.c - a disk that fails one call and then works again, as Linux does after it has told of lost data: the store must not
  *  work again.
  */
 #include "bdb_rig.h"
@@ -12,7 +12,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#include "store/flushed.h"
+#include "store/control_file.h"
 
 #define LARGE_BYTES (1u << 20)
 #define LARGE_VALUES 40 /* more than a file of the log holds */
@@ -67,8 +67,8 @@ static ssize_t s_write (int file, const void *data, size_t size)
 /*  Berkeley DB's pages, where it is left to itself, and the note. */
 static ssize_t s_pwrite (int file, const void *data, size_t size, off_t offset)
 {
-    static flushed_t last;
-    flushed_t note;
+    static control_file_t last;
+    control_file_t note;
     if (size == 8 + sizeof note + 8 && memcmp (data, "CWflush1", 8) == 0) {
         memcpy (&note, (const char *) data + 8, sizeof note);
         sched_yield (); /* whoever looked before others may write after them */
@@ -136,7 +136,7 @@ static void *s_flush_second (void *store)
     return s_flush (store);
 }
 
-Test (fault, who_waited_for_a_sync_that_failed_is_not_told_that_all_is_well, .timeout = 60)
+Test (io_error, who_waited_for_a_sync_that_failed_is_not_told_that_all_is_well, .timeout = 60)
 {
     char folder[FOLDER_PATH_BYTES];
     store_t *store = s_open (folder);
@@ -172,7 +172,7 @@ static void s_write_much (store_t *store)
     cr_assert_eq (store_flush (store), STORE_OK, "%s", store_error (store));
 }
 
-Test (fault, any_call_that_fails_once_ends_it, .timeout = 120)
+Test (io_error, any_call_that_fails_once_ends_it, .timeout = 120)
 {
     static const char *const calls[] = {"write",    "fdatasync", "note",           "fsync",
                                         "truncate", "unlink",    "sync_file_range"};
@@ -204,7 +204,7 @@ static void *s_flush_on (void *store)
     return store;
 }
 
-Test (fault, the_note_of_the_log_never_says_less_than_before, .timeout = 60)
+Test (io_error, the_note_of_the_log_never_says_less_than_before, .timeout = 60)
 {
     char folder[FOLDER_PATH_BYTES];
     store_t *store = s_open (folder);

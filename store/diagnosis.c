@@ -1,9 +1,9 @@
-/*  trouble.c - from an error number, and what Berkeley DB said beside it, to a cause and a remedy.
+/*  diagnosis.c - see diagnosis.h.
  *
- *  Berkeley DB turns most errors of a write into "run recovery" and leaves the cause in its message alone, so the
- *  message is looked at for the causes that an operator can do something about.
+ *  Berkeley DB returns "run recovery" for most write errors, and names the cause only in its
+ *  message. So the message is searched for the causes that an operator can remove.
  */
-#include "trouble.h"
+#include "diagnosis.h"
 
 #include <db.h>
 #include <errno.h>
@@ -20,7 +20,7 @@ typedef struct {
     const char *words; /* NULL: known by its number only */
     const char *what;  /* stands behind "the folder `x` " */
     const char *remedy;
-} trouble_t;
+} diagnosis_t;
 
 static const char s_restore[] = "restore it from a backup, or move it aside and start with an "
                                 "empty one, which the other nodes fill again";
@@ -32,7 +32,7 @@ static const char s_log[] = "is damaged: its log is not as it was written";
 static const char s_space[] = "free some and start again: what was acknowledged is kept";
 static const char s_rights[] = "give the user that runs this node the right to read and write it";
 
-static const trouble_t s_troubles[] = {
+static const diagnosis_t s_causes[] = {
     {EWOULDBLOCK, NULL, "is in use by another cartwheeld",
      "stop that one first, or give this node a folder of its own (node/data)"},
     {ENOSPC, "No space left", "is on a disk that has no space left", s_space},
@@ -55,10 +55,10 @@ static const trouble_t s_troubles[] = {
      "start the version of cartwheeld that wrote it"},
 };
 
-/*  What is stored is not as it was written. Looked at after the others: a disk that fails makes damage of all kinds. */
-static const trouble_t s_damages[] = {
-    {0, TROUBLE_MISSING, "is damaged: a file is missing", s_restore},
-    {0, TROUBLE_SHORT, "is damaged: its log ends before what was on disk", s_restore},
+/*  Kinds of damage. They are matched last, because a failing disk causes all of them too. */
+static const diagnosis_t s_damages[] = {
+    {0, DIAGNOSIS_MISSING, "is damaged: a file is missing", s_restore},
+    {0, DIAGNOSIS_SHORT, "is damaged: its log ends before what was on disk", s_restore},
     {0, "checksum error", s_page, s_restore},
     {0, "Encrypted checksum", s_page, s_restore},
     {0, "illegal page type", s_page, s_restore},
@@ -77,28 +77,28 @@ static const trouble_t s_damages[] = {
     {0, "zero length records", s_log, s_restore},
 };
 
-/* The numbers of what Berkeley DB says when a call of the system failed. */
+/* The range of Berkeley DB's message numbers for failed system calls. */
 #define SYSTEM_FIRST 133
 #define SYSTEM_LAST 171
 
-static const trouble_t s_disk = {0, NULL, "is on a disk that failed to read or write", s_look};
-static const trouble_t s_none = {0, NULL, "does not exist", "make it, or correct node/data"};
-static const trouble_t s_file = {0, NULL, "is not a folder", "correct node/data"};
-static const trouble_t s_other = {
+static const diagnosis_t s_disk = {0, NULL, "is on a disk that failed to read or write", s_look};
+static const diagnosis_t s_none = {0, NULL, "does not exist", "make it, or correct node/data"};
+static const diagnosis_t s_file = {0, NULL, "is not a folder", "correct node/data"};
+static const diagnosis_t s_other = {
     0, NULL, "could not be used",
     "start again, which repairs what can be repaired; if this comes back, restore the folder from "
     "a backup, or move it aside and start with an empty one, which the other nodes fill again"};
 
-static const trouble_t s_unreadable = {0, NULL, "is damaged: it cannot be read", s_restore};
+static const diagnosis_t s_unreadable = {0, NULL, "is damaged: it cannot be read", s_restore};
 
-static bool s_matches (const trouble_t *trouble, int error, const char *said)
+static bool s_matches (const diagnosis_t *cause, int error, const char *said)
 {
-    if (trouble->error != 0 && trouble->error == error)
+    if (cause->error != 0 && cause->error == error)
         return true;
-    return trouble->words && strstr (said, trouble->words) != NULL;
+    return cause->words && strstr (said, cause->words) != NULL;
 }
 
-/*  Whether a call of the system failed, of whatever cause. */
+/*  Whether the message reports any failed system call. */
 static bool s_system_failed (const char *said)
 {
     for (const char *at = said; (at = strstr (at, "BDB")); at += strlen ("BDB")) {
@@ -109,39 +109,38 @@ static bool s_system_failed (const char *said)
     return false;
 }
 
-static const trouble_t *s_find (const char *doing, int error, const char *said)
+static const diagnosis_t *s_find (const char *doing, int error, const char *said)
 {
-    /* Behind the lock, a missing file is damage. */
+    /* Once the folder is locked, a missing file is damage. */
     bool locking = strcmp (doing, "locking") == 0;
     if (locking && error == ENOENT)
         return &s_none;
     if (locking && error == ENOTDIR)
         return &s_file;
-    for (size_t i = 0; i < sizeof s_troubles / sizeof s_troubles[0]; i++)
-        if (s_matches (&s_troubles[i], error, said))
-            return &s_troubles[i];
+    for (size_t i = 0; i < sizeof s_causes / sizeof s_causes[0]; i++)
+        if (s_matches (&s_causes[i], error, said))
+            return &s_causes[i];
     return s_system_failed (said) ? &s_disk : NULL;
 }
 
-static const trouble_t *s_find_damage (const char *doing, int error, const char *said)
+static const diagnosis_t *s_find_damage (const char *doing, int error, const char *said)
 {
     for (size_t i = 0; i < sizeof s_damages / sizeof s_damages[0]; i++)
         if (s_matches (&s_damages[i], error, said))
             return &s_damages[i];
-    /* A page or a log that Berkeley DB has no words for. */
+    /* Berkeley DB has no message for some corrupt pages and logs. */
     bool reads = strcmp (doing, "opening") == 0 || strncmp (doing, "reading", 7) == 0;
     return reads && (error < 0 || error == EINVAL) ? &s_unreadable : NULL;
 }
 
-bool trouble_explain (char *sentence, const char *folder, const char *doing, int error,
-                      const char *said)
+bool diagnosis_explain (char *sentence, const char *folder, const char *doing, int error,
+                        const char *said)
 {
-    const trouble_t *trouble = s_find (doing, error, said);
-    const trouble_t *damage = trouble ? NULL : s_find_damage (doing, error, said);
-    if (!trouble)
-        trouble = damage ? damage : &s_other;
+    const diagnosis_t *cause = s_find (doing, error, said);
+    const diagnosis_t *damage = cause ? NULL : s_find_damage (doing, error, said);
+    if (!cause)
+        cause = damage ? damage : &s_other;
     snprintf (sentence, LIMIT_SENTENCE_BYTES, "the folder `%.300s` %s (%s: %s%s%.400s); %s", folder,
-              trouble->what, doing, db_strerror (error), said[0] ? "; " : "", said,
-              trouble->remedy);
+              cause->what, doing, db_strerror (error), said[0] ? "; " : "", said, cause->remedy);
     return damage != NULL;
 }

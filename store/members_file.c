@@ -1,5 +1,6 @@
-/*  relics.c - see relics.h. The file is opened alone: the environment that it belongs to may be what is damaged. */
-#include "relics.h"
+/*  members_file.c - see members_file.h. The file is opened alone: its environment may be
+ *  damaged. */
+#include "members_file.h"
 
 #include <db.h>
 #include <limits.h>
@@ -7,10 +8,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "hooks.h"
+#include "vfs.h"
 
-/*  What Berkeley DB says of damage was said when the store was opened. */
-static void s_hush (const DB_ENV *env, const char *prefix, const char *sentence)
+/*  The damage was reported when the store was opened. */
+static void s_ignore_message (const DB_ENV *env, const char *prefix, const char *sentence)
 {
     (void) env;
     (void) prefix;
@@ -31,15 +32,15 @@ static void s_walk (DB *db, store_visit_fn *visit, void *argument)
     cursor->close (cursor);
 }
 
-void relics_members (const char *folder, store_visit_fn *visit, void *argument)
+void members_file_scan (const char *folder, store_visit_fn *visit, void *argument)
 {
     char path[PATH_MAX];
     DB *db;
     if (snprintf (path, sizeof path, "%s/members.db", folder) >= (int) sizeof path ||
         access (path, R_OK) != 0 || db_create (&db, NULL, 0) != 0)
         return;
-    hooks_set (false, false);
-    db->set_errcall (db, s_hush);
+    vfs_install (false, false);
+    db->set_errcall (db, s_ignore_message);
     if (db->open (db, NULL, path, NULL, DB_BTREE, DB_RDONLY, 0) == 0)
         s_walk (db, visit, argument);
     db->close (db, 0);

@@ -1,4 +1,4 @@
-/*  test_remains.c - what an engine on disk finds in its folder at the start: files that are gone or cut short, a store that is set
+/*  test_recovery_check.c - what an engine on disk finds in its folder at the start: files that are gone or cut short, a store that is set
  *  aside, and names that were not put on disk yet.
  */
 #include "bdb_rig.h"
@@ -26,7 +26,7 @@ static mode_t s_log_modes (const char *folder, int *count)
     return modes;
 }
 
-Test (remains, a_flush_puts_the_name_of_a_new_log_on_disk)
+Test (recovery_check, a_flush_puts_the_name_of_a_new_log_on_disk)
 {
     char folder[FOLDER_PATH_BYTES];
     folder_make (folder);
@@ -77,7 +77,7 @@ static void s_expect_damaged (const char *folder, const char *words)
     }
 }
 
-Test (remains, a_database_that_is_missing_is_damage)
+Test (recovery_check, a_database_that_is_missing_is_damage)
 {
     static const char *const names[] = {"data.db", "hints.db", "slots.db", "members.db"};
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
@@ -89,7 +89,7 @@ Test (remains, a_database_that_is_missing_is_damage)
     }
 }
 
-Test (remains, a_log_that_ends_before_what_was_flushed_is_damage)
+Test (recovery_check, a_log_that_ends_before_what_was_flushed_is_damage)
 {
     char folder[FOLDER_PATH_BYTES];
     size_t size;
@@ -111,7 +111,7 @@ Test (remains, a_log_that_ends_before_what_was_flushed_is_damage)
     }
 }
 
-Test (remains, without_the_note_a_shorter_log_is_what_a_power_cut_leaves)
+Test (recovery_check, without_the_note_a_shorter_log_is_what_a_power_cut_leaves)
 {
     char folder[FOLDER_PATH_BYTES];
     size_t size;
@@ -128,7 +128,7 @@ Test (remains, without_the_note_a_shorter_log_is_what_a_power_cut_leaves)
     folder_remove (folder);
 }
 
-Test (remains, what_is_set_aside_is_out_of_the_way)
+Test (recovery_check, what_is_set_aside_is_out_of_the_way)
 {
     char folder[FOLDER_PATH_BYTES], aside[FOLDER_PATH_BYTES + 64], name[64];
     bdb_rig_make (folder);
@@ -150,7 +150,7 @@ Test (remains, what_is_set_aside_is_out_of_the_way)
     folder_remove (folder);
 }
 
-Test (remains, what_is_set_aside_can_be_cleared_and_is_still_counted)
+Test (recovery_check, what_is_set_aside_can_be_cleared_and_is_still_counted)
 {
     char folder[FOLDER_PATH_BYTES], name[64];
     bdb_rig_make (folder);
@@ -167,7 +167,7 @@ Test (remains, what_is_set_aside_can_be_cleared_and_is_still_counted)
     folder_remove (folder);
 }
 
-Test (remains, a_store_half_set_aside_is_damage)
+Test (recovery_check, a_store_half_set_aside_is_damage)
 {
     char folder[FOLDER_PATH_BYTES];
     bdb_rig_make (folder);

@@ -1,4 +1,4 @@
-/*  test_logs.c - a replica never waits for the disk where one log file ends and the next begins, and old ones go in pieces. */
+/*  test_log_files.c - a replica never waits for the disk where one log file ends and the next begins, and old ones go in pieces. */
 #include "bdb_rig.h"
 #include "kernel.h"
 
@@ -88,7 +88,7 @@ static void s_leave_no_working_folder (void)
     cr_assert_eq (rmdir (folder), 0);
 }
 
-Test (logs, the_next_file_begins_in_the_thread_that_flushes, .timeout = 120)
+Test (log_files, the_next_file_begins_in_the_thread_that_flushes, .timeout = 120)
 {
     char folder[FOLDER_PATH_BYTES];
     static uint8_t value[VALUE_BYTES];

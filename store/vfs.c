@@ -1,5 +1,5 @@
-/*  hooks.c - see hooks.h. */
-#include "hooks.h"
+/*  vfs.c - see vfs.h. */
+#include "vfs.h"
 
 #include <db.h>
 #include <errno.h>
@@ -14,17 +14,18 @@
 #include <unistd.h>
 
 #include "checkpoint.h"
-#include "fault.h"
+#include "io_error.h"
 #include "folder.h"
-#include "glance.h"
+#include "overlay.h"
 
-/* Of the pages of Berkeley DB: all in the byte order of the machine that made the file. */
+/* The layout of Berkeley DB's pages, in the byte order of the machine that made the file. */
 #define PAGE_BYTES_LEAST 512u
 #define PAGE_NUMBER_AT 8
 #define TREE_MAGIC_AT 12
 #define TREE_MAGIC 0x053162u
 
-/*  Of a log whose name is not on disk yet. A mark on the file itself, since hooks have no state of their own. */
+/*  Marks a log file whose name is not synced yet. The mark is on the file, because these functions
+ *  have no state. */
 #define MARK S_ISVTX
 
 static bool s_is_log (const char *path)
@@ -33,9 +34,9 @@ static bool s_is_log (const char *path)
     return strncmp (slash ? slash + 1 : path, "log.", 4) == 0;
 }
 
-/*  Leaves the name of a new log to its first sync: the replica itself makes logs, and it must not wait for the disk.
- *  False where the file system keeps no such mark. */
-static bool s_put_off (int file)
+/*  Defers the sync of a new log's name to the file's first sync. The replica creates logs, and must
+ *  not wait for the disk. Returns false if the file system does not keep the mark. */
+static bool s_defer_name (int file)
 {
     struct stat status;
     if (fstat (file, &status) || fchmod (file, (status.st_mode & 07777) | MARK))
@@ -50,9 +51,9 @@ static int s_create (const char *path, int flags, ...)
     mode_t mode = flags & O_CREAT ? (mode_t) va_arg (arguments, int) : 0;
     va_end (arguments);
     int file = open (path, flags | O_CLOEXEC, mode);
-    if (file < 0 || !(flags & O_CREAT) || (s_is_log (path) && s_put_off (file)))
+    if (file < 0 || !(flags & O_CREAT) || (s_is_log (path) && s_defer_name (file)))
         return file;
-    int error = fault_note (folder_sync_of (path) ? errno : 0);
+    int error = io_error_note (folder_sync_of (path) ? errno : 0);
     if (error) {
         close (file);
         errno = error;
@@ -61,7 +62,7 @@ static int s_create (const char *path, int flags, ...)
     return file;
 }
 
-/*  Puts the name of a file on disk, if that was put off. 0, or -1 with errno. */
+/*  Syncs the name of a file, if that was deferred. Returns 0, or -1 with errno. */
 static int s_sync_name (int file)
 {
     struct stat status;
@@ -78,58 +79,58 @@ static int s_sync_name (int file)
     return folder_sync_of (path) ? -1 : fchmod (file, status.st_mode & 07777 & ~(mode_t) MARK);
 }
 
-/* Each is made once and not at all after the first error (fault.h). Berkeley DB takes what they return for the error, but for
- * the write's. */
+/* Each call below is made once, and not at all after the first error (io_error.h). All but s_write
+ * return 0 or an errno. */
 
 static int s_sync (int file)
 {
-    int error = fault_found ();
-    return error ? error : fault_note (s_sync_name (file) || fdatasync (file) ? errno : 0);
+    int error = io_error_first ();
+    return error ? error : io_error_note (s_sync_name (file) || fdatasync (file) ? errno : 0);
 }
 
 static int s_rename (const char *from, const char *to)
 {
-    int error = fault_found ();
-    return error ? error : fault_note (rename (from, to) || folder_sync_of (to) ? errno : 0);
+    int error = io_error_first ();
+    return error ? error : io_error_note (rename (from, to) || folder_sync_of (to) ? errno : 0);
 }
 
 static int s_cut (int file, off_t size)
 {
-    int error = fault_found ();
-    return error ? error : fault_note (ftruncate (file, size) ? errno : 0);
+    int error = io_error_first ();
+    return error ? error : io_error_note (ftruncate (file, size) ? errno : 0);
 }
 
-/*  Files are removed that may not be there. */
+/*  Berkeley DB also removes files that do not exist, so ENOENT does not break the store. */
 static int s_remove (const char *path)
 {
-    int error = fault_found ();
+    int error = io_error_first ();
     if (!error && unlink (path))
-        error = errno == ENOENT ? ENOENT : fault_note (errno);
+        error = errno == ENOENT ? ENOENT : io_error_note (errno);
     return error;
 }
 
-/*  Also after an error, and after a signal the descriptor is closed all the same. */
+/*  Closes the file even after an earlier error. After EINTR the descriptor is closed too. */
 static int s_close (int file)
 {
-    return fault_note (close (file) && errno != EINTR ? errno : 0);
+    return io_error_note (close (file) && errno != EINTR ? errno : 0);
 }
 
-/*  As much as it is told, or -1 with errno. */
+/*  Writes all bytes, or returns -1 with errno. */
 static ssize_t s_write (int file, const void *data, size_t size)
 {
-    int error = fault_found ();
+    int error = io_error_first ();
     for (size_t done = 0; done < size && !error;) {
         ssize_t written = write (file, (const char *) data + done, size - done);
         if (written > 0)
             done += (size_t) written;
         else if (written == 0 || errno != EINTR)
-            error = fault_note (written == 0 ? ENOSPC : errno);
+            error = io_error_note (written == 0 ? ENOSPC : errno);
     }
     errno = error;
     return error ? -1 : (ssize_t) size;
 }
 
-/*  The size of a B-tree's pages, by what its first page says; 0 for another file: logs are read through s_read_page too. */
+/*  The page size from a B-tree's first page, or 0 for another file, such as a log. */
 static uint32_t s_page_bytes (int file)
 {
     uint32_t words[3]; /* magic number, version, size */
@@ -138,9 +139,9 @@ static uint32_t s_page_bytes (int file)
     return tree ? words[2] : 0;
 }
 
-/*  Reads a page for the cache. Each page carries its number; one that does not is a page of another place, or of zeros,
- *  which Berkeley DB lets pass its checksum and takes for one without records: absence in place of an error. So its
- *  content is spoiled here, and the checksum fails. A backup reads many pages at once: they are copied as they are. */
+/*  Checks a page that was read for the cache. A page of zeros or a misplaced page passes Berkeley
+ *  DB's checksum, and keys would seem absent. So a page with a wrong page number is overwritten
+ *  here, and its checksum fails. A backup's reads of several pages pass unchanged. */
 static ssize_t s_check_page (int file, void *page, size_t size, off_t offset, ssize_t got)
 {
     if (got < 0 || (size_t) got != size || size < PAGE_BYTES_LEAST || offset % (off_t) size != 0)
@@ -157,12 +158,12 @@ static ssize_t s_read_page (int file, void *page, size_t size, off_t offset)
     return s_check_page (file, page, size, offset, pread (file, page, size, offset));
 }
 
-static ssize_t s_glance_page (int file, void *page, size_t size, off_t offset)
+static ssize_t s_read_overlay_page (int file, void *page, size_t size, off_t offset)
 {
-    return s_check_page (file, page, size, offset, glance_read (file, page, size, offset));
+    return s_check_page (file, page, size, offset, overlay_read (file, page, size, offset));
 }
 
-void hooks_set (bool recovering, bool visit)
+void vfs_install (bool recovering, bool overlay)
 {
     db_env_set_func_open (s_create);
     db_env_set_func_fsync (s_sync);
@@ -171,8 +172,8 @@ void hooks_set (bool recovering, bool visit)
     db_env_set_func_unlink (s_remove);
     db_env_set_func_close (s_close);
     db_env_set_func_write (s_write);
-    if (visit)
-        db_env_set_func_pread (recovering ? glance_read : s_glance_page);
+    if (overlay)
+        db_env_set_func_pread (recovering ? overlay_read : s_read_overlay_page);
     else
         db_env_set_func_pread (recovering ? pread : s_read_page);
     db_env_set_func_yield (checkpoint_pause);

@@ -1,0 +1,82 @@
+/*  control_file.c - see control_file.h. */
+#include "control_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+#include <xxhash.h>
+
+#include "folder.h"
+
+#define FILE_MODE 0640
+
+/*  The file's content. It is smaller than a sector, so it cannot be torn. */
+typedef struct {
+    char magic[8];
+    control_file_t flushed;
+    uint64_t checksum; /* of the bytes before it */
+} content_t;
+
+static const char s_magic[8] = "CWflush1";
+
+static int s_open (const char *folder, int flags)
+{
+    char path[PATH_MAX];
+    if (snprintf (path, sizeof path, "%s/" CONTROL_FILE_NAME, folder) >= (int) sizeof path) {
+        errno = ENAMETOOLONG;
+        return -1;
+    }
+    return open (path, flags | O_RDWR | O_CLOEXEC, FILE_MODE);
+}
+
+bool control_file_exists (const char *folder)
+{
+    char path[PATH_MAX];
+    return snprintf (path, sizeof path, "%s/" CONTROL_FILE_NAME, folder) < (int) sizeof path &&
+           access (path, F_OK) == 0;
+}
+
+int control_file_open (const char *folder)
+{
+    return s_open (folder, 0);
+}
+
+int control_file_create (const char *folder)
+{
+    int file = s_open (folder, O_CREAT);
+    if (file < 0)
+        return -1;
+    int error = control_file_write (file, (control_file_t){{0, 0}, {0, 0}});
+    if (!error && fsync (file) == 0 && folder_sync (folder) == 0)
+        return file;
+    if (!error)
+        error = errno;
+    close (file);
+    errno = error;
+    return -1;
+}
+
+bool control_file_read (int file, control_file_t *flushed)
+{
+    content_t content;
+    if (pread (file, &content, sizeof content, 0) != sizeof content ||
+        memcmp (content.magic, s_magic, sizeof s_magic) != 0 ||
+        content.checksum != XXH3_64bits (&content, offsetof (content_t, checksum)))
+        return false;
+    *flushed = content.flushed;
+    return true;
+}
+
+int control_file_write (int file, control_file_t flushed)
+{
+    content_t content = {.flushed = flushed};
+    memcpy (content.magic, s_magic, sizeof s_magic);
+    content.checksum = XXH3_64bits (&content, offsetof (content_t, checksum));
+    ssize_t written = pwrite (file, &content, sizeof content, 0);
+    if (written == sizeof content)
+        return 0;
+    return written < 0 ? errno : ENOSPC;
+}

@@ -1,0 +1,39 @@
+/*  control_file.h - the file `flushed`: the durable end of the log, and the last checkpoint.
+ *
+ *  Recovery takes damage in the log for its end, and would drop acknowledged writes. So each flush
+ *  records its end here, and a shorter log is known to be damaged. A flush does not sync this file:
+ *  a power cut may leave an older position, never a newer one.
+ *
+ *  The file is created after the databases. If it exists, a missing database is damage and not a
+ *  first start. The same holds for the log file of the last checkpoint.
+ */
+#ifndef CARTWHEEL_CONTROL_FILE_H
+#define CARTWHEEL_CONTROL_FILE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define CONTROL_FILE_NAME "flushed"
+
+/*  A log sequence number: a position in the log. */
+typedef struct {
+    uint32_t file;
+    uint32_t offset;
+} lsn_t;
+
+typedef struct {
+    lsn_t end;        /* the log before it is on disk */
+    lsn_t checkpoint; /* where recovery starts; file 0: none yet */
+} control_file_t;
+
+bool control_file_exists (const char *folder);
+/*  Returns a descriptor, or -1 with errno: ENOENT if the folder has no control file. */
+int control_file_open (const char *folder);
+/*  Creates and syncs the file. Returns a descriptor, or -1 with errno. */
+int control_file_create (const char *folder);
+/*  Returns false if the content is short or invalid. */
+bool control_file_read (int file, control_file_t *flushed);
+/*  Returns 0 or an errno. Not thread-safe. */
+int control_file_write (int file, control_file_t flushed);
+
+#endif

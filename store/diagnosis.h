@@ -1,0 +1,17 @@
+/*  diagnosis.h - turns an error of the store into a message with its cause and remedy. */
+#ifndef CARTWHEEL_DIAGNOSIS_H
+#define CARTWHEEL_DIAGNOSIS_H
+
+#include <stdbool.h>
+
+/* Phrases of recovery_check.c, which stand in the place of Berkeley DB's message. */
+#define DIAGNOSIS_MISSING "is missing"
+#define DIAGNOSIS_SHORT "was on disk up to"
+
+/*  Writes the message to `sentence` (LIMIT_SENTENCE_BYTES). `doing` is the activity, such as
+ *  "opening". `error` is an errno or an error of Berkeley DB, and `said` is Berkeley DB's own
+ *  message or "". Returns whether the store is damaged; a failed or full disk is not damage. */
+bool diagnosis_explain (char *sentence, const char *folder, const char *doing, int error,
+                        const char *said);
+
+#endif

@@ -1,0 +1,40 @@
+/*  io_error.c - see io_error.h. */
+#include "io_error.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdatomic.h>
+#include <stddef.h>
+
+/*  Berkeley DB passes only a descriptor or a path to vfs.c, so the thread identifies the store. */
+static _Thread_local io_error_t *s_bound;
+
+void io_error_bind (io_error_t *io_error)
+{
+    s_bound = io_error;
+}
+
+int io_error_note (int error)
+{
+    int none = 0;
+    if (!s_bound)
+        return error;
+    if (error)
+        atomic_compare_exchange_strong (s_bound, &none, error);
+    return atomic_load (s_bound);
+}
+
+int io_error_first (void)
+{
+    return io_error_note (0);
+}
+
+int io_error_write_out (int file, off_t offset, off_t size, bool wait)
+{
+    unsigned flags = SYNC_FILE_RANGE_WRITE;
+    if (wait)
+        flags |= SYNC_FILE_RANGE_WAIT_BEFORE | SYNC_FILE_RANGE_WAIT_AFTER;
+    if (sync_file_range (file, offset, size, flags) == 0)
+        return 0;
+    return errno == EIO || errno == ENOSPC || errno == EDQUOT ? errno : 0;
+}

@@ -1,0 +1,27 @@
+/*  log_files.h - the rotation and removal of log files.
+ *
+ *  If a record does not fit, Berkeley DB flushes the log file and starts a new one, in the writer's
+ *  thread. All replicas take the same writes and reach that point together. On a busy disk all
+ *  clients would wait, so the syncer rotates the log earlier.
+ */
+#ifndef CARTWHEEL_LOG_FILES_H
+#define CARTWHEEL_LOG_FILES_H
+
+#include <db.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#define LOG_FILES_BYTES (32u * 1024 * 1024)
+
+/*  Starts the next file if the current one is nearly full. Call it after each flush, from a thread
+ *  that may block. `before` and `mark` are the ends of the previous flush and of this one, in the
+ *  form of store_mark. Returns 0 or an error. */
+int log_files_roll (DB_ENV *env, uint64_t before, uint64_t mark);
+
+/*  Removes the log files that recovery does not need. `gently` truncates each in steps over a few
+ *  hundred ms, because freed blocks keep a disk busy under the mount option `discard`. Berkeley
+ *  DB's own removal ignores errors and needs the working directory, which may be gone. Returns 0 or
+ *  an error. */
+int log_files_drop (DB_ENV *env, const char *folder, bool gently);
+
+#endif

@@ -1,0 +1,17 @@
+/*  vfs.h - replacements for the system calls that Berkeley DB makes on files, and for its pauses.
+ *
+ *  They add three guarantees:
+ *  - A file's name is synced before anything relies on its content.
+ *  - No call is retried or made after an I/O error (io_error.h).
+ *  - A page of zeros, or a page at a wrong offset, fails its checksum.
+ */
+#ifndef CARTWHEEL_VFS_H
+#define CARTWHEEL_VFS_H
+
+#include <stdbool.h>
+
+/*  Installs the functions for the whole process. While `recovering`, pages that were never written
+ *  are valid; otherwise they are damage. `overlay`: the folder is a shadow (overlay.h). */
+void vfs_install (bool recovering, bool overlay);
+
+#endif
