@@ -18,14 +18,14 @@
 #include "core/ring.h"
 #include "core/role.h"
 
-#define OUTSTANDING_COUNT 64u         /* states on their way at most; rate_limit.h has the rest */
-#define TIRED_COUNT OUTSTANDING_COUNT /* more failures than successes: the owner is passed over */
-#define PAGE_HINTS 128u               /* in a page: no read waits long behind one */
-#define WALK_US 5000000u       /* to the next walk: hints for those in reach come at any time */
-#define WALK_MOST_US 60000000u /* likewise, after a long one */
-#define PAGE_PAUSE_US 1000u    /* so much longer for each page that was asked for */
-#define FALLBACKS_COUNT 8u     /* of a partition that are looked at */
-#define SOON_US 1000000u       /* to the next walk, after one that delivered some and left some */
+#define OUTSTANDING_COUNT 64u           /* states in flight at most; see also rate_limit.h */
+#define FAILURES_MOST OUTSTANDING_COUNT /* a receiver with so many failures is skipped */
+#define PAGE_HINTS 128u                 /* in a page, so that it delays no read for long */
+#define WALK_US 5000000u                /* between walks, because new hints arrive at any time */
+#define WALK_MOST_US 60000000u          /* the longest pause between walks */
+#define PAGE_PAUSE_US 1000u             /* added to the pause for each page of the last walk */
+#define FALLBACKS_COUNT 8u              /* candidates for a partition's hints */
+#define SOON_US 1000000u                /* the pause after a walk that delivered only some hints */
 
 /*  The hint that an entry of `in_flight` carries. */
 typedef struct {
@@ -36,8 +36,8 @@ typedef struct {
 /*  The receiver of a slot's hints. */
 typedef struct {
     uint64_t node; /* 0: there is none */
-    uint8_t slot;  /* of the owner of this one, into the slot, ... */
-    bool hint;     /* ... or of a fallback, as a hint for it */
+    uint8_t slot;  /* the slot to write to */
+    bool hint;     /* the receiver is a fallback, and keeps a hint */
 } target_t;
 
 /*  The owner of some slots, in one walk. */
@@ -45,12 +45,12 @@ typedef struct {
     uint64_t node;
     uint64_t delivered;
     uint64_t left;
-    unsigned failures; /* that no success has made up for yet */
+    unsigned failures; /* each success subtracts one */
 } receiver_t;
 
 typedef enum {
     WALK_NONE,
-    WALK_SEARCH, /* asked for one hint from a place on, to learn which slot has any */
+    WALK_SEARCH, /* asked for one hint, to find the next slot that has any */
     WALK_FETCH,  /* asked for a page of that slot */
     WALK_SEND,   /* sending that page */
     WALK_DRAIN   /* all was sent: waiting for the last answers */
@@ -62,7 +62,7 @@ typedef struct {
     uint64_t view;    /* owners and their reachability, in one number */
     uint64_t walk_us; /* when the next walk begins */
     uint64_t rest_us; /* the pause after a walk that delivered nothing of what it sent; grows */
-    uint64_t pages;   /* that this walk has asked for */
+    uint64_t pages;   /* requested by this walk */
     bool again;       /* something changed during this one */
     bool paused;      /* by an operator */
     bool stopping;
@@ -71,17 +71,17 @@ typedef struct {
     uint32_t partition; /* where the walk is */
     uint8_t slot;
     bytes_t after;          /* the last key of that slot that was fetched; owned */
-    uint64_t asked;         /* request of the page that was asked for */
-    target_t target;        /* its receiver, */
-    stamp_t stamp;          /* and its stamp from before the page was asked for */
-    hint_page_reply_t page; /* what is to be sent, */
-    size_t next;            /* from here on */
+    uint64_t asked;         /* the number of the pending page request */
+    target_t target;        /* the page's receiver */
+    stamp_t stamp;          /* the receiver's stamp from before the page was requested */
+    hint_page_reply_t page; /* the hints to send */
+    size_t next;            /* the index of the next one */
     receiver_t *receivers;
     size_t receivers_count;
 
     in_flight_t in_flight;
     sent_hint_t sent[OUTSTANDING_COUNT]; /* indexed by the `owner` of an entry */
-    message_t *drops; /* a hint_drop that gathers what was delivered; NULL: nothing */
+    message_t *drops;                    /* collects delivered hints; NULL: none yet */
 } handoff_t;
 
 /* ---- life ---- */
@@ -123,7 +123,7 @@ static uint64_t s_owner (const handoff_t *self)
     return ring_slot (self->ring, self->partition, self->slot)->owner;
 }
 
-/*  This walk's account of a node. */
+/*  This walk's counters for a node. */
 static receiver_t *s_receiver (handoff_t *self, uint64_t node)
 {
     for (size_t i = 0; i < self->receivers_count; i++)
@@ -143,7 +143,7 @@ static bool s_can_receive (handoff_t *self, uint64_t node, uint64_t now_us)
         return false;
     if (node != ring_self (self->ring) && ring_stamp (self->ring, node, now_us, &age_ms).nonce == 0)
         return false;
-    return s_receiver (self, node)->failures < TIRED_COUNT;
+    return s_receiver (self, node)->failures < FAILURES_MOST;
 }
 
 /*  Whether this node leaves the cluster: its hints are not to wait here. */
@@ -165,7 +165,7 @@ static uint64_t s_fallback (handoff_t *self, uint64_t now_us)
 
 /*  Whether the walk's slot is vacant and stays so: too few members stay, or the slot is filled only
  *  after this node has left (placement.h). */
-static bool s_is_forsaken (const handoff_t *self)
+static bool s_stays_vacant (const handoff_t *self)
 {
     return s_owner (self) == 0 && ring_heard (self->ring) &&
            (s_leaves (self) || !ring_fillable (self->ring, self->partition));
@@ -182,8 +182,8 @@ static target_t s_target (handoff_t *self, uint64_t now_us)
     if (s_can_receive (self, target.node, now_us))
         return target;
     target.node = 0;
-    bool forsaken = s_is_forsaken (self);
-    for (uint8_t slot = 0; forsaken && slot < charter->n; slot++) {
+    bool vacant = s_stays_vacant (self);
+    for (uint8_t slot = 0; vacant && slot < charter->n; slot++) {
         uint64_t owner = ring_slot (self->ring, self->partition, slot)->owner;
         if (s_can_receive (self, owner, now_us))
             return (target_t){.node = owner, .slot = slot};
@@ -218,7 +218,7 @@ static void s_fetch (handoff_t *self, uint64_t now_us, effects_t *effects)
     s_ask_page (self, WALK_FETCH, effects);
 }
 
-/*  Passes over what is left of the slot. */
+/*  Skips the rest of the slot. */
 static void s_next_slot (handoff_t *self, effects_t *effects)
 {
     bytes_clear (&self->after);
@@ -285,7 +285,7 @@ static void s_end (handoff_t *self, const event_t *event, effects_t *effects)
         self->walk_us = event->now_us;
 }
 
-/* ---- states on their way ---- */
+/* ---- states in flight ---- */
 
 static void s_send (handoff_t *self, hint_t *hint, uint64_t now_us, effects_t *effects)
 {
@@ -306,7 +306,7 @@ static void s_send (handoff_t *self, hint_t *hint, uint64_t now_us, effects_t *e
     in_flight_send (&self->in_flight, place, &state, now_us, effects);
 }
 
-/*  Sends of the page what there is room for; after the last of it, fetches the next. */
+/*  Sends as much of the page as the rate limit allows. At its end, fetches the next page. */
 static void s_pump (handoff_t *self, uint64_t now_us, effects_t *effects)
 {
     hint_list_t *hints = &self->page.hints;
@@ -327,7 +327,7 @@ static void s_pump (handoff_t *self, uint64_t now_us, effects_t *effects)
         s_next_slot (self, effects);
 }
 
-/*  The owner has it, or a fallback: the replica here may forget it. */
+/*  Notes a delivered hint, for the replica to delete. */
 static void s_drop (handoff_t *self, sent_hint_t *sent)
 {
     if (self->drops == NULL) {
@@ -441,8 +441,8 @@ static uint64_t s_view (const ring_t *ring, uint64_t now_us)
     return view;
 }
 
-/*  After a change of the ring: a walk at once, or again when this one is done. */
-static void s_look (handoff_t *self, uint64_t now_us)
+/*  If the view has changed, starts a walk at once, or after the current one. */
+static void s_follow_view (handoff_t *self, uint64_t now_us)
 {
     uint64_t view = s_view (self->ring, now_us);
     if (view == self->view)
@@ -466,17 +466,17 @@ static void s_message (handoff_t *self, const event_t *event, effects_t *effects
     case MESSAGE_allowance: s_allowance (self, &message->allowance); break;
     case MESSAGE_hint_page_reply: s_page_reply (self, event, effects); break;
     case MESSAGE_replicate_reply: s_replicated (self, message); break;
-    default: break; /* not ours: someone else's mistake, and harmless */
+    default: break; /* a misdirected message is harmless */
     }
     /* clang-format on */
     bool changed = message->type == MESSAGE_snapshot || message->type == MESSAGE_peers;
     if (changed && self->ring != NULL)
-        s_look (self, event->now_us);
+        s_follow_view (self, event->now_us);
 }
 
 /* ---- the step ---- */
 
-/*  Does all that is due, and sets the next tick. */
+/*  Runs all due work, and sets the next tick. */
 static void s_advance (handoff_t *self, const event_t *event, effects_t *effects)
 {
     uint64_t now_us = event->now_us;
