@@ -133,11 +133,11 @@
 #define LIMIT_SUBSCRIPTION_BYTES 65536u /* a frame from a subscriber of the monitor stream */
 #define LIMIT_IN_FLIGHT_BYTES \
     (256u << 20) /* that requests in progress hold, or are expected to, then `overloaded` */
-#define LIMIT_GATHERED_BYTES (512u << 20) /* that they hold together, whatever was expected */
-#define LIMIT_HELD_COUNT 131072u          /* acknowledgements that wait for the disk */
-#define LIMIT_EVENT_BYTES 65536u          /* one event on the monitor stream */
-#define LIMIT_BUCKETS_COUNT 32u           /* into which latencies are sorted for Prometheus */
-#define LIMIT_TIMELINE_BYTES (4u << 20)   /* of events that a node keeps */
+#define LIMIT_GATHERED_BYTES (512u << 20)  /* that they hold together, whatever was expected */
+#define LIMIT_QUEUED_REPLIES_COUNT 131072u /* acknowledgements that wait for the disk */
+#define LIMIT_EVENT_BYTES 65536u           /* one event on the monitor stream */
+#define LIMIT_BUCKETS_COUNT 32u            /* into which latencies are sorted for Prometheus */
+#define LIMIT_TIMELINE_BYTES (4u << 20)    /* of events that a node keeps */
 
 /* `cartwheel web`. */
 #define LIMIT_WEB_STATIONS_COUNT 256u /* nodes that it watches */

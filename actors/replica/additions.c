@@ -14,7 +14,7 @@ status_t additions_open (const replica_t *self, place_t place, const mint_t *min
     if (record.nonce != self->nonce || fate == TICKET_FORGOTTEN)
         return STATUS_UNKNOWN;
     *ticket = (addition_ticket_t){.number = record.number, .counted = fate == TICKET_TAKEN};
-    /* The share that it was counted in may be forgotten here, and be nowhere else. */
+    /* The share that counted it may be lost here, and exist on no other node. */
     bool remembered = record.actor == minter_actor (&self->minter, place.partition);
     return ticket->counted && !remembered ? STATUS_UNKNOWN : STATUS_OK;
 }

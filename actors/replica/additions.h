@@ -1,8 +1,8 @@
 /*  additions.h - adds to a count, each once (core/share.h, core/ticket.h).
  *
- *  The replica that gave a ticket is the only one that counts its add. It takes the ticket in the
- *  same step in which the share enters the open batch: both are there, or the process has ended and
- *  its tickets with it.
+ *  The replica that gave a ticket is the only one that counts its add. It marks the ticket as taken
+ *  in the step that writes the share to the open batch. A crash before the commit loses the share,
+ *  and also voids all tickets.
  */
 #ifndef CARTWHEEL_ADDITIONS_H
 #define CARTWHEEL_ADDITIONS_H
@@ -16,7 +16,7 @@ typedef struct {
 } addition_ticket_t;
 
 /*  Reads the ticket of a mint. STATUS_OK, STATUS_BAD_CONTEXT if it is damaged, or STATUS_UNKNOWN if
- *  nobody knows whether its add was counted. */
+ *  it is unknown whether its add was counted. */
 status_t additions_open (const replica_t *self, place_t place, const mint_t *mint,
                          addition_ticket_t *ticket);
 

@@ -5,7 +5,7 @@ size_t backlog_bytes (const message_t *message)
 {
     if (message->frame.size > 0 || message->type != MESSAGE_replicate)
         return message->frame.size;
-    return message->replicate.state.size; /* one of this node's own, which came in no frame */
+    return message->replicate.state.size;
 }
 
 bool backlog_put (backlog_t *self, message_t *message)

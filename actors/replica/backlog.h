@@ -1,8 +1,9 @@
-/*  backlog.h - messages that wait until nobody waits for anything else: background work gives way (Dynamo 6.5).
+/*  backlog.h - background requests, which are handled after client requests (Dynamo 6.5).
  *
- *  Anti-entropy, rebuild and handoff ask in bursts, and each of their questions may take a millisecond. Worked off as they
- *  come they would stand before reads for tens of milliseconds; from here the replica takes one a turn, and one more for
- *  each 64 messages that the turn had: however long turns are, background work has its share of them.
+ *  Anti-entropy, rebuild and handoff send bursts of requests that may take a millisecond each. In
+ *  the order of arrival they would delay reads by tens of milliseconds. The replica takes one from
+ *  this queue each turn, and one more for each 64 other messages. So background work keeps its
+ *  share in long turns too.
  */
 #ifndef CARTWHEEL_BACKLOG_H
 #define CARTWHEEL_BACKLOG_H
@@ -17,15 +18,16 @@ typedef struct {
     size_t bytes; /* of all of them */
 } backlog_t;
 
-/*  Queues what is in the message, which is empty then. False, and it is left as it was, when the queue is full. */
+/*  Moves the message's content into the queue. If the queue is full, the result is false and the
+ *  message is unchanged. */
 bool backlog_put (backlog_t *self, message_t *message);
 
-/*  The oldest, or NULL. It is the caller's. */
+/*  The oldest message, which the caller owns, or NULL. */
 message_t *backlog_take (backlog_t *self);
 
 void backlog_clear (backlog_t *self);
 
-/*  What a message counts for: its frame, or its state when it is a write that came in none. */
+/*  The size of a message: its frame, or the state of a local write, which has no frame. */
 size_t backlog_bytes (const message_t *message);
 
 #endif

@@ -7,7 +7,8 @@
 
 #include "messages/memory.h"
 
-/*  Room for one more at the end: at the front, when half of the queue has left, else in new memory. */
+/*  Makes room at the end: moves the items to the front if half of the array is free, else grows
+ *  it. */
 static void s_make_room (commit_queue_t *self)
 {
     if (self->first > self->capacity / 2) {
@@ -21,7 +22,7 @@ static void s_make_room (commit_queue_t *self)
 
 void commit_queue_add (commit_queue_t *self, address_t to, message_t **message_p, bool kept)
 {
-    if (self->count >= LIMIT_HELD_COUNT && !kept) {
+    if (self->count >= LIMIT_QUEUED_REPLIES_COUNT && !kept) {
         message_destroy (message_p);
         return;
     }

@@ -25,8 +25,9 @@ typedef struct {
     size_t capacity;
 } commit_queue_t;
 
-/*  Queues a reply that is not committed yet. Takes the message. With LIMIT_HELD_COUNT in the queue, as when the disk stands
- *  still, it is lost, unless it must be `kept`: its sender asks again. */
+/*  Queues a reply that is not committed yet. Takes the message. If the queue has
+ *  LIMIT_QUEUED_REPLIES_COUNT replies, as with a stalled disk, the reply is dropped unless `kept`.
+ *  The request is then repeated. */
 void commit_queue_add (commit_queue_t *self, address_t to, message_t **message_p, bool kept);
 
 /*  The oldest reply, or NULL. */

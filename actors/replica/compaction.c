@@ -50,7 +50,8 @@ static void s_note (compaction_t *self, entries_t *entries, place_t place, dot_l
     *dots = (dot_list_t){.count = 0};
 }
 
-/*  The entries that the object does not need: all of them, or those of `among` that are as they were. Owned. */
+/*  The entries that the object does not need: all, or those of `among` that are unchanged. The
+ *  caller owns the list. */
 static dot_list_t s_idle (const object_t *object, const dot_list_t *among)
 {
     const dot_list_t *from = among != NULL ? among : &object->context.vv;
@@ -73,7 +74,7 @@ uint64_t compaction_look (compaction_t *self, place_t place, const object_t *obj
     *ripe = (dot_list_t){.count = 0};
     if (known && age_us < grace_us)
         return age_us;
-    /* Another key that nobody has looked at for so long is not wide any more. */
+    /* Another key keeps the bucket until it has gone unvisited for long; it is then not wide. */
     if (!known && entries->key.size > 0 && age_us < 2 * grace_us + KEPT_US)
         return 0;
     if (known) {

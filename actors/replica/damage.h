@@ -1,17 +1,17 @@
-/*  damage.h - records of this node's own slots that cannot be read, and what becomes of them.
+/*  damage.h - remembers unreadable records of this node's slots until a rebuild replaces them.
  *
- *  Damage is not absence: whatever needs the record is refused, and gossip is told, which has the slot rebuilt, or rebuilt
- *  anew, where others have copies. Once that has begun, under a later version of the slot than the damage was found in, the
- *  record is deleted: so the trees show what is missing (a damaged record often has a whole header, whose hash would make
- *  them equal to the others'), and nothing is deleted that the slot believes to have merged already.
+ *  Damage is not absence, so requests for the record are refused. If other nodes have copies,
+ *  gossip starts or restarts a rebuild of the slot. The record is deleted once the rebuild runs
+ *  under a newer slot version than the one that had the damage. The trees then show it as missing;
+ *  an intact header would otherwise keep them equal. An earlier delete could hit a range that the
+ *  rebuild has already merged.
  */
 #ifndef CARTWHEEL_DAMAGE_H
 #define CARTWHEEL_DAMAGE_H
 
 #include "records.h"
 
-#define DAMAGE_COUNT \
-    256u /* records remembered; one that is forgotten is found again by who needs it */
+#define DAMAGE_COUNT 256u /* a forgotten record is found again by its next read */
 
 typedef struct {
     uint32_t partition;
@@ -25,10 +25,11 @@ typedef struct {
 typedef struct {
     damaged_t items[DAMAGE_COUNT];
     size_t count;
-    size_t next; /* the one that gives way when all are in use */
+    size_t next; /* the next to be replaced when all are in use */
 } damage_t;
 
-/*  Remembers a record that was found damaged under that version of its slot. Whether gossip is to be told: at most once a second for a partition. */
+/*  Remembers a record found damaged under that slot version. Returns whether to tell gossip: at
+ *  most once a second for a partition. */
 bool damage_note (damage_t *self, place_t place, uint64_t version, uint64_t now_us);
 /*  The place in `items` of that record, or `count`. */
 size_t damage_find (const damage_t *self, place_t place);

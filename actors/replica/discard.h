@@ -1,13 +1,13 @@
-/*  discard.h - the replica's part in leftovers: which partitions have records here and no slot of ours, and that these go.
+/*  discard.h - lists and deletes the records of partitions in which this node has no slot.
  *
- *  Anti-entropy asks (cleanup.h), once an owner has all that we had.
+ *  Anti-entropy requests the deletion (cleanup.h) once an owner has all of those records.
  */
 #ifndef CARTWHEEL_DISCARD_H
 #define CARTWHEEL_DISCARD_H
 
 #include "state.h"
 
-/*  Each answers that message of our own anti-entropy. */
+/*  These answer survey_left and discard from this node's anti-entropy. */
 void discard_list (replica_t *self, const message_t *message, effects_t *effects);
 void discard_partition (replica_t *self, const message_t *message, effects_t *effects);
 

@@ -3,10 +3,10 @@
 
 #include <stdio.h>
 
-#define LOG_COPIES 3u /* of a byte that is written: before and after, and what stands around it */
+#define LOG_COPIES 3u /* log bytes for each written byte: old, new and overhead */
 
-/*  Whether this node has all its data again, and each partition another owner who has it too: what was moved aside before is
- *  of no use then. A node that is alone has nothing but that. */
+/*  Whether this node has all its data again, and each partition has another complete owner. Files
+ *  that were moved aside are then redundant. A single node has no other copy. */
 static bool s_is_whole (const replica_t *self)
 {
     const ring_t *ring = self->ring;
@@ -25,7 +25,8 @@ static bool s_is_whole (const replica_t *self)
     return true;
 }
 
-/*  Has the files that were moved aside deleted, where they stand in the way and are of no use. */
+/*  Asks the monitor to delete the files that were moved aside, if they are redundant and the disk
+ *  is nearly full. */
 static void s_tidy (const replica_t *self, effects_t *effects)
 {
     if (!self->read_only || self->aside == 0 || !s_is_whole (self))
@@ -35,9 +36,9 @@ static void s_tidy (const replica_t *self, effects_t *effects)
     effects_send_here (effects, ROLE_MONITOR, &message);
 }
 
-/*  Says it in the log, and as a `store` event. */
-static void s_say (const replica_t *self, level_t level, const char *name, const char *text,
-                   uint64_t wall_ms, effects_t *effects)
+/*  Writes the text to the log, and publishes it as a `store` event. */
+static void s_announce (const replica_t *self, level_t level, const char *name, const char *text,
+                        uint64_t wall_ms, effects_t *effects)
 {
     effects_log (effects, level, "%s", text);
     store_event_t event = {0};
@@ -68,11 +69,11 @@ static void s_set_read_only (replica_t *self, bool full, uint64_t wall_ms, effec
                   (unsigned long long) (self->disk_free >> 20), (unsigned long long) resume >> 20);
     else
         snprintf (text, sizeof text, "the disk has room again: writes are taken");
-    s_say (self, full ? LEVEL_ERROR : LEVEL_NOTICE, full ? "disk_full" : "disk_room", text, wall_ms,
-           effects);
+    s_announce (self, full ? LEVEL_ERROR : LEVEL_NOTICE, full ? "disk_full" : "disk_room", text,
+                wall_ms, effects);
 }
 
-void disk_space_hear (replica_t *self, const host_t *host, uint64_t wall_ms, effects_t *effects)
+void disk_space_measured (replica_t *self, const host_t *host, uint64_t wall_ms, effects_t *effects)
 {
     self->disk_free = host->disk_free;
     self->disk_written = store_written (self->store);
@@ -106,6 +107,6 @@ void disk_space_count_hints (replica_t *self, uint64_t wall_ms, effects_t *effec
         snprintf (text, sizeof text,
                   "limits/hints has room again: writes for nodes that are away "
                   "are kept here");
-    s_say (self, full ? LEVEL_WARNING : LEVEL_NOTICE, full ? "hints_full" : "hints_room", text,
-           wall_ms, effects);
+    s_announce (self, full ? LEVEL_WARNING : LEVEL_NOTICE, full ? "hints_full" : "hints_room", text,
+                wall_ms, effects);
 }

@@ -9,7 +9,7 @@
 #include "state.h"
 
 #define AGAIN_US 500000u   /* a forward without an answer is sent again */
-#define REFUSED_US 100000u /* likewise one that was refused: the other does not know the row yet */
+#define REFUSED_US 100000u /* likewise after a refusal: the next owner lacks the row */
 
 /* ---- the table ---- */
 
@@ -30,14 +30,13 @@ void dual_writes_clear (forwards_t *self)
     *self = (forwards_t){0};
 }
 
-/*  A free place, under a new request; NULL when the one whose turn it is is taken. */
+/*  The place for the next request number; NULL if it is in use. */
 static forward_t *s_place (replica_t *self)
 {
     forwards_t *forwards = &self->forwards;
     if (forwards->places == NULL) {
         forwards->places = memory_new (LIMIT_FORWARDS_COUNT, sizeof *forwards->places);
-        forwards->request =
-            rng_next (&self->rng); /* no answer to a former process is one to this */
+        forwards->request = rng_next (&self->rng); /* replies to a former process must not match */
         forwards->due_us = UINT64_MAX;
     }
     forwards->request += forwards->request == UINT64_MAX ? 2 : 1;
@@ -49,7 +48,7 @@ static forward_t *s_place (replica_t *self)
     return place;
 }
 
-/*  The row that a forward goes by, if it still holds; NULL otherwise. */
+/*  The forward's row, if it is still current; else NULL. */
 static const slot_t *s_row (const replica_t *self, const forward_t *forward)
 {
     if (!dual_writes_is_on (self, forward->partition, forward->slot))
@@ -64,7 +63,7 @@ bool dual_writes_is_on (const replica_t *self, uint32_t partition, uint8_t slot)
            ring_slot (self->ring, partition, slot)->pending != 0;
 }
 
-/* ---- there and back ---- */
+/* ---- sending and replies ---- */
 
 /*  The message, with a state that it takes. */
 static message_t *s_replicate (replica_t *self, const forward_t *forward, bytes_t state)
@@ -141,7 +140,7 @@ void dual_writes_follow (replica_t *self)
             s_free (forwards, &forwards->places[i]);
 }
 
-/*  Reads the record again, for what is sent under a new stamp must not be older than it, and sends it. */
+/*  Reads the record again and sends it, because a state must not be older than its stamp. */
 static int s_send_again (replica_t *self, forward_t *forward, effects_t *effects)
 {
     forward->due_us = self->now_us + AGAIN_US;

@@ -20,15 +20,15 @@ void dual_writes_clear (forwards_t *self);
 /*  Whether this slot of ours is pending to another node. */
 bool dual_writes_is_on (const replica_t *self, uint32_t partition, uint8_t slot);
 
-/*  Forwards an encoded state at the commit, and keeps the reply, until the other has it. Takes both. With too many that wait
- *  the reply is lost: its sender asks again. */
+/*  Forwards an encoded state at the commit, and holds the reply until the next owner has the state.
+ *  Takes both. If too many forwards wait, the reply is dropped, and the request is repeated. */
 void dual_writes_hold (replica_t *self, place_t place, uint8_t slot, bytes_t *state_p, address_t to,
                        message_t **reply_p);
 /*  A replicate_reply. */
 void dual_writes_answer (replica_t *self, const message_t *message);
 /*  After a change of the ring. */
 void dual_writes_follow (replica_t *self);
-/*  Sends again what is overdue. STORE_OK or STORE_FAILED. */
+/*  Repeats overdue forwards. STORE_OK or STORE_FAILED. */
 int dual_writes_tick (replica_t *self, effects_t *effects);
 
 #endif

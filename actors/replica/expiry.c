@@ -5,7 +5,7 @@
 
 #include "messages/memory.h"
 
-#define LOOK_US 1000000u  /* between two looks for partitions that have some */
+#define LOOK_US 1000000u  /* between two searches for partitions with ended values */
 #define LOOKED_COUNT 256u /* records that a slice looks at: about a millisecond */
 #define ENDED_COUNT 32u   /* that it changes */
 
@@ -47,7 +47,7 @@ static int s_expire (replica_t *self, bytes_t key, uint64_t until_ms, uint64_t w
     object_t object, left;
     int rc = records_load (&self->records, place, &record);
     if (rc != STORE_OK || object_decode (record.object, &object) != 0)
-        return rc == STORE_FAILED ? rc : STORE_OK; /* who asks for it is told of the damage */
+        return rc == STORE_FAILED ? rc : STORE_OK; /* the next read reports the damage */
     object_expire (&object, until_ms, &left);
     rc = records_save (&self->records, place, &left, &record, wall_ms, NULL);
     self->expiry.removed += object_live (&object) - object_live (&left);
@@ -61,7 +61,7 @@ static int s_walk (replica_t *self, uint64_t wall_ms)
 {
     expiry_t *expiry = &self->expiry;
     const merkle_t *merkle = &self->records.merkle;
-    graves_t *graves = &self->records.graves[expiry->partition];
+    census_t *census = &self->records.census[expiry->partition];
     uint64_t first = expiry->hash;
     if (first == 0)
         first = merkle_first (merkle->partitions, expiry->partition, 0, 0);
@@ -78,14 +78,15 @@ static int s_walk (replica_t *self, uint64_t wall_ms)
         bytes_clear (&search.ended.items[i].bytes);
     }
     free (search.ended.items);
-    if (search.first_ms < graves->ends_ms)
-        graves->ends_ms = search.first_ms;
+    if (search.first_ms < census->ends_ms)
+        census->ends_ms = search.first_ms;
     expiry->hash = search.last;
     expiry->walking = search.more;
     return rc;
 }
 
-/*  Up to when values are removed: by the slowest clock, a full period. 0: a clock is not known. */
+/*  The time up to which values are removed: the slowest clock, rounded down to a period. 0: a clock
+ *  is unknown. */
 static uint64_t s_until_ms (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
     uint64_t period_ms = self->settings.expire_ms > 0 ? self->settings.expire_ms : EXPIRY_PERIOD_MS;
@@ -117,14 +118,14 @@ int expiry_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
         uint32_t partition = 0, partitions = self->records.merkle.partitions;
         expiry->until_ms = s_until_ms (self, wall_ms, effects);
         while (partition < partitions &&
-               (self->records.graves[partition].ends_ms > expiry->until_ms ||
+               (self->records.census[partition].ends_ms > expiry->until_ms ||
                 !ring_calm (self->ring, partition)))
             partition++;
         expiry->walking = partition < partitions;
         expiry->partition = partition;
         expiry->hash = 0;
         if (expiry->walking)
-            self->records.graves[partition].ends_ms = UINT64_MAX;
+            self->records.census[partition].ends_ms = UINT64_MAX;
         else
             expiry->look_us = self->now_us + LOOK_US;
     }

@@ -1,13 +1,11 @@
-/*  expiry.h - values that have ended make room, without anybody's help.
+/*  expiry.h - removes values that have ended, with no message between nodes.
  *
- *  A reader is shown no value that has ended by the clock of who answers it
- *  (coordinator/values.h). The owners of a key remove it by the slowest clock of all members,
- *  which no reader's clock is behind: one node whose clock is an hour ahead would else end
- *  everybody's sessions. The context stays, so that all owners make the same delete and need no
- *  message for it; what is left is a tombstone like any other. They do so for all ends of ten
- *  minutes at once, by the full ten minutes of that clock, so that their hash trees differ for a
- *  moment only. Nothing is removed before each member has told its time, nor from a partition that
- *  moves or is rebuilt.
+ *  A coordinator hides values that have ended by its own clock (coordinator/values.h). The owners
+ *  remove them by the slowest clock of all members. Otherwise one node whose clock is an hour ahead
+ *  would end all sessions early. The context stays, so all owners make the same delete, and an
+ *  ordinary tombstone remains. They remove values at each full ten minutes of that clock, so their
+ *  Merkle trees differ only briefly. Nothing is removed until each member has reported its time, or
+ *  from a partition that moves or is rebuilt.
  */
 #ifndef CARTWHEEL_REPLICA_EXPIRY_H
 #define CARTWHEEL_REPLICA_EXPIRY_H
@@ -16,7 +14,7 @@
 
 #define EXPIRY_PERIOD_MS 600000u
 
-/*  Whether there may be something to remove now; else `wake_us` is lowered to when to look. */
+/*  Whether a removal may be due. If not, `wake_us` is lowered to the time of the next check. */
 bool expiry_due (const replica_t *self, uint64_t *wake_us);
 /*  One slice of it. STORE_OK or STORE_FAILED. */
 int expiry_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);

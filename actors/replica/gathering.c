@@ -6,7 +6,8 @@ bool gathering_is_due (const replica_t *self, bool hint)
     return hint || !self->hints.counted || self->hints.count > 0;
 }
 
-/*  What two encoded states are together, owned; nothing where that is `a`, or cannot be told or stored. */
+/*  The merge of two encoded states, owned. Empty if it equals `a`, is too large, or a state is
+ *  invalid. */
 static bytes_t s_merge (bytes_t a, bytes_t b)
 {
     bytes_t both = bytes_view (NULL, 0);
@@ -43,7 +44,7 @@ int gathering_merge (replica_t *self, place_t place, uint8_t slot, bool hint, by
     stored_t record;
     int rc = STORE_OK;
     *all = bytes_view (NULL, 0);
-    if (hint) /* whose record that is: a slot's that came since, or one that has left a copy */
+    if (hint) /* the record of a newly owned slot, or one left by a former slot */
         rc = s_add (records_load (&self->records, place, &record), &record, own, all);
     bool none = self->hints.counted && self->hints.count == 0;
     for (uint8_t other = 0; other < ring_charter (self->ring)->n && !none; other++)

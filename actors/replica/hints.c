@@ -9,8 +9,8 @@
 #include "store/walk.h"
 
 #define WALK_RECORDS 64u /* a slice: about a millisecond where they are not in the cache */
-#define ROOM_PART 8u     /* where so small a part of limits/hints is free, there is room again */
-#define WALK_REST 19u    /* times as long as a walk: so much time is between two at least */
+#define ROOM_PART 8u     /* the limit counts as lifted when an eighth is free */
+#define WALK_REST 19u    /* the pause between walks is at least so many times a walk */
 
 void hints_init (hints_t *self, store_t *store, uint64_t most_bytes)
 {
@@ -29,14 +29,14 @@ void hints_clear (hints_t *self)
     self->actors = NULL;
 }
 
-/* ---- how much there is ---- */
+/* ---- counts ---- */
 
 static uint64_t s_bytes (bytes_t key, const stored_t *record)
 {
     return key.size + RECORD_HEADER_BYTES + record->bytes;
 }
 
-/*  Whether the census has passed the key, so that its changes are counted by who makes them. */
+/*  Whether the census has passed the key. If so, each change must update the counts. */
 static bool s_passed (const hints_t *self, bytes_t key)
 {
     return self->counted || bytes_compare (key, self->cursor) <= 0;
@@ -130,7 +130,7 @@ int hints_has (hints_t *self, place_t place, uint8_t n, bool *has)
     return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
 }
 
-/*  Whether so much is free that not each next hint may be refused. */
+/*  Whether enough is free that the next hints will probably fit. */
 static bool s_has_room (const hints_t *self)
 {
     return self->bytes <= self->most - self->most / ROOM_PART;
@@ -181,11 +181,11 @@ bool hints_full (const hints_t *self)
     return self->refused && !s_has_room (self);
 }
 
-/* ---- who mints into a hint ---- */
+/* ---- actors ---- */
 
 static hint_actor_t *s_bucket (hints_t *self, uint64_t hash, uint8_t slot)
 {
-    /* The top bits of a hash are the partition, so all are spread by a multiplication (Knuth 6.4). */
+    /* The top bits of a hash are the partition, so a multiplication mixes all bits (Knuth 6.4). */
     uint64_t spread = (hash ^ slot) * 0x9e3779b97f4a7c15u;
     return &self->actors[(spread >> 32) % HINTS_ACTOR_BUCKETS * HINTS_ACTOR_WAYS];
 }
@@ -301,7 +301,7 @@ int hints_page (hints_t *self, uint32_t partitions, const hint_page_t *page,
     return rc;
 }
 
-/*  Deletes a hint of which that is the header, or nothing where that is damaged. */
+/*  Deletes a hint. `record` is its header, or empty if that is damaged. */
 static int s_delete (hints_t *self, bytes_t key, const stored_t *record)
 {
     int rc = store_delete (self->store, STORE_HINTS, key);
@@ -348,7 +348,7 @@ int hints_wreck (hints_t *self, place_t place, uint8_t slot, rng_t *rng)
     object_make_damaged (left, (dot_t){.actor = own->actor, .counter = ++own->counter}, &wreck);
     rc = hints_discard (self, key);
     uint64_t most = self->most;
-    self->most = UINT64_MAX; /* it takes the room that was taken */
+    self->most = UINT64_MAX; /* it replaces a hint, so the limit does not apply */
     if (rc == STORE_OK)
         rc = hints_save (self, place, slot, &wreck, &none, seen_ms, NULL);
     self->most = most;

@@ -1,4 +1,6 @@
-/*  metadata_store.c - keys: "charter"; "member" and the node's 8 bytes; a slot's partition (2 bytes) and number (1), big-endian. */
+/*  metadata_store.c - see metadata_store.h. The keys are "charter"; "member" and the node's 8
+ *  bytes; and a slot's partition (2 bytes) and number (1). Numbers are big-endian.
+ */
 #include "metadata_store.h"
 
 #include <stdlib.h>

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-/*  Whether others own slots of the partition; `whole`: ones that are not being rebuilt, and so have what is damaged here, if it was
- *  stored there. */
+/*  Whether other nodes own slots of the partition. With `whole`, slots that are being rebuilt do
+ *  not count. */
 static bool s_has_others (const replica_t *self, uint32_t partition, bool whole)
 {
     for (uint8_t slot = 0; slot < ring_charter (self->ring)->n; slot++) {
@@ -24,14 +24,14 @@ static void s_complain (replica_t *self, place_t place, const char *advice, effe
                      (unsigned long long) place.hash, advice);
 }
 
-/*  Whether the slot is being rebuilt, and began with it after that version. */
+/*  Whether the slot is in a rebuild that began after that version. */
 static bool s_rebuilds (const replica_t *self, uint32_t partition, int slot, uint64_t version)
 {
     const slot_t *row = ring_slot (self->ring, partition, (uint8_t) slot);
     return row->phase == SLOT_REBUILD && row->version > version;
 }
 
-/*  Has gossip see to the slot of a damaged record, and tell the operator. */
+/*  Reports the slot of a damaged record to gossip, which tells the operator. */
 static void s_tell (replica_t *self, place_t place, uint8_t slot, effects_t *effects)
 {
     message_t *doubt = message_new (MESSAGE_doubt);
@@ -40,8 +40,8 @@ static void s_tell (replica_t *self, place_t place, uint8_t slot, effects_t *eff
     effects_send_here (effects, ROLE_GOSSIP, &doubt);
 }
 
-/*  Takes a record away that cannot be read. Where no other node is sure to have a copy, a state that says so stays in its
- *  place. STORE_OK or STORE_FAILED. */
+/*  Deletes an unreadable record. If no other node is sure to have a copy, a mark of the loss
+ *  replaces it. STORE_OK or STORE_FAILED. */
 static int s_give_up (replica_t *self, place_t place)
 {
     minter_forget (&self->minter, place.partition, &self->rng);
@@ -50,14 +50,15 @@ static int s_give_up (replica_t *self, place_t place)
     return records_wreck (&self->records, place, minter_next (&self->minter, place.partition));
 }
 
-/*  Likewise, and loads what is there after that, as records_load. */
+/*  Likewise, and then loads the result as records_load does. */
 static int s_replace (replica_t *self, place_t place, stored_t *record)
 {
     int rc = s_give_up (self, place);
     return rc == STORE_OK ? records_load (&self->records, place, record) : rc;
 }
 
-/*  A hint goes: the other owners of the key have what was in it. Where the slot that it is for is the only one, that is lost. */
+/*  Drops a damaged hint, because the key's other owners have its content. If there is no other
+ *  owner, a mark of the loss replaces it. */
 static int s_lose_hint (replica_t *self, place_t place, uint8_t slot)
 {
     uint8_t data[RECORD_HINT_KEY_BYTES];
@@ -131,7 +132,7 @@ int reads_damaged (replica_t *self, place_t place, uint8_t slot, bool hint, stor
     return RECORDS_DAMAGED;
 }
 
-/*  Deletes what was noted, unless something sound was written there since. STORE_OK or STORE_FAILED. */
+/*  Deletes a record noted as damaged, unless it was rewritten since. STORE_OK or STORE_FAILED. */
 static int s_drop_damaged (replica_t *self, const damaged_t *item)
 {
     place_t place = {.partition = item->partition, .hash = item->hash, .key = item->key};
@@ -143,7 +144,7 @@ static int s_drop_damaged (replica_t *self, const damaged_t *item)
             rc = RECORDS_DAMAGED;
         object_clear (&object);
     }
-    if (rc == RECORDS_DAMAGED) /* those that had others then may have been removed since */
+    if (rc == RECORDS_DAMAGED) /* the other owners may have been removed since */
         rc = s_give_up (self, place);
     return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
 }

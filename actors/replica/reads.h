@@ -4,8 +4,9 @@
  *  damaged record once the rebuild has begun (damage.h). Until then it refuses requests for the
  *  record, and never reports it as absent.
  *
- *  If no other node has a copy, a state that reports the loss replaces the record (object_make_damaged). A
- *  get of the key fails, a put or delete replaces that state, and it moves with the slot.
+ *  If no other node has a copy, a state that reports the loss replaces the record
+ *  (object_make_damaged). A get of the key fails, a put or delete replaces that state, and it moves
+ *  with the slot.
  *
  *  If all other owners are being rebuilt, both happen. A get ignores the state as soon as there is
  *  a value.

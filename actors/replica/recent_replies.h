@@ -13,7 +13,7 @@
 
 #include "messages/message.h"
 
-#define LATELY_COUNT 32u
+#define RECENT_REPLIES_COUNT 32u
 
 /*  Zeroed: empty. */
 typedef struct {
@@ -24,7 +24,7 @@ typedef struct {
         uint8_t slot;
         bool hint;
         uint64_t until_us; /* when it has arrived, or is lost */
-    } items[LATELY_COUNT];
+    } items[RECENT_REPLIES_COUNT];
     size_t next; /* the oldest */
 } recent_replies_t;
 

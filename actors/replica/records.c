@@ -10,8 +10,7 @@
 #include "core/ring.h"
 #include "store/walk.h"
 
-#define CENSUS_RECORDS \
-    200u /* a slice: well under a millisecond, or two where values lie on pages of their own */
+#define CENSUS_RECORDS 200u /* a slice: under 1 ms, or 2 if values have their own pages */
 
 place_t place_of (uint32_t partitions, bytes_t key)
 {
@@ -24,9 +23,9 @@ void records_init (records_t *self, store_t *store, uint32_t partitions)
     memset (self, 0, sizeof *self);
     self->store = store;
     merkle_init (&self->merkle, partitions);
-    self->graves = memory_new (partitions, sizeof *self->graves);
+    self->census = memory_new (partitions, sizeof *self->census);
     for (uint32_t i = 0; i < partitions; i++)
-        self->graves[i].ends_ms = UINT64_MAX;
+        self->census[i].ends_ms = UINT64_MAX;
     self->idle_most = LIMIT_IDLE_COUNT;
     buffer_init (&self->buffer, LIMIT_STATE_BYTES + RECORD_HEADER_BYTES);
 }
@@ -36,8 +35,8 @@ void records_clear (records_t *self)
     bytes_clear (&self->cursor);
     buffer_clear (&self->buffer);
     merkle_clear (&self->merkle);
-    free (self->graves);
-    self->graves = NULL;
+    free (self->census);
+    self->census = NULL;
 }
 
 int records_load (records_t *self, place_t place, stored_t *record)
@@ -53,10 +52,10 @@ int records_load (records_t *self, place_t place, stored_t *record)
 }
 
 /*  Takes one record out of the counts and the trees, or puts it in. */
-static void s_tally (records_t *self, uint32_t partition, uint64_t hash, const stored_t *record,
-                     int by)
+static void s_account (records_t *self, uint32_t partition, uint64_t hash, const stored_t *record,
+                       int by)
 {
-    graves_t *graves = &self->graves[partition];
+    census_t *census = &self->census[partition];
     uint64_t bytes = RECORD_HEADER_BYTES + (uint64_t) record->bytes;
     if (by > 0)
         self->bytes += bytes;
@@ -66,32 +65,32 @@ static void s_tally (records_t *self, uint32_t partition, uint64_t hash, const s
         self->keys += (uint64_t) (int64_t) by;
     else {
         self->tombstones += (uint64_t) (int64_t) by;
-        graves->tombstones += (uint32_t) by;
+        census->tombstones += (uint32_t) by;
     }
     if (record->flags & RECORD_ENDS) {
         self->ending += (uint64_t) (int64_t) by;
-        graves->ending += (uint32_t) by;
-        if (by > 0 && record->seen_ms < graves->ends_ms)
-            graves->ends_ms = record->seen_ms;
+        census->ending += (uint32_t) by;
+        if (by > 0 && record->seen_ms < census->ends_ms)
+            census->ends_ms = record->seen_ms;
     }
     if (record->flags & RECORD_WIDE) {
         self->wide += (uint64_t) (int64_t) by;
-        graves->wide += (uint32_t) by;
+        census->wide += (uint32_t) by;
     }
     if (record->flags & RECORD_STABLE) {
         self->stable += (uint64_t) (int64_t) by;
-        graves->stable += (uint32_t) by;
+        census->stable += (uint32_t) by;
     } else
         merkle_toggle (&self->merkle, partition, hash, record->hash);
 }
 
-/*  Whether the census has passed the key, so that its changes are counted by who makes them. */
+/*  Whether the census has passed the key. If so, each change must update the counts. */
 static bool s_passed (const records_t *self, bytes_t key)
 {
     return self->counted || bytes_compare (key, self->cursor) <= 0;
 }
 
-/*  Writes the record that is in the buffer into the open batch, over `before` (NULL: there was none). */
+/*  Writes the record in the buffer to the open batch, replacing `before` (NULL: there was none). */
 static int s_write (records_t *self, place_t place, const stored_t *record, const stored_t *before)
 {
     uint8_t data[RECORD_KEY_BYTES];
@@ -99,8 +98,8 @@ static int s_write (records_t *self, place_t place, const stored_t *record, cons
     int rc = store_put (self->store, STORE_DATA, key, buffer_view (&self->buffer));
     if (rc == STORE_OK && s_passed (self, key)) {
         if (before != NULL)
-            s_tally (self, place.partition, place.hash, before, -1);
-        s_tally (self, place.partition, place.hash, record, +1);
+            s_account (self, place.partition, place.hash, before, -1);
+        s_account (self, place.partition, place.hash, record, +1);
     }
     return rc;
 }
@@ -131,7 +130,7 @@ int records_save (records_t *self, place_t place, const object_t *object, const 
     if (!(record.flags & RECORD_ENDS) && record.live > 0 && object->context.scopes.count == 0 &&
         object->context.vv.count > self->idle_most && object_idle (object) > self->idle_most)
         record.flags |= RECORD_WIDE;
-    /* What it forgets is as old as this very state: one that covers more is younger. */
+    /* The grace period starts with this exact state, so any change restarts it. */
     bool same = existed && before->seen_ms > 0 && before->hash == record.hash;
     if (record.flags & RECORD_ENDS)
         record.seen_ms = object_ends (object);
@@ -171,12 +170,12 @@ int records_date (records_t *self, place_t place, const stored_t *before, uint64
     return s_rewrite (self, place, &record, before);
 }
 
-/*  Writes a live record without what its siblings do not need of its context. */
+/*  Writes a live record without the context entries that its siblings do not need. */
 static int s_compact (records_t *self, place_t place, const stored_t *before)
 {
     object_t object, compact;
     if (object_decode (before->object, &object) != 0)
-        return STORE_OK; /* whoever asks for it is told */
+        return STORE_OK; /* the next read reports the damage */
     object_compact (&object, &compact);
     int rc = records_save (self, place, &compact, before, 0, NULL);
     object_clear (&compact);
@@ -192,14 +191,14 @@ int records_purge (records_t *self, place_t place, const stored_t *before)
     bytes_t key = record_key (data, place.partition, place.hash, place.key);
     int rc = store_delete (self->store, STORE_DATA, key);
     if (rc == STORE_OK && s_passed (self, key))
-        s_tally (self, place.partition, place.hash, before, -1);
+        s_account (self, place.partition, place.hash, before, -1);
     return rc;
 }
 
-/*  In the trees, in the place of the hash that a damaged header does not tell. */
+/*  Stands in the trees for the hash of a record with a damaged header. */
 #define HASH_UNKNOWN 0x64616d6167656421u
 
-/*  A record as the census counts it: by its header, or as one key when that is damaged, which is false. */
+/*  Reads a header for the census. A damaged one counts as one key, and gives false. */
 static bool s_read_header (bytes_t value, stored_t *record)
 {
     bool whole = record_decode_header (value, record, NULL) == 0;
@@ -252,8 +251,9 @@ static bool s_sum_one (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-/*  Makes a leaf anew from what is stored. What a damaged header says is not what was once put into the tree. */
-static int s_mend_leaf (records_t *self, uint32_t partition, uint64_t hash)
+/*  Recomputes a leaf from the store, because a damaged header does not show the hash that is in the
+ *  tree. */
+static int s_recompute_leaf (records_t *self, uint32_t partition, uint64_t hash)
 {
     merkle_t *merkle = &self->merkle;
     uint32_t leaf = merkle_node (merkle->partitions, merkle->depth, hash);
@@ -281,27 +281,27 @@ int records_drop (records_t *self, place_t place)
     if (rc != STORE_OK || !s_passed (self, key))
         return rc;
     self->bytes -= bytes < self->bytes ? bytes : self->bytes;
-    /* Nor is the kind of record that it was counted as certain. */
-    graves_t *graves = &self->graves[place.partition];
+    /* The kind of record that it was counted as is uncertain too. */
+    census_t *census = &self->census[place.partition];
     if (self->tombstones == 0 || (record.live > 0 && self->keys > 0))
         self->keys--;
     else {
         self->tombstones--;
-        graves->tombstones -= graves->tombstones > 0;
+        census->tombstones -= census->tombstones > 0;
     }
-    if ((record.flags & RECORD_STABLE) && graves->stable > 0) {
-        graves->stable--;
+    if ((record.flags & RECORD_STABLE) && census->stable > 0) {
+        census->stable--;
         self->stable--;
     }
-    if ((record.flags & RECORD_WIDE) && graves->wide > 0) {
-        graves->wide--;
+    if ((record.flags & RECORD_WIDE) && census->wide > 0) {
+        census->wide--;
         self->wide--;
     }
-    if ((record.flags & RECORD_ENDS) && graves->ending > 0) {
-        graves->ending--;
+    if ((record.flags & RECORD_ENDS) && census->ending > 0) {
+        census->ending--;
         self->ending--;
     }
-    return s_mend_leaf (self, place.partition, place.hash);
+    return s_recompute_leaf (self, place.partition, place.hash);
 }
 
 int records_wreck (records_t *self, place_t place, dot_t dot)
@@ -444,7 +444,7 @@ static int s_discard_one (records_t *self, const batch_t *batch, size_t index)
                                      : store_delete (self->store, STORE_DATA, key);
     int rc = store_delete (self->store, STORE_DATA, key);
     if (rc == STORE_OK && s_passed (self, key))
-        s_tally (self, place.partition, place.hash, &batch->headers[index], -1);
+        s_account (self, place.partition, place.hash, &batch->headers[index], -1);
     return rc;
 }
 
@@ -493,11 +493,11 @@ static bool s_count_one (void *argument, bytes_t key, bytes_t value)
     records_t *self = argument;
     stored_t record;
     place_t place;
-    /* Where the disk has a key that is none, or in a partition that is not its own, no request finds it either. */
+    /* No request finds a record with an invalid key, or in the wrong partition. */
     bool found = s_place (key, &place) && place.partition < self->merkle.partitions &&
                  place.partition == ring_partition (self->merkle.partitions, place.hash);
     if (s_read_header (value, &record) && found)
-        s_tally (self, place.partition, place.hash, &record, +1);
+        s_account (self, place.partition, place.hash, &record, +1);
     else {
         self->keys++;
         if (found)

@@ -1,10 +1,11 @@
-/*  records.h - the keys that this node holds, as records in its store, how many there are, and the hash trees over them.
+/*  records.h - this node's keys as records in its store, with their counts and Merkle trees.
  *
- *  A state that cannot be read is DAMAGED, which is not absence: the caller refuses the request and nothing is written
- *  over it (algorithm rule: a read error taken for "not found" loses data).
- *  The census (keys, tombstones, trees) is exact once a walk over the headers, done in slices after start, has come to its
- *  end; until then it counts what the walk has passed. A record whose header is damaged counts as a key, and its tree is equal
- *  to no other one, so that whoever compares finds it.
+ *  An unreadable state is DAMAGED, not absent: the caller refuses the request and does not
+ *  overwrite it. A read error taken for "not found" would lose data.
+ *
+ *  The census (keys, tombstones, trees) walks the headers in slices after the start. Until it ends,
+ *  it covers only the records that it has passed. A record with a damaged header counts as a key.
+ *  It makes its tree differ from all others, so that a comparison finds it.
  */
 #ifndef CARTWHEEL_REPLICA_RECORDS_H
 #define CARTWHEEL_REPLICA_RECORDS_H
@@ -25,76 +26,79 @@ typedef struct {
 
 place_t place_of (uint32_t partitions, bytes_t key);
 
-/*  What the census knows of a partition, for purges (tombstones.h). */
+/*  The census of one partition, for purges (tombstones.h) and expiry. */
 typedef struct {
     uint32_t tombstones;
     uint32_t wide;    /* records that are WIDE */
-    uint32_t stable;  /* of both; with a damaged header counted at random */
-    uint64_t due_ms;  /* wall clock: none of them is old enough to be purged before */
-    uint32_t ending;  /* records with a value that ends (expiry.h); */
-    uint64_t ends_ms; /* none of them does before */
-} graves_t;
+    uint32_t stable;  /* marked records of both kinds; inexact after damage */
+    uint64_t due_ms;  /* wall clock: no purge is due before this */
+    uint32_t ending;  /* records with a value that ends (expiry.h) */
+    uint64_t ends_ms; /* no value ends before this */
+} census_t;
 
 typedef struct {
     store_t *store; /* the node's */
     uint64_t keys;
     uint64_t tombstones;
-    uint64_t bytes;  /* of all these records, about: states and headers, without their keys */
-    bytes_t cursor;  /* the last record that the census has passed */
-    bool counted;    /* it has passed all */
-    buffer_t buffer; /* the record being written */
-    merkle_t
-        merkle; /* over the hashes of the states, of what the census has passed and is not STABLE */
-    graves_t *graves; /* by partition; owned */
+    uint64_t bytes;   /* of all these records, about: states and headers, without their keys */
+    bytes_t cursor;   /* the last record that the census has passed */
+    bool counted;     /* it has passed all */
+    buffer_t buffer;  /* the record being written */
+    merkle_t merkle;  /* over the states that the census has passed, except STABLE ones */
+    census_t *census; /* by partition; owned */
     uint64_t stable;  /* records, in all partitions */
     uint64_t wide;    /* likewise */
     uint64_t ending;  /* likewise, with a value that ends */
-    size_t idle_most; /* entries of a context that no sibling needs; one with more is WIDE */
+    size_t idle_most; /* a context with more unneeded entries is WIDE */
 } records_t;
 
-/*  Encodes an object where its record is made: in `buffer`, behind room for the header, which record_head then writes. `record`
- *  gets what the object says, with a view of it. -1 when that is more than the buffer may hold. */
+/*  Encodes an object into `buffer`, after room for the header that record_head writes. `record`
+ *  gets the header's fields and a view of the object. -1 if the buffer's maximum is exceeded. */
 int records_encode (const object_t *object, buffer_t *buffer, stored_t *record);
 
 void records_init (records_t *self, store_t *store, uint32_t partitions);
 void records_clear (records_t *self);
 
-/*  The key's encoded state, a view until the next call on the store, with its hash and header. STORE_OK, STORE_ABSENT
- *  (`record` is then empty), STORE_FAILED, RECORDS_DAMAGED. */
+/*  Reads the key's header and state; the state is a view until the next call on the store.
+ *  STORE_OK, STORE_ABSENT (`record` is then empty), STORE_FAILED or RECORDS_DAMAGED. */
 int records_load (records_t *self, place_t place, stored_t *record);
 
-/*  Writes a state into the open batch over `before`, which records_load gave (the view of its object may be stale by now). STORE_OK or STORE_FAILED.
- *  `state`, unless that is NULL, gets the encoded state, owned. */
+/*  Writes a state to the open batch, replacing `before` from records_load, whose view may be stale.
+ *  `state`, unless NULL, gets the encoded state, which the caller owns. STORE_OK or
+ *  STORE_FAILED. */
 int records_save (records_t *self, place_t place, const object_t *object, const stored_t *before,
                   uint64_t wall_ms, bytes_t *state);
 
-/*  Deletes what is stored there, however damaged it is, in the open batch. STORE_OK or STORE_FAILED. */
+/*  Deletes the record in the open batch, even if it is damaged. STORE_OK or STORE_FAILED. */
 int records_drop (records_t *self, place_t place);
 
-/*  Writes object_make_damaged in the place of a record that cannot be read, in the open batch. STORE_OK or STORE_FAILED. */
+/*  Replaces an unreadable record by object_make_damaged, in the open batch. STORE_OK or
+ *  STORE_FAILED. */
 int records_wreck (records_t *self, place_t place, dot_t dot);
 
-/*  Deletes at most `most` records of a partition in the open batch; `done`: none is left. STORE_OK or STORE_FAILED. */
-int records_discard (records_t *self, uint32_t partition, uint32_t most, bool *done);
-/*  Marks a record that is whole as STABLE, or takes the mark away, in the open batch. As records_save. */
-int records_mark (records_t *self, place_t place, const stored_t *before, bool stable);
-/*  Gives such a record another time at which it was first seen. As records_save. */
-int records_date (records_t *self, place_t place, const stored_t *before, uint64_t seen_ms);
-/*  Deletes a tombstone that is whole, or drops the entries of a context that no sibling needs, in the open batch. STORE_OK
+/*  Deletes at most `most` records of a partition in the open batch; `done`: none is left. STORE_OK
  *  or STORE_FAILED. */
+int records_discard (records_t *self, uint32_t partition, uint32_t most, bool *done);
+/*  Sets or clears the STABLE mark of an intact record, in the open batch. Returns as
+ *  records_save. */
+int records_mark (records_t *self, place_t place, const stored_t *before, bool stable);
+/*  Likewise sets the time at which the record was first seen. */
+int records_date (records_t *self, place_t place, const stored_t *before, uint64_t seen_ms);
+/*  Deletes an intact tombstone, or drops a live record's unneeded context entries, in the open
+ *  batch. STORE_OK or STORE_FAILED. */
 int records_purge (records_t *self, place_t place, const stored_t *before);
 
-/*  Called for each record with its header (NULL: it is damaged) and views that end with the call; returns false to stop.
- *  It must not call the store. */
+/*  Called for each record with its header (NULL: damaged). The views end with the call. Returns
+ *  false to stop. It must not call the store. */
 typedef bool (records_visit_fn) (void *argument, place_t place, const stored_t *header);
-/*  Visits the records of one partition whose keys' hashes are from `first_hash` to `last_hash`, in their order. STORE_OK or
- *  STORE_FAILED. */
+/*  Visits the records of one partition with key hashes from `first_hash` to `last_hash`, in order.
+ *  STORE_OK or STORE_FAILED. */
 int records_visit (records_t *self, uint64_t first_hash, uint64_t last_hash,
                    records_visit_fn *visit, void *argument);
 
-/*  Live keys of a partition that begin with `prefix`, after `after` (empty: from the beginning) in the order of (hash, key), at
- *  most `limit`, looking at LIMIT_SCAN_RECORDS at most. `next` is owned: the last key looked at, empty when the partition
- *  ended. */
+/*  Lists up to `limit` live keys of a partition with `prefix`, by (hash, key). Starts after `after`
+ *  (empty: at the beginning), and reads LIMIT_SCAN_RECORDS at most. The caller owns `next`: the
+ *  last key read, or empty at the partition's end. */
 int records_list (records_t *self, uint32_t partition, bytes_t after, bytes_t prefix,
                   uint32_t limit, name_list_t *keys, bytes_t *next);
 

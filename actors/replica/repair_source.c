@@ -11,8 +11,9 @@
 
 #define COPIES_MOST (LIMIT_COPIES_COUNT * 4u) /* in one answer: keys may share a hash */
 
-/*  Whether a tree of this slot can be shown now: also to our own anti-entropy, of what is on its way to us, or left here. */
-static bool s_shows (const replica_t *self, const slot_id_t *id, const message_t *message)
+/*  Whether the slot's tree can be served. This node's anti-entropy may also read incoming slots and
+ *  leftover partitions. */
+static bool s_serves (const replica_t *self, const slot_id_t *id, const message_t *message)
 {
     if (!self->records.counted || id->partition >= self->records.merkle.partitions ||
         tombstones_hidden (self, id->partition))
@@ -44,7 +45,7 @@ void repair_source_roots (replica_t *self, const message_t *message, effects_t *
     roots->count = ids->count;
     for (size_t i = 0; i < ids->count; i++) {
         const slot_id_t *id = &ids->items[i];
-        if (!s_shows (self, id, message))
+        if (!s_serves (self, id, message))
             continue;
         roots->items[i].served = true;
         roots->items[i].hash = merkle_hash (&self->records.merkle, id->partition, 0, 0);
@@ -71,7 +72,7 @@ void repair_source_branches (replica_t *self, const message_t *message, effects_
     message_t *reply = message_new (MESSAGE_branches_reply);
     reply->branches_reply.request = branches->request;
     reply->branches_reply.result = RESULT_REFUSED;
-    if (!s_shows (self, &branches->id, message))
+    if (!s_serves (self, &branches->id, message))
         reply->branches_reply.status = STATUS_UNAVAILABLE;
     else if (branches->depth >= merkle->depth || !s_sound (&branches->nodes, branches->depth))
         reply->branches_reply.status = STATUS_BAD_REQUEST;
@@ -79,12 +80,12 @@ void repair_source_branches (replica_t *self, const message_t *message, effects_
         message_destroy (&reply);
         replica_halt (self, effects);
         return;
-    } else if (tombstones_hidden (self, branches->id.partition)) /* by these rows, not by ours */
+    } else if (tombstones_hidden (self, branches->id.partition)) /* by the fence's rows */
         reply->branches_reply.status = STATUS_UNAVAILABLE;
     else {
         reply->branches_reply.result = RESULT_FOUND;
         s_fill_branches (merkle, branches, &reply->branches_reply.hashes);
-        /* Also where no row is newer: what brought the newest may be on its way to the disk still. */
+        /* Wait even if no row was newer: an earlier write of these rows may not be on disk yet. */
         if (branches->rows.count > 0) {
             commit_queue_add (&self->flushes, message->from, &reply, true);
             return;
@@ -100,27 +101,27 @@ typedef struct {
     leaf_entry_list_t *entries;
     uint32_t looked;
     bool full;
-    bool damaged; /* some record's header is; `bad` is the first one */
+    bool damaged; /* a header is damaged; `bad` is the first such record */
     place_t bad;  /* its key owned */
-} leafing_t;
+} leaf_walk_t;
 
 static bool s_list_one (void *argument, place_t place, const stored_t *header)
 {
-    leafing_t *leafing = argument;
-    leaf_entry_list_t *entries = leafing->entries;
-    leafing->looked++;
-    if (header == NULL) { /* none of the leaf's: whoever compares sends it */
-        if (!leafing->damaged) {
-            leafing->bad = place;
-            leafing->bad.key = bytes_copy (place.key.data, place.key.size);
+    leaf_walk_t *walk = argument;
+    leaf_entry_list_t *entries = walk->entries;
+    walk->looked++;
+    if (header == NULL) { /* left out, so that the comparison sends it */
+        if (!walk->damaged) {
+            walk->bad = place;
+            walk->bad.key = bytes_copy (place.key.data, place.key.size);
         }
-        leafing->damaged = true;
+        walk->damaged = true;
         return true;
     }
-    if (header->flags & RECORD_STABLE) /* likewise in no tree: it is to be purged everywhere */
+    if (header->flags & RECORD_STABLE) /* not in the tree: it is about to be purged */
         return true;
     if (entries->count == LIMIT_LEAF_ENTRIES_COUNT) {
-        leafing->full = true;
+        walk->full = true;
         return false;
     }
     entries->items = memory_grow (entries->items, entries->count, sizeof *entries->items);
@@ -128,35 +129,36 @@ static bool s_list_one (void *argument, place_t place, const stored_t *header)
     return true;
 }
 
-/*  Lists whole leaves, from the first on, until enough records were looked at. STATUS_OK, or why nothing is shown. */
+/*  Lists whole leaves in order until enough records were read. STATUS_OK, or the reason for a
+ *  refusal. */
 static status_t s_list (replica_t *self, const leaves_t *leaves, leaves_reply_t *reply,
                         effects_t *effects)
 {
     const merkle_t *merkle = &self->records.merkle;
     uint32_t partition = leaves->id.partition;
-    leafing_t leafing = {.entries = &reply->entries};
+    leaf_walk_t walk = {.entries = &reply->entries};
     int rc = STORE_OK;
-    while (rc == STORE_OK && reply->covered < leaves->leaves.count && !leafing.full &&
-           (reply->covered == 0 || leafing.looked < LIMIT_LEAVES_RECORDS)) {
+    while (rc == STORE_OK && reply->covered < leaves->leaves.count && !walk.full &&
+           (reply->covered == 0 || walk.looked < LIMIT_LEAVES_RECORDS)) {
         size_t before = reply->entries.count;
         uint64_t leaf = leaves->leaves.items[reply->covered].number;
         rc = records_visit (
             &self->records, merkle_first (merkle->partitions, partition, merkle->depth, leaf),
             merkle_first (merkle->partitions, partition, merkle->depth, leaf + 1) - 1, s_list_one,
-            &leafing);
-        if (leafing.full)
+            &walk);
+        if (walk.full)
             reply->entries.count = before;
         else
             reply->covered++;
     }
     stored_t instead = {.live = 0};
-    if (rc == STORE_OK && leafing.damaged)
-        rc = reads_damaged (self, leafing.bad, leaves->id.slot, false, &instead, effects);
-    bytes_clear (&leafing.bad.key);
+    if (rc == STORE_OK && walk.damaged)
+        rc = reads_damaged (self, walk.bad, leaves->id.slot, false, &instead, effects);
+    bytes_clear (&walk.bad.key);
     if (rc == STORE_FAILED)
         return STATUS_INTERNAL;
     if (instead.object.size > 0)
-        return STATUS_UNAVAILABLE; /* the leaf has become another one */
+        return STATUS_UNAVAILABLE; /* the leaf has changed */
     return reply->covered > 0 ? STATUS_OK : STATUS_TOO_LARGE;
 }
 
@@ -166,7 +168,7 @@ void repair_source_leaves (replica_t *self, const message_t *message, effects_t 
     message_t *reply = message_new (MESSAGE_leaves_reply);
     reply->leaves_reply.request = leaves->request;
     status_t status = STATUS_UNAVAILABLE;
-    if (s_shows (self, &leaves->id, message))
+    if (s_serves (self, &leaves->id, message))
         status = s_sound (&leaves->leaves, self->records.merkle.depth)
                      ? s_list (self, leaves, &reply->leaves_reply, effects)
                      : STATUS_BAD_REQUEST;
@@ -192,7 +194,7 @@ typedef struct {
 static bool s_find_one (void *argument, place_t place, const stored_t *header)
 {
     finding_t *finding = argument;
-    (void) header; /* also one whose header is damaged: to load it says so */
+    (void) header; /* a damaged header is reported when the record is loaded */
     if (finding->count == COPIES_MOST) {
         finding->full = true;
         return false;
@@ -202,7 +204,7 @@ static bool s_find_one (void *argument, place_t place, const stored_t *header)
     return true;
 }
 
-/*  Adds what is stored there. STORE_OK, STORE_FAILED, or RECORDS_DAMAGED. */
+/*  Appends the key's record. STORE_OK, STORE_FAILED, or RECORDS_DAMAGED. */
 static int s_copy (replica_t *self, place_t place, uint8_t slot, copy_list_t *copies, size_t *bytes,
                    effects_t *effects)
 {
@@ -218,7 +220,8 @@ static int s_copy (replica_t *self, place_t place, uint8_t slot, copy_list_t *co
     return STORE_OK;
 }
 
-/*  Fetches whole key hashes, from the first on, until there is enough. STORE_OK, STORE_FAILED or RECORDS_DAMAGED. */
+/*  Fetches all keys of each hash, in order, until the reply is full. STORE_OK, STORE_FAILED or
+ *  RECORDS_DAMAGED. */
 static int s_fetch (replica_t *self, const fetch_t *fetch, fetch_reply_t *reply, effects_t *effects)
 {
     size_t bytes = 0;
@@ -260,9 +263,9 @@ void repair_source_fetch (replica_t *self, const message_t *message, effects_t *
     message_t *reply = message_new (MESSAGE_fetch_reply);
     reply->fetch_reply.request = fetch->request;
     status_t status = STATUS_UNAVAILABLE;
-    if (s_shows (self, &fetch->id, message) && !s_within (self, fetch))
+    if (s_serves (self, &fetch->id, message) && !s_within (self, fetch))
         status = STATUS_BAD_REQUEST;
-    else if (s_shows (self, &fetch->id, message)) {
+    else if (s_serves (self, &fetch->id, message)) {
         int rc = s_fetch (self, fetch, &reply->fetch_reply, effects);
         if (rc == STORE_FAILED) {
             message_destroy (&reply);

@@ -1,10 +1,10 @@
-/*  repair_source.h - what a replica shows to those who compare it with another one: hashes of its trees, the keys in a leaf, and
- *  states (Dynamo 4.7; core/merkle.h).
+/*  repair_source.h - serves anti-entropy with Merkle hashes, the keys of leaves, and states (Dynamo
+ *  4.7; core/merkle.h).
  *
- *  Only of slots that are this node's, and not before the census has built the trees; a slot that rebuilds shows what it has
- *  all the same, so that those that rebuild serve each other and none waits in a circle. Each answer is cut to a bounded
- *  step: what it does not cover is asked for again.
- *  A `branches` may bring a fence (actors/replica/metadata.h): the hashes are then read after it holds, and leave after it is on disk.
+ *  It serves this node's slots, once the census has built the trees. A slot that is being rebuilt
+ *  is served too, so that rebuilds cannot wait for each other in a circle. Each answer is bounded;
+ *  the requester asks again for the rest. A `branches` may carry a fence (metadata.h). The hashes
+ *  are then read after the fence applies, and sent after it is on disk.
  */
 #ifndef CARTWHEEL_REPAIR_SOURCE_H
 #define CARTWHEEL_REPAIR_SOURCE_H

@@ -17,10 +17,10 @@
 #include "tombstones.h"
 #include "writes.h"
 
-#define FLUSH_PATIENCE_US 100000u /* a sync that got lost on its way is asked for again */
-#define CATCH_UP_WRITES 8u        /* of background work, in one piece */
-#define CATCH_UP_BYTES 65536u     /* or so many bytes of them */
-#define CATCH_UP_SHARE 64u        /* messages of others in a turn earn one more piece */
+#define FLUSH_REPEAT_US 100000u /* a sync that got lost on its way is asked for again */
+#define CATCH_UP_WRITES 8u      /* of background work, in one piece */
+#define CATCH_UP_BYTES 65536u   /* or so many bytes of them */
+#define CATCH_UP_SHARE 64u      /* messages of others in a turn earn one more piece */
 
 /* ---- life ---- */
 
@@ -203,7 +203,7 @@ static void s_hint_drop (replica_t *self, const message_t *message, effects_t *e
 
 /* ---- replies that wait ---- */
 
-/*  Sends what belongs to commits up to `sequence`. */
+/*  Sends the replies of commits up to `sequence`. */
 static void s_send_held (commit_queue_t *list, uint64_t sequence, effects_t *effects)
 {
     const queued_reply_t *held;
@@ -213,7 +213,8 @@ static void s_send_held (commit_queue_t *list, uint64_t sequence, effects_t *eff
     }
 }
 
-/*  The two never wait for each other: where acknowledgements do not wait for the disk, they must not stand behind what does. */
+/*  The queues are independent, so acknowledgements that need no flush never wait behind replies
+ *  that do. */
 static void s_release (replica_t *self, effects_t *effects)
 {
     bool at_commit = self->settings.durability != DURABILITY_BATCH;
@@ -221,14 +222,15 @@ static void s_release (replica_t *self, effects_t *effects)
     s_send_held (&self->flushes, self->flushed, effects);
 }
 
-/*  Asks the syncer, unless it was a moment ago; where nobody waits, it answers in its own time. */
+/*  Asks the syncer for a flush, unless it was just asked. If no reply waits, the flush may come
+ *  `later`. */
 static void s_ask_flush (replica_t *self, uint64_t now_us, effects_t *effects)
 {
     uint64_t wanted = store_sequence (self->store);
     bool later = self->acks.count + self->flushes.count == 0;
-    bool lately = now_us - (later ? self->flush_told_us : self->flush_asked_us) < FLUSH_PATIENCE_US;
+    bool recently = now_us - (later ? self->flush_told_us : self->flush_asked_us) < FLUSH_REPEAT_US;
     bool idle = self->settings.durability != DURABILITY_PERIODIC || self->flushed >= wanted;
-    if ((later && idle) || (lately && (later || self->flush_asked >= wanted)))
+    if ((later && idle) || (recently && (later || self->flush_asked >= wanted)))
         return;
     message_t *sync = message_new (MESSAGE_sync);
     sync->sync.sequence = wanted;
@@ -266,7 +268,7 @@ static void s_synced (replica_t *self, uint64_t sequence, effects_t *effects)
     s_release (self, effects);
 }
 
-/*  Whether a walk over what is stored has something to do now, or when it will. */
+/*  Whether a walk over the store has work. If not, `wake_us` gets when it will. */
 static bool s_walk_due (const replica_t *self, uint64_t *wake_us)
 {
     *wake_us = UINT64_MAX;
@@ -290,7 +292,7 @@ static int s_walk_slice (replica_t *self, uint64_t wall_ms, effects_t *effects)
     return rc;
 }
 
-/*  A slice of the walks over what is stored, and a wish for the next one. */
+/*  Runs a slice of the walks, and sets the timer for the next one. */
 static void s_walk (replica_t *self, const event_t *event, effects_t *effects)
 {
     uint64_t wake_us;
@@ -339,14 +341,16 @@ static void s_message (replica_t *self, const event_t *event, effects_t *effects
     case MESSAGE_enact:     metadata_enact (self, message, effects); break;
     case MESSAGE_snapshot:  metadata_snapshot (self, message, effects); break;
     case MESSAGE_peers:     s_peers (self, event); break;
-    case MESSAGE_host:      disk_space_hear (self, &message->host, event->wall_ms, effects); break;
+    case MESSAGE_host:
+        disk_space_measured (self, &message->host, event->wall_ms, effects);
+        break;
     case MESSAGE_synced:    s_synced (self, message->synced.sequence, effects); break;
-    default: break; /* not ours: someone else's mistake, and harmless */
+    default: break; /* a misdirected message is harmless */
     }
     /* clang-format on */
 }
 
-/*  Whether no client waits for what comes of it: a question of background work, or a write that it mends with. */
+/*  Whether the message is background work, for which no client waits. */
 static bool s_may_wait (const message_t *message)
 {
     bool background = message->from.role == ROLE_HANDOFF || message->from.role == ROLE_ANTIENTROPY;
@@ -367,7 +371,7 @@ static bool s_may_wait (const message_t *message)
     /* clang-format on */
 }
 
-/*  A piece of what waited: a few writes, or one question. */
+/*  Handles one piece of the backlog: a few writes, or one other request. */
 static void s_catch_up (replica_t *self, const event_t *event, effects_t *effects)
 {
     size_t writes = 0, bytes = 0;
@@ -385,8 +389,8 @@ static void s_catch_up (replica_t *self, const event_t *event, effects_t *effect
     }
 }
 
-/*  Once all that has arrived is dealt with: a piece, and more after a long turn. With one for each, under load, what waits
- *  would be answered when its sender has given it up. */
+/*  After a turn's messages: one piece of the backlog, or more after a long turn. With only one a
+ *  turn, background requests would time out under load. */
 static void s_tick (replica_t *self, const event_t *event, effects_t *effects)
 {
     uint64_t pieces = 1 + self->others / CATCH_UP_SHARE;
@@ -418,7 +422,7 @@ static void replica_step (void *core, const event_t *event, effects_t *effects)
     if (self->forwards.count > 0)
         effects_wake (effects, self->forwards.due_us);
     if (self->flush_asked > self->flushed)
-        effects_wake (effects, self->flush_asked_us + FLUSH_PATIENCE_US);
+        effects_wake (effects, self->flush_asked_us + FLUSH_REPEAT_US);
     if (self->backlog.count > 0)
         effects_wake (effects, event->now_us);
 }

@@ -1,15 +1,17 @@
-/*  state.h - the storage role: the only one with a store (Dynamo 4.5, 4.6, 5).
+/*  state.h - the replica, the only actor that uses the store (Dynamo 4.5, 4.6, 5).
  *
- *  Takes    read, mint, replicate, scan (coordinators anywhere; replicate also from handoff and antientropy anywhere),
- *           roots, branches, leaves, fetch, purge (antientropy anywhere), replicate_reply (replicas that slots of ours go
- *           to), aged, survey_left, discard (antientropy here), survey (coordinator and gossip here), recall, enact,
- *           snapshot, peers (gossip here), hint_page, hint_drop (handoff here), host (monitor), synced (syncer).
- *  Emits    the replies; sync to the syncer; seen and doubt to gossip.
+ *  Takes   read, mint, replicate, scan (any coordinator; replicate also from any handoff or
+ *          antientropy); roots, branches, leaves, fetch, purge (any antientropy); replicate_reply
+ *          (next owners); aged, survey_left, discard (antientropy here); survey (coordinator and
+ *          gossip here); recall, enact, snapshot, peers (gossip here); hint_page, hint_drop
+ *          (handoff here); host (monitor); synced (syncer).
+ *  Emits   the replies; replicate to next owners; sync to the syncer; seen and doubt to gossip.
  *
- *  A batch of messages is one transaction: EVENT_DRAINED commits it. A read is answered at once; a minted state leaves
- *  at the commit; an acknowledgement leaves when what it acknowledges is as durable as `store/durability` says, so one
- *  flush serves many writes and no read ever waits for it. What no client waits for waits for the clients' (backlog.h).
- *  Any failure of the store halts the node: nothing more is acknowledged.
+ *  A batch of messages is one transaction, which EVENT_DRAINED commits. A read is answered at once,
+ *  and a minted state at the commit. An acknowledgement waits for the durability of
+ *  `store/durability`. So one flush serves many writes, and no read waits for it. Background
+ *  requests are handled after client requests (backlog.h). If the store fails, the node halts and
+ *  acknowledges nothing more.
  */
 #ifndef CARTWHEEL_REPLICA_STATE_H
 #define CARTWHEEL_REPLICA_STATE_H
@@ -33,16 +35,16 @@ typedef struct {
     uint64_t request;
     uint8_t slot;
     bool hint;
-    uint8_t status; /* what came of it: refused once, it stays refused */
+    uint8_t status; /* its outcome; a refused mint stays refused */
 } taken_t;
 
-/*  What tombstones.h remembers of tombstones that are to be purged. */
+/*  The state of purges (tombstones.h). */
 typedef struct {
-    uint64_t *heard_us;   /* by partition: when they were last spoken of; NULL: never. Owned */
-    uint64_t *moved_us;   /* likewise: when a hint was shown to the handoff or deleted */
+    uint64_t *step_us;    /* by partition: the last step of a purge; NULL: none. Owned */
+    uint64_t *moved_us;   /* likewise: the last replica_hint_moved */
     stamp_t *prepared;    /* likewise: the newest PREPARE of another node, by its own clock */
-    uint64_t oldest_ms;   /* in the partition that is being searched, of those that are too young */
-    uint64_t look_us;     /* when it is next looked for marks to take away */
+    uint64_t oldest_ms;   /* the oldest that is too young, in the partition being searched */
+    uint64_t look_us;     /* the next search for marks to remove */
     bool walking;         /* marks are being taken away ... */
     uint32_t walked;      /* ... in this partition ... */
     uint64_t walked_hash; /* ... from this key hash on; 0: from its beginning */
@@ -51,13 +53,13 @@ typedef struct {
 /*  An acknowledgement that waits for the other replica. */
 typedef struct {
     uint64_t request; /* 0: a free place */
-    uint64_t node;    /* whom the slot is pending to */
+    uint64_t node;    /* the slot's next owner */
     uint64_t version; /* of the row that says so */
     uint32_t partition;
     uint8_t slot;
     bytes_t key; /* owned */
     uint64_t due_us;
-    address_t to;     /* whom the reply is for */
+    address_t to;     /* the reply's address */
     message_t *reply; /* owned */
 } forward_t;
 
@@ -69,10 +71,10 @@ typedef struct {
     uint64_t due_us; /* no forward is overdue before */
 } forwards_t;
 
-/*  How far expiry.h has come. */
+/*  The progress of expiry.h. */
 typedef struct {
-    uint64_t until_ms;  /* wall clock: what has ended by then goes */
-    uint64_t look_us;   /* when it is next looked for some */
+    uint64_t until_ms;  /* wall clock: values that end by then are removed */
+    uint64_t look_us;   /* the next search for ended values */
     bool walking;       /* values are being removed ... */
     uint32_t partition; /* ... from this partition ... */
     uint64_t hash;      /* ... from this key hash on; 0: from its beginning */
@@ -99,21 +101,21 @@ typedef struct replica {
     expiry_t expiry;
     compaction_t compaction;
     recent_replies_t recent_replies;
-    backlog_t backlog;   /* of questions that no client waits for */
-    uint64_t others;     /* messages that were dealt with while those wait, since the last tick */
+    backlog_t backlog;   /* of background requests */
+    uint64_t others;     /* other messages since the last tick, while the backlog waited */
     uint64_t served;     /* messages of coordinators, which clients wait for */
     forwards_t forwards; /* of slots that are on their way to another node */
     minter_t minter;
     tickets_t tickets;     /* of adds */
     bool read_only;        /* the disk is nearly full */
     bool hints_told;       /* the log says that limits/hints is reached */
-    uint64_t disk_free;    /* bytes, when it was last looked at; UINT64_MAX: not yet */
-    uint64_t disk_written; /* what the store had written then */
+    uint64_t disk_free;    /* bytes at the last measurement; UINT64_MAX: none yet */
+    uint64_t disk_written; /* store_written at that time */
     uint64_t aside;        /* bytes that were moved aside, likewise */
     bool halted;
-    uint64_t now_us;        /* of the event at hand */
+    uint64_t now_us;        /* of the current event */
     uint64_t started_us;    /* of the first one */
-    uint64_t complained_us; /* when the last line was logged about what others can make happen */
+    uint64_t complained_us; /* the last line allowed by replica_may_complain */
     commit_queue_t commits; /* replies that leave at the next commit */
     commit_queue_t
         acks; /* that leave once their commit is as durable as promised; sequences rise */
@@ -121,48 +123,50 @@ typedef struct replica {
     uint64_t flush_asked;    /* the newest sequence that the syncer was asked for */
     uint64_t flush_asked_us; /* when */
     uint64_t flushed;        /* the newest sequence that is on disk */
-    uint64_t flush_told_us;  /* when it last heard that there is more; 0: it has answered */
+    uint64_t flush_told_us;  /* the last sync message; 0: it was answered */
     bool rows_open;          /* rows of slots are in the open batch */
-    uint64_t rows_sequence;  /* of the commit that had some last */
+    uint64_t rows_sequence;  /* of the last commit with such rows */
 } replica_t;
 
-/*  For the replica's other files: metadata.c, repair_source.c, tombstones.c, writes.c. */
+/*  For the replica's other files. */
 
 /*  The store is broken: nothing more is acknowledged, and the node ends. */
 void replica_halt (replica_t *self, effects_t *effects);
 
-/*  Whether it is time for another line about what anyone can make happen at will. */
+/*  Whether another log line is allowed. Limits the rate of lines that peers or clients can
+ *  trigger. */
 bool replica_may_complain (replica_t *self);
 
-/*  Whether slot `slot` of the partition is ours to answer for; for a hint, whether it is another's. */
+/*  Whether this node owns the slot; for a hint, whether it does not. */
 bool replica_serves (const replica_t *self, uint32_t partition, uint8_t slot, bool hint);
 
 /*  Whether the slot is on its way to this node: it takes states for it, and answers nothing. */
 bool replica_awaits (const replica_t *self, uint32_t partition, uint8_t slot);
 
-/*  Whether no slot of the partition is ours, or on its way to us: what is stored of it is a leftover. */
+/*  Whether this node neither owns nor awaits a slot of the partition. Its records there are
+ *  leftovers. */
 bool replica_has_left (const replica_t *self, uint32_t partition);
 
-/*  Under which version of the slot an answer is given: 0 where it is not ours, or for a hint. */
+/*  The slot version for a reply; 0 for a hint, or if this node does not own the slot. */
 uint64_t replica_version (const replica_t *self, uint32_t partition, uint8_t slot, bool hint);
 
-/*  Whether a slot of ours has all that it should have. Only for one that replica_serves. */
+/*  Whether the slot has all its data. Only for a slot that replica_serves. */
 bool replica_ready (const replica_t *self, uint32_t partition, uint8_t slot);
 
-/*  Whether a request goes by older versions of the partition's slots than this node knows: it is refused then, and `rows`
- *  (empty before) gets what we know. */
+/*  Whether a request has older slot versions than this node, and must be refused. `rows`, which
+ *  must be empty, then gets this node's rows. */
 bool replica_fenced (const replica_t *self, uint32_t partition, const revision_list_t *versions,
                      slot_list_t *rows);
 
-/*  Sends an answer, which it takes. One that tells of `rows` waits until those are on disk: else others would go by what this
- *  node does not know any more after a crash. */
+/*  Sends an answer, and takes it. An answer with `rows` waits until they are on disk. Otherwise
+ *  other nodes could use rows that this node loses in a crash. */
 void replica_answer (replica_t *self, address_t to, message_t **answer_p, const slot_list_t *rows,
                      effects_t *effects);
 
 /*  Writes the present time to the partition's entry in `times`, which is created if it is NULL. */
 void replica_note_time (replica_t *self, uint64_t **times, uint32_t partition);
-/*  A hint of the partition was sent to the handoff or deleted, or a record without a slot was: a copy
- *  of it may be on its way, so no tombstone of the partition is purged yet. */
+/*  Notes that a hint of the partition was sent to handoff or deleted, or a leftover record was
+ *  deleted. A copy may be in flight, so purges in the partition must wait. */
 void replica_hint_moved (replica_t *self, uint32_t partition);
 
 #endif

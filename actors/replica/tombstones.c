@@ -8,8 +8,8 @@
 #include "core/hash.h"
 #include "reads.h"
 
-#define KEPT_US 120000000u    /* a mark that nobody has spoken of for so long is taken away */
-#define LOOK_US 1000000u      /* between two looks for such */
+#define KEPT_US 120000000u    /* marks are removed after so long without a purge step */
+#define LOOK_US 1000000u      /* between two searches for such marks */
 #define AGED_RECORDS 256u     /* that one answer looks at: about a millisecond */
 #define UNMARKED_COUNT 32u    /* records in a slice */
 #define DATED_COUNT 32u       /* records that one search looks into, of a kind */
@@ -38,7 +38,7 @@ static bool s_is_late (replica_t *self, const message_t *message)
     return false;
 }
 
-/*  Whether anything may be done to tombstones of the partition here now, in the sender's view and in ours. */
+/*  Whether the partition is calm and the sender's ring is current, so that a step is allowed. */
 static bool s_may (const replica_t *self, const purge_t *purge)
 {
     if (self->ring == NULL || !self->records.counted || !ring_calm (self->ring, purge->partition))
@@ -49,16 +49,16 @@ static bool s_may (const replica_t *self, const purge_t *purge)
            !ring_is_ahead (self->ring, purge->partition, &purge->versions);
 }
 
-/*  Likewise whether what is said here now holds for good: nothing that this process has forgotten may be on its way. */
+/*  Whether a CLEAR can be trusted: no copy that this process has forgotten may be in flight. */
 static bool s_is_quiet (const replica_t *self, const purge_t *purge)
 {
     const uint64_t wait_us = LIMIT_PURGE_WAIT_MS * 1000ull;
     const uint64_t *moved = self->tombstones.moved_us;
     uint64_t moved_us = moved != NULL ? moved[purge->partition] : 0;
     if (purge->members != ring_members_hash (self->ring))
-        return false; /* somebody who may have a hint is not asked */
+        return false; /* a member that may have a hint is not asked */
     if (self->now_us - self->started_us < wait_us)
-        return false; /* what a former process had delivered may be on its way */
+        return false; /* hints of a former process may be in flight */
     return moved_us == 0 || self->now_us - moved_us >= wait_us;
 }
 
@@ -68,7 +68,8 @@ static bool s_may_go (const stored_t *record)
     return record->live == 0 || (record->flags & RECORD_WIDE);
 }
 
-/*  A record that is to be purged, when it is that still. STORE_OK; STORE_ABSENT: it is not, with `gone` whether there is none. */
+/*  Loads a record that is to be purged. STORE_OK if it is unchanged. Otherwise STORE_ABSENT, and
+ *  `gone` says whether there is no record. STORE_FAILED if the store fails. */
 static int s_load (replica_t *self, place_t place, uint8_t slot, uint64_t hash, stored_t *record,
                    bool *gone, effects_t *effects)
 {
@@ -93,7 +94,8 @@ static int s_clear (replica_t *self, place_t place, int slot, bool *clear)
     return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
 }
 
-/*  Entries of a context that always changes: whether none of their events can come back, or they go. As below. */
+/*  A step for context entries (compaction.h): checks that none of their events can return, or drops
+ *  them. Returns as s_take_step. */
 static int s_compact_step (replica_t *self, purge_step_t step, place_t place, int slot,
                            const dot_list_t *idle, bool *held, effects_t *effects)
 {
@@ -116,7 +118,8 @@ static int s_compact_step (replica_t *self, purge_step_t step, place_t place, in
     return rc;
 }
 
-/*  One tombstone. STORE_OK or STORE_FAILED; `held` gets whether it may go on. */
+/*  A step for one tombstone. `held` gets whether its purge may continue. STORE_OK or
+ *  STORE_FAILED. */
 static int s_take_step (replica_t *self, purge_step_t step, place_t place, int slot,
                         const tomb_t *tomb, bool *held, effects_t *effects)
 {
@@ -143,7 +146,7 @@ static int s_take_step (replica_t *self, purge_step_t step, place_t place, int s
     return stable ? records_purge (&self->records, place, &record) : STORE_OK;
 }
 
-/*  All of them. False when the store failed. */
+/*  A step for all tombstones of the message. False if the store failed. */
 static bool s_take_steps (replica_t *self, const purge_t *purge, uint8_t *held, effects_t *effects)
 {
     int slot = ring_slot_of (self->ring, purge->partition, ring_self (self->ring));
@@ -172,7 +175,7 @@ void tombstones_purge (replica_t *self, const message_t *message, effects_t *eff
         uint8_t *held = memory_new (purge->tombs.count, 1);
         reply->purge_reply.result = RESULT_STORED;
         reply->purge_reply.held = bytes_own (held, purge->tombs.count);
-        replica_note_time (self, &self->tombstones.heard_us, purge->partition);
+        replica_note_time (self, &self->tombstones.step_us, purge->partition);
         if (!s_take_steps (self, purge, held, effects)) {
             message_destroy (&reply);
             replica_halt (self, effects);
@@ -198,8 +201,8 @@ typedef struct {
     bool more;
 } search_t;
 
-/*  Whether the clock was wrong when the record was first seen: it would stay for as long as that clock was ahead, or go at
- *  once. */
+/*  Whether the clock was wrong when the record was first seen. The record would otherwise be purged
+ *  too late, or at once. */
 static bool s_is_misdated (const stored_t *header, uint64_t wall_ms)
 {
     return header->seen_ms > wall_ms || (header->seen_ms < SET_MS && wall_ms >= SET_MS);
@@ -238,8 +241,8 @@ static bool s_search_one (void *argument, place_t place, const stored_t *header)
     return true;
 }
 
-/*  Dates those records as if they had first been seen at `wall_ms`; or, where that is 0, takes their marks away. Frees the list.
- *  STORE_OK or STORE_FAILED. */
+/*  Sets the first-seen time of these records to `wall_ms`; if that is 0, removes their marks. Frees
+ *  the list. STORE_OK or STORE_FAILED. */
 static int s_write_anew (replica_t *self, name_list_t *keys, uint64_t wall_ms)
 {
     int rc = STORE_OK;
@@ -248,7 +251,7 @@ static int s_write_anew (replica_t *self, name_list_t *keys, uint64_t wall_ms)
         place_t place = place_of (self->settings.partitions, keys->items[i].bytes);
         if (rc != STORE_FAILED)
             rc = records_load (&self->records, place, &record);
-        if (rc == STORE_OK) /* what is damaged is left to whoever asks for it */
+        if (rc == STORE_OK) /* the next read reports a damaged record */
             rc = wall_ms > 0 ? records_date (&self->records, place, &record, wall_ms)
                              : records_mark (&self->records, place, &record, false);
         bytes_clear (&keys->items[i].bytes);
@@ -257,7 +260,7 @@ static int s_write_anew (replica_t *self, name_list_t *keys, uint64_t wall_ms)
     return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
 }
 
-/*  Looks which entries of the contexts of keys that always change may go. STORE_OK or STORE_FAILED. */
+/*  Finds the context entries of busy keys that may be dropped. STORE_OK or STORE_FAILED. */
 static int s_look_at_changing (replica_t *self, search_t *search)
 {
     int rc = STORE_OK;
@@ -291,14 +294,14 @@ static int s_look_at_changing (replica_t *self, search_t *search)
     return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
 }
 
-/*  Whether tombstones of the partition are ours to purge, and some may be old enough. None is due later than after the grace:
- *  who said so had a clock that was ahead. */
+/*  Whether this node purges the partition, and tombstones may be old enough. A due time beyond the
+ *  grace period comes from a clock that was ahead, and is ignored. */
 static bool s_is_due (const replica_t *self, uint32_t partition, uint64_t wall_ms)
 {
-    const graves_t *graves = &self->records.graves[partition];
+    const census_t *census = &self->records.census[partition];
     bool old_enough =
-        graves->due_ms <= wall_ms || graves->due_ms - wall_ms > self->settings.grace_s * 1000;
-    return graves->tombstones + graves->wide > 0 && old_enough &&
+        census->due_ms <= wall_ms || census->due_ms - wall_ms > self->settings.grace_s * 1000;
+    return census->tombstones + census->wide > 0 && old_enough &&
            ring_first (self->ring, partition) == ring_self (self->ring) &&
            ring_calm (self->ring, partition);
 }
@@ -335,7 +338,7 @@ static int s_search (replica_t *self, uint32_t partition, bytes_t after, uint64_
         s_look_at_changing (self, &search) != STORE_OK)
         rc = STORE_FAILED;
     if (reply->tombs.count > 0)
-        search.oldest_ms = 0; /* until they are gone it is looked for them */
+        search.oldest_ms = 0; /* the search stays due until they are gone */
     self->tombstones.oldest_ms = search.oldest_ms;
     reply->looked = search.looked;
     reply->next = partition;
@@ -345,7 +348,7 @@ static int s_search (replica_t *self, uint32_t partition, bytes_t after, uint64_
     }
     bytes_clear (&search.last);
     bool later = search.oldest_ms > 0 && search.oldest_ms < UINT64_MAX;
-    self->records.graves[partition].due_ms = later ? search.oldest_ms + grace_ms : 0;
+    self->records.census[partition].due_ms = later ? search.oldest_ms + grace_ms : 0;
     uint32_t next = s_next (self, partition + 1, wall_ms);
     reply->ended = next == merkle->partitions;
     reply->next = reply->ended ? 0 : next;
@@ -375,22 +378,23 @@ void tombstones_aged (replica_t *self, const event_t *event, effects_t *effects)
     effects_send (effects, event->message->from, &message);
 }
 
-/* ---- marks that are taken away ---- */
+/* ---- removal of marks ---- */
 
 bool tombstones_hidden (const replica_t *self, uint32_t partition)
 {
-    return self->records.graves[partition].stable > 0 && !ring_calm (self->ring, partition);
+    return self->records.census[partition].stable > 0 && !ring_calm (self->ring, partition);
 }
 
-/*  Whether its marks are to go: nobody has spoken of them for long, or those who lack the tombstones are to get them. */
+/*  Whether the partition's marks must go: no step came for long, or a rebuild or move needs the
+ *  tombstones. */
 static bool s_is_over (const replica_t *self, uint32_t partition)
 {
-    if (self->records.graves[partition].stable == 0)
+    if (self->records.census[partition].stable == 0)
         return false;
-    uint64_t heard_us = self->started_us;
-    if (self->tombstones.heard_us != NULL && self->tombstones.heard_us[partition] > heard_us)
-        heard_us = self->tombstones.heard_us[partition];
-    return self->now_us - heard_us >= KEPT_US || !ring_calm (self->ring, partition);
+    uint64_t step_us = self->started_us;
+    if (self->tombstones.step_us != NULL && self->tombstones.step_us[partition] > step_us)
+        step_us = self->tombstones.step_us[partition];
+    return self->now_us - step_us >= KEPT_US || !ring_calm (self->ring, partition);
 }
 
 typedef struct {
@@ -419,57 +423,57 @@ static bool s_find_marked (void *argument, place_t place, const stored_t *header
 /*  The next slice of the partition that is being walked. */
 static int s_unmark_some (replica_t *self)
 {
-    tombstones_t *tombs = &self->tombstones;
+    tombstones_t *purges = &self->tombstones;
     const merkle_t *merkle = &self->records.merkle;
-    uint64_t first = tombs->walked_hash;
+    uint64_t first = purges->walked_hash;
     if (first == 0)
-        first = merkle_first (merkle->partitions, tombs->walked, 0, 0);
+        first = merkle_first (merkle->partitions, purges->walked, 0, 0);
     marked_t marked = {.keys.items = memory_new (UNMARKED_COUNT, sizeof *marked.keys.items),
                        .last = first};
     int found = records_visit (&self->records, first,
-                               merkle_first (merkle->partitions, tombs->walked, 0, 1) - 1,
+                               merkle_first (merkle->partitions, purges->walked, 0, 1) - 1,
                                s_find_marked, &marked);
     int rc = s_write_anew (self, &marked.keys, 0);
     rc = found == STORE_OK ? rc : found;
-    tombs->walked_hash = marked.last;
+    purges->walked_hash = marked.last;
     if (marked.more || rc != STORE_OK)
         return rc;
-    graves_t *graves = &self->records.graves[tombs->walked];
-    self->records.stable -= graves->stable; /* of records that are damaged, and cannot be read */
-    graves->stable = 0;
-    tombs->walking = false;
+    census_t *census = &self->records.census[purges->walked];
+    self->records.stable -= census->stable; /* of records that are damaged, and cannot be read */
+    census->stable = 0;
+    purges->walking = false;
     return rc;
 }
 
 bool tombstones_due (const replica_t *self, uint64_t *wake_us)
 {
-    const tombstones_t *tombs = &self->tombstones;
+    const tombstones_t *purges = &self->tombstones;
     if (self->ring == NULL || !self->records.counted || self->records.stable == 0)
         return false;
-    if (!tombs->walking && self->now_us < tombs->look_us && tombs->look_us < *wake_us)
-        *wake_us = tombs->look_us;
-    return tombs->walking || self->now_us >= tombs->look_us;
+    if (!purges->walking && self->now_us < purges->look_us && purges->look_us < *wake_us)
+        *wake_us = purges->look_us;
+    return purges->walking || self->now_us >= purges->look_us;
 }
 
 int tombstones_walk (replica_t *self)
 {
-    tombstones_t *tombs = &self->tombstones;
-    if (!tombs->walking) {
+    tombstones_t *purges = &self->tombstones;
+    if (!purges->walking) {
         uint32_t partition = 0, partitions = self->records.merkle.partitions;
         while (partition < partitions && !s_is_over (self, partition))
             partition++;
-        tombs->walking = partition < partitions;
-        tombs->walked = partition;
-        tombs->walked_hash = 0;
-        if (!tombs->walking)
-            tombs->look_us = self->now_us + LOOK_US;
+        purges->walking = partition < partitions;
+        purges->walked = partition;
+        purges->walked_hash = 0;
+        if (!purges->walking)
+            purges->look_us = self->now_us + LOOK_US;
     }
-    return tombs->walking ? s_unmark_some (self) : STORE_OK;
+    return purges->walking ? s_unmark_some (self) : STORE_OK;
 }
 
 void tombstones_clear (tombstones_t *self)
 {
-    free (self->heard_us);
+    free (self->step_us);
     free (self->moved_us);
     free (self->prepared);
     *self = (tombstones_t){0};

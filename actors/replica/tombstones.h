@@ -20,12 +20,12 @@
 void tombstones_purge (replica_t *self, const message_t *message, effects_t *effects);
 void tombstones_aged (replica_t *self, const event_t *event, effects_t *effects);
 
-/*  Whether the tree of the partition hides tombstones that those who compare with it now must see. */
+/*  Whether the partition's tree omits STABLE tombstones that a rebuild or a move must see. */
 bool tombstones_hidden (const replica_t *self, uint32_t partition);
 
-/*  Whether there may be marks to take away now; else `wake_us` is lowered to when to look. */
+/*  Whether marks may be due for removal. If not, `wake_us` is lowered to the next check. */
 bool tombstones_due (const replica_t *self, uint64_t *wake_us);
-/*  One slice of it, when there may be. STORE_OK or STORE_FAILED. */
+/*  One slice of that removal. STORE_OK or STORE_FAILED. */
 int tombstones_walk (replica_t *self);
 
 void tombstones_clear (tombstones_t *self);

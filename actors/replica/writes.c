@@ -14,7 +14,8 @@
 
 /* ---- a key's state, in a slot of ours or in a hint ---- */
 
-/*  Loads a key's state for a write, as an object that lends from the store until its next call. STATUS_OK, or why not. */
+/*  Loads a key's state for a write. The object borrows from the store until its next call.
+ *  STATUS_OK, or the reason for a refusal. */
 static status_t s_load (replica_t *self, place_t place, uint8_t slot, bool hint, stored_t *record,
                         object_t *object, effects_t *effects)
 {
@@ -45,7 +46,7 @@ static status_t s_save (replica_t *self, place_t place, uint8_t slot, bool hint,
     return STATUS_INTERNAL;
 }
 
-/*  Whether a message is young enough to be carried out. One of this node that has no stamp is. */
+/*  Whether a message is young enough to be carried out. A local one without a stamp always is. */
 static bool s_timely (const replica_t *self, const message_t *message, const stamp_t *stamp,
                       uint64_t patience_ms)
 {
@@ -57,7 +58,7 @@ static bool s_timely (const replica_t *self, const message_t *message, const sta
     return now_ms <= stamp->clock_ms || now_ms - stamp->clock_ms <= patience_ms;
 }
 
-/*  Draws a new actor where someone has seen events of ours that we have no memory of (algorithm rule: the tripwire). */
+/*  Draws new actors if a context has events of this process that it does not remember making. */
 static void s_check_memory (replica_t *self, uint32_t partition, const context_t *seen,
                             effects_t *effects)
 {
@@ -76,9 +77,9 @@ typedef struct {
     uint64_t wall_ms;
     bool again;      /* it was taken before */
     stored_t record; /* what is stored for the slot */
-    bytes_t whole; /* that, with what else this node holds of the key; owned, empty without hints */
-    bool beyond;   /* it is more than what is stored for the slot */
-    object_t local; /* the object in it */
+    bytes_t whole;   /* that merged with the rest (gathering.h); owned, empty without hints */
+    bool beyond;     /* `whole` has more than the slot's record */
+    object_t local;  /* the object in it */
     object_t result;
     bool changed;
 } minting_t;
@@ -97,7 +98,8 @@ static dot_t s_dot (replica_t *self, const minting_t *minting)
     return (dot_t){.actor = own->actor, .counter = ++own->counter};
 }
 
-/*  Whether a put made more of siblings that were at a limit without it. One that makes fewer, or smaller, is welcome. */
+/*  Whether a put grows siblings that are at a limit. A put that makes them fewer or smaller is
+ *  allowed. */
 static bool s_too_many (const replica_t *self, const object_t *before, const object_t *after,
                         const mint_t *mint)
 {
@@ -119,7 +121,7 @@ static bool s_too_wide (const object_t *before, const object_t *after, bytes_t f
            object_fields (after, &most) > LIMIT_FIELDS_COUNT;
 }
 
-/*  The flags of the versions that are made here. A removed field would leave one behind to win by. */
+/*  The flags of a new version. Fields get none, because each removed field would leave a marker. */
 static uint8_t s_flags (const replica_t *self, const mint_t *mint)
 {
     if (self->settings.policy != POLICY_LAST_WRITE_WINS || mint->field.size > 0)
@@ -127,7 +129,8 @@ static uint8_t s_flags (const replica_t *self, const mint_t *mint)
     return mint->remove ? SIBLING_LATEST | SIBLING_DELETED : SIBLING_LATEST;
 }
 
-/*  Whether a version that is to win by its time has one that this node's clock believes; else the operator is told. */
+/*  Under last-write-wins: whether the time is not far ahead of this node's clock. If it is, logs a
+ *  warning. */
 static bool s_in_time (replica_t *self, uint64_t hlc, uint64_t wall_ms, effects_t *effects)
 {
     if (self->settings.policy != POLICY_LAST_WRITE_WINS || !hlc_is_ahead (hlc, wall_ms))
@@ -140,15 +143,17 @@ static bool s_in_time (replica_t *self, uint64_t hlc, uint64_t wall_ms, effects_
     return false;
 }
 
-/*  Whether to make a version that has seen what the mint says: a client's context or another node's clock may name the far
- *  future, and would win until then. Where such a version is stored already, others may follow it. */
-static bool s_believes (replica_t *self, const minting_t *minting, effects_t *effects)
+/*  Whether the mint's time is acceptable. A version with a future time, from a client's context or
+ *  another node's clock, would win until then. If such a version is already stored, others may
+ *  follow it. */
+static bool s_accepts_time (replica_t *self, const minting_t *minting, effects_t *effects)
 {
     uint64_t hlc = minting->mint->hlc;
     return hlc <= object_hlc (&minting->local) || s_in_time (self, hlc, minting->wall_ms, effects);
 }
 
-/*  Makes the version, or deletes. The result and the reply's context are to be cleared whatever it says. */
+/*  Makes the version, or deletes. The caller clears the result and the reply's context, whatever
+ *  the status. */
 static status_t s_apply (replica_t *self, minting_t *minting, mint_reply_t *reply)
 {
     const mint_t *mint = minting->mint;
@@ -168,7 +173,7 @@ static status_t s_apply (replica_t *self, minting_t *minting, mint_reply_t *repl
             .put_id = mint->put_id,
             .value = mint->value,
             .dot = s_dot (self, minting),
-            /* Where the latest wins, its coordinator has looked at the clock. */
+            /* Under last-write-wins, the coordinator has set the time. */
             .hlc = hlc_next (flags ? 0 : minting->wall_ms, newest > mint->hlc ? newest : mint->hlc),
             .flags = flags,
             .ends = mint->ends,
@@ -193,7 +198,7 @@ static bool s_is_dual (const replica_t *self, place_t place, uint8_t slot, bool 
     return !hint && dual_writes_is_on (self, place.partition, slot);
 }
 
-/*  Queues an acknowledgement until what was stored is durable; where the slot is on its way to another node, there too.
+/*  Queues an acknowledgement until the write is durable, also on the next owner of a moving slot.
  *  Takes the reply. */
 static void s_acknowledge (replica_t *self, place_t place, uint8_t slot, bool hint, bytes_t state,
                            address_t to, message_t **reply_p)
@@ -205,8 +210,8 @@ static void s_acknowledge (replica_t *self, place_t place, uint8_t slot, bool hi
         commit_queue_add (&self->acks, to, reply_p, false);
 }
 
-/*  Queues the answer to a mint: with the state, which it takes, at the commit, and an acknowledgement when it is durable; or
- *  both as one. */
+/*  Queues the answers to a mint: the state at the commit, and an acknowledgement when it is
+ *  durable. If the state is not wanted, one reply serves as both. Takes the state. */
 static void s_answer_mint (replica_t *self, place_t place, const message_t *message,
                            message_t *reply, bytes_t *state_p)
 {
@@ -251,7 +256,7 @@ static status_t s_admit (const replica_t *self, const mint_t *mint, place_t plac
     return context_valid (&mint->context) ? STATUS_OK : STATUS_BAD_CONTEXT;
 }
 
-/*  Stores what was made, and answers. */
+/*  Stores the result, and answers. */
 static status_t s_finish (replica_t *self, const message_t *message, minting_t *minting,
                           message_t *reply, effects_t *effects)
 {
@@ -275,19 +280,20 @@ static status_t s_carry_out (replica_t *self, const message_t *message, minting_
                              message_t *reply, effects_t *effects)
 {
     const mint_t *mint = minting->mint;
-    /* What was carried out and then replaced must not be made again: its sender gets no answer to go on by. */
+    /* A repeated mint whose version was already replaced must not be made again. It gets no
+     * answer. */
     uint8_t flags = s_flags (self, mint);
     bool makes = !mint->remove || flags;
     if (minting->again && makes &&
         !object_find_put (&minting->local, mint->field, mint->put_id, flags))
         return STATUS_UNAVAILABLE;
-    if (!s_believes (self, minting, effects))
+    if (!s_accepts_time (self, minting, effects))
         return STATUS_UNAVAILABLE;
     status_t status = s_apply (self, minting, &reply->mint_reply);
     return status == STATUS_OK ? s_finish (self, message, minting, reply, effects) : status;
 }
 
-/*  Makes the new share; of an add that was counted before nothing is new. */
+/*  Makes the new share. An add that was already counted changes nothing. */
 static status_t s_count (replica_t *self, minting_t *minting, bool counted, mint_reply_t *reply)
 {
     const mint_t *mint = minting->mint;
@@ -332,8 +338,8 @@ static status_t s_add (replica_t *self, const message_t *message, minting_t *min
     return status;
 }
 
-/*  Adds to what is stored for the slot what else this node holds of the key: the version that is made here follows all of it,
- *  and a put that comes again finds what its first try made, for whichever slot that was. */
+/*  Merges the slot's record with this node's other states of the key. The new version then follows
+ *  all of them, and a repeated put finds its first try in any slot. */
 static status_t s_gather (replica_t *self, minting_t *minting, effects_t *effects)
 {
     const mint_t *mint = minting->mint;
@@ -378,13 +384,13 @@ static status_t s_try_mint (replica_t *self, const event_t *event, place_t place
 
 static taken_t *s_taken_bucket (replica_t *self, const message_t *message)
 {
-    /* Requests count up, so their bits are spread by a multiplication (Knuth 6.4) before they name a bucket. */
+    /* Request numbers are sequential, so a multiplication mixes their bits (Knuth 6.4). */
     uint64_t spread = (message->mint.request ^ message->from.node) * 0x9e3779b97f4a7c15u;
     return &self->taken[(spread >> 32) % REPLICA_TAKEN_BUCKETS * REPLICA_TAKEN_WAYS];
 }
 
-/*  The mint, if it was taken before: it came twice, or its sender, who had no answer, sent it again. It must not make a
- *  second version of a value that somebody has replaced in between. */
+/*  The earlier outcome of this mint, or NULL. A repeated mint must not make a second version of a
+ *  value that was replaced in between. */
 static const taken_t *s_taken (replica_t *self, const message_t *message)
 {
     const mint_t *mint = &message->mint;
@@ -418,7 +424,8 @@ void writes_mint (replica_t *self, const event_t *event, effects_t *effects)
     reply->mint_reply.slot = mint->slot;
     place_t place = place_of (self->settings.partitions, mint->key);
     reply->mint_reply.version = replica_version (self, place.partition, mint->slot, mint->hint);
-    /* Nothing came of it yet, and it is not noted as refused: its sender sends it again once it knows these rows. */
+    /* This refusal is not remembered, because the sender repeats the mint once it has these
+     * rows. */
     if (replica_fenced (self, place.partition, &mint->versions, &reply->mint_reply.rows)) {
         reply->mint_reply.status = STATUS_UNAVAILABLE;
         replica_answer (self, message->from, &reply, &reply->mint_reply.rows, effects);
@@ -448,7 +455,8 @@ void writes_mint (replica_t *self, const event_t *event, effects_t *effects)
 
 /* ---- states of others ---- */
 
-/*  Whether states for the slot are taken here: it is ours, or on its way to us; for a hint, it is another's, and we stay. */
+/*  Whether this node accepts states for the slot: it owns or awaits the slot. For a hint: it does
+ *  not own the slot, and is not leaving. */
 static bool s_takes (const replica_t *self, uint32_t partition, uint8_t slot, bool hint)
 {
     if (hint)
@@ -456,7 +464,7 @@ static bool s_takes (const replica_t *self, uint32_t partition, uint8_t slot, bo
     return replica_serves (self, partition, slot, false) || replica_awaits (self, partition, slot);
 }
 
-/*  Stores what came of a merge over `before` (NULL: it changed nothing), and acknowledges it. */
+/*  Stores a merged state over `before` (NULL: the merge changed nothing), and acknowledges it. */
 static status_t s_keep (replica_t *self, const event_t *event, place_t place,
                         const object_t *merged, const stored_t *before, message_t **reply_p,
                         effects_t *effects)
@@ -477,9 +485,9 @@ static status_t s_keep (replica_t *self, const event_t *event, place_t place,
     return status;
 }
 
-/*  Merges a state that another replica made or mended. Accepted whatever the limits on client puts say, for refusing it
- *  would keep replicas apart for good; only what no record could hold is not, and a hint beyond limits/hints. With STATUS_OK the reply is
- *  on its way. */
+/*  Merges another replica's state. The limits on client puts do not apply, because a refusal would
+ *  keep replicas different for ever. Only a state too large for a record, or a hint beyond
+ *  limits/hints, is refused for its size. After STATUS_OK the reply is queued. */
 static status_t s_try_replicate (replica_t *self, const event_t *event, place_t place,
                                  message_t **reply_p, effects_t *effects)
 {

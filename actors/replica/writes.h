@@ -1,8 +1,9 @@
-/*  writes.h - the writes of a replica: versions that it makes, and states of others that it merges (Dynamo 4.4, 4.5).
+/*  writes.h - a replica's writes: it mints versions, and merges other replicas' states (Dynamo 4.4,
+ *  4.5).
  *
- *  Both are refused when what they go by is too old: a message carries a stamp of this very process, which its sender
- *  had heard of before it began, so neither a frame that was under way for long nor one for a former life of this
- *  process is carried out (algorithm rule: message age; no clock of another node counts).
+ *  A write is refused if it is too old. It carries a stamp of this process's own clock, which the
+ *  sender knew before the operation began. So the replica carries out neither a long-delayed frame
+ *  nor one for a former process. No other node's clock is involved.
  */
 #ifndef CARTWHEEL_WRITES_H
 #define CARTWHEEL_WRITES_H

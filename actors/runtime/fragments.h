@@ -1,8 +1,8 @@
 /*  fragments.h - cuts large frames between nodes into ZeroMQ messages, and joins them again.
  *
  *  ZeroMQ bounds the messages that it has read in number, not in bytes. So a frame of more than
- *  LIMIT_FRAGMENT_BYTES travels in fragments, each a message of its own. Multi-part messages of ZeroMQ
- *  would not help: it keeps their parts without a bound until the last one has come.
+ *  LIMIT_FRAGMENT_BYTES travels in fragments, each a message of its own. Multi-part messages of
+ *  ZeroMQ would not help: it keeps their parts without a bound until the last one has come.
  *
  *  A fragment is [0xc1][number of the frame, 8][offset, 8][size of the frame, 8][bytes], with
  *  big-endian numbers. No MessagePack value begins with 0xc1. Fragments of a frame follow each

@@ -68,11 +68,12 @@ Test (commit_queue, a_commit_covers_what_was_queued_before_it_alone)
 Test (commit_queue, a_disk_that_stands_still_fills_no_memory)
 {
     commit_queue_t list = {0};
-    for (uint64_t i = 0; i < LIMIT_HELD_COUNT + 10; i++)
+    for (uint64_t i = 0; i < LIMIT_QUEUED_REPLIES_COUNT + 10; i++)
         s_add (&list, i, false);
-    cr_assert_eq (list.count, LIMIT_HELD_COUNT);
+    cr_assert_eq (list.count, LIMIT_QUEUED_REPLIES_COUNT);
     s_add (&list, 7, true);
-    cr_assert_eq (list.count, LIMIT_HELD_COUNT + 1, "what must not get lost is held all the same");
+    cr_assert_eq (list.count, LIMIT_QUEUED_REPLIES_COUNT + 1,
+                  "what must not get lost is held all the same");
     uint64_t sequence;
     cr_assert_eq (s_take (&list, &sequence), 0);
     commit_queue_clear (&list);

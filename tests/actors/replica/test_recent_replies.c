@@ -50,9 +50,9 @@ Test (recent_replies, small_answers_are_made_as_often_as_they_are_asked_for)
 Test (recent_replies, the_oldest_gives_way)
 {
     recent_replies_t lately = {0};
-    for (uint64_t request = 0; request <= LATELY_COUNT; request++)
+    for (uint64_t request = 0; request <= RECENT_REPLIES_COUNT; request++)
         s_note (&lately, PEER, request, 100 * MB, 0);
     cr_assert_not (s_answered (&lately, PEER, 0, 1));
-    for (uint64_t request = 1; request <= LATELY_COUNT; request++)
+    for (uint64_t request = 1; request <= RECENT_REPLIES_COUNT; request++)
         cr_assert (s_answered (&lately, PEER, request, 1));
 }
