@@ -1,4 +1,4 @@
-/*  bytes.c - runs of bytes that know their owner, and the buffer that knows its maximum. */
+/*  bytes.c - see bytes.h. */
 #include "bytes.h"
 
 #include <assert.h>
@@ -75,7 +75,7 @@ bytes_t bytes_take (bytes_t *from)
     return taken;
 }
 
-/*  The last one out frees it. */
+/*  The last owner frees the memory. */
 static void s_leave (shared_t *shared)
 {
     if (atomic_fetch_sub_explicit (&shared->users, 1, memory_order_acq_rel) == 1)
@@ -143,7 +143,7 @@ void buffer_trim (buffer_t *self)
     self->overflowed = false;
 }
 
-/*  Room for `size` more bytes and one for the NUL that vsnprintf writes; -1 when that passes the maximum. */
+/*  Reserves `size` more bytes, and one for vsnprintf's NUL. -1 if that exceeds the maximum. */
 static int s_buffer_reserve (buffer_t *self, size_t size)
 {
     if (size > self->maximum - self->size) {
@@ -153,7 +153,8 @@ static int s_buffer_reserve (buffer_t *self, size_t size)
     size_t wanted = self->size + size + 1;
     if (wanted <= self->capacity)
         return 0;
-    /* Twice as much for many small appends; little more than a large one, which often goes away with the memory. */
+    /* Doubling suits many small appends. A large one gets little extra, because its memory is often
+     * handed on. */
     size_t capacity = wanted + wanted / 8;
     if (capacity < 2 * self->capacity)
         capacity = 2 * self->capacity;
@@ -206,7 +207,7 @@ bytes_t buffer_take (buffer_t *self)
     return taken;
 }
 
-/*  The memory of a buffer that is owned together. */
+/*  A buffer's memory with shared ownership. */
 typedef struct {
     shared_t shared;
     void *data;

@@ -1,10 +1,10 @@
-/*  bytes.h - a run of bytes that knows whether it owns them, and a buffer that knows its maximum.
+/*  bytes.h - a run of bytes with its ownership, and a growing buffer with a maximum.
  *
- *  A decoded message holds views into the one frame that it came in, so that decoding copies nothing; whoever
- *  wants to keep a field longer than the message calls bytes_take, which moves what is owned and copies what is lent.
+ *  A decoded message has views into its frame, so decoding copies nothing. To keep a field longer
+ *  than the message, call bytes_take: it moves an owned run and copies a view.
  *
- *  Large values are needed in several places at once, as in the messages to each replica. They lie in memory that all of
- *  these own together, also in several threads: so nobody writes to it any more, and the last one frees it.
+ *  A large value is needed in several places at once, such as the messages to each replica. These
+ *  share its memory, also across threads. Shared memory is read-only, and its last owner frees it.
  */
 #ifndef CARTWHEEL_BYTES_H
 #define CARTWHEEL_BYTES_H
@@ -14,14 +14,14 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/*  Stands for memory that runs own together. */
+/*  The reference count of shared memory. */
 typedef struct shared {
     atomic_uint users;
-    void (*free) (struct shared *self); /* the memory and this, by the last one, in its thread */
+    void (*free) (struct shared *self); /* the last owner calls it, in its own thread */
 } shared_t;
 
-/*  `owner` says who frees data. NULL: somebody else, for this is a view; BYTES_ALONE: this run, from the heap; else the last of
- *  those who have the same owner. */
+/*  `owner` is NULL for a view, and BYTES_ALONE if this run alone owns heap memory. Otherwise the
+ *  memory is shared by all runs with that owner. */
 typedef struct {
     uint8_t *data; /* NULL only when size is 0; never written through a view */
     size_t size;
@@ -31,32 +31,32 @@ typedef struct {
 extern const shared_t bytes_alone;
 #define BYTES_ALONE ((shared_t *) &bytes_alone)
 
-/*  What is smaller is cheaper to copy than to own together. */
+/*  Smaller runs are cheaper to copy than to share. */
 #define BYTES_SHARED_LEAST 8192u
 
-/*  A view: the bytes stay the caller's, who keeps them alive while the view is used. */
+/*  A view. The caller keeps the bytes alive while the view is used. */
 bytes_t bytes_view (const void *data, size_t size);
 bytes_t bytes_text (const char *text);
-/*  The same bytes as a view, whoever owns them. */
+/*  A view of the same bytes. */
 bytes_t bytes_lend (bytes_t from);
 /*  An owned copy. */
 bytes_t bytes_copy (const void *data, size_t size);
 /*  Makes `data` (from the heap) owned by the result. */
 bytes_t bytes_own (void *data, size_t size);
-/*  The same of memory that others may come to own too; of `shared` only `free` is set. */
+/*  The same for memory that may be shared. The caller sets only `free` of `shared`. */
 bytes_t bytes_own_shared (void *data, size_t size, shared_t *shared);
-/*  An owned run with the same bytes; or with a part of them, as long as which all of `whole` stays in memory. A copy where
- *  `whole` is not such memory. */
+/*  An owned run with the same bytes, or with a part of them. A part keeps all of `whole` in memory.
+ *  If `whole` is not shared memory, the result is a copy. */
 bytes_t bytes_share (bytes_t whole);
 bytes_t bytes_share_part (bytes_t whole, bytes_t part);
-/*  An owned run with the same bytes: moved out of `from` when that owned them (it is then a view of the
- *  result), copied otherwise. */
+/*  An owned run with the same bytes. If `from` owns them, they are moved, and `from` becomes a view
+ *  of the result. Otherwise they are copied. */
 bytes_t bytes_take (bytes_t *from);
-/*  Lets go of what is owned; leaves an empty run. May be called twice. */
+/*  Releases owned bytes, and leaves an empty run. May be called twice. */
 void bytes_clear (bytes_t *self);
 
 bool bytes_equal (bytes_t a, bytes_t b);
-/*  Order as memcmp, a prefix before what it begins: <0, 0, >0. */
+/*  Orders as memcmp does, with a prefix first: <0, 0, >0. */
 int bytes_compare (bytes_t a, bytes_t b);
 /*  Whether `run` begins with `prefix`; all do with an empty one. */
 bool bytes_begin (bytes_t run, bytes_t prefix);
@@ -73,7 +73,7 @@ static inline uint64_t bytes_read_number (const uint8_t *data, size_t width)
     return number;
 }
 
-/*  A growing buffer; an append that would pass `maximum` bytes is refused and marks it as overflowed. */
+/*  A growing buffer. An append beyond `maximum` bytes is refused, and sets `overflowed`. */
 typedef struct {
     uint8_t *data;
     size_t size;
@@ -84,8 +84,8 @@ typedef struct {
 
 void buffer_init (buffer_t *self, size_t maximum);
 void buffer_clear (buffer_t *self);
-/*  Empties it, and gives its memory back when that is more than BUFFER_KEPT_BYTES: what held one large run may never hold
- *  another. */
+/*  Empties the buffer. Frees its memory if that is over BUFFER_KEPT_BYTES, because large runs are
+ *  rare. */
 #define BUFFER_KEPT_BYTES (1024u * 1024)
 void buffer_trim (buffer_t *self);
 /*  0, or -1 when it would pass the maximum (nothing is appended then). */
@@ -95,8 +95,8 @@ int buffer_print (buffer_t *self, const char *format, ...) __attribute__ ((forma
 bytes_t buffer_view (const buffer_t *self);
 /*  The bytes so far, owned by the result; the buffer is empty afterwards and may be used again. */
 bytes_t buffer_take (buffer_t *self);
-/*  The bytes from `offset` on, owned by the result: a copy of few; many in the buffer's own memory, which others may come to
- *  own too, and the buffer is empty afterwards. */
+/*  The bytes from `offset` on, owned by the result. A small run is copied. A large one takes the
+ *  buffer's memory as shared memory, and leaves the buffer empty. */
 bytes_t buffer_share (buffer_t *self, size_t offset);
 
 #endif

@@ -1,17 +1,19 @@
-/*  catalogue.h - every message and every stored record, declared once; what clients see is in catalogue_client.h, what is
- *  about whole slots in catalogue_slots.h, and a key's state in catalogue_versions.h.
- *  A row in RECORDS and a list of fields expand to a struct (`NAME_t`), a list of them (`NAME_list_t`), and a
- *  schema (`NAME_schema`) that the one engine in codec.h walks. A message is a record with a row in MESSAGES.
+/*  catalogue.h - declares each message and each stored record once. It includes catalogue_client.h
+ *  (clients), catalogue_slots.h (whole slots), catalogue_versions.h (a key's state) and
+ *  catalogue_probe.h.
  *
- *  Fields:   F (KIND, name, least, most)   a scalar, or a run of bytes whose size has these bounds
- *            L (record, name, most)        a list of at most `most` records
- *            R (record, name)              one record
- *  Kinds:    BOOL U8 U16 U32 U64 F64, I64 (from -most to most), BIN (MessagePack bin), DATA (bin or str, written as bin), TEXT (str),
- *            RAW (one MessagePack value, already encoded and copied as it is; empty is nil)
- *  Shape:    ARRAY: positional, each field present, what nodes and disks use (a third cheaper than maps);
- *            MAP: keys are field names, each field optional, `has` tells which are there; what clients see.
- *            TAILED: an ARRAY that leaves out the last fields of TAIL_name while they are 0 or empty.
- *            A field is added to an ARRAY record at its end only, and 0 or empty means that an older node said nothing.
+ *  A row in RECORDS and its fields expand to a struct (`NAME_t`), a list (`NAME_list_t`) and a
+ *  schema (`NAME_schema`) for codec.h. A message is a record with a row in MESSAGES.
+ *
+ *  Fields:  F (KIND, name, least, most)   a scalar, or a run of bytes whose size has these bounds
+ *           L (record, name, most)        a list of at most `most` records
+ *           R (record, name)              one record
+ *  Kinds:   BOOL U8 U16 U32 U64 F64, I64 (-most to most), BIN, DATA (bin or str, written as bin),
+ *           TEXT (str), RAW (one encoded MessagePack value, copied as it is; empty is nil)
+ *  Shapes:  ARRAY: all fields by position, for nodes and disks (a third cheaper than a map). New
+ *           fields go at the end, and are 0 or empty from an older node. BARE: its one field.
+ *           TAILED: an ARRAY that omits the last fields of TAIL_name while they are 0 or empty.
+ *           MAP: optional fields by name, for clients; `has` tells which are present.
  */
 /* clang-format off */
 #ifndef CARTWHEEL_CATALOGUE_H
@@ -32,31 +34,33 @@
 
 #define FIELDS_ally(F, L, R) F (U64, node, 0, UINT64_MAX)
 
-#define FIELDS_exclusion(F, L, R) /* a member is taken out, by whom, and who was there (actors/gossip/exclusion.h) */ \
-    F (U64, time, 0, UINT64_MAX)         /* Lamport time; with the author it names the exclusion */          \
-    F (U64, author, 0, UINT64_MAX)       /* the node that wrote it; 0: not said */                           \
-    F (U64, after_time, 0, UINT64_MAX)   /* the newest exclusion that the author knew; 0: none */            \
-    F (U64, after_author, 0, UINT64_MAX) /* likewise */                                                      \
-    L (ally, side, LIMIT_SIDE_COUNT)  /* members that the author reached: as many as there is room for */
+/*  A member's removal, and its witnesses (actors/gossip/exclusion.h). */
+#define FIELDS_exclusion(F, L, R)                                                                \
+    F (U64, time, 0, UINT64_MAX)         /* Lamport time; with the author, the exclusion's id */ \
+    F (U64, author, 0, UINT64_MAX)       /* the node that wrote it; 0: unknown */                \
+    F (U64, after_time, 0, UINT64_MAX)   /* the author's newest known exclusion; 0: none */      \
+    F (U64, after_author, 0, UINT64_MAX) /* likewise */                                          \
+    L (ally, side, LIMIT_SIDE_COUNT)  /* members that the author reached, as many as fit */
 
-#define FIELDS_member(F, L, R)                                                       \
-    F (U64, node, 0, UINT64_MAX) /* random, drawn with the data folder */            \
-    F (TEXT, name, 1, LIMIT_NAME_BYTES)                                              \
-    F (TEXT, client, 0, LIMIT_ENDPOINT_BYTES) /* endpoints that others connect to */ \
-    F (TEXT, peer, 0, LIMIT_ENDPOINT_BYTES)                                          \
-    F (TEXT, gossip, 0, LIMIT_ENDPOINT_BYTES)                                        \
-    F (TEXT, zone, 0, LIMIT_NAME_BYTES)                                              \
-    F (F64, weight, 0, 0)                                                            \
-    F (U8, state, 0, UINT8_MAX)     /* member_state_t */                             \
-    F (U64, version, 0, UINT64_MAX) /* rises with each change of this row */         \
+#define FIELDS_member(F, L, R)                                                                 \
+    F (U64, node, 0, UINT64_MAX) /* random, drawn with the data folder */                      \
+    F (TEXT, name, 1, LIMIT_NAME_BYTES)                                                        \
+    F (TEXT, client, 0, LIMIT_ENDPOINT_BYTES) /* endpoints that others connect to */           \
+    F (TEXT, peer, 0, LIMIT_ENDPOINT_BYTES)                                                    \
+    F (TEXT, gossip, 0, LIMIT_ENDPOINT_BYTES)                                                  \
+    F (TEXT, zone, 0, LIMIT_NAME_BYTES)                                                        \
+    F (F64, weight, 0, 0)                                                                      \
+    F (U8, state, 0, UINT8_MAX)     /* member_state_t */                                       \
+    F (U64, version, 0, UINT64_MAX) /* rises with each change of this row */                   \
     F (U64, joined, 0, UINT64_MAX)  /* Lamport time of its joining: orders the claim's fold */ \
-    F (U64, left, 0, UINT64_MAX)    /* of its leaving; 0: it has not */              \
-    F (BIN, public_key, 0, LIMIT_PUBLIC_KEY_BYTES) /* CURVE; empty: none */          \
-    F (BOOL, reachable, 0, 1)       /* as this node sees it; never stored */         \
-    F (U64, boots, 0, UINT64_MAX)   /* how often its folder was opened, ... */       \
-    F (U64, nonce, 0, UINT64_MAX)   /* ... and the process that did it the last time; 0: not known */ \
-    L (exclusion, exclusions, LIMIT_EXCLUSIONS_COUNT) /* each time it was taken out, by their order */ \
-    F (U64, forgets, 0, UINT64_MAX) /* who went until then is forgotten (actors/gossip/horizon.h); 0: not said */
+    F (U64, left, 0, UINT64_MAX)    /* of its leaving; 0: it has not */                        \
+    F (BIN, public_key, 0, LIMIT_PUBLIC_KEY_BYTES) /* CURVE; empty: none */                    \
+    F (BOOL, reachable, 0, 1)       /* as this node sees it; never stored */                   \
+    F (U64, boots, 0, UINT64_MAX)   /* how often its folder was opened */                      \
+    F (U64, nonce, 0, UINT64_MAX)   /* of the process that opened it last; 0: unknown */       \
+    L (exclusion, exclusions, LIMIT_EXCLUSIONS_COUNT) /* its removals, in order */             \
+    /* Members that left by then are forgotten (actors/gossip/horizon.h); 0: unknown. */       \
+    F (U64, forgets, 0, UINT64_MAX)
 
 #define FIELDS_slot(F, L, R)                                                          \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                                 \
@@ -68,16 +72,16 @@
     F (U8, phase, 0, UINT8_MAX)     /* slot_phase_t */
 
 #define TAIL_charter(F, L, R) F (U32, used, 0, UINT32_MAX) /* core/capabilities.h */
-#define FIELDS_charter(F, L, R) /* what is fixed for the life of a cluster, and who I am in it */ \
-    F (U64, cluster, 0, UINT64_MAX) /* random, drawn by the founder; 0: none yet */               \
-    F (TEXT, cluster_name, 0, LIMIT_NAME_BYTES)                                                   \
-    F (U64, node, 0, UINT64_MAX) /* 0: none yet */                                                \
-    F (TEXT, node_name, 0, LIMIT_NAME_BYTES)                                                      \
-    F (U32, partitions, 0, LIMIT_PARTITIONS_COUNT)                                                \
-    F (U8, n, 0, LIMIT_N)                                                                         \
-    F (U8, policy, 0, UINT8_MAX)                                                                  \
-    F (U64, boots, 0, UINT64_MAX) /* how often this folder was opened */                          \
-    F (BOOL, adopted, 0, 1) /* it was empty when it took up the id of a member that had lost its own */ \
+#define FIELDS_charter(F, L, R) /* a cluster's constants, and this node's identity */ \
+    F (U64, cluster, 0, UINT64_MAX) /* random, drawn by the founder; 0: none yet */   \
+    F (TEXT, cluster_name, 0, LIMIT_NAME_BYTES)                                       \
+    F (U64, node, 0, UINT64_MAX) /* 0: none yet */                                    \
+    F (TEXT, node_name, 0, LIMIT_NAME_BYTES)                                          \
+    F (U32, partitions, 0, LIMIT_PARTITIONS_COUNT)                                    \
+    F (U8, n, 0, LIMIT_N)                                                             \
+    F (U8, policy, 0, UINT8_MAX)                                                      \
+    F (U64, boots, 0, UINT64_MAX) /* how often this folder was opened */              \
+    F (BOOL, adopted, 0, 1) /* the empty folder took the id of a wiped member */      \
     TAIL_charter (F, L, R)
 
 #define FIELDS_hash(F, L, R) F (U64, hash, 0, UINT64_MAX)
@@ -86,16 +90,17 @@
 
 /* ---- between roles ---- */
 
-#define FIELDS_stamp(F, L, R) /* a moment of the receiver's own clock that the sender had heard of before it began */ \
-    F (U64, nonce, 0, UINT64_MAX) /* of the receiver's process */                                                     \
+/*  A time on the receiver's clock, known to the sender before it began. */
+#define FIELDS_stamp(F, L, R)                                     \
+    F (U64, nonce, 0, UINT64_MAX) /* of the receiver's process */ \
     F (U64, clock_ms, 0, UINT64_MAX)
 
-/*  What the sender knows of the versions of the partition's slots, in their order. A replica that knows a newer one of any
- *  slot refuses; empty: it does not look. */
+/*  The sender's versions of the partition's slots, in order. A replica that knows a newer one
+ *  refuses. Empty: no check. */
 #define FIELDS_FENCE(L) L (revision, versions, LIMIT_N)
 
-/*  Under which version of the slot a replica answers (0 for a hint); and, when it refuses because the sender knows only
- *  an older version of some slot, the rows of the partition as the replica knows them. */
+/*  The slot version of a replica's answer (0 for a hint). If it refuses because the sender has an
+ *  older version of any slot, `rows` are the replica's rows of the partition. */
 #define FIELDS_FENCED(F, L)            \
     F (U64, version, 0, UINT64_MAX)    \
     L (slot, rows, LIMIT_N)
@@ -106,10 +111,10 @@
     F (BOOL, hint, 0, 1) /* as a fallback: of the hint for that slot */       \
     F (BIN, key, 1, LIMIT_KEY_BYTES)                                          \
     FIELDS_FENCE (L)                                                          \
-    F (BOOL, whole, 0, 1) /* with all that the node holds of the key, whatever slot it is for */
+    F (BOOL, whole, 0, 1) /* merged with the node's other states of the key */
 
 #define TAIL_read_reply(F, L, R) \
-    F (BOOL, beyond, 0, 1) /* the state says more than what is stored for the slot */
+    F (BOOL, beyond, 0, 1) /* the state has more than the slot's record */
 #define FIELDS_read_reply(F, L, R)                                                       \
     F (U64, request, 0, UINT64_MAX)                                                      \
     F (U8, slot, 0, LIMIT_N - 1)                                                         \
@@ -152,7 +157,7 @@
     F (BOOL, durable, 0, 1) /* no replicate_reply follows: this is the acknowledgement too */ \
     R (context, context)    /* for the client */                                              \
     F (U64, hlc, 0, UINT64_MAX)                                                               \
-    F (BIN, state, 0, LIMIT_STATE_BYTES) /* what the other slots are to merge; when wanted */ \
+    F (BIN, state, 0, LIMIT_STATE_BYTES) /* for the other slots, if state_wanted */           \
     FIELDS_FENCED (F, L)                                                                      \
     TAIL_mint_reply (F, L, R)
 
@@ -195,10 +200,11 @@
 
 /* ---- between roles of one node ---- */
 
-#define FIELDS_allowance(F, L, R) /* coordinator -> handoff, antientropy, gossip here, each second: what background work may take */ \
-    F (U32, slices, 1, LIMIT_SLICES_COUNT)                                                                                \
-    F (BOOL, hints_paused, 0, 1)                                                                                          \
-    F (BOOL, anti_entropy_paused, 0, 1)                                                                                   \
+/*  Coordinator -> handoff, antientropy, gossip here, each second: limits of background work. */
+#define FIELDS_allowance(F, L, R)          \
+    F (U32, slices, 1, LIMIT_SLICES_COUNT) \
+    F (BOOL, hints_paused, 0, 1)           \
+    F (BOOL, anti_entropy_paused, 0, 1)    \
     F (BOOL, transfers_paused, 0, 1)
 
 #define FIELDS_hint_id(F, L, R) /* a hint, and which state of it */ \
@@ -211,42 +217,44 @@
     R (hint_id, id)          \
     F (BIN, state, 0, LIMIT_STATE_BYTES)
 
-#define FIELDS_hint_page(F, L, R) /* handoff -> replica here: the hints of the first slot that has any, from a place on */ \
-    F (U64, request, 0, UINT64_MAX)                                                                                        \
-    F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                                                                      \
-    F (U8, slot, 0, LIMIT_N - 1)                                                                                           \
-    F (BIN, after, 0, LIMIT_KEY_BYTES) /* a key of that slot; empty: from its beginning */                                 \
+/*  Handoff -> replica here: the hints of the first slot that has any, from a position on. */
+#define FIELDS_hint_page(F, L, R)                                                      \
+    F (U64, request, 0, UINT64_MAX)                                                    \
+    F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                                  \
+    F (U8, slot, 0, LIMIT_N - 1)                                                       \
+    F (BIN, after, 0, LIMIT_KEY_BYTES) /* a key of that slot; empty: from its start */ \
     F (U32, limit, 1, LIMIT_HINTS_COUNT)
 
-#define FIELDS_hint_page_reply(F, L, R)      \
-    F (U64, request, 0, UINT64_MAX)          \
-    L (hint, hints, LIMIT_HINTS_COUNT) /* all of one slot, in the order of (hash, key); none: the end */ \
+#define FIELDS_hint_page_reply(F, L, R)                                                 \
+    F (U64, request, 0, UINT64_MAX)                                                     \
+    L (hint, hints, LIMIT_HINTS_COUNT) /* of one slot, by (hash, key); none: the end */ \
     F (U64, left, 0, UINT64_MAX)       /* hints that this node holds, in all */
 
-#define FIELDS_hint_drop(F, L, R) /* handoff -> replica here: delivered; delete those that still have that hash */ \
+/*  Handoff -> replica here: delete these delivered hints, if their hashes still match. */
+#define FIELDS_hint_drop(F, L, R) \
     L (hint_id, hints, LIMIT_HINTS_COUNT)
 
-#define FIELDS_survey(F, L, R) /* coordinator -> replica here: how much do you hold? */ \
+#define FIELDS_survey(F, L, R) /* coordinator -> replica here: asks for its counts */ \
     F (U64, request, 0, UINT64_MAX)
 
-#define FIELDS_survey_reply(F, L, R)            \
-    F (U64, request, 0, UINT64_MAX)             \
-    F (U64, keys, 0, UINT64_MAX)                \
-    F (U64, tombstones, 0, UINT64_MAX)          \
-    F (U64, hints, 0, UINT64_MAX)               \
-    F (U64, hint_oldest, 0, UINT64_MAX) /* s */ \
-    F (BOOL, read_only, 0, 1)                   \
-    F (U64, hints_stored, 0, UINT64_MAX)    /* since the process started */ \
-    F (U64, hints_delivered, 0, UINT64_MAX) /* likewise */ \
-    F (U64, mark, 0, UINT64_MAX)            /* store_mark now: on disk for certain */ \
-    F (U64, bytes, 0, UINT64_MAX)           /* of the records, about */ \
-    F (U64, served, 0, UINT64_MAX)          /* reads and writes for the clients of any node, since the process started */ \
-    F (BOOL, hints_full, 0, 1)              /* limits/hints is reached */ \
-    F (U64, hints_refused, 0, UINT64_MAX)   /* writes that were not kept for it, since the process started */ \
-    F (U64, expiring, 0, UINT64_MAX)        /* keys with a value that has a ttl */ \
+#define FIELDS_survey_reply(F, L, R)                                                            \
+    F (U64, request, 0, UINT64_MAX)                                                             \
+    F (U64, keys, 0, UINT64_MAX)                                                                \
+    F (U64, tombstones, 0, UINT64_MAX)                                                          \
+    F (U64, hints, 0, UINT64_MAX)                                                               \
+    F (U64, hint_oldest, 0, UINT64_MAX) /* s */                                                 \
+    F (BOOL, read_only, 0, 1)                                                                   \
+    F (U64, hints_stored, 0, UINT64_MAX)    /* since the process started */                     \
+    F (U64, hints_delivered, 0, UINT64_MAX) /* likewise */                                      \
+    F (U64, mark, 0, UINT64_MAX)            /* store_mark now: on disk for certain */           \
+    F (U64, bytes, 0, UINT64_MAX)           /* of the records, about */                         \
+    F (U64, served, 0, UINT64_MAX)          /* messages of all coordinators, since the start */ \
+    F (BOOL, hints_full, 0, 1)              /* limits/hints is reached */                       \
+    F (U64, hints_refused, 0, UINT64_MAX)   /* writes refused at that limit, since the start */ \
+    F (U64, expiring, 0, UINT64_MAX)        /* keys with a value that has a ttl */              \
     F (U64, expired, 0, UINT64_MAX)         /* values that were removed after their end */
 
-#define FIELDS_recall(F, L, R) /* gossip -> replica here: what did we persist? */ \
+#define FIELDS_recall(F, L, R) /* gossip -> replica here: asks for the stored rows */ \
     F (U64, request, 0, UINT64_MAX)
 
 #define FIELDS_recall_reply(F, L, R)         \
@@ -255,72 +263,72 @@
     L (slot, slots, LIMIT_SLOTS_COUNT)       \
     F (U64, mark, 0, UINT64_MAX) /* store_mark, as it was when the store was opened */
 
-#define FIELDS_enact(F, L, R) /* gossip -> replica here: persist these rows, then answer */ \
-    F (U64, request, 0, UINT64_MAX)                                                         \
+#define FIELDS_enact(F, L, R) /* gossip -> replica here: persist these rows, then answer */  \
+    F (U64, request, 0, UINT64_MAX)                                                          \
     F (BOOL, dissolve, 0, 1) /* instead: forget the cluster, if this node holds no record */ \
-    R (charter, charter)                                                                    \
-    L (member, members, LIMIT_MEMBERS_COUNT)                                                \
-    L (slot, slots, LIMIT_SLOTS_COUNT)                                                      \
-    L (slot, gifts, LIMIT_SLOTS_COUNT) /* slots of ours that others get, where the partition is empty here */
+    R (charter, charter)                                                                     \
+    L (member, members, LIMIT_MEMBERS_COUNT)                                                 \
+    L (slot, slots, LIMIT_SLOTS_COUNT)                                                       \
+    L (slot, gifts, LIMIT_SLOTS_COUNT) /* own slots to give away if they are empty */
 
 #define FIELDS_enact_reply(F, L, R)    \
     F (U64, request, 0, UINT64_MAX)    \
     F (BOOL, dissolved, 0, 1)          \
     L (slot, gifts, LIMIT_SLOTS_COUNT) /* those that were given */
 
-#define FIELDS_snapshot(F, L, R) /* gossip -> everyone here: the ring as it now is */ \
-    R (charter, charter)                                                              \
-    F (U64, version, 0, UINT64_MAX)                                                   \
-    F (U64, sequence, 0, UINT64_MAX) /* of this process's snapshots */                \
-    F (BOOL, settled, 0, 1) /* no slot is vacant or on its way that could be held */  \
-    L (member, members, LIMIT_MEMBERS_COUNT)                                          \
-    L (slot, slots, LIMIT_SLOTS_COUNT)                                                \
-    F (BOOL, heard, 0, 1) /* since this process started each member has shown us its whole table */
+#define FIELDS_snapshot(F, L, R) /* gossip -> the actors here: the current ring */   \
+    R (charter, charter)                                                             \
+    F (U64, version, 0, UINT64_MAX)                                                  \
+    F (U64, sequence, 0, UINT64_MAX) /* of this process's snapshots */               \
+    F (BOOL, settled, 0, 1) /* no slot is vacant or on its way that could be held */ \
+    L (member, members, LIMIT_MEMBERS_COUNT)                                         \
+    L (slot, slots, LIMIT_SLOTS_COUNT)                                               \
+    F (BOOL, heard, 0, 1) /* each member has shown this process its whole table */
 
-#define FIELDS_seen(F, L, R) /* anyone -> gossip here: I have that snapshot */ \
+#define FIELDS_seen(F, L, R) /* an actor -> gossip here: acknowledges a snapshot */ \
     F (U64, sequence, 0, UINT64_MAX)
 
 #define TAIL_sight(F, L, R) F (U32, release, 0, UINT32_MAX) /* of its last probe */
-#define FIELDS_sight(F, L, R)       /* a peer, as gossip here sees it now */ \
-    F (U64, node, 0, UINT64_MAX)                                             \
-    F (BOOL, reachable, 0, 1)                                                \
-    R (stamp, stamp) /* its newest; nonce 0: never heard of in its present life */ \
-    F (U8, refuses, 0, UINT8_MAX) /* as it said in its last probe */               \
-    F (U64, capabilities, 0, UINT64_MAX) /* likewise */                            \
+#define FIELDS_sight(F, L, R)       /* a peer, as gossip here sees it now */                   \
+    F (U64, node, 0, UINT64_MAX)                                                               \
+    F (BOOL, reachable, 0, 1)                                                                  \
+    R (stamp, stamp) /* its newest; nonce 0: none from its current process */                  \
+    F (U8, refuses, 0, UINT8_MAX) /* as it said in its last probe */                           \
+    F (U64, capabilities, 0, UINT64_MAX) /* likewise */                                        \
     F (U64, wall_ms, 0, UINT64_MAX) /* likewise: its wall clock, as it is now; 0: not known */ \
-    F (U64, stamp_us, 0, UINT64_MAX) /* when the stamp was made, by our clock; 0: just now */ \
+    F (U64, stamp_us, 0, UINT64_MAX) /* when the stamp was made, by our clock; 0: just now */  \
     TAIL_sight (F, L, R)
 
-#define FIELDS_peers(F, L, R) /* gossip -> everyone here: each second, and at each change */ \
+#define FIELDS_peers(F, L, R) /* gossip -> the actors here: each second, and on change */ \
     L (sight, peers, LIMIT_MEMBERS_COUNT)
 
-#define FIELDS_accuse(F, L, R) /* coordinator -> gossip here: this peer does not answer me */ \
+#define FIELDS_accuse(F, L, R) /* coordinator -> gossip here: this peer does not answer */ \
     F (U64, node, 0, UINT64_MAX)
 
-#define FIELDS_adopt(F, L, R) /* coordinator -> gossip here: a client wants these used */ \
+#define FIELDS_adopt(F, L, R) /* coordinator -> gossip here: a write needs these */ \
     F (U32, capabilities, 0, UINT32_MAX)
 
-#define FIELDS_admin(F, L, R) /* coordinator -> gossip here: an operator's wish */ \
-    F (U64, request, 0, UINT64_MAX)                                                \
-    F (U8, op, 0, UINT8_MAX) /* op_t: join, leave, remove */                       \
-    F (TEXT, seed, 0, LIMIT_ENDPOINT_BYTES)                                        \
-    F (TEXT, node, 0, LIMIT_NAME_BYTES)                                            \
-    F (U32, patience_ms, 0, UINT32_MAX) /* how long the operator waits for the answer; 0: not said */ \
-    F (BOOL, merge, 0, 1) /* join: also from a cluster that holds data */                             \
-    F (BOOL, replicated, 0, 1) /* remove: only who holds nothing alone */
+#define FIELDS_admin(F, L, R) /* coordinator -> gossip here: an operator's request */ \
+    F (U64, request, 0, UINT64_MAX)                                                   \
+    F (U8, op, 0, UINT8_MAX) /* op_t: join, leave, remove */                          \
+    F (TEXT, seed, 0, LIMIT_ENDPOINT_BYTES)                                           \
+    F (TEXT, node, 0, LIMIT_NAME_BYTES)                                               \
+    F (U32, patience_ms, 0, UINT32_MAX) /* how long the operator waits; 0: unknown */ \
+    F (BOOL, merge, 0, 1) /* join: even from a cluster that holds data */             \
+    F (BOOL, replicated, 0, 1) /* remove: only if the member holds no sole copy */
 
 #define FIELDS_admin_reply(F, L, R)     \
     F (U64, request, 0, UINT64_MAX)     \
     F (U8, status, 0, STATUS_COUNT - 1) \
     F (TEXT, message, 0, LIMIT_SENTENCE_BYTES)
 
-#define FIELDS_errand(F, L, R) /* coordinator -> a helper here: an op that is the helper's to do */ \
-    F (U64, request, 0, UINT64_MAX)                                                               \
-    F (U8, op, 0, UINT8_MAX)    /* op_t: events (monitor), backup (checkpointer) */               \
-    F (U64, since, 0, UINT64_MAX) /* events: ms since 1970 */                                     \
-    F (U32, limit, 0, LIMIT_KEYS_COUNT)                                                           \
-    F (TEXT, folder, 0, LIMIT_PATH_BYTES) /* backup */                                            \
-    F (U64, deadline_us, 0, UINT64_MAX)   /* until then the client waits, by this machine's clock */
+#define FIELDS_errand(F, L, R) /* coordinator -> a helper here: a delegated op */   \
+    F (U64, request, 0, UINT64_MAX)                                                 \
+    F (U8, op, 0, UINT8_MAX)    /* op_t: events (monitor), backup (checkpointer) */ \
+    F (U64, since, 0, UINT64_MAX) /* events: ms since 1970 */                       \
+    F (U32, limit, 0, LIMIT_KEYS_COUNT)                                             \
+    F (TEXT, folder, 0, LIMIT_PATH_BYTES) /* backup */                              \
+    F (U64, deadline_us, 0, UINT64_MAX)   /* the client's, on this machine's steady clock */
 
 #define FIELDS_errand_reply(F, L, R)    \
     F (U64, request, 0, UINT64_MAX)     \
@@ -329,98 +337,105 @@
     F (BIN, events, 0, LIMIT_TIMELINE_BYTES) /* an encoded array */ \
     F (U64, bytes, 0, UINT64_MAX)            /* of the backup */
 
-#define FIELDS_host(F, L, R)          /* monitor -> coordinator, replica: the machine below us */ \
+#define FIELDS_host(F, L, R)          /* monitor -> coordinator, replica: machine measurements */ \
     F (U64, rss, 0, UINT64_MAX)       /* bytes */                                                 \
     F (U64, disk, 0, UINT64_MAX)      /* bytes that the data folder takes */                      \
     F (U64, disk_free, 0, UINT64_MAX) /* bytes left on its file system */                         \
     F (U64, aside, 0, UINT64_MAX)     /* bytes of the data folder that were moved aside */
 
-#define FIELDS_tidy(F, L, R) /* replica -> monitor: what was moved aside may go */ \
+#define FIELDS_tidy(F, L, R) /* replica -> monitor: delete the files moved aside */ \
     F (U64, bytes, 0, UINT64_MAX)
 
 #define FIELDS_badge(F, L, R) F (TEXT, key, 40, 40) /* a public key, in Z85 */
 
-#define FIELDS_roster(F, L, R) /* main -> gossip, coordinator here: whose certificates are good; sorted by key */ \
-    L (badge, nodes, LIMIT_BADGES_COUNT)                                                                          \
-    L (badge, clients, LIMIT_BADGES_COUNT)                                                                        \
+/*  Main -> gossip, coordinator here: the accepted certificates, sorted by key. */
+#define FIELDS_roster(F, L, R)             \
+    L (badge, nodes, LIMIT_BADGES_COUNT)   \
+    L (badge, clients, LIMIT_BADGES_COUNT) \
     L (badge, operators, LIMIT_BADGES_COUNT)
 
 #define FIELDS_sync(F, L, R) /* replica -> syncer: flush the log up to here, and beyond */ \
     F (U64, sequence, 0, UINT64_MAX)                                                       \
-    F (BOOL, later, 0, 1) /* within sync_ms: nobody waits for it */
+    F (BOOL, later, 0, 1) /* within sync_ms: no reply waits for it */
 
 #define FIELDS_synced(F, L, R) /* syncer -> replica: all commits up to here are on disk */ \
     F (U64, sequence, 0, UINT64_MAX)
 
-#define FIELDS_notice(F, L, R) /* anyone -> monitor: publish this */ \
-    F (TEXT, topic, 1, LIMIT_NAME_BYTES)                             \
+#define FIELDS_notice(F, L, R) /* any role -> monitor: an event to publish */ \
+    F (TEXT, topic, 1, LIMIT_NAME_BYTES)                                      \
     F (BIN, event, 0, LIMIT_EVENT_BYTES) /* a MessagePack map */
 
 /* ---- gossip between nodes ---- */
 
-#define FIELDS_hello(F, L, R)                /* who speaks: what must agree, and where to answer */ \
-    F (U32, protocol, 0, UINT32_MAX)                                                                \
-    F (U64, capabilities, 0, UINT64_MAX)     /* core/capabilities.h */                              \
-    F (U64, cluster, 0, UINT64_MAX)          /* 0: in none yet */                                   \
-    F (TEXT, cluster_name, 0, LIMIT_NAME_BYTES)                                                     \
-    F (U64, node, 0, UINT64_MAX)                                                                    \
-    F (TEXT, name, 0, LIMIT_NAME_BYTES)                                                             \
-    F (TEXT, gossip, 0, LIMIT_ENDPOINT_BYTES)                                                       \
-    F (U64, boots, 0, UINT64_MAX)                                                                   \
-    F (U32, partitions, 0, LIMIT_PARTITIONS_COUNT)                                                  \
-    F (U8, n, 0, LIMIT_N)                                                                           \
-    F (U8, policy, 0, UINT8_MAX)                                                                    \
-    F (BIN, public_key, 0, LIMIT_PUBLIC_KEY_BYTES)                                                  \
-    F (BOOL, founding, 0, 1)                 /* about to found a cluster */                         \
-    F (BOOL, data, 0, 1)                     /* some member of its cluster holds a record, as far as it knows */ \
-    F (U64, uptime_ms, 0, UINT64_MAX)        /* of its process */                                   \
-    F (U8, outlook, 0, UINT8_MAX)            /* of who is in no cluster: outlook_t (actors/gossip/hello.h); 0: not said */
+#define FIELDS_hello(F, L, R) /* the sender, its endpoint, and settings that must agree */        \
+    F (U32, protocol, 0, UINT32_MAX)                                                              \
+    F (U64, capabilities, 0, UINT64_MAX)     /* core/capabilities.h */                            \
+    F (U64, cluster, 0, UINT64_MAX)          /* 0: in none yet */                                 \
+    F (TEXT, cluster_name, 0, LIMIT_NAME_BYTES)                                                   \
+    F (U64, node, 0, UINT64_MAX)                                                                  \
+    F (TEXT, name, 0, LIMIT_NAME_BYTES)                                                           \
+    F (TEXT, gossip, 0, LIMIT_ENDPOINT_BYTES)                                                     \
+    F (U64, boots, 0, UINT64_MAX)                                                                 \
+    F (U32, partitions, 0, LIMIT_PARTITIONS_COUNT)                                                \
+    F (U8, n, 0, LIMIT_N)                                                                         \
+    F (U8, policy, 0, UINT8_MAX)                                                                  \
+    F (BIN, public_key, 0, LIMIT_PUBLIC_KEY_BYTES)                                                \
+    F (BOOL, founding, 0, 1)                 /* about to found a cluster */                       \
+    F (BOOL, data, 0, 1)                     /* as far as it knows, its cluster holds a record */ \
+    F (U64, uptime_ms, 0, UINT64_MAX)        /* of its process */                                 \
+    /* Of a node in no cluster: outlook_t (actors/gossip/hello.h); 0: unknown. */                 \
+    F (U8, outlook, 0, UINT8_MAX)
 
 #define FIELDS_greet(F, L, R) /* is there a cluster? answered with a greeting, or a refusal */ \
     R (hello, hello)
 
-#define FIELDS_greeting(F, L, R) \
-    R (hello, hello)             \
-    L (member, you, 1)           /* the row of whoever is greeted, when the sender has one */ \
-    F (U64, mark, 0, UINT64_MAX) /* the highest that the sender heard from the process of that row; 0: none */ \
-    L (member, excluded, LIMIT_EXCLUDED_COUNT) /* to a member: rows of the last ones that were taken out */
+#define FIELDS_greeting(F, L, R)                                                         \
+    R (hello, hello)                                                                     \
+    L (member, you, 1)           /* the receiver's row, if the sender has one */         \
+    F (U64, mark, 0, UINT64_MAX) /* the highest seen from that row's process; 0: none */ \
+    L (member, excluded, LIMIT_EXCLUDED_COUNT) /* to a member: rows of the latest removed members */
 
-#define FIELDS_refusal(F, L, R) \
-    R (hello, hello)            \
+#define FIELDS_refusal(F, L, R)                \
+    R (hello, hello)                           \
     F (TEXT, message, 0, LIMIT_SENTENCE_BYTES) \
-    F (BOOL, final, 0, 1) /* asking again does not help: the node had better end */
+    F (BOOL, final, 0, 1) /* a retry cannot help: the node should stop */
 
 #define FIELDS_ask_join(F, L, R) /* answered with welcome or refusal */ \
     R (hello, hello)                                                    \
     R (member, member)
 
-#define FIELDS_welcome(F, L, R) \
-    R (hello, hello)            \
-    R (charter, charter) /* the cluster's; node is whom the receiver is from now on */ \
+#define FIELDS_welcome(F, L, R)                                               \
+    R (hello, hello)                                                          \
+    R (charter, charter) /* the cluster's; `node` is the receiver's new id */ \
     L (member, members, LIMIT_MEMBERS_COUNT)
 
-#define FIELDS_vouch(F, L, R) /* somebody is to be removed: do you reach it? */ \
-    F (U64, node, 0, UINT64_MAX)                                                \
-    F (U64, series, 0, UINT64_MAX) /* of questions, which the answer repeats; 0: not said */
+#define FIELDS_vouch(F, L, R) /* asks whether a member to be removed is reachable */ \
+    F (U64, node, 0, UINT64_MAX)                                                     \
+    F (U64, series, 0, UINT64_MAX) /* the answer repeats it; 0: unknown */
 
-#define FIELDS_vouch_reply(F, L, R) \
-    F (U64, node, 0, UINT64_MAX)    \
-    F (BOOL, reachable, 0, 1)       \
-    F (U32, answered_ms, 0, UINT32_MAX) /* how long ago it got the last probe that it answered, and 1; 0: not said */ \
-    F (U64, series, 0, UINT64_MAX)      /* 0: not said */                                                             \
-    F (U32, lost, 0, UINT32_MAX)        /* partitions that would be lost with it (actors/gossip/stake.h) */
+#define FIELDS_vouch_reply(F, L, R)                                   \
+    F (U64, node, 0, UINT64_MAX)                                      \
+    F (BOOL, reachable, 0, 1)                                         \
+    /* 1 + the age of the last probe that it answered; 0: unknown. */ \
+    F (U32, answered_ms, 0, UINT32_MAX)                               \
+    F (U64, series, 0, UINT64_MAX)      /* 0: unknown */              \
+    F (U32, lost, 0, UINT32_MAX) /* partitions that would be lost with it (actors/gossip/stake.h) */
 
 #define FIELDS_row_id(F, L, R)      \
     F (U64, node, 0, UINT64_MAX)    \
     F (U64, version, 0, UINT64_MAX) \
     F (U64, exclusions, 0, UINT64_MAX) /* their hash; 0: there are none */
 
-#define FIELDS_digest(F, L, R) /* what I have; the other sends what it has more of, and its own digest unless `answer` */ \
-    R (hello, hello)                                                                                                     \
-    F (BOOL, answer, 0, 1)                                                                                               \
-    L (row_id, members, LIMIT_MEMBERS_COUNT)                                                                             \
-    L (hash, groups, LIMIT_GROUPS_COUNT) /* of the slot rows of an equal share of the partitions each */                 \
-    F (BOOL, unheard, 0, 1) /* the sender has not seen the other's whole table yet: it answers in any case */            \
+/*  A summary of the sender's rows; the receiver sends newer rows, and its own digest unless
+ *  `answer`. */
+#define FIELDS_digest(F, L, R)                                                                 \
+    R (hello, hello)                                                                           \
+    F (BOOL, answer, 0, 1)                                                                     \
+    L (row_id, members, LIMIT_MEMBERS_COUNT)                                                   \
+    /* Each of the slot rows of an equal share of the partitions. */                           \
+    L (hash, groups, LIMIT_GROUPS_COUNT)                                                       \
+    /* The sender has not seen the receiver's whole table yet, so the receiver must answer. */ \
+    F (BOOL, unheard, 0, 1)                                                                    \
     F (BOOL, excludes, 0, 1) /* the sender knows of exclusions */
 
 #define FIELDS_rows(F, L, R) /* newer rows; of a partition all or none */ \
@@ -500,7 +515,8 @@
     RECORD (store_event, MAP) \
     RECORD (log_event, MAP)
 
-/*  What roles send each other. The position is the number on the wire: new ones that travel go behind the last that does. */
+/*  The messages. The position is the number on the wire, so a new one that travels goes after the
+ *  last that does. */
 #define MESSAGES(MESSAGE)            \
     MESSAGE (read, ARRAY)            \
     MESSAGE (read_reply, TAILED)     \

@@ -1,5 +1,5 @@
-/*  catalogue_client.h - the part of the catalogue that clients and operators see: requests, replies and the events of the
- *  monitor stream, as docs/protocol.md has them. Only catalogue.h includes it, which says how to read it.
+/*  catalogue_client.h - the records for clients and operators: requests, replies and monitor events
+ *  (docs/protocol.md). Only catalogue.h includes it, and explains the notation.
  */
 /* clang-format off */
 #ifndef CARTWHEEL_CATALOGUE_CLIENT_H
@@ -86,15 +86,15 @@
     L (value, values, LIMIT_SIBLINGS_COUNT) \
     F (I64, count, 0, INT64_MAX) /* where something was counted */
 
-#define FIELDS_got(F, L, R)                  \
-    FIELDS_HEAD (F)                          \
-    L (value, values, LIMIT_SIBLINGS_COUNT)  \
-    F (BIN, context, 0, LIMIT_CONTEXT_BYTES) \
-    F (BOOL, stale, 0, 1)                    \
-    L (attempt, explain, 64)                 \
-    F (U64, clock, 0, UINT64_MAX)            \
-    F (BIN, object, 0, LIMIT_STATE_BYTES) /* the key's state, in place of the values: when `whole` */ \
-    F (I64, count, 0, INT64_MAX) /* as in got_field */                                                \
+#define FIELDS_got(F, L, R)                                                                 \
+    FIELDS_HEAD (F)                                                                         \
+    L (value, values, LIMIT_SIBLINGS_COUNT)                                                 \
+    F (BIN, context, 0, LIMIT_CONTEXT_BYTES)                                                \
+    F (BOOL, stale, 0, 1)                                                                   \
+    L (attempt, explain, 64)                                                                \
+    F (U64, clock, 0, UINT64_MAX)                                                           \
+    F (BIN, object, 0, LIMIT_STATE_BYTES) /* with `whole`: the state, in place of values */ \
+    F (I64, count, 0, INT64_MAX) /* as in got_field */                                      \
     L (got_field, fields, LIMIT_SIBLINGS_COUNT) /* in the order of their names */
 
 #define FIELDS_written(F, L, R) /* put and delete */ \
@@ -179,26 +179,27 @@
     F (U64, total, 0, UINT64_MAX)                     \
     F (TEXT, waits, 0, LIMIT_NAME_BYTES) /* for that node, which is not reached */
 
-#define FIELDS_condition(F, L, R) /* the reply to `status` */ \
-    FIELDS_HEAD (F)                                           \
-    F (TEXT, node, 0, LIMIT_NAME_BYTES)                       \
-    F (TEXT, cluster, 0, LIMIT_NAME_BYTES)                    \
-    F (U64, version, 0, UINT64_MAX)                           \
-    F (U64, uptime, 0, UINT64_MAX) /* s */                    \
-    F (BOOL, ready, 0, 1)                                     \
-    L (fellow, members, LIMIT_MEMBERS_COUNT)                  \
-    F (U64, hints, 0, UINT64_MAX)                             \
-    L (transfer, transfers, LIMIT_SLOTS_COUNT)                \
-    F (U64, keys, 0, UINT64_MAX)                              \
-    F (TEXT, monitor, 0, LIMIT_ENDPOINT_BYTES)                \
-    F (U32, partitions, 0, LIMIT_PARTITIONS_COUNT)            \
-    F (U32, n, 0, LIMIT_N)                                    \
-    F (U32, r, 0, LIMIT_N)                                    \
-    F (U32, w, 0, LIMIT_N)                                    \
-    F (U64, unreadable, 0, UINT64_MAX) /* partitions, at r */ \
-    F (U64, unwritable, 0, UINT64_MAX) /* likewise, at w */   \
-    F (U64, spare_reads, 0, UINT64_MAX) /* more nodes that may fail before there is an unreadable one */ \
-    F (U64, spare_writes, 0, UINT64_MAX) /* likewise */       \
+#define FIELDS_condition(F, L, R) /* the reply to `status` */           \
+    FIELDS_HEAD (F)                                                     \
+    F (TEXT, node, 0, LIMIT_NAME_BYTES)                                 \
+    F (TEXT, cluster, 0, LIMIT_NAME_BYTES)                              \
+    F (U64, version, 0, UINT64_MAX)                                     \
+    F (U64, uptime, 0, UINT64_MAX) /* s */                              \
+    F (BOOL, ready, 0, 1)                                               \
+    L (fellow, members, LIMIT_MEMBERS_COUNT)                            \
+    F (U64, hints, 0, UINT64_MAX)                                       \
+    L (transfer, transfers, LIMIT_SLOTS_COUNT)                          \
+    F (U64, keys, 0, UINT64_MAX)                                        \
+    F (TEXT, monitor, 0, LIMIT_ENDPOINT_BYTES)                          \
+    F (U32, partitions, 0, LIMIT_PARTITIONS_COUNT)                      \
+    F (U32, n, 0, LIMIT_N)                                              \
+    F (U32, r, 0, LIMIT_N)                                              \
+    F (U32, w, 0, LIMIT_N)                                              \
+    F (U64, unreadable, 0, UINT64_MAX) /* partitions, at r */           \
+    F (U64, unwritable, 0, UINT64_MAX) /* likewise, at w */             \
+    /* Further nodes that may fail before a partition is unreadable. */ \
+    F (U64, spare_reads, 0, UINT64_MAX)                                 \
+    F (U64, spare_writes, 0, UINT64_MAX) /* likewise */                 \
     L (label, paused, 3) /* background work here that an operator has paused */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
@@ -326,11 +327,12 @@
     F (U64, sum, 0, UINT64_MAX) /* us */                                              \
     L (bucket, buckets, LIMIT_BUCKETS_COUNT) /* rising; the last is of all */
 
-#define FIELDS_tally(F, L, R) /* the reply to `stats`: the event's fields, the event whole, and what only grows */ \
-    FIELDS_HEAD (F)                                                                               \
-    FIELDS_STATS (F, L, R)                                                                        \
-    F (RAW, stats, 0, LIMIT_EVENT_BYTES)                                                          \
-    F (U64, interval, 0, UINT64_MAX) /* ms: monitor/interval, of which the latencies are */       \
+/*  The reply to `stats`: the event's fields, the encoded event, and cumulative histograms. */
+#define FIELDS_tally(F, L, R)                                                               \
+    FIELDS_HEAD (F)                                                                         \
+    FIELDS_STATS (F, L, R)                                                                  \
+    F (RAW, stats, 0, LIMIT_EVENT_BYTES)                                                    \
+    F (U64, interval, 0, UINT64_MAX) /* ms: monitor/interval, of which the latencies are */ \
     L (spread, spreads, 3)
 
 #define FIELDS_moment(F, L, R) F (U64, time, 0, UINT64_MAX) /* of any event */

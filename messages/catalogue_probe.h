@@ -4,14 +4,14 @@
 
 /* clang-format off */
 
-#define FIELDS_heartbeat(F, L, R) /* what a member said in a probe or a reply, passed on unchanged */ \
-    F (U64, node, 0, UINT64_MAX)         \
-    F (U64, nonce, 0, UINT64_MAX)    /* of its process */ \
-    F (U64, clock_ms, 0, UINT64_MAX) /* of that process, when it said so */ \
-    F (BOOL, data, 0, 1)             /* this and the rest: as in probe */ \
-    F (U64, mark, 0, UINT64_MAX)         \
-    F (U8, refuses, 0, UINT8_MAX)        \
-    F (U64, capabilities, 0, UINT64_MAX) \
+#define FIELDS_heartbeat(F, L, R) /* a member's probe or reply, passed on unchanged */ \
+    F (U64, node, 0, UINT64_MAX)                                                       \
+    F (U64, nonce, 0, UINT64_MAX)    /* of its process */                              \
+    F (U64, clock_ms, 0, UINT64_MAX) /* of that process, when it said so */            \
+    F (BOOL, data, 0, 1)             /* this and the rest: as in probe */              \
+    F (U64, mark, 0, UINT64_MAX)                                                       \
+    F (U8, refuses, 0, UINT8_MAX)                                                      \
+    F (U64, capabilities, 0, UINT64_MAX)                                               \
     F (U64, wall_ms, 0, UINT64_MAX)
 
 #define TAIL_probe(F, L, R) \

@@ -1,5 +1,5 @@
-/*  catalogue_versions.h - the part of the catalogue about a key's versions: what replicas store and compare, and what clients
- *  carry of it. Only catalogue.h includes it, which says how to read it.
+/*  catalogue_versions.h - the records of a key's versions: stored states, and the contexts that
+ *  clients carry. Only catalogue.h includes it, and explains the notation.
  */
 /* clang-format off */
 #ifndef CARTWHEEL_CATALOGUE_VERSIONS_H
@@ -16,13 +16,13 @@
        LIMIT_ENTRIES_COUNT) /* sorted by actor: all of the actor's events up to counter ... */ \
     L (dot, ex, LIMIT_SIBLINGS_COUNT) /* ... but for these, sorted by dot */
 
-#define FIELDS_scope(F, L, R) /* what a context covers of one field alone */      \
+#define FIELDS_scope(F, L, R) /* a context's entries for one field alone */         \
     F (BIN, field, 0, LIMIT_FIELD_BYTES) /* its name; empty: the key's own value */ \
     FIELDS_SEEN (L)
 
 #define TAIL_context(F, L, R) L (scope, scopes, LIMIT_SIBLINGS_COUNT) /* sorted by field */
-#define FIELDS_context(F, L, R) /* what a client or a replica has seen of a key */ \
-    FIELDS_SEEN (L)                                                                \
+#define FIELDS_context(F, L, R) /* the events of a key that a client or replica has seen */ \
+    FIELDS_SEEN (L)                                                                         \
     TAIL_context (F, L, R)
 
 #define TAIL_sibling(F, L, R)                               \
@@ -50,11 +50,11 @@
     F (U64, hlc, 0, UINT64_MAX)                                                          \
     TAIL_blob (F, L, R)
 
-#define FIELDS_ticket(F, L, R) /* what lets an add be sent again, before its checksum */ \
-    F (U64, key_hash, 0, UINT64_MAX)                                                     \
-    F (U64, node, 0, UINT64_MAX)  /* the home that gave it */                            \
-    F (U64, nonce, 0, UINT64_MAX) /* of that node's process */                           \
-    F (U64, actor, 0, UINT64_MAX) /* of that home's share */                             \
+#define FIELDS_ticket(F, L, R) /* makes an add repeatable; without its checksum */ \
+    F (U64, key_hash, 0, UINT64_MAX)                                               \
+    F (U64, node, 0, UINT64_MAX)  /* the home that gave it */                      \
+    F (U64, nonce, 0, UINT64_MAX) /* of that node's process */                     \
+    F (U64, actor, 0, UINT64_MAX) /* of that home's share */                       \
     F (U64, number, 0, UINT64_MAX)
 
 #endif

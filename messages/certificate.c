@@ -38,7 +38,7 @@ int certificate_decode (bytes_t text, uint8_t key[LIMIT_PUBLIC_KEY_BYTES])
     return 0;
 }
 
-/*  What stands behind `name =` on a line, without quotes; no data when it is another line. */
+/*  The value after `name =` on a line, without quotes; no data for any other line. */
 static bytes_t s_value (bytes_t line, const char *name)
 {
     const char *data = (const char *) line.data, *end = data + line.size;

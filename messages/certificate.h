@@ -1,10 +1,11 @@
-/*  certificate.h - what a CURVE certificate says (the text that CZMQ's zcert writes), and keys as text (Z85, ZeroMQ RFC 32).
+/*  certificate.h - parses CURVE certificates as CZMQ's zcert writes them, and keys as text (Z85,
+ *  ZeroMQ RFC 32).
  *
  *      curve
  *          public-key = "40 characters"
- *          secret-key = "40 characters"        only in the half that its owner keeps
+ *          secret-key = "40 characters"        only in the secret file
  *
- *  Text in, keys out: to open the file, and to refuse a secret that others may read, is for whoever has files.
+ *  The caller reads the file, and refuses a secret that others may read.
  */
 #ifndef CARTWHEEL_CERTIFICATE_H
 #define CARTWHEEL_CERTIFICATE_H
@@ -21,7 +22,7 @@ typedef struct {
     bool secret; /* it has a secret key */
 } certificate_t;
 
-/*  0, or -1 when the text has no public key, or a key that is none. */
+/*  0, or -1 if the text has no public key, or an invalid key. */
 int certificate_parse (bytes_t text, certificate_t *self);
 
 /*  The key as text, with a NUL behind it. */

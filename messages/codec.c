@@ -1,6 +1,5 @@
-/*  codec.c - the rows of the catalogue as schemas, and what needs no MessagePack: clear, compare, copy, print.
- *
- *  Each walk has the same shape: a record is its fields, a field is a run of bytes, a list, a record or a number.
+/*  codec.c - the catalogue's schemas, and the operations without MessagePack: clear, compare, copy,
+ *  print. Each walks a record's fields: runs of bytes, lists, records and numbers.
  */
 #include "codec.h"
 
@@ -15,9 +14,10 @@
 #define PRINT_LIST_COUNT 16u
 
 /* clang-format off */
-/*  A row does not know its record, so the record's part of the initializer is handed to it as the beginning of its own
- *  text: `->` is followed by what CODEC_ROW_F makes of its arguments, which starts with the member's name. This is
- *  offsetof written out, because a parenthesis that is opened here cannot be closed there. */
+/*  A row does not name its record, so the record's part of the initializer is passed as a prefix of
+ *  the row's macro. `->` is then followed by the expansion of CODEC_ROW_F, which starts with the
+ *  member's name. offsetof is written out, because a parenthesis opened here cannot be closed
+ *  there. */
 #define CODEC_NAME(member) .name = #member, .name_size = sizeof #member - 1
 #define CODEC_ROW_F(which, member, low, high)                                 \
     member, CODEC_NAME (member), .kind = KIND_##which, .least = low, .most = high \
@@ -147,7 +147,7 @@ static void s_free_field (const field_t *field, void *member)
     }
 }
 
-/*  Frees what the record owns, also what it does not say that it has: a list that was read in part. */
+/*  Frees all that the record owns, even fields missing from `has`, such as a partly read list. */
 static void s_free (const schema_t *schema, void *item)
 {
     for (size_t i = 0; i < schema->count && !schema->plain; i++)

@@ -1,8 +1,8 @@
-/*  codec.h - one engine for every record of the catalogue: encode, decode, clear, compare, print.
+/*  codec.h - one engine for all records of the catalogue: encode, decode, clear, compare, print.
  *
- *  The rows of catalogue.h expand here to structs and in codec.c to schemas; nothing else knows a record's layout.
- *  Decoding is safe on any bytes: a bounded pre-walk (skim.h) runs before msgpack-c sees them, because msgpack-c
- *  takes memory by the count that an array declares. All checks of kind, bounds and order of fields are the schema's.
+ *  The rows of catalogue.h expand to structs here, and to schemas in codec.c. Decoding is safe on
+ *  any bytes. A bounded pre-walk (skim.h) runs first, because msgpack-c allocates by the count that
+ *  an array declares. The schema defines all checks of kind, bounds and field order.
  */
 /* clang-format off */
 #ifndef CARTWHEEL_CODEC_H
@@ -80,14 +80,14 @@ struct schema {
     bool plain;  /* only numbers: it owns nothing */
     const field_t *fields;
     size_t count;
-    size_t tail; /* of these, the last ones that are written only up to one that says something */
+    size_t tail; /* the last fields, written only up to the last non-empty one */
 };
 
 #define CODEC_SCHEMA(record, shape) extern const schema_t record##_schema;
 RECORDS (CODEC_SCHEMA)
 #undef CODEC_SCHEMA
 
-/*  A struct of one byte a field: the offset in it is the field's position, known to the compiler. */
+/*  A struct with one byte a field, so that a field's offset is its position at compile time. */
 #define CODEC_INDEX_F(kind, name, least, most) char name;
 #define CODEC_INDEX_L(record, name, most) char name;
 #define CODEC_INDEX_R(record, name) char name;
@@ -111,20 +111,20 @@ RECORDS (CODEC_INDEX)
 
 /* ---- the engine ---- */
 
-/*  Appends the record's MessagePack to `buffer`. Numbers take their shortest form, so equal records give equal
- *  bytes. A MAP record writes the fields that `has` names, in the order of the rows. 0, or -1 when the buffer
- *  would pass its maximum or a field is out of the bounds that codec_decode holds it to; nothing is appended then. */
+/*  Appends the record's MessagePack to `buffer`. Numbers take their shortest form, so equal records
+ *  give equal bytes. A MAP record writes the fields in `has`, in the order of the rows. 0, or -1
+ *  with nothing appended if the buffer's maximum or a field's bounds are exceeded. */
 int codec_encode (const schema_t *schema, const void *item, buffer_t *buffer);
 
-/*  Decodes exactly one value that fills `input` into `item` (the struct, whose old content is overwritten and not
- *  freed). Runs of bytes become views into `input`; lists are on the heap until codec_clear. Refuses what is not
- *  well-formed, nested deeper than LIMIT_NESTING_DEPTH, of another kind, out of bounds, or not whole. A MAP record
- *  ignores fields that it does not know and refuses one given twice.
- *  0, or -1 with `item` zeroed; `why`, when not NULL, then points to a constant sentence. */
+/*  Decodes the one value that fills `input` into the struct `item`, whose old content is not freed.
+ *  Runs of bytes are views into `input`; lists are on the heap until codec_clear. Input is refused
+ *  if it is malformed, incomplete, deeper than LIMIT_NESTING_DEPTH, of another kind, or out of
+ *  bounds. A MAP record ignores unknown fields, and refuses a repeated one. 0, or -1 with `item`
+ *  zeroed; `why`, unless NULL, then points to a constant sentence. */
 int codec_decode (const schema_t *schema, bytes_t input, void *item, const char **why);
 
-/*  The name of a field of a MAP record that this program does not know, as a view into `input`, which codec_decode has taken;
- *  empty when there is none. For records that must not lose what they say by being read. */
+/*  The name of an unknown field of a MAP record, as a view into `input`; empty if there is none.
+ *  `input` must have passed codec_decode. For records that must lose nothing when they are read. */
 bytes_t codec_stranger (const schema_t *schema, bytes_t input);
 
 /*  Frees what the record owns and zeroes it. May be called twice. */
@@ -136,7 +136,8 @@ bool codec_equal (const schema_t *schema, const void *a, const void *b);
 /*  A deep copy into `to`, which owns all of it. */
 void codec_copy (const schema_t *schema, const void *from, void *to);
 
-/*  Appends one line for a person: `name {field: value, ...}`; bytes outside printable ASCII as \xNN, long runs cut. */
+/*  Appends a readable line: `name {field: value, ...}`. Unprintable bytes become \xNN, and long
+ *  runs are cut. */
 void codec_print (const schema_t *schema, const void *item, buffer_t *buffer);
 
 /*  The schema's field of that name, or NULL; `index` may be NULL. */

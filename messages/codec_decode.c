@@ -1,8 +1,8 @@
-/*  codec_decode.c - bytes from outside to a record, by its schema.
+/*  codec_decode.c - decodes untrusted bytes into a record, by its schema.
  *
- *  skim_check bounds the input. Then a reader takes one value after the other, and the schema decides
- *  on each. A record that fails half-way is cleared as a whole: the item starts zeroed. Requests of
- *  clients, which may have any fields, are read as a tree that msgpack-c makes.
+ *  skim_check bounds the input. A reader then takes the values in order, and checks each against
+ *  the schema. The item starts zeroed, so it can be cleared after a failure at any point. Client
+ *  requests may have any fields, so they are read as a msgpack-c tree.
  */
 #include "codec.h"
 
@@ -15,7 +15,7 @@
 #include "skim.h"
 #include "token.h"
 
-/*  Most requests and messages fit, larger ones grow; and malloc has blocks of up to 1 KiB at hand. */
+/*  Most requests fit, larger ones grow. malloc is fastest for blocks of up to 1 KiB. */
 #define ZONE_CHUNK_BYTES 960u
 
 typedef struct {
@@ -158,7 +158,8 @@ static const char *s_read_raw (reader_t *reader, const field_t *field, bytes_t *
     return NULL;
 }
 
-/*  Whether an array may end before this field: an older peer, or an older disk, does not know it, and it is 0 or empty. */
+/*  Whether an array may end before this field, as records of an older version do. The field is then
+ *  0 or empty. */
 static bool s_may_lack (const field_t *field)
 {
     return field->least == 0 && field->kind != KIND_RECORD;
@@ -199,7 +200,7 @@ static const char *s_read_list (reader_t *reader, const field_t *field, void *me
     if (list.count == 0)
         return NULL;
     list.items = memory_new (list.count, field->of->size);
-    memcpy (member, &list, sizeof list); /* now codec_clear frees it, however far we come */
+    memcpy (member, &list, sizeof list); /* codec_clear frees it after any failure */
     const char *wrong = NULL;
     for (size_t i = 0; wrong == NULL && i < list.count; i++)
         wrong = s_read_record (reader, field->of, codec_list_item (field->of, list, i));
@@ -235,7 +236,7 @@ static const char *s_read_array (reader_t *reader, const schema_t *schema, void 
         if (wrong != NULL)
             return wrong;
     }
-    /* What a newer peer has added stands behind the fields that we know. */
+    /* Skips the fields that a newer version has appended. */
     for (size_t i = schema->count; i < head.via.array.size; i++)
         s_skip (reader);
     return NULL;

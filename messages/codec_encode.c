@@ -1,7 +1,7 @@
-/*  codec_encode.c - a record's MessagePack, by its schema.
+/*  codec_encode.c - encodes a record as MessagePack, by its schema.
  *
- *  Nothing is written that codec_decode would refuse: a field out of its bounds is found here, where the mistake is,
- *  and not by the node or the restart that reads it.
+ *  It writes nothing that codec_decode would refuse. So a field out of bounds fails at its source,
+ *  and not at the node that reads it.
  */
 #include "codec.h"
 
@@ -95,7 +95,7 @@ static int s_encode_fields (const schema_t *schema, const void *item, size_t cou
     return 0;
 }
 
-/*  Whether a field of a tail says nothing. */
+/*  Whether a field of a tail is 0 or empty. */
 static bool s_is_empty (const field_t *field, const void *member)
 {
     switch (field->kind) {

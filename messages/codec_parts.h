@@ -1,6 +1,5 @@
-/*  codec_parts.h - what the files of the engine share, and request.c with them. Nobody else includes this.
- *
- *  It is the only header that shows msgpack-c's types.
+/*  codec_parts.h - internals that the codec's files share with request.c. No other file includes
+ *  it.
  */
 #ifndef CARTWHEEL_CODEC_PARTS_H
 #define CARTWHEEL_CODEC_PARTS_H
@@ -9,7 +8,8 @@
 
 #include "codec.h"
 
-/*  Any record's list: they are all a pointer and a count. Read and written by memcpy, as the types differ. */
+/*  A list of any record: a pointer and a count. It is accessed by memcpy, because the types
+ *  differ. */
 typedef struct {
     void *items;
     size_t count;

@@ -72,7 +72,7 @@ const char *endpoint_split (bytes_t text, bytes_t *host, uint16_t *port)
         return wrong;
     bool bracketed = s_bracketed (*host);
     *host = s_unbracket (*host);
-    for (size_t i = 0; i < host->size; i++) /* what libzmq would take for more than one place */
+    for (size_t i = 0; i < host->size; i++) /* libzmq would read these as several places */
         if (host->data[i] <= ' ' || host->data[i] > '~' || strchr ("*/;[]", host->data[i]))
             return MALFORMED;
     if (host->size == 0 || bracketed != (memchr (host->data, ':', host->size) != NULL))

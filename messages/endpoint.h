@@ -1,7 +1,7 @@
-/*  endpoint.h - tcp://HOST:PORT taken apart: the one reader for nodes, clients and tools.
+/*  endpoint.h - parses tcp://HOST:PORT, for nodes, clients and tools.
  *
- *  endpoint_split tells host and port, for who connects there: what the host is worth shows then. endpoint_parse judges the host too, so
- *  that a configuration can be refused before a socket sees it.
+ *  endpoint_split only separates host and port, for callers that connect. endpoint_parse also
+ *  validates the host, so that a configuration can be refused before a socket is opened.
  */
 #ifndef CARTWHEEL_ENDPOINT_H
 #define CARTWHEEL_ENDPOINT_H
@@ -24,8 +24,9 @@ typedef struct {
     uint16_t port;
 } endpoint_t;
 
-/*  NULL, or what is wrong: a constant phrase to go behind the text. `host` is a view into it, without the brackets of an IPv6 address,
- *  and may be anything else that is printable: a name, an address, neither. */
+/*  NULL, or a constant phrase about the error, to be printed after the text. `host` is a view into
+ *  the text, without the brackets of an IPv6 address. It is printable, but need not be a valid
+ *  host. */
 const char *endpoint_split (bytes_t text, bytes_t *host, uint16_t *port);
 
 /*  Writes the endpoint of a host, with brackets where it is an IPv6 address. */
@@ -37,8 +38,7 @@ const char *endpoint_parse (const char *text, endpoint_t *self);
 /*  All addresses of the machine: 0.0.0.0 or [::]. */
 bool endpoint_wildcard (const endpoint_t *self);
 
-/*  Only this machine or its own network can reach it: loopback, private (RFC 1918, RFC 4193) and link-local addresses. A
- *  name tells nothing, so it is not. */
+/*  Whether the address is loopback, private (RFC 1918, RFC 4193) or link-local. A name is not. */
 bool endpoint_sheltered (const endpoint_t *self);
 
 /*  The same host, as far as the text tells, and the same port. */

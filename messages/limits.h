@@ -1,8 +1,7 @@
-/*  limits.h - every named maximum of Cartwheel, in one place, with its unit last in the name.
+/*  limits.h - all named maximums of Cartwheel, each with its unit last in the name.
  *
- *  It stands in messages/, the lowest layer, because the catalogue needs it and every layer may look down.
- *  A number here is a promise about memory: whoever takes memory for something that came from a socket or
- *  a disk checks it against one of these first.
+ *  The file is in messages/, the lowest layer, because the catalogue needs it. These numbers bound
+ *  memory: a size from a socket or a disk is checked against one before memory is allocated.
  */
 #ifndef CARTWHEEL_LIMITS_H
 #define CARTWHEEL_LIMITS_H
@@ -23,12 +22,12 @@
 #define LIMIT_PUT_ID_BYTES 16u
 #define LIMIT_CONTEXT_BYTES (2u * 1024 * 1024) /* a context blob */
 
-/* Versions: a replica always accepts what it is sent, so these are far above what client puts may reach. */
+/* Versions: far above the limits of client puts, because a replica must accept others' states. */
 #define LIMIT_ENTRIES_COUNT 65536u
 #define LIMIT_SIBLINGS_COUNT 65536u
-#define LIMIT_SIBLINGS_VALUES \
-    4u /* siblings of a key together, before a put: below this many times limits/value */
-/* What n homes that could not hear each other have made, each up to its limit, and their contexts. */
+/* Before a put, a key's siblings total less than this times limits/value. */
+#define LIMIT_SIBLINGS_VALUES 4u
+/* The siblings of n separated homes, each at its limit, and their contexts. */
 #define LIMIT_STATE_BYTES \
     (LIMIT_N * (LIMIT_SIBLINGS_VALUES + 1) * LIMIT_VALUE_BYTES + 16u * 1024 * 1024)
 
@@ -53,25 +52,23 @@
 #define LIMIT_PUBLIC_KEY_BYTES 32u
 #define LIMIT_BADGES_COUNT 65536u /* certificates in one folder */
 #define LIMIT_GROUPS_COUNT 64u    /* of slot rows, in a digest */
-#define LIMIT_GOSSIP_SLOTS \
-    8192u /* rows in one message between nodes; a partition's stay together */
+/* Rows in one message between nodes; a partition's stay together. */
+#define LIMIT_GOSSIP_SLOTS 8192u
 #define LIMIT_GOSSIP_FRAME_BYTES (4u * 1024 * 1024)
-#define LIMIT_MESSAGE_AGE_MS \
-    30000u /* an older message about a key is refused (algorithm rule: message age) */
-#define LIMIT_CLOCK_MS \
-    300000u /* how far a clock may be ahead of another for its times to be believed */
-#define LIMIT_PURGE_WAIT_MS \
-    (LIMIT_MESSAGE_AGE_MS + 10000u) /* after it no message from before is taken, with a margin */
+#define LIMIT_MESSAGE_AGE_MS 30000u /* an older message about a key is refused */
+#define LIMIT_CLOCK_MS 300000u      /* the tolerated difference between two wall clocks */
+/* After this time, no earlier message is accepted; with a margin. */
+#define LIMIT_PURGE_WAIT_MS (LIMIT_MESSAGE_AGE_MS + 10000u)
 #define LIMIT_IDLE_COUNT 32u   /* entries of a context that no sibling needs; more are compacted */
-#define LIMIT_IDLE_DOTS 4096u  /* of them that go at once, ... */
-#define LIMIT_IDLE_ROUND 8192u /* ... and that one search finds, of all keys, about */
+#define LIMIT_IDLE_DOTS 4096u  /* of those, dropped from one key at once */
+#define LIMIT_IDLE_ROUND 8192u /* found by one search in all keys, roughly */
 #define LIMIT_TOMBS_COUNT 128u /* tombstones in one message of a purge */
-#define LIMIT_TOMBS_BATCHES 1024u     /* such messages' worth that a node sees to at once */
+#define LIMIT_TOMBS_BATCHES 1024u     /* such messages that a node handles at once */
 #define LIMIT_TOMBS_BYTES (16u << 20) /* of their keys */
 #define LIMIT_HINTS_COUNT 256u        /* in one batch of a delivery */
 #define LIMIT_HINTS_BATCH_BYTES (1024u * 1024)
-#define LIMIT_ATTEMPTS_COUNT \
-    (3u * LIMIT_N) /* replicas that one request asks: owners and fallbacks */
+/* Replicas that one request asks: owners and fallbacks. */
+#define LIMIT_ATTEMPTS_COUNT (3u * LIMIT_N)
 
 /* Comparing replicas (core/merkle.h). */
 #define LIMIT_TREE_WIDTH 16u
@@ -86,17 +83,16 @@
 #define LIMIT_LEFTOVERS_COUNT 64u   /* partitions in one answer */
 #define LIMIT_DISCARD_RECORDS 64u   /* deleted at once of a partition that was given away */
 #define LIMIT_FORWARDS_COUNT 16384u /* states of slots on the move that wait for the other node */
-#define LIMIT_BACKLOG_COUNT 256u    /* questions of background work that wait at the replica ... */
-#define LIMIT_BACKLOG_BYTES (4u * 1024 * 1024) /* ... with so many bytes, or a single one */
-#define LIMIT_SLICES_COUNT 64u                 /* of background work: as much as there is */
+#define LIMIT_BACKLOG_COUNT 256u    /* background requests queued at the replica */
+#define LIMIT_BACKLOG_BYTES (4u * 1024 * 1024) /* their bytes; a single one may be larger */
+#define LIMIT_SLICES_COUNT 64u                 /* the full allowance of background work */
 
 /* Requests. */
 #define LIMIT_TIMEOUT_MS 20000u
 #define LIMIT_KEYS_COUNT 10000u
-#define LIMIT_ERASED_COUNT 1024u /* deleted keys that go with one record of an export */
-#define LIMIT_SCAN_RECORDS \
-    10000u /* records one `scan` may look at: it runs inside one step of the replica */
-#define LIMIT_CANDIDATES_COUNT 64u /* nodes that a `plan` may imagine */
+#define LIMIT_ERASED_COUNT 1024u   /* deleted keys that go with one record of an export */
+#define LIMIT_SCAN_RECORDS 10000u  /* read by one `scan`, which is one step of the replica */
+#define LIMIT_CANDIDATES_COUNT 64u /* new nodes in a `plan` */
 #define LIMIT_WARNINGS_COUNT 64u   /* of a plan: a few kinds, each one sentence */
 #define LIMIT_NESTING_DEPTH 8u
 #define LIMIT_REQUEST_ITEMS 65536u           /* MessagePack values in one client request */
@@ -104,36 +100,36 @@
 #define LIMIT_PEER_FRAME_BYTES (LIMIT_STATE_BYTES + 24u * 1024 * 1024)
 #define LIMIT_BUNDLE_BYTES 32768u /* of the small frames that travel as one message */
 #define LIMIT_BUNDLED_BYTES 4096u /* a larger frame travels alone */
-#define LIMIT_FRAGMENT_BYTES \
-    (2u * 1024 * 1024) /* a larger frame travels in parts (actors/runtime/fragments.h) */
-#define LIMIT_SEAL_BYTES \
-    33u /* CURVE's own in each ZeroMQ message, which ZeroMQ counts where it limits them */
-#define LIMIT_REASSEMBLY_BYTES \
-    (LIMIT_PEER_FRAME_BYTES + (128u << 20)) /* of frames that have come in part, together */
+/* A larger frame travels in fragments (actors/runtime/fragments.h). */
+#define LIMIT_FRAGMENT_BYTES (2u * 1024 * 1024)
+/* CURVE's overhead in a message, which counts toward ZeroMQ's size limit. */
+#define LIMIT_SEAL_BYTES 33u
+/* Of all incomplete frames. */
+#define LIMIT_REASSEMBLY_BYTES (LIMIT_PEER_FRAME_BYTES + (128u << 20))
 
 /* Actors. */
 #define LIMIT_DRAIN_MESSAGES 64u    /* taken from one socket before another has its turn */
 #define LIMIT_BATCH_MESSAGES 4096u  /* pointers in one inproc frame */
 #define LIMIT_EFFECTS_COUNT 262144u /* effects of one step */
 #define LIMIT_MAILBOX_FRAMES 4096u  /* high-water mark of an inproc mailbox, in frames */
-#define LIMIT_MAILBOX_BYTES \
-    (256u << 20)                       /* from one role to another, in messages that carry values */
-#define LIMIT_WAITING_FRAMES 256u      /* for a connection that is opened on demand */
-#define LIMIT_PEER_FRAMES 4096u        /* high-water mark towards a peer, in frames ... */
-#define LIMIT_PEER_BYTES (64u << 20)   /* ... and in bytes, of a role's connection */
-#define LIMIT_PEERS_BYTES (256u << 20) /* of a role's connections to all peers */
-#define LIMIT_SUBSCRIBER_FRAMES 1000u  /* towards a subscriber of the monitor stream */
-#define LIMIT_SMALL_REPLY_BYTES 4096u  /* a reply for which there is a little more room */
-#define LIMIT_CLIENT_BYTES (32u << 20) /* replies that wait for one client */
+/* From one role to another, in messages that carry values. */
+#define LIMIT_MAILBOX_BYTES (256u << 20)
+#define LIMIT_WAITING_FRAMES 256u        /* for a connection that is opened on demand */
+#define LIMIT_PEER_FRAMES 4096u          /* high-water mark towards a peer, in frames ... */
+#define LIMIT_PEER_BYTES (64u << 20)     /* ... and in bytes, of a role's connection */
+#define LIMIT_PEERS_BYTES (256u << 20)   /* of a role's connections to all peers */
+#define LIMIT_SUBSCRIBER_FRAMES 1000u    /* towards a subscriber of the monitor stream */
+#define LIMIT_SMALL_REPLY_BYTES 4096u    /* a reply for which there is a little more room */
+#define LIMIT_CLIENT_BYTES (32u << 20)   /* replies that wait for one client */
 #define LIMIT_REPLIES_BYTES (256u << 20) /* for all of them */
 #define LIMIT_ARRIVED_BYTES (64u << 20)  /* of a connection, that ZeroMQ has read and we have not */
 #define LIMIT_GOSSIP_FRAMES 64u          /* likewise, between gossips */
-#define LIMIT_CLIENT_FRAMES \
-    8192u /* replies that wait for one client: more than the default limits/in_flight */
+/* Replies queued for one client; more than the default limits/in_flight. */
+#define LIMIT_CLIENT_FRAMES 8192u
 #define LIMIT_SUBSCRIPTION_BYTES 65536u /* a frame from a subscriber of the monitor stream */
-#define LIMIT_IN_FLIGHT_BYTES \
-    (256u << 20) /* that requests in progress hold, or are expected to, then `overloaded` */
-#define LIMIT_GATHERED_BYTES (512u << 20)  /* that they hold together, whatever was expected */
+/* Held or expected by requests in progress; then `overloaded`. */
+#define LIMIT_IN_FLIGHT_BYTES (256u << 20)
+#define LIMIT_GATHERED_BYTES (512u << 20)  /* actually held by them */
 #define LIMIT_QUEUED_REPLIES_COUNT 131072u /* acknowledgements that wait for the disk */
 #define LIMIT_EVENT_BYTES 65536u           /* one event on the monitor stream */
 #define LIMIT_BUCKETS_COUNT 32u            /* into which latencies are sorted for Prometheus */
@@ -143,16 +139,16 @@
 #define LIMIT_WEB_STATIONS_COUNT 256u /* nodes that it watches */
 #define LIMIT_WEB_EVENTS_COUNT 200u   /* that it keeps */
 #define LIMIT_WEB_CONNECTIONS_COUNT 128u
-#define LIMIT_WEB_CONNECTION_BYTES \
-    (32u * 1024)                      /* a request with its headers, and what is being sent */
+/* A request with its headers, and what is being sent. */
+#define LIMIT_WEB_CONNECTION_BYTES (32u * 1024)
 #define LIMIT_WEB_STREAMS_COUNT 32u   /* of events, to browsers */
 #define LIMIT_WEB_INQUIRIES_COUNT 16u /* keys that are looked at, at once */
 
 /* `cartwheel http`. */
 #define LIMIT_HTTP_CONNECTIONS_COUNT 1000u
 #define LIMIT_HTTP_CONNECTION_BYTES (32u * 1024) /* a request's line and headers, and a reply's */
-#define LIMIT_HTTP_HELD_BYTES \
-    (256u << 20) /* values that come and go; then new requests are `overloaded` */
+/* Values in transit; then new requests are `overloaded`. */
+#define LIMIT_HTTP_HELD_BYTES (256u << 20)
 #define LIMIT_HTTP_THREADS_COUNT 16u /* for requests that a node has not answered at once */
 #define LIMIT_HTTP_LONG_COUNT 4u     /* listings and bulk requests at a time; others wait */
 #define LIMIT_HTTP_TAG_BYTES 4096u   /* of a context that fits into a header */
@@ -161,10 +157,9 @@
 #define LIMIT_HTTP_KEYS_COUNT 10000u /* of one page of a listing */
 
 /* Disk. */
-#define LIMIT_DISK_RESERVE_BYTES \
-    (64u                         \
-     << 20) /* less free beside what waits for a checkpoint (store/reserve.h): writes are refused */
-#define LIMIT_DISK_RESUME_BYTES (32u << 20) /* so much more is free: they are taken again */
+/* Writes are refused below this, plus the needs of a checkpoint (store/reserve.h). */
+#define LIMIT_DISK_RESERVE_BYTES (64u << 20)
+#define LIMIT_DISK_RESUME_BYTES (32u << 20) /* writes resume when so much more is free */
 
 /* Configuration. */
 #define LIMIT_CONFIG_BYTES (1024u * 1024)

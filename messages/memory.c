@@ -1,6 +1,5 @@
-/*  memory.c - the one place where running out of memory ends the process.
- *
- *  abort and not exit: a core file shows who asked, and no handler runs that would want memory itself.
+/*  memory.c - see memory.h. It calls abort, not exit: a core file shows the caller, and no exit
+ *  handler runs that would need memory.
  */
 #include "memory.h"
 

@@ -49,7 +49,8 @@ void *message_record (message_t *self)
     return &self->read; /* any member: they share one place */
 }
 
-/*  What a message takes: of the union only its own record, since the largest is many times the usual ones. */
+/*  A message's size with only its own record of the union, because the largest is many times the
+ *  usual size. */
 static size_t s_size (message_type_t type)
 {
     return offsetof (message_t, read) + message_schema (type)->size;
@@ -117,8 +118,8 @@ int message_encode (const message_t *self, role_id_t to, buffer_t *buffer)
     return rc == 0 ? 0 : -1;
 }
 
-/*  Reads the integer of 0 or more at `*offset`, and moves behind it; -1 when something else is there. By hand, because a
- *  tree of a large frame only to see who it is for costs more than all the rest of it. */
+/*  Reads the unsigned integer at `*offset`, and advances; -1 for any other value. A msgpack-c tree
+ *  of a large frame would cost too much just to read its head. */
 static int s_read_number (bytes_t frame, size_t *offset, uint64_t *number)
 {
     if (*offset >= frame.size)
@@ -136,7 +137,7 @@ static int s_read_number (bytes_t frame, size_t *offset, uint64_t *number)
 
 static const char s_foreign[] = "a frame has the format of another version of Cartwheel";
 
-/*  The head of a frame, whose offset behind it is left in `*offset`; NULL, or what is wrong. */
+/*  Reads the head of a frame, and sets `*offset` to its end. NULL, or the error. */
 static const char *s_read_head (bytes_t frame, head_t *head, size_t *offset)
 {
     uint64_t numbers[FRAME_RECORD];

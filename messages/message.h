@@ -1,8 +1,8 @@
-/*  message.h - what one role sends another: inside a node a pointer whose ownership passes, between nodes a frame.
+/*  message.h - a message between roles: an owned pointer inside a node, a frame between nodes.
  *
- *  A frame is a MessagePack array: [format, number of the message, cluster, sending node, nonce of its process, its
- *  clock in ms, sending role, receiving role, record]. So each frame says who speaks and since when, and whoever takes
- *  it can refuse it by its head, before the record is decoded.
+ *  A frame is a MessagePack array: [format, number of the message, cluster, sending node, nonce of
+ *  its process, its clock in ms, sending role, receiving role, record]. The head identifies the
+ *  sender, so the receiver can refuse a frame before it decodes the record.
  */
 /* clang-format off */
 #ifndef CARTWHEEL_MESSAGE_H
@@ -50,7 +50,7 @@ typedef struct {
     message_type_t type;
     address_t from;
     origin_t origin;
-    bytes_t frame; /* owned: what the fields are views into, when it came from another node */
+    bytes_t frame; /* owned; the fields of a message from another node are views into it */
     union {
 #define MESSAGE(record, shape) record##_t record;
         MESSAGES (MESSAGE)
@@ -58,15 +58,17 @@ typedef struct {
     };
 } message_t;
 
-/*  An empty message of that type. The caller owns it, and what it puts into its fields is the message's. */
+/*  An empty message of that type, which the caller owns. The message owns the content of its
+ *  fields. */
 message_t *message_new (message_type_t type);
 void message_destroy (message_t **self_p);
 
-/*  Moves what is in the message, and its head, into a new one of the caller's; the old one is empty then. */
+/*  Moves the message's head and content into a new one, which the caller owns. The old one is then
+ *  empty. */
 message_t *message_take (message_t *self);
 
-/*  Moves a run out of the message's record, so that it outlives the message. One that lies in a large frame is not copied, but
- *  keeps all of that. */
+/*  Moves a run out of the record, so that it outlives the message. A run in a large frame is not
+ *  copied, but keeps the whole frame in memory. */
 bytes_t message_keep (message_t *self, bytes_t *run);
 
 /*  The schema of a message's record. */
@@ -86,17 +88,17 @@ typedef struct {
     role_id_t to;
 } head_t;
 
-/*  Reads no more than the head of a frame, whose rest may be anything. 0, or -1 with a constant sentence in `why`, or
- *  likewise MESSAGE_FOREIGN: another version of Cartwheel sent it. */
+/*  Reads only the head of a frame. 0, or -1 with a constant sentence in `why`. MESSAGE_FOREIGN,
+ *  also with a sentence: the frame has another version's format. */
 enum { MESSAGE_FOREIGN = -2 };
 int message_peek (bytes_t frame, head_t *head, const char **why);
 
-/*  Appends the frame that carries the message from `self->from` to role `to`. 0, or -1 when it would pass the
- *  buffer's maximum. */
+/*  Appends the message's frame, from `self->from` to role `to`. 0, or -1 if the buffer's maximum
+ *  would be exceeded. */
 int message_encode (const message_t *self, role_id_t to, buffer_t *buffer);
 
-/*  The message in a frame and the role it is for. Takes the frame's bytes: they are the message's, or freed. NULL for
- *  anything but a whole, well-formed frame; `why` then points to a constant sentence. */
+/*  Decodes a frame, and gives the receiving role in `to`. Takes the frame in every case. NULL
+ *  unless it is complete and well-formed; `why` then points to a constant sentence. */
 message_t *message_decode (bytes_t *frame, role_id_t *to, const char **why);
 
 #endif

@@ -1,5 +1,5 @@
-/*  pack.h - single MessagePack values appended to a buffer, for the few RAW fields of the catalogue. Each returns 0, or -1
- *  when the buffer would pass its maximum.
+/*  pack.h - appends single MessagePack values to a buffer, for the catalogue's RAW fields. Each
+ *  function returns 0, or -1 if the buffer's maximum would be exceeded.
  */
 #ifndef CARTWHEEL_PACK_H
 #define CARTWHEEL_PACK_H

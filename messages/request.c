@@ -1,8 +1,8 @@
-/*  request.c - a client's request, checked in the order that the contract gives: the map, op, fields.
+/*  request.c - see request.h. The checks follow the protocol's order: the map, op, fields.
  *
- *  The ops' table names fields by their bits in request_t; kinds and bounds of the fields are the catalogue's. Only
- *  the first mistake is told. The id is looked for before anything else, so that a reply can repeat it whatever else
- *  is wrong.
+ *  The table of ops names fields by their bits in request_t; the catalogue has their kinds and
+ *  bounds. Only the first error is reported. The id is read first, so that each refusal can repeat
+ *  it.
  */
 #include "request.h"
 
@@ -98,7 +98,7 @@ void request_clear (request_t *request)
 
 /* ---- sentences ---- */
 
-/*  Always -1, so that a mistake is told and returned in one line. */
+/*  Writes the error, and returns -1. */
 static int s_wrong (reading_t *self, const char *format, ...)
     __attribute__ ((format (printf, 2, 3)));
 
@@ -229,7 +229,8 @@ static uint64_t s_field_bit (msgpack_object key, const field_t **field)
     return *field != NULL ? (uint64_t) 1 << index : 0;
 }
 
-/*  Names are str, and none is given twice. Names that no op has may be: each is refused as such. */
+/*  Checks that names are str, and that no known one is repeated. Unknown names are refused
+ *  later. */
 static int s_check_names (reading_t *self)
 {
     uint64_t seen = 0;
@@ -269,7 +270,7 @@ static int s_find_op (reading_t *self)
 
 /* ---- fields ---- */
 
-/*  One node that `plan` is to imagine: a map of nothing but a candidate's fields, a name at least. */
+/*  A new node for `plan`: a map with only a candidate's fields, and at least a name. */
 static bool s_read_candidate (msgpack_object value, candidate_t *candidate)
 {
     if (value.type != MSGPACK_OBJECT_MAP)
@@ -291,7 +292,7 @@ static bool s_read_candidate (msgpack_object value, candidate_t *candidate)
            (!weighs || (candidate->weight >= LEAST_WEIGHT && candidate->weight <= MOST_WEIGHT));
 }
 
-/*  A list of `plan`: of candidates, or of names. What was read stays the request's also where the rest is wrong. */
+/*  A list of `plan`: candidates or names. The request owns the list, even after an error. */
 static int s_read_list (reading_t *self, const field_t *field, msgpack_object value)
 {
     bool candidates = field->of == &candidate_schema;

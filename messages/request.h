@@ -1,7 +1,8 @@
-/*  request.h - one client request, checked field by field against the table of ops (docs/protocol.md, Requests).
+/*  request.h - checks a client request field by field against the table of ops (docs/protocol.md,
+ *  Requests).
  *
- *  A reply must name the field that is wrong and repeat the request's id even then, so this decoder reads on after a
- *  mistake where codec_decode would stop. Sizes, contexts and quorums are the coordinator's to check, in that order.
+ *  A refusal must name the wrong field and repeat the request's id, which codec_decode cannot do.
+ *  The coordinator then checks sizes, contexts and quorums, in that order.
  */
 /* clang-format off */
 #ifndef CARTWHEEL_REQUEST_H
@@ -34,12 +35,12 @@ typedef enum { OPS (OP) OP_COUNT } op_t;
 #undef OP
 
 const char *op_name (op_t op);
-/*  Whether only an operator may have it done, where clients have certificates. */
+/*  Whether the op needs an operator's certificate, if clients have certificates. */
 bool op_guarded (op_t op);
 
-/*  Reads a request. `request` gets views into `input`; clear it with request_clear in every case. Returns the op, or
- *  OP_COUNT when the request is malformed: `why` then holds a sentence for the client that names the field (at most
- *  `size` bytes with its NUL), and request->id is what the reply is to repeat, if that much could be read. */
+/*  Reads a request into views of `input`. Call request_clear in every case. Returns the op, or
+ *  OP_COUNT if the request is malformed. `why` (`size` bytes with the NUL) then has a sentence for
+ *  the client that names the field. request->id has the id for the reply, if it was readable. */
 op_t request_decode (bytes_t input, request_t *request, char *why, size_t size);
 
 void request_clear (request_t *request);

@@ -1,6 +1,4 @@
-/*  resolver.c - see resolver.h.
- *
- *  The lock guards a list in memory, and nobody has it during a lookup.
+/*  resolver.c - see resolver.h. The lock guards a list in memory, and is not held during a lookup.
  */
 #include "resolver.h"
 
@@ -29,7 +27,7 @@ typedef struct {
     addresses_t known;  /* of the last lookup that found any */
     bool looking;       /* one is under way */
     uint64_t looked_ms; /* when the last one ended; 0: none has */
-    uint64_t wanted_ms; /* when someone asked last */
+    uint64_t wanted_ms; /* when it was last requested */
 } name_t;
 
 struct resolver {
@@ -40,7 +38,7 @@ struct resolver {
     atomic_uint_fast64_t news;
 };
 
-/*  What the thread of a lookup has. */
+/*  The arguments of a lookup's thread. */
 typedef struct {
     resolver_t *resolver;
     char *host;
@@ -64,7 +62,7 @@ resolver_t *resolver_new (void)
     return self;
 }
 
-/*  Gives up the lock, which the caller has, and its use. The last one frees all. */
+/*  Releases the caller's lock and reference. The last user frees the resolver. */
 static void s_leave (resolver_t *self)
 {
     bool last = --self->users == 0;
@@ -98,7 +96,8 @@ static name_t *s_name (resolver_t *self, const char *host)
     return NULL;
 }
 
-/*  Room for a new name: that of the one that was wanted longest ago when there are too many; NULL when all are being looked up. */
+/*  An entry for a new name. If the list is full, replaces the least recently requested one. NULL if
+ *  all are being looked up. */
 static name_t *s_room (resolver_t *self)
 {
     if (self->count < LIMIT_HOSTS_COUNT) {
@@ -163,7 +162,7 @@ static addresses_t s_look_up (const char *host)
     return addresses;
 }
 
-/*  Whether the lookup found addresses that were not known, or no longer some that were; their order tells nothing. */
+/*  Whether the two sets of addresses differ, ignoring order. */
 static bool s_differ (const addresses_t *found, const addresses_t *known)
 {
     for (size_t i = 0; i < found->count; i++)
@@ -191,7 +190,8 @@ static void *s_thread (void *argument)
     return NULL;
 }
 
-/*  Begins a lookup, unless one is under way, or ended less than `pause_ms` ago. The caller has the lock. */
+/*  Starts a lookup, unless one is running or ended less than `pause_ms` ago. The caller has the
+ *  lock. */
 static void s_begin (resolver_t *self, name_t *name, uint64_t pause_ms)
 {
     bool due = name->looked_ms == 0 || s_now_ms () - name->looked_ms >= pause_ms;

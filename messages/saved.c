@@ -9,7 +9,8 @@
 
 typedef enum { BYTES, LITTLE, BIG } encoding_t; /* UTF-16 has its lower byte first, or last */
 
-/*  Tells UTF-16 by its mark, or, as a configuration begins with a letter, a space or `#`, by the half of it that is zero. */
+/*  Detects UTF-16 by its mark, or by the zero byte of an ASCII first character, which each
+ *  configuration has. */
 static encoding_t s_encoding (bytes_t file)
 {
     if (file.size < 2 || file.size % 2 != 0)

@@ -1,13 +1,13 @@
-/*  saved.h - text as editors save it. Notepad puts a byte-order mark in front, or writes UTF-16, and some end lines with a carriage return
- *  alone; whoever reads a file that people write reads it through here, and sees none of that.
+/*  saved.h - normalises text files from editors. Notepad writes a byte-order mark or UTF-16, and
+ *  some editors end lines with a carriage return alone.
  */
 #ifndef CARTWHEEL_SAVED_H
 #define CARTWHEEL_SAVED_H
 
 #include "bytes.h"
 
-/*  The text of a file in UTF-8 without a mark, owned, whose lines end with a newline; there may be carriage returns in front of it. Text that is
- *  in none of the encodings of Unicode stays as it is. */
+/*  The file's text in UTF-8 without a mark, which the caller owns. Lines end with a newline,
+ *  perhaps after carriage returns. Text in no Unicode encoding is not converted. */
 bytes_t saved_text (bytes_t file);
 
 #endif

@@ -1,8 +1,8 @@
-/*  skim.c - the bounded pre-walk over MessagePack.
+/*  skim.c - see skim.h.
  *
- *  One loop and a small stack of how many values each open container still wants. A container that declares more
- *  values than bytes are left is refused on the spot, since each value takes a byte at least; so the work and the
- *  memory of whoever decodes afterwards are bounded by the bytes that really came.
+ *  One loop keeps a stack with the remaining values of each open container. A container that
+ *  declares more values than bytes remain is refused at once, because each value takes a byte. So
+ *  the size of the input bounds a decoder's work and memory.
  *  Format: https://github.com/msgpack/msgpack/blob/master/spec.md
  */
 #include "skim.h"

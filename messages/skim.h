@@ -1,15 +1,15 @@
-/*  skim.h - the bounded pre-walk: is this exactly one well-formed MessagePack value, and how large would it become?
+/*  skim.h - a bounded pre-walk that checks that bytes are one well-formed MessagePack value.
  *
- *  It takes no memory and looks at each byte once, so that a five-byte frame that declares 2^28 items costs five
- *  bytes of reading. msgpack-c is only shown what passed (README.md).
+ *  It allocates nothing and reads each byte once. A five-byte frame that declares 2^28 items costs
+ *  five bytes of reading. msgpack-c gets only input that has passed (README.md).
  */
 #ifndef CARTWHEEL_SKIM_H
 #define CARTWHEEL_SKIM_H
 
 #include "bytes.h"
 
-/*  NULL when `input` is one whole value with containers nested at most `depth` deep (a lone array is depth 1) and at
- *  most `items` values in all; else a constant sentence that says what is wrong. */
+/*  NULL if `input` is one whole value, nested at most `depth` deep, with at most `items` values. A
+ *  lone array has depth 1. Otherwise a constant sentence about the error. */
 const char *skim_check (bytes_t input, size_t depth, size_t items);
 
 /*  The size of the value that begins at `offset` of bytes that passed skim_check. */

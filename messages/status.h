@@ -1,11 +1,11 @@
-/*  status.h - the outcomes that a client is told (docs/protocol.md, Replies), and what a replica answers. */
+/*  status.h - the statuses for clients (docs/protocol.md, Replies), and the results of replicas. */
 /* clang-format off */
 #ifndef CARTWHEEL_STATUS_H
 #define CARTWHEEL_STATUS_H
 
 #include <stdint.h>
 
-/*  STATUS (name in C, name on the wire). Between nodes the number travels: new ones go to the end. */
+/*  STATUS (name in C, name for clients). Nodes exchange the number, so new ones go at the end. */
 #define STATUSES(STATUS)                          \
     STATUS (OK, ok)                               \
     STATUS (NOT_FOUND, not_found)                 \
@@ -25,7 +25,7 @@
 typedef enum { STATUSES (STATUS) STATUS_COUNT } status_t;
 #undef STATUS
 
-/*  What came of asking one replica: the `result` of `explain`, by number between nodes. */
+/*  The outcome of an attempt: the `result` of `explain`, a number between nodes. */
 #define RESULTS(RESULT)       \
     RESULT (STORED, stored)   \
     RESULT (HINTED, hinted)   \
@@ -40,7 +40,9 @@ typedef enum { RESULTS (RESULT) RESULT_COUNT } result_t;
 #undef RESULT
 
 /*  The steps of a purge, in their order (actors/antientropy/purge.h). */
-typedef enum { PURGE_LOOK, PURGE_PREPARE, PURGE_CLEAR, PURGE_REMOVE, PURGE_STEP_COUNT } purge_step_t;
+typedef enum {
+    PURGE_LOOK, PURGE_PREPARE, PURGE_CLEAR, PURGE_REMOVE, PURGE_STEP_COUNT
+} purge_step_t;
 
 /*  The name on the wire; "internal" or "refused" for a number that is none. */
 const char *status_name (status_t status);
