@@ -1,6 +1,4 @@
-/*  catalogue.h - declares each message and each stored record once. It includes catalogue_client.h
- *  (clients), catalogue_slots.h (whole slots), catalogue_versions.h (a key's state) and
- *  catalogue_probe.h.
+/*  catalogue.h - declares each message and stored record once, with the other catalogue_*.h.
  *
  *  A row in RECORDS and its fields expand to a struct (`NAME_t`), a list (`NAME_list_t`) and a
  *  schema (`NAME_schema`) for codec.h. A message is a record with a row in MESSAGES.

@@ -460,28 +460,16 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
     message_t *message = event->message;
     /* clang-format off */
     switch ((int) message->type) {
-    case MESSAGE_read_reply:
-        s_answered (self, message->read_reply.request, event, effects);
-        break;
-    case MESSAGE_mint_reply:
-        s_answered (self, message->mint_reply.request, event, effects);
-        break;
-    case MESSAGE_replicate_reply:
-        s_answered (self, message->replicate_reply.request, event, effects);
-        break;
-    case MESSAGE_scan_reply:
-        s_answered (self, message->scan_reply.request, event, effects);
-        break;
+    case MESSAGE_read_reply:      s_answered (self, message->read_reply.request, event, effects); break;
+    case MESSAGE_mint_reply:      s_answered (self, message->mint_reply.request, event, effects); break;
+    case MESSAGE_replicate_reply: s_answered (self, message->replicate_reply.request, event, effects); break;
+    case MESSAGE_scan_reply:      s_answered (self, message->scan_reply.request, event, effects); break;
     case MESSAGE_survey_reply:
         background_survey (self, &message->survey_reply, event->now_us);
         s_answered (self, message->survey_reply.request, event, effects);
         break;
-    case MESSAGE_admin_reply:
-        s_answered (self, message->admin_reply.request, event, effects);
-        break;
-    case MESSAGE_errand_reply:
-        s_answered (self, message->errand_reply.request, event, effects);
-        break;
+    case MESSAGE_admin_reply:     s_answered (self, message->admin_reply.request, event, effects); break;
+    case MESSAGE_errand_reply:    s_answered (self, message->errand_reply.request, event, effects); break;
     case MESSAGE_snapshot:        attempts_follow (self, event, effects); break;
     case MESSAGE_peers:           attempts_follow (self, event, effects); break;
     case MESSAGE_host:            self->host = message->host; break;
