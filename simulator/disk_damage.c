@@ -4,7 +4,7 @@
 #include "core/ring.h"
 #include "simulator/checkers/lost_disks.h"
 #include "store/record.h"
-#include "simulator/checkers/stock.h"
+#include "simulator/checkers/inventory.h"
 
 typedef struct {
     rng_t *rng;
@@ -30,7 +30,7 @@ static bool s_choose (void *argument, bytes_t key, bytes_t value)
 
 void disk_damage_strike (sim_t *sim, node_t *self)
 {
-    if (!sim->witness.founded || stock_damaged (sim) > 0 ||
+    if (!sim->observed.founded || inventory_damaged (sim) > 0 ||
         (!sim->plan.reckless && !lost_disks_whole (sim)))
         return;
     choice_t choice = {.rng = &sim->rng_faults, .store = self->store, .database = STORE_HINTS};
@@ -44,7 +44,7 @@ void disk_damage_strike (sim_t *sim, node_t *self)
     const store_database_t database = choice.database;
     size_t prefix = database == STORE_DATA ? RECORD_KEY_PREFIX_BYTES : RECORD_HINT_PREFIX_BYTES;
     if (choice.key.size > 0) {
-        stock_t *before = stock_new (sim, self);
+        inventory_t *before = inventory_new (sim, self);
         size_t place =
             memory_store_damage (self->store, database, choice.key, rng_next (&sim->rng_faults));
         trace_say (&sim->trace, sim->now_us, "node%zu: byte %zu of its %s of %.*s is changed",
@@ -57,25 +57,27 @@ void disk_damage_strike (sim_t *sim, node_t *self)
         bytes_clear (&choice.key);
         return;
     }
-    bytes_clear (&sim->wound.key);
-    sim->wound = (wound_t){.node = self->index, .key = choice.key};
+    bytes_clear (&sim->damaged_record.key);
+    sim->damaged_record = (damaged_record_t){.node = self->index, .key = choice.key};
 }
 
 void disk_damage_doubted (sim_t *sim, const node_t *self, const doubt_t *doubt)
 {
-    const wound_t *wound = &sim->wound;
-    if (wound->key.size > 0 && wound->node == self->index && wound->doubt == 0 &&
-        (uint32_t) (wound->key.data[0] << 8 | wound->key.data[1]) == doubt->id.partition)
-        sim->wound.doubt = doubt->version;
+    const damaged_record_t *damaged_record = &sim->damaged_record;
+    if (damaged_record->key.size > 0 && damaged_record->node == self->index &&
+        damaged_record->doubt == 0 &&
+        (uint32_t) (damaged_record->key.data[0] << 8 | damaged_record->key.data[1]) ==
+            doubt->id.partition)
+        sim->damaged_record.doubt = doubt->version;
 }
 
 /*  The version under which the node's slot of the partition is being rebuilt; 0: it is not. */
 static uint64_t s_rebuilt_under (const sim_t *sim, const node_t *self, uint32_t partition)
 {
     uint8_t n = sim->plan.settings.n;
-    const slot_t *rows = &self->testimony.slots[(size_t) partition * n];
+    const slot_t *rows = &self->view.slots[(size_t) partition * n];
     for (uint8_t s = 0; s < n; s++)
-        if (rows[s].owner == self->testimony.node && rows[s].phase == SLOT_REBUILD)
+        if (rows[s].owner == self->view.node && rows[s].phase == SLOT_REBUILD)
             return rows[s].version;
     return 0;
 }
@@ -84,39 +86,39 @@ static uint64_t s_rebuilt_under (const sim_t *sim, const node_t *self, uint32_t 
 static bool s_is_alone (const sim_t *sim, const node_t *self, uint32_t partition)
 {
     uint8_t n = sim->plan.settings.n;
-    const slot_t *rows = &self->testimony.slots[(size_t) partition * n];
+    const slot_t *rows = &self->view.slots[(size_t) partition * n];
     for (uint8_t s = 0; s < n; s++)
-        if (rows[s].owner != 0 && rows[s].owner != self->testimony.node)
+        if (rows[s].owner != 0 && rows[s].owner != self->view.node)
             return false;
     return true;
 }
 
 void disk_damage_watch (sim_t *sim, const node_t *self)
 {
-    wound_t *wound = &sim->wound;
+    damaged_record_t *damaged_record = &sim->damaged_record;
     bytes_t value;
     stored_t record;
-    if (wound->key.size == 0 || wound->node != self->index)
+    if (damaged_record->key.size == 0 || damaged_record->node != self->index)
         return;
-    int rc = store_get (self->store, STORE_DATA, wound->key, &value);
+    int rc = store_get (self->store, STORE_DATA, damaged_record->key, &value);
     if (self->up &&
         (rc == STORE_FAILED || (rc == STORE_OK && record_decode (value, &record, NULL) != 0)))
         return;
-    uint32_t partition = (uint32_t) wound->key.data[0] << 8 | wound->key.data[1];
+    uint32_t partition = (uint32_t) damaged_record->key.data[0] << 8 | damaged_record->key.data[1];
     uint64_t version = s_rebuilt_under (sim, self, partition);
     bool replaced = rc == STORE_OK && s_is_alone (sim, self, partition);
-    if (self->up && !replaced && (wound->doubt == 0 || version <= wound->doubt))
+    if (self->up && !replaced && (damaged_record->doubt == 0 || version <= damaged_record->doubt))
         sim_fail (sim, "damage",
                   "node%zu has written over a damaged record of partition %u, and does not rebuild "
                   "the slot because of it",
                   self->index + 1, partition);
-    bytes_clear (&wound->key);
+    bytes_clear (&damaged_record->key);
 }
 
 void disk_damage_cut (sim_t *sim, node_t *self)
 {
-    bool partial = self->settings.durability != DURABILITY_BATCH && sim->witness.founded;
-    stock_t *before = partial ? stock_new (sim, self) : NULL;
+    bool partial = self->settings.durability != DURABILITY_BATCH && sim->observed.founded;
+    inventory_t *before = partial ? inventory_new (sim, self) : NULL;
     memory_store_cut (self->store);
     if (!partial)
         return;

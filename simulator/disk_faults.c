@@ -12,7 +12,7 @@
 #include "simulator/checkers/lost_disks.h"
 #include "node.h"
 #include "simulator/checkers/ownership.h"
-#include "simulator/checkers/stock.h"
+#include "simulator/checkers/inventory.h"
 
 #define CLONE_US 30000000u      /* for longer than it takes a second process to hear of the first */
 #define ALONE_LEAST_US 1000000u /* some hear of the others while they ask, at 3 s */
@@ -85,7 +85,7 @@ static void s_name_seeds (sim_t *sim, node_t *self)
 static bool s_outlives (const sim_t *sim, const node_t *node)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        if (i != node->index && sim->witness.nodes[i] != 0 && membership_has (&sim->nodes[i]) &&
+        if (i != node->index && sim->observed.nodes[i] != 0 && membership_has (&sim->nodes[i]) &&
             !sim->nodes[i].lost)
             return true;
     return sim->plan.nodes_count == 1;
@@ -93,15 +93,15 @@ static bool s_outlives (const sim_t *sim, const node_t *node)
 
 bool disk_faults_may_lose (const sim_t *sim, const node_t *node)
 {
-    if (node->clone || node->lost || !sim->witness.founded || node->standing != STANDING_IN ||
-        sim->witness.nodes[node->index] == 0 || !s_outlives (sim, node))
+    if (node->clone || node->lost || !sim->observed.founded || node->standing != STANDING_IN ||
+        sim->observed.nodes[node->index] == 0 || !s_outlives (sim, node))
         return false;
     return sim->plan.reckless ? lost_disks_intact (sim) > 2 : lost_disks_whole (sim);
 }
 
 static void s_empty (sim_t *sim, node_t *self, unsigned how)
 {
-    stock_t *before = stock_new (sim, self);
+    inventory_t *before = inventory_new (sim, self);
     memory_store_wipe (self->store);
     lost_disks_count (sim, self, &before, how);
     ownership_forget (sim, self);
@@ -115,7 +115,7 @@ static void s_wipe (sim_t *sim, node_t *self)
     s_name_seeds (sim, self);
 }
 
-void disk_faults_bury (sim_t *sim, node_t *self)
+void disk_faults_lose_node (sim_t *sim, node_t *self)
 {
     node_end (sim, self);
     memory_store_kill (self->store);
@@ -209,8 +209,8 @@ void disk_faults_put_aside (sim_t *sim, node_t *self, const char *why)
 static bool s_is_known (const sim_t *sim, const node_t *self)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        if (&sim->nodes[i] != self && (sim->nodes[i].testimony.cluster == 0 ||
-                                       sim->nodes[i].testimony.nonces[self->index] != self->nonce))
+        if (&sim->nodes[i] != self && (sim->nodes[i].view.cluster == 0 ||
+                                       sim->nodes[i].view.nonces[self->index] != self->nonce))
             return false;
     return true;
 }
@@ -230,8 +230,8 @@ static bool s_is_ahead (const sim_t *sim, const node_t *self)
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         const gossip_t *other = sim->nodes[i].actors[ROLE_GOSSIP].core;
         if (&sim->nodes[i] != self &&
-            (!other || failure_detector_mark (&other->detector, self->testimony.node,
-                                              self->nonce) <= store_mark (self->copy)))
+            (!other || failure_detector_mark (&other->detector, self->view.node, self->nonce) <=
+                           store_mark (self->copy)))
             return false;
     }
     return true;
@@ -251,7 +251,7 @@ static bool s_any_restored (const sim_t *sim)
 static void s_strike_restore (sim_t *sim, node_t *self)
 {
     bool heard = s_is_heard (sim);
-    if (self->clone || !sim->witness.founded || self->testimony.cluster == 0 ||
+    if (self->clone || !sim->observed.founded || self->view.cluster == 0 ||
         (heard && s_any_restored (sim)))
         return;
     if (!self->copy) {
@@ -268,7 +268,7 @@ static void s_strike_restore (sim_t *sim, node_t *self)
     if (self->unclean || !disk_faults_may_lose (sim, self) || !s_is_known (sim, self))
         return;
     node_kill (sim, self, FAULT_RESTORE);
-    stock_t *before = stock_new (sim, self);
+    inventory_t *before = inventory_new (sim, self);
     memory_store_restore (self->store, self->copy);
     store_destroy (&self->copy);
     trace_say (&sim->trace, sim->now_us, "node%zu: its folder is the copy%s", self->index + 1,
@@ -283,8 +283,7 @@ static void s_strike_restore (sim_t *sim, node_t *self)
 static void s_strike_clone (sim_t *sim, node_t *self)
 {
     node_t *twin = &sim->nodes[sim->plan.nodes_count];
-    if (self->clone || twin->up || sim->healed || !sim->witness.founded ||
-        self->testimony.cluster == 0)
+    if (self->clone || twin->up || sim->healed || !sim->observed.founded || self->view.cluster == 0)
         return;
     trace_say (&sim->trace, sim->now_us, "node%zu: a second process starts on a copy of its folder",
                self->index + 1);

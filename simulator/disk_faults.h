@@ -14,7 +14,7 @@ void disk_faults_strike (sim_t *sim, node_t *node, fault_t fault);
 /*  Whether the node may lose its disk now. */
 bool disk_faults_may_lose (const sim_t *sim, const node_t *node);
 /*  The node ends for good, and its disk with it. */
-void disk_faults_bury (sim_t *sim, node_t *self);
+void disk_faults_lose_node (sim_t *sim, node_t *self);
 
 /*  A role of the node wants its folder put aside. Ends the process. */
 void disk_faults_put_aside (sim_t *sim, node_t *self, const char *why);

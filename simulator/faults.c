@@ -7,19 +7,19 @@
 #include "node.h"
 #include "stub_roles.h"
 
-static void s_appoint (sim_t *sim, fault_t fault)
+static void s_schedule (sim_t *sim, fault_t fault)
 {
     sim_after (sim, scenario_wait (&sim->rng_faults, sim->plan.mean_us[fault]),
-               (action_t){.kind = ACTION_FAULT, .what = fault, .life = sim->campaign});
+               (action_t){.kind = ACTION_FAULT, .what = fault, .life = sim->fault_epoch});
 }
 
 void faults_start (sim_t *sim)
 {
-    sim->truce = false;
-    sim->campaign++;
+    sim->faults_paused = false;
+    sim->fault_epoch++;
     for (int i = 0; i < FAULT_COUNT; i++)
         if (sim->plan.on[i] && sim->plan.mean_us[i] > 0)
-            s_appoint (sim, (fault_t) i);
+            s_schedule (sim, (fault_t) i);
 }
 
 /*  Cuts one link, in one direction; or all that lead to a node, or from it, or both. */
@@ -69,19 +69,19 @@ static void s_end (sim_t *sim, node_t *node, fault_t fault)
     else if (kind == 0)
         s_end_all (sim, fault);
     else if (kind <= 3)
-        sim->ambush = fault;
+        sim->fault_at_ack = fault;
     else if (kind <= 5 && fault == FAULT_KILL) {
-        node->doom = (uint32_t) scenario_between (&sim->rng_faults, 1, 40);
-        node->doom_by = FAULT_KILL;
+        node->kill_countdown = (uint32_t) scenario_between (&sim->rng_faults, 1, 40);
+        node->kill_by = FAULT_KILL;
     } else
         node_kill (sim, node, fault);
 }
 
 void faults_acknowledged (sim_t *sim)
 {
-    fault_t fault = sim->ambush;
-    sim->ambush = FAULT_COUNT;
-    if (fault != FAULT_COUNT && !sim->healed && !sim->truce)
+    fault_t fault = sim->fault_at_ack;
+    sim->fault_at_ack = FAULT_COUNT;
+    if (fault != FAULT_COUNT && !sim->healed && !sim->faults_paused)
         s_end_all (sim, fault);
 }
 
@@ -113,11 +113,11 @@ static void s_stall (sim_t *sim, node_t *node)
         node->resumed_us = until_us; /* it owes no answer before */
 }
 
-void faults_strike (sim_t *sim, fault_t fault, uint64_t campaign)
+void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch)
 {
-    if (sim->healed || sim->truce || campaign != sim->campaign)
+    if (sim->healed || sim->faults_paused || fault_epoch != sim->fault_epoch)
         return;
-    s_appoint (sim, fault);
+    s_schedule (sim, fault);
     node_t *node = &sim->nodes[rng_below (&sim->rng_faults, sim->plan.nodes_count)];
     uint64_t most_us = sim->plan.length_us[fault];
     uint64_t least_us = sim->plan.lasting ? most_us / 2 : 1;
@@ -163,10 +163,10 @@ void faults_strike (sim_t *sim, fault_t fault, uint64_t campaign)
 
 void faults_pause (sim_t *sim)
 {
-    sim->truce = true;
-    sim->ambush = FAULT_COUNT;
+    sim->faults_paused = true;
+    sim->fault_at_ack = FAULT_COUNT;
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
-        sim->nodes[i].doom = 0;
+        sim->nodes[i].kill_countdown = 0;
         for (size_t k = 0; k < sim->plan.nodes_count; k++)
             sim->links[i][k].dead_until_us = 0;
     }
@@ -195,7 +195,7 @@ void faults_heal (sim_t *sim)
     trace_say (&sim->trace, sim->now_us, "the faults are over");
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         node_t *node = &sim->nodes[i];
-        node->doom = 0;
+        node->kill_countdown = 0;
         for (int k = 0; k < ROLE_COUNT; k++)
             node->actors[k].stalled_until_us = 0;
         node->slow_until_us = 0;

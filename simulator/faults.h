@@ -6,8 +6,8 @@
 
 /*  Makes the first appointment of each fault that the seed has. */
 void faults_start (sim_t *sim);
-/*  The fault strikes, and makes its next appointment, if its `campaign` is still on. */
-void faults_strike (sim_t *sim, fault_t fault, uint64_t campaign);
+/*  The fault strikes, and makes its next appointment, if its `fault_epoch` is still on. */
+void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch);
 /*  A write was answered `ok`. This is the worst moment for all nodes to go: what was acknowledged must be on disk by now. */
 void faults_acknowledged (sim_t *sim);
 /*  Parts the nodes into two sides, as FAULT_PARTITION does. */

@@ -56,9 +56,10 @@ typedef struct {
         minter;    /* the node that a replica was last asked to mint it on, plus one; 0: none yet */
     uint64_t life; /* of that node, when it was asked */
     bool twin;     /* minted by two processes, or twice by a stand-in: there may be two versions */
-    bool scattered;  /* those are on two nodes */
-    uint8_t lost;    /* disks that had it and lost it, since it was last safe: losses.h */
-    uint8_t hazy;    /* LOSS_UNNOTICED, LOSS_UNCLEAN: a disk lost it, and may answer all the same */
+    bool scattered; /* those are on two nodes */
+    uint8_t lost;   /* disks that had it and lost it, since it was last safe: losses.h */
+    uint8_t
+        unnoticed;   /* LOSS_UNNOTICED, LOSS_UNCLEAN: a disk lost it, and may answer all the same */
     bool forfeit;    /* so many were lost that it may be gone */
     instant_t first; /* of the versions that it made, where the last write wins: ... */
     instant_t last;  /* ... the oldest and the newest */
@@ -77,7 +78,7 @@ typedef struct {
     uint8_t field;     /* that a get is about, ... */
     bool fields;       /* ... or all of them */
     uint32_t change;   /* or NO_CHANGE */
-    uint32_t add;      /* its number in adders_t, plus one; 0: none */
+    uint32_t add;      /* its number in counter_clients_t, plus one; 0: none */
     status_t expects;  /* of a request that is wrong on purpose; else STATUS_OK */
     bool nameless;     /* the id cannot be read, so the reply has none */
     bool late_mistake; /* the mistake is one that only a node with a ring can find */

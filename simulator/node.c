@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "simulator/checkers/answers.h"
+#include "simulator/checkers/replica_reads.h"
 #include "disk_damage.h"
 #include "simulator/checkers/fences.h"
 #include "simulator/checkers/hints.h"
@@ -142,7 +142,7 @@ static void s_end_roles (node_t *self)
     self->up = false;
     self->flushing = false;
     self->flush_again = false;
-    self->doom = 0;
+    self->kill_countdown = 0;
 }
 
 void node_clear (node_t *self)
@@ -248,9 +248,9 @@ static void s_set_alarm (sim_t *sim, node_t *self, role_id_t role)
 /*  Whether a doomed node dies now. */
 static bool s_dies (sim_t *sim, node_t *self)
 {
-    if (self->doom == 0 || --self->doom > 0)
+    if (self->kill_countdown == 0 || --self->kill_countdown > 0)
         return false;
-    node_kill (sim, self, self->doom_by);
+    node_kill (sim, self, self->kill_by);
     return true;
 }
 
@@ -311,14 +311,14 @@ static bool s_step (sim_t *sim, node_t *self, role_id_t role, event_t event)
     if (wanted)
         fences_after (sim, self, wanted, event.message, &sim->effects);
     if (role == ROLE_REPLICA && event.message && event.message->type == MESSAGE_read)
-        answers_check (sim, self, event.message, &sim->effects);
+        replica_reads_check (sim, self, event.message, &sim->effects);
     if (role == ROLE_REPLICA && event.message)
         s_stored (sim, self, event.message);
-    uint64_t wish_us = sim->effects.wake_us;
-    if (wish_us != UINT64_MAX)
-        wish_us = wish_us > self->ahead_us ? wish_us - self->ahead_us : 0;
-    if (!sim->plan.keep_wishes || wish_us < actor->tick_us)
-        actor->tick_us = wish_us;
+    uint64_t wake_us = sim->effects.wake_us;
+    if (wake_us != UINT64_MAX)
+        wake_us = wake_us > self->ahead_us ? wake_us - self->ahead_us : 0;
+    if (!sim->plan.keep_timers || wake_us < actor->tick_us)
+        actor->tick_us = wake_us;
     for (size_t i = 0; i < sim->effects.count && self->up && !sim->failed; i++)
         if (!s_is_idle (&sim->effects.items[i]) && !s_dies (sim, self))
             s_carry_out (sim, self, role, &sim->effects.items[i]);
@@ -336,7 +336,7 @@ bool node_may_start (const node_t *self)
 
 void node_start (sim_t *sim, node_t *self)
 {
-    self->doom_by = FAULT_KILL;
+    self->kill_by = FAULT_KILL;
     self->up = true;
     self->life++;
     self->nonce = rng_next (&sim->rng_nodes) | 1;
@@ -365,9 +365,10 @@ void node_start (sim_t *sim, node_t *self)
     if (self->up)
         sim->observers->beat (sim, self);
     /* Some do not live long: what was on its way to one process then finds the next but one as young as that was. */
-    bool young = sim->plan.on[FAULT_KILL] && !sim->plan.lasting && !sim->healed && !sim->truce;
+    bool young =
+        sim->plan.on[FAULT_KILL] && !sim->plan.lasting && !sim->healed && !sim->faults_paused;
     if (self->up && young && rng_below (&sim->rng_nodes, 4) == 0)
-        self->doom = (uint32_t) scenario_between (&sim->rng_nodes, 40, 400);
+        self->kill_countdown = (uint32_t) scenario_between (&sim->rng_nodes, 40, 400);
 }
 
 void node_end (sim_t *sim, node_t *self)
@@ -395,7 +396,7 @@ void node_fall (sim_t *sim, node_t *self, fault_t fault)
 void node_kill (sim_t *sim, node_t *self, fault_t fault)
 {
     node_fall (sim, self, fault);
-    uint64_t length = sim->healed || sim->truce ? 1000 : sim->plan.length_us[fault];
+    uint64_t length = sim->healed || sim->faults_paused ? 1000 : sim->plan.length_us[fault];
     sim_after (
         sim, scenario_between (&sim->rng_nodes, 1, length + 1000),
         (action_t){.kind = ACTION_RESTART, .who = (uint32_t) self->index, .life = self->life});

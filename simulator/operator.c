@@ -7,11 +7,11 @@
 #include "core/ring.h"
 #include "disk_faults.h"
 #include "faults.h"
-#include "feud.h"
-#include "island.h"
-#include "namesakes.h"
+#include "split_brain.h"
+#include "cluster_merge.h"
+#include "duplicate_name.h"
 #include "node.h"
-#include "rivals.h"
+#include "double_removal.h"
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/slot_table.h"
 
@@ -24,38 +24,38 @@
 void operator_init (sim_t *sim)
 {
     rng_seed (&sim->operator.rng, sim->plan.seed ^ 0x6f70657261746f72);
-    for (size_t i = 0; i < sim->plan.shifts_count; i++)
-        sim->operator.errands[i].kind = sim->plan.shifts[i].kind;
+    for (size_t i = 0; i < sim->plan.reconfigs_count; i++)
+        sim->operator.commands[i].kind = sim->plan.reconfigs[i].kind;
 }
 
 void operator_clear (sim_t *sim)
 {
     for (size_t i = 0; i < SIM_NODES; i++)
-        if (sim->operator.grave[i])
-            store_destroy (&sim->operator.grave[i]);
+        if (sim->operator.dead_folders[i])
+            store_destroy (&sim->operator.dead_folders[i]);
 }
 
-static void s_appoint (sim_t *sim, uint32_t shift, uint64_t delay_us)
+static void s_schedule (sim_t *sim, uint32_t reconfig, uint64_t delay_us)
 {
     sim_after (sim, delay_us,
-               (action_t){.kind = ACTION_SHIFT,
-                          .who = shift,
-                          .life = ++sim->operator.errands[shift].turn});
+               (action_t){.kind = ACTION_RECONFIG,
+                          .who = reconfig,
+                          .life = ++sim->operator.commands[reconfig].turn});
 }
 
 void operator_start (sim_t *sim)
 {
-    for (uint32_t i = 0; i < sim->plan.shifts_count; i++)
-        if (sim->plan.shifts[i].kind != SHIFT_RETURN)
-            s_appoint (sim, i, sim->plan.shifts[i].after_us);
+    for (uint32_t i = 0; i < sim->plan.reconfigs_count; i++)
+        if (sim->plan.reconfigs[i].kind != RECONFIG_RETURN)
+            s_schedule (sim, i, sim->plan.reconfigs[i].after_us);
 }
 
 /* ---- beginning ---- */
 
-static bool s_join (sim_t *sim, appointment_t *errand, const shift_t *plan)
+static bool s_join (sim_t *sim, operator_command_t *command, const reconfig_t *plan)
 {
-    if (sim->plan.namesakes) {
-        namesakes_begin (sim);
+    if (sim->plan.duplicate_name) {
+        duplicate_name_begin (sim);
         return true;
     }
     size_t i = 0;
@@ -64,36 +64,36 @@ static bool s_join (sim_t *sim, appointment_t *errand, const shift_t *plan)
     if (i == sim->plan.nodes_count)
         return false;
     node_t *node = &sim->nodes[i];
-    errand->node = i;
+    command->node = i;
     node->standing = STANDING_IN;
     node->settings.join_manual = plan->manual;
     if (plan->merges)
-        island_settle (sim, node);
+        cluster_merge_prepare (sim, node);
     sim_after (sim, 1, (action_t){.kind = ACTION_RESTART, .who = (uint32_t) i});
     return true;
 }
 
-static bool s_leave (sim_t *sim, appointment_t *errand)
+static bool s_leave (sim_t *sim, operator_command_t *command)
 {
     if (membership_count (sim) <= MEMBERS_LEAST)
         return false;
     node_t *node = membership_draw (sim, &sim->operator.rng);
-    errand->node = node->index;
+    command->node = node->index;
     node->standing = STANDING_LEAVING;
     return true;
 }
 
 /*  The node is gone for good. False where that would be one disk too many. */
-static bool s_bury (sim_t *sim, appointment_t *errand)
+static bool s_lose_node (sim_t *sim, operator_command_t *command)
 {
-    if (sim->plan.rivals)
-        return rivals_begin (sim);
+    if (sim->plan.double_removal)
+        return double_removal_begin (sim);
     node_t *node = membership_draw (sim, &sim->operator.rng);
     if (membership_count (sim) <= MEMBERS_LEAST || !disk_faults_may_lose (sim, node))
         return false;
-    errand->node = node->index;
-    sim->operator.grave[node->index] = memory_store_backup (node->store);
-    disk_faults_bury (sim, node);
+    command->node = node->index;
+    sim->operator.dead_folders[node->index] = memory_store_backup (node->store);
+    disk_faults_lose_node (sim, node);
     node->standing = STANDING_DEAD;
     return true;
 }
@@ -107,38 +107,38 @@ static void s_cut (sim_t *sim, size_t index, uint64_t until_us)
 }
 
 /*  The node runs, and nobody reaches it until it is removed. */
-static bool s_expel (sim_t *sim, appointment_t *errand)
+static bool s_expel (sim_t *sim, operator_command_t *command)
 {
-    if (sim->plan.feud) {
-        feud_begin (sim);
+    if (sim->plan.split_brain) {
+        split_brain_begin (sim);
         return true;
     }
     node_t *node = membership_draw (sim, &sim->operator.rng);
-    errand->node = node->index;
+    command->node = node->index;
     node->standing = STANDING_DEAD;
     s_cut (sim, node->index, UINT64_MAX);
     return true;
 }
 
-/*  Whether the shift has begun. */
-static bool s_begin (sim_t *sim, uint32_t shift)
+/*  Whether the reconfig has begun. */
+static bool s_begin (sim_t *sim, uint32_t reconfig)
 {
-    const shift_t *plan = &sim->plan.shifts[shift];
-    appointment_t *errand = &sim->operator.errands[shift];
-    switch (errand->kind) {
-    case SHIFT_JOIN: errand->begun = s_join (sim, errand, plan); break;
-    case SHIFT_LEAVE: errand->begun = s_leave (sim, errand); break;
-    case SHIFT_REMOVE:
-        errand->begun = plan->alive ? s_expel (sim, errand) : s_bury (sim, errand);
+    const reconfig_t *plan = &sim->plan.reconfigs[reconfig];
+    operator_command_t *command = &sim->operator.commands[reconfig];
+    switch (command->kind) {
+    case RECONFIG_JOIN: command->begun = s_join (sim, command, plan); break;
+    case RECONFIG_LEAVE: command->begun = s_leave (sim, command); break;
+    case RECONFIG_REMOVE:
+        command->begun = plan->alive ? s_expel (sim, command) : s_lose_node (sim, command);
         break;
-    case SHIFT_RETURN:
-    case SHIFT_COUNT: break;
+    case RECONFIG_RETURN:
+    case RECONFIG_COUNT: break;
     }
-    if (!errand->begun)
+    if (!command->begun)
         return false;
     trace_say (&sim->trace, sim->now_us, "the operator wishes: %s of node%zu",
-               shift_name (errand->kind), errand->node + 1);
-    sim->score.shifts[errand->kind]++;
+               reconfig_name (command->kind), command->node + 1);
+    sim->score.reconfigs[command->kind]++;
     if (plan->parted)
         faults_part (sim, sim->now_us + scenario_between (&sim->operator.rng, 1, PARTED_US));
     return true;
@@ -147,39 +147,40 @@ static bool s_begin (sim_t *sim, uint32_t shift)
 /* ---- commands ---- */
 
 /*  Whether it is about a node that comes from a cluster of its own. */
-static bool s_merges (const sim_t *sim, const appointment_t *errand)
+static bool s_merges (const sim_t *sim, const operator_command_t *command)
 {
-    return sim->plan.shifts[errand - sim->operator.errands].merges;
+    return sim->plan.reconfigs[command - sim->operator.commands].merges;
 }
 
-static void s_wish (sim_t *sim, appointment_t *errand)
+static void s_send_command (sim_t *sim, operator_command_t *command)
 {
-    const node_t *node = &sim->nodes[errand->node], *to = node;
-    if (sim->plan.feud || sim->plan.namesakes) {
-        sim->plan.feud ? feud_wish (sim) : namesakes_wish (sim);
+    const node_t *node = &sim->nodes[command->node], *to = node;
+    if (sim->plan.split_brain || sim->plan.duplicate_name) {
+        sim->plan.split_brain ? split_brain_send_commands (sim)
+                              : duplicate_name_send_commands (sim);
         return;
     }
-    if (sim->plan.rivals) {
-        rivals_wish (sim);
+    if (sim->plan.double_removal) {
+        double_removal_send_commands (sim);
         return;
     }
-    wish_t wish = {.client = sim->plan.clients_count + 1, .change = NO_CHANGE};
-    if (errand->kind == SHIFT_JOIN) {
-        wish.op = OP_JOIN;
-        wish.merge = s_merges (sim, errand);
-        wish.seed = membership_first (sim)->settings.gossip;
+    request_spec_t spec = {.client = sim->plan.clients_count + 1, .change = NO_CHANGE};
+    if (command->kind == RECONFIG_JOIN) {
+        spec.op = OP_JOIN;
+        spec.merge = s_merges (sim, command);
+        spec.seed = membership_first (sim)->settings.gossip;
         if (membership_first (sim) == node)
-            wish.seed = membership_draw (sim, &sim->operator.rng)->settings.gossip;
-        if (wish.merge)
-            wish.seed = island_host (sim, node)->settings.gossip;
-    } else if (errand->kind == SHIFT_LEAVE)
-        wish.op = OP_LEAVE;
+            spec.seed = membership_draw (sim, &sim->operator.rng)->settings.gossip;
+        if (spec.merge)
+            spec.seed = cluster_merge_host (sim, node)->settings.gossip;
+    } else if (command->kind == RECONFIG_LEAVE)
+        spec.op = OP_LEAVE;
     else {
-        wish.op = OP_REMOVE;
-        wish.member = node->settings.name;
+        spec.op = OP_REMOVE;
+        spec.member = node->settings.name;
         to = membership_draw (sim, &sim->operator.rng);
     }
-    errand->attempt = random_clients_send (sim, &wish, to);
+    command->attempt = random_clients_send (sim, &spec, to);
 }
 
 /*  Whether the other one has the node on its disk, as one that is removed or as any. */
@@ -189,7 +190,7 @@ static bool s_knows (const sim_t *sim, const node_t *other, const node_t *node, 
     recall_reply_t table = {0};
     metadata_store_recall (other->store, &table);
     for (size_t i = 0; i < table.members.count; i++)
-        known |= table.members.items[i].node == sim->witness.nodes[node->index] &&
+        known |= table.members.items[i].node == sim->observed.nodes[node->index] &&
                  (!removed || table.members.items[i].state == MEMBER_REMOVED);
     codec_clear (&recall_reply_schema, &table);
     return known;
@@ -205,23 +206,23 @@ static bool s_all_know (const sim_t *sim, const node_t *node)
 }
 
 /*  Whether the cluster has taken note. */
-static bool s_is_noted (sim_t *sim, const appointment_t *errand)
+static bool s_is_noted (sim_t *sim, const operator_command_t *command)
 {
-    node_t *node = &sim->nodes[errand->node];
-    if (sim->plan.feud)
-        return feud_is_over (sim);
-    if (sim->plan.namesakes)
-        return namesakes_are_settled (sim);
-    if (sim->plan.rivals)
-        return rivals_are_settled (sim);
-    if (s_merges (sim, errand))
-        return node->standing >= STANDING_DEAD || island_is_over (sim, node);
-    if (errand->kind == SHIFT_JOIN) /* a node that is removed meanwhile does not join */
-        return !node->settings.join_manual || node->testimony.cluster == sim->witness.cluster ||
+    node_t *node = &sim->nodes[command->node];
+    if (sim->plan.split_brain)
+        return split_brain_is_over (sim);
+    if (sim->plan.duplicate_name)
+        return duplicate_name_is_over (sim);
+    if (sim->plan.double_removal)
+        return double_removal_is_over (sim);
+    if (s_merges (sim, command))
+        return node->standing >= STANDING_DEAD || cluster_merge_is_over (sim, node);
+    if (command->kind == RECONFIG_JOIN) /* a node that is removed meanwhile does not join */
+        return !node->settings.join_manual || node->view.cluster == sim->observed.cluster ||
                node->standing >= STANDING_DEAD;
-    if (errand->kind == SHIFT_LEAVE)
+    if (command->kind == RECONFIG_LEAVE)
         return node->standing == STANDING_LEFT;
-    if (sim->plan.shifts[errand - sim->operator.errands].alive) {
+    if (sim->plan.reconfigs[command - sim->operator.commands].alive) {
         if (node->standing == STANDING_REMOVED)
             s_cut (sim, node->index, 0);
         if (sim->healed && node->standing == STANDING_DEAD) /* it answers again: it stays */
@@ -232,25 +233,25 @@ static bool s_is_noted (sim_t *sim, const appointment_t *errand)
     }
     /* While one alone has it on its disk, it may lose that. */
     return node->standing == STANDING_REMOVED &&
-           (!sim->operator.grave[node->index] || s_all_know (sim, node));
+           (!sim->operator.dead_folders[node->index] || s_all_know (sim, node));
 }
 
-void operator_act (sim_t *sim, uint32_t shift, uint64_t turn)
+void operator_act (sim_t *sim, uint32_t reconfig, uint64_t turn)
 {
-    appointment_t *errand = &sim->operator.errands[shift];
-    if (errand->turn != turn || errand->done)
+    operator_command_t *command = &sim->operator.commands[reconfig];
+    if (command->turn != turn || command->done)
         return;
-    if (!errand->begun && (sim->healed || !s_begin (sim, shift))) {
-        errand->done = sim->healed || errand->kind != SHIFT_REMOVE;
-        if (!errand->done)
-            s_appoint (sim, shift, AGAIN_US);
+    if (!command->begun && (sim->healed || !s_begin (sim, reconfig))) {
+        command->done = sim->healed || command->kind != RECONFIG_REMOVE;
+        if (!command->done)
+            s_schedule (sim, reconfig, AGAIN_US);
         return;
     }
-    errand->done = s_is_noted (sim, errand);
-    if (errand->done)
+    command->done = s_is_noted (sim, command);
+    if (command->done)
         return;
-    s_wish (sim, errand);
-    s_appoint (sim, shift, (uint64_t) sim->plan.settings.timeout_ms * 1000 + AGAIN_US);
+    s_send_command (sim, command);
+    s_schedule (sim, reconfig, (uint64_t) sim->plan.settings.timeout_ms * 1000 + AGAIN_US);
 }
 
 /*  A member is forgotten if only a lost node knew it, until it returns. A leaving node counts
@@ -264,23 +265,23 @@ static void s_forget (sim_t *sim, node_t *node)
             return;
     }
     node->standing = STANDING_REMOVED;
-    store_destroy (&sim->operator.grave[node->index]);
+    store_destroy (&sim->operator.dead_folders[node->index]);
 }
 
-void operator_hear (sim_t *sim, uint32_t attempt, status_t status)
+void operator_receive (sim_t *sim, uint32_t attempt, status_t status)
 {
-    for (size_t i = 0; i < sim->plan.shifts_count && !sim->plan.feud; i++) {
-        const appointment_t *errand = &sim->operator.errands[i];
-        if (errand->begun && !errand->done && errand->attempt == attempt &&
-            errand->kind == SHIFT_REMOVE && status == STATUS_BAD_REQUEST)
-            s_forget (sim, &sim->nodes[errand->node]);
+    for (size_t i = 0; i < sim->plan.reconfigs_count && !sim->plan.split_brain; i++) {
+        const operator_command_t *command = &sim->operator.commands[i];
+        if (command->begun && !command->done && command->attempt == attempt &&
+            command->kind == RECONFIG_REMOVE && status == STATUS_BAD_REQUEST)
+            s_forget (sim, &sim->nodes[command->node]);
     }
 }
 
 bool operator_is_done (const sim_t *sim)
 {
-    for (size_t i = 0; i < sim->plan.shifts_count; i++)
-        if (sim->operator.errands[i].begun && !sim->operator.errands[i].done)
+    for (size_t i = 0; i < sim->plan.reconfigs_count; i++)
+        if (sim->operator.commands[i].begun && !sim->operator.commands[i].done)
             return false;
     return true;
 }
@@ -303,15 +304,15 @@ static void s_check_left (sim_t *sim, const node_t *node)
     if (any)
         sim_fail (sim, "left", "node%zu says that it has left, and holds records", node->index + 1);
     for (size_t place = 0; place < slot_table_places (sim); place++)
-        if (sim->witness.now[place].owner == sim->witness.nodes[node->index])
+        if (sim->observed.now[place].owner == sim->observed.nodes[node->index])
             sim_fail (
                 sim, "left", "node%zu says that it has left, and owns slot %u of partition %u",
-                node->index + 1, sim->witness.now[place].slot, sim->witness.now[place].partition);
+                node->index + 1, sim->observed.now[place].slot, sim->observed.now[place].partition);
 }
 
 void operator_learn (sim_t *sim, const member_t *member)
 {
-    node_t *node = sim->witness.founded ? slot_table_node (sim, member->node) : NULL;
+    node_t *node = sim->observed.founded ? slot_table_node (sim, member->node) : NULL;
     if (!node)
         return;
     if (member->state == MEMBER_REMOVED && node->standing == STANDING_DEAD)
@@ -327,15 +328,15 @@ void operator_learn (sim_t *sim, const member_t *member)
 void operator_return (sim_t *sim)
 {
     size_t count = 0, started = 0;
-    for (size_t i = 0; i < sim->plan.shifts_count; i++)
-        count += sim->plan.shifts[i].kind == SHIFT_RETURN;
+    for (size_t i = 0; i < sim->plan.reconfigs_count; i++)
+        count += sim->plan.reconfigs[i].kind == RECONFIG_RETURN;
     for (size_t i = 0; i < sim->plan.nodes_count && started < count; i++) {
         node_t *node = &sim->nodes[i];
-        if (node->standing != STANDING_REMOVED || !sim->operator.grave[i])
+        if (node->standing != STANDING_REMOVED || !sim->operator.dead_folders[i])
             continue;
-        memory_store_restore (node->store, sim->operator.grave[i]);
+        memory_store_restore (node->store, sim->operator.dead_folders[i]);
         ownership_forget (sim, node);
-        sim->score.shifts[SHIFT_RETURN]++;
+        sim->score.reconfigs[RECONFIG_RETURN]++;
         started++;
         node_start (sim, node);
     }
@@ -357,10 +358,10 @@ void operator_dismiss (sim_t *sim)
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         if (!membership_has (&sim->nodes[i]))
             continue;
-        const wish_t wish = {
+        const request_spec_t spec = {
             .client = sim->plan.clients_count + 1, .op = OP_LEAVE, .change = NO_CHANGE};
         sim->nodes[i].standing = STANDING_LEAVING;
-        random_clients_send (sim, &wish, &sim->nodes[i]);
+        random_clients_send (sim, &spec, &sim->nodes[i]);
     }
     for (unsigned spent = 0; spent < DISMISS_S && leaving > 1 && !sim->failed; spent++) {
         sim_pass (sim, sim->now_us + 1000000, false);

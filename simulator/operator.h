@@ -16,10 +16,10 @@ void operator_clear (sim_t *sim);
 
 /*  The load begins. */
 void operator_start (sim_t *sim);
-/*  Goes on with a shift; `turn` counts what was done for it: older appointments mean nothing. */
-void operator_act (sim_t *sim, uint32_t shift, uint64_t turn);
+/*  Goes on with a reconfig; `turn` counts what was done for it: older appointments mean nothing. */
+void operator_act (sim_t *sim, uint32_t reconfig, uint64_t turn);
 /*  The answer to one of its requests. What becomes of them it sees by itself, but for a node that nobody knows. */
-void operator_hear (sim_t *sim, uint32_t attempt, status_t status);
+void operator_receive (sim_t *sim, uint32_t attempt, status_t status);
 /*  Whether all commands are done. */
 bool operator_is_done (const sim_t *sim);
 /*  At rest: removed nodes come back, where the plan says so, and must end. */

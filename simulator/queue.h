@@ -29,7 +29,7 @@ typedef enum {
     ACTION_REPLY,    /* `letter` reaches its client */
     ACTION_DEADLINE, /* attempt `life` must have been answered */
     ACTION_PROOF,    /* the second process of a node must have ended */
-    ACTION_SHIFT,    /* the operator goes on with shift `who`, unless it has since (`life`) */
+    ACTION_RECONFIG, /* the operator goes on with reconfig `who`, unless it has since (`life`) */
     ACTION_FAULT     /* fault `what` strikes */
 } action_kind_t;
 

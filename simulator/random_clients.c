@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "simulator/checkers/ended.h"
+#include "simulator/checkers/ttl.h"
 #include "simulator/checkers/membership.h"
 #include "faults.h"
 #include "simulator/checkers/replies.h"
@@ -54,20 +54,20 @@ static uint32_t s_attempt (const sim_t *sim, bytes_t connection)
 /* ---- requests ---- */
 
 /*  Until when the node may carry a write out, by its own clock; 0: the client does not say. */
-static uint64_t s_until (const sim_t *sim, const wish_t *wish, const node_t *node)
+static uint64_t s_until (const sim_t *sim, const request_spec_t *spec, const node_t *node)
 {
-    uint32_t timeout_ms = wish->timeout_ms ? wish->timeout_ms : node->settings.timeout_ms;
-    bool write = wish->op == OP_PUT || wish->op == OP_DELETE || wish->op == OP_ADD;
-    return write && !wish->mistake ? node_now_us (sim, node) / 1000 + timeout_ms : 0;
+    uint32_t timeout_ms = spec->timeout_ms ? spec->timeout_ms : node->settings.timeout_ms;
+    bool write = spec->op == OP_PUT || spec->op == OP_DELETE || spec->op == OP_ADD;
+    return write && !spec->mistake ? node_now_us (sim, node) / 1000 + timeout_ms : 0;
 }
 
-static void s_describe_write (const sim_t *sim, const wish_t *wish, const node_t *node,
+static void s_describe_write (const sim_t *sim, const request_spec_t *spec, const node_t *node,
                               request_t *request)
 {
-    uint64_t until_ms = s_until (sim, wish, node);
+    uint64_t until_ms = s_until (sim, spec, node);
     if (until_ms > 0)
         GIVE (request, request, until, until_ms);
-    const change_t *change = &sim->history.changes[wish->change];
+    const change_t *change = &sim->history.changes[spec->change];
     if (!change->remove)
         GIVE (request, request, value, bytes_view (change->value.data, change->value.size));
     if (change->ttl_s > 0)
@@ -82,68 +82,68 @@ static void s_describe_write (const sim_t *sim, const wish_t *wish, const node_t
         GIVE (request, request, w, change->w);
 }
 
-static void s_describe_add (const sim_t *sim, const wish_t *wish, const node_t *node,
+static void s_describe_add (const sim_t *sim, const request_spec_t *spec, const node_t *node,
                             request_t *request)
 {
-    GIVE (request, request, until, s_until (sim, wish, node));
-    if (wish->amount != 1)
-        GIVE (request, request, amount, wish->amount);
-    if (wish->ticket.size > 0)
-        GIVE (request, request, ticket, bytes_lend (wish->ticket));
+    GIVE (request, request, until, s_until (sim, spec, node));
+    if (spec->amount != 1)
+        GIVE (request, request, amount, spec->amount);
+    if (spec->ticket.size > 0)
+        GIVE (request, request, ticket, bytes_lend (spec->ticket));
 }
 
-static void s_describe (const sim_t *sim, const wish_t *wish, const node_t *node, char *key,
+static void s_describe (const sim_t *sim, const request_spec_t *spec, const node_t *node, char *key,
                         size_t size, request_t *request)
 {
-    GIVE (request, request, op, bytes_text (op_name (wish->op)));
+    GIVE (request, request, op, bytes_text (op_name (spec->op)));
     bool data =
-        wish->op == OP_GET || wish->op == OP_PUT || wish->op == OP_DELETE || wish->op == OP_ADD;
-    if (data || wish->op == OP_INSPECT)
-        GIVE (request, request, key, names_key (wish->key, key, size));
-    if (wish->op == OP_PUT || wish->op == OP_DELETE)
-        s_describe_write (sim, wish, node, request);
-    if (wish->op == OP_ADD)
-        s_describe_add (sim, wish, node, request);
-    if (wish->fields)
+        spec->op == OP_GET || spec->op == OP_PUT || spec->op == OP_DELETE || spec->op == OP_ADD;
+    if (data || spec->op == OP_INSPECT)
+        GIVE (request, request, key, names_key (spec->key, key, size));
+    if (spec->op == OP_PUT || spec->op == OP_DELETE)
+        s_describe_write (sim, spec, node, request);
+    if (spec->op == OP_ADD)
+        s_describe_add (sim, spec, node, request);
+    if (spec->fields)
         GIVE (request, request, fields, true);
-    if (wish->field > 0)
-        GIVE (request, request, field, names_field (wish->field));
-    if (wish->r > 0)
-        GIVE (request, request, r, wish->r);
-    if (data && wish->strict)
+    if (spec->field > 0)
+        GIVE (request, request, field, names_field (spec->field));
+    if (spec->r > 0)
+        GIVE (request, request, r, spec->r);
+    if (data && spec->strict)
         GIVE (request, request, strict, true);
-    if (data && wish->explain)
+    if (data && spec->explain)
         GIVE (request, request, explain, true);
-    if (wish->timeout_ms > 0)
-        GIVE (request, request, timeout, wish->timeout_ms);
-    if (wish->floor)
+    if (spec->timeout_ms > 0)
+        GIVE (request, request, timeout, spec->timeout_ms);
+    if (spec->floor)
         GIVE (request, request, floor,
-              bytes_view (wish->floor->context.data, wish->floor->context.size));
-    if (wish->op == OP_KEYS)
-        GIVE (request, request, partition, wish->partition);
-    if (wish->after.size > 0)
-        GIVE (request, request, after, wish->after);
-    if (wish->limit > 0)
-        GIVE (request, request, limit, wish->limit);
-    if (wish->seed)
-        GIVE (request, request, seed, bytes_text (wish->seed));
-    if (wish->merge)
+              bytes_view (spec->floor->context.data, spec->floor->context.size));
+    if (spec->op == OP_KEYS)
+        GIVE (request, request, partition, spec->partition);
+    if (spec->after.size > 0)
+        GIVE (request, request, after, spec->after);
+    if (spec->limit > 0)
+        GIVE (request, request, limit, spec->limit);
+    if (spec->seed)
+        GIVE (request, request, seed, bytes_text (spec->seed));
+    if (spec->merge)
         GIVE (request, request, merge, true);
-    if (wish->member)
-        GIVE (request, request, node, bytes_text (wish->member));
-    if (wish->replicated)
+    if (spec->member)
+        GIVE (request, request, node, bytes_text (spec->member));
+    if (spec->replicated)
         GIVE (request, request, replicated, true);
-    if (wish->work) {
-        GIVE (request, request, work, bytes_text (wish->work));
-        GIVE (request, request, state, bytes_text (wish->pause ? "pause" : "run"));
+    if (spec->work) {
+        GIVE (request, request, work, bytes_text (spec->work));
+        GIVE (request, request, state, bytes_text (spec->pause ? "pause" : "run"));
     }
 }
 
 /*  Puts the mistake in; what it takes from the heap is in `scratch`. */
-static void s_spoil (sim_t *sim, const wish_t *wish, request_t *request, bytes_t *scratch)
+static void s_spoil (sim_t *sim, const request_spec_t *spec, request_t *request, bytes_t *scratch)
 {
     rng_t *rng = &sim->rng_clients;
-    switch ((mistake_t) wish->mistake) {
+    switch ((mistake_t) spec->mistake) {
     case MISTAKE_DAMAGED_CONTEXT:
         *scratch = bytes_copy (request->context.data, request->context.size);
         if (rng_below (rng, 4) == 0)
@@ -154,7 +154,7 @@ static void s_spoil (sim_t *sim, const wish_t *wish, request_t *request, bytes_t
         break;
     case MISTAKE_FOREIGN_CONTEXT: GIVE (request, request, key, bytes_text ("another key")); break;
     case MISTAKE_QUORUM:
-        if (wish->op == OP_GET)
+        if (spec->op == OP_GET)
             GIVE (request, request, r, sim->plan.settings.n + 1u);
         else
             GIVE (request, request, w, sim->plan.settings.n + 1u);
@@ -171,66 +171,66 @@ static void s_spoil (sim_t *sim, const wish_t *wish, request_t *request, bytes_t
     }
 }
 
-static bytes_t s_frame (sim_t *sim, const wish_t *wish, const node_t *node, uint64_t number)
+static bytes_t s_frame (sim_t *sim, const request_spec_t *spec, const node_t *node, uint64_t number)
 {
     char key[32];
     uint8_t id[10] = {0xc4, 8};
     bytes_t scratch = {0};
     request_t request = {0};
-    s_describe (sim, wish, node, key, sizeof key, &request);
-    s_spoil (sim, wish, &request, &scratch);
+    s_describe (sim, spec, node, key, sizeof key, &request);
+    s_spoil (sim, spec, &request, &scratch);
     s_number (id + 2, number);
     id[1] = number % 2 ? 8 : 0xcf; /* bin of 8 bytes, or uint 64 */
     GIVE (request, &request, id, number % 2 ? bytes_view (id, 10) : bytes_view (id + 1, 9));
     buffer_t buffer;
     buffer_init (&buffer, LIMIT_PEER_FRAME_BYTES);
     codec_encode (&request_schema, &request, &buffer);
-    if (wish->mistake == MISTAKE_CUT_SHORT)
+    if (spec->mistake == MISTAKE_CUT_SHORT)
         buffer.size = rng_below (&sim->rng_clients, buffer.size);
     bytes_clear (&scratch);
     return buffer_take (&buffer);
 }
 
-uint32_t random_clients_send (sim_t *sim, const wish_t *wish, const node_t *node)
+uint32_t random_clients_send (sim_t *sim, const request_spec_t *spec, const node_t *node)
 {
     const settings_t *settings = &node->settings;
-    uint32_t timeout_ms = wish->timeout_ms ? wish->timeout_ms : settings->timeout_ms;
+    uint32_t timeout_ms = spec->timeout_ms ? spec->timeout_ms : settings->timeout_ms;
     uint32_t index = history_add_attempt (
         &sim->history,
-        (call_t){.client = wish->client,
-                 .op = wish->op,
-                 .key = wish->key,
-                 .field = wish->field,
-                 .fields = wish->fields,
-                 .change = wish->mistake ? NO_CHANGE : wish->change,
-                 .add = wish->add,
-                 .expects = s_expected[wish->mistake],
-                 .nameless = wish->mistake == MISTAKE_CUT_SHORT,
-                 .late_mistake = wish->mistake == MISTAKE_QUORUM,
-                 .r = wish->r ? wish->r : settings->r,
-                 .strict = wish->strict,
-                 .explain = wish->explain,
-                 .usual = wish->timeout_ms == 0,
+        (call_t){.client = spec->client,
+                 .op = spec->op,
+                 .key = spec->key,
+                 .field = spec->field,
+                 .fields = spec->fields,
+                 .change = spec->mistake ? NO_CHANGE : spec->change,
+                 .add = spec->add,
+                 .expects = s_expected[spec->mistake],
+                 .nameless = spec->mistake == MISTAKE_CUT_SHORT,
+                 .late_mistake = spec->mistake == MISTAKE_QUORUM,
+                 .r = spec->r ? spec->r : settings->r,
+                 .strict = spec->strict,
+                 .explain = spec->explain,
+                 .usual = spec->timeout_ms == 0,
                  .quiet = replies_quiet (sim, sim->now_us),
-                 .floor = wish->floor ? set_copy (&sim->history, wish->floor->shown) : NULL,
-                 .before = wish->floor ? wish->floor->elapsed : (elapsed_t){0},
+                 .floor = spec->floor ? set_copy (&sim->history, spec->floor->shown) : NULL,
+                 .before = spec->floor ? spec->floor->elapsed : (elapsed_t){0},
                  .sent_us = sim->now_us,
-                 .until_ms = s_until (sim, wish, node),
+                 .until_ms = s_until (sim, spec, node),
                  .due_us = (uint64_t) timeout_ms * 1000 + SIM_SLACK_US,
                  .node = (uint32_t) node->index});
-    if (wish->change != NO_CHANGE && !wish->mistake) {
-        sim->history.changes[wish->change].sent++;
-        read_quorum_sent (sim, wish->change);
+    if (spec->change != NO_CHANGE && !spec->mistake) {
+        sim->history.changes[spec->change].sent++;
+        read_quorum_sent (sim, spec->change);
     }
     uint8_t connection[8];
     s_number (connection, index + 1);
     letter_t *letter = letter_new (ROLE_COORDINATOR);
     letter->client = bytes_copy (connection, sizeof connection);
-    letter->frame = s_frame (sim, wish, node, index + 1);
+    letter->frame = s_frame (sim, spec, node, index + 1);
     sim->score.attempts++;
     trace_bytes (&sim->trace, sim->now_us, letter->frame,
-                 "client%u sends attempt %u to node%zu: %s of key-%u, change %d", wish->client,
-                 index + 1, node->index + 1, op_name (wish->op), wish->key, (int) wish->change);
+                 "client%u sends attempt %u to node%zu: %s of key-%u, change %d", spec->client,
+                 index + 1, node->index + 1, op_name (spec->op), spec->key, (int) spec->change);
     sim_after (sim, scenario_between (&sim->rng_clients, 10, 300),
                (action_t){.kind = ACTION_ARRIVE, .who = (uint32_t) node->index, .letter = letter});
     return index;
@@ -251,10 +251,11 @@ const node_t *random_clients_choose_node (sim_t *sim, uint32_t client)
     return node;
 }
 
-void random_clients_ask (sim_t *sim, uint32_t client, const wish_t *wish, const node_t *node)
+void random_clients_ask (sim_t *sim, uint32_t client, const request_spec_t *spec,
+                         const node_t *node)
 {
     client_t *self = &sim->clients[client];
-    self->attempt = random_clients_send (sim, wish, node);
+    self->attempt = random_clients_send (sim, spec, node);
     self->state = CLIENT_WAITING;
     self->turn++;
     uint64_t wait = sim->history.attempts[self->attempt].due_us + rng_below (&self->rng, 200000);
@@ -321,68 +322,68 @@ static uint32_t s_new_change (sim_t *sim, uint32_t client, uint32_t key, bool re
 }
 
 /*  What an operator does, now and then, where he is at work. */
-static void s_operate (sim_t *sim, client_t *self, wish_t *wish)
+static void s_operate (sim_t *sim, client_t *self, request_spec_t *spec)
 {
     static const char *const works[] = {"transfers", "hints", "anti_entropy", "all"};
     if (!sim->plan.on[FAULT_WORK] || rng_below (&self->rng, 2))
         return;
-    wish->op = OP_BACKGROUND;
-    wish->work = works[rng_below (&self->rng, 4)];
-    wish->pause = rng_below (&self->rng, 2) == 0;
+    spec->op = OP_BACKGROUND;
+    spec->work = works[rng_below (&self->rng, 4)];
+    spec->pause = rng_below (&self->rng, 2) == 0;
     sim->score.faults[FAULT_WORK]++;
 }
 
 /*  A random request: mostly reads, and writes that follow reads. */
-static wish_t s_wish (sim_t *sim, uint32_t client)
+static request_spec_t s_draw_request (sim_t *sim, uint32_t client)
 {
     static const uint32_t timeouts[] = {0, 0, 0, 30, 300, 1500};
     static const op_t others[] = {OP_PING, OP_KEYS, OP_INSPECT, OP_RING, OP_STATUS, OP_STATS};
     client_t *self = &sim->clients[client];
-    wish_t wish = {.op = OP_GET, .client = client, .change = NO_CHANGE};
-    wish.key = (uint32_t) rng_below (&self->rng, sim->plan.keys_count);
-    wish.timeout_ms = scenario_calm (&sim->plan) ? 0 : timeouts[rng_below (&self->rng, 6)];
-    wish.strict = rng_below (&self->rng, 2) == 0 || sim->plan.expires;
-    wish.explain = rng_below (&self->rng, 4) == 0;
-    const knowledge_t *basis = history_recall (&sim->history, &self->rng, wish.key, client);
+    request_spec_t spec = {.op = OP_GET, .client = client, .change = NO_CHANGE};
+    spec.key = (uint32_t) rng_below (&self->rng, sim->plan.keys_count);
+    spec.timeout_ms = scenario_calm (&sim->plan) ? 0 : timeouts[rng_below (&self->rng, 6)];
+    spec.strict = rng_below (&self->rng, 2) == 0 || sim->plan.expires;
+    spec.explain = rng_below (&self->rng, 4) == 0;
+    const knowledge_t *basis = history_recall (&sim->history, &self->rng, spec.key, client);
     uint64_t dice = rng_below (&self->rng, 100);
     if (dice < 45) {
         bool blind = basis == NULL || rng_below (&self->rng, 5) == 0;
-        wish.op = OP_PUT;
-        wish.change = s_new_change (sim, client, wish.key, false, blind ? NULL : basis);
+        spec.op = OP_PUT;
+        spec.change = s_new_change (sim, client, spec.key, false, blind ? NULL : basis);
     } else if (dice < 45 + sim->plan.deletes && basis) {
-        wish.op = OP_DELETE;
-        wish.change = s_new_change (sim, client, wish.key, true, basis);
+        spec.op = OP_DELETE;
+        spec.change = s_new_change (sim, client, spec.key, true, basis);
     } else if (dice < 93 && !sim->plan.reads_off) {
-        wish.r = s_quorum (sim, self, 0);
+        spec.r = s_quorum (sim, self, 0);
         /* A session shows that a value which had ended for it is back. */
-        wish.floor = rng_below (&self->rng, 3) == 0 || sim->plan.expires ? basis : NULL;
-        wish.fields = sim->plan.fields && rng_below (&self->rng, 2);
-        if (sim->plan.fields && !wish.fields)
-            wish.field = (uint8_t) rng_below (&self->rng, NAMES_FIELDS);
+        spec.floor = rng_below (&self->rng, 3) == 0 || sim->plan.expires ? basis : NULL;
+        spec.fields = sim->plan.fields && rng_below (&self->rng, 2);
+        if (sim->plan.fields && !spec.fields)
+            spec.field = (uint8_t) rng_below (&self->rng, NAMES_FIELDS);
     } else {
-        wish.op = others[rng_below (&self->rng, sizeof others / sizeof others[0])];
-        wish.partition = (uint32_t) rng_below (&self->rng, sim->plan.settings.partitions);
-        s_operate (sim, self, &wish);
+        spec.op = others[rng_below (&self->rng, sizeof others / sizeof others[0])];
+        spec.partition = (uint32_t) rng_below (&self->rng, sim->plan.settings.partitions);
+        s_operate (sim, self, &spec);
     }
-    if (wish.change == NO_CHANGE && (wish.op == OP_PUT || wish.op == OP_DELETE))
-        wish.op = OP_PING;
-    return wish;
+    if (spec.change == NO_CHANGE && (spec.op == OP_PUT || spec.op == OP_DELETE))
+        spec.op = OP_PING;
+    return spec;
 }
 
 /*  Sometimes makes the request invalid. */
-static void s_err (sim_t *sim, client_t *self, wish_t *wish)
+static void s_err (sim_t *sim, client_t *self, request_spec_t *spec)
 {
     if (rng_below (&self->rng, 30))
         return;
     mistake_t mistake = (mistake_t) (1 + rng_below (&self->rng, MISTAKE_COUNT - 1));
-    bool write = wish->op == OP_PUT || wish->op == OP_DELETE;
-    bool context = write && sim->history.changes[wish->change].context.size > 1;
+    bool write = spec->op == OP_PUT || spec->op == OP_DELETE;
+    bool context = write && sim->history.changes[spec->change].context.size > 1;
     bool fits = mistake == MISTAKE_CUT_SHORT || mistake == MISTAKE_OP;
-    fits = fits || (mistake == MISTAKE_QUORUM && (write || wish->op == OP_GET));
-    fits = fits || (mistake == MISTAKE_VALUE && wish->op == OP_PUT);
+    fits = fits || (mistake == MISTAKE_QUORUM && (write || spec->op == OP_GET));
+    fits = fits || (mistake == MISTAKE_VALUE && spec->op == OP_PUT);
     fits = fits ||
            (context && (mistake == MISTAKE_DAMAGED_CONTEXT || mistake == MISTAKE_FOREIGN_CONTEXT));
-    wish->mistake = fits ? (int) mistake : MISTAKE_NONE;
+    spec->mistake = fits ? (int) mistake : MISTAKE_NONE;
 }
 
 /*  A change that was made for a mistake was never sent, so it is void: its value must never be seen. */
@@ -397,11 +398,11 @@ static void s_begin (sim_t *sim, uint32_t client)
     sim->ops_left--;
     sim->score.operations++;
     self->tries = 1;
-    wish_t wish = s_wish (sim, client);
-    s_err (sim, self, &wish);
-    if (wish.change != NO_CHANGE)
-        wish.strict = sim->history.changes[wish.change].strict;
-    random_clients_ask (sim, client, &wish, random_clients_choose_node (sim, client));
+    request_spec_t spec = s_draw_request (sim, client);
+    s_err (sim, self, &spec);
+    if (spec.change != NO_CHANGE)
+        spec.strict = sim->history.changes[spec.change].strict;
+    random_clients_ask (sim, client, &spec, random_clients_choose_node (sim, client));
 }
 
 void random_clients_rest (sim_t *sim, uint32_t client)
@@ -426,13 +427,13 @@ static void s_again (sim_t *sim, uint32_t client)
         return;
     }
     self->tries++;
-    wish_t wish = {.op = last.op,
-                   .client = client,
-                   .key = last.key,
-                   .change = last.change,
-                   .strict = sim->history.changes[last.change].strict};
+    request_spec_t spec = {.op = last.op,
+                           .client = client,
+                           .key = last.key,
+                           .change = last.change,
+                           .strict = sim->history.changes[last.change].strict};
     const node_t *same = &sim->nodes[last.node];
-    random_clients_ask (sim, client, &wish,
+    random_clients_ask (sim, client, &spec,
                         rng_below (&self->rng, 8) ? same
                                                   : random_clients_choose_node (sim, client));
 }
@@ -465,7 +466,7 @@ void random_clients_taken (sim_t *sim, const node_t *node, bytes_t connection)
     call_t *attempt = &sim->history.attempts[index];
     attempt->life = node->life;
     if (attempt->change != NO_CHANGE)
-        ended_sent (sim, node, &sim->history.changes[attempt->change]);
+        ttl_sent (sim, node, &sim->history.changes[attempt->change]);
     attempt->late = attempt->until_ms > 0 && node_now_us (sim, node) / 1000 > attempt->until_ms;
     uint64_t wait = attempt->due_us;
     attempt->due_us = sim->now_us + wait;
@@ -518,14 +519,14 @@ void random_clients_answer (sim_t *sim, const node_t *node, bytes_t connection, 
                (action_t){.kind = ACTION_REPLY, .letter = letter});
 }
 
-void random_clients_hear (sim_t *sim, const letter_t *letter)
+void random_clients_receive (sim_t *sim, const letter_t *letter)
 {
     uint32_t index = s_attempt (sim, letter->client);
     const call_t *attempt = &sim->history.attempts[index];
     client_t *self = &sim->clients[attempt->client];
     status_t status = replies_learn (sim, index, letter->frame);
     if (attempt->client > sim->plan.clients_count) {
-        sim->observers->operator_hears (sim, index, status);
+        sim->observers->operator_answered (sim, index, status);
         return;
     }
     if (self->state != CLIENT_WAITING || self->attempt != index)
@@ -536,7 +537,7 @@ void random_clients_hear (sim_t *sim, const letter_t *letter)
         sim->answered = true;
         self->state = CLIENT_IDLE;
     } else if (sim->users)
-        sim->users->hear (sim, index, status, letter->frame);
+        sim->users->receive (sim, index, status, letter->frame);
     else if (status == STATUS_UNKNOWN || status == STATUS_OVERLOADED ||
              status == STATUS_UNAVAILABLE)
         s_again (sim, attempt->client);

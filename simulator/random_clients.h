@@ -28,17 +28,18 @@ typedef struct {
     bool replicated;          /* likewise: it is not to take data along */
     const char *work;         /* of background */
     bool pause;               /* likewise: else it runs again */
-    uint32_t add;             /* its number in adders_t, plus one; 0: none */
+    uint32_t add;             /* its number in counter_clients_t, plus one; 0: none */
     int64_t amount;           /* likewise */
     bytes_t ticket;           /* likewise */
     int mistake;              /* mistake_t of client.c, 0: none */
-} wish_t;
+} request_spec_t;
 
 /*  Sends it to the node. The attempt. */
-uint32_t random_clients_send (sim_t *sim, const wish_t *wish, const node_t *node);
+uint32_t random_clients_send (sim_t *sim, const request_spec_t *spec, const node_t *node);
 
 /*  Sends a client's request. Only an impatient client gives up before the node's time-out. */
-void random_clients_ask (sim_t *sim, uint32_t client, const wish_t *wish, const node_t *node);
+void random_clients_ask (sim_t *sim, uint32_t client, const request_spec_t *spec,
+                         const node_t *node);
 /*  The client's operation is over; the next one begins after a while. */
 void random_clients_rest (sim_t *sim, uint32_t client);
 /*  Mostly its usual node, and mostly one that is up. */
@@ -49,7 +50,7 @@ void random_clients_start (sim_t *sim);
 /*  The client goes on: with a new operation, or after waiting for too long. */
 void random_clients_act (sim_t *sim, uint32_t client);
 /*  A reply comes to the client. */
-void random_clients_hear (sim_t *sim, const letter_t *letter);
+void random_clients_receive (sim_t *sim, const letter_t *letter);
 
 /*  A coordinator took the request of that connection: from now on it owes one answer. */
 void random_clients_taken (sim_t *sim, const node_t *node, bytes_t connection);

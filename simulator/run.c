@@ -1,20 +1,20 @@
 /*  run.c - see run.h. */
 #include "run.h"
-#include "adders.h"
+#include "counter_clients.h"
 
 #include <stdlib.h>
 
 #include "simulator/checkers/membership.h"
 #include "random_clients.h"
 #include "disk_faults.h"
-#include "drills.h"
+#include "directed_scenarios.h"
 #include "settle.h"
 #include "faults.h"
-#include "feud.h"
+#include "split_brain.h"
 #include "simulator/checkers/at_rest.h"
 #include "simulator/checkers/lost_disks.h"
 #include "messages/memory.h"
-#include "namesakes.h"
+#include "duplicate_name.h"
 #include "network.h"
 #include "node.h"
 #include "operator.h"
@@ -62,9 +62,9 @@ static void s_act (sim_t *self, action_t *action)
         if (self->clients[action->who].turn == action->life)
             random_clients_act (self, action->who);
         break;
-    case ACTION_REPLY: random_clients_hear (self, action->letter); break;
+    case ACTION_REPLY: random_clients_receive (self, action->letter); break;
     case ACTION_DEADLINE: random_clients_deadline (self, (uint32_t) action->life); break;
-    case ACTION_SHIFT: operator_act (self, action->who, action->life); break;
+    case ACTION_RECONFIG: operator_act (self, action->who, action->life); break;
     case ACTION_PROOF: disk_faults_end_clone (self, action->life); break;
     case ACTION_FAULT: faults_strike (self, (fault_t) action->what, action->life); break;
     }
@@ -76,20 +76,20 @@ static void s_act (sim_t *self, action_t *action)
 /*  A node ends by itself. */
 static void s_halted (sim_t *self, node_t *node)
 {
-    feud_halted (self, node);
-    namesakes_halted (self, node);
+    split_brain_halted (self, node);
+    duplicate_name_halted (self, node);
 }
 
 static const observers_t s_observers = {
     .act = s_act,
-    .silences = feud_silences,
+    .silences = split_brain_silences,
     .taken = random_clients_taken,
     .answered = random_clients_answer,
     .halted = s_halted,
     .put_aside = disk_faults_put_aside,
     .beat = stub_roles_beat,
     .stand_in = stub_roles_take,
-    .operator_hears = operator_hear,
+    .operator_answered = operator_receive,
     .member_persisted = operator_learn,
 };
 
@@ -97,7 +97,7 @@ sim_t *sim_new (uint64_t seed, uint32_t ops, bool verbose)
 {
     scenario_t plan;
     scenario_draw (&plan, seed, ops);
-    drills_draw (&plan);
+    directed_scenarios_draw (&plan);
     return sim_new_planned (&plan, verbose);
 }
 
@@ -113,7 +113,7 @@ sim_t *sim_new_planned (const scenario_t *plan, bool verbose)
     rng_seed (&self->rng_faults, seed ^ 0x6661756c7473);
     rng_seed (&self->rng_clients, seed ^ 0x636c69656e7473);
     self->observers = &s_observers;
-    self->ambush = FAULT_COUNT;
+    self->fault_at_ack = FAULT_COUNT;
     self->now_us = START_US;
     self->wall_ms = WALL_MS;
     self->ops_left = self->plan.ops_count;
@@ -121,7 +121,7 @@ sim_t *sim_new_planned (const scenario_t *plan, bool verbose)
     self->clients = memory_new (self->plan.clients_count + 2, sizeof *self->clients);
     history_prepare (&self->history, self->plan.keys_count, self->plan.ops_count);
     if (self->plan.counts)
-        adders_init (self);
+        counter_clients_init (self);
     self->history.latest = self->plan.settings.policy == POLICY_LAST_WRITE_WINS;
     self->hosts_count = self->plan.nodes_count + self->plan.on[FAULT_CLONE];
     for (size_t i = 0; i < self->plan.nodes_count; i++)
@@ -146,11 +146,11 @@ void sim_destroy (sim_t **self_p)
         node_clear (&self->nodes[i]);
     queue_clear (&self->queue);
     history_clear (&self->history);
-    adders_clear (self);
+    counter_clients_clear (self);
     trace_clear (&self->trace);
     effects_clear (&self->effects);
     bytes_clear (&self->answer);
-    bytes_clear (&self->wound.key);
+    bytes_clear (&self->damaged_record.key);
     free (self->clients);
     free (self);
     *self_p = NULL;
@@ -162,8 +162,8 @@ void sim_bring_up (sim_t *self)
     for (uint32_t i = 0; i < self->plan.first_count; i++)
         sim_after (self, scenario_between (&self->rng_nodes, 1, self->plan.start_us),
                    (action_t){.kind = ACTION_RESTART, .who = i});
-    self->truce = self->plan.early_us == 0;
-    if (!self->truce)
+    self->faults_paused = self->plan.early_us == 0;
+    if (!self->faults_paused)
         faults_start (self);
     uint64_t split_us = self->now_us + self->plan.split_us;
     if (self->plan.split_us > 0)

@@ -78,7 +78,7 @@ typedef struct {
     size_t members_count;
     slot_t *kept;
     message_t *enacting; /* what it was told to persist and has not confirmed */
-} testimony_t;
+} node_view_t;
 
 /*  Where a node stands, as its operator means it. */
 typedef enum {
@@ -103,8 +103,8 @@ struct node {
     uint64_t nonce; /* of this life */
     uint64_t
         ahead_us; /* its machine's clock is that far ahead of `now_us`: machines start at different times */
-    uint32_t doom;   /* steps and effects until it is killed, 0: not doomed */
-    fault_t doom_by; /* KILL, POWER or STEP */
+    uint32_t kill_countdown; /* steps and effects until it is killed, 0: not doomed */
+    fault_t kill_by;         /* KILL, POWER or STEP */
     uint64_t paused_until_us;
     uint64_t resumed_us;
     uint64_t slow_until_us;
@@ -124,7 +124,7 @@ struct node {
     bool flushing;
     bool flush_again;
     uint64_t flush_sequence; /* commits that the running flush covers */
-    testimony_t testimony;
+    node_view_t view;
 };
 
 typedef struct {
@@ -154,21 +154,21 @@ typedef struct {
     unsigned recalled; /* those whose process found it in its folder, and has not flushed since */
     bool kept;         /* it is on its writer's disk, or on another that got it from there */
     bool lost;         /* it was, or was to be, and that disk is lost */
-} deed_t;
+} row_version_t;
 
 typedef struct {
-    deed_t *items;
+    row_version_t *items;
     size_t count;
-} deeds_t;
+} row_history_t;
 
 typedef struct {
     bool founded;              /* the cluster is complete, and the load begins */
     uint64_t cluster;          /* that */
-    deeds_t *slots;            /* partition * n + slot */
+    row_history_t *slots;      /* partition * n + slot */
     slot_t *first;             /* likewise: the table when the cluster was founded */
     slot_t *now;               /* likewise: the newest rows that are on their writers' disks */
     uint64_t nodes[SIM_NODES]; /* their ids, also while one is in a cluster of its own */
-} witness_t;
+} observed_t;
 
 /*  What a slot has acknowledged: slot_acks.h. */
 typedef struct {
@@ -193,44 +193,44 @@ typedef struct {
 
 /*  A command of the operator: operator.h. */
 typedef struct {
-    shift_kind_t kind;
+    reconfig_kind_t kind;
     size_t node;      /* that it is about */
     uint32_t attempt; /* the request that it waits for */
     uint64_t turn;    /* counts appointments: only the last one is kept */
     bool begun;
     bool done;
-} appointment_t;
+} operator_command_t;
 
-/*  Two operators on two sides: feud.h. */
+/*  Two operators on two sides: split_brain.h. */
 typedef struct {
     unsigned side;       /* the nodes of one of them, as bits */
     unsigned victims;    /* whom the operators of the other sides remove, likewise */
     uint64_t from_us[2]; /* not before that, by the victims' side */
     bool met;            /* the sides reach each other again */
     bool over;           /* and agree */
-} feud_t;
+} split_brain_t;
 
-/*  Two nodes of one name: namesakes.h. */
+/*  Two nodes of one name: duplicate_name.h. */
 typedef struct {
     bool met;          /* both are members, and the sides reach each other again */
     uint64_t ended_us; /* when it was noticed that one of them is dead; 0: not yet */
-} namesakes_t;
+} duplicate_name_t;
 
-#define RIVALS_COUNT 2u
+#define DOUBLE_REMOVAL_COUNT 2u
 
-/*  Two that are removed at once: rivals.h. */
+/*  Two that are removed at once: double_removal.h. */
 typedef struct {
-    node_t *victims[RIVALS_COUNT];
+    node_t *victims[DOUBLE_REMOVAL_COUNT];
     unsigned rounds; /* of commands */
-} rivals_t;
+} double_removal_t;
 
 typedef struct {
     rng_t rng;
-    feud_t feud;
-    namesakes_t namesakes;
-    rivals_t rivals;
-    appointment_t errands[PLAN_SHIFTS];
-    store_t *grave[SIM_NODES]; /* the folder of a node that is dead for good, owned */
+    split_brain_t split_brain;
+    duplicate_name_t duplicate_name;
+    double_removal_t double_removal;
+    operator_command_t commands[PLAN_RECONFIGS];
+    store_t *dead_folders[SIM_NODES]; /* the folder of a node that is dead for good, owned */
 } operator_t;
 
 /*  A record that cannot be read. */
@@ -238,7 +238,7 @@ typedef struct {
     size_t node;
     bytes_t key;    /* of STORE_DATA, owned; empty: there is none */
     uint64_t doubt; /* the version of its slot under which the replica found it; 0: not yet */
-} wound_t;
+} damaged_record_t;
 
 /*  What happened, summed over runs by main. */
 typedef struct {
@@ -263,10 +263,10 @@ typedef struct {
     uint64_t purges;      /* tombstones that went, of all replicas */
     uint64_t compactions; /* contexts of keys that always change, likewise */
     uint64_t forfeits;    /* acknowledged writes that were on too many lost disks */
-    uint64_t shifts[SHIFT_COUNT]; /* members that came or went */
-    uint64_t moves;               /* slots that another node took over with their content */
-    uint64_t aborts;              /* moves that were called off */
-    uint64_t steps[STEP_COUNT];   /* deaths at the steps of moves */
+    uint64_t reconfigs[RECONFIG_COUNT]; /* members that came or went */
+    uint64_t moves;                     /* slots that another node took over with their content */
+    uint64_t aborts;                    /* moves that were called off */
+    uint64_t steps[STEP_COUNT];         /* deaths at the steps of moves */
 } score_t;
 
 /*  What the clock, the nodes and the clients report. The files that hear of it call them, so they
@@ -283,7 +283,7 @@ typedef struct {
     void (*beat) (sim_t *sim, node_t *node);
     void (*stand_in) (sim_t *sim, node_t *node, letter_t *letter);
     /* The operator gets an answer. */
-    void (*operator_hears) (sim_t *sim, uint32_t attempt, status_t status);
+    void (*operator_answered) (sim_t *sim, uint32_t attempt, status_t status);
     /* A member's row is on a node's disk. */
     void (*member_persisted) (sim_t *sim, const member_t *member);
 } observers_t;
@@ -305,24 +305,24 @@ struct sim {
     size_t hosts_count; /* of nodes, and a clone */
     link_t links[SIM_NODES][SIM_NODES];
     history_t history;
-    client_t *clients;     /* plan.clients_count, and the examiner after them */
-    struct users *users;   /* in place of random_clients.h; NULL: none */
-    struct adders *adders; /* likewise, where the plan counts */
+    client_t *clients;                       /* plan.clients_count, and the examiner after them */
+    struct users *users;                     /* in place of random_clients.h; NULL: none */
+    struct counter_clients *counter_clients; /* likewise, where the plan counts */
     uint32_t ops_left;
     uint32_t clients_left;
-    bool healed;         /* faults are over */
-    uint64_t campaign;   /* counts faults_start: appointments of an earlier one are off */
-    bool truce;          /* those that strike at times are, until the cluster is complete */
-    uint64_t changed_us; /* when a node or a link was last struck, or a node came back */
+    bool healed;          /* faults are over */
+    uint64_t fault_epoch; /* counts faults_start: appointments of an earlier one are off */
+    bool faults_paused;   /* those that strike at times are, until the cluster is complete */
+    uint64_t changed_us;  /* when a node or a link was last struck, or a node came back */
     uint64_t
         *renewed; /* partition * n + slot: the least version that says that its loss was noticed */
-    wound_t wound;
-    witness_t witness;
+    damaged_record_t damaged_record;
+    observed_t observed;
     promises_t promises;
     operator_t operator;
     bytes_t *dropping; /* what is in the hints that a replica is just being told to delete */
     fault_t
-        ambush; /* KILL or POWER: what all nodes get at the next write that is answered `ok`; FAULT_COUNT: none */
+        fault_at_ack; /* KILL or POWER: what all nodes get at the next write that is answered `ok`; FAULT_COUNT: none */
     /* the examiner's last reply, owned */
     bytes_t answer;
     bool answered;

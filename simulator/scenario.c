@@ -13,8 +13,8 @@
 #ifndef PLAN_MOVES
 #define PLAN_MOVES 1 /* slots with data move: joins and leaves */
 #endif
-#ifndef PLAN_SHIFT_EVERY
-#define PLAN_SHIFT_EVERY 3u /* seeds, one has it */
+#ifndef PLAN_RECONFIG_EVERY
+#define PLAN_RECONFIG_EVERY 3u /* seeds, one has it */
 #endif
 #ifndef PLAN_REMOVES
 #define PLAN_REMOVES 1 /* slots of a member that is gone for good get other owners */
@@ -28,11 +28,11 @@ const char *fault_name (fault_t fault)
     return names[fault];
 }
 
-const char *shift_name (shift_kind_t kind)
+const char *reconfig_name (reconfig_kind_t kind)
 {
-#define SHIFT(upper, lower) #lower,
-    static const char *const names[] = {SHIFTS (SHIFT)};
-#undef SHIFT
+#define RECONFIG(upper, lower) #lower,
+    static const char *const names[] = {RECONFIGS (RECONFIG)};
+#undef RECONFIG
     return names[kind];
 }
 
@@ -242,47 +242,48 @@ static void s_draw_homecoming (scenario_t *self)
 }
 
 /*  The operator's commands and their times. Every third comes with the one before. */
-static void s_draw_wishes (scenario_t *self, rng_t *rng)
+static void s_draw_commands (scenario_t *self, rng_t *rng)
 {
-    static const shift_kind_t kinds[] = {SHIFT_JOIN,  SHIFT_JOIN,   SHIFT_JOIN,  SHIFT_LEAVE,
-                                         SHIFT_LEAVE, SHIFT_REMOVE, SHIFT_REMOVE};
-    size_t most = 1 + rng_below (rng, PLAN_SHIFTS);
+    static const reconfig_kind_t kinds[] = {RECONFIG_JOIN,  RECONFIG_JOIN,  RECONFIG_JOIN,
+                                            RECONFIG_LEAVE, RECONFIG_LEAVE, RECONFIG_REMOVE,
+                                            RECONFIG_REMOVE};
+    size_t most = 1 + rng_below (rng, PLAN_RECONFIGS);
     uint32_t members = self->nodes_count;
-    for (size_t i = 0; i < most && self->shifts_count < PLAN_SHIFTS; i++) {
-        shift_t shift = {.kind = kinds[rng_below (rng, sizeof kinds / sizeof kinds[0])],
-                         .after_us = scenario_between (rng, 1, LOAD_US),
-                         .manual = rng_below (rng, 2) == 0,
-                         .parted = rng_below (rng, 3) == 0 && self->on[FAULT_PARTITION]};
-        if (self->shifts_count > 0 && rng_below (rng, 3) == 0)
-            shift.after_us = self->shifts[self->shifts_count - 1].after_us;
-        bool joins = shift.kind == SHIFT_JOIN;
-        shift.manual = shift.manual && joins;
-        bool removes = shift.kind == SHIFT_REMOVE;
+    for (size_t i = 0; i < most && self->reconfigs_count < PLAN_RECONFIGS; i++) {
+        reconfig_t reconfig = {.kind = kinds[rng_below (rng, sizeof kinds / sizeof kinds[0])],
+                               .after_us = scenario_between (rng, 1, LOAD_US),
+                               .manual = rng_below (rng, 2) == 0,
+                               .parted = rng_below (rng, 3) == 0 && self->on[FAULT_PARTITION]};
+        if (self->reconfigs_count > 0 && rng_below (rng, 3) == 0)
+            reconfig.after_us = self->reconfigs[self->reconfigs_count - 1].after_us;
+        bool joins = reconfig.kind == RECONFIG_JOIN;
+        reconfig.manual = reconfig.manual && joins;
+        bool removes = reconfig.kind == RECONFIG_REMOVE;
         if ((joins && self->nodes_count == PLAN_NODES) || (!joins && members < 3) ||
             (removes ? !PLAN_REMOVES || self->settings.n == 1 : !PLAN_MOVES))
             continue;
         members = joins ? members + 1 : members - 1;
         self->nodes_count += joins;
-        self->shifts[self->shifts_count++] = shift;
-        if (removes && rng_below (rng, 2) && self->shifts_count < PLAN_SHIFTS)
-            self->shifts[self->shifts_count++] =
-                (shift_t){.kind = SHIFT_RETURN,
-                          .after_us = shift.after_us + scenario_between (rng, 1, LOAD_US)};
+        self->reconfigs[self->reconfigs_count++] = reconfig;
+        if (removes && rng_below (rng, 2) && self->reconfigs_count < PLAN_RECONFIGS)
+            self->reconfigs[self->reconfigs_count++] =
+                (reconfig_t){.kind = RECONFIG_RETURN,
+                             .after_us = reconfig.after_us + scenario_between (rng, 1, LOAD_US)};
     }
 }
 
 /*  Members come and go. These runs have no restored folders or clones. Drawn apart too. */
-static void s_draw_shifts (scenario_t *self)
+static void s_draw_reconfigs (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x736869667473);
     self->first_count = self->nodes_count;
     bool calm = scenario_calm (self);
-    if (rng_below (&rng, PLAN_SHIFT_EVERY) || self->lasting || self->lone || self->homecoming ||
+    if (rng_below (&rng, PLAN_RECONFIG_EVERY) || self->lasting || self->lone || self->homecoming ||
         self->on[FAULT_CLONE] || self->on[FAULT_RESTORE] || !(PLAN_MOVES || PLAN_REMOVES))
         return;
-    s_draw_wishes (self, &rng);
-    if (self->shifts_count == 0)
+    s_draw_commands (self, &rng);
+    if (self->reconfigs_count == 0)
         return;
     self->on[FAULT_DAMAGE] = false;
     self->mean_us[FAULT_DAMAGE] = 0;
@@ -323,7 +324,7 @@ static void s_draw_lasting (scenario_t *self, rng_t *rng)
 
 /*  Nothing but frames that are lost, so that there are hints, and that come again much later; and now and then a kill. All
  *  members are nearly always in reach, so purges go on all the time. */
-static void s_draw_squall (scenario_t *self, rng_t *rng)
+static void s_draw_lossy (scenario_t *self, rng_t *rng)
 {
     memset (self->on, 0, sizeof self->on);
     memset (self->rate, 0, sizeof self->rate);
@@ -397,7 +398,7 @@ static void s_draw_purges (scenario_t *self, uint32_t ops_count)
         if (self->on[i] && self->mean_us[i] > 0)
             self->mean_us[i] = s_magnitude (&rng, 10000000, 160000000);
     if (!scenario_calm (self) && rng_below (&rng, 3) == 0)
-        s_draw_squall (self, &rng);
+        s_draw_lossy (self, &rng);
     self->settings.idle_count = PICK (&rng, 1, 1, 2, 4, 32);
     if (rng_below (&rng, 3) == 0)
         s_draw_restless (self, &rng, ops_count);
@@ -423,11 +424,11 @@ static void s_draw_policy (scenario_t *self)
  *  of one node. */
 static void s_draw_merger (scenario_t *self)
 {
-    shift_t *joins = NULL;
+    reconfig_t *joins = NULL;
     size_t count = 0;
-    for (size_t i = 0; i < self->shifts_count; i++)
-        if (self->shifts[i].kind == SHIFT_JOIN) {
-            joins = &self->shifts[i];
+    for (size_t i = 0; i < self->reconfigs_count; i++)
+        if (self->reconfigs[i].kind == RECONFIG_JOIN) {
+            joins = &self->reconfigs[i];
             count++;
         }
     if (count != 1 || self->on[FAULT_WIPE] || self->settings.r < 2 || self->settings.w < 2 ||
@@ -441,18 +442,18 @@ static void s_draw_merger (scenario_t *self)
  *  so nothing else goes wrong, and replicas are compared often. */
 static void s_draw_expulsion (scenario_t *self)
 {
-    for (size_t i = 0; i < self->shifts_count; i++)
-        if (self->shifts[i].kind == SHIFT_RETURN)
+    for (size_t i = 0; i < self->reconfigs_count; i++)
+        if (self->reconfigs[i].kind == RECONFIG_RETURN)
             return;
-    if (self->shifts_count == 0 || scenario_merges (self) || self->purges || self->settings.r < 2 ||
-        self->settings.n < 3 || self->first_count < 4 || self->settings.policy != POLICY_SIBLINGS ||
-        self->shifts[0].kind != SHIFT_REMOVE)
+    if (self->reconfigs_count == 0 || scenario_merges (self) || self->purges ||
+        self->settings.r < 2 || self->settings.n < 3 || self->first_count < 4 ||
+        self->settings.policy != POLICY_SIBLINGS || self->reconfigs[0].kind != RECONFIG_REMOVE)
         return;
-    self->shifts_count = 1;
+    self->reconfigs_count = 1;
     self->nodes_count = self->first_count;
-    self->shifts[0].alive = true;
-    self->shifts[0].parted = false;
-    self->shifts[0].after_us = 10000000;
+    self->reconfigs[0].alive = true;
+    self->reconfigs[0].parted = false;
+    self->reconfigs[0].after_us = 10000000;
     self->settings.repair_s = 1;
     self->rest_us = 2000000;
     memset (self->on, 0, sizeof self->on);
@@ -479,7 +480,7 @@ void scenario_draw (scenario_t *self, uint64_t seed, uint32_t ops_count)
     self->link_jitter_us = (uint32_t) s_magnitude (&rng, 10, 3000);
     self->flush_us = (uint32_t) s_magnitude (&rng, 100, 5000);
     self->batch_count = PICK (&rng, 1, 4, 64, 64);
-    self->keep_wishes = rng_below (&rng, 2) == 0;
+    self->keep_timers = rng_below (&rng, 2) == 0;
     s_draw_settings (self, &rng);
     s_draw_faults (self, &rng);
     if (self->nodes_count > 1 && rng_below (&rng, 10) == 0)
@@ -492,7 +493,7 @@ void scenario_draw (scenario_t *self, uint64_t seed, uint32_t ops_count)
     s_draw_lone (self);
     s_draw_homecoming (self);
     s_draw_purges (self, ops_count);
-    s_draw_shifts (self);
+    s_draw_reconfigs (self);
     s_draw_policy (self);
     s_draw_merger (self);
     s_draw_expulsion (self);
@@ -504,23 +505,23 @@ bool scenario_loses (const scenario_t *self)
            (self->on[FAULT_POWER] && self->settings.durability != DURABILITY_BATCH);
 }
 
-bool scenario_shifts (const scenario_t *self)
+bool scenario_reconfigures (const scenario_t *self)
 {
-    return self->shifts_count > 0;
+    return self->reconfigs_count > 0;
 }
 
 bool scenario_expels (const scenario_t *self)
 {
-    for (size_t i = 0; i < self->shifts_count; i++)
-        if (self->shifts[i].alive)
+    for (size_t i = 0; i < self->reconfigs_count; i++)
+        if (self->reconfigs[i].alive)
             return true;
     return false;
 }
 
 bool scenario_merges (const scenario_t *self)
 {
-    for (size_t i = 0; i < self->shifts_count; i++)
-        if (self->shifts[i].merges)
+    for (size_t i = 0; i < self->reconfigs_count; i++)
+        if (self->reconfigs[i].merges)
             return true;
     return false;
 }
@@ -563,9 +564,9 @@ void scenario_print (const scenario_t *self)
         self->reads_off ? ", no reads" : "", self->reckless ? ", reckless" : "",
         self->lone              ? ", lone"
         : self->homecoming      ? ", homecoming"
-        : self->feud            ? ", feud"
-        : self->namesakes       ? ", namesakes"
-        : self->rivals          ? ", rivals"
+        : self->split_brain     ? ", feud"
+        : self->duplicate_name  ? ", namesakes"
+        : self->double_removal  ? ", rivals"
         : self->sluggish_us > 0 ? ", sluggish disks"
                                 : "",
         self->split_us / 1e6, self->early_us / 1e6);
@@ -578,14 +579,15 @@ void scenario_print (const scenario_t *self)
         else if (self->on[i])
             printf (" %s %u", fault_name ((fault_t) i), self->mailbox_count);
     printf ("%s", scenario_calm (self) ? " none" : "");
-    if (scenario_shifts (self))
+    if (scenario_reconfigures (self))
         printf ("; %u nodes found the cluster", self->first_count);
-    for (size_t i = 0; i < self->shifts_count; i++)
-        printf (
-            "%s %s%s%s after %.1f s", i == 0 ? "; then" : ",", shift_name (self->shifts[i].kind),
-            self->shifts[i].merges   ? " with data"
-            : self->shifts[i].manual ? " by hand"
-                                     : "",
-            self->shifts[i].parted ? " on two sides" : "", (double) self->shifts[i].after_us / 1e6);
+    for (size_t i = 0; i < self->reconfigs_count; i++)
+        printf ("%s %s%s%s after %.1f s", i == 0 ? "; then" : ",",
+                reconfig_name (self->reconfigs[i].kind),
+                self->reconfigs[i].merges   ? " with data"
+                : self->reconfigs[i].manual ? " by hand"
+                                            : "",
+                self->reconfigs[i].parted ? " on two sides" : "",
+                (double) self->reconfigs[i].after_us / 1e6);
     printf ("\n");
 }

@@ -41,28 +41,28 @@ typedef enum { FAULTS (FAULT) FAULT_COUNT } fault_t;
 const char *fault_name (fault_t fault);
 
 /*  How the membership changes while the cluster serves. */
-#define SHIFTS(SHIFT)                                                            \
-    SHIFT (JOIN, join)      /* a node starts, and wants to be a member */        \
-    SHIFT (LEAVE, leave)    /* a member is told to leave */                      \
-    SHIFT (REMOVE, remove)  /* a member dies for good, and another removes it */ \
-    SHIFT (RETURN, return ) /* one that was removed starts again on its folder */
+#define RECONFIGS(RECONFIG)                                                         \
+    RECONFIG (JOIN, join)      /* a node starts, and wants to be a member */        \
+    RECONFIG (LEAVE, leave)    /* a member is told to leave */                      \
+    RECONFIG (REMOVE, remove)  /* a member dies for good, and another removes it */ \
+    RECONFIG (RETURN, return ) /* one that was removed starts again on its folder */
 
-#define SHIFT(upper, lower) SHIFT_##upper,
-typedef enum { SHIFTS (SHIFT) SHIFT_COUNT } shift_kind_t;
-#undef SHIFT
+#define RECONFIG(upper, lower) RECONFIG_##upper,
+typedef enum { RECONFIGS (RECONFIG) RECONFIG_COUNT } reconfig_kind_t;
+#undef RECONFIG
 
-const char *shift_name (shift_kind_t kind);
+const char *reconfig_name (reconfig_kind_t kind);
 
 typedef struct {
-    shift_kind_t kind;
+    reconfig_kind_t kind;
     uint64_t after_us; /* the begin of the load */
     bool manual;       /* JOIN: it waits for the op `join` */
     bool alive;        /* REMOVE: the node is only out of reach, and takes writes alone */
     bool merges;       /* JOIN: it comes from a cluster of its own, with data */
     bool parted;       /* the nodes are on two sides meanwhile */
-} shift_t;
+} reconfig_t;
 
-#define PLAN_SHIFTS 6u
+#define PLAN_RECONFIGS 6u
 #define PLAN_NODES 9u
 #define TRIAL_NODES 24u /* that an operator may have (trial.h) */
 
@@ -92,9 +92,10 @@ typedef struct {
     bool lone;         /* an isolated wiped node founds a cluster */
     bool
         homecoming; /* the power fails, a founder's disk is lost, and the machines boot at different moments */
-    bool feud;      /* two operators on two sides remove each other's members */
-    bool namesakes; /* two that join on two sides have one name */
-    bool rivals; /* two operators each remove one of two members that hold some partitions alone */
+    bool split_brain;    /* two operators on two sides remove each other's members */
+    bool duplicate_name; /* two that join on two sides have one name */
+    bool
+        double_removal; /* two operators each remove one of two members that hold some partitions alone */
     uint32_t
         sluggish_us; /* a commit or a flush takes up to so long, from the first start on; 0: as ever */
     bool reads_off; /* clients read nothing: what is mended, anti-entropy mends */
@@ -103,7 +104,7 @@ typedef struct {
     bool restless;      /* of these some have keys that always change */
     bool purges;        /* tombstones are purged: a long run, with deletes, and pauses for it */
     bool expires;       /* clients put values with a ttl */
-    bool counts;        /* clients add to counts, and do nothing else (adders.h) */
+    bool counts;        /* clients add to counts, and do nothing else (counter_clients.h) */
     bool fields;        /* they read and write fields */
     uint32_t deletes;   /* of 100 operations on keys, at most */
     uint32_t stall_us;  /* a pause may be of one thread alone, at most so long; 0: never is */
@@ -119,9 +120,9 @@ typedef struct {
     uint32_t flush_us;       /* the usual length of a flush */
     uint32_t mailbox_count;  /* letters that one mailbox holds */
     uint32_t batch_count;    /* messages between two EVENT_DRAINED, at most: 1 .. 64 */
-    bool keep_wishes; /* a timer holds until its tick, as in the runtime; else each step sets it */
-    shift_t shifts[PLAN_SHIFTS];
-    size_t shifts_count;
+    bool keep_timers; /* a timer holds until its tick, as in the runtime; else each step sets it */
+    reconfig_t reconfigs[PLAN_RECONFIGS];
+    size_t reconfigs_count;
     bool on[FAULT_COUNT]; /* whether this seed has the fault at all */
     uint32_t
         rate[FAULT_COUNT]; /* LOSS, DUPLICATE, REORDER, IMPATIENT, GARBAGE, STEP: in a million */
@@ -135,7 +136,7 @@ void scenario_draw (scenario_t *self, uint64_t seed, uint32_t ops_count);
 /*  Whether a disk may be lost in this seed, or what was not flushed to it. */
 bool scenario_loses (const scenario_t *self);
 /*  Whether members come or go in this seed. */
-bool scenario_shifts (const scenario_t *self);
+bool scenario_reconfigures (const scenario_t *self);
 /*  Whether a member is removed while it runs. */
 bool scenario_expels (const scenario_t *self);
 /*  Whether one of them comes from a cluster of its own. */

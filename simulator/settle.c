@@ -10,41 +10,41 @@
 #define TRIES 10
 #define TRY_US 500000u
 #define LOOK_US 200000u
-#define COMPLETE_US 300000000u /* from a truce to a complete cluster, at most */
+#define COMPLETE_US 300000000u /* from a faults_paused to a complete cluster, at most */
 #define COMMITS 100u           /* of each node on the way there: slow disks take their time */
 #define PEACE_US 180000000u
 #define MOVES_US 600000000u
 
 /*  One try. The status, or STATUS_COUNT when no answer came. */
-static status_t s_try (sim_t *sim, wish_t *wish, const node_t *node)
+static status_t s_try (sim_t *sim, request_spec_t *spec, const node_t *node)
 {
     uint32_t examiner = sim->plan.clients_count;
     client_t *self = &sim->clients[examiner];
-    wish->client = examiner;
-    wish->change = NO_CHANGE;
+    spec->client = examiner;
+    spec->change = NO_CHANGE;
     sim->answered = false;
     self->state = CLIENT_WAITING;
-    self->attempt = random_clients_send (sim, wish, node);
+    self->attempt = random_clients_send (sim, spec, node);
     sim_pass (sim, sim->now_us + (uint64_t) sim->plan.settings.timeout_ms * 1000 + 500000, true);
     return sim->answered ? replies_status (sim->answer) : STATUS_COUNT;
 }
 
-bool settle_ask (sim_t *sim, wish_t *wish)
+bool settle_ask (sim_t *sim, request_spec_t *spec)
 {
     status_t status = STATUS_COUNT;
     for (int i = 0; i < TRIES && !sim->failed; i++) {
         const node_t *node = membership_draw (sim, &sim->rng_clients);
-        status = s_try (sim, wish, node);
+        status = s_try (sim, spec, node);
         if (status == STATUS_OK || status == STATUS_NOT_FOUND)
             return true;
         bool lone = sim->plan.settings.n == 1 || sim->plan.nodes_count == 1 || sim->plan.reckless;
-        if (status == STATUS_INTERNAL && wish->op == OP_GET && lone)
+        if (status == STATUS_INTERNAL && spec->op == OP_GET && lone)
             return false; /* damage to the only copy stays an error until somebody writes there */
         sim_pass (sim, sim->now_us + TRY_US, false);
     }
     sim_fail (sim, "answered",
               "at rest, with all nodes up, %s of key-%u is answered %s for the %dth time",
-              op_name (wish->op), wish->key,
+              op_name (spec->op), spec->key,
               status == STATUS_COUNT ? "nothing" : status_name (status), TRIES);
     return false;
 }
@@ -52,8 +52,8 @@ bool settle_ask (sim_t *sim, wish_t *wish)
 /*  What a node says of itself. False when it does not say it now. */
 static bool s_status (sim_t *sim, const node_t *node, condition_t *condition)
 {
-    wish_t wish = {.op = OP_STATUS};
-    return s_try (sim, &wish, node) == STATUS_OK && !sim->failed &&
+    request_spec_t spec = {.op = OP_STATUS};
+    return s_try (sim, &spec, node) == STATUS_OK && !sim->failed &&
            codec_decode (&condition_schema, sim->answer, condition, NULL) == 0;
 }
 
@@ -94,10 +94,10 @@ void settle_await_cluster (sim_t *sim)
 
 void settle_pause (sim_t *sim)
 {
-    wish_t wish = {.op = OP_BACKGROUND, .work = "anti_entropy", .pause = true};
+    request_spec_t spec = {.op = OP_BACKGROUND, .work = "anti_entropy", .pause = true};
     for (size_t i = 0; i < sim->plan.nodes_count && !sim->failed; i++)
         if (membership_has (&sim->nodes[i]))
-            s_try (sim, &wish, &sim->nodes[i]);
+            s_try (sim, &spec, &sim->nodes[i]);
 }
 
 /*  Whether the node has work for the cluster: a leaving node must hand over its data. */
@@ -108,10 +108,10 @@ static bool s_works (const node_t *node)
 
 void settle_resume (sim_t *sim)
 {
-    wish_t wish = {.op = OP_BACKGROUND, .work = "all"};
+    request_spec_t spec = {.op = OP_BACKGROUND, .work = "all"};
     for (size_t i = 0; i < sim->plan.nodes_count && !sim->failed; i++) {
         int tries = TRIES;
-        while (s_works (&sim->nodes[i]) && s_try (sim, &wish, &sim->nodes[i]) != STATUS_OK &&
+        while (s_works (&sim->nodes[i]) && s_try (sim, &spec, &sim->nodes[i]) != STATUS_OK &&
                !sim->failed && --tries > 0)
             sim_pass (sim, sim->now_us + TRY_US, false);
         if (tries == 0)
@@ -144,21 +144,21 @@ static const slot_t *s_unready (const sim_t *sim)
     size_t count = (size_t) sim->plan.settings.partitions * sim->plan.settings.n;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         for (size_t k = 0; membership_has (&sim->nodes[i]) && k < count; k++)
-            if (sim->nodes[i].testimony.slots[k].phase != SLOT_READY && !membership_vacant (sim, k))
-                return &sim->nodes[i].testimony.slots[k];
+            if (sim->nodes[i].view.slots[k].phase != SLOT_READY && !membership_vacant (sim, k))
+                return &sim->nodes[i].view.slots[k];
     return NULL;
 }
 
 /*  From the end of all faults to the last hint's delivery, at most; slots that are on their way take theirs. */
 static uint64_t s_peace_us (const sim_t *sim)
 {
-    return scenario_shifts (&sim->plan) ? MOVES_US : PEACE_US;
+    return scenario_reconfigures (&sim->plan) ? MOVES_US : PEACE_US;
 }
 
 /*  Whether each slot is where it is to be. */
 static bool s_is_placed (const sim_t *sim)
 {
-    return !scenario_shifts (&sim->plan) || membership_shared (sim);
+    return !scenario_reconfigures (&sim->plan) || membership_shared (sim);
 }
 
 /*  The time is over. */

@@ -10,7 +10,7 @@
 
 /*  Sends the request to one node after the other until one answers (sim->answer). Returns false
  *  if none does, or if the key's only copy is damaged. */
-bool settle_ask (sim_t *sim, wish_t *wish);
+bool settle_ask (sim_t *sim, request_spec_t *spec);
 
 /*  Lets the nodes find each other, in a network that may lose, double and reorder. */
 void settle_await_cluster (sim_t *sim);

@@ -3,7 +3,7 @@
 
 #include "messages/skim.h"
 #include "node.h"
-#include "simulator/checkers/trees.h"
+#include "simulator/checkers/merkle_trees.h"
 
 #define BEAT_US 1000000
 #define PLENTY_BYTES ((uint64_t) 1 << 40)
@@ -99,7 +99,7 @@ void stub_roles_take (sim_t *sim, node_t *self, letter_t *letter)
     else if (letter->role == ROLE_MONITOR && message->type == MESSAGE_notice)
         s_notice (sim, self, &message->notice);
     else if (letter->role == ROLE_MONITOR && message->type == MESSAGE_roots_reply)
-        trees_judge (sim, self, &message->roots_reply);
+        merkle_trees_judge (sim, self, &message->roots_reply);
 }
 
 void stub_roles_beat (sim_t *sim, node_t *self)

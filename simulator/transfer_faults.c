@@ -27,19 +27,19 @@ static const clue_t s_clues[] = {{"offer", ROLE_GOSSIP, STEP_OFFER},
                                  {"streamed", ROLE_GOSSIP, STEP_VERIFY},
                                  {"discard", ROLE_REPLICA, STEP_DROP}};
 
-static void s_doom (sim_t *sim, node_t *node)
+static void s_schedule_kill (sim_t *sim, node_t *node)
 {
     bool power = rng_below (&sim->rng_faults, 2) == 0;
-    if (!node || !node->up || node->doom > 0)
+    if (!node || !node->up || node->kill_countdown > 0)
         return;
-    node->doom = (uint32_t) scenario_between (&sim->rng_faults, 1, EFFECTS_MOST);
-    node->doom_by = power ? FAULT_POWER : FAULT_STEP;
+    node->kill_countdown = (uint32_t) scenario_between (&sim->rng_faults, 1, EFFECTS_MOST);
+    node->kill_by = power ? FAULT_POWER : FAULT_STEP;
 }
 
 /*  Strikes one of the two, or both. */
 static void s_strike (sim_t *sim, step_t step, node_t *giver, node_t *taker)
 {
-    if (sim->healed || sim->truce ||
+    if (sim->healed || sim->faults_paused ||
         !scenario_chance (&sim->rng_faults, sim->plan.rate[FAULT_STEP]))
         return;
     uint64_t whom = rng_below (&sim->rng_faults, 5);
@@ -47,10 +47,10 @@ static void s_strike (sim_t *sim, step_t step, node_t *giver, node_t *taker)
                step_name (step), giver ? giver->index + 1 : 0, taker ? taker->index + 1 : 0);
     sim->score.steps[step]++;
     if (whom != 0)
-        s_doom (sim, whom <= 2 || !taker ? giver : taker);
+        s_schedule_kill (sim, whom <= 2 || !taker ? giver : taker);
     else {
-        s_doom (sim, giver);
-        s_doom (sim, taker);
+        s_schedule_kill (sim, giver);
+        s_schedule_kill (sim, taker);
     }
 }
 
@@ -61,7 +61,7 @@ static void s_find (sim_t *sim, const node_t *self, slot_id_t id, node_t **giver
     *giver = *taker = NULL;
     if (!slot_table_fit (sim, &row))
         return;
-    row = self->testimony.slots[slot_table_place (sim, &row)];
+    row = self->view.slots[slot_table_place (sim, &row)];
     *giver = slot_table_node (sim, row.owner);
     *taker = row.pending != 0 ? slot_table_node (sim, row.pending) : NULL;
 }
@@ -69,7 +69,7 @@ static void s_find (sim_t *sim, const node_t *self, slot_id_t id, node_t **giver
 void transfer_faults_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *message)
 {
     node_t *giver = NULL, *taker = NULL;
-    if (!sim->plan.on[FAULT_STEP] || !sim->witness.founded)
+    if (!sim->plan.on[FAULT_STEP] || !sim->observed.founded)
         return;
     if (role == ROLE_REPLICA &&
         (message->type == MESSAGE_leaves || message->type == MESSAGE_fetch)) {

@@ -11,7 +11,7 @@
 #include "simulator/checkers/lost_disks.h"
 #include "messages/memory.h"
 #include "node.h"
-#include "simulator/checkers/stock.h"
+#include "simulator/checkers/inventory.h"
 
 #define LOOK_US 100000u
 #define WELL_MS 180000u    /* after the load, at most */
@@ -59,7 +59,7 @@ static void s_plan (scenario_t *plan, const trial_order_t *order)
                          .flush_us = TRIAL_FLUSH_MOST_US,
                          .mailbox_count = 100000,
                          .batch_count = 64,
-                         .keep_wishes = true};
+                         .keep_timers = true};
     s_plan_settings (plan);
     /* With less room than this a node may refuse also when it knows whom it reaches. */
     plan->lasting = plan->settings.timeout_ms >= 200 && plan->settings.in_flight_count >= 100 &&
@@ -195,7 +195,7 @@ static void s_begin (trial_t *self, const trouble_t *trouble)
     switch (trouble->kind) {
     case TROUBLE_LOST:
         if (node->up && (self->forgetful >> trouble->node & 1))
-            disk_faults_bury (sim, node);
+            disk_faults_lose_node (sim, node);
         else if (node->up)
             node_fall (sim, node, FAULT_POWER);
         s_say (self, "%s is lost: its machine has no power", name);
@@ -276,7 +276,7 @@ static bool s_is_noticed (const sim_t *sim)
         for (size_t k = 0; k < sim->plan.nodes_count; k++)
             reached += k != i && s_runs (sim, &sim->nodes[k]) &&
                        sim->links[i][k].dead_until_us <= sim->now_us;
-        if (s_runs (sim, &sim->nodes[i]) && sim->nodes[i].testimony.reached_count != reached)
+        if (s_runs (sim, &sim->nodes[i]) && sim->nodes[i].view.reached_count != reached)
             return false;
         any = any || s_runs (sim, &sim->nodes[i]);
     }
@@ -309,9 +309,9 @@ static uint64_t s_count_lost (sim_t *sim)
 {
     uint64_t *found = set_new (&sim->history), count = 0;
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
-        stock_t *stock = stock_new (sim, &sim->nodes[i]);
-        set_unite (&sim->history, found, stock->puts);
-        stock_destroy (&stock);
+        inventory_t *inventory = inventory_new (sim, &sim->nodes[i]);
+        set_unite (&sim->history, found, inventory->puts);
+        inventory_destroy (&inventory);
     }
     history_touch (&sim->history);
     for (uint32_t i = 0; i < sim->history.changes_count; i++)

@@ -14,7 +14,7 @@
 #define DELETES_PERCENT 10u
 
 /*  A request, through all its tries. */
-struct visit {
+struct operation {
     op_t op;
     uint32_t key;
     uint32_t change;
@@ -31,8 +31,8 @@ struct visit {
 
 void trial_clients_clear (users_t *self)
 {
-    free (self->visits);
-    self->visits = NULL;
+    free (self->operations);
+    self->operations = NULL;
 }
 
 void trial_clients_reset (users_t *self)
@@ -57,22 +57,24 @@ static void s_wait (sim_t *sim, uint32_t client, uint64_t delay_us)
 /*  Sends the request to the node that the client stays with, or to the next one that runs. */
 static void s_ask (sim_t *sim, uint32_t client)
 {
-    visit_t *visit = &sim->users->visits[client];
+    operation_t *operation = &sim->users->operations[client];
     client_t *self = &sim->clients[client];
     uint32_t nodes = sim->plan.nodes_count, passed = 0;
     while (passed < nodes && !sim->nodes[self->home].up) {
         self->home = (self->home + 1) % nodes;
         passed++;
     }
-    visit->asks = passed < nodes;
-    if (visit->asks) {
+    operation->asks = passed < nodes;
+    if (operation->asks) {
         const node_t *node = &sim->nodes[self->home];
-        wish_t wish = {
-            .op = visit->op, .client = client, .key = visit->key, .change = visit->change};
-        self->attempt = random_clients_send (sim, &wish, node);
-        visit->life = node->life;
-        visit->due_us = sim->now_us + sim->history.attempts[self->attempt].due_us;
-        visit->tries++;
+        request_spec_t spec = {.op = operation->op,
+                               .client = client,
+                               .key = operation->key,
+                               .change = operation->change};
+        self->attempt = random_clients_send (sim, &spec, node);
+        operation->life = node->life;
+        operation->due_us = sim->now_us + sim->history.attempts[self->attempt].due_us;
+        operation->tries++;
     }
     self->state = CLIENT_WAITING;
     s_wait (sim, client, LOOK_US);
@@ -81,12 +83,12 @@ static void s_ask (sim_t *sim, uint32_t client)
 static void s_begin (sim_t *sim, uint32_t client, op_t op, uint32_t key, uint32_t change)
 {
     sim->score.operations++;
-    sim->users->visits[client] = (visit_t){.op = op,
-                                           .key = key,
-                                           .change = change,
-                                           .began_us = sim->now_us,
-                                           .phase = sim->users->phase,
-                                           .status = USERS_NO_NODE};
+    sim->users->operations[client] = (operation_t){.op = op,
+                                                   .key = key,
+                                                   .change = change,
+                                                   .began_us = sim->now_us,
+                                                   .phase = sim->users->phase,
+                                                   .status = USERS_NO_NODE};
     s_ask (sim, client);
 }
 
@@ -94,7 +96,7 @@ static void s_begin (sim_t *sim, uint32_t client, op_t op, uint32_t key, uint32_
 static void s_begin_write (sim_t *sim, uint32_t client, status_t status)
 {
     client_t *self = &sim->clients[client];
-    uint32_t key = sim->users->visits[client].key;
+    uint32_t key = sim->users->operations[client].key;
     bool remove = status == STATUS_OK && rng_below (&self->rng, 100) < DELETES_PERCENT;
     const knowledge_t *basis = trial_clients_are_served (status)
                                    ? sim->history.learnt
@@ -116,15 +118,15 @@ static void s_begin_write (sim_t *sim, uint32_t client, status_t status)
 static void s_end (sim_t *sim, uint32_t client, status_t status, size_t values)
 {
     users_t *users = sim->users;
-    const visit_t *visit = &users->visits[client];
-    bool read = visit->op == OP_GET, served = trial_clients_are_served (status),
-         first = visit->first;
-    phase_t phase = users->phase == PHASE_DURING ? PHASE_DURING : visit->phase;
+    const operation_t *operation = &users->operations[client];
+    bool read = operation->op == OP_GET, served = trial_clients_are_served (status),
+         first = operation->first;
+    phase_t phase = users->phase == PHASE_DURING ? PHASE_DURING : operation->phase;
     experience_t *experience = read ? &users->reads[phase] : &users->writes[phase];
     experience->count++;
-    experience->outcomes[!served && visit->doubtful ? STATUS_UNKNOWN : status]++;
+    experience->outcomes[!served && operation->doubtful ? STATUS_UNKNOWN : status]++;
     experience->conflicts += values > 1;
-    histogram_add (&experience->latency, sim->now_us - visit->began_us);
+    histogram_add (&experience->latency, sim->now_us - operation->began_us);
     sim->clients[client].state = CLIENT_IDLE;
     if (read && (first || rng_below (&sim->clients[client].rng, 100) < WRITES_PERCENT))
         s_begin_write (sim, client, status);
@@ -135,13 +137,14 @@ static void s_end (sim_t *sim, uint32_t client, status_t status, size_t values)
 /*  This try has come to nothing. A write whose outcome is open goes to the same node once more, which knows its put_id. */
 static void s_go_on (sim_t *sim, uint32_t client, bool same)
 {
-    visit_t *visit = &sim->users->visits[client];
+    operation_t *operation = &sim->users->operations[client];
     client_t *self = &sim->clients[client];
     uint64_t most_us = (uint64_t) sim->plan.settings.timeout_ms * 1000 * PATIENCE;
     most_us = most_us < PATIENCE_LEAST_US ? PATIENCE_LEAST_US : most_us;
-    bool write = visit->op != OP_GET;
-    if (visit->tries > sim->plan.nodes_count + write || sim->now_us - visit->began_us > most_us) {
-        s_end (sim, client, visit->status, 0);
+    bool write = operation->op != OP_GET;
+    if (operation->tries > sim->plan.nodes_count + write ||
+        sim->now_us - operation->began_us > most_us) {
+        s_end (sim, client, operation->status, 0);
         return;
     }
     if (!same)
@@ -162,35 +165,35 @@ static void s_choose (sim_t *sim, uint32_t client)
     if (first)
         key = sim->users->filled++;
     s_begin (sim, client, OP_GET, key, NO_CHANGE);
-    sim->users->visits[client].first = first;
+    sim->users->operations[client].first = first;
 }
 
 static void s_act (sim_t *sim, uint32_t client)
 {
-    visit_t *visit = &sim->users->visits[client];
+    operation_t *operation = &sim->users->operations[client];
     const client_t *self = &sim->clients[client];
     const node_t *node = &sim->nodes[self->home];
     if (self->state != CLIENT_WAITING) {
         s_choose (sim, client);
         return;
     }
-    bool broken = !node->up || node->life != visit->life;
-    if (visit->asks && !broken && sim->now_us < visit->due_us) {
+    bool broken = !node->up || node->life != operation->life;
+    if (operation->asks && !broken && sim->now_us < operation->due_us) {
         s_wait (sim, client, LOOK_US);
         return;
     }
-    visit->doubtful = visit->doubtful || (visit->asks && visit->op != OP_GET);
+    operation->doubtful = operation->doubtful || (operation->asks && operation->op != OP_GET);
     s_go_on (sim, client, false);
 }
 
-static void s_hear (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame)
+static void s_receive (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame)
 {
     uint32_t client = sim->history.attempts[attempt].client;
-    visit_t *visit = &sim->users->visits[client];
+    operation_t *operation = &sim->users->operations[client];
     got_t got;
     size_t values = 0;
-    visit->status = status;
-    if (visit->op == OP_GET && status == STATUS_OK &&
+    operation->status = status;
+    if (operation->op == OP_GET && status == STATUS_OK &&
         codec_decode (&got_schema, frame, &got, NULL) == 0) {
         values = got.values.count;
         codec_clear (&got_schema, &got);
@@ -203,15 +206,15 @@ static void s_hear (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame
         s_end (sim, client, status, values);
         return;
     }
-    bool same = open && !visit->doubtful;
-    visit->doubtful = visit->doubtful || open;
+    bool same = open && !operation->doubtful;
+    operation->doubtful = operation->doubtful || open;
     s_go_on (sim, client, same);
 }
 
 void trial_clients_init (sim_t *sim, users_t *self)
 {
-    *self = (users_t){.visits = memory_new (sim->plan.clients_count, sizeof *self->visits),
+    *self = (users_t){.operations = memory_new (sim->plan.clients_count, sizeof *self->operations),
                       .act = s_act,
-                      .hear = s_hear};
+                      .receive = s_receive};
     sim->users = self;
 }

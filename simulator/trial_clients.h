@@ -22,16 +22,16 @@ typedef struct {
     histogram_t latency;                 /* of all of them, in virtual time */
 } experience_t;
 
-typedef struct visit visit_t;
+typedef struct operation operation_t;
 
 typedef struct users {
     /* They take the place of random_clients_act and random_clients_hear. */
     void (*act) (sim_t *sim, uint32_t client);
-    void (*hear) (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame);
-    visit_t *visits; /* one for each client */
-    uint32_t filled; /* keys that somebody was sent to write first */
-    phase_t phase;   /* of this moment */
-    bool closing;    /* nobody begins anything new */
+    void (*receive) (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame);
+    operation_t *operations; /* one for each client */
+    uint32_t filled;         /* keys that somebody was sent to write first */
+    phase_t phase;           /* of this moment */
+    bool closing;            /* nobody begins anything new */
     experience_t reads[PHASE_COUNT];
     experience_t writes[PHASE_COUNT]; /* puts, and one delete in ten */
 } users_t;

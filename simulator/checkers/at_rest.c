@@ -6,9 +6,9 @@
 
 #include "membership.h"
 #include "simulator/disk_faults.h"
-#include "counted.h"
-#include "ended.h"
-#include "space.h"
+#include "counts.h"
+#include "ttl.h"
+#include "ttl_space.h"
 #include "simulator/settle.h"
 #include "simulator/faults.h"
 #include "replies.h"
@@ -18,7 +18,7 @@
 #include "simulator/operator.h"
 #include "slot_acks.h"
 #include "stores.h"
-#include "trees.h"
+#include "merkle_trees.h"
 #include "simulator/names.h"
 
 #define SETTLE_US 6000000 /* longer than the longest time-out and delay together */
@@ -39,7 +39,7 @@ static void s_check_values (sim_t *sim, uint32_t key, const uint64_t *values)
             continue;
         bool there = set_has (values, i);
         if (!there && history_is_promised (change) && !set_has (history->touched, i) &&
-            !ended_is_gone (sim, change))
+            !ttl_is_gone (sim, change))
             sim_fail (
                 sim, "lost-write",
                 "put %u of key-%u was acknowledged, nobody who saw it replaced it, and it is gone",
@@ -64,11 +64,12 @@ static void s_read_all (sim_t *sim, size_t *live)
     uint32_t nodes = membership_count (sim);
     history_touch (&sim->history);
     for (uint32_t key = 0; key < sim->plan.keys_count && !sim->failed; key++) {
-        wish_t wish = {.op = OP_GET, .key = key, .fields = sim->plan.fields, .strict = true};
-        wish.r = settings->n < nodes ? settings->n : (uint8_t) nodes;
+        request_spec_t spec = {
+            .op = OP_GET, .key = key, .fields = sim->plan.fields, .strict = true};
+        spec.r = settings->n < nodes ? settings->n : (uint8_t) nodes;
         got_t got;
         live[key] = 1;
-        if (!settle_ask (sim, &wish) && !sim->failed)
+        if (!settle_ask (sim, &spec) && !sim->failed)
             continue; /* a record is there all the same, and listed */
         if (sim->failed || codec_decode (&got_schema, sim->answer, &got, NULL) != 0)
             return;
@@ -78,7 +79,7 @@ static void s_read_all (sim_t *sim, size_t *live)
         else
             s_check_values (sim, key, values);
         live[key] = got.values.count + got.fields.count + HAS (got, &got, count);
-        counted_check (sim, key, HAS (got, &got, count) ? got.count : 0, COUNTED_AT_REST);
+        counts_check (sim, key, HAS (got, &got, count) ? got.count : 0, COUNTS_AT_REST);
         free (values);
         codec_clear (&got_schema, &got);
     }
@@ -87,10 +88,10 @@ static void s_read_all (sim_t *sim, size_t *live)
 /*  One page of a partition's keys; notes each in `listed`. The next page's `after`, owned; empty at the end. */
 static bytes_t s_list_page (sim_t *sim, uint32_t partition, bytes_t after, uint32_t *listed)
 {
-    wish_t wish = {.op = OP_KEYS, .partition = partition, .after = after, .limit = 2};
+    request_spec_t spec = {.op = OP_KEYS, .partition = partition, .after = after, .limit = 2};
     listed_t page;
     bytes_t next = {0};
-    if (!settle_ask (sim, &wish) || codec_decode (&listed_schema, sim->answer, &page, NULL) != 0)
+    if (!settle_ask (sim, &spec) || codec_decode (&listed_schema, sim->answer, &page, NULL) != 0)
         return next;
     for (size_t i = 0; i < page.keys.count; i++)
         for (uint32_t key = 0; key < sim->plan.keys_count; key++) {
@@ -156,18 +157,18 @@ void at_rest_check (sim_t *sim)
     if (scenario_compares (&sim->plan) && !sim->failed)
         stores_await_equal (sim);
     lost_disks_settle (sim);
-    if (scenario_shifts (&sim->plan) && !sim->failed)
+    if (scenario_reconfigures (&sim->plan) && !sim->failed)
         membership_check_shares (sim);
     if (!sim->failed)
         slot_acks_check (sim);
     if (!sim->failed)
         operator_return (sim);
     if (!sim->failed)
-        space_check (sim);
+        ttl_space_check (sim);
     if (!sim->failed)
         stores_await_purged (sim);
     if (!sim->failed)
-        trees_check (sim);
+        merkle_trees_check (sim);
     for (int i = 0; i < ROUNDS && !sim->failed; i++) {
         s_read_all (sim, live);
         sim_pass (sim, sim->now_us + 3000000, false);
@@ -179,7 +180,7 @@ void at_rest_check (sim_t *sim)
     if (!sim->failed &&
         sim->plan.settings.r <= membership_count (sim)) /* else there is no listing */
         s_check_listing (sim, live);
-    if (!sim->failed && scenario_shifts (&sim->plan) && !sim->plan.own) {
+    if (!sim->failed && scenario_reconfigures (&sim->plan) && !sim->plan.own) {
         operator_dismiss (sim);
         if (!sim->failed)
             s_read_all (sim, live);

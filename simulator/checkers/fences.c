@@ -12,7 +12,7 @@
 /*  Whether the message goes by older versions than the node. */
 static bool s_is_behind (const sim_t *sim, const node_t *self, const message_t *message)
 {
-    const testimony_t *testimony = &self->testimony;
+    const node_view_t *view = &self->view;
     const settings_t *settings = &sim->plan.settings;
     const revision_list_t *versions;
     bytes_t key;
@@ -25,9 +25,8 @@ static bool s_is_behind (const sim_t *sim, const node_t *self, const message_t *
     default: return false;
     }
     uint32_t partition = ring_partition (settings->partitions, hash_bytes (key));
-    for (size_t i = 0; testimony->cluster != 0 && i < versions->count && i < settings->n; i++)
-        if (testimony->slots[(size_t) partition * settings->n + i].version >
-            versions->items[i].version)
+    for (size_t i = 0; view->cluster != 0 && i < versions->count && i < settings->n; i++)
+        if (view->slots[(size_t) partition * settings->n + i].version > versions->items[i].version)
             return true;
     return false;
 }
@@ -36,7 +35,7 @@ static bool s_is_behind (const sim_t *sim, const node_t *self, const message_t *
  *  and is answered later. */
 static bool s_is_anothers (const sim_t *sim, const node_t *self, const message_t *message)
 {
-    const testimony_t *testimony = &self->testimony;
+    const node_view_t *view = &self->view;
     slot_t row;
     bytes_t key;
     bool hint, stores = message->type == MESSAGE_replicate;
@@ -54,11 +53,11 @@ static bool s_is_anothers (const sim_t *sim, const node_t *self, const message_t
     default: return false;
     }
     row.partition = ring_partition (sim->plan.settings.partitions, hash_bytes (key));
-    if (hint || testimony->cluster == 0 || !slot_table_fit (sim, &row) ||
+    if (hint || view->cluster == 0 || !slot_table_fit (sim, &row) ||
         (stores && message->from.role != ROLE_COORDINATOR && message->from.role != ROLE_REPLICA))
         return false;
-    return testimony->slots[slot_table_place (sim, &row)].owner != testimony->node &&
-           !(stores && slot_rows_await (sim, &row, testimony->node));
+    return view->slots[slot_table_place (sim, &row)].owner != view->node &&
+           !(stores && slot_rows_await (sim, &row, view->node));
 }
 
 /*  Whether it reads what is damaged on this disk. */
@@ -88,14 +87,14 @@ const char *fences_before (const sim_t *sim, const node_t *self, const message_t
 }
 
 /*  Whether the state says that a record is lost, where no other node has a copy. */
-static bool s_is_wreck (bytes_t state)
+static bool s_is_damaged_state (bytes_t state)
 {
     object_t object;
     if (state.size == 0 || object_decode (state, &object) != 0)
         return false;
-    bool wrecked = object_is_damaged (&object);
+    bool damaged = object_is_damaged (&object);
     object_clear (&object);
-    return wrecked;
+    return damaged;
 }
 
 /*  Whether the answer to the message is a refusal. 1, 0, or -1: it is none to this message. */
@@ -103,7 +102,8 @@ static int s_refuses (const message_t *message, const message_t *reply)
 {
     if (message->type == MESSAGE_read && reply->type == MESSAGE_read_reply &&
         reply->read_reply.request == message->read.request)
-        return reply->read_reply.result == RESULT_REFUSED || s_is_wreck (reply->read_reply.state);
+        return reply->read_reply.result == RESULT_REFUSED ||
+               s_is_damaged_state (reply->read_reply.state);
     if (message->type == MESSAGE_replicate && reply->type == MESSAGE_replicate_reply &&
         reply->replicate_reply.request == message->replicate.request)
         return reply->replicate_reply.result == RESULT_REFUSED;

@@ -84,7 +84,7 @@ static bool s_has (const sim_t *sim, const node_t *node, const hint_id_t *id, by
 static bool s_comes_back (sim_t *sim, const hint_id_t *id, bytes_t state)
 {
     uint32_t n = sim->plan.settings.n;
-    const slot_t *rows = &sim->witness.now[(size_t) id->partition * n];
+    const slot_t *rows = &sim->observed.now[(size_t) id->partition * n];
     bool has = false;
     for (uint32_t slot = 0; slot < n && !has && rows[id->slot].phase == SLOT_REBUILD; slot++) {
         const node_t *owner = slot_table_owner (sim, id->partition, slot);

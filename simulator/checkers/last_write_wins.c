@@ -1,6 +1,6 @@
 /*  last_write_wins.c - see last_write_wins.h. */
 #include "last_write_wins.h"
-#include "ended.h"
+#include "ttl.h"
 
 #include "core/hash.h"
 #include "core/object.h"
@@ -67,7 +67,7 @@ static uint32_t s_winner (const sim_t *sim, uint32_t key, const uint64_t *values
         const change_t *change = &history->changes[i];
         if (set_has (values, i))
             return i;
-        if (change->key == key && (change->remove || ended_is_gone (sim, change)) &&
+        if (change->key == key && (change->remove || ttl_is_gone (sim, change)) &&
             change->last.hlc > 0 &&
             (winner == NO_CHANGE || history_precedes (history->changes[winner].last, change->last)))
             winner = i;

@@ -15,7 +15,7 @@
 #include "store/record.h"
 #include "simulator/names.h"
 #include "slot_table.h"
-#include "stock.h"
+#include "inventory.h"
 
 void lost_disks_start (sim_t *sim)
 {
@@ -34,8 +34,8 @@ void lost_disks_clear (sim_t *sim)
 /* ---- losing ---- */
 
 /*  Whether the loss took what the disk knew of the change. */
-static bool s_took (const sim_t *sim, uint32_t index, const stock_t *before, const stock_t *after,
-                    unsigned how)
+static bool s_took (const sim_t *sim, uint32_t index, const inventory_t *before,
+                    const inventory_t *after, unsigned how)
 {
     const change_t *change = &sim->history.changes[index];
     if (!change->remove && set_has (before->puts, index))
@@ -71,9 +71,9 @@ static void s_ask_renewal (sim_t *sim, const node_t *node)
     codec_clear (&recall_reply_schema, &left);
 }
 
-void lost_disks_count (sim_t *sim, node_t *node, stock_t **before_p, unsigned how)
+void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigned how)
 {
-    stock_t *after = stock_new (sim, node);
+    inventory_t *after = inventory_new (sim, node);
     history_touch (&sim->history);
     for (uint32_t i = 0; i < sim->history.changes_count; i++) {
         change_t *change = &sim->history.changes[i];
@@ -85,14 +85,14 @@ void lost_disks_count (sim_t *sim, node_t *node, stock_t **before_p, unsigned ho
         trace_say (&sim->trace, sim->now_us,
                    "node%zu loses change %u of key-%u, acknowledged at %u", node->index + 1, i,
                    change->key, change->acked_w);
-        change->hazy |= how & (LOSS_UNNOTICED | LOSS_UNCLEAN);
+        change->unnoticed |= how & (LOSS_UNNOTICED | LOSS_UNCLEAN);
         if (change->lost >= change->w && !change->forfeit) {
             change->forfeit = true;
             sim->score.forfeits += change->acked_us > 0;
         }
     }
-    stock_destroy (&after);
-    stock_destroy (before_p);
+    inventory_destroy (&after);
+    inventory_destroy (before_p);
     node->lost_us = sim->now_us;
     node->lost = true;
     slot_acks_lost (sim, node);
@@ -119,25 +119,25 @@ size_t lost_disks_intact (const sim_t *sim)
 /* ---- settling ---- */
 
 /*  Whether all owners of the key hold one state, and nobody a hint of it. */
-static bool s_is_equal (sim_t *sim, uint32_t key, stock_t *const *stocks)
+static bool s_is_equal (sim_t *sim, uint32_t key, inventory_t *const *inventories)
 {
     char text[32];
     uint32_t partition = ring_partition (sim->plan.settings.partitions,
                                          hash_bytes (names_key (key, text, sizeof text)));
-    const stock_t *first = NULL;
+    const inventory_t *first = NULL;
     unsigned owners = 0;
     for (uint32_t s = 0; s < sim->plan.settings.n; s++) {
         const node_t *owner = slot_table_owner (sim, partition, s);
         if (!owner)
             continue;
-        assert (stocks[owner->index]);
+        assert (inventories[owner->index]);
         owners |= 1u << owner->index;
-        if (first && first->states[key] != stocks[owner->index]->states[key])
+        if (first && first->states[key] != inventories[owner->index]->states[key])
             return false;
-        first = first ? first : stocks[owner->index];
+        first = first ? first : inventories[owner->index];
     }
-    for (size_t i = 0; i < sim->plan.nodes_count && stocks[i]; i++)
-        if (!(owners >> i & 1) && stocks[i]->states[key] != 0)
+    for (size_t i = 0; i < sim->plan.nodes_count && inventories[i]; i++)
+        if (!(owners >> i & 1) && inventories[i]->states[key] != 0)
             return false;
     return true;
 }
@@ -146,26 +146,27 @@ void lost_disks_settle (sim_t *sim)
 {
     bool pending = false;
     for (uint32_t i = 0; i < sim->history.changes_count && !pending; i++)
-        pending = sim->history.changes[i].lost > 0 || sim->history.changes[i].hazy;
-    if ((lost_disks_whole (sim) && !pending) || !membership_whole (sim) || stock_damaged (sim) > 0)
+        pending = sim->history.changes[i].lost > 0 || sim->history.changes[i].unnoticed;
+    if ((lost_disks_whole (sim) && !pending) || !membership_whole (sim) ||
+        inventory_damaged (sim) > 0)
         return;
-    stock_t *stocks[SIM_NODES] = {0};
+    inventory_t *inventories[SIM_NODES] = {0};
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         sim->nodes[i].lost = sim->nodes[i].restored = false;
-        stocks[i] = stock_new (sim, &sim->nodes[i]);
+        inventories[i] = inventory_new (sim, &sim->nodes[i]);
     }
     for (uint32_t key = 0; key < sim->plan.keys_count; key++) {
-        bool equal = s_is_equal (sim, key, stocks);
+        bool equal = s_is_equal (sim, key, inventories);
         for (uint32_t i = 0; i < sim->history.changes_count; i++) {
             change_t *change = &sim->history.changes[i];
             if (change->key != key)
                 continue;
             if (equal && change->lost > 0)
                 trace_say (&sim->trace, sim->now_us, "change %u of key-%u is safe again", i, key);
-            change->hazy &= equal ? 0 : (uint8_t) ~LOSS_UNNOTICED;
+            change->unnoticed &= equal ? 0 : (uint8_t) ~LOSS_UNNOTICED;
             change->lost = equal ? 0 : change->lost;
         }
     }
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        stock_destroy (&stocks[i]);
+        inventory_destroy (&inventories[i]);
 }

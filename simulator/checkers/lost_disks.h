@@ -13,7 +13,7 @@
 #define CARTWHEEL_SIM_LOST_DISKS_H
 
 #include "simulator/run.h"
-#include "stock.h"
+#include "inventory.h"
 
 #define LOSS_UNNOTICED 1u /* it may answer reads before it knows */
 #define LOSS_UNCLEAN 2u   /* it may answer reads before it has asked all others */
@@ -24,7 +24,7 @@ void lost_disks_start (sim_t *sim);
 void lost_disks_clear (sim_t *sim);
 
 /*  The node's store held `before`, which is taken, and now holds what it holds. `how`: LOSS_ bits. */
-void lost_disks_count (sim_t *sim, node_t *node, stock_t **before_p, unsigned how);
+void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigned how);
 
 /*  Looks whether what was lost is rebuilt. */
 void lost_disks_settle (sim_t *sim);

@@ -43,9 +43,9 @@ const node_t *membership_first (const sim_t *sim)
 
 bool membership_vacant (const sim_t *sim, size_t place)
 {
-    uint64_t owner = sim->witness.now[place].owner;
+    uint64_t owner = sim->observed.now[place].owner;
     for (size_t i = 0; i < sim->plan.nodes_count && owner != 0; i++)
-        if (sim->witness.nodes[i] == owner && sim->nodes[i].standing != STANDING_LEFT &&
+        if (sim->observed.nodes[i] == owner && sim->nodes[i].standing != STANDING_LEFT &&
             sim->nodes[i].standing != STANDING_REMOVED)
             return false;
     return true;
@@ -53,21 +53,21 @@ bool membership_vacant (const sim_t *sim, size_t place)
 
 bool membership_complete (const sim_t *sim)
 {
-    const testimony_t *first = &membership_first (sim)->testimony;
+    const node_view_t *first = &membership_first (sim)->view;
     uint32_t count = membership_count (sim);
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
-        const testimony_t *testimony = &sim->nodes[i].testimony;
+        const node_view_t *view = &sim->nodes[i].view;
         if (sim->nodes[i].standing == STANDING_LEAVING || sim->nodes[i].standing == STANDING_DEAD)
             return false;
         if (!membership_has (&sim->nodes[i]))
             continue;
-        if (!sim->nodes[i].up || testimony->cluster == 0 || testimony->cluster != first->cluster ||
-            !testimony->settled || testimony->up_count != count || testimony->known_count != count)
+        if (!sim->nodes[i].up || view->cluster == 0 || view->cluster != first->cluster ||
+            !view->settled || view->up_count != count || view->known_count != count)
             return false;
         for (size_t k = 0; k < slot_table_places (sim); k++)
-            if (testimony->slots[k].owner != first->slots[k].owner ||
-                testimony->slots[k].version != first->slots[k].version ||
-                (testimony->slots[k].pending != 0 && !membership_vacant (sim, k)))
+            if (view->slots[k].owner != first->slots[k].owner ||
+                view->slots[k].version != first->slots[k].version ||
+                (view->slots[k].pending != 0 && !membership_vacant (sim, k)))
                 return false;
     }
     return true;
@@ -77,7 +77,7 @@ bool membership_renewed (const sim_t *sim)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         for (size_t k = 0; membership_has (&sim->nodes[i]) && k < slot_table_places (sim); k++)
-            if (sim->nodes[i].testimony.slots[k].version < sim->renewed[k] &&
+            if (sim->nodes[i].view.slots[k].version < sim->renewed[k] &&
                 !membership_vacant (sim, k))
                 return false;
     return true;
@@ -85,13 +85,12 @@ bool membership_renewed (const sim_t *sim)
 
 bool membership_whole (const sim_t *sim)
 {
-    if (!sim->witness.founded ||
-        membership_first (sim)->testimony.cluster != sim->witness.cluster ||
+    if (!sim->observed.founded || membership_first (sim)->view.cluster != sim->observed.cluster ||
         !membership_complete (sim) || !membership_renewed (sim))
         return false;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         for (size_t k = 0; membership_has (&sim->nodes[i]) && k < slot_table_places (sim); k++)
-            if (sim->nodes[i].testimony.slots[k].phase != SLOT_READY && !membership_vacant (sim, k))
+            if (sim->nodes[i].view.slots[k].phase != SLOT_READY && !membership_vacant (sim, k))
                 return false;
     return true;
 }
@@ -101,7 +100,7 @@ bool membership_united (const sim_t *sim)
     uint32_t count = membership_count (sim);
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         if (membership_has (&sim->nodes[i]) &&
-            (!sim->nodes[i].up || sim->nodes[i].testimony.reached_count + 1 < count))
+            (!sim->nodes[i].up || sim->nodes[i].view.reached_count + 1 < count))
             return false;
     return true;
 }
@@ -112,9 +111,9 @@ static unsigned s_owners (const sim_t *sim, size_t partition, const uint64_t *ta
     unsigned owners = 0;
     for (size_t i = 0; i < sim->plan.settings.n; i++) {
         size_t place = partition * sim->plan.settings.n + i;
-        uint64_t owner = target ? target[place] : sim->witness.now[place].owner;
+        uint64_t owner = target ? target[place] : sim->observed.now[place].owner;
         for (size_t k = 0; k < sim->plan.nodes_count; k++)
-            if (owner != 0 && sim->witness.nodes[k] == owner && membership_has (&sim->nodes[k]))
+            if (owner != 0 && sim->observed.nodes[k] == owner && membership_has (&sim->nodes[k]))
                 owners |= 1u << k;
     }
     return owners;
@@ -185,10 +184,10 @@ void membership_check_shares (sim_t *sim)
 
 void membership_found (sim_t *sim)
 {
-    sim->witness.cluster = membership_first (sim)->testimony.cluster;
+    sim->observed.cluster = membership_first (sim)->view.cluster;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         if (membership_has (&sim->nodes[i]))
-            sim->witness.nodes[i] = sim->nodes[i].testimony.node;
-    slot_rows_found (sim, membership_first (sim)->testimony.slots);
+            sim->observed.nodes[i] = sim->nodes[i].view.node;
+    slot_rows_found (sim, membership_first (sim)->view.slots);
     membership_check_shares (sim);
 }

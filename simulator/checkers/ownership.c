@@ -18,9 +18,9 @@ void ownership_start (sim_t *sim)
 {
     slot_rows_start (sim);
     for (size_t i = 0; i < sim->hosts_count; i++) {
-        testimony_t *testimony = &sim->nodes[i].testimony;
-        testimony->slots = memory_new (slot_table_places (sim), sizeof *testimony->slots);
-        testimony->kept = memory_new (slot_table_places (sim), sizeof *testimony->kept);
+        node_view_t *view = &sim->nodes[i].view;
+        view->slots = memory_new (slot_table_places (sim), sizeof *view->slots);
+        view->kept = memory_new (slot_table_places (sim), sizeof *view->kept);
     }
 }
 
@@ -28,18 +28,18 @@ void ownership_clear (sim_t *sim)
 {
     slot_rows_clear (sim);
     for (size_t i = 0; i < sim->hosts_count; i++) {
-        testimony_t *testimony = &sim->nodes[i].testimony;
-        free (testimony->slots);
-        free (testimony->kept);
-        message_destroy (&testimony->enacting);
+        node_view_t *view = &sim->nodes[i].view;
+        free (view->slots);
+        free (view->kept);
+        message_destroy (&view->enacting);
     }
 }
 
 void ownership_ended (node_t *self)
 {
-    self->testimony.cluster = 0; /* nothing that it went by counts any more */
-    self->testimony.reached_count = 0;
-    self->testimony.settled = false;
+    self->view.cluster = 0; /* nothing that it went by counts any more */
+    self->view.reached_count = 0;
+    self->view.settled = false;
 }
 
 /* ---- owners ---- */
@@ -48,7 +48,7 @@ void ownership_ended (node_t *self)
  *  until it hears so, and others that were removed before it may know no better. */
 static void s_check_owned (sim_t *sim, const node_t *self)
 {
-    const testimony_t *mine = &self->testimony;
+    const node_view_t *mine = &self->view;
     uint8_t n = sim->plan.settings.n;
     if (self->standing == STANDING_REMOVED)
         return;
@@ -57,13 +57,13 @@ static void s_check_owned (sim_t *sim, const node_t *self)
             continue;
         /* While empty slots are given away two givers may think of the same node: it passes one on. In a complete cluster they are
          * rebuilt at first. */
-        for (size_t k = i - i % n; k < i && sim->witness.founded; k++)
+        for (size_t k = i - i % n; k < i && sim->observed.founded; k++)
             if (mine->slots[k].owner == mine->node && mine->slots[k].phase != SLOT_REBUILD &&
                 mine->slots[i].phase != SLOT_REBUILD)
                 sim_fail (sim, "one-owner", "node%zu owns two slots of partition %zu",
                           self->index + 1, i / n);
         for (size_t k = 0; k < sim->plan.nodes_count; k++) {
-            const testimony_t *other = &sim->nodes[k].testimony;
+            const node_view_t *other = &sim->nodes[k].view;
             if (&sim->nodes[k] != self && sim->nodes[k].standing != STANDING_REMOVED &&
                 other->cluster == mine->cluster && other->slots[i].owner == other->node)
                 sim_fail (sim, "one-owner",
@@ -74,17 +74,17 @@ static void s_check_owned (sim_t *sim, const node_t *self)
 }
 
 /*  Whether the node has founded a cluster of its own, where that may be. */
-static bool s_is_apart (const sim_t *sim, const testimony_t *testimony)
+static bool s_is_apart (const sim_t *sim, const node_view_t *view)
 {
-    return sim->plan.lone && testimony->cluster != sim->witness.cluster;
+    return sim->plan.lone && view->cluster != sim->observed.cluster;
 }
 
 /*  A row of a node's table, once the cluster is complete; an older one than was written then is only late. */
 static void s_check_unmoved (sim_t *sim, const node_t *self, const slot_t *row)
 {
-    const slot_t *first = &sim->witness.first[slot_table_place (sim, row)];
-    if (sim->witness.founded && !scenario_shifts (&sim->plan) &&
-        !s_is_apart (sim, &self->testimony) && first->owner != row->owner &&
+    const slot_t *first = &sim->observed.first[slot_table_place (sim, row)];
+    if (sim->observed.founded && !scenario_reconfigures (&sim->plan) &&
+        !s_is_apart (sim, &self->view) && first->owner != row->owner &&
         first->version <= row->version)
         sim_fail (sim, "unmoved",
                   "by node%zu slot %u of partition %u has moved, in version %d, and nobody joined "
@@ -95,11 +95,11 @@ static void s_check_unmoved (sim_t *sim, const node_t *self, const slot_t *row)
 /*  A slot answers no reads only after a loss. */
 static void s_check_phase (sim_t *sim, const node_t *self, const slot_t *row)
 {
-    if (row->phase == SLOT_READY || !sim->witness.founded || s_is_apart (sim, &self->testimony) ||
-        row->version <= sim->witness.first[slot_table_place (sim, row)].version)
+    if (row->phase == SLOT_READY || !sim->observed.founded || s_is_apart (sim, &self->view) ||
+        row->version <= sim->observed.first[slot_table_place (sim, row)].version)
         return;
     sim->score.rebuilds++;
-    if (!scenario_loses (&sim->plan) && !scenario_shifts (&sim->plan))
+    if (!scenario_loses (&sim->plan) && !scenario_reconfigures (&sim->plan))
         sim_fail (sim, "unmoved",
                   "by node%zu slot %u of partition %u is being rebuilt, in version %d, and no disk "
                   "was lost",
@@ -107,71 +107,69 @@ static void s_check_phase (sim_t *sim, const node_t *self, const slot_t *row)
 }
 
 /*  Whether its own slots' records are as new as its last loss asks for. */
-static bool s_has_noticed (const sim_t *sim, const testimony_t *testimony)
+static bool s_has_noticed (const sim_t *sim, const node_view_t *view)
 {
     for (size_t i = 0; i < slot_table_places (sim); i++)
-        if (testimony->slots[i].owner == testimony->node &&
-            testimony->slots[i].version < sim->renewed[i])
+        if (view->slots[i].owner == view->node && view->slots[i].version < sim->renewed[i])
             return false;
     return true;
 }
 
-static void s_take_members (sim_t *sim, testimony_t *testimony, const member_list_t *members)
+static void s_take_members (sim_t *sim, node_view_t *view, const member_list_t *members)
 {
-    testimony->up_count = testimony->known_count = 0;
+    view->up_count = view->known_count = 0;
     for (size_t i = 0; i < members->count; i++) {
         const member_t *member = &members->items[i];
-        testimony->up_count += member->state == MEMBER_UP;
-        testimony->known_count += member->state <= MEMBER_LEAVING;
+        view->up_count += member->state == MEMBER_UP;
+        view->known_count += member->state <= MEMBER_LEAVING;
         for (size_t k = 0; k < sim->plan.nodes_count; k++)
             if (bytes_equal (member->name, bytes_text (sim->nodes[k].settings.name)))
-                testimony->nonces[k] = member->nonce;
+                view->nonces[k] = member->nonce;
     }
 }
 
 static void s_take_snapshot (sim_t *sim, node_t *self, const snapshot_t *snapshot)
 {
-    testimony_t *testimony = &self->testimony;
+    node_view_t *view = &self->view;
     if (self->clone) {
         sim_fail (sim, "identity", "a second process of %s serves", self->settings.name);
         return;
     }
-    bool same = testimony->cluster == snapshot->charter.cluster &&
-                testimony->node == snapshot->charter.node;
-    testimony->cluster = snapshot->charter.cluster;
-    testimony->node = snapshot->charter.node;
-    testimony->settled = snapshot->settled;
-    sim->score.apart += !same && sim->witness.founded && s_is_apart (sim, testimony);
-    if (sim->witness.founded && !sim->plan.lone && !sim->plan.own &&
-        !scenario_shifts (&sim->plan) && testimony->cluster != sim->witness.cluster)
+    bool same = view->cluster == snapshot->charter.cluster && view->node == snapshot->charter.node;
+    view->cluster = snapshot->charter.cluster;
+    view->node = snapshot->charter.node;
+    view->settled = snapshot->settled;
+    sim->score.apart += !same && sim->observed.founded && s_is_apart (sim, view);
+    if (sim->observed.founded && !sim->plan.lone && !sim->plan.own &&
+        !scenario_reconfigures (&sim->plan) && view->cluster != sim->observed.cluster)
         sim_fail (sim, "two-clusters", "node%zu is in a second cluster of the name",
                   self->index + 1);
-    s_take_members (sim, testimony, &snapshot->members);
+    s_take_members (sim, view, &snapshot->members);
     if (!same)
-        memset (testimony->slots, 0, slot_table_places (sim) * sizeof *testimony->slots);
+        memset (view->slots, 0, slot_table_places (sim) * sizeof *view->slots);
     for (size_t i = 0; i < snapshot->slots.count && !sim->failed; i++) {
         const slot_t *row = &snapshot->slots.items[i];
         if (!slot_table_fit (sim, row)) {
             sim_fail (sim, "contract", "node%zu has a slot that there is not", self->index + 1);
             return;
         }
-        if (!same || !slot_table_newer (&testimony->slots[slot_table_place (sim, row)],
-                                        row)) /* it may be late */
-            testimony->slots[slot_table_place (sim, row)] = *row;
-        slot_rows_heard (sim, self, testimony->cluster, row);
+        if (!same ||
+            !slot_table_newer (&view->slots[slot_table_place (sim, row)], row)) /* it may be late */
+            view->slots[slot_table_place (sim, row)] = *row;
+        slot_rows_seen (sim, self, view->cluster, row);
         s_check_unmoved (sim, self, row);
         s_check_phase (sim, self, row);
     }
-    self->unclean = self->unclean && !s_has_noticed (sim, testimony);
+    self->unclean = self->unclean && !s_has_noticed (sim, view);
     s_check_owned (sim, self);
 }
 
 /*  Puts a row that the replica goes by in its place. Whether a slot of its own has become ready with it. */
-static bool s_go_by (const sim_t *sim, testimony_t *testimony, const slot_t *row)
+static bool s_go_by (const sim_t *sim, node_view_t *view, const slot_t *row)
 {
-    slot_t *place = &testimony->slots[slot_table_place (sim, row)];
-    bool turned = place->owner == testimony->node && place->phase != SLOT_READY &&
-                  row->owner == testimony->node && row->phase == SLOT_READY;
+    slot_t *place = &view->slots[slot_table_place (sim, row)];
+    bool turned = place->owner == view->node && place->phase != SLOT_READY &&
+                  row->owner == view->node && row->phase == SLOT_READY;
     *place = *row;
     return turned;
 }
@@ -179,13 +177,13 @@ static bool s_go_by (const sim_t *sim, testimony_t *testimony, const slot_t *row
 /*  The replica obeys rows from the moment that it takes them. */
 static void s_obey (sim_t *sim, node_t *self, const slot_list_t *rows)
 {
-    testimony_t *testimony = &self->testimony;
+    node_view_t *view = &self->view;
     bool *turned = memory_new (sim->plan.settings.partitions, sizeof *turned), any = false;
     for (size_t i = 0; i < rows->count; i++) {
         const slot_t *row = &rows->items[i];
-        if (testimony->cluster != 0 && slot_table_fit (sim, row) &&
-            slot_table_newer (row, &testimony->slots[slot_table_place (sim, row)]) &&
-            s_go_by (sim, testimony, row))
+        if (view->cluster != 0 && slot_table_fit (sim, row) &&
+            slot_table_newer (row, &view->slots[slot_table_place (sim, row)]) &&
+            s_go_by (sim, view, row))
             any = turned[row->partition] = true;
     }
     s_check_owned (sim, self);
@@ -196,119 +194,118 @@ static void s_obey (sim_t *sim, node_t *self, const slot_list_t *rows)
 
 /* ---- what was persisted ---- */
 
-static void s_keep_slots (sim_t *sim, testimony_t *testimony, const slot_list_t *rows)
+static void s_keep_slots (sim_t *sim, node_view_t *view, const slot_list_t *rows)
 {
     for (size_t i = 0; i < rows->count; i++) {
         const slot_t *row = &rows->items[i];
         if (slot_table_fit (sim, row) &&
-            slot_table_newer (row, &testimony->kept[slot_table_place (sim, row)]))
-            testimony->kept[slot_table_place (sim, row)] = *row;
+            slot_table_newer (row, &view->kept[slot_table_place (sim, row)]))
+            view->kept[slot_table_place (sim, row)] = *row;
     }
 }
 
-static void s_keep_member (testimony_t *testimony, const member_t *row)
+static void s_keep_member (node_view_t *view, const member_t *row)
 {
     size_t i = 0;
-    while (i < testimony->members_count && testimony->member_ids[i] != row->node)
+    while (i < view->members_count && view->member_ids[i] != row->node)
         i++;
     if (i == SIM_ROUTES)
         return;
-    if (i == testimony->members_count) {
-        testimony->member_ids[i] = row->node;
-        testimony->member_revisions[i] = 0;
-        testimony->members_count++;
+    if (i == view->members_count) {
+        view->member_ids[i] = row->node;
+        view->member_revisions[i] = 0;
+        view->members_count++;
     }
     uint64_t revision = cluster_state_revision (row);
-    if (testimony->member_revisions[i] < revision)
-        testimony->member_revisions[i] = revision;
+    if (view->member_revisions[i] < revision)
+        view->member_revisions[i] = revision;
 }
 
-static void s_forget (sim_t *sim, testimony_t *testimony)
+static void s_forget (sim_t *sim, node_view_t *view)
 {
-    testimony->charter = (charter_t){0};
-    testimony->members_count = 0;
-    memset (testimony->kept, 0, slot_table_places (sim) * sizeof *testimony->kept);
+    view->charter = (charter_t){0};
+    view->members_count = 0;
+    memset (view->kept, 0, slot_table_places (sim) * sizeof *view->kept);
 }
 
 /*  Notes the node's id, after it has joined, or has lost its folder and its name. */
 static void s_is_member (sim_t *sim, const node_t *self, uint64_t cluster, uint64_t id)
 {
     bool joins = self->standing == STANDING_IN || self->standing == STANDING_LEAVING;
-    if (sim->witness.founded && scenario_shifts (&sim->plan) && joins && !self->clone && id != 0 &&
-        cluster == sim->witness.cluster)
-        sim->witness.nodes[self->index] = id;
+    if (sim->observed.founded && scenario_reconfigures (&sim->plan) && joins && !self->clone &&
+        id != 0 && cluster == sim->observed.cluster)
+        sim->observed.nodes[self->index] = id;
 }
 
 /*  Whether the rows come in the place of another cluster's, which this node gives up. */
-static bool s_replaces (const testimony_t *testimony, const enact_t *enact)
+static bool s_replaces (const node_view_t *view, const enact_t *enact)
 {
-    return !enact->dissolve && enact->charter.node != 0 && testimony->charter.cluster != 0 &&
-           testimony->charter.cluster != enact->charter.cluster;
+    return !enact->dissolve && enact->charter.node != 0 && view->charter.cluster != 0 &&
+           view->charter.cluster != enact->charter.cluster;
 }
 
 /*  Notes what the node has on its disk. */
-static void s_keep (sim_t *sim, testimony_t *testimony, const enact_t *enact)
+static void s_keep (sim_t *sim, node_view_t *view, const enact_t *enact)
 {
-    if (s_replaces (testimony, enact))
-        s_forget (sim, testimony);
+    if (s_replaces (view, enact))
+        s_forget (sim, view);
     if (enact->charter.node != 0)
-        testimony->charter = (charter_t){.cluster = enact->charter.cluster,
-                                         .node = enact->charter.node,
-                                         .boots = enact->charter.boots};
+        view->charter = (charter_t){.cluster = enact->charter.cluster,
+                                    .node = enact->charter.node,
+                                    .boots = enact->charter.boots};
     for (size_t i = 0; i < enact->members.count; i++)
-        s_keep_member (testimony, &enact->members.items[i]);
-    s_keep_slots (sim, testimony, &enact->slots);
+        s_keep_member (view, &enact->members.items[i]);
+    s_keep_slots (sim, view, &enact->slots);
 }
 
 /*  The replica says that what it was told is on its disk. */
 static void s_confirmed (sim_t *sim, node_t *self, const enact_reply_t *reply)
 {
-    testimony_t *testimony = &self->testimony;
-    if (!testimony->enacting || testimony->enacting->enact.request != reply->request)
+    node_view_t *view = &self->view;
+    if (!view->enacting || view->enacting->enact.request != reply->request)
         return;
-    const enact_t *enact = &testimony->enacting->enact;
+    const enact_t *enact = &view->enacting->enact;
     if (reply->dissolved) {
-        s_forget (sim, testimony);
-        testimony->cluster = 0;
+        s_forget (sim, view);
+        view->cluster = 0;
     } else if (!enact->dissolve) {
-        s_keep (sim, testimony, enact);
+        s_keep (sim, view, enact);
         for (size_t i = 0; i < enact->members.count; i++)
             sim->observers->member_persisted (sim, &enact->members.items[i]);
-        s_keep_slots (sim, testimony, &reply->gifts);
-        s_is_member (sim, self, testimony->charter.cluster, testimony->charter.node);
+        s_keep_slots (sim, view, &reply->gifts);
+        s_is_member (sim, self, view->charter.cluster, view->charter.node);
         slot_rows_flushed (sim, self);
-        slot_rows_kept (sim, testimony->charter.cluster, &enact->slots);
-        slot_rows_told (sim, self, testimony->charter.cluster, &reply->gifts);
-        slot_rows_kept (sim, testimony->charter.cluster, &reply->gifts);
+        slot_rows_kept (sim, view->charter.cluster, &enact->slots);
+        slot_rows_told (sim, self, view->charter.cluster, &reply->gifts);
+        slot_rows_kept (sim, view->charter.cluster, &reply->gifts);
         s_obey (sim, self, &reply->gifts);
     }
-    message_destroy (&testimony->enacting);
+    message_destroy (&view->enacting);
 }
 
-static bool s_recalls_members (const testimony_t *testimony, const recall_reply_t *reply)
+static bool s_recalls_members (const node_view_t *view, const recall_reply_t *reply)
 {
-    for (size_t i = 0; i < testimony->members_count; i++) {
+    for (size_t i = 0; i < view->members_count; i++) {
         bool found = false;
         for (size_t k = 0; k < reply->members.count; k++)
-            found = found || (reply->members.items[k].node == testimony->member_ids[i] &&
+            found = found || (reply->members.items[k].node == view->member_ids[i] &&
                               cluster_state_revision (&reply->members.items[k]) >=
-                                  testimony->member_revisions[i]);
+                                  view->member_revisions[i]);
         if (!found)
             return false;
     }
     return true;
 }
 
-static bool s_recalls_slots (const sim_t *sim, const testimony_t *testimony,
-                             const recall_reply_t *reply)
+static bool s_recalls_slots (const sim_t *sim, const node_view_t *view, const recall_reply_t *reply)
 {
     size_t count = 0, found = 0;
     for (size_t i = 0; i < slot_table_places (sim); i++)
-        count += testimony->kept[i].version > 0;
+        count += view->kept[i].version > 0;
     for (size_t i = 0; i < reply->slots.count; i++) {
         const slot_t *row = &reply->slots.items[i];
         const slot_t *kept =
-            slot_table_fit (sim, row) ? &testimony->kept[slot_table_place (sim, row)] : NULL;
+            slot_table_fit (sim, row) ? &view->kept[slot_table_place (sim, row)] : NULL;
         if (kept && slot_table_newer (kept, row))
             return false;
         found += kept && kept->version > 0;
@@ -318,56 +315,55 @@ static bool s_recalls_slots (const sim_t *sim, const testimony_t *testimony,
 
 void ownership_forget (sim_t *sim, node_t *self)
 {
-    s_forget (sim, &self->testimony);
-    message_destroy (&self->testimony.enacting);
-    memset (self->testimony.slots, 0, slot_table_places (sim) * sizeof *self->testimony.slots);
-    self->testimony.unsure = true;
+    s_forget (sim, &self->view);
+    message_destroy (&self->view.enacting);
+    memset (self->view.slots, 0, slot_table_places (sim) * sizeof *self->view.slots);
+    self->view.unsure = true;
     slot_rows_lost (sim, self);
 }
 
 /*  What a folder holds that was replaced is what its node has persisted. */
-static void s_learn (sim_t *sim, testimony_t *testimony, const recall_reply_t *reply)
+static void s_learn (sim_t *sim, node_view_t *view, const recall_reply_t *reply)
 {
-    testimony->unsure = false;
-    testimony->charter = (charter_t){.cluster = reply->charter.cluster,
-                                     .node = reply->charter.node,
-                                     .boots = reply->charter.boots};
+    view->unsure = false;
+    view->charter = (charter_t){.cluster = reply->charter.cluster,
+                                .node = reply->charter.node,
+                                .boots = reply->charter.boots};
     for (size_t i = 0; i < reply->members.count; i++)
-        s_keep_member (testimony, &reply->members.items[i]);
-    s_keep_slots (sim, testimony, &reply->slots);
-    message_destroy (&testimony->enacting);
+        s_keep_member (view, &reply->members.items[i]);
+    s_keep_slots (sim, view, &reply->slots);
+    message_destroy (&view->enacting);
 }
 
 /*  What the replica persisted must be what it said it had persisted, or what it was being told when it ended. */
 static void s_recalled (sim_t *sim, node_t *self, const recall_reply_t *reply)
 {
-    testimony_t *testimony = &self->testimony;
-    const message_t *enacting = testimony->enacting;
+    node_view_t *view = &self->view;
+    const message_t *enacting = view->enacting;
     slot_rows_recalled (sim, self, reply->charter.cluster, &reply->slots);
-    if (testimony->unsure) {
-        s_learn (sim, testimony, reply);
+    if (view->unsure) {
+        s_learn (sim, view, reply);
         return;
     }
-    if (enacting && s_replaces (testimony, &enacting->enact) &&
+    if (enacting && s_replaces (view, &enacting->enact) &&
         reply->charter.cluster == enacting->enact.charter.cluster)
-        s_keep (sim, testimony, &enacting->enact); /* it ended before it could say so */
+        s_keep (sim, view, &enacting->enact); /* it ended before it could say so */
     bool dissolved = enacting && enacting->enact.dissolve && reply->charter.node == 0;
-    bool whole = reply->charter.node == testimony->charter.node &&
-                 reply->charter.cluster == testimony->charter.cluster;
+    bool whole = reply->charter.node == view->charter.node &&
+                 reply->charter.cluster == view->charter.cluster;
     bool fresh = enacting && enacting->enact.charter.node == reply->charter.node;
-    if (!dissolved &&
-        !((whole || fresh) && reply->charter.boots >= testimony->charter.boots &&
-          s_recalls_members (testimony, reply) && s_recalls_slots (sim, testimony, reply)))
+    if (!dissolved && !((whole || fresh) && reply->charter.boots >= view->charter.boots &&
+                        s_recalls_members (view, reply) && s_recalls_slots (sim, view, reply)))
         sim_fail (sim, "kept-ring",
                   "node%zu does not recall the ring that it had persisted: %zu members, %zu "
                   "slots, %d boots",
                   self->index + 1, reply->members.count, reply->slots.count,
                   (int) reply->charter.boots);
     if (dissolved)
-        s_forget (sim, testimony);
+        s_forget (sim, view);
     /* What was not confirmed may be found again, until another follows. */
     if (enacting && enacting->enact.dissolve)
-        message_destroy (&testimony->enacting);
+        message_destroy (&view->enacting);
 }
 
 /* ---- minting ---- */
@@ -394,7 +390,7 @@ static void s_minting (sim_t *sim, const node_t *at, const mint_t *mint)
 /*  The cluster that the rows are of. */
 static uint64_t s_cluster (const node_t *self, const enact_t *enact)
 {
-    return enact->charter.node != 0 ? enact->charter.cluster : self->testimony.charter.cluster;
+    return enact->charter.node != 0 ? enact->charter.cluster : self->view.charter.cluster;
 }
 
 void ownership_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *message)
@@ -405,8 +401,8 @@ void ownership_taken (sim_t *sim, node_t *self, role_id_t role, const message_t 
     if (message->type == MESSAGE_snapshot)
         s_take_snapshot (sim, self, &message->snapshot);
     else if (message->type == MESSAGE_enact) {
-        message_destroy (&self->testimony.enacting);
-        self->testimony.enacting = message_copy (message);
+        message_destroy (&self->view.enacting);
+        self->view.enacting = message_copy (message);
         if (!message->enact.dissolve) {
             slot_rows_told (sim, self, s_cluster (self, &message->enact), &message->enact.slots);
             s_obey (sim, self, &message->enact.slots);
@@ -414,13 +410,13 @@ void ownership_taken (sim_t *sim, node_t *self, role_id_t role, const message_t 
     }
 }
 
-static void s_heard_of_peers (node_t *self, const peers_t *peers)
+static void s_take_peers (node_t *self, const peers_t *peers)
 {
-    testimony_t *testimony = &self->testimony;
-    testimony->reached_count = 0;
+    node_view_t *view = &self->view;
+    view->reached_count = 0;
     for (size_t i = 0; i < peers->peers.count; i++)
-        testimony->reached_count +=
-            peers->peers.items[i].reachable && peers->peers.items[i].node != testimony->node;
+        view->reached_count +=
+            peers->peers.items[i].reachable && peers->peers.items[i].node != view->node;
 }
 
 void ownership_said (sim_t *sim, node_t *self, role_id_t role, const node_t *to,
@@ -435,7 +431,7 @@ void ownership_said (sim_t *sim, node_t *self, role_id_t role, const node_t *to,
     else if (role == ROLE_REPLICA && message->type == MESSAGE_recall_reply)
         s_recalled (sim, self, &message->recall_reply);
     else if (role == ROLE_GOSSIP && message->type == MESSAGE_peers) {
-        s_heard_of_peers (self, &message->peers);
+        s_take_peers (self, &message->peers);
         stamps_check (sim, self, &message->peers);
     }
 }

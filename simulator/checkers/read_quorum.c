@@ -5,7 +5,7 @@
 #include "core/ring.h"
 #include "simulator/names.h"
 #include "slot_table.h"
-#include "stock.h"
+#include "inventory.h"
 
 static uint32_t s_partition (const sim_t *sim, bytes_t key)
 {
@@ -14,7 +14,7 @@ static uint32_t s_partition (const sim_t *sim, bytes_t key)
 
 static const slot_t *s_row (const sim_t *sim, const node_t *node, uint32_t partition, uint32_t slot)
 {
-    return &node->testimony.slots[(size_t) partition * sim->plan.settings.n + slot];
+    return &node->view.slots[(size_t) partition * sim->plan.settings.n + slot];
 }
 
 static uint32_t s_partition_of (const sim_t *sim, const change_t *change)
@@ -60,7 +60,7 @@ void read_quorum_filled (sim_t *sim, uint32_t partition)
 /*  One write: how many of the slots that answer reads lack it. A slot that was given up since takes its copy with it, and
  *  asks no less of a read: what counts is how many there were. */
 static void s_check (sim_t *sim, const node_t *self, uint32_t index, uint32_t partition,
-                     stock_t *const *stocks)
+                     inventory_t *const *inventories)
 {
     const change_t *change = &sim->history.changes[index];
     uint32_t ready = 0, lack = 0;
@@ -68,12 +68,12 @@ static void s_check (sim_t *sim, const node_t *self, uint32_t index, uint32_t pa
         const node_t *owner = slot_table_owner (sim, partition, s);
         /* A node in a cluster of its own has other rows, and answers no read here. */
         bool answers =
-            owner && s_row (sim, owner, partition, s)->owner == sim->witness.nodes[owner->index] &&
+            owner && s_row (sim, owner, partition, s)->owner == sim->observed.nodes[owner->index] &&
             owner->standing != STANDING_DEAD &&
             s_row (sim, owner, partition, s)->phase == SLOT_READY &&
-            stocks[owner->index]->damaged == 0; /* which is no answer */
+            inventories[owner->index]->damaged == 0; /* which is no answer */
         ready += answers;
-        lack += answers && !set_has (stocks[owner->index]->owned, index);
+        lack += answers && !set_has (inventories[owner->index]->owned, index);
     }
     if (lack + change->acked_w > change->filled)
         sim_fail (sim, "rebuilt-too-early",
@@ -85,28 +85,28 @@ static void s_check (sim_t *sim, const node_t *self, uint32_t index, uint32_t pa
 
 void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions)
 {
-    stock_t *stocks[SIM_NODES];
-    if (!sim->witness.founded)
+    inventory_t *inventories[SIM_NODES];
+    if (!sim->observed.founded)
         return;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        stocks[i] = stock_new (sim, &sim->nodes[i]);
+        inventories[i] = inventory_new (sim, &sim->nodes[i]);
     history_touch (&sim->history);
     for (uint32_t i = 0; i < sim->history.changes_count && !sim->failed; i++) {
         const change_t *change = &sim->history.changes[i];
         uint32_t partition = s_partition_of (sim, change);
-        if (partitions[partition] && !change->remove && change->strict && !change->hazy &&
+        if (partitions[partition] && !change->remove && change->strict && !change->unnoticed &&
             history_is_promised (change) && !set_has (sim->history.touched, i))
-            s_check (sim, self, i, partition, stocks);
+            s_check (sim, self, i, partition, inventories);
     }
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        stock_destroy (&stocks[i]);
+        inventory_destroy (&inventories[i]);
 }
 
 bool read_quorum_too_early (const sim_t *sim, const node_t *self, const message_t *message)
 {
-    if (message->type != MESSAGE_read || message->read.hint || self->testimony.cluster == 0 ||
+    if (message->type != MESSAGE_read || message->read.hint || self->view.cluster == 0 ||
         message->read.slot >= sim->plan.settings.n)
         return false;
     const slot_t *row = s_row (sim, self, s_partition (sim, message->read.key), message->read.slot);
-    return row->owner == self->testimony.node && row->phase != SLOT_READY;
+    return row->owner == self->view.node && row->phase != SLOT_READY;
 }

@@ -1,7 +1,7 @@
 /*  replies.c - see replies.h. */
 #include "replies.h"
-#include "counted.h"
-#include "ended.h"
+#include "counts.h"
+#include "ttl.h"
 #include "session_time.h"
 
 #include <stdlib.h>
@@ -134,7 +134,8 @@ static void s_judge_status (sim_t *sim, uint32_t index, status_t status)
         BIT (UNKNOWN) | BIT (TIMEOUT) | BIT (UNAVAILABLE) | BIT (OVERLOADED) | BIT (INTERNAL);
     if (settings->in_flight_count < 100)
         failures &= ~BIT (OVERLOADED);
-    if (scenario_calm (&sim->plan) && !scenario_shifts (&sim->plan) && (failures >> status & 1))
+    if (scenario_calm (&sim->plan) && !scenario_reconfigures (&sim->plan) &&
+        (failures >> status & 1))
         sim_fail (sim, "calm", "attempt %u, a %s, was answered %s, and nothing had gone wrong",
                   index + 1, op, status_name (status));
 }
@@ -182,12 +183,12 @@ static void s_judge_fresh (sim_t *sim, uint32_t index, const uint64_t *values)
     uint32_t slots = n < nodes ? n : nodes;
     for (uint32_t i = 0; i < history->changes_count; i++) {
         const change_t *change = &history->changes[i];
-        if (!history_reads (attempt, change) || !history_is_promised (change) || change->hazy ||
-            change->acked_us >= attempt->sent_us || !change->strict ||
+        if (!history_reads (attempt, change) || !history_is_promised (change) ||
+            change->unnoticed || change->acked_us >= attempt->sent_us || !change->strict ||
             (uint32_t) change->acked_w + attempt->r <= slots)
             continue;
         if (!change->remove && !set_has (values, i) && !set_has (history->touched, i) &&
-            !ended_may_lack (sim, attempt, change))
+            !ttl_may_lack (sim, attempt, change))
             sim_fail (sim,
                       change->ttl_s > 0 ? "ended"
                       : attempt->strict ? "stale-read"
@@ -214,7 +215,7 @@ static void s_judge_floor (sim_t *sim, uint32_t index, const got_t *got, const u
     for (uint32_t e = 0; e < history->changes_count; e++)
         if (set_has (attempt->floor, e) && history_reads (attempt, &history->changes[e]) &&
             !history->changes[e].remove && !set_has (values, e) && !set_has (history->touched, e) &&
-            !ended_may_lack (sim, attempt, &history->changes[e]))
+            !ttl_may_lack (sim, attempt, &history->changes[e]))
             sim_fail (
                 sim, "floor",
                 "attempt %u, a get of key-%u, misses put %u, which its floor covers, and is not "
@@ -225,7 +226,7 @@ static void s_judge_floor (sim_t *sim, uint32_t index, const got_t *got, const u
 static uint32_t s_nodes_named (const sim_t *sim, bytes_t name)
 {
     const char *twice = sim->nodes[sim->plan.nodes_count - 1].settings.name;
-    return sim->plan.namesakes && bytes_equal (name, bytes_text (twice)) ? 2 : 1;
+    return sim->plan.duplicate_name && bytes_equal (name, bytes_text (twice)) ? 2 : 1;
 }
 
 /*  Distinct nodes that are said to have answered `first` or `second`; owners, or also fallbacks. */
@@ -301,13 +302,13 @@ static void s_judge_get (sim_t *sim, uint32_t index, status_t status, bytes_t fr
     s_judge_floor (sim, index, &got, values);
     if (sim->plan.expires) {
         history_touch (&sim->history);
-        ended_check (sim, index, values);
+        ttl_check (sim, index, values);
         session_time_check (sim, index, values);
     }
     s_judge_explained (sim, index, status, &got);
     /* Whose disk was lost may answer before it knows: only at rest all must be there. */
-    counted_check (sim, attempt->key, HAS (got, &got, count) ? got.count : 0,
-                   scenario_loses (&sim->plan) ? 0 : attempt->sent_us);
+    counts_check (sim, attempt->key, HAS (got, &got, count) ? got.count : 0,
+                  scenario_loses (&sim->plan) ? 0 : attempt->sent_us);
     free (values);
     codec_clear (&got_schema, &got);
 }
@@ -405,7 +406,7 @@ void replies_check (sim_t *sim, uint32_t index, bytes_t frame)
     else if (attempt->op == OP_PUT || attempt->op == OP_DELETE)
         s_judge_write (sim, index, status, frame);
     else if (attempt->op == OP_ADD)
-        counted_answer (sim, index, status, frame);
+        counts_answer (sim, index, status, frame);
     else if (status == STATUS_OK)
         s_judge_form (sim, index, frame);
 }

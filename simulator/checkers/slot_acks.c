@@ -125,7 +125,7 @@ void slot_acks_stored (sim_t *sim, const node_t *self, const message_t *message)
 {
     const mint_t *mint = message->type == MESSAGE_mint ? &message->mint : NULL;
     const replicate_t *replicate = message->type == MESSAGE_replicate ? &message->replicate : NULL;
-    if (!sim->witness.founded || self->testimony.cluster != sim->witness.cluster ||
+    if (!sim->observed.founded || self->view.cluster != sim->observed.cluster ||
         !(mint || replicate) || (mint ? mint->hint : replicate->hint))
         return;
     held_promise_t held = {.to = message->from,
@@ -140,9 +140,8 @@ void slot_acks_stored (sim_t *sim, const node_t *self, const message_t *message)
         return;
     }
     const slot_t *row =
-        &self->testimony
-             .slots[(size_t) s_partition (sim, held.key) * sim->plan.settings.n + held.slot];
-    if (row->owner != self->testimony.node) { /* it is on its way here, and another's to promise */
+        &self->view.slots[(size_t) s_partition (sim, held.key) * sim->plan.settings.n + held.slot];
+    if (row->owner != self->view.node) { /* it is on its way here, and another's to promise */
         context_clear (&held.covered);
         return;
     }
@@ -192,7 +191,7 @@ static bool s_covers (sim_t *sim, const node_t *node, uint32_t key, const contex
 static void s_check_dual (sim_t *sim, const node_t *self, const held_promise_t *held)
 {
     const slot_t *row =
-        &self->testimony
+        &self->view
              .slots[(size_t) s_partition (sim, held->key) * sim->plan.settings.n + held->slot];
     const node_t *taker = slot_table_node (sim, held->pending);
     if (!taker || row->pending != held->pending || taker->lost || taker->unclean ||
@@ -257,7 +256,7 @@ void slot_acks_lost (sim_t *sim, const node_t *self)
     s_drop_all (sim, self->index); /* stored, and to be acknowledged by a process that runs on */
     for (uint32_t p = 0; p < sim->plan.settings.partitions; p++)
         for (uint8_t s = 0; s < n; s++)
-            if (slot_table_node (sim, sim->witness.now[(size_t) p * n + s].owner) == self)
+            if (slot_table_node (sim, sim->observed.now[(size_t) p * n + s].owner) == self)
                 s_release (sim, p, s);
 }
 
@@ -297,5 +296,5 @@ void slot_acks_pass (sim_t *sim, const slot_t *former, const slot_t *now)
 void slot_acks_check (sim_t *sim)
 {
     for (size_t place = 0; place < slot_table_places (sim) && !sim->failed; place++)
-        s_check_slot (sim, &sim->witness.now[place]);
+        s_check_slot (sim, &sim->observed.now[place]);
 }

@@ -18,73 +18,75 @@
 
 void slot_rows_start (sim_t *sim)
 {
-    sim->witness.slots = memory_new (slot_table_places (sim), sizeof *sim->witness.slots);
-    sim->witness.first = memory_new (slot_table_places (sim), sizeof (slot_t));
-    sim->witness.now = memory_new (slot_table_places (sim), sizeof (slot_t));
+    sim->observed.slots = memory_new (slot_table_places (sim), sizeof *sim->observed.slots);
+    sim->observed.first = memory_new (slot_table_places (sim), sizeof (slot_t));
+    sim->observed.now = memory_new (slot_table_places (sim), sizeof (slot_t));
 }
 
 void slot_rows_clear (sim_t *sim)
 {
     for (size_t i = 0; i < slot_table_places (sim); i++)
-        free (sim->witness.slots[i].items);
-    free (sim->witness.slots);
-    free (sim->witness.first);
-    free (sim->witness.now);
+        free (sim->observed.slots[i].items);
+    free (sim->observed.slots);
+    free (sim->observed.first);
+    free (sim->observed.now);
 }
 
 bool slot_rows_await (const sim_t *sim, const slot_t *place, uint64_t id)
 {
-    const deeds_t *deeds = &sim->witness.slots[slot_table_place (sim, place)];
-    for (size_t i = 0; i < deeds->count; i++)
-        if (deeds->items[i].row.pending == id)
+    const row_history_t *versions = &sim->observed.slots[slot_table_place (sim, place)];
+    for (size_t i = 0; i < versions->count; i++)
+        if (versions->items[i].row.pending == id)
             return true;
     return false;
 }
 
 /* ---- one slot's history ---- */
 
-static deed_t *s_find (sim_t *sim, uint64_t cluster, const slot_t *row)
+static row_version_t *s_find (sim_t *sim, uint64_t cluster, const slot_t *row)
 {
-    deeds_t *deeds = &sim->witness.slots[slot_table_place (sim, row)];
-    for (size_t i = deeds->count; i-- > 0;)
-        if (deeds->items[i].cluster == cluster && deeds->items[i].row.version == row->version &&
-            deeds->items[i].row.force == row->force)
-            return &deeds->items[i];
+    row_history_t *versions = &sim->observed.slots[slot_table_place (sim, row)];
+    for (size_t i = versions->count; i-- > 0;)
+        if (versions->items[i].cluster == cluster &&
+            versions->items[i].row.version == row->version &&
+            versions->items[i].row.force == row->force)
+            return &versions->items[i];
     return NULL;
 }
 
 /*  The row that this one replaces, or NULL: not one that its writer alone had, on a disk that was lost. */
 static const slot_t *s_before (const sim_t *sim, uint64_t cluster, const slot_t *row)
 {
-    const deeds_t *deeds = &sim->witness.slots[slot_table_place (sim, row)];
+    const row_history_t *versions = &sim->observed.slots[slot_table_place (sim, row)];
     const slot_t *before = NULL;
-    for (size_t i = 0; i < deeds->count; i++)
-        if (deeds->items[i].cluster == cluster && (deeds->items[i].kept || !deeds->items[i].lost) &&
-            slot_table_newer (row, &deeds->items[i].row) &&
-            (!before || slot_table_newer (&deeds->items[i].row, before)))
-            before = &deeds->items[i].row;
+    for (size_t i = 0; i < versions->count; i++)
+        if (versions->items[i].cluster == cluster &&
+            (versions->items[i].kept || !versions->items[i].lost) &&
+            slot_table_newer (row, &versions->items[i].row) &&
+            (!before || slot_table_newer (&versions->items[i].row, before)))
+            before = &versions->items[i].row;
     return before;
 }
 
 /*  The newest kept row takes its place. Where none is left, because its writer's disk was lost, the slot is vacant. */
 static void s_settle (sim_t *sim, size_t place)
 {
-    const deeds_t *deeds = &sim->witness.slots[place];
-    slot_t former = sim->witness.now[place];
+    const row_history_t *versions = &sim->observed.slots[place];
+    slot_t former = sim->observed.now[place];
     uint8_t n = sim->plan.settings.n;
     const slot_t none = {.partition = (uint32_t) (place / n), .slot = (uint8_t) (place % n)};
     const slot_t *newest = NULL;
-    if (!sim->witness.founded)
+    if (!sim->observed.founded)
         return;
-    for (size_t i = 0; i < deeds->count; i++)
-        if (deeds->items[i].kept && deeds->items[i].cluster == sim->witness.cluster &&
-            (!newest || slot_table_newer (&deeds->items[i].row, newest)))
-            newest = &deeds->items[i].row;
+    for (size_t i = 0; i < versions->count; i++)
+        if (versions->items[i].kept && versions->items[i].cluster == sim->observed.cluster &&
+            (!newest || slot_table_newer (&versions->items[i].row, newest)))
+            newest = &versions->items[i].row;
     newest = newest ? newest : &none;
     if (newest->version == former.version && newest->force == former.force)
         return;
     bool vacant = !slot_table_owner (sim, newest->partition, newest->slot);
-    sim->witness.now[place] = *newest;
+    sim->observed.now[place] = *newest;
     if (vacant)
         read_quorum_filled (sim, newest->partition);
     sim->score.moves += former.owner != 0 && newest->owner != 0 && former.owner != newest->owner &&
@@ -93,13 +95,13 @@ static void s_settle (sim_t *sim, size_t place)
     transfer_faults_written (sim, &former, newest);
 }
 
-static deed_t *s_add (sim_t *sim, uint64_t cluster, const slot_t *row, size_t writer)
+static row_version_t *s_add (sim_t *sim, uint64_t cluster, const slot_t *row, size_t writer)
 {
-    deeds_t *deeds = &sim->witness.slots[slot_table_place (sim, row)];
-    deeds->items = memory_resize (deeds->items, deeds->count + 1, sizeof *deeds->items);
-    deed_t *deed = &deeds->items[deeds->count++];
-    *deed = (deed_t){.cluster = cluster, .row = *row, .writer = writer};
-    return deed;
+    row_history_t *versions = &sim->observed.slots[slot_table_place (sim, row)];
+    versions->items = memory_resize (versions->items, versions->count + 1, sizeof *versions->items);
+    row_version_t *entry = &versions->items[versions->count++];
+    *entry = (row_version_t){.cluster = cluster, .row = *row, .writer = writer};
+    return entry;
 }
 
 /* ---- permitted writers ---- */
@@ -126,8 +128,8 @@ static bool s_is_empty (const node_t *node, uint32_t partition)
 static bool s_owns_any (const sim_t *sim, const node_t *node, uint32_t partition)
 {
     for (uint32_t s = 0; s < sim->plan.settings.n; s++) {
-        const slot_t *row = &node->testimony.slots[(size_t) partition * sim->plan.settings.n + s];
-        if (row->owner != 0 && row->owner == sim->witness.nodes[node->index])
+        const slot_t *row = &node->view.slots[(size_t) partition * sim->plan.settings.n + s];
+        if (row->owner != 0 && row->owner == sim->observed.nodes[node->index])
             return true;
     }
     return false;
@@ -138,7 +140,7 @@ static bool s_is_orphaned (sim_t *sim, uint32_t partition)
 {
     for (uint32_t s = 0; s < sim->plan.settings.n; s++) {
         const node_t *owner =
-            slot_table_node (sim, sim->witness.now[partition * sim->plan.settings.n + s].owner);
+            slot_table_node (sim, sim->observed.now[partition * sim->plan.settings.n + s].owner);
         if (owner && owner->standing < STANDING_DEAD)
             return false;
     }
@@ -171,7 +173,7 @@ static const char *s_objection (sim_t *sim, const node_t *writer, const slot_t *
 static void s_check_writer (sim_t *sim, const node_t *writer, uint64_t cluster, const slot_t *row)
 {
     const slot_t *before = s_before (sim, cluster, row);
-    if (!sim->witness.founded || cluster != sim->witness.cluster || !before)
+    if (!sim->observed.founded || cluster != sim->observed.cluster || !before)
         return;
     /* A wiped node has only the rows that it received. */
     bool leapt = row->version >= before->version + LEAP && row->phase == SLOT_REBUILD;
@@ -190,9 +192,10 @@ static bool s_same (const slot_t *one, const slot_t *other)
 }
 
 /*  A version of a slot has one owner, on all nodes. */
-static void s_check_same (sim_t *sim, const node_t *self, const deed_t *deed, const slot_t *row)
+static void s_check_same (sim_t *sim, const node_t *self, const row_version_t *entry,
+                          const slot_t *row)
 {
-    if (!s_same (&deed->row, row))
+    if (!s_same (&entry->row, row))
         sim_fail (sim, "one-owner",
                   "node%zu says that slot %u of partition %u has another owner in its version %d "
                   "than was said before",
@@ -205,23 +208,23 @@ void slot_rows_told (sim_t *sim, const node_t *self, uint64_t cluster, const slo
 {
     for (size_t i = 0; i < rows->count && !sim->failed; i++) {
         const slot_t *row = &rows->items[i];
-        deed_t *deed = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
+        row_version_t *entry = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
         if (!slot_table_fit (sim, row))
             continue;
-        if (deed && deed->lost && !deed->kept && !s_same (&deed->row, row)) {
-            deed->cluster = 0; /* its writer alone had it, and writes another after the loss */
-            deed = NULL;
+        if (entry && entry->lost && !entry->kept && !s_same (&entry->row, row)) {
+            entry->cluster = 0; /* its writer alone had it, and writes another after the loss */
+            entry = NULL;
         }
-        if (deed)
-            s_check_same (sim, self, deed, row);
+        if (entry)
+            s_check_same (sim, self, entry, row);
         else {
             s_check_writer (sim, self, cluster, row);
-            deed = s_add (sim, cluster, row, self->index);
+            entry = s_add (sim, cluster, row, self->index);
         }
-        deed->taken |= 1u << self->index;
-        if (deed->writer != self->index && !deed->kept) {
-            deed->kept = true; /* its writer has lost it, and told it before */
-            if (deed->lost && sim->renewed[slot_table_place (sim, row)] <= row->version)
+        entry->taken |= 1u << self->index;
+        if (entry->writer != self->index && !entry->kept) {
+            entry->kept = true; /* its writer has lost it, and told it before */
+            if (entry->lost && sim->renewed[slot_table_place (sim, row)] <= row->version)
                 sim->renewed[slot_table_place (sim, row)] = row->version + 1;
             s_settle (sim, slot_table_place (sim, row));
         }
@@ -232,10 +235,10 @@ void slot_rows_kept (sim_t *sim, uint64_t cluster, const slot_list_t *rows)
 {
     for (size_t i = 0; i < rows->count; i++) {
         const slot_t *row = &rows->items[i];
-        deed_t *deed = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
-        if (!deed || deed->kept)
+        row_version_t *entry = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
+        if (!entry || entry->kept)
             continue;
-        deed->kept = true;
+        entry->kept = true;
         s_settle (sim, slot_table_place (sim, row));
     }
 }
@@ -244,43 +247,43 @@ void slot_rows_recalled (sim_t *sim, const node_t *self, uint64_t cluster, const
 {
     unsigned by = 1u << self->index;
     for (size_t place = 0; place < slot_table_places (sim); place++)
-        for (size_t i = 0; i < sim->witness.slots[place].count; i++)
-            sim->witness.slots[place].items[i].recalled &= ~by;
+        for (size_t i = 0; i < sim->observed.slots[place].count; i++)
+            sim->observed.slots[place].items[i].recalled &= ~by;
     for (size_t i = 0; i < rows->count && !sim->failed; i++) {
         const slot_t *row = &rows->items[i];
-        deed_t *deed = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
+        row_version_t *entry = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
         /* A gift, and its replica died before it could say so; unless the folder was replaced. */
-        if (!deed && slot_table_fit (sim, row) && !self->testimony.unsure) {
+        if (!entry && slot_table_fit (sim, row) && !self->view.unsure) {
             s_check_writer (sim, self, cluster, row);
-            deed = s_add (sim, cluster, row, self->index);
-            deed->taken = by;
+            entry = s_add (sim, cluster, row, self->index);
+            entry->taken = by;
         }
-        if (deed && !deed->kept)
-            deed->recalled |= by;
+        if (entry && !entry->kept)
+            entry->recalled |= by;
     }
     for (size_t place = 0; place < slot_table_places (sim); place++) {
-        deeds_t *deeds = &sim->witness.slots[place];
+        row_history_t *versions = &sim->observed.slots[place];
         size_t left = 0;
-        for (size_t i = 0; i < deeds->count; i++)
-            if (deeds->items[i].kept || deeds->items[i].lost || deeds->items[i].recalled != 0 ||
-                deeds->items[i].taken != by)
-                deeds->items[left++] = deeds->items[i];
-        deeds->count = left; /* the others were never on disk */
+        for (size_t i = 0; i < versions->count; i++)
+            if (versions->items[i].kept || versions->items[i].lost ||
+                versions->items[i].recalled != 0 || versions->items[i].taken != by)
+                versions->items[left++] = versions->items[i];
+        versions->count = left; /* the others were never on disk */
     }
 }
 
 void slot_rows_flushed (sim_t *sim, const node_t *self)
 {
     for (size_t place = 0; place < slot_table_places (sim); place++) {
-        deeds_t *deeds = &sim->witness.slots[place];
+        row_history_t *versions = &sim->observed.slots[place];
         bool any = false;
-        for (size_t i = 0; i < deeds->count; i++) {
-            deed_t *deed = &deeds->items[i];
-            if (!(deed->recalled >> self->index & 1))
+        for (size_t i = 0; i < versions->count; i++) {
+            row_version_t *entry = &versions->items[i];
+            if (!(entry->recalled >> self->index & 1))
                 continue;
-            any |= !deed->kept;
-            deed->kept = true;
-            deed->recalled = 0;
+            any |= !entry->kept;
+            entry->kept = true;
+            entry->recalled = 0;
         }
         if (any)
             s_settle (sim, place);
@@ -290,22 +293,22 @@ void slot_rows_flushed (sim_t *sim, const node_t *self)
 void slot_rows_lost (sim_t *sim, const node_t *self)
 {
     for (size_t place = 0; place < slot_table_places (sim); place++) {
-        deeds_t *deeds = &sim->witness.slots[place];
-        for (size_t i = 0; i < deeds->count; i++)
-            if (deeds->items[i].taken == 1u << self->index) { /* there, or on its way */
-                deeds->items[i].kept = false;
-                deeds->items[i].lost = true;
+        row_history_t *versions = &sim->observed.slots[place];
+        for (size_t i = 0; i < versions->count; i++)
+            if (versions->items[i].taken == 1u << self->index) { /* there, or on its way */
+                versions->items[i].kept = false;
+                versions->items[i].lost = true;
             }
         s_settle (sim, place);
     }
 }
 
-void slot_rows_heard (sim_t *sim, const node_t *self, uint64_t cluster, const slot_t *row)
+void slot_rows_seen (sim_t *sim, const node_t *self, uint64_t cluster, const slot_t *row)
 {
-    const deed_t *deed = s_find (sim, cluster, row);
-    if (deed)
-        s_check_same (sim, self, deed, row);
-    else if (!sim->witness.founded || cluster != sim->witness.cluster)
+    const row_version_t *entry = s_find (sim, cluster, row);
+    if (entry)
+        s_check_same (sim, self, entry, row);
+    else if (!sim->observed.founded || cluster != sim->observed.cluster)
         s_add (sim, cluster, row, SIM_NODES);
 }
 
@@ -326,13 +329,13 @@ void slot_rows_sent (sim_t *sim, const node_t *self, const message_t *message)
 {
     const slot_list_t *rows = s_rows (message);
     uint64_t cluster = message->origin.cluster;
-    if (!rows || !sim->witness.founded || cluster != sim->witness.cluster)
+    if (!rows || !sim->observed.founded || cluster != sim->observed.cluster)
         return;
     for (size_t i = 0; i < rows->count && !sim->failed; i++) {
         const slot_t *row = &rows->items[i];
-        const deed_t *deed = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
-        const slot_t *before = deed && !deed->kept ? s_before (sim, cluster, row) : NULL;
-        if (before && deed->writer == self->index &&
+        const row_version_t *entry = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
+        const slot_t *before = entry && !entry->kept ? s_before (sim, cluster, row) : NULL;
+        if (before && entry->writer == self->index &&
             (before->owner != row->owner || before->pending != row->pending))
             sim_fail (sim, "deed",
                       "node%zu tells another node of version %d of slot %u of partition %u, which "
@@ -345,25 +348,25 @@ void slot_rows_sent (sim_t *sim, const node_t *self, const message_t *message)
 
 void slot_rows_found (sim_t *sim, const slot_t *table)
 {
-    sim->witness.founded = true;
+    sim->observed.founded = true;
     for (size_t place = 0; place < slot_table_places (sim); place++) {
-        deed_t *deed = s_find (sim, sim->witness.cluster, &table[place]);
-        if (!deed && table[place].version > 0)
-            deed = s_add (sim, sim->witness.cluster, &table[place], SIM_NODES);
-        if (deed)
-            deed->kept = true;
-        sim->witness.first[place] = sim->witness.now[place] = table[place];
+        row_version_t *entry = s_find (sim, sim->observed.cluster, &table[place]);
+        if (!entry && table[place].version > 0)
+            entry = s_add (sim, sim->observed.cluster, &table[place], SIM_NODES);
+        if (entry)
+            entry->kept = true;
+        sim->observed.first[place] = sim->observed.now[place] = table[place];
     }
 }
 
 void slot_rows_agree (sim_t *sim, const slot_t *table)
 {
     for (size_t place = 0; place < slot_table_places (sim); place++) {
-        deeds_t *deeds = &sim->witness.slots[place];
-        for (size_t i = 0; i < deeds->count; i++)
-            if (slot_table_newer (&deeds->items[i].row, &table[place])) {
-                deeds->items[i].kept = false;
-                deeds->items[i].lost = true;
+        row_history_t *versions = &sim->observed.slots[place];
+        for (size_t i = 0; i < versions->count; i++)
+            if (slot_table_newer (&versions->items[i].row, &table[place])) {
+                versions->items[i].kept = false;
+                versions->items[i].lost = true;
             }
     }
     slot_rows_found (sim, table);
@@ -371,11 +374,13 @@ void slot_rows_agree (sim_t *sim, const slot_t *table)
 
 uint64_t slot_rows_newest (const sim_t *sim, const node_t *self, uint32_t partition, uint32_t slot)
 {
-    const deeds_t *deeds = &sim->witness.slots[(size_t) partition * sim->plan.settings.n + slot];
+    const row_history_t *versions =
+        &sim->observed.slots[(size_t) partition * sim->plan.settings.n + slot];
     uint64_t newest = 0;
-    for (size_t i = 0; i < deeds->count; i++)
-        if (deeds->items[i].cluster == sim->witness.cluster &&
-            deeds->items[i].row.version > newest && deeds->items[i].taken != 1u << self->index)
-            newest = deeds->items[i].row.version;
+    for (size_t i = 0; i < versions->count; i++)
+        if (versions->items[i].cluster == sim->observed.cluster &&
+            versions->items[i].row.version > newest &&
+            versions->items[i].taken != 1u << self->index)
+            newest = versions->items[i].row.version;
     return newest;
 }

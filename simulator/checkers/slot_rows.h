@@ -29,7 +29,7 @@ void slot_rows_flushed (sim_t *sim, const node_t *self);
 /*  Its folder is not what it was. */
 void slot_rows_lost (sim_t *sim, const node_t *self);
 /*  It says that this is a row. */
-void slot_rows_heard (sim_t *sim, const node_t *self, uint64_t cluster, const slot_t *row);
+void slot_rows_seen (sim_t *sim, const node_t *self, uint64_t cluster, const slot_t *row);
 /*  It sends a message to another node, maybe with rows. */
 void slot_rows_sent (sim_t *sim, const node_t *self, const message_t *message);
 

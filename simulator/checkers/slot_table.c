@@ -24,7 +24,7 @@ bool slot_table_newer (const slot_t *row, const slot_t *than)
 node_t *slot_table_node (sim_t *sim, uint64_t id)
 {
     for (size_t i = 0; i < sim->plan.nodes_count && id != 0; i++)
-        if (sim->witness.nodes[i] == id)
+        if (sim->observed.nodes[i] == id)
             return &sim->nodes[i];
     return NULL;
 }
@@ -32,7 +32,7 @@ node_t *slot_table_node (sim_t *sim, uint64_t id)
 node_t *slot_table_owner (sim_t *sim, uint32_t partition, uint32_t slot)
 {
     node_t *owner = slot_table_node (
-        sim, sim->witness.now[(size_t) partition * sim->plan.settings.n + slot].owner);
+        sim, sim->observed.now[(size_t) partition * sim->plan.settings.n + slot].owner);
     bool vacant =
         owner && (owner->standing == STANDING_LEFT || owner->standing == STANDING_REMOVED);
     return vacant ? NULL : owner;

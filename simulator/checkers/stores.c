@@ -1,6 +1,6 @@
 /*  stores.c - see stores.h. */
 #include "stores.h"
-#include "ended.h"
+#include "ttl.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -216,11 +216,11 @@ void stores_await_equal (sim_t *sim)
 typedef struct {
     uint32_t count; /* of tombstones */
     char name[40];  /* of one of them */
-} graves_left_t;
+} tombstones_left_t;
 
 static bool s_find_tombstone (void *argument, bytes_t key, bytes_t value)
 {
-    graves_left_t *left = argument;
+    tombstones_left_t *left = argument;
     stored_t record;
     if (record_decode (value, &record, NULL) == 0 &&
         (record.live == 0 || (record.flags & RECORD_WIDE)) && key.size > RECORD_KEY_PREFIX_BYTES) {
@@ -240,7 +240,7 @@ void stores_await_purged (sim_t *sim)
         return;
     for (;;) {
         size_t node = 0;
-        graves_left_t left = {0};
+        tombstones_left_t left = {0};
         for (; node < sim->plan.nodes_count && left.count == 0; node++)
             store_scan (sim->nodes[node].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0,
                         s_find_tombstone, &left);
@@ -262,11 +262,11 @@ void stores_await_purged (sim_t *sim)
 typedef struct {
     const history_t *history;
     uint64_t *found; /* the puts that one node holds, as a set */
-} inventory_t;
+} held_puts_t;
 
-static bool s_take_stock (void *argument, bytes_t key, bytes_t value)
+static bool s_note_puts (void *argument, bytes_t key, bytes_t value)
 {
-    const inventory_t *inventory = argument;
+    const held_puts_t *held = argument;
     stored_t record;
     object_t object;
     (void) key;
@@ -274,9 +274,9 @@ static bool s_take_stock (void *argument, bytes_t key, bytes_t value)
         codec_decode (&object_schema, record.object, &object, NULL) != 0)
         return true;
     for (size_t i = 0; i < object.siblings.count; i++) {
-        uint32_t put = history_put (inventory->history, object.siblings.items[i].value);
+        uint32_t put = history_put (held->history, object.siblings.items[i].value);
         if (put != NO_CHANGE)
-            set_add (inventory->found, put);
+            set_add (held->found, put);
     }
     codec_clear (&object_schema, &object);
     return true;
@@ -308,21 +308,21 @@ void stores_check_delivered (sim_t *sim)
 {
     const history_t *history = &sim->history;
     for (size_t node = 0; s_all_hinted (sim) && node < sim->plan.nodes_count; node++) {
-        inventory_t inventory = {.history = history, .found = set_new (history)};
-        store_scan (sim->nodes[node].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_take_stock,
-                    &inventory);
+        held_puts_t held = {.history = history, .found = set_new (history)};
+        store_scan (sim->nodes[node].store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_note_puts,
+                    &held);
         history_touch (&sim->history);
         for (uint32_t i = 0; i < history->changes_count; i++) {
             const change_t *change = &history->changes[i];
             if (!change->remove && history_is_promised (change) && !set_has (history->touched, i) &&
-                !set_has (inventory.found, i) && !ended_is_gone (sim, change) &&
+                !set_has (held.found, i) && !ttl_is_gone (sim, change) &&
                 s_owns (sim, change->key, &sim->nodes[node]) && s_is_hinted (sim, change))
                 sim_fail (sim, "delivered",
                           "put %u of key-%u was acknowledged, and neither its coordinator nor a "
                           "hint has brought it to node%zu",
                           i, change->key, node + 1);
         }
-        free (inventory.found);
+        free (held.found);
     }
 }
 

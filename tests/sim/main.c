@@ -58,8 +58,8 @@ static void s_add (score_t *sum, const score_t *score)
     sum->uncleans += score->uncleans;
     sum->moves += score->moves;
     sum->aborts += score->aborts;
-    for (int i = 0; i < SHIFT_COUNT; i++)
-        sum->shifts[i] += score->shifts[i];
+    for (int i = 0; i < RECONFIG_COUNT; i++)
+        sum->reconfigs[i] += score->reconfigs[i];
     for (int i = 0; i < STEP_COUNT; i++)
         sum->steps[i] += score->steps[i];
     sum->rebuilds += score->rebuilds;
@@ -155,8 +155,8 @@ static void s_print_counts (const totals_t *totals)
             score->refused, score->twins, score->hints, score->checked, score->siblings,
             score->asides, score->apart, score->uncleans, score->forfeits, score->purges,
             score->compactions);
-    for (int i = 0; i < SHIFT_COUNT; i++)
-        printf ("%s %" PRIu64 " ", shift_name ((shift_kind_t) i), score->shifts[i]);
+    for (int i = 0; i < RECONFIG_COUNT; i++)
+        printf ("%s %" PRIu64 " ", reconfig_name ((reconfig_kind_t) i), score->reconfigs[i]);
     printf ("of members; %" PRIu64 " slots moved, %" PRIu64 " moves called off; struck at steps:",
             score->moves, score->aborts);
     for (int i = 0; i < STEP_COUNT; i++)

@@ -1,5 +1,5 @@
-/*  namesakes.c - see namesakes.h. */
-#include "namesakes.h"
+/*  duplicate_name.c - see duplicate_name.h. */
+#include "duplicate_name.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -33,7 +33,7 @@ static void s_cut (sim_t *sim, uint64_t until_us)
     sim->changed_us = sim->now_us;
 }
 
-void namesakes_begin (sim_t *sim)
+void duplicate_name_begin (sim_t *sim)
 {
     s_cut (sim, UINT64_MAX);
     for (size_t which = 0; which < 2; which++) {
@@ -57,16 +57,16 @@ static node_t *s_dead (sim_t *sim)
     return NULL;
 }
 
-void namesakes_wish (sim_t *sim)
+void duplicate_name_send_commands (sim_t *sim)
 {
     const node_t *dead = s_dead (sim);
     if (!dead)
         return;
-    const wish_t wish = {.client = sim->plan.clients_count + 1,
-                         .op = OP_REMOVE,
-                         .change = NO_CHANGE,
-                         .member = dead->settings.name};
-    random_clients_send (sim, &wish, membership_draw (sim, &sim->operator.rng));
+    const request_spec_t spec = {.client = sim->plan.clients_count + 1,
+                                 .op = OP_REMOVE,
+                                 .change = NO_CHANGE,
+                                 .member = dead->settings.name};
+    random_clients_send (sim, &spec, membership_draw (sim, &sim->operator.rng));
 }
 
 /*  How many members have it on their disks that the node is removed. */
@@ -79,7 +79,7 @@ static uint32_t s_count (const sim_t *sim, const node_t *node)
             continue;
         metadata_store_recall (sim->nodes[i].store, &table);
         for (size_t k = 0; k < table.members.count; k++)
-            count += table.members.items[k].node == sim->witness.nodes[node->index] &&
+            count += table.members.items[k].node == sim->observed.nodes[node->index] &&
                      table.members.items[k].state == MEMBER_REMOVED;
         codec_clear (&recall_reply_schema, &table);
     }
@@ -90,15 +90,15 @@ static uint32_t s_count (const sim_t *sim, const node_t *node)
 static void s_meet (sim_t *sim)
 {
     for (size_t which = 0; which < 2; which++)
-        if (s_one (sim, which)->testimony.cluster != sim->witness.cluster)
+        if (s_one (sim, which)->view.cluster != sim->observed.cluster)
             return;
     s_cut (sim, 0);
-    sim->operator.namesakes.met = true;
+    sim->operator.duplicate_name.met = true;
 }
 
-bool namesakes_are_settled (sim_t *sim)
+bool duplicate_name_is_over (sim_t *sim)
 {
-    namesakes_t *state = &sim->operator.namesakes;
+    duplicate_name_t *state = &sim->operator.duplicate_name;
     node_t *dead = s_dead (sim);
     if (!state->met)
         s_meet (sim);
@@ -106,7 +106,7 @@ bool namesakes_are_settled (sim_t *sim)
         return false;
     const node_t *living = dead == s_one (sim, 0) ? s_one (sim, 1) : s_one (sim, 0);
     if (state->ended_us == 0) {
-        disk_faults_bury (sim, dead); /* nobody starts it again */
+        disk_faults_lose_node (sim, dead); /* nobody starts it again */
         state->ended_us = sim->now_us;
     }
     if (s_count (sim, living) > 0)
@@ -122,9 +122,9 @@ bool namesakes_are_settled (sim_t *sim)
     return false;
 }
 
-void namesakes_halted (sim_t *sim, node_t *node)
+void duplicate_name_halted (sim_t *sim, node_t *node)
 {
-    if (sim->plan.namesakes && (sim->operator.namesakes.met || sim->healed) && !s_dead (sim) &&
-        (node == s_one (sim, 0) || node == s_one (sim, 1)))
+    if (sim->plan.duplicate_name && (sim->operator.duplicate_name.met || sim->healed) &&
+        !s_dead (sim) && (node == s_one (sim, 0) || node == s_one (sim, 1)))
         node->standing = STANDING_DEAD;
 }

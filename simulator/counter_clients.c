@@ -1,5 +1,5 @@
-/*  adders.c - see adders.h. */
-#include "adders.h"
+/*  counter_clients.c - see counter_clients.h. */
+#include "counter_clients.h"
 
 #include <stdlib.h>
 
@@ -7,9 +7,9 @@
 
 #define TRIES_MOST 6u
 
-void adders_clear (sim_t *sim)
+void counter_clients_clear (sim_t *sim)
 {
-    adders_t *self = sim->adders;
+    counter_clients_t *self = sim->counter_clients;
     if (self == NULL)
         return;
     for (uint32_t i = 0; i < sim->plan.clients_count; i++) {
@@ -20,32 +20,32 @@ void adders_clear (sim_t *sim)
     free (self->places);
     free (self->items);
     free (self);
-    sim->adders = NULL;
+    sim->counter_clients = NULL;
 }
 
 /*  Sends what the client is at. */
 static void s_send (sim_t *sim, uint32_t client)
 {
-    adder_t *self = &sim->adders->items[client];
+    counter_client_t *self = &sim->counter_clients->items[client];
     rng_t *rng = &sim->clients[client].rng;
-    added_once_t *add = &sim->adders->adds[self->add];
-    wish_t wish = {.op = OP_ADD,
-                   .client = client,
-                   .key = add->key,
-                   .change = NO_CHANGE,
-                   .strict = rng_below (rng, 2) == 0};
+    added_once_t *add = &sim->counter_clients->adds[self->add];
+    request_spec_t spec = {.op = OP_ADD,
+                           .client = client,
+                           .key = add->key,
+                           .change = NO_CHANGE,
+                           .strict = rng_below (rng, 2) == 0};
     self->asks = self->ticket.size == 0 && !self->blind;
     if (!self->asks) {
         add->sent++;
-        wish.add = self->add + 1;
-        wish.amount = (int64_t) 1 << 2 * add->place;
-        wish.ticket = self->ticket;
+        spec.add = self->add + 1;
+        spec.amount = (int64_t) 1 << 2 * add->place;
+        spec.ticket = self->ticket;
     }
     self->tries++;
-    random_clients_ask (sim, client, &wish, random_clients_choose_node (sim, client));
+    random_clients_ask (sim, client, &spec, random_clients_choose_node (sim, client));
 }
 
-static void s_drop_ticket (adder_t *self)
+static void s_drop_ticket (counter_client_t *self)
 {
     bytes_clear (&self->ticket);
 }
@@ -53,20 +53,21 @@ static void s_drop_ticket (adder_t *self)
 /*  A read of its node's r, or an add. */
 static void s_begin (sim_t *sim, uint32_t client)
 {
-    adder_t *self = &sim->adders->items[client];
+    counter_client_t *self = &sim->counter_clients->items[client];
     rng_t *rng = &sim->clients[client].rng;
     uint32_t key = (uint32_t) rng_below (rng, sim->plan.keys_count);
     s_drop_ticket (self);
     self->add = NO_CHANGE;
     self->tries = 0;
-    if (rng_below (rng, 3) == 0 || sim->adders->places[key] == ADDERS_MOST) {
-        wish_t wish = {
+    if (rng_below (rng, 3) == 0 || sim->counter_clients->places[key] == COUNTER_CLIENTS_MOST) {
+        request_spec_t spec = {
             .op = OP_GET, .client = client, .key = key, .change = NO_CHANGE, .strict = true};
-        random_clients_ask (sim, client, &wish, random_clients_choose_node (sim, client));
+        random_clients_ask (sim, client, &spec, random_clients_choose_node (sim, client));
         return;
     }
-    self->add = sim->adders->adds_count++;
-    sim->adders->adds[self->add] = (added_once_t){.key = key, .place = sim->adders->places[key]++};
+    self->add = sim->counter_clients->adds_count++;
+    sim->counter_clients->adds[self->add] =
+        (added_once_t){.key = key, .place = sim->counter_clients->places[key]++};
     self->doubtful = false;
     self->blind = rng_below (rng, 8) == 0;
     if (!self->blind && self->next.size > 0 && self->next_key == key)
@@ -78,7 +79,7 @@ static void s_begin (sim_t *sim, uint32_t client)
 /*  Goes on with the add, or gives it up. */
 static void s_again (sim_t *sim, uint32_t client)
 {
-    const adder_t *self = &sim->adders->items[client];
+    const counter_client_t *self = &sim->counter_clients->items[client];
     if (self->add == NO_CHANGE || self->tries == TRIES_MOST || (self->blind && self->doubtful))
         random_clients_rest (sim, client);
     else
@@ -88,7 +89,7 @@ static void s_again (sim_t *sim, uint32_t client)
 static void s_act (sim_t *sim, uint32_t client)
 {
     client_t *self = &sim->clients[client];
-    adder_t *adder = &sim->adders->items[client];
+    counter_client_t *adder = &sim->counter_clients->items[client];
     if (self->state == CLIENT_WAITING) {
         adder->doubtful = adder->doubtful || !adder->asks;
         s_again (sim, client);
@@ -120,10 +121,10 @@ static bytes_t s_ticket (status_t status, bytes_t frame)
     return ticket;
 }
 
-static void s_hear (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame)
+static void s_receive (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame)
 {
     uint32_t client = sim->history.attempts[attempt].client;
-    adder_t *self = &sim->adders->items[client];
+    counter_client_t *self = &sim->counter_clients->items[client];
     if (self->add == NO_CHANGE) {
         random_clients_rest (sim, client);
         return;
@@ -131,7 +132,7 @@ static void s_hear (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame
     bytes_t ticket = s_ticket (status, frame);
     if (status == STATUS_OK && !self->asks) {
         self->next = ticket;
-        self->next_key = sim->adders->adds[self->add].key;
+        self->next_key = sim->counter_clients->adds[self->add].key;
         random_clients_rest (sim, client);
         return;
     }
@@ -148,13 +149,13 @@ static void s_hear (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame
         s_again (sim, client);
 }
 
-void adders_init (sim_t *sim)
+void counter_clients_init (sim_t *sim)
 {
-    adders_t *self = memory_new (1, sizeof *self);
+    counter_clients_t *self = memory_new (1, sizeof *self);
     self->adds = memory_new (sim->plan.ops_count, sizeof *self->adds);
     self->places = memory_new (sim->plan.keys_count, sizeof *self->places);
     self->items = memory_new (sim->plan.clients_count, sizeof *self->items);
-    self->users = (users_t){.act = s_act, .hear = s_hear};
-    sim->adders = self;
+    self->users = (users_t){.act = s_act, .receive = s_receive};
+    sim->counter_clients = self;
     sim->users = &self->users;
 }

@@ -1,20 +1,20 @@
-/*  rivals.h - two machines die that hold both replicas of some partitions.
+/*  double_removal.h - two machines die that hold both replicas of some partitions.
  *
  *  Two operators remove one each at the same moment, through two members, without allowing loss
  *  of data. The node that is not removed starts again with its disk.
  *
  *  Checker: `last-replica`: exactly one is removed.
  */
-#ifndef CARTWHEEL_SIM_RIVALS_H
-#define CARTWHEEL_SIM_RIVALS_H
+#ifndef CARTWHEEL_SIM_DOUBLE_REMOVAL_H
+#define CARTWHEEL_SIM_DOUBLE_REMOVAL_H
 
 #include "run.h"
 
 /*  The two die. False where no partition is theirs alone. */
-bool rivals_begin (sim_t *sim);
+bool double_removal_begin (sim_t *sim);
 /*  Each operator asks a member. */
-void rivals_wish (sim_t *sim);
+void double_removal_send_commands (sim_t *sim);
 /*  Whether one is removed, and the other one runs. */
-bool rivals_are_settled (sim_t *sim);
+bool double_removal_is_over (sim_t *sim);
 
 #endif

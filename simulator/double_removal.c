@@ -1,5 +1,5 @@
-/*  rivals.c - see rivals.h. */
-#include "rivals.h"
+/*  double_removal.c - see double_removal.h. */
+#include "double_removal.h"
 
 #include "simulator/checkers/membership.h"
 #include "random_clients.h"
@@ -9,48 +9,49 @@
 
 #define ROUNDS 20u /* in which one of the two has to be removed */
 
-bool rivals_begin (sim_t *sim)
+bool double_removal_begin (sim_t *sim)
 {
-    rivals_t *state = &sim->operator.rivals;
+    double_removal_t *state = &sim->operator.double_removal;
     size_t n = sim->plan.settings.n, partitions = slot_table_places (sim) / n;
-    const slot_t *row = &sim->witness.now[rng_below (&sim->operator.rng, partitions) * n];
-    for (size_t i = 0; i < RIVALS_COUNT; i++) {
+    const slot_t *row = &sim->observed.now[rng_below (&sim->operator.rng, partitions) * n];
+    for (size_t i = 0; i < DOUBLE_REMOVAL_COUNT; i++) {
         state->victims[i] = slot_table_node (sim, row[i].owner);
         if (!state->victims[i] || !state->victims[i]->up || !membership_has (state->victims[i]))
             return false;
     }
-    for (size_t i = 0; i < RIVALS_COUNT; i++) {
+    for (size_t i = 0; i < DOUBLE_REMOVAL_COUNT; i++) {
         node_fall (sim, state->victims[i], FAULT_KILL);
         state->victims[i]->standing = STANDING_DEAD;
     }
     return true;
 }
 
-void rivals_wish (sim_t *sim)
+void double_removal_send_commands (sim_t *sim)
 {
     rng_t *rng = &sim->operator.rng;
     const node_t *first = membership_draw (sim, rng), *other;
     do
         other = membership_draw (sim, rng);
     while (other == first);
-    for (size_t i = 0; i < RIVALS_COUNT; i++) {
-        const wish_t wish = {.client = sim->plan.clients_count + 1,
-                             .op = OP_REMOVE,
-                             .change = NO_CHANGE,
-                             .member = sim->operator.rivals.victims[i]->settings.name,
-                             .replicated = true};
-        random_clients_send (sim, &wish, i == 0 ? first : other);
+    for (size_t i = 0; i < DOUBLE_REMOVAL_COUNT; i++) {
+        const request_spec_t spec = {.client = sim->plan.clients_count + 1,
+                                     .op = OP_REMOVE,
+                                     .change = NO_CHANGE,
+                                     .member =
+                                         sim->operator.double_removal.victims[i]->settings.name,
+                                     .replicated = true};
+        random_clients_send (sim, &spec, i == 0 ? first : other);
     }
-    sim->operator.rivals.rounds++;
+    sim->operator.double_removal.rounds++;
 }
 
-bool rivals_are_settled (sim_t *sim)
+bool double_removal_is_over (sim_t *sim)
 {
-    rivals_t *state = &sim->operator.rivals;
+    double_removal_t *state = &sim->operator.double_removal;
     size_t removed = 0;
-    for (size_t i = 0; i < RIVALS_COUNT; i++)
+    for (size_t i = 0; i < DOUBLE_REMOVAL_COUNT; i++)
         removed += state->victims[i]->standing == STANDING_REMOVED;
-    if (removed == RIVALS_COUNT)
+    if (removed == DOUBLE_REMOVAL_COUNT)
         sim_fail (sim, "last-replica",
                   "node%zu and node%zu were removed at once, and held both replicas of a partition",
                   state->victims[0]->index + 1, state->victims[1]->index + 1);
@@ -59,10 +60,10 @@ bool rivals_are_settled (sim_t *sim)
                   state->victims[0]->index + 1, state->victims[1]->index + 1);
     if (removed != 1)
         return false;
-    for (size_t i = 0; i < RIVALS_COUNT; i++) {
+    for (size_t i = 0; i < DOUBLE_REMOVAL_COUNT; i++) {
         node_t *node = state->victims[i];
         if (node->standing == STANDING_REMOVED) {
-            disk_faults_bury (sim, node);
+            disk_faults_lose_node (sim, node);
             continue;
         }
         node->standing = STANDING_IN;

@@ -1,6 +1,6 @@
-/*  stock.h - an inventory of a node's store. */
-#ifndef CARTWHEEL_SIM_STOCK_H
-#define CARTWHEEL_SIM_STOCK_H
+/*  inventory.h - an inventory of a node's store. */
+#ifndef CARTWHEEL_SIM_INVENTORY_H
+#define CARTWHEEL_SIM_INVENTORY_H
 
 #include "simulator/run.h"
 
@@ -10,12 +10,12 @@ typedef struct {
     uint64_t *owned;  /* likewise, not counting hints: what a strict read may see */
     size_t damaged;   /* records that cannot be read, and are in none of these */
     uint64_t *states; /* for each key: of all its records; 0: none */
-} stock_t;
+} inventory_t;
 
-stock_t *stock_new (sim_t *sim, const node_t *node);
-void stock_destroy (stock_t **self_p);
+inventory_t *inventory_new (sim_t *sim, const node_t *node);
+void inventory_destroy (inventory_t **self_p);
 
 /*  The number of records in all stores that cannot be read. */
-size_t stock_damaged (sim_t *sim);
+size_t inventory_damaged (sim_t *sim);
 
 #endif

@@ -1,17 +1,17 @@
-/*  drills.c - see drills.h. */
-#include "drills.h"
+/*  directed_scenarios.c - see directed_scenarios.h. */
+#include "directed_scenarios.h"
 
 #include <string.h>
 
 #define LOAD_US 60000000ull /* over so long the load is spread */
 
 /*  In one seed of so many, from this one on: in none of those that broken/ and seeds.txt name, which stay what they were. */
-#define FEUD_EVERY 41u
-#define FEUD_FIRST 21u
-#define NAMESAKES_EVERY 47u
-#define NAMESAKES_FIRST 6u
-#define RIVALS_EVERY 53u
-#define RIVALS_FIRST 22u
+#define SPLIT_BRAIN_EVERY 41u
+#define SPLIT_BRAIN_FIRST 21u
+#define DUPLICATE_NAME_EVERY 47u
+#define DUPLICATE_NAME_FIRST 6u
+#define DOUBLE_REMOVAL_EVERY 53u
+#define DOUBLE_REMOVAL_FIRST 22u
 #define SLUGGISH_EVERY 43u
 #define SLUGGISH_FIRST 5u
 #define EXPIRY_EVERY 53u
@@ -52,36 +52,37 @@ static void s_keep_three (scenario_t *self)
 }
 
 /*  Two operators remove each other's members, and nothing else goes wrong. */
-static void s_draw_feud (scenario_t *self)
+static void s_draw_split_brain (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x66657564);
-    self->feud = self->seed % FEUD_EVERY == FEUD_FIRST;
-    if (!self->feud)
+    self->split_brain = self->seed % SPLIT_BRAIN_EVERY == SPLIT_BRAIN_FIRST;
+    if (!self->split_brain)
         return;
     s_calm (self);
     self->nodes_count = self->first_count = (uint32_t) scenario_between (&rng, 4, 6);
     self->zones_count = rng_below (&rng, 3) ? 1 : 7;
-    self->shifts[0] = (shift_t){.kind = SHIFT_REMOVE, .alive = true, .after_us = 10000000};
-    self->shifts_count = 1;
+    self->reconfigs[0] = (reconfig_t){.kind = RECONFIG_REMOVE, .alive = true, .after_us = 10000000};
+    self->reconfigs_count = 1;
     self->keys_count = rng_below (&rng, 2) ? 5 : 20;
     s_keep_three (self);
     self->settings.policy = POLICY_SIBLINGS;
 }
 
 /*  Two machines were given one name. */
-static void s_draw_namesakes (scenario_t *self)
+static void s_draw_duplicate_name (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x6e616d65);
-    self->namesakes = !self->feud && self->seed % NAMESAKES_EVERY == NAMESAKES_FIRST;
-    if (!self->namesakes)
+    self->duplicate_name =
+        !self->split_brain && self->seed % DUPLICATE_NAME_EVERY == DUPLICATE_NAME_FIRST;
+    if (!self->duplicate_name)
         return;
     s_calm (self);
     self->first_count = (uint32_t) scenario_between (&rng, 2, 5);
     self->nodes_count = self->first_count + 2;
-    self->shifts[0] = (shift_t){.kind = SHIFT_JOIN, .after_us = 5000000};
-    self->shifts_count = 1;
+    self->reconfigs[0] = (reconfig_t){.kind = RECONFIG_JOIN, .after_us = 5000000};
+    self->reconfigs_count = 1;
     if (self->settings.partitions > 16)
         self->settings.partitions = 16;
     self->settings.n = (uint8_t) scenario_between (&rng, 2, 3);
@@ -90,18 +91,19 @@ static void s_draw_namesakes (scenario_t *self)
 }
 
 /*  Two machines are lost at once, and two operators remove one each, independently. */
-static void s_draw_rivals (scenario_t *self)
+static void s_draw_double_removal (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x726976616c);
-    self->rivals = !self->feud && !self->namesakes && self->seed % RIVALS_EVERY == RIVALS_FIRST;
-    if (!self->rivals)
+    self->double_removal = !self->split_brain && !self->duplicate_name &&
+                           self->seed % DOUBLE_REMOVAL_EVERY == DOUBLE_REMOVAL_FIRST;
+    if (!self->double_removal)
         return;
     s_calm (self);
     self->nodes_count = self->first_count = (uint32_t) scenario_between (&rng, 4, 7);
     self->zones_count = 1;
-    self->shifts[0] = (shift_t){.kind = SHIFT_REMOVE, .after_us = 10000000};
-    self->shifts_count = 1;
+    self->reconfigs[0] = (reconfig_t){.kind = RECONFIG_REMOVE, .after_us = 10000000};
+    self->reconfigs_count = 1;
     if (self->settings.partitions > 16)
         self->settings.partitions = 16;
     self->settings.n = self->settings.r = self->settings.w = 2;
@@ -114,8 +116,8 @@ static void s_draw_sluggish (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x736c7567);
-    if (self->seed % SLUGGISH_EVERY != SLUGGISH_FIRST || self->namesakes || self->rivals ||
-        scenario_expels (self))
+    if (self->seed % SLUGGISH_EVERY != SLUGGISH_FIRST || self->duplicate_name ||
+        self->double_removal || scenario_expels (self))
         return;
     s_calm (self);
     self->sluggish_us = (uint32_t) scenario_between (&rng, 500000, 6000000);
@@ -132,11 +134,11 @@ static void s_draw_expiry (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x657870697279);
-    if (self->seed % EXPIRY_EVERY != EXPIRY_FIRST || self->namesakes || self->feud)
+    if (self->seed % EXPIRY_EVERY != EXPIRY_FIRST || self->duplicate_name || self->split_brain)
         return;
     s_calm (self);
     self->expires = true;
-    self->shifts_count = 0;
+    self->reconfigs_count = 0;
     self->nodes_count = self->first_count = (uint32_t) scenario_between (&rng, 3, 5);
     self->on[FAULT_CLOCK] = true;
     self->mean_us[FAULT_CLOCK] = scenario_between (&rng, 1000000, 30000000);
@@ -152,8 +154,9 @@ static void s_draw_expiry (scenario_t *self)
 /*  Clients count, with all that the seed has drawn but what may take an acknowledged write away. */
 static void s_draw_counts (scenario_t *self)
 {
-    bool other = self->namesakes || self->feud || self->rivals || self->expires || self->lasting ||
-                 self->homecoming || self->purges || scenario_expels (self);
+    bool other = self->duplicate_name || self->split_brain || self->double_removal ||
+                 self->expires || self->lasting || self->homecoming || self->purges ||
+                 scenario_expels (self);
     if (self->seed % COUNTS_EVERY != COUNTS_FIRST || other)
         return;
     self->counts = true;
@@ -173,11 +176,11 @@ static void s_draw_fields (scenario_t *self)
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x6669656c6473);
     if (self->seed % FIELDS_EVERY != FIELDS_FIRST || self->expires || self->counts ||
-        self->namesakes || self->feud || self->rivals)
+        self->duplicate_name || self->split_brain || self->double_removal)
         return;
     s_calm (self);
     self->fields = true;
-    self->shifts_count = 0;
+    self->reconfigs_count = 0;
     self->nodes_count = self->first_count = (uint32_t) scenario_between (&rng, 3, 5);
     self->on[FAULT_LOSS] = true;
     self->rate[FAULT_LOSS] = 50000;
@@ -197,8 +200,8 @@ static void s_draw_large (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x6c61726765);
-    if (self->seed < LARGE_FIRST || self->seed > LARGE_LAST || self->namesakes || self->feud ||
-        self->rivals)
+    if (self->seed < LARGE_FIRST || self->seed > LARGE_LAST || self->duplicate_name ||
+        self->split_brain || self->double_removal)
         return;
     uint32_t joining = self->nodes_count - self->first_count;
     self->first_count = (uint32_t) scenario_between (&rng, LIMIT_MESH_COUNT + (joining == 0), 16);
@@ -207,11 +210,11 @@ static void s_draw_large (scenario_t *self)
         self->settings.partitions = 16;
 }
 
-void drills_draw (scenario_t *self)
+void directed_scenarios_draw (scenario_t *self)
 {
-    s_draw_feud (self);
-    s_draw_namesakes (self);
-    s_draw_rivals (self);
+    s_draw_split_brain (self);
+    s_draw_duplicate_name (self);
+    s_draw_double_removal (self);
     s_draw_sluggish (self);
     s_draw_expiry (self);
     s_draw_counts (self);

@@ -1,9 +1,9 @@
-/*  ended.c - see ended.h. */
-#include "ended.h"
+/*  ttl.c - see ttl.h. */
+#include "ttl.h"
 
 #include "simulator/clocks.h"
 
-void ended_sent (const sim_t *sim, const node_t *node, change_t *change)
+void ttl_sent (const sim_t *sim, const node_t *node, change_t *change)
 {
     if (change->ttl_s == 0)
         return;
@@ -14,12 +14,12 @@ void ended_sent (const sim_t *sim, const node_t *node, change_t *change)
         change->last_end_ms = ends_ms;
 }
 
-bool ended_is_gone (const sim_t *sim, const change_t *change)
+bool ttl_is_gone (const sim_t *sim, const change_t *change)
 {
     return change->ttl_s > 0 && change->first_end_ms <= clocks_passed_ms (sim);
 }
 
-bool ended_may_lack (const sim_t *sim, const call_t *attempt, const change_t *change)
+bool ttl_may_lack (const sim_t *sim, const call_t *attempt, const change_t *change)
 {
     uint64_t now_ms = clocks_now_ms (sim, &sim->nodes[attempt->node]);
     uint64_t passed_ms = attempt->floor ? clocks_reached_ms (sim) : clocks_passed_ms (sim);
@@ -27,7 +27,7 @@ bool ended_may_lack (const sim_t *sim, const call_t *attempt, const change_t *ch
            (change->first_end_ms <= now_ms || change->first_end_ms <= passed_ms);
 }
 
-void ended_check (sim_t *sim, uint32_t index, const uint64_t *values)
+void ttl_check (sim_t *sim, uint32_t index, const uint64_t *values)
 {
     const call_t *attempt = &sim->history.attempts[index];
     uint64_t now_ms = clocks_now_ms (sim, &sim->nodes[attempt->node]);

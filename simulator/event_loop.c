@@ -1,4 +1,4 @@
-/*  world.c - virtual time goes on, until a checker objects: see run.h. */
+/*  event_loop.c - virtual time goes on, until a checker objects: see run.h. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,5 +1,5 @@
-/*  feud.c - see feud.h. */
-#include "feud.h"
+/*  split_brain.c - see split_brain.h. */
+#include "split_brain.h"
 
 #include <string.h>
 
@@ -13,7 +13,7 @@
 
 static bool s_side (const sim_t *sim, size_t node)
 {
-    return sim->operator.feud.side>> node & 1;
+    return sim->operator.split_brain.side>> node & 1;
 }
 
 /*  The links between the sides. */
@@ -38,19 +38,21 @@ static void s_part_seeds (sim_t *sim)
                             sizeof sim->nodes[i].seeds[s]);
 }
 
-void feud_begin (sim_t *sim)
+void split_brain_begin (sim_t *sim)
 {
-    feud_t *feud = &sim->operator.feud;
+    split_brain_t *split_brain = &sim->operator.split_brain;
     rng_t *rng = &sim->operator.rng;
     unsigned count = sim->plan.first_count, all = (1u << count) - 1;
     do
-        feud->side = (unsigned) scenario_between (rng, 1, all - 1);
-    while (__builtin_popcount (feud->side) < 2 || __builtin_popcount (all & ~feud->side) < 2);
+        split_brain->side = (unsigned) scenario_between (rng, 1, all - 1);
+    while (__builtin_popcount (split_brain->side) < 2 ||
+           __builtin_popcount (all & ~split_brain->side) < 2);
     /* Each of them has somebody to remove, and maybe all. */
-    feud->victims = (unsigned) rng_below (rng, all + 1) | 1u << __builtin_ctz (feud->side) |
-                    1u << __builtin_ctz (all & ~feud->side);
+    split_brain->victims = (unsigned) rng_below (rng, all + 1) |
+                           1u << __builtin_ctz (split_brain->side) |
+                           1u << __builtin_ctz (all & ~split_brain->side);
     for (int i = 0; i < 2; i++)
-        feud->from_us[i] = sim->now_us + rng_below (rng, LATE_US);
+        split_brain->from_us[i] = sim->now_us + rng_below (rng, LATE_US);
     s_cut (sim, UINT64_MAX);
     if (rng_below (rng, 2))
         s_part_seeds (sim);
@@ -63,7 +65,7 @@ static bool s_has_noted (const sim_t *sim, size_t node, size_t victim)
     bool noted = false;
     metadata_store_recall (sim->nodes[node].store, &table);
     for (size_t i = 0; i < table.members.count; i++)
-        noted = noted || (table.members.items[i].node == sim->witness.nodes[victim] &&
+        noted = noted || (table.members.items[i].node == sim->observed.nodes[victim] &&
                           table.members.items[i].state == MEMBER_REMOVED);
     codec_clear (&recall_reply_schema, &table);
     return noted;
@@ -74,23 +76,24 @@ static bool s_is_open (const sim_t *sim, size_t victim)
 {
     for (size_t i = 0; i < sim->plan.first_count; i++)
         if (s_side (sim, i) != s_side (sim, victim) && !s_has_noted (sim, i, victim))
-            return sim->operator.feud.victims>> victim & 1;
+            return sim->operator.split_brain.victims>> victim & 1;
     return false;
 }
 
-void feud_wish (sim_t *sim)
+void split_brain_send_commands (sim_t *sim)
 {
-    feud_t *feud = &sim->operator.feud;
-    wish_t wish = {.client = sim->plan.clients_count + 1, .op = OP_REMOVE, .change = NO_CHANGE};
-    for (size_t i = 0; i < sim->plan.first_count && !feud->met; i++) {
+    split_brain_t *split_brain = &sim->operator.split_brain;
+    request_spec_t spec = {
+        .client = sim->plan.clients_count + 1, .op = OP_REMOVE, .change = NO_CHANGE};
+    for (size_t i = 0; i < sim->plan.first_count && !split_brain->met; i++) {
         const node_t *to;
-        if (!s_is_open (sim, i) || sim->now_us < feud->from_us[s_side (sim, i)])
+        if (!s_is_open (sim, i) || sim->now_us < split_brain->from_us[s_side (sim, i)])
             continue;
         do
             to = membership_draw (sim, &sim->operator.rng);
         while (s_side (sim, to->index) == s_side (sim, i));
-        wish.member = sim->nodes[i].settings.name;
-        random_clients_send (sim, &wish, to);
+        spec.member = sim->nodes[i].settings.name;
+        random_clients_send (sim, &spec, to);
     }
 }
 
@@ -106,32 +109,32 @@ static void s_check_sides (sim_t *sim)
                   gone[0], gone[1]);
 }
 
-bool feud_is_over (sim_t *sim)
+bool split_brain_is_over (sim_t *sim)
 {
-    feud_t *feud = &sim->operator.feud;
-    if (!feud->met) {
+    split_brain_t *split_brain = &sim->operator.split_brain;
+    if (!split_brain->met) {
         for (size_t i = 0; i < sim->plan.first_count && !sim->healed; i++)
             if (s_is_open (sim, i))
                 return false;
         s_cut (sim, 0);
-        feud->met = true;
+        split_brain->met = true;
         return false;
     }
     if (!membership_complete (sim))
         return false;
-    feud->over = true;
-    slot_rows_agree (sim, membership_first (sim)->testimony.slots);
+    split_brain->over = true;
+    slot_rows_agree (sim, membership_first (sim)->view.slots);
     s_check_sides (sim);
     return true;
 }
 
-void feud_halted (sim_t *sim, node_t *node)
+void split_brain_halted (sim_t *sim, node_t *node)
 {
-    if (sim->plan.feud && (sim->operator.feud.met || sim->healed))
+    if (sim->plan.split_brain && (sim->operator.split_brain.met || sim->healed))
         node->standing = STANDING_REMOVED;
 }
 
-bool feud_silences (const sim_t *sim, const char *checker)
+bool split_brain_silences (const sim_t *sim, const char *checker)
 {
     /* What they go by, and what they have counted, is contested as long as there are two sides. */
     static const char *const contested[] = {"one-owner", "deed",    "left",      "retired",
@@ -141,8 +144,8 @@ bool feud_silences (const sim_t *sim, const char *checker)
                                           "durable"};
     bool silent = false;
     for (size_t i = 0; i < sizeof contested / sizeof *contested; i++)
-        silent = silent || (!sim->operator.feud.over && strcmp (checker, contested[i]) == 0);
+        silent = silent || (!sim->operator.split_brain.over && strcmp (checker, contested[i]) == 0);
     for (size_t i = 0; i < sizeof counted / sizeof *counted; i++)
         silent = silent || strcmp (checker, counted[i]) == 0;
-    return sim->plan.feud && silent;
+    return sim->plan.split_brain && silent;
 }

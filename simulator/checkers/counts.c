@@ -1,15 +1,15 @@
-/*  counted.c - see counted.h. */
-#include "counted.h"
+/*  counts.c - see counts.h. */
+#include "counts.h"
 
-#include "simulator/adders.h"
+#include "simulator/counter_clients.h"
 
-void counted_answer (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
+void counts_answer (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
 {
     const call_t *attempt = &sim->history.attempts[index];
     added_t added;
     const char *why = "";
     bool counted = attempt->add > 0;
-    added_once_t *add = counted ? &sim->adders->adds[attempt->add - 1] : NULL;
+    added_once_t *add = counted ? &sim->counter_clients->adds[attempt->add - 1] : NULL;
     if (counted && status != STATUS_OK && status != STATUS_UNKNOWN)
         add->refused++;
     if (status != STATUS_OK)
@@ -32,15 +32,16 @@ void counted_answer (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
     codec_clear (&added_schema, &added);
 }
 
-void counted_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us)
+void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us)
 {
-    for (uint32_t i = 0; sim->adders != NULL && i < sim->adders->adds_count; i++) {
-        const added_once_t *add = &sim->adders->adds[i];
+    for (uint32_t i = 0; sim->counter_clients != NULL && i < sim->counter_clients->adds_count;
+         i++) {
+        const added_once_t *add = &sim->counter_clients->adds[i];
         unsigned times = (unsigned) (count >> 2 * add->place & 3);
         if (add->key != key)
             continue;
         /* Until the cluster is at rest, a copy of a sloppy add may be a hint. */
-        uint64_t due_us = since_us == COUNTED_AT_REST ? add->acked_us : add->strict_us;
+        uint64_t due_us = since_us == COUNTS_AT_REST ? add->acked_us : add->strict_us;
         if (times > 1)
             sim_fail (sim, "counted", "add %u of key-%u is counted %u times", i, key, times);
         else if (times > 0 && add->refused >= add->sent)

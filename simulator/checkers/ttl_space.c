@@ -1,5 +1,5 @@
-/*  space.c - see space.h. */
-#include "space.h"
+/*  ttl_space.c - see ttl_space.h. */
+#include "ttl_space.h"
 
 #include "core/object.h"
 #include "membership.h"
@@ -27,7 +27,7 @@ static bool s_look (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-void space_check (sim_t *sim)
+void ttl_space_check (sim_t *sim)
 {
     if (!sim->plan.expires)
         return;

@@ -1,5 +1,5 @@
-/*  trees.c - see trees.h. */
-#include "trees.h"
+/*  merkle_trees.c - see merkle_trees.h. */
+#include "merkle_trees.h"
 
 #include <stdlib.h>
 
@@ -62,7 +62,7 @@ static bool s_count (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-void trees_judge (sim_t *sim, node_t *self, const roots_reply_t *reply)
+void merkle_trees_judge (sim_t *sim, node_t *self, const roots_reply_t *reply)
 {
     slot_id_t *ids = memory_new (LIMIT_ROOTS_COUNT, sizeof *ids);
     size_t count = s_list (sim, self, ids);
@@ -91,7 +91,7 @@ void trees_judge (sim_t *sim, node_t *self, const roots_reply_t *reply)
     free (ids);
 }
 
-void trees_check (sim_t *sim)
+void merkle_trees_check (sim_t *sim)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         sim->nodes[i].disputes = 0;

@@ -1,5 +1,5 @@
-/*  island.c - see island.h. */
-#include "island.h"
+/*  cluster_merge.c - see cluster_merge.h. */
+#include "cluster_merge.h"
 
 #include <stdio.h>
 
@@ -31,7 +31,7 @@ static void s_write (sim_t *sim, records_t *holdings, uint32_t key)
         sim_fail (sim, "contract", "a record cannot be written");
 }
 
-void island_settle (sim_t *sim, node_t *node)
+void cluster_merge_prepare (sim_t *sim, node_t *node)
 {
     records_t holdings;
     node->settings.seeds_count = 0;
@@ -44,7 +44,7 @@ void island_settle (sim_t *sim, node_t *node)
     store_flush (node->store);
 }
 
-const node_t *island_host (sim_t *sim, const node_t *node)
+const node_t *cluster_merge_host (sim_t *sim, const node_t *node)
 {
     const node_t *host;
     do
@@ -53,9 +53,9 @@ const node_t *island_host (sim_t *sim, const node_t *node)
     return host;
 }
 
-bool island_is_over (const sim_t *sim, node_t *node)
+bool cluster_merge_is_over (const sim_t *sim, node_t *node)
 {
-    if (node->testimony.charter.cluster != sim->witness.cluster)
+    if (node->view.charter.cluster != sim->observed.cluster)
         return false;
     size_t count = 0;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)

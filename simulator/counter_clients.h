@@ -1,15 +1,15 @@
-/*  adders.h - clients that count, in place of those of random_clients.h: they add with tickets, send
+/*  counter_clients.h - clients that count, in place of those of random_clients.h: they add with tickets, send
  *  again what was not answered, through other nodes, and read.
  *
  *  Add number i of a key is of 4 to the power of i. So each digit of a count to the base 4 says how
- *  often that add was counted (checkers/counted.h).
+ *  often that add was counted (checkers/counts.h).
  */
-#ifndef CARTWHEEL_SIM_ADDERS_H
-#define CARTWHEEL_SIM_ADDERS_H
+#ifndef CARTWHEEL_SIM_COUNTER_CLIENTS_H
+#define CARTWHEEL_SIM_COUNTER_CLIENTS_H
 
 #include "trial_clients.h"
 
-#define ADDERS_MOST 26u /* adds of one key: more are beyond the limit of a count */
+#define COUNTER_CLIENTS_MOST 26u /* adds of one key: more are beyond the limit of a count */
 
 /*  An add, however often it was sent. */
 typedef struct {
@@ -30,18 +30,18 @@ typedef struct {
     uint32_t tries;
     bytes_t next; /* a ticket that came with a reply, owned */
     uint32_t next_key;
-} adder_t;
+} counter_client_t;
 
-typedef struct adders {
+typedef struct counter_clients {
     users_t users; /* their callers */
     added_once_t *adds;
     uint32_t adds_count;
-    uint32_t *places; /* by key: the next digit */
-    adder_t *items;   /* by client */
-} adders_t;
+    uint32_t *places;        /* by key: the next digit */
+    counter_client_t *items; /* by client */
+} counter_clients_t;
 
 /*  Makes them the sim's clients. */
-void adders_init (sim_t *sim);
-void adders_clear (sim_t *sim);
+void counter_clients_init (sim_t *sim);
+void counter_clients_clear (sim_t *sim);
 
 #endif

@@ -1,5 +1,5 @@
-/*  answers.c - see answers.h. */
-#include "answers.h"
+/*  replica_reads.c - see replica_reads.h. */
+#include "replica_reads.h"
 
 #include "actors/coordinator/state.h"
 #include "core/hash.h"
@@ -49,8 +49,8 @@ static bool s_says_more (store_t *store, store_database_t database, bytes_t key,
     return more;
 }
 
-void answers_check (sim_t *sim, const node_t *self, const message_t *message,
-                    const effects_t *effects)
+void replica_reads_check (sim_t *sim, const node_t *self, const message_t *message,
+                          const effects_t *effects)
 {
     const read_reply_t *reply = s_answer (message, effects);
     const settings_t *settings = &sim->plan.settings;

@@ -1,4 +1,4 @@
-/*  feud.h - during a partition, an operator on each side removes running members of the other
+/*  split_brain.h - during a partition, an operator on each side removes running members of the other
  *  side. Then the sides meet (actors/gossip/exclusion.h has the rule).
  *
  *  No other fault occurs. Until the sides agree, checkers that require one owner are off. Writes
@@ -6,21 +6,21 @@
  *
  *  Checker: `one-side`: all members of one side stay.
  */
-#ifndef CARTWHEEL_SIM_FEUD_H
-#define CARTWHEEL_SIM_FEUD_H
+#ifndef CARTWHEEL_SIM_SPLIT_BRAIN_H
+#define CARTWHEEL_SIM_SPLIT_BRAIN_H
 
 #include "run.h"
 
 /*  The sides part. */
-void feud_begin (sim_t *sim);
+void split_brain_begin (sim_t *sim);
 /*  Each operator asks a member of his side to remove those that he has not got rid of. */
-void feud_wish (sim_t *sim);
+void split_brain_send_commands (sim_t *sim);
 /*  Whether all nodes agree on the members. The sides meet when both operators are done. */
-bool feud_is_over (sim_t *sim);
+bool split_brain_is_over (sim_t *sim);
 
 /*  A node ends by itself. After the sides have met it does so because it was removed. */
-void feud_halted (sim_t *sim, node_t *node);
+void split_brain_halted (sim_t *sim, node_t *node);
 /*  Whether a checker has nothing to say now. */
-bool feud_silences (const sim_t *sim, const char *checker);
+bool split_brain_silences (const sim_t *sim, const char *checker);
 
 #endif

@@ -1,0 +1,83 @@
+/*  inventory.c - see inventory.h. */
+#include "inventory.h"
+
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "store/record.h"
+#include "simulator/names.h"
+
+typedef struct {
+    sim_t *sim;
+    inventory_t *inventory;
+    size_t prefix;
+    size_t damaged;
+} inventory_scan_t;
+
+static bool s_visit (void *argument, bytes_t key, bytes_t value)
+{
+    inventory_scan_t *scan = argument;
+    stored_t record;
+    object_t object;
+    if (record_decode (value, &record, NULL) != 0 ||
+        codec_decode (&object_schema, record.object, &object, NULL) != 0) {
+        scan->damaged++;
+        return true;
+    }
+    uint32_t number = key.size <= scan->prefix
+                          ? UINT32_MAX
+                          : names_key_number (scan->sim, bytes_view (key.data + scan->prefix,
+                                                                     key.size - scan->prefix));
+    if (scan->inventory && number != UINT32_MAX) {
+        /* A hint is another record than the owner's. */
+        scan->inventory->states[number] += record.hash + scan->prefix;
+        for (size_t i = 0; i < object.siblings.count; i++) {
+            uint32_t put = history_put (&scan->sim->history, object.siblings.items[i].value);
+            if (put != NO_CHANGE)
+                set_add (scan->inventory->puts, put);
+            if (put != NO_CHANGE && scan->prefix == RECORD_KEY_PREFIX_BYTES)
+                set_add (scan->inventory->owned, put);
+        }
+    }
+    codec_clear (&object_schema, &object);
+    return true;
+}
+
+static size_t s_take (sim_t *sim, const node_t *node, inventory_t *inventory)
+{
+    inventory_scan_t scan = {.sim = sim, .inventory = inventory, .prefix = RECORD_KEY_PREFIX_BYTES};
+    store_scan (node->store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, 0, s_visit, &scan);
+    scan.prefix = RECORD_HINT_PREFIX_BYTES;
+    store_scan (node->store, STORE_HINTS, (bytes_t){0}, (bytes_t){0}, 0, s_visit, &scan);
+    return scan.damaged;
+}
+
+inventory_t *inventory_new (sim_t *sim, const node_t *node)
+{
+    inventory_t *self = memory_new (1, sizeof *self);
+    self->puts = set_new (&sim->history);
+    self->owned = set_new (&sim->history);
+    self->states = memory_new (sim->plan.keys_count, sizeof *self->states);
+    self->damaged = s_take (sim, node, self);
+    return self;
+}
+
+void inventory_destroy (inventory_t **self_p)
+{
+    inventory_t *self = *self_p;
+    if (!self)
+        return;
+    free (self->puts);
+    free (self->owned);
+    free (self->states);
+    free (self);
+    *self_p = NULL;
+}
+
+size_t inventory_damaged (sim_t *sim)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        count += s_take (sim, &sim->nodes[i], NULL);
+    return count;
+}
