@@ -24,7 +24,7 @@
 #define SETTLE_US 6000000 /* longer than the longest time-out and delay together */
 #define ROUNDS 2
 
-/*  What is there at rest against what must be and what must not. */
+/*  Compares a key's values at rest with the history. */
 static void s_check_values (sim_t *sim, uint32_t key, const uint64_t *values)
 {
     const history_t *history = &sim->history;
@@ -44,7 +44,8 @@ static void s_check_values (sim_t *sim, uint32_t key, const uint64_t *values)
                 sim, "lost-write",
                 "put %u of key-%u was acknowledged, nobody who saw it replaced it, and it is gone",
                 i, key);
-        /* A put that was sent again, or minted in two places, may have made a twin, which may come back: docs/protocol.md, put_id. */
+        /* A put that was sent again, or minted in two places, may have a twin that returns
+         * (docs/protocol.md, put_id). */
         if (there && history_is_single (change) && set_has (by_put, i))
             sim_fail (sim, "false-siblings",
                       "put %u of key-%u stands beside the acknowledged put that replaced it", i,
@@ -57,7 +58,8 @@ static void s_check_values (sim_t *sim, uint32_t key, const uint64_t *values)
     free (by_delete);
 }
 
-/*  Reads every key from all its owners at once, which mends those that differ. `live` gets how many values each has. */
+/*  Reads every key from all its owners, which repairs those that differ. `live` gets the number of
+ *  values of each key. */
 static void s_read_all (sim_t *sim, size_t *live)
 {
     const settings_t *settings = &sim->plan.settings;
@@ -70,7 +72,7 @@ static void s_read_all (sim_t *sim, size_t *live)
         got_t got;
         live[key] = 1;
         if (!settle_ask (sim, &spec) && !sim->failed)
-            continue; /* a record is there all the same, and listed */
+            continue; /* the damaged record exists, and is listed */
         if (sim->failed || codec_decode (&got_schema, sim->answer, &got, NULL) != 0)
             return;
         uint64_t *values = replies_values (sim, key, 0, &got);
@@ -85,7 +87,8 @@ static void s_read_all (sim_t *sim, size_t *live)
     }
 }
 
-/*  One page of a partition's keys; notes each in `listed`. The next page's `after`, owned; empty at the end. */
+/*  Lists one page of a partition's keys, and counts each in `listed`. Returns the next page's
+ *  `after`, owned; empty at the end. */
 static bytes_t s_list_page (sim_t *sim, uint32_t partition, bytes_t after, uint32_t *listed)
 {
     request_spec_t spec = {.op = OP_KEYS, .partition = partition, .after = after, .limit = 2};
@@ -106,7 +109,7 @@ static bytes_t s_list_page (sim_t *sim, uint32_t partition, bytes_t after, uint3
     return next;
 }
 
-/*  All partitions, page by page, name each live key once and no other. */
+/*  Checks that the pages of all partitions list each live key once, and no other key. */
 static void s_check_listing (sim_t *sim, const size_t *live)
 {
     uint32_t *listed = memory_new (sim->plan.keys_count, sizeof *listed);
@@ -127,14 +130,14 @@ static void s_check_listing (sim_t *sim, const size_t *live)
     free (listed);
 }
 
-/*  The longest that a pause which has begun may still take. */
+/*  The longest time that a current pause may still last. */
 static uint64_t s_longest_us (const sim_t *sim)
 {
     return sim->plan.stall_us > sim->plan.length_us[FAULT_PAUSE] ? sim->plan.stall_us
                                                                  : sim->plan.length_us[FAULT_PAUSE];
 }
 
-/*  Whether it is reads alone that mend what is left to mend. An operator's nodes do as they are told. */
+/*  Whether only reads repair the remaining differences. A trial keeps the operator's settings. */
 static bool s_reads_mend (const sim_t *sim)
 {
     return !scenario_compares (&sim->plan) && !sim->plan.own;
@@ -172,7 +175,7 @@ void at_rest_check (sim_t *sim)
     for (int i = 0; i < ROUNDS && !sim->failed; i++) {
         s_read_all (sim, live);
         sim_pass (sim, sim->now_us + 3000000, false);
-        if (sim->plan.on[FAULT_DAMAGE]) /* it was read, and so found */
+        if (sim->plan.on[FAULT_DAMAGE]) /* the reads have found the damage */
             settle_await_peace (sim);
     }
     if (!sim->failed)

@@ -1,14 +1,14 @@
-/*  counts.h - whether a count has each add as often as its answers said.
+/*  counts.h - compares counts with the replies to their adds.
  *
- *  Checker: `counted`. An add that was answered `ok` is in the count once. One that was refused at
- *  each try is not in it. Any other is in it once at most.
+ *  Checker `counted`: an add that was answered `ok` is in the count once. An add that was refused
+ *  at each try is not in it. Any other add is in it at most once.
  */
 #ifndef CARTWHEEL_SIM_COUNTS_H
 #define CARTWHEEL_SIM_COUNTS_H
 
 #include "simulator/run.h"
 
-/*  An add was answered. */
+/*  Checks and records the reply to an add. */
 void counts_answer (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame);
 
 /*  Judges a key's count. It must have each strict add that was acknowledged before `since_us`, and

@@ -9,7 +9,7 @@
 #include "store/record.h"
 #include "slot_table.h"
 
-/*  Whether the message goes by older versions than the node. */
+/*  Whether the message has older versions of the slots than the node. */
 static bool s_is_behind (const sim_t *sim, const node_t *self, const message_t *message)
 {
     const node_view_t *view = &self->view;
@@ -31,8 +31,8 @@ static bool s_is_behind (const sim_t *sim, const node_t *self, const message_t *
     return false;
 }
 
-/*  Whether the message is about a slot that is neither the node's nor on its way to it. What background work sends may wait,
- *  and is answered later. */
+/*  Whether the message is for a slot that the node neither owns nor is about to get. Background
+ *  messages are exempt, because they may wait and be answered later. */
 static bool s_is_anothers (const sim_t *sim, const node_t *self, const message_t *message)
 {
     const node_view_t *view = &self->view;
@@ -60,7 +60,7 @@ static bool s_is_anothers (const sim_t *sim, const node_t *self, const message_t
            !(stores && slot_rows_await (sim, &row, view->node));
 }
 
-/*  Whether it reads what is damaged on this disk. */
+/*  Whether the message reads a record that is damaged on this disk. */
 static bool s_is_damaged (const sim_t *sim, const node_t *self, const message_t *message)
 {
     uint8_t data[RECORD_KEY_BYTES];
@@ -86,7 +86,7 @@ const char *fences_before (const sim_t *sim, const node_t *self, const message_t
     return sim->plan.on[FAULT_DAMAGE] && s_is_damaged (sim, self, message) ? "damage" : NULL;
 }
 
-/*  Whether the state says that a record is lost, where no other node has a copy. */
+/*  Whether the state reports a lost record (object_make_damaged). */
 static bool s_is_damaged_state (bytes_t state)
 {
     object_t object;
@@ -97,7 +97,7 @@ static bool s_is_damaged_state (bytes_t state)
     return damaged;
 }
 
-/*  Whether the answer to the message is a refusal. 1, 0, or -1: it is none to this message. */
+/*  1 if `reply` refuses the message, 0 if it accepts it, -1 if it is no reply to it. */
 static int s_refuses (const message_t *message, const message_t *reply)
 {
     if (message->type == MESSAGE_read && reply->type == MESSAGE_read_reply &&
@@ -120,7 +120,7 @@ void fences_after (sim_t *sim, const node_t *self, const char *checker, const me
     for (size_t i = 0; i < effects->count; i++)
         if (effects->items[i].kind == EFFECT_SEND && effects->items[i].message)
             refused = refused || s_refuses (message, effects->items[i].message) == 1;
-    /* One that tells of rows which are not on disk yet waits for them. */
+    /* A refusal that carries rows waits until they are on disk. */
     const replica_t *replica = self->actors[ROLE_REPLICA].core;
     for (size_t i = 0; replica && i < replica->flushes.count; i++)
         refused =

@@ -1,18 +1,19 @@
-/*  fences.h - watches a replica take a message that it must refuse.
+/*  fences.h - checks that a replica refuses the messages that it must refuse. Checkers:
  *
- *  Checkers: `fence` (one that goes by older versions of the slots than the replica: what is acknowledged under an older one
- *  may be missing from a slot that was rebuilt under the newer), `rebuilt-too-early` (a read of a slot that is not ready),
- *  `retired` (anything about a slot that is another's, but for a state of one that is on its way here), `damage` (a read
- *  of a record that cannot be read: that is no absence).
+ *  - `fence`: a message with older versions of the slots than the replica's. A write that is
+ *    acknowledged under an older version may be missing from a slot that was rebuilt since.
+ *  - `rebuilt-too-early`: a read of a slot that is not ready.
+ *  - `retired`: a message for another node's slot, except a state for a slot that moves here.
+ *  - `damage`: a read of an unreadable record, which must not count as absent.
  */
 #ifndef CARTWHEEL_SIM_FENCES_H
 #define CARTWHEEL_SIM_FENCES_H
 
 #include "simulator/run.h"
 
-/*  Which checker wants the message refused that the replica is about to take; NULL: none. */
+/*  Call before the replica's step. Returns the checker that requires a refusal, or NULL. */
 const char *fences_before (const sim_t *sim, const node_t *self, const message_t *message);
-/*  It has taken it; these are the effects. */
+/*  Call after that step, with its effects. */
 void fences_after (sim_t *sim, const node_t *self, const char *checker, const message_t *message,
                    const effects_t *effects);
 

@@ -10,8 +10,7 @@
 #include "store/record.h"
 #include "slot_table.h"
 
-#define LOST_US \
-    10000000u /* longer than an acknowledgement is on its way that a lost disk had given */
+#define LOST_US 10000000u /* longer than an acknowledgement from a lost disk can be in flight */
 
 /*  A copy of the state that a node has as a hint; empty when it has none. */
 static bytes_t s_hint (const node_t *node, const hint_id_t *id)
@@ -33,8 +32,8 @@ void hints_before (sim_t *sim, const node_t *self, const hint_drop_t *drop)
         sim->dropping[i] = s_hint (self, &drop->hints.items[i]);
 }
 
-/*  Whether a state, merged into the record there, would change nothing; or only add entries to its context, where those are
- *  dropped that nothing needs. */
+/*  Whether merging the state into the record would change nothing. In runs with purges it may add
+ *  entries to the context, because compaction drops idle ones. */
 static bool s_covers (const sim_t *sim, store_t *disk, store_database_t database, bytes_t key,
                       bytes_t state)
 {
@@ -59,8 +58,8 @@ static bool s_covers (const sim_t *sim, store_t *disk, store_database_t database
     return has;
 }
 
-/*  The same of what would be left if the node ended now: the power fails with `batch`. Other durabilities promise what is
- *  committed, and that is what the process sees. */
+/*  The same for the data that must survive a crash. With `batch` that is the flushed data. Other
+ *  durabilities promise the committed data, which the process sees. */
 static bool s_keeps (const sim_t *sim, const node_t *node, store_database_t database, bytes_t key,
                      bytes_t state)
 {
@@ -79,8 +78,8 @@ static bool s_has (const sim_t *sim, const node_t *node, const hint_id_t *id, by
     return s_keeps (sim, node, STORE_DATA, key, state);
 }
 
-/*  Whether the slot is being rebuilt, and the owner of another one, whom it is rebuilt from, has the state: it was given the hint
- *  while the slot was nobody's. */
+/*  Whether the slot is being rebuilt from another owner that has the state. That owner got the hint
+ *  while the slot was vacant. */
 static bool s_comes_back (sim_t *sim, const hint_id_t *id, bytes_t state)
 {
     uint32_t n = sim->plan.settings.n;
@@ -94,7 +93,7 @@ static bool s_comes_back (sim_t *sim, const hint_id_t *id, bytes_t state)
     return has;
 }
 
-/*  Whether a node that leaves has passed it on: another one has it as a hint. */
+/*  Whether a leaving node has passed the hint on to another node. */
 static bool s_passed_on (const sim_t *sim, const node_t *self, const hint_id_t *id, bytes_t state)
 {
     uint8_t data[RECORD_HINT_KEY_BYTES];

@@ -29,7 +29,7 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
                           : names_key_number (scan->sim, bytes_view (key.data + scan->prefix,
                                                                      key.size - scan->prefix));
     if (scan->inventory && number != UINT32_MAX) {
-        /* A hint is another record than the owner's. */
+        /* The prefix tells a hint from the owner's record. */
         scan->inventory->states[number] += record.hash + scan->prefix;
         for (size_t i = 0; i < object.siblings.count; i++) {
             uint32_t put = history_put (&scan->sim->history, object.siblings.items[i].value);

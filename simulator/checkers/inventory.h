@@ -4,12 +4,12 @@
 
 #include "simulator/run.h"
 
-/*  What a node's store holds: as its process sees it, or as a disk would if that was killed. */
+/*  The content of a node's store. */
 typedef struct {
-    uint64_t *puts;   /* whose values are there, as a set of events */
-    uint64_t *owned;  /* likewise, not counting hints: what a strict read may see */
-    size_t damaged;   /* records that cannot be read, and are in none of these */
-    uint64_t *states; /* for each key: of all its records; 0: none */
+    uint64_t *puts;   /* the puts whose values are there, as a set of events */
+    uint64_t *owned;  /* likewise without hints: a strict read sees only these */
+    size_t damaged;   /* unreadable records, which are in neither set */
+    uint64_t *states; /* by key: a hash of all its records; 0: none */
 } inventory_t;
 
 inventory_t *inventory_new (sim_t *sim, const node_t *node);

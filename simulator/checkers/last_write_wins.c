@@ -20,7 +20,7 @@ uint32_t last_write_wins_change (const sim_t *sim, const mint_t *mint)
     return NO_CHANGE;
 }
 
-/*  Reads the record that a mint was made in. False when there is none that can be read. */
+/*  Reads the record of a mint. Returns false if it is missing or unreadable. */
 static bool s_load (const sim_t *sim, const node_t *node, const mint_t *mint, object_t *object)
 {
     uint8_t data[RECORD_HINT_KEY_BYTES];
@@ -57,8 +57,8 @@ void last_write_wins_stored (sim_t *sim, const node_t *self, const message_t *me
     object_clear (&object);
 }
 
-/*  What the key is at rest: its value's put, or the newest delete that there may have been, or put
- *  that has ended. NO_CHANGE: neither. */
+/*  The change that won at rest: the put of the key's value, else the newest possible delete or
+ *  expired put. NO_CHANGE if there is none. */
 static uint32_t s_winner (const sim_t *sim, uint32_t key, const uint64_t *values)
 {
     const history_t *history = &sim->history;
@@ -75,7 +75,7 @@ static uint32_t s_winner (const sim_t *sim, uint32_t key, const uint64_t *values
     return winner;
 }
 
-/*  Whether nothing may be left that tells of the write: it deleted, or was deleted, and tombstones are purged. */
+/*  Whether a purge may have removed all traces of the write, which is a delete or was deleted. */
 static bool s_may_be_purged (const sim_t *sim, const change_t *change)
 {
     const history_t *history = &sim->history;

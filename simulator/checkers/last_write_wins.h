@@ -12,13 +12,14 @@
 
 #include "simulator/run.h"
 
-/*  The change that a replica is asked to make: a put, or where the last write wins also a delete. NO_CHANGE: not known. */
+/*  The change of a mint: a put, or under last-write-wins also a delete. NO_CHANGE if it is
+ *  unknown. */
 uint32_t last_write_wins_change (const sim_t *sim, const mint_t *mint);
 
-/*  The node's replica has taken a step with the message. */
+/*  Call after the replica's step with the message. */
 void last_write_wins_stored (sim_t *sim, const node_t *self, const message_t *message);
 
-/*  At rest, the key has these values. */
+/*  At rest: checks the values of the key. */
 void last_write_wins_check (sim_t *sim, uint32_t key, const uint64_t *values);
 
 #endif

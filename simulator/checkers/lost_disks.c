@@ -33,7 +33,7 @@ void lost_disks_clear (sim_t *sim)
 
 /* ---- losing ---- */
 
-/*  Whether the loss took what the disk knew of the change. */
+/*  Whether the loss took the disk's copy of the change. */
 static bool s_took (const sim_t *sim, uint32_t index, const inventory_t *before,
                     const inventory_t *after, unsigned how)
 {
@@ -41,7 +41,7 @@ static bool s_took (const sim_t *sim, uint32_t index, const inventory_t *before,
     if (!change->remove && set_has (before->puts, index))
         return !set_has (after->puts, index) ||
                (set_has (before->owned, index) && !set_has (after->owned, index));
-    /* A value that nobody has replaced and that is not here was never here. */
+    /* If no write has replaced the value and the disk lacks it, the disk never had it. */
     if (!change->remove && !set_has (sim->history.touched, index))
         return false;
     if (before->states[change->key] == 0 || (how & LOSS_AGAIN))
@@ -81,7 +81,7 @@ void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigne
             continue;
         change->lost++;
         if (change->minter == node->index + 1)
-            change->life = 0; /* sent again, it is made again: by no life that it had */
+            change->life = 0; /* no process knows it, so a repeat is minted again */
         trace_say (&sim->trace, sim->now_us,
                    "node%zu loses change %u of key-%u, acknowledged at %u", node->index + 1, i,
                    change->key, change->acked_w);
@@ -118,7 +118,7 @@ size_t lost_disks_intact (const sim_t *sim)
 
 /* ---- settling ---- */
 
-/*  Whether all owners of the key hold one state, and nobody a hint of it. */
+/*  Whether all owners of the key hold the same state, and no node holds a hint of it. */
 static bool s_is_equal (sim_t *sim, uint32_t key, inventory_t *const *inventories)
 {
     char text[32];

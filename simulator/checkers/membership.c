@@ -105,7 +105,7 @@ bool membership_united (const sim_t *sim)
     return true;
 }
 
-/*  The owners of a partition, as bits: the nodes that have a slot of it, or should have one by the claim. */
+/*  The owners of a partition, as bits: by `target`, or by the current rows if that is NULL. */
 static unsigned s_owners (const sim_t *sim, size_t partition, const uint64_t *target)
 {
     unsigned owners = 0;
@@ -119,11 +119,11 @@ static unsigned s_owners (const sim_t *sim, size_t partition, const uint64_t *ta
     return owners;
 }
 
-/*  Where zones leave it free each node has its share. */
+/*  With a single zone, each node must have its share. */
 static void s_check_loads (sim_t *sim, const uint32_t *loads, uint32_t share)
 {
     uint32_t count = membership_count (sim);
-    assert (count > 0); /* somebody is always left */
+    assert (count > 0); /* one member always stays */
     for (uint32_t i = 0; i < sim->plan.nodes_count; i++) {
         bool fair = loads[i] >= share / count && loads[i] <= (share + count - 1) / count;
         if (membership_has (&sim->nodes[i]) ? sim->plan.zones_count == 1 && !fair : loads[i] > 0)
@@ -132,7 +132,7 @@ static void s_check_loads (sim_t *sim, const uint32_t *loads, uint32_t share)
     }
 }
 
-/*  The claim for the members that the first of them has, at partition * n + slot. Owned. */
+/*  The claim for the first member's table, at partition * n + slot. The caller frees it. */
 static uint64_t *s_claim (const sim_t *sim)
 {
     const settings_t *settings = &sim->plan.settings;

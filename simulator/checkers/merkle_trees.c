@@ -10,10 +10,10 @@
 #include "store/record.h"
 #include "slot_table.h"
 
-#define ANSWER_US 1000000u /* to read one's mail takes less */
+#define ANSWER_US 1000000u /* longer than a replica takes to read its mail */
 #define DISPUTES_MOST 3u
 
-/*  Goes through the slots of a node in one order. Fills `ids`, which has room for them, unless it is NULL. */
+/*  Counts the node's slots, in a fixed order. Fills `ids`, unless it is NULL. */
 static size_t s_list (sim_t *sim, const node_t *self, slot_id_t *ids)
 {
     size_t count = 0;
@@ -41,7 +41,7 @@ static void s_ask (sim_t *sim, node_t *self)
 
 typedef struct {
     merkle_t merkle;
-    bool sound; /* so far */
+    bool sound; /* no damaged record so far */
 } recount_t;
 
 static bool s_count (void *argument, bytes_t key, bytes_t value)
@@ -49,14 +49,14 @@ static bool s_count (void *argument, bytes_t key, bytes_t value)
     recount_t *recount = argument;
     stored_t record;
     if (record_decode (value, &record, NULL) != 0 || key.size <= RECORD_KEY_PREFIX_BYTES) {
-        recount->sound = false; /* what it hashes to is anybody's guess */
+        recount->sound = false; /* the hash of a damaged record is unknown */
         return false;
     }
     uint32_t partition = (uint32_t) key.data[0] << 8 | key.data[1];
     bytes_t name =
         bytes_view (key.data + RECORD_KEY_PREFIX_BYTES, key.size - RECORD_KEY_PREFIX_BYTES);
-    bool may_go =
-        record.live == 0 || (record.flags & RECORD_WIDE); /* what else is there never is */
+    /* No other record is ever stable. */
+    bool may_go = record.live == 0 || (record.flags & RECORD_WIDE);
     if (!(record.flags & RECORD_STABLE) || !may_go)
         merkle_toggle (&recount->merkle, partition, hash_bytes (name), hash_bytes (record.object));
     return true;
@@ -80,7 +80,7 @@ void merkle_trees_judge (sim_t *sim, node_t *self, const roots_reply_t *reply)
                       self->index + 1, ids[i].slot, ids[i].partition);
         else if (root->hash == merkle_hash (&recount.merkle, ids[i].partition, 0, 0))
             continue;
-        else if (++self->disputes < DISPUTES_MOST) { /* a purge may have come between */
+        else if (++self->disputes < DISPUTES_MOST) { /* a purge may have intervened */
             s_ask (sim, self);
             break;
         } else

@@ -37,15 +37,15 @@ void ownership_clear (sim_t *sim)
 
 void ownership_ended (node_t *self)
 {
-    self->view.cluster = 0; /* nothing that it went by counts any more */
+    self->view.cluster = 0; /* the view of the ended process is void */
     self->view.reached_count = 0;
     self->view.settled = false;
 }
 
 /* ---- owners ---- */
 
-/*  What this node goes by, against what the others go by at this moment. A removed one that comes back goes by what it knew
- *  until it hears so, and others that were removed before it may know no better. */
+/*  Compares this node's current rows with those of the others. Removed nodes are exempt: after a
+ *  restart they use their old rows until they learn of their removal. */
 static void s_check_owned (sim_t *sim, const node_t *self)
 {
     const node_view_t *mine = &self->view;
@@ -55,8 +55,8 @@ static void s_check_owned (sim_t *sim, const node_t *self)
     for (size_t i = 0; i < slot_table_places (sim) && mine->cluster != 0; i++) {
         if (mine->slots[i].owner != mine->node)
             continue;
-        /* While empty slots are given away two givers may think of the same node: it passes one on. In a complete cluster they are
-         * rebuilt at first. */
+        /* Two owners may give an empty slot of one partition to the same node, which then passes
+         * one on. In a complete cluster such slots are rebuilt first. */
         for (size_t k = i - i % n; k < i && sim->observed.founded; k++)
             if (mine->slots[k].owner == mine->node && mine->slots[k].phase != SLOT_REBUILD &&
                 mine->slots[i].phase != SLOT_REBUILD)
@@ -73,13 +73,13 @@ static void s_check_owned (sim_t *sim, const node_t *self)
     }
 }
 
-/*  Whether the node has founded a cluster of its own, where that may be. */
+/*  Whether the node has founded a cluster of its own, in a run that allows that. */
 static bool s_is_apart (const sim_t *sim, const node_view_t *view)
 {
     return sim->plan.lone && view->cluster != sim->observed.cluster;
 }
 
-/*  A row of a node's table, once the cluster is complete; an older one than was written then is only late. */
+/*  Checks a row of a node's table after the cluster is complete. An older row is only late. */
 static void s_check_unmoved (sim_t *sim, const node_t *self, const slot_t *row)
 {
     const slot_t *first = &sim->observed.first[slot_table_place (sim, row)];
@@ -106,7 +106,7 @@ static void s_check_phase (sim_t *sim, const node_t *self, const slot_t *row)
                   self->index + 1, row->slot, row->partition, (int) row->version);
 }
 
-/*  Whether its own slots' records are as new as its last loss asks for. */
+/*  Whether the rows of the node's own slots are from after their last loss. */
 static bool s_has_noticed (const sim_t *sim, const node_view_t *view)
 {
     for (size_t i = 0; i < slot_table_places (sim); i++)
@@ -164,7 +164,7 @@ static void s_take_snapshot (sim_t *sim, node_t *self, const snapshot_t *snapsho
     s_check_owned (sim, self);
 }
 
-/*  Puts a row that the replica goes by in its place. Whether a slot of its own has become ready with it. */
+/*  Applies a row to the view. Returns whether it has made one of the node's slots ready. */
 static bool s_go_by (const sim_t *sim, node_view_t *view, const slot_t *row)
 {
     slot_t *place = &view->slots[slot_table_place (sim, row)];
@@ -174,7 +174,7 @@ static bool s_go_by (const sim_t *sim, node_view_t *view, const slot_t *row)
     return turned;
 }
 
-/*  The replica obeys rows from the moment that it takes them. */
+/*  The replica applies rows as soon as it takes them. */
 static void s_obey (sim_t *sim, node_t *self, const slot_list_t *rows)
 {
     node_view_t *view = &self->view;
@@ -237,14 +237,14 @@ static void s_is_member (sim_t *sim, const node_t *self, uint64_t cluster, uint6
         sim->observed.nodes[self->index] = id;
 }
 
-/*  Whether the rows come in the place of another cluster's, which this node gives up. */
+/*  Whether the rows replace those of another cluster, which this node gives up. */
 static bool s_replaces (const node_view_t *view, const enact_t *enact)
 {
     return !enact->dissolve && enact->charter.node != 0 && view->charter.cluster != 0 &&
            view->charter.cluster != enact->charter.cluster;
 }
 
-/*  Notes what the node has on its disk. */
+/*  Records the rows that the node has on its disk. */
 static void s_keep (sim_t *sim, node_view_t *view, const enact_t *enact)
 {
     if (s_replaces (view, enact))
@@ -258,7 +258,7 @@ static void s_keep (sim_t *sim, node_view_t *view, const enact_t *enact)
     s_keep_slots (sim, view, &enact->slots);
 }
 
-/*  The replica says that what it was told is on its disk. */
+/*  The replica confirms that the rows are on its disk. */
 static void s_confirmed (sim_t *sim, node_t *self, const enact_reply_t *reply)
 {
     node_view_t *view = &self->view;
@@ -322,7 +322,7 @@ void ownership_forget (sim_t *sim, node_t *self)
     slot_rows_lost (sim, self);
 }
 
-/*  What a folder holds that was replaced is what its node has persisted. */
+/*  After a folder was replaced, its rows count as the persisted ones. */
 static void s_learn (sim_t *sim, node_view_t *view, const recall_reply_t *reply)
 {
     view->unsure = false;
@@ -335,7 +335,8 @@ static void s_learn (sim_t *sim, node_view_t *view, const recall_reply_t *reply)
     message_destroy (&view->enacting);
 }
 
-/*  What the replica persisted must be what it said it had persisted, or what it was being told when it ended. */
+/*  The replica must recall the rows that it had confirmed, or those it was persisting when it
+ *  ended. */
 static void s_recalled (sim_t *sim, node_t *self, const recall_reply_t *reply)
 {
     node_view_t *view = &self->view;
@@ -345,9 +346,10 @@ static void s_recalled (sim_t *sim, node_t *self, const recall_reply_t *reply)
         s_learn (sim, view, reply);
         return;
     }
+    /* It ended before it could confirm. */
     if (enacting && s_replaces (view, &enacting->enact) &&
         reply->charter.cluster == enacting->enact.charter.cluster)
-        s_keep (sim, view, &enacting->enact); /* it ended before it could say so */
+        s_keep (sim, view, &enacting->enact);
     bool dissolved = enacting && enacting->enact.dissolve && reply->charter.node == 0;
     bool whole = reply->charter.node == view->charter.node &&
                  reply->charter.cluster == view->charter.cluster;
@@ -361,7 +363,7 @@ static void s_recalled (sim_t *sim, node_t *self, const recall_reply_t *reply)
                   (int) reply->charter.boots);
     if (dissolved)
         s_forget (sim, view);
-    /* What was not confirmed may be found again, until another follows. */
+    /* Unconfirmed rows may be recalled again, until the next `enact`. */
     if (enacting && enacting->enact.dissolve)
         message_destroy (&view->enacting);
 }
@@ -374,8 +376,8 @@ static void s_minting (sim_t *sim, const node_t *at, const mint_t *mint)
     if (put == NO_CHANGE)
         return;
     change_t *change = &sim->history.changes[put];
-    bool elsewhere =
-        change->minter != at->index + 1 || mint->hint; /* which it may have delivered */
+    /* The hint may be delivered and gone. */
+    bool elsewhere = change->minter != at->index + 1 || mint->hint;
     if (change->minter != 0 && (elsewhere || change->life != at->life)) {
         sim->score.twins += !change->twin;
         change->twin = true;
@@ -385,9 +387,9 @@ static void s_minting (sim_t *sim, const node_t *at, const mint_t *mint)
     change->life = at->life;
 }
 
-/* ---- all that is overheard ---- */
+/*  ---- observed messages ---- */
 
-/*  The cluster that the rows are of. */
+/*  The cluster to which the rows belong. */
 static uint64_t s_cluster (const node_t *self, const enact_t *enact)
 {
     return enact->charter.node != 0 ? enact->charter.cluster : self->view.charter.cluster;

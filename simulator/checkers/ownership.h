@@ -1,9 +1,10 @@
-/*  ownership.h - observes the messages of a node's actors about the ring, and requests to mint.
+/*  ownership.h - observes a node's messages about the ring, and requests to mint. Checkers:
  *
- *  Checkers: `one-owner`: no two nodes act as owner of one slot. In a complete cluster each node
- *  has its share, and at most one slot of a partition. `unmoved`: no fault moves a slot.
- *  `kept-ring`: a replica recalls the rows that it has persisted. `two-clusters`: once there is
- *  a cluster, no node is in another one of its name.
+ *  - `one-owner`: no two nodes act as owner of one slot. In a complete cluster each node has its
+ *    share, and at most one slot of a partition.
+ *  - `unmoved`: no fault moves a slot.
+ *  - `kept-ring`: a replica recalls the rows that it has persisted.
+ *  - `two-clusters`: once there is a cluster, no node is in another one of its name.
  */
 #ifndef CARTWHEEL_SIM_OWNERSHIP_H
 #define CARTWHEEL_SIM_OWNERSHIP_H
@@ -21,7 +22,7 @@ void ownership_said (sim_t *sim, node_t *self, role_id_t role, const node_t *to,
 /*  The process has ended. */
 void ownership_ended (node_t *self);
 
-/*  The node's folder is not what it was: nothing that it said it had persisted counts any more. */
+/*  The node's folder was replaced: forgets the rows that the node had persisted. */
 void ownership_forget (sim_t *sim, node_t *self);
 
 #endif

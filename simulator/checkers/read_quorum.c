@@ -57,8 +57,8 @@ void read_quorum_filled (sim_t *sim, uint32_t partition)
 
 /* ---- slots that lack a write ---- */
 
-/*  One write: how many of the slots that answer reads lack it. A slot that was given up since takes its copy with it, and
- *  asks no less of a read: what counts is how many there were. */
+/*  Counts the readable slots that lack one write. The limit follows from the most slots that were
+ *  filled, because a slot that was vacated since took its copy with it. */
 static void s_check (sim_t *sim, const node_t *self, uint32_t index, uint32_t partition,
                      inventory_t *const *inventories)
 {
@@ -67,11 +67,12 @@ static void s_check (sim_t *sim, const node_t *self, uint32_t index, uint32_t pa
     for (uint32_t s = 0; s < sim->plan.settings.n; s++) {
         const node_t *owner = slot_table_owner (sim, partition, s);
         /* A node in a cluster of its own has other rows, and answers no read here. */
+        /* A damaged record gives no answer. */
         bool answers =
             owner && s_row (sim, owner, partition, s)->owner == sim->observed.nodes[owner->index] &&
             owner->standing != STANDING_DEAD &&
             s_row (sim, owner, partition, s)->phase == SLOT_READY &&
-            inventories[owner->index]->damaged == 0; /* which is no answer */
+            inventories[owner->index]->damaged == 0;
         ready += answers;
         lack += answers && !set_has (inventories[owner->index]->owned, index);
     }

@@ -8,7 +8,8 @@
 #include "store/record.h"
 #include "slot_table.h"
 
-/*  Whether a client's get asks, and not `inspect`, which tells slots apart. One that is over by now may have been either. */
+/*  Whether the read is for a client's get, and not for `inspect`, which reads single slots. A
+ *  request that has ended may have been either. */
 static bool s_is_get (sim_t *sim, const node_t *self, const message_t *message)
 {
     const node_t *node = message->from.node != 0 ? slot_table_node (sim, message->from.node) : self;
@@ -31,8 +32,8 @@ static const read_reply_t *s_answer (const message_t *message, const effects_t *
     return NULL;
 }
 
-/*  Whether a record says something that the answer does not. One that is damaged says nothing, and what no record could hold
- *  cannot be answered. */
+/*  Whether a record has more than the answer. That does not count if the record is damaged, or if
+ *  the merge exceeds the limits of a record. */
 static bool s_says_more (store_t *store, store_database_t database, bytes_t key,
                          const object_t *answer)
 {

@@ -1,14 +1,13 @@
-/*  replica_reads.h - what a replica answers to a get, against what lies in its store.
+/*  replica_reads.h - compares a replica's reply to a get with its store.
  *
- *  Checker: `whole-answer` (a read that has reached a node sees all that the node holds of the key at that time, for whichever
- *  slot it holds it).
+ *  Checker `whole-answer`: the reply has all that the node holds of the key, for any slot.
  */
 #ifndef CARTWHEEL_SIM_REPLICA_READS_H
 #define CARTWHEEL_SIM_REPLICA_READS_H
 
 #include "simulator/run.h"
 
-/*  The replica has taken a read; these are the effects. */
+/*  Call after the replica's step with a read, with the effects of that step. */
 void replica_reads_check (sim_t *sim, const node_t *self, const message_t *message,
                           const effects_t *effects);
 

@@ -11,7 +11,7 @@
 #include "messages/memory.h"
 #include "simulator/names.h"
 
-#define QUIET_US 10000000u /* longer than it takes to find out that a node is gone, or back */
+#define QUIET_US 10000000u /* longer than it takes to detect that a node is gone, or back */
 #define PROMPT_US 300000u  /* some round trips, and a flush */
 
 #define BIT(status) (1u << STATUS_##status)
@@ -31,7 +31,7 @@ status_t replies_status (bytes_t frame)
     return status;
 }
 
-/*  What an op may be answered when nothing is wrong with the request. */
+/*  The statuses that a valid request of this op may get. */
 static unsigned s_permitted (const sim_t *sim, op_t op)
 {
     unsigned permitted = BIT (OK) | BIT (OVERLOADED);
@@ -57,7 +57,7 @@ static unsigned s_permitted (const sim_t *sim, op_t op)
     return permitted;
 }
 
-/*  What every reply has. */
+/*  Checks the fields that every reply has. */
 static void s_judge_head (sim_t *sim, uint32_t index, bytes_t frame, status_t status)
 {
     const call_t *attempt = &sim->history.attempts[index];
@@ -174,7 +174,8 @@ uint64_t *replies_values (sim_t *sim, uint32_t key, uint8_t field, const got_t *
     return set;
 }
 
-/*  A read whose owners overlap the quorum of an acknowledged strict write sees that write, or what came after it. */
+/*  A read whose owners overlap the quorum of an acknowledged strict write sees that write or a
+ *  successor. */
 static void s_judge_fresh (sim_t *sim, uint32_t index, const uint64_t *values)
 {
     const history_t *history = &sim->history;
@@ -229,7 +230,8 @@ static uint32_t s_nodes_named (const sim_t *sim, bytes_t name)
     return sim->plan.duplicate_name && bytes_equal (name, bytes_text (twice)) ? 2 : 1;
 }
 
-/*  Distinct nodes that are said to have answered `first` or `second`; owners, or also fallbacks. */
+/*  Counts the distinct nodes with the result `first` or `second`. With `owners`, fallbacks do not
+ *  count. */
 static uint32_t s_explained (const sim_t *sim, const attempt_list_t *attempts, const char *first,
                              const char *second, bool owners)
 {
@@ -252,7 +254,7 @@ static uint32_t s_explained (const sim_t *sim, const attempt_list_t *attempts, c
     return count;
 }
 
-/*  What a reply says of how it came about, where it was asked to. */
+/*  Checks the `explain` of a reply, if the request asked for it. */
 static void s_judge_explained (sim_t *sim, uint32_t index, status_t status, const got_t *got)
 {
     const call_t *attempt = &sim->history.attempts[index];
@@ -294,7 +296,7 @@ static void s_judge_get (sim_t *sim, uint32_t index, status_t status, bytes_t fr
         sim_fail (sim, "contract", "attempt %u, a get, shows %zu values, where the last write wins",
                   index + 1, got.values.count);
     uint64_t *values = replies_values (sim, attempt->key, attempt->field, &got);
-    bool whole = attempt->strict || status == STATUS_NOT_FOUND; /* which owners alone can say */
+    bool whole = attempt->strict || status == STATUS_NOT_FOUND; /* only owners can say so */
     if (whole || attempt->floor)
         history_touch (&sim->history);
     if (whole)
@@ -306,7 +308,8 @@ static void s_judge_get (sim_t *sim, uint32_t index, status_t status, bytes_t fr
         session_time_check (sim, index, values);
     }
     s_judge_explained (sim, index, status, &got);
-    /* Whose disk was lost may answer before it knows: only at rest all must be there. */
+    /* A node may answer before it notices its lost disk, so such runs require all adds only at
+     * rest. */
     counts_check (sim, attempt->key, HAS (got, &got, count) ? got.count : 0,
                   scenario_loses (&sim->plan) ? 0 : attempt->sent_us);
     free (values);
@@ -357,7 +360,7 @@ static void s_judge_write (sim_t *sim, uint32_t index, status_t status, bytes_t 
 
 /* ---- the rest ---- */
 
-/*  The other ops are looked at for their form. */
+/*  Checks only the form of the replies to other ops. */
 static void s_judge_form (sim_t *sim, uint32_t index, bytes_t frame)
 {
     const schema_t *schema = &pong_schema;

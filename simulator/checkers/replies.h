@@ -1,26 +1,30 @@
-/*  replies.h - what a single reply must and must not say (docs/protocol.md, Replies), held against the history.
+/*  replies.h - compares each reply with docs/protocol.md and the history. The checkers find:
  *
- *  Checkers: `contract` (form, statuses, counts), `calm` (no failure where nothing went wrong), `invented` (a value that
- *  nobody put there), `stale-read` (a strict quorum that misses an acknowledged write), `floor`, `not-found` (said by
- *  fewer owners than r, or in spite of an acknowledged write that they must have), `available` (what a node can do for itself, it does at once, when others have been gone for long),
- *  `no-double-count` (as many different nodes as a reply counts).
+ *  - `contract`: a wrong form, status or count.
+ *  - `calm`: a failure in a run without faults.
+ *  - `invented`: a value that no client put there.
+ *  - `stale-read`: a strict quorum that misses an acknowledged write.
+ *  - `floor`: a reply that misses a value of its floor, and is not marked stale.
+ *  - `not-found`: that status from fewer than r owners, or despite a write that they must have.
+ *  - `available`: a slow or needlessly refused request, long after the last change of faults.
+ *  - `no-double-count`: a reply that counts a node twice.
  */
 #ifndef CARTWHEEL_SIM_REPLIES_H
 #define CARTWHEEL_SIM_REPLIES_H
 
 #include "simulator/run.h"
 
-/*  A node has answered: checks the reply, and notes what it promises. */
+/*  Checks a node's reply, and records what it acknowledges. */
 void replies_check (sim_t *sim, uint32_t attempt, bytes_t frame);
 
-/*  The client has got the reply: it keeps the context, and what came with it. The status. */
+/*  Gives the reply's context to its client. Returns the status. */
 status_t replies_learn (sim_t *sim, uint32_t attempt, bytes_t frame);
 
-/*  The events of the values, as a set to be freed; reports values that nobody put there. */
+/*  The events of the values, as a set that the caller frees. Reports invented values. */
 uint64_t *replies_values (sim_t *sim, uint32_t key, uint8_t field, const got_t *got);
 
-/*  Whether nodes and links were left alone for long enough before `since_us` that everyone has found out what they were
- *  like, and since. Only ever so in runs whose faults last. */
+/*  Whether nodes and links have not changed since well before `since_us`, so that all failures are
+ *  detected. True only in runs with lasting faults. */
 bool replies_quiet (const sim_t *sim, uint64_t since_us);
 
 /*  The status of a reply, STATUS_COUNT when it has none. */

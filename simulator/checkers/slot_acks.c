@@ -56,7 +56,7 @@ static context_t *s_given (sim_t *sim, uint32_t slot, uint32_t key)
     return &sim->promises.given[(size_t) slot * sim->plan.keys_count + key];
 }
 
-/*  Adds what the context covers to the sum. */
+/*  Joins the context into the sum. */
 static void s_add (context_t *sum, const context_t *context)
 {
     context_t both = {0};
@@ -72,7 +72,7 @@ static uint32_t s_partition (const sim_t *sim, uint32_t key)
                            hash_bytes (names_key (key, text, sizeof text)));
 }
 
-/*  The state that a store has of a key; empty when it has none that can be read. False then. */
+/*  Reads a key's state from a store. Returns false, with an empty state, if none is readable. */
 static bool s_load (store_t *store, const sim_t *sim, bytes_t key, object_t *object)
 {
     uint8_t data[RECORD_KEY_BYTES];
@@ -86,9 +86,10 @@ static bool s_load (store_t *store, const sim_t *sim, bytes_t key, object_t *obj
            record_decode (value, &record, NULL) == 0 && object_decode (record.object, object) == 0;
 }
 
-/* ---- what is stored, and not acknowledged yet ---- */
+/*  ---- writes that are stored, and not acknowledged yet ---- */
 
-/*  What a minted write covers: what its client had seen, of its field or of all, and its own dot. False when it cannot be known. */
+/*  The dots that a minted write covers: its client's context, for its field or all, and its own
+ *  dot. Returns false if they are unknown. */
 static bool s_minted (sim_t *sim, const node_t *self, const mint_t *mint, context_t *covered)
 {
     object_t object;
@@ -109,7 +110,7 @@ static bool s_minted (sim_t *sim, const node_t *self, const mint_t *mint, contex
     return found;
 }
 
-/*  What a state covers. False when that cannot be read. */
+/*  The dots that a state covers. Returns false if it is unreadable. */
 static bool s_merged (const replicate_t *replicate, context_t *covered)
 {
     object_t object;
@@ -141,7 +142,8 @@ void slot_acks_stored (sim_t *sim, const node_t *self, const message_t *message)
     }
     const slot_t *row =
         &self->view.slots[(size_t) s_partition (sim, held.key) * sim->plan.settings.n + held.slot];
-    if (row->owner != self->view.node) { /* it is on its way here, and another's to promise */
+    /* The slot moves here, and its owner acknowledges the write. */
+    if (row->owner != self->view.node) {
         context_clear (&held.covered);
         return;
     }
@@ -157,8 +159,8 @@ void slot_acks_stored (sim_t *sim, const node_t *self, const message_t *message)
 
 /* ---- acknowledgements ---- */
 
-/*  What is acknowledged by that. One request may have a write minted here and, once it was passed over, another node's state
- *  of it: the hash says which of the two. Of the same state that was sent twice the first is. */
+/*  The write that a reply acknowledges. One request may have both a local mint and another node's
+ *  state, and the hash tells them apart. If the same state came twice, the first one counts. */
 static held_promise_t *s_find (sim_t *sim, const node_t *self, address_t to, uint64_t request,
                                uint8_t slot, uint64_t hash)
 {
@@ -173,7 +175,7 @@ static held_promise_t *s_find (sim_t *sim, const node_t *self, address_t to, uin
     return NULL;
 }
 
-/*  Whether the disk, or in other durabilities than `batch` the process, has all of it. */
+/*  Whether the node covers all these dots: on disk with `batch`, else in its process. */
 static bool s_covers (sim_t *sim, const node_t *node, uint32_t key, const context_t *covered)
 {
     char text[32];
@@ -242,7 +244,7 @@ void slot_acks_purged (sim_t *sim, const node_t *self, const purge_t *purge)
 
 /* ---- losses and moves ---- */
 
-/*  The slot has promised nothing any more. */
+/*  Forgets all acknowledgements of the slot. */
 static void s_release (sim_t *sim, uint32_t partition, uint32_t slot)
 {
     for (uint32_t key = 0; key < sim->plan.keys_count; key++)
@@ -253,7 +255,7 @@ static void s_release (sim_t *sim, uint32_t partition, uint32_t slot)
 void slot_acks_lost (sim_t *sim, const node_t *self)
 {
     uint8_t n = sim->plan.settings.n;
-    s_drop_all (sim, self->index); /* stored, and to be acknowledged by a process that runs on */
+    s_drop_all (sim, self->index); /* the process may run on and still acknowledge them */
     for (uint32_t p = 0; p < sim->plan.settings.partitions; p++)
         for (uint8_t s = 0; s < n; s++)
             if (slot_table_node (sim, sim->observed.now[(size_t) p * n + s].owner) == self)
@@ -264,7 +266,7 @@ static void s_check_slot (sim_t *sim, const slot_t *row)
 {
     node_t *owner = slot_table_node (sim, row->owner);
     if (owner && owner->standing == STANDING_REMOVED)
-        return; /* it is vacant, whether or not somebody is left to take it */
+        return; /* the slot is vacant, even if no member is left to take it */
     for (uint32_t key = 0; owner && key < sim->plan.keys_count && !sim->failed; key++) {
         context_t *given = s_given (sim, row->slot, key);
         char text[32];

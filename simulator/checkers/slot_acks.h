@@ -15,20 +15,20 @@
 void slot_acks_start (sim_t *sim);
 void slot_acks_clear (sim_t *sim);
 
-/*  The node's replica has taken a step with the message, and may owe an answer. */
+/*  Call after the replica's step with the message. It may acknowledge the write later. */
 void slot_acks_stored (sim_t *sim, const node_t *self, const message_t *message);
-/*  It sends a message. */
+/*  Call when the replica sends a message. */
 void slot_acks_said (sim_t *sim, const node_t *self, address_t to, const message_t *message);
-/*  It tells an owner to purge: what those tombstones cover may be forgotten. That is so in any seed, for a tombstone is older
- *  than any grace by a clock that has jumped by a year. */
+/*  Call when the node tells an owner to purge: the dots of those tombstones may be forgotten. Any
+ *  seed can purge, because a clock that jumps by a year ends every grace period. */
 void slot_acks_purged (sim_t *sim, const node_t *self, const purge_t *purge);
-/*  Its process has ended. */
+/*  The node's process has ended. */
 void slot_acks_ended (sim_t *sim, const node_t *self);
-/*  Its disk lost something. */
+/*  The node's disk has lost data. */
 void slot_acks_lost (sim_t *sim, const node_t *self);
-/*  The slot's newest row is another: it may have another owner. */
+/*  The slot has a new newest row, and perhaps another owner. */
 void slot_acks_pass (sim_t *sim, const slot_t *former, const slot_t *now);
-/*  Looks at all slots. */
+/*  Checks all slots. */
 void slot_acks_check (sim_t *sim);
 
 #endif

@@ -13,8 +13,8 @@
 #include "store/record.h"
 #include "slot_table.h"
 
-#define LEAP \
-    1000u /* versions that a node leaps over when it has lost what it wrote: actors/gossip/incarnation.c */
+/*  The versions that a node skips after it has lost its rows (actors/gossip/incarnation.c). */
+#define LEAP 1000u
 
 void slot_rows_start (sim_t *sim)
 {
@@ -54,7 +54,7 @@ static row_version_t *s_find (sim_t *sim, uint64_t cluster, const slot_t *row)
     return NULL;
 }
 
-/*  The row that this one replaces, or NULL: not one that its writer alone had, on a disk that was lost. */
+/*  The row that this one replaces, or NULL. Ignores rows that existed only on a lost disk. */
 static const slot_t *s_before (const sim_t *sim, uint64_t cluster, const slot_t *row)
 {
     const row_history_t *versions = &sim->observed.slots[slot_table_place (sim, row)];
@@ -68,7 +68,7 @@ static const slot_t *s_before (const sim_t *sim, uint64_t cluster, const slot_t 
     return before;
 }
 
-/*  The newest kept row takes its place. Where none is left, because its writer's disk was lost, the slot is vacant. */
+/*  Makes the newest kept row the current one. If all were on lost disks, the slot is vacant. */
 static void s_settle (sim_t *sim, size_t place)
 {
     const row_history_t *versions = &sim->observed.slots[place];
@@ -135,7 +135,7 @@ static bool s_owns_any (const sim_t *sim, const node_t *node, uint32_t partition
     return false;
 }
 
-/*  Whether no slot of the partition has an owner that is left. */
+/*  Whether no slot of the partition has a living owner. */
 static bool s_is_orphaned (sim_t *sim, uint32_t partition)
 {
     for (uint32_t s = 0; s < sim->plan.settings.n; s++) {
@@ -147,7 +147,7 @@ static bool s_is_orphaned (sim_t *sim, uint32_t partition)
     return true;
 }
 
-/*  Why the node must not have written the row after that one; NULL: it may. */
+/*  Why the node must not write `row` after `before`; NULL if it may. */
 static const char *s_objection (sim_t *sim, const node_t *writer, const slot_t *before,
                                 const slot_t *row)
 {
@@ -169,7 +169,7 @@ static const char *s_objection (sim_t *sim, const node_t *writer, const slot_t *
     return s_is_empty (writer, row->partition) ? NULL : "the slot was not pending to its new owner";
 }
 
-/*  A row is told for the first time. */
+/*  Checks the writer of a new row. */
 static void s_check_writer (sim_t *sim, const node_t *writer, uint64_t cluster, const slot_t *row)
 {
     const slot_t *before = s_before (sim, cluster, row);
@@ -202,7 +202,7 @@ static void s_check_same (sim_t *sim, const node_t *self, const row_version_t *e
                   self->index + 1, row->slot, row->partition, (int) row->version);
 }
 
-/* ---- what is overheard ---- */
+/*  ---- observed messages ---- */
 
 void slot_rows_told (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows)
 {
@@ -212,7 +212,7 @@ void slot_rows_told (sim_t *sim, const node_t *self, uint64_t cluster, const slo
         if (!slot_table_fit (sim, row))
             continue;
         if (entry && entry->lost && !entry->kept && !s_same (&entry->row, row)) {
-            entry->cluster = 0; /* its writer alone had it, and writes another after the loss */
+            entry->cluster = 0; /* only its writer had it, and writes another after the loss */
             entry = NULL;
         }
         if (entry)
@@ -223,7 +223,7 @@ void slot_rows_told (sim_t *sim, const node_t *self, uint64_t cluster, const slo
         }
         entry->taken |= 1u << self->index;
         if (entry->writer != self->index && !entry->kept) {
-            entry->kept = true; /* its writer has lost it, and told it before */
+            entry->kept = true; /* another node got it from its writer */
             if (entry->lost && sim->renewed[slot_table_place (sim, row)] <= row->version)
                 sim->renewed[slot_table_place (sim, row)] = row->version + 1;
             s_settle (sim, slot_table_place (sim, row));
@@ -252,7 +252,7 @@ void slot_rows_recalled (sim_t *sim, const node_t *self, uint64_t cluster, const
     for (size_t i = 0; i < rows->count && !sim->failed; i++) {
         const slot_t *row = &rows->items[i];
         row_version_t *entry = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
-        /* A gift, and its replica died before it could say so; unless the folder was replaced. */
+        /* A gift whose replica died before it could confirm it, unless the folder was replaced. */
         if (!entry && slot_table_fit (sim, row) && !self->view.unsure) {
             s_check_writer (sim, self, cluster, row);
             entry = s_add (sim, cluster, row, self->index);
@@ -295,7 +295,7 @@ void slot_rows_lost (sim_t *sim, const node_t *self)
     for (size_t place = 0; place < slot_table_places (sim); place++) {
         row_history_t *versions = &sim->observed.slots[place];
         for (size_t i = 0; i < versions->count; i++)
-            if (versions->items[i].taken == 1u << self->index) { /* there, or on its way */
+            if (versions->items[i].taken == 1u << self->index) { /* on that disk, or about to be */
                 versions->items[i].kept = false;
                 versions->items[i].lost = true;
             }

@@ -19,25 +19,25 @@ void slot_rows_clear (sim_t *sim);
 
 /*  The node's replica is told to persist the rows, for that cluster. */
 void slot_rows_told (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows);
-/*  Some replica says that it has. */
+/*  A replica confirms that it has persisted the rows. */
 void slot_rows_kept (sim_t *sim, uint64_t cluster, const slot_list_t *rows);
-/*  It says which it finds in its folder, at its start. Those that its last process committed and did not flush are found
- *  after a kill, and power still takes them... */
+/*  A replica reports the rows that it finds at its start. After a kill they may include unflushed
+ *  rows, which a power cut can still take. */
 void slot_rows_recalled (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows);
-/*  ... until the replica has flushed again. */
+/*  The replica has flushed, so those rows are safe. */
 void slot_rows_flushed (sim_t *sim, const node_t *self);
-/*  Its folder is not what it was. */
+/*  The node's folder was replaced. */
 void slot_rows_lost (sim_t *sim, const node_t *self);
-/*  It says that this is a row. */
+/*  The node has this row in a snapshot. */
 void slot_rows_seen (sim_t *sim, const node_t *self, uint64_t cluster, const slot_t *row);
-/*  It sends a message to another node, maybe with rows. */
+/*  The node sends a message to another node, perhaps with rows. */
 void slot_rows_sent (sim_t *sim, const node_t *self, const message_t *message);
 
-/*  The table of the complete cluster, with which the load begins. */
+/*  Records the table of the complete cluster, with which the load begins. */
 void slot_rows_found (sim_t *sim, const slot_t *table);
-/*  Likewise after two sides went by tables of their own: what one of them wrote and nobody has any more is void. */
+/*  The same after a split brain. Rows that are newer than the agreed table count as lost. */
 void slot_rows_agree (sim_t *sim, const slot_t *table);
-/*  The newest version of a slot that any other node than this one was told of. */
+/*  The newest version of a slot that any node other than this one was told to persist. */
 uint64_t slot_rows_newest (const sim_t *sim, const node_t *self, uint32_t partition, uint32_t slot);
 /*  Whether the slot was ever pending to the node. */
 bool slot_rows_await (const sim_t *sim, const slot_t *place, uint64_t id);

@@ -4,10 +4,10 @@
 
 #include "simulator/run.h"
 
-/*  Where a slot's row stands in the tables of this run. */
+/*  The index of a slot's row in the tables of this run. */
 size_t slot_table_place (const sim_t *sim, const slot_t *row);
 size_t slot_table_places (const sim_t *sim);
-/*  Whether a row has a place there. */
+/*  Whether a row's partition and slot are in range. */
 bool slot_table_fit (const sim_t *sim, const slot_t *row);
 /*  Whether a row replaces another. */
 bool slot_table_newer (const slot_t *row, const slot_t *than);

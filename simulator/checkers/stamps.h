@@ -1,8 +1,8 @@
-/*  stamps.h - the checker `stamps`: the readings of other nodes' clocks that gossip gives the actors.
+/*  stamps.h - checks the readings of other nodes' clocks that gossip gives the actors.
  *
- *  A stamp is never ahead of the clock of its process: a replica would take a late write for a
- *  timely one. In a run without faults, a stamp of a member in reach is never half as old as a
- *  replica allows: writes would soon be refused.
+ *  Checker `stamps`: a stamp is never ahead of the clock of its process, or a replica would take a
+ *  late write for a timely one. Without faults, the stamp of a reachable member never reaches half
+ *  the age that a replica allows, or writes would soon be refused.
  */
 #ifndef CARTWHEEL_SIM_STAMPS_H
 #define CARTWHEEL_SIM_STAMPS_H

@@ -17,7 +17,7 @@
 
 /*  A key can need three passes of 45 s, if its context shrinks and a neighbour goes before it. */
 #define PURGED_US 240000000u
-#define EXCHANGE_US 60000000u /* for all that is found in one round to be mended */
+#define EXCHANGE_US 60000000u /* to repair all differences that one round finds */
 
 /*  One node's copy of one key. */
 typedef struct {
@@ -34,9 +34,9 @@ typedef struct {
     size_t count;
     size_t capacity;
     const char *checker;
-    bool unread; /* nobody has read since the faults */
-    bool quiet;  /* nothing is said, only noted */
-    bool differ; /* found, and noted */
+    bool unread; /* no client has read since the faults */
+    bool quiet;  /* differences only set `differ` */
+    bool differ; /* a difference was found */
 } copies_t;
 
 static uint32_t s_partition (const sim_t *sim, uint32_t key)
@@ -54,8 +54,8 @@ static bool s_owns (sim_t *sim, uint32_t key, const node_t *node)
     return false;
 }
 
-/*  Whether the put may have made two versions that are both live: where it was minted on two nodes; and where a minter that
- *  was killed has lost one which another replica got. */
+/*  Whether the put may have two live versions. That needs two minting nodes, or a killed minter
+ *  that lost a version which another replica got. */
 static bool s_may_have_twins (const sim_t *sim, uint32_t put)
 {
     bool replicated = sim->plan.settings.n > 1 && sim->plan.nodes_count > 1;
@@ -63,8 +63,8 @@ static bool s_may_have_twins (const sim_t *sim, uint32_t put)
     return change->scattered || (replicated && change->twin);
 }
 
-/*  Otherwise a put_id makes no second version while the first is live. What is left of damaged records bears one name, and no
- *  put made it. */
+/*  Otherwise a put_id makes no second version while the first is live. Siblings with
+ *  SIBLING_DAMAGED are exempt: they all have the same id, and no put made them. */
 static void s_check_twins (sim_t *sim, size_t node, bytes_t state)
 {
     object_t object;
@@ -91,7 +91,7 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
     const char *why = "";
     bool damaged = record_decode (value, &record, &why) != 0;
     if (damaged && copies->unread)
-        record = (stored_t){0}; /* nobody has read it, so nobody can know */
+        record = (stored_t){0}; /* the node cannot notice the damage without a read */
     else if (key.size <= RECORD_KEY_PREFIX_BYTES || damaged) {
         sim_fail (copies->sim, "equal-replicas", "node%zu holds a damaged record: %s",
                   copies->node + 1, why);
@@ -123,7 +123,7 @@ static int s_compare (const void *a, const void *b)
     return left->node < right->node ? -1 : left->node > right->node;
 }
 
-/*  Says what is wrong, or only notes that something is. */
+/*  Records a difference, and reports it unless `quiet`. */
 static void s_differ (copies_t *copies, const char *format, ...)
     __attribute__ ((format (printf, 2, 3)));
 static void s_differ (copies_t *copies, const char *format, ...)
@@ -138,7 +138,7 @@ static void s_differ (copies_t *copies, const char *format, ...)
         sim_fail (copies->sim, copies->checker, "%s", text);
 }
 
-/*  The copies of one key, `count` of them from `first` on, against its owners. */
+/*  Compares the `count` copies of one key, from `first` on, with each other and with its owners. */
 static void s_check_key (copies_t *copies, size_t first, size_t count)
 {
     sim_t *sim = copies->sim;
@@ -233,9 +233,9 @@ static bool s_find_tombstone (void *argument, bytes_t key, bytes_t value)
 
 void stores_await_purged (sim_t *sim)
 {
-    /* The grace of what was seen by a clock that was ahead begins anew once that is noticed. */
+    /* If a clock was ahead, a tombstone's grace period begins again when that is noticed. */
     uint64_t until_us = sim->now_us + 2 * sim->plan.settings.grace_s * 1000000u + PURGED_US;
-    /* A tombstone that is damaged is nobody's to judge. */
+    /* A damaged tombstone cannot be purged. */
     if (!sim->plan.purges || sim->plan.on[FAULT_DAMAGE])
         return;
     for (;;) {
@@ -282,7 +282,7 @@ static bool s_note_puts (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-/*  Whether nothing has happened that may keep a coordinator from leaving a hint where it got no answer. */
+/*  Whether the run has no fault that can keep a coordinator from leaving a hint. */
 static bool s_all_hinted (const sim_t *sim)
 {
     const fault_t lossy[] = {FAULT_KILL,     FAULT_POWER, FAULT_BROKEN_DISK, FAULT_FULL_DISK,
@@ -354,8 +354,7 @@ static bool s_search (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-/*  The slots that each node's disk holds the put for at this moment, as a backup would find it: its own, and those that
- *  it has a hint for. */
+/*  By node: the slots for which its disk holds the put at this moment, as owner and as hints. */
 typedef struct {
     unsigned own[SIM_NODES];
     unsigned hints[SIM_NODES];
@@ -395,7 +394,7 @@ static void s_find_holders (sim_t *sim, const change_t *change, holders_t *holde
     }
 }
 
-/*  The most nodes that can each stand for a slot of its own, from `node` on, when those of `taken` are gone. */
+/*  The most nodes from `node` on that can each be matched with a distinct slot outside `taken`. */
 static uint32_t s_match (const sim_t *sim, const holders_t *holders, size_t node, unsigned taken)
 {
     if (node == sim->plan.nodes_count)
@@ -425,7 +424,7 @@ void stores_check_durable (sim_t *sim, uint32_t index)
         copies +=
             (uint32_t) (holders.own[i] != 0) + (uint32_t) __builtin_popcount (holders.hints[i]);
     }
-    /* Those that had it when they said so, and have lost their disk since. */
+    /* Nodes that acknowledged the put and then lost their disks count too. */
     owners += change->lost;
     copies += change->lost;
     uint32_t counted = change->strict ? owners : change->lost + s_match (sim, &holders, 0, 0);

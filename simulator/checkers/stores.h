@@ -1,29 +1,31 @@
-/*  stores.h - checkers that look into the stores themselves: what a coordinator says of them is not evidence.
+/*  stores.h - checkers that read the stores directly, and do not rely on coordinators:
  *
- *  `equal-replicas`: at rest, each owner of a key holds the same state, whole and sound. `converge`: and it comes to
- *  that without any read, where anti-entropy comes round. `twins`: where a key has one
- *  minter, no two of its siblings come from one put_id. `durable`: when a put is answered `ok`, the disks of w nodes have
- *  it. `no-double-count`: and each of these for another slot, as owner, or, where that is not `strict`, with a hint.
- *  `delivered`: where no process died and no disk or mailbox was full, hints alone bring an acknowledged put to its owners.
+ *  - `equal-replicas`: at rest, all owners of a key hold the same valid state.
+ *  - `converge`: if anti-entropy runs, they reach that state without any read.
+ *  - `twins`: if a put has one minter, no two siblings have its put_id.
+ *  - `durable`: when a put is answered `ok`, the disks of w nodes have it.
+ *  - `no-double-count`: each of these has it for another slot; a hint counts only without `strict`.
+ *  - `delivered`: if no process died and no disk or mailbox was full, hints alone bring an
+ *    acknowledged put to its owners.
  */
 #ifndef CARTWHEEL_SIM_STORES_H
 #define CARTWHEEL_SIM_STORES_H
 
 #include "simulator/run.h"
 
-/*  At rest, before anybody has read: lets anti-entropy make them equal, and says which are not. */
+/*  At rest, before any read: waits for anti-entropy, and reports replicas that still differ. */
 void stores_await_equal (sim_t *sim);
 
-/*  Where the seed has purges: all tombstones go within their grace and four minutes. */
+/*  In runs with purges: all tombstones must go within two grace periods and four minutes. */
 void stores_await_purged (sim_t *sim);
 
-/*  At rest. */
+/*  At rest: compares all replicas. */
 void stores_check (sim_t *sim);
 
-/*  All hints are delivered, and nothing was read since. */
+/*  Call when all hints are delivered, before any read. */
 void stores_check_delivered (sim_t *sim);
 
-/*  The put was answered `ok` just now. */
+/*  Call at the moment when the put is answered `ok`. */
 void stores_check_durable (sim_t *sim, uint32_t change);
 
 #endif

@@ -7,10 +7,10 @@
 #include "store/record.h"
 
 #define PERIODS 3u
-#define SOON_MS 1000000u /* a later end is not waited for: of a long ttl, or by a clock far ahead */
+#define SOON_MS 1000000u /* later expiries, of a long ttl or a fast clock, are not awaited */
 
 typedef struct {
-    uint64_t until_ms; /* what ended by then is gone */
+    uint64_t until_ms; /* values that expired by then must be gone */
     uint32_t count;
 } search_t;
 

@@ -1,15 +1,13 @@
-/*  ttl_space.h - whether values that have ended make room: some periods after its end no record has
- *  one (actors/replica/expiry.h).
+/*  ttl_space.h - checks that expired values free their space (actors/replica/expiry.h).
  *
- *  Checker: `space`.
+ *  Checker `space`: a few expiry periods after a value has expired, no record holds it.
  */
 #ifndef CARTWHEEL_SIM_TTL_SPACE_H
 #define CARTWHEEL_SIM_TTL_SPACE_H
 
 #include "simulator/run.h"
 
-/*  At rest, with all clocks right: waits for the ends that can be waited for, and looks into all
- *  stores. */
+/*  At rest, with all clocks right: waits for the near expiries, and then scans all stores. */
 void ttl_space_check (sim_t *sim);
 
 #endif
