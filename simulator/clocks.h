@@ -1,17 +1,16 @@
-/*  clocks.h - the wall clocks of the nodes, which FAULT_CLOCK sets wrong, and how far they have
- *  been.
- */
+/*  clocks.h - the wall clocks of the nodes, which FAULT_CLOCK sets wrong, and their bounds. */
 #ifndef CARTWHEEL_SIM_CLOCKS_H
 #define CARTWHEEL_SIM_CLOCKS_H
 
 #include "run.h"
 
-/*  What the node's clock shows, in ms since 1970. */
+/*  The time on the node's clock, in ms since 1970. */
 uint64_t clocks_now_ms (const sim_t *sim, const node_t *node);
-/*  Sets it wrong by so much. */
+/*  Sets the clock's offset from the true time. */
 void clocks_set (node_t *node, int64_t off_ms);
 
-/*  A time that each clock has passed, be it before it was set back; and one that none has. */
+/*  Bounds on the latest time that a clock has shown, even if it was set back later: every clock has
+ *  passed the first, and no clock the second. */
 uint64_t clocks_passed_ms (const sim_t *sim);
 uint64_t clocks_reached_ms (const sim_t *sim);
 

@@ -9,7 +9,7 @@
 
 #define WRITES_MOST 12u
 
-/*  One acknowledged put, made under an actor that nobody else is. */
+/*  Stores one acknowledged put, under a unique actor. */
 static void s_write (sim_t *sim, records_t *holdings, uint32_t key)
 {
     char name[32];

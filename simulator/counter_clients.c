@@ -23,7 +23,7 @@ void counter_clients_clear (sim_t *sim)
     sim->counter_clients = NULL;
 }
 
-/*  Sends what the client is at. */
+/*  Sends the next try of the client's add. */
 static void s_send (sim_t *sim, uint32_t client)
 {
     counter_client_t *self = &sim->counter_clients->items[client];
@@ -50,7 +50,7 @@ static void s_drop_ticket (counter_client_t *self)
     bytes_clear (&self->ticket);
 }
 
-/*  A read of its node's r, or an add. */
+/*  Begins a read with the node's default r, or an add. */
 static void s_begin (sim_t *sim, uint32_t client)
 {
     counter_client_t *self = &sim->counter_clients->items[client];
@@ -76,7 +76,7 @@ static void s_begin (sim_t *sim, uint32_t client)
     s_send (sim, client);
 }
 
-/*  Goes on with the add, or gives it up. */
+/*  Repeats the add, or gives it up. */
 static void s_again (sim_t *sim, uint32_t client)
 {
     const counter_client_t *self = &sim->counter_clients->items[client];
@@ -143,7 +143,7 @@ static void s_receive (sim_t *sim, uint32_t attempt, status_t status, bytes_t fr
         s_drop_ticket (self);
     if (ticket.size > 0)
         self->ticket = ticket;
-    if (gone && self->doubtful) /* nobody can know what became of it */
+    if (gone && self->doubtful) /* the outcome of the add cannot be known */
         random_clients_rest (sim, client);
     else
         s_again (sim, client);

@@ -1,31 +1,31 @@
-/*  counter_clients.h - clients that count, in place of those of random_clients.h: they add with tickets, send
- *  again what was not answered, through other nodes, and read.
+/*  counter_clients.h - clients that add to counts, in place of those of random_clients.h. They add
+ *  with tickets, repeat unanswered adds through other nodes, and read.
  *
- *  Add number i of a key is of 4 to the power of i. So each digit of a count to the base 4 says how
- *  often that add was counted (checkers/counts.h).
+ *  Add number i of a key has the amount 4 to the power of i. So each base-4 digit of a count says
+ *  how often that add was counted (checkers/counts.h).
  */
 #ifndef CARTWHEEL_SIM_COUNTER_CLIENTS_H
 #define CARTWHEEL_SIM_COUNTER_CLIENTS_H
 
 #include "trial_clients.h"
 
-#define COUNTER_CLIENTS_MOST 26u /* adds of one key: more are beyond the limit of a count */
+#define COUNTER_CLIENTS_MOST 26u /* adds to one key; more would exceed the limit of a count */
 
-/*  An add, however often it was sent. */
+/*  One add, with all its tries. */
 typedef struct {
     uint32_t key;
     uint32_t place;     /* of its digit */
     uint32_t sent;      /* tries */
-    uint32_t refused;   /* tries of which the node said that they counted nothing */
+    uint32_t refused;   /* tries that the node refused without counting */
     uint64_t acked_us;  /* when a node first answered `ok`; 0: never */
-    uint64_t strict_us; /* likewise, by owners alone */
+    uint64_t strict_us; /* likewise, for a strict add */
 } added_once_t;
 
 typedef struct {
-    uint32_t add;   /* number; NO_CHANGE: it reads */
+    uint32_t add;   /* its number; NO_CHANGE: the client reads */
     bytes_t ticket; /* owned; empty: none */
-    bool asks;      /* for a ticket */
-    bool blind;     /* it adds without one, and cannot send it again */
+    bool asks;      /* the request only asks for a ticket */
+    bool blind;     /* the add has no ticket, so it cannot be repeated */
     bool doubtful;  /* some try may have been counted */
     uint32_t tries;
     bytes_t next; /* a ticket that came with a reply, owned */
@@ -33,14 +33,14 @@ typedef struct {
 } counter_client_t;
 
 typedef struct counter_clients {
-    users_t users; /* their callers */
+    users_t users; /* their callbacks */
     added_once_t *adds;
     uint32_t adds_count;
     uint32_t *places;        /* by key: the next digit */
     counter_client_t *items; /* by client */
 } counter_clients_t;
 
-/*  Makes them the sim's clients. */
+/*  Installs them as the clients of the run. */
 void counter_clients_init (sim_t *sim);
 void counter_clients_clear (sim_t *sim);
 

@@ -3,9 +3,10 @@
 
 #include <string.h>
 
-#define LOAD_US 60000000ull /* over so long the load is spread */
+#define LOAD_US 60000000ull /* the duration of the load */
 
-/*  In one seed of so many, from this one on: in none of those that broken/ and seeds.txt name, which stay what they were. */
+/*  A scenario takes each seed whose remainder by EVERY is FIRST. The numbers are chosen so that the
+ *  seeds which broken/ and seeds.txt name keep their scenarios. */
 #define SPLIT_BRAIN_EVERY 41u
 #define SPLIT_BRAIN_FIRST 21u
 #define DUPLICATE_NAME_EVERY 47u
@@ -20,10 +21,10 @@
 #define COUNTS_FIRST 9u
 #define FIELDS_EVERY 61u
 #define FIELDS_FIRST 23u
-#define LARGE_FIRST 1000000u /* all seeds from here ... */
-#define LARGE_LAST 1999999u  /* ... to here */
+#define LARGE_FIRST 1000000u /* the range of seeds with large clusters */
+#define LARGE_LAST 1999999u
 
-/*  Nothing goes wrong but that is drawn here. */
+/*  Turns off all faults that the seed has drawn. */
 static void s_calm (scenario_t *self)
 {
     memset (self->on, 0, sizeof self->on);
@@ -51,7 +52,7 @@ static void s_keep_three (scenario_t *self)
     self->settings.repair_s = 1;
 }
 
-/*  Two operators remove each other's members, and nothing else goes wrong. */
+/*  Two operators remove each other's members, and no other fault occurs. */
 static void s_draw_split_brain (scenario_t *self)
 {
     rng_t rng;
@@ -69,7 +70,7 @@ static void s_draw_split_brain (scenario_t *self)
     self->settings.policy = POLICY_SIBLINGS;
 }
 
-/*  Two machines were given one name. */
+/*  Two machines have the same name. */
 static void s_draw_duplicate_name (scenario_t *self)
 {
     rng_t rng;
@@ -129,7 +130,7 @@ static void s_draw_sluggish (scenario_t *self)
     }
 }
 
-/*  Values have a ttl, clocks jump, and frames are lost; nothing else goes wrong. */
+/*  Values have a ttl, clocks jump, and frames are lost. No other fault occurs. */
 static void s_draw_expiry (scenario_t *self)
 {
     rng_t rng;
@@ -151,7 +152,8 @@ static void s_draw_expiry (scenario_t *self)
     self->settings.expire_ms = 5000;
 }
 
-/*  Clients count, with all that the seed has drawn but what may take an acknowledged write away. */
+/*  Clients add to counts. The seed keeps its faults, except those that may lose an acknowledged
+ *  write. */
 static void s_draw_counts (scenario_t *self)
 {
     bool other = self->duplicate_name || self->split_brain || self->double_removal ||
@@ -170,7 +172,8 @@ static void s_draw_counts (scenario_t *self)
     s_keep_three (self);
 }
 
-/*  Keys have fields, nodes are killed, and frames are lost: homes know less than their clients do. */
+/*  Keys have fields, nodes are killed, and frames are lost, so homes know less than their
+ *  clients. */
 static void s_draw_fields (scenario_t *self)
 {
     rng_t rng;
@@ -195,7 +198,7 @@ static void s_draw_fields (scenario_t *self)
 }
 
 /*  The cluster is so large that its members do not all probe each other, or becomes so by a join.
- *  All else is what the seed has drawn. */
+ *  The rest of the plan stays as drawn. */
 static void s_draw_large (scenario_t *self)
 {
     rng_t rng;

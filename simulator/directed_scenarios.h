@@ -1,11 +1,12 @@
-/*  directed_scenarios.h - seeds that are given to one history, which the other draws hardly ever make: nothing but that goes wrong in them.
+/*  directed_scenarios.h - reserves some seeds for situations that random draws hardly ever produce.
+ *  Most of these seeds have no other faults.
  */
 #ifndef CARTWHEEL_SIM_DIRECTED_SCENARIOS_H
 #define CARTWHEEL_SIM_DIRECTED_SCENARIOS_H
 
 #include "scenario.h"
 
-/*  Turns the plan into that of a drill, where its seed is one's. */
+/*  If the plan's seed is reserved for a directed scenario, changes the plan to that scenario. */
 void directed_scenarios_draw (scenario_t *self);
 
 #endif

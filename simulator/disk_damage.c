@@ -14,7 +14,7 @@ typedef struct {
     bytes_t key; /* owned */
 } choice_t;
 
-/*  A disk damages what it has: a record that is not flushed yet is written whole. */
+/*  Chooses among flushed records only, because a later flush writes a whole record. */
 static bool s_choose (void *argument, bytes_t key, bytes_t value)
 {
     choice_t *choice = argument;
@@ -53,7 +53,7 @@ void disk_damage_strike (sim_t *sim, node_t *self)
         lost_disks_count (sim, self, &before, LOSS_RECORD);
         sim->score.faults[FAULT_DAMAGE]++;
     }
-    if (database == STORE_HINTS) { /* a replica that finds it gives it up */
+    if (database == STORE_HINTS) { /* a replica just drops a damaged hint */
         bytes_clear (&choice.key);
         return;
     }

@@ -14,10 +14,10 @@
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/inventory.h"
 
-#define CLONE_US 30000000u      /* for longer than it takes a second process to hear of the first */
-#define ALONE_LEAST_US 1000000u /* some hear of the others while they ask, at 3 s */
+#define CLONE_US 30000000u      /* longer than a second process takes to detect the first */
+#define ALONE_LEAST_US 1000000u /* some nodes reach the others during their 3 s of asking */
 #define ALONE_MOST_US 12000000u
-#define HOME_US 2400000u /* less than a founder asks its seeds */
+#define HOME_US 2400000u /* shorter than the time for which a founder asks its seeds */
 
 /* ---- seeds ---- */
 
@@ -40,7 +40,8 @@ static bool s_any (void *argument, bytes_t key, bytes_t value)
     return false;
 }
 
-/*  Whether the node may found a cluster where it reaches nobody: that gives way again, for all others hold a record. */
+/*  Whether the node may found a cluster when it reaches no other node. That cluster yields later,
+ *  because all other nodes hold a record. */
 static bool s_may_found (const sim_t *sim, const node_t *self)
 {
     for (size_t i = 0; sim->plan.lone && i < sim->plan.nodes_count; i++) {
@@ -58,13 +59,14 @@ static void s_add_seed (node_t *self, const node_t *seed)
               seed->settings.gossip);
 }
 
-/*  A folder that is empty knows of no cluster, and its node may be one that founds. So its operator names all others first,
- *  and the node itself, which makes it a founder where it reaches nobody, only where that cannot be or does no harm. */
+/*  A node with an empty folder may found a cluster. So the operator lists all other nodes as its
+ *  seeds. The node itself comes first only if it cannot be isolated, or if founding does no
+ *  harm. */
 static void s_name_seeds (sim_t *sim, node_t *self)
 {
     settings_t *settings = &self->settings;
     bool alone = true, founder = s_may_found (sim, self);
-    settings->join_manual = false; /* its operator need not ask twice */
+    settings->join_manual = false; /* the operator need not repeat `join` */
     for (size_t i = 0; i < settings->seeds_count; i++)
         alone =
             alone && bytes_equal (bytes_text (settings->seeds[i]), bytes_text (settings->gossip));
@@ -78,7 +80,7 @@ static void s_name_seeds (sim_t *sim, node_t *self)
             s_add_seed (self, &sim->nodes[i]);
 }
 
-/* ---- losing all ---- */
+/*  ---- losing the whole folder ---- */
 
 /*  Whether another disk has the cluster too. If the last member loses its folder, nodes that
  *  only ask to join found no cluster. */
@@ -122,7 +124,8 @@ void disk_faults_lose_node (sim_t *sim, node_t *self)
     s_wipe (sim, self);
 }
 
-/*  Nobody reaches the node until it has founded a cluster of its own, and clients have tried to write there. */
+/*  Isolates the node until it has founded its own cluster, and clients have tried to write
+ *  there. */
 static void s_leave_alone (sim_t *sim, const node_t *self)
 {
     uint64_t until_us = sim->now_us + sim->plan.length_us[FAULT_WIPE] +
@@ -132,8 +135,8 @@ static void s_leave_alone (sim_t *sim, const node_t *self)
             until_us;
 }
 
-/*  The node's machine is replaced, on another address, and all machines start anew with seeds that name it. Else a second one
- *  that is replaced later finds nobody. */
+/*  Moves the node to a new address, and updates the seeds of all nodes. Without that update, a
+ *  second node that is replaced later would find no seed. */
 static void s_move (sim_t *sim, node_t *self)
 {
     char former[LIMIT_ENDPOINT_BYTES + 1];
@@ -146,8 +149,8 @@ static void s_move (sim_t *sim, node_t *self)
                 memcpy (sim->nodes[i].seeds[k], self->settings.gossip, sizeof former);
 }
 
-/*  All machines stop, and the first of the seeds loses its disk. It keeps its seeds, so it may found; but another boots within
- *  the time in which it asks them. */
+/*  All machines stop, and the first seed loses its disk. It keeps its seeds, so it may found a
+ *  cluster. But another machine boots while it still asks them. */
 static void s_come_home (sim_t *sim, node_t *self)
 {
     uint64_t base_us = scenario_between (&sim->rng_faults, HOME_US, 5 * HOME_US);
@@ -205,7 +208,8 @@ void disk_faults_put_aside (sim_t *sim, node_t *self, const char *why)
 
 /* ---- older copies ---- */
 
-/*  Whether each other node has heard of the node's present process, so that none can think the copy newer. */
+/*  Whether each other node knows the node's current process, so that none takes the copy for
+ *  newer. */
 static bool s_is_known (const sim_t *sim, const node_t *self)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
@@ -224,7 +228,8 @@ static void s_take_copy (sim_t *sim, node_t *self, bool stopped)
     self->copy_life = self->life;
 }
 
-/*  Whether each other node has heard from the node's present process that its store is further than the copy. */
+/*  Whether the node's current process has told each other node that its store is ahead of the
+ *  copy. */
 static bool s_is_ahead (const sim_t *sim, const node_t *self)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {

@@ -1,27 +1,28 @@
-/*  disk_faults.h - folders are wiped, put back to older copies, or copied for a second process.
+/*  disk_faults.h - data folders are wiped, restored from older copies, or copied for a second
+ *  process.
  *
- *  Checker: `identity` (a node that lost its folder or runs on a copy notices it: its slots are
- *  rebuilt, or the second process ends; a healthy node does neither).
+ *  Checker `identity`: a node notices that it lost its folder or runs on a copy. Its slots are
+ *  rebuilt, or the second process ends. A healthy node does neither.
  */
 #ifndef CARTWHEEL_SIM_DISK_FAULTS_H
 #define CARTWHEEL_SIM_DISK_FAULTS_H
 
 #include "run.h"
 
-/*  WIPE, RESTORE, CLONE or DAMAGE strikes the node, where that leaves enough for the promises to mean something. */
+/*  Injects WIPE, RESTORE, CLONE or DAMAGE, if enough data remains for the guarantees to apply. */
 void disk_faults_strike (sim_t *sim, node_t *node, fault_t fault);
 
 /*  Whether the node may lose its disk now. */
 bool disk_faults_may_lose (const sim_t *sim, const node_t *node);
-/*  The node ends for good, and its disk with it. */
+/*  Ends the node's process and wipes its disk. No restart is scheduled. */
 void disk_faults_lose_node (sim_t *sim, node_t *self);
 
-/*  A role of the node wants its folder put aside. Ends the process. */
+/*  Carries out EFFECT_ASIDE: ends the process and empties the folder. */
 void disk_faults_put_aside (sim_t *sim, node_t *self, const char *why);
 
-/*  The second process must have ended by now: of all that there were the one of this number. */
+/*  Checks that clone number `which` has ended. */
 void disk_faults_end_clone (sim_t *sim, uint64_t which);
-/*  At rest: whether each loss was noticed. */
+/*  At rest: checks that each loss was noticed. */
 void disk_faults_check (sim_t *sim);
 
 #endif

@@ -1,16 +1,16 @@
 /*  double_removal.h - two machines die that hold both replicas of some partitions.
  *
- *  Two operators remove one each at the same moment, through two members, without allowing loss
- *  of data. The node that is not removed starts again with its disk.
+ *  Two operators remove one each at the same moment, through two members, without allowing loss of
+ *  data. The node that is not removed starts again with its disk.
  *
- *  Checker: `last-replica`: exactly one is removed.
+ *  Checker `last-replica`: exactly one is removed.
  */
 #ifndef CARTWHEEL_SIM_DOUBLE_REMOVAL_H
 #define CARTWHEEL_SIM_DOUBLE_REMOVAL_H
 
 #include "run.h"
 
-/*  The two die. False where no partition is theirs alone. */
+/*  Kills both owners of a random partition. Returns false if they are not both running members. */
 bool double_removal_begin (sim_t *sim);
 /*  Each operator asks a member. */
 void double_removal_send_commands (sim_t *sim);

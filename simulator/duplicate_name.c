@@ -10,15 +10,15 @@
 #include "core/ring.h"
 #include "disk_faults.h"
 
-#define REMOVED_US 60000000u /* from the first command to the end, at most */
+#define REMOVED_US 60000000u /* the longest time that the removal may take */
 
-/*  The second of the two is the last node. */
+/*  The two nodes of one name are the last two. */
 static node_t *s_one (sim_t *sim, size_t which)
 {
     return &sim->nodes[sim->plan.nodes_count - 2 + which];
 }
 
-/*  Each other node is on the first one's side, or on the second's. */
+/*  The nodes alternate between the sides. */
 static size_t s_side (size_t node)
 {
     return node % 2;
@@ -48,7 +48,7 @@ void duplicate_name_begin (sim_t *sim)
     }
 }
 
-/*  The one that has ended; NULL: neither has. */
+/*  The node that has halted, or NULL. */
 static node_t *s_dead (sim_t *sim)
 {
     for (size_t which = 0; which < 2; which++)
@@ -69,7 +69,7 @@ void duplicate_name_send_commands (sim_t *sim)
     random_clients_send (sim, &spec, membership_draw (sim, &sim->operator.rng));
 }
 
-/*  How many members have it on their disks that the node is removed. */
+/*  How many members have the node's removal on their disks. */
 static uint32_t s_count (const sim_t *sim, const node_t *node)
 {
     uint32_t count = 0;
@@ -86,7 +86,7 @@ static uint32_t s_count (const sim_t *sim, const node_t *node)
     return count;
 }
 
-/*  Both have come in, each on its side: the sides meet. */
+/*  Lets the sides meet once both nodes have joined. */
 static void s_meet (sim_t *sim)
 {
     for (size_t which = 0; which < 2; which++)
@@ -106,7 +106,7 @@ bool duplicate_name_is_over (sim_t *sim)
         return false;
     const node_t *living = dead == s_one (sim, 0) ? s_one (sim, 1) : s_one (sim, 0);
     if (state->ended_us == 0) {
-        disk_faults_lose_node (sim, dead); /* nobody starts it again */
+        disk_faults_lose_node (sim, dead); /* it never starts again */
         state->ended_us = sim->now_us;
     }
     if (s_count (sim, living) > 0)

@@ -1,4 +1,4 @@
-/*  event_loop.c - virtual time goes on, until a checker objects: see run.h. */
+/*  event_loop.c - advances virtual time until a checker fails: see run.h. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>

@@ -22,7 +22,7 @@ void faults_start (sim_t *sim)
             s_schedule (sim, (fault_t) i);
 }
 
-/*  Cuts one link, in one direction; or all that lead to a node, or from it, or both. */
+/*  Cuts one link of a node, or all its incoming links, or all outgoing ones, or both. */
 static void s_cut_off (sim_t *sim, size_t node, uint64_t until_us)
 {
     uint64_t kind = rng_below (&sim->rng_faults, 4);
@@ -39,7 +39,7 @@ static void s_cut_off (sim_t *sim, size_t node, uint64_t until_us)
     }
 }
 
-/*  Each node on one of two sides: neither side reaches the other, or one does and gets no answer. */
+/*  Neither side reaches the other, or only one direction works. */
 void faults_part (sim_t *sim, uint64_t until_us)
 {
     uint32_t count = sim->plan.nodes_count;
@@ -59,8 +59,8 @@ static void s_end_all (sim_t *sim, fault_t fault)
             node_kill (sim, &sim->nodes[i], fault);
 }
 
-/*  One node, at once or in the middle of something (between two effects of a step, or two steps of a batch); or all of
- *  them, at once or right after the next acknowledgement. */
+/*  Kills one node, at once or between two steps or effects. Or kills all nodes, at once or right
+ *  after the next acknowledgement. */
 static void s_end (sim_t *sim, node_t *node, fault_t fault)
 {
     uint64_t kind = rng_below (&sim->rng_faults, 8);
@@ -102,7 +102,7 @@ static void s_break_disk (sim_t *sim, node_t *node)
         memory_store_fail_flush (node->store);
 }
 
-/*  One thread of the node stands still, and the others do not. */
+/*  Pauses one thread of the node. */
 static void s_stall (sim_t *sim, node_t *node)
 {
     static const role_id_t roles[] = {ROLE_COORDINATOR, ROLE_HANDOFF, ROLE_ANTIENTROPY};
@@ -110,7 +110,7 @@ static void s_stall (sim_t *sim, node_t *node)
     uint64_t until_us = sim->now_us + scenario_between (&sim->rng_faults, 1, sim->plan.stall_us);
     node->actors[role].stalled_until_us = until_us;
     if (role == ROLE_COORDINATOR && until_us > node->resumed_us)
-        node->resumed_us = until_us; /* it owes no answer before */
+        node->resumed_us = until_us; /* no reply is due earlier */
 }
 
 void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch)
@@ -127,7 +127,7 @@ void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch)
     sim->changed_us = sim->now_us;
     trace_say (&sim->trace, sim->now_us, "node%zu is struck by %s", node->index + 1,
                fault_name (fault));
-    /* Kills and cuts are counted as they happen; the others here. */
+    /* Kills and cuts are counted when they take effect, the other faults here. */
     if (fault != FAULT_KILL && fault != FAULT_POWER && fault != FAULT_BROKEN_DISK &&
         fault < FAULT_WIPE && fault != FAULT_CUT_OFF && fault != FAULT_PARTITION &&
         fault != FAULT_SLOW_DISK)

@@ -1,22 +1,25 @@
-/*  faults.h - the nemesis: at drawn times it kills, pauses and cuts off nodes, fills and breaks disks, and moves clocks. */
+/*  faults.h - injects timed faults: it kills, pauses and cuts off nodes, fills and breaks disks,
+ *  and moves clocks.
+ */
 #ifndef CARTWHEEL_SIM_FAULTS_H
 #define CARTWHEEL_SIM_FAULTS_H
 
 #include "run.h"
 
-/*  Makes the first appointment of each fault that the seed has. */
+/*  Schedules the first occurrence of each timed fault of the seed. */
 void faults_start (sim_t *sim);
-/*  The fault strikes, and makes its next appointment, if its `fault_epoch` is still on. */
+/*  Injects the fault and schedules its next occurrence, unless `fault_epoch` is outdated. */
 void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch);
-/*  A write was answered `ok`. This is the worst moment for all nodes to go: what was acknowledged must be on disk by now. */
+/*  Call when a write is answered `ok`. All nodes may be killed at this moment, when the write must
+ *  be on disk. */
 void faults_acknowledged (sim_t *sim);
-/*  Parts the nodes into two sides, as FAULT_PARTITION does. */
+/*  Splits the nodes into two sides, as FAULT_PARTITION does. */
 void faults_part (sim_t *sim, uint64_t until_us);
-/*  Those that strike at times stop, until faults_start; those of the network go on. */
+/*  Stops the timed faults until faults_start. Faults of single frames continue. */
 void faults_pause (sim_t *sim);
-/*  When a link or a node was last struck, or recovered. */
+/*  When a link or a node last failed or recovered. */
 uint64_t faults_changed_us (const sim_t *sim);
-/*  From now on nothing goes wrong any more: links are whole, nodes run, disks have room. */
+/*  Ends all faults for good: links work, nodes run, and disks have room. */
 void faults_heal (sim_t *sim);
 
 #endif

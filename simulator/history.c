@@ -107,7 +107,7 @@ void history_learn (history_t *self, rng_t *rng, uint32_t key, uint32_t client, 
 {
     knowledge_t *pool = &self->knowledge[(size_t) key * KNOWLEDGE_COUNT];
     knowledge_t *place = &pool[rng_below (rng, KNOWLEDGE_COUNT)];
-    /* A client's newest context mostly takes the place of its last: some old ones stay, to be used late. */
+    /* A client's newest context mostly replaces its last one. Some old ones stay, for late use. */
     for (int i = 0; i < KNOWLEDGE_COUNT; i++)
         if (pool[i].context.size > 0 && pool[i].client == client && rng_below (rng, 4))
             place = &pool[i];
@@ -192,7 +192,7 @@ static bool s_is_beaten (const history_t *self, uint32_t event)
     return false;
 }
 
-/*  Whether a context may have covered it that was not shown it, as it had ended. */
+/*  Whether a context may cover the put without having been shown it, because it had expired. */
 static bool s_is_covered (const history_t *self, uint32_t event)
 {
     const change_t *change = &self->changes[event];

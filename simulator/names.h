@@ -4,7 +4,7 @@
 
 #include "run.h"
 
-/*  The name of a field: of each number below NAMES_FIELDS. That of 0 is empty. */
+/*  The name of a field, by a number below NAMES_FIELDS. Field 0 has the empty name. */
 #define NAMES_FIELDS 4u
 bytes_t names_field (uint8_t field);
 /*  The name of a key. */

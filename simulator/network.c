@@ -70,7 +70,7 @@ static bool s_strikes (sim_t *sim, fault_t fault)
     return true;
 }
 
-/*  One copy of the frame, with a delay of its own; for the receiver's process `life`, or for any (0). */
+/*  Sends one copy of the frame, with its own delay, to the receiver's process `life` (0: any). */
 static void s_dispatch (sim_t *sim, node_t *from, node_t *to, role_id_t role, bytes_t frame,
                         uint64_t life, bool again)
 {

@@ -1,6 +1,6 @@
-/*  network.h - the wire between virtual nodes: frames that vanish, come twice, come late, and overtake each other.
+/*  network.h - the network between virtual nodes: frames are lost, doubled, delayed and reordered.
  *
- *  Each message is encoded here and decoded where it arrives, so the codec is part of every run.
+ *  Each message is encoded here and decoded on arrival, so every run tests the codec.
  */
 #ifndef CARTWHEEL_SIM_NETWORK_H
 #define CARTWHEEL_SIM_NETWORK_H
@@ -13,14 +13,15 @@ void network_learn (sim_t *sim, actor_t *actor, const snapshot_t *snapshot);
 /*  The receiver of an effect; NULL if there is no such node. */
 node_t *network_find (sim_t *sim, node_t *self, const actor_t *actor, const effect_t *effect);
 
-/*  Whether a frame may come in, by its head: replicas and coordinators hear members of their own cluster and nobody else.
- *  A frame whose head cannot be read does come in, as the garbage that it is. */
+/*  Whether a frame is accepted, by its header. Actors other than gossip accept only members of
+ *  their own cluster. A frame with an unreadable header is accepted, and becomes EVENT_GARBAGE. */
 bool network_admits (sim_t *sim, const actor_t *actor, const letter_t *letter);
 
-/*  A frame finds no process: its sender's queue may keep it for the next one. Takes the letter, or leaves it. */
+/*  Call when a frame's receiver is down. The sender's queue may keep the frame for the next
+ *  process; then this takes the letter. */
 void network_keep (sim_t *sim, const node_t *to, letter_t **letter_p);
 
-/*  Sends a copy of the message on its way. */
+/*  Sends a copy of the message. */
 void network_send (sim_t *sim, node_t *from, node_t *to, role_id_t role, const message_t *message);
 
 #endif

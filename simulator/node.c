@@ -82,7 +82,7 @@ static void s_set_endpoints (node_t *self)
               self->index + 1);
 }
 
-/*  As its operator has it. */
+/*  Uses the operator's own settings. */
 static void s_configure (node_t *self, const settings_t *own)
 {
     self->settings = *own;
@@ -91,7 +91,7 @@ static void s_configure (node_t *self, const settings_t *own)
         memcpy (self->seeds[i], own->seeds[i], sizeof self->seeds[i]);
 }
 
-/*  As the seed has drawn it. */
+/*  Uses the settings that the seed has drawn. */
 static void s_invent (sim_t *sim, node_t *self)
 {
     size_t index = self->index;
@@ -236,7 +236,7 @@ static void s_set_alarm (sim_t *sim, node_t *self, role_id_t role)
     if (actor->tick_us == UINT64_MAX || actor->alarm_us <= actor->tick_us)
         return;
     uint64_t wait = actor->tick_us > sim->now_us ? actor->tick_us - sim->now_us : 0;
-    /* A timer is never early and a little late, now and then a lot. */
+    /* A timer is never early. It is a little late, and sometimes much later. */
     uint64_t late = 1 + rng_below (&sim->rng_nodes, rng_below (&sim->rng_nodes, 50) ? 100 : 5000);
     actor->alarm_us = sim->now_us + wait + late;
     sim_after (
@@ -245,7 +245,7 @@ static void s_set_alarm (sim_t *sim, node_t *self, role_id_t role)
             .kind = ACTION_TICK, .who = (uint32_t) self->index, .what = role, .life = self->life});
 }
 
-/*  Whether a doomed node dies now. */
+/*  Counts `kill_countdown` down, and kills the node at 0. Returns whether it did. */
 static bool s_dies (sim_t *sim, node_t *self)
 {
     if (self->kill_countdown == 0 || --self->kill_countdown > 0)
@@ -260,15 +260,16 @@ static void s_stored (sim_t *sim, const node_t *self, const message_t *message)
     last_write_wins_stored (sim, self, message);
 }
 
-/*  Whether it asks for a flush that nobody waits for: what a power cut takes of such commits is drawn at the cut. */
+/*  Whether the effect requests a flush that no write waits for. A power cut draws how many of such
+ *  commits are lost. */
 static bool s_is_idle (const effect_t *effect)
 {
     return effect->kind == EFFECT_SEND && effect->message->type == MESSAGE_sync &&
            effect->message->sync.later;
 }
 
-/*  A role that asks for its next step at once, and again does nothing in it, takes a whole processor for that. The replica is
- *  left out: it goes through its store piece by piece, which nobody sees. */
+/*  A role that keeps requesting an immediate tick and does nothing uses a whole processor. The
+ *  replica is exempt, because its scans of the store have no visible effects. */
 static void s_watch_rest (sim_t *sim, node_t *self, role_id_t role, const event_t *event)
 {
     actor_t *actor = &self->actors[role];
@@ -282,7 +283,7 @@ static void s_watch_rest (sim_t *sim, node_t *self, role_id_t role, const event_
                   self->index + 1, role_name (role), RESTLESS_STEPS);
 }
 
-/*  One step and its effects. False when the node did not survive it. */
+/*  Runs one step and its effects. Returns false if the node died or a checker failed. */
 static bool s_step (sim_t *sim, node_t *self, role_id_t role, event_t event)
 {
     actor_t *actor = &self->actors[role];
@@ -364,7 +365,8 @@ void node_start (sim_t *sim, node_t *self)
             s_step (sim, self, s_roles[i]->id, (event_t){.kind = EVENT_DRAINED});
     if (self->up)
         sim->observers->beat (sim, self);
-    /* Some do not live long: what was on its way to one process then finds the next but one as young as that was. */
+    /* Some processes die young, so that frames for one process reach the next but one at the same
+     * age. */
     bool young =
         sim->plan.on[FAULT_KILL] && !sim->plan.lasting && !sim->healed && !sim->faults_paused;
     if (self->up && young && rng_below (&sim->rng_nodes, 4) == 0)
@@ -377,7 +379,7 @@ void node_end (sim_t *sim, node_t *self)
     s_end_roles (self);
     ownership_ended (self);
     slot_acks_ended (sim, self);
-    disk_damage_watch (sim, self); /* what was not on disk yet was written after it was damaged */
+    disk_damage_watch (sim, self); /* writes that were not on disk yet came after the damage */
     self->paused_until_us = 0;
 }
 
@@ -413,7 +415,7 @@ static void s_wake_after (sim_t *sim, node_t *self, role_id_t role, uint64_t del
             .kind = ACTION_WAKE, .who = (uint32_t) self->index, .what = role, .life = self->life});
 }
 
-/*  A thread's wake-up: microseconds, now and then milliseconds. */
+/*  The delay of a thread's wake-up: microseconds, sometimes milliseconds. */
 static uint64_t s_scheduling (sim_t *sim)
 {
     return scenario_between (&sim->rng_nodes, 3, rng_below (&sim->rng_nodes, 40) ? 60 : 3000);
@@ -464,7 +466,7 @@ void node_arrive (sim_t *sim, node_t *self, letter_t **letter_p)
     letter_destroy (&letter);
 }
 
-/*  Makes the letter the event that a role sees. `text` stays good for the step. */
+/*  Turns the letter into an event. `text` is valid during the step. */
 static event_t s_open (sim_t *sim, node_t *self, letter_t *letter)
 {
     if (letter->client.size > 0) {
@@ -483,14 +485,14 @@ static event_t s_open (sim_t *sim, node_t *self, letter_t *letter)
     return (event_t){.kind = EVENT_MESSAGE, .message = letter->message};
 }
 
-/*  When the role runs again: its process was stopped, or its thread alone stands still. */
+/*  When the role runs again, after a pause of its process or of its thread. */
 static uint64_t s_still_until_us (const node_t *self, const actor_t *actor)
 {
     return actor->stalled_until_us > self->paused_until_us ? actor->stalled_until_us
                                                            : self->paused_until_us;
 }
 
-/*  Writes take long, too: the replica's thread stands still in some commits. */
+/*  On a slow disk, some commits block the replica's thread. */
 static void s_commit_slowly (sim_t *sim, node_t *self, uint64_t before)
 {
     if (sim->plan.sluggish_us == 0 || sim->healed || store_sequence (self->store) == before ||
@@ -535,7 +537,7 @@ void node_tick (sim_t *sim, node_t *self, role_id_t role)
 {
     actor_t *actor = &self->actors[role];
     if (actor->alarm_us != sim->now_us)
-        return; /* a newer alarm took its place */
+        return; /* a newer alarm replaced this one */
     actor->alarm_us = UINT64_MAX;
     uint64_t until_us = s_still_until_us (self, actor);
     if (until_us > sim->now_us && actor->tick_us < until_us)

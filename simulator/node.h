@@ -1,8 +1,8 @@
-/*  node.h - a virtual node: the shell of actors/runtime/actor.c on the queue of the simulator.
+/*  node.h - a virtual node: the equivalent of actors/runtime/actor.c on the simulator's queue.
  *
- *  A role takes its mail in batches of a drawn size and is told EVENT_DRAINED after each; its effects are carried out in
- *  order, after the step that made them. A node may be killed after any step and after any effect. It then loses its roles
- *  and its mail; its store keeps what a disk would have kept.
+ *  A role takes its mail in batches of a random size, and gets EVENT_DRAINED after each. The
+ *  effects of a step are carried out in order after it. A node may be killed after any step or
+ *  effect. It then loses its roles and its mail, and its store keeps what a disk would keep.
  */
 #ifndef CARTWHEEL_SIM_NODE_H
 #define CARTWHEEL_SIM_NODE_H
@@ -12,7 +12,7 @@
 void node_init (sim_t *sim, size_t index);
 void node_clear (node_t *self);
 
-/*  Whether it may start: it is not gone, and its time has come. */
+/*  Whether the node may start: it was added to the cluster, and is neither dead nor removed. */
 bool node_may_start (const node_t *self);
 /*  Starts the process: fresh roles with fresh generators on the store as it is. */
 void node_start (sim_t *sim, node_t *self);
@@ -20,29 +20,31 @@ void node_start (sim_t *sim, node_t *self);
 /*  Ends the process at once. `fault`: KILL, POWER or BROKEN_DISK. It starts again after a while. */
 void node_kill (sim_t *sim, node_t *self, fault_t fault);
 
-/*  The same, and it stays down. */
+/*  The same, without a restart. */
 void node_fall (sim_t *sim, node_t *self, fault_t fault);
 
-/*  Ends it for good; the store keeps what a process sees. */
+/*  Ends the process without a restart, and leaves the store as the process saw it. */
 void node_end (sim_t *sim, node_t *self);
 
-/*  Makes `self` the place for a second process of the node: its settings, other endpoints, a copy of its folder. */
+/*  Prepares `self` as a second process of `original`: the same settings, other endpoints, and a
+ *  copy of its folder. */
 void node_clone (sim_t *sim, node_t *self, const node_t *original);
 
-/*  EVENT_STOP to all roles and time for what they owe; then nothing may be left. */
+/*  Sends EVENT_STOP to all roles, lets time pass, and checks that no reply is outstanding. */
 void node_stop (sim_t *sim, node_t *self);
 
-/*  The letter comes to its mailbox. Takes it. */
+/*  Takes the letter and puts it into its mailbox. */
 void node_arrive (sim_t *sim, node_t *self, letter_t **letter_p);
-/*  The role takes a batch. */
+/*  Lets the role take a batch from its mailbox. */
 void node_wake (sim_t *sim, node_t *self, role_id_t role);
-/*  The time that the role asked for has come. */
+/*  Fires the role's timer. */
 void node_tick (sim_t *sim, node_t *self, role_id_t role);
 
 /*  The time since its machine started. */
 uint64_t node_now_us (const sim_t *sim, const node_t *self);
 
-/*  A message between two roles of the node: reliable while it lives, in order for each pair, after a short while. */
+/*  Sends a message between two roles of the node. It arrives after a short delay, in order for each
+ *  pair, unless the process ends. */
 void node_post (sim_t *sim, node_t *self, role_id_t from, role_id_t to, message_t **message_p);
 
 bool node_paused (const sim_t *sim, const node_t *self);

@@ -16,10 +16,10 @@
 #include "simulator/checkers/slot_table.h"
 
 #define AGAIN_US 2000000u   /* until a command is repeated */
-#define PARTED_US 10000000u /* for so long the nodes are on two sides, at most */
+#define PARTED_US 10000000u /* the longest partition during a command */
 #define MEMBERS_LEAST 2u
 #define DISMISS_S 300u      /* for all members but one to leave */
-#define RETURN_US 60000000u /* for a removed node to hear that it is one */
+#define RETURN_US 60000000u /* for a removed node to learn of its removal */
 
 void operator_init (sim_t *sim)
 {
@@ -83,7 +83,7 @@ static bool s_leave (sim_t *sim, operator_command_t *command)
     return true;
 }
 
-/*  The node is gone for good. False where that would be one disk too many. */
+/*  Ends a node for good. Returns false if that would lose one disk too many. */
 static bool s_lose_node (sim_t *sim, operator_command_t *command)
 {
     if (sim->plan.double_removal)
@@ -98,7 +98,7 @@ static bool s_lose_node (sim_t *sim, operator_command_t *command)
     return true;
 }
 
-/*  The links between the node and all others. */
+/*  Cuts the links between the node and all others until `until_us`. */
 static void s_cut (sim_t *sim, size_t index, uint64_t until_us)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
@@ -106,7 +106,7 @@ static void s_cut (sim_t *sim, size_t index, uint64_t until_us)
             sim->links[index][i].dead_until_us = sim->links[i][index].dead_until_us = until_us;
 }
 
-/*  The node runs, and nobody reaches it until it is removed. */
+/*  Cuts a running node off until it is removed. */
 static bool s_expel (sim_t *sim, operator_command_t *command)
 {
     if (sim->plan.split_brain) {
@@ -120,7 +120,7 @@ static bool s_expel (sim_t *sim, operator_command_t *command)
     return true;
 }
 
-/*  Whether the reconfig has begun. */
+/*  Begins the reconfiguration, and returns whether that was possible. */
 static bool s_begin (sim_t *sim, uint32_t reconfig)
 {
     const reconfig_t *plan = &sim->plan.reconfigs[reconfig];
@@ -146,7 +146,7 @@ static bool s_begin (sim_t *sim, uint32_t reconfig)
 
 /* ---- commands ---- */
 
-/*  Whether it is about a node that comes from a cluster of its own. */
+/*  Whether the command's node comes from a cluster of its own. */
 static bool s_merges (const sim_t *sim, const operator_command_t *command)
 {
     return sim->plan.reconfigs[command - sim->operator.commands].merges;
@@ -183,7 +183,7 @@ static void s_send_command (sim_t *sim, operator_command_t *command)
     command->attempt = random_clients_send (sim, &spec, to);
 }
 
-/*  Whether the other one has the node on its disk, as one that is removed or as any. */
+/*  Whether `other` has the node's row on its disk; with `removed`, in that state. */
 static bool s_knows (const sim_t *sim, const node_t *other, const node_t *node, bool removed)
 {
     bool known = false;
@@ -205,7 +205,7 @@ static bool s_all_know (const sim_t *sim, const node_t *node)
     return true;
 }
 
-/*  Whether the cluster has taken note. */
+/*  Whether the cluster has carried the command out. */
 static bool s_is_noted (sim_t *sim, const operator_command_t *command)
 {
     node_t *node = &sim->nodes[command->node];
@@ -225,13 +225,13 @@ static bool s_is_noted (sim_t *sim, const operator_command_t *command)
     if (sim->plan.reconfigs[command - sim->operator.commands].alive) {
         if (node->standing == STANDING_REMOVED)
             s_cut (sim, node->index, 0);
-        if (sim->healed && node->standing == STANDING_DEAD) /* it answers again: it stays */
+        if (sim->healed && node->standing == STANDING_DEAD) /* reachable again, so it stays */
             node->standing = STANDING_IN;
         if (node->standing == STANDING_IN)
             return true;
         return node->standing == STANDING_REMOVED && !node->up;
     }
-    /* While one alone has it on its disk, it may lose that. */
+    /* While only one member has the removal on its disk, it can be lost. */
     return node->standing == STANDING_REMOVED &&
            (!sim->operator.dead_folders[node->index] || s_all_know (sim, node));
 }
@@ -286,7 +286,7 @@ bool operator_is_done (const sim_t *sim)
     return true;
 }
 
-/* ---- what comes of it ---- */
+/*  ---- outcomes ---- */
 
 static bool s_any (void *argument, bytes_t key, bytes_t value)
 {
@@ -347,7 +347,7 @@ void operator_return (sim_t *sim)
             sim_fail (sim, "removed", "node%zu was removed and came back, and runs on", i + 1);
     for (size_t i = 0; i < sim->plan.nodes_count && started > 0; i++)
         if (sim->nodes[i].standing == STANDING_REMOVED) {
-            memory_store_wipe (sim->nodes[i].store); /* its operator does, too */
+            memory_store_wipe (sim->nodes[i].store); /* as an operator would */
             ownership_forget (sim, &sim->nodes[i]);
         }
 }

@@ -1,10 +1,11 @@
 /*  operator.h - an operator that adds nodes, lets them leave, and removes dead ones.
  *
- *  Each change begins at its time, and its command is repeated until the cluster has accepted
- *  it.
+ *  Each change begins at its time, and its command is repeated until the cluster has accepted it.
+ *  Checkers:
  *
- *  Checkers: `left`: a node that has left holds no slot, record or hint. `removed`: a removed
- *  node ends if it returns. `one-stays`: if all members are told to leave, one stays.
+ *  - `left`: a node that has left holds no slot, record or hint.
+ *  - `removed`: a removed node halts if it returns.
+ *  - `one-stays`: if all members are told to leave, one stays.
  */
 #ifndef CARTWHEEL_SIM_OPERATOR_H
 #define CARTWHEEL_SIM_OPERATOR_H
@@ -14,21 +15,22 @@
 void operator_init (sim_t *sim);
 void operator_clear (sim_t *sim);
 
-/*  The load begins. */
+/*  Call when the load begins: schedules the reconfigurations. */
 void operator_start (sim_t *sim);
-/*  Goes on with a reconfig; `turn` counts what was done for it: older appointments mean nothing. */
+/*  Continues a reconfiguration. An action with an outdated `turn` is ignored. */
 void operator_act (sim_t *sim, uint32_t reconfig, uint64_t turn);
-/*  The answer to one of its requests. What becomes of them it sees by itself, but for a node that nobody knows. */
+/*  Takes the reply to a command. The operator reads outcomes from the nodes' disks; the reply
+ *  matters only if no member knows the node that is to be removed. */
 void operator_receive (sim_t *sim, uint32_t attempt, status_t status);
 /*  Whether all commands are done. */
 bool operator_is_done (const sim_t *sim);
-/*  At rest: removed nodes come back, where the plan says so, and must end. */
+/*  At rest: restarts removed nodes, if the plan says so, and checks that they halt. */
 void operator_return (sim_t *sim);
 
 /*  At rest: all members are told to leave at once. One stays, with all data. */
 void operator_dismiss (sim_t *sim);
 
-/*  A node says of a member what it has persisted. */
+/*  Call when a node has persisted a member's row. */
 void operator_learn (sim_t *sim, const member_t *member);
 
 #endif

@@ -1,12 +1,12 @@
-/*  queue.h - what is going to happen, in order of virtual time: a binary heap (Williams 1964) whose ties are broken by the
- *  order of insertion, so that equal times never depend on how the heap happens to lie.
+/*  queue.h - future actions in the order of virtual time: a binary heap (Williams 1964). The order
+ *  of insertion breaks ties, so the result does not depend on the heap's layout.
  */
 #ifndef CARTWHEEL_SIM_QUEUE_H
 #define CARTWHEEL_SIM_QUEUE_H
 
 #include "messages/message.h"
 
-/*  Something on its way to a mailbox or a client. Owns all that it points to. */
+/*  A message or frame on its way to a mailbox or a client. It owns all that it points to. */
 typedef struct {
     message_t *message; /* between roles of one node */
     bytes_t frame;      /* between nodes; of a client's request; of a reply */
@@ -19,17 +19,17 @@ letter_t *letter_new (role_id_t role);
 void letter_destroy (letter_t **self_p);
 
 typedef enum {
-    ACTION_ARRIVE, /* `letter` comes to mailbox `what` of node `who`, if that lives `life` (0: any) */
-    ACTION_WAKE,   /* role `what` of node `who` takes a batch from its mailbox */
-    ACTION_TICK,   /* the time that role `what` of node `who` asked for has come */
+    ACTION_ARRIVE,   /* `letter` reaches node `who`, if its process is `life` (0: any) */
+    ACTION_WAKE,     /* role `what` of node `who` takes a batch from its mailbox */
+    ACTION_TICK,     /* the timer of role `what` of node `who` fires */
     ACTION_FLUSHED,  /* the flush of node `who` ends */
-    ACTION_BEAT,     /* the monitor of node `who` says again how the machine is doing */
+    ACTION_BEAT,     /* the monitor of node `who` reports on the machine */
     ACTION_RESTART,  /* node `who` starts again */
-    ACTION_CLIENT,   /* client `who` goes on, unless it has done something since (`life`) */
+    ACTION_CLIENT,   /* client `who` continues, if its turn is still `life` */
     ACTION_REPLY,    /* `letter` reaches its client */
     ACTION_DEADLINE, /* attempt `life` must have been answered */
     ACTION_PROOF,    /* the second process of a node must have ended */
-    ACTION_RECONFIG, /* the operator goes on with reconfig `who`, unless it has since (`life`) */
+    ACTION_RECONFIG, /* the operator continues command `who`, if its turn is still `life` */
     ACTION_FAULT     /* fault `what` strikes */
 } action_kind_t;
 
@@ -52,7 +52,7 @@ typedef struct {
 
 /*  Takes the letter of the action. */
 void queue_push (queue_t *self, action_t action);
-/*  The next action, whose letter becomes the caller's. False when there is none. */
+/*  Pops the next action; the caller owns its letter. Returns false if the queue is empty. */
 bool queue_pop (queue_t *self, action_t *action);
 void queue_clear (queue_t *self);
 

@@ -18,7 +18,7 @@
 
 #define LONG_TTL_S 100000u /* no run takes so long */
 
-/*  Requests that are wrong on purpose, and what they must be answered. */
+/*  Deliberately wrong requests; s_expected has the status of each. */
 typedef enum {
     MISTAKE_NONE,
     MISTAKE_DAMAGED_CONTEXT,
@@ -40,7 +40,7 @@ static void s_number (uint8_t *data, uint64_t number)
         data[i] = (uint8_t) (number >> (56 - 8 * i));
 }
 
-/*  The attempt that a connection stands for: each has one of its own. */
+/*  The attempt of a connection. Each attempt has its own connection. */
 static uint32_t s_attempt (const sim_t *sim, bytes_t connection)
 {
     uint64_t number = 0;
@@ -53,7 +53,7 @@ static uint32_t s_attempt (const sim_t *sim, bytes_t connection)
 
 /* ---- requests ---- */
 
-/*  Until when the node may carry a write out, by its own clock; 0: the client does not say. */
+/*  The deadline of a write, by the node's clock; 0: the request has none. */
 static uint64_t s_until (const sim_t *sim, const request_spec_t *spec, const node_t *node)
 {
     uint32_t timeout_ms = spec->timeout_ms ? spec->timeout_ms : node->settings.timeout_ms;
@@ -139,7 +139,7 @@ static void s_describe (const sim_t *sim, const request_spec_t *spec, const node
     }
 }
 
-/*  Puts the mistake in; what it takes from the heap is in `scratch`. */
+/*  Puts the mistake into the request. `scratch` gets the memory that it allocates. */
 static void s_spoil (sim_t *sim, const request_spec_t *spec, request_t *request, bytes_t *scratch)
 {
     rng_t *rng = &sim->rng_clients;
@@ -270,7 +270,7 @@ static uint8_t s_quorum (const sim_t *sim, client_t *self, uint8_t usual)
 {
     uint32_t nodes = membership_count (sim);
     uint32_t most = sim->plan.settings.n < nodes ? sim->plan.settings.n : nodes;
-    bool read = usual == 0; /* one that is removed and has not heard of it must not answer alone */
+    bool read = usual == 0; /* a removed node may not know that yet, and must not answer alone */
     bool alone =
         sim->plan.lone || scenario_merges (&sim->plan) || (read && scenario_expels (&sim->plan));
     uint8_t least = alone ? 2 : 1;
@@ -290,7 +290,7 @@ static size_t s_value_size (const sim_t *sim, client_t *self)
     return HISTORY_VALUE_BYTES + rng_below (&self->rng, sim->plan.value_bytes);
 }
 
-/*  A new put or delete; its change. */
+/*  Adds a new put or delete to the history, and returns its number. */
 static uint32_t s_new_change (sim_t *sim, uint32_t client, uint32_t key, bool remove,
                               const knowledge_t *basis)
 {
@@ -301,11 +301,11 @@ static uint32_t s_new_change (sim_t *sim, uint32_t client, uint32_t key, bool re
     change_t *change = &sim->history.changes[index];
     change->w = s_quorum (sim, self, sim->plan.settings.w);
     change->strict = rng_below (&self->rng, 2) == 0;
-    if (change->w == 1 &&
-        scenario_expels (&sim->plan)) /* the others have it when that one has ended */
+    /* The others must have it when the removed node halts. */
+    if (change->w == 1 && scenario_expels (&sim->plan))
         change->strict = false;
     change->has_put_id = rng_below (&self->rng, 10) < (remove ? 2 : 7);
-    if (sim->history.latest && remove) /* it makes a version, which is found by it */
+    if (sim->history.latest && remove) /* the checker finds the delete's version by its put_id */
         change->has_put_id = true;
     for (size_t i = 0; i < sizeof change->put_id; i++)
         change->put_id[i] = (uint8_t) rng_next (&self->rng);
@@ -321,7 +321,7 @@ static uint32_t s_new_change (sim_t *sim, uint32_t client, uint32_t key, bool re
     return index;
 }
 
-/*  What an operator does, now and then, where he is at work. */
+/*  With FAULT_WORK, sometimes turns the request into a pause or resume of background work. */
 static void s_operate (sim_t *sim, client_t *self, request_spec_t *spec)
 {
     static const char *const works[] = {"transfers", "hints", "anti_entropy", "all"};
@@ -355,7 +355,7 @@ static request_spec_t s_draw_request (sim_t *sim, uint32_t client)
         spec.change = s_new_change (sim, client, spec.key, true, basis);
     } else if (dice < 93 && !sim->plan.reads_off) {
         spec.r = s_quorum (sim, self, 0);
-        /* A session shows that a value which had ended for it is back. */
+        /* Only a session can show that an expired value has returned. */
         spec.floor = rng_below (&self->rng, 3) == 0 || sim->plan.expires ? basis : NULL;
         spec.fields = sim->plan.fields && rng_below (&self->rng, 2);
         if (sim->plan.fields && !spec.fields)
@@ -386,7 +386,7 @@ static void s_err (sim_t *sim, client_t *self, request_spec_t *spec)
     spec->mistake = fits ? (int) mistake : MISTAKE_NONE;
 }
 
-/*  A change that was made for a mistake was never sent, so it is void: its value must never be seen. */
+/*  The change of an invalid request does not count as sent, so its value must never be seen. */
 static void s_begin (sim_t *sim, uint32_t client)
 {
     client_t *self = &sim->clients[client];
@@ -415,7 +415,7 @@ void random_clients_rest (sim_t *sim, uint32_t client)
                (action_t){.kind = ACTION_CLIENT, .who = client, .life = self->turn});
 }
 
-/*  Sends the same write again where that is safe, mostly to the same node; else gives up. */
+/*  Repeats the write if that is safe, mostly at the same node. Otherwise gives up. */
 static void s_again (sim_t *sim, uint32_t client)
 {
     client_t *self = &sim->clients[client];
@@ -504,7 +504,7 @@ void random_clients_answer (sim_t *sim, const node_t *node, bytes_t connection, 
     }
     replies_check (sim, index, frame);
     if (attempt->change != NO_CHANGE && replies_status (frame) == STATUS_OK) {
-        if (index % (sim->users ? 64 : 4) == 0) /* a copy of every disk takes its time */
+        if (index % (sim->users ? 64 : 4) == 0) /* copying every disk is slow */
             stores_check_durable (sim, attempt->change);
         faults_acknowledged (sim);
     }
@@ -530,7 +530,7 @@ void random_clients_receive (sim_t *sim, const letter_t *letter)
         return;
     }
     if (self->state != CLIENT_WAITING || self->attempt != index)
-        return; /* it has given this one up */
+        return; /* the client has given this attempt up */
     if (attempt->client == sim->plan.clients_count) {
         bytes_clear (&sim->answer);
         sim->answer = bytes_copy (letter->frame.data, letter->frame.size);

@@ -1,18 +1,19 @@
-/*  random_clients.h - virtual applications: they get, put with what they were shown, put blindly, delete, ask again after a time-out
- *  with the same put_id, use old contexts and other clients', and make mistakes on purpose.
+/*  random_clients.h - virtual applications. They get, put with and without a context, and delete.
+ *  After a time-out they repeat a write with the same put_id. They also use old contexts and those
+ *  of other clients, and send invalid requests on purpose.
  */
 #ifndef CARTWHEEL_SIM_RANDOM_CLIENTS_H
 #define CARTWHEEL_SIM_RANDOM_CLIENTS_H
 
 #include "run.h"
 
-/*  What a request asks, before it is a frame. */
+/*  The description of a request, before it is encoded. */
 typedef struct {
     op_t op;
     uint32_t client;
     uint32_t key;
-    uint8_t field;   /* that a get is about; 0: the key's own value */
-    bool fields;     /* it is about all */
+    uint8_t field;   /* that a get reads; 0: the key's own value */
+    bool fields;     /* the get reads all fields */
     uint32_t change; /* of put and delete */
     uint8_t r;       /* 0: the default */
     bool strict;
@@ -25,38 +26,38 @@ typedef struct {
     const char *seed;         /* of join */
     bool merge;               /* likewise: from a cluster that holds data */
     const char *member;       /* of remove: its name */
-    bool replicated;          /* likewise: it is not to take data along */
+    bool replicated;          /* likewise: refuse if data would be lost */
     const char *work;         /* of background */
-    bool pause;               /* likewise: else it runs again */
+    bool pause;               /* likewise; false: resume the work */
     uint32_t add;             /* its number in counter_clients_t, plus one; 0: none */
     int64_t amount;           /* likewise */
     bytes_t ticket;           /* likewise */
-    int mistake;              /* mistake_t of client.c, 0: none */
+    int mistake;              /* mistake_t of random_clients.c; 0: none */
 } request_spec_t;
 
-/*  Sends it to the node. The attempt. */
+/*  Sends the request to the node. Returns the number of the attempt. */
 uint32_t random_clients_send (sim_t *sim, const request_spec_t *spec, const node_t *node);
 
 /*  Sends a client's request. Only an impatient client gives up before the node's time-out. */
 void random_clients_ask (sim_t *sim, uint32_t client, const request_spec_t *spec,
                          const node_t *node);
-/*  The client's operation is over; the next one begins after a while. */
+/*  Ends the client's operation. The next one begins after a while. */
 void random_clients_rest (sim_t *sim, uint32_t client);
-/*  Mostly its usual node, and mostly one that is up. */
+/*  Chooses a node: mostly the client's usual one, and mostly one that is up. */
 const node_t *random_clients_choose_node (sim_t *sim, uint32_t client);
 
-/*  All clients begin. */
+/*  Starts all clients. */
 void random_clients_start (sim_t *sim);
-/*  The client goes on: with a new operation, or after waiting for too long. */
+/*  The client's timer fires: it begins a new operation, or its request has timed out. */
 void random_clients_act (sim_t *sim, uint32_t client);
-/*  A reply comes to the client. */
+/*  Delivers a reply to its client. */
 void random_clients_receive (sim_t *sim, const letter_t *letter);
 
-/*  A coordinator took the request of that connection: from now on it owes one answer. */
+/*  Call when a coordinator takes the request of that connection. It must send exactly one reply. */
 void random_clients_taken (sim_t *sim, const node_t *node, bytes_t connection);
-/*  A coordinator answered it. */
+/*  Call when a coordinator replies. */
 void random_clients_answer (sim_t *sim, const node_t *node, bytes_t connection, bytes_t frame);
-/*  It must have been answered by now. */
+/*  Checks that the attempt has been answered. */
 void random_clients_deadline (sim_t *sim, uint32_t attempt);
 
 #endif

@@ -24,7 +24,7 @@
 
 #define START_US 1000000000u /* machines have been running for a while */
 #define WALL_MS 1700000000000u
-#define ACTIONS_MOST 50000000u /* more than that and nothing ever comes to rest */
+#define ACTIONS_MOST 50000000u /* a run with more actions counts as stuck */
 
 static void s_on_node (sim_t *self, action_t *action)
 {
@@ -35,7 +35,7 @@ static void s_on_node (sim_t *self, action_t *action)
     }
     if (action->kind == ACTION_ARRIVE && !node->up && action->life == 0)
         network_keep (self, node, &action->letter);
-    /* What was on its way inside a process ends with it; what was between processes does not. */
+    /* Messages inside a process end with it. Frames between processes do not. */
     if (!node->up || (action->life != 0 && action->life != node->life))
         return;
     switch ((int) action->kind) {
@@ -69,11 +69,11 @@ static void s_act (sim_t *self, action_t *action)
     case ACTION_FAULT: faults_strike (self, (fault_t) action->what, action->life); break;
     }
     letter_destroy (&action->letter);
-    if (self->score.actions > ACTIONS_MOST && !self->plan.own) /* a trial has its time */
+    if (self->score.actions > ACTIONS_MOST && !self->plan.own) /* a trial has a time limit */
         sim_fail (self, "answered", "after %u actions nothing has come to rest", ACTIONS_MOST);
 }
 
-/*  A node ends by itself. */
+/*  A node halts. */
 static void s_halted (sim_t *self, node_t *node)
 {
     split_brain_halted (self, node);
@@ -156,7 +156,7 @@ void sim_destroy (sim_t **self_p)
     *self_p = NULL;
 }
 
-/*  The nodes start, at different times, and become a cluster, in the midst of faults or without. */
+/*  The nodes start at different times and form a cluster, with or without faults. */
 void sim_bring_up (sim_t *self)
 {
     for (uint32_t i = 0; i < self->plan.first_count; i++)

@@ -7,14 +7,14 @@
 #include <string.h>
 
 #define MILLION 1000000u
-#define LOAD_US 60000000u /* over so long the load is spread, where slots move meanwhile */
+#define LOAD_US 60000000u /* the duration of the load in runs where slots move */
 
-/*  What core/ can do so far of it. */
+/*  Which reconfigurations are drawn. The compiler's command line may override these. */
 #ifndef PLAN_MOVES
 #define PLAN_MOVES 1 /* slots with data move: joins and leaves */
 #endif
 #ifndef PLAN_RECONFIG_EVERY
-#define PLAN_RECONFIG_EVERY 3u /* seeds, one has it */
+#define PLAN_RECONFIG_EVERY 3u /* one seed in so many has reconfigurations */
 #endif
 #ifndef PLAN_REMOVES
 #define PLAN_REMOVES 1 /* slots of a member that is gone for good get other owners */
@@ -48,8 +48,8 @@ uint64_t scenario_between (rng_t *rng, uint64_t least, uint64_t most)
 
 uint64_t scenario_wait (rng_t *rng, uint64_t mean_us)
 {
-    /* The minimum of a few draws leans towards short waits as an exponential does, without its logarithm, whose last
-     * bit may differ between two machines. */
+    /* The minimum of three draws favours short waits, like an exponential distribution. It needs no
+     * logarithm, whose last bit may differ between machines. */
     uint64_t most = mean_us * 4;
     uint64_t a = rng_below (rng, most + 1), b = rng_below (rng, most + 1),
              c = rng_below (rng, most + 1);
@@ -57,11 +57,11 @@ uint64_t scenario_wait (rng_t *rng, uint64_t mean_us)
     return 1 + (least < c ? least : c);
 }
 
-/*  In every 19th seed, from 5 on, the last write wins: in none of those that broken/ and seeds.txt name, which stay what they
- *  were. */
+/*  Every 19th seed, from 5 on, has last-write-wins. The numbers are chosen so that the seeds which
+ *  broken/ and seeds.txt name keep their scenarios. */
 #define LATEST_EVERY 19u
 #define LATEST_FIRST 5u
-/*  Likewise, in every 23rd seed, from 21 on, a founder comes home without its disk. */
+/*  Likewise, in every 23rd seed, from 21 on, a founder returns without its disk. */
 #define HOMECOMING_EVERY 23u
 #define HOMECOMING_FIRST 21u
 
@@ -97,7 +97,7 @@ static void s_draw_settings (scenario_t *self, rng_t *rng)
     settings->w = (uint8_t) scenario_between (rng, 1, reach);
     if (reach == 3 && rng_below (rng, 2))
         settings->r = settings->w = 2;
-    if (rng_below (rng, 6) == 0) /* what a minority can do */
+    if (rng_below (rng, 6) == 0) /* a minority can accept writes */
         settings->w = 1;
     settings->policy = POLICY_SIBLINGS;
     settings->timeout_ms = PICK (rng, 200, 1000, 1000, 1000, 2000);
@@ -116,7 +116,7 @@ static void s_draw_settings (scenario_t *self, rng_t *rng)
 
 static void s_draw_faults (scenario_t *self, rng_t *rng)
 {
-    /* One seed in ten has none: what must hold there is stronger (replies.c). */
+    /* One seed in ten has no faults, and stricter checks (checkers/replies.c). */
     bool calm = rng_below (rng, 10) == 0;
     for (int i = 0; i < FAULT_WIPE; i++)
         self->on[i] = !calm && rng_below (rng, 5) < 2;
@@ -131,7 +131,7 @@ static void s_draw_faults (scenario_t *self, rng_t *rng)
     const fault_t timed[] = {FAULT_CUT_OFF,   FAULT_PARTITION, FAULT_KILL,
                              FAULT_POWER,     FAULT_PAUSE,     FAULT_BROKEN_DISK,
                              FAULT_FULL_DISK, FAULT_CLOCK,     FAULT_SLOW_DISK};
-    /* Each fault some times in a run, whether the run is short and busy or long and slow. */
+    /* Each fault strikes several times, whether the run is short and busy or long and slow. */
     uint64_t length_us = (uint64_t) self->ops_count / self->clients_count *
                          (self->mean_think_us + 3000u + self->flush_us);
     uint64_t least_us = length_us / 20 + 10000;
@@ -146,14 +146,14 @@ static void s_draw_faults (scenario_t *self, rng_t *rng)
             /* Gossip detects long ones. Short ones only delay answers. */
             self->length_us[timed[i]] = s_magnitude (rng, 5000, long_ones ? 12000000 : 2500000);
         }
-    /* A write waits for its flush, and the examiner must not: see at_rest.c. */
+    /* A write waits for its flush, and the requests of checkers/at_rest.c must not time out. */
     if (self->length_us[FAULT_SLOW_DISK] > 2500000)
         self->length_us[FAULT_SLOW_DISK] = 2500000;
     self->mailbox_count =
         self->on[FAULT_OVERFLOW] ? (uint32_t) scenario_between (rng, 3, 40) : 100000;
 }
 
-/*  Turns off what keeps a node from living on and from being heard, but for one fault. */
+/*  Turns off the faults that kill, pause or isolate a node, except `but`. */
 static void s_spare_the_nodes (scenario_t *self, fault_t but)
 {
     const fault_t off[] = {FAULT_CUT_OFF,  FAULT_PARTITION, FAULT_KILL,
@@ -168,7 +168,8 @@ static void s_spare_the_nodes (scenario_t *self, fault_t but)
     self->mailbox_count = 100000;
 }
 
-/*  Disks that are lost, and how what is missing is found. Drawn apart, so that the rest of a seed stays what it was. */
+/*  Draws lost disks and the interval of anti-entropy. It has its own generator, so the rest of the
+ *  plan does not depend on it. */
 static void s_draw_losses (scenario_t *self)
 {
     rng_t rng;
@@ -182,16 +183,16 @@ static void s_draw_losses (scenario_t *self)
                                [FAULT_WORK] = 20};
     for (int i = FAULT_WIPE; i <= FAULT_WORK; i++)
         self->on[i] = !none && rng_below (&rng, 100) < shares[i];
-    if (self->settings.n == 1) /* what a lone replica has lost, nobody has */
+    if (self->settings.n == 1) /* a single replica cannot be rebuilt */
         self->on[FAULT_RESTORE] = false;
     if (self->nodes_count == 1 && !scenario_calm (self) && !self->lasting)
         self->on[FAULT_DAMAGE] = self->seed % 3 == 0;
     self->reads_off = !none && rng_below (&rng, 8) == 0;
     self->reckless = rng_below (&rng, 4) == 0;
-    if (self->on[FAULT_CLONE]) /* a second process ends when it hears of the first */
+    if (self->on[FAULT_CLONE]) /* a second process ends only if it detects the first */
         s_spare_the_nodes (self, FAULT_CLONE);
-    else if (self->on[FAULT_RESTORE] &&
-             self->seed % 3 == 0) { /* a copy of the same life needs one */
+    else if (self->on[FAULT_RESTORE] && self->seed % 3 == 0) {
+        /* A copy of the same process needs running peers. */
         s_spare_the_nodes (self, FAULT_RESTORE);
         self->on[FAULT_DAMAGE] = false;
     }
@@ -208,7 +209,7 @@ static void s_draw_losses (scenario_t *self)
 
 /*  Whether a wiped node may found its own cluster. Such runs have no quorum of one node, because
  *  only that node would have the write. One disk is lost at a time, because either of two empty
- *  clusters may yield. Drawn apart too. */
+ *  clusters may yield. */
 static void s_draw_lone (scenario_t *self)
 {
     rng_t rng;
@@ -219,8 +220,8 @@ static void s_draw_lone (scenario_t *self)
     self->lone = rng_below (&rng, 2) && may;
 }
 
-/*  A founder loses its disk in a power cut, keeps its seeds, and boots with the others. Only
- *  frames are lost besides, so it finds them before it may found. Drawn apart too. */
+/*  A founder loses its disk in a power cut, keeps its seeds, and boots with the others. No node is
+ *  isolated, so it finds them before it may found a cluster. */
 static void s_draw_homecoming (scenario_t *self)
 {
     rng_t rng;
@@ -241,7 +242,7 @@ static void s_draw_homecoming (scenario_t *self)
     self->rest_us = (uint32_t) (60000000u * 32 / self->ops_count * self->clients_count);
 }
 
-/*  The operator's commands and their times. Every third comes with the one before. */
+/*  The operator's commands and their times. One in three has the same time as the previous one. */
 static void s_draw_commands (scenario_t *self, rng_t *rng)
 {
     static const reconfig_kind_t kinds[] = {RECONFIG_JOIN,  RECONFIG_JOIN,  RECONFIG_JOIN,
@@ -272,7 +273,7 @@ static void s_draw_commands (scenario_t *self, rng_t *rng)
     }
 }
 
-/*  Members come and go. These runs have no restored folders or clones. Drawn apart too. */
+/*  Members come and go. These runs have no restored folders or clones. */
 static void s_draw_reconfigs (scenario_t *self)
 {
     rng_t rng;
@@ -298,7 +299,7 @@ static void s_draw_reconfigs (scenario_t *self)
     }
 }
 
-/*  Nothing but nodes and links that are gone for long, one after the other. */
+/*  The only faults are long outages of nodes and links. */
 static void s_draw_lasting (scenario_t *self, rng_t *rng)
 {
     const fault_t silent[] = {FAULT_CUT_OFF, FAULT_PARTITION, FAULT_KILL, FAULT_PAUSE};
@@ -322,8 +323,8 @@ static void s_draw_lasting (scenario_t *self, rng_t *rng)
     self->mean_think_us = (uint32_t) (100000000u / self->ops_count * self->clients_count);
 }
 
-/*  Nothing but frames that are lost, so that there are hints, and that come again much later; and now and then a kill. All
- *  members are nearly always in reach, so purges go on all the time. */
+/*  Frames are lost, which makes hints, and are doubled with long delays; sometimes a node is
+ *  killed. All members are nearly always reachable, so purges run all the time. */
 static void s_draw_lossy (scenario_t *self, rng_t *rng)
 {
     memset (self->on, 0, sizeof self->on);
@@ -336,8 +337,7 @@ static void s_draw_lossy (scenario_t *self, rng_t *rng)
     if (self->on[FAULT_KILL]) {
         self->mean_us[FAULT_KILL] = s_magnitude (rng, 20000000, 80000000);
         self->length_us[FAULT_KILL] = 100000;
-        if (rng_below (rng,
-                       2)) /* what is deleted stays in memory alone until somebody has it flushed */
+        if (rng_below (rng, 2)) /* a purge's deletes stay in memory until a flush is requested */
             self->settings.durability = DURABILITY_NONE;
     }
     self->nodes_count = PICK (rng, 3, 4, 5);
@@ -354,7 +354,8 @@ static void s_draw_lossy (scenario_t *self, rng_t *rng)
     self->linger_us = 60000000;
 }
 
-/*  A few keys that always change, for minutes: their contexts shrink all the same (actors/replica/compaction.h). */
+/*  A few keys change all the time, for minutes. Their contexts must still shrink
+ *  (actors/replica/compaction.h). */
 static void s_draw_restless (scenario_t *self, rng_t *rng, uint32_t ops_count)
 {
     self->restless = true;
@@ -367,8 +368,8 @@ static void s_draw_restless (scenario_t *self, rng_t *rng, uint32_t ops_count)
         self->ops_count = (uint32_t) scenario_between (rng, 120, 240) * self->clients_count;
 }
 
-/*  Purges take minutes of peace: a short grace, and few bursts of operations with pauses between, in which now and then
- *  something goes wrong still. Drawn apart, too. */
+/*  Purges need quiet minutes. So these runs have a short grace period, and few bursts of operations
+ *  with pauses between. Faults still occur, but rarely. */
 static void s_draw_purges (scenario_t *self, uint32_t ops_count)
 {
     rng_t rng;
@@ -404,7 +405,7 @@ static void s_draw_purges (scenario_t *self, uint32_t ops_count)
         s_draw_restless (self, &rng, ops_count);
 }
 
-/*  Where the last write wins, clocks jump, unless nothing goes wrong at all or it is waited for tombstones to age. */
+/*  Under last-write-wins clocks jump, unless the run has no faults, lasting faults, or purges. */
 static void s_draw_policy (scenario_t *self)
 {
     rng_t rng;
@@ -419,9 +420,9 @@ static void s_draw_policy (scenario_t *self)
     self->length_us[FAULT_CLOCK] = 1; /* until it jumps again */
 }
 
-/*  Whether the node that joins comes from a cluster of its own. One that only looks for a cluster could find that one: so it
- *  is the only newcomer, and nobody loses a folder. What one node acknowledges no checker could follow: so nothing is asked
- *  of one node. */
+/*  Lets the joining node come from a cluster of its own. Another node that looks for a cluster
+ *  could find that one, so there is no other join and no wipe. Checkers cannot follow the
+ *  acknowledgements of that single node, so r and w are at least 2. */
 static void s_draw_merger (scenario_t *self)
 {
     reconfig_t *joins = NULL;
@@ -438,8 +439,8 @@ static void s_draw_merger (scenario_t *self)
     joins->manual = false;
 }
 
-/*  Whether the member that is removed runs, and is only out of reach. It hands over what it holds where it was in touch before:
- *  so nothing else goes wrong, and replicas are compared often. */
+/*  Lets the removed member run on, unreachable. It hands its data over only if it was in contact
+ *  before. So no other fault occurs, and anti-entropy runs often. */
 static void s_draw_expulsion (scenario_t *self)
 {
     for (size_t i = 0; i < self->reconfigs_count; i++)

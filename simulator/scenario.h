@@ -1,8 +1,8 @@
-/*  scenario.h - what one seed draws: the cluster, its limits, and which faults happen how often (swarm testing, Groce et al.
- *  2012: a fault that is always on hides the bugs that need it off).
+/*  scenario.h - the plan that a seed draws: the cluster, its limits, and the faults with their
+ *  rates. Each seed turns on only some faults, because one fault can hide the bugs of another
+ *  (swarm testing, Groce et al. 2012).
  *
- *  Rates are drawn once and never change during a run; everything random afterwards is drawn from generators that the
- *  same seed made, so a seed is a whole run.
+ *  Rates stay fixed during a run. All later randomness comes from generators of the same seed.
  */
 #ifndef CARTWHEEL_SIM_SCENARIO_H
 #define CARTWHEEL_SIM_SCENARIO_H
@@ -10,7 +10,7 @@
 #include "core/rng.h"
 #include "core/settings.h"
 
-/*  What goes wrong. FAULT (name in C, name in the output). */
+/*  The faults: FAULT (name in C, name in the output). */
 #define FAULTS(FAULT)                                                                            \
     FAULT (LOSS, loss)           /* a frame between nodes vanishes */                            \
     FAULT (DUPLICATE, duplicate) /* a frame between nodes comes twice */                         \
@@ -42,10 +42,10 @@ const char *fault_name (fault_t fault);
 
 /*  How the membership changes while the cluster serves. */
 #define RECONFIGS(RECONFIG)                                                         \
-    RECONFIG (JOIN, join)      /* a node starts, and wants to be a member */        \
+    RECONFIG (JOIN, join)      /* a node starts and joins */                        \
     RECONFIG (LEAVE, leave)    /* a member is told to leave */                      \
     RECONFIG (REMOVE, remove)  /* a member dies for good, and another removes it */ \
-    RECONFIG (RETURN, return ) /* one that was removed starts again on its folder */
+    RECONFIG (RETURN, return ) /* a removed node starts again on its folder */
 
 #define RECONFIG(upper, lower) RECONFIG_##upper,
 typedef enum { RECONFIGS (RECONFIG) RECONFIG_COUNT } reconfig_kind_t;
@@ -55,23 +55,23 @@ const char *reconfig_name (reconfig_kind_t kind);
 
 typedef struct {
     reconfig_kind_t kind;
-    uint64_t after_us; /* the begin of the load */
+    uint64_t after_us; /* from the start of the load */
     bool manual;       /* JOIN: it waits for the op `join` */
-    bool alive;        /* REMOVE: the node is only out of reach, and takes writes alone */
+    bool alive;        /* REMOVE: the node is only unreachable, and takes writes alone */
     bool merges;       /* JOIN: it comes from a cluster of its own, with data */
-    bool parted;       /* the nodes are on two sides meanwhile */
+    bool parted;       /* the network is partitioned meanwhile */
 } reconfig_t;
 
 #define PLAN_RECONFIGS 6u
 #define PLAN_NODES 9u
-#define TRIAL_NODES 24u /* that an operator may have (trial.h) */
+#define TRIAL_NODES 24u /* the most nodes in a trial (trial.h) */
 
 /*  Which nodes each node has as `seeds`. */
-#define SEEDINGS(SEEDING)                                                           \
-    SEEDING (FIRST, first)   /* node 1 in all of them */                            \
-    SEEDING (SAME, same)     /* all nodes in all of them, in one order */           \
-    SEEDING (ITSELF, itself) /* each node itself and then the others: no founder */ \
-    SEEDING (CHAIN, chain)   /* the node before; none in the first node's */
+#define SEEDINGS(SEEDING)                                                          \
+    SEEDING (FIRST, first)   /* each has node 1 */                                 \
+    SEEDING (SAME, same)     /* each has all nodes, in one order */                \
+    SEEDING (ITSELF, itself) /* each has itself and then the others: no founder */ \
+    SEEDING (CHAIN, chain)   /* each has the node before it; the first has none */
 
 #define SEEDING(upper, lower) SEEDING_##upper,
 typedef enum { SEEDINGS (SEEDING) SEEDING_COUNT } seeding_t;
@@ -79,74 +79,73 @@ typedef enum { SEEDINGS (SEEDING) SEEDING_COUNT } seeding_t;
 
 typedef struct {
     uint64_t seed;
-    const settings_t
-        *own;             /* of each node, in a trial; NULL: what follows says what they are like */
-    uint32_t nodes_count; /* in all ... */
-    uint32_t first_count; /* ... and those of them that found the cluster; the others join it */
+    /* Each node's settings in a trial; NULL: they follow from `settings`. */
+    const settings_t *own;
+    uint32_t nodes_count; /* in all */
+    uint32_t first_count; /* the nodes that found the cluster; the others join it */
     uint32_t zones_count;
     seeding_t seeding;
-    uint32_t start_us; /* the nodes start within so long */
-    uint32_t early_us; /* for so long the timed faults strike before the cluster is complete */
-    uint32_t split_us; /* for so long they are on two sides when they start */
+    uint32_t start_us; /* the nodes start within this time */
+    uint32_t early_us; /* timed faults strike for this long before the cluster is complete */
+    uint32_t split_us; /* the nodes start in a partition of this length */
     bool reckless;     /* disks are lost also while others are being rebuilt */
     bool lone;         /* an isolated wiped node founds a cluster */
-    bool
-        homecoming; /* the power fails, a founder's disk is lost, and the machines boot at different moments */
-    bool split_brain;    /* two operators on two sides remove each other's members */
-    bool duplicate_name; /* two that join on two sides have one name */
-    bool
-        double_removal; /* two operators each remove one of two members that hold some partitions alone */
-    uint32_t
-        sluggish_us; /* a commit or a flush takes up to so long, from the first start on; 0: as ever */
-    bool reads_off; /* clients read nothing: what is mended, anti-entropy mends */
-    uint32_t
-        rest_us; /* after one operation in 32 a client rests for so long, so that a run is bursts; 0: never */
-    bool restless;      /* of these some have keys that always change */
-    bool purges;        /* tombstones are purged: a long run, with deletes, and pauses for it */
+    /* The power fails, a founder loses its disk, and the machines boot at different times. */
+    bool homecoming;
+    bool split_brain;    /* split_brain.h; "feud" in the output */
+    bool duplicate_name; /* duplicate_name.h; "namesakes" in the output */
+    bool double_removal; /* double_removal.h; "rivals" in the output */
+    /* The longest commit or flush on disks that are always slow; 0: they are not. */
+    uint32_t sluggish_us;
+    bool reads_off;     /* clients do not read, so only anti-entropy repairs */
+    uint32_t rest_us;   /* a client's pause after one operation in 32; 0: none */
+    bool restless;      /* with `purges`: a few keys change all the time */
+    bool purges;        /* a long run with deletes and pauses, in which tombstones are purged */
     bool expires;       /* clients put values with a ttl */
-    bool counts;        /* clients add to counts, and do nothing else (counter_clients.h) */
-    bool fields;        /* they read and write fields */
+    bool counts;        /* clients only add to counts (counter_clients.h) */
+    bool fields;        /* clients read and write fields */
     uint32_t deletes;   /* of 100 operations on keys, at most */
-    uint32_t stall_us;  /* a pause may be of one thread alone, at most so long; 0: never is */
-    uint32_t linger_us; /* the second copy of a frame may come so much later; 0: as ever */
-    bool lasting;       /* few faults, each for half a minute, so that all have time to find out */
+    uint32_t stall_us;  /* the longest pause of a single thread; 0: only whole processes pause */
+    uint32_t linger_us; /* the longest delay of a doubled frame; 0: the default */
+    bool lasting;       /* few faults, of half a minute each, so that all nodes detect them */
     uint32_t clients_count;
     uint32_t keys_count;
     uint32_t ops_count; /* client operations in all */
     uint32_t mean_think_us;
     uint32_t value_bytes;    /* the usual size of a value */
-    uint32_t link_delay_us;  /* a frame's shortest way between two nodes ... */
-    uint32_t link_jitter_us; /* ... and what may come on top */
+    uint32_t link_delay_us;  /* the least delay of a frame between two nodes */
+    uint32_t link_jitter_us; /* the most that is added to it */
     uint32_t flush_us;       /* the usual length of a flush */
     uint32_t mailbox_count;  /* letters that one mailbox holds */
     uint32_t batch_count;    /* messages between two EVENT_DRAINED, at most: 1 .. 64 */
-    bool keep_timers; /* a timer holds until its tick, as in the runtime; else each step sets it */
+    /* A timer holds until its tick, as in the runtime; else each step sets it. */
+    bool keep_timers;
     reconfig_t reconfigs[PLAN_RECONFIGS];
     size_t reconfigs_count;
     bool on[FAULT_COUNT]; /* whether this seed has the fault at all */
-    uint32_t
-        rate[FAULT_COUNT]; /* LOSS, DUPLICATE, REORDER, IMPATIENT, GARBAGE, STEP: in a million */
+    /* LOSS, DUPLICATE, REORDER, IMPATIENT, GARBAGE, STEP: per million */
+    uint32_t rate[FAULT_COUNT];
     uint64_t mean_us[FAULT_COUNT];   /* the others: mean time between two of them */
     uint64_t length_us[FAULT_COUNT]; /* how long one lasts, at most */
-    settings_t settings;             /* but for what differs from node to node */
+    settings_t settings;             /* the part that all nodes share */
 } scenario_t;
 
 void scenario_draw (scenario_t *self, uint64_t seed, uint32_t ops_count);
 
-/*  Whether a disk may be lost in this seed, or what was not flushed to it. */
+/*  Whether this seed may lose a disk, or unflushed writes. */
 bool scenario_loses (const scenario_t *self);
 /*  Whether members come or go in this seed. */
 bool scenario_reconfigures (const scenario_t *self);
 /*  Whether a member is removed while it runs. */
 bool scenario_expels (const scenario_t *self);
-/*  Whether one of them comes from a cluster of its own. */
+/*  Whether a joining node comes from a cluster of its own. */
 bool scenario_merges (const scenario_t *self);
-/*  Whether anti-entropy comes round in a time that can be waited for. */
+/*  Whether anti-entropy runs often enough that a run can wait for it. */
 bool scenario_compares (const scenario_t *self);
-/*  Whether nothing at all goes wrong in this seed. */
+/*  Whether this seed has no faults. */
 bool scenario_calm (const scenario_t *self);
 
-/*  One line for a person. */
+/*  Prints the plan as one line. */
 void scenario_print (const scenario_t *self);
 
 /* ---- drawing ---- */

@@ -10,8 +10,8 @@
 #define TRIES 10
 #define TRY_US 500000u
 #define LOOK_US 200000u
-#define COMPLETE_US 300000000u /* from a faults_paused to a complete cluster, at most */
-#define COMMITS 100u           /* of each node on the way there: slow disks take their time */
+#define COMPLETE_US 300000000u /* from faults_pause to a complete cluster, at most */
+#define COMMITS 100u           /* of each node until then; slow disks need time for them */
 #define PEACE_US 180000000u
 #define MOVES_US 600000000u
 
@@ -39,7 +39,7 @@ bool settle_ask (sim_t *sim, request_spec_t *spec)
             return true;
         bool lone = sim->plan.settings.n == 1 || sim->plan.nodes_count == 1 || sim->plan.reckless;
         if (status == STATUS_INTERNAL && spec->op == OP_GET && lone)
-            return false; /* damage to the only copy stays an error until somebody writes there */
+            return false; /* damage to the only copy stays an error until the next write */
         sim_pass (sim, sim->now_us + TRY_US, false);
     }
     sim_fail (sim, "answered",
@@ -49,7 +49,7 @@ bool settle_ask (sim_t *sim, request_spec_t *spec)
     return false;
 }
 
-/*  What a node says of itself. False when it does not say it now. */
+/*  Asks a node for its `status`. Returns false if that fails. */
 static bool s_status (sim_t *sim, const node_t *node, condition_t *condition)
 {
     request_spec_t spec = {.op = OP_STATUS};
@@ -57,7 +57,8 @@ static bool s_status (sim_t *sim, const node_t *node, condition_t *condition)
            codec_decode (&condition_schema, sim->answer, condition, NULL) == 0;
 }
 
-/*  Whether each node says `ready`; at peace also that it reaches all members and holds no hint. */
+/*  Whether each node reports `ready`. With `peace` it must also reach all members and hold no
+ *  hint. */
 static bool s_all_ready (sim_t *sim, bool peace)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
@@ -149,19 +150,19 @@ static const slot_t *s_unready (const sim_t *sim)
     return NULL;
 }
 
-/*  From the end of all faults to the last hint's delivery, at most; slots that are on their way take theirs. */
+/*  The longest time from the end of the faults to rest. Moving slots need more. */
 static uint64_t s_peace_us (const sim_t *sim)
 {
     return scenario_reconfigures (&sim->plan) ? MOVES_US : PEACE_US;
 }
 
-/*  Whether each slot is where it is to be. */
+/*  Whether each slot has the owner that the claim names. */
 static bool s_is_placed (const sim_t *sim)
 {
     return !scenario_reconfigures (&sim->plan) || membership_shared (sim);
 }
 
-/*  The time is over. */
+/*  Reports why the cluster has not come to rest in time. */
 static void s_no_peace (sim_t *sim)
 {
     uint64_t hints = s_hints (sim);
@@ -195,7 +196,7 @@ void settle_await_peace (sim_t *sim)
            !(operator_is_done (sim) && membership_united (sim) && membership_whole (sim) &&
              s_is_placed (sim) && s_hints (sim) == 0 && s_all_ready (sim, true))) {
         if (sim->now_us > until_us) {
-            s_no_peace (sim); /* where another checker's word alone counts, the run goes on */
+            s_no_peace (sim); /* if `only` names another checker, the run goes on */
             return;
         }
         sim_pass (sim, sim->now_us + LOOK_US, false);

@@ -1,7 +1,9 @@
-/*  settle.h - the client that asks before the load and after it, and takes no for no answer.
+/*  settle.h - a client that waits for the cluster before and after the load. Checkers:
  *
- *  Checkers: `ready` (nodes that are left in peace become a cluster, and one again after any fault; each says so in
- *  `status`), `hints-drained` (then no node holds a hint), `stuck` (and each slot answers reads), `answered` (at rest every request succeeds).
+ *  - `ready`: without faults the nodes form one cluster, and each reports that in `status`.
+ *  - `hints-drained`: then no node holds a hint.
+ *  - `stuck`: then each slot answers reads.
+ *  - `answered`: at rest every request succeeds.
  */
 #ifndef CARTWHEEL_SIM_SETTLE_H
 #define CARTWHEEL_SIM_SETTLE_H
@@ -12,15 +14,15 @@
  *  if none does, or if the key's only copy is damaged. */
 bool settle_ask (sim_t *sim, request_spec_t *spec);
 
-/*  Lets the nodes find each other, in a network that may lose, double and reorder. */
+/*  Waits until the nodes form a cluster. Frames may still be lost, doubled and reordered. */
 void settle_await_cluster (sim_t *sim);
 
-/*  Asks each node that answers to compare no replicas, so that reads alone mend them. */
+/*  Pauses anti-entropy on each node that answers, so that only reads repair replicas. */
 void settle_pause (sim_t *sim);
-/*  Asks each node to go on with all background work. */
+/*  Resumes all background work on each node. */
 void settle_resume (sim_t *sim);
 
-/*  Faults are over: lets them find each other again, and deliver their hints. */
+/*  After the faults: waits until the nodes reach each other and have delivered their hints. */
 void settle_await_peace (sim_t *sim);
 
 #endif

@@ -9,14 +9,14 @@
 #include "core/ring.h"
 #include "simulator/checkers/slot_rows.h"
 
-#define LATE_US 8000000u /* by which one operator acts after the other, at most */
+#define LATE_US 8000000u /* the longest delay between the two operators */
 
 static bool s_side (const sim_t *sim, size_t node)
 {
     return sim->operator.split_brain.side>> node & 1;
 }
 
-/*  The links between the sides. */
+/*  Cuts the links between the sides until `until_us`. */
 static void s_cut (sim_t *sim, uint64_t until_us)
 {
     for (size_t i = 0; i < sim->plan.first_count; i++)
@@ -26,7 +26,7 @@ static void s_cut (sim_t *sim, uint64_t until_us)
     sim->changed_us = sim->now_us;
 }
 
-/*  No node has a seed on the other side: it names itself in its place. */
+/*  Replaces each seed on the other side by the node itself. */
 static void s_part_seeds (sim_t *sim)
 {
     for (size_t i = 0; i < sim->plan.first_count; i++)
@@ -47,7 +47,7 @@ void split_brain_begin (sim_t *sim)
         split_brain->side = (unsigned) scenario_between (rng, 1, all - 1);
     while (__builtin_popcount (split_brain->side) < 2 ||
            __builtin_popcount (all & ~split_brain->side) < 2);
-    /* Each of them has somebody to remove, and maybe all. */
+    /* Each side has at least one victim. */
     split_brain->victims = (unsigned) rng_below (rng, all + 1) |
                            1u << __builtin_ctz (split_brain->side) |
                            1u << __builtin_ctz (all & ~split_brain->side);
@@ -58,7 +58,7 @@ void split_brain_begin (sim_t *sim)
         s_part_seeds (sim);
 }
 
-/*  Whether the node's disk says that the other one is removed. */
+/*  Whether the node's disk says that the victim is removed. */
 static bool s_has_noted (const sim_t *sim, size_t node, size_t victim)
 {
     recall_reply_t table = {0};
@@ -71,7 +71,7 @@ static bool s_has_noted (const sim_t *sim, size_t node, size_t victim)
     return noted;
 }
 
-/*  Whether somebody on the other side has still to hear that the victim is removed. */
+/*  Whether a node on the other side does not know yet that the victim is removed. */
 static bool s_is_open (const sim_t *sim, size_t victim)
 {
     for (size_t i = 0; i < sim->plan.first_count; i++)
@@ -136,7 +136,7 @@ void split_brain_halted (sim_t *sim, node_t *node)
 
 bool split_brain_silences (const sim_t *sim, const char *checker)
 {
-    /* What they go by, and what they have counted, is contested as long as there are two sides. */
+    /* While there are two sides, the rows and counts that these checkers use are ambiguous. */
     static const char *const contested[] = {"one-owner", "deed",    "left",      "retired",
                                             "fence",     "unmoved", "hint-kept", "identity"};
     static const char *const counted[] = {"slot-forgets", "dual",      "rebuilt-too-early",

@@ -1,26 +1,26 @@
-/*  split_brain.h - during a partition, an operator on each side removes running members of the other
- *  side. Then the sides meet (actors/gossip/exclusion.h has the rule).
+/*  split_brain.h - during a partition, an operator on each side removes running members of the
+ *  other side. Then the sides meet (actors/gossip/exclusion.h has the rule).
  *
  *  No other fault occurs. Until the sides agree, checkers that require one owner are off. Writes
  *  that either side acknowledged must remain.
  *
- *  Checker: `one-side`: all members of one side stay.
+ *  Checker `one-side`: all members of one side stay.
  */
 #ifndef CARTWHEEL_SIM_SPLIT_BRAIN_H
 #define CARTWHEEL_SIM_SPLIT_BRAIN_H
 
 #include "run.h"
 
-/*  The sides part. */
+/*  Splits the nodes into two sides. */
 void split_brain_begin (sim_t *sim);
-/*  Each operator asks a member of his side to remove those that he has not got rid of. */
+/*  Each operator asks a member of its side to remove the victims that are still members. */
 void split_brain_send_commands (sim_t *sim);
 /*  Whether all nodes agree on the members. The sides meet when both operators are done. */
 bool split_brain_is_over (sim_t *sim);
 
-/*  A node ends by itself. After the sides have met it does so because it was removed. */
+/*  Call when a node halts. After the sides have met, a halt means that the node was removed. */
 void split_brain_halted (sim_t *sim, node_t *node);
-/*  Whether a checker has nothing to say now. */
+/*  Whether a checker is off at this moment. */
 bool split_brain_silences (const sim_t *sim, const char *checker);
 
 #endif

@@ -87,13 +87,13 @@ void stub_roles_host (sim_t *sim, node_t *self)
     }
 }
 
-/* ---- all of them ---- */
+/*  ---- both ---- */
 
 void stub_roles_take (sim_t *sim, node_t *self, letter_t *letter)
 {
     const message_t *message = letter->message;
     if (!message)
-        return; /* from another node, and nobody binds a socket for it */
+        return; /* a frame from another node: these actors bind no socket */
     if (letter->role == ROLE_SYNCER && message->type == MESSAGE_sync)
         s_sync (sim, self, message);
     else if (letter->role == ROLE_MONITOR && message->type == MESSAGE_notice)
@@ -106,7 +106,7 @@ void stub_roles_beat (sim_t *sim, node_t *self)
 {
     bool done;
     stub_roles_host (sim, self);
-    /* Where nobody waits for a flush, checkpoints are all that reaches the disk. */
+    /* With durability `none`, only checkpoints reach the disk. */
     if (sim->plan.settings.durability == DURABILITY_NONE && rng_below (&sim->rng_nodes, 4) == 0)
         store_checkpoint (self->store, true, &done);
     sim_after (sim, scenario_between (&sim->rng_nodes, BEAT_US / 2, BEAT_US),

@@ -1,17 +1,17 @@
-/*  stub_roles.h - what has no protocol of its own in a run: the syncer and the monitor of each node. */
+/*  stub_roles.h - stubs for the two actors without a protocol: the syncer and the monitor. */
 #ifndef CARTWHEEL_SIM_STUB_ROLES_H
 #define CARTWHEEL_SIM_STUB_ROLES_H
 
 #include "run.h"
 
-/*  Says how the machine is doing, again and again. */
+/*  Calls stub_roles_host, and schedules the next call. */
 void stub_roles_beat (sim_t *sim, node_t *self);
-/*  A letter to one of the helpers; it stays the caller's. */
+/*  Handles a letter to a stub. The caller keeps the letter. */
 void stub_roles_take (sim_t *sim, node_t *self, letter_t *letter);
-/*  The running flush ends. */
+/*  Ends the running flush. */
 void stub_roles_flushed (sim_t *sim, node_t *self);
 
-/*  Tells coordinator and replica how the machine is doing. */
+/*  Reports the machine's memory and disk space to the coordinator and the replica. */
 void stub_roles_host (sim_t *sim, node_t *self);
 
 #endif

@@ -15,9 +15,9 @@ const char *step_name (step_t step)
     return names[step];
 }
 
-/*  Messages that give a step away. */
+/*  A message that reveals a step. */
 typedef struct {
-    const char *message; /* its name, for core/ may have none such */
+    const char *message; /* the name of its type */
     role_id_t role;      /* that takes it */
     step_t step;
 } clue_t;
@@ -54,7 +54,7 @@ static void s_strike (sim_t *sim, step_t step, node_t *giver, node_t *taker)
     }
 }
 
-/*  The owner of a slot, and whom it is pending to, as the node sees it; NULL: nobody. */
+/*  The owner and the pending owner of a slot, in the node's view; NULL: none. */
 static void s_find (sim_t *sim, const node_t *self, slot_id_t id, node_t **giver, node_t **taker)
 {
     slot_t row = {.partition = id.partition, .slot = id.slot};

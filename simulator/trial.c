@@ -15,15 +15,15 @@
 
 #define LOOK_US 100000u
 #define WELL_MS 180000u    /* after the load, at most */
-#define AFTERWARDS_S 1200u /* what the checkers take after it, at most */
-#define FILL_US 500000u    /* each key gets its first value in less */
+#define AFTERWARDS_S 1200u /* the longest time that the checkers take after the load */
+#define FILL_US 500000u    /* enough to give each key its first value */
 #define FILL_THINK_US 10000u
-#define DRAWN 4u /* troubles by chance */
+#define DRAWN 4u /* random troubles */
 #define TEXT_BYTES 1000u
 
 /* ---- the plan ---- */
 
-/*  What the checkers go by, where nodes may differ in it, is what the least careful one does. */
+/*  If the nodes' settings differ, the checkers use the weakest value of each. */
 static void s_plan_settings (scenario_t *plan)
 {
     plan->settings = plan->own[0];
@@ -61,7 +61,7 @@ static void s_plan (scenario_t *plan, const trial_order_t *order)
                          .batch_count = 64,
                          .keep_timers = true};
     s_plan_settings (plan);
-    /* With less room than this a node may refuse also when it knows whom it reaches. */
+    /* With lower limits a node may refuse requests even after it has detected all failures. */
     plan->lasting = plan->settings.timeout_ms >= 200 && plan->settings.in_flight_count >= 100 &&
                     plan->settings.hints_bytes >= 1u << 24;
     plan->purges = plan->settings.grace_s < order->minutes * 60 + AFTERWARDS_S;
@@ -72,7 +72,7 @@ static void s_plan (scenario_t *plan, const trial_order_t *order)
     plan->on[FAULT_WIPE] = plan->reckless = order->forgetful != 0;
 }
 
-/*  Some troubles, one after the other, with time between them for all to be well again. */
+/*  Draws troubles in sequence, with time between them for the cluster to recover. */
 static void s_draw (trial_t *self, uint64_t seed)
 {
     rng_t rng;
@@ -120,7 +120,7 @@ void trial_destroy (trial_t **self_p)
     *self_p = NULL;
 }
 
-/* ---- the record ---- */
+/*  ---- the report ---- */
 
 static uint64_t s_now_ms (const trial_t *self)
 {
@@ -236,7 +236,7 @@ static void s_end (trial_t *self, const trouble_t *trouble)
     }
 }
 
-/*  Begins and ends what is due. */
+/*  Begins and ends the troubles that are due. */
 static void s_trouble (trial_t *self)
 {
     char keepers[TEXT_BYTES];
@@ -260,7 +260,7 @@ static void s_trouble (trial_t *self)
                                                    : PHASE_BEFORE;
 }
 
-/* ---- looking on ---- */
+/*  ---- observing ---- */
 
 static bool s_runs (const sim_t *sim, const node_t *node)
 {
@@ -304,7 +304,7 @@ static void s_look (trial_t *self)
     }
 }
 
-/*  Acknowledged writes that nobody has replaced and no disk has. */
+/*  Counts the acknowledged writes that no write has replaced and no disk has. */
 static uint64_t s_count_lost (sim_t *sim)
 {
     uint64_t *found = set_new (&sim->history), count = 0;
@@ -321,7 +321,7 @@ static uint64_t s_count_lost (sim_t *sim)
     return count;
 }
 
-/*  Clients begin, and what they do until each key has a value does not count. */
+/*  Starts the clients. Their requests are not counted until each key has a value. */
 static void s_fill (trial_t *self)
 {
     sim_t *sim = self->sim;

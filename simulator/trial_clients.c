@@ -6,9 +6,8 @@
 
 #include "messages/memory.h"
 
-#define LOOK_US \
-    100000u         /* so soon a client finds that a connection is broken, or tries another one */
-#define PATIENCE 3u /* times the time-out of a node, but ... */
+#define LOOK_US 100000u /* the time to notice a broken connection, or to try another one */
+#define PATIENCE 3u     /* a client gives up after so many time-outs of a node */
 #define PATIENCE_LEAST_US 3000000u
 #define WRITES_PERCENT 40u
 #define DELETES_PERCENT 10u
@@ -21,12 +20,12 @@ struct operation {
     uint64_t began_us;
     phase_t phase;
     uint32_t tries;
-    uint64_t life;   /* of the process that it was last sent to */
-    uint64_t due_us; /* when that one has kept silent for too long */
-    bool asks;       /* it waits for an answer, and not for a node that it can ask */
+    uint64_t life;   /* of the process that got the last try */
+    uint64_t due_us; /* when that try times out */
+    bool asks;       /* the client waits for a reply, and not for a running node */
     bool doubtful;   /* a write that may have been stored */
-    bool first;      /* of its key */
-    status_t status; /* what was last said */
+    bool first;      /* the first operation on its key */
+    status_t status; /* of the last reply */
 };
 
 void trial_clients_clear (users_t *self)
@@ -46,7 +45,7 @@ bool trial_clients_are_served (status_t status)
     return status == STATUS_OK || status == STATUS_NOT_FOUND;
 }
 
-/*  Wakes the client after so long, unless it has done something since. */
+/*  Wakes the client after the delay, and cancels its earlier timer. */
 static void s_wait (sim_t *sim, uint32_t client, uint64_t delay_us)
 {
     sim_after (
@@ -54,7 +53,7 @@ static void s_wait (sim_t *sim, uint32_t client, uint64_t delay_us)
         (action_t){.kind = ACTION_CLIENT, .who = client, .life = ++sim->clients[client].turn});
 }
 
-/*  Sends the request to the node that the client stays with, or to the next one that runs. */
+/*  Sends the request to the client's usual node, or to the next one that runs. */
 static void s_ask (sim_t *sim, uint32_t client)
 {
     operation_t *operation = &sim->users->operations[client];
@@ -92,7 +91,7 @@ static void s_begin (sim_t *sim, uint32_t client, op_t op, uint32_t key, uint32_
     s_ask (sim, client);
 }
 
-/*  Writes over what the read has just shown; where it has failed, over what somebody has seen before. */
+/*  Writes with the context of the last read. If that read failed, uses an earlier context. */
 static void s_begin_write (sim_t *sim, uint32_t client, status_t status)
 {
     client_t *self = &sim->clients[client];
@@ -114,7 +113,7 @@ static void s_begin_write (sim_t *sim, uint32_t client, status_t status)
     s_begin (sim, client, remove ? OP_DELETE : OP_PUT, key, index);
 }
 
-/*  The request has ended, so or so; the next one after a while. */
+/*  Counts the outcome of the request, and begins or schedules the next one. */
 static void s_end (sim_t *sim, uint32_t client, status_t status, size_t values)
 {
     users_t *users = sim->users;
@@ -134,7 +133,8 @@ static void s_end (sim_t *sim, uint32_t client, status_t status, size_t values)
         s_wait (sim, client, scenario_wait (&sim->clients[client].rng, sim->plan.mean_think_us));
 }
 
-/*  This try has come to nothing. A write whose outcome is open goes to the same node once more, which knows its put_id. */
+/*  Retries after a failed try. A write with an unknown outcome goes once more to the same node,
+ *  which knows its put_id. */
 static void s_go_on (sim_t *sim, uint32_t client, bool same)
 {
     operation_t *operation = &sim->users->operations[client];

@@ -12,7 +12,7 @@
 
 typedef enum { PHASE_BEFORE, PHASE_DURING, PHASE_AFTER, PHASE_COUNT } phase_t;
 
-#define USERS_NO_NODE STATUS_COUNT /* an outcome: no node could be asked, or none said anything */
+#define USERS_NO_NODE STATUS_COUNT /* an outcome: no node was running, or none replied */
 
 /*  How requests of one kind and phase ended. */
 typedef struct {
@@ -25,25 +25,25 @@ typedef struct {
 typedef struct operation operation_t;
 
 typedef struct users {
-    /* They take the place of random_clients_act and random_clients_hear. */
+    /* These replace random_clients_act and random_clients_receive. */
     void (*act) (sim_t *sim, uint32_t client);
     void (*receive) (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame);
     operation_t *operations; /* one for each client */
-    uint32_t filled;         /* keys that somebody was sent to write first */
+    uint32_t filled;         /* keys whose first write has been assigned to a client */
     phase_t phase;           /* of this moment */
-    bool closing;            /* nobody begins anything new */
+    bool closing;            /* clients begin no new operation */
     experience_t reads[PHASE_COUNT];
     experience_t writes[PHASE_COUNT]; /* puts, and one delete in ten */
 } users_t;
 
-/*  From now on they are the sim's clients; random_clients_start has them begin. */
+/*  Installs them as the clients of the run; random_clients_start starts them. */
 void trial_clients_init (sim_t *sim, users_t *self);
 void trial_clients_clear (users_t *self);
 
-/*  Forgets what was counted so far. */
+/*  Resets the counts. */
 void trial_clients_reset (users_t *self);
 
-/*  Whether the outcome is one that an application can go on with. */
+/*  Whether the outcome is a success for an application. */
 bool trial_clients_are_served (status_t status);
 
 #endif
