@@ -13,8 +13,8 @@ SEEDS = 50
 TWICE = 1
 KEPT = $(srcdir)/%D%/seeds.txt
 SOAK_SECONDS = 3600
-# The simulator, on seeds 1 to SEEDS, and on those in the file KEPT before; each TWICEth runs twice,
-# to one trace.
+# Runs the seeds in the file KEPT, then seeds 1 to SEEDS. One seed in TWICE runs twice, and must
+# give the same trace.
 sim: %D%/sim$(EXEEXT)
 	$(watch) %D%/sim$(EXEEXT) --seeds $(SEEDS) --kept $(KEPT) --twice $(TWICE)
 # Random seeds for an hour, on all cores; then real processes in network namespaces, where those can

@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
-#  broken.sh - proves that the simulator's checkers bite: each patch in broken/ is one deliberate mistake in core/ or in an actor, and the
-#  checker that its header names must find it, on its own, within some hundred seeds.
+#  broken.sh - proves that the simulator's checkers work. Each patch in broken/ is one deliberate
+#  mistake in core/ or an actor. The checker that its header names must find it, on its own, within
+#  a few hundred seeds.
 #
 #      tests/sim/broken.sh [NAME ...]        all of them, or those named
 #
-#  It compiles in a temporary folder and changes nothing here. CC, CFLAGS and SEEDS may be set. WHOLE names objects and libraries
-#  that together are the simulator without a mistake, and LIBS what they are linked with; without it they are compiled first.
-#  Exit status: 0 when each mistake is caught, and the build without a mistake by none.
+#  It compiles in a temporary folder. CC, CFLAGS and SEEDS may be set. WHOLE names the objects and
+#  libraries of the unpatched simulator, and LIBS the libraries to link with. Without WHOLE the
+#  script compiles them first.
+#  Exit status: 0 if each mistake is caught, and the unpatched build passes all checkers.
 set -euo pipefail
 
 root=$(cd "$(dirname "$0")/../.." && pwd)
@@ -26,12 +28,12 @@ trap 'rm -rf "$work"' EXIT
 
 sources=("$root"/tests/sim/main.c "$root"/simulator/*.c "$root"/simulator/checkers/*.c "$root"/messages/*.c "$root"/store/{map,memory_store,record,store,walk}.c)
 
-#  The files in which mistakes may be, as they are named in TREE.
+#  pure TREE: lists the files that a patch may change, relative to TREE.
 pure () {
     (cd "$1" && ls core/*.c actors/{antientropy,coordinator,gossip,handoff,replica}/*.c)
 }
 
-#  compile TREE OUT FILE ...: an object for each file, two at a time, with TREE on the include path.
+#  compile TREE OUT FILE ...: an object for each file, $jobs at a time, with includes from TREE.
 compile () {
     local tree=$1 out=$2
     shift 2
@@ -48,7 +50,7 @@ link () {
     $cc "${flags[@]}" -o "$program" "$@" "${libs[@]}"
 }
 
-#  Each mistake lives in a copy of these folders that lies where they lie, beside links to the rest. plant TREE ROOT.
+#  plant TREE ROOT: fills TREE with copies of ROOT's core/ and actors/, and links to the rest.
 plant () {
     local tree=$1
     rm -rf "$tree"
@@ -57,14 +59,14 @@ plant () {
     ln -s "$root/messages" "$root/store" "$root/simulator" "$root/tests" "$tree/"
 }
 
-#  try NAME: one line about the mistake; fails when it is not caught.
+#  try NAME: prints one line about the mistake; fails if it is not caught.
 try () {
     local name=$1 patch="$root/tests/sim/broken/$1.patch" own="$work/try/$1" checker first most output seed twice=1
     local tree="$own/tree"
     checker=$(sed -n 's/^checker: //p' "$patch")
     most=$(sed -n 's/^seeds: //p' "$patch") # of a mistake that takes long to show
     most=${most:-$seeds}
-    first=$(sed -n 's/^first: //p' "$patch") # of one that shows rarely: a seed that found it
+    first=$(sed -n 's/^first: //p' "$patch") # of a rare mistake: a seed that found it
     plant "$tree" "$work/whole"
     if ! patch --directory="$tree" --strip=1 --silent --no-backup-if-mismatch <"$patch" >"$own.log"; then
         echo "FAILED $name: the patch does not fit the sources any more"
@@ -135,7 +137,7 @@ if [ ${#names[@]} -eq 0 ]; then
         exit 1
     }
 fi
-#  As many at once as there are cores; each says one thing, when it is done.
+#  One job for each core. Each prints its result in one piece when it ends.
 mkdir -p "$work/try"
 missed=0
 running=0

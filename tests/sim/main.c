@@ -1,14 +1,6 @@
-/*  main.c - runs seeds, each twice, and says what was found.
+/*  main.c - runs seeds, each twice, and reports the failures. README.md explains the options.
  *
- *      sim [--seeds N] [--first S] [--kept FILE] [--ops K]     seeds S .. S+N-1, after the kept ones
- *      sim --seed S [--ops K] [--verbose]                      one seed, with all that happens
- *      sim --stop [--checker NAME]                             up to the first failure; only this checker's count
- *      sim --seed S --schedule N                               the same scenario, other timing
- *      sim --twice N                                           only each Nth seed runs twice; 0: none does
- *      sim --hashes                                            also a hash of each seed's whole run: a change that changes no run keeps it
- *      sim --for SECONDS [--first S]                           as many as there is time for, up to the first failure
- *
- *  Exit status: 0 when every checker is content with every seed, 1 when one is not, 2 for wrong usage.
+ *  Exit status: 0 if no checker fails on any seed, 1 if one does, 2 for wrong usage.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -25,7 +17,7 @@ typedef struct {
     uint64_t first;
     uint64_t count;
     uint64_t seconds;  /* 0: as many as `count` says */
-    uint64_t twice;    /* each so many-th seed runs twice; 0: none */
+    uint64_t twice;    /* every so many seeds, one runs twice; 0: none */
     uint64_t schedule; /* other delays and losses for the same scenario; 0: its own */
     uint32_t ops;
     bool verbose;
@@ -100,7 +92,7 @@ static sim_t *s_new (uint64_t seed, const options_t *options, bool verbose)
     return sim;
 }
 
-/*  Runs the seed again, for a run depends on nothing but its seed. */
+/*  Runs the seed again: a run must depend on nothing but its seed. */
 static void s_run_again (sim_t *first, const options_t *options, totals_t *totals)
 {
     sim_t *second = s_new (first->plan.seed, options, false);
@@ -237,7 +229,7 @@ static int s_options (int argc, char **argv, options_t *options)
     return 0;
 }
 
-/*  Whether another seed is wanted, after `done` of them. */
+/*  Whether to run another seed, after `done` of them. */
 static bool s_goes_on (const options_t *options, const totals_t *totals, uint64_t done,
                        time_t started)
 {

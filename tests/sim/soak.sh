@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-#  soak.sh - random seeds for as long as it is told, on all cores, up to the first that fails; then what was done in all.
+#  soak.sh - runs random seeds on all cores, until the time is over or a seed fails. Prints totals.
 #
 #      SOAK_SECONDS=3600 tests/sim/soak.sh tests/sim/sim
 #
-#  SOAK_FIRST: the first seed, else by chance; each core has a range of its own. Exit status: 0 when no seed failed.
+#  SOAK_FIRST is the first seed; the default is random. Each core has its own range of seeds.
+#  Exit status: 0 if no seed failed.
 set -euo pipefail
 
 sim=$1
@@ -26,20 +27,20 @@ for ((core = 0; core < cores; core++)); do
     "$sim" --for "$seconds" --first $((first + core * 100000000)) >"$work/$core" 2>&1 &
     workers+=($!)
 done
-#  The first that ends with a failure ends all.
+#  The first failure ends all workers.
 failed=0
 running=("${workers[@]}")
 while [ "${#running[@]}" -gt 0 ]; do
     wait -n -p ended "${running[@]}" || { failed=1; break; }
     for i in "${!running[@]}"; do
-        [ "${running[i]}" != "$ended" ] || unset "running[i]" # nobody waits for it twice
+        [ "${running[i]}" != "$ended" ] || unset "running[i]" # wait for each only once
     done
 done
 if [ "$failed" -ne 0 ]; then
     grep -h -A 2 '^FAILED' "$work"/* || tail -n 5 "$work"/*
 fi
 
-#  Sums of the lines that say what was done, in the order of the words of the first of them.
+#  Adds up the numbers in the workers' summary lines, word by word.
 awk '
     /^(clients|faults):|messages between nodes|^sim:/ {
         line = $0
