@@ -3,6 +3,7 @@
 include_HEADERS = %D%/cartwheel.h
 libclient_a_SOURCES = \
 	%D%/add.c \
+	%D%/admin.c \
 	%D%/call.c %D%/call.h \
 	%D%/certificate.c \
 	%D%/channel.c %D%/channel.h \
@@ -15,13 +16,12 @@ libclient_a_SOURCES = \
 	%D%/homes.c %D%/homes.h \
 	%D%/link.c %D%/link.h \
 	%D%/many.c \
-	%D%/measure.c %D%/measure.h \
+	%D%/node_order.c %D%/node_order.h \
 	%D%/route.c %D%/route.h \
 	%D%/short.c \
 	%D%/tickets.c %D%/tickets.h \
-	%D%/turn.c %D%/turn.h \
 	%D%/update.c \
-	%D%/view.c \
+	%D%/value_limit.c %D%/value_limit.h \
 	%D%/zmtp.c %D%/zmtp.h
 EXTRA_DIST += \
 	%D%/README.md \

@@ -118,14 +118,14 @@ cw_status_t cw_add_with (cw_client_t *self, const void *key, size_t key_size, in
 {
     assert (self && key);
     cw_call_t what = {.op = CW_GET, .key = {key, key_size}};
-    cw_status_t status = chore_check (self, &what);
+    cw_status_t status = data_check (self, &what);
     if (status != CW_OK)
         return status;
     if (amount > LIMIT_COUNT_MOST || amount < -LIMIT_COUNT_MOST)
         return call_fail (self, CW_BAD_REQUEST, "an amount is from -2^53 to 2^53");
     adding_t adding = {
         .client = self, .key = bytes_view (key, key_size), .amount = amount, .pause_ms = PAUSE_MS};
-    if (KNOWS (with, field))
+    if (DATA_HAS_MEMBER (with, field))
         adding.field = bytes_view (with->field.data, with->field.size);
     if (options)
         adding.options = *options;

@@ -15,14 +15,14 @@
 #include <unistd.h>
 
 #include "homes.h"
-#include "measure.h"
+#include "value_limit.h"
 #include "envelope.h"
 #include "messages/memory.h"
-#include "turn.h"
+#include "node_order.h"
 
 /*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
  *  large overloaded cluster could cause a thousand more requests. */
-#define CALL_STRANGERS_COUNT 8u
+#define CALL_EXTRA_NODES_COUNT 8u
 
 typedef struct {
     uint64_t deadline_ms; /* of the call */
@@ -77,7 +77,7 @@ void call_begin (cw_client_t *client)
 static link_outcome_t s_try (cw_client_t *client, call_t *call, plan_t *plan)
 {
     link_t *link = &client->links[plan->node];
-    turn_asked (client, plan->node);
+    node_order_tried (client, plan->node);
     uint64_t now_ms = clock_now_ms ();
     plan->brief = client->reach > 1 && plan->tries++ <= CALL_SHARES && plan->share_ms > CALL_TRY_MS;
     uint64_t until_ms = now_ms + (plan->brief ? CALL_TRY_MS : plan->share_ms);
@@ -92,10 +92,10 @@ static link_outcome_t s_try (cw_client_t *client, call_t *call, plan_t *plan)
     if (link_wait_connected (link, connect_ms))
         return LINK_UNSENT;
 
-    if (call->request.value.size >= MEASURE_LEAST_BYTES) {
-        uint64_t most = measure_value (client, plan->node, until_ms);
+    if (call->request.value.size >= VALUE_LIMIT_LEAST_BYTES) {
+        uint64_t most = value_limit_get (client, plan->node, until_ms);
         if (call->request.value.size > most) {
-            measure_refuse (plan->message, call->request.value.size, most);
+            value_limit_explain (plan->message, call->request.value.size, most);
             return LINK_REFUSED;
         }
     }
@@ -164,9 +164,9 @@ static void s_next_node (cw_client_t *client, plan_t *plan, const char *reason)
         return;
     uint64_t now_ms = clock_now_ms ();
     homes_doubt (client);
-    turn_failed (client, plan->node, now_ms);
-    turn_tell (client, plan->node, reason);
-    plan->node = turn_next (client, plan->node, now_ms);
+    node_order_failed (client, plan->node, now_ms);
+    node_order_log (client, plan->node, reason);
+    plan->node = node_order_next (client, plan->node, now_ms);
     client->traffic.failovers++;
 }
 
@@ -215,7 +215,7 @@ bool call_leaves_doubt (cw_status_t status)
 /*  The number of nodes that must refuse before the call fails. */
 static size_t s_most (const cw_client_t *client)
 {
-    size_t most = client->given + CALL_STRANGERS_COUNT;
+    size_t most = client->given + CALL_EXTRA_NODES_COUNT;
     return client->reach < most ? client->reach : most;
 }
 
@@ -227,7 +227,7 @@ static bool s_answered (cw_client_t *client, call_t *call, plan_t *plan,
     if (call->clock_ms > 0)
         link_set_clock (&client->links[plan->node], call->clock_ms, plan->sent_ms);
     if (plan->status == CW_OK || plan->status == CW_NOT_FOUND) {
-        turn_served (client, plan->node);
+        node_order_served (client, plan->node);
         homes_served (client, plan->node, call->write, plan->took_us);
         return true;
     }
@@ -278,10 +278,10 @@ static cw_status_t s_conclude (cw_client_t *client, const plan_t *plan, int time
                           "%s did not answer within %d ms; try again, or with a longer time-out",
                           endpoint, timeout_ms);
     const char *others = client->reach > 1 ? " or the other endpoints" : "";
-    const char *trouble = link_trouble (&client->links[plan->node]);
-    if (trouble[0])
+    const char *failure = link_failure (&client->links[plan->node]);
+    if (failure[0])
         return call_fail (client, CW_NO_NODE, "no node could be reached at %s%s within %d ms: %s",
-                          endpoint, others, timeout_ms, trouble);
+                          endpoint, others, timeout_ms, failure);
     return call_fail (
         client, CW_NO_NODE,
         "no node could be reached at %s%s within %d ms; is it running, and is this its "
@@ -296,7 +296,7 @@ cw_status_t call_run (cw_client_t *client, call_t *call, bool (*check) (const vo
     uint64_t now_ms = clock_now_ms ();
     client->traffic.requests++;
     client->reach = client->given;
-    size_t first = turn_first (client, now_ms);
+    size_t first = node_order_first (client, now_ms);
     if (call->keyed)
         first = homes_first (client, call->request.key, call->write, first, now_ms);
     size_t shares = (client->reach < CALL_SHARES ? client->reach : CALL_SHARES) + call->write;

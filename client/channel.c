@@ -45,7 +45,7 @@ struct channel {
     uint64_t pause_ms;
     uint64_t try_ms;
     size_t next; /* the address to try, modulo `addresses` */
-    const char *trouble;
+    const char *failure;
     uint8_t *in; /* received bytes: in[begin .. end) */
     size_t room, begin, end;
     buffer_t out; /* unsent bytes, from `gone` on */
@@ -90,7 +90,7 @@ channel_t *channel_new (const char *endpoint)
     self->fd = -1;
     self->pause_ms = PAUSE_MS;
     self->try_ms = TRY_MS;
-    self->trouble = "";
+    self->failure = "";
     buffer_init (&self->out, LIMIT_PEER_FRAME_BYTES);
     bytes_t host;
     uint16_t port;
@@ -122,7 +122,7 @@ void channel_destroy (channel_t **self_p)
 
 void channel_close (channel_t *self, const char *why)
 {
-    self->trouble = why;
+    self->failure = why;
     if (self->fd < 0)
         return;
     close (self->fd);
@@ -135,11 +135,11 @@ void channel_close (channel_t *self, const char *why)
         self->pause_ms *= 2;
 }
 
-void channel_praise (channel_t *self)
+void channel_reset_backoff (channel_t *self)
 {
     self->pause_ms = PAUSE_MS;
     self->try_ms = TRY_MS;
-    self->trouble = "";
+    self->failure = "";
 }
 
 uint64_t channel_number (const channel_t *self)
@@ -147,9 +147,9 @@ uint64_t channel_number (const channel_t *self)
     return self->fd >= 0 && !self->connecting ? self->number : 0;
 }
 
-const char *channel_trouble (const channel_t *self)
+const char *channel_failure (const channel_t *self)
 {
-    return self->trouble;
+    return self->failure;
 }
 
 /* ---- connecting ---- */
@@ -172,7 +172,7 @@ static const char *s_explain (int error)
 }
 
 /*  Moves to the next address. After the last, starts over with a longer time-out. */
-static void s_give_way (channel_t *self, const char *why)
+static void s_next_address (channel_t *self, const char *why)
 {
     channel_close (self, why);
     if (++self->next % self->addresses != 0) {
@@ -195,13 +195,13 @@ static void s_connect (channel_t *self, uint64_t now_ms)
     struct sockaddr_storage address;
     self->again_ms = now_ms + self->pause_ms;
     if (s_find_address (self, &address) != 0) {
-        self->trouble =
+        self->failure =
             "its name is not known here; is it written right, and does the name server answer?";
         return;
     }
     int fd = socket (address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0) {
-        self->trouble = s_explain (errno);
+        self->failure = s_explain (errno);
         return;
     }
     s_set (fd, IPPROTO_TCP, TCP_NODELAY, 1);
@@ -215,20 +215,20 @@ static void s_connect (channel_t *self, uint64_t now_ms)
     self->until_ms = now_ms + self->try_ms;
     self->connecting = connect (fd, (const struct sockaddr *) &address, sizeof address) != 0;
     if (self->connecting && errno != EINPROGRESS && errno != EINTR)
-        s_give_way (self, s_explain (errno));
+        s_next_address (self, s_explain (errno));
 }
 
 /*  Checks whether the pending connection is established. */
-static void s_look (channel_t *self, uint64_t now_ms)
+static void s_check_connected (channel_t *self, uint64_t now_ms)
 {
     struct pollfd item = {.fd = self->fd, .events = POLLOUT};
     int error = 0;
     socklen_t size = sizeof error;
     if (poll (&item, 1, 0) <= 0) {
         if (now_ms >= self->until_ms)
-            s_give_way (self, s_explain (ETIMEDOUT));
+            s_next_address (self, s_explain (ETIMEDOUT));
     } else if (getsockopt (self->fd, SOL_SOCKET, SO_ERROR, &error, &size) != 0 || error != 0)
-        s_give_way (self, s_explain (error));
+        s_next_address (self, s_explain (error));
     else
         self->connecting = false;
 }
@@ -259,11 +259,11 @@ bool channel_open (channel_t *self)
     if (self->fd < 0 && now_ms >= self->again_ms)
         s_connect (self, now_ms);
     if (self->fd >= 0 && self->connecting)
-        s_look (self, now_ms);
+        s_check_connected (self, now_ms);
     return self->fd >= 0 && !self->connecting;
 }
 
-struct pollfd channel_awaited (const channel_t *self)
+struct pollfd channel_pollfd (const channel_t *self)
 {
     bool writes = self->connecting || self->gone < self->out.size;
     return (struct pollfd){.fd = self->fd, .events = (short) (POLLIN | (writes ? POLLOUT : 0))};
@@ -276,7 +276,7 @@ void channel_wait (channel_t *self, uint64_t most_ms)
                         : self->connecting ? self->until_ms
                                            : now_ms + most_ms;
     uint64_t wait_ms = until_ms > now_ms ? until_ms - now_ms : 0;
-    struct pollfd item = channel_awaited (self);
+    struct pollfd item = channel_pollfd (self);
     poll (&item, 1, (int) (wait_ms < most_ms ? wait_ms : most_ms));
     channel_flush (self);
 }

@@ -21,15 +21,15 @@ void channel_destroy (channel_t **self_p);
 bool channel_open (channel_t *self);
 /*  A number that differs for each connection; 0 before the first. */
 uint64_t channel_number (const channel_t *self);
-/*  Closes the connection. `why` must outlive the channel; channel_trouble returns it. The pause
- *  before reconnecting grows until channel_praise reports a working connection. */
+/*  Closes the connection. `why` must outlive the channel; channel_failure returns it. The pause
+ *  before reconnecting grows until channel_reset_backoff reports a working connection. */
 void channel_close (channel_t *self, const char *why);
-void channel_praise (channel_t *self);
+void channel_reset_backoff (channel_t *self);
 /*  The cause of the last connection failure, or an empty string. */
-const char *channel_trouble (const channel_t *self);
+const char *channel_failure (const channel_t *self);
 
 /*  The descriptor and events for the caller's own poll. Call channel_flush after the poll. */
-struct pollfd channel_awaited (const channel_t *self);
+struct pollfd channel_pollfd (const channel_t *self);
 /*  Sends as many queued bytes as the kernel accepts. */
 void channel_flush (channel_t *self);
 /*  Waits at most `most_ms` for bytes, a connection, or the next attempt to connect. */

@@ -50,9 +50,8 @@ int curve_begin (curve_t *self, const uint8_t node[CW_KEY_BYTES], uint8_t hello[
     return crypto_box_easy (hello + 120, zeros, sizeof zeros, nonce, node, self->secret_key);
 }
 
-size_t curve_introduce (curve_t *self, const cw_certificate_t *own,
-                        const uint8_t node[CW_KEY_BYTES], bytes_t welcome, bytes_t metadata,
-                        uint8_t initiate[CURVE_INITIATE_BYTES])
+size_t curve_initiate (curve_t *self, const cw_certificate_t *own, const uint8_t node[CW_KEY_BYTES],
+                       bytes_t welcome, bytes_t metadata, uint8_t initiate[CURVE_INITIATE_BYTES])
 {
     uint8_t nonce[NONCE_BYTES], opened[CW_KEY_BYTES + CURVE_COOKIE_BYTES];
     uint8_t plain[CURVE_INITIATE_BYTES], vouch[2 * CW_KEY_BYTES];

@@ -29,9 +29,8 @@ typedef struct {
 int curve_begin (curve_t *self, const uint8_t node[CW_KEY_BYTES], uint8_t hello[CURVE_HELLO_BYTES]);
 /*  Answers `welcome` with an `initiate` that carries `metadata`. Returns its size, or 0 if the
  *  welcome is not authentic. */
-size_t curve_introduce (curve_t *self, const cw_certificate_t *own,
-                        const uint8_t node[CW_KEY_BYTES], bytes_t welcome, bytes_t metadata,
-                        uint8_t initiate[CURVE_INITIATE_BYTES]);
+size_t curve_initiate (curve_t *self, const cw_certificate_t *own, const uint8_t node[CW_KEY_BYTES],
+                       bytes_t welcome, bytes_t metadata, uint8_t initiate[CURVE_INITIATE_BYTES]);
 /*  Whether `ready` is authentic. */
 bool curve_confirm (curve_t *self, bytes_t ready);
 

@@ -35,7 +35,7 @@ static bytes_t s_view (cw_bytes_t run)
 
 /* ---- the request ---- */
 
-cw_status_t chore_check (cw_client_t *client, const cw_call_t *what)
+cw_status_t data_check (cw_client_t *client, const cw_call_t *what)
 {
     size_t contexts = what->options.context.size + what->options.floor.size;
     if (what->key.size == 0)
@@ -69,7 +69,7 @@ static bool s_written_whole (const void *reply)
     return HAS (written, written, context) && bytes_equal (written->status, bytes_text ("ok"));
 }
 
-static void s_init_get (chore_t *self, const cw_options_t *options)
+static void s_init_get (data_request_t *self, const cw_options_t *options)
 {
     request_t *request = &self->call.request;
     self->call.schema = &got_schema;
@@ -81,7 +81,7 @@ static void s_init_get (chore_t *self, const cw_options_t *options)
         GIVE (request, request, r, options->r);
 }
 
-static void s_init_write (chore_t *self, const cw_call_t *what)
+static void s_init_write (data_request_t *self, const cw_call_t *what)
 {
     request_t *request = &self->call.request;
     self->call.schema = &written_schema;
@@ -98,9 +98,9 @@ static void s_init_write (chore_t *self, const cw_call_t *what)
         GIVE (request, request, w, what->options.w);
 }
 
-void chore_init (chore_t *self, const cw_call_t *what)
+void data_request_init (data_request_t *self, const cw_call_t *what)
 {
-    *self = (chore_t){0};
+    *self = (data_request_t){0};
     request_t *request = &self->call.request;
     self->call.reply = &self->reply;
     self->call.keyed = true;
@@ -126,7 +126,7 @@ static cw_bytes_t *s_values (const value_list_t *list)
     return values;
 }
 
-void chore_deliver_fields (const chore_t *self, cw_fields_t *fields)
+void data_deliver_fields (const data_request_t *self, cw_fields_t *fields)
 {
     const got_field_list_t *list = &self->reply.got.fields;
     fields->items = memory_new (list->count, sizeof *fields->items);
@@ -140,7 +140,7 @@ void chore_deliver_fields (const chore_t *self, cw_fields_t *fields)
     }
 }
 
-static void s_deliver_got (chore_t *self, cw_result_t *result)
+static void s_deliver_got (data_request_t *self, cw_result_t *result)
 {
     const got_t *got = &self->reply.got;
     result->values = s_values (&got->values);
@@ -149,7 +149,7 @@ static void s_deliver_got (chore_t *self, cw_result_t *result)
     result->stale = got->stale;
 }
 
-void chore_deliver (chore_t *self, cw_result_t *result)
+void data_deliver (data_request_t *self, cw_result_t *result)
 {
     if (result && self->call.write) {
         result->context = s_bytes (self->reply.written.context);
@@ -163,7 +163,7 @@ void chore_deliver (chore_t *self, cw_result_t *result)
         bytes_clear (&self->call.frame);
 }
 
-void chore_fail (cw_result_t *result)
+void data_fail (cw_result_t *result)
 {
     if (!result->context.size) {
         cw_result_clear (result);
@@ -177,7 +177,7 @@ void chore_fail (cw_result_t *result)
 
 /* ---- a ttl and fields ---- */
 
-cw_status_t chore_check_more (cw_client_t *self, cw_op_t op, const cw_call_options_t *more)
+cw_status_t data_check_options (cw_client_t *self, cw_op_t op, const cw_call_options_t *more)
 {
     if ((more->ttl > 0 && op != CW_PUT) || (more->fields && op != CW_GET))
         return call_fail (self, CW_BAD_REQUEST, "`ttl` is for a put, and `fields` for a get");
@@ -190,7 +190,7 @@ cw_status_t chore_check_more (cw_client_t *self, cw_op_t op, const cw_call_optio
     return CW_OK;
 }
 
-void chore_add_more (chore_t *self, const cw_call_options_t *more)
+void data_request_add_options (data_request_t *self, const cw_call_options_t *more)
 {
     request_t *request = &self->call.request;
     if (more->ttl > 0)
@@ -207,30 +207,30 @@ static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t m
                           cw_result_t *result)
 {
     uint8_t drawn[CW_PUT_ID_BYTES];
-    chore_t chore = {0};
-    cw_status_t status = chore_check (self, &what);
+    data_request_t prepared = {0};
+    cw_status_t status = data_check (self, &what);
     if (status == CW_OK)
-        status = chore_check_more (self, what.op, &more);
+        status = data_check_options (self, what.op, &more);
     if (status == CW_OK) {
         if (what.op != CW_GET && !what.options.put_id) {
             cw_put_id (drawn);
             what.options.put_id = drawn;
         }
-        chore_init (&chore, &what);
-        chore_add_more (&chore, &more);
-        status = call_run (self, &chore.call, chore.check);
+        data_request_init (&prepared, &what);
+        data_request_add_options (&prepared, &more);
+        status = call_run (self, &prepared.call, prepared.check);
     }
     /* Cleared this late because the options may point into the result. */
     if (more.fields)
         cw_fields_clear (more.fields);
-    if (more.fields && chore.call.frame.data)
-        chore_deliver_fields (&chore, more.fields);
-    if (result && chore.call.frame.data)
+    if (more.fields && prepared.call.frame.data)
+        data_deliver_fields (&prepared, more.fields);
+    if (result && prepared.call.frame.data)
         cw_result_clear (result);
     else if (result)
-        chore_fail (result);
-    if (chore.call.frame.data)
-        chore_deliver (&chore, result);
+        data_fail (result);
+    if (prepared.call.frame.data)
+        data_deliver (&prepared, result);
     return status;
 }
 
@@ -254,9 +254,9 @@ cw_status_t cw_get_with (cw_client_t *self, const void *key, size_t key_size,
 {
     assert (self && key && result);
     cw_call_options_t more = {0};
-    if (KNOWS (with, field))
+    if (DATA_HAS_MEMBER (with, field))
         more.field = with->field;
-    if (KNOWS (with, fields))
+    if (DATA_HAS_MEMBER (with, fields))
         more.fields = with->fields;
     return s_run (self, s_call (CW_GET, key, key_size, options), more, result);
 }
@@ -282,12 +282,12 @@ cw_status_t cw_put (cw_client_t *self, const void *key, size_t key_size, const v
 
 uint32_t data_ttl (const cw_put_options_t *with)
 {
-    return KNOWS (with, ttl) ? with->ttl : 0;
+    return DATA_HAS_MEMBER (with, ttl) ? with->ttl : 0;
 }
 
 cw_bytes_t data_field (const cw_put_options_t *with)
 {
-    return KNOWS (with, field) ? with->field : (cw_bytes_t){0};
+    return DATA_HAS_MEMBER (with, field) ? with->field : (cw_bytes_t){0};
 }
 
 cw_status_t cw_put_with (cw_client_t *self, const void *key, size_t key_size, const void *value,
@@ -313,7 +313,7 @@ cw_status_t cw_delete_with (cw_client_t *self, const void *key, size_t key_size,
 {
     assert (self && key);
     cw_call_options_t more = {0};
-    if (KNOWS (with, field))
+    if (DATA_HAS_MEMBER (with, field))
         more.field = with->field;
     return s_run (self, s_call (CW_DELETE, key, key_size, options), more, result);
 }

@@ -12,27 +12,27 @@ typedef struct {
         written_t written;
     } reply;
     bool (*check) (const void *reply); /* whether the reply has all required fields */
-} chore_t;
+} data_request_t;
 
 /*  Rejects sizes that no node accepts. A node's transport would drop them without a reply. */
-cw_status_t chore_check (cw_client_t *client, const cw_call_t *what);
+cw_status_t data_check (cw_client_t *client, const cw_call_t *what);
 /*  Builds the request, which borrows all bytes from `what`. */
-void chore_init (chore_t *self, const cw_call_t *what);
+void data_request_init (data_request_t *self, const cw_call_t *what);
 /*  The same two steps for a ttl and fields. `more->size` is not used. */
-cw_status_t chore_check_more (cw_client_t *self, cw_op_t op, const cw_call_options_t *more);
-void chore_add_more (chore_t *self, const cw_call_options_t *more);
+cw_status_t data_check_options (cw_client_t *self, cw_op_t op, const cw_call_options_t *more);
+void data_request_add_options (data_request_t *self, const cw_call_options_t *more);
 /*  Whether the caller's struct has a member. The program may be older than this library. */
-#define KNOWS(with, member) \
+#define DATA_HAS_MEMBER(with, member) \
     ((with) && (with)->size >= offsetof (__typeof__ (*(with)), member) + sizeof (with)->member)
 
 /*  These return 0 or an empty field if `with` is NULL or too short to have the member. */
 uint32_t data_ttl (const cw_put_options_t *with);
 cw_bytes_t data_field (const cw_put_options_t *with);
 /*  After CW_OK or CW_NOT_FOUND: moves the reply into `result`, which is empty or NULL. */
-void chore_deliver (chore_t *self, cw_result_t *result);
-/*  Before chore_deliver: lists the fields of a get's reply in `fields`, which is empty. */
-void chore_deliver_fields (const chore_t *self, cw_fields_t *fields);
+void data_deliver (data_request_t *self, cw_result_t *result);
+/*  Before data_deliver: lists the fields of a get's reply in `fields`, which is empty. */
+void data_deliver_fields (const data_request_t *self, cw_fields_t *fields);
 /*  After a failure: clears the result except for its context, so that the call can be repeated. */
-void chore_fail (cw_result_t *result);
+void data_fail (cw_result_t *result);
 
 #endif

@@ -6,14 +6,14 @@
 
 #include "envelope.h"
 #include "messages/memory.h"
-#include "turn.h"
+#include "node_order.h"
 
 /*  Dynamo's clients ask a random node every 10 s. */
 #define HOMES_AGE_MS 10000u
 /*  Delay of the first refresh after a failure. */
-#define HOMES_HURRY_MS 1000u
+#define HOMES_EARLY_REFRESH_MS 1000u
 /*  After this time without a reply, another node is asked for the ring. */
-#define HOMES_PATIENCE_MS 2000u
+#define HOMES_TIMEOUT_MS 2000u
 /*  A ring of a lower version or of another cluster is ignored, unless no node has confirmed ours
  *  for this long. A cluster that was founded anew starts at a low version. */
 #define HOMES_TRUST_MS 30000u
@@ -24,7 +24,7 @@
  *  nodes thus keep their keys, which keeps caches warm and one coordinator for each key. */
 #define HOMES_SLOWER_US 2000u
 /*  Half-life of a home's measured latency, so that a slow home is tried again. */
-#define HOMES_HALF_MS 1000u
+#define HOMES_HALF_LIFE_MS 1000u
 /*  Time in which a live node accepts a connection. */
 #define HOMES_CONNECT_MS 100u
 #define HOMES_CLOSED SIZE_MAX
@@ -32,7 +32,7 @@
 homes_t *homes_new (void)
 {
     homes_t *self = memory_new (1, sizeof *self);
-    self->pause_ms = HOMES_HURRY_MS;
+    self->pause_ms = HOMES_EARLY_REFRESH_MS;
     return self;
 }
 
@@ -174,7 +174,7 @@ static void s_consider (cw_client_t *client, route_t *route)
         return;
     s_adopt (client, route);
     self->confirmed_ms = self->asked_ms;
-    self->pause_ms = HOMES_HURRY_MS;
+    self->pause_ms = HOMES_EARLY_REFRESH_MS;
     client->traffic.rings++;
 }
 
@@ -210,11 +210,11 @@ void homes_ask (cw_client_t *client, size_t node, uint64_t now_ms)
     homes_t *self = client->homes;
     if (!self)
         return;
-    if (self->asked && now_ms >= self->asked_ms + HOMES_PATIENCE_MS) {
+    if (self->asked && now_ms >= self->asked_ms + HOMES_TIMEOUT_MS) {
         self->asked = false;
         self->due_ms = now_ms;
     }
-    if (self->asked || (now_ms < self->due_ms && !(self->doubted && now_ms >= self->hurry_ms)))
+    if (self->asked || (now_ms < self->due_ms && !(self->doubted && now_ms >= self->early_due_ms)))
         return;
     uint8_t id[LINK_ID_BYTES];
     request_t request = {0};
@@ -231,9 +231,9 @@ void homes_ask (cw_client_t *client, size_t node, uint64_t now_ms)
     self->asked_link = node;
     self->asked_ms = now_ms;
     self->due_ms = now_ms + HOMES_AGE_MS;
-    self->hurry_ms = now_ms + self->pause_ms;
+    self->early_due_ms = now_ms + self->pause_ms;
     if (!self->doubted)
-        self->pause_ms = HOMES_HURRY_MS;
+        self->pause_ms = HOMES_EARLY_REFRESH_MS;
     else if (self->pause_ms < HOMES_AGE_MS)
         self->pause_ms *= 2;
     self->doubted = false;
@@ -259,7 +259,7 @@ void homes_served (cw_client_t *client, size_t node, bool write, uint64_t took_u
 static uint64_t s_slowness_us (const link_t *link, bool write, uint64_t now_ms)
 {
     uint64_t age_ms = now_ms > link->took_ms[write] ? now_ms - link->took_ms[write] : 0;
-    uint64_t halvings = age_ms / HOMES_HALF_MS;
+    uint64_t halvings = age_ms / HOMES_HALF_LIFE_MS;
     return halvings < 64 ? link->took_us[write] >> halvings : 0;
 }
 
@@ -273,7 +273,7 @@ static bool s_slower (const link_t *first, const link_t *second, bool write, uin
 /*  Reconnects to a home that did not reply. If its machine has vanished, the old connection looks
  *  alive for seconds, and requests would wait on it. A new connection succeeds only to a live node,
  *  and no request waits for it. */
-static void s_prove (cw_client_t *client, size_t node, uint64_t now_ms)
+static void s_reconnect_if_silent (cw_client_t *client, size_t node, uint64_t now_ms)
 {
     homes_t *self = client->homes;
     link_t *link = &client->links[node];
@@ -300,12 +300,12 @@ size_t homes_first (cw_client_t *client, bytes_t key, bool write, size_t otherwi
         size_t node = self->links[nodes[i]];
         link_t *link = &client->links[node];
         link->home = client->traffic.requests;
-        if (homes_open (client, node, now_ms) || turn_avoided (client, node, now_ms))
+        if (homes_open (client, node, now_ms) || node_order_is_avoided (client, node, now_ms))
             continue;
-        s_prove (client, node, now_ms);
+        s_reconnect_if_silent (client, node, now_ms);
         if (!link_connected (link)) {
             /* The connection is pending, or the node has left or moved. */
-            self->doubted |= now_ms >= link->opened_ms + HOMES_HURRY_MS;
+            self->doubted |= now_ms >= link->opened_ms + HOMES_EARLY_REFRESH_MS;
             if (best == HOMES_CLOSED && now_ms < link->opened_ms + HOMES_CONNECT_MS)
                 /* Otherwise the key would start at one home and then move to another. */
                 return otherwise;

@@ -2,8 +2,8 @@
  *
  *  No request waits for routing. The client requests the ring after an answered call, on the same
  *  connection, and reads the reply when the next call begins. It connects to a home when a key of
- *  that home is used. Until the connection is up, or if the table is wrong, turn.h chooses the
- *  node: any node serves any key.
+ *  that home is used. Until the connection is up, or if the table is wrong, node_order.h chooses
+ *  the node: any node serves any key.
  *
  *  Replies do not announce ring changes. The table is refreshed by age, as in Dynamo, and sooner
  *  after a failure. Each early refresh that finds no change doubles the next delay, up to the age.
@@ -24,7 +24,7 @@ typedef struct homes {
     uint64_t asked_ms;     /* time of the last ring request */
     uint64_t due_ms;       /* time of the next one */
     bool doubted;          /* a node has failed since the last one */
-    uint64_t hurry_ms;     /* if so, the earlier time of the next one */
+    uint64_t early_due_ms; /* if so, the earlier time of the next one */
     uint64_t pause_ms;     /* delay of a refresh after a failure */
     uint64_t confirmed_ms; /* when a node last confirmed this ring */
 } homes_t;

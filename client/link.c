@@ -43,14 +43,14 @@ int link_open (link_t *self)
     return self->zmtp ? 0 : -1;
 }
 
-const char *link_trouble (const link_t *self)
+const char *link_failure (const link_t *self)
 {
-    return self->zmtp ? zmtp_trouble (self->zmtp) : "";
+    return self->zmtp ? zmtp_failure (self->zmtp) : "";
 }
 
-struct pollfd link_awaited (const link_t *self)
+struct pollfd link_pollfd (const link_t *self)
 {
-    return self->zmtp ? zmtp_awaited (self->zmtp) : (struct pollfd){.fd = -1};
+    return self->zmtp ? zmtp_pollfd (self->zmtp) : (struct pollfd){.fd = -1};
 }
 
 uint64_t link_number (const link_t *self)
@@ -66,7 +66,7 @@ bool link_connected (link_t *self)
 int link_wait_connected (link_t *self, uint64_t deadline_ms)
 {
     assert (self->zmtp);
-    zmtp_look (self->zmtp);
+    zmtp_process (self->zmtp);
     while (!zmtp_ready (self->zmtp)) {
         uint64_t now_ms = clock_now_ms ();
         if (now_ms >= deadline_ms)
@@ -78,8 +78,8 @@ int link_wait_connected (link_t *self, uint64_t deadline_ms)
 
 /*  Checks that `body` is a map with this id. A reply to link_ask is kept for link_answer. Any other
  *  id belongs to an earlier try. */
-static received_t s_judge (link_t *self, bytes_t body, const uint8_t *id, uint64_t *late,
-                           uint64_t *refused)
+static received_t s_validate (link_t *self, bytes_t body, const uint8_t *id, uint64_t *late,
+                              uint64_t *refused)
 {
     failure_t head;
     if (codec_decode (&failure_schema, body, &head, NULL)) {
@@ -110,7 +110,7 @@ static received_t s_receive (link_t *self, const uint8_t *id, bytes_t *frame, ui
         ++*refused;
         return RECEIVED_OTHER;
     }
-    received_t received = s_judge (self, body, id, late, refused);
+    received_t received = s_validate (self, body, id, late, refused);
     if (received == RECEIVED_REPLY)
         *frame = bytes_copy (body.data, body.size);
     return received;

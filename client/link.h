@@ -27,11 +27,11 @@ typedef struct {
     /* The node's clock, from the replies on one connection: */
     uint64_t timed;    /* number of that connection; 0: no reply had a clock */
     uint64_t ahead_ms; /* upper bound of its lead over this machine's clock */
-    /* For turn.c: */
+    /* For node_order.c: */
     uint64_t call;             /* number of the last call that tried this node */
     uint64_t avoided_until_ms; /* after a failure, the node is tried last until then */
     unsigned failures;         /* consecutive failures, capped at the longest backoff */
-    /* For measure.c: */
+    /* For value_limit.c: */
     uint64_t measured;    /* number of the connection on which the node reported its limit */
     uint64_t value_bytes; /* that limit */
     /* For homes.c: */
@@ -58,13 +58,13 @@ void link_init (link_t *self, const char *endpoint, const cw_certificate_t *own,
  *  tcp://HOST:PORT. */
 int link_open (link_t *self);
 /*  The cause of the last connection failure, as the end of a sentence; may be empty. */
-const char *link_trouble (const link_t *self);
+const char *link_failure (const link_t *self);
 /*  Ends the connection; link_open may follow. */
 void link_close (link_t *self);
 void link_clear (link_t *self);
 
 /*  The descriptor and events for the caller's own poll. Call link_connected after the poll. */
-struct pollfd link_awaited (const link_t *self);
+struct pollfd link_pollfd (const link_t *self);
 /*  The current connection's number; 0 while there is none. */
 uint64_t link_number (const link_t *self);
 /*  Whether a connection is up now. */

@@ -13,10 +13,10 @@
 #include <string.h>
 
 #include "data.h"
-#include "measure.h"
+#include "value_limit.h"
 #include "envelope.h"
 #include "messages/memory.h"
-#include "turn.h"
+#include "node_order.h"
 
 #define MANY_IN_FLIGHT 256u
 #define MANY_IN_FLIGHT_BYTES (4u << 20) /* may be exceeded by one call */
@@ -51,11 +51,11 @@ typedef struct {
     uint64_t answer_bytes; /* expected size of a get's reply, from recent replies */
     size_t window;         /* limit of calls in flight; shrinks on overload or disconnection */
     unsigned turn;
-    bool slow;            /* a node timed out in this round, so the next round allows more time */
-    bool doubt;           /* a write's outcome became unknown in this round */
-    bool large;           /* some values are so large that a node may disconnect */
-    uint64_t until_ms;    /* deadline; each completed call extends it */
-    uint64_t patience_ms; /* time-out for the next reply */
+    bool slow;         /* a node timed out in this round, so the next round allows more time */
+    bool doubt;        /* a write's outcome became unknown in this round */
+    bool large;        /* some values are so large that a node may disconnect */
+    uint64_t until_ms; /* deadline; each completed call extends it */
+    uint64_t reply_timeout_ms;        /* time-out for the next reply */
     char message[CALL_MESSAGE_CHARS]; /* the reason of the last refusal */
 } many_t;
 
@@ -104,16 +104,16 @@ static uint64_t s_bytes (const many_t *self, const cw_call_t *call)
 static bool s_send (many_t *self, link_t *link, size_t index)
 {
     state_t *state = &self->states[index];
-    chore_t chore;
+    data_request_t prepared;
     buffer_t buffer;
     const cw_call_options_t more = s_more (self, index);
-    chore_init (&chore, &self->calls[index]);
-    chore_add_more (&chore, &more);
-    request_t *request = &chore.call.request;
+    data_request_init (&prepared, &self->calls[index]);
+    data_request_add_options (&prepared, &more);
+    request_t *request = &prepared.call.request;
     envelope_id (self->client, request, state->id);
     state->sent_ms = clock_now_ms ();
-    envelope_limit (request, chore.call.write, link, state->sent_ms,
-                    state->sent_ms + self->patience_ms);
+    envelope_limit (request, prepared.call.write, link, state->sent_ms,
+                    state->sent_ms + self->reply_timeout_ms);
     buffer_init (&buffer, LIMIT_PEER_FRAME_BYTES);
     bool gone =
         codec_encode (&request_schema, request, &buffer) || link_send (link, buffer_view (&buffer));
@@ -138,7 +138,7 @@ static bool s_fill (many_t *self, link_t *link, uint64_t most_bytes)
         if (self->states[index].turn == self->turn)
             return true;
         if (self->calls[index].value.size > most_bytes) {
-            measure_refuse (self->message, self->calls[index].value.size, most_bytes);
+            value_limit_explain (self->message, self->calls[index].value.size, most_bytes);
             s_settle (self, index, CW_TOO_LARGE);
         } else if (!s_send (self, link, index))
             return false;
@@ -149,7 +149,7 @@ static bool s_fill (many_t *self, link_t *link, uint64_t most_bytes)
 }
 
 /*  Removes a call from those in flight, and returns its index. */
-static size_t s_land (many_t *self, size_t place)
+static size_t s_remove_in_flight (many_t *self, size_t place)
 {
     size_t index = self->flying[place];
     self->flying[place] = self->flying[--self->flying_count];
@@ -174,33 +174,33 @@ static size_t s_find (const many_t *self, bytes_t frame)
 /*  Handles the reply to a call in flight. */
 static void s_take (many_t *self, link_t *link, size_t place, bytes_t frame)
 {
-    size_t index = s_land (self, place);
+    size_t index = s_remove_in_flight (self, place);
     cw_call_t *call = &self->calls[index];
     char message[CALL_MESSAGE_CHARS];
-    chore_t chore;
-    chore_init (&chore, call);
-    chore.call.frame = frame;
-    call->status = call_read (&chore.call, message, chore.check);
-    if (chore.call.clock_ms > 0)
-        link_set_clock (link, chore.call.clock_ms, self->states[index].sent_ms);
+    data_request_t prepared;
+    data_request_init (&prepared, call);
+    prepared.call.frame = frame;
+    call->status = call_read (&prepared.call, message, prepared.check);
+    if (prepared.call.clock_ms > 0)
+        link_set_clock (link, prepared.call.clock_ms, self->states[index].sent_ms);
     if (call->status == CW_OK || call->status == CW_NOT_FOUND) {
         if (call->op == CW_GET)
             self->answer_bytes = (3 * self->answer_bytes + frame.size) / 4;
         cw_result_clear (&call->result); /* not earlier: the options may point into it */
         cw_fields_t *fields = s_more (self, index).fields;
         if (fields)
-            chore_deliver_fields (&chore, fields);
-        chore_deliver (&chore, &call->result);
+            data_deliver_fields (&prepared, fields);
+        data_deliver (&prepared, &call->result);
         self->window += self->window < MANY_IN_FLIGHT;
     } else {
-        bytes_clear (&chore.call.frame);
+        bytes_clear (&prepared.call.frame);
         memcpy (self->message, message, sizeof message);
     }
     if (call->status == CW_OVERLOADED && self->window > 1)
         self->window /= 2;
     self->states[index].doubtful |= call->status == CW_UNKNOWN;
     self->slow |= call->status == CW_UNKNOWN || call->status == CW_TIMEOUT;
-    if (call_settles (call->status, chore.call.write))
+    if (call_settles (call->status, prepared.call.write))
         s_settle (self, index, call->status);
     else
         s_enqueue (self, index);
@@ -210,7 +210,7 @@ static void s_take (many_t *self, link_t *link, size_t place, bytes_t frame)
 static bool s_listen (many_t *self, link_t *link)
 {
     cw_traffic_t *traffic = &self->client->traffic;
-    uint64_t deadline_ms = s_until (self, self->patience_ms);
+    uint64_t deadline_ms = s_until (self, self->reply_timeout_ms);
     bytes_t frame;
     while (link_next (link, deadline_ms, &frame, &traffic->late, &traffic->refused) ==
            LINK_ANSWERED) {
@@ -235,11 +235,11 @@ static void s_turn (many_t *self, size_t node)
         self->client->given < 2 ? self->until_ms : s_until (self, CALL_CONNECT_MS);
     self->turn++;
     self->doubt = false;
-    turn_asked (self->client, node);
+    node_order_tried (self->client, node);
     if (link_wait_connected (link, connect_ms))
         return;
     uint64_t most_bytes =
-        self->large ? measure_value (self->client, node, s_until (self, self->patience_ms))
+        self->large ? value_limit_get (self->client, node, s_until (self, self->reply_timeout_ms))
                     : UINT64_MAX;
     bool there = s_fill (self, link, most_bytes);
     while (there && self->flying_count > 0)
@@ -249,7 +249,7 @@ static void s_turn (many_t *self, size_t node)
     else if (self->flying_count > 0) /* the same window could overload the node again */
         self->window = (self->flying_count + 1) / 2;
     while (self->flying_count > 0) { /* they had no answer */
-        size_t index = s_land (self, 0);
+        size_t index = s_remove_in_flight (self, 0);
         if (self->calls[index].op != CW_GET)
             self->doubt = self->states[index].doubtful = true;
         s_enqueue (self, index);
@@ -265,8 +265,9 @@ static cw_status_t s_prepare (many_t *self, size_t index)
     if (self->with && self->with->size < MANY_OPTIONS_BYTES)
         return call_fail (self->client, CW_BAD_REQUEST,
                           "set with[0].size to sizeof (cw_call_options_t)");
-    cw_status_t status = chore_check (self->client, &self->calls[index]);
-    return status != CW_OK ? status : chore_check_more (self->client, self->calls[index].op, &more);
+    cw_status_t status = data_check (self->client, &self->calls[index]);
+    return status != CW_OK ? status
+                           : data_check_options (self->client, self->calls[index].op, &more);
 }
 
 /*  Prepares the calls. Invalid calls fail at once. */
@@ -282,7 +283,7 @@ static void s_begin (many_t *self)
             s_settle (self, i, status);
         } else
             s_enqueue (self, i);
-        self->large |= call->op == CW_PUT && call->value.size >= MEASURE_LEAST_BYTES;
+        self->large |= call->op == CW_PUT && call->value.size >= VALUE_LIMIT_LEAST_BYTES;
         if (call->op != CW_GET && !call->options.put_id) {
             cw_put_id (self->states[i].put_id);
             call->options.put_id = self->states[i].put_id;
@@ -295,31 +296,31 @@ static void s_go_round (many_t *self)
 {
     cw_client_t *client = self->client;
     uint64_t pause_ms = MANY_PAUSE_MS;
-    size_t node = turn_first (client, clock_now_ms ()), idle = 0;
+    size_t node = node_order_first (client, clock_now_ms ()), idle = 0;
     while (self->left > 0 && clock_now_ms () < self->until_ms) {
         size_t left = self->left;
         s_turn (self, node);
         if (self->doubt) /* retry at the same node, which knows the put_ids */
             s_turn (self, node);
         if (self->left == 0) {
-            turn_served (client, node);
+            node_order_served (client, node);
             return;
         }
         idle = self->left < left ? 0 : idle + 1;
         if (idle == 0)
             pause_ms = MANY_PAUSE_MS;
         else if (idle % client->given == 0) {
-            if (self->slow && self->patience_ms < (uint64_t) client->timeout_ms)
-                self->patience_ms *= 2;
+            if (self->slow && self->reply_timeout_ms < (uint64_t) client->timeout_ms)
+                self->reply_timeout_ms *= 2;
             self->slow = false;
             uint64_t now_ms = clock_now_ms (), then_ms = s_until (self, pause_ms);
             poll (NULL, 0, then_ms > now_ms ? (int) (then_ms - now_ms) : 0);
             pause_ms = pause_ms < MANY_PAUSE_MS_MOST ? 2 * pause_ms : pause_ms;
         }
-        turn_failed (client, node, clock_now_ms ());
+        node_order_failed (client, node, clock_now_ms ());
         if (client->given > 1)
-            turn_tell (client, node, "it has not settled all calls");
-        node = turn_next (client, node, clock_now_ms ());
+            node_order_log (client, node, "it has not settled all calls");
+        node = node_order_next (client, node, clock_now_ms ());
         client->traffic.failovers++;
     }
 }
@@ -340,7 +341,7 @@ static size_t s_end (many_t *self)
             call->status = CW_TIMEOUT;
         if (call->status == CW_OK || call->status == CW_NOT_FOUND)
             continue;
-        chore_fail (&call->result);
+        data_fail (&call->result);
         last = call->status;
         failed++;
     }
@@ -372,9 +373,9 @@ size_t cw_many_with (cw_client_t *self, cw_call_t *calls, const cw_call_options_
                    .answer_bytes = MANY_ANSWER_BYTES};
     many.states = memory_new (count, sizeof *many.states);
     many.waiting = memory_new (count, sizeof *many.waiting);
-    many.patience_ms = 1 + (uint64_t) self->timeout_ms / shares;
-    if (self->given > 1 && many.patience_ms > CALL_TRY_MS)
-        many.patience_ms = CALL_TRY_MS;
+    many.reply_timeout_ms = 1 + (uint64_t) self->timeout_ms / shares;
+    if (self->given > 1 && many.reply_timeout_ms > CALL_TRY_MS)
+        many.reply_timeout_ms = CALL_TRY_MS;
     self->traffic.requests += count;
     self->reach = self->given;
     s_begin (&many);

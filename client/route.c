@@ -111,7 +111,7 @@ static char *s_endpoint (bytes_t text)
 }
 
 /*  Validates the reply's fields. Returns the fault, or NULL. */
-static const char *s_judge (const rings_t *rings)
+static const char *s_validate (const rings_t *rings)
 {
     if (!bytes_equal (rings->status, bytes_text ("ok")))
         return "the node has no ring to tell";
@@ -132,7 +132,7 @@ int route_read (route_t *self, bytes_t reply, const char **why)
     *why = "it is no map";
     if (codec_decode (&rings_schema, reply, &rings, why))
         return -1;
-    *why = s_judge (&rings);
+    *why = s_validate (&rings);
     if (!*why) {
         self->cluster = memory_text (rings.cluster.data, rings.cluster.size);
         self->version = rings.version;

@@ -9,8 +9,8 @@
 #include <assert.h>
 
 /*  Reads the whole key, including its fields. */
-static cw_status_t s_see_all (cw_client_t *self, const void *key, size_t key_size,
-                              const cw_options_t *options, cw_result_t *seen)
+static cw_status_t s_read_whole_key (cw_client_t *self, const void *key, size_t key_size,
+                                     const cw_options_t *options, cw_result_t *seen)
 {
     cw_fields_t fields = {0};
     const cw_get_options_t all = {.size = sizeof all, .fields = &fields};
@@ -23,13 +23,14 @@ static cw_status_t s_see_all (cw_client_t *self, const void *key, size_t key_siz
 
 /*  Reads the versions to replace: the whole key if `what` is NULL. Sets the context and the
  *  remaining time in `options`, for the write. */
-static cw_status_t s_see (cw_client_t *self, const void *key, size_t key_size,
-                          const cw_get_options_t *what, cw_options_t *options, cw_result_t *seen)
+static cw_status_t s_read_before_write (cw_client_t *self, const void *key, size_t key_size,
+                                        const cw_get_options_t *what, cw_options_t *options,
+                                        cw_result_t *seen)
 {
     int timeout_ms = options->timeout_ms > 0 ? options->timeout_ms : self->timeout_ms;
     uint64_t deadline_ms = clock_now_ms () + (uint64_t) timeout_ms;
     cw_status_t status = what ? cw_get_with (self, key, key_size, options, what, seen)
-                              : s_see_all (self, key, key_size, options, seen);
+                              : s_read_whole_key (self, key, key_size, options, seen);
     if (status != CW_OK && status != CW_NOT_FOUND)
         return status;
     uint64_t now_ms = clock_now_ms ();
@@ -55,11 +56,11 @@ cw_status_t cw_set_with (cw_client_t *self, const void *key, size_t key_size, co
     cw_options_t ours = options ? *options : (cw_options_t){0};
     const cw_get_options_t what = {.size = sizeof what, .field = data_field (with)};
     cw_result_t seen = {0};
-    cw_status_t status = s_see (self, key, key_size, &what, &ours, &seen);
+    cw_status_t status = s_read_before_write (self, key, key_size, &what, &ours, &seen);
     if (status == CW_OK || status == CW_NOT_FOUND)
         status = cw_put_with (self, key, key_size, value, value_size, &ours, with, result);
     else if (result)
-        chore_fail (result);
+        data_fail (result);
     cw_result_clear (&seen);
     return status;
 }
@@ -69,7 +70,7 @@ cw_status_t cw_remove_key (cw_client_t *self, const void *key, size_t key_size)
     assert (self && key);
     cw_options_t options = {0};
     cw_result_t seen = {0};
-    cw_status_t status = s_see (self, key, key_size, NULL, &options, &seen);
+    cw_status_t status = s_read_before_write (self, key, key_size, NULL, &options, &seen);
     if (status == CW_OK)
         status = cw_delete (self, key, key_size, &options, NULL);
     cw_result_clear (&seen);
@@ -79,7 +80,7 @@ cw_status_t cw_remove_key (cw_client_t *self, const void *key, size_t key_size)
 cw_status_t cw_exists (cw_client_t *self, const void *key, size_t key_size)
 {
     cw_result_t seen = {0};
-    cw_status_t status = s_see_all (self, key, key_size, NULL, &seen);
+    cw_status_t status = s_read_whole_key (self, key, key_size, NULL, &seen);
     cw_result_clear (&seen);
     return status;
 }
@@ -101,7 +102,7 @@ cw_status_t cw_remove_field (cw_client_t *self, const void *key, size_t key_size
     const cw_delete_options_t with = {.size = sizeof with, .field = what.field};
     cw_options_t options = {0};
     cw_result_t seen = {0};
-    cw_status_t status = s_see (self, key, key_size, &what, &options, &seen);
+    cw_status_t status = s_read_before_write (self, key, key_size, &what, &options, &seen);
     if (status == CW_OK)
         status = cw_delete_with (self, key, key_size, &options, &with, NULL);
     cw_result_clear (&seen);

@@ -28,7 +28,7 @@ typedef struct {
 } update_t;
 
 /*  Gives the next request the remaining time. */
-static cw_status_t s_hurry (update_t *self)
+static cw_status_t s_set_remaining_time (update_t *self)
 {
     uint64_t now_ms = clock_now_ms ();
     if (now_ms >= self->deadline_ms)
@@ -86,7 +86,7 @@ static cw_status_t s_write (update_t *self, cw_bytes_t merged)
 static cw_status_t s_round (update_t *self, bool *more)
 {
     *more = false;
-    cw_status_t status = s_hurry (self);
+    cw_status_t status = s_set_remaining_time (self);
     if (status == CW_OK)
         status = s_read (self);
     if (status != CW_OK && status != CW_NOT_FOUND)
@@ -96,7 +96,7 @@ static cw_status_t s_round (update_t *self, bool *more)
     cw_bytes_t merged;
     if (!s_merge (self, &merged))
         return status;
-    status = s_hurry (self);
+    status = s_set_remaining_time (self);
     if (status == CW_OK)
         status = s_write (self, merged);
     else

@@ -27,9 +27,9 @@ static const char s_dealer[] = "\x0bSocket-Type\0\0\0\x06"
 static const char s_sub[] = "\x0bSocket-Type\0\0\0\x03"
                             "SUB";
 
-/*  ESTRANGED: the peer uses another mechanism. The client waits for the peer to disconnect, so that
- *  the peer logs the client's address. */
-typedef enum { GREETING, WELCOME, READY, OPEN, ESTRANGED } phase_t;
+/*  INCOMPATIBLE: the peer uses another mechanism. The client waits for the peer to disconnect, so
+ *  that the peer logs the client's address. */
+typedef enum { GREETING, WELCOME, READY, OPEN, INCOMPATIBLE } phase_t;
 
 struct zmtp {
     channel_t *channel;
@@ -46,7 +46,7 @@ struct zmtp {
     bool told;                       /* the cause of this connection's failure is recorded */
     uint8_t topic[ZMTP_TOPIC_BYTES]; /* of the last message */
     size_t topic_size;
-    char trouble[192];
+    char failure[192];
 };
 
 zmtp_t *zmtp_new (const char *endpoint, const cw_certificate_t *own, const uint8_t *node)
@@ -86,15 +86,15 @@ void zmtp_destroy (zmtp_t **self_p)
     *self_p = NULL;
 }
 
-const char *zmtp_trouble (const zmtp_t *self)
+const char *zmtp_failure (const zmtp_t *self)
 {
-    const char *trouble = channel_trouble (self->channel); /* it is newer */
-    return trouble[0] ? trouble : self->trouble;
+    const char *failure = channel_failure (self->channel); /* it is newer */
+    return failure[0] ? failure : self->failure;
 }
 
 static void s_hang_up (zmtp_t *self, const char *why)
 {
-    snprintf (self->trouble, sizeof self->trouble, "%s", why);
+    snprintf (self->failure, sizeof self->failure, "%s", why);
     self->told = true;
     channel_close (self->channel, "");
 }
@@ -188,10 +188,10 @@ static bool s_greeted (zmtp_t *self)
         self->phase = self->own ? WELCOME : READY;
         return true;
     } else {
-        snprintf (self->trouble, sizeof self->trouble, "%s",
+        snprintf (self->failure, sizeof self->failure, "%s",
                   self->own ? "it takes no certificates (security/curve = no)"
                             : "it wants a certificate (security/curve = yes)");
-        self->phase = ESTRANGED;
+        self->phase = INCOMPATIBLE;
         channel_take (self->channel, GREETING_BYTES);
     }
     return false;
@@ -209,7 +209,7 @@ static void s_refused (zmtp_t *self, bytes_t command)
 {
     bytes_t reason =
         command.size > 7 ? bytes_view (command.data + 7, command.size - 7) : (bytes_t){0};
-    char why[sizeof self->trouble];
+    char why[sizeof self->failure];
     bool said = reason.size > 0 && bytes_printable (reason);
     snprintf (why, sizeof why, "it refuses the connection%s%.*s", said ? ": " : "",
               said ? (int) reason.size : 0, (const char *) reason.data);
@@ -217,14 +217,14 @@ static void s_refused (zmtp_t *self, bytes_t command)
 }
 
 /*  Handles a command of the handshake. */
-static void s_shake (zmtp_t *self, bytes_t command)
+static void s_handshake_command (zmtp_t *self, bytes_t command)
 {
     if (s_is (command, "ERROR"))
         s_refused (self, command);
     else if (self->phase == WELCOME && s_is (command, "WELCOME")) {
         uint8_t initiate[CURVE_INITIATE_BYTES];
-        size_t size = curve_introduce (&self->curve, self->own, self->node, command, self->metadata,
-                                       initiate);
+        size_t size =
+            curve_initiate (&self->curve, self->own, self->node, command, self->metadata, initiate);
         self->phase = READY;
         if (size == 0)
             channel_close (self->channel,
@@ -234,14 +234,14 @@ static void s_shake (zmtp_t *self, bytes_t command)
     } else if (self->phase == READY && s_is (command, "READY") &&
                (!self->own || curve_confirm (&self->curve, command))) {
         self->phase = OPEN;
-        self->trouble[0] = 0;
-        channel_praise (self->channel);
+        self->failure[0] = 0;
+        channel_reset_backoff (self->channel);
     } else
         s_hang_up (self, "whoever listens there is no node");
 }
 
 /*  Advances the handshake. */
-static void s_go_on (zmtp_t *self)
+static void s_advance_handshake (zmtp_t *self)
 {
     if (self->number != channel_number (self->channel))
         s_begin (self);
@@ -250,10 +250,10 @@ static void s_go_on (zmtp_t *self)
     uint8_t flags;
     bytes_t frame;
     while (self->phase != OPEN && s_next_frame (self, &flags, &frame))
-        if (self->phase == ESTRANGED)
+        if (self->phase == INCOMPATIBLE)
             continue;
         else if (flags == COMMAND)
-            s_shake (self, frame);
+            s_handshake_command (self, frame);
         else
             s_hang_up (self, "whoever listens there is no node");
 }
@@ -264,8 +264,8 @@ bool zmtp_ready (zmtp_t *self)
         return true;
     if (!channel_open (self->channel))
         return false;
-    s_go_on (self);
-    if (channel_number (self->channel) == 0 && (self->told || self->phase == ESTRANGED))
+    s_advance_handshake (self);
+    if (channel_number (self->channel) == 0 && (self->told || self->phase == INCOMPATIBLE))
         channel_close (self->channel, ""); /* this layer has the more precise cause */
     else if (channel_number (self->channel) == 0)
         s_hang_up (self, self->own ? "it refuses this client: is its certificate in the node's "
@@ -276,7 +276,7 @@ bool zmtp_ready (zmtp_t *self)
     return zmtp_number (self) != 0;
 }
 
-void zmtp_look (zmtp_t *self)
+void zmtp_process (zmtp_t *self)
 {
     channel_flush (self->channel);
     channel_peek (self->channel, 1);
@@ -293,9 +293,9 @@ void zmtp_wait (zmtp_t *self, uint64_t most_ms)
     channel_wait (self->channel, most_ms);
 }
 
-struct pollfd zmtp_awaited (const zmtp_t *self)
+struct pollfd zmtp_pollfd (const zmtp_t *self)
 {
-    return channel_awaited (self->channel);
+    return channel_pollfd (self->channel);
 }
 
 /* ---- messages ---- */

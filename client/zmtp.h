@@ -32,15 +32,15 @@ void zmtp_destroy (zmtp_t **self_p);
 /*  Advances connecting. Returns whether messages can be sent. */
 bool zmtp_ready (zmtp_t *self);
 /*  Flushes queued bytes, and detects a connection that closed while the client was idle. */
-void zmtp_look (zmtp_t *self);
+void zmtp_process (zmtp_t *self);
 /*  The current connection's number; 0 while there is none. */
 uint64_t zmtp_number (const zmtp_t *self);
 /*  The cause of the last connection failure, as the end of a sentence; may be empty. */
-const char *zmtp_trouble (const zmtp_t *self);
+const char *zmtp_failure (const zmtp_t *self);
 /*  Waits at most `most_ms` for activity on the connection. */
 void zmtp_wait (zmtp_t *self, uint64_t most_ms);
-/*  The descriptor and events for the caller's own poll. Call zmtp_look after the poll. */
-struct pollfd zmtp_awaited (const zmtp_t *self);
+/*  The descriptor and events for the caller's own poll. Call zmtp_process after the poll. */
+struct pollfd zmtp_pollfd (const zmtp_t *self);
 
 /*  -1: there is no connection. */
 int zmtp_send (zmtp_t *self, bytes_t body);

@@ -162,7 +162,7 @@ static void s_look (source_t *source)
 static void s_wait (const listener_t *self, struct pollfd *items, size_t others, int most_ms)
 {
     for (size_t i = 0; i < self->count; i++) {
-        items[others + i] = stream_awaited (&self->sources[i].stream);
+        items[others + i] = stream_pollfd (&self->sources[i].stream);
         if (!self->sources[i].up && (most_ms < 0 || most_ms > STREAM_TICK_MS))
             most_ms = STREAM_TICK_MS;
     }

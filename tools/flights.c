@@ -13,31 +13,30 @@
 #include "messages/memory.h"
 
 #define REQUEST_BYTES (LIMIT_VALUE_BYTES + LIMIT_CONTEXT_BYTES + 65536u)
-#define LOOK_US 20000u   /* between two looks for what is overdue */
-#define AGAIN_US 100000u /* until a refused request is sent again */
-#define AVOID_US \
-    1000000u /* a connection that failed is not used for so long, where there are others */
-#define GRACE_US 100000u /* the node is given up so much later than it was told to answer by */
-#define READ_COUNT 64u   /* answers read from one connection before others have their turn */
+#define LOOK_US 20000u    /* between two scans for overdue requests */
+#define AGAIN_US 100000u  /* until a refused request is sent again */
+#define AVOID_US 1000000u /* a failed connection is avoided this long */
+#define GRACE_US 100000u  /* added to the node's time-out before a try is abandoned */
+#define READ_COUNT 64u    /* replies read from one connection before the next one's turn */
 
 typedef enum { PLACE_FREE, PLACE_DUE, PLACE_FLYING } phase_t;
 
 typedef struct {
     phase_t phase;
-    uint32_t turn;   /* of the request: answers to earlier ones here are late */
-    size_t line;     /* that it was sent by, ... */
-    uint64_t number; /* ... on this connection of it */
-    unsigned tries;  /* that failed */
-    bool get;        /* of a key */
+    uint32_t turn;   /* number of the request; replies to earlier ones are late */
+    size_t line;     /* index of the line that carried it */
+    uint64_t number; /* number of that line's connection */
+    unsigned tries;  /* failed tries */
+    bool get;        /* the request is a get */
     uint64_t began_us;
-    uint64_t due_us; /* it is sent, or given up, at this time */
+    uint64_t due_us; /* when it is to be sent, or times out */
     buffer_t request;
 } place_t;
 
 /*  A connection. */
 typedef struct {
     zmtp_t *zmtp;
-    bool stirred; /* there may be something to read */
+    bool stirred; /* may be readable */
     bool up;
     uint64_t avoided_until_us;
 } line_t;
@@ -51,10 +50,10 @@ struct flights {
     struct pollfd *polled;
     place_t *places;
     size_t places_count;
-    size_t visited;   /* the line that is being read ... */
-    size_t taken;     /* ... and answers that came from it */
-    uint64_t look_us; /* when the next look for what is overdue is due */
-    size_t looked;    /* places that this look has seen */
+    size_t visited;   /* the line that is being read */
+    size_t taken;     /* replies read from it */
+    uint64_t look_us; /* time of the next scan for overdue requests */
+    size_t looked;    /* places that the current scan has visited */
 };
 
 uint64_t flights_now_us (void)
@@ -69,35 +68,35 @@ size_t flights_places (const flights_t *self)
 
 /* ---- connections ---- */
 
-/*  Goes on with connecting, and sees which connections are up. */
+/*  Advances connecting, and notes which connections are up. */
 static void s_look_at_lines (flights_t *self)
 {
     for (size_t i = 0; i < self->lines_count; i++) {
-        zmtp_look (self->lines[i].zmtp);
+        zmtp_process (self->lines[i].zmtp);
         self->lines[i].up = zmtp_ready (self->lines[i].zmtp);
         self->lines[i].stirred = true;
     }
 }
 
-/*  Sleeps until a connection has something to say. In microseconds: an open loop is late by as much
- *  as its clock is coarse. */
+/*  Sleeps until a connection is readable. The time-out is in microseconds, because a coarser one
+ *  would delay an open loop. */
 static void s_sleep (flights_t *self, uint64_t now_us, uint64_t until_us)
 {
     uint64_t wait_us = until_us > now_us ? until_us - now_us : 0;
     struct timespec wait = {.tv_sec = (time_t) (wait_us / 1000000),
                             .tv_nsec = (long) (wait_us % 1000000) * 1000};
     for (size_t i = 0; i < self->lines_count; i++)
-        self->polled[i] = zmtp_awaited (self->lines[i].zmtp);
+        self->polled[i] = zmtp_pollfd (self->lines[i].zmtp);
     if (ppoll (self->polled, self->lines_count, &wait, NULL) <= 0)
         return;
     for (size_t i = 0; i < self->lines_count; i++)
         if (self->polled[i].revents != 0) {
-            zmtp_look (self->lines[i].zmtp);
+            zmtp_process (self->lines[i].zmtp);
             self->lines[i].stirred = true;
         }
 }
 
-/*  One for each endpoint at least, so that there is always somewhere else to go. */
+/*  Opens at least one connection for each endpoint, so that a request can fail over. */
 static int s_open_all (flights_t *self, const options_t *options, size_t connections)
 {
     char *list = memory_string (options->endpoints);
@@ -131,7 +130,7 @@ static size_t s_count_up (flights_t *self)
     return up;
 }
 
-/*  Until all are up; when one is, the others have a moment to follow. */
+/*  Waits until all connections are up. Once one is up, the others get only a short time. */
 static bool s_connect (flights_t *self, int timeout_ms)
 {
     uint64_t now_us = flights_now_us ();
@@ -166,7 +165,7 @@ flights_t *flights_new (const options_t *options, size_t connections, size_t dep
                      options->endpoints);
         flights_destroy (&self);
     } else if (!s_connect (self, options->timeout_ms)) {
-        const char *why = zmtp_trouble (self->lines[0].zmtp);
+        const char *why = zmtp_failure (self->lines[0].zmtp);
         command_say ("no_node: none of %s could be reached within %d ms%s%s", options->endpoints,
                      options->timeout_ms, why[0] ? ": " : "", why);
         flights_destroy (&self);
@@ -192,7 +191,8 @@ void flights_destroy (flights_t **self_p)
 
 /* ---- sending ---- */
 
-/*  The place's own connection, and others after it when that is not well, or this request has failed on it. */
+/*  Chooses the place's own connection, or a later one if that is unhealthy or has failed this
+ *  request. */
 static size_t s_choose (const flights_t *self, const place_t *place, uint64_t now_us)
 {
     assert (self->lines_count > 0 && self->depth > 0);
@@ -238,22 +238,23 @@ void flights_start (flights_t *self, size_t number, request_t *request)
     s_send (self, place, place->began_us);
 }
 
-/* ---- ends ---- */
+/* ---- completion ---- */
 
-/*  Whether another node, or the same one later, may do better. */
+/*  Whether the error is transient, so that a retry may succeed. */
 static bool s_may_pass (status_t status)
 {
     return status == STATUS_UNAVAILABLE || status == STATUS_TIMEOUT || status == STATUS_UNKNOWN ||
            status == STATUS_OVERLOADED || status == STATUS_READ_ONLY || status == STATUS_INTERNAL;
 }
 
-/*  Whether each connection has said that the key is damaged: that stays so. */
+/*  Whether all connections have reported the key as damaged, which is permanent. */
 static bool s_is_for_good (const flights_t *self, const place_t *place, status_t status)
 {
     return status == STATUS_INTERNAL && place->get && place->tries + 1 >= self->lines_count;
 }
 
-/*  Ends the request of a place, or has it sent again: at once where there is another connection to try. Whether it ended. */
+/*  Completes a place's request, or schedules a retry: at once if another connection is available.
+ *  Returns whether the request is complete. */
 static bool s_land (flights_t *self, place_t *place, landing_t *landing)
 {
     uint64_t now_us = flights_now_us ();
@@ -274,7 +275,7 @@ static bool s_land (flights_t *self, place_t *place, landing_t *landing)
     return false;
 }
 
-/*  The place whose present request has this id, or NULL. */
+/*  The place whose current request has this id, or NULL. */
 static place_t *s_find (flights_t *self, bytes_t id)
 {
     if (id.size != 10 || id.data[0] != 0xc4)
@@ -286,12 +287,13 @@ static place_t *s_find (flights_t *self, bytes_t id)
     return present ? place : NULL;
 }
 
-/*  Takes one message of a connection. Whether there was one; `landing->reply` is empty when it ended no request. */
+/*  Receives one message, and returns whether there was one. `landing->reply` is empty unless it
+ *  completed a request. */
 static bool s_receive (flights_t *self, line_t *line, landing_t *landing)
 {
     *landing = (landing_t){0};
     bytes_t body;
-    written_t head; /* the largest that replies have in common */
+    written_t head; /* has all fields that replies share */
     int got = zmtp_receive (line->zmtp, &body);
     if (got <= 0 || codec_decode (&written_schema, body, &head, NULL) != 0)
         return got != 0;
@@ -311,8 +313,8 @@ static bool s_receive (flights_t *self, line_t *line, landing_t *landing)
     return true;
 }
 
-/*  Goes on with the look at all places: what is due is sent, what is overdue or was lost with its connection has failed.
- *  Whether one ended by that. */
+/*  Continues the scan of all places. Sends due requests, and fails tries that timed out or lost
+ *  their connection. Returns whether a request completed. */
 static bool s_look_at_places (flights_t *self, landing_t *landing, uint64_t now_us)
 {
     while (self->looked < self->places_count) {
@@ -321,7 +323,8 @@ static bool s_look_at_places (flights_t *self, landing_t *landing, uint64_t now_
         bool lost = place->phase == PLACE_FLYING && zmtp_number (line->zmtp) != place->number;
         if (place->phase == PLACE_FREE || (place->due_us > now_us && !lost))
             continue;
-        /* A try more, for we may be late: the end is to say what the nodes said. */
+        /* Allows the time of one more try, in case this process was delayed. The final status
+         * should come from a node. */
         uint64_t last_us = place->began_us + self->patience_us + self->try_us;
         if (place->phase == PLACE_DUE && now_us < last_us) {
             s_send (self, place, now_us);
@@ -339,7 +342,7 @@ static bool s_look_at_places (flights_t *self, landing_t *landing, uint64_t now_
     return false;
 }
 
-/*  Reads the connections in turn. Whether a request ended by that. */
+/*  Reads the connections in turn. Returns whether a request completed. */
 static bool s_read_lines (flights_t *self, landing_t *landing)
 {
     while (self->visited < self->lines_count) {

@@ -44,7 +44,7 @@ void stream_end (stream_t *self)
 
 bool stream_open (stream_t *self)
 {
-    zmtp_look (self->zmtp);
+    zmtp_process (self->zmtp);
     if (!zmtp_ready (self->zmtp))
         return false;
     if (self->number == zmtp_number (self->zmtp))
@@ -57,9 +57,9 @@ bool stream_open (stream_t *self)
     return zmtp_number (self->zmtp) != 0;
 }
 
-struct pollfd stream_awaited (const stream_t *self)
+struct pollfd stream_pollfd (const stream_t *self)
 {
-    return zmtp_awaited (self->zmtp);
+    return zmtp_pollfd (self->zmtp);
 }
 
 bool stream_receive (stream_t *self, bytes_t *topic, bytes_t *body)

@@ -1,11 +1,11 @@
-/*  stream.h - the monitor stream of a node, for who subscribes to it: where it is, a connection to it, and its events.
+/*  stream.h - a subscription to a node's monitor stream.
  *
- *  A node's `status` tells the endpoint that it binds, which may be a wildcard: so only the port is taken from it, and the host from
- *  the client endpoint. Where it says nothing, as older ones do, the stream is taken to be three ports above, as in the sample
- *  configurations.
+ *  A node's `status` reports the endpoint that it binds, which may be a wildcard. So the port comes
+ *  from there, and the host from the client endpoint. If the node reports none, the port is the
+ *  client port plus three, as in the sample configurations.
  *
- *  Who only listens never learns from a lost answer that a machine has gone. So the connection is the client's own (client/channel.h),
- *  with its keepalives, time-outs and way with host names, and not libzmq's.
+ *  A subscriber sends no requests, so no time-out reveals a vanished machine. The stream therefore
+ *  uses client/channel.h, with its keepalives, time-outs and name resolution, and not libzmq.
  */
 #ifndef CARTWHEEL_STREAM_H
 #define CARTWHEEL_STREAM_H
@@ -15,27 +15,30 @@
 typedef struct {
     char *endpoint;
     zmtp_t *zmtp;
-    const char *const *topics; /* the caller's; without any all events come */
+    const char *const *topics; /* borrowed; with no topics, all events arrive */
     size_t topics_count;
-    uint64_t number; /* of the connection on which they were asked for */
+    uint64_t number; /* of the connection that has the subscriptions */
 } stream_t;
 
-/*  The monitor endpoint of the node with this client endpoint `tcp://HOST:PORT`, which has `told` it in its status, or nothing.
- *  NULL where the client endpoint is none. The caller frees it. */
+/*  Derives the monitor endpoint from a client endpoint, `tcp://HOST:PORT`. `told` is the endpoint
+ *  in the node's status, or empty. Returns a string that the caller frees, or NULL if `client` is
+ *  invalid. */
 char *stream_endpoint (const char *client, bytes_t told);
 
-/*  Connects to nobody yet. `own` and `node` are those of zmtp_new. -1 and nothing to be cleared when the endpoint is none. */
+/*  Does not connect yet. `own` and `node` are as in zmtp_new. Returns -1 for an invalid endpoint,
+ *  and leaves nothing to clear. */
 int stream_begin (stream_t *self, const char *endpoint, const cw_certificate_t *own,
                   const uint8_t *node);
 void stream_end (stream_t *self);
 
-/*  Goes on with connecting, also after the connection broke. Whether there is one. */
+/*  Advances connecting or reconnecting. Returns whether the stream is connected. */
 bool stream_open (stream_t *self);
-/*  What to wait for with poll; STREAM_TICK_MS at the longest while there is no connection, since no socket tells when to try again. */
-struct pollfd stream_awaited (const stream_t *self);
+/*  The descriptor and events to poll. While disconnected, wait at most STREAM_TICK_MS: no socket
+ *  signals the next attempt. */
+struct pollfd stream_pollfd (const stream_t *self);
 #define STREAM_TICK_MS 100
 
-/*  The next event, if there is one: views that hold until the next call. Anything else is dropped. */
+/*  Gets the next event, if any; the bytes are valid until the next call. Drops other messages. */
 bool stream_receive (stream_t *self, bytes_t *topic, bytes_t *body);
 
 #endif

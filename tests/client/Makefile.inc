@@ -7,10 +7,10 @@ unit_tests += %D%/unit
 	%D%/test_failover.c \
 	%D%/test_homes.c \
 	%D%/test_many.c \
+	%D%/test_node_order.c \
 	%D%/test_process.c \
 	%D%/test_route.c \
 	%D%/test_short.c \
-	%D%/test_turn.c \
 	%D%/test_update.c \
 	%D%/test_zmtp.c
 EXTRA_DIST += \

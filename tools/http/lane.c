@@ -8,8 +8,8 @@
 
 #include "client/data.h"
 #include "client/envelope.h"
-#include "client/measure.h"
-#include "client/turn.h"
+#include "client/value_limit.h"
+#include "client/node_order.h"
 #include "messages/memory.h"
 #include "tools/curve.h"
 
@@ -136,22 +136,22 @@ static int s_send (lane_t *self, order_t *order)
     cw_client_t *client = self->client;
     uint64_t now_ms = clock_now_ms ();
     order->began_ms = order->sent_ms = now_ms;
-    order->node = turn_first (client, now_ms);
+    order->node = node_order_first (client, now_ms);
     link_t *link = &client->links[order->node];
-    if (!self->free_count || order->call.value.size >= MEASURE_LEAST_BYTES ||
-        !link_connected (link) || chore_check (client, &order->call) != CW_OK)
+    if (!self->free_count || order->call.value.size >= VALUE_LIMIT_LEAST_BYTES ||
+        !link_connected (link) || data_check (client, &order->call) != CW_OK)
         return -1;
     uint32_t number = self->free[self->free_count - 1];
     place_t *place = &self->places[number];
     uint64_t try_ms = 1 + (uint64_t) order->call.options.timeout_ms / 2;
     place->until_ms = now_ms + (try_ms < LANE_TRY_MS ? try_ms : LANE_TRY_MS);
     place->connection = link_number (link);
-    chore_t chore;
+    data_request_t prepared;
     uint8_t id[LINK_ID_BYTES] = {0xc4, 8}; /* a MessagePack bin */
     bytes_write_number (id + 2, ++place->turn, 4);
     bytes_write_number (id + 6, number, 4);
-    chore_init (&chore, &order->call);
-    request_t *request = &chore.call.request;
+    data_request_init (&prepared, &order->call);
+    request_t *request = &prepared.call.request;
     GIVE (request, request, id, bytes_view (id, sizeof id));
     if (order->call.op == CW_PUT && order->ttl > 0)
         GIVE (request, request, ttl, order->ttl);
@@ -159,7 +159,7 @@ static int s_send (lane_t *self, order_t *order)
         GIVE (request, request, field, bytes_view (order->field.data, order->field.size));
     if (order->call.op == CW_GET && order->fields)
         GIVE (request, request, fields, true);
-    envelope_limit (request, chore.call.write, link, now_ms, place->until_ms);
+    envelope_limit (request, prepared.call.write, link, now_ms, place->until_ms);
     buffer_trim (&self->buffer);
     if (codec_encode (&request_schema, request, &self->buffer) ||
         link_send (link, buffer_view (&self->buffer)))
@@ -221,29 +221,29 @@ static void s_take (lane_t *self, size_t node, bytes_t frame)
     order_t *order = s_land (self, place);
     cw_call_t *call = &order->call;
     char message[CALL_MESSAGE_CHARS] = "";
-    chore_t chore;
-    chore_init (&chore, call);
-    chore.call.frame = bytes_copy (frame.data, frame.size);
-    call->status = call_read (&chore.call, message, chore.check);
-    if (chore.call.clock_ms > 0)
-        link_set_clock (&self->client->links[node], chore.call.clock_ms, order->sent_ms);
+    data_request_t prepared;
+    data_request_init (&prepared, call);
+    prepared.call.frame = bytes_copy (frame.data, frame.size);
+    call->status = call_read (&prepared.call, message, prepared.check);
+    if (prepared.call.clock_ms > 0)
+        link_set_clock (&self->client->links[node], prepared.call.clock_ms, order->sent_ms);
     if (call->status == CW_OK || call->status == CW_NOT_FOUND) {
-        turn_served (self->client, node);
+        node_order_served (self->client, node);
         cw_result_clear (&call->result); /* only now: the options may point into it */
-        chore_deliver (&chore, &call->result);
+        data_deliver (&prepared, &call->result);
         order->done (order);
         return;
     }
-    bytes_clear (&chore.call.frame);
+    bytes_clear (&prepared.call.frame);
     snprintf (order->why, sizeof order->why, "%.*s", (int) sizeof order->why - 1, message);
-    if (!s_goes_on (self, call->status, chore.call.write)) {
-        chore_fail (&call->result);
+    if (!s_goes_on (self, call->status, prepared.call.write)) {
+        data_fail (&call->result);
         order->done (order);
         return;
     }
     order->doubtful =
-        chore.call.write && (call->status == CW_UNKNOWN || call->status == CW_INTERNAL);
-    turn_failed (self->client, node, clock_now_ms ());
+        prepared.call.write && (call->status == CW_UNKNOWN || call->status == CW_INTERNAL);
+    node_order_failed (self->client, node, clock_now_ms ());
     s_pass_on (self, order);
 }
 
@@ -259,8 +259,8 @@ static void s_look (lane_t *self, uint64_t now_ms)
         if (now_ms < place->until_ms &&
             link_number (&self->client->links[node]) == place->connection)
             continue;
-        if (!turn_avoided (self->client, node, now_ms)) /* once for all that it had */
-            turn_failed (self->client, node, now_ms);
+        if (!node_order_is_avoided (self->client, node, now_ms)) /* once for all that it had */
+            node_order_failed (self->client, node, now_ms);
         order_t *order = s_land (self, place);
         order->silent = true;
         order->doubtful = order->call.op != CW_GET;
@@ -271,7 +271,7 @@ static void s_look (lane_t *self, uint64_t now_ms)
 size_t lane_poll (const lane_t *self, struct pollfd *items)
 {
     for (size_t i = 0; i < self->client->given; i++)
-        items[i] = link_awaited (&self->client->links[i]);
+        items[i] = link_pollfd (&self->client->links[i]);
     return self->client->given;
 }
 
@@ -281,9 +281,9 @@ void lane_work (lane_t *self)
     bytes_t frame;
     for (size_t i = 0; i < client->given; i++) {
         link_t *link = &client->links[i];
-        if (link_awaited (link).fd < 0)
+        if (link_pollfd (link).fd < 0)
             continue;
-        zmtp_look (link->zmtp);
+        zmtp_process (link->zmtp);
         int got;
         while ((got = zmtp_receive (link->zmtp, &frame)) != 0)
             if (got > 0)
@@ -292,6 +292,7 @@ void lane_work (lane_t *self)
     uint64_t now_ms = clock_now_ms ();
     if (now_ms < self->looked_ms + LANE_LOOK_MS)
         return;
-    link_connected (&client->links[turn_first (client, now_ms)]); /* goes on with connecting */
+    link_connected (
+        &client->links[node_order_first (client, now_ms)]); /* goes on with connecting */
     s_look (self, now_ms);
 }

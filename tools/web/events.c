@@ -35,7 +35,7 @@ int events_begin (events_t *self, const char *monitor, const options_t *options)
 size_t events_poll (const events_t *self, struct pollfd *items)
 {
     for (size_t i = 0; i < self->count; i++)
-        items[i] = stream_awaited (&self->followed[i]);
+        items[i] = stream_pollfd (&self->followed[i]);
     return self->count;
 }
 

@@ -31,20 +31,20 @@ static void s_run (task_t *task, cw_client_t *client)
 {
     visit_t *visit = (visit_t *) task;
     cw_call_t *call = &visit->order.call;
-    chore_t chore;
-    chore_init (&chore, call);
-    GIVE (request, &chore.call.request, whole, true);
-    call->status = call_run (client, &chore.call, NULL);
+    data_request_t prepared;
+    data_request_init (&prepared, call);
+    GIVE (request, &prepared.call.request, whole, true);
+    call->status = call_run (client, &prepared.call, NULL);
     if (call->status == CW_OK || call->status == CW_NOT_FOUND) {
         object_t object;
-        if (object_decode (chore.reply.got.object, &object))
+        if (object_decode (prepared.reply.got.object, &object))
             call->status = call_fail (client, CW_INTERNAL, "the key's state is malformed");
         else {
             call->status = CW_OK;
             visit_write_json (visit, s_list (&object));
             object_clear (&object);
         }
-        chore_deliver (&chore, NULL);
+        data_deliver (&prepared, NULL);
     }
     snprintf (visit->order.why, sizeof visit->order.why, "%s", cw_error (client));
 }

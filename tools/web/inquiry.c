@@ -41,7 +41,7 @@ size_t inquiries_poll (const inquiries_t *self, struct pollfd *items)
     for (size_t i = 0; i < LIMIT_WEB_INQUIRIES_COUNT; i++) {
         const inquiry_t *inquiry = &self->items[i];
         if (inquiry->asleep)
-            items[count++] = link_awaited (&inquiry->link);
+            items[count++] = link_pollfd (&inquiry->link);
     }
     return count;
 }

@@ -506,6 +506,6 @@ void watch_work (watch_t *self)
 size_t watch_poll (const watch_t *self, struct pollfd *items)
 {
     for (size_t i = 0; i < self->count; i++)
-        items[i] = link_awaited (&self->stations[i]->link);
+        items[i] = link_pollfd (&self->stations[i]->link);
     return self->count;
 }

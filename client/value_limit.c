@@ -1,12 +1,12 @@
-/*  measure.c - see measure.h. */
-#include "measure.h"
+/*  value_limit.c - see value_limit.h. */
+#include "value_limit.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "envelope.h"
 
-uint64_t measure_value (cw_client_t *client, size_t node, uint64_t deadline_ms)
+uint64_t value_limit_get (cw_client_t *client, size_t node, uint64_t deadline_ms)
 {
     link_t *link = &client->links[node];
     uint64_t number = link_number (link);
@@ -36,7 +36,7 @@ uint64_t measure_value (cw_client_t *client, size_t node, uint64_t deadline_ms)
     return most;
 }
 
-void measure_refuse (char message[CALL_MESSAGE_CHARS], uint64_t size, uint64_t most)
+void value_limit_explain (char message[CALL_MESSAGE_CHARS], uint64_t size, uint64_t most)
 {
     snprintf (message, CALL_MESSAGE_CHARS,
               "value: %" PRIu64 " bytes are more than limits/value, %" PRIu64, size, most);

@@ -1,4 +1,4 @@
-/*  view.c - listing keys, inspecting nodes and the ring, membership, backup and background work. */
+/*  admin.c - key listings, inspection, membership, backup and background work. */
 #include "call.h"
 
 #include <assert.h>

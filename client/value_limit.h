@@ -1,21 +1,21 @@
-/*  measure.h - asks a node for its limit on values before the client sends a large one.
+/*  value_limit.h - asks a node for its limit on values before the client sends a large one.
  *
  *  A node answers `too_large` to a value over limits/value. If a frame exceeds that limit by more
  *  than a MiB, the transport disconnects instead. All requests in flight on the connection are then
  *  lost.
  */
-#ifndef CARTWHEEL_MEASURE_H
-#define CARTWHEEL_MEASURE_H
+#ifndef CARTWHEEL_VALUE_LIMIT_H
+#define CARTWHEEL_VALUE_LIMIT_H
 
 #include "call.h"
 
 /*  Every node replies to a value below this size. */
-#define MEASURE_LEAST_BYTES (900u * 1024)
+#define VALUE_LIMIT_LEAST_BYTES (900u * 1024)
 
 /*  Returns the node's limit, or UINT64_MAX if it reports none. The link must be connected and have
  *  no request in flight. The limit is cached for each connection, since a restart may change it. */
-uint64_t measure_value (cw_client_t *client, size_t node, uint64_t deadline_ms);
+uint64_t value_limit_get (cw_client_t *client, size_t node, uint64_t deadline_ms);
 /*  Writes the error message for a value that is too large. */
-void measure_refuse (char message[CALL_MESSAGE_CHARS], uint64_t size, uint64_t most);
+void value_limit_explain (char message[CALL_MESSAGE_CHARS], uint64_t size, uint64_t most);
 
 #endif

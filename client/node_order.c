@@ -1,12 +1,12 @@
-/*  turn.c - see turn.h. */
-#include "turn.h"
+/*  node_order.c - see node_order.h. */
+#include "node_order.h"
 
 #include <stdio.h>
 
-#define TURN_AVOID_MS 500u
-#define TURN_DOUBLINGS 5u /* 16 s */
+#define NODE_ORDER_AVOID_MS 500u
+#define NODE_ORDER_DOUBLINGS 5u /* 16 s */
 
-bool turn_avoided (const cw_client_t *client, size_t node, uint64_t now_ms)
+bool node_order_is_avoided (const cw_client_t *client, size_t node, uint64_t now_ms)
 {
     return now_ms < client->links[node].avoided_until_ms;
 }
@@ -23,23 +23,24 @@ static bool s_home (const cw_client_t *client, size_t node)
     return client->links[node].home == client->traffic.requests;
 }
 
-size_t turn_first (const cw_client_t *client, uint64_t now_ms)
+size_t node_order_first (const cw_client_t *client, uint64_t now_ms)
 {
     for (size_t i = 0; i < client->given; i++) {
         size_t node = (client->current + i) % client->given;
-        if (!turn_avoided (client, node, now_ms))
+        if (!node_order_is_avoided (client, node, now_ms))
             return node;
     }
     return client->current;
 }
 
-size_t turn_next (const cw_client_t *client, size_t from, uint64_t now_ms)
+size_t node_order_next (const cw_client_t *client, size_t from, uint64_t now_ms)
 {
     size_t next = (from + 1) % client->reach;
     unsigned best = 0;
     for (size_t i = 1; i < client->reach; i++) {
         size_t node = (from + i) % client->reach;
-        unsigned merit = 8u * !s_asked (client, node) + 4u * !turn_avoided (client, node, now_ms) +
+        unsigned merit = 8u * !s_asked (client, node) +
+                         4u * !node_order_is_avoided (client, node, now_ms) +
                          2u * s_home (client, node) + (unsigned) (node < client->given);
         if (merit > best) {
             best = merit;
@@ -49,20 +50,20 @@ size_t turn_next (const cw_client_t *client, size_t from, uint64_t now_ms)
     return next;
 }
 
-void turn_asked (cw_client_t *client, size_t node)
+void node_order_tried (cw_client_t *client, size_t node)
 {
     client->links[node].call = client->traffic.requests;
 }
 
-void turn_failed (cw_client_t *client, size_t node, uint64_t now_ms)
+void node_order_failed (cw_client_t *client, size_t node, uint64_t now_ms)
 {
     link_t *link = &client->links[node];
-    link->avoided_until_ms = now_ms + ((uint64_t) TURN_AVOID_MS << link->failures);
-    if (link->failures < TURN_DOUBLINGS)
+    link->avoided_until_ms = now_ms + ((uint64_t) NODE_ORDER_AVOID_MS << link->failures);
+    if (link->failures < NODE_ORDER_DOUBLINGS)
         link->failures++;
 }
 
-void turn_tell (const cw_client_t *client, size_t node, const char *reason)
+void node_order_log (const cw_client_t *client, size_t node, const char *reason)
 {
     if (!client->log)
         return;
@@ -72,7 +73,7 @@ void turn_tell (const cw_client_t *client, size_t node, const char *reason)
     client->log (client->log_argument, sentence);
 }
 
-void turn_served (cw_client_t *client, size_t node)
+void node_order_served (cw_client_t *client, size_t node)
 {
     client->links[node].avoided_until_ms = 0;
     client->links[node].failures = 0;
