@@ -1,9 +1,7 @@
-/*  bulk.c - POST /keys: many gets, puts and deletes in one request, each with an answer of its own,
- *  in the order of the calls.
+/*  bulk.c - POST /keys: many gets, puts and deletes in one request, answered in order.
  *
- *  A slice of them goes to the store at a time, so that the memory of a request is bounded whatever
- *  its values weigh. A write without a tag replaces what is there, as a PUT does, so those of a
- *  slice are preceded by their reads.
+ *  The calls go to the store in slices, which bounds a request's memory. Like a PUT, a write
+ *  without a tag replaces the current values, so each slice first reads the keys of such writes.
  */
 #include <sodium.h>
 #include <stdlib.h>
@@ -17,17 +15,17 @@
 
 typedef struct {
     cw_call_t call;
-    cw_result_t found; /* what a write without a tag replaces */
+    cw_result_t found; /* the values that a write without a tag replaces */
     cw_call_options_t with;
     cw_fields_t fields; /* of the last read with all fields */
     bytes_t key, value, field;
     tag_t tag;
-    const char *wrong; /* a sentence: the call is none */
+    const char *wrong; /* why the call is invalid, or NULL */
 } item_t;
 
 /* ---- the calls ---- */
 
-/*  A string, or an object with the one member `base64`. NULL, or what is wrong. */
+/*  Reads a string, or an object with the member `base64`. Returns NULL, or an error. */
 static const char *s_read_bytes (const json_t *json, bytes_t *run)
 {
     const json_t *coded = json_object_get (json, "base64");
@@ -119,8 +117,9 @@ static bool s_is_over (const item_t *item)
     return !item->wrong && item->call.op != CW_GET && item->tag.kind == TAG_NONE;
 }
 
-/*  Reads what the writes without a tag replace. One whose read fails is not made. A delete of a key
- *  reads its fields too. A node of 0.3.0 refuses that: `again` repeats those reads without them. */
+/*  Reads the values that the writes without a tag replace. If a read fails, its write is skipped. A
+ *  delete of a key reads its fields too. A node of 0.3.0 refuses that, so `again` repeats those
+ *  reads without fields. */
 static void s_find (cw_client_t *client, item_t *items, size_t count, bool again)
 {
     cw_call_t gets[BULK_SLICE_COUNT];
@@ -151,8 +150,8 @@ static void s_find (cw_client_t *client, item_t *items, size_t count, bool again
     }
 }
 
-/*  Whether the call is still to be made after the reads. Damage is replaced by any write; where
- *  nothing is, there is nothing to delete. */
+/*  Whether to run the call after the reads. A write replaces a damaged key. A missing key needs no
+ *  delete. */
 static bool s_is_due (const item_t *item)
 {
     cw_status_t status = item->call.status;
@@ -184,7 +183,7 @@ static void s_carry_out (cw_client_t *client, item_t *items, size_t count)
     }
 }
 
-/* ---- the answers ---- */
+/* ---- the results ---- */
 
 static json_t *s_refusal (const char *status, const char *sentence)
 {
@@ -226,8 +225,8 @@ static json_t *s_describe (const item_t *item)
     return answer;
 }
 
-/*  Carries out the calls from `first` on, and adds their answers. The bytes of values among these.
- *  */
+/*  Runs a slice of calls from `first`, and appends the results. Returns the size of their
+ *  values. */
 static size_t s_do_slice (visit_t *self, cw_client_t *client, const json_t *calls, size_t first,
                           json_t *answers)
 {

@@ -1,7 +1,7 @@
-/*  count.c - POST /keys/KEY: adds to the count of a key, or of a field of it.
+/*  count.c - POST /keys/KEY: adds to the count of a key or of a field.
  *
- *  The crew's libcartwheel keeps the tickets, so an add is counted once however often it has to be
- *  sent to the nodes.
+ *  The clients of the worker threads keep the tickets, so an add counts once regardless of
+ *  retries.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -10,7 +10,7 @@
 #include "gateway.h"
 #include "messages/limits.h"
 
-/*  In a thread of the crew. */
+/*  Runs in a worker thread. */
 static void s_run (task_t *task, cw_client_t *client)
 {
     visit_t *self = (visit_t *) task;
@@ -23,7 +23,7 @@ static void s_run (task_t *task, cw_client_t *client)
         visit_write_json (self, json_pack ("{s:I}", "count", (json_int_t) count));
 }
 
-/*  The parameter `amount`, 1 where there is none. -1 after an answer. */
+/*  Reads the parameter `amount`, 1 by default. Returns -1 after responding with an error. */
 static int s_take_amount (visit_t *self)
 {
     bytes_t given;

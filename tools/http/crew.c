@@ -1,7 +1,7 @@
 /*  crew.c - see crew.h.
  *
- *  Two pipes carry pointers: one to whichever thread is free, one back. The kernel takes and gives
- *  each of them whole, and has room for several times as many as there may be.
+ *  Two pipes carry task pointers: one to any idle thread, and one back. The kernel writes and reads
+ *  a pointer atomically, and a pipe holds several times the maximum number of tasks.
  */
 #include "crew.h"
 
@@ -25,10 +25,10 @@ typedef struct {
 } worker_t;
 
 struct crew {
-    int given[2]; /* a pipe: tasks to be run */
-    int done[2];  /* and those that were */
+    int given[2]; /* a pipe of tasks to run */
+    int done[2];  /* a pipe of finished tasks */
     worker_t workers[LIMIT_HTTP_THREADS_COUNT];
-    size_t count; /* that run */
+    size_t count; /* running threads */
 };
 
 _Static_assert(LIMIT_HTTP_CONNECTIONS_COUNT * sizeof (task_t *) <= 65536 / 2,
@@ -43,7 +43,7 @@ static void s_write (int pipe, task_t *task)
     assert (size == sizeof task);
 }
 
-/*  The next task, or NULL: there is none now, or will be none. */
+/*  The next task; NULL if the pipe is empty or closed. */
 static task_t *s_read (int pipe)
 {
     task_t *task = NULL;
@@ -97,7 +97,7 @@ void crew_destroy (crew_t **self_p)
     crew_t *self = *self_p;
     if (!self)
         return;
-    close (self->given[1]); /* which ends the threads */
+    close (self->given[1]); /* this ends the threads */
     for (size_t i = 0; i < self->count; i++) {
         pthread_join (self->workers[i].thread, NULL);
         cw_destroy (&self->workers[i].client);

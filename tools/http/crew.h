@@ -1,8 +1,7 @@
-/*  crew.h - threads that ask libcartwheel, which waits for each answer, so that the thread that
- *  speaks HTTP never does.
+/*  crew.h - worker threads for the blocking calls of libcartwheel, so that HTTP never blocks.
  *
- *  What crosses threads is a task: it belongs to the crew from crew_give until its `done`. There is
- *  a bounded number of them, for each connection has one at most.
+ *  A task belongs to the pool from crew_give until its `done` is called. Each connection has at
+ *  most one task, so their number is bounded.
  */
 #ifndef CARTWHEEL_CREW_H
 #define CARTWHEEL_CREW_H
@@ -11,21 +10,20 @@
 
 typedef struct crew crew_t;
 
-/*  The first field of what has more to say. */
+/*  Embed this as the first member of a larger struct. */
 typedef struct task {
-    void (*run) (struct task *self, cw_client_t *client); /* in a thread of the crew */
+    void (*run) (struct task *self, cw_client_t *client); /* in a worker thread */
     void (*done) (struct task *self);                     /* later, in crew_work */
 } task_t;
 
-/*  With so many threads, LIMIT_HTTP_THREADS_COUNT at most. NULL after a sentence on standard error.
- *  */
+/*  `threads` is at most LIMIT_HTTP_THREADS_COUNT. On failure, prints the error and returns NULL. */
 crew_t *crew_new (const options_t *options, size_t threads);
-/*  Waits for what is under way. What was not taken by then is lost. */
+/*  Waits for the running tasks. Tasks that crew_work has not collected are dropped. */
 void crew_destroy (crew_t **self_p);
 
 void crew_give (crew_t *self, task_t *task);
 
-/*  Readable when there is something for crew_work. */
+/*  Readable when crew_work has finished tasks to collect. */
 int crew_descriptor (const crew_t *self);
 void crew_work (crew_t *self);
 

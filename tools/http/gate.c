@@ -10,12 +10,12 @@
 
 #include "messages/memory.h"
 
-#define GATE_TOKEN_CHARS 16u /* at the least: others may try as often as they like */
+#define GATE_TOKEN_CHARS 16u /* minimum length, since guesses are not rate-limited */
 #define GATE_TOKEN_CHARS_MOST 1024u
 
 /* ---- the token ---- */
 
-/*  Takes line ends away, and refuses what no header can carry, or what is too easy. */
+/*  Strips the line end. Refuses a token that is too short, or that a header cannot carry. */
 static int s_take (const char *from, char *text, char **token)
 {
     text[strcspn (text, "\r\n")] = 0;
@@ -63,7 +63,7 @@ int gate_read_token (const char *file, char **token)
     return s_take (file, text, token);
 }
 
-/* ---- who may ask ---- */
+/* ---- access check ---- */
 
 static bool s_knows (const char *authorization, const char *token)
 {

@@ -1,14 +1,14 @@
-/*  gate.h - who may ask `cartwheel http`, and the secret that others have to know. */
+/*  gate.h - access control of `cartwheel http`: the origin checks and the token. */
 #ifndef CARTWHEEL_GATE_H
 #define CARTWHEEL_GATE_H
 
 #include "gateway.h"
 
-/*  The token of --token, a file, or of $CARTWHEEL_HTTP_TOKEN, owned; NULL in `token`: there is
- *  none. -1 after a sentence. */
+/*  Reads the token from the file of --token, or from $CARTWHEEL_HTTP_TOKEN. The caller frees
+ *  `token`, which is NULL if there is none. On failure, prints the error and returns -1. */
 int gate_read_token (const char *file, char **token);
 
-/*  Whether the request may be served; else it has its answer. */
+/*  Whether the request may be served. If not, it has received an error response. */
 bool gate_admits (visit_t *self);
 
 #endif

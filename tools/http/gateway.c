@@ -15,13 +15,12 @@
 #include "tools/interrupt.h"
 #include "tools/print.h"
 
-#define GATEWAY_IDLE_S 60u       /* a connection that says nothing is closed */
-#define GATEWAY_LOOK_MS 20       /* for what no socket tells, such as a request without an answer */
+#define GATEWAY_IDLE_S 60u       /* an idle connection is closed after this time */
+#define GATEWAY_LOOK_MS 20       /* for changes that no socket signals, such as a time-out */
 #define GATEWAY_IDLE_LOOK_MS 500 /* while there is no request */
-#define GATEWAY_FINISH_MS 30000  /* for clients that are slow to send or read, before the end */
-#define GATEWAY_IGNORED_BYTES \
-    (32u << 20)                  /* of a body that nobody wants; then its connection ends */
-#define GATEWAY_SPARE_FILES 300u /* descriptors for what is no HTTP connection */
+#define GATEWAY_FINISH_MS 30000  /* time for slow clients to finish at shutdown */
+#define GATEWAY_IGNORED_BYTES (32u << 20) /* of a refused body; then the connection is closed */
+#define GATEWAY_SPARE_FILES 300u          /* descriptors for everything but HTTP connections */
 
 /* ---- paths ---- */
 
@@ -30,7 +29,7 @@ static void s_show_description (visit_t *self)
     visit_answer (self, MHD_HTTP_OK, "application/json", openapi, openapi_size);
 }
 
-/*  In a thread of the crew. */
+/*  Runs in a worker thread. */
 static void s_run_ping (task_t *task, cw_client_t *client)
 {
     visit_t *self = (visit_t *) task;
@@ -65,8 +64,8 @@ static const gateway_route_t s_routes[] = {
     {0},
 };
 
-/*  The path of a request target. A client that takes this server for a proxy names it in front (RFC
- *  9112, 3.2.2). */
+/*  The path of a request target. A client that treats this server as a proxy puts scheme and host
+ *  in front (RFC 9112, 3.2.2). */
 static const char *s_path (const char *target)
 {
     if (strncasecmp (target, "http://", 7))
@@ -75,7 +74,7 @@ static const char *s_path (const char *target)
     return path ? path : "/";
 }
 
-/*  How much of the path belongs to the route; 0: it is another one. */
+/*  The length of the path's part that matches the route; 0 if it does not match. */
 static size_t s_match (const char *route, const char *path)
 {
     size_t size = strlen (route);
@@ -83,7 +82,7 @@ static size_t s_match (const char *route, const char *path)
     return !strncmp (path, route, size) && (more || !path[size]) ? size : 0;
 }
 
-/*  Takes the key out of the path. -1 after an answer. */
+/*  Extracts the key from the path. Returns -1 after responding with an error. */
 static int s_take_key (visit_t *self, const char *text)
 {
     self->key = bytes_copy (text, strlen (text));
@@ -101,7 +100,7 @@ static int s_take_key (visit_t *self, const char *text)
     return -1;
 }
 
-/*  Finds who serves the request, or answers it. */
+/*  Finds the request's handler, or responds with an error. */
 static void s_route (visit_t *self, const char *path, const char *method)
 {
     char allowed[64] = "";
@@ -135,7 +134,7 @@ static void s_route (visit_t *self, const char *path, const char *method)
 
 /* ---- requests ---- */
 
-/*  How long a body is announced; 0: there is none, or it does not say. */
+/*  The body's announced length; 0 if there is no body or no Content-Length. */
 static uint64_t s_announced (const visit_t *self)
 {
     const char *length = visit_header (self, MHD_HTTP_HEADER_CONTENT_LENGTH);
@@ -160,7 +159,7 @@ static visit_t *s_meet (gateway_t *self, struct MHD_Connection *connection, cons
     return visit;
 }
 
-/*  Takes a piece of the body. MHD_NO: it has no end. */
+/*  Receives a piece of the body. Returns MHD_NO if a refused body is too long to discard. */
 static enum MHD_Result s_take_body (visit_t *self, const char *data, size_t size)
 {
     gateway_t *gateway = self->gateway;
@@ -194,8 +193,8 @@ static enum MHD_Result s_send (visit_t *self)
     return result;
 }
 
-/*  Called for a request when its headers are there, for each piece of its body, when it is whole,
- *  and when its connection wakes. */
+/*  Called when a request's headers arrive, for each piece of its body, when it is complete, and
+ *  when its connection is resumed. */
 enum MHD_Result gateway_handle (void *argument, struct MHD_Connection *connection, const char *path,
                                 const char *method, const char *version, const char *upload,
                                 size_t *upload_size, void **state)
@@ -204,7 +203,7 @@ enum MHD_Result gateway_handle (void *argument, struct MHD_Connection *connectio
     if (!self) {
         *state = self = s_meet (argument, connection, s_path (path), method);
         self->http_1_0 = !strcmp (version, MHD_HTTP_VERSION_1_0);
-        /* An answer before the request is whole ends the connection. */
+        /* A response before the request is complete closes the connection. */
         return self->code && s_announced (self) > GATEWAY_IGNORED_BYTES ? s_send (self) : MHD_YES;
     }
     if (*upload_size) {
@@ -300,7 +299,7 @@ static void s_raise_files (void)
     if (getrlimit (RLIMIT_NOFILE, &limit) || limit.rlim_cur >= wanted)
         return;
     limit.rlim_cur = limit.rlim_max < wanted ? limit.rlim_max : wanted;
-    setrlimit (RLIMIT_NOFILE, &limit); /* without it there are fewer connections */
+    setrlimit (RLIMIT_NOFILE, &limit); /* a failure only allows fewer connections */
 }
 
 command_exit_t gateway_begin (gateway_t *self, const char *listen, const options_t *options)
@@ -329,7 +328,7 @@ command_exit_t gateway_begin (gateway_t *self, const char *listen, const options
     return site_begin (&self->site, listen, &serving);
 }
 
-/*  No connection is taken any more; what has begun goes on. */
+/*  Stops accepting connections. Requests in progress continue. */
 static void s_close (gateway_t *self)
 {
     self->ends = true;

@@ -1,7 +1,7 @@
-/*  gateway.h - the server of `cartwheel http`: who may ask, which path is whose, and the loop.
+/*  gateway.h - the server of `cartwheel http`: access control, routing, and the event loop.
  *
- *  It keeps nothing between two requests, so that many may run beside each other. docs/http.md is
- *  the contract.
+ *  It keeps no state between requests, so several servers may run side by side. docs/http.md
+ *  defines the interface.
  */
 #ifndef CARTWHEEL_GATEWAY_H
 #define CARTWHEEL_GATEWAY_H
@@ -9,45 +9,46 @@
 #include "tools/site.h"
 #include "visit.h"
 
-/*  One method of a path. A path that ends with a slash has a key behind it. */
+/*  One method of a path. If the path ends with a slash, a key follows it. */
 typedef struct {
     const char *path; /* NULL: the end of a table */
     const char *method;
     void (*begin) (visit_t *self);
-    size_t body; /* bytes that it may have */
+    size_t body; /* maximum size of the body */
 } gateway_route_t;
 
 typedef struct gateway {
     site_t site;
     const gateway_route_t *routes;
     const options_t *options;
-    char *token; /* owned; NULL: whoever reaches the address may ask */
+    char *token; /* owned; NULL: no token is required */
     crew_t *crew;
-    crew_t *long_crew; /* for what may take seconds, so that nothing else waits behind it */
+    crew_t *long_crew; /* for tasks that may take seconds, so that they block no others */
     lane_t *lane;
-    size_t visits; /* requests that have begun and are not answered whole */
-    size_t asleep; /* of them, those that wait for the store */
+    size_t visits; /* requests in progress */
+    size_t asleep; /* how many of them wait for the store */
     size_t held;   /* bytes of values that they hold */
-    bool ends;     /* no connection is taken any more */
+    bool ends;     /* the server accepts no more connections */
 } gateway_t;
 
-/*  Binds `listen`. COMMAND_DONE, or after a sentence what to end with. gateway_end in all cases. */
+/*  Binds `listen`. Returns COMMAND_DONE, or prints the error and returns the exit status. Always
+ *  call gateway_end. */
 command_exit_t gateway_begin (gateway_t *self, const char *listen, const options_t *options);
-/*  Serves until `signals` (interrupt.h) tell of one; then finishes what has begun. */
+/*  Serves until a signal arrives on `signals` (interrupt.h), then finishes the open requests. */
 void gateway_serve (gateway_t *self, int signals);
 void gateway_end (gateway_t *self);
 
 /* ---- for a server with a loop and routes of its own (tools/web/proxy.h) ---- */
 
-/*  Makes the crews and the lane for the nodes of `options`. -1 after a sentence. */
+/*  Creates the worker pools and the pipeline. On failure, prints the error and returns -1. */
 int gateway_connect (gateway_t *self, size_t threads);
-/*  Ends them. No request may be asleep. */
+/*  Destroys them. No request may be suspended. */
 void gateway_disconnect (gateway_t *self);
 
 /*  Writes GATEWAY_POLL_COUNT poll items at most, and returns their number. */
 #define GATEWAY_POLL_COUNT (2 + LANE_NODES_COUNT)
 size_t gateway_poll (const gateway_t *self, struct pollfd *items);
-/*  Takes the store's answers, after a poll of these items. */
+/*  Handles the store's replies, after a poll of these items. */
 void gateway_work (gateway_t *self, const struct pollfd *items);
 
 /*  The two callbacks of site_options_t. `argument` is the gateway. */
@@ -57,7 +58,7 @@ enum MHD_Result gateway_handle (void *argument, struct MHD_Connection *connectio
 void gateway_completed (void *argument, struct MHD_Connection *connection, void **state,
                         enum MHD_RequestTerminationCode how);
 
-/* ---- the resources: each begins a visit when its request is whole ---- */
+/* ---- the handlers, called when a request is complete ---- */
 
 /*  /keys/KEY: GET, PUT, DELETE. */
 void object_begin (visit_t *self);

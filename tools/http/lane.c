@@ -13,9 +13,9 @@
 #include "messages/memory.h"
 #include "tools/curve.h"
 
-/*  A try has half of the time, and this at most: the rest is for other tries and other nodes. */
+/*  A try gets half of the time-out, and at most this. The rest is for retries. */
 #define LANE_TRY_MS 1000u
-/*  Between two looks for what had no answer. */
+/*  Between two scans for timed-out requests. */
 #define LANE_LOOK_MS 20u
 
 typedef struct {
@@ -27,7 +27,7 @@ typedef struct {
 
 struct lane {
     crew_t *crew;
-    cw_client_t *client; /* its links, and which of them is well; it makes no calls */
+    cw_client_t *client; /* provides the links and their health; it makes no calls */
     buffer_t buffer;
     uint64_t looked_ms;
     size_t free_count;
@@ -40,7 +40,7 @@ lane_t *lane_new (const options_t *options, crew_t *crew)
     lane_t *self = memory_new (1, sizeof *self);
     self->crew = crew;
     self->client = curve_client (options);
-    assert (self->client); /* the crew has one too */
+    assert (self->client); /* the worker pool has already created one */
     buffer_init (&self->buffer, LIMIT_PEER_FRAME_BYTES);
     self->free_count = LIMIT_HTTP_CONNECTIONS_COUNT;
     for (uint32_t i = 0; i < LIMIT_HTTP_CONNECTIONS_COUNT; i++)
@@ -60,12 +60,12 @@ void lane_destroy (lane_t **self_p)
     *self_p = NULL;
 }
 
-/* ---- what the lane cannot do ---- */
+/* ---- fallback to a worker thread ---- */
 
 static cw_status_t s_ask_get (cw_client_t *client, order_t *order)
 {
     cw_call_t *call = &order->call;
-    cw_fields_t fields = {0}; /* which the reply has too */
+    cw_fields_t fields = {0}; /* the reply has them too */
     const cw_get_options_t with = {
         .size = sizeof with, .field = order->field, .fields = order->fields ? &fields : NULL};
     cw_status_t status =
@@ -128,9 +128,9 @@ static void s_pass_on (lane_t *self, order_t *order)
     crew_give (self->crew, &order->task);
 }
 
-/* ---- there ---- */
+/* ---- sending ---- */
 
-/*  -1: it has to go another way. */
+/*  Returns -1 if a worker thread must send it. */
 static int s_send (lane_t *self, order_t *order)
 {
     cw_client_t *client = self->client;
@@ -177,7 +177,7 @@ void lane_start (lane_t *self, order_t *order)
         s_pass_on (self, order);
 }
 
-/* ---- and back ---- */
+/* ---- receiving ---- */
 
 static order_t *s_land (lane_t *self, place_t *place)
 {
@@ -187,7 +187,7 @@ static order_t *s_land (lane_t *self, place_t *place)
     return order;
 }
 
-/*  The place whose present order has this reply, or NULL. */
+/*  The place whose current order this reply belongs to, or NULL. */
 static place_t *s_find (lane_t *self, bytes_t frame)
 {
     failure_t head;
@@ -204,8 +204,8 @@ static place_t *s_find (lane_t *self, bytes_t frame)
     return place;
 }
 
-/*  Whether another try may bring another answer. What a node refuses at once, only another node may
- *  do. */
+/*  Whether a retry may get another status. After an immediate refusal, only another node can
+ *  help. */
 static bool s_goes_on (const lane_t *self, cw_status_t status, bool write)
 {
     bool others = self->client->given > 1;
@@ -216,7 +216,7 @@ static bool s_goes_on (const lane_t *self, cw_status_t status, bool write)
 static void s_take (lane_t *self, size_t node, bytes_t frame)
 {
     place_t *place = s_find (self, frame);
-    if (!place) /* the reply to a try that was given up */
+    if (!place) /* the reply to an abandoned try */
         return;
     order_t *order = s_land (self, place);
     cw_call_t *call = &order->call;
@@ -229,7 +229,7 @@ static void s_take (lane_t *self, size_t node, bytes_t frame)
         link_set_clock (&self->client->links[node], prepared.call.clock_ms, order->sent_ms);
     if (call->status == CW_OK || call->status == CW_NOT_FOUND) {
         node_order_served (self->client, node);
-        cw_result_clear (&call->result); /* only now: the options may point into it */
+        cw_result_clear (&call->result); /* not earlier: the options may point into it */
         data_deliver (&prepared, &call->result);
         order->done (order);
         return;
@@ -247,7 +247,7 @@ static void s_take (lane_t *self, size_t node, bytes_t frame)
     s_pass_on (self, order);
 }
 
-/*  What was lost with its connection, or had no answer in time. */
+/*  Handles the orders that timed out or lost their connection. */
 static void s_look (lane_t *self, uint64_t now_ms)
 {
     self->looked_ms = now_ms;
@@ -259,7 +259,7 @@ static void s_look (lane_t *self, uint64_t now_ms)
         if (now_ms < place->until_ms &&
             link_number (&self->client->links[node]) == place->connection)
             continue;
-        if (!node_order_is_avoided (self->client, node, now_ms)) /* once for all that it had */
+        if (!node_order_is_avoided (self->client, node, now_ms)) /* count one failure */
             node_order_failed (self->client, node, now_ms);
         order_t *order = s_land (self, place);
         order->silent = true;
@@ -292,7 +292,6 @@ void lane_work (lane_t *self)
     uint64_t now_ms = clock_now_ms ();
     if (now_ms < self->looked_ms + LANE_LOOK_MS)
         return;
-    link_connected (
-        &client->links[node_order_first (client, now_ms)]); /* goes on with connecting */
+    link_connected (&client->links[node_order_first (client, now_ms)]); /* advances connecting */
     s_look (self, now_ms);
 }

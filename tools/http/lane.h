@@ -1,8 +1,8 @@
-/*  lane.h - gets, puts and deletes of many HTTP requests at once, over one connection to a node.
+/*  lane.h - pipelines the gets, puts and deletes of many HTTP requests over one connection.
  *
- *  Nearly all are answered there and then. What is not (no connection, no answer, a node that
- *  cannot serve it) goes to the crew, whose libcartwheel asks the same node again and then the
- *  others, by the same put_id: so there is one place that knows how.
+ *  Nearly all calls complete at the first try. After a missing connection, a time-out or a refusal,
+ *  the call goes to a worker thread. There libcartwheel retries it with the same put_id, so the
+ *  retry logic exists only once.
  */
 #ifndef CARTWHEEL_LANE_H
 #define CARTWHEEL_LANE_H
@@ -14,35 +14,34 @@
 typedef struct lane lane_t;
 
 typedef struct order {
-    task_t task; /* the lane's; it comes first */
-    /* By the caller: */
-    cw_call_t call;   /* with a put_id where it writes; its time-out is for all tries */
-    uint32_t ttl;     /* of a put: seconds until its value ends; 0: it stays */
-    cw_bytes_t field; /* of the key, that the call is about; empty: the key's own value */
-    bool fields;      /* of a get: all of them, in the reply */
+    task_t task; /* internal; must be the first member */
+    /* Set by the caller: */
+    cw_call_t call;   /* a write needs a put_id; the time-out covers all tries */
+    uint32_t ttl;     /* put: seconds until the value expires; 0: never */
+    cw_bytes_t field; /* the field to access; empty: the key's own value */
+    bool fields;      /* get: the reply has all fields */
     void (*done) (struct order *self);
-    /* After that: */
-    char why[512]; /* what went wrong, a sentence; empty after CW_OK */
-    /* The lane's: */
+    /* Set before `done` is called: */
+    char why[512]; /* the error message; empty after CW_OK */
+    /* Internal: */
     uint64_t began_ms;
     uint64_t sent_ms;
     uint32_t turn; /* of its place */
     size_t node;
-    bool silent;   /* a try of it had no answer */
-    bool doubtful; /* a write, and a try of it had no outcome */
+    bool silent;   /* a try got no reply */
+    bool doubtful; /* a try of this write has an unknown outcome */
 } order_t;
 
 lane_t *lane_new (const options_t *options, crew_t *crew);
 void lane_destroy (lane_t **self_p);
 
-/*  Begins a call, whose bytes stay where they are until it is `done`. That is never before this
- *  returns. */
+/*  Starts a call. Its bytes must stay valid until `done`, which is never called from here. */
 void lane_start (lane_t *self, order_t *order);
 
 /*  Writes a poll item for each connection, LANE_NODES_COUNT at most, and returns their number. */
 #define LANE_NODES_COUNT 256u
 size_t lane_poll (const lane_t *self, struct pollfd *items);
-/*  Takes the answers that have come, and what had none in time. */
+/*  Handles the received replies and the time-outs. */
 void lane_work (lane_t *self);
 
 #endif

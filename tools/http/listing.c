@@ -1,8 +1,8 @@
 /*  listing.c - GET /keys: the keys of the cluster, or those with a prefix, page by page.
  *
- *  The cursor says where to go on: partition, and the node's own mark in it. So nothing is kept
- *  between two pages, and any `cartwheel http` can serve the next one. A page that takes long ends
- *  early, with fewer keys and a cursor.
+ *  The cursor holds a partition and the node's position in it. The server keeps no state, so any
+ *  `cartwheel http` can serve the next page. A slow page ends early, with fewer keys and a
+ *  cursor.
  */
 #include <sodium.h>
 #include <stdlib.h>
@@ -14,9 +14,9 @@
 #include "tools/key.h"
 #include "tools/print.h"
 
-#define LISTING_KEYS 1000u    /* of a page, unless asked otherwise */
-#define LISTING_MS 1000u      /* after so long a page ends */
-#define LISTING_HEAD_BYTES 8u /* of a cursor: how many partitions there are, and which comes next */
+#define LISTING_KEYS 1000u    /* default size of a page */
+#define LISTING_MS 1000u      /* time limit of a page */
+#define LISTING_HEAD_BYTES 8u /* of a cursor: the number of partitions, and the next one */
 #define LISTING_VARIANT sodium_base64_VARIANT_URLSAFE_NO_PADDING
 
 /* ---- the cursor ---- */
@@ -53,9 +53,9 @@ static int s_read_cursor (listing_t *listing, bytes_t text)
     return listing->partition < listing->partitions ? 0 : -1;
 }
 
-/* ---- a page, in a thread of the crew ---- */
+/* ---- building a page, in a worker thread ---- */
 
-/*  Adds keys of the partition that has its turn, at most `room`. */
+/*  Adds at most `room` keys of the current partition. */
 static cw_status_t s_add_keys (listing_t *self, cw_client_t *client, json_t *keys, size_t room)
 {
     cw_page_t page = {0};

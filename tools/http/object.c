@@ -1,8 +1,8 @@
-/*  object.c - /keys/KEY: one key, its value as it is, and its context as the entity tag.
+/*  object.c - /keys/KEY: one key, with its value as the body and its context as the entity tag.
  *
- *  A PUT or DELETE with If-Match goes straight to the store, which keeps what the tag does not
- *  cover as a sibling. One without reads the key first, for whoever sends it means whatever is
- *  there. With a field all of this is about that field.
+ *  A PUT or DELETE with If-Match goes straight to the store, which keeps versions that the tag does
+ *  not cover as siblings. Without If-Match, it reads the key first and replaces the current values.
+ *  With a field, all of this applies to that field.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -15,14 +15,14 @@
 
 /* ---- reading ---- */
 
-/*  Whether If-None-Match names the tag that the answer would have. */
+/*  Whether If-None-Match has the tag of the response. */
 static bool s_has_it (const visit_t *self, const char *tag)
 {
     const char *known = visit_header (self, MHD_HTTP_HEADER_IF_NONE_MATCH);
     return known && (!strcmp (known, "*") || strstr (known, tag));
 }
 
-/*  Of a key that has a count and no value: the count in digits. */
+/*  Responds with the count in digits, for a key without a value. */
 static void s_show_count (visit_t *self, int64_t count)
 {
     self->text = print_format ("%" PRId64, count);
@@ -55,7 +55,7 @@ static void s_show (visit_t *self)
     free (tag);
 }
 
-/*  All that the key has, as one document; its tag stands for all of it. */
+/*  Responds with the whole key as one document, whose tag covers all of it. */
 static void s_show_fields (visit_t *self)
 {
     const cw_result_t *result = &self->order.call.result;
@@ -116,8 +116,8 @@ static void s_refuse_condition (visit_t *self, const char *sentence)
     visit_refuse (self, MHD_HTTP_PRECONDITION_FAILED, "precondition_failed", sentence);
 }
 
-/*  Whether the write is to go on, with what was read as what it is based on; else the request has
- *  its answer. */
+/*  Checks the write's condition against the read, and adopts the read's context. If it returns
+ *  false, the request has its response. */
 static bool s_meets_condition (visit_t *self)
 {
     cw_call_t *call = &self->order.call;
@@ -137,14 +137,13 @@ static bool s_meets_condition (visit_t *self)
 
 static void s_start_read (visit_t *self, unsigned r);
 
-/*  Whether what is to be written over is read once more, in the other way: with all fields, or
- *  without. */
+/*  Whether the read before a write is repeated in the other form: with or without all fields. */
 static bool s_reads_again (visit_t *self)
 {
     const cw_call_t *call = &self->order.call;
     bool found = call->status == CW_OK || call->status == CW_NOT_FOUND;
     bool older = self->order.fields && call->status == CW_BAD_REQUEST; /* 0.3.0 knows no fields */
-    /* The tag may be that of an answer with all fields. */
+    /* The tag may come from a response with all fields. */
     bool other = self->write == WRITE_SAME && !self->order.fields && found &&
                  tag_hash (call->result.context) != self->tag.hash;
     if ((!older && !other) || self->rereads == 2)
@@ -155,8 +154,8 @@ static bool s_reads_again (visit_t *self)
     return true;
 }
 
-/*  A write is not refused because a read is: where too few owners can say what they have, one is
- *  asked, and where not even one can, nothing is known and nothing is replaced. */
+/*  A failed read does not block the write. Without a read quorum, one owner is asked. If that fails
+ *  too, the write replaces nothing. */
 static void s_found (order_t *order)
 {
     visit_t *self = (visit_t *) order;
@@ -165,7 +164,7 @@ static void s_found (order_t *order)
     bool over = self->write == WRITE_OVER;
     if (s_reads_again (self))
         return;
-    /* What is damaged for good is replaced by any write. */
+    /* Any write replaces a permanently damaged key. */
     if (call->status == CW_OK || call->status == CW_NOT_FOUND ||
         (call->status == CW_INTERNAL && over)) {
         bool absent = call->status == CW_NOT_FOUND;
@@ -193,10 +192,9 @@ static void s_start_read (visit_t *self, unsigned r)
     lane_start (self->gateway->lane, &self->order);
 }
 
-/* ---- what is asked for ---- */
+/* ---- parsing the request ---- */
 
-/*  The same key from the client makes the same put_id, so that a request which is sent again counts
- *  as one. */
+/*  Derives the put_id from Idempotency-Key, so that a repeated request is one write. */
 static void s_name_write (visit_t *self)
 {
     const char *name = visit_header (self, "Idempotency-Key");
@@ -209,7 +207,7 @@ static void s_name_write (visit_t *self)
     memcpy (self->put_id, canonical.digest, sizeof self->put_id);
 }
 
-/*  Reads If-Match and If-None-Match of a write. -1 after an answer. */
+/*  Reads If-Match and If-None-Match of a write. Returns -1 after responding with an error. */
 static int s_take_condition (visit_t *self)
 {
     const char *match = visit_header (self, MHD_HTTP_HEADER_IF_MATCH);
@@ -234,7 +232,7 @@ static int s_take_condition (visit_t *self)
     return 0;
 }
 
-/*  The parameter `fields` of a GET. -1 after an answer. */
+/*  Reads the parameter `fields` of a GET. Returns -1 after responding with an error. */
 static int s_take_fields (visit_t *self)
 {
     unsigned fields = 0;
@@ -271,7 +269,7 @@ void object_begin (visit_t *self)
         return;
     s_name_write (self);
     if (self->write != WRITE_BLIND) {
-        /* Without a name all goes that the key has. */
+        /* A delete without a field removes all fields too. */
         self->order.fields = self->removes && !self->field.size && self->write != WRITE_SAME;
         s_start_read (self, options->r);
         return;

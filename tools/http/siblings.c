@@ -14,7 +14,7 @@ siblings_form_t siblings_form (const char *accept)
     return parts && (!json || parts < json) ? SIBLINGS_MULTIPART : SIBLINGS_JSON;
 }
 
-/*  RFC 2046, 5.1. Nobody who wrote a value can have known the boundary, so none has it in it. */
+/*  RFC 2046, 5.1. The boundary is unpredictable, so no value contains it. */
 static void s_answer_parts (visit_t *self, unsigned code)
 {
     const cw_result_t *result = &self->order.call.result;

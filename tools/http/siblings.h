@@ -6,11 +6,11 @@
 
 typedef enum { SIBLINGS_NONE, SIBLINGS_JSON, SIBLINGS_MULTIPART, SIBLINGS_FIELDS } siblings_form_t;
 
-/*  What the header Accept, which may be NULL, wants more: JSON unless it names a multipart type
- *  alone, or before. */
+/*  Chooses the form by the header Accept, which may be NULL. It is JSON unless a multipart type
+ *  comes first or alone. */
 siblings_form_t siblings_form (const char *accept);
 
-/*  Answers with the values that the visit's order has got. */
+/*  Responds with the values that the request has read. */
 void siblings_answer (visit_t *self, unsigned code, siblings_form_t form);
 
 /*  The result of a get as an object: `values`, and `fields` and `count` where it has them. */

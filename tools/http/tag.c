@@ -50,7 +50,7 @@ int tag_read (tag_t *self, const char *text)
     if (size < TAG_DIGEST_CHARS + 4 || text[0] != '"' || text[size - 1] != '"' ||
         point != text + size - TAG_DIGEST_CHARS - 2)
         return -1;
-    size -= TAG_DIGEST_CHARS + 3; /* what is between the quote and the point */
+    size -= TAG_DIGEST_CHARS + 3; /* the part between the quote and the dot */
     text++;
     if (*text == '~') {
         char *end = NULL;

@@ -1,9 +1,11 @@
 /*  tag.h - a key's context as an entity tag (RFC 9110, 8.8.3): "CONTEXT.DIGEST" in quotes.
  *
- *  The context is what a write needs that replaces what was read. It does not tell all: after a
- *  delete of one of two siblings a key may have the same context and fewer values. So the digest of
- *  what was sent makes the tag a strong one. A context that no header has room for is named by its
- *  hash, "~HASH.DIGEST": a write then reads the key again, and goes on if nothing has changed.
+ *  A write needs the context to replace the values read. The context alone is no strong tag: a
+ *  delete of one of two siblings can leave it unchanged. The digest of the response makes the tag
+ *  strong.
+ *
+ *  A context too long for a header is replaced by its hash: "~HASH.DIGEST". A write then reads the
+ *  key again, and proceeds if it is unchanged.
  */
 #ifndef CARTWHEEL_TAG_H
 #define CARTWHEEL_TAG_H
@@ -11,7 +13,7 @@
 #include "client/cartwheel.h"
 #include "messages/bytes.h"
 
-/*  Of values in one of the forms that they are sent in. */
+/*  The digest of values in one of their response forms. */
 uint64_t tag_digest (const cw_bytes_t *values, size_t count, unsigned form);
 
 /*  The tag with its quotes; the caller frees it. */
@@ -25,7 +27,7 @@ typedef struct {
     uint64_t hash;
 } tag_t;
 
-/*  Reads If-Match: `*` or one tag. -1: it is none that was made here. tag_clear in both cases. */
+/*  Parses If-Match: `*` or one tag. Returns -1 for a foreign tag. Always call tag_clear. */
 int tag_read (tag_t *self, const char *text);
 void tag_clear (tag_t *self);
 

@@ -10,7 +10,7 @@
 #include "gateway.h"
 #include "tools/print.h"
 
-/* ---- answers ---- */
+/* ---- responses ---- */
 
 void visit_add_header (visit_t *self, const char *name, const char *value)
 {
@@ -24,7 +24,7 @@ void visit_answer (visit_t *self, unsigned code, const char *type, const void *d
     self->response = MHD_create_response_from_buffer (size, (void *) data, MHD_RESPMEM_PERSISTENT);
     if (type)
         visit_add_header (self, MHD_HTTP_HEADER_CONTENT_TYPE, type);
-    /* A value is data, whatever it looks like, and no other site's page may have it. */
+    /* Browsers must not sniff a value's type, nor give it to another site's page. */
     visit_add_header (self, "X-Content-Type-Options", "nosniff");
     visit_add_header (self, "Cross-Origin-Resource-Policy", "same-origin");
     visit_add_header (self, MHD_HTTP_HEADER_CACHE_CONTROL, "no-cache");
@@ -217,7 +217,7 @@ int visit_field (visit_t *self)
     self->order.field = (cw_bytes_t){self->field.data, self->field.size};
     if (self->field.size > 0 && self->field.size <= LIMIT_FIELD_BYTES)
         return 0;
-    /* An empty one is a mistake, which must not be taken for the whole key. */
+    /* An empty field is an error, and must not mean the whole key. */
     visit_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request", "a field has 1 to 255 bytes");
     return -1;
 }

@@ -10,9 +10,9 @@
 #include "tools/curve.h"
 #include "tools/print.h"
 
-#define EVENTS_FOLLOW_MS 500 /* between two looks at who is there */
+#define EVENTS_FOLLOW_MS 500 /* between two updates of the list of streams */
 
-/*  -1: it is no endpoint. */
+/*  Returns -1 for an invalid endpoint. */
 static int s_add (events_t *self, const char *endpoint, const cw_certificate_t *own,
                   const uint8_t *key)
 {
@@ -49,7 +49,7 @@ void events_end (events_t *self)
     *self = (events_t){0};
 }
 
-/* ---- whom to follow ---- */
+/* ---- choosing the streams ---- */
 
 static bool s_watched (const watch_t *watch, const char *endpoint)
 {
@@ -84,7 +84,7 @@ static void s_follow (events_t *self, const watch_t *watch)
     }
 }
 
-/* ---- what they say ---- */
+/* ---- receiving events ---- */
 
 static void s_keep (events_t *self, bytes_t topic, json_t *event)
 {
@@ -96,7 +96,8 @@ static void s_keep (events_t *self, bytes_t topic, json_t *event)
     *line = json_dumps (event, JSON_COMPACT);
 }
 
-/*  Figures, and the steps of a slot's move, are shown where they stand now; only what ends is an event here. */
+/*  Whether the event is a figure or an intermediate step of a transfer. The page shows those as
+ *  current state, not in the list of events. */
 static bool s_passing (bytes_t topic, const json_t *event)
 {
     const char *phase = json_string_value (json_object_get (event, "phase"));

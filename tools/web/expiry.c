@@ -26,7 +26,7 @@ static json_t *s_list (const object_t *object)
     return list;
 }
 
-/*  In a thread of the crew. */
+/*  Runs in a worker thread. */
 static void s_run (task_t *task, cw_client_t *client)
 {
     visit_t *visit = (visit_t *) task;

@@ -7,10 +7,10 @@
 #include "messages/memory.h"
 #include "tools/print.h"
 
-#define FEED_BEAT_MS 10000 /* between two signs of life */
+#define FEED_BEAT_MS 10000 /* between two heartbeats */
 #define FEED_BLOCK_BYTES 4096u
 
-/*  Whether there is something to be said. */
+/*  Whether there is anything to send. */
 static bool s_due (const reader_t *reader)
 {
     return reader->next < reader->feed->events->next ||
@@ -67,7 +67,7 @@ struct MHD_Response *feed_open (feed_t *self, struct MHD_Connection *connection)
         reader_t *reader = &self->readers[i];
         if (reader->connection)
             continue;
-        /* Its first words come at once, so that the browser knows that it is connected. */
+        /* The first bytes are sent at once, so that the browser sees the connection. */
         *reader = (reader_t){.feed = self, .connection = connection};
         return MHD_create_response_from_callback (MHD_SIZE_UNKNOWN, FEED_BLOCK_BYTES, s_read,
                                                   reader, s_close);

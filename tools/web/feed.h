@@ -1,7 +1,8 @@
-/*  feed.h - the events as they come, to browsers: server-sent events, one stream for each.
+/*  feed.h - streams events to browsers as server-sent events.
  *
- *  A stream begins with all events that are kept. One that reads too slowly misses events and holds one line of memory. While there is
- *  nothing to say the connection sleeps, and is woken now and then to see whether the browser is still there.
+ *  A stream begins with all kept events. A slow reader misses events, and holds only one line of
+ *  memory. An idle connection is suspended, and resumed for a heartbeat that detects a closed
+ *  browser.
  */
 #ifndef CARTWHEEL_FEED_H
 #define CARTWHEEL_FEED_H
@@ -30,7 +31,7 @@ struct feed {
 
 /*  The response that streams to this connection, or NULL when there are too many. */
 struct MHD_Response *feed_open (feed_t *self, struct MHD_Connection *connection);
-/*  Wakes those for whom there is something; all of them before the end. */
+/*  Resumes the connections that have something to send. `all` resumes every one, for shutdown. */
 void feed_wake (feed_t *self, bool all);
 
 #endif

@@ -21,11 +21,11 @@ void history_add (history_t *self, uint64_t now_ms, history_series_t series, dou
 json_t *history_json (const history_t *self, uint64_t now_ms)
 {
     static const char *const names[HISTORY_COUNT] = {"reads", "writes", "read_p99", "write_p99"};
-    uint64_t end = now_ms / HISTORY_STEP_MS; /* not whole yet */
+    uint64_t end = now_ms / HISTORY_STEP_MS; /* this step is incomplete */
     json_t *json = json_object ();
     for (size_t series = 0; series < HISTORY_COUNT; series++) {
         json_t *values = json_array ();
-        /* The ring of points holds one step less than its size before the one that is filling. */
+        /* One point of the ring is the incomplete step, so one step less is available. */
         for (uint64_t back = HISTORY_STEPS_COUNT - 1; back > 0; back--) {
             uint64_t step = end - back;
             const history_point_t *point = &self->points[step % HISTORY_STEPS_COUNT];

@@ -1,4 +1,4 @@
-/*  history.h - a node's last ten minutes in steps of five seconds: the means of its rates, the worst of its latencies. */
+/*  history.h - a node's last ten minutes in steps of five seconds: mean rates, worst latencies. */
 #ifndef CARTWHEEL_HISTORY_H
 #define CARTWHEEL_HISTORY_H
 
@@ -11,8 +11,8 @@
 #define HISTORY_STEPS_COUNT 120u
 
 typedef enum {
-    HISTORY_READS,  /* a second */
-    HISTORY_WRITES, /* a second */
+    HISTORY_READS,  /* per second */
+    HISTORY_WRITES, /* per second */
     HISTORY_READ,   /* us, 99th percentile */
     HISTORY_WRITE,  /* us, 99th percentile */
     HISTORY_COUNT
@@ -23,7 +23,7 @@ typedef struct {
     unsigned count[HISTORY_COUNT]; /* 0: not known */
 } history_point_t;
 
-/*  Begins with {0}. */
+/*  Initialise with {0}. */
 typedef struct {
     uint64_t step; /* the newest, in steps since the clock's beginning */
     history_point_t points[HISTORY_STEPS_COUNT]; /* step n at n % HISTORY_STEPS_COUNT */
@@ -32,7 +32,7 @@ typedef struct {
 /*  Adds a value to the step of `now_ms`. */
 void history_add (history_t *self, uint64_t now_ms, history_series_t series, double value);
 
-/*  A map of arrays that end with the last whole step before `now_ms`, null where nothing is known. */
+/*  A map of arrays that end with the last complete step before `now_ms`. Gaps are null. */
 json_t *history_json (const history_t *self, uint64_t now_ms);
 
 #endif

@@ -46,9 +46,9 @@ size_t inquiries_poll (const inquiries_t *self, struct pollfd *items)
     return count;
 }
 
-/* ---- the answer ---- */
+/* ---- the response ---- */
 
-/*  A field that is nil where the replica did not say. */
+/*  Converts a field that is nil if the replica did not report it. */
 static json_t *s_said (bytes_t raw)
 {
     return raw.size ? print_json (raw) : json_null ();

@@ -16,27 +16,27 @@ static const char *const s_kinds[] = {"join", "leave", "remove", NULL};
 static const char *const s_harms[] = {"none", "outage", "data_loss", NULL}; /* by harm_t */
 
 typedef struct {
-    task_t task; /* it comes first */
+    task_t task; /* must be the first member */
     visit_t *visit;
     const options_t *options;
     bool acts;
-    /* The request. Texts lend from `body`. */
+    /* The request. Strings point into `body`. */
     json_t *body;
     change_kind_t kind;
     harm_t accepted;
     cw_candidate_t node;
-    const char *endpoint; /* of a node that joins: its listen/client, */
-    const char *key;      /* its public key with CURVE, */
-    const char *seed;     /* and the gossip endpoint that it asks; NULL: its own seeds */
+    const char *endpoint; /* listen/client of a joining node */
+    const char *key;      /* its public key, with CURVE */
+    const char *seed;     /* the gossip endpoint to join; NULL: its own seeds */
     /* The outcome. */
     risk_t risk;
     cw_status_t status;
     char *why; /* of a failure; owned */
 } change_t;
 
-/* ---- in a thread of the crew ---- */
+/* ---- in a worker thread ---- */
 
-/*  Notes how a call of this client ended. Returns whether it went well. */
+/*  Records a call's status. Returns whether it succeeded. */
 static bool s_went (change_t *self, const cw_client_t *client, cw_status_t status)
 {
     self->status = status;
@@ -78,7 +78,7 @@ static cw_client_t *s_reach (change_t *self, const char *endpoint, bytes_t key)
     return node;
 }
 
-/*  Likewise, by the list of members. Of two with the name, the one that answers leaves. */
+/*  Like s_reach, with the member list. If two members share the name, the responding one leaves. */
 static cw_client_t *s_reach_member (change_t *self, cw_client_t *client)
 {
     cw_reply_t reply = {0};
@@ -118,7 +118,7 @@ static bool s_plan (change_t *self, cw_client_t *client)
     return s_went (self, client, cw_plan (client, &plans[self->kind], &self->risk.forecast));
 }
 
-/*  Takes the worst plan of all members instead. Returns whether the order is to be sent. */
+/*  Replaces it by the worst plan of all members. Returns whether to send the order. */
 static bool s_assess (change_t *self, cw_client_t *client, const char *name)
 {
     caution_clear (&self->risk);
@@ -158,7 +158,7 @@ static void s_run (task_t *task, cw_client_t *client)
     cw_destroy (&node);
 }
 
-/* ---- the request and its answer ---- */
+/* ---- the request and its response ---- */
 
 static void s_show_plan (const change_t *self)
 {
@@ -188,7 +188,7 @@ static void s_done (task_t *task)
     free (self);
 }
 
-/*  The place of a word in a list that ends with NULL, or -1. */
+/*  The index of a word in a list that ends with NULL, or -1. */
 static int s_index (const char *const *words, const char *word)
 {
     for (int i = 0; words[i]; i++)
@@ -197,7 +197,7 @@ static int s_index (const char *const *words, const char *word)
     return -1;
 }
 
-/*  Reads the body. NULL, or a sentence that says what is wrong, owned. */
+/*  Parses the body. Returns NULL, or an error message that the caller frees. */
 static char *s_read (change_t *self, bytes_t body)
 {
     json_error_t error;

@@ -1,7 +1,7 @@
-/*  members.h - /api/plan and /api/members: a join, a leave or a removal, foretold or carried out.
+/*  members.h - /api/plan and /api/members: plans or executes a join, a leave or a removal.
  *
- *  The cautions are those of the command line (tools/caution.h). Nothing is kept between a plan and
- *  its order: the order names the harm that the operator has accepted, and the cluster is looked at
+ *  The safety check is the command line's (tools/caution.h). The server keeps no state between a
+ *  plan and its order. The order names the harm that the operator accepted, and the check runs
  *  again. README.md has the fields.
  */
 #ifndef CARTWHEEL_WEB_MEMBERS_H
@@ -11,7 +11,7 @@
 
 #define MEMBERS_BODY_BYTES 4096u
 
-/*  Answers the plan of the change in the visit's body. With `acts` the change is made too. */
+/*  Responds with the plan of the change in the request's body. With `acts`, also executes it. */
 void members_begin (visit_t *visit, bool acts);
 
 #endif

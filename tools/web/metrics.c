@@ -1,7 +1,7 @@
 /*  metrics.c - the figures of all nodes in Prometheus' text format; see report.h.
  *
- *  Base units (seconds, bytes), counters that end with _total, one label `node`. A node that does not answer has only its
- *  cartwheel_node_up, so that its series end where its answers did.
+ *  Metrics use base units (seconds, bytes) and the label `node`; counters end with _total. A node
+ *  that does not reply has only cartwheel_node_up, so its other series end.
  */
 #include <inttypes.h>
 #include <stdio.h>
@@ -77,7 +77,7 @@ static void s_head (FILE *out, const char *name, const char *type, const char *h
     fprintf (out, "# HELP cartwheel_%s %s\n# TYPE cartwheel_%s %s\n", name, help, name, type);
 }
 
-/*  A label's value. Whatever a node sent comes here without control characters (print.h). */
+/*  Quotes a label's value. print.h has already escaped a node's control characters. */
 static void s_quote (FILE *out, const char *text)
 {
     fputc ('"', out);
@@ -95,7 +95,7 @@ static void s_sample (FILE *out, const char *name, const station_t *station)
     s_quote (out, station->name ? station->name : station->link.endpoint);
 }
 
-/*  The next station to be told of from `*at` on, or NULL. */
+/*  The next node to report, from `*at` on, or NULL. */
 static const station_t *s_each (const watch_t *watch, size_t *at)
 {
     while (*at < watch->count) {
@@ -184,7 +184,8 @@ static void s_latency (FILE *out, const watch_t *watch)
             }
 }
 
-/*  One op of one node: counts that only grow, so that nobody who asks seldom misses what was slow. */
+/*  Writes one op's latency histogram. Counts are cumulative, so rare scrapes miss no slow
+ *  request. */
 static void s_spread (FILE *out, const station_t *station, const json_t *spread)
 {
     size_t i;

@@ -15,7 +15,7 @@
 
 /* ---- the nodes that are asked ---- */
 
-/*  The endpoints of the members that answer, owned, and their keys. */
+/*  Lists the endpoints and keys of the responding members. The caller frees the string. */
 static char *s_list_members (const watch_t *watch, cw_certificate_t *keys, size_t *count)
 {
     char *list = memory_string ("");
@@ -33,8 +33,8 @@ static char *s_list_members (const watch_t *watch, cw_certificate_t *keys, size_
     return list;
 }
 
-/*  Makes the gateway's clients anew where other members answer than before, unless the clients are
- *  at work. Returns whether there are clients. */
+/*  Recreates the gateway's clients if the responding members have changed and the clients are idle.
+ *  Returns whether there are clients. */
 static bool s_connect (proxy_t *self)
 {
     if (self->gateway.asleep)
@@ -55,10 +55,10 @@ static bool s_connect (proxy_t *self)
     return !gateway_connect (&self->gateway, PROXY_THREADS_COUNT);
 }
 
-/* ---- guards; a request that fails one has its answer ---- */
+/* ---- guards; each responds with an error if it fails ---- */
 
-/*  Whether a web server has passed the request on, as far as that shows. nginx adds no header by
- *  itself, and speaks HTTP/1.0, which no browser does. */
+/*  Whether a reverse proxy seems to have forwarded the request. nginx adds no header by default,
+ *  but uses HTTP/1.0, which no browser does. */
 static bool s_is_forwarded (const visit_t *visit)
 {
     static const char *const headers[] = {"Forwarded", "Via", "X-Forwarded-For", "X-Real-IP"};
@@ -68,8 +68,8 @@ static bool s_is_forwarded (const visit_t *visit)
     return visit->http_1_0;
 }
 
-/*  The gate has checked the token, if there is one. Without one, keys are only for users of this
- *  machine, and only where these could ask the nodes themselves. */
+/*  gate.c has checked the token, if there is one. Without a token, only local users may read keys,
+ *  and only if they could ask the nodes directly. */
 static bool s_may_read (visit_t *visit)
 {
     const gateway_t *gateway = visit->gateway;

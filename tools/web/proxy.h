@@ -1,8 +1,8 @@
 /*  proxy.h - the paths of `cartwheel web` that show keys or change something, and their guards.
  *
- *  The gateway of `cartwheel http` serves them, so its gate checks the token and refuses foreign
- *  pages. Its clients follow the members that answer: the page works on when the node of the
- *  command line fails or leaves. They are made at the first request. README.md has the paths.
+ *  The gateway of `cartwheel http` serves them, checks the token, and refuses foreign pages. Its
+ *  clients are created at the first request, and follow the responding members. So the page keeps
+ *  working if the node of the command line fails or leaves. README.md has the paths.
  */
 #ifndef CARTWHEEL_PROXY_H
 #define CARTWHEEL_PROXY_H
@@ -11,15 +11,15 @@
 #include "watch.h"
 
 typedef struct {
-    gateway_t gateway; /* it comes first */
+    gateway_t gateway; /* must be the first member */
     const watch_t *watch;
-    options_t options; /* of the command line, but for `endpoints` (owned) and `server_keys` */
+    options_t options; /* the command line's, except `endpoints` (owned) and `server_keys` */
     cw_certificate_t keys[LIMIT_WEB_STATIONS_COUNT];
 } proxy_t;
 
-/*  Reads the token. -1 after a sentence. proxy_end in all cases. */
+/*  Reads the token. On failure, prints the error and returns -1. Always call proxy_end. */
 int proxy_begin (proxy_t *self, const options_t *options, const watch_t *watch);
-/*  Waits for the store's last answers, and stops the site. */
+/*  Waits for the store's pending replies, and stops the HTTP server. */
 void proxy_end (proxy_t *self);
 
 /*  Whether gateway_handle is to serve this path. */

@@ -36,7 +36,7 @@ void rebalance_note (rebalance_t *self, uint64_t now_ms, uint64_t moves, const j
     }
     if (!self->total)
         self->began_ms = now_ms;
-    if (left > self->total) { /* more work has come: earlier samples give no pace */
+    if (left > self->total) { /* more work has arrived, so earlier samples are useless */
         self->total = left;
         self->count = 0;
     }

@@ -1,4 +1,4 @@
-/*  report.c - the JSON that the page is made of; see report.h. */
+/*  report.c - the JSON that the page displays; see report.h. */
 #include "report.h"
 
 #include <stdio.h>
@@ -24,7 +24,7 @@ static const char *s_health_name (health_t health)
     return "not_ready";
 }
 
-/*  The member of that name as `view`, a reply to `status`, has it; or NULL. */
+/*  The member of that name in `view`, a reply to `status`; or NULL. */
 static json_t *s_member (const json_t *view, const char *name)
 {
     size_t i;
@@ -38,7 +38,7 @@ static json_t *s_member (const json_t *view, const char *name)
     return NULL;
 }
 
-/*  The names of the nodes that answer here and do not reach that one. */
+/*  The names of the responding nodes that cannot reach the named one. */
 static json_t *s_missed_by (const watch_t *watch, const char *name)
 {
     json_t *names = json_array ();
@@ -64,7 +64,7 @@ static json_t *s_rate (double rate)
     return rate < 0 ? json_null () : json_real (rate);
 }
 
-/*  One node. What it said itself is there only while it answers, so that nothing old passes for new. */
+/*  Describes one node. Its own figures are included only while it responds, so none are stale. */
 static json_t *s_node (const watch_t *watch, const station_t *station, const json_t *view)
 {
     static const char *const of_member[] = {"state", "zone", "weight", "slots", "rebuilding", NULL};
@@ -106,7 +106,7 @@ static int s_by_name (const void *left, const void *right)
     return order ? order : strcmp (a->link.endpoint, b->link.endpoint);
 }
 
-/*  Those to be shown, by name; the caller frees the list. */
+/*  The nodes to show, sorted by name. The caller frees the list. */
 static station_t **s_shown (const watch_t *watch, size_t *count)
 {
     station_t **shown = memory_new (watch->count, sizeof *shown);
@@ -118,7 +118,7 @@ static station_t **s_shown (const watch_t *watch, size_t *count)
     return shown;
 }
 
-/*  Says that nobody answers. */
+/*  The sentence for a cluster in which no node responds. */
 static json_t *s_silence (const watch_t *watch)
 {
     const char *cluster = json_string_value (json_object_get (watch->ring, "cluster"));
@@ -132,7 +132,7 @@ static json_t *s_silence (const watch_t *watch)
     return json;
 }
 
-/*  The cluster's health and the sentence for it, by the node that is worst off, as `state` and `health`. */
+/*  Adds `state` and `health`, as the node in the worst state reports them. */
 static void s_add_health (const watch_t *watch, json_t *json)
 {
     const station_t *worst = watch_worst (watch);

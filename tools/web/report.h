@@ -1,13 +1,13 @@
-/*  report.h - what is watched as documents: JSON for the page, text for Prometheus.
+/*  report.h - the polled data as JSON for the page, and as text for Prometheus.
  *
- *  docs/metrics.md says what each metric means; README.md here has the fields of the JSON.
+ *  docs/metrics.md defines the metrics. README.md in this folder has the fields of the JSON.
  */
 #ifndef CARTWHEEL_REPORT_H
 #define CARTWHEEL_REPORT_H
 
 #include "watch.h"
 
-/*  /api/status: the health of the cluster, each node's figures, and what is on the move. */
+/*  /api/status: the cluster's health, each node's figures, and the transfers. */
 json_t *report_status (const watch_t *watch);
 /*  /api/ring: the reply to `ring` of the node whose view is shown, or null. */
 json_t *report_ring_reply (const watch_t *watch);

@@ -12,9 +12,9 @@
 
 #define SERVER_IDLE_S 30u
 
-/* ---- answers ---- */
+/* ---- responses ---- */
 
-/*  Nothing from elsewhere is loaded, nobody may frame the page, and no other site may read it. */
+/*  The page loads nothing from other sites, and they may neither frame nor read it. */
 static const char *const s_headers[][2] = {
     {"Content-Security-Policy",
      "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; "
@@ -56,15 +56,15 @@ static enum MHD_Result s_refuse (struct MHD_Connection *connection, unsigned cod
                         print_format ("%s\n", sentence));
 }
 
-/* ---- who may ask ---- */
+/* ---- origin checks ---- */
 
 static const char *s_header (struct MHD_Connection *connection, const char *name)
 {
     return MHD_lookup_connection_value (connection, MHD_HEADER_KIND, name);
 }
 
-/*  Whether the browser says that another site's page wants this. The page itself may be linked to
- *  from anywhere. Its scripts are fetched with an Origin, which is not Host behind a web server. */
+/*  Whether the request comes from another site's page. Any site may link to the page itself. Its
+ *  scripts are fetched with an Origin, which differs from Host behind a reverse proxy. */
 static bool s_foreign (struct MHD_Connection *connection, const char *path)
 {
     if (site_foreign (s_header (connection, "Sec-Fetch-Site")))
@@ -73,7 +73,7 @@ static bool s_foreign (struct MHD_Connection *connection, const char *path)
            site_other_origin (s_header (connection, "Origin"), s_header (connection, "Host"));
 }
 
-/* ---- what there is ---- */
+/* ---- paths ---- */
 
 static char *s_dump (json_t *json)
 {
@@ -169,7 +169,8 @@ static enum MHD_Result s_find (server_t *self, struct MHD_Connection *connection
                      "/api/history, /api/events and /api/inspect?key=KEY.");
 }
 
-/*  Whether the state of a request is an inquiry. Others are the server, or a visit of the proxy. */
+/*  Whether a request's state is an `inspect`. Otherwise it is the server, or the proxy's
+ *  request. */
 static bool s_is_inquiry (const server_t *self, const void *state)
 {
     for (size_t i = 0; i < LIMIT_WEB_INQUIRIES_COUNT; i++)
@@ -178,7 +179,8 @@ static bool s_is_inquiry (const server_t *self, const void *state)
     return false;
 }
 
-/*  Called for a request when its headers are there, when it is whole, and, with its inquiry as its state, when that is over. */
+/*  Called when a request's headers arrive, when it is complete, and when its `inspect` has
+ *  ended. */
 static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connection,
                                  const char *path, const char *method, const char *version,
                                  const char *upload, size_t *upload_size, void **state)
@@ -199,7 +201,7 @@ static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connecti
     if (strcmp (method, MHD_HTTP_METHOD_GET) && strcmp (method, MHD_HTTP_METHOD_HEAD))
         return s_refuse (connection, MHD_HTTP_METHOD_NOT_ALLOWED,
                          "This path only shows; it takes GET and HEAD.");
-    if (!*state) { /* an answer before the request is whole would end the connection */
+    if (!*state) { /* a response before the request is complete closes the connection */
         *state = self;
         return MHD_YES;
     }
@@ -246,7 +248,7 @@ command_exit_t server_begin (server_t *self, const char *listen, const options_t
 
 void server_end (server_t *self)
 {
-    /* Whoever sleeps must be woken before the end. */
+    /* Suspended connections must be resumed before the server stops. */
     inquiries_work (&self->inquiries, true);
     feed_wake (&self->feed, true);
     proxy_end (&self->proxy);

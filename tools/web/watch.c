@@ -11,13 +11,14 @@
 #include "tools/print.h"
 #include "tools/stream.h"
 
-#define WATCH_ROUND_MS 1000  /* between two questions for a node's status */
-#define WATCH_ANSWER_MS 3000 /* a question without an answer for so long is given up */
-/*  A plan of a large ring is costly: the next waits so many times as long as it took, or so many ms. */
+#define WATCH_ROUND_MS 1000  /* between two requests for a node's status */
+#define WATCH_ANSWER_MS 3000 /* time-out of a request */
+/*  A plan of a large ring is costly. The next one waits this multiple of its duration, at most
+ *  WATCH_PLAN_MS. */
 #define WATCH_PLAN_PAUSE 20
 #define WATCH_PLAN_MS 8000
 
-/* ---- stations ---- */
+/* ---- nodes ---- */
 
 static station_t *s_find (const watch_t *self, const char *endpoint)
 {
@@ -37,7 +38,7 @@ int watch_connect (link_t *link, const char *endpoint, const cw_certificate_t *o
     return -1;
 }
 
-/*  The station at the endpoint, made where it is new; NULL where there are too many or the endpoint is none. */
+/*  Finds or adds the node at the endpoint. Returns NULL if it is invalid, or there are too many. */
 static station_t *s_meet (watch_t *self, const char *endpoint, const uint8_t *key)
 {
     station_t *station = s_find (self, endpoint);
@@ -109,15 +110,15 @@ void watch_end (watch_t *self)
     *self = (watch_t){0};
 }
 
-/* ---- who is there ---- */
+/* ---- members ---- */
 
 bool watch_answers (const station_t *station)
 {
     return station->answered_ms && clock_now_ms () < station->answered_ms + WATCH_ANSWER_MS;
 }
 
-/*  Whether it was a member, given on the command line, and is none any more: no node that answers lists it. It is asked on, for it
- *  may join again. */
+/*  Whether a former member is silent, and no responding node lists it. A node from the command line
+ *  is still polled, since it may join again. */
 static bool s_is_gone (const station_t *station)
 {
     return station->name && !station->listed && !watch_answers (station);
@@ -172,14 +173,14 @@ void watch_hear (watch_t *self, const char *name)
             self->stations[i]->heard_ms = clock_now_ms ();
 }
 
-/* ---- answers ---- */
+/* ---- replies ---- */
 
 static json_int_t s_number (const json_t *map, const char *name)
 {
     return json_integer_value (json_object_get (map, name));
 }
 
-/*  How fast a counter rose between two replies, a second; below 0: it is not known, as after a restart. */
+/*  A counter's increase per second between two replies. Negative if unknown, as after a restart. */
 static double s_rate (const json_t *before, const json_t *after, const char *name)
 {
     json_int_t took_ms = s_number (after, "time") - s_number (before, "time");
@@ -187,7 +188,7 @@ static double s_rate (const json_t *before, const json_t *after, const char *nam
     return before && took_ms > 0 && rise >= 0 ? (double) rise * 1000 / (double) took_ms : -1;
 }
 
-/*  How many keys of that slot had moved then; none when it has begun since. */
+/*  The keys of that slot that had moved in the earlier reply; 0 if its transfer began later. */
 static json_int_t s_done_before (const json_t *before, const json_t *transfer)
 {
     size_t i;
@@ -201,7 +202,8 @@ static json_int_t s_done_before (const json_t *before, const json_t *transfer)
     return 0;
 }
 
-/*  Gives each slot on the move its keys a second since the reply before, which most take no longer than. */
+/*  Gives each transfer its keys per second since the previous reply. Most transfers end within that
+ *  time. */
 static void s_rate_transfers (const json_t *before, json_t *after, uint64_t took_ms)
 {
     size_t i;
@@ -215,7 +217,7 @@ static void s_rate_transfers (const json_t *before, json_t *after, uint64_t took
     }
 }
 
-/*  Where a member is reached, or NULL when it is none any more. */
+/*  A member's client endpoint, or NULL for a former member. */
 static const char *s_client (const json_t *member)
 {
     const char *state = json_string_value (json_object_get (member, "state"));
@@ -223,7 +225,7 @@ static const char *s_client (const json_t *member)
     return over ? NULL : json_string_value (json_object_get (member, "client"));
 }
 
-/*  Members that are not known yet are asked from now on. */
+/*  Starts polling new members. */
 static void s_meet_members (watch_t *self, const json_t *status)
 {
     size_t i;
@@ -241,7 +243,7 @@ static void s_meet_members (watch_t *self, const json_t *status)
     }
 }
 
-/*  Works out what a node of 0.3.0 does not say, with the ring that was last seen. */
+/*  Computes the availability for a node of 0.3.0, from the last ring. */
 static void s_complete (const watch_t *self, condition_t *condition)
 {
     rings_t ring;
@@ -277,7 +279,7 @@ static void s_take_status (watch_t *self, station_t *station, bytes_t frame)
     codec_clear (&condition_schema, &condition);
 }
 
-/*  A latency of 0 is of an interval without requests. */
+/*  A latency of 0 means an interval without requests. */
 static void s_note_latency (station_t *station, history_series_t series, const char *name)
 {
     json_int_t latency_us = s_number (station->stats, name);
@@ -285,7 +287,7 @@ static void s_note_latency (station_t *station, history_series_t series, const c
         history_add (&station->history, clock_now_ms (), series, (double) latency_us);
 }
 
-/*  Keeps the reply. */
+/*  Takes ownership of the reply. */
 static void s_take_stats (station_t *station, json_t *stats)
 {
     double puts = s_rate (station->stats, stats, "puts");
@@ -303,7 +305,7 @@ static void s_take_stats (station_t *station, json_t *stats)
     s_note_latency (station, HISTORY_WRITE, "put_p99");
 }
 
-/*  Drops the reply. */
+/*  Frees the reply. */
 static void s_take_plan (watch_t *self, const station_t *station, json_t *plan)
 {
     uint64_t now_ms = clock_now_ms ();
@@ -340,9 +342,10 @@ static void s_take (watch_t *self, station_t *station, bytes_t frame)
     }
 }
 
-/* ---- slots on the move ---- */
+/* ---- transfers ---- */
 
-/*  Adds a node's transfers to `found`, a map by slot. Giver and taker both tell of a move; who has counted the keys is right. */
+/*  Adds a node's transfers to `found`, a map by slot. Both source and target report a transfer; the
+ *  report with a count of keys wins. */
 static void s_add_transfers (json_t *found, const json_t *transfers)
 {
     size_t i;
@@ -382,7 +385,7 @@ json_t *watch_transfers (const watch_t *self)
     return s_values (found);
 }
 
-/* ---- questions ---- */
+/* ---- requests ---- */
 
 int watch_ask (link_t *link, request_t *request, uint64_t number)
 {
@@ -399,7 +402,7 @@ int watch_ask (link_t *link, request_t *request, uint64_t number)
     return rc;
 }
 
-/*  Whether the ring that is shown is another than the speaker's. */
+/*  Whether the displayed ring differs from that of the node whose view is shown. */
 static bool s_ring_old (const watch_t *self, const station_t *station)
 {
     json_int_t version = s_number (station->status, "version");
@@ -414,7 +417,7 @@ static bool s_plan_old (const watch_t *self, const station_t *station)
            clock_now_ms () >= self->plan_due_ms;
 }
 
-/*  Whether the answer to the station's next question is known already. */
+/*  Whether the reply to the node's next request is already known. */
 static bool s_is_known (const watch_t *self, station_t *station)
 {
     if (station->ask == ASK_PING)
@@ -446,7 +449,7 @@ static void s_work (watch_t *self, station_t *station)
         bytes_clear (&frame);
         s_next (self, station);
     }
-    /* An answer that will not come, or not in time, is asked for again from the start. */
+    /* After a time-out or a lost connection, the round of requests starts over. */
     if (station->link.asked &&
         (!link_connected (&station->link) || now_ms > station->asked_ms + WATCH_ANSWER_MS)) {
         station->link.asked = false;
@@ -460,7 +463,7 @@ static void s_work (watch_t *self, station_t *station)
         station->asked_ms = now_ms;
 }
 
-/*  Leaves those that nobody lists any more, as long as somebody is there to list them. */
+/*  Drops the nodes that no member lists, provided that some member responds. */
 static void s_forget (watch_t *self)
 {
     size_t kept = 0;
@@ -488,7 +491,7 @@ static void s_forget (watch_t *self)
 
 void watch_work (watch_t *self)
 {
-    /* New ones come in behind, and have their turn at once. */
+    /* New nodes are appended, and are polled in the same pass. */
     for (size_t i = 0; i < self->count; i++)
         s_work (self, self->stations[i]);
     uint64_t now_ms = clock_now_ms ();

@@ -17,7 +17,7 @@ const TIME = {unit: us => `${latency(us)} ms`, all: values => Math.max(...values
 
 /** @type {Samples} */
 let history = {step: 1000, nodes: {}};
-let fetched = 0; // when
+let fetched = 0; // time of the last fetch
 /** @type {string | null} */
 let only = null;
 
@@ -47,7 +47,7 @@ class Chart {
     /** @type {{name: string, values: (number | null)[]}[]} */
     rows = [];
     last = 1; // the index of the newest step
-    /** Where it is pointed at, 0 to 1. @type {number | null} */
+    /** The pointer's position, 0 to 1. @type {number | null} */
     share = null;
 
     /** @param {Series} series @param {string} title @param {Measure} measure */
@@ -125,7 +125,7 @@ const charts = [
     new Chart('write_p99', 'Write p99, worst in 5 s', TIME),
 ];
 
-/** The charts go back no further than something is known, so that young ones are not empty. */
+/** Limits the time axis to the known history, so that new charts are not empty. */
 function show ()
 {
     const steps = Math.max(0, ...Object.values(history.nodes).flatMap(node => Object.values(node))

@@ -75,7 +75,7 @@ export function showStreams (nodes)
         mute && `None from ${mute}: listen/monitor is not set, or cannot be reached from here.`;
 }
 
-// A browser's tabs share a few connections to one server, so a hidden tab gives its own back.
+// A browser's tabs share a few connections to one server, so a hidden tab closes its own.
 document.addEventListener('visibilitychange', () => {
     if (document.hidden)
         source?.close();

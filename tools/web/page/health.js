@@ -1,4 +1,4 @@
-/*  health.js - the head of the page: how the cluster is, and whether the server answers. */
+/*  health.js - the page's header: the cluster's health, and whether the server responds. */
 import {$, make} from './dom.js';
 import {clock, count} from './format.js';
 

@@ -116,7 +116,7 @@ async function order ()
     try {
         await post('/api/members', {...change, accept: harm, endpoint, seed, key});
     } catch (error) {
-        if (refused(error, 409)) // more is at stake than the plan has shown
+        if (refused(error, 409)) // the risk has grown since the plan
             await showPlan();
         throw error;
     }

@@ -4,7 +4,7 @@ import {$, assign, draw, find, make, paint, tag} from './dom.js';
 import {count, known} from './format.js';
 
 const OUTER = 92;
-const MOST_SECTORS = 1024; // partitions that are drawn; of more, each so many-th
+const MOST_SECTORS = 1024; // a ring with more partitions is sampled
 const MARKS = {
     bad: 'with too few owners for a quorum: stand-ins help, where there are any',
     warn: 'without all replicas',
@@ -15,11 +15,11 @@ const wheel = find('wheel', SVGSVGElement);
 const pointer = draw('path', {class: 'chosen', 'stroke-width': 1.5});
 /** Names, for each partition. @type {string[][]} */
 let owners = [];
-/** The one that is pointed at. @type {number | null} */
+/** The partition under the pointer. @type {number | null} */
 let partition = null;
 /** @type {string | null} */
 let only = null;
-let drawn = ''; // what the ring was drawn from
+let drawn = ''; // the data of the last drawing
 
 /** @param {number} turn 0 to 1 @param {number} radius */
 function at (turn, radius)
