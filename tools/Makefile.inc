@@ -72,7 +72,7 @@ cartwheel_SOURCES = \
 	%D%/utf8.c %D%/utf8.h \
 	%D%/verdict.c %D%/verdict.h \
 	%D%/zipf.c %D%/zipf.h
-# The same histogram and generator as the node's, and the mathematics of plots.
+# It uses the node's histogram and random generator; -lm is for the charts.
 cartwheel_LDADD = libactors.a libsimulator.a libcore.a libstore.a $(client_libraries) $(MICROHTTPD_LIBS) $(EDIT_LIBS) -lm
 nodist_cartwheel_SOURCES =
 noinst_PROGRAMS = tour
@@ -112,7 +112,7 @@ install-tour: tour
 uninstall-tour:
 	rm -f '$(DESTDIR)$(bindir)/cartwheel-tour'
 
-# What is tools/cluster in the sources.
+# The installed name of tools/cluster.
 bin_SCRIPTS = cartwheel-cluster
 CLEANFILES += cartwheel-cluster cartwheel-cluster.new
 cartwheel-cluster: $(srcdir)/%D%/cluster

@@ -8,11 +8,11 @@
 #include "messages/memory.h"
 
 #define VERSION 1u
-#define HEAD_BYTES 5u  /* a MessagePack bin with a length of 32 bits ... */
-#define CHECK_BYTES 9u /* ... and an unsigned integer of 64 after it */
+#define HEAD_BYTES 5u  /* header of a MessagePack bin with a 32-bit length */
+#define CHECK_BYTES 9u /* the 64-bit checksum after the bin */
 #define HEAD_CODE 0xc6
 #define CHECK_CODE 0xcf
-#define CHUNK_BYTES 65536u /* memory is taken as the bytes come, and not as the length says */
+#define CHUNK_BYTES 65536u /* memory grows with the bytes read, not with the claimed length */
 
 static void s_forget_erased (archive_t *self)
 {
@@ -109,7 +109,7 @@ int archive_create (archive_t *self, FILE *file, bytes_t cluster, bytes_t node)
     return s_write (self, &record);
 }
 
-/*  The place of a sibling's value in the list; equal ones of one field stand there once. */
+/*  Returns the index of a sibling's value in the list. Equal values of a field share an entry. */
 static uint32_t s_place (value_list_t *values, const descent_list_t *versions,
                          const sibling_t *sibling)
 {
@@ -123,7 +123,8 @@ static uint32_t s_place (value_list_t *values, const descent_list_t *versions,
     return (uint32_t) values->count++;
 }
 
-/*  Takes the siblings apart, into values and what makes them versions. Both lists are the caller's, and lend. */
+/*  Splits the siblings into values and version data. The caller frees both lists, which point into
+ *  the object. */
 static void s_take_apart (const object_t *object, value_list_t *values, descent_list_t *versions)
 {
     size_t count = object->siblings.count;
@@ -145,7 +146,7 @@ static void s_take_apart (const object_t *object, value_list_t *values, descent_
     }
 }
 
-/*  Writes the record of a key, with the deleted ones that wait. */
+/*  Writes a key's record, together with the pending deleted keys. */
 static int s_write_key (archive_t *self, exported_t *record)
 {
     if (self->erased.count > 0)
@@ -156,7 +157,7 @@ static int s_write_key (archive_t *self, exported_t *record)
     return rc;
 }
 
-/*  Keeps a deleted key for the next record. Many are not waited with: they make one of their own. */
+/*  Queues a deleted key for the next record. A long queue is written as a record of its own. */
 static int s_erase (archive_t *self, bytes_t key, const context_t *context, descent_list_t versions)
 {
     erased_t erased = {0};
@@ -238,7 +239,7 @@ static int s_read_body (archive_t *self, size_t size)
     return 0;
 }
 
-/*  Reads one record; NULL, or a sentence. */
+/*  Reads one record. Returns NULL, or an error message. */
 static const char *s_read (archive_t *self, archived_t *archived)
 {
     uint8_t head[HEAD_BYTES], check[CHECK_BYTES];
@@ -276,7 +277,7 @@ int archive_open (archive_t *self, FILE *file, const char **why)
     return *why ? -1 : 0;
 }
 
-/*  Puts a key's versions together again. -1 for what is no state. */
+/*  Rebuilds a key's encoded state from its parts. Returns -1 if they are inconsistent. */
 static int s_put_together (const context_t *context, const descent_list_t *versions,
                            const value_list_t *values, bytes_t *state)
 {
@@ -310,7 +311,7 @@ static int s_put_together (const context_t *context, const descent_list_t *versi
     return 0;
 }
 
-/*  Hands out the next of the deleted keys that came with a record. */
+/*  Returns the next deleted key of the last record. */
 static archive_found_t s_next_erased (archive_t *self, archived_t *archived, const char **why)
 {
     const value_list_t none = {0};
@@ -325,7 +326,7 @@ static archive_found_t s_next_erased (archive_t *self, archived_t *archived, con
     return ARCHIVE_KEY;
 }
 
-/*  A record's deleted keys outlive it. */
+/*  Copies a record's deleted keys, which are returned after the record is freed. */
 static void s_keep_erased (archive_t *self, const exported_t *record)
 {
     s_forget_erased (self);

@@ -1,6 +1,6 @@
-/*  cartwheel.c - the command line of Cartwheel: finds the command, opens the client, ends with the right status.
+/*  cartwheel.c - the command line: finds the command, opens the client, sets the exit status.
  *
- *  The commands, their options and exit statuses are part of the contract (docs/man/cartwheel.1).
+ *  Commands, options and exit statuses are a stable interface (docs/man/cartwheel.1).
  */
 #include <errno.h>
 #include <stdarg.h>
@@ -163,7 +163,7 @@ const command_t *command_find (const char *name)
     return NULL;
 }
 
-/*  What other stores and shells call it. */
+/*  Command names of other stores and shells, with ours to suggest. */
 static const struct {
     const char *name;
     const char *meant;
@@ -197,7 +197,7 @@ static command_exit_t s_unknown (const char *name)
     return COMMAND_USAGE;
 }
 
-/*  `cartwheel help get` and `cartwheel -h`, which many try first, are `cartwheel get --help` and `cartwheel --help`. */
+/*  Treats `cartwheel help get` as `cartwheel get --help`, and `-h` as `--help`. */
 static void s_take_help (options_t *options)
 {
     if (!options->command || (strcmp (options->command, "help") && strcmp (options->command, "-h")))
@@ -206,7 +206,7 @@ static void s_take_help (options_t *options)
     options->command = options->count ? options->arguments[0] : NULL;
 }
 
-/*  What does not fit the command; a sentence and COMMAND_USAGE, or COMMAND_DONE. */
+/*  Checks arguments and options. Returns COMMAND_DONE, or prints why and returns COMMAND_USAGE. */
 static command_exit_t s_check (const command_t *command, const options_t *options)
 {
     if (options->count < command->least) {
@@ -254,7 +254,7 @@ static command_exit_t s_run (const command_t *command, options_t *options)
     }
     result = command->run (options, client);
     cw_destroy (&client);
-    if (options->json && !command->json) /* it prints nothing else */
+    if (options->json && !command->json) /* its output is always JSON */
         print_json_line (json_pack ("{s:b}", "done", result == COMMAND_DONE), stdout, 2);
     if ((fflush (stdout) || ferror (stdout)) && result == COMMAND_DONE) {
         command_say ("standard output cannot be written: %s", strerror (errno));

@@ -14,22 +14,22 @@
 #include "print.h"
 
 #define LOOK_MS 200
-#define MEMBER_MS 1000 /* for one member's answer */
+#define MEMBER_MS 1000 /* time-out for one member's reply */
 
 typedef struct {
     const options_t *options;
-    bool leaves;         /* it hands over what it has; else it is removed, since it is dead */
-    char *name;          /* who goes */
-    bool own;            /* the node that is reached */
-    bool dead;           /* that node does not reach it */
-    bool answers;        /* it does */
-    bool silent;         /* a member does not answer, and the node does not know that yet */
-    bool told;           /* it was told to leave before */
+    bool leaves;         /* true: it hands over and leaves; false: it is dead and is removed */
+    char *name;          /* of the departing member */
+    bool own;            /* it is the node that the client is connected to */
+    bool dead;           /* that node cannot reach it */
+    bool answers;        /* that node can reach it */
+    bool silent;         /* a member does not reply, and the node has not noticed yet */
+    bool told;           /* it is already leaving */
     char *down;          /* members that do not answer, "node2, node3" */
-    size_t staying;      /* members that answer, without it */
-    uint64_t w;          /* the cluster's */
-    cw_reply_t forecast; /* the worst; empty where there is none */
-    uint64_t lost;       /* partitions, from it */
+    size_t staying;      /* other members that reply */
+    uint64_t w;          /* the cluster's write quorum */
+    cw_reply_t forecast; /* the worst reply to `plan`; may be empty */
+    uint64_t lost;       /* partitions that the forecast loses */
     uint64_t below_r;
 } caution_t;
 
@@ -41,7 +41,7 @@ static void s_clear (caution_t *self)
     *self = (caution_t){.options = self->options, .leaves = self->leaves};
 }
 
-/* ---- what would come of it ---- */
+/* ---- the forecast ---- */
 
 static void s_note (caution_t *self, const fellow_t *fellow)
 {
@@ -49,7 +49,7 @@ static void s_note (caution_t *self, const fellow_t *fellow)
     bool it = !strcmp (name, self->name);
     bool stays = bytes_equal (fellow->state, bytes_text ("up")) ||
                  bytes_equal (fellow->state, bytes_text ("joining"));
-    if (it) { /* two may bear the name: then it is the dead one that is removed */
+    if (it) { /* if two members share the name, the dead one is removed */
         self->answers = fellow->reachable && !self->dead;
         self->dead |= !fellow->reachable;
         self->told |= self->leaves && !stays;
@@ -63,7 +63,7 @@ static void s_note (caution_t *self, const fellow_t *fellow)
     free (name);
 }
 
-/*  Asks one node. What it foretells is kept when it is worse than what others did. */
+/*  Asks one node for its forecast, and keeps it if it is the worst so far. */
 static cw_status_t s_ask (caution_t *self, cw_client_t *client)
 {
     const char *names[] = {self->name};
@@ -116,8 +116,9 @@ static void s_read_w (caution_t *self, cw_client_t *client)
     cw_reply_clear (&reply);
 }
 
-/*  Finds out all of that by one look. There is no forecast where the node calls the question wrong, for then the order is too, or was
- *  carried out before; nor where a node that leaves cannot tell, for that loses nothing. */
+/*  Gathers the members' state and the forecast once. If the node rejects the plan, there is no
+ *  forecast: the order is then invalid or already done. A leave may also lack one, since it loses
+ *  no data. */
 static cw_status_t s_look (caution_t *self, cw_client_t *client, const char *name)
 {
     cw_reply_t reply = {0};
@@ -148,7 +149,7 @@ static cw_status_t s_look (caution_t *self, cw_client_t *client, const char *nam
     return status;
 }
 
-/*  Looks until the node knows who is dead, or the time of a request is over. */
+/*  Repeats s_look until the node knows which members are dead, or the time-out passes. */
 static cw_status_t s_foresee (caution_t *self, cw_client_t *client, const char *name)
 {
     uint64_t until_us = clock_now_us () + (uint64_t) self->options->timeout_ms * 1000;
@@ -169,14 +170,14 @@ static harm_t s_judge (const caution_t *self)
     return self->below_r || self->staying < self->w ? HARM_ENDS : HARM_NONE;
 }
 
-/*  Whether the node refuses the order, for it removes nobody who answers. It may have died just now: so that alone is no leave
- *  to send the order. */
+/*  Whether the node would refuse the removal because the member responds. The order must still not
+ *  be sent: the member could die in between. */
 static bool s_is_refused (const caution_t *self)
 {
     return self->answers && !self->leaves;
 }
 
-/* ---- what is said, and asked ---- */
+/* ---- warnings and confirmation ---- */
 
 static void s_foretell (const caution_t *self)
 {
@@ -229,14 +230,14 @@ static char *s_refusal (const caution_t *self)
     return print_format ("%s answers: stop it first, or use leave on it", self->name);
 }
 
-/*  Says the sentence, and frees it. */
+/*  Prints the sentence, and frees it. */
 static void s_say (const char *prefix, char *sentence)
 {
     command_say ("%s%s", prefix, sentence);
     free (sentence);
 }
 
-/*  Whether the order may be sent in spite of that harm. */
+/*  Decides whether the order may be sent despite the harm. */
 static command_exit_t s_ask_user (const caution_t *self, harm_t harm)
 {
     if (s_is_refused (self)) {
@@ -275,8 +276,7 @@ command_exit_t caution_take (const options_t *options, cw_client_t *client, cons
         result = s_ask_user (&self, harm);
         if (result != COMMAND_DONE)
             break;
-        agreed =
-            harm; /* and look again: more may be at stake by the time that somebody has answered */
+        agreed = harm; /* check again: the risk may have grown during the prompt */
     }
     s_clear (&self);
     *loses = agreed == HARM_LOSES;
@@ -289,7 +289,7 @@ cw_status_t caution_assess (const options_t *options, cw_client_t *client, const
     caution_t self = {.options = options, .leaves = !name};
     *risk = (risk_t){0};
     cw_status_t status = s_foresee (&self, client, name);
-    self.own = false; /* the caller's user has not chosen the node that is reached */
+    self.own = false; /* the user did not choose the connected node */
     if (status == CW_OK && s_is_refused (&self))
         risk->refusal = s_refusal (&self);
     else if (status == CW_OK) {

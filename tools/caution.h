@@ -1,39 +1,42 @@
-/*  caution.h - before a member goes: what that would lose or end is told, and asked, while nothing has changed yet.
+/*  caution.h - the safety check before a member leaves or is removed.
  *
- *  The forecast is that of the op `plan`, of each member that the node reaches, and the worst one counts: a node may not have
- *  heard yet of another removal that a second one has recorded.
+ *  It reports whether data would be lost or requests refused, and asks for confirmation. Every
+ *  reachable member is asked for a `plan`, and the worst forecast counts. One node may not know yet
+ *  of a removal that another has recorded.
  */
 #ifndef CARTWHEEL_CAUTION_H
 #define CARTWHEEL_CAUTION_H
 
 #include "command.h"
 
-/*  Before `remove NAME`, or, with NULL, before the node that is reached leaves. COMMAND_DONE: send the order. Else a sentence
- *  was said, and nothing is to be sent.
+/*  Checks `remove NAME`, or with NULL a leave of the connected node. Send the order only after
+ *  COMMAND_DONE; otherwise the reason has been printed.
  *
- *  Where data would be lost a person at the terminal has to agree, and a script has to say --lose-data. Where reads or writes
- *  would be refused a person is asked, and a script is warned. `loses`: whether it was agreed that data may be lost. */
+ *  If data would be lost, a user at a terminal must confirm, and a script must pass --lose-data. If
+ *  reads or writes would be refused, a user must confirm, and a script gets a warning. `loses`
+ *  receives whether data loss was accepted. */
 command_exit_t caution_take (const options_t *options, cw_client_t *client, const char *name,
                              bool *loses);
 
-typedef enum { HARM_NONE, HARM_ENDS, HARM_LOSES } harm_t; /* ends reads or writes; loses data */
+typedef enum { HARM_NONE, HARM_ENDS, HARM_LOSES } harm_t; /* reads or writes stop; data is lost */
 
-/*  The same findings for a caller that asks the user by itself. */
+/*  The result of the check, for a caller that asks the user itself. */
 typedef struct {
     harm_t harm;
-    cw_reply_t forecast; /* the worst reply to `plan`; empty where there is none */
-    char *danger;        /* the harm as a sentence; NULL: there is none */
-    char *advice;        /* how to avoid it; likewise */
-    char *refusal;       /* why the order must not be sent; NULL: it may */
+    cw_reply_t forecast; /* the worst reply to `plan`; may be empty */
+    char *danger;        /* the harm as a sentence, or NULL */
+    char *advice;        /* how to avoid it, or NULL */
+    char *refusal;       /* why the order must not be sent, or NULL */
 } risk_t;
 
-/*  Prints nothing. `name` is as above. After a failure cw_error says why. caution_clear in all cases. */
+/*  Runs the check without printing. `name` is as above. After a failure, cw_error has the cause.
+ *  Always call caution_clear afterwards. */
 cw_status_t caution_assess (const options_t *options, cw_client_t *client, const char *name,
                             risk_t *risk);
 void caution_clear (risk_t *risk);
 
-/*  Sends `remove`. Unless `loses`, the nodes refuse it where data would be lost, also when another
- *  member is removed at this moment. Nodes of 0.3.0 cannot check that. */
+/*  Sends `remove`. Unless `loses` is set, the nodes refuse a removal that loses data, even together
+ *  with a concurrent one. Nodes of 0.3.0 cannot check that. */
 cw_status_t caution_remove (cw_client_t *client, const char *name, bool loses, cw_reply_t *reply);
 
 #endif

@@ -39,7 +39,7 @@ static void s_text (FILE *file, double x, double y, const char *anchor, const ch
              x, y, anchor, text);
 }
 
-/*  A distance between marks, 1, 2 or 5 times a power of ten, that gives about `wanted` of them. */
+/*  A tick distance that gives about `wanted` ticks: 1, 2 or 5 times a power of ten. */
 static double s_step (double span, double wanted)
 {
     double power = pow (10, floor (log10 (span / wanted)));
@@ -114,7 +114,7 @@ static void s_draw_series (FILE *file, const frame_t *frame, const line_series_t
     fprintf (file, "\"/>\n");
 }
 
-/*  Title at the left, names at the right, each behind a piece of its line. */
+/*  Draws the title on the left and the legend on the right. */
 static void s_draw_names (FILE *file, const frame_t *frame, const panel_t *panel)
 {
     double y = frame->top + 26;
@@ -133,7 +133,7 @@ static void s_draw_names (FILE *file, const frame_t *frame, const panel_t *panel
     }
 }
 
-/*  What the series need; a frame is never empty, so that nothing is divided by 0. */
+/*  Computes the axis ranges. A range is never empty, which avoids a division by 0. */
 static frame_t s_frame (const panel_t *panel, double top)
 {
     frame_t frame = {.top = top, .x_most = 1, .logarithmic = panel->logarithmic};

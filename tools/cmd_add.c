@@ -9,7 +9,7 @@
 #include "messages/limits.h"
 #include "print.h"
 
-/*  0, or -1 after a sentence. */
+/*  Returns 0, or prints the error and returns -1. */
 static int s_read_amount (const char *text, int64_t *amount)
 {
     char *end;

@@ -1,6 +1,7 @@
-/*  cmd_backup.c - `cartwheel backup FOLDER`: has a node copy its data folder while it serves.
+/*  cmd_backup.c - `cartwheel backup FOLDER`: a node copies its data folder while it serves.
  *
- *  It may take longer than a request may: then the same is asked again until the node says how it ended.
+ *  A backup may outlast a request's time-out. The command repeats the request until the node
+ *  reports the outcome.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,7 +10,7 @@
 #include "command.h"
 #include "print.h"
 
-/*  A relative name is one in the folder of whoever calls, as for any program; the node has another. */
+/*  Resolves a relative path against this program's working folder, which is not the node's. */
 static char *s_absolute (const char *folder)
 {
     char *here = *folder == '/' ? NULL : getcwd (NULL, 0);
@@ -18,7 +19,7 @@ static char *s_absolute (const char *folder)
     return path;
 }
 
-/*  Whether the node, which did not answer in time, still answers at all. */
+/*  After a time-out: whether the node still replies at all. */
 static bool s_lives (cw_client_t *client)
 {
     cw_reply_t reply = {0};

@@ -1,4 +1,4 @@
-/*  cmd_bench.c - `cartwheel bench`: fills its keys, runs a load, and says what it took. */
+/*  cmd_bench.c - `cartwheel bench`: fills its keys, runs a load, and reports the result. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -10,7 +10,7 @@
 #include "outcome.h"
 #include "output.h"
 
-/*  Files are opened before the run: a typing error must not cost an hour's figures. */
+/*  Files are opened before the run, so that a mistyped path does not waste it. */
 static int s_open (const char *path, output_t *output)
 {
     char why[LIMIT_SENTENCE_BYTES];

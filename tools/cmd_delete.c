@@ -24,7 +24,7 @@ static bool s_note (void *argument, bytes_t key)
     return true;
 }
 
-/*  Whether they may go: --yes was given, or a person says so. */
+/*  Whether the deletion is confirmed, by --yes or at the terminal. */
 static bool s_may (const options_t *options, size_t count)
 {
     char *keys = print_count (count, "key");
@@ -73,14 +73,14 @@ static command_exit_t s_delete (const options_t *options, cw_client_t *client, c
     cw_result_t result = {0};
     cw_fields_t fields = {0};
     cw_bytes_t field = options_field (options);
-    /* Without --field the whole key goes, so all of it is read. */
+    /* Without --field the whole key is deleted, so all its fields are read. */
     const cw_get_options_t what = {
         .size = sizeof what, .field = field, .fields = field.size > 0 ? NULL : &fields};
     const cw_delete_options_t more = {.size = sizeof more, .field = field};
     cw_status_t status = cw_get_with (client, key.data, key.size, &with, &what, &result);
     if (status == CW_BAD_REQUEST && field.size == 0) /* a node of 0.3.0 knows no fields */
         status = cw_get (client, key.data, key.size, &with, &result);
-    if (status == CW_OK || status == CW_INTERNAL) { /* damaged for good: any delete removes it */
+    if (status == CW_OK || status == CW_INTERNAL) { /* any delete removes a damaged key */
         with.context = result.context;
         status = cw_delete_with (client, key.data, key.size, &with, &more, &result);
     } else if (status == CW_NOT_FOUND)

@@ -1,7 +1,8 @@
-/*  cmd_export.c - `cartwheel export FILE`: every key with its siblings, out of a live cluster.
+/*  cmd_export.c - `cartwheel export FILE`: exports every key with its siblings from a live cluster.
  *
- *  Partitions are listed page by page, a few at a time, and the keys are read with many gets in flight. So memory stays
- *  small, and what is written is each key as it was when its turn came: no moment of the cluster as a whole.
+ *  A few partitions at a time are listed page by page, and their keys are read with many gets in
+ *  flight. Memory use stays small. Each key is exported as of its own read: the file is no
+ *  snapshot.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -22,11 +23,11 @@
 
 #define CONNECTIONS 4u
 #define DEPTH 32u          /* the first place of each connection lists, the others get */
-#define KEYS_WAITING 4000u /* known and not read yet, before more are listed */
+#define KEYS_WAITING 4000u /* listing pauses while this many keys wait to be read */
 
-/*  One that lists a partition after another. */
+/*  Lists one partition after another. */
 typedef struct {
-    bool listing; /* a page is under way */
+    bool listing; /* a page request is in flight */
     bool open;    /* the partition has more pages */
     uint32_t partition;
     bytes_t after;
@@ -36,20 +37,20 @@ typedef struct {
     const options_t *options;
     flights_t *flights;
     archive_t archive;
-    text_export_t text; /* in place of the archive, if it has a file */
+    text_export_t text; /* used instead of the archive if its file is set */
     meter_t meter;
     uint32_t partitions;
     uint32_t begun; /* partitions that a lister has taken */
     lister_t listers[CONNECTIONS];
-    size_t listing; /* listers with a page under way */
+    size_t listing; /* listers with a request in flight */
     bytes_t *keys;  /* to be read; owned */
     size_t keys_count;
-    bytes_t reading[CONNECTIONS * DEPTH]; /* of each place; owned */
-    size_t idle[CONNECTIONS * DEPTH];     /* places for gets without one */
+    bytes_t reading[CONNECTIONS * DEPTH]; /* the key of each place; owned */
+    size_t idle[CONNECTIONS * DEPTH];     /* free places for gets */
     size_t idle_count;
     uint64_t values;
     uint64_t missing; /* keys that cannot be read */
-    bool plain;       /* a node answers values alone: it is older than versions in exports */
+    bool plain;       /* a node of an older release returns values without versions */
 } export_t;
 
 /* ---- requests ---- */
@@ -88,7 +89,7 @@ static void s_get (export_t *self)
     self->reading[place] = key;
 }
 
-/*  Starts what there is to do. Whether anything is under way. */
+/*  Starts all possible requests. Returns whether any is in flight. */
 static bool s_start (export_t *self)
 {
     for (size_t i = 0; i < CONNECTIONS && self->keys_count < KEYS_WAITING; i++)
@@ -99,7 +100,7 @@ static bool s_start (export_t *self)
     return self->listing || self->idle_count < CONNECTIONS * (DEPTH - 1);
 }
 
-/* ---- answers ---- */
+/* ---- replies ---- */
 
 static uint64_t s_written_keys (const export_t *self)
 {
@@ -127,8 +128,8 @@ static command_exit_t s_take_page (export_t *self, const landing_t *landing)
     return COMMAND_DONE;
 }
 
-/*  Writes a key as the reply has it: with its versions, or, from an older node, its values; one that was deleted since it was
- *  listed is none. -1 when the file cannot be written; -2 for a state that is none. */
+/*  Writes a key with its versions, or only its values if the node is older. Skips a key that was
+ *  deleted after the listing. Returns -1 for a write error, and -2 for a malformed state. */
 static int s_write (export_t *self, bytes_t key, const got_t *got)
 {
     object_t object;
@@ -169,14 +170,14 @@ static command_exit_t s_take_values (export_t *self, const landing_t *landing)
     return COMMAND_REFUSED;
 }
 
-/*  Whether that is the field which a request was refused for. */
+/*  Whether the node refused the request because of the field `whole`. */
 static bool s_names_whole (bytes_t message)
 {
     bytes_t field = bytes_text ("whole:");
     return message.size >= field.size && bytes_equal (bytes_view (message.data, field.size), field);
 }
 
-/*  A node of an older version does not know how to answer with versions: the key is read again without. */
+/*  Reads the key again without versions, for a node of an older release. */
 static void s_read_plain (export_t *self, size_t place)
 {
     if (!self->plain && !self->text.file) {
@@ -191,7 +192,7 @@ static void s_read_plain (export_t *self, size_t place)
     self->idle[self->idle_count++] = place;
 }
 
-/*  A key that no node can read, as its reply says, does not keep the others back. */
+/*  Skips a key that no node can read, so that the other keys are still exported. */
 static void s_pass_over (export_t *self, size_t place)
 {
     bytes_t *key = &self->reading[place];
@@ -230,7 +231,7 @@ static command_exit_t s_export (export_t *self)
 
 /* ---- beginning and end ---- */
 
-/*  How many keys there will be, for the bar: what the node holds of each of its slots, in all partitions. */
+/*  Estimates the number of keys for the progress bar, from the node's keys in each of its slots. */
 static size_t s_estimate (const export_t *self, cw_client_t *client)
 {
     cw_reply_t reply = {0};
@@ -294,7 +295,7 @@ static void s_clear (export_t *self)
         bytes_clear (&self->listers[i].after);
 }
 
-/*  `missing` gets how many keys cannot be read: the file has all others, and is not the whole export. */
+/*  `missing` receives the number of unreadable keys. The file has all other keys. */
 static command_exit_t s_export_to (const options_t *options, cw_client_t *client, FILE *file,
                                    uint64_t *missing)
 {
@@ -323,7 +324,7 @@ static command_exit_t s_export_to (const options_t *options, cw_client_t *client
     return result;
 }
 
-/*  Says that keys are missing, and where the others are. */
+/*  Reports that keys are missing, and which file has the others. */
 static command_exit_t s_tell_missing (uint64_t missing, const char *path, bool beside)
 {
     char *keys = print_count (missing, "key");
@@ -339,7 +340,8 @@ static command_exit_t s_tell_missing (uint64_t missing, const char *path, bool b
     return COMMAND_REFUSED;
 }
 
-/*  An export that fails, or is not whole, leaves the one of yesterday as it is, which may have what cannot be read today. */
+/*  A failed or incomplete export leaves the previous file intact: it may have keys that are
+ *  unreadable today. */
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     const char *path = options->arguments[0];

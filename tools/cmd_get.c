@@ -39,8 +39,8 @@ static json_t *s_json_fields (const cw_fields_t *fields, bool ascii)
     return list;
 }
 
-/*  A line for each value: the field's name, a tab, and the value; or the count where it has no
- *  value. */
+/*  Prints a line for each value: the field's name, a tab, and the value. A field without a value
+ *  shows its count. */
 static void s_print_fields (const cw_fields_t *fields)
 {
     for (size_t i = 0; i < fields->count; i++) {
@@ -95,7 +95,7 @@ static command_exit_t s_print (const options_t *options, const char *key, const 
     return COMMAND_DONE;
 }
 
-/*  `json` gets the answer with --json. */
+/*  With --json, `json` receives the result. */
 static command_exit_t s_get (const options_t *options, cw_client_t *client, const char *name,
                              json_t **json)
 {

@@ -1,5 +1,4 @@
-/*  cmd_http.c - `cartwheel http`: keys over HTTP, for programs in any language, until it is
- *  interrupted. */
+/*  cmd_http.c - `cartwheel http`: serves keys over HTTP until it is interrupted. */
 #include <signal.h>
 #include <unistd.h>
 

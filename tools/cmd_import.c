@@ -1,8 +1,8 @@
-/*  cmd_import.c - `cartwheel import FILE`: puts what `cartwheel export` wrote beside what there is.
+/*  cmd_import.c - `cartwheel import FILE`: merges an export into the cluster.
  *
- *  Each key is read first, with its versions, and reunion.h says what the file knows that the cluster does not. That is restored. Old
- *  values that are to come back are put: without a context, so that they replace nothing, and with a put_id made of key and
- *  value, so that a second try of the same value makes no second version.
+ *  Each key is first read with its versions, and reunion.h decides which versions to restore.
+ *  Revived values are put without a context, so they replace nothing. Their put_id is derived from
+ *  key and value, so a retry adds no second version.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -28,32 +28,32 @@
 #define PLACES (CONNECTIONS * DEPTH)
 #define REFUSED_SHOWN 10u
 
-/*  A key on its way: a get, then what is to be restored, then a put for each value that is to come back. */
+/*  A key's import: a get, then the restores, then a put for each revived value. */
 typedef struct {
     archived_t archived;
     bool read;
     reunion_t reunion;
-    size_t state; /* that is being restored, or is next */
-    size_t value; /* that is being put, or is next */
+    size_t state; /* index of the state that is being restored, or is next */
+    size_t value; /* index of the value that is being put, or is next */
 } journey_t;
 
 typedef struct {
     const options_t *options;
-    const char *name; /* of the file, for people */
+    const char *name; /* of the file, for messages */
     flights_t *flights;
     archive_t archive;
     meter_t meter;
     journey_t journeys[PLACES];
     size_t idle[PLACES];
     size_t idle_count;
-    bool revive;      /* old values come back */
-    bool found;       /* the file has a key that is wanted */
+    bool revive;      /* replaced and deleted values are put anew */
+    bool found;       /* the file has a selected key */
     uint64_t done;    /* keys */
     uint64_t written; /* values */
-    uint64_t alone;   /* keys of which nothing was written */
-    uint64_t newer;   /* of them, those that the cluster knows better */
-    uint64_t deleted; /* keys that were deleted, as the file says */
-    uint64_t refused; /* keys that the cluster does not take */
+    uint64_t alone;   /* keys for which nothing was written */
+    uint64_t newer;   /* how many of those are newer in the cluster */
+    uint64_t deleted; /* keys that the file's tombstones deleted */
+    uint64_t refused; /* keys that the cluster refused */
 } import_t;
 
 /* ---- requests ---- */
@@ -102,7 +102,7 @@ static void s_put (import_t *self, size_t place)
     GIVE (request, &request, put_id, bytes_view (put_id.digest, sizeof put_id.digest));
     uint32_t ttl = 0;
     if (!archived_ttl (&journey->archived, journey->value, &ttl))
-        ttl = 1; /* it has ended since it was chosen */
+        ttl = 1; /* the value has expired since it was chosen */
     if (ttl > 0)
         GIVE (request, &request, ttl, ttl);
     bytes_t field = archived_field (&journey->archived, journey->value);
@@ -111,7 +111,7 @@ static void s_put (import_t *self, size_t place)
     s_write (self, place, &request);
 }
 
-/* ---- answers ---- */
+/* ---- replies ---- */
 
 static void s_clear_journey (journey_t *journey)
 {
@@ -128,7 +128,7 @@ static void s_arrive (import_t *self, size_t place)
     meter_show (&self->meter, self->done);
 }
 
-/*  Counts what came of a key. */
+/*  Counts a key's outcome. */
 static void s_note (import_t *self, const journey_t *journey)
 {
     const reunion_t *reunion = &journey->reunion;
@@ -142,7 +142,7 @@ static void s_note (import_t *self, const journey_t *journey)
     self->newer += count > 0 && written == 0 && reunion->newer;
 }
 
-/*  Writes what is next; with nothing left the key has arrived. */
+/*  Sends the key's next write, or completes the key. */
 static void s_go_on (import_t *self, size_t place)
 {
     journey_t *journey = &self->journeys[place];
@@ -181,7 +181,7 @@ static command_exit_t s_compare (import_t *self, journey_t *journey, const landi
     return COMMAND_DONE;
 }
 
-/*  Says why a key, or all, cannot go on. What is wrong with one key alone does not keep the others back. */
+/*  Reports an error of one key, or of the import. An error of one key does not stop the others. */
 static command_exit_t s_refuse (import_t *self, const landing_t *landing)
 {
     bytes_t key = self->journeys[landing->place].archived.record.key;
@@ -231,7 +231,7 @@ static command_exit_t s_fail_file (const import_t *self, const char *why)
     return COMMAND_REFUSED;
 }
 
-/*  Reads all of a file that can be read twice, so that one that is not whole changes nothing. */
+/*  Validates a seekable file first, so that a damaged one changes nothing. */
 static command_exit_t s_check (import_t *self, FILE *file, uint64_t *keys)
 {
     const char *why;
@@ -249,7 +249,7 @@ static command_exit_t s_check (import_t *self, FILE *file, uint64_t *keys)
     return COMMAND_REFUSED;
 }
 
-/*  A newer program has said something of the key that would be lost: it is left out. */
+/*  Skips a key with a field from a newer release, which the import would lose. */
 static void s_refuse_stranger (import_t *self, const archived_t *archived)
 {
     if (self->refused++ < REFUSED_SHOWN) {
@@ -265,7 +265,8 @@ static void s_refuse_stranger (import_t *self, const archived_t *archived)
     self->done++;
 }
 
-/*  Sends what the file has next, as long as there are idle places. Whether there is more; `why` when it is damaged there. */
+/*  Starts the next keys while places are idle. Returns whether more remain. Sets `why` if the file
+ *  is damaged. */
 static bool s_send (import_t *self, const char **why)
 {
     while (self->idle_count) {
@@ -287,7 +288,7 @@ static bool s_send (import_t *self, const char **why)
     return true;
 }
 
-/*  Until the file is at its end, and what was sent has arrived. */
+/*  Runs until the file ends and all requests are complete. */
 static command_exit_t s_import (import_t *self)
 {
     command_exit_t result = COMMAND_DONE;
@@ -317,13 +318,14 @@ static command_exit_t s_begin (import_t *self, FILE *file)
         return COMMAND_REFUSED;
     for (size_t i = 0; i < PLACES; i++)
         self->idle[self->idle_count++] = i;
-    /* What a whole cluster had at one time is wanted back; the copies of single nodes have to find out together what was last. */
+    /* A cluster's export restores old values. Exports of single nodes are merged, so that the
+     * newest version wins. */
     self->revive = self->options->revive || !(self->archive.partial || self->options->merge);
     meter_begin (&self->meter, "importing", (size_t) keys);
     return COMMAND_DONE;
 }
 
-/*  Says what came of it all. */
+/*  Prints the summary. */
 static void s_tell (const import_t *self)
 {
     char *keys = print_count (self->done, "key"), *refused = print_count (self->refused, "key");

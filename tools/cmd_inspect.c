@@ -10,7 +10,8 @@
 #include "messages/memory.h"
 #include "print.h"
 
-/*  A field that is nil where the replica did not say: its JSON, or "?". A digest is a few bytes, shown in hex. */
+/*  Formats a field as JSON, or as "?" if the replica did not report it. A digest is shown in
+ *  hex. */
 static char *s_said (bytes_t raw)
 {
     if (raw.size == 0 || raw.data[0] == 0xc0)
@@ -27,10 +28,10 @@ static char *s_said (bytes_t raw)
     return text ? text : memory_string ("?");
 }
 
-/*  What the replicas are together. Hints are on their way to an owner, so what they hold needs not be what owners hold. */
+/*  A summary of all replicas. Hints are still in transit, so they may differ from the owners. */
 typedef struct {
     size_t owners;
-    size_t silent; /* owners that did not say */
+    size_t silent; /* owners that did not reply */
     size_t hints;
     bool differ;
 } summary_t;
@@ -84,7 +85,7 @@ static char *s_time (uint64_t wall_ms)
     return memory_string (text);
 }
 
-/*  Whether a replica has that figure, by its bit. */
+/*  Whether any replica has the field with this bit. */
 static bool s_any (const inspected_t *inspected, uint64_t figure)
 {
     for (size_t i = 0; i < inspected->replicas.count; i++)

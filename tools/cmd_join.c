@@ -1,4 +1,4 @@
-/*  cmd_join.c - `cartwheel join [--merge] [SEED]`: the node asks to become a member; follows that until the node is ready. */
+/*  cmd_join.c - `cartwheel join [--merge] [SEED]`: starts a join, and waits for its end. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -19,7 +19,7 @@ static void s_print_json (const condition_t *condition, const followed_t *follow
     free (cluster);
 }
 
-/*  Once all is where it belongs. */
+/*  Prints the result after all slots have moved. */
 static command_exit_t s_print (const options_t *options, cw_client_t *client,
                                const followed_t *followed)
 {

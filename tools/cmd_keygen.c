@@ -1,4 +1,5 @@
-/*  cmd_keygen.c - `cartwheel keygen NAME`: a pair of CURVE keys, in two files as CZMQ's zcert writes them. */
+/*  cmd_keygen.c - `cartwheel keygen NAME`: writes a CURVE key pair as two files, like CZMQ's
+ *  zcert. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -12,7 +13,7 @@
 #include "output.h"
 #include "print.h"
 
-/*  Makes a file that was not there. -1 after a sentence. */
+/*  Creates a file that must not exist. On failure, prints the error and returns -1. */
 static int s_write (const char *path, output_mode_t mode, const char *about, const char *public_key,
                     const char *secret_key)
 {
@@ -65,7 +66,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     if (s_write (secret_path, OUTPUT_SECRET,
                  "ZeroMQ CURVE **secret** certificate: for its owner alone, never to be copied out",
                  public_key, secret_key) != 0) {
-        unlink (open_path); /* ours, made a moment ago: half a pair is of no use */
+        unlink (open_path); /* this command just created it, and half a pair is useless */
         return COMMAND_REFUSED;
     }
     if (options->json)

@@ -1,4 +1,4 @@
-/*  cmd_keys.c - `cartwheel keys [--prefix P]`: what sweep.c finds, as it comes. */
+/*  cmd_keys.c - `cartwheel keys [--prefix P]`: prints keys as sweep.c finds them. */
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -35,7 +35,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     uint32_t missing, partitions;
     command_exit_t result =
         sweep_keys (options, client, options->prefix, s_print, &listing, &missing, &partitions);
-    if (result != COMMAND_DONE) { /* a JSON list stays open, so that nobody takes it for whole */
+    if (result != COMMAND_DONE) { /* the JSON list stays open, to show that it is incomplete */
         if (listing.begun)
             command_say ("the list is not complete: %u of %u partitions are missing", missing,
                          partitions);

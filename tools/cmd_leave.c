@@ -1,4 +1,4 @@
-/*  cmd_leave.c - `cartwheel leave`: the node hands its slots over and ends its membership; follows that until it has left. */
+/*  cmd_leave.c - `cartwheel leave`: tells the node to leave, and waits until it has left. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,12 +13,12 @@
 
 typedef struct {
     gauge_t gauge;
-    bool left;      /* it is over */
-    bool stays;     /* likewise: every member was told to leave, and this one is up again */
+    bool left;      /* the node has left */
+    bool stays;     /* all members were told to leave, so this one stays up */
     size_t members; /* without it */
 } leaving_t;
 
-/*  The node itself among the members; NULL when it is none any more. */
+/*  The node's own entry among the members; NULL if it has none. */
 static const fellow_t *s_own (const condition_t *condition)
 {
     for (size_t i = 0; i < condition->members.count; i++)
@@ -27,7 +27,7 @@ static const fellow_t *s_own (const condition_t *condition)
     return NULL;
 }
 
-/*  Says why nothing moves: whom it cannot reach, or what is kept here. */
+/*  Prints why nothing moves: unreachable members, or data that remains on the node. */
 static void s_complain (leaving_t *leaving, const condition_t *condition)
 {
     size_t away = 0;
@@ -47,7 +47,7 @@ static void s_complain (leaving_t *leaving, const condition_t *condition)
     free (line);
 }
 
-/*  One look at the node. */
+/*  Polls the node once. */
 static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
 {
     cw_reply_t reply = {0};
@@ -56,7 +56,7 @@ static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
     command_exit_t result = command_decode (client, status, &reply, &condition_schema, &condition);
     if (result == COMMAND_DONE) {
         const fellow_t *own = s_own (&condition);
-        bool listed = own != NULL; /* also a while after it has left */
+        bool listed = own != NULL; /* it stays listed for a while after leaving */
         leaving->left = !listed || bytes_equal (own->state, bytes_text ("left"));
         leaving->stays = listed && bytes_equal (own->state, bytes_text ("up"));
         leaving->members = condition.members.count - listed;

@@ -1,6 +1,7 @@
-/*  cmd_monitor.c - `cartwheel monitor [TOPIC ...]`: a line an event, until it is interrupted.
+/*  cmd_monitor.c - `cartwheel monitor [TOPIC ...]`: prints events until it is interrupted.
  *
- *  Without --monitor and $CARTWHEEL_MONITOR each node is asked where its monitor stream is (stream.h).
+ *  Without --monitor and $CARTWHEEL_MONITOR, it asks each node for its stream's endpoint
+ *  (stream.h).
  */
 #include <poll.h>
 #include <stdio.h>
@@ -20,19 +21,19 @@
 #include "print.h"
 #include "stream.h"
 
-#define MONITOR_ASK_MS 1000 /* at most, as a node that is down holds up the streams of the others */
+#define MONITOR_ASK_MS 1000 /* short, because a dead node delays the other streams */
 
 typedef struct {
     stream_t stream;
     bool up;
-    bool lost; /* it was up, and somebody was told that it ended */
+    bool lost; /* the stream has ended, and that was reported */
 } source_t;
 
 typedef struct {
     const options_t *options;
     source_t *sources;
     size_t count;
-    char *why; /* a node did not say where its stream is; owned; NULL: each did */
+    char *why; /* why a node did not report its stream, or NULL; owned */
 } listener_t;
 
 static int s_add (listener_t *self, const char *endpoint)
@@ -60,7 +61,8 @@ static int s_add (listener_t *self, const char *endpoint)
     return -1;
 }
 
-/*  The endpoint of the i-th node's stream. NULL where its client endpoint is none. The caller frees it. */
+/*  Returns the endpoint of the i-th node's stream, which the caller frees. Returns NULL if the
+ *  client endpoint is invalid. */
 static char *s_find (listener_t *self, const char *node, size_t i)
 {
     const options_t *options = self->options;
@@ -79,7 +81,7 @@ static char *s_find (listener_t *self, const char *node, size_t i)
     return endpoint;
 }
 
-/*  Finds each stream that is meant. */
+/*  Adds all requested streams. */
 static int s_add_all (listener_t *self)
 {
     const options_t *options = self->options;
@@ -98,7 +100,7 @@ static int s_add_all (listener_t *self)
     return rc;
 }
 
-/*  Whether the topic was asked for: a subscription alone also lets through what begins with it. */
+/*  Whether the topic matches exactly. A subscription also passes topics that only begin with it. */
 static bool s_wanted (const options_t *options, bytes_t topic)
 {
     for (size_t i = 0; i < options->count; i++)
@@ -132,7 +134,7 @@ static void s_print (const options_t *options, bytes_t topic, bytes_t body)
     fflush (stdout);
 }
 
-/*  Prints what has come, but not for ever. Whether there may be more. */
+/*  Prints a bounded number of received events. Returns whether more may be pending. */
 static bool s_take (const options_t *options, stream_t *stream)
 {
     bytes_t topic, body;
@@ -145,7 +147,7 @@ static bool s_take (const options_t *options, stream_t *stream)
     return true;
 }
 
-/*  Says when a stream ends and when it is back, or a dead node would look like one where nothing happens. */
+/*  Reports when a stream ends or resumes. Otherwise a dead node would look like an idle one. */
 static void s_look (source_t *source)
 {
     bool up = stream_open (&source->stream);
@@ -158,7 +160,7 @@ static void s_look (source_t *source)
     source->lost = !up;
 }
 
-/*  Waits for the streams, and for as many items before them, `most_ms` at the longest; -1: for ever. */
+/*  Polls the streams, and the `others` items before them, for `most_ms`; -1: without a limit. */
 static void s_wait (const listener_t *self, struct pollfd *items, size_t others, int most_ms)
 {
     for (size_t i = 0; i < self->count; i++) {
@@ -169,7 +171,7 @@ static void s_wait (const listener_t *self, struct pollfd *items, size_t others,
     poll (items, others + self->count, most_ms);
 }
 
-/*  Waits for the first connection, so that a wrong endpoint is an error and not an endless silence. */
+/*  Waits for the first connection, so that a wrong endpoint causes an error. */
 static command_exit_t s_wait_connected (listener_t *self, struct pollfd *items)
 {
     uint64_t until_ms = clock_now_ms () + (uint64_t) self->options->timeout_ms;
@@ -194,7 +196,8 @@ static void s_follow (listener_t *self, struct pollfd *items, int signals)
 {
     enum { SIGNALS, READER, STREAMS };
     items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
-    items[READER] = (struct pollfd){.fd = STDOUT_FILENO}; /* a pipe's may go */
+    /* Detects that the reader of a pipe has gone. */
+    items[READER] = (struct pollfd){.fd = STDOUT_FILENO};
     do {
         bool more = false;
         for (size_t i = 0; i < self->count; i++) {
@@ -227,7 +230,7 @@ static command_exit_t s_monitor (const options_t *options)
     return result;
 }
 
-/*  The options as if each member had been given with --node, and with CURVE its key. */
+/*  Builds options that list every member as a --node, with its key under CURVE. */
 static command_exit_t s_widen (const options_t *options, options_t *wide)
 {
     cw_client_t *client = curve_client (options);

@@ -1,4 +1,5 @@
-/*  cmd_pause.c - `cartwheel pause WORK` and `cartwheel resume WORK`: the background work of a node. */
+/*  cmd_pause.c - `cartwheel pause WORK` and `cartwheel resume WORK`, for a node's background
+ *  work. */
 #include <string.h>
 
 #include "command.h"

@@ -8,14 +8,14 @@
 #include "messages/memory.h"
 #include "print.h"
 
-#define MEMBER_MS 1000 /* for one member's answer */
+#define MEMBER_MS 1000 /* time-out for one member's reply */
 
 typedef struct {
     table_t table;
     json_t *list;
 } answers_t;
 
-/*  Asks one node, and notes what it says. `name`: where it does not answer. */
+/*  Pings one node, and records the result. `name` is shown if it does not reply. */
 static void s_ask (answers_t *self, cw_client_t *client, bytes_t name, bytes_t endpoint)
 {
     cw_reply_t reply = {0};

@@ -1,4 +1,5 @@
-/*  cmd_plan.c - `cartwheel plan`: what a change of the membership would move, and what it would put at risk. */
+/*  cmd_plan.c - `cartwheel plan`: forecasts the data that a membership change moves or puts at
+ *  risk. */
 #include <inttypes.h>
 #include <msgpack.h>
 #include <stdio.h>
@@ -15,7 +16,7 @@ typedef struct {
     uint64_t now;
     uint64_t after;
     bool is;       /* it is a member now */
-    bool would_be; /* and after the change */
+    bool would_be; /* it is a member after the change */
 } load_t;
 
 typedef struct {
@@ -33,7 +34,7 @@ static load_t *s_load (loads_t *self, bytes_t name)
     return &self->items[self->count++];
 }
 
-/*  What the members have now. */
+/*  Reads the members' current slots. */
 static void s_read_now (loads_t *self, const condition_t *condition)
 {
     for (size_t i = 0; i < condition->members.count; i++) {
@@ -47,8 +48,8 @@ static void s_read_now (loads_t *self, const condition_t *condition)
     }
 }
 
-/*  What nodes would have, a map of names. -1 when it is not what the contract says. The reply was checked by the client
- *  library, so that msgpack-c may see it. */
+/*  Reads the planned slots, a map by name. Returns -1 if it is malformed. The client library has
+ *  checked the reply, so it is safe for msgpack-c. */
 static int s_read_after (loads_t *self, msgpack_unpacked *unpacked, bytes_t raw)
 {
     if (msgpack_unpack_next (unpacked, (const char *) raw.data, raw.size, NULL) !=
@@ -128,7 +129,7 @@ static command_exit_t s_print (const planned_t *planned, const condition_t *cond
     return good ? COMMAND_DONE : command_fail_reply ("a load that is not slots by name");
 }
 
-/*  The one of a repeated option for node number `index`: each its own, or one for all. */
+/*  Which value of a repeated option applies to node `index`: its own, or the only one. */
 static size_t s_turn (size_t count, size_t index)
 {
     return count == 1 ? 0 : index;
@@ -151,7 +152,7 @@ static cw_status_t s_join (const options_t *options, cw_client_t *client, size_t
     return status;
 }
 
-/*  Prints it beside what the members have now. */
+/*  Prints the plan beside the members' current slots. */
 static command_exit_t s_show_beside (const planned_t *planned, cw_client_t *client)
 {
     cw_reply_t reply = {0};

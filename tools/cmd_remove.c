@@ -1,4 +1,4 @@
-/*  cmd_remove.c - `cartwheel remove NODE`: a dead member is taken out for good; follows that until its slots are rebuilt. */
+/*  cmd_remove.c - `cartwheel remove NODE`: removes a dead member, and waits for the rebuild. */
 #include <stdio.h>
 #include <stdlib.h>
 

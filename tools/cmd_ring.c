@@ -1,4 +1,4 @@
-/*  cmd_ring.c - `cartwheel ring`: slots a node, how well they are balanced, and how replicas spread over zones. */
+/*  cmd_ring.c - `cartwheel ring`: each node's slots, their balance, and their spread over zones. */
 #include <inttypes.h>
 #include <msgpack.h>
 #include <stdio.h>
@@ -13,12 +13,12 @@ typedef struct {
     const rings_t *rings;
     uint64_t *slots;  /* of each node */
     uint64_t total;   /* slots that have an owner */
-    uint64_t vacant;  /* and that have none */
+    uint64_t vacant;  /* slots without an owner */
     uint64_t crowded; /* partitions with two replicas in one named zone */
     double weight;    /* of all nodes */
 } tally_ring_t;
 
-/*  Whether the node is to hold slots: one that leaves gives them away. */
+/*  Whether the node should hold slots. A leaving node hands them over. */
 static bool s_stays (const peer_t *node)
 {
     return !bytes_equal (node->state, bytes_text ("leaving"));
@@ -30,7 +30,7 @@ static bool s_same_zone (const rings_t *rings, uint64_t a, uint64_t b)
     return zone.size && bytes_equal (zone, rings->nodes.items[b].zone);
 }
 
-/*  One partition's owners, indexes into the nodes. -1 for anything else. */
+/*  Counts one partition's owners, which are indexes into the nodes. Returns -1 if malformed. */
 static int s_count_partition (tally_ring_t *tally, const msgpack_object *owners)
 {
     if (owners->type != MSGPACK_OBJECT_ARRAY || owners->via.array.size > LIMIT_N)
@@ -52,8 +52,8 @@ static int s_count_partition (tally_ring_t *tally, const msgpack_object *owners)
     return 0;
 }
 
-/*  Counts the slots. -1 when `owners` is not what the contract says. The reply was checked by the client library, so
- *  that msgpack-c may see it. */
+/*  Counts the slots. Returns -1 if `owners` is malformed. The client library has checked the reply,
+ *  so it is safe for msgpack-c. */
 static int s_count (tally_ring_t *tally)
 {
     const rings_t *rings = tally->rings;
@@ -88,7 +88,8 @@ static int s_by_name (const void *left, const void *right)
                           (*(const peer_t *const *) right)->name);
 }
 
-/*  The nodes by name; the caller frees the list. What is counted stays at the node's index. */
+/*  Sorts the nodes by name. The caller frees the list. Counts stay at each node's original
+ *  index. */
 static const peer_t **s_sort (const rings_t *rings)
 {
     const peer_t **sorted = memory_new (rings->nodes.count + 1, sizeof *sorted);

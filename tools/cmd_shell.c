@@ -1,7 +1,7 @@
-/*  cmd_shell.c - `cartwheel shell`: a command a line, without the word `cartwheel` before it.
+/*  cmd_shell.c - `cartwheel shell`: runs one command a line, without the word `cartwheel`.
  *
- *  Each line runs this program anew, with the options that the shell was given. So it is the same command by the same code, and
- *  Ctrl-C ends the command and not the shell.
+ *  Each line starts this program again, with the shell's options. A command therefore behaves as it
+ *  does outside the shell, and Ctrl-C ends only the command.
  */
 #include <ctype.h>
 #include <errno.h>
@@ -19,9 +19,9 @@
 #include "messages/memory.h"
 #include "print.h"
 
-#define COMPLETIONS 200u /* keys that are offered */
+#define COMPLETIONS 200u /* limit of keys that are offered */
 
-/*  Words for a program, each owned, with a NULL at their end. */
+/*  An argument vector that ends with NULL. It owns its words. */
 typedef struct {
     char **items;
     size_t count;
@@ -42,7 +42,7 @@ static void s_clear (words_t *self)
     *self = (words_t){0};
 }
 
-/*  How this program was called, without its command: the options hold for each line. */
+/*  Copies this program's own arguments, without the command. They apply to each line. */
 static void s_begin (words_t *self, bool keep_json)
 {
     FILE *file = fopen ("/proc/self/cmdline", "r");
@@ -62,8 +62,8 @@ static void s_begin (words_t *self, bool keep_json)
         s_add (self, memory_string ("cartwheel"));
 }
 
-/*  Adds the words of a line: blanks part them, quotes hold them together, and a backslash stands for itself, since keys have
- *  \xNN in them. The command may be in any case. -1: a quote is not closed. */
+/*  Splits a line at blanks outside quotes, and adds the words. A backslash is literal, because keys
+ *  contain \xNN. The command is case-insensitive. Returns -1 for an unclosed quote. */
 static int s_split (words_t *self, const char *line)
 {
     for (bool first = true; *(line += strspn (line, " \t\r\n")); first = false) {
@@ -87,7 +87,8 @@ static int s_split (words_t *self, const char *line)
     return 0;
 }
 
-/*  Starts this program with the words; its standard output goes to `output`, unless that is -1. 0: it cannot be. */
+/*  Starts this program with the words. Standard output goes to `output` unless that is -1. Returns
+ *  the pid, or 0 on failure. */
 static pid_t s_start (const words_t *words, int output)
 {
     posix_spawn_file_actions_t actions;
@@ -158,7 +159,7 @@ static void s_add_keys (words_t *found, const char *prefix)
     }
     free (line);
     if (file)
-        fclose (file); /* which ends a long list */
+        fclose (file); /* the closed pipe stops a long listing */
     s_wait (process);
     s_clear (&words);
 }
@@ -190,7 +191,8 @@ static const char *s_hint (const char *line)
     return hint;
 }
 
-/*  A line of a file or pipe. Not by stdio's buffer: a command may read the lines that follow, as `put KEY -` does. */
+/*  Reads a line from a file or a pipe, unbuffered. A command such as `put KEY -` may read the
+ *  following lines. */
 static char *s_read_line (void)
 {
     char *line = NULL, byte;

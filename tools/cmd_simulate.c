@@ -1,7 +1,7 @@
-/*  cmd_simulate.c - `cartwheel simulate DIR`: the nodes of a folder as virtual ones, under load and faults, in a few seconds.
+/*  cmd_simulate.c - `cartwheel simulate DIR`: simulates a folder's nodes under load and faults.
  *
- *  What the roles of core/ take from a configuration counts here as on real machines. Sockets, folders, certificates and
- *  the log have no meaning without any.
+ *  Settings of the actors apply as on real machines. Settings for sockets, folders, certificates
+ *  and the log are ignored.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -11,9 +11,9 @@
 #include "messages/memory.h"
 #include "verdict.h"
 
-#define TROUBLED COMMAND_ABSENT /* the exit status of a verdict that is not good */
+#define TROUBLED COMMAND_ABSENT /* exit status if the simulation finds a problem */
 
-/*  A trouble is on from a quarter of the time to half of it. */
+/*  Adds a fault that lasts from a quarter of the run to half of it. */
 static int s_add (const folder_t *folder, const simulate_t *options, trial_order_t *order,
                   trouble_t *trouble, const char *one, const char *other)
 {
@@ -39,7 +39,7 @@ static int s_add (const folder_t *folder, const simulate_t *options, trial_order
     return -1;
 }
 
-/*  What --lose and --cut name. */
+/*  Parses --lose and --cut. */
 static int s_read_troubles (const folder_t *folder, const simulate_t *options, trial_order_t *order,
                             trouble_t *troubles)
 {
@@ -68,13 +68,13 @@ static int s_read_troubles (const folder_t *folder, const simulate_t *options, t
     return 0;
 }
 
-/*  The settings of the nodes as the simulator wants them; the caller frees them. */
+/*  Converts the nodes' settings for the simulator. The caller frees them. */
 static settings_t *s_prepare (const folder_t *folder, trial_order_t *order)
 {
     settings_t *nodes = memory_new (folder->count, sizeof *nodes);
     for (size_t i = 0; i < folder->count; i++) {
         nodes[i] = folder->configs[i]->settings;
-        nodes[i].join_manual = false; /* its operator has told it to */
+        nodes[i].join_manual = false; /* as if the operator had run `join` */
         if (nodes[i].partitions > TRIAL_PARTITIONS) {
             if (i == 0)
                 command_say ("%u partitions stand for the %u here, which clients cannot tell",

@@ -12,8 +12,8 @@
 #include "messages/memory.h"
 #include "print.h"
 
-#define AGAIN_MS 200 /* between two questions of --wait */
-#define SAY_MS 5000  /* between two lines on what it waits for */
+#define AGAIN_MS 200 /* between two requests of --wait */
+#define SAY_MS 5000  /* between two progress lines of --wait */
 
 static int s_by_name (const void *left, const void *right)
 {
@@ -88,7 +88,7 @@ static void s_print (condition_t *condition, const char *health)
         s_print_transfers (condition);
 }
 
-/*  Shows what a node has answered. Whether all can be read and written. */
+/*  Prints a node's status. Returns whether all keys can be read and written. */
 static bool s_show (const options_t *options, condition_t *condition, const cw_reply_t *reply)
 {
     char *health;
@@ -101,7 +101,7 @@ static bool s_show (const options_t *options, condition_t *condition, const cw_r
     return health_serves (condition);
 }
 
-/*  Says why it goes on to wait: at once, and then every few seconds. */
+/*  Prints the reason for waiting: at once, and then every few seconds. */
 static void s_explain (const condition_t *condition, const cw_client_t *client, uint64_t *due_ms)
 {
     uint64_t now_ms = clock_now_ms ();
@@ -115,7 +115,7 @@ static void s_explain (const condition_t *condition, const cw_client_t *client, 
     free (health);
 }
 
-/*  Asks again and again, until all can be read and written or the time is over. */
+/*  Polls until all keys can be read and written, or the time-out passes. */
 static command_exit_t s_wait (const options_t *options, cw_client_t *client)
 {
     uint64_t said_ms = 0, end_ms = clock_now_ms () + (uint64_t) options->timeout_ms;

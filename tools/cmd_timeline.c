@@ -1,7 +1,7 @@
-/*  cmd_timeline.c - `cartwheel timeline [--since TIME] [TOPIC ...]`: what the nodes have kept of their monitor streams,
- *  merged by time, so that an incident can be read afterwards.
+/*  cmd_timeline.c - `cartwheel timeline [--since TIME] [TOPIC ...]`: past events of all nodes.
  *
- *  Each member is asked for its own; one that does not answer is named on standard error, and the rest is shown.
+ *  Each member returns the monitor events that it has kept, and they are merged by time. A member
+ *  that does not reply is named on standard error.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,15 +13,14 @@
 #include "messages/memory.h"
 #include "print.h"
 
-#define ABSENT_MS 500 /* for one that the others do not reach either */
-#define FOLD_MS 60000 /* without a further slot, and the next one begins a line of its own */
+#define ABSENT_MS 500 /* time-out for a member that the others cannot reach */
+#define FOLD_MS 60000 /* after this gap, the next slot starts a new line */
 
 typedef struct {
     json_int_t time_ms;
-    size_t order; /* in which it came: a node's events of one moment stay as they were */
+    size_t order; /* of arrival; keeps a node's simultaneous events in order */
     json_t *event;
-    json_t *
-        fold; /* what it stands for beside itself: `slots`, and `first` and `last` in ms; NULL: nothing */
+    json_t *fold; /* folded events: `slots`, and `first` and `last` in ms; or NULL */
     bool hidden;
 } entry_t;
 
@@ -33,7 +32,7 @@ typedef struct {
     json_t *missing; /* names of members that did not answer */
 } timeline_t;
 
-/*  Whether it is to be shown. `stats` has forty fields, so a person is shown it only when asked for. */
+/*  Whether to show the topic. `stats` has forty fields, so text output has it only on request. */
 static bool s_wanted (const options_t *options, const char *topic)
 {
     for (size_t i = 0; i < options->count; i++)
@@ -103,7 +102,7 @@ static int s_by_time (const void *left, const void *right)
     return (a->order > b->order) - (a->order < b->order);
 }
 
-/* ---- for people: each thing once ---- */
+/* ---- text output, without repetitions ---- */
 
 static const char *s_field (json_t *event, const char *name)
 {
@@ -111,7 +110,7 @@ static const char *s_field (json_t *event, const char *name)
     return text ? text : "";
 }
 
-/*  What the node's log says beside that event, behind the node's name; NULL: nothing. The caller frees it. */
+/*  The log line that accompanies the event, after the node's name, or NULL. The caller frees it. */
 static char *s_said (json_t *event)
 {
     const char *topic = s_field (event, "topic"), *node = s_field (event, "node");
@@ -128,7 +127,7 @@ static char *s_said (json_t *event)
     return NULL;
 }
 
-/*  Leaves out lines of the log that say again what an event of another topic says. */
+/*  Drops log lines that repeat an event of another topic. */
 static void s_drop_repeated (timeline_t *self)
 {
     json_t *said = json_object ();
@@ -148,11 +147,11 @@ static void s_drop_repeated (timeline_t *self)
     json_decref (said);
 }
 
-/*  Slots move by the hundred. Those that went the same way in the same phase are one line where the first one stands: how many,
- *  and in how many seconds. */
+/*  Folds the transfers of one direction and phase into a single line, since slots move by the
+ *  hundred. The line stands at the first one's place, and has their number and duration. */
 static void s_fold_transfers (timeline_t *self)
 {
-    json_t *folds = json_object (); /* the line that is open, by way and phase */
+    json_t *folds = json_object (); /* the open line of each direction and phase */
     for (size_t i = 0; i < self->count; i++) {
         entry_t *entry = &self->entries[i];
         json_t *event = entry->event;
@@ -179,7 +178,7 @@ static void s_fold_transfers (timeline_t *self)
     json_decref (folds);
 }
 
-/*  An event, or the line that stands for many. */
+/*  Prints an event, or a line of folded events. */
 static void s_print_entry (const entry_t *entry)
 {
     json_t *slots = json_object_get (entry->fold, "slots");

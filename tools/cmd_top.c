@@ -1,7 +1,7 @@
-/*  cmd_top.c - `cartwheel top`: what each node does, again each second. Without a terminal, or with --json, it is shown once.
+/*  cmd_top.c - `cartwheel top`: each node's activity, refreshed every second.
  *
- *  One node says who the members are, and each member that is reached says what it does: the op `stats`. Rates are
- *  differences between two looks.
+ *  Without a terminal, or with --json, it prints once. One node lists the members, and each
+ *  reachable member answers `stats`. Rates are the differences between two polls.
  */
 #include <poll.h>
 #include <stdio.h>
@@ -19,31 +19,31 @@
 #include "screen.h"
 
 #define LOOK_MS 1000
-#define MEMBER_MS 500 /* for one member's answer */
+#define MEMBER_MS 500 /* time-out for one member's reply */
 
 typedef struct {
     char *name;
     char *state;
     char *endpoint;
-    cw_certificate_t key; /* with CURVE, its public one */
+    cw_certificate_t key; /* with CURVE, its public key */
     cw_client_t *client;
-    bool told;    /* it answered */
-    tally_t last; /* numbers alone: its texts are gone */
-    double gets;  /* a second */
+    bool told;    /* it replied */
+    tally_t last; /* only the numbers are valid; the texts are freed */
+    double gets;  /* per second */
     double puts;
 } node_t;
 
 typedef struct {
     const options_t *options;
-    cw_client_t *client; /* of all members that were there at the first look */
+    cw_client_t *client; /* of all members known at the first poll */
     node_t *nodes;
     size_t count;
     char *health;
-    char sort; /* the key that was pressed for it */
+    char sort; /* the key that selected the sort order */
     bool reversed;
 } top_t;
 
-/* ---- looking ---- */
+/* ---- polling ---- */
 
 static void s_clear_nodes (node_t *nodes, size_t count)
 {
@@ -56,7 +56,7 @@ static void s_clear_nodes (node_t *nodes, size_t count)
     free (nodes);
 }
 
-/*  What was a node at the last look, with its connection; or a new one. */
+/*  Returns the member's node from the last poll, with its connection, or a new one. */
 static node_t s_recall (top_t *self, const fellow_t *fellow)
 {
     node_t node = {.name = print_text (fellow->name, false),
@@ -86,7 +86,7 @@ static void s_ask (node_t *node)
         codec_decode (&tally_schema, bytes_view (reply.data, reply.size), &tally, NULL) == 0;
     if (node->told) {
         double seconds = ((double) tally.time - (double) node->last.time) / 1e3;
-        /* A process that started again counts from 0. */
+        /* A restarted process counts from 0. */
         if (before && seconds > 0 && tally.gets >= node->last.gets &&
             tally.puts >= node->last.puts) {
             node->gets = (double) (tally.gets - node->last.gets) / seconds;
@@ -124,7 +124,7 @@ static void s_take (top_t *self, const condition_t *condition)
     health_judge (condition, &self->health);
 }
 
-/*  From the first look on any member may answer, so that the one that was named may die. */
+/*  Makes a client of all members, so that the display survives a failure of the given node. */
 static void s_widen (top_t *self)
 {
     const options_t *options = self->options;
@@ -153,7 +153,7 @@ static command_exit_t s_look (top_t *self, cw_client_t *client)
     condition_t condition;
     cw_status_t status = cw_status (asked, &reply);
     command_exit_t result = COMMAND_REFUSED;
-    if (status != CW_OK && self->client) { /* the page has no room for a sentence of its own */
+    if (status != CW_OK && self->client) { /* the screen has no room for a separate error message */
         free (self->health);
         self->health = print_format ("no node answers: %s", cw_error (asked));
     } else
@@ -169,12 +169,12 @@ static command_exit_t s_look (top_t *self, cw_client_t *client)
     return result;
 }
 
-/* ---- showing ---- */
+/* ---- display ---- */
 
 typedef struct {
-    char key; /* that sorts by it; 0: none */
+    char key; /* sorts by this column; 0: none */
     const char *title;
-    const char *name; /* in JSON; NULL: it is there otherwise */
+    const char *name; /* in JSON; NULL: JSON has the figure elsewhere */
     double (*figure) (const node_t *node);
 } column_t;
 
@@ -203,7 +203,8 @@ FIGURE (put_p50)
 FIGURE (put_p99)
 FIGURE (put_p999)
 
-/*  The most telling ones first: a narrow terminal cuts the others off. Latencies are in us, and shown in ms. */
+/*  The most important columns come first, since a narrow terminal cuts off the rest. Latencies are
+ *  in us, and shown in ms. */
 static const column_t s_columns[] = {
     {'g', "GETS/S", "gets", s_gets},
     {'p', "PUTS/S", "puts", s_puts},
@@ -260,7 +261,7 @@ static int s_compare (const void *left, const void *right, void *argument)
     return order ? order : self->reversed && !column ? -names : names;
 }
 
-/*  `keys`: a line under the first one; empty where nobody can press any. */
+/*  `keys` is the help line below the first line; empty without a terminal. */
 static void s_print (top_t *self, const char *keys, FILE *file)
 {
     table_t table = {.columns = 2 + COLUMNS_COUNT};

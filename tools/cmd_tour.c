@@ -1,4 +1,4 @@
-/*  cmd_tour.c - `cartwheel tour`: becomes the program beside this one that is the tour. */
+/*  cmd_tour.c - `cartwheel tour`: executes the tour's program from this program's folder. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,7 +11,7 @@
 #include "messages/memory.h"
 #include "print.h"
 
-/*  Returns only when there is no such program beside this one. */
+/*  Returns only if that folder has no such program. */
 static void s_become (const char *name, char *const *arguments)
 {
     char own[4096];
@@ -38,7 +38,8 @@ static command_exit_t s_become_tour (const options_t *options)
     return COMMAND_REFUSED;
 }
 
-/*  With --json the tour is a child that writes to standard error, so the outcome stands alone. */
+/*  With --json the tour runs as a child that writes to standard error, so standard output has only
+ *  the result. */
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     (void) client;

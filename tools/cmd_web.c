@@ -1,6 +1,7 @@
-/*  cmd_web.c - `cartwheel web`: the dashboard, and metrics for Prometheus, until it is interrupted.
+/*  cmd_web.c - `cartwheel web`: serves the dashboard and Prometheus metrics until it is
+ *  interrupted.
  *
- *  One thread and one poll for all that may happen: an answer of a node, an event, a browser, a signal.
+ *  One thread polls for everything: replies of nodes, events, browsers and signals.
  */
 #include <errno.h>
 #include <poll.h>
@@ -13,7 +14,7 @@
 #include "tools/web/server.h"
 
 #define WEB_LISTEN "127.0.0.1:7180"
-#define WEB_TICK_MS 200 /* for what no socket tells, such as a connection that is up */
+#define WEB_TICK_MS 200 /* for changes that no socket signals, such as a new connection */
 
 static int s_catch_signals (void)
 {

@@ -1,6 +1,6 @@
-/*  command.h - a command of `cartwheel` is a row: its words for people, and a function.
+/*  command.h - a command of `cartwheel`: its help texts and its function.
  *
- *  Each has a file tools/cmd_NAME.c with its row; tools/cartwheel.c holds the table.
+ *  Each command is defined in tools/cmd_NAME.c; tools/cartwheel.c has the table of commands.
  */
 #ifndef CARTWHEEL_COMMAND_H
 #define CARTWHEEL_COMMAND_H
@@ -9,7 +9,7 @@
 #include "messages/codec.h"
 #include "options.h"
 
-/*  Exit statuses, from the contract (docs/man/cartwheel.1). */
+/*  Exit statuses, as documented in docs/man/cartwheel.1. */
 typedef enum {
     COMMAND_DONE = 0,
     COMMAND_ABSENT = 1,  /* not found */
@@ -22,13 +22,13 @@ typedef struct {
     const char *name;
     const char *synopsis; /* what follows the name: "KEY VALUE" */
     const char *summary;  /* one line */
-    const char *help;     /* lines on how it behaves, with an example; ends with a newline */
-    size_t least;         /* arguments */
+    const char *help;     /* description with an example; ends with a newline */
+    size_t least;         /* minimum and maximum number of arguments */
     size_t most;
     bool json;    /* has a form for --json */
-    bool single;  /* acts on the node that it reaches, so there is one --node */
-    bool offline; /* does not use the client, which is NULL then, ... */
-    bool local;   /* ... nor any node */
+    bool single;  /* acts on one node, so only one --node is allowed */
+    bool offline; /* does not use the client, and gets NULL for it */
+    bool local;   /* contacts no node at all */
     command_exit_t (*run) (const options_t *options, cw_client_t *client);
 } command_t;
 
@@ -61,22 +61,22 @@ extern const command_t command_import;
 extern const command_t command_shell;
 extern const command_t command_simulate;
 
-/*  Says on standard error what went wrong with the client's last request, and returns the exit status for it. */
+/*  Prints the client's last error on standard error, and returns the matching exit status. */
 command_exit_t command_fail (const cw_client_t *client, cw_status_t status);
-/*  Whether a node answers: COMMAND_DONE, or what command_fail returns. */
+/*  Pings a node. Returns COMMAND_DONE, or the result of command_fail. */
 command_exit_t command_reach (cw_client_t *client);
-/*  Says a sentence on standard error, `cartwheel: ...`, with all bytes outside printable ASCII escaped. */
+/*  Prints `cartwheel: ...` on standard error, and escapes all bytes outside printable ASCII. */
 void command_say (const char *format, ...) __attribute__ ((format (printf, 1, 2)));
 /*  The name of the i-th command; NULL: there are no more. */
 const char *command_name (size_t i);
 /*  The command of that name, or NULL. */
 const command_t *command_find (const char *name);
-/*  Whether a person at the terminal says yes to `question`; false where there is none. */
+/*  Asks a yes-or-no question. Returns false if there is no terminal. */
 bool command_agrees (const char *question);
-/*  For a reply that does not hold what its op promises. */
+/*  Reports a malformed reply, and returns the exit status. */
 command_exit_t command_fail_reply (const char *why);
-/*  Decodes what the client's last request got into a record, which lends from it. COMMAND_DONE; or it says what went wrong,
- *  and there is no record. */
+/*  Decodes the client's last reply into `record`, which points into the reply. Returns
+ *  COMMAND_DONE, or prints the error and leaves no record. */
 command_exit_t command_decode (const cw_client_t *client, cw_status_t status,
                                const cw_reply_t *reply, const schema_t *schema, void *record);
 

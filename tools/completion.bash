@@ -1,4 +1,4 @@
-# completion.bash - what bash completes for `cartwheel`: commands, options, and the words that some of them take.
+# completion.bash - bash completion of commands, options and arguments of `cartwheel`.
 #
 # `make install` puts it where bash-completion finds it. To try it: `. completion.bash`
 
@@ -6,7 +6,7 @@ _cartwheel () {
     local line=${COMP_LINE:0:COMP_POINT} typed word before command='' words='' i
     local options='--node --timeout --r --w --strict --certificate --server-key --json --help --version'
     COMPREPLY=()
-    read -ra typed <<<"$line" # and not COMP_WORDS, which cuts endpoints at their colons
+    read -ra typed <<<"$line" # COMP_WORDS would split endpoints at their colons
     [[ $line != *[[:space:]] ]] || typed+=('')
     word=${typed[-1]} before=${typed[-2]}
 

@@ -1,19 +1,19 @@
-/*  curve.h - connections under --certificate and --server-key; in the clear where they were not given.
- */
+/*  curve.h - creates clients that use --certificate and --server-key, if those were given. */
 #ifndef CARTWHEEL_TOOLS_CURVE_H
 #define CARTWHEEL_TOOLS_CURVE_H
 
 #include "messages/bytes.h"
 #include "options.h"
 
-/*  A client of the nodes of the command line. NULL when an endpoint is none. */
+/*  A client of all nodes of the command line. Returns NULL if an endpoint is invalid. */
 cw_client_t *curve_client (const options_t *options);
 
-/*  A client of the i-th node of the command line alone, which is at `endpoint`. NULL when that is none, or has no --server-key. */
+/*  A client of the i-th node of the command line, at `endpoint`. Returns NULL if the endpoint is
+ *  invalid or its --server-key is missing. */
 cw_client_t *curve_node (const options_t *options, const char *endpoint, size_t i, int timeout_ms);
 
-/*  A client of one node at `endpoint`, which the cluster told with its `key` (in Z85; empty where there is no CURVE). NULL
- *  when the endpoint is none. */
+/*  A client of a member whose endpoint and key the cluster reported. `key` is in Z85, or empty
+ *  without CURVE. Returns NULL if the endpoint is invalid. */
 cw_client_t *curve_member (const options_t *options, const char *endpoint, bytes_t key,
                            int timeout_ms);
 

@@ -15,12 +15,12 @@ typedef struct {
     const options_t *options;
     flights_t *flights;
     const bytes_t *keys;
-    size_t flying[CONNECTIONS * DEPTH]; /* the number of each place's key */
-    bool read[CONNECTIONS * DEPTH];     /* it is being deleted */
+    size_t flying[CONNECTIONS * DEPTH]; /* index of the key in each place */
+    bool read[CONNECTIONS * DEPTH];     /* the key was read, and its delete is in flight */
     size_t idle[CONNECTIONS * DEPTH];
     size_t idle_count;
     size_t done;
-    bool older; /* a node of 0.3.0 answers, which knows no fields */
+    bool older; /* the node is of release 0.3.0, which has no fields */
 } erase_t;
 
 static void s_read (erase_t *self, size_t number)
@@ -56,7 +56,7 @@ static void s_delete (erase_t *self, size_t place, bytes_t context)
 
 static command_exit_t s_take (erase_t *self, const landing_t *landing)
 {
-    /* What is damaged for good is removed by any delete. */
+    /* Any delete removes a key that is permanently damaged. */
     if (!self->read[landing->place] &&
         (landing->status == STATUS_OK || landing->status == STATUS_INTERNAL)) {
         s_delete (self, landing->place, landing->context);

@@ -1,11 +1,11 @@
-/*  erase.h - deletes many keys, with many requests in flight: each is read, and exactly what was read is deleted. */
+/*  erase.h - deletes many keys concurrently: reads each, and deletes exactly the versions read. */
 #ifndef CARTWHEEL_ERASE_H
 #define CARTWHEEL_ERASE_H
 
 #include "command.h"
 
-/*  Deletes these keys, and shows how far it is; one without a value is no failure. COMMAND_DONE; else a sentence says what went
- *  wrong, and how many are deleted. */
+/*  Deletes the keys, and shows progress. A missing key is no error. Returns COMMAND_DONE, or prints
+ *  the error and the number of keys deleted. */
 command_exit_t erase_keys (const options_t *options, const bytes_t *keys, size_t count);
 
 #endif

@@ -56,7 +56,7 @@ static void s_print_fields (json_t *event)
     }
 }
 
-/*  `2024-05-01T12:00:00.123Z`, or the number where it is none. */
+/*  Prints `2024-05-01T12:00:00.123Z`, or the plain number if it is out of range. */
 static void s_print_time (json_int_t time_ms)
 {
     time_t seconds = (time_t) (time_ms / 1000);
@@ -110,9 +110,9 @@ void event_print_short (json_t *event)
     putchar ('\n');
 }
 
-/* ---- a time ---- */
+/* ---- parsing a time ---- */
 
-/*  A whole number and a unit. */
+/*  Parses a relative time: a whole number and a unit. */
 static int s_ago (const char *text, uint64_t *time_ms)
 {
     static const char units[] = "smhd";

@@ -20,7 +20,7 @@ static int s_is_config (const struct dirent *entry)
     return *entry->d_name != '.' && size > 4 && !strcmp (entry->d_name + size - 4, ".cfg");
 }
 
-/*  The names of the files. */
+/*  Lists the configuration files. */
 static int s_list (folder_t *self, const char *path, size_t most)
 {
     struct dirent **entries = NULL;
@@ -43,7 +43,7 @@ static int s_list (folder_t *self, const char *path, size_t most)
     return count > 0 && (size_t) count <= most ? 0 : -1;
 }
 
-/*  Reads them all, so that all mistakes are told at once. */
+/*  Reads all files, so that all errors are reported at once. */
 static int s_read (folder_t *self, const char *path)
 {
     int rc = 0;
@@ -64,9 +64,9 @@ static int s_read (folder_t *self, const char *path)
     return rc;
 }
 
-/* ---- one against the other ---- */
+/* ---- consistency between files ---- */
 
-/*  Says so where members differ in what they must agree on. */
+/*  Reports a setting that differs but must be equal on all members. */
 static int s_check_agreed (const folder_t *self, size_t index)
 {
     const settings_t *one = &self->configs[0]->settings, *other = &self->configs[index]->settings;
@@ -82,7 +82,7 @@ static int s_check_agreed (const folder_t *self, size_t index)
     return -1;
 }
 
-/*  Says so where two nodes claim one thing. */
+/*  Reports a setting that two nodes share but must be unique. */
 static int s_check_own (const folder_t *self, size_t a, size_t b)
 {
     const settings_t *one = &self->configs[a]->settings, *other = &self->configs[b]->settings;
@@ -98,7 +98,7 @@ static int s_check_own (const folder_t *self, size_t a, size_t b)
     return -1;
 }
 
-/*  A seed may be written as its node binds it; here it is called as the others are told. */
+/*  Replaces a seed that names a node's bound endpoint by the node's advertised endpoint. */
 static void s_settle_seed (const folder_t *self, char *seed, size_t size)
 {
     endpoint_t wanted, bound;

@@ -13,18 +13,18 @@
 #include "print.h"
 
 #define LOOK_MS 200
-#define MEMBER_MS 1000 /* for one member's answer */
+#define MEMBER_MS 1000 /* time-out for one member's reply */
 
-/*  A member that is asked. */
+/*  A member to poll. */
 typedef struct {
     char *endpoint;
     cw_client_t *client;
 } contact_t;
 
-/*  What one look at all of them has found. */
+/*  The result of polling all members once. */
 typedef struct {
     size_t members;
-    uint64_t slots; /* of the node that was reached */
+    uint64_t slots; /* of the connected node */
     reading_t reading;
     bool over;
     char *missing; /* names of members that do not answer, "node2, node3" */
@@ -33,12 +33,12 @@ typedef struct {
 typedef struct {
     const options_t *options;
     gauge_t gauge;
-    bool own; /* it is about slots that come to the node that is reached, not about all */
+    bool own; /* only slots that move to the connected node count */
     contact_t *contacts;
     size_t contacts_count;
 } follow_t;
 
-/*  The client of a member; NULL when its endpoint is none. */
+/*  The client of a member; NULL if its endpoint is invalid. */
 static cw_client_t *s_contact (follow_t *self, const fellow_t *fellow)
 {
     char *text = print_text (fellow->client, false);
@@ -100,7 +100,7 @@ static void s_miss (outlook_t *outlook, bytes_t name)
     outlook->missing = longer;
 }
 
-/*  How many slots more the node would have by its weight alone; zones may give it fewer. */
+/*  The slots that the node still lacks according to its weight. Zones may give it fewer. */
 static uint64_t s_lacking (const condition_t *condition, uint64_t slots)
 {
     double all = 0, weights = 0, own = 0;
@@ -145,7 +145,7 @@ static command_exit_t s_look (follow_t *self, cw_client_t *client, outlook_t *ou
     return result;
 }
 
-/*  Why nothing moves, and what to do. */
+/*  Prints why nothing moves, and the remedy. */
 static void s_explain (follow_t *self, const outlook_t *outlook)
 {
     char *line;

@@ -1,7 +1,8 @@
-/*  follow.h - a change of the membership, watched until the slots that it moves are where they belong.
+/*  follow.h - watches a membership change until its slots have moved.
  *
- *  Each node knows only of its own transfers, so all members are asked that the first one reaches. It is over when each is
- *  ready, none has a transfer, and all have the same ring. What makes no progress is said, with what can be done about it.
+ *  A node knows only its own transfers, so all reachable members are polled. The change is complete
+ *  when all are ready, have no transfers, and have the same ring. If progress stalls, the cause and
+ *  the remedy are printed.
  */
 #ifndef CARTWHEEL_FOLLOW_H
 #define CARTWHEEL_FOLLOW_H
@@ -10,13 +11,13 @@
 #include "gauge.h"
 
 typedef struct {
-    size_t members; /* at the end, with those that do not answer */
-    uint64_t slots; /* of the node that was reached */
-    double seconds; /* that it took */
+    size_t members; /* at the end, including unreachable ones */
+    uint64_t slots; /* of the connected node */
+    double seconds; /* duration of the change */
 } followed_t;
 
-/*  After a member was removed; and while the node that is reached joins. COMMAND_DONE, or after a sentence why it is no
- *  longer watched. */
+/*  These watch the rebuild after a removal, and the join of the connected node. They return
+ *  COMMAND_DONE, or print why they stopped watching. */
 command_exit_t follow_rebuild (const options_t *options, cw_client_t *client, followed_t *followed);
 command_exit_t follow_join (const options_t *options, cw_client_t *client, followed_t *followed);
 

@@ -11,7 +11,7 @@
 #include "print.h"
 
 #define LINE_S 5  /* between two lines where there is no terminal */
-#define STILL_S 5 /* without progress, then the reason is said; and five times that to the next */
+#define STILL_S 5 /* a stall is explained after this time, and repeated at six times that */
 
 static double s_now (void)
 {
@@ -53,9 +53,9 @@ void gauge_say (gauge_t *self, const char *line)
     command_say ("%s", line);
 }
 
-/* ---- what is shown ---- */
+/* ---- display ---- */
 
-/*  What has come or gone since the first look, a second. */
+/*  Keys gained or lost per second since the first reading. */
 static double s_rate (const gauge_t *self, double seconds)
 {
     uint64_t keys = self->last.keys;

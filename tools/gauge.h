@@ -1,6 +1,7 @@
-/*  gauge.h - how far a change of the membership is: slots to go, the rate at which keys come or go, and the time that is left.
+/*  gauge.h - shows the progress of a membership change: slots left, keys per second, time left.
  *
- *  On a terminal one line with a bar is written over and over, on standard error; else a line every few seconds.
+ *  On a terminal it redraws a bar on standard error. Otherwise it prints a line every few
+ *  seconds.
  */
 #ifndef CARTWHEEL_GAUGE_H
 #define CARTWHEEL_GAUGE_H
@@ -9,22 +10,22 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/*  One look at those who have to do with the change. */
+/*  One reading of the members that take part in the change. */
 typedef struct {
-    uint64_t slots;   /* to go */
-    size_t moving;    /* of them, on the move */
-    uint64_t keys;    /* where they come or go */
+    uint64_t slots;   /* left to move */
+    size_t moving;    /* how many of them are moving */
+    uint64_t keys;    /* on the nodes that gain or lose keys */
     uint64_t version; /* of the ring */
 } reading_t;
 
 typedef struct {
     const char *what; /* the word before the bar */
     bool terminal;
-    bool shown; /* a bar stands on the terminal */
-    bool begun; /* there was a look */
+    bool shown; /* a bar is on the terminal */
+    bool begun; /* there was a reading */
     reading_t last;
-    uint64_t most;  /* slots to go, at the look that had most */
-    uint64_t first; /* keys at the first look */
+    uint64_t most;  /* the highest number of slots left in any reading */
+    uint64_t first; /* keys in the first reading */
     double began_s;
     double line_s;  /* when the last line was printed */
     double moved_s; /* when something last changed */
@@ -34,10 +35,11 @@ void gauge_begin (gauge_t *self, const char *what);
 /*  Ends the bar. */
 void gauge_end (gauge_t *self);
 
-/*  Shows how far it is. Whether nothing has changed for so long that the reason is worth a line. */
+/*  Shows the progress. Returns true if it has stalled so long that the caller should explain
+ *  why. */
 bool gauge_show (gauge_t *self, reading_t reading);
 
-/*  A sentence on a line of its own. */
+/*  Prints a sentence on a line of its own. */
 void gauge_say (gauge_t *self, const char *line);
 /*  Seconds since the beginning. */
 double gauge_seconds (const gauge_t *self);

@@ -8,19 +8,19 @@
 #include "messages/memory.h"
 #include "print.h"
 
-#define NAMES_COUNT 5u /* of nodes in one list; the rest is counted */
+#define NAMES_COUNT 5u /* names in one list; further nodes are only counted */
 
-/*  What is counted of a reply to `status`. */
+/*  A summary of a reply to `status`. */
 typedef struct {
     const condition_t *condition;
-    const fellow_t **fellows; /* those that count, by name; owned */
+    const fellow_t **fellows; /* the current members, sorted by name; owned */
     size_t members;
     size_t reached;
     size_t joining;
     size_t leaving;
-    uint64_t rebuilding; /* slots of members that are there to stay */
-    bool full;           /* the disk or the hints of a member */
-    bool contested;      /* two members have one advertise/peer */
+    uint64_t rebuilding; /* slots under rebuild, on members that are not leaving */
+    bool full;           /* a member's disk or hint store is full */
+    bool contested;      /* two members have the same advertise/peer */
 } view_t;
 
 /* ---- members ---- */
@@ -91,7 +91,8 @@ static bool s_has_full_hints (const fellow_t *fellow)
     return fellow->reachable && fellow->hints_full;
 }
 
-/*  Writes `before` and the names of those members, "node2, node3"; nothing where there are none. Returns how many there are. */
+/*  Writes `before` and the names of the matching members, "node2, node3", if there are any. Returns
+ *  their number. */
 static size_t s_name (FILE *out, const view_t *view, const char *before,
                       bool (*belongs) (const fellow_t *))
 {
@@ -119,7 +120,7 @@ static void s_lack (FILE *out, uint64_t lacking, uint64_t partitions, const char
                  lacking, partitions);
 }
 
-/*  What clients suffer, with "; " behind it; or nothing. */
+/*  Writes the effect on clients, if any, followed by "; ". */
 static void s_suffer (FILE *out, const condition_t *condition)
 {
     uint64_t reads = condition->unreadable, writes = condition->unwritable;
@@ -135,7 +136,7 @@ static void s_suffer (FILE *out, const condition_t *condition)
         fputs ("; ", out);
 }
 
-/*  A member without which slots here cannot be rebuilt; empty: none. */
+/*  A member that the rebuild of a slot waits for; empty if there is none. */
 static bytes_t s_awaited (const condition_t *condition)
 {
     for (size_t i = 0; i < condition->transfers.count; i++)
@@ -144,7 +145,7 @@ static bytes_t s_awaited (const condition_t *condition)
     return bytes_view (NULL, 0);
 }
 
-/*  What is wrong beside who is not reached, each with "; " before it. */
+/*  Writes the problems other than unreachable members, each after "; ". */
 static void s_note (FILE *out, const view_t *view)
 {
     const condition_t *condition = view->condition;
@@ -169,7 +170,7 @@ static void s_note (FILE *out, const view_t *view)
     }
 }
 
-/*  How many more may fail of what is served at all, and what is missing for all replicas. */
+/*  Writes how many more nodes may fail, and what is missing for full replication. */
 static void s_spare (FILE *out, const view_t *view)
 {
     const condition_t *condition = view->condition;
@@ -190,7 +191,7 @@ static void s_spare (FILE *out, const view_t *view)
 
 /* ---- the node's own state ---- */
 
-/*  Of a node that is not ready. */
+/*  Describes a node that is not ready. */
 static health_t s_unready (FILE *out, const view_t *view, const char *node, const char *cluster)
 {
     const condition_t *condition = view->condition;
@@ -214,7 +215,7 @@ static health_t s_unready (FILE *out, const view_t *view, const char *node, cons
                                                                       : HEALTH_NOT_READY;
 }
 
-/*  Whether nothing is wrong but that the cluster never had as many members as a request wants. */
+/*  Whether the only problem is that the cluster never had enough members for a quorum. */
 static bool s_is_young (const view_t *view)
 {
     const condition_t *condition = view->condition;
@@ -222,7 +223,7 @@ static bool s_is_young (const view_t *view)
            (view->members < condition->r || view->members < condition->w);
 }
 
-/*  "degraded: " and why; or only why, behind what clients suffer. */
+/*  Writes "degraded: " and the cause; or the effect on clients, and then the cause. */
 static void s_degraded (FILE *out, const view_t *view, const char *node, const char *cluster)
 {
     const condition_t *condition = view->condition;
@@ -246,7 +247,7 @@ static void s_degraded (FILE *out, const view_t *view, const char *node, const c
                  view->members);
 }
 
-/*  Nothing is wrong, and there is work: members that come and go, slots on the move. */
+/*  Describes a healthy cluster in which members join or leave, or slots move. */
 static void s_moving (FILE *out, const view_t *view, const char *cluster)
 {
     size_t slots = view->condition->transfers.count;
@@ -259,7 +260,7 @@ static void s_moving (FILE *out, const view_t *view, const char *cluster)
         fprintf (out, ", %zu slot%s on the move here", slots, slots == 1 ? "" : "s");
 }
 
-/*  Of a node that is ready. */
+/*  Describes the cluster of a ready node. */
 static health_t s_ready (FILE *out, const view_t *view, const char *node, const char *cluster)
 {
     const condition_t *condition = view->condition;

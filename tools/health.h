@@ -1,31 +1,31 @@
-/*  health.h - how a cluster is, in one sentence, from what one node says of it: the one judgement behind `status`, `top` and
- *  `cartwheel web`.
+/*  health.h - a cluster's health in one sentence, from one node's status.
  *
- *  It begins with a word for the state and a colon. Then comes what clients suffer, where they do; then why; then how many more
- *  nodes may fail, whichever they are, before reads or writes stop. What each partition can serve the node has worked out itself
- *  (core/availability.h); for a node of 0.3.0, which does not, margin.h does.
+ *  `status`, `top` and `cartwheel web` share this judgement. The sentence begins with the state and
+ *  a colon. It continues with the effect on clients, the cause, and how many more nodes may fail
+ *  before reads or writes stop. The node computes the availability of the partitions
+ *  (core/availability.h); for a node of 0.3.0, margin.h does.
  */
 #ifndef CARTWHEEL_HEALTH_H
 #define CARTWHEEL_HEALTH_H
 
 #include "messages/codec.h"
 
-/*  From nothing to do to the worst. */
+/*  Ordered by severity. */
 typedef enum {
-    HEALTH_LEFT,    /* the node is no member any more, and wished it so */
-    HEALTH_PASSING, /* it is not ready because it is joining or leaving: the others tell more */
+    HEALTH_LEFT,    /* the node has left the cluster on request */
+    HEALTH_PASSING, /* the node is joining or leaving; other members know more */
     HEALTH_FINE,
     HEALTH_CATCHING_UP, /* hints are to be delivered */
-    HEALTH_MOVING,      /* slots are on the move */
-    HEALTH_DEGRADED,    /* all is served, by fewer nodes or with less room than there should be */
+    HEALTH_MOVING,      /* slots are moving */
+    HEALTH_DEGRADED,    /* all keys are served, but nodes or disk space are missing */
     HEALTH_NOT_READY,
-    HEALTH_UNAVAILABLE /* some keys cannot be read, or not be written */
+    HEALTH_UNAVAILABLE /* some keys cannot be read or written */
 } health_t;
 
 /*  Judges a reply to `status`; the caller frees the sentence. */
 health_t health_judge (const condition_t *condition, char **sentence);
 
-/*  Whether each key can be read and written, as far as that node sees. */
+/*  Whether every key can be read and written, in that node's view. */
 bool health_serves (const condition_t *condition);
 
 #endif

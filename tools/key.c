@@ -12,7 +12,7 @@
 
 #define ESCAPE_BYTES 4u /* \xNN */
 
-/*  Whether a \xNN stands here. */
+/*  Whether the data begins with \xNN. */
 static bool s_is_escape (const uint8_t *data, size_t size)
 {
     return size >= ESCAPE_BYTES && data[0] == '\\' && data[1] == 'x' && isxdigit (data[2]) &&

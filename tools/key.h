@@ -1,7 +1,7 @@
-/*  key.h - keys as people and scripts see them: text as it is, in UTF-8, and each other byte as \xNN.
+/*  key.h - the printed form of keys: UTF-8 text unchanged, and any other byte as \xNN.
  *
- *  What is printed can be given back. A backslash stands for itself, unless it would be read as the beginning of such a byte: then it
- *  is \x5c.
+ *  A printed key can be passed back as an argument. A backslash stands for itself, but is printed
+ *  as \x5c where it would start an escape.
  */
 #ifndef CARTWHEEL_KEY_H
 #define CARTWHEEL_KEY_H
@@ -10,28 +10,30 @@
 #include "messages/codec.h"
 #include "options.h"
 
-/*  The key as a text that the caller frees, and the bytes of such a text, owned. */
+/*  These convert a key to its printed form, and back. The caller frees the result. */
 char *key_print (bytes_t key);
 bytes_t key_read (const char *text);
 
-/*  The key that a user means, owned: the one that is printed like this, if it has a value; else the text as it was typed, since
- *  a program may have written such a key too. Only a text with a \xNN in it costs a request. */
+/*  Resolves a typed key. Returns the unescaped key if it has a value. Otherwise returns the literal
+ *  text, since a program may have written such a key. Only a text with \xNN costs a request. The
+ *  caller frees the result. */
 bytes_t key_find (cw_client_t *client, const char *text);
 
-/*  The reply to `keys`, a record that lends from it, and where the next page goes on, lent too; empty: nowhere. -1: it is none, and
- *  there is nothing to clear. */
+/*  Decodes a reply to `keys`. `page` and `next`, the cursor, point into the reply; `next` is empty
+ *  on the last page. Returns -1 for a malformed reply, and leaves nothing to clear. */
 int key_read_page (bytes_t reply, listed_t *page, bytes_t *next);
 
-/*  How many partitions the cluster has, whose keys are to be asked for in turn; 0 in *partitions for a reply without the number. */
+/*  Gets the cluster's number of partitions; 0 if the reply lacks it. */
 cw_status_t key_count_partitions (cw_client_t *client, uint32_t *partitions);
 
-/*  What the keys have in common that key_begins finds for a text: the nodes can look for it. Owned. */
+/*  The prefix that all matches of key_begins share, for filtering on the nodes. The caller frees
+ *  it. */
 bytes_t key_read_prefix (const char *text);
 
-/*  Whether the key is that of the text, or begins with it, in either reading. */
+/*  Whether the key equals the text, or begins with it, read either unescaped or literally. */
 bool key_is (bytes_t key, const char *text);
 bool key_begins (bytes_t key, const char *prefix);
-/*  Whether an import takes the key: by --prefix, and by the keys after the file's name. */
+/*  Whether --prefix and the keys after the file's name select the key for an import. */
 bool key_is_selected (bytes_t key, const options_t *options);
 
 #endif

@@ -62,7 +62,8 @@ static bool s_show_hint (line_editor_t *self)
     return fits;
 }
 
-/*  libedit has no hints. This reader shows one while it waits, and erases it before libedit draws. */
+/*  Shows a hint while it waits for a key, and erases it before libedit draws. libedit itself has no
+ *  hints. */
 static int s_read_character (EditLine *edit, wchar_t *character)
 {
     line_editor_t *self = s_self (edit);
@@ -108,7 +109,7 @@ static const char *s_word_start (const LineInfo *line)
     return start;
 }
 
-/*  Bytes of the whole characters with which all words begin. */
+/*  The size of the words' common prefix, in bytes of whole characters. */
 static size_t s_common_size (char *const *words)
 {
     size_t size = strlen (words[0]);

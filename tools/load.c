@@ -18,7 +18,7 @@
 
 #define SECOND_US 1000000u
 
-/*  What is known of a key: by the last put, or a get that was sent after it. */
+/*  A key's context, from the last put or from a get that was sent after it. */
 typedef struct {
     uint8_t *context;
     uint32_t size;
@@ -26,7 +26,7 @@ typedef struct {
     uint64_t written_us;
 } target_t;
 
-/*  What a place of flights.h is about. */
+/*  The request in one place of flights.h. */
 typedef struct {
     unsigned key;
     load_kind_t kind;
@@ -69,7 +69,7 @@ load_t *load_new (const options_t *options)
     self->value = memory_new (bench->size + 1u, 1);
     for (unsigned i = 0; i < bench->size; i++)
         self->value[i] = (uint8_t) rng_next (&self->rng);
-    /* The kernel may else wake us 50 us late, which an open loop would take for the cluster's. */
+    /* With the default slack of 50 us, an open loop would count late wake-ups as latency. */
     prctl (PR_SET_TIMERSLACK, 1, 0, 0, 0);
     return self;
 }
@@ -99,7 +99,7 @@ void load_result_clear (load_result_t *result)
 
 /* ---- one request ---- */
 
-/*  Sends the task of a place that is not among the free ones. */
+/*  Sends the task of an occupied place. */
 static void s_send (load_t *self, size_t place)
 {
     const task_t *task = &self->tasks[place];
@@ -120,7 +120,7 @@ static void s_send (load_t *self, size_t place)
             GIVE (request, &request, w, options->w);
         if (key->size)
             GIVE (request, &request, context, bytes_view (key->context, key->size));
-        /* Each value is another one, and a second try of it makes no second version. */
+        /* Each value is unique, and its put_id keeps a retry from adding a second version. */
         put_id[0] = rng_next (&self->rng);
         put_id[1] = rng_next (&self->rng);
         GIVE (request, &request, put_id, bytes_view (put_id, sizeof put_id));
@@ -132,7 +132,7 @@ static void s_send (load_t *self, size_t place)
     flights_start (self->flights, place, &request);
 }
 
-/*  Whether the request has done its work. Its context is kept, unless a put came between. */
+/*  Returns whether the request succeeded. Keeps its context, unless a put came between. */
 static bool s_take (load_t *self, const landing_t *landing)
 {
     const task_t *task = &self->tasks[landing->place];
@@ -168,7 +168,7 @@ static bool s_filled (const load_t *self, bytes_t reply)
     return filled;
 }
 
-/*  Takes an answer; whether the key is done with. -1: it cannot be. */
+/*  Handles a reply. Returns whether the key is filled, or -1 on failure. */
 static int s_fill_key (load_t *self, const landing_t *landing)
 {
     task_t *task = &self->tasks[landing->place];
@@ -283,7 +283,7 @@ static void s_tell_second (const load_second_t *second, size_t number)
     fputc ('\n', stderr);
 }
 
-/*  Closes a second of the series. */
+/*  Appends the past second to the series. */
 static void s_tick (run_t *run, uint64_t now_us)
 {
     load_result_t *result = run->result;
@@ -313,8 +313,9 @@ static uint64_t s_cpu_us (void)
            (uint64_t) (usage.ru_utime.tv_usec + usage.ru_stime.tv_usec);
 }
 
-/*  Begins what is due, and returns when the next one is. Whether there is `more`: what fell due before the end still has its
- *  turn, for --timeout at most; to leave it out would be to forget those that waited longest. */
+/*  Starts the due requests, and returns when the next one is due. `more` receives whether any
+ *  remain. Requests that were due before the end are still sent, for at most --timeout. Dropping
+ *  them would hide the longest waits. */
 static uint64_t s_begin_due (run_t *run, uint64_t now_us, bool *more)
 {
     load_t *self = run->load;
@@ -339,7 +340,7 @@ static void s_loop (run_t *run)
     while (more || self->free_count < places) {
         uint64_t due_us = s_begin_due (run, now_us, &more);
         uint64_t tick_us = run->second_us + SECOND_US;
-        /* What is only still in flight at the end belongs to the last second. */
+        /* Requests that are in flight at the end count towards the last second. */
         if (tick_us >= run->end_us && tick_us < run->end_us + SECOND_US)
             tick_us = run->end_us + SECOND_US;
         landing_t landing;

@@ -1,9 +1,11 @@
-/*  load.h - the load of `cartwheel bench`: gets and puts of keys `bench/0` .. `bench/N-1`, and how long they took.
+/*  load.h - the load of `cartwheel bench`: timed gets and puts of `bench/0` .. `bench/N-1`.
  *
- *  Closed loop: the next request follows an answer, so a slow cluster is asked less. Open loop (a rate): requests are due by
- *  the clock, and one that had to wait for its turn has taken so much longer; else the worst moments would be measured
- *  least (coordinated omission, as Gil Tene calls it). Each key has one writer at a time, who carries the context on:
- *  otherwise it would be siblings that are measured.
+ *  In a closed loop, each request follows a reply, so a slow cluster gets fewer requests. In an
+ *  open loop, requests are due at a fixed rate, and latency counts from the due time. That avoids
+ *  coordinated omission (Gil Tene), which under-samples the worst moments.
+ *
+ *  Each key has one writer at a time, and each put carries the last context. Otherwise the
+ *  benchmark would measure growing sets of siblings.
  */
 #ifndef CARTWHEEL_LOAD_H
 #define CARTWHEEL_LOAD_H
@@ -14,7 +16,7 @@
 
 typedef enum { LOAD_GET, LOAD_PUT, LOAD_KINDS } load_kind_t;
 
-/*  One second of the run; the last one may be shorter, and has what was still in flight. */
+/*  One second of the run. The last may be shorter, and includes the requests still in flight. */
 typedef struct {
     double seconds;
     uint64_t count[LOAD_KINDS];
@@ -26,24 +28,25 @@ typedef struct {
 
 typedef struct {
     double seconds;
-    histogram_t latency[LOAD_KINDS]; /* of what succeeded, `not_found` too */
+    histogram_t latency[LOAD_KINDS]; /* of successes, including `not_found` */
     uint64_t failed[STATUS_COUNT];
-    uint64_t failures;     /* all of them together */
-    char why[256];         /* the last one's sentence */
-    uint64_t unsent;       /* that were due by the clock, and had no turn */
-    double cpu_us;         /* that this program took for a request */
+    uint64_t failures;     /* the sum of `failed` */
+    char why[256];         /* message of the last failure */
+    uint64_t unsent;       /* requests that were due but never sent */
+    double cpu_us;         /* this program's CPU time for a request */
     load_second_t *series; /* owned */
     size_t series_count;
 } load_result_t;
 
 typedef struct load load_t;
 
-/*  NULL after a sentence on standard error, when no node can be reached. */
+/*  If no node is reachable, prints the error and returns NULL. */
 load_t *load_new (const options_t *options);
 void load_destroy (load_t **self_p);
-/*  Gives each key one value of the wanted size, where it has none yet. 0, or -1 after a sentence on standard error. */
+/*  Gives each key one value of the wanted size, unless it has one. Returns 0, or prints the error
+ *  and returns -1. */
 int load_fill (load_t *self);
-/*  Runs it, with a line a second on standard error, until its time is over or somebody interrupts it. */
+/*  Runs until the time is over or a signal arrives. Prints a line a second on standard error. */
 void load_run (load_t *self, load_result_t *result);
 void load_result_clear (load_result_t *result);
 

@@ -14,7 +14,7 @@ static bool s_reached (const condition_t *condition, bytes_t name)
     return false;
 }
 
-/*  How many of a partition's owners, indexes into `up`, are reached; 0 also for what is no such list. */
+/*  Counts a partition's reachable owners, which are indexes into `up`; 0 for a malformed list. */
 static size_t s_owners_up (const msgpack_object *owners, const bool *up, size_t nodes)
 {
     size_t count = 0;
@@ -28,7 +28,8 @@ static size_t s_owners_up (const msgpack_object *owners, const bool *up, size_t 
     return count;
 }
 
-/*  Counts the partitions with fewer than r owners that are reached, and finds the fewest. Whether there is a partition. */
+/*  Counts the partitions with fewer than r reachable owners, and finds the minimum. Returns whether
+ *  there is any partition. */
 static bool s_count (const rings_t *ring, const bool *up, uint64_t *unreadable, size_t *fewest)
 {
     *unreadable = 0;

@@ -1,7 +1,7 @@
-/*  margin.h - what clients can have of a cluster, worked out from the replies to `status` and `ring`: nodes of 0.3.0 do not say it
- *  in `status` themselves (core/availability.h).
+/*  margin.h - computes availability from `status` and `ring`, for nodes of 0.3.0.
  *
- *  The ring does not tell which slots are being rebuilt, nor whose disk is full: so this may be too hopeful.
+ *  Later nodes report it in `status` (core/availability.h). The ring shows neither rebuilds nor
+ *  full disks, so the result may be too optimistic.
  */
 #ifndef CARTWHEEL_MARGIN_H
 #define CARTWHEEL_MARGIN_H
@@ -9,11 +9,11 @@
 #include "client/cartwheel.h"
 #include "messages/codec.h"
 
-/*  Gives `condition` the fields from `partitions` to `spare_writes` that it lacks. Leaves it alone where it has them, or where
- *  the ring is not what the contract says. */
+/*  Fills in the fields from `partitions` to `spare_writes`. Does nothing if `condition` has them,
+ *  or if the ring is invalid. */
 void margin_fill (condition_t *condition, const rings_t *ring);
 
-/*  The same, with the ring of the node that the client reaches: it is asked only where it is needed. */
+/*  Like margin_fill, but fetches the ring from the client's node, and only if it is needed. */
 void margin_ask (condition_t *condition, cw_client_t *client);
 
 #endif

@@ -1,4 +1,5 @@
-/*  meter.h - how far it is: a bar where standard error is a terminal, else a line every few seconds. */
+/*  meter.h - shows progress on standard error: a bar on a terminal, else a line every few
+ *  seconds. */
 #ifndef CARTWHEEL_METER_H
 #define CARTWHEEL_METER_H
 
@@ -15,9 +16,9 @@ typedef struct {
 } meter_t;
 
 void meter_begin (meter_t *self, const char *title, size_t total);
-/*  Shows it again if it is time to. */
+/*  Updates the display if an update is due. */
 void meter_show (meter_t *self, size_t done);
-/*  Ends the line, so that other words may follow; meter_show may be called again. */
+/*  Ends the line, so that other output may follow. meter_show may be called again. */
 void meter_break (const meter_t *self);
 
 #endif

@@ -11,12 +11,13 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 
-/*  A flag has a place in options_t instead of a function; a whole number has bounds too. */
+/*  An option. A flag has an offset into options_t instead of a function; a number also has
+ *  bounds. */
 typedef struct {
     const char *name;
     bool valued;
     int (*take) (options_t *self, const char *value);
-    const char *command; /* that it belongs to; NULL: to all */
+    const char *command; /* the commands that accept it; NULL: all */
     size_t offset;
     unsigned least;
     unsigned most;
@@ -37,7 +38,7 @@ static int s_take_number (const option_t *option, options_t *self, const char *v
     return 0;
 }
 
-/*  Each endpoint of a list with its scheme: `localhost:7101` is tcp://localhost:7101. The list is freed. */
+/*  Adds tcp:// to each endpoint of the list that lacks a scheme. Frees the old list. */
 static char *s_add_schemes (char *list)
 {
     static const char scheme[] = "tcp://";
@@ -238,7 +239,7 @@ static int s_check_curve (const options_t *self)
     {                                                                 \
         name, false, NULL, command, offsetof (options_t, field), 0, 0 \
     }
-/*  A whole number, and one of the commands bench and simulate. */
+/*  Options with a whole number: for any command, for bench, and for simulate. */
 #define NUMBER(name, field, least, most)                                 \
     {                                                                    \
         name, true, NULL, NULL, offsetof (options_t, field), least, most \
@@ -332,7 +333,8 @@ static bool s_is_bench (const options_t *self, int argc, char *argv[])
     return self->command && !strcmp (self->command, "bench");
 }
 
-/*  Takes the option at argv[*index], `--name value` or `--name=value`, moves *index to its last word, and notes its bit. */
+/*  Parses the option at argv[*index]: `--name value` or `--name=value`. Moves *index to its last
+ *  word, and sets its bit in `given`. */
 static int s_take_option (options_t *self, int argc, char *argv[], int *index, uint64_t *given)
 {
     const char *word = argv[*index];
@@ -369,7 +371,7 @@ static int s_take_option (options_t *self, int argc, char *argv[], int *index, u
     return 0;
 }
 
-/*  Whether a command is one of those that a row names: "monitor or web". */
+/*  Whether the command is in a row's list, such as "monitor or web". */
 static bool s_listed (const char *list, const char *command)
 {
     size_t size = strlen (command);
@@ -382,7 +384,7 @@ static bool s_listed (const char *list, const char *command)
     return false;
 }
 
-/*  Whether the options that were given are for the command, which may come after them. */
+/*  Checks that the command accepts the given options, which may precede it. */
 static int s_check_command (const options_t *self, uint64_t given)
 {
     for (size_t i = 0; self->command && i < OPTIONS_COUNT; i++) {

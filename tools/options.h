@@ -1,6 +1,7 @@
-/*  options.h - the command line of `cartwheel`: options anywhere, then a command and its arguments.
+/*  options.h - parses the command line of `cartwheel`: a command, its arguments, and options.
  *
- *  Only what begins with two dashes is an option, so that a key or a value may begin with one; `--` ends the options.
+ *  Options may stand anywhere. Only words with two dashes are options, so a key or a value may
+ *  begin with one dash. `--` ends the options.
  */
 #ifndef CARTWHEEL_OPTIONS_H
 #define CARTWHEEL_OPTIONS_H
@@ -13,7 +14,7 @@
 #define OPTIONS_NODE "tcp://127.0.0.1:7101"
 #define OPTIONS_TIMEOUT_MS 3000
 
-/*  Those of the command bench. */
+/*  Options of the command bench. */
 typedef struct {
     unsigned clients; /* connections */
     unsigned depth;   /* requests that each has in flight */
@@ -21,14 +22,14 @@ typedef struct {
     unsigned size;  /* of a value, in bytes */
     unsigned reads; /* per cent */
     unsigned keys;
-    unsigned rate;   /* requests a second, answered or not; 0: the next one follows an answer */
+    unsigned rate;   /* requests a second, for an open loop; 0: closed loop */
     bool clean;      /* its keys are deleted afterwards */
-    bool zipfian;    /* some keys are asked for far more often than others */
+    bool zipfian;    /* keys follow a Zipf distribution */
     const char *csv; /* a file for the figures of each second, or NULL */
     const char *svg; /* a file for a plot, or NULL */
 } bench_t;
 
-/*  Those of the command simulate. */
+/*  Options of the command simulate. */
 typedef struct {
     unsigned seed;
     unsigned minutes;
@@ -39,28 +40,27 @@ typedef struct {
 } simulate_t;
 
 typedef struct {
-    char *endpoints;     /* client endpoints, separated by spaces; owned; NULL: not known yet */
-    const char *monitor; /* --monitor, or NULL */
-    const char *listen;  /* --listen, or NULL */
-    const char *token;   /* --token, a file, or NULL */
-    const char *prefix;  /* --prefix, or NULL */
-    const char *since;   /* --since, or NULL */
-    bool operate;        /* web: the page may change keys and members */
-    bool check;          /* status: ends with 3 unless all can be read and written */
-    bool wait;           /* status: waits for that */
-    bool
-        merge; /* join: also from a cluster that holds data; import: what was replaced since stays so */
+    char *endpoints;      /* client endpoints, separated by spaces; owned; NULL: not known yet */
+    const char *monitor;  /* --monitor, or NULL */
+    const char *listen;   /* --listen, or NULL */
+    const char *token;    /* --token, a file, or NULL */
+    const char *prefix;   /* --prefix, or NULL */
+    const char *since;    /* --since, or NULL */
+    bool operate;         /* web: the page may change keys and members */
+    bool check;           /* status: exit with 3 unless all keys are available */
+    bool wait;            /* status: wait until they are */
+    bool merge;           /* join: even from a cluster with data; import: newer data wins */
     bool all;             /* monitor: every member */
     bool brief;           /* monitor: short lines */
-    bool yes;             /* delete: without a question */
+    bool yes;             /* delete: do not ask */
     bool raw;             /* get: the bytes and nothing else */
     bool ascii;           /* get, keys: other bytes than printable ASCII as \xNN */
-    bool revive;          /* import: what was replaced or deleted since comes back */
+    bool revive;          /* import: restore values replaced or deleted since */
     bool json_lines;      /* export, import: the format */
     bool csv;             /* likewise */
     bool skip_bad;        /* import: bad lines do not stop the good ones */
     const char *encoding; /* import: --encoding, or NULL */
-    bool lose_data;       /* remove: also a member whose data nobody else has */
+    bool lose_data;       /* remove: even if the member has the last replica of any data */
     const char **zones;   /* each --zone, in order; the array is owned */
     size_t zones_count;
     double *weights; /* each --weight; owned */
@@ -74,9 +74,9 @@ typedef struct {
     bool timed; /* --timeout was given */
     unsigned r; /* 0: the cluster's */
     unsigned w;
-    uint32_t ttl;      /* put: seconds; 0: the value stays */
+    uint32_t ttl;      /* put: seconds; 0: no expiry */
     const char *field; /* put, get, delete, add: --field, or NULL: the key's own value */
-    bool fields;       /* get: all of them */
+    bool fields;       /* get: all fields */
     bool strict;
     bool json;
     bool help;
@@ -86,10 +86,11 @@ typedef struct {
     size_t count;
 } options_t;
 
-/*  Reads the command line. 0, or -1 after a sentence on standard error. options_clear in both cases. */
+/*  Parses the command line. Returns 0, or prints the error and returns -1. Always call
+ *  options_clear afterwards. */
 int options_parse (options_t *self, int argc, char *argv[]);
-/*  Fills in what the command line leaves out of endpoints and certificates (cw_find_cluster). 0, or -1 after a sentence on standard
- *  error. */
+/*  Fills in missing endpoints and certificates with cw_find_cluster. Returns 0, or prints the error
+ *  and returns -1. */
 int options_find_cluster (options_t *self);
 void options_clear (options_t *self);
 

@@ -16,7 +16,7 @@
 static const char *const s_kinds[] = {"get", "put"};
 static const double s_percentiles[PERCENTILES] = {50, 90, 99, 99.9, 99.99};
 
-/*  What was asked for, in a few words; the caller frees it. */
+/*  Describes the benchmark's parameters. The caller frees the string. */
 static char *s_describe (const bench_t *bench, const load_result_t *result)
 {
     char *pace = bench->rate ? print_format ("open loop, %u requests/s", bench->rate)
@@ -30,7 +30,7 @@ static char *s_describe (const bench_t *bench, const load_result_t *result)
     return text;
 }
 
-/* ---- for people ---- */
+/* ---- table ---- */
 
 static char *s_ms (uint64_t us)
 {
@@ -81,7 +81,7 @@ void outcome_print (const bench_t *bench, const load_result_t *result)
     printf ("\nthis program itself took %.1f us of CPU for each request\n", result->cpu_us);
 }
 
-/* ---- for programs ---- */
+/* ---- JSON and CSV ---- */
 
 static json_t *s_json_latency (const histogram_t *latency, double seconds)
 {
@@ -150,7 +150,7 @@ void outcome_write_csv (FILE *file, const load_result_t *result)
     }
 }
 
-/* ---- as a picture ---- */
+/* ---- SVG ---- */
 
 static const char *const s_colours[] = {"#0969da", "#bc4c00"};
 
@@ -166,7 +166,7 @@ static double s_part (const load_second_t *second, int kind, part_t part)
     return 0;
 }
 
-/*  Latency by percentile on a scale on which each further nine is as far as the one before. */
+/*  Computes latency by percentile, on a scale with equal distances for 90, 99, 99.9 and so on. */
 static void s_curve (const histogram_t *latency, double *x, double *y)
 {
     for (size_t i = 0; i < CURVE_POINTS; i++) {

@@ -1,4 +1,4 @@
-/*  outcome.h - what came of a load (load.h), for people, for programs, and as a picture. */
+/*  outcome.h - reports the result of a benchmark (load.h) as a table, JSON, CSV or SVG. */
 #ifndef CARTWHEEL_OUTCOME_H
 #define CARTWHEEL_OUTCOME_H
 

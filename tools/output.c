@@ -13,7 +13,7 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 
-#define LINKS_MOST 40 /* that are followed, as by the kernel */
+#define LINKS_MOST 40 /* limit of symbolic links to follow, as in the kernel */
 #define TRIES_MOST 1000u
 
 static int s_fail (const char *path, const char *doing, char *why)
@@ -26,7 +26,7 @@ static int s_fail (const char *path, const char *doing, char *why)
 
 /* ---- names ---- */
 
-/*  Where the name leads to, also where nothing is there yet. */
+/*  Follows symbolic links, even if their target does not exist. */
 static int s_follow (const char *name, char path[PATH_MAX])
 {
     if (snprintf (path, PATH_MAX, "%s", name) >= PATH_MAX) {
@@ -52,7 +52,8 @@ static int s_follow (const char *name, char path[PATH_MAX])
     return -1;
 }
 
-/*  Whether it is written to itself: what is no file, and names of what this process has open. */
+/*  Whether to write in place: for anything but a regular file, and for this process's
+ *  descriptors. */
 static bool s_is_direct (const char *name, const struct stat *status)
 {
     return !S_ISREG (status->st_mode) || strncmp (name, "/dev/", 5) == 0 ||
@@ -69,7 +70,8 @@ static char *s_beside (const char *path, unsigned number)
 
 /* ---- opening ---- */
 
-/*  A file without a name, or where the file system knows none, with one of its own. The descriptor, or -1. */
+/*  Creates an unnamed file, or a temporary name if the file system has no unnamed files. Returns
+ *  the descriptor, or -1. */
 static int s_create (output_t *self, mode_t mode)
 {
     char folder[PATH_MAX];
@@ -87,7 +89,8 @@ static int s_create (output_t *self, mode_t mode)
     return file;
 }
 
-/*  Gives the new file the owner and mode of the old one. Whom it cannot be given to may not read it either. */
+/*  Copies the old file's owner and mode. If the group cannot be copied, it loses its
+ *  permissions. */
 static int s_inherit (int file, const struct stat *old)
 {
     mode_t mode = old->st_mode & 07777;
@@ -129,9 +132,9 @@ int output_open (output_t *self, const char *name, output_mode_t mode, char *why
     return -1;
 }
 
-/* ---- the end ---- */
+/* ---- committing ---- */
 
-/*  Gives a file without a name this one, which must be free. */
+/*  Links an unnamed file to `name`, which must not exist. */
 static int s_name (const output_t *self, const char *name)
 {
     char link[64];
@@ -139,7 +142,7 @@ static int s_name (const output_t *self, const char *name)
     return linkat (AT_FDCWD, link, AT_FDCWD, name, AT_SYMLINK_FOLLOW);
 }
 
-/*  Puts the file at `path`, in the place of what is there unless it is to be `fresh`. */
+/*  Moves the file to `path`. Replaces an existing file unless `fresh` is set. */
 static int s_place (output_t *self, const char *path, bool fresh)
 {
     if (!self->beside && s_name (self, path) == 0)
@@ -165,7 +168,7 @@ static int s_place (output_t *self, const char *path, bool fresh)
     return 0;
 }
 
-/*  Has the disk know the name, as far as its file system can. */
+/*  Syncs the folder, so that the name is durable, if the file system supports that. */
 static void s_sync_folder (const char *path)
 {
     char folder[PATH_MAX];

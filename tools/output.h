@@ -1,8 +1,9 @@
-/*  output.h - a file that a user names, to be written: all of it, or none.
+/*  output.h - writes a file that the user named, atomically.
  *
- *  What is written has no name, or one of its own, until it is whole: the file of yesterday stays as it is until then, two that are
- *  written at once do not mix, and what is ended leaves nothing behind. It takes the owner and mode of the file in whose place it comes,
- *  and a symbolic link goes on leading to it. A pipe, a device and `-`, which is standard output, are written to themselves.
+ *  The new file has no name, or a temporary one, until it is complete. So the old file stays intact
+ *  until then, concurrent writers do not mix, and an aborted write leaves nothing behind. The new
+ *  file inherits the old one's owner and mode, and symbolic links keep pointing to it. A pipe, a
+ *  device and `-` (standard output) are written in place.
  */
 #ifndef CARTWHEEL_OUTPUT_H
 #define CARTWHEEL_OUTPUT_H
@@ -12,23 +13,24 @@
 #include <sys/types.h>
 
 typedef enum {
-    OUTPUT_SECRET = 0600, /* what it holds is nobody else's */
+    OUTPUT_SECRET = 0600, /* only for the owner */
     OUTPUT_PUBLIC = 0644,
-    OUTPUT_OPEN = 0666 /* all less what the user's mask takes away */
-} output_mode_t;       /* of a file that is new */
+    OUTPUT_OPEN = 0666 /* all modes are reduced by the umask */
+} output_mode_t;       /* for a new file */
 
 typedef struct {
     FILE *file;   /* to be written to */
-    char *path;   /* links are followed; owned. NULL: it is written to itself */
-    char *beside; /* its name until it is whole; owned. NULL: it has none */
+    char *path;   /* after following links; owned. NULL: written in place */
+    char *beside; /* the temporary name; owned. NULL: it has none */
 } output_t;
 
-/*  0, or -1 after a sentence in `why` (LIMIT_SENTENCE_BYTES). */
+/*  Returns 0, or -1 with the cause in `why` (LIMIT_SENTENCE_BYTES). */
 int output_open (output_t *self, const char *name, output_mode_t mode, char *why);
-/*  Puts what was written in its place, on disk, and closes it. `suffix` is added to the name, or empty. `fresh`: nothing may be there
- *  yet; errno is EEXIST then. 0, or -1 after a sentence; nothing has changed then. */
+/*  Syncs the file, moves it into place, and closes it. `suffix`, which may be empty, is appended to
+ *  the name. With `fresh`, an existing file is an error with errno EEXIST. Returns 0, or -1 with
+ *  the cause in `why` and nothing changed. */
 int output_keep (output_t *self, const char *suffix, bool fresh, char *why);
-/*  Forgets what was written, and closes it. Does nothing after output_keep. */
+/*  Discards and closes the file. Does nothing after output_keep. */
 void output_drop (output_t *self);
 
 #endif

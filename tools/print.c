@@ -104,7 +104,7 @@ static size_t s_terminal_columns (void)
 
 void print_bar (const char *title, double share, const char *rest)
 {
-    size_t columns = s_terminal_columns () - 1; /* the last one would move the cursor on */
+    size_t columns = s_terminal_columns () - 1; /* writing the last column would wrap the line */
     size_t words = strlen (title) + strlen (rest) + strlen (" [] ");
     size_t bar = columns > words ? columns - words : 0;
     bar = bar < BAR_LEAST_COLUMNS ? BAR_LEAST_COLUMNS : bar;
@@ -224,7 +224,7 @@ static json_t *s_json_map (const msgpack_object_map *map)
     json_t *json = json_object ();
     for (uint32_t i = 0; i < map->size; i++) {
         const msgpack_object *key = &map->ptr[i].key;
-        /* What the contract calls a map has names; another key has no place in JSON. */
+        /* JSON has only strings as keys, and so have the protocol's maps. */
         if (key->type != MSGPACK_OBJECT_STR)
             continue;
         char *name = print_text (bytes_view (key->via.str.ptr, key->via.str.size), true);
@@ -254,7 +254,7 @@ static json_t *s_json (const msgpack_object *object)
     case MSGPACK_OBJECT_NEGATIVE_INTEGER: return json_integer (object->via.i64);
     case MSGPACK_OBJECT_FLOAT32:
     case MSGPACK_OBJECT_FLOAT64: {
-        /* jansson has no number for what is none. */
+        /* JSON has no NaN or infinity. */
         json_t *real = json_real (object->via.f64);
         return real ? real : json_null ();
     }
@@ -281,7 +281,7 @@ json_t *print_json (bytes_t value)
     return json ? json : json_null ();
 }
 
-/*  What a terminal must not see is written as \\u, which JSON takes for the same. */
+/*  Characters that are unsafe on a terminal are written as JSON's \\u escapes. */
 void print_json_value (const json_t *value, FILE *file, size_t indent)
 {
     char *text =

@@ -43,10 +43,11 @@ static bool s_has_value (const object_t *object, bytes_t field, bytes_t value)
     return false;
 }
 
-/*  Has the file's siblings follow the policy that the cluster's show, as the node will (actors/coordinator/restore.c). */
+/*  Adapts the file's siblings to the conflict policy that the cluster's siblings show. The node
+ *  does the same (actors/coordinator/restore.c). */
 static void s_adapt (const object_t *present, object_t *filed)
 {
-    if (object_versions (present, bytes_view (NULL, 0)) == 0) /* it shows none */
+    if (object_versions (present, bytes_view (NULL, 0)) == 0) /* no sibling shows the policy */
         return;
     size_t kept = 0;
     for (size_t i = 0; i < filed->siblings.count; i++) {
@@ -62,8 +63,8 @@ static void s_adapt (const object_t *present, object_t *filed)
     filed->siblings.count = kept;
 }
 
-/*  Merges a part of the file's state into `known`, the encoded state that the cluster will have; notes the part when that changes
- *  what a reader sees, or what the cluster knows to be replaced. */
+/*  Merges a part of the file's state into `known`, the cluster's expected state. Queues the part if
+ *  it changes the visible values or the set of replaced versions. */
 static void s_send (reunion_t *self, const object_t *part, bytes_t *known)
 {
     object_t before, after;
@@ -73,8 +74,8 @@ static void s_send (reunion_t *self, const object_t *part, bytes_t *known)
     const sibling_t *sibling = part->siblings.count ? part->siblings.items : NULL;
     bool news = after.siblings.count < before.siblings.count ||
                 !context_includes (&before.context, &part->context);
-    if (sibling) { /* an equal value beside the one that is there would tell nobody anything */
-        bool share = sibling->flags & SIBLING_SHARE; /* which counts, whatever others are equal */
+    if (sibling) { /* a duplicate of an existing value adds nothing */
+        bool share = sibling->flags & SIBLING_SHARE; /* shares count even if they are equal */
         bool wins = sibling->flags & SIBLING_LATEST;
         bool twin = !share && !wins && s_has_value (&before, sibling->field, sibling->value);
         news = s_has_version (&after, sibling) && !s_has_version (&before, sibling) && !twin;
@@ -96,7 +97,8 @@ static void s_send (reunion_t *self, const object_t *part, bytes_t *known)
     object_clear (&before);
 }
 
-/*  Sends each sibling by itself, and what the file knows to be replaced with each of them, or alone. */
+/*  Sends each sibling separately, with the file's context of replaced versions. Without siblings,
+ *  sends that context alone. */
 static void s_merge (reunion_t *self, const object_t *filed, bytes_t *known)
 {
     context_t replaced;
@@ -115,11 +117,11 @@ static void s_merge (reunion_t *self, const object_t *filed, bytes_t *known)
     context_clear (&replaced);
 }
 
-/*  Whether a value that the cluster will not have after the merge is put anew. */
+/*  Whether to put a value anew if the merge would drop it. */
 static bool s_revives (const archived_t *archived, const object_t *known, bool revive)
 {
     if (archived->state.size == 0 &&
-        !revive) /* nothing says whether it is old, unless the cluster never had the key */
+        !revive) /* without versions, only a key unknown to the cluster is safe to put */
         return known->siblings.count == 0 && known->context.vv.count == 0;
     return revive && !(s_is_latest (known) && object_live (known) > 0);
 }

@@ -1,8 +1,9 @@
-/*  reunion.h - a key of an export meets what the cluster has of it: which of the two knows more, and what is to be sent.
+/*  reunion.h - compares a key of an export with the cluster's state, and decides what to send.
  *
- *  The file's versions are merged with the cluster's, as replicas merge theirs: what the cluster has not seen comes in, and what it has
- *  replaced or deleted since stays so. To have old values back all the same is another wish (`revive`): then they are put as new
- *  ones, beside what there is. Where the last write wins a key has one value, so that is done only where it has none.
+ *  The versions are merged as replicas merge them. Versions that the cluster has not seen are
+ *  added; versions that it has replaced or deleted stay gone. With `revive`, those old values are
+ *  put as new siblings. With last-write-wins a key has one value, so only a key without a value is
+ *  revived.
  */
 #ifndef CARTWHEEL_REUNION_H
 #define CARTWHEEL_REUNION_H
@@ -10,18 +11,18 @@
 #include "archive.h"
 
 typedef struct {
-    bytes_t *
-        states; /* to be restored, one after the other; owned. Each has one value at most, as a put has */
+    bytes_t *states; /* to restore in order, each with at most one value; owned */
     size_t states_count;
-    bool *put;       /* of each of the file's values: it is to be written anew; owned */
-    uint64_t gained; /* values that come with the states */
-    bool newer;      /* the cluster knows better than a value of the file, and keeps to that */
-    bool deletes;    /* the key has values here, and the file knows that they were deleted */
+    bool *put;       /* for each value of the file: whether to put it anew; owned */
+    uint64_t gained; /* values that the states add */
+    bool newer;      /* the cluster has replaced a value of the file, which stays gone */
+    bool deletes;    /* the file records the deletion of the key's current values */
 } reunion_t;
 
-/*  `present` is the cluster's state as `get` answers it; no bytes: it has none. -1 when that is no state. Clear it in any case. */
+/*  `present` is the cluster's state from `get`, or empty. Returns -1 if it is malformed. Always
+ *  clear the result afterwards. */
 int reunion_make (const archived_t *archived, bytes_t present, bool revive, reunion_t *result);
-/*  For a key that the cluster cannot read: a put alone takes the place of what is damaged. */
+/*  For a key that the cluster cannot read: only a put replaces a damaged record. */
 void reunion_replace (const archived_t *archived, reunion_t *result);
 void reunion_clear (reunion_t *self);
 

@@ -16,9 +16,9 @@
 #include "store/overlay.h"
 #include "store/record.h"
 
-#define PAGE_KEYS 256u /* read at once, since nothing else may be asked of a store during a scan */
+#define PAGE_KEYS 256u /* keys read at once: a store accepts no other call during a scan */
 
-/*  Where a key stands: the same in both databases, but for the slot. */
+/*  A key's position, which is the same in both databases except for the slot. */
 typedef struct {
     uint32_t partition;
     uint64_t hash;
@@ -30,14 +30,14 @@ typedef struct {
     archive_t archive;
     bytes_t page[PAGE_KEYS]; /* keys of the database; owned */
     size_t count;
-    bool damaged;      /* something of the key at hand cannot be read */
-    uint64_t missing;  /* keys of which that is so */
-    const char *wrong; /* what ended it, but for the store itself */
+    bool damaged;      /* a record of the current key is unreadable */
+    uint64_t missing;  /* number of such keys */
+    const char *wrong; /* the error that ended the export, unless it is the store's */
 } salvage_t;
 
 /* ---- a key's state ---- */
 
-/*  Whether it is a state that can be merged and shown. */
+/*  Whether the state is valid. */
 static bool s_is_whole (bytes_t state)
 {
     object_t object;
@@ -48,8 +48,8 @@ static bool s_is_whole (bytes_t state)
     return whole;
 }
 
-/*  The state that a record holds, owned, in `state`; empty where there is none, or one that cannot be read. `found`: there is
- *  a record. */
+/*  Reads a record's state into `state`, which the caller owns. It is empty if the record is absent
+ *  or unreadable. `found` receives whether the record exists. */
 static int s_read (salvage_t *self, store_database_t database, bytes_t key, bytes_t *state,
                    bool *found)
 {
@@ -95,7 +95,8 @@ static int s_merge (salvage_t *self, bytes_t *state, bytes_t other)
     return sound ? 0 : -1;
 }
 
-/*  All that the folder knows of a key, owned. `own`: whether a record that is no hint is part of it; `slot`: of its first hint. */
+/*  Merges all records of a key into `state`, which the caller owns. `own` receives whether the key
+ *  has a record other than hints, and `slot` the slot of its first hint. */
 static int s_gather (salvage_t *self, const place_t *place, bytes_t *state, bool *own,
                      uint8_t *slot)
 {
@@ -119,7 +120,7 @@ static int s_gather (salvage_t *self, const place_t *place, bytes_t *state, bool
     return 0;
 }
 
-/*  Writes a key, or that it was deleted: another node's folder may have it from before. */
+/*  Writes a key, even a deleted one: another node's folder may hold an older value. */
 static int s_write (salvage_t *self, bytes_t key, bytes_t state)
 {
     object_t object;
@@ -136,7 +137,7 @@ static int s_write (salvage_t *self, bytes_t key, bytes_t state)
     return result;
 }
 
-/* ---- all of them ---- */
+/* ---- all keys ---- */
 
 static bool s_visit (void *argument, bytes_t key, bytes_t value)
 {
@@ -146,7 +147,7 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
     return self->count < PAGE_KEYS;
 }
 
-/*  A record's key in its parts; `slot` is that of a hint. -1 when it is none. */
+/*  Parses a record's key; `slot` is set for a hint. Returns -1 if it is malformed. */
 static int s_place (store_database_t database, bytes_t key, place_t *place, uint8_t *slot)
 {
     size_t prefix = database == STORE_DATA ? RECORD_KEY_PREFIX_BYTES : RECORD_HINT_PREFIX_BYTES;
@@ -159,7 +160,7 @@ static int s_place (store_database_t database, bytes_t key, place_t *place, uint
     return 0;
 }
 
-/*  Names a key of which something is damaged; `some`: the rest of it is written. */
+/*  Reports a damaged key. `some`: its other records were exported. */
 static void s_name (const place_t *place, bool some)
 {
     fprintf (stderr, "cartwheeld: a record of ");
@@ -172,7 +173,7 @@ static void s_name (const place_t *place, bool some)
                   : "the key is not in the export");
 }
 
-/*  A key with hints alone is written with the first of them. */
+/*  A key that has only hints is written at its first hint. */
 static int s_key (salvage_t *self, store_database_t database, bytes_t key)
 {
     place_t place;
@@ -206,7 +207,7 @@ static int s_database (salvage_t *self, store_database_t database)
         for (size_t i = 0; i < self->count && result == 0; i++)
             result = s_key (self, database, self->page[i]);
         bytes_clear (&first);
-        if (self->count == PAGE_KEYS) { /* the next page begins right behind the last key */
+        if (self->count == PAGE_KEYS) { /* the next page begins right after the last key */
             const bytes_t *last = &self->page[PAGE_KEYS - 1];
             first = bytes_own (memory_new (last->size + 1, 1), last->size + 1);
             memcpy (first.data, last->data, last->size);

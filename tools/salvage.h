@@ -1,16 +1,17 @@
-/*  salvage.h - `cartwheeld --export FILE --config F`: the keys in the data folder of a node that is stopped, or was removed.
+/*  salvage.h - `cartwheeld --export FILE --config F`: exports the data folder of a stopped node.
  *
- *  What it holds for itself and what it holds as hints for others is merged for each key, so a value that one of them has seen
- *  replaced is not brought back. It is one node's share, as old as the node: other members may know more.
+ *  Each key's own record is merged with its hints, so a value that any of them has replaced stays
+ *  gone. The export has only this node's share, as of its stop: other members may have newer
+ *  data.
  */
 #ifndef CARTWHEEL_SALVAGE_H
 #define CARTWHEEL_SALVAGE_H
 
 #include "actors/runtime/config.h"
 
-/*  Writes the file as `cartwheel export` does; it appears when it is whole. Keys of which something is damaged are named on
- *  standard error, and the others are in FILE.part then: that is -1 too. 0, or -1; `sentence` (LIMIT_SENTENCE_BYTES) says how
- *  much that is, or what is wrong. */
+/*  Writes the file atomically, in the format of `cartwheel export`. If keys are damaged, names them
+ *  on standard error, writes the other keys to FILE.part, and fails. Returns 0 or -1. `sentence`
+ *  (LIMIT_SENTENCE_BYTES) receives a summary or the error. */
 int salvage (const config_t *config, const char *file, char *sentence);
 
 #endif

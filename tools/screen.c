@@ -1,4 +1,4 @@
-/*  screen.c - see screen.h. The few sequences are those that every terminal of today knows. */
+/*  screen.c - see screen.h. It uses only escape sequences that all common terminals support. */
 #include "screen.h"
 
 #include <poll.h>
@@ -11,7 +11,7 @@
 
 #include "interrupt.h"
 
-#define BEGIN "\x1b[?1049h\x1b[?25l" /* another page, no cursor */
+#define BEGIN "\x1b[?1049h\x1b[?25l" /* alternate screen, hidden cursor */
 #define END "\x1b[?25h\x1b[?1049l"
 #define HOME "\x1b[H"
 #define REST_OF_LINE "\x1b[K"
@@ -26,7 +26,7 @@ int screen_open (screen_t *self)
         return -1;
     struct termios raw = self->before;
     raw.c_lflag &= ~(tcflag_t) (ICANON | ECHO);
-    raw.c_cc[VSUSP] = _POSIX_VDISABLE; /* else Ctrl-Z would leave the shell with our page */
+    raw.c_cc[VSUSP] = _POSIX_VDISABLE; /* Ctrl-Z would leave the shell on our screen */
     tcsetattr (STDIN_FILENO, TCSANOW, &raw);
     const char *colour = getenv ("NO_COLOR");
     self->coloured = !colour || !*colour;

@@ -10,7 +10,7 @@
 
 #include "print.h"
 
-/* ---- who may ask ---- */
+/* ---- origin checks ---- */
 
 bool site_meant (const site_t *self, const char *host)
 {
@@ -79,7 +79,7 @@ command_exit_t site_find (site_t *self, const char *listen, const char *example)
 
 /* ---- the loop ---- */
 
-/*  Paths and parameters stay as they came: a key may have any byte in it, also a NUL. */
+/*  Leaves paths and parameters undecoded: a key may contain any byte, even NUL. */
 static size_t s_keep (void *argument, struct MHD_Connection *connection, char *text)
 {
     (void) argument;

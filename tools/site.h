@@ -1,9 +1,9 @@
-/*  site.h - what the HTTP servers of `cartwheel web` and `cartwheel http` have in common: their
- *  address, their loop, and which browser may ask.
+/*  site.h - the shared part of the HTTP servers of `cartwheel web` and `cartwheel http`.
  *
- *  A page of another site must not ask through the browser of who may. Hence a request has to name
- *  the server by an address, by `localhost` or by the name of --listen, which defeats DNS
- *  rebinding, and must not come from another site.
+ *  It has the listening address, the event loop's helpers, and the origin checks. A page of another
+ *  site must not send requests through an authorised user's browser. So a request must not be
+ *  cross-site, and must name the server by an IP address, `localhost` or the name in --listen. The
+ *  second rule defeats DNS rebinding.
  */
 #ifndef CARTWHEEL_SITE_H
 #define CARTWHEEL_SITE_H
@@ -21,7 +21,7 @@ typedef struct {
     bool local; /* only this machine can reach it */
 } site_t;
 
-/*  What serves the requests, and how much of each there may be. */
+/*  The request handlers, and the server's limits. */
 typedef struct {
     MHD_AccessHandlerCallback handle;
     MHD_RequestCompletedCallback completed;
@@ -31,21 +31,21 @@ typedef struct {
     unsigned idle_s;
 } site_options_t;
 
-/*  Finds the address to listen on, ADDRESS:PORT as in `example`. COMMAND_DONE, or after a sentence
- *  what to end with. */
+/*  Resolves `listen`, which is ADDRESS:PORT like `example`. Returns COMMAND_DONE, or prints the
+ *  error and returns the exit status. */
 command_exit_t site_find (site_t *self, const char *listen, const char *example);
-/*  Binds it. Likewise. Paths and parameters reach `handle` with their percent signs. */
+/*  Starts listening; returns like site_find. `handle` gets paths and parameters undecoded. */
 command_exit_t site_begin (site_t *self, const char *listen, const site_options_t *options);
 
-/*  The file descriptor to poll for input, and how long it may be left alone, at most `most_ms`.
- *  MHD_run is to follow. */
+/*  The descriptor to poll for input, and the poll's time-out, at most `most_ms`. Call MHD_run after
+ *  the poll. */
 int site_descriptor (const site_t *self);
 long site_patience (const site_t *self, long most_ms);
 
-/*  Whether the header Host names this server as only a browser that means it would: a name that
- *  somebody else's DNS made point here is neither an address nor the name that we were told. */
+/*  Whether the header Host is an IP address, `localhost` or the name in --listen. A name from a DNS
+ *  rebinding attack is none of these. */
 bool site_meant (const site_t *self, const char *host);
-/*  Whether the browser says, in the header Sec-Fetch-Site, that another site's page wants this. */
+/*  Whether the header Sec-Fetch-Site marks a request from another site's page. */
 bool site_foreign (const char *fetch_site);
 /*  Whether there is a header Origin that names another server than the header Host. */
 bool site_other_origin (const char *origin, const char *host);

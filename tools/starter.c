@@ -12,7 +12,7 @@
 #include "messages/memory.h"
 #include "output.h"
 
-/*  The names and ports of config/node.cfg, so that the data goes on under a copy of that file. */
+/*  Uses the names and ports of config/node.cfg, so that a copy of that file opens the same data. */
 static const char s_text[] =
     "#   One node for this machine alone. `cartwheeld` without arguments runs it; "
     "cartwheel.cfg(5)\n"
@@ -34,7 +34,7 @@ static const char s_text[] =
     "    r = 1\n"
     "    w = 1\n";
 
-/*  Where the user's data lies; false: nobody says. */
+/*  Finds the user's data folder. Returns false if the environment names none. */
 static bool s_find_folder (char folder[LIMIT_PATH_BYTES])
 {
     const char *data = getenv ("XDG_DATA_HOME"), *home = getenv ("HOME");
@@ -54,7 +54,7 @@ static int s_write (const char *file, char *why)
     fputs (s_text, output.file);
     int rc = output_keep (&output, "", true, why);
     output_drop (&output);
-    return rc == 0 || access (file, F_OK) == 0 ? 0 : -1; /* another one may have been quicker */
+    return rc == 0 || access (file, F_OK) == 0 ? 0 : -1; /* another process may have written it */
 }
 
 char *starter_file (char *why)

@@ -1,17 +1,18 @@
-/*  starter.h - the node that `cartwheeld` runs when it gets no configuration: alone, for this machine, with n = 1.
+/*  starter.h - the default configuration of `cartwheeld`: one local node with n = 1.
  *
- *  It has a configuration all the same, which is written where the user's data lies and read from then on. So what its user
- *  does next is to edit a file, and not to begin anew with one.
+ *  The file is written to the user's data folder on the first start, and read on later starts. The
+ *  user can then edit it instead of writing one from scratch.
  */
 #ifndef CARTWHEEL_STARTER_H
 #define CARTWHEEL_STARTER_H
 
 #include "actors/runtime/config.h"
 
-/*  The path of that configuration, owned, which is written unless there is one: $XDG_DATA_HOME/cartwheel/node1.cfg, or
- *  ~/.local/share/cartwheel/node1.cfg. NULL: `why` (LIMIT_SENTENCE_BYTES) says what to do. */
+/*  Returns the configuration's path, which the caller frees, and writes the file if it is absent.
+ *  The path is $XDG_DATA_HOME/cartwheel/node1.cfg or ~/.local/share/cartwheel/node1.cfg. On
+ *  failure, returns NULL with the remedy in `why` (LIMIT_SENTENCE_BYTES). */
 char *starter_file (char *why);
-/*  Says on standard error where the node listens, where its data is, and how to go on. */
+/*  Prints the node's endpoint, its data folder and the next steps on standard error. */
 void starter_tell (const char *file, const config_t *config);
 
 #endif

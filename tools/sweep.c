@@ -9,9 +9,9 @@
 
 #define CONNECTIONS 4u
 #define DEPTH 2u
-#define AGAIN_US 100000u /* until a partition that could not be listed is asked for again */
+#define AGAIN_US 100000u /* pause before a failed partition is retried */
 
-/*  A partition that is not listed to its end. */
+/*  A partition whose listing is incomplete. */
 typedef struct {
     uint32_t number;
     bytes_t after; /* owned */
@@ -20,23 +20,23 @@ typedef struct {
 
 typedef struct {
     const char *prefix;
-    bytes_t wanted; /* what the nodes look for; empty for those that know no prefix */
+    bytes_t wanted; /* the prefix sent to the nodes; empty if they cannot filter */
     sweep_visit_fn *visit;
     void *argument;
     flights_t *flights;
     part_t flying[CONNECTIONS * DEPTH]; /* by place */
     size_t idle[CONNECTIONS * DEPTH];   /* places without a request */
     size_t idle_count;
-    part_t *failed; /* a ring with room for all partitions */
+    part_t *failed; /* circular queue with room for all partitions */
     uint32_t failed_first, failed_count;
     uint32_t partitions;
     uint32_t begun;
     uint32_t done;
     uint64_t patience_us;
-    uint64_t until_us; /* without a page until then it is given up */
+    uint64_t until_us; /* the listing fails if no page arrives by then */
     status_t status;   /* of the last failure */
-    char *why;         /* likewise; owned */
-    bool over;         /* nothing more is to be asked for */
+    char *why;         /* message of the last failure; owned */
+    bool over;         /* send no more requests */
 } sweep_t;
 
 /* ---- requests ---- */
@@ -55,7 +55,7 @@ static void s_ask (sweep_t *self, part_t part)
     self->flying[place] = part;
 }
 
-/*  Has every place ask for a partition, while there are any: new ones first. Returns when it wants to be called again. */
+/*  Starts a request in each idle place, new partitions first. Returns the time of the next call. */
 static uint64_t s_start (sweep_t *self)
 {
     uint64_t now_us = flights_now_us ();
@@ -72,7 +72,7 @@ static uint64_t s_start (sweep_t *self)
     return now_us + AGAIN_US;
 }
 
-/* ---- answers ---- */
+/* ---- replies ---- */
 
 static void s_again (sweep_t *self, part_t part, uint64_t due_us)
 {
@@ -110,7 +110,7 @@ static void s_take_page (sweep_t *self, part_t part, const landing_t *landing)
         bytes_clear (&part.after);
 }
 
-/*  Whether that is the field which a node of 0.3.0 refuses. */
+/*  Whether a node of 0.3.0 refused the field `prefix`. */
 static bool s_names_prefix (const landing_t *landing)
 {
     return landing->status == STATUS_BAD_REQUEST &&
@@ -138,12 +138,12 @@ static void s_take (sweep_t *self, const landing_t *landing)
     s_again (self, part, now_us + AGAIN_US);
     bool passes = landing->status == STATUS_UNAVAILABLE || landing->status == STATUS_TIMEOUT ||
                   landing->status == STATUS_OVERLOADED;
-    /* Nodes that answer may still have the partitions that were not asked for. */
+    /* The reachable nodes may still hold the partitions that were not requested yet. */
     bool fresh = self->begun < self->partitions && landing->status == STATUS_UNAVAILABLE;
     self->over = self->over || !passes || (now_us >= self->until_us && !fresh);
 }
 
-/* ---- the whole ---- */
+/* ---- the listing ---- */
 
 static void s_clear (sweep_t *self)
 {
@@ -161,7 +161,7 @@ static void s_clear (sweep_t *self)
 
 static command_exit_t s_sweep (sweep_t *self, const options_t *options)
 {
-    options_t patient = *options; /* flights give a try a third of it */
+    options_t patient = *options; /* a try gets only a third of the time-out */
     patient.timeout_ms = 3 * options->timeout_ms;
     self->flights = flights_new (&patient, CONNECTIONS, DEPTH, 0);
     if (!self->flights)

@@ -1,19 +1,19 @@
-/*  sweep.h - all keys of the cluster, or those with a prefix, each once and in no order.
+/*  sweep.h - lists all keys of the cluster, or those with a prefix, each once and unordered.
  *
- *  A few partitions are asked for at a time, since most of a page's time is waiting. Not many: a replica reads one page after
- *  another, and other requests stand behind them. A partition that cannot be listed keeps the others from nothing: it is tried
- *  again until --timeout has passed without a page.
+ *  A few partitions are listed concurrently, since most of a page's time is waiting. More would
+ *  delay other requests, because a replica reads pages one at a time. A failing partition does not
+ *  block the others. It is retried until --timeout passes without a page.
  */
 #ifndef CARTWHEEL_SWEEP_H
 #define CARTWHEEL_SWEEP_H
 
 #include "command.h"
 
-/*  Called for each key, which is lent. Returns false to end the sweep. */
+/*  Called for each key, which it borrows. Returns false to stop the listing. */
 typedef bool (sweep_visit_fn) (void *argument, bytes_t key);
 
-/*  COMMAND_DONE; else a sentence says what went wrong, and `missing` and `partitions` how much of the keys was not seen.
- *  `prefix`: as a user types it (key_begins); NULL: all keys. */
+/*  `prefix` is as the user typed it (key_begins), or NULL for all keys. Returns COMMAND_DONE, or
+ *  prints the error. In that case, `missing` of all `partitions` were not listed completely. */
 command_exit_t sweep_keys (const options_t *options, cw_client_t *client, const char *prefix,
                            sweep_visit_fn *visit, void *argument, uint32_t *missing,
                            uint32_t *partitions);

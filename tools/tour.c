@@ -39,7 +39,7 @@ bool tour_wait (const tour_t *tour, unsigned wait_ms)
     int number = sigtimedwait (&tour->signals, NULL, &wait);
     if (number <= 0)
         return false;
-    /* Whoever looks next, further out, shall see it too. */
+    /* Raise it again, so that the callers see it too. */
     raise (number);
     return true;
 }

@@ -9,7 +9,7 @@
 #include "tour_tasks.h"
 
 #define ACTS_TICK_MS 20u
-/*  While a node is still to be killed: half of a short load is over soon. */
+/*  Polling interval until the node is killed: half of a short load passes quickly. */
 #define ACTS_AIM_MS 2u
 /*  The node that is killed. */
 #define ACTS_VICTIM 1u
@@ -20,7 +20,7 @@ typedef struct {
     const records_t *records;
 } acts_t;
 
-/*  Follows a load to its end; kills a node in the middle of it if `crash`. */
+/*  Waits for a load to end. With `crash`, kills a node halfway. */
 static int s_follow (const acts_t *self, load_t *load, const char *title, bool crash)
 {
     meter_t meter;
@@ -52,7 +52,7 @@ static int s_follow (const acts_t *self, load_t *load, const char *title, bool c
     return -1;
 }
 
-/*  Does the task with all records. 0 when each of them was as it should be. */
+/*  Runs the task on all records. Returns 0 if it succeeded for each. */
 static int s_load (const acts_t *self, const char *title, load_task_t *task, bool crash,
                    summary_t *summary)
 {
@@ -104,7 +104,7 @@ static int s_read_all (const acts_t *self)
     return 0;
 }
 
-/*  Follows the hints until none is left. */
+/*  Waits until all hints are delivered. */
 static int s_wait_hints (const acts_t *self, uint64_t hints)
 {
     meter_t meter;
@@ -131,7 +131,7 @@ static int s_wait_hints (const acts_t *self, uint64_t hints)
     return 0;
 }
 
-/*  The dead node comes back, and gets what it has missed. */
+/*  Restarts the killed node, which then receives the writes that it missed. */
 static int s_return (const acts_t *self)
 {
     uint64_t hints = 0;
@@ -160,7 +160,7 @@ static int s_compare_all (const acts_t *self)
         return -1;
     tour_tell ("  compared in %.1f s: the three replicas of all %zu records are equal",
                (double) summary.took_us / 1e6, self->records->count);
-    /* The killed node may have stored what it had not told anyone yet: no hint is for that. */
+    /* The killed node may have stored writes that it never replicated. No hint covers those. */
     tour_tell ("  %" PRIu64 " of them differed until a read mended them", summary.mended);
     return 0;
 }

@@ -1,11 +1,12 @@
-/*  tour_acts.h - what the tour shows, act by act. */
+/*  tour_acts.h - the steps of the tour. */
 #ifndef CARTWHEEL_TOUR_ACTS_H
 #define CARTWHEEL_TOUR_ACTS_H
 
 #include "tour_cluster.h"
 #include "tour_records.h"
 
-/*  Plays all acts. 0 when everything was as it should be, else -1 after a complaint, or when the tour is to end. */
+/*  Runs all steps. Returns 0 if all results were right. Returns -1 after printing an error, or
+ *  after a signal. */
 int acts_play (const tour_t *tour, cluster_t *cluster, const records_t *records);
 
 #endif

@@ -1,7 +1,7 @@
 /*  tour_cart.c - see tour_cart.h.
  *
- *  A cart is a value: its items, one a line, in order. The store knows nothing of items; what unites two carts is
- *  the application's merge, and here it is the union.
+ *  A cart is one value: its items, sorted, one a line. The store does not interpret it. The
+ *  application's merge takes the union of two carts.
  */
 #include "tour_cart.h"
 
@@ -20,9 +20,9 @@
 typedef struct {
     const char *name;
     cw_client_t *client;
-    cw_result_t seen; /* what this shopper read last */
+    cw_result_t seen; /* this shopper's last read */
     pthread_barrier_t *start;
-    const char *cart; /* what it is about to write */
+    const char *cart; /* the value to write */
     cw_status_t status;
 } shopper_t;
 
@@ -40,7 +40,7 @@ static int s_read (shopper_t *shopper)
     return status == CW_OK || status == CW_NOT_FOUND ? 0 : s_fail (shopper, "read");
 }
 
-/*  Writes a cart over what this shopper has seen. */
+/*  Writes a cart with the context of this shopper's last read. */
 static int s_write (shopper_t *shopper, const char *cart)
 {
     cw_options_t options = {.context = shopper->seen.context};
@@ -59,7 +59,7 @@ static bool s_holds (const cw_result_t *result, const char *cart)
     return false;
 }
 
-/*  Reads, and complains unless there are exactly these carts; `second` may be NULL. */
+/*  Reads, and reports an error unless there are exactly these carts. `second` may be NULL. */
 static int s_expect (shopper_t *shopper, const char *first, const char *second, const char *when)
 {
     if (s_read (shopper))
@@ -73,14 +73,14 @@ static int s_expect (shopper_t *shopper, const char *first, const char *second, 
     return -1;
 }
 
-/* ---- the merge, which is the application's ---- */
+/* ---- the application's merge ---- */
 
 static int s_by_text (const void *a, const void *b)
 {
     return strcmp (*(char *const *) a, *(char *const *) b);
 }
 
-/*  The union of all siblings, each item once. It adds nothing of its own, so that doing it twice is as doing it once. */
+/*  The union of all siblings. It adds nothing, so it is idempotent. */
 static int s_merge (void *argument, const cw_bytes_t *siblings, size_t count, cw_bytes_t *merged)
 {
     (void) argument;
@@ -167,7 +167,7 @@ static int s_unite (shopper_t *laptop, shopper_t *phone)
     return 0;
 }
 
-/*  The laptop adds tea; the phone, which has not seen that, empties the cart that it knows. */
+/*  The laptop adds tea. The phone has not seen that, and deletes the version that it read. */
 static int s_delete_stale (shopper_t *phone, shopper_t *laptop)
 {
     static const char with_tea[] = "bread\nhoney\nmilk\ntea\n";

@@ -2,9 +2,9 @@
 #ifndef CARTWHEEL_TOUR_CART_H
 #define CARTWHEEL_TOUR_CART_H
 
-/*  A phone, which talks to one node, and a laptop, which talks to another, add to one cart at once; both additions survive;
- *  the merge unites them; a delete that knew only an older version leaves the newer one. 0 when all was so, else -1
- *  after a complaint. */
+/*  A phone and a laptop add to one cart concurrently, through different nodes. Both additions
+ *  survive, and the merge unites them. A delete of an older version leaves the newer one. Returns 0
+ *  if all that holds, or prints the error and returns -1. */
 int cart_run (const char *phone_endpoint, const char *laptop_endpoint);
 
 #endif

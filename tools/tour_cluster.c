@@ -37,7 +37,7 @@ static char *s_find_program (void)
     return print_format ("%s/cartwheeld", own);
 }
 
-/*  An address that only this process uses, and free ports on it. -1 after a complaint. */
+/*  Chooses an address for this process, and free ports on it. Prints any error and returns -1. */
 static int s_find_places (places_t *places)
 {
     unsigned pid = (unsigned) getpid ();
@@ -130,7 +130,7 @@ bool cluster_runs (cluster_t *self)
     return all;
 }
 
-/*  The first node that is not ready, or does not reach all; NULL when there is none. */
+/*  The first node that is not ready or does not reach all members, or NULL. */
 static const tour_node_t *s_unready (const cluster_t *self)
 {
     for (size_t i = 0; i < CLUSTER_NODES; i++) {

@@ -1,7 +1,9 @@
-/*  tour_cluster.h - the three nodes of the tour: n = 3, r = w = 2, so that any one of them may be dead.
+/*  tour_cluster.h - the tour's three nodes: n = 3, r = w = 2, so any one of them may fail.
  *
- *  They listen on an address of the loopback network (127.0.0.0/8) that belongs to this process alone: nobody takes their
- *  ports while they are dead, and a client that connects from 127.0.0.1 cannot by accident reach itself.
+ *  They listen on a loopback address (127.0.0.0/8) that only this process uses. So no other program
+ *  takes a dead node's ports, and a client on 127.0.0.1 cannot connect to itself.
+ *
+ *  A function that fails prints the error.
  */
 #ifndef CARTWHEEL_TOUR_CLUSTER_H
 #define CARTWHEEL_TOUR_CLUSTER_H
@@ -15,21 +17,22 @@ typedef struct {
     char *program;
     folder_t folder;
     tour_node_t nodes[CLUSTER_NODES];
-    char *endpoints[CLUSTER_NODES]; /* all client endpoints, each list beginning with another */
+    char *endpoints[CLUSTER_NODES]; /* lists of all client endpoints, each in another order */
 } cluster_t;
 
-/*  Finds the program, makes the folder and the configurations. -1 after a complaint; clear it in both cases. */
+/*  Finds cartwheeld, and creates the folder and the configurations. Returns 0 or -1. Always call
+ *  cluster_clear afterwards. */
 int cluster_create (cluster_t *self, const tour_t *tour);
-/*  Starts the nodes that do not run, and waits until each says that it is ready and reaches all. -1 after a complaint, or
- *  when the tour is to end. */
+/*  Starts the stopped nodes, and waits until each is ready and reaches all. Returns -1 on failure
+ *  or after a signal. */
 int cluster_start (cluster_t *self, const tour_t *tour);
-/*  Whether no node ended by itself, else false after a complaint. */
+/*  Returns false if a node has exited unexpectedly. */
 bool cluster_runs (cluster_t *self);
-/*  How many hints the nodes that run hold; false when one of them did not answer. */
+/*  Counts the hints on the running nodes. Returns false, silently, if a node did not reply. */
 bool cluster_hints (const cluster_t *self, uint64_t *hints);
-/*  SIGTERM to all. 0 when each ended with status 0, else -1 after a complaint. */
+/*  Sends SIGTERM to all nodes. Returns 0 if each exits with status 0, else -1. */
 int cluster_stop (cluster_t *self, const tour_t *tour);
-/*  Kills what runs, removes the folder if it is temporary. */
+/*  Kills the running nodes, and removes the folder if it is temporary. */
 void cluster_clear (cluster_t *self);
 
 #endif

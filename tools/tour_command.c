@@ -1,7 +1,6 @@
-/*  tour_command.c - the first thing that README runs: three nodes and real data, one of the nodes killed, every byte read back, the
- *  dead node's return, a shopping cart. Here are the command line and the words; the acts are in tour_acts.c.
+/*  tour_command.c - the tour's command line and `main`. The steps are in tour_acts.c.
  *
- *  Ends with 0 only when nothing differs. Nothing that it started is left behind, also after Ctrl-C.
+ *  Exits with 0 only if all results are right. It leaves no process behind, even after Ctrl-C.
  */
 #include <signal.h>
 #include <stdio.h>

@@ -38,7 +38,7 @@ int folder_make (folder_t *self, const tour_t *tour)
         tour_complain ("%s is no empty folder; name one that is, or leave --data out", self->path);
         return -1;
     }
-    /* Not /tmp, which is often in memory: the tour is about a disk. */
+    /* Not /tmp, which is often in memory: the tour should use a disk. */
     const char *parent = getenv ("TMPDIR");
     self->path = print_format ("%s/cartwheel-tour-XXXXXX", parent && *parent ? parent : "/var/tmp");
     if (mkdtemp (self->path)) {
@@ -50,7 +50,8 @@ int folder_make (folder_t *self, const tour_t *tour)
     return -1;
 }
 
-/*  Walks the files below a folder: adds up what they take, and removes them if asked to. -1 with errno. */
+/*  Sums the disk usage of a folder's files, and removes them if `removing`. Fails with -1 and
+ *  errno. */
 static int s_walk (char *folder, bool removing, uint64_t *bytes)
 {
     FTS *walk = fts_open ((char *[]){folder, NULL}, FTS_PHYSICAL | FTS_NOCHDIR, NULL);

@@ -1,4 +1,4 @@
-/*  tour_folder.h - the folder that holds the nodes' data: made empty, measured, and removed if it is temporary. */
+/*  tour_folder.h - creates, measures and removes the folder for the nodes' data. */
 #ifndef CARTWHEEL_TOUR_FOLDER_H
 #define CARTWHEEL_TOUR_FOLDER_H
 
@@ -9,8 +9,8 @@ typedef struct {
     bool temporary;
 } folder_t;
 
-/*  Makes tour->data, which must be empty if it is there, or a temporary folder. -1 after a complaint; folder_clear in
- *  both cases. */
+/*  Creates tour->data, which must be empty if it exists, or a temporary folder. On failure, prints
+ *  the error and returns -1. Always call folder_clear afterwards. */
 int folder_make (folder_t *self, const tour_t *tour);
 /*  Bytes that its files take on the disk. */
 uint64_t folder_disk (const folder_t *self);

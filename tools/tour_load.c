@@ -9,7 +9,7 @@
 
 #include "messages/memory.h"
 
-/*  One call's time, with all that the client library tries within it. */
+/*  Time-out of one call, including the library's retries. */
 #define LOAD_CALL_MS 10000
 
 void load_blame (worker_t *self, const record_t *record, const char *format, ...)
@@ -24,7 +24,7 @@ void load_blame (worker_t *self, const record_t *record, const char *format, ...
     snprintf (self->sentence, sizeof self->sentence, "%.600s: %s", record->key, text);
 }
 
-/*  Counts what took from `began_us` until now. */
+/*  Records the latency since `began_us`. */
 static void s_count (worker_t *self, uint64_t began_us)
 {
     uint64_t now_us = tour_now_us ();

@@ -1,8 +1,8 @@
-/*  tour_load.h - many clients at once: each takes the next record and does one task with it, until all are done.
+/*  tour_load.h - runs one task on every record, with many clients at once.
  *
- *  One thread, one client, one histogram: they are put together when the threads have ended. A client knows all nodes and
- *  begins with one of them, each with another. What it is told is told to the application: nothing is tried again
- *  here, so that an error is an error.
+ *  Each worker has a thread, a client and a histogram. The histograms are merged at the end. Each
+ *  client knows all nodes, and starts with a different one. Workers do not retry, so every error of
+ *  the library counts.
  */
 #ifndef CARTWHEEL_TOUR_LOAD_H
 #define CARTWHEEL_TOUR_LOAD_H
@@ -15,7 +15,7 @@
 #include "tour_records.h"
 
 #define LOAD_SENTENCE_BYTES 2048
-/*  For so long after a kill requests are counted on their own too. */
+/*  Requests within this time after a kill are also counted separately. */
 #define LOAD_AFTER_S 5u
 
 typedef struct load load_t;
@@ -27,14 +27,14 @@ typedef struct {
     const char *endpoints;
     cw_client_t *client;
     histogram_t latency;
-    histogram_t after; /* of requests on their way at the kill, or begun soon after it */
+    histogram_t after; /* of requests in flight at the kill, or started soon after */
     uint64_t mended;   /* records whose replicas did not agree at first */
-    uint64_t wrong;    /* records that were not as they should be */
-    char sentence[LOAD_SENTENCE_BYTES]; /* about the first of them */
+    uint64_t wrong;    /* records with a wrong result */
+    char sentence[LOAD_SENTENCE_BYTES]; /* describes the first of them */
     cw_traffic_t traffic;
 } worker_t;
 
-/*  Does it for one record. Returns whether it was as it should be, else after load_blame. */
+/*  Processes one record. Returns true on success; otherwise it calls load_blame first. */
 typedef bool (load_task_t) (worker_t *self, const record_t *record);
 
 struct load {
@@ -45,25 +45,25 @@ struct load {
     worker_t *workers;
     size_t count;
     atomic_size_t next;             /* the next record to be taken */
-    atomic_size_t done;             /* records that were as they should be */
+    atomic_size_t done;             /* records that succeeded */
     atomic_uint_least64_t crash_us; /* when a node was killed; 0: it was not */
-    atomic_bool stopped;            /* take no more */
-    atomic_size_t ended;            /* workers */
+    atomic_bool stopped;            /* workers take no more records */
+    atomic_size_t ended;            /* workers that have ended */
     uint64_t began_us;
 };
 
-/*  Starts tour->clients workers. -1 after a complaint. load_end in both cases. */
+/*  Starts tour->clients workers. On failure, prints the error and returns -1. Always call
+ *  load_end. */
 int load_begin (load_t *self, const tour_t *tour, const cluster_t *cluster,
                 const records_t *records, load_task_t *task);
-/*  Whether all workers have come to their end. */
+/*  Whether all workers have ended. */
 bool load_over (load_t *self);
 
-/*  Notes a record that is not as it should be, and why; the first one of a worker is told. */
+/*  Records a wrong result and its cause. Only a worker's first one is printed. */
 void load_blame (worker_t *self, const record_t *record, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
 
-/*  What they have in common when they have ended; `stop` ends them early. Returns the records that were wrong or could
- *  not be done, the first of them after a complaint. */
+/*  The sums of all workers. */
 typedef struct {
     histogram_t latency;
     histogram_t after;
@@ -72,6 +72,9 @@ typedef struct {
     uint64_t took_us;
     size_t done;
 } summary_t;
+
+/*  Waits for the workers; `stop` ends them early. Returns the number of records that failed or were
+ *  not processed, and prints the first error. */
 uint64_t load_end (load_t *self, bool stop, summary_t *summary);
 
 #endif

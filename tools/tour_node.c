@@ -17,7 +17,7 @@
 #define NODE_LOOK_MS 10u
 #define NODE_ANSWER_MS 500
 
-/*  In the child: becomes the node. */
+/*  In the child: executes cartwheeld. */
 static void s_become (const tour_node_t *self, const char *program, pid_t parent)
 {
     sigset_t none;
@@ -60,7 +60,7 @@ void tour_node_show_log (const tour_node_t *self)
     fprintf (stderr, "---- the end of the log of %s\n%.*s----\n", self->name, (int) size, text);
 }
 
-/*  Whether it ended by itself; it is no child any more then. */
+/*  Whether the process has exited. If so, reaps it. */
 static bool s_ended (tour_node_t *self, int *status)
 {
     if (!self->pid || waitpid (self->pid, status, WNOHANG) != self->pid)
@@ -69,7 +69,7 @@ static bool s_ended (tour_node_t *self, int *status)
     return true;
 }
 
-/*  As a shell would say it. */
+/*  The exit status as a shell reports it. */
 static int s_status (int status)
 {
     return WIFEXITED (status) ? WEXITSTATUS (status) : 128 + WTERMSIG (status);

@@ -13,12 +13,12 @@
 #include "messages/memory.h"
 
 #define RECORDS_BYTES ((size_t) 2 * 1024 * 1024 * 1024)
-/*  What a node takes unless it is configured otherwise. */
+/*  A node's default limit on values. */
 #define RECORDS_VALUE_BYTES ((size_t) 1024 * 1024)
 
 /* ---- reading ---- */
 
-/*  Runs `apt-cache dumpavail` and gives the descriptor of its output, or -1. */
+/*  Runs `apt-cache dumpavail`. Returns the descriptor of its output, or -1. */
 static int s_run_apt (pid_t *child)
 {
     int ends[2];
@@ -37,7 +37,7 @@ static int s_run_apt (pid_t *child)
     return -1;
 }
 
-/*  All that the descriptor has. -1 with errno when it cannot be read, or is too much. */
+/*  Reads all input. Returns -1 with errno on a read error, or if it is too large. */
 static int s_read_all (int input, uint8_t **text, size_t *size)
 {
     size_t capacity = 0;
@@ -94,9 +94,10 @@ static int s_read_apt (uint8_t **text, size_t *size)
     return -1;
 }
 
-/* ---- cutting ---- */
+/* ---- splitting ---- */
 
-/*  The value of the field `name` ("Package: ") at the beginning of a line; size 0 when there is none. */
+/*  Finds the value of the line that begins with `name`, such as "Package: ". Its length is 0 if
+ *  there is none. */
 static const uint8_t *s_field (const uint8_t *text, size_t size, const char *name, size_t *length)
 {
     size_t prefix = strlen (name);
@@ -131,7 +132,8 @@ static char *s_key (const uint8_t *text, size_t size, size_t number)
     return memory_string (key);
 }
 
-/*  The size of the record that begins at `text`, its last newline included; `next` is where the next one begins. */
+/*  Returns the size of the record at `text`, including its last newline. `next` receives the start
+ *  of the next record. */
 static size_t s_cut (const uint8_t *text, size_t size, size_t *next)
 {
     const uint8_t *blank = memmem (text, size, "\n\n", 2);
@@ -147,7 +149,7 @@ static int s_by_key (const void *left, const void *right)
     const record_t *const *a = left;
     const record_t *const *b = right;
     int order = strcmp ((*a)->key, (*b)->key);
-    /* Records stand in one array, so their addresses are the order of the input. */
+    /* The records are in one array, so their addresses give the input's order. */
     return order ? order : (*a > *b) - (*a < *b);
 }
 
@@ -158,7 +160,7 @@ static void s_make_unique (records_t *self)
     for (size_t i = 0; i < self->count; i++)
         sorted[i] = &self->items[i];
     qsort (sorted, self->count, sizeof *sorted, s_by_key);
-    const char *first = NULL; /* the key as it first came, which stays as it is */
+    const char *first = NULL; /* the key's first occurrence, which is unchanged */
     size_t run = 1;
     for (size_t i = 0; i < self->count; i++) {
         char *key = sorted[i]->key;

@@ -1,7 +1,7 @@
-/*  tour_records.h - the input: the machine's Debian package index, record by record.
+/*  tour_records.h - the tour's input: the machine's Debian package index.
  *
- *  Some 60,000 records of about 1 KB, a few far larger, separated by blank lines, made by people for another purpose:
- *  an input that nobody here has chosen.
+ *  It is real data that this project did not choose. It has about 60,000 records of about 1 KB, a
+ *  few far larger, separated by blank lines.
  */
 #ifndef CARTWHEEL_TOUR_RECORDS_H
 #define CARTWHEEL_TOUR_RECORDS_H
@@ -21,9 +21,9 @@ typedef struct {
     uint64_t bytes; /* of all values */
 } records_t;
 
-/*  Reads tour->file, or what `apt-cache dumpavail` prints, at most tour->limit records. A record's key is its
- *  Package/Version/Architecture, with #2, #3 ... where one comes again. -1 after a complaint that says what to do;
- *  records_clear in both cases. */
+/*  Reads at most tour->limit records from tour->file or `apt-cache dumpavail`. A record's key is
+ *  its Package/Version/Architecture, with #2, #3 ... for duplicates. On failure, prints the error
+ *  and returns -1. Always call records_clear afterwards. */
 int records_read (records_t *self, const tour_t *tour);
 void records_clear (records_t *self);
 

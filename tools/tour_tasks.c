@@ -49,13 +49,13 @@ bool task_read (worker_t *self, const record_t *record)
 
 /* ---- comparing replicas ---- */
 
-/*  Whether three owners and nobody else hold the key, in equal states. */
+/*  Whether exactly the three owners hold the key, in equal states. */
 static bool s_equal (const inspected_t *inspected)
 {
     if (inspected->replicas.count != CLUSTER_NODES)
         return false;
     bytes_t first = inspected->replicas.items[0].digest;
-    if (first.size == 0 || first.data[0] == 0xc0) /* nil: it did not say */
+    if (first.size == 0 || first.data[0] == 0xc0) /* nil: the replica did not reply */
         return false;
     for (size_t i = 0; i < inspected->replicas.count; i++) {
         const holding_t *holding = &inspected->replicas.items[i];
@@ -66,7 +66,7 @@ static bool s_equal (const inspected_t *inspected)
     return true;
 }
 
-/*  Asks for the replicas' states; `agree` says whether they are equal. */
+/*  Inspects the replicas. `agree` receives whether their states are equal. */
 static cw_status_t s_inspect (worker_t *self, const record_t *record, bool *agree)
 {
     cw_reply_t reply = {0};

@@ -1,15 +1,15 @@
-/*  tour_tasks.h - what the clients of a load do with one record. */
+/*  tour_tasks.h - the tasks that a load runs on each record. */
 #ifndef CARTWHEEL_TOUR_TASKS_H
 #define CARTWHEEL_TOUR_TASKS_H
 
 #include "tour_load.h"
 
-/*  Writes it, at w = 2. The first error to a client ends the load: the nodes that are left have to do. */
+/*  Writes it with w = 2. The first error ends the load: the surviving nodes must be enough. */
 load_task_t task_write;
 /*  Reads it back at r = 2 and compares every byte. */
 load_task_t task_read;
-/*  Has its three replicas say what they hold: equal digests mean equal states. Where they differ, a read that asks all of
- *  them mends that, and they are asked again until they agree. */
+/*  Compares the digests of its three replicas. If they differ, a read of all replicas repairs them,
+ *  and the comparison repeats until they agree. */
 load_task_t task_compare;
 
 #endif

@@ -5,8 +5,7 @@
 
 size_t utf8_character (const uint8_t *data, size_t size, uint32_t *number)
 {
-    static const uint32_t least[] = {0, 0, 0x80, 0x800,
-                                     0x10000}; /* a longer form than needed is none */
+    static const uint32_t least[] = {0, 0, 0x80, 0x800, 0x10000}; /* overlong forms are invalid */
     uint8_t first = size > 0 ? data[0] : 0xff;
     size_t bytes = first < 0x80             ? 1
                    : (first & 0xe0) == 0xc0 ? 2
@@ -40,8 +39,8 @@ size_t utf8_shown (const uint8_t *data, size_t size)
         uint32_t first, last;
     } hidden[] = {
         {0x00, 0x1f},        {0x7f, 0x9f},       {0xad, 0xad},     /* controls, the soft hyphen */
-        {0x061c, 0x061c},    {0x180e, 0x180e},   {0x200b, 0x200b}, /* marks without a width */
-        {0x200e, 0x200f},    {0x2028, 0x202e},   {0x2060, 0x206f}, /* ends of lines, directions */
+        {0x061c, 0x061c},    {0x180e, 0x180e},   {0x200b, 0x200b}, /* zero-width marks */
+        {0x200e, 0x200f},    {0x2028, 0x202e},   {0x2060, 0x206f}, /* line ends, directions */
         {0xfe00, 0xfe0e},    {0xfeff, 0xfeff},   {0xfff0, 0xfffb},
         {0xfffe, 0xffff},    {0xe0000, 0xe0fff}, {0xe000, 0xf8ff}, /* tags, private characters */
         {0xf0000, 0x10ffff},

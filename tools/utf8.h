@@ -1,16 +1,15 @@
-/*  utf8.h - which bytes are text, and which of it a terminal can be shown.
- */
+/*  utf8.h - validates UTF-8, and finds the characters that are safe on a terminal. */
 #ifndef CARTWHEEL_UTF8_H
 #define CARTWHEEL_UTF8_H
 
 #include "messages/bytes.h"
 
-/*  The bytes of the character that begins here, and its number; 0: this is no UTF-8. */
+/*  Decodes one character into `number`. Returns its size in bytes, or 0 for invalid UTF-8. */
 size_t utf8_character (const uint8_t *data, size_t size, uint32_t *number);
-/*  Whether all of it is UTF-8; control characters are, too. */
+/*  Whether all bytes are valid UTF-8. Control characters are valid. */
 bool utf8_is_text (bytes_t run);
-/*  The bytes of the character that begins here, if it shows itself and does nothing else: it moves no cursor, hides nothing, and
- *  turns no direction. Else 0. */
+/*  Returns the size of the first character if it is printable, else 0. Characters that move the
+ *  cursor, are invisible or change the text's direction are not printable. */
 size_t utf8_shown (const uint8_t *data, size_t size);
 /*  How many characters a text has. */
 size_t utf8_length (const char *text);

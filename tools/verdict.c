@@ -25,7 +25,7 @@ static uint64_t s_failed (const experience_t *experience)
     return failed;
 }
 
-/*  Of both kinds: all requests of a phase, or those that were not served. */
+/*  Sums reads and writes of a phase: all of them, or the failed ones. */
 static uint64_t s_sum (const trial_t *trial, phase_t phase, bool failed)
 {
     uint64_t sum = 0;
@@ -49,7 +49,7 @@ bool verdict_is_good (const trial_t *trial)
 
 /* ---- the sentence ---- */
 
-/*  Why nodes may not find each other. */
+/*  Writes a possible reason why nodes do not find each other. */
 static void s_write_stranger (const trial_t *trial, FILE *file)
 {
     const scenario_t *plan = &trial->sim->plan;
@@ -83,7 +83,7 @@ static void s_write_errors (const trial_t *trial, FILE *file)
     fputs (s_total (trial, true) > 0 ? "." : "", file);
 }
 
-/*  The worst that there is to say; the caller frees it. */
+/*  Describes the worst finding. The caller frees the string. */
 static char *s_sentence (const trial_t *trial)
 {
     const sim_t *sim = trial->sim;
@@ -111,7 +111,7 @@ static char *s_sentence (const trial_t *trial)
     return text;
 }
 
-/* ---- for people ---- */
+/* ---- text ---- */
 
 static char *s_ms (uint64_t us)
 {
@@ -158,7 +158,7 @@ static void s_print_clients (const trial_t *trial)
     table_end (&table);
 }
 
-/*  What there is to add to the table. */
+/*  Prints the notes below the table. */
 static void s_print_notes (const trial_t *trial)
 {
     const settings_t *settings = &trial->sim->plan.settings;
@@ -213,7 +213,7 @@ void verdict_print (const trial_t *trial)
     s_print_notes (trial);
 }
 
-/* ---- for programs ---- */
+/* ---- JSON ---- */
 
 static json_t *s_json_experience (const experience_t *experience, bool read, phase_t phase)
 {

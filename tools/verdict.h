@@ -1,4 +1,4 @@
-/*  verdict.h - what a simulation showed: one sentence, what happened when, and what clients saw. */
+/*  verdict.h - reports a simulation: a summary, the timeline, and the replies that clients got. */
 #ifndef CARTWHEEL_VERDICT_H
 #define CARTWHEEL_VERDICT_H
 

@@ -1,5 +1,7 @@
-/*  zipf.h - numbers of which small ones are far more frequent: number k comes with a probability proportional to
- *  1 / (k + 1)^0.99, as in YCSB (Gray et al., Quickly generating billion-record synthetic databases, 1994).
+/*  zipf.h - Zipf-distributed random numbers: k has a probability proportional to 1 / (k + 1)^0.99.
+ *
+ *  The method is YCSB's (Gray et al., Quickly generating billion-record synthetic databases,
+ *  1994).
  */
 #ifndef CARTWHEEL_ZIPF_H
 #define CARTWHEEL_ZIPF_H

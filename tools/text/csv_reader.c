@@ -13,7 +13,7 @@
 #include "tools/command.h"
 #include "tools/utf8.h"
 
-#define HEADER_LINES 20u   /* the header is among the first so many */
+#define HEADER_LINES 20u   /* the header must be within this many lines */
 #define MAX_COLUMNS 16384u /* as in a spreadsheet */
 #define BLOCK_BYTES 65536u /* by which libcsv grows a cell */
 #define STRICT (CSV_STRICT | CSV_STRICT_FINI | CSV_REPALL_NL)
@@ -22,7 +22,7 @@ struct csv_reader {
     line_reader_t *lines;
     struct csv_parser parser;
     unsigned char delimiter;
-    bool padded;    /* the header has spaces around its cells, so those of rows are no data */
+    bool padded;    /* the header's cells are padded, so cells are trimmed */
     json_t *header; /* for each column its member's name, or null */
     json_t *cells;  /* of the current row */
     bool complete;  /* that row has ended */

@@ -17,8 +17,8 @@ typedef struct {
     const char *error; /* of a bad row; constant */
 } csv_row_t;
 
-/*  Reads up to the header, and names ignored lines and columns on standard error. NULL after a
- *  sentence there. `name` is the file's. */
+/*  Reads up to the header, and names ignored lines and columns on standard error. On failure,
+ *  prints the error and returns NULL. `name` is the file's. */
 csv_reader_t *csv_reader_new (line_reader_t *lines, const char *name);
 void csv_reader_destroy (csv_reader_t **self_p);
 

@@ -52,7 +52,7 @@ void entries_clear (entries_t *self)
 
 /* ---- members ---- */
 
-/*  A member that is null counts as missing: jq writes null for what its input lacks. */
+/*  A member that is null counts as missing: jq writes null for a missing input. */
 static json_t *s_member (const json_t *object, const char *name)
 {
     json_t *member = json_object_get (object, name);

@@ -19,7 +19,7 @@ typedef struct {
     FILE *file;
     iconv_t converter;
     bool converts;
-    size_t unit_bytes; /* of the encoding: so much is skipped at an invalid character */
+    size_t unit_bytes; /* of the encoding: the bytes to skip at an invalid character */
     char raw[LINE_READER_CHUNK_BYTES];
     size_t raw_size;
     char text[LINE_READER_CHUNK_BYTES];

@@ -21,8 +21,8 @@ typedef struct {
     bool read;
     bytes_t context; /* of the read; owned */
     size_t values;   /* written so far */
-    bool counted;    /* the cluster has a count, ... */
-    int64_t count;   /* ... which is this */
+    bool counted;    /* the cluster has a count */
+    int64_t count;   /* that count */
 } target_t;
 
 /*  One key, with one request in flight. */

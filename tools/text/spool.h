@@ -1,7 +1,7 @@
 /*  spool.h - keeps the entries of an import in a temporary file, and returns them key by key.
  *
- *  So a pipe is checked to its end before the first write, and the lines of a key may be anywhere
- *  in the input. Memory holds only an index, of 24 bytes an entry.
+ *  A pipe can thus be validated before the first write, and a key's lines may be anywhere in the
+ *  input. Memory holds only an index, of 24 bytes an entry.
  */
 #ifndef CARTWHEEL_TEXT_SPOOL_H
 #define CARTWHEEL_TEXT_SPOOL_H

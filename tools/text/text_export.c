@@ -14,8 +14,8 @@
 #include "tools/print.h"
 #include "tools/utf8.h"
 
-/*  Text has no control characters but tabs and line ends: spreadsheets drop the others, and
- *  terminals obey them. */
+/*  Text has no control characters except tabs and line ends. Spreadsheets drop the others, and
+ *  terminals interpret them. */
 static bool s_is_text (bytes_t bytes)
 {
     for (size_t at = 0, size; at < bytes.size; at += size) {

@@ -134,7 +134,7 @@ static bool s_read_csv (text_import_t *self)
     return true;
 }
 
-/*  Spools the whole input. False, after a sentence, if it cannot be read. */
+/*  Spools the whole input. If it is unreadable, prints the error and returns false. */
 static bool s_read (text_import_t *self, FILE *file)
 {
     const char *why = line_reader_open (&self->lines, file, self->options->encoding);
