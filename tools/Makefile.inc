@@ -75,24 +75,6 @@ cartwheel_SOURCES = \
 # It uses the node's histogram and random generator; -lm is for the charts.
 cartwheel_LDADD = libactors.a libsimulator.a libcore.a libstore.a $(client_libraries) $(MICROHTTPD_LIBS) $(EDIT_LIBS) -lm
 nodist_cartwheel_SOURCES =
-noinst_PROGRAMS = tour
-tour_SOURCES = \
-	%D%/descriptors.c %D%/descriptors.h \
-	%D%/meter.c %D%/meter.h \
-	%D%/print.c %D%/print.h \
-	%D%/tour.c %D%/tour.h \
-	%D%/tour_acts.c %D%/tour_acts.h \
-	%D%/tour_cart.c %D%/tour_cart.h \
-	%D%/tour_cluster.c %D%/tour_cluster.h \
-	%D%/tour_command.c \
-	%D%/tour_folder.c %D%/tour_folder.h \
-	%D%/tour_load.c %D%/tour_load.h \
-	%D%/tour_node.c %D%/tour_node.h \
-	%D%/tour_records.c %D%/tour_records.h \
-	%D%/tour_tasks.c %D%/tour_tasks.h \
-	%D%/utf8.c %D%/utf8.h
-# The tour's latencies go into the node's own histogram.
-tour_LDADD = libcore.a $(client_libraries)
 EXTRA_DIST += \
 	%D%/README.md \
 	%D%/cluster \
@@ -103,14 +85,8 @@ EXTRA_DIST += \
 
 include %D%/http/Makefile.inc
 include %D%/text/Makefile.inc
+include %D%/tour/Makefile.inc
 include %D%/web/Makefile.inc
-
-# `cartwheel tour` runs it.
-install-tour: tour
-	$(MKDIR_P) '$(DESTDIR)$(bindir)'
-	$(INSTALL_PROGRAM) tour '$(DESTDIR)$(bindir)/cartwheel-tour'
-uninstall-tour:
-	rm -f '$(DESTDIR)$(bindir)/cartwheel-tour'
 
 # The installed name of tools/cluster.
 bin_SCRIPTS = cartwheel-cluster
@@ -130,4 +106,4 @@ uninstall-completion:
 CLEANFILES += *.deb
 package: all
 	$(SHELL_FOR_TESTS) $(srcdir)/%D%/package . .
-.PHONY: install-completion uninstall-completion install-tour uninstall-tour package
+.PHONY: install-completion uninstall-completion package

@@ -81,13 +81,14 @@ class Complaints(harness.Case):
 
     def test_each_sentence_is_in_the_file(self):
         said = ""
-        for path in sorted(glob.glob(os.path.join(SOURCE, "tools/*.c"))):
+        tools = os.path.join(SOURCE, "tools")
+        for path in sorted(glob.glob(tools + "/*.c") + glob.glob(tools + "/tour/*.c")):
             pattern = PIECES if os.path.basename(path) == "health.c" else COMPLAINTS
             with open(path, encoding="utf-8") as file:
                 sentences = ["".join(text[1:-1] for text in re.findall(TEXT, arguments)) for arguments in pattern.findall(file.read())]
             sentences = [sentence for sentence in sentences if len(re.findall("[a-z]{3,}", sentence)) > 3]
             if sentences:
-                said += "%s\n%s\n" % (os.path.basename(path), "".join("    %s\n" % sentence.rstrip() for sentence in sentences))
+                said += "%s\n%s\n" % (os.path.relpath(path, tools), "".join("    %s\n" % sentence.rstrip() for sentence in sentences))
         self.assertGreater(said.count("\n    "), 80)
         path = os.path.join(FOLDER, "sentences")
         if os.environ.get("WRITE"):

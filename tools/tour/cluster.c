@@ -1,5 +1,5 @@
-/*  tour_cluster.c - see tour_cluster.h. */
-#include "tour_cluster.h"
+/*  cluster.c - see cluster.h. */
+#include "cluster.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "messages/memory.h"
-#include "print.h"
+#include "tools/print.h"
 
 #define CLUSTER_READY_MS 60000u
 #define CLUSTER_LOOK_MS 20u
@@ -65,7 +65,7 @@ static int s_find_places (places_t *places)
     return rc;
 }
 
-static int s_write_config (const tour_node_t *node, const places_t *places, size_t at)
+static int s_write_config (const node_t *node, const places_t *places, size_t at)
 {
     const unsigned *ports = places->ports[at];
     FILE *file = fopen (node->config, "w");
@@ -90,7 +90,7 @@ static int s_write_config (const tour_node_t *node, const places_t *places, size
 /*  All endpoints, beginning with that of the node `first`. */
 static char *s_list (const cluster_t *self, size_t first)
 {
-    const tour_node_t *nodes = self->nodes;
+    const node_t *nodes = self->nodes;
     return print_format ("%s %s %s", nodes[first].client, nodes[(first + 1) % 3].client,
                          nodes[(first + 2) % 3].client);
 }
@@ -108,7 +108,7 @@ int cluster_create (cluster_t *self, const tour_t *tour)
     if (folder_make (&self->folder, tour) || s_find_places (&places))
         return -1;
     for (size_t i = 0; i < CLUSTER_NODES; i++) {
-        tour_node_t *node = &self->nodes[i];
+        node_t *node = &self->nodes[i];
         node->name = print_format ("node%zu", i + 1);
         node->config = print_format ("%s/%s.cfg", self->folder.path, node->name);
         node->log = print_format ("%s/%s.log", self->folder.path, node->name);
@@ -125,17 +125,17 @@ bool cluster_runs (cluster_t *self)
 {
     bool all = true;
     for (size_t i = 0; i < CLUSTER_NODES; i++)
-        if (tour_node_ended (&self->nodes[i]))
+        if (node_ended (&self->nodes[i]))
             all = false;
     return all;
 }
 
 /*  The first node that is not ready or does not reach all members, or NULL. */
-static const tour_node_t *s_unready (const cluster_t *self)
+static const node_t *s_unready (const cluster_t *self)
 {
     for (size_t i = 0; i < CLUSTER_NODES; i++) {
-        tour_view_t view;
-        if (!tour_node_view (&self->nodes[i], &view) || !view.ready || view.reached < CLUSTER_NODES)
+        node_view_t view;
+        if (!node_view (&self->nodes[i], &view) || !view.ready || view.reached < CLUSTER_NODES)
             return &self->nodes[i];
     }
     return NULL;
@@ -144,10 +144,10 @@ static const tour_node_t *s_unready (const cluster_t *self)
 int cluster_start (cluster_t *self, const tour_t *tour)
 {
     for (size_t i = 0; i < CLUSTER_NODES; i++)
-        if (!self->nodes[i].pid && tour_node_start (&self->nodes[i], self->program))
+        if (!self->nodes[i].pid && node_start (&self->nodes[i], self->program))
             return -1;
     uint64_t limit_us = tour_now_us () + (uint64_t) CLUSTER_READY_MS * 1000;
-    const tour_node_t *node = s_unready (self);
+    const node_t *node = s_unready (self);
     while (node && tour_now_us () < limit_us) {
         if (!cluster_runs (self) || tour_wait (tour, CLUSTER_LOOK_MS))
             return -1;
@@ -157,7 +157,7 @@ int cluster_start (cluster_t *self, const tour_t *tour)
         return 0;
     tour_complain ("%s was not ready within %u s, or did not reach the others", node->name,
                    CLUSTER_READY_MS / 1000);
-    tour_node_show_log (node);
+    node_show_log (node);
     return -1;
 }
 
@@ -165,10 +165,10 @@ bool cluster_hints (const cluster_t *self, uint64_t *hints)
 {
     *hints = 0;
     for (size_t i = 0; i < CLUSTER_NODES; i++) {
-        tour_view_t view;
+        node_view_t view;
         if (!self->nodes[i].pid)
             continue;
-        if (!tour_node_view (&self->nodes[i], &view))
+        if (!node_view (&self->nodes[i], &view))
             return false;
         *hints += view.hints;
     }
@@ -179,7 +179,7 @@ int cluster_stop (cluster_t *self, const tour_t *tour)
 {
     int rc = 0;
     for (size_t i = 0; i < CLUSTER_NODES; i++)
-        if (tour_node_stop (&self->nodes[i], tour))
+        if (node_stop (&self->nodes[i], tour))
             rc = -1;
     return rc;
 }
@@ -187,7 +187,7 @@ int cluster_stop (cluster_t *self, const tour_t *tour)
 void cluster_clear (cluster_t *self)
 {
     for (size_t i = 0; i < CLUSTER_NODES; i++) {
-        tour_node_clear (&self->nodes[i]);
+        node_clear (&self->nodes[i]);
         free (self->endpoints[i]);
     }
     folder_clear (&self->folder);

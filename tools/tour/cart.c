@@ -1,16 +1,16 @@
-/*  tour_cart.c - see tour_cart.h.
+/*  cart.c - see cart.h.
  *
  *  A cart is one value: its items, sorted, one a line. The store does not interpret it. The
  *  application's merge takes the union of two carts.
  */
-#include "tour_cart.h"
+#include "cart.h"
 
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "client/cartwheel.h"
-#include "print.h"
+#include "tools/print.h"
 #include "tour.h"
 
 #define CART_KEY "cart/alice"

@@ -1,15 +1,15 @@
-/*  tour_tasks.h - the tasks that a load runs on each record. */
+/*  tasks.h - the tasks that a load runs on each record. */
 #ifndef CARTWHEEL_TOUR_TASKS_H
 #define CARTWHEEL_TOUR_TASKS_H
 
-#include "tour_load.h"
+#include "load.h"
 
 /*  Writes it with w = 2. The first error ends the load: the surviving nodes must be enough. */
-load_task_t task_write;
+load_task_t tasks_write;
 /*  Reads it back at r = 2 and compares every byte. */
-load_task_t task_read;
+load_task_t tasks_read;
 /*  Compares the digests of its three replicas. If they differ, a read of all replicas repairs them,
  *  and the comparison repeats until they agree. */
-load_task_t task_compare;
+load_task_t tasks_compare;
 
 #endif

@@ -1,4 +1,4 @@
-/*  tour_load.h - runs one task on every record, with many clients at once.
+/*  load.h - runs one task on every record, with many clients at once.
  *
  *  Each worker has a thread, a client and a histogram. The histograms are merged at the end. Each
  *  client knows all nodes, and starts with a different one. Workers do not retry, so every error of
@@ -11,8 +11,8 @@
 #include <stdatomic.h>
 
 #include "client/cartwheel.h"
-#include "tour_cluster.h"
-#include "tour_records.h"
+#include "cluster.h"
+#include "records.h"
 
 #define LOAD_SENTENCE_BYTES 2048
 /*  Requests within this time after a kill are also counted separately. */
@@ -28,13 +28,13 @@ typedef struct {
     cw_client_t *client;
     histogram_t latency;
     histogram_t after; /* of requests in flight at the kill, or started soon after */
-    uint64_t mended;   /* records whose replicas did not agree at first */
+    uint64_t repaired; /* records whose replicas did not agree at first */
     uint64_t wrong;    /* records with a wrong result */
     char sentence[LOAD_SENTENCE_BYTES]; /* describes the first of them */
     cw_traffic_t traffic;
 } worker_t;
 
-/*  Processes one record. Returns true on success; otherwise it calls load_blame first. */
+/*  Processes one record. Returns true on success; otherwise it calls load_note_error first. */
 typedef bool (load_task_t) (worker_t *self, const record_t *record);
 
 struct load {
@@ -60,7 +60,7 @@ int load_begin (load_t *self, const tour_t *tour, const cluster_t *cluster,
 bool load_over (load_t *self);
 
 /*  Records a wrong result and its cause. Only a worker's first one is printed. */
-void load_blame (worker_t *self, const record_t *record, const char *format, ...)
+void load_note_error (worker_t *self, const record_t *record, const char *format, ...)
     __attribute__ ((format (printf, 3, 4)));
 
 /*  The sums of all workers. */
@@ -68,7 +68,7 @@ typedef struct {
     histogram_t latency;
     histogram_t after;
     cw_traffic_t traffic;
-    uint64_t mended;
+    uint64_t repaired;
     uint64_t took_us;
     size_t done;
 } summary_t;

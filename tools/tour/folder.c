@@ -1,5 +1,5 @@
-/*  tour_folder.c - see tour_folder.h. */
-#include "tour_folder.h"
+/*  folder.c - see folder.h. */
+#include "folder.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 
 #include "messages/memory.h"
-#include "print.h"
+#include "tools/print.h"
 
 static bool s_empty (const char *path)
 {

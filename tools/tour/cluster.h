@@ -1,4 +1,4 @@
-/*  tour_cluster.h - the tour's three nodes: n = 3, r = w = 2, so any one of them may fail.
+/*  cluster.h - the tour's three nodes: n = 3, r = w = 2, so any one of them may fail.
  *
  *  They listen on a loopback address (127.0.0.0/8) that only this process uses. So no other program
  *  takes a dead node's ports, and a client on 127.0.0.1 cannot connect to itself.
@@ -8,15 +8,15 @@
 #ifndef CARTWHEEL_TOUR_CLUSTER_H
 #define CARTWHEEL_TOUR_CLUSTER_H
 
-#include "tour_folder.h"
-#include "tour_node.h"
+#include "folder.h"
+#include "node.h"
 
 #define CLUSTER_NODES 3u
 
 typedef struct {
     char *program;
     folder_t folder;
-    tour_node_t nodes[CLUSTER_NODES];
+    node_t nodes[CLUSTER_NODES];
     char *endpoints[CLUSTER_NODES]; /* lists of all client endpoints, each in another order */
 } cluster_t;
 

@@ -1,5 +1,5 @@
-/*  tour_records.c - see tour_records.h. */
-#include "tour_records.h"
+/*  records.c - see records.h. */
+#include "records.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,27 +1,27 @@
-/*  tour_acts.c - see tour_acts.h. */
-#include "tour_acts.h"
+/*  steps.c - see steps.h. */
+#include "steps.h"
 
 #include <inttypes.h>
 
-#include "tour_cart.h"
-#include "tour_load.h"
-#include "meter.h"
-#include "tour_tasks.h"
+#include "cart.h"
+#include "load.h"
+#include "tools/meter.h"
+#include "tasks.h"
 
-#define ACTS_TICK_MS 20u
+#define STEPS_TICK_MS 20u
 /*  Polling interval until the node is killed: half of a short load passes quickly. */
-#define ACTS_AIM_MS 2u
+#define STEPS_AIM_MS 2u
 /*  The node that is killed. */
-#define ACTS_VICTIM 1u
+#define STEPS_VICTIM 1u
 
 typedef struct {
     const tour_t *tour;
     cluster_t *cluster;
     const records_t *records;
-} acts_t;
+} steps_t;
 
 /*  Waits for a load to end. With `crash`, kills a node halfway. */
-static int s_follow (const acts_t *self, load_t *load, const char *title, bool crash)
+static int s_follow (const steps_t *self, load_t *load, const char *title, bool crash)
 {
     meter_t meter;
     meter_begin (&meter, title, load->records->count);
@@ -29,15 +29,15 @@ static int s_follow (const acts_t *self, load_t *load, const char *title, bool c
         size_t done = atomic_load (&load->done);
         meter_show (&meter, done);
         if (crash && done >= load->records->count / 2) {
-            tour_node_t *victim = &self->cluster->nodes[ACTS_VICTIM];
+            node_t *victim = &self->cluster->nodes[STEPS_VICTIM];
             crash = false;
-            tour_node_kill (victim);
+            node_kill (victim);
             atomic_store (&load->crash_us, tour_now_us ());
             meter_break (&meter);
             tour_tell ("  SIGKILL of %s with %zu records acknowledged and writes on their way",
                        victim->name, done);
         }
-        if (tour_wait (self->tour, crash ? ACTS_AIM_MS : ACTS_TICK_MS) ||
+        if (tour_wait (self->tour, crash ? STEPS_AIM_MS : STEPS_TICK_MS) ||
             !cluster_runs (self->cluster)) {
             meter_break (&meter);
             return -1;
@@ -53,7 +53,7 @@ static int s_follow (const acts_t *self, load_t *load, const char *title, bool c
 }
 
 /*  Runs the task on all records. Returns 0 if it succeeded for each. */
-static int s_load (const acts_t *self, const char *title, load_task_t *task, bool crash,
+static int s_load (const steps_t *self, const char *title, load_task_t *task, bool crash,
                    summary_t *summary)
 {
     load_t load;
@@ -74,14 +74,14 @@ static int s_load (const acts_t *self, const char *title, load_task_t *task, boo
     return -1;
 }
 
-/* ---- the acts ---- */
+/* ---- the steps ---- */
 
-static int s_write_all (const acts_t *self)
+static int s_write_all (const steps_t *self)
 {
     summary_t summary;
     tour_tell ("Loading with %zu clients on all nodes; in the middle of it one node is killed.",
                self->tour->clients);
-    if (s_load (self, "loading", task_write, true, &summary))
+    if (s_load (self, "loading", tasks_write, true, &summary))
         return -1;
     tour_report ("written", &summary.latency, self->records->bytes, summary.took_us);
     if (summary.after.count)
@@ -92,11 +92,11 @@ static int s_write_all (const acts_t *self)
     return 0;
 }
 
-static int s_read_all (const acts_t *self)
+static int s_read_all (const steps_t *self)
 {
     summary_t summary;
     tour_tell ("Reading every record back at r = 2 from the two nodes that are left.");
-    if (s_load (self, "reading", task_read, false, &summary))
+    if (s_load (self, "reading", tasks_read, false, &summary))
         return -1;
     tour_report ("read", &summary.latency, self->records->bytes, summary.took_us);
     tour_tell ("  all %zu records are there, each with one value, byte for byte",
@@ -105,7 +105,7 @@ static int s_read_all (const acts_t *self)
 }
 
 /*  Waits until all hints are delivered. */
-static int s_wait_hints (const acts_t *self, uint64_t hints)
+static int s_wait_hints (const steps_t *self, uint64_t hints)
 {
     meter_t meter;
     uint64_t total = hints;
@@ -121,7 +121,7 @@ static int s_wait_hints (const acts_t *self, uint64_t hints)
                            self->tour->wait_s);
             return -1;
         }
-        if (tour_wait (self->tour, ACTS_TICK_MS) || !cluster_runs (self->cluster)) {
+        if (tour_wait (self->tour, STEPS_TICK_MS) || !cluster_runs (self->cluster)) {
             meter_break (&meter);
             return -1;
         }
@@ -132,10 +132,10 @@ static int s_wait_hints (const acts_t *self, uint64_t hints)
 }
 
 /*  Restarts the killed node, which then receives the writes that it missed. */
-static int s_return (const acts_t *self)
+static int s_return (const steps_t *self)
 {
     uint64_t hints = 0;
-    const char *name = self->cluster->nodes[ACTS_VICTIM].name;
+    const char *name = self->cluster->nodes[STEPS_VICTIM].name;
     if (!cluster_hints (self->cluster, &hints)) {
         tour_complain ("a node does not say how many hints it holds");
         return -1;
@@ -152,20 +152,20 @@ static int s_return (const acts_t *self)
     return 0;
 }
 
-static int s_compare_all (const acts_t *self)
+static int s_compare_all (const steps_t *self)
 {
     summary_t summary;
     tour_tell ("Comparing the digests of all replicas of every record.");
-    if (s_load (self, "comparing", task_compare, false, &summary))
+    if (s_load (self, "comparing", tasks_compare, false, &summary))
         return -1;
     tour_tell ("  compared in %.1f s: the three replicas of all %zu records are equal",
                (double) summary.took_us / 1e6, self->records->count);
     /* The killed node may have stored writes that it never replicated. No hint covers those. */
-    tour_tell ("  %" PRIu64 " of them differed until a read mended them", summary.mended);
+    tour_tell ("  %" PRIu64 " of them differed until a read mended them", summary.repaired);
     return 0;
 }
 
-static int s_stop (const acts_t *self)
+static int s_stop (const steps_t *self)
 {
     tour_tell ("Stopping the nodes with SIGTERM.");
     if (cluster_stop (self->cluster, self->tour))
@@ -175,9 +175,9 @@ static int s_stop (const acts_t *self)
     return 0;
 }
 
-int acts_play (const tour_t *tour, cluster_t *cluster, const records_t *records)
+int steps_run (const tour_t *tour, cluster_t *cluster, const records_t *records)
 {
-    const acts_t self = {.tour = tour, .cluster = cluster, .records = records};
+    const steps_t self = {.tour = tour, .cluster = cluster, .records = records};
     if (cluster_start (cluster, tour))
         return -1;
     tour_tell ("Three nodes are one cluster, n = 3 and r = w = 2; data in %s.",
@@ -187,8 +187,8 @@ int acts_play (const tour_t *tour, cluster_t *cluster, const records_t *records)
     if (s_write_all (&self) || s_read_all (&self) || s_return (&self) || s_compare_all (&self))
         return -1;
     tour_tell ("A shopping cart: a phone talks to %s, a laptop to %s.", cluster->nodes[0].name,
-               cluster->nodes[ACTS_VICTIM].name);
-    if (cart_run (cluster->nodes[0].client, cluster->nodes[ACTS_VICTIM].client))
+               cluster->nodes[STEPS_VICTIM].name);
+    if (cart_run (cluster->nodes[0].client, cluster->nodes[STEPS_VICTIM].client))
         return -1;
     return s_stop (&self);
 }

@@ -1,4 +1,4 @@
-/*  tour_cart.h - the shopping cart of Dynamo's section 4.4, as an application would write it. */
+/*  cart.h - the shopping cart of Dynamo's section 4.4, as an application would write it. */
 #ifndef CARTWHEEL_TOUR_CART_H
 #define CARTWHEEL_TOUR_CART_H
 

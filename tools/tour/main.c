@@ -1,4 +1,4 @@
-/*  tour_command.c - the tour's command line and `main`. The steps are in tour_acts.c.
+/*  main.c - the tour's command line and `main`. The steps are in steps.c.
  *
  *  Exits with 0 only if all results are right. It leaves no process behind, even after Ctrl-C.
  */
@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "descriptors.h"
+#include "tools/descriptors.h"
 #include "tour.h"
-#include "tour_acts.h"
+#include "steps.h"
 
 #define TOUR_CLIENTS 16
 #define TOUR_CLIENTS_MOST 512
@@ -84,7 +84,7 @@ static tour_exit_t s_run (tour_t *tour)
         rc = cluster_create (&cluster, tour);
     }
     if (!rc)
-        rc = acts_play (tour, &cluster, &records);
+        rc = steps_run (tour, &cluster, &records);
     cluster_clear (&cluster);
     records_clear (&records);
     if (tour_wait (tour, 0)) {

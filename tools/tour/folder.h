@@ -1,4 +1,4 @@
-/*  tour_folder.h - creates, measures and removes the folder for the nodes' data. */
+/*  folder.h - creates, measures and removes the folder for the nodes' data. */
 #ifndef CARTWHEEL_TOUR_FOLDER_H
 #define CARTWHEEL_TOUR_FOLDER_H
 

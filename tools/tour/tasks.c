@@ -1,5 +1,5 @@
-/*  tour_tasks.c - see tour_tasks.h. */
-#include "tour_tasks.h"
+/*  tasks.c - see tasks.h. */
+#include "tasks.h"
 
 #include <string.h>
 #include <time.h>
@@ -8,20 +8,20 @@
 
 #define TASK_LOOK_MS 20
 
-bool task_write (worker_t *self, const record_t *record)
+bool tasks_write (worker_t *self, const record_t *record)
 {
     cw_options_t options = {.w = 2};
     cw_status_t status = cw_put (self->client, record->key, strlen (record->key), record->value,
                                  record->size, &options, NULL);
     if (status == CW_OK)
         return true;
-    load_blame (self, record, "could not be written: %s: %s", cw_status_name (status),
-                cw_error (self->client));
+    load_note_error (self, record, "could not be written: %s: %s", cw_status_name (status),
+                     cw_error (self->client));
     atomic_store (&self->load->stopped, true);
     return false;
 }
 
-bool task_read (worker_t *self, const record_t *record)
+bool tasks_read (worker_t *self, const record_t *record)
 {
     cw_options_t options = {.r = 2};
     cw_result_t result = {0};
@@ -29,18 +29,19 @@ bool task_read (worker_t *self, const record_t *record)
         cw_get (self->client, record->key, strlen (record->key), &options, &result);
     bool right = false;
     if (status == CW_NOT_FOUND)
-        load_blame (self, record, "was acknowledged, and is not there");
+        load_note_error (self, record, "was acknowledged, and is not there");
     else if (status != CW_OK) {
-        load_blame (self, record, "could not be read: %s: %s", cw_status_name (status),
-                    cw_error (self->client));
+        load_note_error (self, record, "could not be read: %s: %s", cw_status_name (status),
+                         cw_error (self->client));
         atomic_store (&self->load->stopped, true);
     } else if (result.count != 1)
-        load_blame (self, record, "has %zu different values, and one was written", result.count);
+        load_note_error (self, record, "has %zu different values, and one was written",
+                         result.count);
     else if (result.values[0].size != record->size)
-        load_blame (self, record, "has %zu bytes, and %zu were written", result.values[0].size,
-                    record->size);
+        load_note_error (self, record, "has %zu bytes, and %zu were written", result.values[0].size,
+                         record->size);
     else if (memcmp (result.values[0].data, record->value, record->size))
-        load_blame (self, record, "has other bytes than were written");
+        load_note_error (self, record, "has other bytes than were written");
     else
         right = true;
     cw_result_clear (&result);
@@ -82,7 +83,7 @@ static cw_status_t s_inspect (worker_t *self, const record_t *record, bool *agre
     return status;
 }
 
-bool task_compare (worker_t *self, const record_t *record)
+bool tasks_compare (worker_t *self, const record_t *record)
 {
     uint64_t limit_us = tour_now_us () + (uint64_t) self->load->tour->wait_s * 1000000;
     cw_options_t all = {.r = CLUSTER_NODES};
@@ -94,9 +95,9 @@ bool task_compare (worker_t *self, const record_t *record)
         if (agree || atomic_load (&self->load->stopped))
             break;
         if (tour_now_us () > limit_us) {
-            load_blame (self, record, "has replicas that do not agree: %s",
-                        status == CW_OK ? "their digests differ, or a hint is left"
-                                        : cw_error (self->client));
+            load_note_error (self, record, "has replicas that do not agree: %s",
+                             status == CW_OK ? "their digests differ, or a hint is left"
+                                             : cw_error (self->client));
             atomic_store (&self->load->stopped, true);
             break;
         }
@@ -105,7 +106,7 @@ bool task_compare (worker_t *self, const record_t *record)
         differed = true;
         cw_get (self->client, record->key, strlen (record->key), &all, &result);
     }
-    self->mended += agree && differed;
+    self->repaired += agree && differed;
     cw_result_clear (&result);
     return agree;
 }

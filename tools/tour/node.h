@@ -1,4 +1,4 @@
-/*  tour_node.h - one node of the tour, as a child process.
+/*  node.h - one node of the tour, as a child process.
  *
  *  The kernel kills it when the tour ends for any reason. A function that fails prints the
  *  error.
@@ -16,27 +16,27 @@ typedef struct {
     char *log;    /* path of its standard error */
     char *client; /* its client endpoint */
     pid_t pid;    /* 0: it does not run */
-} tour_node_t;
+} node_t;
 
 /*  A node's view of itself and of the cluster. */
 typedef struct {
     bool ready;
     size_t reached; /* reachable members, including itself */
     uint64_t hints; /* that it holds for others */
-} tour_view_t;
+} node_view_t;
 
 /*  Starts the process; returns 0 or -1. Only for the main thread, whose exit kills the node. */
-int tour_node_start (tour_node_t *self, const char *program);
+int node_start (node_t *self, const char *program);
 /*  Whether it has exited unexpectedly. If so, prints an error and the end of its log. */
-bool tour_node_ended (tour_node_t *self);
+bool node_ended (node_t *self);
 /*  Sends SIGKILL, and waits for the exit. */
-void tour_node_kill (tour_node_t *self);
+void node_kill (node_t *self);
 /*  Sends SIGTERM, and waits. Returns 0 if it exits in time with status 0, else -1. */
-int tour_node_stop (tour_node_t *self, const tour_t *tour);
+int node_stop (node_t *self, const tour_t *tour);
 /*  Asks for its view. Returns false, without a message, if it does not reply soon. */
-bool tour_node_view (const tour_node_t *self, tour_view_t *view);
-void tour_node_show_log (const tour_node_t *self);
+bool node_view (const node_t *self, node_view_t *view);
+void node_show_log (const node_t *self);
 /*  Kills it if it runs, and frees its memory. */
-void tour_node_clear (tour_node_t *self);
+void node_clear (node_t *self);
 
 #endif

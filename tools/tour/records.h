@@ -1,4 +1,4 @@
-/*  tour_records.h - the tour's input: the machine's Debian package index.
+/*  records.h - the tour's input: the machine's Debian package index.
  *
  *  It is real data that this project did not choose. It has about 60,000 records of about 1 KB, a
  *  few far larger, separated by blank lines.

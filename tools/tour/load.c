@@ -1,5 +1,5 @@
-/*  tour_load.c - see tour_load.h. */
-#include "tour_load.h"
+/*  load.c - see load.h. */
+#include "load.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -12,7 +12,7 @@
 /*  Time-out of one call, including the library's retries. */
 #define LOAD_CALL_MS 10000
 
-void load_blame (worker_t *self, const record_t *record, const char *format, ...)
+void load_note_error (worker_t *self, const record_t *record, const char *format, ...)
 {
     if (self->wrong++ || atomic_load (&self->load->stopped))
         return;
@@ -102,7 +102,7 @@ uint64_t load_end (load_t *self, bool stop, summary_t *summary)
         pthread_join (worker->thread, NULL);
         histogram_merge (&summary->latency, &worker->latency);
         histogram_merge (&summary->after, &worker->after);
-        summary->mended += worker->mended;
+        summary->repaired += worker->repaired;
         summary->traffic.resends += worker->traffic.resends;
         summary->traffic.failovers += worker->traffic.failovers;
         if (worker->sentence[0] && !told)

@@ -1,0 +1,12 @@
+/*  steps.h - the steps of the tour. */
+#ifndef CARTWHEEL_TOUR_STEPS_H
+#define CARTWHEEL_TOUR_STEPS_H
+
+#include "cluster.h"
+#include "records.h"
+
+/*  Runs all steps. Returns 0 if all results were right. Returns -1 after printing an error, or
+ *  after a signal. */
+int steps_run (const tour_t *tour, cluster_t *cluster, const records_t *records);
+
+#endif
