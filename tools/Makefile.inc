@@ -14,6 +14,9 @@ endif
 cartwheeld_LDADD = $(node_libraries)
 cartwheel_SOURCES = \
 	%D%/archive.c %D%/archive.h \
+	%D%/bench_load.c %D%/bench_load.h \
+	%D%/bench_report.c %D%/bench_report.h \
+	%D%/bulk_delete.c %D%/bulk_delete.h \
 	%D%/cartwheel.c \
 	%D%/caution.c %D%/caution.h \
 	%D%/chart.c %D%/chart.h \
@@ -47,28 +50,25 @@ cartwheel_SOURCES = \
 	%D%/command.h \
 	%D%/curve.c %D%/curve.h \
 	%D%/descriptors.c %D%/descriptors.h \
-	%D%/erase.c %D%/erase.h \
 	%D%/event.c %D%/event.h \
-	%D%/flights.c %D%/flights.h \
 	%D%/folder.c %D%/folder.h \
 	%D%/follow.c %D%/follow.h \
 	%D%/gauge.c %D%/gauge.h \
 	%D%/health.c %D%/health.h \
+	%D%/import_plan.c %D%/import_plan.h \
 	%D%/interrupt.c %D%/interrupt.h \
 	%D%/key.c %D%/key.h \
+	%D%/key_scan.c %D%/key_scan.h \
 	%D%/line_editor.c %D%/line_editor.h \
-	%D%/load.c %D%/load.h \
 	%D%/margin.c %D%/margin.h \
 	%D%/meter.c %D%/meter.h \
 	%D%/options.c %D%/options.h \
-	%D%/outcome.c %D%/outcome.h \
 	%D%/output.c %D%/output.h \
+	%D%/pipeline.c %D%/pipeline.h \
 	%D%/print.c %D%/print.h \
-	%D%/reunion.c %D%/reunion.h \
 	%D%/screen.c %D%/screen.h \
 	%D%/site.c %D%/site.h \
 	%D%/stream.c %D%/stream.h \
-	%D%/sweep.c %D%/sweep.h \
 	%D%/utf8.c %D%/utf8.h \
 	%D%/verdict.c %D%/verdict.h \
 	%D%/zipf.c %D%/zipf.h

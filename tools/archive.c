@@ -349,7 +349,7 @@ archive_found_t archive_next (archive_t *self, archived_t *archived, const char 
     s_keep_erased (self, record);
     if (HAS (exported, record, key) && HAS (exported, record, values)) {
         self->records++;
-        archived->stranger = codec_stranger (&exported_schema, archived->bytes);
+        archived->unknown_field = codec_stranger (&exported_schema, archived->bytes);
         if (!HAS (exported, record, versions) ||
             s_put_together (&record->context, &record->versions, &record->values,
                             &archived->state) == 0)

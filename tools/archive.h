@@ -27,10 +27,10 @@ typedef struct {
 
 /*  A key as it was read. */
 typedef struct {
-    bytes_t bytes;     /* `record` points into these */
-    exported_t record; /* the key and its values, if any */
-    bytes_t state;     /* encoded, for object_decode; owned. Empty: the file has no versions */
-    bytes_t stranger;  /* name of an unknown field, which an import would lose */
+    bytes_t bytes;         /* `record` points into these */
+    exported_t record;     /* the key and its values, if any */
+    bytes_t state;         /* encoded, for object_decode; owned. Empty: the file has no versions */
+    bytes_t unknown_field; /* name of an unknown field, which an import would lose */
 } archived_t;
 
 typedef enum { ARCHIVE_KEY, ARCHIVE_END, ARCHIVE_DAMAGED } archive_found_t;

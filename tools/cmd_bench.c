@@ -3,11 +3,11 @@
 #include <stdlib.h>
 
 #include "command.h"
-#include "erase.h"
-#include "load.h"
+#include "bulk_delete.h"
+#include "bench_load.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
-#include "outcome.h"
+#include "bench_report.h"
 #include "output.h"
 
 /*  Files are opened before the run, so that a mistyped path does not waste it. */
@@ -30,25 +30,25 @@ static int s_keep (output_t *output)
 }
 
 /*  `failures`: how many requests failed. */
-static command_exit_t s_measure (const options_t *options, load_t *load, FILE *csv, FILE *svg,
+static command_exit_t s_measure (const options_t *options, bench_load_t *load, FILE *csv, FILE *svg,
                                  uint64_t *failures)
 {
     const bench_t *bench = &options->bench;
-    if (load_fill (load) != 0)
+    if (bench_load_fill (load) != 0)
         return COMMAND_REFUSED;
-    load_result_t result;
-    load_run (load, &result);
+    bench_load_result_t result;
+    bench_load_run (load, &result);
     if (options->json)
-        outcome_print_json (bench, &result);
+        bench_report_print_json (bench, &result);
     else
-        outcome_print (bench, &result);
+        bench_report_print (bench, &result);
     if (csv)
-        outcome_write_csv (csv, &result);
+        bench_report_write_csv (csv, &result);
     if (svg)
-        outcome_write_svg (svg, bench, &result);
-    bool any = result.latency[LOAD_GET].count || result.latency[LOAD_PUT].count;
+        bench_report_write_svg (svg, bench, &result);
+    bool any = result.latency[BENCH_LOAD_GET].count || result.latency[BENCH_LOAD_PUT].count;
     *failures = result.failures;
-    load_result_clear (&result);
+    bench_load_result_clear (&result);
     return any ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
@@ -61,7 +61,7 @@ static command_exit_t s_clean (const options_t *options)
         int size = snprintf (name, sizeof name, "bench/%u", i);
         keys[i] = bytes_copy (name, (size_t) size);
     }
-    command_exit_t result = erase_keys (options, keys, count);
+    command_exit_t result = bulk_delete_keys (options, keys, count);
     for (unsigned i = 0; i < count; i++)
         bytes_clear (&keys[i]);
     free (keys);
@@ -84,12 +84,12 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     uint64_t failures = 0;
     result = COMMAND_REFUSED;
     if (s_open (bench->csv, &csv) == 0 && s_open (bench->svg, &svg) == 0) {
-        load_t *load = load_new (options);
-        bool load_was = load != NULL;
+        bench_load_t *load = bench_load_new (options);
+        bool bench_load_was = load != NULL;
         if (load)
             result = s_measure (options, load, csv.file, svg.file, &failures);
-        load_destroy (&load);
-        if (load_was && bench->clean && s_clean (options) != COMMAND_DONE)
+        bench_load_destroy (&load);
+        if (bench_load_was && bench->clean && s_clean (options) != COMMAND_DONE)
             result = COMMAND_REFUSED;
     }
     if (result == COMMAND_DONE && (s_keep (&csv) != 0 || s_keep (&svg) != 0))

@@ -3,11 +3,11 @@
 #include <stdlib.h>
 
 #include "command.h"
-#include "erase.h"
+#include "bulk_delete.h"
 #include "key.h"
 #include "messages/memory.h"
 #include "print.h"
-#include "sweep.h"
+#include "key_scan.h"
 
 /* ---- by prefix ---- */
 
@@ -42,7 +42,7 @@ static command_exit_t s_delete_prefix (const options_t *options, cw_client_t *cl
     found_t found = {0};
     uint32_t missing, partitions;
     command_exit_t result =
-        sweep_keys (options, client, options->prefix, s_note, &found, &missing, &partitions);
+        key_scan_run (options, client, options->prefix, s_note, &found, &missing, &partitions);
     if (result != COMMAND_DONE && found.count)
         command_say ("nothing was deleted: %u of %u partitions cannot be listed", missing,
                      partitions);
@@ -52,7 +52,7 @@ static command_exit_t s_delete_prefix (const options_t *options, cw_client_t *cl
     } else if (result == COMMAND_DONE && !s_may (options, found.count))
         result = COMMAND_REFUSED;
     else if (result == COMMAND_DONE) {
-        result = erase_keys (options, found.keys, found.count);
+        result = bulk_delete_keys (options, found.keys, found.count);
         char *keys = print_count (found.count, "key");
         if (result == COMMAND_DONE)
             fprintf (stderr, "deleted %s\n", keys);

@@ -13,7 +13,7 @@
 
 #include "archive.h"
 #include "command.h"
-#include "flights.h"
+#include "pipeline.h"
 #include "key.h"
 #include "messages/memory.h"
 #include "meter.h"
@@ -35,7 +35,7 @@ typedef struct {
 
 typedef struct {
     const options_t *options;
-    flights_t *flights;
+    pipeline_t *pipeline;
     archive_t archive;
     text_export_t text; /* used instead of the archive if its file is set */
     meter_t meter;
@@ -67,7 +67,7 @@ static void s_list (export_t *self, size_t number)
     GIVE (request, &request, partition, lister->partition);
     if (lister->after.size)
         GIVE (request, &request, after, bytes_lend (lister->after));
-    flights_start (self->flights, number * DEPTH, &request);
+    pipeline_start (self->pipeline, number * DEPTH, &request);
     lister->listing = true;
     self->listing++;
 }
@@ -85,7 +85,7 @@ static void s_get (export_t *self)
         GIVE (request, &request, r, self->options->r);
     if (self->options->strict)
         GIVE (request, &request, strict, true);
-    flights_start (self->flights, place, &request);
+    pipeline_start (self->pipeline, place, &request);
     self->reading[place] = key;
 }
 
@@ -107,12 +107,12 @@ static uint64_t s_written_keys (const export_t *self)
     return self->text.file ? self->text.keys : self->archive.keys;
 }
 
-static command_exit_t s_take_page (export_t *self, const landing_t *landing)
+static command_exit_t s_take_page (export_t *self, const completion_t *completion)
 {
-    lister_t *lister = &self->listers[landing->place / DEPTH];
+    lister_t *lister = &self->listers[completion->place / DEPTH];
     listed_t listed;
     bytes_t next;
-    if (key_read_page (landing->reply, &listed, &next) != 0)
+    if (key_read_page (completion->reply, &listed, &next) != 0)
         return command_fail_reply ("a list of keys that is none");
     for (size_t i = 0; i < listed.keys.count; i++) {
         bytes_t key = listed.keys.items[i].bytes;
@@ -151,16 +151,16 @@ static int s_write (export_t *self, bytes_t key, const got_t *got)
     return rc;
 }
 
-static command_exit_t s_take_values (export_t *self, const landing_t *landing)
+static command_exit_t s_take_values (export_t *self, const completion_t *completion)
 {
     got_t got;
-    bytes_t *key = &self->reading[landing->place];
-    if (codec_decode (&got_schema, landing->reply, &got, NULL) != 0)
+    bytes_t *key = &self->reading[completion->place];
+    if (codec_decode (&got_schema, completion->reply, &got, NULL) != 0)
         return command_fail_reply ("values that are none");
     int rc = s_write (self, bytes_lend (*key), &got);
     codec_clear (&got_schema, &got);
     bytes_clear (key);
-    self->idle[self->idle_count++] = landing->place;
+    self->idle[self->idle_count++] = completion->place;
     meter_show (&self->meter, s_written_keys (self));
     if (rc == 0)
         return COMMAND_DONE;
@@ -208,23 +208,23 @@ static void s_pass_over (export_t *self, size_t place)
 static command_exit_t s_export (export_t *self)
 {
     command_exit_t result = COMMAND_DONE;
-    landing_t landing;
+    completion_t completion;
     while (result == COMMAND_DONE && s_start (self)) {
-        if (!flights_next (self->flights, &landing, flights_now_us () + 1000000))
+        if (!pipeline_next (self->pipeline, &completion, pipeline_now_us () + 1000000))
             continue;
-        if (landing.status == STATUS_INTERNAL && landing.place % DEPTH != 0)
-            s_pass_over (self, landing.place);
-        else if (landing.status == STATUS_BAD_REQUEST && s_names_whole (landing.message))
-            s_read_plain (self, landing.place);
-        else if (landing.status != STATUS_OK && landing.status != STATUS_NOT_FOUND) {
-            char *why = memory_text (landing.message.data, landing.message.size);
-            command_say ("%s: %s", status_name (landing.status), why);
+        if (completion.status == STATUS_INTERNAL && completion.place % DEPTH != 0)
+            s_pass_over (self, completion.place);
+        else if (completion.status == STATUS_BAD_REQUEST && s_names_whole (completion.message))
+            s_read_plain (self, completion.place);
+        else if (completion.status != STATUS_OK && completion.status != STATUS_NOT_FOUND) {
+            char *why = memory_text (completion.message.data, completion.message.size);
+            command_say ("%s: %s", status_name (completion.status), why);
             free (why);
-            result = landing.status == STATUS_TIMEOUT ? COMMAND_LATE : COMMAND_REFUSED;
-        } else if (landing.place % DEPTH == 0)
-            result = s_take_page (self, &landing);
+            result = completion.status == STATUS_TIMEOUT ? COMMAND_LATE : COMMAND_REFUSED;
+        } else if (completion.place % DEPTH == 0)
+            result = s_take_page (self, &completion);
         else
-            result = s_take_values (self, &landing);
+            result = s_take_values (self, &completion);
     }
     return result;
 }
@@ -271,9 +271,9 @@ static command_exit_t s_begin (export_t *self, cw_client_t *client, FILE *file)
     cw_reply_clear (&reply);
     if (result != COMMAND_DONE)
         return result;
-    self->flights =
-        flights_new (self->options, CONNECTIONS, DEPTH, 10 * (unsigned) self->options->timeout_ms);
-    if (!self->flights)
+    self->pipeline =
+        pipeline_new (self->options, CONNECTIONS, DEPTH, 10 * (unsigned) self->options->timeout_ms);
+    if (!self->pipeline)
         return COMMAND_REFUSED;
     for (size_t i = 0; i < CONNECTIONS * DEPTH; i++)
         if (i % DEPTH)
@@ -284,7 +284,7 @@ static command_exit_t s_begin (export_t *self, cw_client_t *client, FILE *file)
 
 static void s_clear (export_t *self)
 {
-    flights_destroy (&self->flights);
+    pipeline_destroy (&self->pipeline);
     archive_clear (&self->archive);
     for (size_t i = 0; i < self->keys_count; i++)
         bytes_clear (&self->keys[i]);

@@ -1,6 +1,6 @@
 /*  cmd_import.c - `cartwheel import FILE`: merges an export into the cluster.
  *
- *  Each key is first read with its versions, and reunion.h decides which versions to restore.
+ *  Each key is first read with its versions, and import_plan.h decides which versions to restore.
  *  Revived values are put without a context, so they replace nothing. Their put_id is derived from
  *  key and value, so a retry adds no second version.
  */
@@ -15,12 +15,12 @@
 #include "archive.h"
 #include "command.h"
 #include "core/hash.h"
-#include "flights.h"
+#include "pipeline.h"
 #include "key.h"
 #include "messages/memory.h"
 #include "meter.h"
 #include "print.h"
-#include "reunion.h"
+#include "import_plan.h"
 #include "text/text_import.h"
 
 #define CONNECTIONS 4u
@@ -32,18 +32,18 @@
 typedef struct {
     archived_t archived;
     bool read;
-    reunion_t reunion;
+    import_plan_t plan;
     size_t state; /* index of the state that is being restored, or is next */
     size_t value; /* index of the value that is being put, or is next */
-} journey_t;
+} job_t;
 
 typedef struct {
     const options_t *options;
     const char *name; /* of the file, for messages */
-    flights_t *flights;
+    pipeline_t *pipeline;
     archive_t archive;
     meter_t meter;
-    journey_t journeys[PLACES];
+    job_t jobs[PLACES];
     size_t idle[PLACES];
     size_t idle_count;
     bool revive;      /* replaced and deleted values are put anew */
@@ -62,37 +62,37 @@ static void s_get (import_t *self, size_t place)
 {
     request_t request = {0};
     GIVE (request, &request, op, bytes_text ("get"));
-    GIVE (request, &request, key, self->journeys[place].archived.record.key);
+    GIVE (request, &request, key, self->jobs[place].archived.record.key);
     GIVE (request, &request, whole, true);
     if (self->options->r)
         GIVE (request, &request, r, self->options->r);
-    flights_start (self->flights, place, &request);
+    pipeline_start (self->pipeline, place, &request);
 }
 
 static void s_write (import_t *self, size_t place, request_t *request)
 {
-    GIVE (request, request, key, self->journeys[place].archived.record.key);
+    GIVE (request, request, key, self->jobs[place].archived.record.key);
     if (self->options->w)
         GIVE (request, request, w, self->options->w);
     if (self->options->strict)
         GIVE (request, request, strict, true);
-    flights_start (self->flights, place, request);
+    pipeline_start (self->pipeline, place, request);
 }
 
 static void s_restore (import_t *self, size_t place)
 {
-    const journey_t *journey = &self->journeys[place];
+    const job_t *job = &self->jobs[place];
     request_t request = {0};
     GIVE (request, &request, op, bytes_text ("restore"));
-    GIVE (request, &request, object, bytes_lend (journey->reunion.states[journey->state]));
+    GIVE (request, &request, object, bytes_lend (job->plan.states[job->state]));
     s_write (self, place, &request);
 }
 
 static void s_put (import_t *self, size_t place)
 {
-    const journey_t *journey = &self->journeys[place];
-    bytes_t key = journey->archived.record.key;
-    bytes_t value = journey->archived.record.values.items[journey->value].bytes;
+    const job_t *job = &self->jobs[place];
+    bytes_t key = job->archived.record.key;
+    bytes_t value = job->archived.record.values.items[job->value].bytes;
     XXH128_canonical_t put_id;
     XXH128_canonicalFromHash (&put_id,
                               XXH3_128bits_withSeed (value.data, value.size, hash_bytes (key)));
@@ -101,11 +101,11 @@ static void s_put (import_t *self, size_t place)
     GIVE (request, &request, value, value);
     GIVE (request, &request, put_id, bytes_view (put_id.digest, sizeof put_id.digest));
     uint32_t ttl = 0;
-    if (!archived_ttl (&journey->archived, journey->value, &ttl))
+    if (!archived_ttl (&job->archived, job->value, &ttl))
         ttl = 1; /* the value has expired since it was chosen */
     if (ttl > 0)
         GIVE (request, &request, ttl, ttl);
-    bytes_t field = archived_field (&journey->archived, journey->value);
+    bytes_t field = archived_field (&job->archived, job->value);
     if (field.size > 0)
         GIVE (request, &request, field, bytes_lend (field));
     s_write (self, place, &request);
@@ -113,67 +113,67 @@ static void s_put (import_t *self, size_t place)
 
 /* ---- replies ---- */
 
-static void s_clear_journey (journey_t *journey)
+static void s_clear_journey (job_t *job)
 {
-    archived_clear (&journey->archived);
-    reunion_clear (&journey->reunion);
-    *journey = (journey_t){0};
+    archived_clear (&job->archived);
+    import_plan_clear (&job->plan);
+    *job = (job_t){0};
 }
 
 static void s_arrive (import_t *self, size_t place)
 {
-    self->done += self->journeys[place].archived.record.values.count > 0;
-    s_clear_journey (&self->journeys[place]);
+    self->done += self->jobs[place].archived.record.values.count > 0;
+    s_clear_journey (&self->jobs[place]);
     self->idle[self->idle_count++] = place;
     meter_show (&self->meter, self->done);
 }
 
 /*  Counts a key's outcome. */
-static void s_note (import_t *self, const journey_t *journey)
+static void s_note (import_t *self, const job_t *job)
 {
-    const reunion_t *reunion = &journey->reunion;
-    size_t count = journey->archived.record.values.count;
-    uint64_t written = reunion->gained;
+    const import_plan_t *plan = &job->plan;
+    size_t count = job->archived.record.values.count;
+    uint64_t written = plan->gained;
     for (size_t i = 0; i < count; i++)
-        written += reunion->put[i];
+        written += plan->put[i];
     self->written += written;
-    self->deleted += reunion->deletes;
+    self->deleted += plan->deletes;
     self->alone += count > 0 && written == 0;
-    self->newer += count > 0 && written == 0 && reunion->newer;
+    self->newer += count > 0 && written == 0 && plan->newer;
 }
 
 /*  Sends the key's next write, or completes the key. */
 static void s_go_on (import_t *self, size_t place)
 {
-    journey_t *journey = &self->journeys[place];
-    size_t count = journey->archived.record.values.count;
-    if (journey->state < journey->reunion.states_count) {
+    job_t *job = &self->jobs[place];
+    size_t count = job->archived.record.values.count;
+    if (job->state < job->plan.states_count) {
         s_restore (self, place);
         return;
     }
-    while (journey->value < count && !journey->reunion.put[journey->value])
-        journey->value++;
-    if (journey->value < count)
+    while (job->value < count && !job->plan.put[job->value])
+        job->value++;
+    if (job->value < count)
         s_put (self, place);
     else {
-        s_note (self, journey);
+        s_note (self, job);
         s_arrive (self, place);
     }
 }
 
 /*  Finds out what the cluster lacks. */
-static command_exit_t s_compare (import_t *self, journey_t *journey, const landing_t *landing)
+static command_exit_t s_compare (import_t *self, job_t *job, const completion_t *completion)
 {
     got_t got;
-    journey->read = true;
-    if (landing->status == STATUS_INTERNAL)
-        reunion_replace (&journey->archived, &journey->reunion);
+    job->read = true;
+    if (completion->status == STATUS_INTERNAL)
+        import_plan_replace (&job->archived, &job->plan);
     else {
-        if (codec_decode (&got_schema, landing->reply, &got, NULL) != 0)
+        if (codec_decode (&got_schema, completion->reply, &got, NULL) != 0)
             return command_fail_reply ("values that are none");
-        int rc = HAS (got, &got, object) ? reunion_make (&journey->archived, got.object,
-                                                         self->revive, &journey->reunion)
-                                         : -1;
+        int rc = HAS (got, &got, object)
+                     ? import_plan_make (&job->archived, got.object, self->revive, &job->plan)
+                     : -1;
         codec_clear (&got_schema, &got);
         if (rc != 0)
             return command_fail_reply ("a key's state that is none");
@@ -182,12 +182,12 @@ static command_exit_t s_compare (import_t *self, journey_t *journey, const landi
 }
 
 /*  Reports an error of one key, or of the import. An error of one key does not stop the others. */
-static command_exit_t s_refuse (import_t *self, const landing_t *landing)
+static command_exit_t s_refuse (import_t *self, const completion_t *completion)
 {
-    bytes_t key = self->journeys[landing->place].archived.record.key;
-    char *why = memory_text (landing->message.data, landing->message.size);
+    bytes_t key = self->jobs[completion->place].archived.record.key;
+    char *why = memory_text (completion->message.data, completion->message.size);
     char *name = key_print (key);
-    status_t status = landing->status;
+    status_t status = completion->status;
     bool alone = status == STATUS_TOO_LARGE || status == STATUS_TOO_MANY_SIBLINGS;
     if (!alone || self->refused < REFUSED_SHOWN) {
         meter_break (&self->meter);
@@ -195,31 +195,31 @@ static command_exit_t s_refuse (import_t *self, const landing_t *landing)
     }
     free (name);
     free (why);
-    if (status == STATUS_BAD_REQUEST && !self->journeys[landing->place].read)
+    if (status == STATUS_BAD_REQUEST && !self->jobs[completion->place].read)
         command_say ("a node that is older than this program knows no versions; upgrade it, name "
                      "others with --node, or import with its own `cartwheel`");
     if (!alone)
         return status == STATUS_TIMEOUT || status == STATUS_UNKNOWN ? COMMAND_LATE
                                                                     : COMMAND_REFUSED;
     self->refused++;
-    s_arrive (self, landing->place);
+    s_arrive (self, completion->place);
     return COMMAND_DONE;
 }
 
-static command_exit_t s_take (import_t *self, const landing_t *landing)
+static command_exit_t s_take (import_t *self, const completion_t *completion)
 {
-    journey_t *journey = &self->journeys[landing->place];
-    bool damaged = !journey->read && landing->status == STATUS_INTERNAL;
-    if (landing->status != STATUS_OK && landing->status != STATUS_NOT_FOUND && !damaged)
-        return s_refuse (self, landing);
-    if (!journey->read) {
-        if (s_compare (self, journey, landing) != COMMAND_DONE)
+    job_t *job = &self->jobs[completion->place];
+    bool damaged = !job->read && completion->status == STATUS_INTERNAL;
+    if (completion->status != STATUS_OK && completion->status != STATUS_NOT_FOUND && !damaged)
+        return s_refuse (self, completion);
+    if (!job->read) {
+        if (s_compare (self, job, completion) != COMMAND_DONE)
             return COMMAND_REFUSED;
-    } else if (journey->state < journey->reunion.states_count)
-        journey->state++;
+    } else if (job->state < job->plan.states_count)
+        job->state++;
     else
-        journey->value++;
-    s_go_on (self, landing->place);
+        job->value++;
+    s_go_on (self, completion->place);
     return COMMAND_DONE;
 }
 
@@ -250,11 +250,11 @@ static command_exit_t s_check (import_t *self, FILE *file, uint64_t *keys)
 }
 
 /*  Skips a key with a field from a newer release, which the import would lose. */
-static void s_refuse_stranger (import_t *self, const archived_t *archived)
+static void s_refuse_unknown_field (import_t *self, const archived_t *archived)
 {
     if (self->refused++ < REFUSED_SHOWN) {
         char *name = key_print (archived->record.key);
-        char *field = print_text (archived->stranger, false);
+        char *field = print_text (archived->unknown_field, false);
         meter_break (&self->meter);
         command_say ("the key %.100s: the file has its `%.100s`, which this version does not know "
                      "and would lose; import it with the version that wrote the file",
@@ -275,14 +275,14 @@ static bool s_send (import_t *self, const char **why)
             return false;
         bool wanted = key_is_selected (archived.record.key, self->options);
         self->found = self->found || wanted;
-        if (wanted && archived.stranger.size > 0)
-            s_refuse_stranger (self, &archived);
-        if (!wanted || archived.stranger.size > 0) {
+        if (wanted && archived.unknown_field.size > 0)
+            s_refuse_unknown_field (self, &archived);
+        if (!wanted || archived.unknown_field.size > 0) {
             archived_clear (&archived);
             continue;
         }
         size_t place = self->idle[--self->idle_count];
-        self->journeys[place] = (journey_t){.archived = archived};
+        self->jobs[place] = (job_t){.archived = archived};
         s_get (self, place);
     }
     return true;
@@ -296,10 +296,10 @@ static command_exit_t s_import (import_t *self)
     bool more = true;
     while (result == COMMAND_DONE && (more || self->idle_count < PLACES)) {
         more = more && s_send (self, &why);
-        landing_t landing;
+        completion_t completion;
         if (self->idle_count < PLACES &&
-            flights_next (self->flights, &landing, flights_now_us () + 1000000))
-            result = s_take (self, &landing);
+            pipeline_next (self->pipeline, &completion, pipeline_now_us () + 1000000))
+            result = s_take (self, &completion);
     }
     return result == COMMAND_DONE && why ? s_fail_file (self, why) : result;
 }
@@ -312,9 +312,9 @@ static command_exit_t s_begin (import_t *self, FILE *file)
         return COMMAND_REFUSED;
     if (archive_open (&self->archive, file, &why) != 0)
         return s_fail_file (self, why);
-    self->flights =
-        flights_new (self->options, CONNECTIONS, DEPTH, 10 * (unsigned) self->options->timeout_ms);
-    if (!self->flights)
+    self->pipeline =
+        pipeline_new (self->options, CONNECTIONS, DEPTH, 10 * (unsigned) self->options->timeout_ms);
+    if (!self->pipeline)
         return COMMAND_REFUSED;
     for (size_t i = 0; i < PLACES; i++)
         self->idle[self->idle_count++] = i;
@@ -373,10 +373,10 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
             result = COMMAND_ABSENT;
         }
     }
-    flights_destroy (&self->flights);
+    pipeline_destroy (&self->pipeline);
     archive_clear (&self->archive);
     for (size_t i = 0; i < PLACES; i++)
-        s_clear_journey (&self->journeys[i]);
+        s_clear_journey (&self->jobs[i]);
     free (self);
     return result;
 }

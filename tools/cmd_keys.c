@@ -1,11 +1,11 @@
-/*  cmd_keys.c - `cartwheel keys [--prefix P]`: prints keys as sweep.c finds them. */
+/*  cmd_keys.c - `cartwheel keys [--prefix P]`: prints keys as key_scan.c finds them. */
 #include <stdio.h>
 #include <stdlib.h>
 
 #include "command.h"
 #include "key.h"
 #include "print.h"
-#include "sweep.h"
+#include "key_scan.h"
 
 typedef struct {
     const options_t *options;
@@ -34,7 +34,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     listing_t listing = {.options = options};
     uint32_t missing, partitions;
     command_exit_t result =
-        sweep_keys (options, client, options->prefix, s_print, &listing, &missing, &partitions);
+        key_scan_run (options, client, options->prefix, s_print, &listing, &missing, &partitions);
     if (result != COMMAND_DONE) { /* the JSON list stays open, to show that it is incomplete */
         if (listing.begun)
             command_say ("the list is not complete: %u of %u partitions are missing", missing,

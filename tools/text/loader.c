@@ -6,7 +6,7 @@
 
 #include "messages/memory.h"
 #include "timestamp.h"
-#include "tools/flights.h"
+#include "tools/pipeline.h"
 #include "tools/meter.h"
 #include "tools/print.h"
 
@@ -42,7 +42,7 @@ typedef struct {
     const options_t *options;
     const char *name;
     spool_t *spool;
-    flights_t *flights;
+    pipeline_t *pipeline;
     meter_t meter;
     job_t jobs[PLACES];
     size_t running;
@@ -81,7 +81,7 @@ static void s_send (loader_t *self, job_t *job, step_t step, request_t *request)
         GIVE (request, request, w, self->options->w);
     if (self->options->strict)
         GIVE (request, request, strict, true);
-    flights_start (self->flights, (size_t) (job - self->jobs), request);
+    pipeline_start (self->pipeline, (size_t) (job - self->jobs), request);
 }
 
 /*  False if the value has expired. */
@@ -170,10 +170,10 @@ static bool s_continue (loader_t *self, job_t *job)
 
 /* ---- replies ---- */
 
-static command_exit_t s_take_get (job_t *job, const landing_t *landing)
+static command_exit_t s_take_get (job_t *job, const completion_t *completion)
 {
     got_t got;
-    if (codec_decode (&got_schema, landing->reply, &got, NULL) != 0)
+    if (codec_decode (&got_schema, completion->reply, &got, NULL) != 0)
         return command_fail_reply ("values that are none");
     job->target = (target_t){.read = true,
                              .context = bytes_share (got.context),
@@ -183,11 +183,11 @@ static command_exit_t s_take_get (job_t *job, const landing_t *landing)
     return COMMAND_DONE;
 }
 
-static command_exit_t s_take_add (job_t *job, const landing_t *landing)
+static command_exit_t s_take_add (job_t *job, const completion_t *completion)
 {
     added_t added;
     bytes_clear (&job->ticket);
-    if (codec_decode (&added_schema, landing->reply, &added, NULL) == 0) {
+    if (codec_decode (&added_schema, completion->reply, &added, NULL) == 0) {
         job->ticket = bytes_share (added.ticket);
         codec_clear (&added_schema, &added);
     }
@@ -197,11 +197,11 @@ static command_exit_t s_take_add (job_t *job, const landing_t *landing)
 }
 
 /*  A limit of one key does not stop the other keys. */
-static command_exit_t s_take_refusal (loader_t *self, job_t *job, const landing_t *landing)
+static command_exit_t s_take_refusal (loader_t *self, job_t *job, const completion_t *completion)
 {
-    status_t status = landing->status;
+    status_t status = completion->status;
     meter_break (&self->meter);
-    char *why = print_text (landing->message, false);
+    char *why = print_text (completion->message, false);
     command_say ("%s, line %" PRIu64 ": %s: %s", self->name, job->entries.items[job->at].line,
                  status_name (status), why);
     free (why);
@@ -214,17 +214,17 @@ static command_exit_t s_take_refusal (loader_t *self, job_t *job, const landing_
     return COMMAND_DONE;
 }
 
-static command_exit_t s_take (loader_t *self, job_t *job, const landing_t *landing)
+static command_exit_t s_take (loader_t *self, job_t *job, const completion_t *completion)
 {
     const entry_t *entry = &job->entries.items[job->at];
-    if (job->step == STEP_GET && landing->status == STATUS_INTERNAL && !entry->is_count) {
+    if (job->step == STEP_GET && completion->status == STATUS_INTERNAL && !entry->is_count) {
         job->target.read = true; /* the key is damaged, and any put replaces it */
         return COMMAND_DONE;
     }
-    if (landing->status != STATUS_OK && landing->status != STATUS_NOT_FOUND)
-        return s_take_refusal (self, job, landing);
+    if (completion->status != STATUS_OK && completion->status != STATUS_NOT_FOUND)
+        return s_take_refusal (self, job, completion);
     if (job->step != STEP_PUT)
-        return job->step == STEP_GET ? s_take_get (job, landing) : s_take_add (job, landing);
+        return job->step == STEP_GET ? s_take_get (job, completion) : s_take_add (job, completion);
     self->values++;
     job->verify |= job->target.counted;
     job->written = true;
@@ -263,26 +263,26 @@ static void s_print_summary (const loader_t *self)
 command_exit_t loader_run (const options_t *options, const char *name, spool_t *spool, size_t keys)
 {
     loader_t self = {.options = options, .name = name, .spool = spool};
-    self.flights = flights_new (options, CONNECTIONS, DEPTH, 10 * (unsigned) options->timeout_ms);
-    if (!self.flights)
+    self.pipeline = pipeline_new (options, CONNECTIONS, DEPTH, 10 * (unsigned) options->timeout_ms);
+    if (!self.pipeline)
         return COMMAND_REFUSED;
     meter_begin (&self.meter, "importing", keys);
     for (size_t i = 0; i < PLACES; i++)
         self.running += s_continue (&self, &self.jobs[i]);
     command_exit_t result = COMMAND_DONE;
     while (result == COMMAND_DONE && self.running > 0) {
-        landing_t landing;
-        if (!flights_next (self.flights, &landing, flights_now_us () + 1000000))
+        completion_t completion;
+        if (!pipeline_next (self.pipeline, &completion, pipeline_now_us () + 1000000))
             continue;
-        result = s_take (&self, &self.jobs[landing.place], &landing);
-        if (result == COMMAND_DONE && !s_continue (&self, &self.jobs[landing.place]))
+        result = s_take (&self, &self.jobs[completion.place], &completion);
+        if (result == COMMAND_DONE && !s_continue (&self, &self.jobs[completion.place]))
             self.running--;
     }
     meter_break (&self.meter);
     s_print_summary (&self);
     if (result != COMMAND_DONE)
         command_say ("the import stopped early; it can be repeated, and does nothing twice");
-    flights_destroy (&self.flights);
+    pipeline_destroy (&self.pipeline);
     for (size_t i = 0; i < PLACES; i++)
         s_clear_job (&self.jobs[i]);
     return result == COMMAND_DONE && self.refused ? COMMAND_REFUSED : result;

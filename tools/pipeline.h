@@ -1,19 +1,19 @@
-/*  flights.h - many requests in flight, for commands that send thousands.
+/*  pipeline.h - many requests in flight, for commands that send thousands.
  *
  *  There is a fixed number of places, each with one request at a time. The places are spread evenly
  *  over connections to the given nodes. A call of libcartwheel waits for its reply, which is too
  *  slow for a benchmark, an export or an import. After a transient error, a request is retried on
  *  another connection.
  */
-#ifndef CARTWHEEL_FLIGHTS_H
-#define CARTWHEEL_FLIGHTS_H
+#ifndef CARTWHEEL_PIPELINE_H
+#define CARTWHEEL_PIPELINE_H
 
 #include "messages/codec.h"
 #include "options.h"
 
-typedef struct flights flights_t;
+typedef struct pipeline pipeline_t;
 
-/*  A completed request. The bytes are valid until the next flights_next. */
+/*  A completed request. The bytes are valid until the next pipeline_next. */
 typedef struct {
     size_t place;
     status_t status;  /* STATUS_TIMEOUT also if no node replied; `reply` is then empty */
@@ -22,23 +22,23 @@ typedef struct {
     bytes_t reply;    /* the whole MessagePack map, checked to be well-formed */
     uint64_t sent_us; /* when the request was started */
     uint64_t ended_us;
-} landing_t;
+} completion_t;
 
 /*  The clock for all times of this module. */
-uint64_t flights_now_us (void);
+uint64_t pipeline_now_us (void);
 
 /*  Connects to the nodes of --node, and returns once a connection is up. On failure, prints the
  *  error and returns NULL. Each connection has `depth` places. A try may take a third of --timeout,
  *  and retries stop `patience_ms` after a request's start. */
-flights_t *flights_new (const options_t *options, size_t connections, size_t depth,
-                        unsigned patience_ms);
-void flights_destroy (flights_t **self_p);
+pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t depth,
+                          unsigned patience_ms);
+void pipeline_destroy (pipeline_t **self_p);
 /*  connections * depth. */
-size_t flights_places (const flights_t *self);
+size_t pipeline_places (const pipeline_t *self);
 
 /*  Sends a request from a free place, and fills in its `id` and `timeout`. */
-void flights_start (flights_t *self, size_t place, request_t *request);
+void pipeline_start (pipeline_t *self, size_t place, request_t *request);
 /*  Waits until `until_us` for a request to complete. Returns whether one did. */
-bool flights_next (flights_t *self, landing_t *landing, uint64_t until_us);
+bool pipeline_next (pipeline_t *self, completion_t *completion, uint64_t until_us);
 
 #endif

@@ -1,9 +1,9 @@
-/*  erase.c - see erase.h. */
-#include "erase.h"
+/*  bulk_delete.c - see bulk_delete.h. */
+#include "bulk_delete.h"
 
 #include <stdlib.h>
 
-#include "flights.h"
+#include "pipeline.h"
 #include "messages/memory.h"
 #include "meter.h"
 
@@ -13,7 +13,7 @@
 
 typedef struct {
     const options_t *options;
-    flights_t *flights;
+    pipeline_t *pipeline;
     const bytes_t *keys;
     size_t flying[CONNECTIONS * DEPTH]; /* index of the key in each place */
     bool read[CONNECTIONS * DEPTH];     /* the key was read, and its delete is in flight */
@@ -21,9 +21,9 @@ typedef struct {
     size_t idle_count;
     size_t done;
     bool older; /* the node is of release 0.3.0, which has no fields */
-} erase_t;
+} bulk_delete_t;
 
-static void s_read (erase_t *self, size_t number)
+static void s_read (bulk_delete_t *self, size_t number)
 {
     size_t place = self->idle[--self->idle_count];
     self->flying[place] = number;
@@ -37,10 +37,10 @@ static void s_read (erase_t *self, size_t number)
         GIVE (request, &request, r, self->options->r);
     if (self->options->strict)
         GIVE (request, &request, strict, true);
-    flights_start (self->flights, place, &request);
+    pipeline_start (self->pipeline, place, &request);
 }
 
-static void s_delete (erase_t *self, size_t place, bytes_t context)
+static void s_delete (bulk_delete_t *self, size_t place, bytes_t context)
 {
     self->read[place] = true;
     request_t request = {0};
@@ -51,40 +51,42 @@ static void s_delete (erase_t *self, size_t place, bytes_t context)
         GIVE (request, &request, w, self->options->w);
     if (self->options->strict)
         GIVE (request, &request, strict, true);
-    flights_start (self->flights, place, &request);
+    pipeline_start (self->pipeline, place, &request);
 }
 
-static command_exit_t s_take (erase_t *self, const landing_t *landing)
+static command_exit_t s_take (bulk_delete_t *self, const completion_t *completion)
 {
     /* Any delete removes a key that is permanently damaged. */
-    if (!self->read[landing->place] &&
-        (landing->status == STATUS_OK || landing->status == STATUS_INTERNAL)) {
-        s_delete (self, landing->place, landing->context);
+    if (!self->read[completion->place] &&
+        (completion->status == STATUS_OK || completion->status == STATUS_INTERNAL)) {
+        s_delete (self, completion->place, completion->context);
         return COMMAND_DONE;
     }
-    if (!self->read[landing->place] && landing->status == STATUS_BAD_REQUEST && !self->older) {
+    if (!self->read[completion->place] && completion->status == STATUS_BAD_REQUEST &&
+        !self->older) {
         self->older = true;
-        self->idle[self->idle_count++] = landing->place;
-        s_read (self, self->flying[landing->place]);
+        self->idle[self->idle_count++] = completion->place;
+        s_read (self, self->flying[completion->place]);
         return COMMAND_DONE;
     }
-    if (landing->status == STATUS_OK || landing->status == STATUS_NOT_FOUND) {
-        self->idle[self->idle_count++] = landing->place;
+    if (completion->status == STATUS_OK || completion->status == STATUS_NOT_FOUND) {
+        self->idle[self->idle_count++] = completion->place;
         self->done++;
         return COMMAND_DONE;
     }
-    char *why = memory_text (landing->message.data, landing->message.size);
-    command_say ("%s: %s", status_name (landing->status), why);
+    char *why = memory_text (completion->message.data, completion->message.size);
+    command_say ("%s: %s", status_name (completion->status), why);
     free (why);
-    return landing->status == STATUS_TIMEOUT || landing->status == STATUS_UNKNOWN ? COMMAND_LATE
-                                                                                  : COMMAND_REFUSED;
+    return completion->status == STATUS_TIMEOUT || completion->status == STATUS_UNKNOWN
+               ? COMMAND_LATE
+               : COMMAND_REFUSED;
 }
 
-command_exit_t erase_keys (const options_t *options, const bytes_t *keys, size_t count)
+command_exit_t bulk_delete_keys (const options_t *options, const bytes_t *keys, size_t count)
 {
-    erase_t self = {.options = options, .keys = keys};
-    self.flights = flights_new (options, CONNECTIONS, DEPTH, (unsigned) options->timeout_ms);
-    if (!self.flights)
+    bulk_delete_t self = {.options = options, .keys = keys};
+    self.pipeline = pipeline_new (options, CONNECTIONS, DEPTH, (unsigned) options->timeout_ms);
+    if (!self.pipeline)
         return COMMAND_REFUSED;
     for (size_t i = 0; i < CONNECTIONS * DEPTH; i++)
         self.idle[self.idle_count++] = i;
@@ -95,15 +97,15 @@ command_exit_t erase_keys (const options_t *options, const bytes_t *keys, size_t
     while (result == COMMAND_DONE && self.done < count) {
         while (self.idle_count && begun < count)
             s_read (&self, begun++);
-        landing_t landing;
-        if (flights_next (self.flights, &landing, flights_now_us () + LOOK_US))
-            result = s_take (&self, &landing);
+        completion_t completion;
+        if (pipeline_next (self.pipeline, &completion, pipeline_now_us () + LOOK_US))
+            result = s_take (&self, &completion);
         meter_show (&meter, self.done);
     }
     meter_break (&meter);
     if (result != COMMAND_DONE)
         command_say ("%zu of %zu keys are deleted; the same command goes on with the others",
                      self.done, count);
-    flights_destroy (&self.flights);
+    pipeline_destroy (&self.pipeline);
     return result;
 }

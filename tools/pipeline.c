@@ -1,5 +1,5 @@
-/*  flights.c - see flights.h. */
-#include "flights.h"
+/*  pipeline.c - see pipeline.h. */
+#include "pipeline.h"
 
 #include <assert.h>
 #include <poll.h>
@@ -23,11 +23,11 @@ typedef enum { PLACE_FREE, PLACE_DUE, PLACE_FLYING } phase_t;
 
 typedef struct {
     phase_t phase;
-    uint32_t turn;   /* number of the request; replies to earlier ones are late */
-    size_t line;     /* index of the line that carried it */
-    uint64_t number; /* number of that line's connection */
-    unsigned tries;  /* failed tries */
-    bool get;        /* the request is a get */
+    uint32_t turn;     /* number of the request; replies to earlier ones are late */
+    size_t connection; /* index of the connection that carried it */
+    uint64_t number;   /* its zmtp_number at that time */
+    unsigned tries;    /* failed tries */
+    bool get;          /* the request is a get */
     uint64_t began_us;
     uint64_t due_us; /* when it is to be sent, or times out */
     buffer_t request;
@@ -36,32 +36,32 @@ typedef struct {
 /*  A connection. */
 typedef struct {
     zmtp_t *zmtp;
-    bool stirred; /* may be readable */
+    bool readable; /* may be readable */
     bool up;
     uint64_t avoided_until_us;
-} line_t;
+} connection_t;
 
-struct flights {
+struct pipeline {
     size_t depth;
     uint64_t try_us;
     uint64_t patience_us;
-    line_t *lines;
-    size_t lines_count;
+    connection_t *connections;
+    size_t connections_count;
     struct pollfd *polled;
     place_t *places;
     size_t places_count;
-    size_t visited;   /* the line that is being read */
+    size_t visited;   /* the connection that is being read */
     size_t taken;     /* replies read from it */
     uint64_t look_us; /* time of the next scan for overdue requests */
     size_t looked;    /* places that the current scan has visited */
 };
 
-uint64_t flights_now_us (void)
+uint64_t pipeline_now_us (void)
 {
     return clock_now_us ();
 }
 
-size_t flights_places (const flights_t *self)
+size_t pipeline_places (const pipeline_t *self)
 {
     return self->places_count;
 }
@@ -69,35 +69,35 @@ size_t flights_places (const flights_t *self)
 /* ---- connections ---- */
 
 /*  Advances connecting, and notes which connections are up. */
-static void s_look_at_lines (flights_t *self)
+static void s_update_connections (pipeline_t *self)
 {
-    for (size_t i = 0; i < self->lines_count; i++) {
-        zmtp_process (self->lines[i].zmtp);
-        self->lines[i].up = zmtp_ready (self->lines[i].zmtp);
-        self->lines[i].stirred = true;
+    for (size_t i = 0; i < self->connections_count; i++) {
+        zmtp_process (self->connections[i].zmtp);
+        self->connections[i].up = zmtp_ready (self->connections[i].zmtp);
+        self->connections[i].readable = true;
     }
 }
 
 /*  Sleeps until a connection is readable. The time-out is in microseconds, because a coarser one
  *  would delay an open loop. */
-static void s_sleep (flights_t *self, uint64_t now_us, uint64_t until_us)
+static void s_sleep (pipeline_t *self, uint64_t now_us, uint64_t until_us)
 {
     uint64_t wait_us = until_us > now_us ? until_us - now_us : 0;
     struct timespec wait = {.tv_sec = (time_t) (wait_us / 1000000),
                             .tv_nsec = (long) (wait_us % 1000000) * 1000};
-    for (size_t i = 0; i < self->lines_count; i++)
-        self->polled[i] = zmtp_pollfd (self->lines[i].zmtp);
-    if (ppoll (self->polled, self->lines_count, &wait, NULL) <= 0)
+    for (size_t i = 0; i < self->connections_count; i++)
+        self->polled[i] = zmtp_pollfd (self->connections[i].zmtp);
+    if (ppoll (self->polled, self->connections_count, &wait, NULL) <= 0)
         return;
-    for (size_t i = 0; i < self->lines_count; i++)
+    for (size_t i = 0; i < self->connections_count; i++)
         if (self->polled[i].revents != 0) {
-            zmtp_process (self->lines[i].zmtp);
-            self->lines[i].stirred = true;
+            zmtp_process (self->connections[i].zmtp);
+            self->connections[i].readable = true;
         }
 }
 
 /*  Opens at least one connection for each endpoint, so that a request can fail over. */
-static int s_open_all (flights_t *self, const options_t *options, size_t connections)
+static int s_open_all (pipeline_t *self, const options_t *options, size_t connections)
 {
     char *list = memory_string (options->endpoints);
     char **endpoints = memory_new (strlen (list) + 1, sizeof *endpoints);
@@ -105,54 +105,55 @@ static int s_open_all (flights_t *self, const options_t *options, size_t connect
     char *state = NULL;
     for (char *word = strtok_r (list, " ", &state); word; word = strtok_r (NULL, " ", &state))
         endpoints[count++] = word;
-    size_t lines = connections > count ? connections : count;
-    self->lines = memory_new (lines, sizeof *self->lines);
-    self->polled = memory_new (lines, sizeof *self->polled);
+    size_t total = connections > count ? connections : count;
+    self->connections = memory_new (total, sizeof *self->connections);
+    self->polled = memory_new (total, sizeof *self->polled);
     int rc = count ? 0 : -1;
-    while (rc == 0 && self->lines_count < lines) {
-        size_t i = self->lines_count++;
+    while (rc == 0 && self->connections_count < total) {
+        size_t i = self->connections_count++;
         bool curve = i % count < options->server_keys_count;
-        self->lines[i].zmtp = zmtp_new (endpoints[i % count], curve ? options->certificate : NULL,
-                                        curve ? options->server_keys[i % count].public_key : NULL);
-        rc = self->lines[i].zmtp ? 0 : -1;
+        self->connections[i].zmtp =
+            zmtp_new (endpoints[i % count], curve ? options->certificate : NULL,
+                      curve ? options->server_keys[i % count].public_key : NULL);
+        rc = self->connections[i].zmtp ? 0 : -1;
     }
     free (endpoints);
     free (list);
     return rc;
 }
 
-static size_t s_count_up (flights_t *self)
+static size_t s_count_up (pipeline_t *self)
 {
     size_t up = 0;
-    s_look_at_lines (self);
-    for (size_t i = 0; i < self->lines_count; i++)
-        up += self->lines[i].up;
+    s_update_connections (self);
+    for (size_t i = 0; i < self->connections_count; i++)
+        up += self->connections[i].up;
     return up;
 }
 
 /*  Waits until all connections are up. Once one is up, the others get only a short time. */
-static bool s_connect (flights_t *self, int timeout_ms)
+static bool s_connect (pipeline_t *self, int timeout_ms)
 {
-    uint64_t now_us = flights_now_us ();
+    uint64_t now_us = pipeline_now_us ();
     uint64_t until_us = now_us + (uint64_t) timeout_ms * 1000;
     uint64_t others_us = 0;
     size_t up;
-    while ((up = s_count_up (self)) < self->lines_count && now_us < until_us) {
+    while ((up = s_count_up (self)) < self->connections_count && now_us < until_us) {
         if (up && !others_us)
             others_us = now_us + AGAIN_US;
         if (others_us && now_us >= others_us)
             break;
         s_sleep (self, now_us, now_us + LOOK_US);
-        now_us = flights_now_us ();
+        now_us = pipeline_now_us ();
     }
     return up > 0;
 }
 
-flights_t *flights_new (const options_t *options, size_t connections, size_t depth,
-                        unsigned patience_ms)
+pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t depth,
+                          unsigned patience_ms)
 {
     assert (connections && depth);
-    flights_t *self = memory_new (1, sizeof *self);
+    pipeline_t *self = memory_new (1, sizeof *self);
     self->depth = depth;
     self->try_us = ((uint64_t) options->timeout_ms + 2) / 3 * 1000;
     self->patience_us = patience_ms * 1000ull;
@@ -163,28 +164,28 @@ flights_t *flights_new (const options_t *options, size_t connections, size_t dep
     if (s_open_all (self, options, connections) != 0) {
         command_say ("\"%s\" is no list of endpoints: one looks like " OPTIONS_NODE,
                      options->endpoints);
-        flights_destroy (&self);
+        pipeline_destroy (&self);
     } else if (!s_connect (self, options->timeout_ms)) {
-        const char *why = zmtp_failure (self->lines[0].zmtp);
+        const char *why = zmtp_failure (self->connections[0].zmtp);
         command_say ("no_node: none of %s could be reached within %d ms%s%s", options->endpoints,
                      options->timeout_ms, why[0] ? ": " : "", why);
-        flights_destroy (&self);
+        pipeline_destroy (&self);
     }
     return self;
 }
 
-void flights_destroy (flights_t **self_p)
+void pipeline_destroy (pipeline_t **self_p)
 {
-    flights_t *self = *self_p;
+    pipeline_t *self = *self_p;
     if (!self)
         return;
-    for (size_t i = 0; i < self->lines_count; i++)
-        zmtp_destroy (&self->lines[i].zmtp);
+    for (size_t i = 0; i < self->connections_count; i++)
+        zmtp_destroy (&self->connections[i].zmtp);
     for (size_t i = 0; i < self->places_count; i++)
         buffer_clear (&self->places[i].request);
     free (self->places);
     free (self->polled);
-    free (self->lines);
+    free (self->connections);
     free (self);
     *self_p = NULL;
 }
@@ -193,32 +194,32 @@ void flights_destroy (flights_t **self_p)
 
 /*  Chooses the place's own connection, or a later one if that is unhealthy or has failed this
  *  request. */
-static size_t s_choose (const flights_t *self, const place_t *place, uint64_t now_us)
+static size_t s_choose (const pipeline_t *self, const place_t *place, uint64_t now_us)
 {
-    assert (self->lines_count > 0 && self->depth > 0);
+    assert (self->connections_count > 0 && self->depth > 0);
     size_t own = (size_t) (place - self->places) / self->depth + place->tries;
-    const line_t *spare = NULL;
-    for (size_t i = 0; i < self->lines_count; i++) {
-        const line_t *line = &self->lines[(own + i) % self->lines_count];
-        if (line->up && line->avoided_until_us <= now_us)
-            return (size_t) (line - self->lines);
-        if (line->up && !spare)
-            spare = line;
+    const connection_t *spare = NULL;
+    for (size_t i = 0; i < self->connections_count; i++) {
+        const connection_t *connection = &self->connections[(own + i) % self->connections_count];
+        if (connection->up && connection->avoided_until_us <= now_us)
+            return (size_t) (connection - self->connections);
+        if (connection->up && !spare)
+            spare = connection;
     }
-    return spare ? (size_t) (spare - self->lines) : own % self->lines_count;
+    return spare ? (size_t) (spare - self->connections) : own % self->connections_count;
 }
 
-static void s_send (flights_t *self, place_t *place, uint64_t now_us)
+static void s_send (pipeline_t *self, place_t *place, uint64_t now_us)
 {
-    place->line = s_choose (self, place, now_us);
-    zmtp_t *zmtp = self->lines[place->line].zmtp;
+    place->connection = s_choose (self, place, now_us);
+    zmtp_t *zmtp = self->connections[place->connection].zmtp;
     place->number = zmtp_number (zmtp);
     bool sent = zmtp_send (zmtp, buffer_view (&place->request)) == 0;
     place->phase = sent ? PLACE_FLYING : PLACE_DUE;
     place->due_us = now_us + (sent ? self->try_us + GRACE_US : LOOK_US);
 }
 
-void flights_start (flights_t *self, size_t number, request_t *request)
+void pipeline_start (pipeline_t *self, size_t number, request_t *request)
 {
     place_t *place = &self->places[number];
     assert (place->phase == PLACE_FREE);
@@ -234,49 +235,49 @@ void flights_start (flights_t *self, size_t number, request_t *request)
     assert (rc == 0); /* callers hold keys and values to their limits */
     place->tries = 0;
     place->get = bytes_equal (request->op, bytes_text ("get"));
-    place->began_us = flights_now_us ();
+    place->began_us = pipeline_now_us ();
     s_send (self, place, place->began_us);
 }
 
 /* ---- completion ---- */
 
 /*  Whether the error is transient, so that a retry may succeed. */
-static bool s_may_pass (status_t status)
+static bool s_is_transient (status_t status)
 {
     return status == STATUS_UNAVAILABLE || status == STATUS_TIMEOUT || status == STATUS_UNKNOWN ||
            status == STATUS_OVERLOADED || status == STATUS_READ_ONLY || status == STATUS_INTERNAL;
 }
 
 /*  Whether all connections have reported the key as damaged, which is permanent. */
-static bool s_is_for_good (const flights_t *self, const place_t *place, status_t status)
+static bool s_is_permanent (const pipeline_t *self, const place_t *place, status_t status)
 {
-    return status == STATUS_INTERNAL && place->get && place->tries + 1 >= self->lines_count;
+    return status == STATUS_INTERNAL && place->get && place->tries + 1 >= self->connections_count;
 }
 
 /*  Completes a place's request, or schedules a retry: at once if another connection is available.
  *  Returns whether the request is complete. */
-static bool s_land (flights_t *self, place_t *place, landing_t *landing)
+static bool s_complete (pipeline_t *self, place_t *place, completion_t *completion)
 {
-    uint64_t now_us = flights_now_us ();
-    landing->place = (size_t) (place - self->places);
-    landing->sent_us = place->began_us;
-    landing->ended_us = now_us;
-    if (landing->status == STATUS_UNAVAILABLE || !landing->reply.data)
-        self->lines[place->line].avoided_until_us = now_us + AVOID_US;
-    if (!s_may_pass (landing->status) || s_is_for_good (self, place, landing->status) ||
+    uint64_t now_us = pipeline_now_us ();
+    completion->place = (size_t) (place - self->places);
+    completion->sent_us = place->began_us;
+    completion->ended_us = now_us;
+    if (completion->status == STATUS_UNAVAILABLE || !completion->reply.data)
+        self->connections[place->connection].avoided_until_us = now_us + AVOID_US;
+    if (!s_is_transient (completion->status) || s_is_permanent (self, place, completion->status) ||
         now_us + AGAIN_US >= place->began_us + self->patience_us) {
         place->phase = PLACE_FREE;
         return true;
     }
     place->phase = PLACE_DUE;
     place->due_us = now_us + AGAIN_US;
-    if (++place->tries < self->lines_count && landing->status != STATUS_OVERLOADED)
+    if (++place->tries < self->connections_count && completion->status != STATUS_OVERLOADED)
         s_send (self, place, now_us);
     return false;
 }
 
 /*  The place whose current request has this id, or NULL. */
-static place_t *s_find (flights_t *self, bytes_t id)
+static place_t *s_find (pipeline_t *self, bytes_t id)
 {
     if (id.size != 10 || id.data[0] != 0xc4)
         return NULL;
@@ -287,40 +288,40 @@ static place_t *s_find (flights_t *self, bytes_t id)
     return present ? place : NULL;
 }
 
-/*  Receives one message, and returns whether there was one. `landing->reply` is empty unless it
+/*  Receives one message, and returns whether there was one. `completion->reply` is empty unless it
  *  completed a request. */
-static bool s_receive (flights_t *self, line_t *line, landing_t *landing)
+static bool s_receive (pipeline_t *self, connection_t *connection, completion_t *completion)
 {
-    *landing = (landing_t){0};
+    *completion = (completion_t){0};
     bytes_t body;
     written_t head; /* has all fields that replies share */
-    int got = zmtp_receive (line->zmtp, &body);
+    int got = zmtp_receive (connection->zmtp, &body);
     if (got <= 0 || codec_decode (&written_schema, body, &head, NULL) != 0)
         return got != 0;
     place_t *place = s_find (self, head.id);
     char status[LIMIT_NAME_BYTES + 1];
     snprintf (status, sizeof status, "%.*s", (int) head.status.size,
               (const char *) head.status.data);
-    landing->status = status_find (status);
-    if (landing->status == STATUS_COUNT)
-        landing->status = STATUS_INTERNAL;
-    landing->message = head.message;
-    landing->context = head.context;
+    completion->status = status_find (status);
+    if (completion->status == STATUS_COUNT)
+        completion->status = STATUS_INTERNAL;
+    completion->message = head.message;
+    completion->context = head.context;
     codec_clear (&written_schema, &head);
-    landing->reply = body;
-    if (!place || !s_land (self, place, landing))
-        landing->reply = bytes_view (NULL, 0);
+    completion->reply = body;
+    if (!place || !s_complete (self, place, completion))
+        completion->reply = bytes_view (NULL, 0);
     return true;
 }
 
 /*  Continues the scan of all places. Sends due requests, and fails tries that timed out or lost
  *  their connection. Returns whether a request completed. */
-static bool s_look_at_places (flights_t *self, landing_t *landing, uint64_t now_us)
+static bool s_scan_places (pipeline_t *self, completion_t *completion, uint64_t now_us)
 {
     while (self->looked < self->places_count) {
         place_t *place = &self->places[self->looked++];
-        line_t *line = &self->lines[place->line];
-        bool lost = place->phase == PLACE_FLYING && zmtp_number (line->zmtp) != place->number;
+        connection_t *connection = &self->connections[place->connection];
+        bool lost = place->phase == PLACE_FLYING && zmtp_number (connection->zmtp) != place->number;
         if (place->phase == PLACE_FREE || (place->due_us > now_us && !lost))
             continue;
         /* Allows the time of one more try, in case this process was delayed. The final status
@@ -333,8 +334,8 @@ static bool s_look_at_places (flights_t *self, landing_t *landing, uint64_t now_
         const char *why = place->phase == PLACE_DUE ? "there is no connection to a node"
                           : lost                    ? "the connection broke"
                                                     : "the node did not answer in time";
-        *landing = (landing_t){.status = STATUS_TIMEOUT, .message = bytes_text (why)};
-        if (s_land (self, place, landing))
+        *completion = (completion_t){.status = STATUS_TIMEOUT, .message = bytes_text (why)};
+        if (s_complete (self, place, completion))
             return true;
     }
     self->looked = 0;
@@ -343,41 +344,41 @@ static bool s_look_at_places (flights_t *self, landing_t *landing, uint64_t now_
 }
 
 /*  Reads the connections in turn. Returns whether a request completed. */
-static bool s_read_lines (flights_t *self, landing_t *landing)
+static bool s_read_connections (pipeline_t *self, completion_t *completion)
 {
-    while (self->visited < self->lines_count) {
-        line_t *line = &self->lines[self->visited];
-        if (!line->stirred || self->taken == READ_COUNT) {
+    while (self->visited < self->connections_count) {
+        connection_t *connection = &self->connections[self->visited];
+        if (!connection->readable || self->taken == READ_COUNT) {
             self->taken = 0;
             self->visited++;
             continue;
         }
         self->taken++;
-        line->stirred = s_receive (self, line, landing);
-        if (landing->reply.data)
+        connection->readable = s_receive (self, connection, completion);
+        if (completion->reply.data)
             return true;
     }
     self->visited = 0;
     return false;
 }
 
-static bool s_quiet (const flights_t *self)
+static bool s_quiet (const pipeline_t *self)
 {
-    for (size_t i = 0; i < self->lines_count; i++)
-        if (self->lines[i].stirred)
+    for (size_t i = 0; i < self->connections_count; i++)
+        if (self->connections[i].readable)
             return false;
     return true;
 }
 
-bool flights_next (flights_t *self, landing_t *landing, uint64_t until_us)
+bool pipeline_next (pipeline_t *self, completion_t *completion, uint64_t until_us)
 {
     for (;;) {
-        if (s_read_lines (self, landing))
+        if (s_read_connections (self, completion))
             return true;
-        uint64_t now_us = flights_now_us ();
+        uint64_t now_us = pipeline_now_us ();
         if (now_us >= self->look_us) {
-            s_look_at_lines (self);
-            if (s_look_at_places (self, landing, now_us))
+            s_update_connections (self);
+            if (s_scan_places (self, completion, now_us))
                 return true;
         }
         if (now_us >= until_us)

@@ -1,18 +1,18 @@
-/*  reunion.c - see reunion.h. */
-#include "reunion.h"
+/*  import_plan.c - see import_plan.h. */
+#include "import_plan.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
 #include "messages/memory.h"
 
-void reunion_clear (reunion_t *self)
+void import_plan_clear (import_plan_t *self)
 {
     for (size_t i = 0; i < self->states_count; i++)
         bytes_clear (&self->states[i]);
     free (self->states);
     free (self->put);
-    *self = (reunion_t){0};
+    *self = (import_plan_t){0};
 }
 
 static bool s_is_latest (const object_t *object)
@@ -65,7 +65,7 @@ static void s_adapt (const object_t *present, object_t *filed)
 
 /*  Merges a part of the file's state into `known`, the cluster's expected state. Queues the part if
  *  it changes the visible values or the set of replaced versions. */
-static void s_send (reunion_t *self, const object_t *part, bytes_t *known)
+static void s_send (import_plan_t *self, const object_t *part, bytes_t *known)
 {
     object_t before, after;
     int rc = object_decode (*known, &before);
@@ -99,7 +99,7 @@ static void s_send (reunion_t *self, const object_t *part, bytes_t *known)
 
 /*  Sends each sibling separately, with the file's context of replaced versions. Without siblings,
  *  sends that context alone. */
-static void s_merge (reunion_t *self, const object_t *filed, bytes_t *known)
+static void s_merge (import_plan_t *self, const object_t *filed, bytes_t *known)
 {
     context_t replaced;
     codec_copy (&context_schema, &filed->context, &replaced);
@@ -126,11 +126,12 @@ static bool s_revives (const archived_t *archived, const object_t *known, bool r
     return revive && !(s_is_latest (known) && object_live (known) > 0);
 }
 
-int reunion_make (const archived_t *archived, bytes_t present, bool revive, reunion_t *result)
+int import_plan_make (const archived_t *archived, bytes_t present, bool revive,
+                      import_plan_t *result)
 {
     object_t now, filed;
     const value_list_t *values = &archived->record.values;
-    *result = (reunion_t){.put = memory_new (values->count, sizeof (bool))};
+    *result = (import_plan_t){.put = memory_new (values->count, sizeof (bool))};
     if (object_decode (present, &now) != 0)
         return -1;
     if (object_decode (archived->state, &filed) != 0) {
@@ -159,10 +160,10 @@ int reunion_make (const archived_t *archived, bytes_t present, bool revive, reun
     return 0;
 }
 
-void reunion_replace (const archived_t *archived, reunion_t *result)
+void import_plan_replace (const archived_t *archived, import_plan_t *result)
 {
     size_t count = archived->record.values.count;
-    *result = (reunion_t){.put = memory_new (count, sizeof (bool))};
+    *result = (import_plan_t){.put = memory_new (count, sizeof (bool))};
     for (size_t i = 0; i < count; i++)
         result->put[i] = archived_ttl (archived, i, &(uint32_t){0});
 }

@@ -1,5 +1,5 @@
-/*  load.c - see load.h. */
-#include "load.h"
+/*  bench_load.c - see bench_load.h. */
+#include "bench_load.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "command.h"
-#include "flights.h"
+#include "pipeline.h"
 #include "interrupt.h"
 #include "messages/memory.h"
 #include "meter.h"
@@ -26,16 +26,16 @@ typedef struct {
     uint64_t written_us;
 } target_t;
 
-/*  The request in one place of flights.h. */
+/*  The request in one place of pipeline.h. */
 typedef struct {
     unsigned key;
-    load_kind_t kind;
+    bench_load_kind_t kind;
     uint64_t due_us;
 } task_t;
 
 struct load {
     const options_t *options;
-    flights_t *flights;
+    pipeline_t *pipeline;
     int signals;
     target_t *keys;
     task_t *tasks; /* one for each place */
@@ -47,24 +47,24 @@ struct load {
     uint64_t sent; /* requests of this run */
 };
 
-load_t *load_new (const options_t *options)
+bench_load_t *bench_load_new (const options_t *options)
 {
     const bench_t *bench = &options->bench;
-    flights_t *flights =
-        flights_new (options, bench->clients, bench->depth, (unsigned) options->timeout_ms);
-    if (!flights)
+    pipeline_t *pipeline =
+        pipeline_new (options, bench->clients, bench->depth, (unsigned) options->timeout_ms);
+    if (!pipeline)
         return NULL;
-    load_t *self = memory_new (1, sizeof *self);
+    bench_load_t *self = memory_new (1, sizeof *self);
     self->options = options;
-    self->flights = flights;
+    self->pipeline = pipeline;
     self->signals = interrupt_open (0);
     self->keys = memory_new (bench->keys, sizeof *self->keys);
-    self->free_count = flights_places (flights);
+    self->free_count = pipeline_places (pipeline);
     self->tasks = memory_new (self->free_count, sizeof *self->tasks);
     self->free = memory_new (self->free_count, sizeof *self->free);
     for (size_t i = 0; i < self->free_count; i++)
         self->free[i] = i;
-    rng_seed (&self->rng, flights_now_us ());
+    rng_seed (&self->rng, pipeline_now_us ());
     zipf_init (&self->zipf, bench->keys);
     self->value = memory_new (bench->size + 1u, 1);
     for (unsigned i = 0; i < bench->size; i++)
@@ -74,12 +74,12 @@ load_t *load_new (const options_t *options)
     return self;
 }
 
-void load_destroy (load_t **self_p)
+void bench_load_destroy (bench_load_t **self_p)
 {
-    load_t *self = *self_p;
+    bench_load_t *self = *self_p;
     if (!self)
         return;
-    flights_destroy (&self->flights);
+    pipeline_destroy (&self->pipeline);
     close (self->signals);
     for (unsigned i = 0; i < self->options->bench.keys; i++)
         free (self->keys[i].context);
@@ -91,16 +91,16 @@ void load_destroy (load_t **self_p)
     *self_p = NULL;
 }
 
-void load_result_clear (load_result_t *result)
+void bench_load_result_clear (bench_load_result_t *result)
 {
     free (result->series);
-    *result = (load_result_t){0};
+    *result = (bench_load_result_t){0};
 }
 
 /* ---- one request ---- */
 
 /*  Sends the task of an occupied place. */
-static void s_send (load_t *self, size_t place)
+static void s_send (bench_load_t *self, size_t place)
 {
     const task_t *task = &self->tasks[place];
     const options_t *options = self->options;
@@ -109,13 +109,13 @@ static void s_send (load_t *self, size_t place)
     snprintf (name, sizeof name, "bench/%u", task->key);
     uint64_t put_id[2];
     request_t request = {0};
-    GIVE (request, &request, op, bytes_text (task->kind == LOAD_PUT ? "put" : "get"));
+    GIVE (request, &request, op, bytes_text (task->kind == BENCH_LOAD_PUT ? "put" : "get"));
     GIVE (request, &request, key, bytes_text (name));
     if (options->strict)
         GIVE (request, &request, strict, true);
-    if (task->kind == LOAD_GET && options->r)
+    if (task->kind == BENCH_LOAD_GET && options->r)
         GIVE (request, &request, r, options->r);
-    if (task->kind == LOAD_PUT) {
+    if (task->kind == BENCH_LOAD_PUT) {
         if (options->w)
             GIVE (request, &request, w, options->w);
         if (key->size)
@@ -129,22 +129,22 @@ static void s_send (load_t *self, size_t place)
         GIVE (request, &request, value, bytes_view (self->value, size));
         key->writing = true;
     }
-    flights_start (self->flights, place, &request);
+    pipeline_start (self->pipeline, place, &request);
 }
 
 /*  Returns whether the request succeeded. Keeps its context, unless a put came between. */
-static bool s_take (load_t *self, const landing_t *landing)
+static bool s_take (bench_load_t *self, const completion_t *completion)
 {
-    const task_t *task = &self->tasks[landing->place];
+    const task_t *task = &self->tasks[completion->place];
     target_t *key = &self->keys[task->key];
-    bool good = landing->status == STATUS_OK || landing->status == STATUS_NOT_FOUND;
-    bool put = task->kind == LOAD_PUT;
-    bool newest = put || (!key->writing && key->written_us < landing->sent_us);
+    bool good = completion->status == STATUS_OK || completion->status == STATUS_NOT_FOUND;
+    bool put = task->kind == BENCH_LOAD_PUT;
+    bool newest = put || (!key->writing && key->written_us < completion->sent_us);
     if (put) {
         key->writing = false;
-        key->written_us = landing->ended_us;
+        key->written_us = completion->ended_us;
     }
-    bytes_t context = landing->context;
+    bytes_t context = completion->context;
     if (good && newest && !bytes_equal (context, bytes_view (key->context, key->size))) {
         key->context = memory_resize (key->context, context.size + 1, 1);
         if (context.size)
@@ -157,7 +157,7 @@ static bool s_take (load_t *self, const landing_t *landing)
 /* ---- filling ---- */
 
 /*  Whether the reply to a get has exactly one value, of the wanted size. */
-static bool s_filled (const load_t *self, bytes_t reply)
+static bool s_filled (const bench_load_t *self, bytes_t reply)
 {
     got_t got;
     if (codec_decode (&got_schema, reply, &got, NULL) != 0)
@@ -169,24 +169,24 @@ static bool s_filled (const load_t *self, bytes_t reply)
 }
 
 /*  Handles a reply. Returns whether the key is filled, or -1 on failure. */
-static int s_fill_key (load_t *self, const landing_t *landing)
+static int s_fill_key (bench_load_t *self, const completion_t *completion)
 {
-    task_t *task = &self->tasks[landing->place];
-    if (!s_take (self, landing)) {
-        char *why = memory_text (landing->message.data, landing->message.size);
-        command_say ("%s: the key bench/%u could not be written: %s", status_name (landing->status),
-                     task->key, why);
+    task_t *task = &self->tasks[completion->place];
+    if (!s_take (self, completion)) {
+        char *why = memory_text (completion->message.data, completion->message.size);
+        command_say ("%s: the key bench/%u could not be written: %s",
+                     status_name (completion->status), task->key, why);
         free (why);
         return -1;
     }
-    if (task->kind == LOAD_PUT || s_filled (self, landing->reply))
+    if (task->kind == BENCH_LOAD_PUT || s_filled (self, completion->reply))
         return 1;
-    task->kind = LOAD_PUT;
-    s_send (self, landing->place);
+    task->kind = BENCH_LOAD_PUT;
+    s_send (self, completion->place);
     return 0;
 }
 
-int load_fill (load_t *self)
+int bench_load_fill (bench_load_t *self)
 {
     unsigned keys = self->options->bench.keys;
     unsigned begun = 0, done = 0;
@@ -196,15 +196,15 @@ int load_fill (load_t *self)
     while (done < keys && rc != -1 && !interrupt_take (self->signals)) {
         for (; self->free_count && begun < keys; begun++) {
             size_t place = self->free[--self->free_count];
-            self->tasks[place] = (task_t){.key = begun, .kind = LOAD_GET};
+            self->tasks[place] = (task_t){.key = begun, .kind = BENCH_LOAD_GET};
             s_send (self, place);
         }
-        landing_t landing;
-        if (!flights_next (self->flights, &landing, flights_now_us () + SECOND_US))
+        completion_t completion;
+        if (!pipeline_next (self->pipeline, &completion, pipeline_now_us () + SECOND_US))
             continue;
-        rc = s_fill_key (self, &landing);
+        rc = s_fill_key (self, &completion);
         if (rc == 1) {
-            self->free[self->free_count++] = landing.place;
+            self->free[self->free_count++] = completion.place;
             meter_show (&meter, ++done);
         }
     }
@@ -217,9 +217,9 @@ int load_fill (load_t *self)
 /* ---- the run ---- */
 
 typedef struct {
-    load_t *load;
-    load_result_t *result;
-    histogram_t second[LOAD_KINDS];
+    bench_load_t *load;
+    bench_load_result_t *result;
+    histogram_t second[BENCH_LOAD_KINDS];
     uint64_t failures; /* before this second */
     uint64_t began_us;
     uint64_t second_us; /* when this second began */
@@ -234,51 +234,51 @@ static uint64_t s_due_us (const run_t *run, uint64_t now_us)
     return rate ? run->began_us + run->load->sent * SECOND_US / rate : now_us;
 }
 
-static void s_begin (load_t *self, uint64_t due_us)
+static void s_begin (bench_load_t *self, uint64_t due_us)
 {
     const bench_t *bench = &self->options->bench;
     size_t place = self->free[--self->free_count];
     task_t *task = &self->tasks[place];
-    task->kind = rng_below (&self->rng, 100) < bench->reads ? LOAD_GET : LOAD_PUT;
+    task->kind = rng_below (&self->rng, 100) < bench->reads ? BENCH_LOAD_GET : BENCH_LOAD_PUT;
     task->key = bench->zipfian ? zipf_draw (&self->zipf, &self->rng)
                                : (unsigned) rng_below (&self->rng, bench->keys);
     /* There are more keys than places, so one is free. */
-    while (task->kind == LOAD_PUT && self->keys[task->key].writing)
+    while (task->kind == BENCH_LOAD_PUT && self->keys[task->key].writing)
         task->key = (task->key + 1) % bench->keys;
     task->due_us = due_us;
     self->sent++;
     s_send (self, place);
 }
 
-static void s_end (run_t *run, const landing_t *landing)
+static void s_end (run_t *run, const completion_t *completion)
 {
-    load_t *self = run->load;
-    const task_t *task = &self->tasks[landing->place];
-    load_result_t *result = run->result;
-    if (s_take (self, landing)) {
-        uint64_t took_us = landing->ended_us - task->due_us;
+    bench_load_t *self = run->load;
+    const task_t *task = &self->tasks[completion->place];
+    bench_load_result_t *result = run->result;
+    if (s_take (self, completion)) {
+        uint64_t took_us = completion->ended_us - task->due_us;
         histogram_add (&run->second[task->kind], took_us);
     } else {
-        result->failed[landing->status]++;
+        result->failed[completion->status]++;
         result->failures++;
-        snprintf (result->why, sizeof result->why, "%.*s", (int) landing->message.size,
-                  (const char *) landing->message.data);
+        snprintf (result->why, sizeof result->why, "%.*s", (int) completion->message.size,
+                  (const char *) completion->message.data);
     }
-    self->free[self->free_count++] = landing->place;
+    self->free[self->free_count++] = completion->place;
 }
 
-static void s_tell_second (const load_second_t *second, size_t number)
+static void s_tell_second (const bench_load_second_t *second, size_t number)
 {
     fprintf (stderr, "%4zu s", number);
-    for (int kind = 0; kind < LOAD_KINDS; kind++)
+    for (int kind = 0; kind < BENCH_LOAD_KINDS; kind++)
         if (second->count[kind])
             fprintf (stderr, "   %s %7.0f/s, p50 %.2f ms, p99 %.2f ms",
-                     kind == LOAD_GET ? "get" : "put",
+                     kind == BENCH_LOAD_GET ? "get" : "put",
                      (double) second->count[kind] / second->seconds,
                      (double) second->p50_us[kind] / 1e3, (double) second->p99_us[kind] / 1e3);
     if (second->failed)
         fprintf (stderr, "   %" PRIu64 " failed", second->failed);
-    else if (!second->count[LOAD_GET] && !second->count[LOAD_PUT])
+    else if (!second->count[BENCH_LOAD_GET] && !second->count[BENCH_LOAD_PUT])
         fputs ("   no answer", stderr);
     fputc ('\n', stderr);
 }
@@ -286,10 +286,10 @@ static void s_tell_second (const load_second_t *second, size_t number)
 /*  Appends the past second to the series. */
 static void s_tick (run_t *run, uint64_t now_us)
 {
-    load_result_t *result = run->result;
-    load_second_t second = {.seconds = (double) (now_us - run->second_us) / SECOND_US,
-                            .failed = result->failures - run->failures};
-    for (int kind = 0; kind < LOAD_KINDS; kind++) {
+    bench_load_result_t *result = run->result;
+    bench_load_second_t second = {.seconds = (double) (now_us - run->second_us) / SECOND_US,
+                                  .failed = result->failures - run->failures};
+    for (int kind = 0; kind < BENCH_LOAD_KINDS; kind++) {
         histogram_t *latency = &run->second[kind];
         second.count[kind] = latency->count;
         second.p50_us[kind] = histogram_percentile (latency, 50);
@@ -318,7 +318,7 @@ static uint64_t s_cpu_us (void)
  *  them would hide the longest waits. */
 static uint64_t s_begin_due (run_t *run, uint64_t now_us, bool *more)
 {
-    load_t *self = run->load;
+    bench_load_t *self = run->load;
     uint64_t last_us = run->end_us + (uint64_t) self->options->timeout_ms * 1000;
     while (*more && self->free_count) {
         uint64_t due_us = s_due_us (run, now_us);
@@ -333,8 +333,8 @@ static uint64_t s_begin_due (run_t *run, uint64_t now_us, bool *more)
 
 static void s_loop (run_t *run)
 {
-    load_t *self = run->load;
-    size_t places = flights_places (self->flights);
+    bench_load_t *self = run->load;
+    size_t places = pipeline_places (self->pipeline);
     uint64_t now_us = run->began_us;
     bool more = true;
     while (more || self->free_count < places) {
@@ -343,10 +343,10 @@ static void s_loop (run_t *run)
         /* Requests that are in flight at the end count towards the last second. */
         if (tick_us >= run->end_us && tick_us < run->end_us + SECOND_US)
             tick_us = run->end_us + SECOND_US;
-        landing_t landing;
-        if (flights_next (self->flights, &landing, due_us < tick_us ? due_us : tick_us))
-            s_end (run, &landing);
-        now_us = flights_now_us ();
+        completion_t completion;
+        if (pipeline_next (self->pipeline, &completion, due_us < tick_us ? due_us : tick_us))
+            s_end (run, &completion);
+        now_us = pipeline_now_us ();
         if (now_us < tick_us)
             continue;
         s_tick (run, now_us);
@@ -356,11 +356,11 @@ static void s_loop (run_t *run)
     s_tick (run, now_us);
 }
 
-void load_run (load_t *self, load_result_t *result)
+void bench_load_run (bench_load_t *self, bench_load_result_t *result)
 {
     const bench_t *bench = &self->options->bench;
-    *result = (load_result_t){0};
-    uint64_t cpu_us = s_cpu_us (), now_us = flights_now_us ();
+    *result = (bench_load_result_t){0};
+    uint64_t cpu_us = s_cpu_us (), now_us = pipeline_now_us ();
     run_t *run = memory_new (1, sizeof *run);
     *run = (run_t){.load = self,
                    .result = result,

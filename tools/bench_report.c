@@ -1,5 +1,5 @@
-/*  outcome.c - see outcome.h. */
-#include "outcome.h"
+/*  bench_report.c - see bench_report.h. */
+#include "bench_report.h"
 
 #include <inttypes.h>
 #include <math.h>
@@ -17,7 +17,7 @@ static const char *const s_kinds[] = {"get", "put"};
 static const double s_percentiles[PERCENTILES] = {50, 90, 99, 99.9, 99.99};
 
 /*  Describes the benchmark's parameters. The caller frees the string. */
-static char *s_describe (const bench_t *bench, const load_result_t *result)
+static char *s_describe (const bench_t *bench, const bench_load_result_t *result)
 {
     char *pace = bench->rate ? print_format ("open loop, %u requests/s", bench->rate)
                              : memory_string ("closed loop");
@@ -37,7 +37,7 @@ static char *s_ms (uint64_t us)
     return print_format ("%.2f", (double) us / 1e3);
 }
 
-static void s_print_failures (const load_result_t *result)
+static void s_print_failures (const bench_load_result_t *result)
 {
     if (!result->failures)
         return;
@@ -50,13 +50,13 @@ static void s_print_failures (const load_result_t *result)
     putchar ('\n');
 }
 
-void outcome_print (const bench_t *bench, const load_result_t *result)
+void bench_report_print (const bench_t *bench, const bench_load_result_t *result)
 {
     static const char *const titles[] = {"LATENCY IN MS", ">REQUESTS/S", ">MEAN",   ">P50", ">P90",
                                          ">P99",          ">P99.9",      ">P99.99", ">MAX", NULL};
     table_t table;
     table_begin (&table, titles);
-    for (int kind = 0; kind < LOAD_KINDS; kind++) {
+    for (int kind = 0; kind < BENCH_LOAD_KINDS; kind++) {
         const histogram_t *latency = &result->latency[kind];
         if (!latency->count)
             continue;
@@ -97,11 +97,11 @@ static json_t *s_json_latency (const histogram_t *latency, double seconds)
     return json;
 }
 
-static json_t *s_json_second (const load_second_t *second)
+static json_t *s_json_second (const bench_load_second_t *second)
 {
     json_t *json =
         json_pack ("{s:f,s:I}", "seconds", second->seconds, "failed", (json_int_t) second->failed);
-    for (int kind = 0; kind < LOAD_KINDS; kind++)
+    for (int kind = 0; kind < BENCH_LOAD_KINDS; kind++)
         json_object_set_new (
             json, s_kinds[kind],
             json_pack ("{s:I,s:I,s:I,s:I}", "count", (json_int_t) second->count[kind], "p50",
@@ -110,14 +110,14 @@ static json_t *s_json_second (const load_second_t *second)
     return json;
 }
 
-void outcome_print_json (const bench_t *bench, const load_result_t *result)
+void bench_report_print_json (const bench_t *bench, const bench_load_result_t *result)
 {
     json_t *document =
         json_pack ("{s:i,s:i,s:i,s:i,s:i,s:i,s:s,s:f}", "clients", (int) bench->clients, "depth",
                    (int) bench->depth, "size", (int) bench->size, "reads", (int) bench->reads,
                    "keys", (int) bench->keys, "rate", (int) bench->rate, "distribution",
                    bench->zipfian ? "zipfian" : "uniform", "seconds", result->seconds);
-    for (int kind = 0; kind < LOAD_KINDS; kind++)
+    for (int kind = 0; kind < BENCH_LOAD_KINDS; kind++)
         json_object_set_new (document, s_kinds[kind],
                              s_json_latency (&result->latency[kind], result->seconds));
     json_t *failed = json_object (), *series = json_array ();
@@ -134,15 +134,15 @@ void outcome_print_json (const bench_t *bench, const load_result_t *result)
     print_json_line (document, stdout, 2);
 }
 
-void outcome_write_csv (FILE *file, const load_result_t *result)
+void bench_report_write_csv (FILE *file, const bench_load_result_t *result)
 {
     fputs ("second,get_rate,get_p50_us,get_p99_us,get_max_us,put_rate,put_p50_us,put_p99_us,"
            "put_max_us,failed\n",
            file);
     for (size_t i = 0; i < result->series_count; i++) {
-        const load_second_t *second = &result->series[i];
+        const bench_load_second_t *second = &result->series[i];
         fprintf (file, "%zu", i + 1);
-        for (int kind = 0; kind < LOAD_KINDS; kind++)
+        for (int kind = 0; kind < BENCH_LOAD_KINDS; kind++)
             fprintf (file, ",%.0f,%" PRIu64 ",%" PRIu64 ",%" PRIu64,
                      (double) second->count[kind] / second->seconds, second->p50_us[kind],
                      second->p99_us[kind], second->max_us[kind]);
@@ -156,7 +156,7 @@ static const char *const s_colours[] = {"#0969da", "#bc4c00"};
 
 typedef enum { PART_RATE, PART_P50, PART_P99 } part_t;
 
-static double s_part (const load_second_t *second, int kind, part_t part)
+static double s_part (const bench_load_second_t *second, int kind, part_t part)
 {
     switch (part) {
     case PART_RATE: return (double) second->count[kind] / second->seconds;
@@ -175,7 +175,7 @@ static void s_curve (const histogram_t *latency, double *x, double *y)
     }
 }
 
-void outcome_write_svg (FILE *file, const bench_t *bench, const load_result_t *result)
+void bench_report_write_svg (FILE *file, const bench_t *bench, const bench_load_result_t *result)
 {
     static const char *const nines[] = {"0 %", "90 %", "99 %", "99.9 %", "99.99 %", NULL};
     static const char *const names[][3] = {{"get", "get, p50", "get, p99"},
@@ -185,8 +185,8 @@ void outcome_write_svg (FILE *file, const bench_t *bench, const load_result_t *r
     double *seconds = numbers, *curves = numbers + 7 * count;
     for (size_t i = 0; i < count; i++)
         seconds[i] = (double) i + 1;
-    line_series_t rates[LOAD_KINDS], times[2 * LOAD_KINDS], shares[LOAD_KINDS];
-    for (int kind = 0; kind < LOAD_KINDS; kind++) {
+    line_series_t rates[BENCH_LOAD_KINDS], times[2 * BENCH_LOAD_KINDS], shares[BENCH_LOAD_KINDS];
+    for (int kind = 0; kind < BENCH_LOAD_KINDS; kind++) {
         const histogram_t *latency = &result->latency[kind];
         line_series_t lines[3];
         for (part_t part = PART_RATE; part <= PART_P99; part++) {
@@ -210,10 +210,11 @@ void outcome_write_svg (FILE *file, const bench_t *bench, const load_result_t *r
         shares[kind].y = x + CURVE_POINTS;
         shares[kind].count = latency->count ? CURVE_POINTS : 0;
     }
-    const panel_t panels[] = {{"Requests a second", "seconds", NULL, false, rates, LOAD_KINDS},
-                              {"Latency in ms", "seconds", NULL, true, times, 2 * LOAD_KINDS},
-                              {"Latency in ms that so many requests do not exceed",
-                               "of all requests", nines, true, shares, LOAD_KINDS}};
+    const panel_t panels[] = {
+        {"Requests a second", "seconds", NULL, false, rates, BENCH_LOAD_KINDS},
+        {"Latency in ms", "seconds", NULL, true, times, 2 * BENCH_LOAD_KINDS},
+        {"Latency in ms that so many requests do not exceed", "of all requests", nines, true,
+         shares, BENCH_LOAD_KINDS}};
     char *text = s_describe (bench, result);
     chart_write (file, "cartwheel bench", text, panels, sizeof panels / sizeof panels[0]);
     free (text);

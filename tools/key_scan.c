@@ -1,9 +1,9 @@
-/*  sweep.c - see sweep.h. */
-#include "sweep.h"
+/*  key_scan.c - see key_scan.h. */
+#include "key_scan.h"
 
 #include <stdlib.h>
 
-#include "flights.h"
+#include "pipeline.h"
 #include "key.h"
 #include "messages/memory.h"
 
@@ -21,9 +21,9 @@ typedef struct {
 typedef struct {
     const char *prefix;
     bytes_t wanted; /* the prefix sent to the nodes; empty if they cannot filter */
-    sweep_visit_fn *visit;
+    key_scan_visit_fn *visit;
     void *argument;
-    flights_t *flights;
+    pipeline_t *pipeline;
     part_t flying[CONNECTIONS * DEPTH]; /* by place */
     size_t idle[CONNECTIONS * DEPTH];   /* places without a request */
     size_t idle_count;
@@ -37,11 +37,11 @@ typedef struct {
     status_t status;   /* of the last failure */
     char *why;         /* message of the last failure; owned */
     bool over;         /* send no more requests */
-} sweep_t;
+} key_scan_t;
 
 /* ---- requests ---- */
 
-static void s_ask (sweep_t *self, part_t part)
+static void s_ask (key_scan_t *self, part_t part)
 {
     size_t place = self->idle[--self->idle_count];
     request_t request = {0};
@@ -51,14 +51,14 @@ static void s_ask (sweep_t *self, part_t part)
         GIVE (request, &request, after, bytes_lend (part.after));
     if (self->wanted.size)
         GIVE (request, &request, prefix, bytes_lend (self->wanted));
-    flights_start (self->flights, place, &request);
+    pipeline_start (self->pipeline, place, &request);
     self->flying[place] = part;
 }
 
 /*  Starts a request in each idle place, new partitions first. Returns the time of the next call. */
-static uint64_t s_start (sweep_t *self)
+static uint64_t s_start (key_scan_t *self)
 {
-    uint64_t now_us = flights_now_us ();
+    uint64_t now_us = pipeline_now_us ();
     while (self->idle_count && self->begun < self->partitions)
         s_ask (self, (part_t){.number = self->begun++});
     while (self->idle_count && self->failed_count) {
@@ -74,17 +74,17 @@ static uint64_t s_start (sweep_t *self)
 
 /* ---- replies ---- */
 
-static void s_again (sweep_t *self, part_t part, uint64_t due_us)
+static void s_again (key_scan_t *self, part_t part, uint64_t due_us)
 {
     part.due_us = due_us;
     self->failed[(self->failed_first + self->failed_count++) % self->partitions] = part;
 }
 
-static void s_take_page (sweep_t *self, part_t part, const landing_t *landing)
+static void s_take_page (key_scan_t *self, part_t part, const completion_t *completion)
 {
     listed_t page;
     bytes_t next;
-    if (key_read_page (landing->reply, &page, &next) != 0) {
+    if (key_read_page (completion->reply, &page, &next) != 0) {
         self->status = STATUS_INTERNAL;
         free (self->why);
         self->why = memory_string ("the node's reply is no list of keys; is its version much "
@@ -101,7 +101,7 @@ static void s_take_page (sweep_t *self, part_t part, const landing_t *landing)
     bytes_clear (&part.after);
     part.after = bytes_copy (next.data, next.size);
     codec_clear (&listed_schema, &page);
-    self->until_us = flights_now_us () + self->patience_us;
+    self->until_us = pipeline_now_us () + self->patience_us;
     if (!part.after.size)
         self->done++;
     else if (!self->over)
@@ -111,43 +111,43 @@ static void s_take_page (sweep_t *self, part_t part, const landing_t *landing)
 }
 
 /*  Whether a node of 0.3.0 refused the field `prefix`. */
-static bool s_names_prefix (const landing_t *landing)
+static bool s_names_prefix (const completion_t *completion)
 {
-    return landing->status == STATUS_BAD_REQUEST &&
-           bytes_begin (landing->message, bytes_text ("prefix:"));
+    return completion->status == STATUS_BAD_REQUEST &&
+           bytes_begin (completion->message, bytes_text ("prefix:"));
 }
 
-static void s_take (sweep_t *self, const landing_t *landing)
+static void s_take (key_scan_t *self, const completion_t *completion)
 {
-    part_t part = self->flying[landing->place];
-    self->flying[landing->place] = (part_t){0};
-    self->idle[self->idle_count++] = landing->place;
-    if (landing->status == STATUS_OK) {
-        s_take_page (self, part, landing);
+    part_t part = self->flying[completion->place];
+    self->flying[completion->place] = (part_t){0};
+    self->idle[self->idle_count++] = completion->place;
+    if (completion->status == STATUS_OK) {
+        s_take_page (self, part, completion);
         return;
     }
-    if (s_names_prefix (landing)) {
+    if (s_names_prefix (completion)) {
         bytes_clear (&self->wanted);
         s_again (self, part, 0);
         return;
     }
-    uint64_t now_us = flights_now_us ();
-    self->status = landing->status;
+    uint64_t now_us = pipeline_now_us ();
+    self->status = completion->status;
     free (self->why);
-    self->why = memory_text (landing->message.data, landing->message.size);
+    self->why = memory_text (completion->message.data, completion->message.size);
     s_again (self, part, now_us + AGAIN_US);
-    bool passes = landing->status == STATUS_UNAVAILABLE || landing->status == STATUS_TIMEOUT ||
-                  landing->status == STATUS_OVERLOADED;
+    bool passes = completion->status == STATUS_UNAVAILABLE ||
+                  completion->status == STATUS_TIMEOUT || completion->status == STATUS_OVERLOADED;
     /* The reachable nodes may still hold the partitions that were not requested yet. */
-    bool fresh = self->begun < self->partitions && landing->status == STATUS_UNAVAILABLE;
+    bool fresh = self->begun < self->partitions && completion->status == STATUS_UNAVAILABLE;
     self->over = self->over || !passes || (now_us >= self->until_us && !fresh);
 }
 
 /* ---- the listing ---- */
 
-static void s_clear (sweep_t *self)
+static void s_clear (key_scan_t *self)
 {
-    flights_destroy (&self->flights);
+    pipeline_destroy (&self->pipeline);
     for (size_t i = 0; i < CONNECTIONS * DEPTH; i++)
         bytes_clear (&self->flying[i].after);
     for (; self->failed_count; self->failed_count--) {
@@ -159,22 +159,22 @@ static void s_clear (sweep_t *self)
     bytes_clear (&self->wanted);
 }
 
-static command_exit_t s_sweep (sweep_t *self, const options_t *options)
+static command_exit_t s_sweep (key_scan_t *self, const options_t *options)
 {
     options_t patient = *options; /* a try gets only a third of the time-out */
     patient.timeout_ms = 3 * options->timeout_ms;
-    self->flights = flights_new (&patient, CONNECTIONS, DEPTH, 0);
-    if (!self->flights)
+    self->pipeline = pipeline_new (&patient, CONNECTIONS, DEPTH, 0);
+    if (!self->pipeline)
         return COMMAND_REFUSED;
     for (size_t i = 0; i < CONNECTIONS * DEPTH; i++)
         self->idle[self->idle_count++] = i;
     self->patience_us = (uint64_t) options->timeout_ms * 1000;
-    self->until_us = flights_now_us () + self->patience_us;
+    self->until_us = pipeline_now_us () + self->patience_us;
     while (!self->over && self->done < self->partitions) {
         uint64_t again_us = s_start (self);
-        landing_t landing;
-        if (flights_next (self->flights, &landing, again_us))
-            s_take (self, &landing);
+        completion_t completion;
+        if (pipeline_next (self->pipeline, &completion, again_us))
+            s_take (self, &completion);
     }
     if (!self->why || self->done == self->partitions)
         return COMMAND_DONE;
@@ -182,11 +182,11 @@ static command_exit_t s_sweep (sweep_t *self, const options_t *options)
     return self->status == STATUS_TIMEOUT ? COMMAND_LATE : COMMAND_REFUSED;
 }
 
-command_exit_t sweep_keys (const options_t *options, cw_client_t *client, const char *prefix,
-                           sweep_visit_fn *visit, void *argument, uint32_t *missing,
-                           uint32_t *partitions)
+command_exit_t key_scan_run (const options_t *options, cw_client_t *client, const char *prefix,
+                             key_scan_visit_fn *visit, void *argument, uint32_t *missing,
+                             uint32_t *partitions)
 {
-    sweep_t self = {.prefix = prefix, .visit = visit, .argument = argument};
+    key_scan_t self = {.prefix = prefix, .visit = visit, .argument = argument};
     *missing = *partitions = 0;
     cw_status_t status = key_count_partitions (client, &self.partitions);
     if (status != CW_OK)
