@@ -3,22 +3,22 @@
 bin_PROGRAMS = cartwheeld cartwheel
 cartwheeld_SOURCES = \
 	%D%/archive.c %D%/archive.h \
+	%D%/atomic_file.c %D%/atomic_file.h \
 	%D%/cartwheeld.c \
+	%D%/default_config.c %D%/default_config.h \
 	%D%/descriptors.c %D%/descriptors.h \
-	%D%/output.c %D%/output.h \
-	%D%/salvage.c %D%/salvage.h \
-	%D%/starter.c %D%/starter.h
+	%D%/salvage.c %D%/salvage.h
 if SYSCALL_SHIM
 cartwheeld_SOURCES += %D%/syscall_shim.c
 endif
 cartwheeld_LDADD = $(node_libraries)
 cartwheel_SOURCES = \
 	%D%/archive.c %D%/archive.h \
+	%D%/atomic_file.c %D%/atomic_file.h \
 	%D%/bench_load.c %D%/bench_load.h \
 	%D%/bench_report.c %D%/bench_report.h \
 	%D%/bulk_delete.c %D%/bulk_delete.h \
 	%D%/cartwheel.c \
-	%D%/caution.c %D%/caution.h \
 	%D%/chart.c %D%/chart.h \
 	%D%/cmd_add.c \
 	%D%/cmd_backup.c \
@@ -48,29 +48,29 @@ cartwheel_SOURCES = \
 	%D%/cmd_tour.c \
 	%D%/cmd_web.c \
 	%D%/command.h \
-	%D%/curve.c %D%/curve.h \
+	%D%/config_folder.c %D%/config_folder.h \
+	%D%/connect.c %D%/connect.h \
 	%D%/descriptors.c %D%/descriptors.h \
 	%D%/event.c %D%/event.h \
-	%D%/folder.c %D%/folder.h \
-	%D%/follow.c %D%/follow.h \
-	%D%/gauge.c %D%/gauge.h \
 	%D%/health.c %D%/health.h \
 	%D%/import_plan.c %D%/import_plan.h \
 	%D%/interrupt.c %D%/interrupt.h \
 	%D%/key.c %D%/key.h \
 	%D%/key_scan.c %D%/key_scan.h \
+	%D%/legacy_availability.c %D%/legacy_availability.h \
 	%D%/line_editor.c %D%/line_editor.h \
-	%D%/margin.c %D%/margin.h \
-	%D%/meter.c %D%/meter.h \
 	%D%/options.c %D%/options.h \
-	%D%/output.c %D%/output.h \
 	%D%/pipeline.c %D%/pipeline.h \
 	%D%/print.c %D%/print.h \
+	%D%/progress_bar.c %D%/progress_bar.h \
+	%D%/safety_check.c %D%/safety_check.h \
 	%D%/screen.c %D%/screen.h \
+	%D%/simulate_report.c %D%/simulate_report.h \
 	%D%/site.c %D%/site.h \
 	%D%/stream.c %D%/stream.h \
+	%D%/transfer_progress.c %D%/transfer_progress.h \
+	%D%/transfer_wait.c %D%/transfer_wait.h \
 	%D%/utf8.c %D%/utf8.h \
-	%D%/verdict.c %D%/verdict.h \
 	%D%/zipf.c %D%/zipf.h
 # It uses the node's histogram and random generator; -lm is for the charts.
 cartwheel_LDADD = libactors.a libsimulator.a libcore.a libstore.a $(client_libraries) $(MICROHTTPD_LIBS) $(EDIT_LIBS) -lm

@@ -13,7 +13,7 @@
 #include "pipeline.h"
 #include "interrupt.h"
 #include "messages/memory.h"
-#include "meter.h"
+#include "progress_bar.h"
 #include "zipf.h"
 
 #define SECOND_US 1000000u
@@ -190,8 +190,8 @@ int bench_load_fill (bench_load_t *self)
 {
     unsigned keys = self->options->bench.keys;
     unsigned begun = 0, done = 0;
-    meter_t meter;
-    meter_begin (&meter, "filling", keys);
+    progress_bar_t progress;
+    progress_bar_begin (&progress, "filling", keys);
     int rc = 0;
     while (done < keys && rc != -1 && !interrupt_take (self->signals)) {
         for (; self->free_count && begun < keys; begun++) {
@@ -205,10 +205,10 @@ int bench_load_fill (bench_load_t *self)
         rc = s_fill_key (self, &completion);
         if (rc == 1) {
             self->free[self->free_count++] = completion.place;
-            meter_show (&meter, ++done);
+            progress_bar_show (&progress, ++done);
         }
     }
-    meter_break (&meter);
+    progress_bar_break (&progress);
     if (rc != -1 && done < keys)
         command_say ("interrupted before all keys had a value");
     return done == keys ? 0 : -1;

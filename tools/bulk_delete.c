@@ -5,7 +5,7 @@
 
 #include "pipeline.h"
 #include "messages/memory.h"
-#include "meter.h"
+#include "progress_bar.h"
 
 #define CONNECTIONS 4u
 #define DEPTH 16u
@@ -90,8 +90,8 @@ command_exit_t bulk_delete_keys (const options_t *options, const bytes_t *keys, 
         return COMMAND_REFUSED;
     for (size_t i = 0; i < CONNECTIONS * DEPTH; i++)
         self.idle[self.idle_count++] = i;
-    meter_t meter;
-    meter_begin (&meter, "deleting", count);
+    progress_bar_t progress;
+    progress_bar_begin (&progress, "deleting", count);
     command_exit_t result = COMMAND_DONE;
     size_t begun = 0;
     while (result == COMMAND_DONE && self.done < count) {
@@ -100,9 +100,9 @@ command_exit_t bulk_delete_keys (const options_t *options, const bytes_t *keys, 
         completion_t completion;
         if (pipeline_next (self.pipeline, &completion, pipeline_now_us () + LOOK_US))
             result = s_take (&self, &completion);
-        meter_show (&meter, self.done);
+        progress_bar_show (&progress, self.done);
     }
-    meter_break (&meter);
+    progress_bar_break (&progress);
     if (result != COMMAND_DONE)
         command_say ("%zu of %zu keys are deleted; the same command goes on with the others",
                      self.done, count);

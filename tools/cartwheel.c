@@ -12,7 +12,7 @@
 
 #include "actors/runtime/config_table.h"
 #include "command.h"
-#include "curve.h"
+#include "connect.h"
 #include "descriptors.h"
 #include "messages/limits.h"
 #include "print.h"
@@ -244,7 +244,7 @@ static command_exit_t s_run (const command_t *command, options_t *options)
         return result;
     cw_client_t *client = NULL;
     if (!command->offline) {
-        client = curve_client (options);
+        client = connect_cluster (options);
         if (!client) {
             command_say (errno == ENOTSUP ? "%s need CURVE, and ZeroMQ was built without it here"
                                           : "\"%s\" is no endpoint; one looks like " OPTIONS_NODE,

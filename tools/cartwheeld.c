@@ -17,7 +17,7 @@
 #include "descriptors.h"
 #include "messages/memory.h"
 #include "salvage.h"
-#include "starter.h"
+#include "default_config.h"
 #include "store/verify.h"
 
 #ifndef PACKAGE_VERSION
@@ -30,8 +30,8 @@ enum { EXIT_DONE = 0, EXIT_FAILED = 1, EXIT_USAGE = 2 };
 
 typedef struct {
     const char *file;
-    char *starter;    /* the file, where none was given; owned */
-    char **overrides; /* NULL follows the last one */
+    char *default_file; /* the file, where none was given; owned */
+    char **overrides;   /* NULL follows the last one */
     size_t override_count;
     bool check;
     const char *verify; /* a folder; NULL: none */
@@ -87,8 +87,8 @@ static int s_begin_alone (arguments_t *arguments)
             return EXIT_USAGE;
         }
     char why[LIMIT_SENTENCE_BYTES];
-    arguments->starter = starter_file (why);
-    arguments->file = arguments->starter;
+    arguments->default_file = default_config_file (why);
+    arguments->file = arguments->default_file;
     if (arguments->file)
         return -1;
     fprintf (stderr, "cartwheeld: %s\n", why);
@@ -253,8 +253,8 @@ static int s_run (const arguments_t *arguments, const config_t *config, int sign
         return EXIT_FAILED;
     }
     s_announce (node, config);
-    if (arguments->starter)
-        starter_tell (arguments->starter, config);
+    if (arguments->default_file)
+        default_config_announce (arguments->default_file, config);
     node_state_t state;
     uint32_t asked = 0; /* SIGINT or SIGTERM, once it came */
     do {
@@ -302,6 +302,6 @@ int main (int argc, char **argv)
         config_destroy (&config);
     }
     free (arguments.overrides);
-    free (arguments.starter);
+    free (arguments.default_file);
     return status;
 }

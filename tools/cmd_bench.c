@@ -8,22 +8,22 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "bench_report.h"
-#include "output.h"
+#include "atomic_file.h"
 
 /*  Files are opened before the run, so that a mistyped path does not waste it. */
-static int s_open (const char *path, output_t *output)
+static int s_open (const char *path, atomic_file_t *output)
 {
     char why[LIMIT_SENTENCE_BYTES];
-    if (!path || output_open (output, path, OUTPUT_OPEN, why) == 0)
+    if (!path || atomic_file_open (output, path, ATOMIC_FILE_OPEN, why) == 0)
         return 0;
     command_say ("%s", why);
     return -1;
 }
 
-static int s_keep (output_t *output)
+static int s_keep (atomic_file_t *output)
 {
     char why[LIMIT_SENTENCE_BYTES];
-    if (!output->file || output_keep (output, "", false, why) == 0)
+    if (!output->file || atomic_file_commit (output, "", false, why) == 0)
         return 0;
     command_say ("%s", why);
     return -1;
@@ -80,7 +80,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     command_exit_t result = command_reach (client);
     if (result != COMMAND_DONE)
         return result;
-    output_t csv = {0}, svg = {0};
+    atomic_file_t csv = {0}, svg = {0};
     uint64_t failures = 0;
     result = COMMAND_REFUSED;
     if (s_open (bench->csv, &csv) == 0 && s_open (bench->svg, &svg) == 0) {
@@ -94,8 +94,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     }
     if (result == COMMAND_DONE && (s_keep (&csv) != 0 || s_keep (&svg) != 0))
         result = COMMAND_REFUSED;
-    output_drop (&csv);
-    output_drop (&svg);
+    atomic_file_discard (&csv);
+    atomic_file_discard (&svg);
     return result == COMMAND_DONE && failures > 0 ? COMMAND_REFUSED : result;
 }
 

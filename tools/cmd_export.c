@@ -16,8 +16,8 @@
 #include "pipeline.h"
 #include "key.h"
 #include "messages/memory.h"
-#include "meter.h"
-#include "output.h"
+#include "progress_bar.h"
+#include "atomic_file.h"
 #include "print.h"
 #include "text/text_export.h"
 
@@ -38,7 +38,7 @@ typedef struct {
     pipeline_t *pipeline;
     archive_t archive;
     text_export_t text; /* used instead of the archive if its file is set */
-    meter_t meter;
+    progress_bar_t progress;
     uint32_t partitions;
     uint32_t begun; /* partitions that a lister has taken */
     lister_t listers[CONNECTIONS];
@@ -161,7 +161,7 @@ static command_exit_t s_take_values (export_t *self, const completion_t *complet
     codec_clear (&got_schema, &got);
     bytes_clear (key);
     self->idle[self->idle_count++] = completion->place;
-    meter_show (&self->meter, s_written_keys (self));
+    progress_bar_show (&self->progress, s_written_keys (self));
     if (rc == 0)
         return COMMAND_DONE;
     if (rc == -2)
@@ -181,7 +181,7 @@ static bool s_names_whole (bytes_t message)
 static void s_read_plain (export_t *self, size_t place)
 {
     if (!self->plain && !self->text.file) {
-        meter_break (&self->meter);
+        progress_bar_break (&self->progress);
         command_say ("a node is older than this program, and the export has no versions: an import "
                      "of it cannot tell old from new");
     }
@@ -197,7 +197,7 @@ static void s_pass_over (export_t *self, size_t place)
 {
     bytes_t *key = &self->reading[place];
     char *name = key_print (*key);
-    meter_break (&self->meter);
+    progress_bar_break (&self->progress);
     command_say ("internal: %s is damaged, and not in the export", name);
     free (name);
     bytes_clear (key);
@@ -278,7 +278,7 @@ static command_exit_t s_begin (export_t *self, cw_client_t *client, FILE *file)
     for (size_t i = 0; i < CONNECTIONS * DEPTH; i++)
         if (i % DEPTH)
             self->idle[self->idle_count++] = i;
-    meter_begin (&self->meter, "exporting", s_estimate (self, client));
+    progress_bar_begin (&self->progress, "exporting", s_estimate (self, client));
     return COMMAND_DONE;
 }
 
@@ -304,7 +304,7 @@ static command_exit_t s_export_to (const options_t *options, cw_client_t *client
     command_exit_t result = s_begin (self, client, file);
     if (result == COMMAND_DONE) {
         result = s_export (self);
-        meter_break (&self->meter);
+        progress_bar_break (&self->progress);
     }
     if (result == COMMAND_DONE &&
         (self->text.file ? fflush (file) : archive_finish (&self->archive)) != 0) {
@@ -346,13 +346,13 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     const char *path = options->arguments[0];
     char why[LIMIT_SENTENCE_BYTES];
-    output_t output;
+    atomic_file_t output;
     uint64_t missing = 0;
     if (strcmp (path, "-") == 0 && isatty (STDOUT_FILENO) && !options_text_format (options)) {
         command_say ("an export is no text for a terminal; name a file, or send it on with | or >");
         return COMMAND_USAGE;
     }
-    if (output_open (&output, path, OUTPUT_SECRET, why) != 0) {
+    if (atomic_file_open (&output, path, ATOMIC_FILE_SECRET, why) != 0) {
         command_say ("%s", why);
         return COMMAND_REFUSED;
     }
@@ -362,11 +362,12 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         command_say ("%s will be binary; --json-lines or --csv writes text", path);
     bool beside = output.path != NULL;
     command_exit_t result = s_export_to (options, client, output.file, &missing);
-    if (result == COMMAND_DONE && output_keep (&output, missing ? ".part" : "", false, why) != 0) {
+    if (result == COMMAND_DONE &&
+        atomic_file_commit (&output, missing ? ".part" : "", false, why) != 0) {
         command_say ("%s", why);
         result = COMMAND_REFUSED;
     }
-    output_drop (&output);
+    atomic_file_discard (&output);
     return result == COMMAND_DONE && missing ? s_tell_missing (missing, path, beside) : result;
 }
 

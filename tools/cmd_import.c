@@ -18,7 +18,7 @@
 #include "pipeline.h"
 #include "key.h"
 #include "messages/memory.h"
-#include "meter.h"
+#include "progress_bar.h"
 #include "print.h"
 #include "import_plan.h"
 #include "text/text_import.h"
@@ -42,7 +42,7 @@ typedef struct {
     const char *name; /* of the file, for messages */
     pipeline_t *pipeline;
     archive_t archive;
-    meter_t meter;
+    progress_bar_t progress;
     job_t jobs[PLACES];
     size_t idle[PLACES];
     size_t idle_count;
@@ -125,7 +125,7 @@ static void s_arrive (import_t *self, size_t place)
     self->done += self->jobs[place].archived.record.values.count > 0;
     s_clear_journey (&self->jobs[place]);
     self->idle[self->idle_count++] = place;
-    meter_show (&self->meter, self->done);
+    progress_bar_show (&self->progress, self->done);
 }
 
 /*  Counts a key's outcome. */
@@ -190,7 +190,7 @@ static command_exit_t s_refuse (import_t *self, const completion_t *completion)
     status_t status = completion->status;
     bool alone = status == STATUS_TOO_LARGE || status == STATUS_TOO_MANY_SIBLINGS;
     if (!alone || self->refused < REFUSED_SHOWN) {
-        meter_break (&self->meter);
+        progress_bar_break (&self->progress);
         command_say ("%s: the key %.100s: %s", status_name (status), name, why);
     }
     free (name);
@@ -255,7 +255,7 @@ static void s_refuse_unknown_field (import_t *self, const archived_t *archived)
     if (self->refused++ < REFUSED_SHOWN) {
         char *name = key_print (archived->record.key);
         char *field = print_text (archived->unknown_field, false);
-        meter_break (&self->meter);
+        progress_bar_break (&self->progress);
         command_say ("the key %.100s: the file has its `%.100s`, which this version does not know "
                      "and would lose; import it with the version that wrote the file",
                      name, field);
@@ -321,7 +321,7 @@ static command_exit_t s_begin (import_t *self, FILE *file)
     /* A cluster's export restores old values. Exports of single nodes are merged, so that the
      * newest version wins. */
     self->revive = self->options->revive || !(self->archive.partial || self->options->merge);
-    meter_begin (&self->meter, "importing", (size_t) keys);
+    progress_bar_begin (&self->progress, "importing", (size_t) keys);
     return COMMAND_DONE;
 }
 
@@ -362,7 +362,7 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
     command_exit_t result = s_begin (self, file);
     if (result == COMMAND_DONE) {
         result = s_import (self);
-        meter_break (&self->meter);
+        progress_bar_break (&self->progress);
         s_tell (self);
         if (result != COMMAND_DONE)
             command_say ("the import stopped early; it can be repeated, and does nothing twice");

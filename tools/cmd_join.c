@@ -4,10 +4,10 @@
 #include <stdlib.h>
 
 #include "command.h"
-#include "follow.h"
+#include "transfer_wait.h"
 #include "print.h"
 
-static void s_print_json (const condition_t *condition, const followed_t *followed)
+static void s_print_json (const condition_t *condition, const transfer_wait_result_t *followed)
 {
     char *node = print_text (condition->node, true);
     char *cluster = print_text (condition->cluster, true);
@@ -21,7 +21,7 @@ static void s_print_json (const condition_t *condition, const followed_t *follow
 
 /*  Prints the result after all slots have moved. */
 static command_exit_t s_print (const options_t *options, cw_client_t *client,
-                               const followed_t *followed)
+                               const transfer_wait_result_t *followed)
 {
     cw_reply_t reply = {0};
     cw_status_t status = cw_status (client, &reply);
@@ -51,8 +51,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     cw_reply_clear (&reply);
     if (status != CW_OK)
         return command_fail (client, status);
-    followed_t followed;
-    command_exit_t result = follow_join (options, client, &followed);
+    transfer_wait_result_t followed;
+    command_exit_t result = transfer_wait_join (options, client, &followed);
     if (result == COMMAND_DONE)
         return s_print (options, client, &followed);
     command_say ("it goes on joining all the same; `cartwheel status` shows how far it is");

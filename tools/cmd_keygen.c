@@ -10,19 +10,19 @@
 #include "command.h"
 #include "messages/certificate.h"
 #include "messages/limits.h"
-#include "output.h"
+#include "atomic_file.h"
 #include "print.h"
 
 /*  Creates a file that must not exist. On failure, prints the error and returns -1. */
-static int s_write (const char *path, output_mode_t mode, const char *about, const char *public_key,
-                    const char *secret_key)
+static int s_write (const char *path, atomic_file_mode_t mode, const char *about,
+                    const char *public_key, const char *secret_key)
 {
     char now[32], why[LIMIT_SENTENCE_BYTES];
     time_t seconds = time (NULL);
     struct tm date;
-    output_t output;
+    atomic_file_t output;
     strftime (now, sizeof now, "%Y-%m-%d %H:%M:%S UTC", gmtime_r (&seconds, &date));
-    if (output_open (&output, path, mode, why) != 0) {
+    if (atomic_file_open (&output, path, mode, why) != 0) {
         command_say ("%s", why);
         return -1;
     }
@@ -31,7 +31,7 @@ static int s_write (const char *path, output_mode_t mode, const char *about, con
     fprintf (output.file, "    public-key = \"%s\"\n", public_key);
     if (secret_key)
         fprintf (output.file, "    secret-key = \"%s\"\n", secret_key);
-    if (output_keep (&output, "", true, why) == 0)
+    if (atomic_file_commit (&output, "", true, why) == 0)
         return 0;
     if (errno == EEXIST)
         command_say ("%s is there already, and keygen overwrites nothing: choose another name, or "
@@ -59,11 +59,11 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     }
     snprintf (open_path, sizeof open_path, "%s.cert", name);
     snprintf (secret_path, sizeof secret_path, "%s.cert_secret", name);
-    if (s_write (open_path, OUTPUT_PUBLIC,
+    if (s_write (open_path, ATOMIC_FILE_PUBLIC,
                  "ZeroMQ CURVE public certificate: for whoever is to know it", public_key,
                  NULL) != 0)
         return COMMAND_REFUSED;
-    if (s_write (secret_path, OUTPUT_SECRET,
+    if (s_write (secret_path, ATOMIC_FILE_SECRET,
                  "ZeroMQ CURVE **secret** certificate: for its owner alone, never to be copied out",
                  public_key, secret_key) != 0) {
         unlink (open_path); /* this command just created it, and half a pair is useless */

@@ -4,15 +4,15 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "caution.h"
+#include "safety_check.h"
 #include "command.h"
-#include "gauge.h"
+#include "transfer_progress.h"
 #include "print.h"
 
 #define LEAVE_LOOK_MS 200
 
 typedef struct {
-    gauge_t gauge;
+    transfer_progress_t progress;
     bool left;      /* the node has left */
     bool stays;     /* all members were told to leave, so this one stays up */
     size_t members; /* without it */
@@ -43,7 +43,7 @@ static void s_complain (leaving_t *leaving, const condition_t *condition)
                             " keys are still here; `cartwheel status` of the other nodes shows "
                             "what they wait for",
                             condition->hints, condition->keys);
-    gauge_say (&leaving->gauge, line);
+    transfer_progress_say (&leaving->progress, line);
     free (line);
 }
 
@@ -61,10 +61,11 @@ static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
         leaving->stays = listed && bytes_equal (own->state, bytes_text ("up"));
         leaving->members = condition.members.count - listed;
         if (!leaving->left && !leaving->stays &&
-            gauge_show (&leaving->gauge, (reading_t){.slots = own->slots,
-                                                     .moving = condition.transfers.count,
-                                                     .keys = condition.keys,
-                                                     .version = condition.version}))
+            transfer_progress_show (&leaving->progress,
+                                    (reading_t){.slots = own->slots,
+                                                .moving = condition.transfers.count,
+                                                .keys = condition.keys,
+                                                .version = condition.version}))
             s_complain (leaving, &condition);
         codec_clear (&condition_schema, &condition);
     }
@@ -75,7 +76,7 @@ static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     bool loses;
-    command_exit_t result = caution_take (options, client, NULL, &loses);
+    command_exit_t result = safety_check_confirm (options, client, NULL, &loses);
     if (result != COMMAND_DONE)
         return result;
     cw_reply_t reply = {0};
@@ -84,10 +85,10 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     if (status != CW_OK)
         return command_fail (client, status);
     leaving_t leaving = {0};
-    gauge_begin (&leaving.gauge, "leaving");
+    transfer_progress_begin (&leaving.progress, "leaving");
     while ((result = s_look (&leaving, client)) == COMMAND_DONE && !leaving.left && !leaving.stays)
         nanosleep (&(struct timespec){.tv_nsec = LEAVE_LOOK_MS * 1000000L}, NULL);
-    gauge_end (&leaving.gauge);
+    transfer_progress_end (&leaving.progress);
     if (result != COMMAND_DONE) {
         command_say ("it goes on leaving all the same; `cartwheel status` shows how far it is");
         return result;

@@ -11,7 +11,7 @@
 
 #include "client/link.h"
 #include "command.h"
-#include "curve.h"
+#include "connect.h"
 #include "event.h"
 #include "interrupt.h"
 #include "messages/certificate.h"
@@ -39,7 +39,7 @@ typedef struct {
 static int s_add (listener_t *self, const char *endpoint)
 {
     const options_t *options = self->options;
-    const uint8_t *key = curve_key (options, self->count);
+    const uint8_t *key = connect_server_key (options, self->count);
     if (options->certificate && !key) {
         command_say ("%s has no --server-key; give one --node and one --server-key for each",
                      endpoint);
@@ -67,7 +67,7 @@ static char *s_find (listener_t *self, const char *node, size_t i)
 {
     const options_t *options = self->options;
     int timeout_ms = options->timeout_ms < MONITOR_ASK_MS ? options->timeout_ms : MONITOR_ASK_MS;
-    cw_client_t *client = curve_node (options, node, i, timeout_ms);
+    cw_client_t *client = connect_node (options, node, i, timeout_ms);
     cw_reply_t reply = {0};
     condition_t condition = {0};
     if (client && cw_status (client, &reply) == CW_OK)
@@ -233,7 +233,7 @@ static command_exit_t s_monitor (const options_t *options)
 /*  Builds options that list every member as a --node, with its key under CURVE. */
 static command_exit_t s_widen (const options_t *options, options_t *wide)
 {
-    cw_client_t *client = curve_client (options);
+    cw_client_t *client = connect_cluster (options);
     cw_reply_t reply = {0};
     condition_t condition;
     command_exit_t result = client ? command_decode (client, cw_status (client, &reply), &reply,

@@ -4,7 +4,7 @@
 
 #include "client/clock.h"
 #include "command.h"
-#include "curve.h"
+#include "connect.h"
 #include "messages/memory.h"
 #include "print.h"
 
@@ -59,7 +59,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     for (size_t i = 0; i < condition.members.count; i++) {
         const fellow_t *fellow = &condition.members.items[i];
         char *endpoint = print_text (fellow->client, false);
-        cw_client_t *member = curve_member (options, endpoint, fellow->key, MEMBER_MS);
+        cw_client_t *member = connect_member (options, endpoint, fellow->key, MEMBER_MS);
         s_ask (&answers, member, fellow->name, fellow->client);
         cw_destroy (&member);
         free (endpoint);

@@ -2,12 +2,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "caution.h"
+#include "safety_check.h"
 #include "command.h"
-#include "follow.h"
+#include "transfer_wait.h"
 #include "print.h"
 
-static void s_print (const options_t *options, const followed_t *followed)
+static void s_print (const options_t *options, const transfer_wait_result_t *followed)
 {
     const char *name = options->arguments[0];
     if (options->json) {
@@ -28,16 +28,16 @@ static void s_print (const options_t *options, const followed_t *followed)
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     bool loses;
-    command_exit_t result = caution_take (options, client, options->arguments[0], &loses);
+    command_exit_t result = safety_check_confirm (options, client, options->arguments[0], &loses);
     if (result != COMMAND_DONE)
         return result;
     cw_reply_t reply = {0};
-    cw_status_t status = caution_remove (client, options->arguments[0], loses, &reply);
+    cw_status_t status = safety_check_remove (client, options->arguments[0], loses, &reply);
     cw_reply_clear (&reply);
     if (status != CW_OK)
         return command_fail (client, status);
-    followed_t followed;
-    result = follow_rebuild (options, client, &followed);
+    transfer_wait_result_t followed;
+    result = transfer_wait_rebuild (options, client, &followed);
     if (result == COMMAND_DONE)
         s_print (options, &followed);
     else

@@ -7,21 +7,21 @@
 #include <string.h>
 
 #include "command.h"
-#include "folder.h"
+#include "config_folder.h"
 #include "messages/memory.h"
-#include "verdict.h"
+#include "simulate_report.h"
 
 #define TROUBLED COMMAND_ABSENT /* exit status if the simulation finds a problem */
 
 /*  Adds a fault that lasts from a quarter of the run to half of it. */
-static int s_add (const folder_t *folder, const simulate_t *options, trial_order_t *order,
+static int s_add (const config_folder_t *folder, const simulate_t *options, trial_order_t *order,
                   trouble_t *trouble, const char *one, const char *other)
 {
     const char *names[] = {one, other};
     size_t found[2] = {0, 0};
     for (int i = 0; i < 2 && names[i]; i++) {
         size_t size = strcspn (names[i], ",");
-        found[i] = folder_find (folder, names[i], size);
+        found[i] = config_folder_find (folder, names[i], size);
         if (found[i] == folder->count) {
             command_say ("no file here has node/name = %.*s", (int) size, names[i]);
             return -1;
@@ -40,8 +40,8 @@ static int s_add (const folder_t *folder, const simulate_t *options, trial_order
 }
 
 /*  Parses --lose and --cut. */
-static int s_read_troubles (const folder_t *folder, const simulate_t *options, trial_order_t *order,
-                            trouble_t *troubles)
+static int s_read_troubles (const config_folder_t *folder, const simulate_t *options,
+                            trial_order_t *order, trouble_t *troubles)
 {
     if (options->lose_count + options->cut_count > TRIAL_TROUBLES) {
         command_say ("--lose and --cut may be given %u times in all", TRIAL_TROUBLES);
@@ -69,7 +69,7 @@ static int s_read_troubles (const folder_t *folder, const simulate_t *options, t
 }
 
 /*  Converts the nodes' settings for the simulator. The caller frees them. */
-static settings_t *s_prepare (const folder_t *folder, trial_order_t *order)
+static settings_t *s_prepare (const config_folder_t *folder, trial_order_t *order)
 {
     settings_t *nodes = memory_new (folder->count, sizeof *nodes);
     for (size_t i = 0; i < folder->count; i++) {
@@ -94,23 +94,23 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     const simulate_t *simulate = &options->simulate;
     trial_order_t order = {.seed = simulate->seed, .minutes = simulate->minutes};
     trouble_t troubles[TRIAL_TROUBLES];
-    folder_t folder;
+    config_folder_t folder;
     command_exit_t result = COMMAND_USAGE;
     (void) client;
-    if (folder_load (&folder, options->arguments[0], TRIAL_NODES) == 0 &&
+    if (config_folder_load (&folder, options->arguments[0], TRIAL_NODES) == 0 &&
         s_read_troubles (&folder, simulate, &order, troubles) == 0) {
         settings_t *nodes = s_prepare (&folder, &order);
         trial_t *trial = trial_new (&order);
         trial_run (trial);
         if (options->json)
-            verdict_print_json (trial);
+            simulate_report_print_json (trial);
         else
-            verdict_print (trial);
-        result = verdict_is_good (trial) ? COMMAND_DONE : TROUBLED;
+            simulate_report_print (trial);
+        result = simulate_report_is_good (trial) ? COMMAND_DONE : TROUBLED;
         trial_destroy (&trial);
         free (nodes);
     }
-    folder_clear (&folder);
+    config_folder_clear (&folder);
     return result;
 }
 

@@ -8,7 +8,7 @@
 #include "client/link.h"
 #include "command.h"
 #include "health.h"
-#include "margin.h"
+#include "legacy_availability.h"
 #include "messages/memory.h"
 #include "print.h"
 
@@ -127,7 +127,7 @@ static command_exit_t s_wait (const options_t *options, cw_client_t *client)
                                   &condition, NULL) == 0;
         bool served = false;
         if (told) {
-            margin_ask (&condition, client);
+            legacy_availability_fetch (&condition, client);
             served = health_serves (&condition);
         }
         bool over = options->timed && clock_now_ms () >= end_ms;
@@ -155,7 +155,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     condition_t condition;
     command_exit_t result = command_decode (client, status, &reply, &condition_schema, &condition);
     if (result == COMMAND_DONE) {
-        margin_ask (&condition, client);
+        legacy_availability_fetch (&condition, client);
         if (!s_show (options, &condition, &reply) && options->check)
             result = COMMAND_REFUSED;
         codec_clear (&condition_schema, &condition);

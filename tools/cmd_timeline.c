@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "command.h"
-#include "curve.h"
+#include "connect.h"
 #include "event.h"
 #include "messages/memory.h"
 #include "print.h"
@@ -68,8 +68,9 @@ static void s_miss (timeline_t *self, const char *name, const char *why)
 static void s_ask (timeline_t *self, const fellow_t *fellow)
 {
     char *endpoint = print_text (fellow->client, false), *name = print_text (fellow->name, true);
-    cw_client_t *client = curve_member (self->options, endpoint, fellow->key,
-                                        fellow->reachable ? self->options->timeout_ms : ABSENT_MS);
+    cw_client_t *client =
+        connect_member (self->options, endpoint, fellow->key,
+                        fellow->reachable ? self->options->timeout_ms : ABSENT_MS);
     cw_reply_t reply = {0};
     recorded_t recorded;
     if (!client)

@@ -10,9 +10,9 @@
 #include <time.h>
 
 #include "command.h"
-#include "curve.h"
+#include "connect.h"
 #include "health.h"
-#include "margin.h"
+#include "legacy_availability.h"
 #include "messages/certificate.h"
 #include "messages/memory.h"
 #include "print.h"
@@ -71,7 +71,7 @@ static node_t s_recall (top_t *self, const fellow_t *fellow)
         old->client = NULL;
     }
     if (!node.client)
-        node.client = curve_member (self->options, node.endpoint, fellow->key, MEMBER_MS);
+        node.client = connect_member (self->options, node.endpoint, fellow->key, MEMBER_MS);
     certificate_decode (fellow->key, node.key.public_key);
     return node;
 }
@@ -159,7 +159,7 @@ static command_exit_t s_look (top_t *self, cw_client_t *client)
     } else
         result = command_decode (asked, status, &reply, &condition_schema, &condition);
     if (result == COMMAND_DONE) {
-        margin_ask (&condition, asked);
+        legacy_availability_fetch (&condition, asked);
         s_take (self, &condition);
         codec_clear (&condition_schema, &condition);
         if (!self->client)

@@ -3,7 +3,7 @@
  *  `status`, `top` and `cartwheel web` share this judgement. The sentence begins with the state and
  *  a colon. It continues with the effect on clients, the cause, and how many more nodes may fail
  *  before reads or writes stop. The node computes the availability of the partitions
- *  (core/availability.h); for a node of 0.3.0, margin.h does.
+ *  (core/availability.h); for a node of 0.3.0, legacy_availability.h does.
  */
 #ifndef CARTWHEEL_HEALTH_H
 #define CARTWHEEL_HEALTH_H

@@ -11,7 +11,7 @@
 #include "archive.h"
 #include "core/object.h"
 #include "messages/memory.h"
-#include "output.h"
+#include "atomic_file.h"
 #include "store/control_file.h"
 #include "store/overlay.h"
 #include "store/record.h"
@@ -263,7 +263,7 @@ static int s_export (salvage_t *self, const config_t *config, FILE *file, char *
 int salvage (const config_t *config, const char *path, char *sentence)
 {
     salvage_t *self = memory_new (1, sizeof *self);
-    output_t output = {0};
+    atomic_file_t output = {0};
     overlay_t overlay = {.lock = -1, .held = -1};
     int result = -1;
     if (strcmp (path, "-") == 0 && isatty (STDOUT_FILENO))
@@ -271,13 +271,13 @@ int salvage (const config_t *config, const char *path, char *sentence)
                   "an export is no text for a terminal; name a file, or send it on with | or >");
     else {
         self->store = s_open (config, &overlay, sentence);
-        if (self->store && output_open (&output, path, OUTPUT_SECRET, sentence) == 0)
+        if (self->store && atomic_file_open (&output, path, ATOMIC_FILE_SECRET, sentence) == 0)
             result = s_export (self, config, output.file, sentence);
     }
     bool whole = self->missing == 0, beside = output.path != NULL;
     if (result == 0) {
         char why[LIMIT_SENTENCE_BYTES];
-        result = output_keep (&output, whole ? "" : ".part", false, why);
+        result = atomic_file_commit (&output, whole ? "" : ".part", false, why);
         if (result != 0)
             memcpy (sentence, why, sizeof why);
         else if (!whole) {
@@ -288,7 +288,7 @@ int salvage (const config_t *config, const char *path, char *sentence)
             result = -1;
         }
     }
-    output_drop (&output);
+    atomic_file_discard (&output);
     store_destroy (&self->store);
     overlay_explain (&overlay, sentence);
     overlay_close (&overlay);

@@ -16,7 +16,7 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "tools/command.h"
-#include "tools/curve.h"
+#include "tools/connect.h"
 
 typedef struct {
     const crew_t *crew;
@@ -78,7 +78,7 @@ crew_t *crew_new (const options_t *options, size_t threads)
     for (size_t i = 0; i < threads; i++) {
         worker_t *worker = &self->workers[i];
         worker->crew = self;
-        worker->client = curve_client (options);
+        worker->client = connect_cluster (options);
         int error =
             worker->client ? pthread_create (&worker->thread, NULL, s_work, worker) : EINVAL;
         if (error) {

@@ -11,7 +11,7 @@
 #include "client/value_limit.h"
 #include "client/node_order.h"
 #include "messages/memory.h"
-#include "tools/curve.h"
+#include "tools/connect.h"
 
 /*  A try gets half of the time-out, and at most this. The rest is for retries. */
 #define LANE_TRY_MS 1000u
@@ -39,7 +39,7 @@ lane_t *lane_new (const options_t *options, crew_t *crew)
 {
     lane_t *self = memory_new (1, sizeof *self);
     self->crew = crew;
-    self->client = curve_client (options);
+    self->client = connect_cluster (options);
     assert (self->client); /* the worker pool has already created one */
     buffer_init (&self->buffer, LIMIT_PEER_FRAME_BYTES);
     self->free_count = LIMIT_HTTP_CONNECTIONS_COUNT;

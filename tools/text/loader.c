@@ -7,7 +7,7 @@
 #include "messages/memory.h"
 #include "timestamp.h"
 #include "tools/pipeline.h"
-#include "tools/meter.h"
+#include "tools/progress_bar.h"
 #include "tools/print.h"
 
 #define CONNECTIONS 4u
@@ -43,7 +43,7 @@ typedef struct {
     const char *name;
     spool_t *spool;
     pipeline_t *pipeline;
-    meter_t meter;
+    progress_bar_t progress;
     job_t jobs[PLACES];
     size_t running;
     uint64_t keys, values, counts, siblings, expired, refused;
@@ -153,7 +153,7 @@ static bool s_continue (loader_t *self, job_t *job)
     for (;; s_next_entry (job)) {
         if (job->at == job->entries.count) {
             self->keys += job->written;
-            meter_show (&self->meter, self->keys);
+            progress_bar_show (&self->progress, self->keys);
             s_clear_job (job);
             if (!spool_next (self->spool, &job->entries))
                 return false;
@@ -200,7 +200,7 @@ static command_exit_t s_take_add (job_t *job, const completion_t *completion)
 static command_exit_t s_take_refusal (loader_t *self, job_t *job, const completion_t *completion)
 {
     status_t status = completion->status;
-    meter_break (&self->meter);
+    progress_bar_break (&self->progress);
     char *why = print_text (completion->message, false);
     command_say ("%s, line %" PRIu64 ": %s: %s", self->name, job->entries.items[job->at].line,
                  status_name (status), why);
@@ -266,7 +266,7 @@ command_exit_t loader_run (const options_t *options, const char *name, spool_t *
     self.pipeline = pipeline_new (options, CONNECTIONS, DEPTH, 10 * (unsigned) options->timeout_ms);
     if (!self.pipeline)
         return COMMAND_REFUSED;
-    meter_begin (&self.meter, "importing", keys);
+    progress_bar_begin (&self.progress, "importing", keys);
     for (size_t i = 0; i < PLACES; i++)
         self.running += s_continue (&self, &self.jobs[i]);
     command_exit_t result = COMMAND_DONE;
@@ -278,7 +278,7 @@ command_exit_t loader_run (const options_t *options, const char *name, spool_t *
         if (result == COMMAND_DONE && !s_continue (&self, &self.jobs[completion.place]))
             self.running--;
     }
-    meter_break (&self.meter);
+    progress_bar_break (&self.progress);
     s_print_summary (&self);
     if (result != COMMAND_DONE)
         command_say ("the import stopped early; it can be repeated, and does nothing twice");

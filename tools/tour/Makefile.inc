@@ -13,8 +13,8 @@ tour_SOURCES = \
 	%D%/tasks.c %D%/tasks.h \
 	%D%/tour.c %D%/tour.h \
 	tools/descriptors.c tools/descriptors.h \
-	tools/meter.c tools/meter.h \
 	tools/print.c tools/print.h \
+	tools/progress_bar.c tools/progress_bar.h \
 	tools/utf8.c tools/utf8.h
 # The tour's latencies go into the node's own histogram.
 tour_LDADD = libcore.a $(client_libraries)

@@ -5,7 +5,7 @@
 
 #include "cart.h"
 #include "load.h"
-#include "tools/meter.h"
+#include "tools/progress_bar.h"
 #include "tasks.h"
 
 #define STEPS_TICK_MS 20u
@@ -23,28 +23,28 @@ typedef struct {
 /*  Waits for a load to end. With `crash`, kills a node halfway. */
 static int s_follow (const steps_t *self, load_t *load, const char *title, bool crash)
 {
-    meter_t meter;
-    meter_begin (&meter, title, load->records->count);
+    progress_bar_t progress;
+    progress_bar_begin (&progress, title, load->records->count);
     while (!load_over (load)) {
         size_t done = atomic_load (&load->done);
-        meter_show (&meter, done);
+        progress_bar_show (&progress, done);
         if (crash && done >= load->records->count / 2) {
             node_t *victim = &self->cluster->nodes[STEPS_VICTIM];
             crash = false;
             node_kill (victim);
             atomic_store (&load->crash_us, tour_now_us ());
-            meter_break (&meter);
+            progress_bar_break (&progress);
             tour_tell ("  SIGKILL of %s with %zu records acknowledged and writes on their way",
                        victim->name, done);
         }
         if (tour_wait (self->tour, crash ? STEPS_AIM_MS : STEPS_TICK_MS) ||
             !cluster_runs (self->cluster)) {
-            meter_break (&meter);
+            progress_bar_break (&progress);
             return -1;
         }
     }
-    meter_show (&meter, atomic_load (&load->done));
-    meter_break (&meter);
+    progress_bar_show (&progress, atomic_load (&load->done));
+    progress_bar_break (&progress);
     if (!crash || atomic_load (&load->done) < load->records->count)
         return 0;
     tour_complain (
@@ -107,27 +107,27 @@ static int s_read_all (const steps_t *self)
 /*  Waits until all hints are delivered. */
 static int s_wait_hints (const steps_t *self, uint64_t hints)
 {
-    meter_t meter;
+    progress_bar_t progress;
     uint64_t total = hints;
     uint64_t limit_us = tour_now_us () + (uint64_t) self->tour->wait_s * 1000000;
-    meter_begin (&meter, "delivering", total);
+    progress_bar_begin (&progress, "delivering", total);
     while (!cluster_hints (self->cluster, &hints) || hints) {
         total = hints > total ? hints : total;
-        meter.total = total;
-        meter_show (&meter, total - hints);
+        progress.total = total;
+        progress_bar_show (&progress, total - hints);
         if (tour_now_us () > limit_us) {
-            meter_break (&meter);
+            progress_bar_break (&progress);
             tour_complain ("%" PRIu64 " hints were not delivered within %zu s", hints,
                            self->tour->wait_s);
             return -1;
         }
         if (tour_wait (self->tour, STEPS_TICK_MS) || !cluster_runs (self->cluster)) {
-            meter_break (&meter);
+            progress_bar_break (&progress);
             return -1;
         }
     }
-    meter_show (&meter, total);
-    meter_break (&meter);
+    progress_bar_show (&progress, total);
+    progress_bar_break (&progress);
     return 0;
 }
 

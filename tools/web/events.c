@@ -7,7 +7,7 @@
 #include "messages/memory.h"
 #include "messages/skim.h"
 #include "tools/command.h"
-#include "tools/curve.h"
+#include "tools/connect.h"
 #include "tools/print.h"
 
 #define EVENTS_FOLLOW_MS 500 /* between two updates of the list of streams */
@@ -25,7 +25,7 @@ static int s_add (events_t *self, const char *endpoint, const cw_certificate_t *
 int events_begin (events_t *self, const char *monitor, const options_t *options)
 {
     *self = (events_t){.monitor = monitor};
-    if (!monitor || !s_add (self, monitor, options->certificate, curve_key (options, 0)))
+    if (!monitor || !s_add (self, monitor, options->certificate, connect_server_key (options, 0)))
         return 0;
     command_say ("\"%s\" is no endpoint of a monitor stream; it is the node's listen/monitor",
                  monitor);

@@ -6,8 +6,8 @@
 
 #include "client/call.h"
 #include "messages/memory.h"
-#include "tools/caution.h"
-#include "tools/curve.h"
+#include "tools/safety_check.h"
+#include "tools/connect.h"
 #include "tools/print.h"
 
 typedef enum { CHANGE_JOIN, CHANGE_LEAVE, CHANGE_REMOVE } change_kind_t;
@@ -68,7 +68,7 @@ static cw_client_t *s_reach (change_t *self, const char *endpoint, bytes_t key)
     cw_client_t *node =
         strpbrk (endpoint, " \t\n,") || !*endpoint
             ? NULL
-            : curve_member (self->options, endpoint, key, self->options->timeout_ms);
+            : connect_member (self->options, endpoint, key, self->options->timeout_ms);
     if (!node) {
         self->status = CW_BAD_REQUEST;
         self->why = print_format ("give the node's client endpoint, like " OPTIONS_NODE "%s",
@@ -121,8 +121,8 @@ static bool s_plan (change_t *self, cw_client_t *client)
 /*  Replaces it by the worst plan of all members. Returns whether to send the order. */
 static bool s_assess (change_t *self, cw_client_t *client, const char *name)
 {
-    caution_clear (&self->risk);
-    cw_status_t status = caution_assess (self->options, client, name, &self->risk);
+    safety_check_clear (&self->risk);
+    cw_status_t status = safety_check_assess (self->options, client, name, &self->risk);
     if (self->risk.refusal)
         status = call_fail (client, CW_BAD_REQUEST, "%s", self->risk.refusal);
     else if (status == CW_OK && !self->risk.forecast.size)
@@ -151,7 +151,8 @@ static void s_run (task_t *task, cw_client_t *client)
     case CHANGE_REMOVE:
         if (s_assess (self, client, self->node.name))
             s_went (self, client,
-                    caution_remove (client, self->node.name, self->accepted == HARM_LOSES, &reply));
+                    safety_check_remove (client, self->node.name, self->accepted == HARM_LOSES,
+                                         &reply));
         break;
     }
     cw_reply_clear (&reply);
@@ -182,7 +183,7 @@ static void s_done (task_t *task)
         visit_refuse (self->visit, MHD_HTTP_CONFLICT, s_harms[self->risk.harm], self->why);
     } else
         s_show_plan (self);
-    caution_clear (&self->risk);
+    safety_check_clear (&self->risk);
     json_decref (self->body);
     free (self->why);
     free (self);

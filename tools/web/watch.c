@@ -7,7 +7,7 @@
 
 #include "messages/certificate.h"
 #include "messages/memory.h"
-#include "tools/margin.h"
+#include "tools/legacy_availability.h"
 #include "tools/print.h"
 #include "tools/stream.h"
 
@@ -250,7 +250,7 @@ static void s_complete (const watch_t *self, condition_t *condition)
     if (HAS (condition, condition, unreadable) || self->ring_frame.size == 0 ||
         codec_decode (&rings_schema, self->ring_frame, &ring, NULL) != 0)
         return;
-    margin_fill (condition, &ring);
+    legacy_availability_fill (condition, &ring);
     codec_clear (&rings_schema, &ring);
 }
 

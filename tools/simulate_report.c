@@ -1,5 +1,5 @@
-/*  verdict.c - see verdict.h. */
-#include "verdict.h"
+/*  simulate_report.c - see simulate_report.h. */
+#include "simulate_report.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -42,7 +42,7 @@ static uint64_t s_total (const trial_t *trial, bool failed)
            s_sum (trial, PHASE_AFTER, failed);
 }
 
-bool verdict_is_good (const trial_t *trial)
+bool simulate_report_is_good (const trial_t *trial)
 {
     return !trial->sim->failed && trial->lost == 0 && s_total (trial, true) == 0;
 }
@@ -100,7 +100,7 @@ static char *s_sentence (const trial_t *trial)
                  "Cartwheel broke a promise (%s): %s. Please report it, with these files and the "
                  "seed; node1 is the node of the first file.",
                  sim->checker, sim->what);
-    else if (verdict_is_good (trial))
+    else if (simulate_report_is_good (trial))
         fputs ("Clients saw no error, and nothing that was acknowledged is lost.", file);
     else {
         if (trial->lost > 0)
@@ -185,7 +185,7 @@ static void s_print_notes (const trial_t *trial)
             TRIAL_LINK_LEAST_US / 1e3, TRIAL_LINK_MOST_US / 1e3, TRIAL_FLUSH_MOST_US / 1e3);
 }
 
-void verdict_print (const trial_t *trial)
+void simulate_report_print (const trial_t *trial)
 {
     const scenario_t *plan = &trial->sim->plan;
     const settings_t *settings = &plan->settings;
@@ -232,7 +232,7 @@ static json_t *s_json_experience (const experience_t *experience, bool read, pha
                       (json_int_t) histogram_max (&experience->latency), "answers", answers);
 }
 
-void verdict_print_json (const trial_t *trial)
+void simulate_report_print_json (const trial_t *trial)
 {
     const sim_t *sim = trial->sim;
     char *sentence = s_sentence (trial), *text = print_text (bytes_text (sentence), true);
@@ -250,7 +250,7 @@ void verdict_print_json (const trial_t *trial)
                 clients, s_json_experience (s_experience (trial, read, phase), read, phase));
     print_json_line (
         json_pack ("{s:s,s:b,s:I,s:I,s:i,s:I,s:I,s:I,s:s?,s:o,s:o}", "verdict", text, "good",
-                   verdict_is_good (trial), "seed", (json_int_t) sim->plan.seed, "minutes",
+                   simulate_report_is_good (trial), "seed", (json_int_t) sim->plan.seed, "minutes",
                    (json_int_t) trial->minutes, "nodes", (int) sim->plan.nodes_count, "requests",
                    (json_int_t) s_total (trial, false), "failed",
                    (json_int_t) s_total (trial, true), "lost", (json_int_t) trial->lost, "checker",

@@ -1,5 +1,5 @@
-/*  margin.c - see margin.h. */
-#include "margin.h"
+/*  legacy_availability.c - see legacy_availability.h. */
+#include "legacy_availability.h"
 
 #include <msgpack.h>
 #include <stdlib.h>
@@ -48,7 +48,7 @@ static bool s_count (const rings_t *ring, const bool *up, uint64_t *unreadable, 
     return *fewest != SIZE_MAX;
 }
 
-void margin_fill (condition_t *condition, const rings_t *ring)
+void legacy_availability_fill (condition_t *condition, const rings_t *ring)
 {
     if (HAS (condition, condition, unreadable))
         return;
@@ -72,7 +72,7 @@ void margin_fill (condition_t *condition, const rings_t *ring)
     free (up);
 }
 
-void margin_ask (condition_t *condition, cw_client_t *client)
+void legacy_availability_fetch (condition_t *condition, cw_client_t *client)
 {
     cw_reply_t reply = {0};
     rings_t ring;
@@ -81,7 +81,7 @@ void margin_ask (condition_t *condition, cw_client_t *client)
         cw_reply_clear (&reply);
         return;
     }
-    margin_fill (condition, &ring);
+    legacy_availability_fill (condition, &ring);
     codec_clear (&rings_schema, &ring);
     cw_reply_clear (&reply);
 }

@@ -1,5 +1,5 @@
-/*  caution.c - see caution.h. */
-#include "caution.h"
+/*  safety_check.c - see safety_check.h. */
+#include "safety_check.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "client/call.h"
-#include "curve.h"
+#include "connect.h"
 #include "messages/memory.h"
 #include "print.h"
 
@@ -31,19 +31,19 @@ typedef struct {
     cw_reply_t forecast; /* the worst reply to `plan`; may be empty */
     uint64_t lost;       /* partitions that the forecast loses */
     uint64_t below_r;
-} caution_t;
+} safety_check_t;
 
-static void s_clear (caution_t *self)
+static void s_clear (safety_check_t *self)
 {
     free (self->name);
     free (self->down);
     cw_reply_clear (&self->forecast);
-    *self = (caution_t){.options = self->options, .leaves = self->leaves};
+    *self = (safety_check_t){.options = self->options, .leaves = self->leaves};
 }
 
 /* ---- the forecast ---- */
 
-static void s_note (caution_t *self, const fellow_t *fellow)
+static void s_note (safety_check_t *self, const fellow_t *fellow)
 {
     char *name = print_text (fellow->name, false);
     bool it = !strcmp (name, self->name);
@@ -64,7 +64,7 @@ static void s_note (caution_t *self, const fellow_t *fellow)
 }
 
 /*  Asks one node for its forecast, and keeps it if it is the worst so far. */
-static cw_status_t s_ask (caution_t *self, cw_client_t *client)
+static cw_status_t s_ask (safety_check_t *self, cw_client_t *client)
 {
     const char *names[] = {self->name};
     cw_plan_t plan = {.lose = names, .lose_count = 1};
@@ -89,14 +89,14 @@ static cw_status_t s_ask (caution_t *self, cw_client_t *client)
     return status;
 }
 
-static void s_ask_others (caution_t *self, const condition_t *condition)
+static void s_ask_others (safety_check_t *self, const condition_t *condition)
 {
     for (size_t i = 0; i < condition->members.count; i++) {
         const fellow_t *fellow = &condition->members.items[i];
         if (!fellow->reachable || bytes_equal (fellow->name, condition->node))
             continue;
         char *endpoint = print_text (fellow->client, false);
-        cw_client_t *client = curve_member (self->options, endpoint, fellow->key, MEMBER_MS);
+        cw_client_t *client = connect_member (self->options, endpoint, fellow->key, MEMBER_MS);
         cw_status_t status = client ? s_ask (self, client) : CW_OK;
         self->silent |= status == CW_NO_NODE || status == CW_TIMEOUT;
         cw_destroy (&client);
@@ -104,7 +104,7 @@ static void s_ask_others (caution_t *self, const condition_t *condition)
     }
 }
 
-static void s_read_w (caution_t *self, cw_client_t *client)
+static void s_read_w (safety_check_t *self, cw_client_t *client)
 {
     cw_reply_t reply = {0};
     rings_t rings;
@@ -119,7 +119,7 @@ static void s_read_w (caution_t *self, cw_client_t *client)
 /*  Gathers the members' state and the forecast once. If the node rejects the plan, there is no
  *  forecast: the order is then invalid or already done. A leave may also lack one, since it loses
  *  no data. */
-static cw_status_t s_look (caution_t *self, cw_client_t *client, const char *name)
+static cw_status_t s_look (safety_check_t *self, cw_client_t *client, const char *name)
 {
     cw_reply_t reply = {0};
     condition_t condition;
@@ -150,7 +150,7 @@ static cw_status_t s_look (caution_t *self, cw_client_t *client, const char *nam
 }
 
 /*  Repeats s_look until the node knows which members are dead, or the time-out passes. */
-static cw_status_t s_foresee (caution_t *self, cw_client_t *client, const char *name)
+static cw_status_t s_foresee (safety_check_t *self, cw_client_t *client, const char *name)
 {
     uint64_t until_us = clock_now_us () + (uint64_t) self->options->timeout_ms * 1000;
     cw_status_t status = s_look (self, client, name);
@@ -161,7 +161,7 @@ static cw_status_t s_foresee (caution_t *self, cw_client_t *client, const char *
     return status;
 }
 
-static harm_t s_judge (const caution_t *self)
+static harm_t s_judge (const safety_check_t *self)
 {
     if (!self->forecast.size || self->told)
         return HARM_NONE;
@@ -172,14 +172,14 @@ static harm_t s_judge (const caution_t *self)
 
 /*  Whether the node would refuse the removal because the member responds. The order must still not
  *  be sent: the member could die in between. */
-static bool s_is_refused (const caution_t *self)
+static bool s_is_refused (const safety_check_t *self)
 {
     return self->answers && !self->leaves;
 }
 
 /* ---- warnings and confirmation ---- */
 
-static void s_foretell (const caution_t *self)
+static void s_foretell (const safety_check_t *self)
 {
     planned_t planned;
     if (s_is_refused (self) || !self->forecast.size ||
@@ -199,7 +199,7 @@ static void s_foretell (const caution_t *self)
     codec_clear (&planned_schema, &planned);
 }
 
-static char *s_danger (const caution_t *self, harm_t harm)
+static char *s_danger (const safety_check_t *self, harm_t harm)
 {
     char *partitions = print_count (harm == HARM_LOSES ? self->lost : self->below_r, "partition");
     char *text;
@@ -215,7 +215,7 @@ static char *s_danger (const caution_t *self, harm_t harm)
     return text;
 }
 
-static char *s_advice (const caution_t *self)
+static char *s_advice (const safety_check_t *self)
 {
     if (self->down && *self->down)
         return print_format ("first start what is down, which brings its data along: %s",
@@ -223,7 +223,7 @@ static char *s_advice (const caution_t *self)
     return print_format ("first have another node join");
 }
 
-static char *s_refusal (const caution_t *self)
+static char *s_refusal (const safety_check_t *self)
 {
     if (self->own)
         return print_format ("a node cannot remove itself: use leave");
@@ -238,7 +238,7 @@ static void s_say (const char *prefix, char *sentence)
 }
 
 /*  Decides whether the order may be sent despite the harm. */
-static command_exit_t s_ask_user (const caution_t *self, harm_t harm)
+static command_exit_t s_ask_user (const safety_check_t *self, harm_t harm)
 {
     if (s_is_refused (self)) {
         s_say ("bad_request: ", s_refusal (self));
@@ -258,10 +258,10 @@ static command_exit_t s_ask_user (const caution_t *self, harm_t harm)
     return COMMAND_REFUSED;
 }
 
-command_exit_t caution_take (const options_t *options, cw_client_t *client, const char *name,
-                             bool *loses)
+command_exit_t safety_check_confirm (const options_t *options, cw_client_t *client,
+                                     const char *name, bool *loses)
 {
-    caution_t self = {.options = options, .leaves = !name};
+    safety_check_t self = {.options = options, .leaves = !name};
     harm_t agreed = options->lose_data ? HARM_LOSES : HARM_NONE;
     bool foretold = false;
     command_exit_t result = COMMAND_DONE;
@@ -283,10 +283,10 @@ command_exit_t caution_take (const options_t *options, cw_client_t *client, cons
     return status == CW_OK ? result : command_fail (client, status);
 }
 
-cw_status_t caution_assess (const options_t *options, cw_client_t *client, const char *name,
-                            risk_t *risk)
+cw_status_t safety_check_assess (const options_t *options, cw_client_t *client, const char *name,
+                                 risk_t *risk)
 {
-    caution_t self = {.options = options, .leaves = !name};
+    safety_check_t self = {.options = options, .leaves = !name};
     *risk = (risk_t){0};
     cw_status_t status = s_foresee (&self, client, name);
     self.own = false; /* the user did not choose the connected node */
@@ -305,7 +305,7 @@ cw_status_t caution_assess (const options_t *options, cw_client_t *client, const
     return status;
 }
 
-void caution_clear (risk_t *risk)
+void safety_check_clear (risk_t *risk)
 {
     cw_reply_clear (&risk->forecast);
     free (risk->danger);
@@ -314,7 +314,8 @@ void caution_clear (risk_t *risk)
     *risk = (risk_t){0};
 }
 
-cw_status_t caution_remove (cw_client_t *client, const char *name, bool loses, cw_reply_t *reply)
+cw_status_t safety_check_remove (cw_client_t *client, const char *name, bool loses,
+                                 cw_reply_t *reply)
 {
     if (!loses) {
         cw_status_t status = cw_remove_replicated (client, name, reply);

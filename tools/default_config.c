@@ -1,5 +1,5 @@
-/*  starter.c - see starter.h. */
-#include "starter.h"
+/*  default_config.c - see default_config.h. */
+#include "default_config.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -10,7 +10,7 @@
 #include "actors/runtime/host.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
-#include "output.h"
+#include "atomic_file.h"
 
 /*  Uses the names and ports of config/node.cfg, so that a copy of that file opens the same data. */
 static const char s_text[] =
@@ -48,16 +48,16 @@ static bool s_find_folder (char folder[LIMIT_PATH_BYTES])
 
 static int s_write (const char *file, char *why)
 {
-    output_t output;
-    if (output_open (&output, file, OUTPUT_PUBLIC, why) != 0)
+    atomic_file_t output;
+    if (atomic_file_open (&output, file, ATOMIC_FILE_PUBLIC, why) != 0)
         return -1;
     fputs (s_text, output.file);
-    int rc = output_keep (&output, "", true, why);
-    output_drop (&output);
+    int rc = atomic_file_commit (&output, "", true, why);
+    atomic_file_discard (&output);
     return rc == 0 || access (file, F_OK) == 0 ? 0 : -1; /* another process may have written it */
 }
 
-char *starter_file (char *why)
+char *default_config_file (char *why)
 {
     char folder[LIMIT_PATH_BYTES];
     if (!s_find_folder (folder)) {
@@ -80,7 +80,7 @@ char *starter_file (char *why)
     return NULL;
 }
 
-void starter_tell (const char *file, const config_t *config)
+void default_config_announce (const char *file, const config_t *config)
 {
     fprintf (stderr,
              "\n"

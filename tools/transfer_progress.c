@@ -1,5 +1,5 @@
-/*  gauge.c - see gauge.h. */
-#include "gauge.h"
+/*  transfer_progress.c - see transfer_progress.h. */
+#include "transfer_progress.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -20,34 +20,34 @@ static double s_now (void)
     return (double) now.tv_sec + (double) now.tv_nsec / 1e9;
 }
 
-void gauge_begin (gauge_t *self, const char *what)
+void transfer_progress_begin (transfer_progress_t *self, const char *what)
 {
     double now_s = s_now ();
-    *self = (gauge_t){.what = what,
-                      .terminal = isatty (STDERR_FILENO) == 1,
-                      .began_s = now_s,
-                      .line_s = now_s,
-                      .moved_s = now_s};
+    *self = (transfer_progress_t){.what = what,
+                                  .terminal = isatty (STDERR_FILENO) == 1,
+                                  .began_s = now_s,
+                                  .line_s = now_s,
+                                  .moved_s = now_s};
 }
 
-static void s_end_line (gauge_t *self)
+static void s_end_line (transfer_progress_t *self)
 {
     if (self->shown)
         fputc ('\n', stderr);
     self->shown = false;
 }
 
-void gauge_end (gauge_t *self)
+void transfer_progress_end (transfer_progress_t *self)
 {
     s_end_line (self);
 }
 
-double gauge_seconds (const gauge_t *self)
+double transfer_progress_seconds (const transfer_progress_t *self)
 {
     return s_now () - self->began_s;
 }
 
-void gauge_say (gauge_t *self, const char *line)
+void transfer_progress_say (transfer_progress_t *self, const char *line)
 {
     s_end_line (self);
     command_say ("%s", line);
@@ -56,14 +56,14 @@ void gauge_say (gauge_t *self, const char *line)
 /* ---- display ---- */
 
 /*  Keys gained or lost per second since the first reading. */
-static double s_rate (const gauge_t *self, double seconds)
+static double s_rate (const transfer_progress_t *self, double seconds)
 {
     uint64_t keys = self->last.keys;
     uint64_t moved = keys > self->first ? keys - self->first : self->first - keys;
     return seconds > 0 ? (double) moved / seconds : 0;
 }
 
-static void s_print (gauge_t *self, double seconds)
+static void s_print (transfer_progress_t *self, double seconds)
 {
     uint64_t slots = self->last.slots;
     uint64_t arrived = self->most - slots;
@@ -82,7 +82,7 @@ static void s_print (gauge_t *self, double seconds)
     self->shown = self->terminal;
 }
 
-bool gauge_show (gauge_t *self, reading_t reading)
+bool transfer_progress_show (transfer_progress_t *self, reading_t reading)
 {
     double now_s = s_now ();
     const reading_t *last = &self->last;

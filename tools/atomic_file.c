@@ -1,5 +1,5 @@
-/*  output.c - see output.h. */
-#include "output.h"
+/*  atomic_file.c - see atomic_file.h. */
+#include "atomic_file.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -72,7 +72,7 @@ static char *s_beside (const char *path, unsigned number)
 
 /*  Creates an unnamed file, or a temporary name if the file system has no unnamed files. Returns
  *  the descriptor, or -1. */
-static int s_create (output_t *self, mode_t mode)
+static int s_create (atomic_file_t *self, mode_t mode)
 {
     char folder[PATH_MAX];
     snprintf (folder, sizeof folder, "%s", self->path);
@@ -99,11 +99,11 @@ static int s_inherit (int file, const struct stat *old)
     return fchmod (file, mode);
 }
 
-int output_open (output_t *self, const char *name, output_mode_t mode, char *why)
+int atomic_file_open (atomic_file_t *self, const char *name, atomic_file_mode_t mode, char *why)
 {
     struct stat old;
     char path[PATH_MAX];
-    *self = (output_t){0};
+    *self = (atomic_file_t){0};
     if (strcmp (name, "-") == 0) {
         self->file = stdout;
         return 0;
@@ -120,7 +120,7 @@ int output_open (output_t *self, const char *name, output_mode_t mode, char *why
         if (file >= 0 && there && s_inherit (file, &old) != 0) {
             s_fail (name, "written", why);
             close (file);
-            output_drop (self);
+            atomic_file_discard (self);
             return -1;
         }
     }
@@ -128,14 +128,14 @@ int output_open (output_t *self, const char *name, output_mode_t mode, char *why
     if (self->file)
         return 0;
     s_fail (name, "written", why);
-    output_drop (self);
+    atomic_file_discard (self);
     return -1;
 }
 
 /* ---- committing ---- */
 
 /*  Links an unnamed file to `name`, which must not exist. */
-static int s_name (const output_t *self, const char *name)
+static int s_name (const atomic_file_t *self, const char *name)
 {
     char link[64];
     snprintf (link, sizeof link, "/proc/self/fd/%d", fileno (self->file));
@@ -143,7 +143,7 @@ static int s_name (const output_t *self, const char *name)
 }
 
 /*  Moves the file to `path`. Replaces an existing file unless `fresh` is set. */
-static int s_place (output_t *self, const char *path, bool fresh)
+static int s_place (atomic_file_t *self, const char *path, bool fresh)
 {
     if (!self->beside && s_name (self, path) == 0)
         return 0;
@@ -180,7 +180,7 @@ static void s_sync_folder (const char *path)
     }
 }
 
-int output_keep (output_t *self, const char *suffix, bool fresh, char *why)
+int atomic_file_commit (atomic_file_t *self, const char *suffix, bool fresh, char *why)
 {
     char path[PATH_MAX + 16];
     snprintf (path, sizeof path, "%s%s", self->path ? self->path : "the output", suffix);
@@ -192,12 +192,12 @@ int output_keep (output_t *self, const char *suffix, bool fresh, char *why)
     else if (self->path)
         s_sync_folder (path);
     int error = errno;
-    output_drop (self);
+    atomic_file_discard (self);
     errno = error;
     return whole ? 0 : -1;
 }
 
-void output_drop (output_t *self)
+void atomic_file_discard (atomic_file_t *self)
 {
     if (self->file && self->file != stdout)
         fclose (self->file);
@@ -205,5 +205,5 @@ void output_drop (output_t *self)
         unlink (self->beside);
     free (self->beside);
     free (self->path);
-    *self = (output_t){0};
+    *self = (atomic_file_t){0};
 }

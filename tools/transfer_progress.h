@@ -1,10 +1,11 @@
-/*  gauge.h - shows the progress of a membership change: slots left, keys per second, time left.
+/*  transfer_progress.h - shows the progress of a membership change: slots left, keys per second,
+ *  time left.
  *
  *  On a terminal it redraws a bar on standard error. Otherwise it prints a line every few
  *  seconds.
  */
-#ifndef CARTWHEEL_GAUGE_H
-#define CARTWHEEL_GAUGE_H
+#ifndef CARTWHEEL_TRANSFER_PROGRESS_H
+#define CARTWHEEL_TRANSFER_PROGRESS_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -29,19 +30,19 @@ typedef struct {
     double began_s;
     double line_s;  /* when the last line was printed */
     double moved_s; /* when something last changed */
-} gauge_t;
+} transfer_progress_t;
 
-void gauge_begin (gauge_t *self, const char *what);
+void transfer_progress_begin (transfer_progress_t *self, const char *what);
 /*  Ends the bar. */
-void gauge_end (gauge_t *self);
+void transfer_progress_end (transfer_progress_t *self);
 
 /*  Shows the progress. Returns true if it has stalled so long that the caller should explain
  *  why. */
-bool gauge_show (gauge_t *self, reading_t reading);
+bool transfer_progress_show (transfer_progress_t *self, reading_t reading);
 
 /*  Prints a sentence on a line of its own. */
-void gauge_say (gauge_t *self, const char *line);
+void transfer_progress_say (transfer_progress_t *self, const char *line);
 /*  Seconds since the beginning. */
-double gauge_seconds (const gauge_t *self);
+double transfer_progress_seconds (const transfer_progress_t *self);
 
 #endif

@@ -1,5 +1,5 @@
-/*  meter.c - see meter.h. */
-#include "meter.h"
+/*  progress_bar.c - see progress_bar.h. */
+#include "progress_bar.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,8 +8,8 @@
 
 #include "print.h"
 
-#define METER_TERMINAL_US 100000u
-#define METER_LINE_US 5000000u
+#define PROGRESS_BAR_TERMINAL_US 100000u
+#define PROGRESS_BAR_LINE_US 5000000u
 
 static uint64_t s_now_us (void)
 {
@@ -18,28 +18,29 @@ static uint64_t s_now_us (void)
     return (uint64_t) now.tv_sec * 1000000 + (uint64_t) now.tv_nsec / 1000;
 }
 
-void meter_begin (meter_t *self, const char *title, size_t total)
+void progress_bar_begin (progress_bar_t *self, const char *title, size_t total)
 {
     uint64_t now_us = s_now_us ();
-    *self = (meter_t){.title = title,
-                      .total = total,
-                      .terminal = isatty (STDERR_FILENO) == 1,
-                      .began_us = now_us,
-                      .shown_us = now_us};
+    *self = (progress_bar_t){.title = title,
+                             .total = total,
+                             .terminal = isatty (STDERR_FILENO) == 1,
+                             .began_us = now_us,
+                             .shown_us = now_us};
 }
 
-static void s_show_bar (const meter_t *self, size_t done, double rate)
+static void s_show_bar (const progress_bar_t *self, size_t done, double rate)
 {
     char *rest = print_format ("%3zu %% %zu, %.0f/s", 100 * done / self->total, done, rate);
     print_bar (self->title, (double) done / (double) self->total, rest);
     free (rest);
 }
 
-void meter_show (meter_t *self, size_t done)
+void progress_bar_show (progress_bar_t *self, size_t done)
 {
     uint64_t now_us = s_now_us ();
     bool whole = done == self->total;
-    if (now_us - self->shown_us < (self->terminal ? METER_TERMINAL_US : METER_LINE_US) &&
+    if (now_us - self->shown_us <
+            (self->terminal ? PROGRESS_BAR_TERMINAL_US : PROGRESS_BAR_LINE_US) &&
         !(whole && self->terminal))
         return;
     self->shown_us = now_us;
@@ -56,7 +57,7 @@ void meter_show (meter_t *self, size_t done)
         fprintf (stderr, "%s: %zu, %.0f/s\n", self->title, done, rate);
 }
 
-void meter_break (const meter_t *self)
+void progress_bar_break (const progress_bar_t *self)
 {
     if (self->terminal)
         fputc ('\n', stderr);

@@ -1,10 +1,11 @@
-/*  folder.h - reads a folder of NODE.cfg files, as tools/cluster uses them, and cross-checks them.
+/*  config_folder.h - reads a folder of NODE.cfg files, as tools/cluster uses them, and cross-checks
+ *  them.
  *
  *  `cartwheeld --check` finds the errors of a single file. A conflict between two files would
  *  otherwise show only when the nodes meet.
  */
-#ifndef CARTWHEEL_FOLDER_H
-#define CARTWHEEL_FOLDER_H
+#ifndef CARTWHEEL_CONFIG_FOLDER_H
+#define CARTWHEEL_CONFIG_FOLDER_H
 
 #include "actors/runtime/config.h"
 
@@ -12,14 +13,14 @@ typedef struct {
     char **files; /* names without the folder, in natural order: node2 before node10 */
     config_t **configs;
     size_t count;
-} folder_t;
+} config_folder_t;
 
 /*  Reads up to `most` files. Returns 0, or prints the errors and returns -1. Always call
- *  folder_clear afterwards. */
-int folder_load (folder_t *self, const char *path, size_t most);
-void folder_clear (folder_t *self);
+ *  config_folder_clear afterwards. */
+int config_folder_load (config_folder_t *self, const char *path, size_t most);
+void config_folder_clear (config_folder_t *self);
 
 /*  The index of the node with that name, or `count`. */
-size_t folder_find (const folder_t *self, const char *name, size_t size);
+size_t config_folder_find (const config_folder_t *self, const char *name, size_t size);
 
 #endif

@@ -1,9 +1,9 @@
-/*  curve.c - see curve.h. */
-#include "curve.h"
+/*  connect.c - see connect.h. */
+#include "connect.h"
 
 #include "messages/certificate.h"
 
-cw_client_t *curve_client (const options_t *options)
+cw_client_t *connect_cluster (const options_t *options)
 {
     if (!options->certificate)
         return cw_new (options->endpoints, options->timeout_ms);
@@ -11,7 +11,7 @@ cw_client_t *curve_client (const options_t *options)
                          options->server_keys, options->server_keys_count);
 }
 
-cw_client_t *curve_node (const options_t *options, const char *endpoint, size_t i, int timeout_ms)
+cw_client_t *connect_node (const options_t *options, const char *endpoint, size_t i, int timeout_ms)
 {
     if (!options->certificate)
         return cw_new (endpoint, timeout_ms);
@@ -21,8 +21,8 @@ cw_client_t *curve_node (const options_t *options, const char *endpoint, size_t 
                          1);
 }
 
-cw_client_t *curve_member (const options_t *options, const char *endpoint, bytes_t key,
-                           int timeout_ms)
+cw_client_t *connect_member (const options_t *options, const char *endpoint, bytes_t key,
+                             int timeout_ms)
 {
     if (!options->certificate)
         return cw_new (endpoint, timeout_ms);
@@ -32,7 +32,7 @@ cw_client_t *curve_member (const options_t *options, const char *endpoint, bytes
     return cw_new_curve (NULL, endpoint, timeout_ms, options->certificate, &node, 1);
 }
 
-const uint8_t *curve_key (const options_t *options, size_t i)
+const uint8_t *connect_server_key (const options_t *options, size_t i)
 {
     return i < options->server_keys_count ? options->server_keys[i].public_key : NULL;
 }

@@ -1,5 +1,5 @@
-/*  folder.c - see folder.h. */
-#include "folder.h"
+/*  config_folder.c - see config_folder.h. */
+#include "config_folder.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -21,7 +21,7 @@ static int s_is_config (const struct dirent *entry)
 }
 
 /*  Lists the configuration files. */
-static int s_list (folder_t *self, const char *path, size_t most)
+static int s_list (config_folder_t *self, const char *path, size_t most)
 {
     struct dirent **entries = NULL;
     int count = scandir (path, &entries, s_is_config, versionsort);
@@ -44,7 +44,7 @@ static int s_list (folder_t *self, const char *path, size_t most)
 }
 
 /*  Reads all files, so that all errors are reported at once. */
-static int s_read (folder_t *self, const char *path)
+static int s_read (config_folder_t *self, const char *path)
 {
     int rc = 0;
     for (size_t i = 0; i < self->count; i++) {
@@ -67,7 +67,7 @@ static int s_read (folder_t *self, const char *path)
 /* ---- consistency between files ---- */
 
 /*  Reports a setting that differs but must be equal on all members. */
-static int s_check_agreed (const folder_t *self, size_t index)
+static int s_check_agreed (const config_folder_t *self, size_t index)
 {
     const settings_t *one = &self->configs[0]->settings, *other = &self->configs[index]->settings;
     const char *name = strcmp (one->cluster, other->cluster) != 0 ? "cluster/name"
@@ -83,7 +83,7 @@ static int s_check_agreed (const folder_t *self, size_t index)
 }
 
 /*  Reports a setting that two nodes share but must be unique. */
-static int s_check_own (const folder_t *self, size_t a, size_t b)
+static int s_check_own (const config_folder_t *self, size_t a, size_t b)
 {
     const settings_t *one = &self->configs[a]->settings, *other = &self->configs[b]->settings;
     const char *name = !strcmp (one->name, other->name)       ? "node/name"
@@ -99,7 +99,7 @@ static int s_check_own (const folder_t *self, size_t a, size_t b)
 }
 
 /*  Replaces a seed that names a node's bound endpoint by the node's advertised endpoint. */
-static void s_settle_seed (const folder_t *self, char *seed, size_t size)
+static void s_settle_seed (const config_folder_t *self, char *seed, size_t size)
 {
     endpoint_t wanted, bound;
     for (size_t i = 0; i < self->count; i++)
@@ -110,10 +110,10 @@ static void s_settle_seed (const folder_t *self, char *seed, size_t size)
         }
 }
 
-int folder_load (folder_t *self, const char *path, size_t most)
+int config_folder_load (config_folder_t *self, const char *path, size_t most)
 {
     int rc = 0;
-    *self = (folder_t){0};
+    *self = (config_folder_t){0};
     if (s_list (self, path, most) != 0 || s_read (self, path) != 0)
         return -1;
     for (size_t i = 1; i < self->count && rc == 0; i++) {
@@ -127,7 +127,7 @@ int folder_load (folder_t *self, const char *path, size_t most)
     return rc;
 }
 
-void folder_clear (folder_t *self)
+void config_folder_clear (config_folder_t *self)
 {
     for (size_t i = 0; i < self->count; i++) {
         free (self->files[i]);
@@ -135,10 +135,10 @@ void folder_clear (folder_t *self)
     }
     free (self->files);
     free (self->configs);
-    *self = (folder_t){0};
+    *self = (config_folder_t){0};
 }
 
-size_t folder_find (const folder_t *self, const char *name, size_t size)
+size_t config_folder_find (const config_folder_t *self, const char *name, size_t size)
 {
     size_t i = 0;
     while (i < self->count && (strlen (self->configs[i]->settings.name) != size ||

@@ -1,5 +1,5 @@
-/*  follow.c - see follow.h. */
-#include "follow.h"
+/*  transfer_wait.c - see transfer_wait.h. */
+#include "transfer_wait.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -8,7 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "curve.h"
+#include "connect.h"
 #include "messages/memory.h"
 #include "print.h"
 
@@ -32,14 +32,14 @@ typedef struct {
 
 typedef struct {
     const options_t *options;
-    gauge_t gauge;
+    transfer_progress_t progress;
     bool own; /* only slots that move to the connected node count */
     contact_t *contacts;
     size_t contacts_count;
-} follow_t;
+} transfer_wait_t;
 
 /*  The client of a member; NULL if its endpoint is invalid. */
-static cw_client_t *s_contact (follow_t *self, const fellow_t *fellow)
+static cw_client_t *s_contact (transfer_wait_t *self, const fellow_t *fellow)
 {
     char *text = print_text (fellow->client, false);
     for (size_t i = 0; i < self->contacts_count; i++)
@@ -50,13 +50,13 @@ static cw_client_t *s_contact (follow_t *self, const fellow_t *fellow)
     self->contacts = memory_grow (self->contacts, self->contacts_count, sizeof *self->contacts);
     contact_t *contact = &self->contacts[self->contacts_count++];
     *contact = (contact_t){.endpoint = text,
-                           .client = curve_member (self->options, text, fellow->key, MEMBER_MS)};
+                           .client = connect_member (self->options, text, fellow->key, MEMBER_MS)};
     return contact->client;
 }
 
-static void s_close (follow_t *self)
+static void s_close (transfer_wait_t *self)
 {
-    gauge_end (&self->gauge);
+    transfer_progress_end (&self->progress);
     for (size_t i = 0; i < self->contacts_count; i++) {
         cw_destroy (&self->contacts[i].client);
         free (self->contacts[i].endpoint);
@@ -64,7 +64,7 @@ static void s_close (follow_t *self)
     free (self->contacts);
 }
 
-static void s_add (follow_t *self, outlook_t *outlook, const condition_t *condition)
+static void s_add (transfer_wait_t *self, outlook_t *outlook, const condition_t *condition)
 {
     outlook->reading.moving += condition->transfers.count;
     outlook->reading.keys += self->own ? 0 : condition->keys;
@@ -73,7 +73,7 @@ static void s_add (follow_t *self, outlook_t *outlook, const condition_t *condit
 }
 
 /*  Asks a member for its own transfers. */
-static void s_ask (follow_t *self, const fellow_t *fellow, outlook_t *outlook)
+static void s_ask (transfer_wait_t *self, const fellow_t *fellow, outlook_t *outlook)
 {
     const char *why;
     condition_t condition;
@@ -115,7 +115,7 @@ static uint64_t s_lacking (const condition_t *condition, uint64_t slots)
     return share > (double) slots ? (uint64_t) share - slots : 0;
 }
 
-static command_exit_t s_look (follow_t *self, cw_client_t *client, outlook_t *outlook)
+static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outlook_t *outlook)
 {
     condition_t condition;
     cw_reply_t reply = {0};
@@ -146,7 +146,7 @@ static command_exit_t s_look (follow_t *self, cw_client_t *client, outlook_t *ou
 }
 
 /*  Prints why nothing moves, and the remedy. */
-static void s_explain (follow_t *self, const outlook_t *outlook)
+static void s_explain (transfer_wait_t *self, const outlook_t *outlook)
 {
     char *line;
     if (outlook->missing[0] != 0)
@@ -158,28 +158,28 @@ static void s_explain (follow_t *self, const outlook_t *outlook)
         line = print_format ("nothing has moved for a while, with %zu slots on their way: "
                              "`cartwheel status` of each node, and its log, may say why; is "
                              "background work paused?",
-                             self->gauge.last.moving);
-    gauge_say (&self->gauge, line);
+                             self->progress.last.moving);
+    transfer_progress_say (&self->progress, line);
     free (line);
 }
 
 static command_exit_t s_follow (const options_t *options, cw_client_t *client, const char *what,
-                                bool own, followed_t *followed)
+                                bool own, transfer_wait_result_t *followed)
 {
-    follow_t self = {.options = options, .own = own};
-    gauge_begin (&self.gauge, what);
+    transfer_wait_t self = {.options = options, .own = own};
+    transfer_progress_begin (&self.progress, what);
     command_exit_t result = COMMAND_DONE;
     for (bool over = false; !over && result == COMMAND_DONE;) {
         outlook_t outlook = {.missing = memory_string ("")};
         result = s_look (&self, client, &outlook);
         over = outlook.over;
-        *followed = (followed_t){.members = outlook.members,
-                                 .slots = outlook.slots,
-                                 .seconds = gauge_seconds (&self.gauge)};
+        *followed = (transfer_wait_result_t){.members = outlook.members,
+                                             .slots = outlook.slots,
+                                             .seconds = transfer_progress_seconds (&self.progress)};
         if (result == COMMAND_DONE && !over) {
             if (outlook.reading.slots < outlook.reading.moving)
                 outlook.reading.slots = outlook.reading.moving;
-            if (gauge_show (&self.gauge, outlook.reading))
+            if (transfer_progress_show (&self.progress, outlook.reading))
                 s_explain (&self, &outlook);
             nanosleep (&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
         }
@@ -189,12 +189,14 @@ static command_exit_t s_follow (const options_t *options, cw_client_t *client, c
     return result;
 }
 
-command_exit_t follow_rebuild (const options_t *options, cw_client_t *client, followed_t *followed)
+command_exit_t transfer_wait_rebuild (const options_t *options, cw_client_t *client,
+                                      transfer_wait_result_t *followed)
 {
     return s_follow (options, client, "rebuilding", false, followed);
 }
 
-command_exit_t follow_join (const options_t *options, cw_client_t *client, followed_t *followed)
+command_exit_t transfer_wait_join (const options_t *options, cw_client_t *client,
+                                   transfer_wait_result_t *followed)
 {
     return s_follow (options, client, "joining", true, followed);
 }
