@@ -136,13 +136,13 @@
 #define LIMIT_TIMELINE_BYTES (4u << 20)    /* of events that a node keeps */
 
 /* `cartwheel web`. */
-#define LIMIT_WEB_STATIONS_COUNT 256u /* nodes that it watches */
-#define LIMIT_WEB_EVENTS_COUNT 200u   /* that it keeps */
+#define LIMIT_WEB_NODES_COUNT 256u  /* nodes that it watches */
+#define LIMIT_WEB_EVENTS_COUNT 200u /* that it keeps */
 #define LIMIT_WEB_CONNECTIONS_COUNT 128u
 /* A request with its headers, and what is being sent. */
 #define LIMIT_WEB_CONNECTION_BYTES (32u * 1024)
-#define LIMIT_WEB_STREAMS_COUNT 32u   /* of events, to browsers */
-#define LIMIT_WEB_INQUIRIES_COUNT 16u /* keys that are looked at, at once */
+#define LIMIT_WEB_STREAMS_COUNT 32u     /* of events, to browsers */
+#define LIMIT_WEB_INSPECTIONS_COUNT 16u /* keys that are looked at, at once */
 
 /* `cartwheel http`. */
 #define LIMIT_HTTP_CONNECTIONS_COUNT 1000u

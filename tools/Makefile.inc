@@ -53,6 +53,7 @@ cartwheel_SOURCES = \
 	%D%/descriptors.c %D%/descriptors.h \
 	%D%/event.c %D%/event.h \
 	%D%/health.c %D%/health.h \
+	%D%/http_server.c %D%/http_server.h \
 	%D%/import_plan.c %D%/import_plan.h \
 	%D%/interrupt.c %D%/interrupt.h \
 	%D%/key.c %D%/key.h \
@@ -66,7 +67,6 @@ cartwheel_SOURCES = \
 	%D%/safety_check.c %D%/safety_check.h \
 	%D%/screen.c %D%/screen.h \
 	%D%/simulate_report.c %D%/simulate_report.h \
-	%D%/site.c %D%/site.h \
 	%D%/stream.c %D%/stream.h \
 	%D%/transfer_progress.c %D%/transfer_progress.h \
 	%D%/transfer_wait.c %D%/transfer_wait.h \

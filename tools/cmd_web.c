@@ -27,25 +27,26 @@ static int s_catch_signals (void)
     return signalfd (-1, &set, SFD_CLOEXEC);
 }
 
-static void s_serve (server_t *server, watch_t *watch, events_t *events, int signals)
+static void s_serve (server_t *server, poller_t *poller, events_t *events, int signals)
 {
     enum { SIGNALS, BROWSERS, OTHERS };
-    struct pollfd items[OTHERS + 2 * LIMIT_WEB_STATIONS_COUNT + LIMIT_WEB_INQUIRIES_COUNT +
+    struct pollfd items[OTHERS + 2 * LIMIT_WEB_NODES_COUNT + LIMIT_WEB_INSPECTIONS_COUNT +
                         GATEWAY_POLL_COUNT];
     gateway_t *gateway = &server->proxy.gateway;
     items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
-    items[BROWSERS] = (struct pollfd){.fd = site_descriptor (&gateway->site), .events = POLLIN};
+    items[BROWSERS] =
+        (struct pollfd){.fd = http_server_descriptor (&gateway->http), .events = POLLIN};
     do {
-        watch_work (watch);
-        events_work (events, watch);
+        poller_work (poller);
+        events_work (events, poller);
         server_work (server);
-        size_t count = OTHERS + watch_poll (watch, items + OTHERS);
+        size_t count = OTHERS + poller_poll (poller, items + OTHERS);
         count += events_poll (events, items + count);
-        count += inquiries_poll (&server->inquiries, items + count);
+        count += inspections_poll (&server->inspections, items + count);
         struct pollfd *store = items + count;
         count += gateway_poll (gateway, store);
         items[SIGNALS].revents = 0;
-        poll (items, count, (int) site_patience (&gateway->site, WEB_TICK_MS));
+        poll (items, count, (int) http_server_timeout_ms (&gateway->http, WEB_TICK_MS));
         gateway_work (gateway, store);
     } while (!items[SIGNALS].revents);
 }
@@ -55,28 +56,28 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     (void) client;
     const char *listen = options->listen ? options->listen : WEB_LISTEN;
     const char *monitor = options->monitor ? options->monitor : getenv ("CARTWHEEL_MONITOR");
-    watch_t watch;
+    poller_t poller;
     events_t events = {0};
     server_t server = {0};
     command_exit_t result = COMMAND_USAGE;
-    if (watch_begin (&watch, options))
+    if (poller_begin (&poller, options))
         command_say ("\"%s\" is no endpoint; one looks like " OPTIONS_NODE, options->endpoints);
     else if (!events_begin (&events, monitor && *monitor ? monitor : NULL, options)) {
         int signals = s_catch_signals ();
-        result = server_begin (&server, listen, options, &watch, &events);
+        result = server_begin (&server, listen, options, &poller, &events);
         if (result == COMMAND_DONE) {
             command_say ("http://%s/ shows the cluster until Ctrl-C%s%s", listen,
-                         server.proxy.gateway.site.local
+                         server.proxy.gateway.http.local
                              ? ""
                              : "; whoever reaches that address can look, without a password",
                          options->operate ? "; the token allows changes of keys and members" : "");
-            s_serve (&server, &watch, &events, signals);
+            s_serve (&server, &poller, &events, signals);
         }
         close (signals);
     }
     server_end (&server);
     events_end (&events);
-    watch_end (&watch);
+    poller_end (&poller);
     return result;
 }
 

@@ -21,7 +21,7 @@ typedef struct {
 typedef struct {
     const char *prefix;
     bytes_t wanted; /* the prefix sent to the nodes; empty if they cannot filter */
-    key_scan_visit_fn *visit;
+    key_scan_visit_fn *exchange;
     void *argument;
     pipeline_t *pipeline;
     part_t flying[CONNECTIONS * DEPTH]; /* by place */
@@ -96,7 +96,7 @@ static void s_take_page (key_scan_t *self, part_t part, const completion_t *comp
     for (size_t i = 0; i < page.keys.count && !self->over; i++) {
         bytes_t key = bytes_lend (page.keys.items[i].bytes);
         if (!self->prefix || key_begins (key, self->prefix))
-            self->over = !self->visit (self->argument, key);
+            self->over = !self->exchange (self->argument, key);
     }
     bytes_clear (&part.after);
     part.after = bytes_copy (next.data, next.size);
@@ -183,10 +183,10 @@ static command_exit_t s_sweep (key_scan_t *self, const options_t *options)
 }
 
 command_exit_t key_scan_run (const options_t *options, cw_client_t *client, const char *prefix,
-                             key_scan_visit_fn *visit, void *argument, uint32_t *missing,
+                             key_scan_visit_fn *exchange, void *argument, uint32_t *missing,
                              uint32_t *partitions)
 {
-    key_scan_t self = {.prefix = prefix, .visit = visit, .argument = argument};
+    key_scan_t self = {.prefix = prefix, .exchange = exchange, .argument = argument};
     *missing = *partitions = 0;
     cw_status_t status = key_count_partitions (client, &self.partitions);
     if (status != CW_OK)

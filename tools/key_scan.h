@@ -15,7 +15,7 @@ typedef bool (key_scan_visit_fn) (void *argument, bytes_t key);
 /*  `prefix` is as the user typed it (key_begins), or NULL for all keys. Returns COMMAND_DONE, or
  *  prints the error. In that case, `missing` of all `partitions` were not listed completely. */
 command_exit_t key_scan_run (const options_t *options, cw_client_t *client, const char *prefix,
-                             key_scan_visit_fn *visit, void *argument, uint32_t *missing,
+                             key_scan_visit_fn *exchange, void *argument, uint32_t *missing,
                              uint32_t *partitions);
 
 #endif

@@ -1,18 +1,18 @@
 ##  Makefile.inc - `cartwheel http`
 
 cartwheel_SOURCES += \
+	%D%/auth.c %D%/auth.h \
 	%D%/bulk.c \
 	%D%/count.c \
-	%D%/crew.c %D%/crew.h \
-	%D%/gate.c %D%/gate.h \
+	%D%/exchange.c %D%/exchange.h \
 	%D%/gateway.c %D%/gateway.h \
-	%D%/lane.c %D%/lane.h \
 	%D%/listing.c \
+	%D%/multiplexer.c %D%/multiplexer.h \
 	%D%/object.c \
 	%D%/openapi.h \
 	%D%/siblings.c %D%/siblings.h \
 	%D%/tag.c %D%/tag.h \
-	%D%/visit.c %D%/visit.h
+	%D%/workers.c %D%/workers.h
 EXTRA_DIST += %D%/README.md %D%/openapi.json
 
 # openapi.json as an array, so that the program is all there is.

@@ -212,7 +212,7 @@ static json_t *s_describe (const item_t *item)
     if (item->wrong)
         return s_refusal ("bad_request", item->wrong);
     if (call->status != CW_OK)
-        return s_refusal (cw_status_name (call->status), visit_advice (call->status));
+        return s_refusal (cw_status_name (call->status), exchange_advice (call->status));
     json_t *answer = json_pack ("{s:s}", "status", "ok");
     if (call->op == CW_DELETE)
         return answer;
@@ -227,7 +227,7 @@ static json_t *s_describe (const item_t *item)
 
 /*  Runs a slice of calls from `first`, and appends the results. Returns the size of their
  *  values. */
-static size_t s_do_slice (visit_t *self, cw_client_t *client, const json_t *calls, size_t first,
+static size_t s_do_slice (exchange_t *self, cw_client_t *client, const json_t *calls, size_t first,
                           json_t *answers)
 {
     item_t items[BULK_SLICE_COUNT] = {0};
@@ -253,7 +253,7 @@ static size_t s_do_slice (visit_t *self, cw_client_t *client, const json_t *call
 
 static void s_run (task_t *task, cw_client_t *client)
 {
-    visit_t *self = (visit_t *) task;
+    exchange_t *self = (exchange_t *) task;
     json_error_t error;
     json_t *calls =
         json_loadb ((const char *) self->body.data, self->body.size, JSON_ALLOW_NUL, &error);
@@ -277,19 +277,19 @@ static void s_run (task_t *task, cw_client_t *client)
                                                  "done: send it again, with fewer calls"));
     json_decref (calls);
     self->order.call.status = CW_OK;
-    visit_write_json (self, answers);
+    exchange_write_json (self, answers);
 }
 
-void bulk_begin (visit_t *self)
+void bulk_begin (exchange_t *self)
 {
-    const char *type = visit_header (self, MHD_HTTP_HEADER_CONTENT_TYPE);
+    const char *type = exchange_header (self, MHD_HTTP_HEADER_CONTENT_TYPE);
     if (!type || strncmp (type, "application/json", 16)) {
-        visit_refuse (self, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE, "bad_request",
-                      "send the calls as JSON: Content-Type: application/json");
+        exchange_refuse (self, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE, "bad_request",
+                         "send the calls as JSON: Content-Type: application/json");
         return;
     }
-    if (visit_quorum (self))
+    if (exchange_quorum (self))
         return;
-    self->order.task = (task_t){.run = s_run, .done = visit_show_text};
-    crew_give (self->gateway->long_crew, &self->order.task);
+    self->order.task = (task_t){.run = s_run, .done = exchange_show_text};
+    workers_submit (self->gateway->slow_workers, &self->order.task);
 }

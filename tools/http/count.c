@@ -13,21 +13,21 @@
 /*  Runs in a worker thread. */
 static void s_run (task_t *task, cw_client_t *client)
 {
-    visit_t *self = (visit_t *) task;
+    exchange_t *self = (exchange_t *) task;
     int64_t count;
     const cw_add_options_t with = {.size = sizeof with, .field = self->order.field};
     self->order.call.status = cw_add_with (client, self->key.data, self->key.size, self->amount,
                                            &self->order.call.options, &with, &count);
     snprintf (self->order.why, sizeof self->order.why, "%s", cw_error (client));
     if (self->order.call.status == CW_OK)
-        visit_write_json (self, json_pack ("{s:I}", "count", (json_int_t) count));
+        exchange_write_json (self, json_pack ("{s:I}", "count", (json_int_t) count));
 }
 
 /*  Reads the parameter `amount`, 1 by default. Returns -1 after responding with an error. */
-static int s_take_amount (visit_t *self)
+static int s_take_amount (exchange_t *self)
 {
     bytes_t given;
-    if (visit_bytes (self, "amount", &given))
+    if (exchange_bytes (self, "amount", &given))
         return -1;
     char text[32], *end = text;
     snprintf (text, sizeof text, "%.*s", (int) given.size, (const char *) given.data);
@@ -38,18 +38,18 @@ static int s_take_amount (visit_t *self)
     bytes_clear (&given);
     if (good)
         return 0;
-    visit_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                  "amount wants a whole number from -2^53 to 2^53");
+    exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
+                     "amount wants a whole number from -2^53 to 2^53");
     return -1;
 }
 
-void count_begin (visit_t *self)
+void count_begin (exchange_t *self)
 {
     unsigned timeout_ms = (unsigned) self->gateway->options->timeout_ms;
-    if (visit_quorum (self) || visit_number (self, "timeout", 1, 60000, &timeout_ms) ||
-        visit_field (self) || s_take_amount (self))
+    if (exchange_quorum (self) || exchange_number (self, "timeout", 1, 60000, &timeout_ms) ||
+        exchange_field (self) || s_take_amount (self))
         return;
     self->order.call.options.timeout_ms = (int) timeout_ms;
-    self->order.task = (task_t){.run = s_run, .done = visit_show_text};
-    crew_give (self->gateway->crew, &self->order.task);
+    self->order.task = (task_t){.run = s_run, .done = exchange_show_text};
+    workers_submit (self->gateway->workers, &self->order.task);
 }

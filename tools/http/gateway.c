@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "client/link.h"
-#include "gate.h"
+#include "auth.h"
 #include "messages/memory.h"
 #include "openapi.h"
 #include "tools/interrupt.h"
@@ -24,15 +24,15 @@
 
 /* ---- paths ---- */
 
-static void s_show_description (visit_t *self)
+static void s_show_description (exchange_t *self)
 {
-    visit_answer (self, MHD_HTTP_OK, "application/json", openapi, openapi_size);
+    exchange_answer (self, MHD_HTTP_OK, "application/json", openapi, openapi_size);
 }
 
 /*  Runs in a worker thread. */
 static void s_run_ping (task_t *task, cw_client_t *client)
 {
-    visit_t *self = (visit_t *) task;
+    exchange_t *self = (exchange_t *) task;
     cw_reply_t reply = {0};
     self->order.call.status = cw_ping (client, &reply);
     snprintf (self->order.why, sizeof self->order.why, "%s", cw_error (client));
@@ -40,15 +40,15 @@ static void s_run_ping (task_t *task, cw_client_t *client)
         json_t *json = print_json (bytes_view (reply.data, reply.size));
         json_object_del (json, "id");
         json_object_del (json, "clock");
-        visit_write_json (self, json);
+        exchange_write_json (self, json);
     }
     cw_reply_clear (&reply);
 }
 
-static void s_ping (visit_t *self)
+static void s_ping (exchange_t *self)
 {
-    self->order.task = (task_t){.run = s_run_ping, .done = visit_show_text};
-    crew_give (self->gateway->crew, &self->order.task);
+    self->order.task = (task_t){.run = s_run_ping, .done = exchange_show_text};
+    workers_submit (self->gateway->workers, &self->order.task);
 }
 
 static const gateway_route_t s_routes[] = {
@@ -83,25 +83,25 @@ static size_t s_match (const char *route, const char *path)
 }
 
 /*  Extracts the key from the path. Returns -1 after responding with an error. */
-static int s_take_key (visit_t *self, const char *text)
+static int s_take_key (exchange_t *self, const char *text)
 {
     self->key = bytes_copy (text, strlen (text));
-    ssize_t size = visit_unescape ((char *) self->key.data, self->key.size);
+    ssize_t size = exchange_unescape ((char *) self->key.data, self->key.size);
     if (size > 0 && size <= LIMIT_KEY_BYTES) {
         self->key.size = (size_t) size;
         return 0;
     }
     if (size < 0)
-        visit_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                      "a percent sign begins a byte, as in %2F; the sign itself is %25");
+        exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
+                         "a percent sign begins a byte, as in %2F; the sign itself is %25");
     else
-        visit_refuse (self, size ? MHD_HTTP_URI_TOO_LONG : MHD_HTTP_BAD_REQUEST,
-                      size ? "too_large" : "bad_request", "a key has 1 to 1024 bytes");
+        exchange_refuse (self, size ? MHD_HTTP_URI_TOO_LONG : MHD_HTTP_BAD_REQUEST,
+                         size ? "too_large" : "bad_request", "a key has 1 to 1024 bytes");
     return -1;
 }
 
 /*  Finds the request's handler, or responds with an error. */
-static void s_route (visit_t *self, const char *path, const char *method)
+static void s_route (exchange_t *self, const char *path, const char *method)
 {
     char allowed[64] = "";
     for (const gateway_route_t *route = self->gateway->routes; route->path; route++) {
@@ -122,45 +122,47 @@ static void s_route (visit_t *self, const char *path, const char *method)
         return;
     }
     if (!allowed[0]) {
-        visit_refuse (self, MHD_HTTP_NOT_FOUND, "no_such_path",
-                      "there are /keys/KEY, /keys, /ping, and /openapi.json, which describes them");
+        exchange_refuse (
+            self, MHD_HTTP_NOT_FOUND, "no_such_path",
+            "there are /keys/KEY, /keys, /ping, and /openapi.json, which describes them");
         return;
     }
     char *sentence = print_format ("this path takes %s", allowed);
-    visit_refuse (self, MHD_HTTP_METHOD_NOT_ALLOWED, "bad_method", sentence);
-    visit_add_header (self, MHD_HTTP_HEADER_ALLOW, allowed);
+    exchange_refuse (self, MHD_HTTP_METHOD_NOT_ALLOWED, "bad_method", sentence);
+    exchange_add_header (self, MHD_HTTP_HEADER_ALLOW, allowed);
     free (sentence);
 }
 
 /* ---- requests ---- */
 
 /*  The body's announced length; 0 if there is no body or no Content-Length. */
-static uint64_t s_announced (const visit_t *self)
+static uint64_t s_announced (const exchange_t *self)
 {
-    const char *length = visit_header (self, MHD_HTTP_HEADER_CONTENT_LENGTH);
+    const char *length = exchange_header (self, MHD_HTTP_HEADER_CONTENT_LENGTH);
     return length ? strtoull (length, NULL, 10) : 0;
 }
 
-static visit_t *s_meet (gateway_t *self, struct MHD_Connection *connection, const char *path,
-                        const char *method)
+static exchange_t *s_meet (gateway_t *self, struct MHD_Connection *connection, const char *path,
+                           const char *method)
 {
-    visit_t *visit = memory_new (1, sizeof *visit);
-    visit->gateway = self;
-    visit->connection = connection;
-    self->visits++;
-    if (!gate_admits (visit))
-        return visit;
+    exchange_t *exchange = memory_new (1, sizeof *exchange);
+    exchange->gateway = self;
+    exchange->connection = connection;
+    self->exchanges++;
+    if (!auth_admits (exchange))
+        return exchange;
     if (self->held > LIMIT_HTTP_HELD_BYTES)
-        visit_fail (visit, CW_OVERLOADED, "many large values come and go here");
+        exchange_fail (exchange, CW_OVERLOADED, "many large values come and go here");
     else
-        s_route (visit, path, method);
-    if (!visit->code && visit->body.maximum && s_announced (visit) > visit->body.maximum)
-        visit_fail (visit, CW_TOO_LARGE, "the body is over its limit");
-    return visit;
+        s_route (exchange, path, method);
+    if (!exchange->code && exchange->body.maximum &&
+        s_announced (exchange) > exchange->body.maximum)
+        exchange_fail (exchange, CW_TOO_LARGE, "the body is over its limit");
+    return exchange;
 }
 
 /*  Receives a piece of the body. Returns MHD_NO if a refused body is too long to discard. */
-static enum MHD_Result s_take_body (visit_t *self, const char *data, size_t size)
+static enum MHD_Result s_take_body (exchange_t *self, const char *data, size_t size)
 {
     gateway_t *gateway = self->gateway;
     if (self->code || !self->body.maximum) {
@@ -170,9 +172,9 @@ static enum MHD_Result s_take_body (visit_t *self, const char *data, size_t size
     self->held += size;
     gateway->held += size;
     if (gateway->held > LIMIT_HTTP_HELD_BYTES)
-        visit_fail (self, CW_OVERLOADED, "many large values come and go here");
+        exchange_fail (self, CW_OVERLOADED, "many large values come and go here");
     else if (buffer_append (&self->body, data, size))
-        visit_fail (self, CW_TOO_LARGE, "the body is over its limit");
+        exchange_fail (self, CW_TOO_LARGE, "the body is over its limit");
     if (self->code) {
         buffer_clear (&self->body);
         gateway->held -= self->held;
@@ -181,10 +183,10 @@ static enum MHD_Result s_take_body (visit_t *self, const char *data, size_t size
     return MHD_YES;
 }
 
-static enum MHD_Result s_send (visit_t *self)
+static enum MHD_Result s_send (exchange_t *self)
 {
     if (self->gateway->ends)
-        visit_add_header (self, MHD_HTTP_HEADER_CONNECTION, "close");
+        exchange_add_header (self, MHD_HTTP_HEADER_CONNECTION, "close");
     if (!self->response)
         return MHD_NO;
     enum MHD_Result result = MHD_queue_response (self->connection, self->code, self->response);
@@ -199,7 +201,7 @@ enum MHD_Result gateway_handle (void *argument, struct MHD_Connection *connectio
                                 const char *method, const char *version, const char *upload,
                                 size_t *upload_size, void **state)
 {
-    visit_t *self = *state;
+    exchange_t *self = *state;
     if (!self) {
         *state = self = s_meet (argument, connection, s_path (path), method);
         self->http_1_0 = !strcmp (version, MHD_HTTP_VERSION_1_0);
@@ -229,12 +231,12 @@ void gateway_completed (void *argument, struct MHD_Connection *connection, void 
     (void) connection;
     (void) how;
     gateway_t *gateway = argument;
-    visit_t *self = *state;
+    exchange_t *self = *state;
     if (!self)
         return;
     if (self->response)
         MHD_destroy_response (self->response);
-    gateway->visits--;
+    gateway->exchanges--;
     gateway->held -= self->held;
     cw_result_clear (&self->order.call.result);
     bytes_clear (&self->key);
@@ -252,42 +254,42 @@ void gateway_completed (void *argument, struct MHD_Connection *connection, void 
 
 int gateway_connect (gateway_t *self, size_t threads)
 {
-    self->crew = crew_new (self->options, threads);
-    self->long_crew = self->crew ? crew_new (self->options, LIMIT_HTTP_LONG_COUNT) : NULL;
-    if (!self->long_crew)
+    self->workers = workers_new (self->options, threads);
+    self->slow_workers = self->workers ? workers_new (self->options, LIMIT_HTTP_LONG_COUNT) : NULL;
+    if (!self->slow_workers)
         return -1;
-    self->lane = lane_new (self->options, self->crew);
+    self->multiplexer = multiplexer_new (self->options, self->workers);
     return 0;
 }
 
 void gateway_disconnect (gateway_t *self)
 {
-    lane_destroy (&self->lane);
-    crew_destroy (&self->crew);
-    crew_destroy (&self->long_crew);
+    multiplexer_destroy (&self->multiplexer);
+    workers_destroy (&self->workers);
+    workers_destroy (&self->slow_workers);
 }
 
 enum { POLL_CREW, POLL_LONG_CREW, POLL_NODES };
 
 size_t gateway_poll (const gateway_t *self, struct pollfd *items)
 {
-    if (!self->lane)
+    if (!self->multiplexer)
         return 0;
-    items[POLL_CREW] = (struct pollfd){.fd = crew_descriptor (self->crew), .events = POLLIN};
+    items[POLL_CREW] = (struct pollfd){.fd = workers_descriptor (self->workers), .events = POLLIN};
     items[POLL_LONG_CREW] =
-        (struct pollfd){.fd = crew_descriptor (self->long_crew), .events = POLLIN};
-    return POLL_NODES + lane_poll (self->lane, items + POLL_NODES);
+        (struct pollfd){.fd = workers_descriptor (self->slow_workers), .events = POLLIN};
+    return POLL_NODES + multiplexer_poll (self->multiplexer, items + POLL_NODES);
 }
 
 void gateway_work (gateway_t *self, const struct pollfd *items)
 {
-    if (!self->lane)
+    if (!self->multiplexer)
         return;
-    lane_work (self->lane);
+    multiplexer_work (self->multiplexer);
     if (items[POLL_CREW].revents)
-        crew_work (self->crew);
+        workers_collect (self->workers);
     if (items[POLL_LONG_CREW].revents)
-        crew_work (self->long_crew);
+        workers_collect (self->slow_workers);
 }
 
 /* ---- start and stop ---- */
@@ -305,12 +307,12 @@ static void s_raise_files (void)
 command_exit_t gateway_begin (gateway_t *self, const char *listen, const options_t *options)
 {
     *self = (gateway_t){.options = options, .routes = s_routes};
-    command_exit_t result = site_find (&self->site, listen, "127.0.0.1:7190");
+    command_exit_t result = http_server_resolve (&self->http, listen, "127.0.0.1:7190");
     if (result != COMMAND_DONE)
         return result;
-    if (gate_read_token (options->token, &self->token))
+    if (auth_read_token (options->token, &self->token))
         return COMMAND_USAGE;
-    if (!self->site.local && !self->token) {
+    if (!self->http.local && !self->token) {
         command_say ("others can reach %s, so they need a token: openssl rand -hex 32 >token; "
                      "chmod 600 token; then give --token token",
                      listen);
@@ -319,20 +321,20 @@ command_exit_t gateway_begin (gateway_t *self, const char *listen, const options
     s_raise_files ();
     if (gateway_connect (self, LIMIT_HTTP_THREADS_COUNT))
         return COMMAND_REFUSED;
-    const site_options_t serving = {.handle = gateway_handle,
-                                    .completed = gateway_completed,
-                                    .argument = self,
-                                    .connections = LIMIT_HTTP_CONNECTIONS_COUNT,
-                                    .connection_bytes = LIMIT_HTTP_CONNECTION_BYTES,
-                                    .idle_s = GATEWAY_IDLE_S};
-    return site_begin (&self->site, listen, &serving);
+    const http_server_options_t serving = {.handle = gateway_handle,
+                                           .completed = gateway_completed,
+                                           .argument = self,
+                                           .connections = LIMIT_HTTP_CONNECTIONS_COUNT,
+                                           .connection_bytes = LIMIT_HTTP_CONNECTION_BYTES,
+                                           .idle_s = GATEWAY_IDLE_S};
+    return http_server_begin (&self->http, listen, &serving);
 }
 
 /*  Stops accepting connections. Requests in progress continue. */
 static void s_close (gateway_t *self)
 {
     self->ends = true;
-    int listener = MHD_quiesce_daemon (self->site.daemon);
+    int listener = MHD_quiesce_daemon (self->http.daemon);
     if (listener >= 0)
         close (listener);
 }
@@ -342,15 +344,15 @@ void gateway_serve (gateway_t *self, int signals)
     enum { SIGNALS, CLIENTS, STORE };
     struct pollfd items[STORE + GATEWAY_POLL_COUNT];
     items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
-    items[CLIENTS] = (struct pollfd){.fd = site_descriptor (&self->site), .events = POLLIN};
+    items[CLIENTS] = (struct pollfd){.fd = http_server_descriptor (&self->http), .events = POLLIN};
     uint64_t until_ms = UINT64_MAX;
-    while (!self->ends || self->asleep || (self->visits && clock_now_ms () < until_ms)) {
+    while (!self->ends || self->asleep || (self->exchanges && clock_now_ms () < until_ms)) {
         size_t count = STORE + gateway_poll (self, items + STORE);
         items[SIGNALS].revents = 0;
-        long most_ms = self->visits ? GATEWAY_LOOK_MS : GATEWAY_IDLE_LOOK_MS;
-        poll (items, count, (int) site_patience (&self->site, most_ms));
+        long most_ms = self->exchanges ? GATEWAY_LOOK_MS : GATEWAY_IDLE_LOOK_MS;
+        poll (items, count, (int) http_server_timeout_ms (&self->http, most_ms));
         gateway_work (self, items + STORE);
-        MHD_run (self->site.daemon);
+        MHD_run (self->http.daemon);
         if (!items[SIGNALS].revents || !interrupt_take (signals))
             continue;
         until_ms = self->ends ? 0 : clock_now_ms () + GATEWAY_FINISH_MS;
@@ -361,9 +363,9 @@ void gateway_serve (gateway_t *self, int signals)
 
 void gateway_end (gateway_t *self)
 {
-    if (self->site.daemon)
-        MHD_stop_daemon (self->site.daemon);
-    self->site.daemon = NULL;
+    if (self->http.daemon)
+        MHD_stop_daemon (self->http.daemon);
+    self->http.daemon = NULL;
     gateway_disconnect (self);
     if (self->token)
         memset (self->token, 0, strlen (self->token));

@@ -6,29 +6,29 @@
 #ifndef CARTWHEEL_GATEWAY_H
 #define CARTWHEEL_GATEWAY_H
 
-#include "tools/site.h"
-#include "visit.h"
+#include "tools/http_server.h"
+#include "exchange.h"
 
 /*  One method of a path. If the path ends with a slash, a key follows it. */
 typedef struct {
     const char *path; /* NULL: the end of a table */
     const char *method;
-    void (*begin) (visit_t *self);
+    void (*begin) (exchange_t *self);
     size_t body; /* maximum size of the body */
 } gateway_route_t;
 
 typedef struct gateway {
-    site_t site;
+    http_server_t http;
     const gateway_route_t *routes;
     const options_t *options;
     char *token; /* owned; NULL: no token is required */
-    crew_t *crew;
-    crew_t *long_crew; /* for tasks that may take seconds, so that they block no others */
-    lane_t *lane;
-    size_t visits; /* requests in progress */
-    size_t asleep; /* how many of them wait for the store */
-    size_t held;   /* bytes of values that they hold */
-    bool ends;     /* the server accepts no more connections */
+    workers_t *workers;
+    workers_t *slow_workers; /* for tasks that may take seconds, so that they block no others */
+    multiplexer_t *multiplexer;
+    size_t exchanges; /* requests in progress */
+    size_t asleep;    /* how many of them wait for the store */
+    size_t held;      /* bytes of values that they hold */
+    bool ends;        /* the server accepts no more connections */
 } gateway_t;
 
 /*  Binds `listen`. Returns COMMAND_DONE, or prints the error and returns the exit status. Always
@@ -46,12 +46,12 @@ int gateway_connect (gateway_t *self, size_t threads);
 void gateway_disconnect (gateway_t *self);
 
 /*  Writes GATEWAY_POLL_COUNT poll items at most, and returns their number. */
-#define GATEWAY_POLL_COUNT (2 + LANE_NODES_COUNT)
+#define GATEWAY_POLL_COUNT (2 + MULTIPLEXER_NODES_COUNT)
 size_t gateway_poll (const gateway_t *self, struct pollfd *items);
 /*  Handles the store's replies, after a poll of these items. */
 void gateway_work (gateway_t *self, const struct pollfd *items);
 
-/*  The two callbacks of site_options_t. `argument` is the gateway. */
+/*  The two callbacks of http_server_options_t. `argument` is the gateway. */
 enum MHD_Result gateway_handle (void *argument, struct MHD_Connection *connection, const char *path,
                                 const char *method, const char *version, const char *upload,
                                 size_t *upload_size, void **state);
@@ -61,12 +61,12 @@ void gateway_completed (void *argument, struct MHD_Connection *connection, void 
 /* ---- the handlers, called when a request is complete ---- */
 
 /*  /keys/KEY: GET, PUT, DELETE. */
-void object_begin (visit_t *self);
+void object_begin (exchange_t *self);
 /*  POST /keys/KEY: an add to its count. */
-void count_begin (visit_t *self);
+void count_begin (exchange_t *self);
 /*  /keys: the keys with a prefix, page by page. */
-void listing_begin (visit_t *self);
+void listing_begin (exchange_t *self);
 /*  POST /keys: many gets, puts and deletes. */
-void bulk_begin (visit_t *self);
+void bulk_begin (exchange_t *self);
 
 #endif

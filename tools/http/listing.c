@@ -79,8 +79,8 @@ static cw_status_t s_add_keys (listing_t *self, cw_client_t *client, json_t *key
 
 static void s_run (task_t *task, cw_client_t *client)
 {
-    visit_t *visit = (visit_t *) task;
-    listing_t *self = &visit->listing;
+    exchange_t *exchange = (exchange_t *) task;
+    listing_t *self = &exchange->listing;
     cw_status_t status = CW_OK;
     json_t *keys = json_array ();
     uint64_t until_ms = clock_now_ms () + LISTING_MS;
@@ -90,26 +90,27 @@ static void s_run (task_t *task, cw_client_t *client)
            json_array_size (keys) < self->limit && clock_now_ms () < until_ms)
         status = s_add_keys (self, client, keys, self->limit - json_array_size (keys));
     char *next = self->partition < self->partitions ? s_write_cursor (self) : NULL;
-    visit_write_json (visit, json_pack ("{s:o,s:s?}", "keys", keys, "next", next));
+    exchange_write_json (exchange, json_pack ("{s:o,s:s?}", "keys", keys, "next", next));
     free (next);
-    visit->order.call.status = status;
-    snprintf (visit->order.why, sizeof visit->order.why, "%s", cw_error (client));
+    exchange->order.call.status = status;
+    snprintf (exchange->order.why, sizeof exchange->order.why, "%s", cw_error (client));
 }
 
-void listing_begin (visit_t *self)
+void listing_begin (exchange_t *self)
 {
     listing_t *listing = &self->listing;
     bytes_t cursor;
     listing->limit = LISTING_KEYS;
-    if (visit_bytes (self, "prefix", &listing->prefix) || visit_bytes (self, "after", &cursor))
+    if (exchange_bytes (self, "prefix", &listing->prefix) ||
+        exchange_bytes (self, "after", &cursor))
         return;
     int wrong = s_read_cursor (listing, cursor);
     bytes_clear (&cursor);
     if (wrong)
-        visit_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                      "after wants the `next` of the page before");
-    if (wrong || visit_number (self, "limit", 1, LIMIT_HTTP_KEYS_COUNT, &listing->limit))
+        exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
+                         "after wants the `next` of the page before");
+    if (wrong || exchange_number (self, "limit", 1, LIMIT_HTTP_KEYS_COUNT, &listing->limit))
         return;
-    self->order.task = (task_t){.run = s_run, .done = visit_show_text};
-    crew_give (self->gateway->long_crew, &self->order.task);
+    self->order.task = (task_t){.run = s_run, .done = exchange_show_text};
+    workers_submit (self->gateway->slow_workers, &self->order.task);
 }

@@ -16,20 +16,21 @@
 /* ---- reading ---- */
 
 /*  Whether If-None-Match has the tag of the response. */
-static bool s_has_it (const visit_t *self, const char *tag)
+static bool s_has_it (const exchange_t *self, const char *tag)
 {
-    const char *known = visit_header (self, MHD_HTTP_HEADER_IF_NONE_MATCH);
+    const char *known = exchange_header (self, MHD_HTTP_HEADER_IF_NONE_MATCH);
     return known && (!strcmp (known, "*") || strstr (known, tag));
 }
 
 /*  Responds with the count in digits, for a key without a value. */
-static void s_show_count (visit_t *self, int64_t count)
+static void s_show_count (exchange_t *self, int64_t count)
 {
     self->text = print_format ("%" PRId64, count);
-    visit_answer (self, MHD_HTTP_OK, "application/octet-stream", self->text, strlen (self->text));
+    exchange_answer (self, MHD_HTTP_OK, "application/octet-stream", self->text,
+                     strlen (self->text));
 }
 
-static void s_show (visit_t *self)
+static void s_show (exchange_t *self)
 {
     const cw_result_t *result = &self->order.call.result;
     int64_t count;
@@ -39,67 +40,67 @@ static void s_show (visit_t *self)
     }
     bool single = result->count == 1;
     siblings_form_t form =
-        single ? SIBLINGS_NONE : siblings_form (visit_header (self, MHD_HTTP_HEADER_ACCEPT));
+        single ? SIBLINGS_NONE : siblings_form (exchange_header (self, MHD_HTTP_HEADER_ACCEPT));
     char *tag = tag_make (result->context, tag_digest (result->values, result->count, form));
     unsigned code = s_has_it (self, tag) ? MHD_HTTP_NOT_MODIFIED
                     : single             ? MHD_HTTP_OK
                                          : MHD_HTTP_MULTIPLE_CHOICES;
     if (single)
-        visit_answer (self, code, "application/octet-stream", result->values[0].data,
-                      result->values[0].size);
+        exchange_answer (self, code, "application/octet-stream", result->values[0].data,
+                         result->values[0].size);
     else
         siblings_answer (self, code, form);
-    visit_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
+    exchange_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
     if (!single)
-        visit_add_header (self, MHD_HTTP_HEADER_VARY, MHD_HTTP_HEADER_ACCEPT);
+        exchange_add_header (self, MHD_HTTP_HEADER_VARY, MHD_HTTP_HEADER_ACCEPT);
     free (tag);
 }
 
 /*  Responds with the whole key as one document, whose tag covers all of it. */
-static void s_show_fields (visit_t *self)
+static void s_show_fields (exchange_t *self)
 {
     const cw_result_t *result = &self->order.call.result;
     json_t *json = siblings_json (result);
-    visit_write_json (self, json);
+    exchange_write_json (self, json);
     const cw_bytes_t text = {self->text, strlen (self->text)};
     const cw_bytes_t line = {text.data, text.size - 1}; /* without its newline, as in bulk.c */
     char *tag = tag_make (result->context, tag_digest (&line, 1, SIBLINGS_FIELDS));
-    visit_answer (self, s_has_it (self, tag) ? MHD_HTTP_NOT_MODIFIED : MHD_HTTP_OK,
-                  "application/json", text.data, text.size);
-    visit_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
+    exchange_answer (self, s_has_it (self, tag) ? MHD_HTTP_NOT_MODIFIED : MHD_HTTP_OK,
+                     "application/json", text.data, text.size);
+    exchange_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
     free (tag);
 }
 
 static void s_got (order_t *order)
 {
-    visit_t *self = (visit_t *) order;
+    exchange_t *self = (exchange_t *) order;
     if (order->call.status == CW_OK && order->fields)
         s_show_fields (self);
     else if (order->call.status == CW_OK)
         s_show (self);
     else
-        visit_fail (self, order->call.status, order->why);
+        exchange_fail (self, order->call.status, order->why);
 }
 
 /* ---- writing ---- */
 
 static void s_written (order_t *order)
 {
-    visit_t *self = (visit_t *) order;
+    exchange_t *self = (exchange_t *) order;
     const cw_call_t *call = &order->call;
     if (call->status != CW_OK) {
-        visit_fail (self, call->status, order->why);
+        exchange_fail (self, call->status, order->why);
         return;
     }
-    visit_answer (self, self->absent ? MHD_HTTP_CREATED : MHD_HTTP_NO_CONTENT, NULL, "", 0);
+    exchange_answer (self, self->absent ? MHD_HTTP_CREATED : MHD_HTTP_NO_CONTENT, NULL, "", 0);
     if (call->op == CW_DELETE)
         return;
     char *tag = tag_make (call->result.context, tag_digest (&call->value, 1, SIBLINGS_NONE));
-    visit_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
+    exchange_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
     free (tag);
 }
 
-static void s_start_write (visit_t *self)
+static void s_start_write (exchange_t *self)
 {
     cw_call_t *call = &self->order.call;
     bytes_t body = buffer_view (&self->body);
@@ -108,17 +109,17 @@ static void s_start_write (visit_t *self)
         call->value = (cw_bytes_t){body.size ? (const void *) body.data : "", body.size};
     call->options.put_id = self->put_id;
     self->order.done = s_written;
-    lane_start (self->gateway->lane, &self->order);
+    multiplexer_start (self->gateway->multiplexer, &self->order);
 }
 
-static void s_refuse_condition (visit_t *self, const char *sentence)
+static void s_refuse_condition (exchange_t *self, const char *sentence)
 {
-    visit_refuse (self, MHD_HTTP_PRECONDITION_FAILED, "precondition_failed", sentence);
+    exchange_refuse (self, MHD_HTTP_PRECONDITION_FAILED, "precondition_failed", sentence);
 }
 
 /*  Checks the write's condition against the read, and adopts the read's context. If it returns
  *  false, the request has its response. */
-static bool s_meets_condition (visit_t *self)
+static bool s_meets_condition (exchange_t *self)
 {
     cw_call_t *call = &self->order.call;
     bool there = call->status == CW_OK;
@@ -129,16 +130,16 @@ static bool s_meets_condition (visit_t *self)
     else if (self->write == WRITE_SAME && tag_hash (call->result.context) != self->tag.hash)
         s_refuse_condition (self, "the key has changed: get it again, and send that ETag");
     else if (self->removes && !there)
-        visit_fail (self, CW_NOT_FOUND, "");
+        exchange_fail (self, CW_NOT_FOUND, "");
     else
         return true;
     return false;
 }
 
-static void s_start_read (visit_t *self, unsigned r);
+static void s_start_read (exchange_t *self, unsigned r);
 
 /*  Whether the read before a write is repeated in the other form: with or without all fields. */
-static bool s_reads_again (visit_t *self)
+static bool s_reads_again (exchange_t *self)
 {
     const cw_call_t *call = &self->order.call;
     bool found = call->status == CW_OK || call->status == CW_NOT_FOUND;
@@ -158,7 +159,7 @@ static bool s_reads_again (visit_t *self)
  *  too, the write replaces nothing. */
 static void s_found (order_t *order)
 {
-    visit_t *self = (visit_t *) order;
+    exchange_t *self = (exchange_t *) order;
     cw_call_t *call = &order->call;
     bool few = call->status == CW_UNAVAILABLE || call->status == CW_TIMEOUT;
     bool over = self->write == WRITE_OVER;
@@ -181,23 +182,23 @@ static void s_found (order_t *order)
         call->options.context = (cw_bytes_t){0};
         s_start_write (self);
     } else
-        visit_fail (self, call->status, order->why);
+        exchange_fail (self, call->status, order->why);
 }
 
-static void s_start_read (visit_t *self, unsigned r)
+static void s_start_read (exchange_t *self, unsigned r)
 {
     self->order.call.op = CW_GET;
     self->order.call.options.r = r;
     self->order.done = s_found;
-    lane_start (self->gateway->lane, &self->order);
+    multiplexer_start (self->gateway->multiplexer, &self->order);
 }
 
 /* ---- parsing the request ---- */
 
 /*  Derives the put_id from Idempotency-Key, so that a repeated request is one write. */
-static void s_name_write (visit_t *self)
+static void s_name_write (exchange_t *self)
 {
-    const char *name = visit_header (self, "Idempotency-Key");
+    const char *name = exchange_header (self, "Idempotency-Key");
     if (!name) {
         cw_put_id (self->put_id);
         return;
@@ -208,14 +209,14 @@ static void s_name_write (visit_t *self)
 }
 
 /*  Reads If-Match and If-None-Match of a write. Returns -1 after responding with an error. */
-static int s_take_condition (visit_t *self)
+static int s_take_condition (exchange_t *self)
 {
-    const char *match = visit_header (self, MHD_HTTP_HEADER_IF_MATCH);
-    const char *none = visit_header (self, MHD_HTTP_HEADER_IF_NONE_MATCH);
+    const char *match = exchange_header (self, MHD_HTTP_HEADER_IF_MATCH);
+    const char *none = exchange_header (self, MHD_HTTP_HEADER_IF_NONE_MATCH);
     self->write = none ? WRITE_NEW : WRITE_OVER;
     if (none && (match || self->removes || strcmp (none, "*"))) {
-        visit_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                      "If-None-Match of a write is `*`, of a PUT, and without If-Match");
+        exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
+                         "If-None-Match of a write is `*`, of a PUT, and without If-Match");
         return -1;
     }
     if (!match)
@@ -233,39 +234,39 @@ static int s_take_condition (visit_t *self)
 }
 
 /*  Reads the parameter `fields` of a GET. Returns -1 after responding with an error. */
-static int s_take_fields (visit_t *self)
+static int s_take_fields (exchange_t *self)
 {
     unsigned fields = 0;
     if (self->writes)
         return 0;
-    if (visit_number (self, "fields", 0, 1, &fields))
+    if (exchange_number (self, "fields", 0, 1, &fields))
         return -1;
     self->order.fields = fields;
     if (!fields || !self->field.size)
         return 0;
-    visit_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                  "`field` is for one, and `fields` for all of them: send one of the two");
+    exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
+                     "`field` is for one, and `fields` for all of them: send one of the two");
     return -1;
 }
 
-void object_begin (visit_t *self)
+void object_begin (exchange_t *self)
 {
     cw_call_t *call = &self->order.call;
     cw_options_t *options = &call->options;
     unsigned timeout_ms = (unsigned) self->gateway->options->timeout_ms;
-    if (visit_quorum (self) || visit_number (self, "timeout", 1, 60000, &timeout_ms) ||
-        visit_field (self) || s_take_fields (self))
+    if (exchange_quorum (self) || exchange_number (self, "timeout", 1, 60000, &timeout_ms) ||
+        exchange_field (self) || s_take_fields (self))
         return;
     self->r = options->r;
     options->timeout_ms = (int) timeout_ms;
     call->key = (cw_bytes_t){self->key.data, self->key.size};
     if (!self->writes) {
         self->order.done = s_got;
-        lane_start (self->gateway->lane, &self->order);
+        multiplexer_start (self->gateway->multiplexer, &self->order);
         return;
     }
     if (s_take_condition (self) ||
-        (!self->removes && visit_number (self, "ttl", 1, LIMIT_TTL_S, &self->order.ttl)))
+        (!self->removes && exchange_number (self, "ttl", 1, LIMIT_TTL_S, &self->order.ttl)))
         return;
     s_name_write (self);
     if (self->write != WRITE_BLIND) {

@@ -15,7 +15,7 @@ siblings_form_t siblings_form (const char *accept)
 }
 
 /*  RFC 2046, 5.1. The boundary is unpredictable, so no value contains it. */
-static void s_answer_parts (visit_t *self, unsigned code)
+static void s_answer_parts (exchange_t *self, unsigned code)
 {
     const cw_result_t *result = &self->order.call.result;
     uint8_t drawn[CW_PUT_ID_BYTES];
@@ -34,16 +34,16 @@ static void s_answer_parts (visit_t *self, unsigned code)
     buffer_clear (&self->body); /* a GET has none */
     self->body = parts;
     char *type = print_format ("multipart/mixed; boundary=%s", boundary);
-    visit_answer (self, code, type, parts.data, parts.size);
+    exchange_answer (self, code, type, parts.data, parts.size);
     free (type);
 }
 
-void siblings_answer (visit_t *self, unsigned code, siblings_form_t form)
+void siblings_answer (exchange_t *self, unsigned code, siblings_form_t form)
 {
     if (form == SIBLINGS_MULTIPART)
         s_answer_parts (self, code);
     else
-        visit_answer_json (
+        exchange_answer_json (
             self, code,
             json_pack ("{s:o}", "values", print_json_values (&self->order.call.result)));
 }

@@ -2,7 +2,7 @@
 #ifndef CARTWHEEL_SIBLINGS_H
 #define CARTWHEEL_SIBLINGS_H
 
-#include "visit.h"
+#include "exchange.h"
 
 typedef enum { SIBLINGS_NONE, SIBLINGS_JSON, SIBLINGS_MULTIPART, SIBLINGS_FIELDS } siblings_form_t;
 
@@ -11,7 +11,7 @@ typedef enum { SIBLINGS_NONE, SIBLINGS_JSON, SIBLINGS_MULTIPART, SIBLINGS_FIELDS
 siblings_form_t siblings_form (const char *accept);
 
 /*  Responds with the values that the request has read. */
-void siblings_answer (visit_t *self, unsigned code, siblings_form_t form);
+void siblings_answer (exchange_t *self, unsigned code, siblings_form_t form);
 
 /*  The result of a get as an object: `values`, and `fields` and `count` where it has them. */
 json_t *siblings_json (const cw_result_t *result);

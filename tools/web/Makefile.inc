@@ -6,14 +6,14 @@ cartwheel_SOURCES += \
 	%D%/feed.c %D%/feed.h \
 	%D%/files.h \
 	%D%/history.c %D%/history.h \
-	%D%/inquiry.c %D%/inquiry.h \
+	%D%/inspection.c %D%/inspection.h \
 	%D%/members.c %D%/members.h \
 	%D%/metrics.c \
+	%D%/poller.c %D%/poller.h \
 	%D%/proxy.c %D%/proxy.h \
 	%D%/rebalance.c %D%/rebalance.h \
 	%D%/report.c %D%/report.h \
-	%D%/server.c %D%/server.h \
-	%D%/watch.c %D%/watch.h
+	%D%/server.c %D%/server.h
 page_files = \
 	%D%/page/access.js \
 	%D%/page/bytes.js \

@@ -51,10 +51,10 @@ void events_end (events_t *self)
 
 /* ---- choosing the streams ---- */
 
-static bool s_watched (const watch_t *watch, const char *endpoint)
+static bool s_watched (const poller_t *poller, const char *endpoint)
 {
-    for (size_t i = 0; i < watch->count; i++)
-        if (watch->stations[i]->stream && !strcmp (watch->stations[i]->stream, endpoint))
+    for (size_t i = 0; i < poller->count; i++)
+        if (poller->targets[i]->stream && !strcmp (poller->targets[i]->stream, endpoint))
             return true;
     return false;
 }
@@ -67,20 +67,20 @@ static bool s_followed (const events_t *self, const char *endpoint)
     return false;
 }
 
-static void s_follow (events_t *self, const watch_t *watch)
+static void s_follow (events_t *self, const poller_t *poller)
 {
     size_t kept = 0;
     for (size_t i = 0; i < self->count; i++)
-        if (s_watched (watch, self->followed[i].endpoint))
+        if (s_watched (poller, self->followed[i].endpoint))
             self->followed[kept++] = self->followed[i];
         else
             stream_end (&self->followed[i]);
     self->count = kept;
-    for (size_t i = 0; i < watch->count; i++) {
-        const station_t *station = watch->stations[i];
-        const char *endpoint = station->stream;
+    for (size_t i = 0; i < poller->count; i++) {
+        const target_t *target = poller->targets[i];
+        const char *endpoint = target->stream;
         if (endpoint && !s_followed (self, endpoint))
-            s_add (self, endpoint, station->link.own, station->link.key);
+            s_add (self, endpoint, target->link.own, target->link.key);
     }
 }
 
@@ -106,32 +106,32 @@ static bool s_passing (bytes_t topic, const json_t *event)
             strcmp (phase, "aborted") != 0);
 }
 
-static void s_take (events_t *self, watch_t *watch, bytes_t topic, bytes_t body)
+static void s_take (events_t *self, poller_t *poller, bytes_t topic, bytes_t body)
 {
     if (skim_check (body, LIMIT_NESTING_DEPTH, LIMIT_REQUEST_ITEMS))
         return;
     json_t *event = print_json (body);
     const char *node = json_string_value (json_object_get (event, "node"));
     if (node) {
-        watch_hear (watch, node);
+        poller_note_event (poller, node);
         if (!s_passing (topic, event))
             s_keep (self, topic, event);
     }
     json_decref (event);
 }
 
-void events_work (events_t *self, watch_t *watch)
+void events_work (events_t *self, poller_t *poller)
 {
     for (size_t i = 0; i < self->count; i++) {
         stream_t *stream = &self->followed[i];
         bytes_t topic, body;
         stream_open (stream);
         for (size_t j = 0; j < LIMIT_DRAIN_MESSAGES && stream_receive (stream, &topic, &body); j++)
-            s_take (self, watch, topic, body);
+            s_take (self, poller, topic, body);
     }
     uint64_t now_ms = clock_now_ms ();
     if (self->monitor || now_ms < self->due_ms)
         return;
-    s_follow (self, watch);
+    s_follow (self, poller);
     self->due_ms = now_ms + EVENTS_FOLLOW_MS;
 }

@@ -1,12 +1,12 @@
 /*  events.h - subscribes to the monitor streams of all nodes, and keeps the latest events.
  *
- *  Figures (`stats`) and the progress of transfers are not kept: watch.h polls them.
+ *  Figures (`stats`) and the progress of transfers are not kept: poller.h polls them.
  */
 #ifndef CARTWHEEL_EVENTS_H
 #define CARTWHEEL_EVENTS_H
 
 #include "tools/stream.h"
-#include "watch.h"
+#include "poller.h"
 
 typedef struct {
     const char *monitor; /* the one stream to follow; NULL: that of each node */
@@ -21,11 +21,11 @@ typedef struct {
 int events_begin (events_t *self, const char *monitor, const options_t *options);
 void events_end (events_t *self);
 
-/*  Writes a poll item for each stream, and returns their number: LIMIT_WEB_STATIONS_COUNT at
+/*  Writes a poll item for each stream, and returns their number: LIMIT_WEB_NODES_COUNT at
  *  most. */
 size_t events_poll (const events_t *self, struct pollfd *items);
 
 /*  Receives pending events, and updates the streams to match the polled nodes. */
-void events_work (events_t *self, watch_t *watch);
+void events_work (events_t *self, poller_t *poller);
 
 #endif

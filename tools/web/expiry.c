@@ -29,8 +29,8 @@ static json_t *s_list (const object_t *object)
 /*  Runs in a worker thread. */
 static void s_run (task_t *task, cw_client_t *client)
 {
-    visit_t *visit = (visit_t *) task;
-    cw_call_t *call = &visit->order.call;
+    exchange_t *exchange = (exchange_t *) task;
+    cw_call_t *call = &exchange->order.call;
     data_request_t prepared;
     data_request_init (&prepared, call);
     GIVE (request, &prepared.call.request, whole, true);
@@ -41,20 +41,20 @@ static void s_run (task_t *task, cw_client_t *client)
             call->status = call_fail (client, CW_INTERNAL, "the key's state is malformed");
         else {
             call->status = CW_OK;
-            visit_write_json (visit, s_list (&object));
+            exchange_write_json (exchange, s_list (&object));
             object_clear (&object);
         }
         data_deliver (&prepared, NULL);
     }
-    snprintf (visit->order.why, sizeof visit->order.why, "%s", cw_error (client));
+    snprintf (exchange->order.why, sizeof exchange->order.why, "%s", cw_error (client));
 }
 
-void expiry_begin (visit_t *visit)
+void expiry_begin (exchange_t *exchange)
 {
-    if (visit_quorum (visit))
+    if (exchange_quorum (exchange))
         return;
-    visit->order.call.op = CW_GET;
-    visit->order.call.key = (cw_bytes_t){visit->key.data, visit->key.size};
-    visit->order.task = (task_t){.run = s_run, .done = visit_show_text};
-    crew_give (visit->gateway->crew, &visit->order.task);
+    exchange->order.call.op = CW_GET;
+    exchange->order.call.key = (cw_bytes_t){exchange->key.data, exchange->key.size};
+    exchange->order.task = (task_t){.run = s_run, .done = exchange_show_text};
+    workers_submit (exchange->gateway->workers, &exchange->order.task);
 }

@@ -8,6 +8,6 @@
 
 /*  Responds with an array of `field`, `value` and `ttl` (seconds; null: no expiry). The array is
  *  empty if no value expires. */
-void expiry_begin (visit_t *visit);
+void expiry_begin (exchange_t *exchange);
 
 #endif

@@ -17,7 +17,7 @@ static const char *const s_harms[] = {"none", "outage", "data_loss", NULL}; /* b
 
 typedef struct {
     task_t task; /* must be the first member */
-    visit_t *visit;
+    exchange_t *exchange;
     const options_t *options;
     bool acts;
     /* The request. Strings point into `body`. */
@@ -168,19 +168,19 @@ static void s_show_plan (const change_t *self)
     json_object_del (json, "id");
     json_object_set_new (json, "harm", json_string (s_harms[risk->harm]));
     json_object_set_new (json, "cautions", json_pack ("[s*,s*]", risk->danger, risk->advice));
-    visit_answer_json (self->visit, self->acts ? MHD_HTTP_ACCEPTED : MHD_HTTP_OK, json);
+    exchange_answer_json (self->exchange, self->acts ? MHD_HTTP_ACCEPTED : MHD_HTTP_OK, json);
 }
 
 static void s_done (task_t *task)
 {
     change_t *self = (change_t *) task;
     if (self->status != CW_OK)
-        visit_refuse (self->visit, visit_code (self->status), cw_status_name (self->status),
-                      self->why);
+        exchange_refuse (self->exchange, exchange_code (self->status),
+                         cw_status_name (self->status), self->why);
     else if (self->acts && self->risk.harm > self->accepted) {
         self->why =
             print_format ("nothing was changed: %s; %s", self->risk.danger, self->risk.advice);
-        visit_refuse (self->visit, MHD_HTTP_CONFLICT, s_harms[self->risk.harm], self->why);
+        exchange_refuse (self->exchange, MHD_HTTP_CONFLICT, s_harms[self->risk.harm], self->why);
     } else
         s_show_plan (self);
     safety_check_clear (&self->risk);
@@ -227,20 +227,20 @@ static char *s_read (change_t *self, bytes_t body)
     return NULL;
 }
 
-void members_begin (visit_t *visit, bool acts)
+void members_begin (exchange_t *exchange, bool acts)
 {
     change_t *self = memory_new (1, sizeof *self);
     *self = (change_t){.task = {.run = s_run, .done = s_done},
-                       .visit = visit,
-                       .options = visit->gateway->options,
+                       .exchange = exchange,
+                       .options = exchange->gateway->options,
                        .acts = acts,
                        .node = {.weight = 1},
                        .endpoint = "",
                        .key = ""};
-    self->why = s_read (self, buffer_view (&visit->body));
+    self->why = s_read (self, buffer_view (&exchange->body));
     if (self->why) {
         self->status = CW_BAD_REQUEST;
         s_done (&self->task);
     } else
-        crew_give (visit->gateway->long_crew, &self->task);
+        workers_submit (exchange->gateway->slow_workers, &self->task);
 }

@@ -12,6 +12,6 @@
 #define MEMBERS_BODY_BYTES 4096u
 
 /*  Responds with the plan of the change in the request's body. With `acts`, also executes it. */
-void members_begin (visit_t *visit, bool acts);
+void members_begin (exchange_t *exchange, bool acts);
 
 #endif

@@ -89,73 +89,73 @@ static void s_quote (FILE *out, const char *text)
     fputc ('"', out);
 }
 
-static void s_sample (FILE *out, const char *name, const station_t *station)
+static void s_sample (FILE *out, const char *name, const target_t *target)
 {
     fprintf (out, "cartwheel_%s{node=", name);
-    s_quote (out, station->name ? station->name : station->link.endpoint);
+    s_quote (out, target->name ? target->name : target->link.endpoint);
 }
 
 /*  The next node to report, from `*at` on, or NULL. */
-static const station_t *s_each (const watch_t *watch, size_t *at)
+static const target_t *s_each (const poller_t *poller, size_t *at)
 {
-    while (*at < watch->count) {
-        const station_t *station = watch->stations[(*at)++];
-        if (watch_answers (station) && watch_shows (watch, station))
-            return station;
+    while (*at < poller->count) {
+        const target_t *target = poller->targets[(*at)++];
+        if (poller_answers (target) && poller_shows (poller, target))
+            return target;
     }
     return NULL;
 }
 
-static void s_up (FILE *out, const watch_t *watch)
+static void s_up (FILE *out, const poller_t *poller)
 {
     s_head (out, "node_up", "gauge", "Whether the node answers.");
-    for (size_t i = 0; i < watch->count; i++)
-        if (watch_shows (watch, watch->stations[i])) {
-            s_sample (out, "node_up", watch->stations[i]);
-            fprintf (out, "} %d\n", watch_answers (watch->stations[i]));
+    for (size_t i = 0; i < poller->count; i++)
+        if (poller_shows (poller, poller->targets[i])) {
+            s_sample (out, "node_up", poller->targets[i]);
+            fprintf (out, "} %d\n", poller_answers (poller->targets[i]));
         }
 }
 
-static void s_info (FILE *out, const watch_t *watch)
+static void s_info (FILE *out, const poller_t *poller)
 {
-    const station_t *station;
+    const target_t *target;
     s_head (out, "node_info", "gauge", "Always 1, with the version of the node's program.");
-    for (size_t i = 0; (station = s_each (watch, &i));) {
-        const char *version = json_string_value (json_object_get (station->pong, "version"));
+    for (size_t i = 0; (target = s_each (poller, &i));) {
+        const char *version = json_string_value (json_object_get (target->pong, "version"));
         if (!version)
             continue;
-        s_sample (out, "node_info", station);
+        s_sample (out, "node_info", target);
         fputs (",version=", out);
         s_quote (out, version);
         fputs ("} 1\n", out);
     }
 }
 
-static void s_metric (FILE *out, const watch_t *watch, const metric_t *metric)
+static void s_metric (FILE *out, const poller_t *poller, const metric_t *metric)
 {
-    const station_t *station;
+    const target_t *target;
     s_head (out, metric->name, metric->counter ? "counter" : "gauge", metric->help);
-    for (size_t i = 0; (station = s_each (watch, &i));) {
+    for (size_t i = 0; (target = s_each (poller, &i));) {
         const json_t *value =
-            json_object_get (metric->of_status ? station->status : station->stats, metric->field);
+            json_object_get (metric->of_status ? target->status : target->stats, metric->field);
         if (!json_is_integer (value) && !json_is_boolean (value))
             continue;
-        s_sample (out, metric->name, station);
+        s_sample (out, metric->name, target);
         fprintf (out, "} %" JSON_INTEGER_FORMAT "\n",
                  json_is_integer (value) ? json_integer_value (value) : json_is_true (value));
     }
 }
 
-static void s_errors (FILE *out, const watch_t *watch)
+static void s_errors (FILE *out, const poller_t *poller)
 {
-    const station_t *station;
+    const target_t *target;
     s_head (out, "errors_total", "counter", "Replies that were neither ok nor not_found.");
-    for (size_t i = 0; (station = s_each (watch, &i));) {
+    for (size_t i = 0; (target = s_each (poller, &i));) {
         const char *status;
         json_t *value;
-        json_object_foreach (json_object_get (station->stats, "errors"), status, value)
+        json_object_foreach (json_object_get (target->stats, "errors"), status, value)
         {
-            s_sample (out, "errors_total", station);
+            s_sample (out, "errors_total", target);
             fputs (",status=", out);
             s_quote (out, status);
             fprintf (out, "} %" JSON_INTEGER_FORMAT "\n", json_integer_value (value));
@@ -163,22 +163,22 @@ static void s_errors (FILE *out, const watch_t *watch)
     }
 }
 
-static void s_latency (FILE *out, const watch_t *watch)
+static void s_latency (FILE *out, const poller_t *poller)
 {
     static const char *const ops[] = {"get", "put", "settle"};
     static const char *const figures[] = {"mean", "p50", "p99", "p999", "max"};
-    const station_t *station;
+    const target_t *target;
     s_head (out, "latency_seconds", "gauge",
             "Time of requests over the node's last interval, 0 where there were none.");
-    for (size_t i = 0; (station = s_each (watch, &i));)
+    for (size_t i = 0; (target = s_each (poller, &i));)
         for (size_t op = 0; op < sizeof ops / sizeof *ops; op++)
             for (size_t figure = 0; figure < sizeof figures / sizeof *figures; figure++) {
                 char field[32];
                 snprintf (field, sizeof field, "%s_%s", ops[op], figures[figure]);
-                const json_t *value = json_object_get (station->stats, field);
+                const json_t *value = json_object_get (target->stats, field);
                 if (!json_is_integer (value))
                     continue;
-                s_sample (out, "latency_seconds", station);
+                s_sample (out, "latency_seconds", target);
                 fprintf (out, ",op=\"%s\",figure=\"%s\"} %.6f\n", ops[op], figures[figure],
                          (double) json_integer_value (value) / 1e6);
             }
@@ -186,7 +186,7 @@ static void s_latency (FILE *out, const watch_t *watch)
 
 /*  Writes one op's latency histogram. Counts are cumulative, so rare scrapes miss no slow
  *  request. */
-static void s_spread (FILE *out, const station_t *station, const json_t *spread)
+static void s_spread (FILE *out, const target_t *target, const json_t *spread)
 {
     size_t i;
     json_t *bucket;
@@ -199,7 +199,7 @@ static void s_spread (FILE *out, const station_t *station, const json_t *spread)
     {
         const json_t *most = json_object_get (bucket, "most");
         count = json_integer_value (json_object_get (bucket, "count"));
-        s_sample (out, "request_duration_seconds_bucket", station);
+        s_sample (out, "request_duration_seconds_bucket", target);
         fputs (",op=", out);
         s_quote (out, op);
         if (most)
@@ -208,45 +208,45 @@ static void s_spread (FILE *out, const station_t *station, const json_t *spread)
         else
             fprintf (out, ",le=\"+Inf\"} %" JSON_INTEGER_FORMAT "\n", count);
     }
-    s_sample (out, "request_duration_seconds_sum", station);
+    s_sample (out, "request_duration_seconds_sum", target);
     fputs (",op=", out);
     s_quote (out, op);
     fprintf (out, "} %.6f\n", (double) json_integer_value (json_object_get (spread, "sum")) / 1e6);
-    s_sample (out, "request_duration_seconds_count", station);
+    s_sample (out, "request_duration_seconds_count", target);
     fputs (",op=", out);
     s_quote (out, op);
     fprintf (out, "} %" JSON_INTEGER_FORMAT "\n", count);
 }
 
-static void s_spreads (FILE *out, const watch_t *watch)
+static void s_spreads (FILE *out, const poller_t *poller)
 {
-    const station_t *station;
+    const target_t *target;
     s_head (out, "request_duration_seconds", "histogram",
             "Time of requests since the node's process started.");
-    for (size_t i = 0; (station = s_each (watch, &i));) {
+    for (size_t i = 0; (target = s_each (poller, &i));) {
         size_t op;
         json_t *spread;
-        json_array_foreach (json_object_get (station->stats, "spreads"), op, spread)
+        json_array_foreach (json_object_get (target->stats, "spreads"), op, spread)
         {
-            s_spread (out, station, spread);
+            s_spread (out, target, spread);
         }
     }
 }
 
-char *report_metrics (const watch_t *watch)
+char *report_metrics (const poller_t *poller)
 {
     char *text = NULL;
     size_t size = 0;
     FILE *out = open_memstream (&text, &size);
     if (!out)
         return memory_string ("");
-    s_up (out, watch);
-    s_info (out, watch);
+    s_up (out, poller);
+    s_info (out, poller);
     for (size_t i = 0; i < sizeof s_metrics / sizeof *s_metrics; i++)
-        s_metric (out, watch, &s_metrics[i]);
-    s_errors (out, watch);
-    s_latency (out, watch);
-    s_spreads (out, watch);
+        s_metric (out, poller, &s_metrics[i]);
+    s_errors (out, poller);
+    s_latency (out, poller);
+    s_spreads (out, poller);
     fclose (out);
     return text;
 }

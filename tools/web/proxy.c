@@ -7,7 +7,7 @@
 #include "expiry.h"
 #include "members.h"
 #include "messages/memory.h"
-#include "tools/http/gate.h"
+#include "tools/http/auth.h"
 #include "tools/print.h"
 
 #define PROXY_THREADS_COUNT 4u
@@ -16,19 +16,19 @@
 /* ---- the nodes that are asked ---- */
 
 /*  Lists the endpoints and keys of the responding members. The caller frees the string. */
-static char *s_list_members (const watch_t *watch, cw_certificate_t *keys, size_t *count)
+static char *s_list_members (const poller_t *poller, cw_certificate_t *keys, size_t *count)
 {
     char *list = memory_string ("");
     *count = 0;
-    for (size_t i = 0; i < watch->count; i++) {
-        const station_t *station = watch->stations[i];
-        if (!watch_answers (station) || station->health == HEALTH_LEFT ||
-            !json_integer_value (json_object_get (station->status, "version")))
+    for (size_t i = 0; i < poller->count; i++) {
+        const target_t *target = poller->targets[i];
+        if (!poller_answers (target) || target->health == HEALTH_LEFT ||
+            !json_integer_value (json_object_get (target->status, "version")))
             continue;
-        char *longer = print_format ("%s%s%s", list, *list ? " " : "", station->link.endpoint);
+        char *longer = print_format ("%s%s%s", list, *list ? " " : "", target->link.endpoint);
         free (list);
         list = longer;
-        memcpy (keys[(*count)++].public_key, station->link.key, CW_KEY_BYTES);
+        memcpy (keys[(*count)++].public_key, target->link.key, CW_KEY_BYTES);
     }
     return list;
 }
@@ -40,12 +40,12 @@ static bool s_connect (proxy_t *self)
     if (self->gateway.asleep)
         return true;
     size_t count;
-    cw_certificate_t keys[LIMIT_WEB_STATIONS_COUNT] = {0};
-    char *list = s_list_members (self->watch, keys, &count);
-    if (!count || (self->gateway.lane && !strcmp (list, self->options.endpoints) &&
+    cw_certificate_t keys[LIMIT_WEB_NODES_COUNT] = {0};
+    char *list = s_list_members (self->poller, keys, &count);
+    if (!count || (self->gateway.multiplexer && !strcmp (list, self->options.endpoints) &&
                    !memcmp (keys, self->keys, sizeof keys))) {
         free (list);
-        return self->gateway.lane;
+        return self->gateway.multiplexer;
     }
     gateway_disconnect (&self->gateway);
     free (self->options.endpoints);
@@ -59,92 +59,94 @@ static bool s_connect (proxy_t *self)
 
 /*  Whether a reverse proxy seems to have forwarded the request. nginx adds no header by default,
  *  but uses HTTP/1.0, which no browser does. */
-static bool s_is_forwarded (const visit_t *visit)
+static bool s_is_forwarded (const exchange_t *exchange)
 {
     static const char *const headers[] = {"Forwarded", "Via", "X-Forwarded-For", "X-Real-IP"};
     for (size_t i = 0; i < sizeof headers / sizeof *headers; i++)
-        if (visit_header (visit, headers[i]))
+        if (exchange_header (exchange, headers[i]))
             return true;
-    return visit->http_1_0;
+    return exchange->http_1_0;
 }
 
-/*  gate.c has checked the token, if there is one. Without a token, only local users may read keys,
- *  and only if they could ask the nodes directly. */
-static bool s_may_read (visit_t *visit)
+/*  The gateway has checked the token, if there is one. Without a token, only local users may read
+ *  keys, and only if they could ask the nodes directly. */
+static bool s_may_read (exchange_t *exchange)
 {
-    const gateway_t *gateway = visit->gateway;
+    const gateway_t *gateway = exchange->gateway;
     if (gateway->token ||
-        (gateway->site.local && !gateway->options->certificate && !s_is_forwarded (visit)))
+        (gateway->http.local && !gateway->options->certificate && !s_is_forwarded (exchange)))
         return true;
-    visit_refuse (visit, MHD_HTTP_FORBIDDEN, "no_token",
-                  "keys and values need a token here: start cartwheel web with --token FILE");
+    exchange_refuse (exchange, MHD_HTTP_FORBIDDEN, "no_token",
+                     "keys and values need a token here: start cartwheel web with --token FILE");
     return false;
 }
 
-static bool s_admits (visit_t *visit, bool changes)
+static bool s_admits (exchange_t *exchange, bool changes)
 {
-    if (changes && !visit->gateway->options->operate)
-        visit_refuse (
-            visit, MHD_HTTP_FORBIDDEN, "not_operating",
+    if (changes && !exchange->gateway->options->operate)
+        exchange_refuse (
+            exchange, MHD_HTTP_FORBIDDEN, "not_operating",
             "this server changes nothing: start cartwheel web with --operate --token FILE");
-    else if (s_may_read (visit) && !s_connect ((proxy_t *) visit->gateway))
-        visit_fail (visit, CW_NO_NODE, "no member answers");
-    return !visit->code;
+    else if (s_may_read (exchange) && !s_connect ((proxy_t *) exchange->gateway))
+        exchange_fail (exchange, CW_NO_NODE, "no member answers");
+    return !exchange->code;
 }
 
 /*  The key is a parameter, since browsers take the keys `.` and `..` out of a path. */
-static bool s_has_key (visit_t *visit)
+static bool s_has_key (exchange_t *exchange)
 {
-    if (!visit_bytes (visit, "key", &visit->key) &&
-        (!visit->key.size || visit->key.size > LIMIT_KEY_BYTES))
-        visit_refuse (visit, MHD_HTTP_BAD_REQUEST, "bad_request", "key wants 1 to 1024 bytes");
-    return !visit->code;
+    if (!exchange_bytes (exchange, "key", &exchange->key) &&
+        (!exchange->key.size || exchange->key.size > LIMIT_KEY_BYTES))
+        exchange_refuse (exchange, MHD_HTTP_BAD_REQUEST, "bad_request",
+                         "key wants 1 to 1024 bytes");
+    return !exchange->code;
 }
 
 /* ---- paths ---- */
 
-static void s_access (visit_t *visit)
+static void s_access (exchange_t *exchange)
 {
-    if (s_may_read (visit))
-        visit_answer_json (visit, MHD_HTTP_OK,
-                           json_pack ("{s:b,s:b}", "operate", visit->gateway->options->operate,
-                                      "curve", visit->gateway->options->certificate != NULL));
+    if (s_may_read (exchange))
+        exchange_answer_json (exchange, MHD_HTTP_OK,
+                              json_pack ("{s:b,s:b}", "operate",
+                                         exchange->gateway->options->operate, "curve",
+                                         exchange->gateway->options->certificate != NULL));
 }
 
-static void s_list (visit_t *visit)
+static void s_list (exchange_t *exchange)
 {
-    if (s_admits (visit, false))
-        listing_begin (visit);
+    if (s_admits (exchange, false))
+        listing_begin (exchange);
 }
 
-static void s_object (visit_t *visit)
+static void s_object (exchange_t *exchange)
 {
-    if (s_admits (visit, visit->writes) && s_has_key (visit))
-        object_begin (visit);
+    if (s_admits (exchange, exchange->writes) && s_has_key (exchange))
+        object_begin (exchange);
 }
 
-static void s_add (visit_t *visit)
+static void s_add (exchange_t *exchange)
 {
-    if (s_admits (visit, true) && s_has_key (visit))
-        count_begin (visit);
+    if (s_admits (exchange, true) && s_has_key (exchange))
+        count_begin (exchange);
 }
 
-static void s_expiry (visit_t *visit)
+static void s_expiry (exchange_t *exchange)
 {
-    if (s_admits (visit, false) && s_has_key (visit))
-        expiry_begin (visit);
+    if (s_admits (exchange, false) && s_has_key (exchange))
+        expiry_begin (exchange);
 }
 
-static void s_plan (visit_t *visit)
+static void s_plan (exchange_t *exchange)
 {
-    if (s_admits (visit, true))
-        members_begin (visit, false);
+    if (s_admits (exchange, true))
+        members_begin (exchange, false);
 }
 
-static void s_change (visit_t *visit)
+static void s_change (exchange_t *exchange)
 {
-    if (s_admits (visit, true))
-        members_begin (visit, true);
+    if (s_admits (exchange, true))
+        members_begin (exchange, true);
 }
 
 static const gateway_route_t s_routes[] = {
@@ -170,9 +172,9 @@ bool proxy_serves (const char *path)
 
 /* ---- start and stop ---- */
 
-int proxy_begin (proxy_t *self, const options_t *options, const watch_t *watch)
+int proxy_begin (proxy_t *self, const options_t *options, const poller_t *poller)
 {
-    self->watch = watch;
+    self->poller = poller;
     self->options = *options;
     self->options.endpoints = NULL;
     self->options.server_keys = self->keys;
@@ -180,7 +182,7 @@ int proxy_begin (proxy_t *self, const options_t *options, const watch_t *watch)
     self->gateway.routes = s_routes;
     /* The variable alone may be meant for `cartwheel http`. */
     if ((options->token || options->operate) &&
-        gate_read_token (options->token, &self->gateway.token))
+        auth_read_token (options->token, &self->gateway.token))
         return -1;
     if (!options->operate || self->gateway.token)
         return 0;

@@ -8,17 +8,17 @@
 #define CARTWHEEL_PROXY_H
 
 #include "tools/http/gateway.h"
-#include "watch.h"
+#include "poller.h"
 
 typedef struct {
     gateway_t gateway; /* must be the first member */
-    const watch_t *watch;
+    const poller_t *poller;
     options_t options; /* the command line's, except `endpoints` (owned) and `server_keys` */
-    cw_certificate_t keys[LIMIT_WEB_STATIONS_COUNT];
+    cw_certificate_t keys[LIMIT_WEB_NODES_COUNT];
 } proxy_t;
 
 /*  Reads the token. On failure, prints the error and returns -1. Always call proxy_end. */
-int proxy_begin (proxy_t *self, const options_t *options, const watch_t *watch);
+int proxy_begin (proxy_t *self, const options_t *options, const poller_t *poller);
 /*  Waits for the store's pending replies, and stops the HTTP server. */
 void proxy_end (proxy_t *self);
 

@@ -39,12 +39,12 @@ static json_t *s_member (const json_t *view, const char *name)
 }
 
 /*  The names of the responding nodes that cannot reach the named one. */
-static json_t *s_missed_by (const watch_t *watch, const char *name)
+static json_t *s_missed_by (const poller_t *poller, const char *name)
 {
     json_t *names = json_array ();
-    for (size_t i = 0; i < watch->count; i++) {
-        const station_t *other = watch->stations[i];
-        if (!watch_answers (other) || !watch_shows (watch, other))
+    for (size_t i = 0; i < poller->count; i++) {
+        const target_t *other = poller->targets[i];
+        if (!poller_answers (other) || !poller_shows (poller, other))
             continue;
         if (json_is_false (json_object_get (s_member (other->status, name), "reachable")))
             json_array_append_new (names, json_string (other->name));
@@ -65,33 +65,33 @@ static json_t *s_rate (double rate)
 }
 
 /*  Describes one node. Its own figures are included only while it responds, so none are stale. */
-static json_t *s_node (const watch_t *watch, const station_t *station, const json_t *view)
+static json_t *s_node (const poller_t *poller, const target_t *target, const json_t *view)
 {
     static const char *const of_member[] = {"state", "zone", "weight", "slots", "rebuilding", NULL};
     static const char *const of_status[] = {
         "ready",      "uptime",      "version",      "hints",  "keys", "unreadable",
         "unwritable", "spare_reads", "spare_writes", "paused", NULL};
-    bool answers = watch_answers (station);
+    bool answers = poller_answers (target);
     uint64_t now_ms = clock_now_ms ();
     json_t *node = json_object ();
-    json_object_set_new (node, "name", json_string (station->name ? station->name : ""));
-    json_object_set_new (node, "client", json_string (station->link.endpoint));
+    json_object_set_new (node, "name", json_string (target->name ? target->name : ""));
+    json_object_set_new (node, "client", json_string (target->link.endpoint));
     json_object_set_new (node, "answers", json_boolean (answers));
     json_object_set_new (node, "silent",
-                         station->answered_ms
-                             ? json_integer ((json_int_t) (now_ms - station->answered_ms) / 1000)
+                         target->answered_ms
+                             ? json_integer ((json_int_t) (now_ms - target->answered_ms) / 1000)
                              : json_null ());
-    json_object_set_new (node, "missed_by", s_missed_by (watch, station->name));
-    s_copy (node, s_member (view, station->name), of_member);
+    json_object_set_new (node, "missed_by", s_missed_by (poller, target->name));
+    s_copy (node, s_member (view, target->name), of_member);
     if (!answers)
         return node;
-    s_copy (node, station->status, of_status);
-    json_object_set (node, "release", json_object_get (station->pong, "version"));
+    s_copy (node, target->status, of_status);
+    json_object_set (node, "release", json_object_get (target->pong, "version"));
     json_object_set_new (node, "stream",
-                         json_boolean (station->heard_ms && now_ms < station->heard_ms + 10000));
-    json_object_set_new (node, "reads", s_rate (station->reads));
-    json_object_set_new (node, "writes", s_rate (station->writes));
-    json_t *stats = json_copy (station->stats);
+                         json_boolean (target->heard_ms && now_ms < target->heard_ms + 10000));
+    json_object_set_new (node, "reads", s_rate (target->reads));
+    json_object_set_new (node, "writes", s_rate (target->writes));
+    json_t *stats = json_copy (target->stats);
     json_object_del (stats, "id");
     json_object_del (stats, "status");
     json_object_set_new (node, "stats", stats ? stats : json_null ());
@@ -100,87 +100,87 @@ static json_t *s_node (const watch_t *watch, const station_t *station, const jso
 
 static int s_by_name (const void *left, const void *right)
 {
-    const station_t *a = *(station_t *const *) left;
-    const station_t *b = *(station_t *const *) right;
+    const target_t *a = *(target_t *const *) left;
+    const target_t *b = *(target_t *const *) right;
     int order = strcmp (a->name ? a->name : "~", b->name ? b->name : "~");
     return order ? order : strcmp (a->link.endpoint, b->link.endpoint);
 }
 
 /*  The nodes to show, sorted by name. The caller frees the list. */
-static station_t **s_shown (const watch_t *watch, size_t *count)
+static target_t **s_shown (const poller_t *poller, size_t *count)
 {
-    station_t **shown = memory_new (watch->count, sizeof *shown);
+    target_t **shown = memory_new (poller->count, sizeof *shown);
     *count = 0;
-    for (size_t i = 0; i < watch->count; i++)
-        if (watch_shows (watch, watch->stations[i]))
-            shown[(*count)++] = watch->stations[i];
+    for (size_t i = 0; i < poller->count; i++)
+        if (poller_shows (poller, poller->targets[i]))
+            shown[(*count)++] = poller->targets[i];
     qsort (shown, *count, sizeof *shown, s_by_name);
     return shown;
 }
 
 /*  The sentence for a cluster in which no node responds. */
-static json_t *s_silence (const watch_t *watch)
+static json_t *s_silence (const poller_t *poller)
 {
-    const char *cluster = json_string_value (json_object_get (watch->ring, "cluster"));
+    const char *cluster = json_string_value (json_object_get (poller->ring, "cluster"));
     char *sentence =
         cluster ? print_format ("unreachable: no node of cluster %s answers", cluster)
                 : print_format ("unreachable: no node answers at %s; does it run, and is that its "
                                 "listen/client?",
-                                watch->stations[0]->link.endpoint);
+                                poller->targets[0]->link.endpoint);
     json_t *json = json_string (sentence);
     free (sentence);
     return json;
 }
 
 /*  Adds `state` and `health`, as the node in the worst state reports them. */
-static void s_add_health (const watch_t *watch, json_t *json)
+static void s_add_health (const poller_t *poller, json_t *json)
 {
-    const station_t *worst = watch_worst (watch);
-    json_t *health = worst ? json_string (worst->sentence) : s_silence (watch);
+    const target_t *worst = poller_worst (poller);
+    json_t *health = worst ? json_string (worst->sentence) : s_silence (poller);
     const char *state = worst ? s_health_name (worst->health) : "unreachable";
     json_object_set_new (json, "health", health);
     json_object_set_new (json, "state", json_string (state));
 }
 
-json_t *report_status (const watch_t *watch)
+json_t *report_status (const poller_t *poller)
 {
-    const station_t *speaker = watch_speaker (watch);
-    const json_t *view = speaker ? speaker->status : NULL;
+    const target_t *source = poller_view_source (poller);
+    const json_t *view = source ? source->status : NULL;
     json_t *json = json_object ();
     json_object_set_new (json, "time", json_integer ((json_int_t) timestamp_now_ms ()));
-    s_add_health (watch, json);
-    json_object_set_new (json, "view", speaker ? json_string (speaker->name) : json_null ());
-    json_t *version = json_object_get (watch->ring, "version");
-    json_t *cluster = json_object_get (watch->ring, "cluster");
+    s_add_health (poller, json);
+    json_object_set_new (json, "view", source ? json_string (source->name) : json_null ());
+    json_t *version = json_object_get (poller->ring, "version");
+    json_t *cluster = json_object_get (poller->ring, "cluster");
     json_object_set (json, "version", version ? version : json_null ()); /* of /api/ring */
     json_object_set (json, "cluster", cluster ? cluster : json_null ());
     json_t *nodes = json_array ();
     size_t count;
-    station_t **shown = s_shown (watch, &count);
+    target_t **shown = s_shown (poller, &count);
     for (size_t i = 0; i < count; i++)
-        json_array_append_new (nodes, s_node (watch, shown[i], view));
+        json_array_append_new (nodes, s_node (poller, shown[i], view));
     free (shown);
     json_object_set_new (json, "nodes", nodes);
-    json_object_set_new (json, "transfers", watch_transfers (watch));
+    json_object_set_new (json, "transfers", poller_transfers (poller));
     json_object_set_new (json, "progress",
-                         speaker ? rebalance_json (&watch->progress) : json_null ());
+                         source ? rebalance_json (&poller->progress) : json_null ());
     return json;
 }
 
-json_t *report_ring_reply (const watch_t *watch)
+json_t *report_ring_reply (const poller_t *poller)
 {
-    json_t *ring = watch->ring ? json_copy (watch->ring) : json_null ();
+    json_t *ring = poller->ring ? json_copy (poller->ring) : json_null ();
     json_object_del (ring, "id");
     json_object_del (ring, "status");
     return ring;
 }
 
-json_t *report_history (const watch_t *watch)
+json_t *report_history (const poller_t *poller)
 {
     json_t *json = json_object ();
     json_t *nodes = json_object ();
     size_t count;
-    station_t **shown = s_shown (watch, &count);
+    target_t **shown = s_shown (poller, &count);
     for (size_t i = 0; i < count; i++)
         if (shown[i]->name)
             json_object_set_new (nodes, shown[i]->name,

@@ -5,16 +5,16 @@
 #ifndef CARTWHEEL_REPORT_H
 #define CARTWHEEL_REPORT_H
 
-#include "watch.h"
+#include "poller.h"
 
 /*  /api/status: the cluster's health, each node's figures, and the transfers. */
-json_t *report_status (const watch_t *watch);
+json_t *report_status (const poller_t *poller);
 /*  /api/ring: the reply to `ring` of the node whose view is shown, or null. */
-json_t *report_ring_reply (const watch_t *watch);
+json_t *report_ring_reply (const poller_t *poller);
 /*  /api/history: rates and latencies of each node over the last ten minutes. */
-json_t *report_history (const watch_t *watch);
+json_t *report_history (const poller_t *poller);
 
 /*  /metrics, in Prometheus' text format. The caller frees it. */
-char *report_metrics (const watch_t *watch);
+char *report_metrics (const poller_t *poller);
 
 #endif

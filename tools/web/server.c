@@ -67,10 +67,10 @@ static const char *s_header (struct MHD_Connection *connection, const char *name
  *  scripts are fetched with an Origin, which differs from Host behind a reverse proxy. */
 static bool s_foreign (struct MHD_Connection *connection, const char *path)
 {
-    if (site_foreign (s_header (connection, "Sec-Fetch-Site")))
+    if (http_server_is_cross_site (s_header (connection, "Sec-Fetch-Site")))
         return strcmp (path, "/");
-    return !strstr (path, ".js") &&
-           site_other_origin (s_header (connection, "Origin"), s_header (connection, "Host"));
+    return !strstr (path, ".js") && http_server_is_other_origin (s_header (connection, "Origin"),
+                                                                 s_header (connection, "Host"));
 }
 
 /* ---- paths ---- */
@@ -82,25 +82,25 @@ static char *s_dump (json_t *json)
     return text ? text : memory_string ("null");
 }
 
-static char *s_status (const watch_t *watch)
+static char *s_status (const poller_t *poller)
 {
-    return s_dump (report_status (watch));
+    return s_dump (report_status (poller));
 }
 
-static char *s_ring (const watch_t *watch)
+static char *s_ring (const poller_t *poller)
 {
-    return s_dump (report_ring_reply (watch));
+    return s_dump (report_ring_reply (poller));
 }
 
-static char *s_history (const watch_t *watch)
+static char *s_history (const poller_t *poller)
 {
-    return s_dump (report_history (watch));
+    return s_dump (report_history (poller));
 }
 
 static const struct {
     const char *path;
     const char *type;
-    char *(*make) (const watch_t *watch);
+    char *(*make) (const poller_t *poller);
 } s_reports[] = {
     {"/api/status", "application/json", s_status},
     {"/api/ring", "application/json", s_ring},
@@ -134,13 +134,13 @@ static enum MHD_Result s_inspect (server_t *self, struct MHD_Connection *connect
     if (!size || size > LIMIT_KEY_BYTES)
         return s_refuse (connection, MHD_HTTP_BAD_REQUEST,
                          "Give a key of 1 to 1024 bytes: /api/inspect?key=cart");
-    const station_t *speaker = watch_speaker (self->watch);
-    if (!speaker)
+    const target_t *source = poller_view_source (self->poller);
+    if (!source)
         return s_refuse (connection, MHD_HTTP_BAD_GATEWAY, "No node answers.");
-    inquiry_t *inquiry =
-        inquiry_begin (&self->inquiries, &speaker->link, bytes_view (key, size), connection);
-    if (inquiry) {
-        *state = inquiry;
+    inspection_t *inspection =
+        inspection_begin (&self->inspections, &source->link, bytes_view (key, size), connection);
+    if (inspection) {
+        *state = inspection;
         return MHD_YES;
     }
     return s_refuse (connection, MHD_HTTP_SERVICE_UNAVAILABLE,
@@ -153,7 +153,7 @@ static enum MHD_Result s_find (server_t *self, struct MHD_Connection *connection
     for (size_t i = 0; i < sizeof s_reports / sizeof *s_reports; i++)
         if (!strcmp (path, s_reports[i].path))
             return s_send_text (connection, MHD_HTTP_OK, s_reports[i].type,
-                                s_reports[i].make (self->watch));
+                                s_reports[i].make (self->poller));
     if (!strcmp (path, "/api/events"))
         return s_feed (self, connection);
     if (!strcmp (path, "/api/inspect"))
@@ -171,10 +171,10 @@ static enum MHD_Result s_find (server_t *self, struct MHD_Connection *connection
 
 /*  Whether a request's state is an `inspect`. Otherwise it is the server, or the proxy's
  *  request. */
-static bool s_is_inquiry (const server_t *self, const void *state)
+static bool s_is_inspection (const server_t *self, const void *state)
 {
-    for (size_t i = 0; i < LIMIT_WEB_INQUIRIES_COUNT; i++)
-        if (state == &self->inquiries.items[i])
+    for (size_t i = 0; i < LIMIT_WEB_INSPECTIONS_COUNT; i++)
+        if (state == &self->inspections.items[i])
             return true;
     return false;
 }
@@ -190,12 +190,12 @@ static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connecti
         return gateway_handle (&self->proxy.gateway, connection, path, method, version, upload,
                                upload_size, state);
     if (*state && *state != self) {
-        inquiry_t *inquiry = *state;
-        char *text = inquiry->text;
-        inquiry->text = NULL;
-        return s_send_text (connection, inquiry->code,
-                            inquiry->code == MHD_HTTP_OK ? "application/json"
-                                                         : "text/plain; charset=utf-8",
+        inspection_t *inspection = *state;
+        char *text = inspection->text;
+        inspection->text = NULL;
+        return s_send_text (connection, inspection->code,
+                            inspection->code == MHD_HTTP_OK ? "application/json"
+                                                            : "text/plain; charset=utf-8",
                             text ? text : memory_string (""));
     }
     if (strcmp (method, MHD_HTTP_METHOD_GET) && strcmp (method, MHD_HTTP_METHOD_HEAD))
@@ -205,7 +205,7 @@ static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connecti
         *state = self;
         return MHD_YES;
     }
-    if (!site_meant (&self->proxy.gateway.site, s_header (connection, "Host")))
+    if (!http_server_is_own_host (&self->proxy.gateway.http, s_header (connection, "Host")))
         return s_refuse (connection, MHD_HTTP_MISDIRECTED_REQUEST,
                          "Ask for this server by its address, by localhost, or by the name that "
                          "--listen was given.");
@@ -219,8 +219,8 @@ static void s_completed (void *argument, struct MHD_Connection *connection, void
                          enum MHD_RequestTerminationCode how)
 {
     server_t *self = argument;
-    if (s_is_inquiry (self, *state))
-        inquiry_end (*state);
+    if (s_is_inspection (self, *state))
+        inspection_end (*state);
     else if (*state != self)
         gateway_completed (&self->proxy.gateway, connection, state, how);
     *state = NULL;
@@ -229,34 +229,35 @@ static void s_completed (void *argument, struct MHD_Connection *connection, void
 /* ---- start and stop ---- */
 
 command_exit_t server_begin (server_t *self, const char *listen, const options_t *options,
-                             const watch_t *watch, const events_t *events)
+                             const poller_t *poller, const events_t *events)
 {
-    *self = (server_t){.watch = watch, .feed = {.events = events}};
-    command_exit_t result = site_find (&self->proxy.gateway.site, listen, "127.0.0.1:7180");
+    *self = (server_t){.poller = poller, .feed = {.events = events}};
+    command_exit_t result =
+        http_server_resolve (&self->proxy.gateway.http, listen, "127.0.0.1:7180");
     if (result != COMMAND_DONE)
         return result;
-    if (proxy_begin (&self->proxy, options, watch))
+    if (proxy_begin (&self->proxy, options, poller))
         return COMMAND_USAGE;
-    const site_options_t serving = {.handle = s_handle,
-                                    .completed = s_completed,
-                                    .argument = self,
-                                    .connections = LIMIT_WEB_CONNECTIONS_COUNT,
-                                    .connection_bytes = LIMIT_WEB_CONNECTION_BYTES,
-                                    .idle_s = SERVER_IDLE_S};
-    return site_begin (&self->proxy.gateway.site, listen, &serving);
+    const http_server_options_t serving = {.handle = s_handle,
+                                           .completed = s_completed,
+                                           .argument = self,
+                                           .connections = LIMIT_WEB_CONNECTIONS_COUNT,
+                                           .connection_bytes = LIMIT_WEB_CONNECTION_BYTES,
+                                           .idle_s = SERVER_IDLE_S};
+    return http_server_begin (&self->proxy.gateway.http, listen, &serving);
 }
 
 void server_end (server_t *self)
 {
     /* Suspended connections must be resumed before the server stops. */
-    inquiries_work (&self->inquiries, true);
+    inspections_work (&self->inspections, true);
     feed_wake (&self->feed, true);
     proxy_end (&self->proxy);
 }
 
 void server_work (server_t *self)
 {
-    inquiries_work (&self->inquiries, false);
+    inspections_work (&self->inspections, false);
     feed_wake (&self->feed, false);
-    MHD_run (self->proxy.gateway.site.daemon);
+    MHD_run (self->proxy.gateway.http.daemon);
 }

@@ -1,9 +1,9 @@
-/*  crew.c - see crew.h.
+/*  workers.c - see workers.h.
  *
  *  Two pipes carry task pointers: one to any idle thread, and one back. The kernel writes and reads
  *  a pointer atomically, and a pipe holds several times the maximum number of tasks.
  */
-#include "crew.h"
+#include "workers.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -19,12 +19,12 @@
 #include "tools/connect.h"
 
 typedef struct {
-    const crew_t *crew;
+    const workers_t *pool;
     cw_client_t *client;
     pthread_t thread;
 } worker_t;
 
-struct crew {
+struct workers {
     int given[2]; /* a pipe of tasks to run */
     int done[2];  /* a pipe of finished tasks */
     worker_t workers[LIMIT_HTTP_THREADS_COUNT];
@@ -58,33 +58,33 @@ static void *s_work (void *argument)
 {
     worker_t *self = argument;
     task_t *task;
-    while ((task = s_read (self->crew->given[0])) != NULL) {
+    while ((task = s_read (self->pool->given[0])) != NULL) {
         task->run (task, self->client);
-        s_write (self->crew->done[1], task);
+        s_write (self->pool->done[1], task);
     }
     return NULL;
 }
 
-crew_t *crew_new (const options_t *options, size_t threads)
+workers_t *workers_new (const options_t *options, size_t threads)
 {
-    crew_t *self = memory_new (1, sizeof *self);
-    *self = (crew_t){.given = {-1, -1}, .done = {-1, -1}};
+    workers_t *self = memory_new (1, sizeof *self);
+    *self = (workers_t){.given = {-1, -1}, .done = {-1, -1}};
     if (pipe2 (self->given, O_CLOEXEC) || pipe2 (self->done, O_CLOEXEC) ||
         fcntl (self->done[0], F_SETFL, O_NONBLOCK)) {
         command_say ("there is no file descriptor left: %s; see `ulimit -n`", strerror (errno));
-        crew_destroy (&self);
+        workers_destroy (&self);
         return NULL;
     }
     for (size_t i = 0; i < threads; i++) {
         worker_t *worker = &self->workers[i];
-        worker->crew = self;
+        worker->pool = self;
         worker->client = connect_cluster (options);
         int error =
             worker->client ? pthread_create (&worker->thread, NULL, s_work, worker) : EINVAL;
         if (error) {
             cw_destroy (&worker->client);
             command_say ("a thread for %s cannot be had: %s", options->endpoints, strerror (error));
-            crew_destroy (&self);
+            workers_destroy (&self);
             return NULL;
         }
         self->count++;
@@ -92,9 +92,9 @@ crew_t *crew_new (const options_t *options, size_t threads)
     return self;
 }
 
-void crew_destroy (crew_t **self_p)
+void workers_destroy (workers_t **self_p)
 {
-    crew_t *self = *self_p;
+    workers_t *self = *self_p;
     if (!self)
         return;
     close (self->given[1]); /* this ends the threads */
@@ -109,17 +109,17 @@ void crew_destroy (crew_t **self_p)
     *self_p = NULL;
 }
 
-void crew_give (crew_t *self, task_t *task)
+void workers_submit (workers_t *self, task_t *task)
 {
     s_write (self->given[1], task);
 }
 
-int crew_descriptor (const crew_t *self)
+int workers_descriptor (const workers_t *self)
 {
     return self->done[0];
 }
 
-void crew_work (crew_t *self)
+void workers_collect (workers_t *self)
 {
     task_t *task;
     while ((task = s_read (self->done[0])) != NULL)

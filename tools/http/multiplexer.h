@@ -1,17 +1,17 @@
-/*  lane.h - pipelines the gets, puts and deletes of many HTTP requests over one connection.
+/*  multiplexer.h - pipelines the gets, puts and deletes of many HTTP requests over one connection.
  *
  *  Nearly all calls complete at the first try. After a missing connection, a time-out or a refusal,
  *  the call goes to a worker thread. There libcartwheel retries it with the same put_id, so the
  *  retry logic exists only once.
  */
-#ifndef CARTWHEEL_LANE_H
-#define CARTWHEEL_LANE_H
+#ifndef CARTWHEEL_MULTIPLEXER_H
+#define CARTWHEEL_MULTIPLEXER_H
 
 #include <poll.h>
 
-#include "crew.h"
+#include "workers.h"
 
-typedef struct lane lane_t;
+typedef struct multiplexer multiplexer_t;
 
 typedef struct order {
     task_t task; /* internal; must be the first member */
@@ -32,16 +32,17 @@ typedef struct order {
     bool doubtful; /* a try of this write has an unknown outcome */
 } order_t;
 
-lane_t *lane_new (const options_t *options, crew_t *crew);
-void lane_destroy (lane_t **self_p);
+multiplexer_t *multiplexer_new (const options_t *options, workers_t *workers);
+void multiplexer_destroy (multiplexer_t **self_p);
 
 /*  Starts a call. Its bytes must stay valid until `done`, which is never called from here. */
-void lane_start (lane_t *self, order_t *order);
+void multiplexer_start (multiplexer_t *self, order_t *order);
 
-/*  Writes a poll item for each connection, LANE_NODES_COUNT at most, and returns their number. */
-#define LANE_NODES_COUNT 256u
-size_t lane_poll (const lane_t *self, struct pollfd *items);
+/*  Writes a poll item for each connection, MULTIPLEXER_NODES_COUNT at most, and returns their
+ *  number. */
+#define MULTIPLEXER_NODES_COUNT 256u
+size_t multiplexer_poll (const multiplexer_t *self, struct pollfd *items);
 /*  Handles the received replies and the time-outs. */
-void lane_work (lane_t *self);
+void multiplexer_work (multiplexer_t *self);
 
 #endif

@@ -1,10 +1,11 @@
-/*  inquiry.h - `inspect` of a key for a browser, whose connection is suspended until the reply. */
-#ifndef CARTWHEEL_INQUIRY_H
-#define CARTWHEEL_INQUIRY_H
+/*  inspection.h - `inspect` of a key for a browser, whose connection is suspended until the
+ *  reply. */
+#ifndef CARTWHEEL_INSPECTION_H
+#define CARTWHEEL_INSPECTION_H
 
 #include <microhttpd.h>
 
-#include "watch.h"
+#include "poller.h"
 
 typedef struct {
     struct MHD_Connection *connection; /* NULL: this place is free */
@@ -14,22 +15,22 @@ typedef struct {
     uint64_t deadline_ms;
     unsigned code; /* the HTTP status; 0 while the request is pending */
     char *text;    /* the response: JSON, or an error message */
-} inquiry_t;
+} inspection_t;
 
 typedef struct {
-    inquiry_t items[LIMIT_WEB_INQUIRIES_COUNT];
+    inspection_t items[LIMIT_WEB_INSPECTIONS_COUNT];
     uint64_t id; /* of the last request */
-} inquiries_t;
+} inspections_t;
 
 /*  Sends `inspect` to the link's node, and suspends the connection. Returns NULL if too many are
  *  pending. */
-inquiry_t *inquiry_begin (inquiries_t *self, const link_t *node, bytes_t key,
-                          struct MHD_Connection *connection);
+inspection_t *inspection_begin (inspections_t *self, const link_t *node, bytes_t key,
+                                struct MHD_Connection *connection);
 /*  Call this when the HTTP request ends, for any reason. */
-void inquiry_end (inquiry_t *inquiry);
+void inspection_end (inspection_t *inspection);
 
-size_t inquiries_poll (const inquiries_t *self, struct pollfd *items);
+size_t inspections_poll (const inspections_t *self, struct pollfd *items);
 /*  Resumes the connections with a reply or a time-out. `all` resumes every one, for shutdown. */
-void inquiries_work (inquiries_t *self, bool all);
+void inspections_work (inspections_t *self, bool all);
 
 #endif

@@ -1,10 +1,10 @@
-/*  watch.h - polls the status of each node of a cluster once a second.
+/*  poller.h - polls the status of each node of a cluster once a second.
  *
  *  It starts with the given nodes, and discovers the others in their member lists. No function
- *  blocks: poll the items of watch_poll, then call watch_work.
+ *  blocks: poll the items of poller_poll, then call poller_work.
  */
-#ifndef CARTWHEEL_WATCH_H
-#define CARTWHEEL_WATCH_H
+#ifndef CARTWHEEL_POLLER_H
+#define CARTWHEEL_POLLER_H
 
 #include <jansson.h>
 #include <poll.h>
@@ -38,11 +38,11 @@ typedef struct {
     double reads;    /* per second; negative: unknown */
     double writes;
     history_t history;
-} station_t;
+} target_t;
 
 typedef struct {
     const cw_certificate_t *own; /* NULL: without CURVE */
-    station_t **stations;
+    target_t **targets;
     size_t count;
     json_t *ring;         /* the reply to `ring` of one of them; NULL: none yet */
     bytes_t ring_frame;   /* as it came; owned */
@@ -52,38 +52,38 @@ typedef struct {
     json_int_t planned;   /* the version of the ring of that reply */
     uint64_t plan_due_ms; /* no plan is asked for earlier */
     rebalance_t progress;
-} watch_t;
+} poller_t;
 
 /*  Starts with the nodes of the command line. Returns -1 with errno if an endpoint is invalid, or
  *  if there are too many. */
-int watch_begin (watch_t *self, const options_t *options);
-void watch_end (watch_t *self);
+int poller_begin (poller_t *self, const options_t *options);
+void poller_end (poller_t *self);
 
-/*  Writes a poll item for each node, and returns their number: LIMIT_WEB_STATIONS_COUNT at most. */
-size_t watch_poll (const watch_t *self, struct pollfd *items);
-void watch_work (watch_t *self);
+/*  Writes a poll item for each node, and returns their number: LIMIT_WEB_NODES_COUNT at most. */
+size_t poller_poll (const poller_t *self, struct pollfd *items);
+void poller_work (poller_t *self);
 
 /*  Starts connecting to a node. Returns -1 for an invalid endpoint, and leaves nothing to clear. */
-int watch_connect (link_t *link, const char *endpoint, const cw_certificate_t *own,
-                   const uint8_t *key);
+int poller_connect (link_t *link, const char *endpoint, const cw_certificate_t *own,
+                    const uint8_t *key);
 
 /*  Sends a request with `number` as its id, over a connected link. */
-int watch_ask (link_t *link, request_t *request, uint64_t number);
+int poller_ask (link_t *link, request_t *request, uint64_t number);
 
 /*  Whether it has answered within the last seconds. */
-bool watch_answers (const station_t *station);
+bool poller_answers (const target_t *target);
 /*  Whether to show this entry among those with its name. A node may be given by an endpoint other
  *  than the one that it announces. */
-bool watch_shows (const watch_t *self, const station_t *station);
+bool poller_shows (const poller_t *self, const target_t *target);
 /*  The node whose view of members and ring is shown; NULL: none answers. */
-const station_t *watch_speaker (const watch_t *self);
+const target_t *poller_view_source (const poller_t *self);
 /*  The node that reports the worst health; NULL: none answers. */
-const station_t *watch_worst (const watch_t *self);
+const target_t *poller_worst (const poller_t *self);
 
 /*  The slots that move or are rebuilt, each once: a new array. */
-json_t *watch_transfers (const watch_t *self);
+json_t *poller_transfers (const poller_t *self);
 
 /*  Records that the named node's monitor stream is alive. */
-void watch_hear (watch_t *self, const char *name);
+void poller_note_event (poller_t *self, const char *name);
 
 #endif

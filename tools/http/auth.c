@@ -1,5 +1,5 @@
-/*  gate.c - see gate.h. */
-#include "gate.h"
+/*  auth.c - see auth.h. */
+#include "auth.h"
 
 #include <errno.h>
 #include <sodium.h>
@@ -10,8 +10,8 @@
 
 #include "messages/memory.h"
 
-#define GATE_TOKEN_CHARS 16u /* minimum length, since guesses are not rate-limited */
-#define GATE_TOKEN_CHARS_MOST 1024u
+#define AUTH_TOKEN_CHARS 16u /* minimum length, since guesses are not rate-limited */
+#define AUTH_TOKEN_CHARS_MOST 1024u
 
 /* ---- the token ---- */
 
@@ -22,19 +22,19 @@ static int s_take (const char *from, char *text, char **token)
     size_t size = strlen (text);
     bool plain = strspn (text, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789"
                                "-._~+/=") == size;
-    if (size >= GATE_TOKEN_CHARS && plain) {
+    if (size >= AUTH_TOKEN_CHARS && plain) {
         *token = memory_string (text);
         return 0;
     }
     command_say ("the token in %s has to be %u characters or more, of letters, digits and -._~+/=; "
                  "make one: openssl rand -hex 32",
-                 from, GATE_TOKEN_CHARS);
+                 from, AUTH_TOKEN_CHARS);
     return -1;
 }
 
-int gate_read_token (const char *file, char **token)
+int auth_read_token (const char *file, char **token)
 {
-    char text[GATE_TOKEN_CHARS_MOST + 1] = "";
+    char text[AUTH_TOKEN_CHARS_MOST + 1] = "";
     *token = NULL;
     const char *variable = getenv ("CARTWHEEL_HTTP_TOKEN");
     if (!file && variable && *variable) {
@@ -75,27 +75,29 @@ static bool s_knows (const char *authorization, const char *token)
     return strlen (authorization) == size && !sodium_memcmp (authorization, token, size);
 }
 
-bool gate_admits (visit_t *self)
+bool auth_admits (exchange_t *self)
 {
     const gateway_t *gateway = self->gateway;
-    const char *host = visit_header (self, MHD_HTTP_HEADER_HOST);
-    const char *origin = visit_header (self, MHD_HTTP_HEADER_ORIGIN);
-    if (!gateway->token && !site_meant (&gateway->site, host)) {
-        visit_refuse (self, MHD_HTTP_MISDIRECTED_REQUEST, "misdirected",
-                      "ask for this server by its address, by localhost, or by the name that "
-                      "--listen was given; with a token any name will do");
+    const char *host = exchange_header (self, MHD_HTTP_HEADER_HOST);
+    const char *origin = exchange_header (self, MHD_HTTP_HEADER_ORIGIN);
+    if (!gateway->token && !http_server_is_own_host (&gateway->http, host)) {
+        exchange_refuse (self, MHD_HTTP_MISDIRECTED_REQUEST, "misdirected",
+                         "ask for this server by its address, by localhost, or by the name that "
+                         "--listen was given; with a token any name will do");
         return false;
     }
-    if (site_foreign (visit_header (self, "Sec-Fetch-Site")) || site_other_origin (origin, host)) {
-        visit_refuse (self, MHD_HTTP_FORBIDDEN, "foreign_page",
-                      "a page of another site may not ask here; let its server ask");
+    if (http_server_is_cross_site (exchange_header (self, "Sec-Fetch-Site")) ||
+        http_server_is_other_origin (origin, host)) {
+        exchange_refuse (self, MHD_HTTP_FORBIDDEN, "foreign_page",
+                         "a page of another site may not ask here; let its server ask");
         return false;
     }
     if (!gateway->token ||
-        s_knows (visit_header (self, MHD_HTTP_HEADER_AUTHORIZATION), gateway->token))
+        s_knows (exchange_header (self, MHD_HTTP_HEADER_AUTHORIZATION), gateway->token))
         return true;
-    visit_refuse (self, MHD_HTTP_UNAUTHORIZED, "unauthorized",
-                  "send the token that this server was started with: Authorization: Bearer TOKEN");
-    visit_add_header (self, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Bearer");
+    exchange_refuse (
+        self, MHD_HTTP_UNAUTHORIZED, "unauthorized",
+        "send the token that this server was started with: Authorization: Bearer TOKEN");
+    exchange_add_header (self, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Bearer");
     return false;
 }

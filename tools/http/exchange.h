@@ -1,15 +1,15 @@
-/*  visit.h - one HTTP request, from its headers to the last byte of its response.
+/*  exchange.h - one HTTP request, from its headers to the last byte of its response.
  *
  *  A handler (object.c, listing.c, bulk.c) responds at once, or when the store has replied. The
  *  connection is suspended in between.
  */
-#ifndef CARTWHEEL_VISIT_H
-#define CARTWHEEL_VISIT_H
+#ifndef CARTWHEEL_EXCHANGE_H
+#define CARTWHEEL_EXCHANGE_H
 
 #include <jansson.h>
 #include <microhttpd.h>
 
-#include "lane.h"
+#include "multiplexer.h"
 #include "messages/bytes.h"
 #include "tag.h"
 
@@ -22,7 +22,7 @@ typedef enum {
     WRITE_SAME      /* only if the context has the tag's hash */
 } write_mode_t;
 
-typedef struct visit visit_t;
+typedef struct exchange exchange_t;
 
 /*  A page of a listing, which a worker thread builds. */
 typedef struct {
@@ -33,11 +33,11 @@ typedef struct {
     bytes_t after; /* the position in `partition`; owned */
 } listing_t;
 
-struct visit {
+struct exchange {
     order_t order; /* must be the first member */
     struct gateway *gateway;
     struct MHD_Connection *connection;
-    void (*begin) (visit_t *self); /* called when the request is complete */
+    void (*begin) (exchange_t *self); /* called when the request is complete */
     bool whole;
     bool asleep;
     /* The request. */
@@ -66,41 +66,43 @@ struct visit {
 /* ---- responses; each completes the request, and resumes its connection ---- */
 
 /*  Responds with bytes that must stay valid until the request ends. */
-void visit_answer (visit_t *self, unsigned code, const char *type, const void *data, size_t size);
+void exchange_answer (exchange_t *self, unsigned code, const char *type, const void *data,
+                      size_t size);
 /*  Serialises a document into `text`, and frees it. A worker thread may call this. */
-void visit_write_json (visit_t *self, json_t *json);
+void exchange_write_json (exchange_t *self, json_t *json);
 /*  Responds with a document, and frees it. */
-void visit_answer_json (visit_t *self, unsigned code, json_t *json);
+void exchange_answer_json (exchange_t *self, unsigned code, json_t *json);
 /*  Responds with an error: a word for programs, and a sentence with the remedy. */
-void visit_refuse (visit_t *self, unsigned code, const char *word, const char *sentence);
+void exchange_refuse (exchange_t *self, unsigned code, const char *word, const char *sentence);
 /*  Responds with the error of a failed call. */
-void visit_fail (visit_t *self, cw_status_t status, const char *why);
+void exchange_fail (exchange_t *self, cw_status_t status, const char *why);
 /*  A task's `done`: responds with the worker thread's `text`, or with the order's error. */
-void visit_show_text (task_t *self);
+void exchange_show_text (task_t *self);
 /*  Adds a header to the response, which must exist. */
-void visit_add_header (visit_t *self, const char *name, const char *value);
+void exchange_add_header (exchange_t *self, const char *name, const char *value);
 
 /*  The advice to a program for a status. cw_status_name gives the status's word. */
-const char *visit_advice (cw_status_t status);
+const char *exchange_advice (cw_status_t status);
 /*  The HTTP code of a status. */
-unsigned visit_code (cw_status_t status);
+unsigned exchange_code (cw_status_t status);
 
 /* ---- parameters; a function that returns -1 has responded with an error ---- */
 
 /*  A header, or NULL. */
-const char *visit_header (const visit_t *self, const char *name);
+const char *exchange_header (const exchange_t *self, const char *name);
 /*  Gets a query parameter, percent-decoded; empty if it is absent. The caller frees it. */
-int visit_bytes (visit_t *self, const char *name, bytes_t *value);
+int exchange_bytes (exchange_t *self, const char *name, bytes_t *value);
 /*  Gets a whole number. If the parameter is absent, `value` is unchanged. */
-int visit_number (visit_t *self, const char *name, unsigned least, unsigned most, unsigned *value);
+int exchange_number (exchange_t *self, const char *name, unsigned least, unsigned most,
+                     unsigned *value);
 
 /*  Reads the parameter `field` into the request and its order. */
-int visit_field (visit_t *self);
+int exchange_field (exchange_t *self);
 
 /*  Reads r, w and strict into the order's options. */
-int visit_quorum (visit_t *self);
+int exchange_quorum (exchange_t *self);
 
 /*  Percent-decodes in place. Returns the new size, or -1 for an incomplete escape. */
-ssize_t visit_unescape (char *text, size_t size);
+ssize_t exchange_unescape (char *text, size_t size);
 
 #endif

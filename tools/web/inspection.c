@@ -1,5 +1,5 @@
-/*  inquiry.c - see inquiry.h. */
-#include "inquiry.h"
+/*  inspection.c - see inspection.h. */
+#include "inspection.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,41 +7,41 @@
 #include "messages/memory.h"
 #include "tools/print.h"
 
-#define INQUIRY_MS 3000
+#define INSPECTION_MS 3000
 
-inquiry_t *inquiry_begin (inquiries_t *self, const link_t *node, bytes_t key,
-                          struct MHD_Connection *connection)
+inspection_t *inspection_begin (inspections_t *self, const link_t *node, bytes_t key,
+                                struct MHD_Connection *connection)
 {
-    for (size_t i = 0; i < LIMIT_WEB_INQUIRIES_COUNT; i++) {
-        inquiry_t *inquiry = &self->items[i];
-        if (inquiry->connection)
+    for (size_t i = 0; i < LIMIT_WEB_INSPECTIONS_COUNT; i++) {
+        inspection_t *inspection = &self->items[i];
+        if (inspection->connection)
             continue;
-        *inquiry = (inquiry_t){.connection = connection,
-                               .asleep = true,
-                               .key = bytes_copy (key.data, key.size),
-                               .deadline_ms = clock_now_ms () + INQUIRY_MS};
-        watch_connect (&inquiry->link, node->endpoint, node->own, node->key);
+        *inspection = (inspection_t){.connection = connection,
+                                     .asleep = true,
+                                     .key = bytes_copy (key.data, key.size),
+                                     .deadline_ms = clock_now_ms () + INSPECTION_MS};
+        poller_connect (&inspection->link, node->endpoint, node->own, node->key);
         MHD_suspend_connection (connection);
-        return inquiry;
+        return inspection;
     }
     return NULL;
 }
 
-void inquiry_end (inquiry_t *inquiry)
+void inspection_end (inspection_t *inspection)
 {
-    link_clear (&inquiry->link);
-    bytes_clear (&inquiry->key);
-    free (inquiry->text);
-    *inquiry = (inquiry_t){0};
+    link_clear (&inspection->link);
+    bytes_clear (&inspection->key);
+    free (inspection->text);
+    *inspection = (inspection_t){0};
 }
 
-size_t inquiries_poll (const inquiries_t *self, struct pollfd *items)
+size_t inspections_poll (const inspections_t *self, struct pollfd *items)
 {
     size_t count = 0;
-    for (size_t i = 0; i < LIMIT_WEB_INQUIRIES_COUNT; i++) {
-        const inquiry_t *inquiry = &self->items[i];
-        if (inquiry->asleep)
-            items[count++] = link_pollfd (&inquiry->link);
+    for (size_t i = 0; i < LIMIT_WEB_INSPECTIONS_COUNT; i++) {
+        const inspection_t *inspection = &self->items[i];
+        if (inspection->asleep)
+            items[count++] = link_pollfd (&inspection->link);
     }
     return count;
 }
@@ -85,25 +85,25 @@ static json_t *s_replica (const holding_t *holding)
     return replica;
 }
 
-static void s_finish (inquiry_t *inquiry, unsigned code, char *text)
+static void s_finish (inspection_t *inspection, unsigned code, char *text)
 {
-    inquiry->code = code;
-    inquiry->text = text;
-    inquiry->asleep = false;
-    MHD_resume_connection (inquiry->connection);
+    inspection->code = code;
+    inspection->text = text;
+    inspection->asleep = false;
+    MHD_resume_connection (inspection->connection);
 }
 
-static void s_take (inquiry_t *inquiry, bytes_t frame)
+static void s_take (inspection_t *inspection, bytes_t frame)
 {
     inspected_t inspected;
     if (codec_decode (&inspected_schema, frame, &inspected, NULL)) {
-        s_finish (inquiry, MHD_HTTP_BAD_GATEWAY,
+        s_finish (inspection, MHD_HTTP_BAD_GATEWAY,
                   memory_string ("The node's reply is malformed; is its version another?\n"));
         return;
     }
     if (!bytes_equal (inspected.status, bytes_text ("ok"))) {
         char *message = print_text (inspected.message, false);
-        s_finish (inquiry, MHD_HTTP_BAD_GATEWAY, print_format ("%s\n", message));
+        s_finish (inspection, MHD_HTTP_BAD_GATEWAY, print_format ("%s\n", message));
         free (message);
     } else {
         json_t *json = json_object ();
@@ -112,35 +112,35 @@ static void s_take (inquiry_t *inquiry, bytes_t frame)
             json_array_append_new (replicas, s_replica (&inspected.replicas.items[i]));
         json_object_set_new (json, "partition", json_integer (inspected.partition));
         json_object_set_new (json, "replicas", replicas);
-        s_finish (inquiry, MHD_HTTP_OK, json_dumps (json, JSON_COMPACT));
+        s_finish (inspection, MHD_HTTP_OK, json_dumps (json, JSON_COMPACT));
         json_decref (json);
     }
     codec_clear (&inspected_schema, &inspected);
 }
 
-static void s_work (inquiries_t *self, inquiry_t *inquiry)
+static void s_work (inspections_t *self, inspection_t *inspection)
 {
     uint64_t ignored = 0;
     bytes_t frame;
-    if (!inquiry->link.asked) {
+    if (!inspection->link.asked) {
         request_t request = {0};
         GIVE (request, &request, op, bytes_text ("inspect"));
-        GIVE (request, &request, key, bytes_lend (inquiry->key));
-        watch_ask (&inquiry->link, &request, ++self->id);
-    } else if (link_answer (&inquiry->link, &frame, &ignored, &ignored)) {
-        s_take (inquiry, frame);
+        GIVE (request, &request, key, bytes_lend (inspection->key));
+        poller_ask (&inspection->link, &request, ++self->id);
+    } else if (link_answer (&inspection->link, &frame, &ignored, &ignored)) {
+        s_take (inspection, frame);
         bytes_clear (&frame);
     }
 }
 
-void inquiries_work (inquiries_t *self, bool all)
+void inspections_work (inspections_t *self, bool all)
 {
-    for (size_t i = 0; i < LIMIT_WEB_INQUIRIES_COUNT; i++) {
-        inquiry_t *inquiry = &self->items[i];
-        if (inquiry->asleep)
-            s_work (self, inquiry);
-        if (inquiry->asleep && (all || clock_now_ms () > inquiry->deadline_ms))
-            s_finish (inquiry, MHD_HTTP_GATEWAY_TIMEOUT,
+    for (size_t i = 0; i < LIMIT_WEB_INSPECTIONS_COUNT; i++) {
+        inspection_t *inspection = &self->items[i];
+        if (inspection->asleep)
+            s_work (self, inspection);
+        if (inspection->asleep && (all || clock_now_ms () > inspection->deadline_ms))
+            s_finish (inspection, MHD_HTTP_GATEWAY_TIMEOUT,
                       memory_string ("No node answered in time; try again in a few seconds.\n"));
     }
 }

@@ -1,5 +1,5 @@
-/*  visit.c - see visit.h. */
-#include "visit.h"
+/*  exchange.c - see exchange.h. */
+#include "exchange.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -12,22 +12,23 @@
 
 /* ---- responses ---- */
 
-void visit_add_header (visit_t *self, const char *name, const char *value)
+void exchange_add_header (exchange_t *self, const char *name, const char *value)
 {
     if (self->response)
         MHD_add_response_header (self->response, name, value);
 }
 
-void visit_answer (visit_t *self, unsigned code, const char *type, const void *data, size_t size)
+void exchange_answer (exchange_t *self, unsigned code, const char *type, const void *data,
+                      size_t size)
 {
     self->code = code;
     self->response = MHD_create_response_from_buffer (size, (void *) data, MHD_RESPMEM_PERSISTENT);
     if (type)
-        visit_add_header (self, MHD_HTTP_HEADER_CONTENT_TYPE, type);
+        exchange_add_header (self, MHD_HTTP_HEADER_CONTENT_TYPE, type);
     /* Browsers must not sniff a value's type, nor give it to another site's page. */
-    visit_add_header (self, "X-Content-Type-Options", "nosniff");
-    visit_add_header (self, "Cross-Origin-Resource-Policy", "same-origin");
-    visit_add_header (self, MHD_HTTP_HEADER_CACHE_CONTROL, "no-cache");
+    exchange_add_header (self, "X-Content-Type-Options", "nosniff");
+    exchange_add_header (self, "Cross-Origin-Resource-Policy", "same-origin");
+    exchange_add_header (self, MHD_HTTP_HEADER_CACHE_CONTROL, "no-cache");
     self->held += size;
     self->gateway->held += size;
     if (!self->asleep)
@@ -37,7 +38,7 @@ void visit_answer (visit_t *self, unsigned code, const char *type, const void *d
     MHD_resume_connection (self->connection);
 }
 
-void visit_write_json (visit_t *self, json_t *json)
+void exchange_write_json (exchange_t *self, json_t *json)
 {
     char *text = json_dumps (json, JSON_COMPACT);
     json_decref (json);
@@ -46,15 +47,15 @@ void visit_write_json (visit_t *self, json_t *json)
     free (text);
 }
 
-void visit_answer_json (visit_t *self, unsigned code, json_t *json)
+void exchange_answer_json (exchange_t *self, unsigned code, json_t *json)
 {
-    visit_write_json (self, json);
-    visit_answer (self, code, "application/json", self->text, strlen (self->text));
+    exchange_write_json (self, json);
+    exchange_answer (self, code, "application/json", self->text, strlen (self->text));
 }
 
-void visit_refuse (visit_t *self, unsigned code, const char *word, const char *sentence)
+void exchange_refuse (exchange_t *self, unsigned code, const char *word, const char *sentence)
 {
-    visit_answer_json (self, code, json_pack ("{s:s,s:s}", "status", word, "message", sentence));
+    exchange_answer_json (self, code, json_pack ("{s:s,s:s}", "status", word, "message", sentence));
 }
 
 typedef struct {
@@ -104,40 +105,40 @@ static outcome_t s_outcome (cw_status_t status)
     return (outcome_t){MHD_HTTP_INTERNAL_SERVER_ERROR, ""};
 }
 
-const char *visit_advice (cw_status_t status)
+const char *exchange_advice (cw_status_t status)
 {
     return s_outcome (status).advice;
 }
 
-unsigned visit_code (cw_status_t status)
+unsigned exchange_code (cw_status_t status)
 {
     return s_outcome (status).code;
 }
 
-void visit_fail (visit_t *self, cw_status_t status, const char *why)
+void exchange_fail (exchange_t *self, cw_status_t status, const char *why)
 {
     outcome_t outcome = s_outcome (status);
     char *said = print_text (bytes_text (why), false);
     char *sentence = print_format ("%s%s%s", said, *said ? "; " : "", outcome.advice);
-    visit_refuse (self, outcome.code, cw_status_name (status), sentence);
+    exchange_refuse (self, outcome.code, cw_status_name (status), sentence);
     free (sentence);
     free (said);
     if (outcome.code == MHD_HTTP_SERVICE_UNAVAILABLE)
-        visit_add_header (self, MHD_HTTP_HEADER_RETRY_AFTER, "1");
+        exchange_add_header (self, MHD_HTTP_HEADER_RETRY_AFTER, "1");
 }
 
-void visit_show_text (task_t *task)
+void exchange_show_text (task_t *task)
 {
-    visit_t *self = (visit_t *) task;
+    exchange_t *self = (exchange_t *) task;
     if (self->order.call.status == CW_OK)
-        visit_answer (self, MHD_HTTP_OK, "application/json", self->text, strlen (self->text));
+        exchange_answer (self, MHD_HTTP_OK, "application/json", self->text, strlen (self->text));
     else
-        visit_fail (self, self->order.call.status, self->order.why);
+        exchange_fail (self, self->order.call.status, self->order.why);
 }
 
 /* ---- parameters ---- */
 
-const char *visit_header (const visit_t *self, const char *name)
+const char *exchange_header (const exchange_t *self, const char *name)
 {
     return MHD_lookup_connection_value (self->connection, MHD_HEADER_KIND, name);
 }
@@ -149,7 +150,7 @@ static int s_digit (char digit)
     return isxdigit ((unsigned char) digit) ? (digit | 0x20) - 'a' + 10 : -1;
 }
 
-ssize_t visit_unescape (char *text, size_t size)
+ssize_t exchange_unescape (char *text, size_t size)
 {
     size_t to = 0;
     for (size_t from = 0; from < size; from++) {
@@ -167,7 +168,7 @@ ssize_t visit_unescape (char *text, size_t size)
     return (ssize_t) to;
 }
 
-int visit_bytes (visit_t *self, const char *name, bytes_t *value)
+int exchange_bytes (exchange_t *self, const char *name, bytes_t *value)
 {
     const char *text = NULL;
     size_t size = 0;
@@ -177,18 +178,19 @@ int visit_bytes (visit_t *self, const char *name, bytes_t *value)
     if (!text || !size)
         return 0;
     *value = bytes_copy (text, size);
-    ssize_t left = visit_unescape ((char *) value->data, size);
+    ssize_t left = exchange_unescape ((char *) value->data, size);
     if (left >= 0) {
         value->size = (size_t) left;
         return 0;
     }
     bytes_clear (value);
-    visit_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                  "a percent sign begins a byte, as in %2F; the sign itself is %25");
+    exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
+                     "a percent sign begins a byte, as in %2F; the sign itself is %25");
     return -1;
 }
 
-int visit_number (visit_t *self, const char *name, unsigned least, unsigned most, unsigned *value)
+int exchange_number (exchange_t *self, const char *name, unsigned least, unsigned most,
+                     unsigned *value)
 {
     const char *text = MHD_lookup_connection_value (self->connection, MHD_GET_ARGUMENT_KIND, name);
     if (!text)
@@ -201,37 +203,37 @@ int visit_number (visit_t *self, const char *name, unsigned least, unsigned most
         return 0;
     }
     char *sentence = print_format ("%s wants a whole number from %u to %u", name, least, most);
-    visit_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request", sentence);
+    exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request", sentence);
     free (sentence);
     return -1;
 }
 
-int visit_field (visit_t *self)
+int exchange_field (exchange_t *self)
 {
     static const char name[] = "field";
     if (!MHD_lookup_connection_value_n (self->connection, MHD_GET_ARGUMENT_KIND, name,
                                         sizeof name - 1, NULL, NULL))
         return 0;
-    if (visit_bytes (self, name, &self->field))
+    if (exchange_bytes (self, name, &self->field))
         return -1;
     self->order.field = (cw_bytes_t){self->field.data, self->field.size};
     if (self->field.size > 0 && self->field.size <= LIMIT_FIELD_BYTES)
         return 0;
     /* An empty field is an error, and must not mean the whole key. */
-    visit_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request", "a field has 1 to 255 bytes");
+    exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request", "a field has 1 to 255 bytes");
     return -1;
 }
 
-int visit_quorum (visit_t *self)
+int exchange_quorum (exchange_t *self)
 {
     const options_t *given = self->gateway->options;
     cw_options_t *options = &self->order.call.options;
     unsigned strict = given->strict;
     options->r = given->r;
     options->w = given->w;
-    if (visit_number (self, "r", 1, LIMIT_N, &options->r) ||
-        visit_number (self, "w", 1, LIMIT_N, &options->w) ||
-        visit_number (self, "strict", 0, 1, &strict))
+    if (exchange_number (self, "r", 1, LIMIT_N, &options->r) ||
+        exchange_number (self, "w", 1, LIMIT_N, &options->w) ||
+        exchange_number (self, "strict", 0, 1, &strict))
         return -1;
     options->strict = strict;
     return 0;

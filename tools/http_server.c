@@ -1,5 +1,5 @@
-/*  site.c - see site.h. */
-#include "site.h"
+/*  http_server.c - see http_server.h. */
+#include "http_server.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -12,7 +12,7 @@
 
 /* ---- origin checks ---- */
 
-bool site_meant (const site_t *self, const char *host)
+bool http_server_is_own_host (const http_server_t *self, const char *host)
 {
     endpoint_t endpoint;
     if (!host || strlen (host) > LIMIT_NAME_BYTES)
@@ -27,12 +27,12 @@ bool site_meant (const site_t *self, const char *host)
            (self->listen.kind == HOST_NAME && !strcasecmp (endpoint.host, self->listen.host));
 }
 
-bool site_foreign (const char *fetch_site)
+bool http_server_is_cross_site (const char *fetch_site)
 {
     return fetch_site && strcmp (fetch_site, "same-origin") && strcmp (fetch_site, "none");
 }
 
-bool site_other_origin (const char *origin, const char *host)
+bool http_server_is_other_origin (const char *origin, const char *host)
 {
     if (!origin)
         return false;
@@ -51,9 +51,9 @@ static bool s_local (const struct sockaddr_storage *address)
     return address->ss_family == AF_INET6 && IN6_IS_ADDR_LOOPBACK (&six->sin6_addr);
 }
 
-command_exit_t site_find (site_t *self, const char *listen, const char *example)
+command_exit_t http_server_resolve (http_server_t *self, const char *listen, const char *example)
 {
-    *self = (site_t){0};
+    *self = (http_server_t){0};
     char *text = print_format ("tcp://%s", listen);
     const char *wrong = endpoint_parse (text, &self->listen);
     free (text);
@@ -87,7 +87,8 @@ static size_t s_keep (void *argument, struct MHD_Connection *connection, char *t
     return strlen (text);
 }
 
-command_exit_t site_begin (site_t *self, const char *listen, const site_options_t *options)
+command_exit_t http_server_begin (http_server_t *self, const char *listen,
+                                  const http_server_options_t *options)
 {
     unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME;
     if (self->address.ss_family == AF_INET6)
@@ -107,12 +108,12 @@ command_exit_t site_begin (site_t *self, const char *listen, const site_options_
     return COMMAND_REFUSED;
 }
 
-int site_descriptor (const site_t *self)
+int http_server_descriptor (const http_server_t *self)
 {
     return MHD_get_daemon_info (self->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
 }
 
-long site_patience (const site_t *self, long most_ms)
+long http_server_timeout_ms (const http_server_t *self, long most_ms)
 {
     MHD_UNSIGNED_LONG_LONG wait_ms;
     if (MHD_get_timeout (self->daemon, &wait_ms) == MHD_YES && (long) wait_ms < most_ms)

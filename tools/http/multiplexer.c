@@ -1,5 +1,5 @@
-/*  lane.c - see lane.h. */
-#include "lane.h"
+/*  multiplexer.c - see multiplexer.h. */
+#include "multiplexer.h"
 
 #include <assert.h>
 #include <stdio.h>
@@ -14,9 +14,9 @@
 #include "tools/connect.h"
 
 /*  A try gets half of the time-out, and at most this. The rest is for retries. */
-#define LANE_TRY_MS 1000u
+#define MULTIPLEXER_TRY_MS 1000u
 /*  Between two scans for timed-out requests. */
-#define LANE_LOOK_MS 20u
+#define MULTIPLEXER_LOOK_MS 20u
 
 typedef struct {
     order_t *order; /* NULL: it is free */
@@ -25,8 +25,8 @@ typedef struct {
     uint64_t connection;
 } place_t;
 
-struct lane {
-    crew_t *crew;
+struct multiplexer {
+    workers_t *workers;
     cw_client_t *client; /* provides the links and their health; it makes no calls */
     buffer_t buffer;
     uint64_t looked_ms;
@@ -35,10 +35,10 @@ struct lane {
     place_t places[LIMIT_HTTP_CONNECTIONS_COUNT];
 };
 
-lane_t *lane_new (const options_t *options, crew_t *crew)
+multiplexer_t *multiplexer_new (const options_t *options, workers_t *workers)
 {
-    lane_t *self = memory_new (1, sizeof *self);
-    self->crew = crew;
+    multiplexer_t *self = memory_new (1, sizeof *self);
+    self->workers = workers;
     self->client = connect_cluster (options);
     assert (self->client); /* the worker pool has already created one */
     buffer_init (&self->buffer, LIMIT_PEER_FRAME_BYTES);
@@ -49,9 +49,9 @@ lane_t *lane_new (const options_t *options, crew_t *crew)
     return self;
 }
 
-void lane_destroy (lane_t **self_p)
+void multiplexer_destroy (multiplexer_t **self_p)
 {
-    lane_t *self = *self_p;
+    multiplexer_t *self = *self_p;
     if (!self)
         return;
     cw_destroy (&self->client);
@@ -122,16 +122,16 @@ static void s_done (task_t *task)
     self->done (self);
 }
 
-static void s_pass_on (lane_t *self, order_t *order)
+static void s_pass_on (multiplexer_t *self, order_t *order)
 {
     order->task = (task_t){.run = s_run, .done = s_done};
-    crew_give (self->crew, &order->task);
+    workers_submit (self->workers, &order->task);
 }
 
 /* ---- sending ---- */
 
 /*  Returns -1 if a worker thread must send it. */
-static int s_send (lane_t *self, order_t *order)
+static int s_send (multiplexer_t *self, order_t *order)
 {
     cw_client_t *client = self->client;
     uint64_t now_ms = clock_now_ms ();
@@ -144,7 +144,7 @@ static int s_send (lane_t *self, order_t *order)
     uint32_t number = self->free[self->free_count - 1];
     place_t *place = &self->places[number];
     uint64_t try_ms = 1 + (uint64_t) order->call.options.timeout_ms / 2;
-    place->until_ms = now_ms + (try_ms < LANE_TRY_MS ? try_ms : LANE_TRY_MS);
+    place->until_ms = now_ms + (try_ms < MULTIPLEXER_TRY_MS ? try_ms : MULTIPLEXER_TRY_MS);
     place->connection = link_number (link);
     data_request_t prepared;
     uint8_t id[LINK_ID_BYTES] = {0xc4, 8}; /* a MessagePack bin */
@@ -169,7 +169,7 @@ static int s_send (lane_t *self, order_t *order)
     return 0;
 }
 
-void lane_start (lane_t *self, order_t *order)
+void multiplexer_start (multiplexer_t *self, order_t *order)
 {
     order->silent = order->doubtful = false;
     order->why[0] = 0;
@@ -179,7 +179,7 @@ void lane_start (lane_t *self, order_t *order)
 
 /* ---- receiving ---- */
 
-static order_t *s_land (lane_t *self, place_t *place)
+static order_t *s_land (multiplexer_t *self, place_t *place)
 {
     order_t *order = place->order;
     place->order = NULL;
@@ -188,7 +188,7 @@ static order_t *s_land (lane_t *self, place_t *place)
 }
 
 /*  The place whose current order this reply belongs to, or NULL. */
-static place_t *s_find (lane_t *self, bytes_t frame)
+static place_t *s_find (multiplexer_t *self, bytes_t frame)
 {
     failure_t head;
     if (codec_decode (&failure_schema, frame, &head, NULL))
@@ -206,14 +206,14 @@ static place_t *s_find (lane_t *self, bytes_t frame)
 
 /*  Whether a retry may get another status. After an immediate refusal, only another node can
  *  help. */
-static bool s_goes_on (const lane_t *self, cw_status_t status, bool write)
+static bool s_goes_on (const multiplexer_t *self, cw_status_t status, bool write)
 {
     bool others = self->client->given > 1;
     return !call_settles (status, write) &&
            (others || status == CW_TIMEOUT || status == CW_UNKNOWN);
 }
 
-static void s_take (lane_t *self, size_t node, bytes_t frame)
+static void s_take (multiplexer_t *self, size_t node, bytes_t frame)
 {
     place_t *place = s_find (self, frame);
     if (!place) /* the reply to an abandoned try */
@@ -248,7 +248,7 @@ static void s_take (lane_t *self, size_t node, bytes_t frame)
 }
 
 /*  Handles the orders that timed out or lost their connection. */
-static void s_look (lane_t *self, uint64_t now_ms)
+static void s_look (multiplexer_t *self, uint64_t now_ms)
 {
     self->looked_ms = now_ms;
     for (size_t i = 0; i < LIMIT_HTTP_CONNECTIONS_COUNT; i++) {
@@ -268,14 +268,14 @@ static void s_look (lane_t *self, uint64_t now_ms)
     }
 }
 
-size_t lane_poll (const lane_t *self, struct pollfd *items)
+size_t multiplexer_poll (const multiplexer_t *self, struct pollfd *items)
 {
     for (size_t i = 0; i < self->client->given; i++)
         items[i] = link_pollfd (&self->client->links[i]);
     return self->client->given;
 }
 
-void lane_work (lane_t *self)
+void multiplexer_work (multiplexer_t *self)
 {
     cw_client_t *client = self->client;
     bytes_t frame;
@@ -290,7 +290,7 @@ void lane_work (lane_t *self)
                 s_take (self, i, frame);
     }
     uint64_t now_ms = clock_now_ms ();
-    if (now_ms < self->looked_ms + LANE_LOOK_MS)
+    if (now_ms < self->looked_ms + MULTIPLEXER_LOOK_MS)
         return;
     link_connected (&client->links[node_order_first (client, now_ms)]); /* advances connecting */
     s_look (self, now_ms);
