@@ -306,8 +306,7 @@ static int s_environment_open (bdb_t *self, store_options_t *options)
                                  .count = STORE_DATABASES,
                                  .hurried = &self->base.hurried,
                                  .log_bytes = options->checkpoint_bytes ? options->checkpoint_bytes
-                                                                        : CHECKPOINT_BYTES,
-                                 .began_us = clock_us ()};
+                                                                        : CHECKPOINT_BYTES};
     error = s_environment_set (self->env, self);
     if (error)
         return error;
@@ -384,7 +383,7 @@ static int s_open (bdb_t *self, store_options_t *options)
         error = self->watermark.file < 0 ? errno : 0;
     }
     if (!error)
-        error = checkpoint_logged (&self->pages, &self->pages.began_at);
+        error = checkpoint_open (&self->pages);
     if (!error)
         error = s_release_logs (self, false); /* recovery has made a checkpoint */
     if (!error && end.file > 0)               /* the open's own records do not raise the mark */

@@ -82,10 +82,16 @@ int checkpoint_logged (const checkpoint_t *self, uint64_t *bytes)
     return s_logged_since (self, self->began_at, bytes);
 }
 
+int checkpoint_open (checkpoint_t *self)
+{
+    int error = s_logged_since (self, 0, &self->began_at);
+    self->recovery_at = self->began_at;
+    self->began_us = clock_us ();
+    return error;
+}
+
 void checkpoint_attend (checkpoint_t *self)
 {
-    if (self->recovery_at == 0)
-        self->recovery_at = self->began_at;
     self->attended_us = clock_us () + ATTENDED_US;
 }
 

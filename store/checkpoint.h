@@ -33,6 +33,10 @@ typedef struct {
     uint64_t paced;               /* `written`, when checkpoint_stall last measured the log */
 } checkpoint_t;
 
+/*  Takes the end of the log as the last checkpoint. Call it once after recovery, with the fields up
+ *  to `log_bytes` set. Returns 0 or an error. */
+int checkpoint_open (checkpoint_t *self);
+
 /*  The bytes logged since the last checkpoint began: the least that a recovery would read. Returns
  *  0 or an error. */
 int checkpoint_logged (const checkpoint_t *self, uint64_t *bytes);

@@ -1,6 +1,4 @@
-/*  test_checkpoint.c - what a checkpoint does between its slices, while a replica writes to the same pages: the kernel is this
- *  program here.
- */
+/*  test_checkpoint.c - checkpoints beside a writer, and write stalls, with mocked system calls. */
 #include "bdb_rig.h"
 #include "kernel.h"
 
@@ -11,6 +9,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#include "store/checkpoint.h"
 #include "store/clock.h"
 
 #define RECORDS 1200
@@ -141,6 +140,25 @@ static uint64_t s_stall_ms (store_t *store, unsigned values)
         cr_assert_eq (store_commit (store), STORE_OK);
     }
     return s_paused_ms - before_ms;
+}
+
+Test (checkpoint, the_log_of_a_recovery_is_measured_from_the_open)
+{
+    char folder[FOLDER_PATH_BYTES];
+    folder_make (folder);
+    checkpoint_t checkpoint = {.log_bytes = 1u << 20};
+    cr_assert_eq (db_env_create (&checkpoint.env, 0), 0);
+    DB_ENV *env = checkpoint.env;
+    cr_assert_eq (env->open (env, folder, DB_CREATE | DB_PRIVATE | DB_INIT_LOG, 0), 0);
+    cr_assert_eq (env->log_printf (env, NULL, "%1000s", ""), 0);
+    uint64_t logged;
+    cr_assert_eq (checkpoint_open (&checkpoint), 0);
+    cr_assert_eq (checkpoint_logged (&checkpoint, &logged), 0);
+    cr_assert_eq (logged, 0);
+    cr_assert_gt (checkpoint.began_at, 1000);
+    cr_assert_eq (checkpoint.recovery_at, checkpoint.began_at);
+    cr_assert_eq (env->close (env, 0), 0);
+    folder_remove (folder);
 }
 
 Test (checkpoint, writes_stall_while_checkpoints_do_not_keep_up)
