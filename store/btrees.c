@@ -99,8 +99,8 @@ static int s_cursor_open (btrees_t *self, btree_t *tree)
     if (!error)
         error = tree->db->cursor (tree->db, self->batch, &tree->cursor, 0);
     /* Without this flag each call works on a copy of the cursor, to keep its position after an
-     * error. The copy costs as much as a step. DB->get and DB->put set the flag on their cursors;
-     * it is in db.h, but not in the manual. */
+     * error. That adds a third to the instructions of a get. The flag is in db.h but not in the
+     * manual; DB->get and DB->put set it too, but cannot step to the next piece. */
     if (!error)
         tree->cursor->flags |= DBC_TRANSIENT;
     return error;
@@ -288,25 +288,25 @@ static int s_erase_pieces (btrees_t *self, btree_t *tree, unsigned from, unsigne
 }
 
 /*  The entry for one piece of a value; good until the next read. */
-static bytes_t s_entry (btrees_t *self, bytes_t value, unsigned index, unsigned count)
+static bytes_t s_entry (btrees_t *self, bytes_t value, unsigned index, pieces_plan_t plan)
 {
-    if (count == 1 && !pieces_ambiguous (value))
+    if (plan.count == 1 && !pieces_ambiguous (value))
         return value;
     uint8_t *data = s_room (&self->piece, PIECES_TAG_BYTES + value.size).data;
-    return pieces_encode (data, value, (piece_t){index, count});
+    return pieces_encode (data, value, plan, index);
 }
 
-/*  Overwrites the current key's entries with the first `count` pieces, backwards from the
+/*  Overwrites the current key's entries with the first pieces, backwards from the
  *  cursor. */
-static int s_overwrite (btrees_t *self, btree_t *tree, bytes_t value, unsigned count)
+static int s_overwrite (btrees_t *self, btree_t *tree, bytes_t value, pieces_plan_t plan)
 {
     if (tree->held == 0)
-        return s_store (self, tree, s_view (&tree->key), s_entry (self, value, 0, count),
+        return s_store (self, tree, s_view (&tree->key), s_entry (self, value, 0, plan),
                         DB_KEYLAST);
     int error = 0;
     for (unsigned i = tree->held; i-- > 0 && !error;) {
-        if (i < count)
-            error = s_store (self, tree, s_piece_key (tree, i), s_entry (self, value, i, count),
+        if (i < plan.count)
+            error = s_store (self, tree, s_piece_key (tree, i), s_entry (self, value, i, plan),
                              DB_CURRENT);
         if (i > 0 && !error)
             error = s_move (self, tree, DB_PREV, (bytes_t){0}, 1, &self->piece);
@@ -315,16 +315,17 @@ static int s_overwrite (btrees_t *self, btree_t *tree, bytes_t value, unsigned c
 }
 
 /*  Replaces the current key's value. It stays whole if another record has the key of a piece. */
-static int s_replace (btrees_t *self, btree_t *tree, bytes_t value, unsigned count)
+static int s_replace (btrees_t *self, btree_t *tree, bytes_t value, pieces_plan_t plan)
 {
-    int error = s_overwrite (self, tree, value, count);
-    for (unsigned i = tree->held > 0 ? tree->held : 1; i < count && !error; i++) {
-        DBT key = s_lend (s_piece_key (tree, i)), entry = s_lend (s_entry (self, value, i, count));
+    int error = s_overwrite (self, tree, value, plan);
+    for (unsigned i = tree->held > 0 ? tree->held : 1; i < plan.count && !error; i++) {
+        DBT key = s_lend (s_piece_key (tree, i)), entry = s_lend (s_entry (self, value, i, plan));
         error = tree->db->put (tree->db, self->batch, &key, &entry, DB_NOOVERWRITE);
     }
     if (error != DB_KEYEXIST)
-        return error ? error : s_erase_pieces (self, tree, count, tree->first.count);
-    error = s_store (self, tree, s_view (&tree->key), s_entry (self, value, 0, 1), DB_KEYLAST);
+        return error ? error : s_erase_pieces (self, tree, plan.count, tree->first.count);
+    bytes_t whole = s_entry (self, value, 0, pieces_whole (value.size));
+    error = s_store (self, tree, s_view (&tree->key), whole, DB_KEYLAST);
     return error ? error : s_erase_pieces (self, tree, 1, PIECES_MOST);
 }
 
@@ -334,8 +335,10 @@ static int s_evict (btrees_t *self, btree_t *tree, bytes_t key)
 {
     bytes_t owner = bytes_view (key.data, key.size - tree->first.index);
     int error = s_find (self, tree, owner, 0, &self->former);
-    if (!error && s_present (tree))
-        error = s_replace (self, tree, s_value (tree, &self->former), 1);
+    if (!error && s_present (tree)) {
+        bytes_t value = s_value (tree, &self->former);
+        error = s_replace (self, tree, value, pieces_whole (value.size));
+    }
     return error ? error : s_seek (self, tree, key);
 }
 
@@ -353,12 +356,12 @@ static int s_find_guard (btrees_t *self)
 int btrees_put (btrees_t *self, store_database_t database, bytes_t key, bytes_t value)
 {
     btree_t *tree = &self->trees[database];
-    unsigned count = pieces_count (tree->page_bytes, key.size, value.size);
+    pieces_plan_t plan = pieces_plan (tree->page_bytes, key.size, value.size);
     int error = self->looked ? 0 : s_find_guard (self);
     if (error)
         return error;
     self->changed = true;
-    if (!tree->cuts || (!self->guarded && count == 1 && !pieces_ambiguous (value))) {
+    if (!tree->cuts || (!self->guarded && plan.count == 1 && !pieces_ambiguous (value))) {
         bool there = s_is_current (tree, key) && tree->held == 1;
         return s_store (self, tree, key, value, there ? DB_CURRENT : DB_KEYLAST);
     }
@@ -370,7 +373,7 @@ int btrees_put (btrees_t *self, store_database_t database, bytes_t key, bytes_t 
         error = s_seek (self, tree, key);
     if (!error && tree->first.index > 0)
         error = s_evict (self, tree, key);
-    return error ? error : s_replace (self, tree, value, count);
+    return error ? error : s_replace (self, tree, value, plan);
 }
 
 int btrees_delete (btrees_t *self, store_database_t database, bytes_t key)

@@ -21,8 +21,19 @@ typedef struct {
     unsigned count; /* of the value's pieces; 0: the entry is a whole value, without a tag */
 } piece_t;
 
-/*  The number of pieces, 1 to PIECES_MOST, with which most such values fit into a page. */
-unsigned pieces_count (size_t page_bytes, size_t key_bytes, size_t value_bytes);
+/*  How a value is cut. A reader needs only the tags, so the choice can change between versions. */
+typedef struct {
+    unsigned count;     /* 1 to PIECES_MOST */
+    size_t first_bytes; /* of the value, in piece 0; the other pieces share the rest equally */
+} pieces_plan_t;
+
+static inline pieces_plan_t pieces_whole (size_t value_bytes)
+{
+    return (pieces_plan_t){.count = 1, .first_bytes = value_bytes};
+}
+
+/*  The cut with which most such values fit into a page. */
+pieces_plan_t pieces_plan (size_t page_bytes, size_t key_bytes, size_t value_bytes);
 
 /*  Whether a value needs a tag even in one piece, because it begins like a tag. */
 static inline bool pieces_ambiguous (bytes_t value)
@@ -32,7 +43,7 @@ static inline bool pieces_ambiguous (bytes_t value)
 
 /*  Writes a piece of `value` with its tag, and returns a view of it. `data` has room for the value
  *  and a tag. */
-bytes_t pieces_encode (uint8_t *data, bytes_t value, piece_t piece);
+bytes_t pieces_encode (uint8_t *data, bytes_t value, pieces_plan_t plan, unsigned index);
 
 /*  Reads an entry's tag. If the tag is invalid or does not fit the key, the entry is a whole
  *  value. */

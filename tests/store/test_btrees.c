@@ -1,12 +1,14 @@
-/*  test_btrees.c - the entries that values leave in the B-trees, seen and damaged through Berkeley DB itself. */
+/*  test_btrees.c - the entries of the B-trees, inspected and damaged through Berkeley DB itself. */
 #include "bdb_rig.h"
 
 #include <db.h>
 #include <sys/stat.h>
 
 #include "messages/codec.h"
+#include "store/pieces.h"
 
-enum { WHOLE = 100, IN_TWO = 1500, IN_THREE = 1149, OVERFLOWING = 3000 }; /* under the key "k" */
+/* Sizes of values under the key "k". */
+enum { WHOLE = 100, IN_TWO = 1500, UNEVEN = 1170, IN_THREE = 1350, OVERFLOWING = 3000 };
 
 static char s_folder[FOLDER_PATH_BYTES];
 static uint8_t s_data[OVERFLOWING];
@@ -150,6 +152,29 @@ Test (btrees, an_entry_without_its_tag_is_no_part_of_the_value)
     cr_assert_eq (s_entries ("data.db"), 1);
 }
 
+/*  A reader takes any cut, so the plan for a size can differ from the one that was stored. */
+Test (btrees, a_value_that_was_cut_by_another_plan_is_read_and_replaced)
+{
+    const pieces_plan_t plans[] = {{2, UNEVEN / 2}, {3, UNEVEN / 3}, {2, 1}};
+    for (size_t i = 0; i < sizeof plans / sizeof plans[0]; i++) {
+        s_write (UNEVEN);
+        DB *db = s_raw_open ("data.db");
+        for (unsigned index = 0; index < plans[i].count; index++) {
+            char name[4] = "k";
+            uint8_t data[UNEVEN + PIECES_TAG_BYTES];
+            bytes_t piece = pieces_encode (data, bytes_view (s_data, UNEVEN), plans[i], index);
+            DBT key = {.data = name, .size = 1 + index};
+            DBT entry = {.data = piece.data, .size = (uint32_t) piece.size};
+            cr_assert_eq (db->put (db, NULL, &key, &entry, 0), 0);
+        }
+        s_raw_close (db);
+        s_expect (UNEVEN, 0);
+        s_write (UNEVEN);
+        s_expect (UNEVEN, 0);
+        cr_assert_eq (s_entries ("data.db"), 2);
+    }
+}
+
 static off_t s_file_bytes (const char *name)
 {
     char path[2 * FOLDER_PATH_BYTES];
@@ -158,7 +183,8 @@ static off_t s_file_bytes (const char *name)
     return stat (path, &status) == 0 ? status.st_size : -1;
 }
 
-Test (btrees, records_and_hints_of_1_kb_take_less_than_twice_their_size)
+/*  Puts 2,000 records in random order, half of them hints. Returns the bytes on disk for each. */
+static off_t s_fill (size_t record_bytes)
 {
     store_t *store = bdb_rig_open (s_folder);
     uint64_t hash = 1;
@@ -167,12 +193,22 @@ Test (btrees, records_and_hints_of_1_kb_take_less_than_twice_their_size)
         uint8_t key[20] = {0};
         bytes_write_number (key, hash, 8);
         cr_assert_eq (store_put (store, i % 2 ? STORE_DATA : STORE_HINTS,
-                                 bytes_view (key, sizeof key), bytes_view (s_data, 1091)),
+                                 bytes_view (key, sizeof key), bytes_view (s_data, record_bytes)),
                       STORE_OK);
     }
     cr_assert_eq (store_commit (store), STORE_OK);
     store_destroy (&store);
-    cr_assert_leq (s_file_bytes ("data.db") + s_file_bytes ("hints.db"), 2000 * 1850);
+    return (s_file_bytes ("data.db") + s_file_bytes ("hints.db") + 1999) / 2000;
+}
+
+Test (btrees, records_and_hints_of_1_kb_take_less_than_twice_their_size)
+{
+    cr_assert_leq (s_fill (1091), 1850);
+}
+
+Test (btrees, an_uneven_cut_fills_pages_that_halves_would_not)
+{
+    cr_assert_leq (s_fill (1141), 1050 * 185 / 100);
 }
 
 /*  A read opens a transaction, and no commit may follow for days. */
