@@ -1,9 +1,10 @@
-/*  space.c - what a value costs in the store alone, by its size: disk, bytes written, CPU time (`make bench-space`).
+/*  space.c - disk, written bytes and CPU time of the store by value size (`make bench-space`).
  *
  *      space KEYS PAGE_BYTES KEY_BYTES VALUE_BYTES...
  *
- *  The store is used as a replica uses it: keys arrive in the order of their hashes, a value lies in a record with one sibling, and
- *  a get precedes each put. All keys are inserted, then as many random ones updated, then as many read.
+ *  The store is used as a replica uses it. Keys are hashed, a value lies in a record with one
+ *  sibling, and a get precedes each put. All keys are inserted, then as many random ones updated,
+ *  then as many read.
  */
 #include <limits.h>
 #include <ftw.h>

@@ -85,7 +85,7 @@ static inline void bdb_rig_make_killed (char *folder)
     cr_assert (WIFSIGNALED (status));
 }
 
-/*  Whether each get gives the right value or an error; false when one gave an error. Anything else fails the test. */
+/*  Returns false if a get gave an error. A wrong value fails the test. */
 static inline bool bdb_rig_readable (store_t *store, const char *what)
 {
     for (int i = 0; i < BDB_RIG_RECORDS; i++) {

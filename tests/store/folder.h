@@ -1,4 +1,4 @@
-/*  folder.h - a folder of its own for a test, and small helpers on files; removed again by the test. */
+/*  folder.h - a temporary folder for one test, and small helpers for files. */
 #ifndef CARTWHEEL_TEST_FOLDER_H
 #define CARTWHEEL_TEST_FOLDER_H
 

@@ -1,4 +1,4 @@
-/*  test_backup.c - a copy that is made while the store is written: whole, of one moment, and known for a copy. */
+/*  test_backup.c - an online backup is complete, consistent, and recognised as a copy. */
 #include "bdb_rig.h"
 
 #include <pthread.h>
@@ -53,7 +53,8 @@ typedef struct {
     int before;
 } seen_t;
 
-/*  Keys were written in their order, so those of a moment are of one round, and from some key on of the one before. */
+/*  Keys are written in order. So a snapshot has the first keys of one round, and the others of the
+ *  previous round. */
 static bool s_see (void *argument, bytes_t key, bytes_t value)
 {
     seen_t *seen = argument;

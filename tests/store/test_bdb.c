@@ -1,4 +1,4 @@
-/*  test_bdb.c - what only the engine on disk can suffer: damage, other processes, kills at birth, full disks. */
+/*  test_bdb.c - the disk engine under damage, a second process, early kills and full disks. */
 #include "bdb_rig.h"
 
 #include <errno.h>
@@ -10,8 +10,8 @@
 #include <sys/wait.h>
 #include <time.h>
 
-/*  An environment that panicked, as damage makes it do, does not give its memory back when it is closed. The process
- *  ends then; only a test goes on. */
+/*  After damage an environment panics, and leaks its memory when it is closed. A node ends then;
+ *  only a test goes on. */
 const char *__lsan_default_suppressions (void);
 const char *__lsan_default_suppressions (void)
 {
@@ -188,7 +188,8 @@ static uint64_t s_now_us (void)
     return (uint64_t) now.tv_sec * 1000000u + (uint64_t) now.tv_nsec / 1000u;
 }
 
-/*  A process that opens the folder and is killed after `us`, unless it ended before. Returns whether it was killed. */
+/*  Opens the folder in a child process and kills it after `us`. Returns whether it was still
+ *  running. */
 static bool s_open_and_kill (const char *folder, uint64_t us)
 {
     pid_t child = fork ();

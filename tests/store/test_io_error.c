@@ -1,6 +1,4 @@
-/*  test_io_error.c - a disk that fails one call and then works again, as Linux does after it has told of lost data: the store must not
- *  work again.
- */
+/*  test_io_error.c - after one failed call the store stays failed, even if the disk works again. */
 #include "bdb_rig.h"
 #include "kernel.h"
 

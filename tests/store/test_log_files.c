@@ -1,4 +1,4 @@
-/*  test_log_files.c - a replica never waits for the disk where one log file ends and the next begins, and old ones go in pieces. */
+/*  test_log_files.c - log rotation never blocks the replica, and old logs are removed in steps. */
 #include "bdb_rig.h"
 #include "kernel.h"
 
@@ -8,8 +8,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#define VALUE_BYTES \
-    900 /* in a page with others: one that has pages of its own is flushed where it is freed at the file's end */
+/* Fits into a leaf. Freeing an overflow page at the end of the file would flush the log. */
+#define VALUE_BYTES 900
 #define VALUES 100 /* of a commit, so that a file takes some hundred of them */
 #define COMMITS 700
 

@@ -1,4 +1,4 @@
-/*  test_map.c - the skip list: order, what a put and a delete hand back, and that its towers depend on nothing else. */
+/*  test_map.c - the skip list: order, results of put and delete, and deterministic towers. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 

@@ -1,6 +1,4 @@
-/*  test_marks.c - store_mark of the engine on disk: no end of a process takes it back, and an older copy of the folder has a lower
- *  one.
- */
+/*  test_marks.c - no crash lowers store_mark, and an older copy of a folder has a lower one. */
 #include "bdb_rig.h"
 
 #include <dirent.h>

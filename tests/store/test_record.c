@@ -1,4 +1,4 @@
-/*  test_record.c - the record's layout, byte by byte, and that nothing but a whole record passes for one. */
+/*  test_record.c - the record's layout, and the refusal of anything but a valid record. */
 #include <criterion/criterion.h>
 #include <string.h>
 

@@ -1,5 +1,5 @@
-/*  test_recovery_check.c - what an engine on disk finds in its folder at the start: files that are gone or cut short, a store that is set
- *  aside, and names that were not put on disk yet.
+/*  test_recovery_check.c - an open with missing or truncated files, unsynced names, or a store that
+ *  was moved aside.
  */
 #include "bdb_rig.h"
 
@@ -30,7 +30,7 @@ Test (recovery_check, a_flush_puts_the_name_of_a_new_log_on_disk)
 {
     char folder[FOLDER_PATH_BYTES];
     folder_make (folder);
-    /* A small cache flushes for each page that it puts out, and so does a value that takes another's place. */
+    /* A small cache would flush the log for each evicted page, as a replaced value does. */
     store_options_t options = {.folder = folder, .cache_bytes = 256u << 20};
     store_t *store = bdb_open (&options, bdb_rig_why);
     cr_assert_not_null (store, "%s", bdb_rig_why);

@@ -1,6 +1,4 @@
-/*  test_reserve.c - what a store needs of the disk stays within bounds: the log between two checkpoints, however large the cache is,
- *  and what waits for one.
- */
+/*  test_reserve.c - the log and the dirty pages stay within their bounds, whatever the cache. */
 #include "bdb_rig.h"
 #include "kernel.h"
 
@@ -28,7 +26,7 @@ static void s_put (void)
     cr_assert_eq (store_commit (s_store), STORE_OK);
 }
 
-/*  In place of the kernel, which the checkpoint calls between two slices: others write then as much as 64 pages. */
+/*  The checkpoint calls this between two slices. It simulates writes of 64 pages. */
 static int s_sync_file_range (int file, off_t offset, off_t size, unsigned flags)
 {
     if (s_store && offset == 0)
@@ -122,7 +120,8 @@ static uint64_t s_free (const char *folder)
     return (uint64_t) disk.f_bavail * disk.f_frsize;
 }
 
-/*  Puts new keys in no order for as long as there is room, looking at the disk every MB. Returns the bytes that were put. */
+/*  Puts keys in random order while there is room, and checks the disk after each MB. Returns the
+ *  bytes put. */
 static uint64_t s_fill (store_t *store, const char *folder, size_t size, uint64_t *number)
 {
     uint8_t *value = calloc (1, size);

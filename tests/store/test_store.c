@@ -1,7 +1,7 @@
 /*  test_store.c - what store.h promises, asked of both engines by the same tests.
  *
- *  Random calls are compared with a model that is too simple to be wrong: a sorted array of keys, and for each the
- *  value it has now and the value it had at the last commit. Seeds are fixed, so a failure comes back.
+ *  Random calls are compared with a model: a sorted array of keys, each with its current and its
+ *  committed value. Seeds are fixed, so a failure repeats.
  */
 #include "folder.h"
 
@@ -47,7 +47,7 @@ static void s_rig_init (rig_t *rig, bool on_disk, durability_t durability)
         rig->store = memory_store_new (durability);
 }
 
-/*  As if the process ended and began again: the open batch goes, what was committed and flushed stays. */
+/*  Simulates a restart: the open batch is lost, and flushed commits stay. */
 static void s_rig_restart (rig_t *rig)
 {
     cr_assert_eq (store_flush (rig->store), STORE_OK);
@@ -332,8 +332,8 @@ static int s_order (const void *a, const void *b)
     return bytes_compare (*(const bytes_t *) a, *(const bytes_t *) b);
 }
 
-/*  Keys over a small alphabet, so that many are prefixes of others, and some very long; the last byte keeps them apart.
- *  Half of them are the key before with a zero byte, as the key of a piece is. */
+/*  Keys over a small alphabet: many are prefixes of others, and some are very long. The last byte
+ *  keeps them distinct. Half are the previous key and a zero byte, like the key of a piece. */
 static void s_model_init (model_t *model, uint64_t seed)
 {
     memset (model, 0, sizeof *model);
