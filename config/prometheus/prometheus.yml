@@ -1,5 +1,5 @@
-# A whole configuration of Prometheus that scrapes one `cartwheel web`, which tells of all nodes of its cluster.
-# Names of nodes are in the label `node`, so the address of the page stands for the cluster.
+# A complete Prometheus configuration. It scrapes one `cartwheel web`, which reports on all nodes of
+# its cluster. Node names are in the label `node`, so the target stands for the cluster.
 global:
   scrape_interval: 15s
 
@@ -9,6 +9,6 @@ rule_files:
 scrape_configs:
   - job_name: cartwheel
     static_configs:
-      - targets: ["127.0.0.1:7180"]     # --listen of `cartwheel web`: an address, or the name that it was given
+      - targets: ["127.0.0.1:7180"]     # the address or name in --listen of `cartwheel web`
         labels:
           cluster: demo
