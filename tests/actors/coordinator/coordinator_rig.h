@@ -1,5 +1,5 @@
-/*  coordinator_rig.h - for tests of the coordinator and its operations: node 1 of a few, asked by one client, its replicas
- *  played by the test. With one partition, slot s is node s + 1's.
+/*  coordinator_rig.h - a coordinator under test: node 1 of a small cluster, with one client. The
+ *  test plays the replicas. With one partition, node s + 1 owns slot s.
  */
 #ifndef CARTWHEEL_TEST_COORDINATOR_RIG_H
 #define CARTWHEEL_TEST_COORDINATOR_RIG_H
@@ -10,13 +10,12 @@
 
 #define CLIENT "client"
 #define KEY "cart"
-#define LATER_MS \
-    1000u /* when the ring is known, it has run long enough to have heard from all that run */
+#define LATER_MS 1000u /* passes after the first ring: long enough for all peers to show up */
 
 typedef struct {
     settings_t settings;
     drive_t drive;
-    uint64_t request;      /* what the replicas were last asked as */
+    uint64_t request;      /* the id of the last request to the replicas */
     uint64_t hash;         /* of the state that rig_stored acknowledges */
     slot_t slots[LIMIT_N]; /* of the one partition, as their owners know them */
 } rig_t;
@@ -41,7 +40,7 @@ static inline void rig_note (rig_t *rig)
     }
 }
 
-/*  Tells the ring: `members` nodes, of which those in `unreachable` (a bit each) cannot be reached. */
+/*  Delivers a ring of `members` nodes. `unreachable` has one bit for each unreachable node. */
 static inline void rig_ring (rig_t *rig, size_t members, unsigned unreachable)
 {
     message_t *snapshot = drive_snapshot (&rig->settings, members);
@@ -52,7 +51,7 @@ static inline void rig_ring (rig_t *rig, size_t members, unsigned unreachable)
     cr_assert_eq (drive_sent_count (&rig->drive, MESSAGE_seen), 1);
 }
 
-/*  A slot's row changes, and its owner knows it; nobody else does. */
+/*  Changes a slot's row. Only the slot's owner knows the new row. */
 static inline void rig_change (rig_t *rig, uint8_t slot, uint64_t owner, slot_phase_t phase)
 {
     rig->slots[slot].version++;
@@ -60,7 +59,7 @@ static inline void rig_change (rig_t *rig, uint8_t slot, uint64_t owner, slot_ph
     rig->slots[slot].phase = (uint8_t) phase;
 }
 
-/*  Gossip here has heard of all that rig_change did: of `members` nodes, all reachable. */
+/*  Delivers a ring of `members` reachable nodes with all changes made by rig_change. */
 static inline void rig_learn (rig_t *rig, size_t members)
 {
     message_t *message = drive_snapshot (&rig->settings, members);
@@ -72,7 +71,7 @@ static inline void rig_learn (rig_t *rig, size_t members)
     cr_assert_eq (drive_sent_count (&rig->drive, MESSAGE_seen), 1);
 }
 
-/*  Gossip says whom it reaches now, of `members` nodes, and that each is in its first life, at `clock_ms` of its clock. */
+/*  Delivers gossip's view of `members` nodes at its time `clock_ms`. No node has restarted. */
 static inline void rig_peers (rig_t *rig, size_t members, unsigned unreachable, uint64_t clock_ms)
 {
     message_t *message = message_new (MESSAGE_peers);
@@ -166,7 +165,8 @@ static inline bool rig_answered (rig_t *rig)
     return drive_count (&rig->drive, EFFECT_REPLY) == 1;
 }
 
-/*  Decodes the step's reply, which has this status, into `reply`: to be cleared, with views until the next step. */
+/*  Checks the status of the step's reply, and decodes it into `reply`, which the caller clears. Its
+ *  views are valid until the next step. */
 static inline void rig_reply (rig_t *rig, const schema_t *schema, void *reply, const char *status)
 {
     cr_assert (rig_answered (rig), "no reply");
@@ -238,8 +238,8 @@ static inline void rig_from (rig_t *rig, uint64_t node, message_t *message)
     drive_message (&rig->drive, node == 1 ? 0 : node, ROLE_REPLICA, message);
 }
 
-/*  Under which version a node answers about a slot: 0 when it is another's, for which it has hints at most; with several
- *  partitions it is its own. */
+/*  The slot version in a node's reply: 0 if the node is a fallback for the slot. With several
+ *  partitions, each node counts as the owner. */
 static inline uint64_t rig_version (const rig_t *rig, uint64_t node, uint8_t slot)
 {
     const slot_t *row = &rig->slots[slot];
@@ -286,7 +286,7 @@ static inline void rig_refused (rig_t *rig, uint64_t node, status_t status)
     rig_from (rig, node, message);
 }
 
-/*  What `node` says of the state that it was sent for a slot. */
+/*  Delivers the reply of `node` to the state that it was sent for a slot. */
 static inline void rig_stored_for (rig_t *rig, uint64_t node, uint8_t slot, status_t status)
 {
     message_t *message = message_new (MESSAGE_replicate_reply);
@@ -304,7 +304,7 @@ static inline void rig_stored (rig_t *rig, uint64_t node, status_t status)
     rig_stored_for (rig, node, (uint8_t) (node - 1), status);
 }
 
-/*  Gossip has decided about an operator's wish. */
+/*  Delivers gossip's decision on an operator's request. */
 static inline void rig_decided (rig_t *rig, status_t status, const char *sentence)
 {
     message_t *message = message_new (MESSAGE_admin_reply);
@@ -314,7 +314,7 @@ static inline void rig_decided (rig_t *rig, status_t status, const char *sentenc
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
 }
 
-/*  Answers the last survey: so many keys, and three tombstones. */
+/*  Answers the last survey with `keys` keys and three tombstones. */
 static inline void rig_surveyed (rig_t *rig, uint64_t keys)
 {
     message_t *message = message_new (MESSAGE_survey_reply);
@@ -336,7 +336,8 @@ static inline bool rig_about_hint (const message_t *message, uint8_t *slot)
            (message->type == MESSAGE_read && message->read.hint);
 }
 
-/*  The nodes (a bit each) that messages of a type went to in this step, each once; about hints or about owners' slots. */
+/*  The nodes, one bit each, that were sent a message of this type in this step, each only once.
+ *  `hints` selects messages about hints instead of owned slots. */
 static inline unsigned rig_sent (rig_t *rig, message_type_t type, bool hints)
 {
     unsigned nodes = 0;
@@ -359,7 +360,7 @@ static inline unsigned rig_asked (rig_t *rig, message_type_t type)
     return rig_sent (rig, type, false);
 }
 
-/*  The one node that a message of a type about the hint for a slot went to in this step; 0 when to none. */
+/*  The node that was sent a message of this type about a slot's hint in this step, or 0. */
 static inline uint64_t rig_hinted (rig_t *rig, message_type_t type, uint8_t slot)
 {
     uint64_t node = 0;
@@ -374,7 +375,7 @@ static inline uint64_t rig_hinted (rig_t *rig, message_type_t type, uint8_t slot
     return node;
 }
 
-/*  The fallbacks of the one partition of `members` nodes, n owners, in rendezvous order; the first n nodes are owners. */
+/*  The fallbacks of the only partition, in rendezvous order. The first n nodes are its owners. */
 static inline void rig_fallbacks (const rig_t *rig, size_t members, uint64_t *nodes)
 {
     message_t *snapshot = drive_snapshot (&rig->settings, members);
@@ -384,7 +385,7 @@ static inline void rig_fallbacks (const rig_t *rig, size_t members, uint64_t *no
     message_destroy (&snapshot);
 }
 
-/*  Five nodes, n = 3, one partition: nodes 1 to 3 own it, and `fallbacks` gets the other two in order. */
+/*  Five nodes, n = 3, one partition that nodes 1 to 3 own. `fallbacks` gets the others in order. */
 static inline void rig_open_five (rig_t *rig, unsigned unreachable, uint64_t *fallbacks)
 {
     settings_t settings = drive_settings (1, 3, 2, 2);
@@ -395,7 +396,8 @@ static inline void rig_open_five (rig_t *rig, unsigned unreachable, uint64_t *fa
     fallbacks[1] = nodes[1];
 }
 
-/*  Five nodes, n = 3, four partitions; `key` gets one of partition 1, which is with nodes 2, 3 and 4, so not with this. */
+/*  Five nodes, n = 3, four partitions. `key` gets a key of partition 1. Nodes 2, 3 and 4 own that
+ *  partition, so the coordinator's node holds no replica. */
 static inline void rig_open_apart (rig_t *rig, unsigned unreachable, char key[6])
 {
     settings_t settings = drive_settings (4, 3, 2, 2);

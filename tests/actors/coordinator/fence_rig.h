@@ -1,11 +1,10 @@
-/*  fence_rig.h - for tests of what the ring's versions do to reads and writes: replicas that know a newer ring.
- */
+/*  fence_rig.h - replicas that know a newer ring, for tests of fenced reads and writes. */
 #ifndef CARTWHEEL_TEST_FENCE_RIG_H
 #define CARTWHEEL_TEST_FENCE_RIG_H
 
 #include "put_rig.h"
 
-/*  What the owner of slot `node` - 1 answers when it knows a newer ring than we: all rows of the partition. */
+/*  The owner of slot `node` - 1 knows a newer ring, and replies with all rows of the partition. */
 static inline void fence_behind (rig_t *rig, uint64_t node, message_type_t type)
 {
     message_t *message = message_new (type);
@@ -37,7 +36,7 @@ static inline void fence_behind (rig_t *rig, uint64_t node, message_type_t type)
     rig_from (rig, node, message);
 }
 
-/*  Gossip was told of all rows in this step. */
+/*  Checks that this step passed all rows on to gossip. */
 static inline void fence_passed_on (rig_t *rig)
 {
     const effect_t *effect = drive_sent (&rig->drive, MESSAGE_rows, 0);
@@ -51,7 +50,7 @@ static inline void fence_passed_on (rig_t *rig)
         cr_assert (codec_equal (&slot_schema, &rows->slots.items[i], &rig->slots[i]));
 }
 
-/*  The versions that a message of this step carries are those of the slots now. */
+/*  Checks that a message of this step carries the current slot versions. */
 static inline void fence_shown (rig_t *rig, message_type_t type)
 {
     for (size_t i = 0; i < drive_sent_count (&rig->drive, type); i++) {

@@ -1,5 +1,4 @@
-/*  put_rig.h - for tests of writes: puts, and replicas that mint and store as the test says.
- */
+/*  put_rig.h - puts for tests of writes, and scripted replicas that mint and store them. */
 #ifndef CARTWHEEL_TEST_PUT_RIG_H
 #define CARTWHEEL_TEST_PUT_RIG_H
 
@@ -23,7 +22,8 @@ static inline const mint_t *put_mint (rig_t *rig, uint64_t node)
     return mint;
 }
 
-/*  `node` has minted for a slot, under this actor; `others` tells whether the state goes on to others, or this was all. */
+/*  Delivers a mint reply from `node` for a slot, with a dot of `actor`. With `others`, the state
+ *  has to be replicated to other nodes. */
 static inline void put_minted_for (rig_t *rig, uint64_t node, uint8_t slot, uint64_t actor,
                                    bool others)
 {
@@ -90,7 +90,7 @@ static inline void put_written (rig_t *rig, uint32_t acks)
     codec_clear (&written_schema, &written);
 }
 
-/*  Five nodes, and a put with w = 3 that nodes 1 and 2 have stored: what it lacks is slot 2, which is node 3's. */
+/*  Five nodes, and a put with w = 3 that nodes 1 and 2 have stored. Slot 2 (node 3) is missing. */
 static inline void put_open_lacking (rig_t *rig, unsigned unreachable, uint64_t *fallbacks)
 {
     rig_open_five (rig, unreachable, fallbacks);

@@ -1,9 +1,9 @@
-/*  test_add.c - which home counts an add, and what a client is told of its ticket. */
+/*  test_add.c - the choice of the home that counts an add, and the ticket in the reply. */
 #include "core/capabilities.h"
 #include "core/ticket.h"
 #include "put_rig.h"
 
-#define NONCE 1002u /* of node 2, as rig_peers says it */
+#define NONCE 1002u /* of node 2, as set by rig_peers */
 
 /*  Three owners, all of a release that counts. */
 static void s_open (rig_t *rig)

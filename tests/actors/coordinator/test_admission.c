@@ -1,4 +1,4 @@
-/*  test_admission.c - tests of actors/coordinator/admission.h: who is let in while a queue stands, and after it. */
+/*  test_admission.c - admission of requests while a queue persists, and after it drains. */
 #include <criterion/criterion.h>
 
 #include "actors/coordinator/admission.h"
@@ -6,12 +6,12 @@
 #define MS 1000u
 #define MOST 4096u
 
-/*  A node that answers one request every `each_us`, in turn, is asked every `every_us` by clients that have `own` requests in
- *  progress each. */
+/*  A model of a node that answers one request every `each_us`, in order. A request arrives every
+ *  `every_us`, from clients that each have `own` requests in progress. */
 typedef struct {
     admission_t admission;
     uint64_t now_us;
-    uint64_t began_us[MOST]; /* of those in progress, around */
+    uint64_t began_us[MOST]; /* a ring buffer of the requests in progress */
     size_t first;
     size_t count;
     uint64_t free_us; /* when the node is done with the present one */
@@ -77,14 +77,14 @@ Test (admission, twice_as_much_as_can_be_served)
                    (unsigned long long) queue.longest_us);
     cr_assert_lt (queue.refused, 255000, "it is never idle: one half is served");
     cr_assert_lt (admission_limit (&queue.admission, queue.now_us), MOST);
-    /* Who has little in progress finds the room that the others leave. */
+    /* A client with few requests in progress gets the remaining room. */
     cr_assert (admission_allows (&queue.admission, queue.count, 0, queue.now_us));
     s_run (&queue, 3000 * MS, 20, 25, 100);
     s_run (&queue, 60 * MS, 20, 15, 100);
     cr_assert_eq (queue.refused, 0, "it is over");
 }
 
-/*  Clients send 4,000 requests together and then wait for all of them, at a disk that takes 2 ms for each. */
+/*  Clients send 4,000 requests at once and wait for all replies. The disk takes 2 ms for each. */
 Test (admission, who_waits_for_its_answers_is_served)
 {
     admission_t admission;

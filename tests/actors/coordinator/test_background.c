@@ -1,5 +1,6 @@
-/*  test_background.c - tests of actors/coordinator/background.c through the coordinator: the `background` op, the allowance each second, and what is told of
- *  the work. */
+/*  test_background.c - background work, tested through the coordinator: the `background` op, the
+ *  allowance for each second, and progress reports.
+ */
 #include "coordinator_rig.h"
 #include "actors/coordinator/attempts.h"
 
@@ -11,7 +12,7 @@ static void s_set (rig_t *rig, const char *work, const char *state)
     rig_ask (rig, &request);
 }
 
-/*  What each role was allowed in this step. */
+/*  The allowance that each role got in this step. */
 static allowance_t s_allowed (rig_t *rig)
 {
     cr_assert_eq (drive_sent_count (&rig->drive, MESSAGE_allowance), 3);
@@ -47,7 +48,7 @@ static void s_progress (rig_t *rig, uint64_t repairs, size_t slots)
     cr_assert_eq (rig->drive.effects.count, 0);
 }
 
-/*  The replica here says what it has done. */
+/*  Delivers the local replica's counters. */
 static void s_surveyed (rig_t *rig, uint64_t served, uint64_t hints, uint64_t delivered)
 {
     message_t *message = message_new (MESSAGE_survey_reply);
@@ -122,7 +123,7 @@ Test (background, it_gives_way_to_clients)
     for (uint64_t repairs = 1; slices > 1; repairs++) {
         s_progress (&rig, repairs, 1);
         rig_ask (&rig, &request);
-        rig.drive.now_us += 40 * MS; /* a quick answer is not what it got */
+        rig.drive.now_us += 40 * MS; /* the reply is slow */
         rig_absent (&rig, 1);
         cr_assert (rig_answered (&rig));
         drive_tick (&rig.drive, 960 * MS);
@@ -253,7 +254,7 @@ Test (background, status_and_stats_tell_of_what_is_rebuilt_and_mended)
     cr_assert_eq (tally.anti_entropy_repairs, 7);
     cr_assert_eq (tally.anti_entropy_exchanges, 8);
     codec_clear (&tally_schema, &tally);
-    rig_change (&rig, 0, 1, SLOT_READY); /* before antientropy says so */
+    rig_change (&rig, 0, 1, SLOT_READY); /* before anti-entropy reports it */
     rig_learn (&rig, 2);
     rig_ask (&rig, &status);
     rig_surveyed (&rig, 0);

@@ -1,5 +1,6 @@
-/*  test_coordinator.c - what all requests share: checks in their order, ids repeated, the table and its limits, the clock.
- *  Each op's own rules are in test_get.c, test_put.c, test_keys.c and test_report.c.
+/*  test_coordinator.c - rules for all requests: the order of checks, repeated ids, the table of
+ *  operations and its limits, the clock. The rules of single ops are in test_get.c, test_put.c,
+ *  test_keys.c and test_report.c.
  */
 #include "coordinator_rig.h"
 
@@ -402,7 +403,7 @@ Test (coordinator, a_full_table_still_publishes_stats)
     settings.in_flight_count = 4;
     rig_open_with (&rig, &settings, 2, 0);
     rig_surveyed (&rig, 0);
-    drive_tick (&rig.drive, 950 * MS); /* what is asked now is in the table at the next interval */
+    drive_tick (&rig.drive, 950 * MS); /* the next request is still open at the next interval */
     request_t request = rig_put ("milk");
     for (int i = 0; i < 20; i++) { /* answered at once, the other owner silent */
         rig_ask (&rig, &request);

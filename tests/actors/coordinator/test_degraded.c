@@ -1,5 +1,5 @@
-/*  test_degraded.c - reads while nodes are down, silent or suspected: who is asked instead, what their answers are worth, and
- *  what is mended afterwards.
+/*  test_degraded.c - reads while nodes are down, silent or suspected: the choice of fallbacks, how
+ *  their replies count, and read repair.
  */
 #include "coordinator_rig.h"
 
@@ -20,7 +20,7 @@ static unsigned s_get (rig_t *rig, uint32_t r, bool strict)
     return rig_asked (rig, MESSAGE_read);
 }
 
-/*  A get whose reply is `status`; it is the step's. */
+/*  Checks that this step replied to a get with `status`. */
 static void s_got (rig_t *rig, const char *status)
 {
     got_t got;
@@ -30,7 +30,8 @@ static void s_got (rig_t *rig, const char *status)
 
 /* ---- just started ---- */
 
-/*  Node 1 of three has just started again, or was taken in after it had waited so long, and has heard of nobody. */
+/*  Node 1 of three gets its first ring `waited_us` after its start. No peer has contacted it
+ *  yet. */
 static void s_open_early (rig_t *rig, uint64_t waited_us)
 {
     settings_t settings = drive_settings (1, 3, 2, 2);
@@ -48,7 +49,7 @@ Test (degraded, who_has_just_started_waits_to_hear_from_a_keys_owners)
         cr_assert_eq (s_get (&rig, 2, false), 0, "it took for dead whom it had not heard from");
         rig_tick (&rig);
         rig_silent (&rig);
-        rig_peers (&rig, 3, NODE (3), 1000); /* one answers, one was heard of and is gone */
+        rig_peers (&rig, 3, NODE (3), 1000); /* node 2 answers; node 3 was seen and is down */
         rig_tick (&rig);
         cr_assert_eq (rig_asked (&rig, MESSAGE_read), NODE (1) | NODE (2));
         rig_close (&rig);
@@ -82,7 +83,7 @@ Test (degraded, a_request_that_waited_over_its_time_asks_nobody)
     rig_close (&rig);
 }
 
-/* ---- stand-ins ---- */
+/* ---- fallbacks ---- */
 
 Test (degraded, a_fallbacks_value_counts_toward_r)
 {
@@ -129,7 +130,7 @@ Test (degraded, that_there_is_no_value_takes_r_owners)
     cr_assert_eq (rig_hinted (&rig, MESSAGE_read, 2), fallbacks[1], "one may hold it yet");
     rig_found_hint (&rig, fallbacks[1], 2, bytes_view (NULL, 0));
     rig_failure (&rig, "unavailable");
-    /* And so does a tombstone: it says the same. */
+    /* A tombstone has the same effect. */
     dot_t seen = {.actor = 10, .counter = 3};
     object_t tombstone = {.context = {.vv = {&seen, 1}}};
     s_get (&rig, 2, false);
@@ -265,7 +266,7 @@ Test (degraded, a_silent_owner_is_hedged_soon_and_later_asked_last)
     s_warm (&rig, 3);
     size_t accused = 0;
     unsigned waited = 0;
-    for (int i = 0; i < 60; i++) { /* node 2 says nothing more */
+    for (int i = 0; i < 60; i++) { /* node 2 stays silent */
         uint64_t began_us = rig.drive.now_us;
         unsigned asked = s_get (&rig, 2, false);
         rig_absent (&rig, 1);
@@ -376,7 +377,7 @@ Test (degraded, a_floor_asks_stand_ins_as_well_and_ends_with_the_down)
     rig_close (&rig);
 }
 
-/* ---- mending ---- */
+/* ---- read repair ---- */
 
 /*  Counts the `repair` events of this step about node `peer`: their keys. */
 static uint64_t s_repaired (rig_t *rig, char peer)

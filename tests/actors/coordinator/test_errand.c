@@ -1,7 +1,9 @@
-/*  test_errand.c - tests of actors/coordinator/delegate.c through the coordinator: who does `events` and `backup`, and what the client hears. */
+/*  test_errand.c - `events` and `backup`: the role that the coordinator delegates each to
+ *  (delegate.c), and the reply to the client.
+ */
 #include "coordinator_rig.h"
 
-/*  What a helper is asked for by this request. */
+/*  Sends the request, and returns the errand that `helper` gets for it. */
 static errand_t s_ask (rig_t *rig, const request_t *request, role_id_t helper)
 {
     rig_ask (rig, request);

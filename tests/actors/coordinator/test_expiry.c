@@ -1,5 +1,6 @@
-/*  test_expiry.c - puts with a ttl: only once every member knows values that end, and read by this
- *  node's clock. */
+/*  test_expiry.c - puts with a ttl are accepted only when every member supports expiry. Reads use
+ *  this node's clock.
+ */
 #include "core/capabilities.h"
 #include "put_rig.h"
 
@@ -12,7 +13,7 @@ static void s_put (rig_t *rig)
     rig_ask (rig, &request);
 }
 
-/*  Gossip here says what node 2 knows. */
+/*  Delivers node 2's capabilities from the local gossip. */
 static void s_hear (rig_t *rig, uint64_t capabilities)
 {
     message_t *message = message_new (MESSAGE_peers);

@@ -1,11 +1,11 @@
-/*  test_fanout.c - writes while nodes are down, silent, or about to lose their slots: who stands in, what counts, and where
- *  the hints go.
+/*  test_fanout.c - writes while nodes are down, silent, or about to lose their slots: the choice of
+ *  fallbacks, the acknowledgements that count, and the targets of hints.
  */
 #include "put_rig.h"
 
 #define STATES MESSAGE_replicate
 
-/* ---- who stands in ---- */
+/* ---- the choice of fallbacks ---- */
 
 Test (fanout, fallbacks_stand_in_for_the_down_in_order_and_count)
 {
@@ -195,7 +195,7 @@ Test (fanout, after_three_time_outs_it_is_suspected_accused_and_not_waited_for)
     rig_open_five (&rig, 0, fallbacks);
     s_warm (&rig);
     size_t accused = 0;
-    for (int i = 0; i < 3; i++) { /* node 3 says nothing more */
+    for (int i = 0; i < 3; i++) { /* node 3 stays silent */
         put_begun (&rig, 3);
         cr_assert_eq (rig_hinted (&rig, STATES, 2), 0, "put %d", i);
         rig_stored (&rig, 1, STATUS_OK);
@@ -268,7 +268,7 @@ Test (fanout, at_the_deadline_a_slot_with_neither_gets_a_hint_here)
     rig_open_five (&rig, 0, fallbacks);
     put_begun (&rig, 3);
     rig_stored (&rig, 1, STATUS_OK);
-    /* As if we had slept over all of it: nobody was asked to stand in before. */
+    /* One tick skips the whole time-out, so no fallback has been asked before it. */
     drive_tick (&rig.drive, rig.settings.timeout_ms * MS);
     cr_assert_eq (rig_failure (&rig, "unknown").acks, 1);
     cr_assert_eq (rig_hinted (&rig, STATES, 0), 0, "this one has it");
@@ -318,7 +318,7 @@ Test (fanout, a_refused_attempt_follows_the_slots_new_owner)
         rig_t rig;
         uint64_t fallbacks[2];
         put_open_lacking (&rig, 0, fallbacks);
-        if (late) { /* the refusal comes before we know */
+        if (late) { /* the refusal arrives before the new ring */
             rig_stored (&rig, 3, STATUS_UNAVAILABLE);
             cr_assert_eq (drive_sent_count (&rig.drive, STATES), 0, "as if it had been lost");
             s_ring_moved (&rig, 4);

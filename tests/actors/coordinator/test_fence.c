@@ -1,4 +1,6 @@
-/*  test_fence.c - tests of actors/coordinator/fence.c through the coordinator: owners that know a newer ring, and answers that do not count any more. */
+/*  test_fence.c - the fence, tested through the coordinator: owners that know a newer ring, and
+ *  outdated replies.
+ */
 #include "fence_rig.h"
 
 /*  Three nodes, and a get that has asked the first two. */
@@ -16,7 +18,7 @@ static void s_open_put (rig_t *rig, uint32_t w)
     put_minted (rig, 1, true);
 }
 
-/*  We hear of a slot's new row, and act on it. */
+/*  The coordinator learns a slot's new row, and acts on it. */
 static void s_hear (rig_t *rig, uint8_t slot, uint64_t owner, slot_phase_t phase, size_t members)
 {
     rig_change (rig, slot, owner, phase);
@@ -24,7 +26,7 @@ static void s_hear (rig_t *rig, uint8_t slot, uint64_t owner, slot_phase_t phase
     rig_tick (rig);
 }
 
-/* ---- what is sent ---- */
+/* ---- messages sent ---- */
 
 Test (fence, what_counts_carries_the_versions_of_all_slots)
 {

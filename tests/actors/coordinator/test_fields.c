@@ -1,6 +1,4 @@
-/*  test_fields.c - reads and writes of a key's fields: what a reply shows, and what its context
- *  covers.
- */
+/*  test_fields.c - reads and writes of a key's fields: the values and the context in a reply. */
 #include "core/capabilities.h"
 #include "put_rig.h"
 
@@ -66,7 +64,7 @@ Test (fields, a_context_covers_what_its_reply_shows)
     rig_close (&rig);
 }
 
-/*  The ring says that all members know fields, and that they are in use. */
+/*  Delivers a ring in which all members support fields, and fields are in use. */
 static void s_adopt (rig_t *rig)
 {
     message_t *snapshot = drive_snapshot (&rig->settings, 2);

@@ -1,4 +1,4 @@
-/*  test_get.c - reading: whom it asks, when it answers and what, what it says when it cannot, and what it mends. */
+/*  test_get.c - reads: the choice of replicas, the reply and its time, errors, and read repair. */
 #include "coordinator_rig.h"
 
 static const uint64_t ONE[] = {10};
@@ -18,7 +18,8 @@ static unsigned s_get (rig_t *rig)
     return rig_asked (rig, MESSAGE_read);
 }
 
-/*  Gets until only the first r owners are asked, as in nine of ten. Earlier ones are answered and over. */
+/*  Repeats a get until it asks only the first r owners, as nine of ten do. Completes earlier
+ *  gets. */
 static void s_get_few (rig_t *rig, unsigned wanted)
 {
     for (;;) {
@@ -404,7 +405,7 @@ Test (get, a_floor_is_never_the_cause_of_a_timeout)
 
 Test (get, a_floor_of_a_hasty_client_leaves_it_time_to_hear_the_answer)
 {
-    /* The time is nearly over before any time-out of ours is. */
+    /* The request's deadline is nearer than any of the coordinator's time-outs. */
     rig_t rig;
     rig_open (&rig, 3, 1, 2);
     bytes_t floor = rig_blob (OTHER, 1);
@@ -485,7 +486,7 @@ Test (get, exactly_who_differs_is_mended)
 
 Test (get, equal_contexts_with_other_siblings_are_mended)
 {
-    /* A delete changes the siblings and not what was seen of them: contexts alone say nothing. */
+    /* A delete changes the siblings but not the context, so equal contexts prove nothing. */
     rig_t rig;
     rig_open (&rig, 2, 2, 2);
     bytes_t whole = s_state (BOTH, 2, "v");
@@ -503,7 +504,7 @@ Test (get, equal_contexts_with_other_siblings_are_mended)
     rig_close (&rig);
 }
 
-/*  The states that are answered are equal; one owner has a part of it only in a hint for another. */
+/*  Both replies have equal states, but one owner holds a part only in a hint for another slot. */
 Test (get, who_has_it_for_another_slot_alone_is_mended)
 {
     rig_t rig;

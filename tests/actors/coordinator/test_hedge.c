@@ -1,4 +1,4 @@
-/*  test_hedge.c - tests of actors/coordinator/hedge.c: when one more owner is asked, and how often. */
+/*  test_hedge.c - hedged reads: when one more owner is asked, and how often. */
 #include <criterion/criterion.h>
 
 #include "actors/coordinator/hedge.h"

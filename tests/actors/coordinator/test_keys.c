@@ -1,5 +1,5 @@
-/*  test_keys.c - pages of several owners merged into one, in order, without a key passed over; and each replica's state of
- *  a key side by side, with nil for what nobody told.
+/*  test_keys.c - pages of several owners are merged in order, and no key is skipped. Also lists
+ *  each replica's state of a key, with nil for a replica that did not reply.
  */
 #include "coordinator_rig.h"
 
@@ -38,7 +38,8 @@ static void s_ask (rig_t *rig, uint32_t limit, bytes_t after)
     rig_ask (rig, &request);
 }
 
-/*  A page with the keys whose bits are in `which`, that ends at key number `end`, or with the partition (-1). */
+/*  A page with the keys whose bits are set in `which`. It ends at key number `end`, or at the end
+ *  of the partition if `end` is -1. */
 static void s_page (rig_t *rig, uint64_t node, const names_t *names, unsigned which, int end)
 {
     message_t *message = message_new (MESSAGE_scan_reply);
@@ -318,7 +319,7 @@ static const holding_t *s_holding (const inspected_t *inspected, uint32_t slot)
     return NULL;
 }
 
-/*  Each of these nodes says that it holds no hint for any slot of another. */
+/*  Each of these nodes replies that it holds no hints. */
 static void s_no_hints (rig_t *rig, unsigned nodes)
 {
     for (uint64_t node = 1; node <= rig->settings.n; node++)

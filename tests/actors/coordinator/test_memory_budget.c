@@ -1,4 +1,4 @@
-/*  test_memory_budget.c - what requests in progress hold is bounded, whatever comes back to them. */
+/*  test_memory_budget.c - the memory of requests in progress is bounded for replies of any size. */
 #include "coordinator_rig.h"
 
 #include "actors/coordinator/memory_budget.h"
@@ -34,7 +34,7 @@ static bytes_t s_state (const uint64_t *actors, uint64_t size)
     return state;
 }
 
-/*  Begins a get; whether it was not refused. `request` is then what its replicas were asked as. */
+/*  Begins a get, and returns whether it was accepted. `request` then has its id at the replicas. */
 static bool s_begin (rig_t *rig, uint64_t *number)
 {
     request_t request = rig_about ("get");
@@ -51,7 +51,7 @@ Test (memory_budget, gets_are_refused_by_the_size_that_is_usual)
     rig_t rig;
     s_open (&rig, 2);
     uint64_t number;
-    for (unsigned i = 0; i < 50; i++) { /* it learns what states are like here */
+    for (unsigned i = 0; i < 50; i++) { /* the coordinator learns the typical size of a state */
         cr_assert (s_begin (&rig, &number));
         rig_found (&rig, 1, s_state (ONE, MB));
         rig_found (&rig, 2, s_state (ONE, MB));
@@ -101,7 +101,7 @@ Test (memory_budget, one_giant_goes_on_and_so_do_small_ones)
     cr_assert (s_begin (&rig, &other));
     rig.request = giant;
     rig_found (&rig, 1, s_state (ONE, 10 * MB));
-    /* A state of many siblings is larger than any value: it is played by what is kept beside this one. */
+    /* A state with many siblings is larger than any value. Extra charged bytes stand for it. */
     operation_t *operation = s_operation (&rig, giant);
     memory_budget_add (rig.drive.core, operation, 300 * MB);
     cr_assert_eq (s_core (&rig)->giants, 1);

@@ -1,4 +1,5 @@
-/*  test_mint.c - who makes the version while nodes are down or silent, and what the client is told when that is not known.
+/*  test_mint.c - the choice of the minting node while nodes are down or silent, and the reply when
+ *  the outcome is unknown.
  */
 #include "put_rig.h"
 
@@ -6,7 +7,7 @@ static const char ID[] = "sixteen bytes id";
 
 #define STATES MESSAGE_replicate
 
-/*  Node 1 says nothing, until another home is asked to mint. */
+/*  Node 1 stays silent until another home is asked to mint. */
 static void s_until_another (rig_t *rig)
 {
     for (unsigned minters = NODE (1); minters == NODE (1);) {
@@ -15,7 +16,8 @@ static void s_until_another (rig_t *rig)
     }
 }
 
-/*  Asks for a put, with an id of the client's `own` or without. The id that node 1 is asked to mint with, to be cleared. */
+/*  Sends a put; with `own`, it has the client's put id. Returns the id in the mint that node 1
+ *  gets. The caller clears it. */
 static bytes_t s_ask (rig_t *rig, bool own)
 {
     rig_open (rig, 3, 2, 2);
@@ -101,7 +103,7 @@ Test (mint, what_two_homes_minted_goes_everywhere)
     rig_close (&rig);
 }
 
-/*  A replica minted what it was asked to: `milk`, with that id. */
+/*  A replica has minted `milk` with that id, as requested. */
 static void s_minted_for (rig_t *rig, uint64_t node, uint8_t slot, uint64_t actor, bytes_t put_id)
 {
     const object_t nothing = {0};
@@ -146,7 +148,7 @@ static void s_expect_siblings (rig_t *rig, uint64_t first, uint64_t second)
 
 Test (mint, the_later_of_two_versions_of_one_put_is_taken_out)
 {
-    /* Node 2 was quicker, and the client has been told of its version alone; it may delete that at once. */
+    /* Node 2 replies first, so the client sees only that version, and may delete it at once. */
     for (int own = 0; own < 2; own++)
         for (uint64_t quicker = 10; quicker < 12; quicker++) {
             rig_t rig;
@@ -159,7 +161,7 @@ Test (mint, the_later_of_two_versions_of_one_put_is_taken_out)
             rig_reply (&rig, &written_schema, &written, "ok");
             codec_clear (&written_schema, &written);
             s_minted_as (&rig, 1, 21 - quicker, id);
-            /* Who got the same id from the client may hold the other one, and keeps the first as well. */
+            /* With a client's id, another node may hold the later version, so both are kept. */
             if (own && quicker == 11)
                 s_expect_siblings (&rig, 10, 11);
             else

@@ -1,4 +1,4 @@
-/*  test_peer_health.c - what the coordinator holds against a peer, and what it does with it. */
+/*  test_peer_health.c - when the coordinator suspects a peer, and how that changes its requests. */
 #include "tests/core/drive.h"
 
 #include "actors/coordinator/peer_health.h"

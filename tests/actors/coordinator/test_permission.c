@@ -1,4 +1,6 @@
-/*  test_permission.c - tests of actors/coordinator/permission.c through the coordinator: what clients may have done, by their certificates. */
+/*  test_permission.c - the operations that a client's certificate allows, tested through the
+ *  coordinator.
+ */
 #include "coordinator_rig.h"
 
 #define SHOP "shop....................................."
@@ -85,7 +87,7 @@ Test (permission, operators_alone_change_the_cluster)
     cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_admin), 1);
     s_ask (&rig, &get, s_key (SHOP));
     cr_assert_neq (rig_asked (&rig, MESSAGE_read), 0);
-    s_ask (&rig, &get, s_key (CHIEF)); /* who need not be among the clients */
+    s_ask (&rig, &get, s_key (CHIEF)); /* an operator need not be listed as a client */
     cr_assert_neq (rig_asked (&rig, MESSAGE_read), 0);
     rig_close (&rig);
 }

@@ -1,5 +1,5 @@
-/*  test_plan.c - what a change of the membership would do: moves, load, risk and warnings, against rings that follow
- *  the claim.
+/*  test_plan.c - the plan for a membership change: moves, load, risk and warnings, compared with
+ *  rings that follow the claim.
  */
 #include "tests/core/drive.h"
 
@@ -141,7 +141,7 @@ static void s_quiet (const desk_t *self)
     cr_assert_eq (self->planned.lost, 0);
 }
 
-/* ---- what moves ---- */
+/* ---- moves ---- */
 
 Test (plan, nothing_asked_is_nothing_to_do)
 {
@@ -223,7 +223,7 @@ Test (plan, a_cluster_that_grows_up_to_n_fills_its_vacant_slots)
     s_close (&desk);
 }
 
-/* ---- what is at risk ---- */
+/* ---- risks ---- */
 
 Test (plan, one_of_three_lost_is_below_w_of_three_until_it_is_rebuilt)
 {

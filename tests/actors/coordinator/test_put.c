@@ -1,4 +1,4 @@
-/*  test_put.c - writing: who mints, who is sent the state, when the client is told, and what it is told otherwise. */
+/*  test_put.c - writes: minting, replication, the time of the reply, and errors. */
 #include "put_rig.h"
 
 static const uint64_t ONE[] = {10};
@@ -205,7 +205,7 @@ Test (put, a_state_that_was_not_acknowledged_is_sent_again)
     rig_stored (&rig, 2, STATUS_OK);
     uint64_t began_us = rig.drive.now_us;
     unsigned again = 0;
-    while (again != (NODE (1) | NODE (3))) { /* also to a minter that said nothing more */
+    while (again != (NODE (1) | NODE (3))) { /* also to a minter that went silent */
         rig_tick (&rig);
         again |= put_spread (&rig);
         cr_assert_leq (rig.drive.now_us, began_us + 500 * MS);
@@ -236,7 +236,7 @@ Test (put, a_home_that_cannot_write_passes_it_on)
         cr_assert_not (rig_answered (&rig));
         put_mint (&rig, 2);
         put_minted (&rig, 2, true);
-        /* A full disk stays full; who was not in a position to mint may well take the state. */
+        /* A node with a full disk is skipped. A node that could not mint still gets the state. */
         cr_assert_eq (put_spread (&rig),
                       NODE (3) | (statuses[i] == STATUS_UNAVAILABLE ? NODE (1) : 0));
         rig_stored (&rig, 2, STATUS_OK);
@@ -279,7 +279,7 @@ Test (put, what_another_home_would_refuse_as_well_is_told_at_once)
     }
 }
 
-/* ---- answers that are not to be believed ---- */
+/* ---- invalid replies ---- */
 
 Test (put, answers_that_are_late_twice_or_nobodys_are_ignored)
 {
@@ -453,7 +453,7 @@ static void s_open_latest (rig_t *rig)
     rig_open_with (rig, &settings, 3, 0);
 }
 
-/*  Sends a write with a context that has seen `seen`, or with none (0); the time that its mint has. */
+/*  Sends a write whose context has the time `seen` (0: none). Returns the time in its mint. */
 static uint64_t s_time (rig_t *rig, const char *op, uint64_t seen)
 {
     bytes_t blob =
@@ -486,7 +486,7 @@ Test (put, the_latest_write_has_the_latest_time)
 
 Test (put, each_try_at_a_write_has_the_same_time)
 {
-    /* Else a home that was asked first and mints last would overtake what came after the reply. */
+    /* Otherwise a home that is asked first and mints last would overtake later writes. */
     rig_t rig;
     s_open_latest (&rig);
     uint64_t first = s_time (&rig, "put", 0);

@@ -1,9 +1,12 @@
-/*  test_quorum.c - whom a request asks, in which order, and what counts: distinct nodes, never answers. */
+/*  test_quorum.c - the nodes that a request asks, and their order. A quorum counts distinct nodes,
+ *  not replies.
+ */
 #include "tests/core/drive.h"
 
 #include "actors/coordinator/quorum.h"
 
-/*  A ring of 4 partitions with `members` nodes, of which those in `unreachable` (a bit each) cannot be reached. */
+/*  A ring of 4 partitions and `members` nodes. `unreachable` has a bit for each unreachable
+ *  node. */
 static ring_t *s_ring (uint8_t n, size_t members, unsigned unreachable)
 {
     settings_t settings = drive_settings (4, n, 1, 1);

@@ -1,4 +1,4 @@
-/*  test_report.c - what a node says of itself: ping, ring, status, stats, and the `stats` event. */
+/*  test_report.c - a node's reports: ping, ring, status, stats, and the `stats` event. */
 #include "coordinator_rig.h"
 
 Test (report, ping_names_node_program_and_protocol)
@@ -252,7 +252,7 @@ Test (report, status_lists_members)
     rig_close (&rig);
 }
 
-/*  Whether `status` tells of a monitor stream, which has to be the one of the settings. */
+/*  Whether `status` reports a monitor stream, which must be the configured one. */
 static bool s_tells_stream (const settings_t *settings)
 {
     rig_t rig;

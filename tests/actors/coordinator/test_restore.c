@@ -1,4 +1,4 @@
-/*  test_restore.c - a key's state that an export has kept: how it is read whole, and merged again. */
+/*  test_restore.c - reading a key's whole state for an export, and merging it back. */
 #include "coordinator_rig.h"
 
 static const uint64_t BOTH[] = {10, 11};

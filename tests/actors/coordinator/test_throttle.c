@@ -1,4 +1,4 @@
-/*  test_throttle.c - tests of actors/coordinator/throttle.c: how background work gives way to clients, and gets its share back. */
+/*  test_throttle.c - background work yields to clients, and regains its share afterwards. */
 #include <criterion/criterion.h>
 
 #include "actors/coordinator/throttle.h"
@@ -12,7 +12,7 @@ static throttle_t *s_slices (void)
     return slices;
 }
 
-/*  A second in which so many clients waited so long. */
+/*  Simulates one second with the given number of clients and waiting time. */
 static uint32_t s_second (throttle_t *slices, foreground_t kind, size_t count, uint64_t us,
                           bool idle)
 {
@@ -23,7 +23,7 @@ static uint32_t s_second (throttle_t *slices, foreground_t kind, size_t count, u
     return throttle_turn (slices, idle);
 }
 
-/*  Seconds with work and fast clients, until the slices are so many. */
+/*  Simulates seconds with work and fast clients, until there are `wanted` slices. */
 static throttle_t *s_grown (uint32_t wanted)
 {
     throttle_t *slices = s_slices ();

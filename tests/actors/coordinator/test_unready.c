@@ -1,4 +1,4 @@
-/*  test_unready.c - tests of how the coordinator asks slots that are being rebuilt, or in doubt: they take writes and answer no reads. */
+/*  test_unready.c - slots that are being rebuilt or in doubt take writes and answer no reads. */
 #include "fence_rig.h"
 
 Test (unready, reads_do_not_go_to_slots_that_are_not_ready)

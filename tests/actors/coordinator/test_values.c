@@ -1,4 +1,4 @@
-/*  test_values.c - what a reader is shown of a key's siblings. */
+/*  test_values.c - the siblings of a key that a reader sees. */
 #include <criterion/criterion.h>
 #include <stdlib.h>
 #include <time.h>
@@ -17,7 +17,7 @@ static sibling_t s_sibling (uint64_t counter, const char *put_id, uint64_t hlc, 
                        .value = bytes_text (value)};
 }
 
-/*  What is shown, each value followed by a space. */
+/*  `expected` lists the visible values, each followed by a space. */
 static uint64_t s_expect_at (uint64_t wall_ms, sibling_t *siblings, size_t count,
                              const char *expected)
 {
@@ -86,7 +86,7 @@ Test (values, what_has_ended_is_hidden)
     cr_assert_not (values_none (&object, NULL, 101));
 }
 
-/*  CPU time for so many values; the least of some, as other programs run too. */
+/*  The CPU time for `count` values: the minimum of several runs, as other programs run too. */
 static double s_time (size_t count)
 {
     enum { TRIES = 5 };

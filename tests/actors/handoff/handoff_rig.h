@@ -1,5 +1,5 @@
-/*  handoff_rig.h - for tests of the delivery of hints: the handoff of node 1 of three, the hints that its replica holds, and
- *  what it sends. The replicas are the test.
+/*  handoff_rig.h - the handoff of node 1 of three under test, with its replica's hints and the
+ *  messages that it sends. The test plays the replicas.
  */
 #ifndef CARTWHEEL_TEST_HANDOFF_RIG_H
 #define CARTWHEEL_TEST_HANDOFF_RIG_H
@@ -110,7 +110,7 @@ static inline void rig_dropped (rig_t *rig, const hint_drop_t *drop)
     }
 }
 
-/*  Plays the replica here, and keeps what goes to others, until nothing happens any more. */
+/*  Plays the local replica and records messages to other nodes, until the handoff is idle. */
 static inline void rig_react (rig_t *rig)
 {
     message_t *pages[4];
@@ -181,7 +181,7 @@ static inline void rig_lose (rig_t *rig, size_t count)
     memmove (rig->to, rig->to + count, rig->sent_count * sizeof *rig->to);
 }
 
-/*  Answers all, and all that follows, as stored. The most that was ever outstanding. */
+/*  Acknowledges all hints, including later ones. Returns the most that were outstanding at once. */
 static inline size_t rig_answer_all (rig_t *rig)
 {
     size_t most = rig->sent_count;
@@ -243,7 +243,7 @@ static inline void rig_keep (rig_t *rig, uint32_t partition, uint8_t slot, unsig
     }
 }
 
-/*  What the coordinator allows. */
+/*  Delivers an allowance from the coordinator. */
 static inline void rig_allow (rig_t *rig, uint32_t slices, bool paused)
 {
     message_t *message = message_new (MESSAGE_allowance);

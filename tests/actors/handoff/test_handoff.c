@@ -1,11 +1,11 @@
-/*  test_handoff.c - the delivery of hints: when a walk begins, what is sent to whom, what is told to be dropped, and what is
- *  left. The replicas are the test.
+/*  test_handoff.c - delivery of hints: when a walk begins, where hints are sent, and which are
+ *  dropped or kept. The test plays the replicas.
  */
 #include "handoff_rig.h"
 
 #include "core/rate_limit.h"
 
-/* ---- what is sent ---- */
+/* ---- sending ---- */
 
 Test (handoff, hints_are_delivered_at_start_to_the_owners_of_their_slots)
 {
@@ -94,7 +94,7 @@ Test (handoff, what_has_become_our_own_goes_to_our_own_replica)
     rig_close (&rig);
 }
 
-/* ---- what is allowed ---- */
+/* ---- the allowance ---- */
 
 Test (handoff, no_more_are_on_their_way_than_is_allowed)
 {
@@ -158,7 +158,7 @@ Test (handoff, paused_nothing_is_sent_and_resumed_all_of_it)
     rig_close (&rig);
 }
 
-/* ---- what is dropped ---- */
+/* ---- dropping ---- */
 
 Test (handoff, only_what_is_stored_with_the_same_hash_is_dropped)
 {
@@ -216,7 +216,7 @@ Test (handoff, what_is_not_answered_is_left_for_the_next_walk)
     rig_drained (&rig);
     cr_assert_eq (rig_held (&rig), 1);
     cr_assert_eq (rig.events, 0, "nothing was delivered");
-    /* The pause grows, for an owner that never answers must not be sent all its hints each second. */
+    /* The pause grows, so that a silent owner is not sent all its hints each second. */
     for (uint64_t pause_ms = 1000; pause_ms <= 60000;
          pause_ms = pause_ms < 32000 ? pause_ms * 2 : 60000) {
         cr_assert_eq (rig.drive.effects.wake_us, rig.drive.now_us + pause_ms * MS);

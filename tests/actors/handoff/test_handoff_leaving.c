@@ -1,4 +1,5 @@
-/*  test_handoff_leaving.c - hints of a node that leaves, and of slots that nobody can own: others get them, who deliver them.
+/*  test_handoff_leaving.c - hints of a leaving node, and hints for vacant slots, are passed to
+ *  other nodes for delivery.
  */
 #include "handoff_rig.h"
 
@@ -6,7 +7,8 @@
 
 #define AWAY 2u /* owns slot 0 of partition 1, of which 5 and 6 are fallbacks */
 
-/*  A ring of six nodes, of which this one is in that state. `first` and `second` get the fallbacks of partition 1. */
+/*  A ring of six nodes, with this node in `state`. `first` and `second` get the fallbacks of
+ *  partition 1. */
 static void s_six (rig_t *rig, member_state_t state, uint64_t *first, uint64_t *second)
 {
     message_t *snapshot = drive_snapshot (&rig->settings, 6);
@@ -103,7 +105,8 @@ Test (handoff_leaving, who_stays_keeps_what_it_cannot_deliver)
     rig_close (&rig);
 }
 
-/*  While a page is on its way all go away: it comes, and nothing of it is sent to nobody. */
+/*  All peers become unreachable while a page is requested. The page arrives, and nothing is
+ *  sent. */
 Test (handoff_leaving, a_page_that_nobody_can_take_any_more)
 {
     rig_t rig;
@@ -116,7 +119,7 @@ Test (handoff_leaving, a_page_that_nobody_can_take_any_more)
     rig.mute = false;
     rig.reachable = 0;
     s_six (&rig, MEMBER_LEAVING, &first, &second);
-    rig_tick (&rig, 2000 * MS); /* what was lost is asked for again */
+    rig_tick (&rig, 2000 * MS); /* the lost request is repeated */
     cr_assert_eq (rig.sent_count, 0);
     cr_assert_eq (rig_held (&rig), 3);
     rig_close (&rig);
@@ -149,9 +152,9 @@ Test (handoff_leaving, an_owner_that_comes_back_gets_the_rest_itself)
     rig_close (&rig);
 }
 
-/* ---- slots that nobody can own ---- */
+/* ---- vacant slots ---- */
 
-/*  A ring of that many nodes, the first of them in that state; slot 2 of partition 1, the first node's, is vacant. */
+/*  A ring of `count` nodes, with node 1 in `state`. Its slot 2 of partition 1 is vacant. */
 static void s_vacated (rig_t *rig, size_t count, member_state_t state, bool heard)
 {
     message_t *snapshot = drive_snapshot (&rig->settings, 3);
@@ -174,8 +177,8 @@ static void s_vacated (rig_t *rig, size_t count, member_state_t state, bool hear
     rig_drained (rig);
 }
 
-/*  Three nodes, three slots, and one leaves: it is a member still, and what it gave up is nobody's. A fourth would get that once
- *  we have left, and waits for it: whoever waited for the fourth would never leave. */
+/*  Of three nodes with three slots, one is leaving, and its slot is vacant. A fourth node gets that
+ *  slot only after the leave. If the leaving node waited for the fourth, neither would finish. */
 Test (handoff_leaving, hints_of_who_leaves_for_a_slot_that_is_nobodys_go_to_an_owner_of_another)
 {
     for (size_t members = 3; members < 5; members++) {

@@ -1,4 +1,4 @@
-/*  damage.h - for tests of what becomes of a record whose bytes changed on the disk. */
+/*  damage.h - corrupts a stored record. */
 #ifndef CARTWHEEL_TEST_DAMAGE_H
 #define CARTWHEEL_TEST_DAMAGE_H
 

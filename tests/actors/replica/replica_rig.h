@@ -1,5 +1,5 @@
-/*  replica_rig.h - for tests of the replica: one of three nodes with a store in memory, the messages that it is asked with,
- *  and what it answers. The syncer is the test.
+/*  replica_rig.h - a replica under test: one of three nodes, with a store in memory, and helpers
+ *  for its requests and replies. The test plays the syncer.
  */
 #ifndef CARTWHEEL_TEST_REPLICA_RIG_H
 #define CARTWHEEL_TEST_REPLICA_RIG_H
@@ -10,7 +10,7 @@
 #include "actors/replica/state.h"
 #include "store/memory_store.h"
 
-#define PEER 2u /* whose coordinator asks */
+#define PEER 2u /* the node of the requesting coordinator */
 #define KEY "cart"
 
 static const context_t NOTHING;
@@ -55,7 +55,7 @@ static inline void rig_close (rig_t *rig)
     store_destroy (&rig->store);
 }
 
-/* ---- what is asked ---- */
+/* ---- requests ---- */
 
 static inline message_t *rig_read (rig_t *rig, const char *key)
 {
@@ -96,7 +96,7 @@ static inline message_t *rig_replicate (const uint64_t *actors, size_t count, co
     return message;
 }
 
-/*  Hands over a message of a role of `node`, and lets what waits behind clients have its turn. */
+/*  Delivers a message from a role of `node`, and lets the backlog run. */
 static inline void rig_message (rig_t *rig, uint64_t node, role_id_t role, message_t *message)
 {
     drive_message (&rig->drive, node, role, message);
@@ -131,7 +131,7 @@ static inline void rig_enact (rig_t *rig, slot_t row)
     rig_synced (rig, store_sequence (rig->store));
 }
 
-/*  What a request goes by: versions of the slots of its partition. */
+/*  The slot versions that a request carries for its partition. */
 static inline revision_list_t rig_versions (uint64_t first, uint64_t second, uint64_t third)
 {
     revision_list_t versions = {.items = memory_new (3, sizeof (revision_t)), .count = 3};
@@ -141,9 +141,9 @@ static inline revision_list_t rig_versions (uint64_t first, uint64_t second, uin
     return versions;
 }
 
-/* ---- what is answered ---- */
+/* ---- replies ---- */
 
-/*  The only message to another node that the step sent: one of this type to the peer's coordinator. */
+/*  Checks that the step sent one remote message, of this type, to the peer's coordinator. */
 static inline const message_t *rig_only (rig_t *rig, message_type_t type)
 {
     size_t sent = 0;

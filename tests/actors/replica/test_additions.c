@@ -1,5 +1,4 @@
-/*  test_additions.c - what a replica makes of an add: it is counted once, or refused, or nobody can
- *  say.
+/*  test_additions.c - an add at a replica is counted once, is refused, or has an unknown outcome.
  */
 #include "replica_rig.h"
 

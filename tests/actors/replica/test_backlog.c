@@ -1,5 +1,5 @@
-/*  test_backlog.c - messages that wait: in their order, up to a number and so many bytes; and the replica, at which those
- *  of background work wait behind those of clients.
+/*  test_backlog.c - the backlog keeps messages in order, up to a count and a size. The replica
+ *  handles client requests before background requests.
  */
 #include "replica_rig.h"
 
@@ -104,7 +104,7 @@ static message_t *s_roots (uint64_t request)
     return message;
 }
 
-/*  The answer to that question alone is what came of the step. */
+/*  Checks that the step produced only the reply to that request. */
 static void s_expect_roots (rig_t *rig, uint64_t request)
 {
     cr_assert_eq (rig->drive.effects.count, 1);

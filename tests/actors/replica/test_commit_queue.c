@@ -1,4 +1,4 @@
-/*  test_commit_queue.c - replies in a queue: in their order, each with the commit that it belongs to. */
+/*  test_commit_queue.c - queued replies keep their order, and each belongs to one commit. */
 #include <criterion/criterion.h>
 
 #include "actors/replica/commit_queue.h"

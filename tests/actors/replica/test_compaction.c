@@ -1,5 +1,5 @@
-/*  test_compaction.c - the replica's part in the compaction of contexts of keys that always change: what is found, when an entry may
- *  go, and that it does not come back.
+/*  test_compaction.c - the replica compacts the contexts of keys that change constantly: finding
+ *  them, when an entry may be removed, and that it does not return.
  */
 #include "replica_rig.h"
 
@@ -26,7 +26,7 @@ static void s_pass (rig_t *rig, uint64_t seconds)
     rig->drive.wall_ms += seconds * 1000;
 }
 
-/*  A context of so many actors, from 70 on, of each of which 5 events are seen. */
+/*  A context with many actors, numbered from 70, and 5 events of each. */
 static context_t s_wide (void)
 {
     context_t context = {.vv.items = memory_new (IDLE, sizeof (dot_t))};
@@ -35,7 +35,7 @@ static context_t s_wide (void)
     return context;
 }
 
-/*  A client that has seen all that and `seen` writes; gives what it has seen then. */
+/*  Writes as a client that has seen the wide context and `seen`. Returns its new context. */
 static context_t s_write (rig_t *rig, context_t seen)
 {
     context_t wide = s_wide (), both;
@@ -54,7 +54,7 @@ static void s_open (rig_t *rig)
     s_replica (rig)->settings.grace_s = GRACE_S;
 }
 
-/*  The search: what it finds, to be cleared. */
+/*  Runs the search. The caller clears the result. */
 static tomb_t s_found (rig_t *rig)
 {
     message_t *message = message_new (MESSAGE_aged);

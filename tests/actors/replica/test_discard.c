@@ -1,5 +1,6 @@
-/*  test_discard.c - what a slot that went away leaves behind, at the replica: it is listed and deleted only while nothing of
- *  its partition is ours, a slice at a time, and counts and trees are exact afterwards.
+/*  test_discard.c - the replica deletes the keys of a slot that has moved away, one slice at a
+ *  time. It lists and deletes them only while it owns no slot of the partition. Counts and trees
+ *  are exact afterwards.
  */
 #include <stdio.h>
 
@@ -8,7 +9,7 @@
 #include "core/merkle.h"
 
 #define PARTITIONS 4u /* of which slot s is with node (partition + s) % 4 + 1 */
-#define LEFT 1u       /* the one of which we have none */
+#define LEFT 1u       /* a partition without a slot of this node */
 #define OURS 2u
 #define LEFT_COUNT 200u
 
@@ -57,7 +58,7 @@ static void s_store (rig_t *rig, uint32_t partition, uint8_t slot, unsigned inde
         RESULT_STORED);
 }
 
-/*  Records of a move that was given up, one in ten of them a tombstone, and some that are ours. */
+/*  Stores records of a cancelled move, every tenth a tombstone, and some of an owned partition. */
 static void s_open (rig_t *rig, unsigned count)
 {
     rig_open_wide (rig, DURABILITY_BATCH, PARTITIONS);
@@ -179,7 +180,7 @@ Test (discard, never_what_is_ours)
     rig_close (&rig);
 }
 
-/*  Between two slices a row comes that has it come to us, or be ours. */
+/*  Between two slices, a new row moves the slot to this node, or makes this node its owner. */
 Test (discard, never_what_has_become_ours_meanwhile)
 {
     for (int pending = 0; pending < 2; pending++) {
@@ -215,7 +216,7 @@ Test (discard, only_what_is_left_is_listed)
     rig_close (&rig);
 }
 
-/*  More than one answer holds: it tells where to go on. */
+/*  If the list exceeds one reply, the reply says where to continue. */
 Test (discard, a_long_list_is_told_in_parts)
 {
     rig_t rig;
@@ -257,7 +258,7 @@ Test (discard, a_long_list_is_told_in_parts)
     rig_close (&rig);
 }
 
-/*  Before it knows a ring it knows nothing of what is whose. */
+/*  Without a ring, the replica does not know the slots' owners. */
 Test (discard, nothing_without_a_ring)
 {
     rig_t rig;
@@ -274,7 +275,7 @@ Test (discard, nothing_without_a_ring)
     rig_close (&rig);
 }
 
-/*  While a new process still counts what is there. */
+/*  A discard may arrive while a new process is still counting its keys. */
 Test (discard, it_may_come_before_all_is_counted)
 {
     rig_t rig;
@@ -307,8 +308,8 @@ static uint64_t s_actor (rig_t *rig, uint32_t partition, uint8_t slot, unsigned 
     return actor;
 }
 
-/*  What it minted for those keys is forgotten with them; what it minted for others is not, and a new actor would be one more
- *  entry in each of their contexts for each slice. */
+/*  Discarding a partition loses its counters, so it needs a new actor. Other partitions keep their
+ *  actor: a new one for each slice would add an entry to each of their contexts. */
 Test (discard, an_actor_is_as_old_as_its_memory)
 {
     rig_t rig;

@@ -1,14 +1,14 @@
-/*  test_dual_writes.c - a slot on its way to another node, at the replicas of both: nothing is acknowledged before it is stored at
- *  both, and the one that it comes to answers nothing.
+/*  test_dual_writes.c - a moving slot, at its old and its new replica. A write is acknowledged only
+ *  when both have stored it, and the new replica answers no requests.
  */
 #include <stdio.h>
 
 #include "replica_rig.h"
 
 #define PARTITIONS 4u /* of which slot s is with node (partition + s) % 4 + 1 */
-#define OURS 0u       /* a partition whose slot 0 is ours, */
+#define OURS 0u       /* this node owns slot 0 of this partition */
 #define TAKER 4u      /* and is to go to this node */
-#define THEIRS 1u     /* one whose slot 0 is the peer's, and comes to us */
+#define THEIRS 1u     /* slot 0 of this partition moves from the peer to this node */
 #define TAKER_NONCE 40u
 
 /*  A key of that partition. */
@@ -21,7 +21,7 @@ static bytes_t s_key (uint32_t partition, char text[32])
     }
 }
 
-/*  What gossip tells of the peers. */
+/*  Delivers gossip's view of the peers. */
 static void s_peers (rig_t *rig, bool reachable, uint64_t nonce)
 {
     message_t *message = message_new (MESSAGE_peers);
@@ -42,7 +42,7 @@ static void s_open (rig_t *rig)
     s_peers (rig, true, TAKER_NONCE);
 }
 
-/*  Slot 0 of ours is pending to the taker by row 2. */
+/*  Row 2 makes the taker the pending owner of this node's slot 0. */
 static void s_open_dual (rig_t *rig)
 {
     s_open (rig);
@@ -91,7 +91,7 @@ static uint64_t s_write (rig_t *rig, message_t *message)
     return s_forward (rig)->request;
 }
 
-/*  The taker says what became of a forward. */
+/*  Delivers the taker's reply to a forward. */
 static void s_answer_as (rig_t *rig, uint64_t node, uint64_t request, result_t result)
 {
     message_t *reply = message_new (MESSAGE_replicate_reply);
@@ -207,7 +207,7 @@ Test (dual_writes, a_mint_is_forwarded_as_the_state_that_it_made)
     }
 }
 
-/*  The taker may lack what the owner has had for long. */
+/*  The taker may lack a state that the owner has long had. */
 Test (dual_writes, what_changes_nothing_here_is_forwarded_too)
 {
     rig_t rig;
@@ -230,7 +230,7 @@ Test (dual_writes, other_slots_go_on_as_ever)
     rig_t rig;
     s_open_dual (&rig);
     message_t *other = s_replicate (3, 7, 5);
-    other->replicate.slot = 1; /* ours too, and not on its way */
+    other->replicate.slot = 1; /* also owned, but not moving */
     message_t *hint = s_replicate (OURS, 7, 6);
     hint->replicate.slot = 1;
     hint->replicate.hint = true;
@@ -329,7 +329,7 @@ Test (dual_writes, only_the_taker_s_word_counts)
     rig_close (&rig);
 }
 
-/*  The slot is given away, or the move is given up, or goes on under another row: who asked asks again. */
+/*  The move completes, is cancelled, or continues under another row. The coordinator retries. */
 Test (dual_writes, a_change_of_the_row_drops_what_waits)
 {
     const slot_t rows[] = {
@@ -394,7 +394,7 @@ Test (dual_writes, so_many_wait_and_no_more)
     rig_close (&rig);
 }
 
-/* ---- at whom it comes to ---- */
+/* ---- at the receiving replica ---- */
 
 static void s_await (rig_t *rig, uint64_t version, uint64_t owner, uint64_t pending)
 {

@@ -1,5 +1,5 @@
-/*  test_fence.c - which requests a replica answers by the versions of slots and by their phases: the fence, which an
- *  older request does not pass; slots that rebuild; damaged records.
+/*  test_fence.c - slot versions and phases decide which requests a replica answers: the fence
+ *  against outdated requests, slots that are being rebuilt, and damaged records.
  */
 #include "damage.h"
 #include "replica_rig.h"
@@ -198,8 +198,8 @@ static message_t *s_branches (const slot_t *rows, size_t count)
     return branches;
 }
 
-/*  The version of a slot that the replica goes by, as it tells who goes by none; the answer waits until the row is on
- *  disk. */
+/*  The replica's version of a slot, from its reply to a read without versions. That reply waits
+ *  until the row is on disk. */
 static uint64_t s_version (rig_t *rig, uint8_t slot)
 {
     message_t *read = rig_read (rig, KEY);
@@ -239,7 +239,7 @@ Test (fence, a_fence_is_on_disk_before_the_hashes_leave_in_each_durability)
         rig_ask (&rig, s_branches (&row, 1));
         rig_silent (&rig);
         cr_assert_eq (s_version (&rig, 1), 7, "it holds at once");
-        rig_silent (&rig); /* and is not told of before it is on disk */
+        rig_silent (&rig); /* and is not reported before it is on disk */
         drive_kind (&rig.drive, EVENT_DRAINED);
         cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_branches_reply), 0);
         /* Asked again, nothing is new, and yet it is not on disk. */
@@ -282,8 +282,7 @@ Test (fence, nothing_older_takes_a_fence_back)
     rig_synced (&rig, store_sequence (rig.store));
     rig_message (&rig, 0, ROLE_GOSSIP, drive_snapshot (&rig.settings, 3));
     cr_assert_eq (s_version (&rig, 1), 7);
-    rig_enact (&rig,
-               (slot_t){.slot = 1, .version = 3, .owner = 2}); /* gossip had heard of it late */
+    rig_enact (&rig, (slot_t){.slot = 1, .version = 3, .owner = 2}); /* a late row from gossip */
     rig_enact (&rig, (slot_t){.slot = 2, .version = 3, .owner = 3});
     cr_assert_eq (s_version (&rig, 1), 7);
     cr_assert_eq (s_version (&rig, 2), 3);
@@ -310,10 +309,10 @@ Test (fence, nothing_older_takes_a_fence_back)
 Test (fence, a_fence_takes_no_slot_of_ours_and_no_row_that_is_none)
 {
     const slot_t rows[] = {
-        {.slot = 0, .version = 9, .owner = 2},                 /* ours, given to another */
-        {.slot = 0, .version = 9, .owner = 1},                 /* ours: gossip here writes it */
-        {.slot = 1, .version = 9, .owner = 1},                 /* would be ours */
-        {.slot = 1, .version = 1, .owner = 3},                 /* not newer */
+        {.slot = 0, .version = 9, .owner = 2}, /* this node's slot, given to another */
+        {.slot = 0, .version = 9, .owner = 1}, /* this node's slot: the local gossip writes it */
+        {.slot = 1, .version = 9, .owner = 1}, /* would become this node's slot */
+        {.slot = 1, .version = 1, .owner = 3}, /* not newer */
         {.slot = 1, .version = UINT64_MAX, .owner = 2},        /* nothing could ever follow it */
         {.slot = 1, .version = 9, .owner = 2, .phase = 77},    /* no such phase */
         {.partition = 1, .slot = 1, .version = 9, .owner = 2}, /* of another partition */
@@ -377,7 +376,7 @@ Test (fence, a_slot_that_rebuilds_takes_writes_and_answers_no_read)
         cr_assert_eq (page->result, RESULT_REFUSED);
         cr_assert_eq (page->status, STATUS_UNAVAILABLE);
         cr_assert_eq (page->keys.count, 0);
-        /* It shows what it has to others that rebuild. */
+        /* It still serves its data to other nodes that rebuild. */
         message_t *roots = message_new (MESSAGE_roots);
         roots->roots.ids.items = memory_new (1, sizeof (slot_id_t));
         roots->roots.ids.count = 1;
@@ -499,7 +498,8 @@ Test (fence, damage_counts_as_absent_once_the_slot_rebuilds)
     }
 }
 
-/*  What those have is theirs too, and perhaps nobody's else: the slot is rebuilt, and the record is not taken for absent. */
+/*  The other slots may hold the only copy. The damaged slot is rebuilt, and the record does not
+ *  count as absent. */
 Test (fence, damage_beside_slots_that_are_rebuilt_stays_damage_and_has_the_slot_rebuilt)
 {
     for (int kind = 0; kind < 4; kind++) {

@@ -1,5 +1,5 @@
-/*  test_gathering.c - what a replica says to a get, and what a version that it makes has seen: all that the node holds of the
- *  key. Node 1 owns slot 0; it has hints for slots 1 and 2.
+/*  test_gathering.c - a get and a mint see all states that the node holds of the key. Node 1 owns
+ *  slot 0, and has hints for slots 1 and 2.
  */
 #include "replica_rig.h"
 #include "core/hlc.h"
@@ -102,7 +102,7 @@ static context_t s_mint (rig_t *rig, uint8_t slot, const char *value, const char
     return context;
 }
 
-/*  What is stored for the slot alone; to be cleared with `frame`. */
+/*  Loads the state of one slot. The caller clears `object` and `frame`. */
 static void s_stored (rig_t *rig, uint8_t slot, object_t *object, bytes_t *frame)
 {
     message_t *read = rig_read (rig, KEY);
@@ -135,7 +135,7 @@ Test (gathering, a_put_that_comes_again_for_another_slot_makes_no_second_version
     rig_close (&rig);
 }
 
-/*  The write for the second slot has no context, and comes from a node whose clock is a minute behind. */
+/*  The write for the second slot has no context, and its node's clock is a minute behind. */
 Test (gathering, where_the_last_write_wins_it_wins_over_hints_for_other_slots)
 {
     for (int remove = 0; remove < 2; remove++) {

@@ -1,5 +1,5 @@
-/*  test_hint_writes.c - the replica as a fallback: states that it keeps for slots of others, reads and mints there, and
- *  what the handoff gets and drops.
+/*  test_hint_writes.c - the replica as a fallback: storing, reading and minting hints, and listing
+ *  and dropping them for the handoff.
  */
 #include "replica_rig.h"
 
@@ -223,7 +223,7 @@ Test (hint_writes, a_fallback_mints_under_an_actor_that_its_hint_takes_along)
     s_hinted (&rig, 1, 77);
     cr_assert_eq (s_mint_hint (&rig, "bread", &NOTHING, NULL).actor, first.actor);
     cr_assert_eq (s_hint_siblings (&rig, 1), 5);
-    /* Delivered: the hint and all memory of what was made is gone. */
+    /* After delivery, the hint is gone, and so is all record of its dots. */
     message_t *page = s_page (&rig);
     s_delivered (&rig, page);
     cr_assert_eq (s_survey (&rig).hints_delivered, 1);
@@ -309,7 +309,7 @@ Test (hint_writes, an_overwrite_during_the_delivery_keeps_the_hint)
     survey_reply_t survey = s_survey (&rig);
     cr_assert_eq (survey.hints, 0);
     cr_assert_eq (survey.hints_delivered, 1);
-    s_delivered (&rig, page); /* told twice */
+    s_delivered (&rig, page); /* a duplicate */
     cr_assert_eq (s_survey (&rig).hints_delivered, 1);
     message_destroy (&page);
     rig_close (&rig);
@@ -333,7 +333,7 @@ Test (hint_writes, a_delivery_is_acknowledged_with_the_hash_of_what_came)
     cr_assert_eq (effect->to.role, ROLE_HANDOFF);
     cr_assert_eq (effect->message->replicate_reply.hash, hash, "not of what it became");
     cr_assert_eq (rig_siblings (&rig), 2);
-    /* From the handoff here, when the slot has become our own. */
+    /* The local handoff delivers it when this node has become the slot's owner. */
     rig_message (&rig, 0, ROLE_HANDOFF, rig_replicate (actors, 1, "v"));
     drive_kind (&rig.drive, EVENT_DRAINED);
     cr_assert_eq (drive_sent (&rig.drive, MESSAGE_replicate_reply, 0)->to.node, 0);
@@ -341,7 +341,7 @@ Test (hint_writes, a_delivery_is_acknowledged_with_the_hash_of_what_came)
     rig_close (&rig);
 }
 
-/*  Changes the hint for slot 1, or its key, where it stands in the store. */
+/*  Corrupts the stored hint for slot 1, or its key. */
 static void s_damage (rig_t *rig, bool key)
 {
     place_t place = place_of (1, bytes_text (KEY));
@@ -358,7 +358,7 @@ static void s_damage (rig_t *rig, bool key)
     bytes_clear (&copy);
 }
 
-/*  It is no use to anybody, and would keep this node from leaving. */
+/*  The damaged hint is useless, and would keep this node from leaving. */
 Test (hint_writes, damaged_ones_go_where_others_have_the_key)
 {
     for (int key = 0; key < 2; key++) {
@@ -388,7 +388,7 @@ Test (hint_writes, a_damaged_one_gives_way_to_the_next)
     rig_close (&rig);
 }
 
-/*  It may have been the only copy: its owner hears that something is lost, and a get of the key fails. */
+/*  The hint may have been the only copy. The owner is told of the loss, and a get fails. */
 Test (hint_writes, where_nobody_has_the_key_word_of_the_loss_is_delivered)
 {
     rig_t rig;
@@ -414,7 +414,7 @@ Test (hint_writes, where_nobody_has_the_key_word_of_the_loss_is_delivered)
     rig_close (&rig);
 }
 
-/*  Our own row says that we are about to leave, or have. */
+/*  Sets this node's own row to leaving or left. */
 static void s_turn (rig_t *rig, member_state_t state)
 {
     message_t *snapshot = drive_snapshot (&rig->settings, 3);

@@ -1,4 +1,4 @@
-/*  test_hints.c - states kept for slots of others: how many, how large, how old, in which order, and who mints into them. */
+/*  test_hints.c - the hint store: count, size, age, order, and the actor that mints into hints. */
 #include "tests/core/drive.h"
 
 #include <stdio.h>
@@ -123,7 +123,7 @@ static bool s_add (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-/*  What is counted is what is there. */
+/*  Checks the counters against the stored hints. */
 static void s_check_sums (rig_t *rig)
 {
     sum_t sum = {0};
@@ -133,7 +133,7 @@ static void s_check_sums (rig_t *rig)
     cr_assert_eq (rig->hints.bytes, sum.bytes);
 }
 
-/* ---- what is kept ---- */
+/* ---- storage ---- */
 
 Test (hints, what_was_flushed_survives_a_kill_and_is_counted_again)
 {
@@ -313,7 +313,8 @@ static hint_page_reply_t s_page (rig_t *rig, uint32_t partition, uint8_t slot, c
     return reply;
 }
 
-/*  Walks from page to page as the handoff does; how many hints it sees. Each slot's come in the order of their hashes. */
+/*  Pages through the hints as the handoff does, and returns their number. Within a slot they are
+ *  ordered by hash. */
 static size_t s_walk_pages (rig_t *rig, uint32_t limit, size_t *pages)
 {
     size_t seen = 0;
@@ -404,7 +405,7 @@ Test (hints, a_damaged_one_is_passed_over_and_stays)
     s_close (&rig);
 }
 
-/* ---- who mints ---- */
+/* ---- the minting actor ---- */
 
 Test (hints, an_actor_lives_as_long_as_its_hint)
 {

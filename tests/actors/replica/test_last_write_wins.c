@@ -1,5 +1,5 @@
-/*  test_last_write_wins.c - where the last write wins: states under any order of writes and merges, however wrong the clocks are; and
- *  what a replica makes of puts and deletes.
+/*  test_last_write_wins.c - the last-write-wins policy: states under any order of writes and merges
+ *  with any clock error, and puts and deletes at a replica.
  */
 #include "replica_rig.h"
 #include "core/hlc.h"
@@ -10,7 +10,7 @@
 #define STEPS 60u
 #define CLIENTS 6u
 
-/*  What a client has of a reply: a context, and the newest clock in it. */
+/*  The part of a reply that a client keeps: a context, and the newest clock in it. */
 typedef struct {
     context_t context;
     uint64_t hlc;
@@ -45,7 +45,7 @@ static void s_merge (world_t *world, unsigned into, unsigned from)
     object_clear (&merged);
 }
 
-/*  A client that may have read something writes at a home, whose clock says anything. */
+/*  A client, with or without a context, writes at a home with an arbitrary clock. */
 static void s_write (world_t *world)
 {
     unsigned home = (unsigned) rng_below (&world->rng, HOMES);
@@ -289,7 +289,7 @@ Test (last_write_wins, a_time_in_the_far_future_is_refused_unless_it_is_stored)
     cr_assert_eq (drive_count (&rig.drive, EFFECT_LOG), 1, "the operator is told to set a clock");
     drive_kind (&rig.drive, EVENT_DRAINED);
     s_expect (&rig, "milk");
-    /* Here the clock was put back, and what it had stamped is still there. */
+    /* The clock is set back, while a version with a later time is still stored. */
     rig.drive.wall_ms -= 3600000;
     s_made (&rig, s_mint (&rig, "bread", "three, 16 bytes ", 3600000));
     s_expect (&rig, "bread");
@@ -298,7 +298,7 @@ Test (last_write_wins, a_time_in_the_far_future_is_refused_unless_it_is_stored)
 
 Test (last_write_wins, what_others_have_stored_is_taken_whatever_its_time)
 {
-    /* Refusing it would keep replicas apart; but the operator is told. */
+    /* A refusal would keep replicas divergent, so it is accepted and the operator is warned. */
     rig_t rig;
     s_open (&rig);
     static const object_t empty;

@@ -1,4 +1,4 @@
-/*  test_ledger.c - rows of another cluster at the replica: they come in the place of the old one's, and what is stored stays. */
+/*  test_ledger.c - rows of another cluster replace the replica's rows. Stored keys stay. */
 #include "replica_rig.h"
 
 static result_t s_read_result (rig_t *rig)

@@ -1,4 +1,4 @@
-/*  test_metadata_store.c - rows of ring and membership in a store: written, replaced, read back, and damaged. */
+/*  test_metadata_store.c - stored rows of ring and membership: written, replaced, read, damaged. */
 #include "tests/core/drive.h"
 
 #include "actors/replica/metadata_store.h"
@@ -11,7 +11,7 @@ static void s_enact (store_t *store, const snapshot_t *table)
     cr_assert_eq (store_commit (store), STORE_OK);
 }
 
-/*  Whether what is read back is this table, in whatever order; frees what was read. */
+/*  Checks that the store returns this table, in any order, and frees the result. */
 static void s_check (store_t *store, const snapshot_t *table)
 {
     recall_reply_t reply = {0};

@@ -1,4 +1,5 @@
-/*  test_minter.c - the dots of a replica: no dot twice, and no more actors than what was forgotten asks for.
+/*  test_minter.c - a replica never repeats a dot, and takes a new actor only when it has lost its
+ *  counters.
  */
 #include "tests/core/drive.h"
 
@@ -22,7 +23,7 @@ Test (minter, one_actor_counts_up_in_all_partitions)
     minter_clear (&minter);
 }
 
-/*  Whatever is forgotten and in whichever order: a partition's actors follow each other, and none comes back. */
+/*  After any sequence of discards, a partition never returns to an earlier actor. */
 Test (minter, what_is_forgotten_concerns_its_partition_alone)
 {
     rng_t rng;

@@ -1,5 +1,5 @@
-/*  test_records.c - keys in a store in memory: saved and loaded, listed page by page, counted while they change, and
- *  damaged ones told from absent ones.
+/*  test_records.c - keys in a store in memory: saving, loading, paging, counting during changes,
+ *  and distinguishing damaged records from absent ones.
  */
 #include "damage.h"
 #include "tests/core/drive.h"
@@ -180,7 +180,7 @@ static int s_compare (const void *a, const void *b)
     return bytes_compare (x->key, y->key);
 }
 
-/*  Saves `count` keys, every third a tombstone, and gives those of a partition in the order that is promised. */
+/*  Saves `count` keys, every third a tombstone. Returns one partition's keys in listing order. */
 static size_t s_fill (rig_t *rig, unsigned count, uint32_t partition, entry_t *entries)
 {
     size_t mine = 0;
@@ -365,7 +365,7 @@ static void s_check_census (rig_t *rig, const uint8_t *kind, unsigned count)
     cr_assert_eq (rig->records.tombstones, tombstones);
 }
 
-/*  Whether the bytes are those that a walk over the disk finds. */
+/*  Checks the byte counts against a scan of the store. */
 static void s_check_bytes (const rig_t *rig)
 {
     records_t anew;
@@ -377,7 +377,7 @@ static void s_check_bytes (const rig_t *rig)
     records_clear (&anew);
 }
 
-/*  Whether each node of each tree is what a walk over the disk makes of it. */
+/*  Checks each node of each tree against a scan of the store. */
 static void s_check_trees (const rig_t *rig)
 {
     records_t anew;
@@ -449,7 +449,7 @@ static void s_count_all (rig_t *rig)
 Test (records, what_is_dropped_is_in_no_count_and_no_tree_however_damaged_it_is)
 {
     enum { COUNT = 3000 };
-    /* Before the census, after it, and after it with damage that came later still, so that the trees had the whole record. */
+    /* The damage comes before the census, after it, or after the trees counted the record. */
     for (unsigned moment = 0; moment < 3; moment++) {
         rig_t rig;
         s_open (&rig, PARTITIONS);
@@ -466,7 +466,7 @@ Test (records, what_is_dropped_is_in_no_count_and_no_tree_however_damaged_it_is)
         }
         if (moment == 1)
             s_count_all (&rig);
-        if (moment > 0) /* one whose header is damaged counts as a key */
+        if (moment > 0) /* a record with a damaged header counts as a key */
             cr_assert_eq (rig.records.keys + rig.records.tombstones, COUNT);
         for (unsigned i = 0; i < COUNT; i += 2) {
             if (i == COUNT / 2)

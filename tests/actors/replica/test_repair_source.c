@@ -1,5 +1,5 @@
-/*  test_repair_source.c - what a replica shows to those who compare it: roots, branches, leaves and states, each cut to a bounded
- *  step, and nothing to who asks for what there is not.
+/*  test_repair_source.c - a replica serves roots, branches, leaves and states to anti-entropy, each
+ *  in a bounded step. A request for data that does not exist gets none.
  */
 #include "replica_rig.h"
 
@@ -9,7 +9,7 @@
 
 #define PARTITIONS 4u
 
-/* ---- what is asked ---- */
+/* ---- requests ---- */
 
 static const root_t *s_roots (rig_t *rig, const slot_id_t *ids, size_t count)
 {
@@ -102,7 +102,7 @@ static const fetch_reply_t *s_asked_fetch (rig_t *rig, slot_id_t id, const uint6
     return reply;
 }
 
-/* ---- what there is ---- */
+/* ---- stored data ---- */
 
 /*  The slot of a partition that node 1 owns. */
 static slot_id_t s_ours (uint32_t partition)
@@ -110,7 +110,7 @@ static slot_id_t s_ours (uint32_t partition)
     return (slot_id_t){.partition = partition, .slot = (uint8_t) ((3 - partition % 3) % 3)};
 }
 
-/*  Merges a state into the key's slot; what is then stored, owned. */
+/*  Merges a state into the key's slot. Returns the stored state, which the caller owns. */
 static bytes_t s_store (rig_t *rig, const char *key, uint64_t actor, bytes_t value)
 {
     message_t *replicate = rig_replicate (&actor, 1, "");
@@ -347,7 +347,7 @@ Test (repair_source, keys_that_share_a_hash_are_fetched_together)
     const fetch_reply_t *reply = s_asked_fetch (&rig, s_ours (3), wanted, 3);
     cr_assert_eq (reply->covered, 1, "two of them are more than an answer may have");
     cr_assert_eq (reply->copies.count, SHARED);
-    /* So many keys of one hash are no accident, and are refused as a whole rather than shown in part. */
+    /* So many keys with one hash are no accident. They are refused together, not listed in part. */
     char key[24];
     for (unsigned i = 0; i < 2 * SHARED; i++) {
         snprintf (key, sizeof key, "other %u", i);

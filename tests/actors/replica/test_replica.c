@@ -1,5 +1,5 @@
-/*  test_replica.c - the storage role under hand-made events: what it answers at once, what at the commit, and what only when
- *  it is on disk. What writes do is in test_writes.c.
+/*  test_replica.c - the replica under scripted events: replies that are sent at once, at the
+ *  commit, or after the flush. Writes are tested in test_writes.c.
  */
 #include "replica_rig.h"
 
@@ -15,7 +15,7 @@ Test (replica, a_read_is_answered_at_once)
     cr_assert_eq (frame.size, 0);
     rig_ask (&rig, rig_mint (&rig, "milk", &NOTHING));
     rig_silent (&rig);
-    /* It sees what is not committed yet, and waits for nothing. */
+    /* A read sees uncommitted writes, and does not wait. */
     cr_assert_eq (rig_state (&rig, &object, &frame), RESULT_FOUND);
     cr_assert_eq (object.siblings.count, 1);
     cr_assert (bytes_equal (object.siblings.items[0].value, bytes_text ("milk")));
@@ -357,7 +357,8 @@ Test (replica, damaged_rows_halt_the_node)
     rig_close (&rig);
 }
 
-/*  Gives slot 0 of partition `partition` to node 2. Whether it was given, as the answer says, which comes when it is on disk. */
+/*  Gives slot 0 of `partition` to node 2. Returns the outcome from the reply, which follows the
+ *  flush. */
 static bool s_give (rig_t *rig, uint32_t partition, uint64_t version)
 {
     message_t *enact = message_new (MESSAGE_enact);
@@ -416,7 +417,7 @@ Test (replica, an_empty_slot_that_was_given_away_is_refused_in_the_same_step)
         &drive_sent (&rig.drive, MESSAGE_enact_reply, 0)->message->enact_reply;
     cr_assert_eq (reply->gifts.count, 1);
     cr_assert_eq (s_recalled_owner (&rig, 0), PEER);
-    /* A snapshot that was made before does not take it back; one that shows it does. */
+    /* An older snapshot does not undo the gift. A later row does. */
     drive_message (&rig.drive, 0, ROLE_GOSSIP, drive_snapshot (&rig.settings, 3));
     cr_assert_eq (s_read_result (&rig), RESULT_REFUSED);
     message_t *newer = drive_snapshot (&rig.settings, 3);

@@ -1,5 +1,4 @@
-/*  test_tombstones.c - the replica's part in purges: tombstones that are looked for, marked, and removed, and what it must not
- *  say yes to.
+/*  test_tombstones.c - the replica finds, marks and removes tombstones, and refuses unsafe purges.
  */
 #include "replica_rig.h"
 
@@ -8,7 +7,7 @@
 
 #define WAIT_US (LIMIT_PURGE_WAIT_MS * 1000ull)
 
-/*  A tombstone that covers so many events of an actor, encoded. */
+/*  An encoded tombstone that covers `counter` events of one actor. */
 static bytes_t s_state (uint64_t counter)
 {
     dot_t seen = {.actor = 77, .counter = counter};
@@ -59,7 +58,7 @@ static message_t *s_purge (rig_t *rig, purge_step_t step, uint64_t hash)
     return message;
 }
 
-/*  Asks, and flushes what there is to flush: 1 or 0 for the key, -1 when all of it is refused. */
+/*  Sends the request and flushes. Returns 1 or 0 for the key, or -1 if the request is refused. */
 static int s_answer (rig_t *rig, message_t *message)
 {
     rig_message (rig, PEER, ROLE_ANTIENTROPY, message);
@@ -116,7 +115,7 @@ Test (tombstones, a_tombstone_is_marked_and_removed)
     }
 }
 
-/*  The answer to a purge waits for the disk, whatever was promised for writes; writes wait as long as was promised. */
+/*  The reply to a purge waits for the flush at any durability. Writes wait only as configured. */
 Test (tombstones, no_write_waits_for_the_flush_of_a_purge)
 {
     for (int durability = DURABILITY_PERIODIC; durability <= DURABILITY_NONE; durability++) {
@@ -242,7 +241,7 @@ Test (tombstones, a_slot_that_moves_or_is_rebuilt_stops_it)
     rig_close (&rig);
 }
 
-/*  A node that rebuilds that slot compares its tree with ours. */
+/*  A node that rebuilds that slot compares its tree with this node's. */
 static void s_compare (rig_t *rig, const slot_t *row)
 {
     message_t *message = message_new (MESSAGE_branches);
@@ -296,7 +295,7 @@ Test (tombstones, a_mark_that_nobody_speaks_of_goes)
     rig_close (&rig);
 }
 
-/*  Merges a state with one sibling in whose context so many other actors are; its hash. */
+/*  Merges a state with one sibling and `idle` other actors in its context. Returns its hash. */
 static uint64_t s_store_wide (rig_t *rig, unsigned idle)
 {
     object_t object = {.context.vv.items = memory_new (idle + 1, sizeof (dot_t))};
@@ -399,8 +398,8 @@ Test (tombstones, those_are_found_that_are_old_enough)
     rig_close (&rig);
 }
 
-/*  One key was deleted while the clock was wrong. It must not keep others from being found, and has its own grace from when
- *  the clock is right. */
+/*  One key was deleted while the clock was wrong. It must not hide other tombstones, and its grace
+ *  period starts when the clock is corrected. */
 static void s_wrong_clock (int64_t off_ms)
 {
     const uint64_t grace_ms = 60000;
@@ -428,6 +427,6 @@ Test (tombstones, a_clock_that_was_wrong_delays_nothing_for_longer_than_the_grac
     const int64_t year_ms = 365 * 86400000ll;
     s_wrong_clock (year_ms);
     s_wrong_clock (1000);
-    s_wrong_clock (
-        -53 * year_ms); /* as of a machine that has no battery, before it hears of a time server */
+    s_wrong_clock (-53 *
+                   year_ms); /* a machine without a battery, before it reaches a time server */
 }

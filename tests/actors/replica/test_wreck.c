@@ -1,5 +1,5 @@
-/*  test_wreck.c - a record that cannot be read, and of which no other node has a copy: it is never taken for absent, and any put
- *  or delete replaces it; where the slot's owner is another node, a damaged copy gives way.
+/*  test_wreck.c - an unreadable record without another copy never counts as absent, and any put or
+ *  delete replaces it. If another node owns the slot, its state replaces the damaged copy.
  */
 #include "damage.h"
 #include "replica_rig.h"
@@ -24,7 +24,7 @@ static context_t s_open (rig_t *rig, bool header)
     return context;
 }
 
-/*  What is stored, owned. */
+/*  The stored state, which the caller owns. */
 static object_t s_stored (const rig_t *rig, bytes_t *frame)
 {
     replica_t *replica = rig->drive.core;
@@ -55,7 +55,8 @@ static void s_read (rig_t *rig)
     drive_kind (&rig->drive, EVENT_DRAINED);
 }
 
-/*  A mint over what is damaged, of which the log and gossip hear. The reply's context is the caller's. */
+/*  Mints over a damaged record, which is logged and reported to gossip. The caller owns the
+ *  returned context. */
 static context_t s_mint (rig_t *rig, message_t *mint)
 {
     context_t context;
@@ -133,7 +134,7 @@ Test (wreck, a_delete_takes_it_out)
     }
 }
 
-/*  As when its slot goes to another node: the tree differs from one without the key, also after a restart. */
+/*  As for a moving slot: the tree differs from a tree without the key, also after a restart. */
 Test (wreck, who_compares_gets_it)
 {
     for (int header = 0; header < 2; header++) {
@@ -176,7 +177,7 @@ Test (wreck, who_compares_gets_it)
     }
 }
 
-/*  The slot comes to us: what we have of it from before gives way to what its owner sends. */
+/*  The slot moves to this node. The owner's state replaces an old, damaged copy. */
 Test (wreck, a_damaged_copy_of_another_s_slot_gives_way)
 {
     for (int header = 0; header < 2; header++) {

@@ -1,9 +1,9 @@
-/*  test_writes.c - what a mint and a replicated state do to a key, when they are refused, and under which actor
- *  versions are made.
+/*  test_writes.c - the effect of mints and replicated states on a key, their refusal, and the actor
+ *  of new versions.
  */
 #include "replica_rig.h"
 
-/* ---- what a write does ---- */
+/* ---- effects of a write ---- */
 
 Test (writes, a_mint_replaces_what_its_context_covers)
 {
@@ -162,7 +162,7 @@ Test (writes, a_refused_mint_that_comes_again_is_not_carried_out_after_all)
     host = message_new (MESSAGE_host);
     host->host.disk_free = UINT64_MAX;
     drive_message (&rig.drive, 0, ROLE_MONITOR, host);
-    /* Its coordinator has gone on to another home, or has told the client that nothing was stored. */
+    /* The coordinator has moved on to another home, or has reported that nothing was stored. */
     rig_refused (&rig, again, STATUS_READ_ONLY);
     cr_assert_eq (rig_siblings (&rig), 0);
     rig_close (&rig);
@@ -177,7 +177,7 @@ static void s_disk_free (rig_t *rig, uint64_t mb)
     drive_message (&rig->drive, 0, ROLE_MONITOR, host);
 }
 
-/*  The table of three nodes, of which node 1 has all that it had when slot 0 has this phase and `heard`. */
+/*  Delivers a ring of three nodes with slot 0 in `phase`. With `alone`, other slots are vacant. */
 static void s_table (rig_t *rig, slot_phase_t phase, bool heard, bool alone)
 {
     message_t *message = drive_snapshot (&rig->settings, 3);
@@ -235,7 +235,7 @@ Test (writes, a_full_disk_takes_no_writes_and_gives_reads)
     cr_assert_not_null (event);
     cr_assert (bytes_equal (event->message->notice.topic, bytes_text ("store")));
     s_disk_free (&rig, mb - 1);
-    rig_silent (&rig); /* said once */
+    rig_silent (&rig); /* reported only once */
     rig_refused (&rig, rig_mint (&rig, "eggs", &NOTHING), STATUS_READ_ONLY);
     const uint64_t actors[] = {5};
     message_t *replicate = message_new (MESSAGE_replicate);
@@ -271,7 +271,7 @@ Test (writes, too_many_siblings_are_refused_until_they_are_merged)
     }
     rig_refused (&rig, rig_mint (&rig, "eggs", &NOTHING), STATUS_TOO_MANY_SIBLINGS);
     cr_assert_eq (rig_siblings (&rig), 3);
-    /* One that replaces is welcome, and so is what other replicas bring. */
+    /* A write that replaces a sibling is accepted, and so are states from other replicas. */
     context_t replaced = rig_minted (&rig, rig_mint (&rig, "bread", &last));
     cr_assert_eq (rig_siblings (&rig), 3);
     const uint64_t actors[] = {5, 6};

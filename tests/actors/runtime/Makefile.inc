@@ -30,5 +30,5 @@ unit_tests += %D%/unit
 	%D%/test_transport_names.c \
 	%D%/test_unclean_stop.c \
 	%D%/test_zpl.c
-# A configuration, options, and what a node makes of them.
+# Test configurations, their --set options, and the expected messages.
 EXTRA_DIST += %D%/config

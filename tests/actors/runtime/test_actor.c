@@ -5,7 +5,7 @@
 
 #include "actors/runtime/actor.h"
 
-/* ---- a toy: echoes what it gets, and can be told to misbehave by its settings ---- */
+/* ---- a toy role: echoes its input, and misbehaves as its settings say ---- */
 
 typedef struct {
     atomic_uint started;
@@ -15,7 +15,7 @@ typedef struct {
     atomic_uint ticks;
     atomic_uint seen; /* messages and requests */
     atomic_uint disorder;
-    atomic_bool owes; /* what role_t.busy says */
+    atomic_bool owes; /* the result of role_t.busy */
     bool halt_at_start;
     bool halt_at_message;
     const char
@@ -24,13 +24,14 @@ typedef struct {
     uint32_t tick_us;
 } toy_t;
 
-/*  The toy lies outside of the actor, so that the test can look at it: `version` carries the pointer. */
+/*  The test owns the toy, so that it can inspect it. `version` carries the pointer. */
 static void *toy_create (const setup_t *setup)
 {
     return (void *) (uintptr_t) setup->version;
 }
 
-/*  As gossip does: a snapshot for a role here, and at once messages to who is in it, and to an endpoint. */
+/*  Like gossip, emits a local snapshot and, in the same step, messages to a member and an
+ *  endpoint. */
 static void toy_introduce (toy_t *toy, effects_t *effects)
 {
     message_t *snapshot = message_new (MESSAGE_snapshot);
@@ -91,7 +92,7 @@ static void toy_step (void *core, const event_t *event, effects_t *effects)
     case EVENT_DRAINED: toy->drained++; break;
     case EVENT_STOP: toy->stopped++; break;
     }
-    /* Only a start and a tick wish: the wish must hold over other steps. */
+    /* Only a start and a tick set the timer, which must survive other steps. */
     if (toy->tick_us && (event->kind == EVENT_START || event->kind == EVENT_TICK))
         effects_wake (effects, event->now_us + toy->tick_us);
 }
@@ -349,7 +350,7 @@ Test (actor, it_finishes_what_it_owes)
     pthread_t thread;
     pthread_create (&thread, NULL, s_end, &ender);
     AWAIT (rig.toy.stopped == 1);
-    s_send (&rig, 0); /* it still hears, answers, and ends only when it owes nothing */
+    s_send (&rig, 0); /* the actor still replies, and ends only when no reply is pending */
     outbox_flush (rig.outbox);
     message_t *message = s_receive (&rig);
     message_destroy (&message);

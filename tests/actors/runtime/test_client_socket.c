@@ -232,8 +232,8 @@ Test (client_socket, a_message_over_the_limit_closes_its_connection_only)
 #define MB (1u << 20)
 #define SMALL 3000u
 
-/*  Sends the client large replies until one is lost. How many it was. They are lent, for the connection ends when all this
- *  takes longer than a client may be deaf. */
+/*  Sends large replies until one is lost, and returns their number. They are views, for speed: the
+ *  connection is closed if the client reads nothing for too long. */
 static unsigned s_drown (rig_t *rig, bytes_t client, size_t instead)
 {
     static const uint8_t zeros[MB];
@@ -251,7 +251,7 @@ Test (client_socket, replies_to_a_client_that_does_not_read_are_bounded_in_bytes
 {
     rig_t rig;
     s_init (&rig);
-    zsock_destroy (&rig.client); /* one that takes nothing that it is not asked for */
+    zsock_destroy (&rig.client); /* replaced by a client with a queue of one message */
     rig.client = zsock_new (ZMQ_DEALER);
     zsock_set_linger (rig.client, 0);
     zsock_set_rcvhwm (rig.client, 1);
@@ -263,7 +263,7 @@ Test (client_socket, replies_to_a_client_that_does_not_read_are_bounded_in_bytes
     cr_assert_eq (s_next (&rig, &event), CLIENT_SOCKET_EVENT);
     cr_assert_not (event.crowded);
     bytes_t client = bytes_copy (event.client.data, event.client.size);
-    /* What the kernel and the client's own queue take is not ours. */
+    /* Bytes in the kernel and in the client's queue do not count against the limit. */
     cr_assert_lt (s_drown (&rig, client, 0), LIMIT_CLIENT_BYTES / MB + 64);
     SEND (&rig, "", "another");
     cr_assert_eq (s_next (&rig, &event), CLIENT_SOCKET_EVENT);
@@ -284,7 +284,7 @@ Test (client_socket, replies_to_a_client_that_does_not_read_are_bounded_in_bytes
     bytes_t reply = bytes_own (memory_new (1, MB), MB);
     s_reply (&rig, event.client, &reply);
     cr_assert_eq (rig.drops.count[DROP_REPLIES], lost);
-    /* Who reads again is as welcome as before. */
+    /* A client that resumes reading gets replies again. */
     zsock_set_rcvtimeo (rig.client, 10);
     size_t small = 0;
     AWAIT (({

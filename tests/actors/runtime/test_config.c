@@ -1,7 +1,7 @@
-/*  test_config.c - configurations: every mistake in its own words, every bound, every field.
+/*  test_config.c - configurations: the message for each mistake, each bound, each field.
  *
- *  tests/actors/runtime/config/ has a file a topic, NAME.cfg, with what is to be said of it in NAME.expected, which is empty
- *  for a good one, and sometimes --set strings in NAME.set, one a line.
+ *  tests/actors/runtime/config/ has one NAME.cfg for each topic. NAME.expected has its messages,
+ *  and is empty for a valid file. An optional NAME.set has --set strings, one a line.
  */
 #include "actors/runtime/config.h"
 #include "actors/runtime/config_table.h"
@@ -52,7 +52,7 @@ static void s_spill (const char *path, const char *text, size_t size)
     cr_assert_eq (fclose (file), 0);
 }
 
-/*  A folder of its own for each test, removed with its only file, "t.cfg", which is the path that it returns. */
+/*  Each test has its own folder, which is removed together with its only file, "t.cfg". */
 static char s_folder[256];
 static char s_path[300];
 
@@ -70,7 +70,7 @@ static void s_teardown (void)
     rmdir (s_folder);
 }
 
-/*  Loads a file; what is said of it as a string into `said`. */
+/*  Loads a file, and writes its messages to `said` as a string. */
 static config_t *s_load (const char *path, char *const *overrides, size_t count, char *said)
 {
     buffer_t buffer;
@@ -102,7 +102,8 @@ static bool s_takes (const char *set, char *said)
     return taken;
 }
 
-/*  Every line is FILE:LINE: SUBJECT: WRONG; RIGHT, or the like of a --set; lines of the file come first and rise. */
+/*  Each line is FILE:LINE: SUBJECT: WRONG; RIGHT, or the same for a --set. Messages about the file
+ *  come first, in line order. */
 static size_t s_check_form (const char *path, char *said)
 {
     size_t count = 0;

@@ -1,4 +1,4 @@
-/*  test_config_paths.c - where a configuration's paths lead once the folder that the node was started in is gone. */
+/*  test_config_paths.c - relative paths stay valid after the working directory is removed. */
 #include "actors/runtime/config.h"
 #include "tests/store/folder.h"
 

@@ -1,4 +1,6 @@
-/*  test_config_saved.c - a configuration as people's editors save it: with a mark, in UTF-16, with other line ends. */
+/*  test_config_saved.c - configurations as editors save them: with a byte order mark, in UTF-16,
+ *  with other line ends.
+ */
 #include "actors/runtime/config.h"
 #include "tests/store/folder.h"
 
@@ -9,7 +11,7 @@
     "cluster\n    name = demo\n"
 #define TEXT_BYTES 4096u
 
-/*  The configuration that the bytes are, or NULL; what is wrong goes to `said`. */
+/*  Loads a configuration from bytes. On a mistake, returns NULL and writes to `said`. */
 static config_t *s_load (const void *data, size_t size, buffer_t *said)
 {
     char folder[FOLDER_PATH_BYTES], path[FOLDER_PATH_BYTES + 16];
@@ -22,7 +24,8 @@ static config_t *s_load (const void *data, size_t size, buffer_t *said)
     return config;
 }
 
-/*  The text is a configuration, and with a mistake in line 10 the mistake is found there. `save` writes it anew; the size. */
+/*  `save` encodes a text and returns its size. The encoded configuration must load, and a mistake
+ *  in line 10 must be reported for that line. */
 static void s_check (size_t (*save) (const char *text, uint8_t *data))
 {
     uint8_t data[TEXT_BYTES];

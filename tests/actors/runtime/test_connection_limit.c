@@ -1,4 +1,6 @@
-/*  test_connection_limit.c - a socket is shut to new connections while few descriptors are left, and those that there are go on. */
+/*  test_connection_limit.c - while few descriptors are left, a socket refuses new connections.
+ *  Existing connections keep working.
+ */
 #include "toys.h"
 
 #include <poll.h>
@@ -6,7 +8,7 @@
 
 #include "actors/runtime/connection_limit.h"
 
-#define MOST 1000u /* an eighth of them is what the thread that shuts may be late by */
+#define MOST 1000u /* the guarding thread may be late by an eighth of these */
 #define LAST 100u
 
 typedef struct {
@@ -44,8 +46,8 @@ static void s_clear (rig_t *rig)
     zsock_destroy (&rig->socket);
 }
 
-/*  Whether another connection is let in within `wait_ms`: then ZeroMQ greets it. That it is made says little, for the
- *  kernel makes some that nobody has taken. */
+/*  Whether a new connection gets ZeroMQ's greeting within `wait_ms`. A successful connect proves
+ *  little, because the kernel completes connections before they are accepted. */
 static bool s_connect (rig_t *rig, int wait_ms)
 {
     int client = socket (AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
@@ -61,8 +63,8 @@ static bool s_connect (rig_t *rig, int wait_ms)
     return true;
 }
 
-/*  Makes connections, as fast as it goes, until the socket is shut. The last descriptors go slowly, for the thread that shuts may
- *  be late, and this one takes as many as it makes the other side take. */
+/*  Connects until the socket closes to new connections. Slows down for the last descriptors: the
+ *  guarding thread may be late, and each connection takes a descriptor on both sides. */
 static void s_crowd (rig_t *rig)
 {
     while (connection_limit_news (rig->limit) == 0) {
@@ -78,7 +80,7 @@ Test (connection_limit, it_shuts_before_the_last_descriptor_and_opens_again)
     s_init (&rig);
     cr_assert_eq (connection_limit_news (rig.limit), 0);
     s_crowd (&rig);
-    /* Who is let in is so at once, and who is not asks again after a second. */
+    /* An accepted connection is greeted at once. A refused one retries after a second. */
     cr_assert_not (s_connect (&rig, 100));
     cr_assert_eq (connection_limit_news (rig.limit), 0);
     cr_assert_gt (rig.count, 20);
@@ -92,7 +94,7 @@ Test (connection_limit, it_shuts_before_the_last_descriptor_and_opens_again)
     while (rig.count > left)
         close (rig.clients[--rig.count]);
     cr_assert (s_connect (&rig, 20000));
-    for (size_t i = 0; i < left; i++) { /* those from before are still there */
+    for (size_t i = 0; i < left; i++) { /* earlier connections still work */
         struct pollfd client = {.fd = rig.clients[i], .events = POLLHUP};
         cr_assert_eq (poll (&client, 1, 0), 0);
     }

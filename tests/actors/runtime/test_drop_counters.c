@@ -1,4 +1,4 @@
-/*  test_drop_counters.c - what is dropped is counted, and told at a bounded rate. */
+/*  test_drop_counters.c - drops are counted, and logged at a bounded rate. */
 #include <criterion/criterion.h>
 #include <string.h>
 

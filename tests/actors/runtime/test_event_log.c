@@ -23,13 +23,13 @@ static void s_add (event_log_t *event_log, uint64_t time_ms, size_t size)
     free (text);
 }
 
-/*  The times of what is read, at most 64 of them; returns how many events there are. */
+/*  Reads the times of at most 64 events, and returns the number of events. */
 static size_t s_times (const event_log_t *event_log, uint64_t since_ms, uint32_t limit,
                        uint64_t times[64])
 {
     bytes_t events = event_log_read (event_log, since_ms, limit);
     cr_assert_leq (events.size, LIMIT_TIMELINE_BYTES);
-    /* A reply with them is what a client decodes. */
+    /* A client can decode a reply with these events. */
     recorded_t recorded = {0}, read;
     GIVE (recorded, &recorded, events, bytes_lend (events));
     buffer_t buffer;

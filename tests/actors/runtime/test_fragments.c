@@ -1,4 +1,4 @@
-/*  test_fragments.c - large frames between nodes: cut, joined again, and what becomes of them when a fragment is missing. */
+/*  test_fragments.c - large frames between nodes: splitting, reassembly, and missing fragments. */
 #include "toys.h"
 
 #include "actors/runtime/fragments.h"
@@ -177,7 +177,7 @@ Test (fragments, there_is_never_more_than_the_bound)
             cr_assert_leq (fragments_held (fragments), MOST);
         }
     }
-    /* The newest are still there: those that waited longest gave way. */
+    /* The newest remain: the oldest were evicted. */
     cr_assert_eq (s_join (fragments, "peer 49", cut.items[39], 50, &joined), FRAGMENTS_WHOLE);
     bytes_clear (&joined);
     cr_assert_eq (s_join (fragments, "peer 0", cut.items[39], 50, &joined), FRAGMENTS_LOST);
@@ -219,7 +219,7 @@ Test (fragments, garbage_is_lost)
         cr_assert_eq (fragments_held (fragments), 0);
     }
     memcpy (fragment, cut.items[0].data,
-            sizeof fragment); /* one that is whole by itself, and one that is longer */
+            sizeof fragment); /* a fragment that is a whole frame, and a longer one */
     fragment[24] = PART;
     fragment[23] = 0;
     cr_assert_eq (s_join (fragments, "peer", bytes_view (fragment, sizeof fragment), 0, &joined),

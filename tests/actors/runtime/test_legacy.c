@@ -1,4 +1,6 @@
-/*  test_legacy.c - what a store that is moved aside leaves: who was in its cluster, or that there was one. */
+/*  test_legacy.c - a store that is moved aside leaves a record of its cluster, with the members if
+ *  they are known.
+ */
 #include "tests/store/bdb_rig.h"
 
 #include "actors/runtime/legacy.h"

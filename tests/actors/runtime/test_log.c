@@ -1,4 +1,4 @@
-/*  test_log.c - a line is one line, whatever stands in it. */
+/*  test_log.c - a log entry is one line, whatever its content. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <string.h>

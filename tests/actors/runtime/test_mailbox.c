@@ -1,4 +1,4 @@
-/*  test_mailbox.c - batches of pointers: in order, bounded, never waiting, and nothing leaks (run it under ASan). */
+/*  test_mailbox.c - batches of pointers are ordered, bounded and never block. ASan finds leaks. */
 #include "toys.h"
 
 #include "actors/runtime/mailbox.h"
@@ -143,7 +143,7 @@ Test (mailbox, a_full_one_is_bounded_in_bytes_too)
     size_t sent = s_fill (outbox);
     cr_assert_leq (sent, most);
     cr_assert_gt (sent, most - 2);
-    s_add (outbox, 1); /* what carries no value has room still */
+    s_add (outbox, 1); /* a message without a value still fits */
     cr_assert_eq (outbox_flush (outbox), 0);
     for (size_t i = 0; i < sent / 2; i++) {
         message_t *message = s_next (inbox);

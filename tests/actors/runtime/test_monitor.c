@@ -1,4 +1,4 @@
-/*  test_monitor.c - the monitor, stepped by hand: what it publishes, and what it tells of the machine. */
+/*  test_monitor.c - the monitor, stepped by the test: published events and figures of the host. */
 #include "toys.h"
 
 #include <sys/socket.h>
@@ -94,7 +94,7 @@ Test (monitor, the_machine_is_told_at_once_and_each_interval)
             cr_assert_gt (effect->message->host.disk_free, 0);
         }
         cr_assert_eq (takers, 1u << ROLE_COORDINATOR | 1u << ROLE_REPLICA);
-        s_notice (&rig, "log", "\x80"); /* without a stream it is published to nobody */
+        s_notice (&rig, "log", "\x80"); /* without a stream, nothing is published */
         cr_assert_eq (rig.effects.count, 0);
     }
     s_clear (&rig);
@@ -152,7 +152,7 @@ static bool s_told (int manager, const char *word)
 Test (monitor, the_watchdog_hears_of_a_node_that_works)
 {
     rig_t rig;
-    /* An abstract name, for which no folder's path is too long; NOTIFY_SOCKET has `@` for its NUL. */
+    /* An abstract name avoids the limit on path length. NOTIFY_SOCKET has `@` for its NUL. */
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     char name[64];
     int size = snprintf (name, sizeof name, "@cartwheel-test-%d", (int) getpid ());
@@ -169,7 +169,7 @@ Test (monitor, the_watchdog_hears_of_a_node_that_works)
         s_step (&rig, EVENT_TICK);
         cr_assert (s_told (manager, "WATCHDOG=1"), "second %d", i);
     }
-    /* The others stand still; the monitor does not. */
+    /* The other actors are stalled; the monitor keeps running. */
     for (int i = 0; i < 14; i++, rig.now_us += 1000000) {
         s_step (&rig, EVENT_TICK);
         s_told (manager, ""); /* a full socket would hold the monitor */

@@ -175,7 +175,7 @@ Test (node, acknowledged_means_answered_also_at_the_stop)
 
 /* ---- failing ---- */
 
-/*  Takes one of its endpoints away, and expects to be told so, with nothing left running. */
+/*  Occupies one of the node's endpoints. The start must report that, and leave nothing running. */
 static void s_expect_taken (rig_t *rig, const char *endpoint, const char *setting)
 {
     zsock_t *other = zsock_new (ZMQ_PUB);
@@ -191,7 +191,7 @@ Test (node, each_taken_port_is_explained)
     rig_t rig;
     s_prepare (&rig, ENGINE_BDB);
     s_expect_taken (&rig, rig.config.client, "listen/client: ");
-    /* What the failed start had bound is closed in libzmq's own time: hence a new port each. */
+    /* libzmq closes the sockets of a failed start asynchronously, so each start gets a new port. */
     s_set (rig.config.settings.monitor, loopback_endpoint ().text);
     s_set (rig.config.gossip, loopback_endpoint ().text);
     s_set (rig.config.peer, loopback_endpoint ().text);

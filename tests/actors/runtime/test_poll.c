@@ -1,4 +1,4 @@
-/*  test_poll.c - a socket that is ready is found, also when a call on it took the news from its descriptor. */
+/*  test_poll.c - a ready socket is found even if a call on it has reset its descriptor. */
 #include "toys.h"
 
 #include "actors/runtime/mailbox.h"
@@ -64,7 +64,7 @@ Test (poll, finds_what_is_ready_and_no_other)
     s_give (&rig, 1);
     cr_assert_eq (s_ready (&rig, 5000), 2);
     s_give (&rig, 0);
-    while (s_ready (&rig, 5000) != 3) /* what is still ready hides nobody else */
+    while (s_ready (&rig, 5000) != 3) /* a socket that stays ready hides no other socket */
         ;
     s_take (&rig, 0);
     s_take (&rig, 1);

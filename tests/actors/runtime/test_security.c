@@ -1,4 +1,6 @@
-/*  test_security.c - certificates in folders, and the ZAP handler: whom it lets in where, with two nodes in one process. */
+/*  test_security.c - certificate folders, and the keys that the ZAP handler accepts on each socket.
+ *  Two nodes run in one process.
+ */
 #include "tests/store/folder.h"
 #include "toys.h"
 
@@ -81,7 +83,7 @@ static void s_end (rig_t *rig)
     folder_remove (rig->folder);
 }
 
-/*  A client that has said something, as soon as it is let in. */
+/*  A client that sends a message as soon as it is accepted. */
 static zsock_t *s_knock (const rig_t *rig, const pair_t *pair)
 {
     zsock_t *client = zsock_new (ZMQ_DEALER);
@@ -94,7 +96,7 @@ static zsock_t *s_knock (const rig_t *rig, const pair_t *pair)
     return client;
 }
 
-/*  Whether somebody is heard within this time; then it is whoever has this key. */
+/*  Whether a message arrives within `patience_ms`. If so, checks that its sender has this key. */
 static bool s_hears (rig_t *rig, const pair_t *pair, int patience_ms)
 {
     if (!toys_readable (rig->router, patience_ms))
@@ -151,8 +153,7 @@ Test (security, folders_hold_public_certificates)
     pair_t pairs[] = {s_pair (), s_pair (), s_pair ()};
     s_prepare (&rig);
     s_certificate (rig.config.clients, "b", &pairs[0], false);
-    s_certificate (rig.config.clients, "a", &pairs[1],
-                   true); /* what else is in it is nobody's matter */
+    s_certificate (rig.config.clients, "a", &pairs[1], true); /* its secret key is ignored */
     s_certificate (rig.config.clients, "a_secret", &pairs[2], true);
     s_certificate (rig.config.clients, ".hidden", &pairs[2], false);
     message_t *roster = certificates_roster (&rig.config, NULL, rig.why);
@@ -167,7 +168,7 @@ Test (security, folders_hold_public_certificates)
     roster = certificates_roster (&rig.config, NULL, rig.why);
     cr_assert_not_null (roster);
     cr_assert_not_null (strstr (rig.why, "README"), "%s", rig.why);
-    /* A folder that is gone takes nobody's certificate away, and one that never was changes nothing. */
+    /* A missing folder revokes no certificate. A folder that never existed changes nothing. */
     char moved[LIMIT_PATH_BYTES + 1];
     s_path (&rig, moved, "moved");
     cr_assert_eq (rename (rig.config.clients, moved), 0);

@@ -1,4 +1,6 @@
-/*  test_send_window.c - what ZeroMQ still holds is counted, whoever lets go of it last; and nobody takes all the room. */
+/*  test_send_window.c - bytes that ZeroMQ holds are counted, whichever side frees them last. No
+ *  receiver can take the whole window.
+ */
 #include "toys.h"
 
 #include "actors/runtime/send_window.h"
@@ -8,7 +10,7 @@
 
 #define MB (1u << 20)
 
-/*  A pair of sockets; what the first sends waits until the second reads. */
+/*  A pair of sockets. Messages from the first are queued until the second reads. */
 typedef struct {
     zsock_t *from;
     zsock_t *to;
@@ -81,7 +83,7 @@ Test (send_window, frames_outlive_their_window)
 
 Test (send_window, one_that_cannot_be_sent_counts_no_longer)
 {
-    zsock_t *socket = socket_new (ZMQ_PUSH); /* connected to nobody */
+    zsock_t *socket = socket_new (ZMQ_PUSH); /* not connected */
     send_window_t *window = send_window_new (NULL, 10 * MB);
     cr_assert_eq (send_window_send (window, zsock_resolve (socket), bytes_text ("frame")), -1);
     bytes_t frame = bytes_copy ("frame", 5);

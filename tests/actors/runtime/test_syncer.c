@@ -142,7 +142,7 @@ Test (syncer, what_nobody_waits_for_is_flushed_once_a_period)
     cr_assert_eq (rig.effects.wake_us, 1000000 + 100000);
     s_ask (&rig, 2);
     s_step (&rig, EVENT_DRAINED);
-    s_expect_synced (&rig, 2); /* which somebody waits for */
+    s_expect_synced (&rig, 2); /* a flush that a reply waits for */
     s_ask_when (&rig, 3, true);
     rig.now_us += 100000;
     s_step (&rig, EVENT_TICK);

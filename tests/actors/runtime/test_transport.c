@@ -1,4 +1,4 @@
-/*  test_transport.c - two nodes' wires over TCP: there and back, and what is refused on the way. */
+/*  test_transport.c - the transports of two nodes over TCP: round trips and refused frames. */
 #include "transport_rig.h"
 
 #include "actors/runtime/fragments.h"
@@ -72,7 +72,7 @@ static void s_ask (rig_t *rig, uint64_t request)
     cr_assert_null (message);
 }
 
-/*  Sends to node 2's replica until it hears; the connection may still be on its way. */
+/*  Sends to node 2's replica until a message arrives, because the connection may not be up yet. */
 static message_t *s_deliver (rig_t *rig, uint64_t request)
 {
     message_t *heard = NULL;
@@ -84,7 +84,7 @@ static message_t *s_deliver (rig_t *rig, uint64_t request)
     return heard;
 }
 
-/*  Makes the connection. All that was sent for that has arrived, and losses after it are news. */
+/*  Connects, and drains the messages sent for that, so that any later loss is a real one. */
 static void s_connect (rig_t *rig)
 {
     message_t *heard = s_deliver (rig, 1);
@@ -255,7 +255,7 @@ static zsock_t *s_hand (rig_t *rig)
     return hand;
 }
 
-/*  What was sent last is fine, and arrives alone: all before it was refused. */
+/*  Checks that only the last message arrives: all earlier ones were refused. */
 static void s_expect_last (rig_t *rig, uint64_t request)
 {
     message_t *heard = NULL;
@@ -452,7 +452,7 @@ Test (transport, what_is_not_for_outside_is_refused)
     transport_rig_send (hand, transport_rig_scan (1), (address_t){2, ROLE_COORDINATOR},
                         ROLE_REPLICA); /* its own name */
     transport_rig_send (hand, transport_rig_scan (1), (address_t){0, ROLE_COORDINATOR},
-                        ROLE_REPLICA); /* nobody's */
+                        ROLE_REPLICA); /* no sender */
     transport_rig_send (hand, transport_rig_scan (9), from, ROLE_REPLICA);
     s_expect_last (&rig, 9);
     cr_assert_eq (rig.drops[1].count[DROP_MISDIRECTED], count + 1);

@@ -1,4 +1,4 @@
-/*  test_transport_curve.c - large frames between nodes with CURVE, which adds bytes of its own to each ZeroMQ message. */
+/*  test_transport_curve.c - large frames with CURVE, which adds bytes to each ZeroMQ message. */
 #include "transport_rig.h"
 
 #include "actors/runtime/zap.h"
@@ -98,7 +98,7 @@ static message_t *s_state (message_type_t type, size_t size)
     return message;
 }
 
-/*  Sends states of this size until one arrives; the first ones may be lost before there is a connection. */
+/*  Sends states of this size until one arrives. Those sent before the connection may be lost. */
 static void s_carry (transport_t *from, transport_t *to, address_t target, message_type_t type,
                      size_t size)
 {
@@ -112,7 +112,7 @@ static void s_carry (transport_t *from, transport_t *to, address_t target, messa
     bytes_t state = type == MESSAGE_replicate ? heard->replicate.state : heard->read_reply.state;
     cr_assert_eq (state.size, size);
     message_destroy (&heard);
-    while ((heard = transport_rig_poll (to, 0))) /* what was sent once too often */
+    while ((heard = transport_rig_poll (to, 0))) /* surplus copies */
         message_destroy (&heard);
 }
 
@@ -132,7 +132,7 @@ Test (transport_curve, states_of_any_size_arrive)
     s_clear (&rig);
 }
 
-/*  The socket of a replica of release 0.3.0, whose limit has no room for what CURVE adds. */
+/*  The socket of a replica of release 0.3.0, whose size limit omits CURVE's overhead. */
 static void *s_former_replica (const rig_t *rig)
 {
     char why[LIMIT_SENTENCE_BYTES] = "";

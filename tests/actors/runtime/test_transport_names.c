@@ -1,4 +1,6 @@
-/*  test_transport_names.c - connections to nodes that are known by a host name, and to one that spoke CURVE by mistake. */
+/*  test_transport_names.c - connections to nodes with host names, and to a node that used CURVE by
+ *  mistake.
+ */
 #include "tests/fake_names.h"
 
 #include "transport_rig.h"
@@ -74,7 +76,7 @@ static void s_clear (rig_t *rig)
     resolver_destroy (&rig->resolver);
 }
 
-/*  Sends to the node until this replica hears it. */
+/*  Sends to the node until `replica` receives a message. */
 static void s_reach (rig_t *rig, uint64_t node, transport_t *replica)
 {
     static uint64_t request = 0;

@@ -1,4 +1,4 @@
-/*  test_unclean_stop.c - what the next start learns of how the last process ended. */
+/*  test_unclean_stop.c - a start detects how the previous process ended. */
 #include "tests/store/folder.h"
 
 #include "actors/runtime/unclean_stop.h"
@@ -35,7 +35,7 @@ Test (unclean_stop, only_a_machine_that_stopped_under_unsynced_writes_is_unclean
         cr_assert_not (s_begin (folder, rows[i].durability), "the first start");
         cr_assert_not (s_begin (folder, rows[i].durability), "the process was killed");
         s_restart_machine (folder);
-        /* It counts what the process before had promised, whatever this one does. */
+        /* The previous process's durability decides, whatever this process uses. */
         cr_assert_eq (s_begin (folder, DURABILITY_BATCH), rows[i].unclean);
         unclean_stop_end (folder);
         folder_remove (folder);

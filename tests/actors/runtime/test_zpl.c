@@ -1,7 +1,7 @@
-/*  test_zpl.c - the scanner beside CZMQ's zconfig, and a configuration that was damaged at random.
+/*  test_zpl.c - the scanner compared with CZMQ's zconfig, and randomly damaged configurations.
  *
- *  What the scanner takes, zconfig has to take too, with the same names and values; what zconfig refuses, the scanner
- *  thereby refuses. Texts come from our files, from a generator of well-formed ones, and from both with damage.
+ *  If the scanner accepts a text, zconfig must accept it with the same names and values. The texts
+ *  are the project's files, generated well-formed texts, and damaged copies of both.
  */
 #include "actors/runtime/config.h"
 #include "actors/runtime/zpl.h"
@@ -30,7 +30,8 @@ static char *s_slurp (const char *path, size_t *size)
     return text;
 }
 
-/*  Whether the scanner finds no mistake; then zconfig has to give the same names and values, in order and depth. */
+/*  Whether the scanner accepts the text. If so, zconfig must give the same names and values, in the
+ *  same order and depth. */
 static bool s_agrees (const char *text, size_t size)
 {
     zpl_t zpl;
@@ -175,7 +176,7 @@ Test (zpl, takes_nothing_that_zconfig_refuses)
 
 Test (zpl, tells_what_a_comment_in_the_place_of_a_value_hides)
 {
-    /* zconfig reads "# note" as the value: hence a scanner that says so. */
+    /* zconfig reads "# note" as the value, so the scanner has to report it. */
     zconfig_t *root = zconfig_str_load ("name = # note\n");
     cr_assert_str_eq (zconfig_value (zconfig_child (root)), "# note");
     zconfig_destroy (&root);

@@ -1,4 +1,4 @@
-/*  toys.h - what the tests of the actors share: members, and waiting for a condition with an end to it. */
+/*  toys.h - helpers for tests of the runtime: members, and waiting with a time-out. */
 #ifndef CARTWHEEL_TEST_TOYS_H
 #define CARTWHEEL_TEST_TOYS_H
 
@@ -13,9 +13,9 @@
 #include "messages/memory.h"
 #include "tests/loopback.h"
 
-#define PATIENCE_US 20000000u /* far above what anything takes, also under a sanitizer */
+#define PATIENCE_US 20000000u /* far above any expected duration, even under a sanitizer */
 
-/*  Evaluates the condition, and what stands in it, until it holds; fails the test when it never does. */
+/*  Evaluates the condition, with its side effects, until it holds. A time-out fails the test. */
 #define AWAIT(condition)                                                         \
     do {                                                                         \
         uint64_t end_us = host_now_us () + PATIENCE_US;                          \
@@ -32,7 +32,8 @@ static inline bool toys_readable (void *handle, long timeout_ms)
 
 #define TOYS_CLUSTER 4711
 
-/*  A snapshot made on `self` with members 1 .. count, whose replicas listen at `endpoints`. Views into those. */
+/*  A snapshot of node `self` with members 1 .. count. It has views into `endpoints`, where their
+ *  replicas listen. */
 static inline snapshot_t toys_snapshot (uint64_t self, member_t *members, size_t count,
                                         const endpoint_text_t *endpoints)
 {

@@ -7,8 +7,8 @@
 #include "actors/runtime/poll.h"
 #include "actors/runtime/transport.h"
 
-/*  The next message that arrives within `timeout_ms`; NULL when none does. A poll that ends without one proves nothing: it
- *  also ends when a connection is there for a frame that waits, after which the set of sockets is another. */
+/*  The next message within `timeout_ms`, or NULL. One empty poll proves nothing: a poll also ends
+ *  when a connection comes up for a queued frame, which changes the set of sockets. */
 static inline message_t *transport_rig_poll (transport_t *transport, uint32_t timeout_ms)
 {
     uint64_t end_us = host_now_us () + timeout_ms * UINT64_C (1000);
