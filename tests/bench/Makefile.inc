@@ -1,6 +1,6 @@
 ##  Makefile.inc - benchmarks: docs/benchmarks.md
 
-# What starts servers for a benchmark, and looks at them.
+# Sources that start and observe the servers of a benchmark.
 bench_servers = \
 	%D%/keeper.c %D%/keeper.h \
 	%D%/medians.c %D%/medians.h \
@@ -59,8 +59,8 @@ BENCH_LOADS =
 BENCH_BEFORE =
 bench = %D%/bench$(EXEEXT) --rounds $(BENCH_ROUNDS) --seconds $(BENCH_SECONDS) --before '$(BENCH_BEFORE)'
 
-# What Cartwheel costs beside its parts; BENCH_LOADS='^one: get' runs the loads whose names that
-# matches, BENCH_BEFORE=PROGRAM also those of another cartwheeld, in turn.
+# The cost of Cartwheel compared with its parts. BENCH_LOADS='^one: get' selects loads by name.
+# BENCH_BEFORE=PROGRAM also runs them on another cartwheeld, in turn.
 bench: all %D%/bench$(EXEEXT)
 	$(bench) --only '$(BENCH_LOADS)' --json bench.json --svg bench.svg $(abs_builddir)/cartwheeld loads
 	@echo 'all figures are in $(abs_builddir)/bench.json, plots in bench.svg'
@@ -77,7 +77,7 @@ BENCH_OPERATIONS = 1000000
 bench-budgets: all %D%/bench$(EXEEXT) %D%/copies.so
 	$(bench) --only '$(BENCH_BUDGETS)' --keys $(BENCH_KEYS) --many $(BENCH_OPERATIONS) $(abs_builddir)/cartwheeld budgets
 
-# What a request costs in system calls, in a few seconds.
+# System calls for each request. Takes a few seconds.
 bench-calls: all %D%/bench$(EXEEXT)
 	%D%/bench$(EXEEXT) --rounds 1 --seconds 0.3 --only '^(one|three): (get|put), (1|64) client' $(abs_builddir)/cartwheeld loads
 
@@ -95,8 +95,8 @@ BENCH_REQUESTS = 20000
 bench-coordination: all %D%/coordination$(EXEEXT)
 	$(environment) %D%/coordination$(EXEEXT) $(abs_builddir)/cartwheeld $(BENCH_ROUNDS) $(BENCH_REQUESTS)
 
-# What finding a few differences costs, what background work does to reads, and what too many reads
-# do. KEYS, SECONDS: see there.
+# The cost of finding a few differences, and the effect of background work and overload on reads.
+# The scripts explain KEYS and SECONDS.
 bench-antientropy bench-disturbance bench-overload: all %D%/pump$(EXEEXT) %D%/slow.so
 	$(environment) $(PYTHON3) $(srcdir)/%D%/$(@:bench-%=%).py
 
@@ -104,12 +104,13 @@ bench-antientropy bench-disturbance bench-overload: all %D%/pump$(EXEEXT) %D%/sl
 bench-fields: all
 	$(environment) $(PYTHON3) $(srcdir)/%D%/fields.py
 
-# What membership costs with up to 1,000 nodes, on virtual time. Takes minutes; BENCH_SIZE='100
+# The cost of membership with up to 1,000 nodes, on virtual time. Takes minutes. BENCH_SIZE='100
 # 1024' measures one size.
 bench-gossip: %D%/gossip$(EXEEXT)
 	%D%/gossip$(EXEEXT) $(BENCH_SIZE)
 
-# What a real node costs in clusters of 10, 40 and 100. CLUSTERS, RING, KEYS, SECONDS: see there.
+# The cost of a real node in clusters of 10, 40 and 100. scale.py explains CLUSTERS, RING, KEYS and
+# SECONDS.
 bench-scale: all
 	$(environment) PYTHONPATH='$(abs_srcdir)/client/python' $(PYTHON3) -B $(srcdir)/%D%/scale.py
 .PHONY: bench bench-antientropy bench-budgets bench-calls bench-coordination bench-disturbance bench-fields bench-gossip bench-overload bench-peers bench-scale

@@ -1,9 +1,10 @@
 #!/usr/bin/python3
-"""antientropy.py - what it costs to find and mend ten keys that differ among a million (Dynamo 4.7): bytes between the two
-nodes, their CPU time, and how long it takes, beside the bytes of the data.
+"""antientropy.py - the cost of finding and repairing ten differing keys among a million (Dynamo
+4.7): bytes between the nodes compared with the data's size, CPU time, and duration.
 
-Two nodes, n = 2, on hosts of their own, so that all that they send can be counted. One is stopped where it stands while
-the other takes ten new values, with no room for hints (limits/hints = 1): only anti-entropy can bring them over.
+Two nodes with n = 2 run on separate hosts, so that all their traffic can be counted. One is paused
+while the other takes ten new values. There is no room for hints (limits/hints = 1), so only
+anti-entropy can transfer them.
 Environment: KEYS (1000000), SIZE (100), PARTITIONS (1), ROUNDS (3).
 """
 import os

@@ -1,4 +1,6 @@
-/*  bare.h - the node's engine without a node: gets and puts of Berkeley DB as a replica has it configured, on the calling thread. */
+/*  bare.h - the storage engine without a node: gets and puts on the calling thread, with Berkeley
+ *  DB configured as in a replica.
+ */
 #ifndef CARTWHEEL_BENCH_BARE_H
 #define CARTWHEEL_BENCH_BARE_H
 
@@ -7,7 +9,7 @@
 
 /*  Opens a new store in a folder in TMPDIR; durability is `periodic`. */
 store_t *bare_open (void);
-/*  As `drive`, of which `servers`, `clients` and `depth` do not count. A put is a commit of its own. */
+/*  Like `drive`, but ignores `servers`, `clients` and `depth`. Each put is one commit. */
 void bare_drive (store_t *store, const drive_t *load, outcome_t *outcome);
 
 #endif

@@ -1,4 +1,4 @@
-/*  bench.c - what Cartwheel costs, beside its parts and its peers (docs/benchmarks.md says how to read it).
+/*  bench.c - compares Cartwheel's cost with its parts and its peers (see docs/benchmarks.md).
  *
  *  bench [OPTION ...] CARTWHEELD loads|peers|budgets; the options are in USAGE below.
  */

@@ -1,6 +1,8 @@
-/*  budgets.c - see budgets.h. B1 is the echo's p50 with one client, everything on one processor; S64 its CPU time an operation with 64.
+/*  budgets.c - see budgets.h. B1 is the echo's p50 with one client and everything on one processor.
+ *  S64 is the echo's CPU time for an operation with 64 clients.
  *
- *  What is compared runs interleaved. Rows are in three such runs, so that no more nodes are about than a comparison needs.
+ *  Compared loads run interleaved. The rows are split over three runs, so that only the nodes of
+ *  one comparison are running.
  */
 #include "budgets.h"
 
@@ -25,8 +27,7 @@ typedef struct {
     bool least; /* it has to be as much at least, not at most */
     figure_t what;
     load_t load;
-    load_t
-        base; /* it is the ratio to that; its median over the rounds. Without one: `load`'s system calls */
+    load_t base; /* divisor of the ratio (median of the rounds); if none: `load`'s system calls */
     probe_fn *probe;
 } budget_t;
 

@@ -1,11 +1,13 @@
-/*  coordination.c - what it saves to go straight to a key's home (Dynamo 6.4, Table 2): the latency of gets and puts on five
- *  nodes with n = 3, r = w = 2, through a random node and through a home, interleaved in one run.
+/*  coordination.c - the latency saved by sending a request straight to a key's home (Dynamo 6.4,
+ *  Table 2). Gets and puts go to five nodes with n = 3, r = w = 2, through a random node and
+ *  through a home, interleaved in one run.
  *
  *  coordination CARTWHEELD [ROUNDS [OPERATIONS [DURABILITY]]]
  *
- *  Both ways use libcartwheel, with a connection to each node, and one request outstanding for each client, a thread. Through a
- *  random node each request goes where a load balancer that knows no ring would send it. Each round runs each load once, and
- *  begins with another one; ratios are medians of those within a round (docs/benchmarks.md says why).
+ *  Both ways use libcartwheel with a connection to each node. Each client is a thread with one
+ *  request in flight. The random node models a load balancer that does not know the ring. Each
+ *  round runs each load once, and starts with a different load. A ratio is the median of the
+ *  rounds' ratios (docs/benchmarks.md says why).
  */
 #include <pthread.h>
 #include <stdio.h>
@@ -25,7 +27,7 @@
 #define NODES 5u
 #define REPLICAS 3u
 #define CLIENTS 4u
-#define KEYS 2500u /* of each client: nobody else writes them */
+#define KEYS 2500u /* for each client, which is their only writer */
 #define VALUE_BYTES 100u
 #define CALL_MS 10000
 #define FIGURES 3

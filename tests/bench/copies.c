@@ -1,8 +1,8 @@
-/*  copies.c - counts how often large runs of bytes are copied in memory, by thread and by who does it, for LD_PRELOAD under a node. When the
- *  process ends, a line for each goes to the file that CARTWHEEL_COPIES names: process, thread, library+place, bytes.
- *  `addr2line -f -e LIBRARY PLACE` has the line.
+/*  copies.c - an LD_PRELOAD library that counts a node's large memory copies, by thread and call
+ *  site. At exit it writes a line for each to the file named by CARTWHEEL_COPIES: process, thread,
+ *  library+place, bytes. `addr2line -f -e LIBRARY PLACE` gives the source line.
  *
- *  It sees what calls memcpy and memmove. Values are far above COPY_BYTES, and all else is far below.
+ *  It sees calls of memcpy and memmove. Values are far above COPY_BYTES, and all else is far below.
  */
 #include <dlfcn.h>
 #include <pthread.h>

@@ -1,15 +1,19 @@
 #!/usr/bin/python3
-"""disturbance.py - how much background work disturbs clients: latencies of reads and puts at a fixed rate while nothing else happens,
-during checkpoints, during the delivery of hints, during anti-entropy, while one node starts again, answers late or stands still,
-and while a fourth one joins and leaves again, all in one run on one cluster of three. PHASES names some of "checkpoints hints
-anti_entropy restart late paused moves", in that order, for fewer. TIMES (1) has each several times: a few stalls of the machine
-are the 99.9th percentile of a short phase.
+"""disturbance.py - the effect of background work on the latency of reads and puts at a fixed rate.
 
-The checkpoints are compared with writes at the same rate between them, since writing itself costs; the rest with quiet.
-A phase's requests are those that were due in it, so what they waited for counts; a tenth of them are puts. They go to the two nodes that stay up.
-Environment: KEYS (100000), SIZE (1000), RATE of requests a second (1000), SECONDS of quiet before each kind of work (10),
-DIFFERENT keys for hints and for anti-entropy (60000), WRITES a second for checkpoints (2500), CHECKPOINTS (3), DURABILITY
-(periodic), CACHE (512MB: all of it fits; 64MB: most does not) and PAGE (4096) of the store.
+One run on a cluster of three measures quiet, checkpoints, hint delivery and anti-entropy. It also
+measures while one node restarts, answers late or is paused, and while a fourth joins and leaves.
+PHASES selects from "checkpoints hints anti_entropy restart late paused moves", in that order. TIMES
+(1) repeats each phase: in a short phase, a few stalls of the machine are the 99.9th percentile.
+
+Checkpoints are compared with the same write rate between checkpoints, since writing has its own
+cost. Other phases are compared with quiet. A request belongs to the phase in which it was due, so
+its waiting time counts. A tenth of the requests are puts. All go to the two nodes that stay up.
+
+Environment: KEYS (100000), SIZE (1000), RATE of requests a second (1000), SECONDS of quiet before
+each kind of work (10), DIFFERENT keys for hints and for anti-entropy (60000), WRITES a second for
+checkpoints (2500), CHECKPOINTS (3), DURABILITY (periodic), CACHE (512MB: all data fits; 64MB: most
+does not) and PAGE (4096) of the store.
 """
 import os
 import tempfile
@@ -43,7 +47,7 @@ class Bench:
         self.stay = cluster.nodes[:2]
         self.away = cluster[2]
         self.phases = []  # (name, beside which, [(from, to)])
-        self.quiets = []  # spans in which nothing else happened: before each kind of work, and at the end
+        self.quiets = []  # idle spans: before each kind of work, and at the end
         self.next_key = KEYS
 
     def phase(self, name, beside, spans):
@@ -55,7 +59,7 @@ class Bench:
         self.phases.append((name, beside, spans))
 
     def timed(self, name, beside, condition, what, begin):
-        """A phase from here to the condition, and what it took."""
+        """Measures a phase that lasts until the condition holds."""
         began = time.monotonic()
         begin()
         harness.wait_for(condition, what, MOST_SECONDS, pause=0.5)  # each look disturbs too
@@ -69,7 +73,8 @@ class Bench:
     # ---- checkpoints ----
 
     def checkpoints(self):
-        """Writes until each staying node has made a few; the rest of that time is what they are compared with."""
+        """Writes until each staying node has made a few checkpoints. The time between them is the
+        baseline."""
         streams = [Subscriber(node, (b"store",)) for node in self.stay]
         offset = time.time() - time.monotonic()
         spans = {id(stream): [] for stream in streams}
@@ -101,10 +106,10 @@ class Bench:
         self.phase("writing", "quiet", between)
         self.phase("checkpoints", "writing", during)
 
-    # ---- what the third node missed ----
+    # ---- writes that the third node missed ----
 
     def miss(self, hints):
-        """It stands still while keys are written that it should have; `hints`: they are kept for it."""
+        """Pauses a node while its keys are written. With `hints`, checks that hints were stored."""
         self.away.pause()
         for node in self.stay:
             self.cluster.wait_down(self.away, by=[node])
@@ -120,7 +125,7 @@ class Bench:
         self.cluster.wait_ready()
 
     def anti_entropy(self):
-        """Nobody delivers hints while the trees find the differences."""
+        """No hints are delivered while the trees find the differences."""
         for node in self.stay:
             self.background(node, "hints", "pause")
         before = self.repaired()
@@ -133,7 +138,7 @@ class Bench:
     # ---- a node in trouble ----
 
     def restart(self):
-        """It has its hash trees to build anew."""
+        """The restarted node has to rebuild its hash trees."""
         self.away.kill()
         for node in self.stay:
             self.cluster.wait_down(self.away, by=[node])
@@ -141,7 +146,7 @@ class Bench:
                    self.away.launch)
 
     def late(self):
-        """It runs for a moment every 50 ms, so that what it is asked is answered up to so much later."""
+        """The node runs for a moment every 50 ms, so its replies are up to 50 ms late."""
         began = time.monotonic()
         while time.monotonic() < began + SECONDS:
             self.away.pause()
@@ -151,7 +156,7 @@ class Bench:
         self.phase("a node is late", "quiet", [(began, time.monotonic())])
 
     def paused(self):
-        """It stands still, and its connections with it."""
+        """The node is paused, and its connections stall."""
         self.away.pause()
         self.phase("a node stands still", "quiet", [self.rest()])
         self.away.resume()
@@ -165,7 +170,7 @@ class Bench:
         stay = [node.name for node in cluster.live()]
 
         def spread(names, nodes):
-            """Whether all these say that there are those members, and that nothing moves."""
+            """Whether all these nodes report the given members, and no moving slot."""
             for node in nodes:
                 status = ask(node, op="status", timeout=5000) or {}
                 states = {one["name"]: one["state"] for one in status.get("members", ())}
@@ -182,7 +187,7 @@ class Bench:
         cluster.stop([fourth])
 
     def repaired(self):
-        """Of all nodes; one that is too busy to answer is asked again at the next look."""
+        """The sum over all nodes. A node that is too busy to answer is asked in the next call."""
         return sum((ask(node, op="stats", timeout=5000) or {}).get("anti_entropy_repairs", 0)
                    for node in self.cluster.nodes)
 
@@ -219,7 +224,7 @@ def main():
             reader = pump.Reader(bench.stay, KEYS, RATE, os.path.join(folder, "samples"), SIZE)
             try:
                 bench.phase("quiet", "quiet", bench.quiets)
-                bench.phase("after the load", "quiet", [bench.rest()])  # whose last checkpoint goes on for a while
+                bench.phase("after the load", "quiet", [bench.rest()])  # with its last checkpoint
                 for phase in PHASES:
                     for _ in range(TIMES):
                         bench.quiets.append(bench.rest())

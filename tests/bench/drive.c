@@ -1,4 +1,6 @@
-/*  drive.c - see drive.h. One thread, which sleeps in the socket itself where there is one connection, as REQ does. */
+/*  drive.c - see drive.h. It has one thread. With a single connection, that thread blocks in the
+ *  socket, as REQ does.
+ */
 #include "drive.h"
 
 #include <poll.h>
@@ -86,7 +88,7 @@ static void s_ask (driver_t *self, uint32_t number, uint64_t now_ns)
     self->protocol->ask (self->lines[number / load->depth], &question);
 }
 
-/*  Takes what a connection has to say, and asks again for each answer. */
+/*  Takes a connection's replies, and sends a new request for each. */
 static void s_hear (driver_t *self, size_t line, bool wait)
 {
     const drive_t *load = self->load;
@@ -114,7 +116,7 @@ static void s_hear (driver_t *self, size_t line, bool wait)
     }
 }
 
-/*  Begins with a question from each place, or from each `step`th, and goes on for so long. */
+/*  Starts a request in each place, or in each `step`th, and runs the loop for `seconds`. */
 static void s_loop (driver_t *self, unsigned step, double seconds)
 {
     const drive_t *load = self->load;

@@ -1,5 +1,5 @@
-/*  drive.h - one load on one server or cluster, and what it cost there. Closed loop: each place of each connection asks again when
- *  it was answered.
+/*  drive.h - runs one load on a server or cluster, and measures its cost there. The loop is closed:
+ *  a connection sends a new request for each reply.
  */
 #ifndef CARTWHEEL_BENCH_DRIVE_H
 #define CARTWHEEL_BENCH_DRIVE_H
@@ -12,8 +12,9 @@
 
 typedef enum { ASK_GET, ASK_PUT, ASK_MIX /* in turn */ } ask_t;
 
-/*  Keys with values of one size, and what is known of each. A put carries the context that its key's last one was answered with,
- *  so that a key keeps one value; no key has two puts at a time while there are more keys than requests under way. */
+/*  Keys with values of one size, and their contexts. A put carries the context from the key's last
+ *  put, so a key keeps one value. No key has concurrent puts while there are more keys than
+ *  requests in flight. */
 typedef struct {
     uint32_t count;
     uint32_t bytes; /* of a value */
@@ -33,7 +34,7 @@ typedef struct {
     unsigned clients; /* connections */
     unsigned depth;   /* requests that each has under way */
     double seconds;
-    uint64_t operations; /* it ends after so many, where that is earlier; 0: by time alone */
+    uint64_t operations; /* ends the load after this many, if that is earlier; 0: no limit */
     bool calls;          /* count system calls, which costs time */
 } drive_t;
 
@@ -44,7 +45,7 @@ typedef struct {
     usage_t usage;
     int64_t calls; /* -1: not counted */
     uint64_t failed;
-    char why[128]; /* the last one that failed */
+    char why[128]; /* the last failure */
 } outcome_t;
 
 void drive (const drive_t *load, outcome_t *outcome);

@@ -1,5 +1,5 @@
-/*  keeper.c - see keeper.h. The servers ask the kernel to be killed with the child that started them (servers.c); they are then
- *  the parent's, who hears when the last one is gone.
+/*  keeper.c - see keeper.h. The kernel kills the servers when the child that started them ends
+ *  (servers.c). The parent then inherits them, and waits for the last one.
  */
 #include "keeper.h"
 
@@ -24,7 +24,7 @@ static void s_remove (const char *folder)
         fprintf (stderr, "bench: cannot remove %s\n", folder);
 }
 
-/*  Waits for the child and its children, and passes on what is to end them. Returns what the parent exits with. */
+/*  Waits for the child and its children, and forwards signals. Returns the parent's exit status. */
 static int s_wait (pid_t child, const sigset_t *signals)
 {
     int result = -1; /* the child is still there */

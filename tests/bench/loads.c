@@ -1,10 +1,10 @@
-/*  loads.c - see loads.h. A new row is a load more; places.c says what they are put on. */
+/*  loads.c - see loads.h. Each row is one load; places.c defines their targets. */
 #include "loads.h"
 
 #define KIB 1024u
 
 /* clang-format off */
-/*  Place, what is asked, connections, requests under way on each, bytes of a value. */
+/*  Place, operation, connections, requests in flight on each, bytes of a value. */
 const load_t loads_all[] = {
     {"echo", ASK_PUT, 1, 1, 100},
     {"store", ASK_GET, 1, 1, 100},

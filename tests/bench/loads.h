@@ -1,4 +1,4 @@
-/*  loads.h - what `make bench` runs, and what `make bench-peers` does. */
+/*  loads.h - the loads of `make bench` and `make bench-peers`. */
 #ifndef CARTWHEEL_BENCH_LOADS_H
 #define CARTWHEEL_BENCH_LOADS_H
 

@@ -1,5 +1,5 @@
-/*  medians.h - what the benches print of figures of several rounds: a median, and the median of ratios within a round, which
- *  a machine whose speed drifts disturbs least.
+/*  medians.h - summaries of several rounds: the median, and the median of the rounds' ratios. The
+ *  latter is least affected by drift in the machine's speed.
  */
 #ifndef CARTWHEEL_BENCH_MEDIANS_H
 #define CARTWHEEL_BENCH_MEDIANS_H

@@ -1,13 +1,16 @@
 #!/usr/bin/python3
-"""overload.py - what clients hear when they ask for more than the nodes can do: 256 reads under way, the next one when one is
-answered, which shows the capacity; then reads at FACTOR times that rate, whether or not those before are answered. Both from a
-few connections and from many.
+"""overload.py - the replies that clients get when they exceed the nodes' capacity.
 
-Each round runs all of them, in turn for this build's `cartwheeld` and for the one that BEFORE names; printed are medians of
-the rounds. So that the processors, which the client shares, have time to spare, each read takes the store SLOW us longer
-(slow.c); with SLOW=0 they are what there is too little of, and who is late is who the kernel lets wait.
-Environment: SLOW (200), NODES (1), KEYS (10000), SIZE (100), FACTOR (2), ROUNDS (5), SECONDS of a load (3), FEW (4) and MANY (100) connections,
-BEFORE.
+A closed loop with 256 reads in flight measures the capacity. An open loop then sends reads at
+FACTOR times that rate. Both run with few connections and with many.
+
+Each round runs all loads on this build's `cartwheeld` and on the program named by BEFORE, in turn.
+The output has the medians of the rounds. Each read takes SLOW us longer in the store (slow.c), so
+that the processors, which the client shares, have spare time. With SLOW=0 the processors are the
+bottleneck, and the kernel's scheduler decides which requests are late.
+
+Environment: SLOW (200), NODES (1), KEYS (10000), SIZE (100), FACTOR (2), ROUNDS (5), SECONDS of a
+load (3), FEW (4) and MANY (100) connections, BEFORE.
 """
 import contextlib
 import os
@@ -28,7 +31,7 @@ FEW = int(os.environ.get("FEW", 4))
 MANY = int(os.environ.get("MANY", 100))
 BEFORE = os.environ.get("BEFORE")
 SLOW = os.environ.get("SLOW", "200")
-SETTLE_SECONDS = 4  # of each load, which do not count: in the first of them a node notices that there is a crowd
+SETTLE_SECONDS = 4  # not counted at the start of each load, while a node detects the overload
 FIGURES = ("asked /s", "served /s", "p50 ms", "p99.9 ms", "refused p50", "p99 ms", "p99.9 ms", "most ms", "other")
 
 

@@ -1,4 +1,4 @@
-/*  peers.h - the other stores that Debian ships, started as their makers mean them to be run, and what each promises. */
+/*  peers.h - other stores from Debian, run as their makers intend, and their guarantees. */
 #ifndef CARTWHEEL_BENCH_PEERS_H
 #define CARTWHEEL_BENCH_PEERS_H
 
@@ -10,7 +10,7 @@ typedef enum { PEER_ETCD, PEER_REDIS, PEER_REDIS_TWO, PEER_REDIS_MEMORY, PEER_ME
 const char *peers_missing (peer_t peer);
 /*  Returns when it answers. */
 void peers_start (servers_t *self, peer_t peer);
-/*  Returns when all that clients connect to answer. */
+/*  Returns when all servers that clients connect to answer. */
 void peers_await (const servers_t *self);
 
 #endif

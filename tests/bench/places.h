@@ -1,4 +1,4 @@
-/*  places.h - all that a load can be put on, by name: the echo, the bare engine, clusters of nodes, and peers. */
+/*  places.h - the named targets of loads: the echo, the bare engine, clusters, and peers. */
 #ifndef CARTWHEEL_BENCH_PLACES_H
 #define CARTWHEEL_BENCH_PLACES_H
 
@@ -10,7 +10,7 @@
 
 typedef enum { PLACE_ECHO, PLACE_STORE, PLACE_NODES, PLACE_PEER } place_kind_t;
 
-/*  What is declared of it. */
+/*  The description of a place. */
 typedef struct {
     const char *name;
     const char *about;
@@ -26,7 +26,7 @@ typedef struct {
 #define PLACES_KEYS 10000u
 #define PLACES_MANY UINT32_MAX
 
-/*  One that runs. */
+/*  A running place. */
 typedef struct {
     const place_t *place;
     const char *program; /* of PLACE_NODES */
@@ -38,7 +38,7 @@ typedef struct {
 
 /*  Ends the program when there is no place of that name. */
 const place_t *places_find (const char *name);
-/*  A sentence instead of NULL: it cannot be run here, and what would help. */
+/*  NULL if the place can run here. Otherwise a sentence with the reason and the remedy. */
 const char *places_missing (const place_t *place);
 
 /*  `many`: the keys of PLACES_MANY. */

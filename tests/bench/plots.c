@@ -1,5 +1,6 @@
-/*  plots.c - see report.h: one SVG file that any browser shows. Loads with as many clients share a scale: CPU time by thread
- *  at the left (the mean of all rounds), and latency on a logarithmic scale at the right, from p50 over p99 to p99.9.
+/*  plots.c - see report.h. Writes one SVG file. Loads with the same number of clients share a
+ *  scale. The left side has CPU time by thread (the mean of all rounds). The right side has p50,
+ *  p99 and p99.9 of the latency on a logarithmic scale.
  */
 #include <math.h>
 #include <stdio.h>
@@ -129,7 +130,7 @@ static bool s_alike (const row_t *a, const row_t *b)
            s_large (a->load) == s_large (b->load);
 }
 
-/*  All loads with as many clients and as deep as that of `first`. Returns where the next group begins. */
+/*  Draws all loads with the clients and depth of `first`. Returns where the next group begins. */
 static double s_draw_group (FILE *file, const run_t *run, const row_t *first, double top)
 {
     double most_cpu = 0.1, height = 0;

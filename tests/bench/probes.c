@@ -16,7 +16,7 @@
 #define LOG_STEP 2000u  /* puts between two looks */
 #define COPIES_BYTES 65536u
 #define COPIES_PUTS 300u
-#define TAKES_MOST 5 /* rounds of what takes seconds */
+#define TAKES_MOST 5 /* rounds of a probe that takes seconds */
 
 static const servers_shape_t ONE = {.nodes = 1, .replicas = 1, .durability = "periodic"};
 static const servers_shape_t THREE = {.nodes = 3, .replicas = 3, .durability = "periodic"};
@@ -79,7 +79,7 @@ static void s_drive (const servers_t *servers, stock_t *stock, ask_t ask, uint64
     free (outcome);
 }
 
-/*  The first part fills caches and buffers, and grows whatever grows to its size. */
+/*  The first part fills caches and buffers, so that they reach their full size. */
 double probe_growth (const run_options_t *options, char note[PROBE_NOTE_BYTES])
 {
     servers_t servers;
@@ -101,7 +101,7 @@ double probe_growth (const run_options_t *options, char note[PROBE_NOTE_BYTES])
 
 /* ---- after kill -9 ---- */
 
-/*  Writes nearly as much log as makes a node checkpoint, which is one and a half files of it (store/bdb.c). */
+/*  Writes slightly less log than triggers a checkpoint: one and a half log files (store/bdb.c). */
 static uint64_t s_write_log (const servers_t *servers, stock_t *stock)
 {
     char second[sizeof servers->folder + 32];
@@ -138,7 +138,8 @@ double probe_recovery (const run_options_t *options, char note[PROBE_NOTE_BYTES]
 
 /* ---- copies ---- */
 
-/*  Runs puts of large values through the first of three nodes, under the library that counts. 0, or -1 when it is not there. */
+/*  Puts large values through the first of three nodes, with copies.c preloaded. Returns 0, or -1 if
+ *  that library is missing. */
 static int s_count_copies (const run_options_t *options, const char *path, pid_t *first)
 {
     char library[512];
@@ -155,7 +156,7 @@ static int s_count_copies (const run_options_t *options, const char *path, pid_t
     servers_start_nodes (&servers, options->program, &shape);
     servers.reached = 1;
     stock_init (&stock, COPIES_PUTS, COPIES_BYTES);
-    s_drive (&servers, &stock, ASK_PUT, COPIES_PUTS - 1); /* and one that opens the connection */
+    s_drive (&servers, &stock, ASK_PUT, COPIES_PUTS - 1); /* one more put opens the connection */
     s_wait (1);                                           /* the third replica's too */
     *first = servers.pids[0];
     servers_stop (&servers);

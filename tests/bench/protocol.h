@@ -1,5 +1,5 @@
-/*  protocol.h - how the clients of a benchmark speak to whatever is measured, so that all of it gets the same load from the
- *  same loop (drive.h): a question goes out on a connection, and its answer comes back, in any order.
+/*  protocol.h - one client interface to all measured servers, so that the same loop (drive.h) gives
+ *  each the same load. Replies on a connection may arrive in any order.
  */
 #ifndef CARTWHEEL_BENCH_PROTOCOL_H
 #define CARTWHEEL_BENCH_PROTOCOL_H
@@ -7,7 +7,7 @@
 #include "messages/bytes.h"
 
 #define PROTOCOL_WHY_BYTES 128
-#define PROTOCOL_SILENCE_MS 10000 /* after that nobody will answer any more */
+#define PROTOCOL_SILENCE_MS 10000 /* after this time, no reply is expected */
 
 typedef struct {
     bool put;
@@ -34,16 +34,17 @@ typedef struct {
 
 typedef struct {
     void *(*open) (const address_t *address); /* ends the benchmark when it cannot */
-    int (*fd) (void *line);                   /* readable when there may be something to hear */
+    int (*fd) (void *line);                   /* readable when a reply may have arrived */
     void (*ask) (void *line, const question_t *question);
-    /*  Takes one answer. False: there is none; with `wait` only after PROTOCOL_SILENCE_MS. After each `ask` there may be one
-     *  that `fd` does not tell of. */
+    /*  Takes one reply. Returns false if there is none; with `wait`, only after
+     *  PROTOCOL_SILENCE_MS. After each `ask`, a reply may be ready although `fd` is not
+     *  readable. */
     bool (*hear) (void *line, bool wait, answer_t *answer);
     void (*close) (void *line);
 } protocol_t;
 
 extern const protocol_t protocol_node;  /* Cartwheel's, over ZeroMQ */
-extern const protocol_t protocol_echo;  /* the same bytes, to one who sends them back */
+extern const protocol_t protocol_echo;  /* the same bytes, to a server that returns them */
 extern const protocol_t protocol_http;  /* that of `cartwheel http` */
 extern const protocol_t protocol_redis; /* RESP */
 extern const protocol_t

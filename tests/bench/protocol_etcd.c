@@ -1,9 +1,10 @@
-/*  protocol_etcd.c - see protocol.h: the two calls of etcd's own protocol that a load takes, as gRPC over HTTP/2 (RFC 9113), so that the
- *  client costs as little as those of the others.
+/*  protocol_etcd.c - see protocol.h. Implements the two etcd calls that a load needs, as gRPC over
+ *  HTTP/2 (RFC 9113), so that this client is as cheap as the others.
  *
- *  A call is a stream: headers and one message out; headers, a message and trailers back. gRPC sends no message with an error, so
- *  that one is told from a success without reading compressed headers. Nor do we wait for windows: the server
- *  opens them again before 64 KiB are under way, as long as a connection has few small values in flight.
+ *  A call is a stream: headers and one message out; headers, a message and trailers back. gRPC
+ *  sends no message with an error, so errors are detected without decoding compressed headers. The
+ *  client ignores flow control: with few small values in flight, the server reopens its windows
+ *  before 64 KiB are outstanding.
  */
 #include <assert.h>
 #include <stdio.h>
@@ -17,7 +18,7 @@
 #define VALUE_BYTES_MOST 16384u /* a frame's, without settings */
 #define FLIGHTS_MOST 64u        /* of a connection, a power of two */
 #define FRAME_HEAD_BYTES 9u
-#define WINDOW_BYTES 0x3fffffffu /* of what the server may send before we allow more */
+#define WINDOW_BYTES 0x3fffffffu /* bytes that the server may send before a window update */
 
 enum { DATA = 0, HEADERS = 1, RESET = 3, SETTINGS = 4, PING = 6, GOAWAY = 7, WINDOW_UPDATE = 8 };
 enum { ACK = 1, END_STREAM = 1, END_HEADERS = 4 };
@@ -25,7 +26,7 @@ enum { ACK = 1, END_STREAM = 1, END_HEADERS = 4 };
 typedef struct {
     stream_t stream;
     buffer_t out;
-    uint32_t next;                  /* stream; odd ones are ours */
+    uint32_t next;                  /* stream; the client's are odd */
     uint32_t flights[FLIGHTS_MOST]; /* by stream */
     bool answered[FLIGHTS_MOST];    /* a message has come */
     size_t received;                /* since the window was opened */

@@ -1,4 +1,4 @@
-/*  protocol_node.c - see protocol.h. A client is a DEALER that sends the empty delimiter as REQ does. */
+/*  protocol_node.c - see protocol.h. A client is a DEALER that sends REQ's empty delimiter. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -95,7 +95,7 @@ static bool s_hear (void *line, bool wait, answer_t *answer)
     return true;
 }
 
-/*  What comes back is the request. */
+/*  The reply is a copy of the request. */
 static bool s_hear_echo (void *line, bool wait, answer_t *answer)
 {
     line_t *self = line;

@@ -1,5 +1,5 @@
-/*  protocol_text.c - see protocol.h: Redis' RESP, memcached's text protocol and HTTP/1.1, which are much alike. Answers come in the order of the
- *  questions, so that each connection keeps a ring of the flights that it waits for.
+/*  protocol_text.c - see protocol.h: Redis' RESP, memcached's text protocol and HTTP/1.1. Replies
+ *  arrive in request order, so each connection keeps a ring of its requests in flight.
  */
 #include <assert.h>
 #include <stdio.h>
@@ -63,7 +63,7 @@ static bool s_land (line_t *self, size_t size, answer_t *answer)
     return true;
 }
 
-/*  Waits for an answer, of which `whole` says how many bytes it has; 0: not all of them are there. */
+/*  Waits for a reply. `whole` returns the reply's size, or 0 while it is incomplete. */
 static bool s_hear (line_t *self, bool wait, answer_t *answer,
                     size_t (*whole) (line_t *self, answer_t *answer))
 {

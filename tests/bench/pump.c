@@ -1,15 +1,16 @@
-/*  pump.c - fills a cluster, or reads from it at a fixed rate and keeps how long each read took; the benches in Python
- *  start it, since their own clock would be a part of what they measure.
+/*  pump.c - fills a cluster, or reads at a fixed rate and records each latency. The Python
+ *  benchmarks use it, because Python's own delays would distort the figures.
  *
- *  pump load ENDPOINTS FIRST COUNT BYTES RATE    puts COUNT new keys with values of so many bytes; RATE a second, 0: all
- *                                                that the cluster takes
- *  pump read ENDPOINTS COUNT RATE FILE           gets of the keys 0 .. COUNT - 1 until standard input ends; RATE 0: 256
- *                                                under way, the next one when one is answered
- *  pump read ENDPOINTS COUNT RATE FILE BYTES FILE2    likewise, but each tenth is a put of a new key, with a sample in FILE2
+ *  pump load ENDPOINTS FIRST COUNT BYTES RATE
+ *      puts COUNT new keys with values of BYTES bytes, RATE a second (0: as fast as possible)
+ *  pump read ENDPOINTS COUNT RATE FILE [BYTES FILE2]
+ *      gets keys 0 .. COUNT - 1 until standard input ends (RATE 0: a closed loop of 256 reads);
+ *      with BYTES, each tenth request puts a new key, and its sample goes to FILE2
  *
- *  ENDPOINTS are joined by commas, and each has a connection; each request goes to the next one. Each read has its time, whether or not those before it are answered, so that a slow node hides no latency.
- *  FILE gets a sample for each read: when it was due on CLOCK_MONOTONIC in us (8 bytes), and how long it took in us (8 bytes;
- *  with the highest bit set when it failed, the next one too when it was `overloaded`, all ones when nothing came).
+ *  ENDPOINTS are separated by commas. Each has a connection, and requests use them in turn. Reads
+ *  are sent on schedule even if replies are outstanding, so a slow node hides no latency. FILE gets
+ *  a sample for each read: its due time on CLOCK_MONOTONIC and its latency, 8 bytes each, in us.
+ *  The latency's top bit marks a failure, the next bit `overloaded`, and all ones no reply.
  */
 #include <errno.h>
 #include <poll.h>
@@ -26,11 +27,11 @@
 #include "messages/memory.h"
 
 #define WINDOW 512u         /* puts under way */
-#define READS_WINDOW 256u   /* reads under way without a rate: so many are never refused */
-#define FLIGHTS_MOST 65536u /* reads under way: one that would be more is a failure */
-#define NAP_US 200u         /* where requests are due more often than that, so many at once */
+#define READS_WINDOW 256u   /* reads in flight without a rate: too few to be refused */
+#define FLIGHTS_MOST 65536u /* reads in flight; any further read counts as failed */
+#define NAP_US 200u         /* requests that are due more often are sent in groups */
 #define PUTS_EVERY 10u
-#define PUTS_FIRST ((uint64_t) 1 << 39) /* their keys are nobody else's */
+#define PUTS_FIRST ((uint64_t) 1 << 39) /* beyond all other keys */
 #define FAILED ((uint64_t) 1 << 63)
 #define SHED ((uint64_t) 1 << 62)
 #define SILENCE_US 20000000u
@@ -152,7 +153,7 @@ static uint64_t s_flight (bytes_t id)
 
 static void s_answer (pump_t *self, bytes_t frame)
 {
-    written_t reply; /* of a get it has what all replies have */
+    written_t reply; /* for a get, only the fields common to all replies */
     uint64_t now_us = s_now_us ();
     if (codec_decode (&written_schema, frame, &reply, NULL) != 0)
         return;
@@ -269,7 +270,7 @@ static int s_read (pump_t *self, uint64_t count, uint64_t rate, const char *path
         }
         s_take (self, open ? due_us : now_us + SILENCE_US / 4, open);
         if (open && self->items[2].revents != 0)
-            open = false; /* whoever started us has closed it, or gone */
+            open = false; /* the parent has closed the pipe or exited */
         self->items[2].revents = 0;
     }
     for (size_t i = 0; i < FLIGHTS_MOST; i++)

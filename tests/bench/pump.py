@@ -1,4 +1,6 @@
-"""pump.py - what the benches in Python share: the program `pump` on a cluster, its samples, counters of a host, CPU time."""
+"""pump.py - helpers of the Python benchmarks: running `pump`, its samples, a host's counters, and
+CPU time.
+"""
 import array
 import os
 import subprocess
@@ -19,7 +21,8 @@ def program():
 
 
 def endpoints(nodes):
-    """Who is named again gets one more connection, which has to have another name for ZeroMQ: an address to come from."""
+    """A repeated node gets another connection. ZeroMQ needs a distinct endpoint for that, so a
+    source address is added."""
     names = []
     for node in nodes:
         name = node.client_endpoint
@@ -30,7 +33,7 @@ def endpoints(nodes):
 
 
 def load(nodes, first, count, size, rate=0, wait=True):
-    """Puts new keys; `wait`: to the end, whose line is printed, else the process is returned."""
+    """Puts new keys. With `wait`, prints pump's result line; otherwise returns the process."""
     process = subprocess.Popen([program(), "load", endpoints(nodes), str(first), str(count), str(size), str(rate)],
                                stdout=subprocess.PIPE, text=True)
     return finish(process) if wait else process
@@ -44,8 +47,8 @@ def finish(process):
 
 
 class Reader:
-    """Reads of the keys 0 .. count - 1 at a fixed rate, until `stop`; `put_size`: each tenth is a put of a new key with so
-    many bytes."""
+    """Reads the keys 0 .. count - 1 at a fixed rate, until `stop`. With `put_size`, each tenth
+    request puts a new key with a value of that size."""
 
     def __init__(self, nodes, count, rate, path, put_size=None):
         self.path = path
@@ -57,7 +60,7 @@ class Reader:
         return self.path + ".puts"
 
     def stop(self):
-        """All samples of reads, and the line that pump said."""
+        """All samples of reads, and pump's result line."""
         said = finish(self.process)
         return samples(self.path), said
 
@@ -85,7 +88,7 @@ def cpu_seconds(node):
 
 
 def bytes_sent(node):
-    """Bytes that the host of a node has sent to anybody; the node has a host of its own."""
+    """Bytes that a node's host has sent. The node has a host of its own."""
     with open("/proc/%d/net/dev" % node.process.pid) as file:
         for line in file:
             name, _, rest = line.partition(":")

@@ -1,4 +1,4 @@
-/*  report.h - what a run found: a table for people, JSON for programs, and a page of plots. */
+/*  report.h - the results of a run: a table, JSON, and a page of plots. */
 #ifndef CARTWHEEL_BENCH_REPORT_H
 #define CARTWHEEL_BENCH_REPORT_H
 
@@ -6,10 +6,10 @@
 
 #include "run.h"
 
-/*  A line about the machine, and what else it does: `2026-11-23, version ...`. */
+/*  Prints a line about the machine and its other load: `2026-11-23, version ...`. */
 void report_machine (FILE *file);
 void report_print (const run_t *run);
-/*  What each place promises that has something to promise. */
+/*  Prints the guarantees of each place that has any. */
 void report_promises (const run_t *run);
 /*  To the file of that path, or to the end of the benchmark with a sentence. */
 void report_write_json (const run_t *run, const char *path);

@@ -137,7 +137,7 @@ void run_loads (run_t *self, const run_options_t *options, const load_t *loads, 
         self->rows[i].site =
             s_site (self, places_find (self->rows[i].load->place), self->rows[i].before);
     fprintf (stderr, "%zu loads, %zu rounds:", self->count, options->rounds);
-    /* Twice, for what a node still does after its start only adds to its system calls. */
+    /* Twice, because a node's start-up work can only add system calls. */
     for (size_t i = 0; i < 2 * self->count; i++)
         s_run_row (self, &self->rows[i % self->count], SIZE_MAX);
     for (size_t round = 0; round < options->rounds; round++) {

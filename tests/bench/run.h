@@ -1,8 +1,9 @@
-/*  run.h - several loads, interleaved for several rounds, so that a machine whose speed drifts drifts for all of them.
+/*  run.h - interleaves loads over several rounds, so that drift in the machine's speed affects all
+ *  of them alike.
  *
- *  Before the rounds each load runs twice to warm up, and has its system calls counted, which costs too much for a run that is
- *  timed. Loads of one client run with the servers on one processor, where latency does not depend on where the
- *  kernel puts a thread; all others may use every processor.
+ *  Before the rounds, each load runs twice to warm up, and its system calls are counted. Counting
+ *  is too costly for a timed run. A load with one client shares one processor with its servers, so
+ *  that latency does not depend on thread placement. Other loads may use every processor.
  */
 #ifndef CARTWHEEL_BENCH_RUN_H
 #define CARTWHEEL_BENCH_RUN_H
@@ -13,7 +14,7 @@
 
 #define RUN_NAME_BYTES 80
 
-/*  What is declared of a load. */
+/*  The description of a load. */
 typedef struct {
     const char *place;
     ask_t ask;
@@ -27,7 +28,7 @@ typedef struct {
     const char *before;  /* another one, under the same loads; or NULL */
     size_t rounds;       /* 1 .. MEDIANS_MOST */
     double seconds;      /* of a load, in each round */
-    uint64_t operations; /* or less, after so many; 0: by time alone */
+    uint64_t operations; /* or less, after this many; 0: no limit */
     uint32_t keys;       /* of places with many */
     uint64_t many;       /* operations of a long run (probes.h) */
     const char *only;    /* an extended regular expression on names of loads; NULL: all */
@@ -50,7 +51,7 @@ typedef struct {
     char name[RUN_NAME_BYTES];
     double figures[FIGURES][MEDIANS_MOST]; /* of each round */
     double calls;  /* system calls an operation, the lesser of two counts; -1: none */
-    usage_t usage; /* of all rounds, and so many operations */
+    usage_t usage; /* of all rounds, with their number of operations */
     uint64_t operations;
     uint64_t failed;
     char why[128];
@@ -66,7 +67,7 @@ typedef struct {
 
 /*  `one: get, 1 client`; with another size of value that too. */
 void run_name (const load_t *load, char name[RUN_NAME_BYTES]);
-/*  Runs those loads that the options want and that can run here, and ends their servers. */
+/*  Runs the selected loads that can run here, and ends their servers. */
 void run_loads (run_t *self, const run_options_t *options, const load_t *loads, size_t count);
 void run_clear (run_t *self);
 

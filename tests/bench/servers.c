@@ -139,7 +139,7 @@ static FILE *s_create (const servers_t *self, const char *name)
     return file;
 }
 
-/*  One pair of keys for all: what it costs to encrypt is not whose keys they are. */
+/*  All nodes and clients share one key pair, which does not change the cost of encryption. */
 static void s_make_keys (servers_t *self)
 {
     static const char *const FILES[] = {"all.cert_secret", "keys/all.cert"};

@@ -1,8 +1,8 @@
-/*  servers.h - what a benchmark runs against: a bare echo, or a cluster of nodes, in processes of their own with a folder in
- *  TMPDIR. Peers (peers.h) are servers, too.
+/*  servers.h - the servers of a benchmark: a bare echo, a cluster of nodes, or a peer (peers.h).
+ *  They run as separate processes, with a folder in TMPDIR.
  *
- *  Everything here ends the benchmark with a sentence when it fails. A program that calls keeper_begin first leaves nothing
- *  behind then.
+ *  On failure, these functions end the benchmark with a message. If the program has called
+ *  keeper_begin, nothing is left behind.
  */
 #ifndef CARTWHEEL_BENCH_SERVERS_H
 #define CARTWHEEL_BENCH_SERVERS_H
@@ -27,13 +27,13 @@ typedef struct {
     char secret_key[41];
 } servers_t;
 
-/*  What a cluster is like. */
+/*  The settings of a cluster. */
 typedef struct {
     size_t nodes;
     size_t replicas; /* n; r and w are a majority of it */
     const char *durability;
     bool curve;
-    unsigned cache_mb;   /* 0: what the configuration has by default */
+    unsigned cache_mb;   /* 0: the configuration's default */
     const char *preload; /* a library for the nodes; or NULL */
 } servers_shape_t;
 
@@ -41,11 +41,13 @@ typedef struct {
 void servers_start_echo (servers_t *self);
 /*  A new cluster, ready when it returns. */
 void servers_start_nodes (servers_t *self, const char *program, const servers_shape_t *shape);
-/*  A `cartwheel http` before the first of these nodes, the one that lies beside their program; clients speak to it from here on. */
+/*  Starts `cartwheel http`, from the folder of `program`, in front of the first node. Clients then
+ *  connect to it. */
 void servers_start_http (servers_t *self, const char *program);
 /*  Starts those nodes that do not run, and returns when the cluster is ready. */
 void servers_launch (servers_t *self, const char *program, const char *preload);
-/*  One request without fields to a node. 0, or -1 when there is no answer; the caller closes `reply` either way. */
+/*  Sends a request without fields to a node. Returns 0, or -1 if there is no reply. The caller
+ *  closes `reply` in both cases. */
 int servers_ask (const servers_t *self, size_t index, const char *op, zmq_msg_t *reply);
 /*  Ends all at once, as a crash does. */
 void servers_kill (servers_t *self);
@@ -54,12 +56,13 @@ void servers_stop (servers_t *self);
 
 /*  For a peer's processes. */
 void servers_make_folder (servers_t *self);
-/*  Another server: a program by its path and its words, in that folder, which also gets what it says. `""` is an empty word. */
+/*  Starts another server from a command line. It runs in the servers' folder, which also gets its
+ *  output. `""` is an empty argument. */
 void servers_run (servers_t *self, const char *format, ...) __attribute__ ((format (printf, 2, 3)));
-/*  Ends the benchmark, with what that process had to say. */
+/*  Ends the benchmark, and prints that process's output. */
 void servers_fail (const servers_t *self, size_t number, const char *what);
 
-/*  CPU time of all threads of these processes so far; of one that is gone 0. */
+/*  The CPU time of all threads of these processes so far. A process that has ended counts as 0. */
 uint64_t servers_cpu_ns (const pid_t *pids, size_t count);
 
 #endif

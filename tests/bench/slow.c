@@ -1,7 +1,8 @@
-/*  slow.c - a store whose reads take CARTWHEEL_SLOW microseconds longer, for LD_PRELOAD under a node: what a node does when it is asked
- *  for too much then shows on a machine whose processors have other work too, for they have time to spare.
+/*  slow.c - an LD_PRELOAD library that adds CARTWHEEL_SLOW microseconds to each read of a node's
+ *  store. The node can then be overloaded while the processors have spare time, even on a busy
+ *  machine.
  *
- *  The time is slept, in whole milliseconds; what a sleep took too long is taken off the next one.
+ *  It sleeps in whole milliseconds, and subtracts any excess from the next sleep.
  */
 #include <db.h>
 #include <dlfcn.h>

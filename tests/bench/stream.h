@@ -1,4 +1,4 @@
-/*  stream.h - a TCP connection to one of the other stores: whole writes, and what has come and is not taken yet. */
+/*  stream.h - a TCP connection to another store, with complete writes and buffered reads. */
 #ifndef CARTWHEEL_BENCH_STREAM_H
 #define CARTWHEEL_BENCH_STREAM_H
 
@@ -12,11 +12,11 @@ typedef struct {
     size_t capacity;
 } stream_t;
 
-/*  The endpoint is `tcp://ADDRESS:PORT`. Ends the benchmark when nobody listens there. */
+/*  The endpoint is `tcp://ADDRESS:PORT`. Ends the benchmark if the connection fails. */
 void stream_open (stream_t *self, const char *endpoint);
 void stream_close (stream_t *self);
 void stream_write (stream_t *self, const void *data, size_t size);
-/*  Reads more behind what is there; whether anything came. What was lent of it before is void. */
+/*  Appends to the buffer, and returns whether any bytes arrived. Invalidates earlier views. */
 bool stream_read (stream_t *self, bool wait);
 /*  The bytes that are there. */
 bytes_t stream_view (const stream_t *self);

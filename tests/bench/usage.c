@@ -85,7 +85,7 @@ void usage_since (usage_t *usage, const usage_t *before)
     for (size_t i = 0; i < before->count; i++) {
         usage_thread_t *thread = s_thread (usage, before->threads[i].name);
         const usage_thread_t *then = &before->threads[i];
-        /* A thread that has ended meanwhile took what it had with it. */
+        /* A thread that has ended takes its counters with it. */
         thread->cpu_ns -= then->cpu_ns < thread->cpu_ns ? then->cpu_ns : thread->cpu_ns;
         thread->switches -= then->switches < thread->switches ? then->switches : thread->switches;
     }
@@ -176,7 +176,7 @@ void usage_gather (const pid_t *pids, size_t count, bool together)
 {
     cpu_set_t all, one;
     pid_t us = getpid ();
-    /* Whoever started us may use what we may; we ourselves may be gathered already. */
+    /* The parent's affinity is the full set; this process may be pinned already. */
     if (sched_getaffinity (getppid (), sizeof all, &all) != 0)
         return;
     CPU_ZERO (&one);

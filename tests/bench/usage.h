@@ -1,5 +1,6 @@
-/*  usage.h - what processes have taken of the machine so far, by the names of their threads (/proc/PID/task). The difference
- *  of two looks is what a load cost. Unlike latencies these hold on a busy machine.
+/*  usage.h - the resources that processes have used so far, by thread name (/proc/PID/task). The
+ *  difference of two samples is the cost of a load. Unlike latencies, these figures hold on a busy
+ *  machine.
  */
 #ifndef CARTWHEEL_BENCH_USAGE_H
 #define CARTWHEEL_BENCH_USAGE_H
@@ -24,7 +25,7 @@ typedef struct {
 } usage_t;
 
 void usage_read (const pid_t *pids, size_t count, usage_t *usage);
-/*  Turns `usage` into what was taken since `before`. */
+/*  Turns `usage` into the difference from `before`. */
 void usage_since (usage_t *usage, const usage_t *before);
 void usage_add (usage_t *usage, const usage_t *other);
 uint64_t usage_cpu_ns (const usage_t *usage);
@@ -40,10 +41,11 @@ typedef struct {
 } usage_calls_t;
 
 void usage_count_calls (usage_calls_t *self, const pid_t *pids, size_t count);
-/*  Ends the count; -1: the kernel lets us not. */
+/*  Ends the count. Returns -1 if the kernel does not allow counting. */
 int64_t usage_calls (usage_calls_t *self);
 
-/*  Moves all their threads, and the calling one, to the first processor that we may use, or back to all of those. */
+/*  Pins all their threads, and the calling thread, to the first allowed processor. Without
+ *  `together`, allows all processors again. */
 void usage_gather (const pid_t *pids, size_t count, bool together);
 
 #endif
