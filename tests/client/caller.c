@@ -1,7 +1,7 @@
-/*  caller.c - libcartwheel at the hands of a script: the tests of clients tell it what to do, a line of JSON a request.
+/*  caller.c - lets the client tests drive libcartwheel, with one line of JSON for each request.
  *
- *  tests/client/callers.py has the requests; the callers of the other languages, which stand beside this one, take the same.
- *  Bytes are hexadecimal, and times milliseconds.
+ *  tests/cluster/callers.py defines the requests. The callers for other languages in this folder
+ *  take the same ones. Bytes are hexadecimal, and times are milliseconds.
  */
 #include <errno.h>
 #include <jansson.h>
@@ -57,7 +57,7 @@ static json_t *s_json (cw_bytes_t bytes)
 
 /* ---- requests ---- */
 
-/*  The union of all bytes that the siblings have, and of those that are to be added, in order. */
+/*  A merge function: the sorted union of the bytes of all siblings and the bytes to add. */
 static int s_unite (void *argument, const cw_bytes_t *siblings, size_t count, cw_bytes_t *merged)
 {
     const cw_bytes_t *add = argument;

@@ -5,7 +5,7 @@ import { CartwheelError, Client } from "../../client/node/index.js";
 const fromHex = (text) => (text === undefined ? undefined : Buffer.from(text, "hex"));
 const toHex = (bytes) => bytes.toString("hex");
 
-/*  The union of all bytes that the siblings have, and of those that are to be added, in order. */
+/*  A merge function: the sorted union of the bytes of all siblings and of `value`. */
 const unite = (value) => (siblings) => Buffer.from([...new Set(Buffer.concat([...siblings, value]))].sort((a, b) => a - b));
 
 function call (client, request) {

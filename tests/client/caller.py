@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""caller.py [asyncio] - the Python client at the hands of a script, as caller.c is for C: Client, or AsyncClient."""
+"""caller.py [asyncio] - lets tests drive Python's Client or AsyncClient, as caller.c does for C."""
 import asyncio
 import json
 import os
@@ -14,12 +14,12 @@ OPTIONS = ("floor", "put_id", "r", "w", "strict", "field", "fields")
 
 
 def unite(value):
-    """The union of all bytes that the siblings have, and of those that are to be added, in order."""
+    """A merge function: the sorted union of the bytes of all siblings and of `value`."""
     return lambda siblings: bytes(sorted(set(b"".join(siblings) + value)))
 
 
 def call(client, request):
-    """Begins the call: a reply, or for an AsyncClient what is to be awaited."""
+    """Begins the call. Returns a reply, or an awaitable for an AsyncClient."""
     given = {name: bytes.fromhex(value) if name in BYTES else value for name, value in request.items()}
     options = {name: given[name] for name in OPTIONS if name in given}
     if request["do"] == "get":

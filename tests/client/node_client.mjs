@@ -1,4 +1,6 @@
-/*  node_client.mjs - what only the Node client has to prove: node_client.mjs PART ENDPOINT, with one real node there (test_node_client.py). */
+/*  node_client.mjs - tests specific to the Node client. test_node_client.py runs `node_client.mjs
+ *  PART ENDPOINT` against one real node.
+ */
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:net";
@@ -62,7 +64,7 @@ const parts = {
     late.close();
   },
 
-  /*  One value that is too large is refused, and no other call hears of it. */
+  /*  A value that is too large is refused, and other calls are not affected. */
   async large (client) {
     const values = Array.from({ length: 2000 }, (_, number) => (number === 500 ? Buffer.alloc(3 * VALUE_LIMIT) : "milk"));
     const ends = await Promise.allSettled(values.map((value, number) => client.put(`large ${number}`, value)));

@@ -21,7 +21,7 @@ static void s_send (server_t *self, bytes_t client, bytes_t reply)
     zmq_send (self->router, reply.data, reply.size, ZMQ_DONTWAIT);
 }
 
-/*  The statuses stand at the end of step_t, in the order of STATUSES. */
+/*  The statuses are at the end of step_t, in the order of STATUSES. */
 static const char *s_status (step_t step)
 {
     if (step >= STEP_BAD_REQUEST)
@@ -118,7 +118,7 @@ static bool s_tell_ring (server_t *self, bytes_t client, const request_t *reques
     return true;
 }
 
-/*  Whether it was asked for the largest value, and has one to tell. */
+/*  Whether the request asks for the value limit, and the server has one. */
 static bool s_tell_limit (server_t *self, bytes_t client, const request_t *request)
 {
     unsigned limit = atomic_load (&self->value_limit);
@@ -136,7 +136,8 @@ static bool s_tell_limit (server_t *self, bytes_t client, const request_t *reque
 
 /* ---- misbehaviour ---- */
 
-/*  Not MessagePack; a map cut short; an array that declares 2^32 - 1 items; no delimiter; a frame too many. */
+/*  Sends five bad replies: not MessagePack, a truncated map, an array that declares 2^32 - 1 items,
+ *  no delimiter, and an extra frame. */
 static void s_send_garbage (server_t *self, bytes_t client, bytes_t proper)
 {
     s_send (self, client, bytes_text ("\xc1 no reply at all"));

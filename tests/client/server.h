@@ -1,7 +1,8 @@
-/*  server.h - a node for tests of the client library that misbehaves as it is told to.
+/*  server.h - a mock node with scripted faults, for tests of the client library.
  *
- *  A thread with a ROUTER. The nth request that it gets is answered as the nth step says, the ones after the last
- *  step as STEP_OK. A server that was given a ring answers `ring` with it, which counts as no request. What it got can be looked at once it was stopped.
+ *  It is a thread with a ROUTER. The nth step decides the reply to the nth request; later requests
+ *  get STEP_OK. A server that was given a ring answers `ring` with it, which does not count as a
+ *  request. The received requests can be inspected after server_stop.
  */
 #ifndef CARTWHEEL_TESTS_SERVER_H
 #define CARTWHEEL_TESTS_SERVER_H
@@ -14,18 +15,18 @@
 #define SERVER_REQUESTS 64u
 
 typedef enum {
-    STEP_OK, /* what the op asks for; a get has one value, "v1" for the first request, "v2" ... */
-    STEP_TWICE,     /* the same, two times */
-    STEP_SIBLINGS,  /* a get with three values, one of them empty */
-    STEP_NOT_FOUND, /* a get of a key without a value */
-    STEP_SILENT,    /* nothing */
-    STEP_LATE,      /* nothing now; the answer comes right before that of the next request */
-    STEP_CLOSE, /* nothing, and the connection is closed; the server comes back at the same endpoint */
-    STEP_GARBAGE,     /* five frames that are no replies, then a proper one */
-    STEP_FLOOD,       /* replies with other ids, until the server is stopped */
-    STEP_NO_STATUS,   /* the right id, and no status */
-    STEP_ODD_STATUS,  /* a status that nobody knows */
-    STEP_NO_FIELDS,   /* ok, without the fields that it should have */
+    STEP_OK,         /* a normal reply; a get has one value, "v1" for the first request, "v2" ... */
+    STEP_TWICE,      /* the same, two times */
+    STEP_SIBLINGS,   /* a get with three values, one of them empty */
+    STEP_NOT_FOUND,  /* a get of a key without a value */
+    STEP_SILENT,     /* nothing */
+    STEP_LATE,       /* nothing now; the answer comes right before that of the next request */
+    STEP_CLOSE,      /* no reply; closes the connection, and binds the same endpoint again */
+    STEP_GARBAGE,    /* five frames that are no replies, then a proper one */
+    STEP_FLOOD,      /* replies with other ids, until the server is stopped */
+    STEP_NO_STATUS,  /* the right id, and no status */
+    STEP_ODD_STATUS, /* an unknown status */
+    STEP_NO_FIELDS,  /* ok, without the fields that it should have */
     STEP_BAD_REQUEST, /* and the other statuses, with a sentence that holds control bytes */
     STEP_BAD_CONTEXT,
     STEP_TOO_LARGE,
@@ -50,7 +51,7 @@ typedef struct {
     _Atomic (const rings_t *) ring; /* the test's; NULL: `ring` is a request like others */
     atomic_uint rings_told;
     atomic_uint
-        value_limit; /* what `ping` answers, which counts as no request; 0: `ping` is one like others */
+        value_limit; /* in the reply to `ping`, which takes no step; 0: `ping` takes a step */
     /* After server_stop: */
     request_t requests[SERVER_REQUESTS]; /* views into frames */
     bytes_t frames[SERVER_REQUESTS];
@@ -66,7 +67,7 @@ server_t *server_new (const step_t *steps, size_t count);
 #define STEPS(...) \
     (const step_t[]){__VA_ARGS__}, sizeof ((const step_t[]){__VA_ARGS__}) / sizeof (step_t)
 
-/*  Ends the thread; what the server got can be read afterwards. May be called twice. */
+/*  Ends the thread. The received requests can then be read. May be called twice. */
 void server_stop (server_t *self);
 void server_destroy (server_t **self_p);
 

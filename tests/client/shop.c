@@ -1,7 +1,8 @@
-/*  shop.c - programs that people write on libcartwheel: shop KIND NAME SEED ENDPOINT ...
+/*  shop.c - typical applications on libcartwheel: shop KIND NAME SEED ENDPOINT ...
  *
- *  `cart` has carts that devices fill at the same time, `sessions` the sessions of a server with threads, `import` many puts at
- *  once. shop.py, the same in Python, says more; tests/cluster/test_applications.py judges what they print.
+ *  `cart` fills carts from several devices at once, `sessions` keeps the sessions of a threaded
+ *  server, and `import` sends many puts at once. shop.py has the details.
+ *  tests/cluster/test_applications.py checks the output.
  */
 #include <math.h>
 #include <poll.h>
@@ -43,7 +44,7 @@ typedef struct {
 
 typedef struct {
     char key[2 * WORD_CHARS];
-    char word[WORD_CHARS]; /* what the value begins with */
+    char word[WORD_CHARS]; /* the start of the value */
     char *value;
     uint8_t put_id[CW_PUT_ID_BYTES];
 } entry_t;
@@ -96,8 +97,8 @@ static bool s_pause (int most_ms)
     return poll (&input, 1, most_ms) > 0;
 }
 
-/*  A value that begins with a word of its own, which says how long the rest is. A few are so large that the node is asked for its
- *  limit. */
+/*  Makes a value that begins with a unique word, which gives the length of the rest. A few values
+ *  are large enough to make the client ask for the node's limit. */
 static void s_fill (worker_t *self, entry_t *entry, const char *word)
 {
     int size = s_random (self) > RARE ? (int) pow (10, 4 * s_random (self)) : LARGE_BYTES;
@@ -195,7 +196,7 @@ static bool s_find (worker_t *self, const entry_t *entry)
     return found;
 }
 
-/*  Who logs in is known on the next page; half of all log out. */
+/*  A login must be visible on the next page. Half of the users log out. */
 static void s_session (worker_t *self, unsigned number)
 {
     entry_t entry = {0};
@@ -216,7 +217,7 @@ static void s_session (worker_t *self, unsigned number)
 
 /* ---- an import ---- */
 
-/*  What failed is in the next batch again. */
+/*  Failed puts are repeated in the next batch. */
 static void s_import (worker_t *self)
 {
     entry_t *entries = calloc (BATCH, sizeof *entries);

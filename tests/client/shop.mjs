@@ -1,7 +1,8 @@
-/*  shop.mjs - programs that people write on the Node client: shop.mjs KIND NAME SEED ENDPOINT ...
+/*  shop.mjs - typical applications on the Node client: shop.mjs KIND NAME SEED ENDPOINT ...
  *
- *  `cart` has carts that devices fill at the same time, `sessions` the sessions of a server, `import` many puts at once. shop.py, the
- *  same in Python, says more; tests/cluster/test_applications.py judges what they print.
+ *  `cart` fills carts from several devices at once, `sessions` keeps the sessions of a server, and
+ *  `import` sends many puts at once. shop.py has the details. tests/cluster/test_applications.py
+ *  checks the output.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync, writeSync } from "node:fs";
@@ -31,10 +32,12 @@ const rest = (most) => pause(random() * 2 * most);
 const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
 const SCHEDSTAT = "/proc/self/schedstat";
 const isCounted = existsSync(SCHEDSTAT);
-/*  How long the thread of all JavaScript has waited for a processor; 0 where the kernel does not count that. */
+/*  The time that the JavaScript thread has waited for a processor; 0 if the kernel does not count
+ *  it. */
 const starvedMs = () => (isCounted ? Number(readFileSync(SCHEDSTAT, "utf8").split(" ")[1]) / 1e6 : 0);
 
-/*  A value that begins with a word of its own, which says how long the rest is. A few are so large that the node is asked for its limit. */
+/*  A value that begins with a unique word, which gives the length of the rest. A few values are
+ *  large enough to make the client ask for the node's limit. */
 function valueOf (word) {
   const size = random() > RARE ? Math.floor(10 ** (4 * random())) : LARGE_BYTES;
   return [`${word}:${size}`, `${word}:${size} ${".".repeat(size)}`];
@@ -69,7 +72,7 @@ async function cart (client, me, number) {
   await note("add", key, item, () => client.update(key, unite));
 }
 
-/*  Who logs in is known on the next page; half of all log out. */
+/*  A login must be visible on the next page. Half of the users log out. */
 async function session (client, me, number) {
   const key = `session/${me}.${number}`;
   const put = ([word, value], context, putId = randomBytes(16)) =>
@@ -81,7 +84,7 @@ async function session (client, me, number) {
   if (seen !== null && random() < 0.5) await note("delete", key, "-", () => client.delete(key, seen.context));
 }
 
-/*  Many at once; what failed is tried again with the next ones. */
+/*  Failed puts are repeated in the next batch. */
 const waiting = new Map();
 async function bringIn (client, me, batch) {
   for (let number = batch * BATCH; waiting.size < BATCH; number++) {

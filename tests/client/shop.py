@@ -1,11 +1,13 @@
 #!/usr/bin/python3
-"""shop.py KIND NAME SEED ENDPOINT ... - programs that people write on the Python client: `cart` has carts that devices fill at the
-same time, `sessions` the sessions of a server with threads, `shared-sessions` the same with one client for all threads, `async-sessions`
-with asyncio, `import` many puts at once.
+"""shop.py KIND NAME SEED ENDPOINT ... - typical applications on the Python client.
 
-A program goes on until its standard input ends. Each call is a line: what was done, key, value, outcome, when it began and ended, and
-how long its thread had no processor meanwhile, in ms. tests/cluster/test_applications.py judges them, and has the other
-languages' programs too, which stand beside this one.
+`cart` fills carts from several devices at once. `sessions` keeps the sessions of a threaded server,
+`shared-sessions` does so with one client for all threads, and `async-sessions` with asyncio.
+`import` sends many puts at once.
+
+A program runs until its standard input ends. It prints a line for each call: operation, key, value,
+outcome, start, end, and the time that its thread waited for a processor, in ms.
+tests/cluster/test_applications.py checks these lines, and those of shop.c and shop.mjs.
 """
 import asyncio
 import contextlib
@@ -37,7 +39,7 @@ def over():
 
 
 def starved():
-    """Seconds that this thread has waited for a processor; 0 where the kernel does not count them."""
+    """Seconds that this thread has waited for a processor; 0 if the kernel does not count them."""
     if not os.path.exists(SCHEDSTAT):
         return 0.0
     with open(SCHEDSTAT) as file:
@@ -72,7 +74,8 @@ def write(op, key, value, status, began, ended, late):
 
 
 def value_of(word, rng):
-    """Begins with a word of its own that says how long the rest is. A few are so large that the node is asked for its limit."""
+    """A value that begins with a unique word, which gives the length of the rest. A few values are
+    large enough to make the client ask for the node's limit."""
     size = int(10 ** rng.uniform(0, 4)) if rng.random() > RARE else LARGE
     return "%s:%d" % (word, size), "%s:%d " % (word, size) + size * "."
 
@@ -81,7 +84,7 @@ def token(value):
     return value.decode().split(" ")[0]
 
 
-# ---- what the programs do: they yield calls, and get replies, or None for an error ----
+# ---- the programs: they yield calls, and get replies, or None for an error ----
 
 def cart(me, rng):
     """All programs fill the same carts."""
@@ -96,7 +99,7 @@ def cart(me, rng):
 
 
 def sessions(me, rng):
-    """Who logs in is known on the next page; half of all log out."""
+    """A login must be visible on the next page. Half of the users log out."""
     number = 0
     while True:
         number += 1
@@ -166,7 +169,7 @@ async def serve():
 
 
 def bring_in():
-    """What failed is in the next batch again."""
+    """Failed puts are repeated in the next batch."""
     rng, number, waiting = new_rng(0), 0, {}
     with Client(*nodes(rng), timeout=TIMEOUT) as client:
         while not over():

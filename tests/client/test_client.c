@@ -40,8 +40,8 @@ static cw_status_t s_put (cw_client_t *client, cw_result_t *result)
     return cw_put (client, "key", 3, "value", 5, NULL, result);
 }
 
-/*  A client that the server has answered, so that a short time-out is for what follows alone: on a busy machine the connection
- *  may take longer. */
+/*  A client that is already connected. On a busy machine, connecting may take longer than the short
+ *  time-out under test. */
 static cw_client_t *s_connected (const server_t *server, int timeout_ms)
 {
     cw_client_t *client = cw_new (server->endpoint, timeout_ms);
@@ -52,7 +52,7 @@ static cw_client_t *s_connected (const server_t *server, int timeout_ms)
     return client;
 }
 
-/* ---- what is sent and what comes back ---- */
+/* ---- requests and replies ---- */
 
 Test (client, refuses_what_is_no_list_of_endpoints)
 {
@@ -298,7 +298,7 @@ Test (client, refuses_sizes_that_no_node_takes_without_asking)
     server_destroy (&server);
 }
 
-/* ---- silence, lateness, lies ---- */
+/* ---- missing, late and wrong replies ---- */
 
 Test (client, a_new_connection_knows_no_clock_of_the_one_before)
 {
@@ -445,7 +445,7 @@ Test (client, a_refusal_after_a_silent_try_leaves_the_doubt)
     cr_expect_eq (s_put (client, NULL), CW_UNKNOWN);
     cw_destroy (&client);
     server_destroy (&server);
-    /* And what can only be wrong from the beginning is no doubt. */
+    /* An error that the first try would also have got leaves no doubt. */
     server = server_new (STEPS (STEP_OK, STEP_SILENT, STEP_BAD_CONTEXT));
     client = s_connected (server, 2 * ANSWER_MS);
     cr_expect_eq (s_put (client, NULL), CW_BAD_CONTEXT);
@@ -506,7 +506,8 @@ static cw_client_t *s_client_of (const char *first, const char *second, int time
     return cw_new (endpoints, timeout_ms);
 }
 
-/*  Never answers. On a busy machine a connection may take longer than the client waits for it, and it then asks this node again. */
+/*  A server that never answers. It has several steps, because on a busy machine the client may time
+ *  out while connecting, and retry. */
 #define SILENT STEPS (STEP_SILENT, STEP_SILENT, STEP_SILENT, STEP_SILENT, STEP_SILENT, STEP_SILENT)
 
 Test (client, goes_on_to_the_next_node_and_stays_there)

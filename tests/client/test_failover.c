@@ -1,4 +1,5 @@
-/*  test_failover.c - libcartwheel among several nodes, of which some are dead, slow, or unable to serve. */
+/*  test_failover.c - libcartwheel with several nodes, some of them dead, slow or unable to serve.
+ */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <string.h>
@@ -8,7 +9,8 @@
 #include "server.h"
 
 #define TIMEOUT_MS 6000
-/*  What a call takes at most that waits for no time-out, on a slow machine. A share of the time is longer. */
+/*  The longest call without a time-out on a slow machine. One node's share of a time-out is
+ *  longer. */
 #define PROMPT_MS 1000
 
 static uint64_t s_now_ms (void)
@@ -31,7 +33,7 @@ static cw_status_t s_get (cw_client_t *client)
     return status;
 }
 
-/*  An endpoint where nobody listens. */
+/*  An endpoint without a listener. */
 static void s_nowhere (char endpoint[64])
 {
     server_t *server = server_new (STEPS (STEP_OK));
@@ -126,7 +128,7 @@ Test (failover, later_tries_are_longer)
     server_destroy (&server);
 }
 
-/*  Nodes that say so are as slow as those that say nothing. */
+/*  Nodes that reply with a time-out are as slow as silent nodes. */
 Test (failover, what_a_brief_try_did_not_settle_is_tried_at_length)
 {
     for (int write = 0; write < 2; write++) {
@@ -168,7 +170,7 @@ Test (failover, a_node_that_dies_in_the_middle_costs_no_error)
     server_destroy (&third);
 }
 
-/*  Whatever a node answers that only concerns itself, the next one is asked, with the same put_id. */
+/*  After an error that concerns only one node, the client asks the next with the same put_id. */
 Test (failover, a_node_that_cannot_serve_is_left)
 {
     const step_t steps[] = {STEP_UNAVAILABLE, STEP_OVERLOADED, STEP_READ_ONLY};

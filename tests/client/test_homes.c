@@ -1,4 +1,5 @@
-/*  test_homes.c - libcartwheel that goes straight to a key's home, among homes that die, move and lie. */
+/*  test_homes.c - libcartwheel routes to a key's homes, while they die, move or report wrong rings.
+ */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -98,7 +99,8 @@ static cw_traffic_t s_traffic (const fixture_t *self)
     return traffic;
 }
 
-/*  Gets, a few milliseconds apart since a server remembers no more than 64 of them, until one began with a home. */
+/*  Repeats a get until it starts at a home. Pauses between gets, because a server records only 64
+ *  requests. */
 static void s_get_until_direct (fixture_t *self)
 {
     const struct timespec pause = {.tv_nsec = 20000000};
@@ -111,7 +113,7 @@ static void s_get_until_direct (fixture_t *self)
     }
 }
 
-/*  Gets, more seldom, until so many rings were taken. */
+/*  Repeats a get, with longer pauses, until the client has taken `rings` rings. */
 static void s_get_until_rings (fixture_t *self, uint64_t rings)
 {
     const struct timespec pause = {.tv_nsec = 200000000};
@@ -189,7 +191,7 @@ Test (homes, dead_homes_are_passed_over)
     buffer_clear (&shown.owners);
 }
 
-/*  What each home took lately is given here, since no server is slow to order. */
+/*  Sets the recent latency of each home, because a mock server cannot be made slow on demand. */
 static void s_give_times (const fixture_t *self, size_t slow, uint64_t slow_us, uint64_t quick_us)
 {
     for (size_t i = 1; i < self->client->count; i++) {
@@ -236,7 +238,7 @@ Test (homes, a_slow_home_comes_after_a_quick_one_for_a_while)
     buffer_clear (&shown.owners);
 }
 
-/*  Both homes keep silent on two requests: one of them gets the write twice, and then the other home. */
+/*  Each home ignores two requests. One home gets the write twice, and then the other gets it. */
 Test (homes, a_write_without_an_answer_goes_to_its_home_again_and_then_to_another)
 {
     fixture_t self;
@@ -295,7 +297,8 @@ Test (homes, what_is_no_ring_changes_nothing)
     buffer_clear (&shown.owners);
 }
 
-/*  A home that is none any more says `unavailable`; the ring is asked for again soon, and its connection is closed. */
+/*  A former home replies `unavailable`. The client soon fetches the ring again, and closes that
+ *  connection. */
 Test (homes, a_ring_that_changed_is_noticed_by_what_fails)
 {
     fixture_t self;

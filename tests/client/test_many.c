@@ -1,4 +1,5 @@
-/*  test_many.c - cw_many: what tests/client/cases.json, which all languages share, has no words for. */
+/*  test_many.c - cases of cw_many that the shared table, tests/client/cases.json, cannot express.
+ */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -103,7 +104,7 @@ Test (many, gets_are_few_until_one_is_answered)
     server_destroy (&server);
 }
 
-/*  How the first of so many puts ends on a node that keeps silent. */
+/*  The status of the first of `count` puts to a silent node. */
 static cw_status_t s_put_many (size_t count, int timeout_ms)
 {
     static const char value[800000]; /* so that few are under way, as the server wants it */
@@ -126,8 +127,8 @@ static cw_status_t s_put_many (size_t count, int timeout_ms)
     return status;
 }
 
-/*  The time-out is for the nodes, not for what the library does with many calls before it asks them. On a busy machine it may be over
- *  before anything is sent, so there is more than one try. */
+/*  The time-out excludes the time in which the library prepares the calls. On a busy machine it may
+ *  still expire before anything is sent, so the test has several tries. */
 Test (many, time_begins_when_all_are_ready)
 {
     cw_status_t status = CW_NO_NODE;

@@ -59,7 +59,7 @@ Test (node_order, one_that_failed_comes_after_the_others)
     cr_expect_eq (node_order_next (&self.client, 3, NOW_MS), 1, "it was not asked yet");
     node_order_tried (&self.client, 1);
     cr_expect_eq (node_order_next (&self.client, 0, NOW_MS), 2, "all were asked, and it failed");
-    /* The next call asks anew. */
+    /* The next call asks again. */
     self.client.traffic.requests++;
     node_order_tried (&self.client, 0);
     cr_expect_eq (node_order_next (&self.client, 0, NOW_MS + 500), 1, "its time is over");

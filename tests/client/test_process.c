@@ -1,4 +1,6 @@
-/*  test_process.c - the client within its program: forks, file descriptors that run out, memory that a failed call leaves behind. */
+/*  test_process.c - the client in its process: forks, exhausted descriptors, and leaks after failed
+ *  calls.
+ */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <string.h>
@@ -80,7 +82,7 @@ Test (process, a_write_in_doubt_is_sent_again_with_the_context_of_its_result)
     server_destroy (&server);
 }
 
-/*  What is far over the limit would end the connection. */
+/*  If it were sent, a value far over the limit would end the connection. */
 Test (process, a_value_that_is_too_large_stays_here_and_stops_no_other)
 {
     static uint8_t value[2000000];

@@ -1,4 +1,4 @@
-/*  test_route.c - the table that a client makes of a ring, and what it does not take for one. */
+/*  test_route.c - the client's routing table, and the rings that it rejects. */
 #include <criterion/criterion.h>
 #include <stdlib.h>
 #include <string.h>
@@ -214,7 +214,7 @@ Test (route, refuses_what_the_contract_does_not_allow)
     s_end (&self);
 }
 
-/*  A sanitizer sees what this would miss. */
+/*  A sanitizer finds the errors that the assertions miss. */
 Test (route, any_bytes_make_a_table_or_none)
 {
     fixture_t self;

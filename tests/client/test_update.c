@@ -175,7 +175,7 @@ Test (update, a_write_that_was_acknowledged_stays_done)
     server_destroy (&server);
 }
 
-/*  Somebody deleted it since, or the read reached only who does not have it yet. */
+/*  Another client has deleted the key, or the read reached only replicas without the write. */
 Test (update, a_write_that_is_not_found_afterwards_was_done_all_the_same)
 {
     server_t *server = server_new (STEPS (STEP_OK, STEP_OK, STEP_NOT_FOUND));

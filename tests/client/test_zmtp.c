@@ -1,4 +1,4 @@
-/*  test_zmtp.c - the client's own ZMTP against a peer that says exactly what the test wants: in pieces, out of order, too much. */
+/*  test_zmtp.c - the client's ZMTP against a scripted peer: split, misordered and excess input. */
 #include <criterion/criterion.h>
 #include <netinet/in.h>
 #include <stdio.h>
@@ -78,7 +78,7 @@ static void s_greet (rig_t *self)
     cr_assert (s_until_ready (self));
 }
 
-/*  The next message, or what came in its place. */
+/*  The next message, or the error in its place. */
 static int s_next (rig_t *self, bytes_t *body)
 {
     int got = 0;

@@ -1,6 +1,6 @@
-/*  drive.h - for tests of roles: a role under hand-made events, and its effects to look at.
+/*  drive.h - steps a role with scripted events, and exposes its effects.
  *
- *  Each step forgets the effects of the step before. Time stands still unless a test moves it.
+ *  Each step discards the previous step's effects. Time advances only when a test moves it.
  */
 #ifndef CARTWHEEL_TEST_DRIVE_H
 #define CARTWHEEL_TEST_DRIVE_H
@@ -148,8 +148,8 @@ static inline effect_t *drive_sent (drive_t *self, message_type_t type, size_t i
 
 /* ---- rings ---- */
 
-/*  A snapshot as node 1 has it: members 1 to `count`, all up and reachable, and slot s of partition p with node
- *  (p + s) % count + 1, as far as there are nodes. */
+/*  A snapshot of node 1 with members 1 to `count`, all up and reachable. Node (p + s) % count + 1
+ *  owns slot s of partition p. Slots beyond `count` are vacant. */
 static inline message_t *drive_snapshot (const settings_t *settings, size_t count)
 {
     message_t *message = message_new (MESSAGE_snapshot);
@@ -198,7 +198,7 @@ static inline uint64_t drive_load (const ring_t *ring, uint64_t node)
 
 /* ---- states ---- */
 
-/*  The encoding of a state with one sibling for each of `count` dots (actor, 1) .. of the actors given. */
+/*  An encoded state with one sibling for each of the `count` actors, with the dot (actor, 1). */
 static inline bytes_t drive_state (const uint64_t *actors, size_t count, bytes_t value)
 {
     object_t object = {0};

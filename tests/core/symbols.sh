@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-#  symbols.sh - proves that core/ and messages/ are pure: what their objects ask of the outside is on a list.
+#  symbols.sh - proves that core/ and messages/ are pure: they call only listed functions.
 #
-#  A role may have no clock, file, socket, thread, environment or randomness of its own, or the simulator would not run
-#  what the node runs. The linker knows best what code calls, so this reads the undefined symbols of the libraries
-#  and holds them against symbols.allow. It also refuses variables that can change: what is shared is a message.
-#  Symbols that a compiler adds (stack protector, sanitizers, coverage) are passed over by name.
+#  A role must not use a clock, file, socket, thread, environment or randomness of its own.
+#  Otherwise the simulator would not run the same code as the node. This script compares the
+#  libraries' undefined symbols with symbols.allow. It also refuses mutable variables, because roles
+#  share only messages. Symbols that a compiler adds (stack protector, sanitizers, coverage) are
+#  skipped by name.
 set -euo pipefail
 export LC_ALL=C
 here=$(cd "$(dirname "$0")" && pwd)
@@ -15,19 +16,19 @@ failed=0
 
 added_by_compilers='^(__stack_chk_fail|_GLOBAL_OFFSET_TABLE_|__[a-z]+_chk|__gcov_.*|__llvm_.*|__(asan|ubsan|tsan|sanitizer|lsan|sancov)_.*)$'
 
-# The lines of one section of symbols.allow, as an extended regular expression; a * stands for any ending.
+# One section of symbols.allow as an extended regular expression. A * matches any ending.
 s_allowed () {
     sed -n "/^\[$1\]/,/^\[/p" "$here/symbols.allow" | sed -e '/^\[/d' -e 's/#.*//' |
         tr -s ' \t' '\n\n' | sed -e '/^$/d' -e 's/\*$/.*/' | paste -sd '|'
 }
 
-# What the archives given need from outside themselves.
+# The symbols that the given archives use and do not define.
 s_needed () {
     nm --format=posix "$@" | awk '$2 == "U" || $2 == "w" { need[$1] = 1 } $2 ~ /^[A-TV-Zi]$/ { have[$1] = 1 }
         END { for (name in need) if (!(name in have)) print name }' | sort
 }
 
-# Names from standard input that the section does not allow; $2 is a file of names that are allowed besides.
+# Prints the names on standard input that the section does not allow. The file $2 allows more names.
 s_refused () {
     grep -Ev "$added_by_compilers" | grep -Evx "$(s_allowed "$1")" | grep -Fvx -f "$2" || true
 }

@@ -1,5 +1,5 @@
-/*  test_assignment.c - the first slot that one holder may take from another, against a look through all slots, while they change
- *  hands.
+/*  test_assignment.c - the first slot that one holder may take from another, compared with a scan
+ *  of all slots while their holders change.
  */
 #include <criterion/criterion.h>
 

@@ -1,4 +1,6 @@
-/*  test_availability.c - what clients can have of each partition, by who is reached, what is rebuilt, and who has room. */
+/*  test_availability.c - the availability of each partition, given unreachable nodes, rebuilding
+ *  slots and full disks.
+ */
 #include "drive.h"
 
 #include "core/availability.h"
@@ -67,7 +69,7 @@ Test (availability, others_stand_in_for_owners_in_writes_alone)
     scene_t scene = s_scene (5);
     member_t *members = scene.snapshot->snapshot.members.items;
     members[1].reachable = members[2].reachable = false;
-    /* Partitions 0, 1 and 2 have two of the nodes 2 and 3 each, or one of them; the last has none. */
+    /* Partitions 0, 1 and 2 each have node 2, node 3 or both. The last has neither. */
     availability_t availability = s_look (&scene);
     cr_assert_eq (availability.unreadable, 2);
     cr_assert_eq (availability.unwritable, 0);

@@ -1,12 +1,12 @@
-/*  test_bootstrap_guard.c - a node that was told of a cluster, or of a seed that does not know yet, founds none; and nobody waits for a
- *  cluster that is gone.
+/*  test_bootstrap_guard.c - a node founds no cluster if it knows of one, or of an undecided seed.
+ *  No node waits for a cluster that is gone.
  */
 #include "tests/actors/gossip/mesh.h"
 
 #include "actors/gossip/hello.h"
 #include "core/ring.h"
 
-/*  A cluster of the first `count` nodes with a record, each of which names itself first among its seeds. */
+/*  A cluster of the first `count` nodes, with one record. Each node is its own first seed. */
 static void s_open (mesh_t *mesh, size_t count)
 {
     mesh_open (mesh, count, 16, 3);
@@ -60,7 +60,8 @@ Test (bootstrap_guard, a_seed_that_looks_at_its_folder_is_waited_for)
 
 Test (bootstrap_guard, who_was_told_of_a_cluster_founds_none)
 {
-    /* The first seed is replaced on another address, and those who told it of their cluster are slow to take it in, or gone. */
+    /* The first seed is replaced at another address. The members that told it of their cluster
+     * admit it late, or are gone. */
     for (int gone = 0; gone < 2; gone++) {
         mesh_t mesh;
         s_open (&mesh, 3);
@@ -125,7 +126,7 @@ Test (bootstrap_guard, a_cluster_of_other_settings_is_one)
     mesh_close (&mesh);
 }
 
-/*  The node begins anew with an empty folder in the place of the one that it had. */
+/*  Restarts the node with an empty folder in place of its old one. */
 static void s_set_aside (mesh_t *mesh, size_t node)
 {
     mesh_stop (mesh, node);
@@ -135,7 +136,8 @@ static void s_set_aside (mesh_t *mesh, size_t node)
 
 Test (bootstrap_guard, a_folder_that_was_moved_aside_leaves_its_cluster)
 {
-    /* The founder has no seeds, the last node waits for operators; each comes back, also when nobody is there at first. */
+    /* The founder has no seeds, and the last node joins manually. Each comes back, even if its
+     * peers are absent at first. */
     for (size_t which = 0; which < 3; which += 2)
         for (int alone = 0; alone < 2; alone++) {
             mesh_t mesh;

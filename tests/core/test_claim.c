@@ -1,4 +1,6 @@
-/*  test_claim.c - who should own which slot: even by weight, distinct by node and zone, few moves, the same everywhere. */
+/*  test_claim.c - slot assignment: balanced by weight, distinct by node and zone, with few moves,
+ *  and deterministic.
+ */
 #include <criterion/criterion.h>
 
 #include <stdio.h>
@@ -78,7 +80,7 @@ static size_t s_moved (const fixture_t *self, const uint64_t *before)
     return moved;
 }
 
-/*  Claims, and returns what it was before. */
+/*  Runs the claim again, and returns the previous owners. */
 static uint64_t *s_claim_again (fixture_t *self)
 {
     uint64_t *before = self->owners;
@@ -344,7 +346,7 @@ Test (claim, who_leaves_moves_little_more_than_it_held)
         cr_assert_eq (s_held (&cluster, gone), 0);
         cr_assert_leq (10 * moved, 14 * held, "%zu moved for %u", moved, held);
         for (int state = MEMBER_LEFT; state <= MEMBER_REMOVED; state++) {
-            cluster.items[gone].state = (uint8_t) state; /* what it is called matters not */
+            cluster.items[gone].state = (uint8_t) state; /* the exact state does not matter */
             cluster.items[gone].left = state == MEMBER_LEFT ? 7 : 0; /* unknown: the last */
             uint64_t *leaving = s_claim_again (&cluster);
             cr_assert_eq (s_moved (&cluster, leaving), 0);
@@ -493,7 +495,7 @@ Test (claim, with_a_memory_it_is_the_same)
 
 Test (claim, it_is_the_same_on_every_machine)
 {
-    /* A fingerprint of three targets: whoever changes this lets two versions of the program disagree. */
+    /* A fingerprint of three targets. If it changes, two versions of the program disagree. */
     uint64_t sum = 0;
     for (size_t count = 5; count <= 9; count += 2) {
         fixture_t cluster = s_cluster (count, 256, 3);
@@ -507,7 +509,7 @@ Test (claim, it_is_the_same_on_every_machine)
     cr_assert_eq (sum, 7323958827744666418u, "%llu", (unsigned long long) sum);
 }
 
-/*  Twenty machines come to one, in rooms of which some are crowded: thousands of slots go by chains. */
+/*  Twenty machines join one, in zones of uneven size. Thousands of slots move along chains. */
 Test (claim, many_slots_go_by_chains_in_no_time)
 {
     static const char rooms[] = "10002020304204423400";

@@ -1,5 +1,6 @@
-/*  test_context.c - contexts against sets of dots: three actors, counters of 1 to 6, so that each context is a set of 18
- *  bits that is computed here without the code under test. Then the blob: cut, flipped, foreign, forged.
+/*  test_context.c - contexts compared with sets of dots. With three actors and counters from 1 to
+ *  6, a context is a set of 18 bits, computed without the code under test. Also tests truncated,
+ *  corrupted, foreign and forged blobs.
  */
 #include <criterion/criterion.h>
 #include <string.h>
@@ -22,7 +23,7 @@ static dot_t s_dot (unsigned bit)
     return (dot_t){.actor = s_actors[bit / COUNTERS], .counter = bit % COUNTERS + 1};
 }
 
-/*  What the context covers, read off its lists from end to end. */
+/*  The dots that the context covers, from a full scan of its lists. */
 static uint32_t s_set (const context_t *context)
 {
     uint32_t set = 0;
@@ -46,7 +47,7 @@ static void s_append (dot_list_t *list, dot_t dot)
     list->items[list->count++] = dot;
 }
 
-/*  A valid context: any counters, any of what they reach excepted. */
+/*  A valid context with random counters, and random exceptions below them. */
 static context_t s_random (rng_t *rng)
 {
     context_t context = {0};
@@ -146,7 +147,7 @@ Test (context, includes_is_superset)
 
 Test (context, what_lies_past_the_vector_may_be_excepted)
 {
-    /* The other reaches further, but only to what it excepts: it covers no more. */
+    /* The other vector is longer, but excepts all further dots, so it covers no more. */
     context_t mine = {0};
     context_t other = {0};
     s_append (&mine.vv, (dot_t){.actor = 7, .counter = 2});
@@ -225,7 +226,7 @@ Test (context, except_takes_out_one_dot)
     }
 }
 
-/*  Validity as the header has it: sorted, nothing twice, each exception within the vector's reach. */
+/*  Validity as context.h defines it: sorted, no duplicates, each exception within the vector. */
 static bool s_valid (const context_t *context)
 {
     bool valid = true;
@@ -251,7 +252,7 @@ Test (context, valid_is_sorted_once_and_reached)
     for (unsigned i = 0; i < CASES; i++) {
         context_t context = s_random (&rng);
         cr_assert (context_valid (&context));
-        /* One change at one place: another dot, or two that stand the wrong way round. */
+        /* One change: a different dot, or two dots in the wrong order. */
         dot_list_t *list = rng_below (&rng, 2) ? &context.vv : &context.ex;
         if (list->count > 0)
             list->items[rng_below (&rng, list->count)] = s_dot ((unsigned) rng_below (&rng, DOTS));
@@ -294,7 +295,7 @@ static bytes_t s_sealed (uint64_t seed)
     return exact;
 }
 
-/*  Writes the right checksum over whatever the blob now says. */
+/*  Corrects the checksum of a changed blob. */
 static void s_forge (bytes_t blob)
 {
     uint64_t checksum = hash_bytes (bytes_view (blob.data, blob.size - 8));

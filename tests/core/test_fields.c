@@ -1,9 +1,11 @@
-/*  test_fields.c - the fields of a key against explicit histories, over the real core/object.c and core/context.c.
+/*  test_fields.c - a key's fields compared with explicit histories, on the real core/object.c and
+ *  core/context.c.
  *
- *  Three owners hold one key. Clients put and delete single fields, its own value, and all of it, with the contexts of whatever
- *  they read before. The oracle of a state is `told`: all writes that it has heard of, each with those that it replaces. After
- *  each step the siblings of a state must be those that nothing in `told` replaces. Two deliberate mistakes must be found, or the
- *  schedules show nothing.
+ *  Three owners hold one key. Clients put and delete single fields, the key's own value, and the
+ *  whole key, with contexts from earlier reads. A state's oracle is `told`: all writes that have
+ *  reached it, each with the writes that it replaces. After each step, the siblings must be the
+ *  writes in `told` that are not replaced. To prove the schedules, they must find two deliberate
+ *  mistakes.
  */
 #include <criterion/criterion.h>
 #include <stdlib.h>
@@ -143,7 +145,7 @@ static void s_remember (world_t *world, context_t context, bool fields, writes_t
     }
     context_own (&context);
     for (unsigned i = 0; i < world->writes; i++)
-        if (world->write[i].value == 0) /* what a delete replaced is not replaced again */
+        if (world->write[i].value == 0) /* a write that a delete replaced is not replaced again */
             seen &= ~((writes_t) 1 << i);
     world->clients[world->clients_count++] =
         (client_t){.context = context, .fields = fields, .seen = seen};
@@ -321,7 +323,7 @@ static void s_end (world_t *world)
         context_clear (&world->clients[--world->clients_count].context);
 }
 
-/*  What is wrong with a schedule, or NULL. */
+/*  Runs one schedule. Returns the violation, or NULL. */
 static const char *s_run (uint64_t seed, mistake_t mistake)
 {
     world_t *world = memory_new (1, sizeof *world);
@@ -381,7 +383,7 @@ static size_t s_put_again (const char *field, uint64_t ends, const char *value, 
     return count;
 }
 
-/*  Elements are added to a set again and again by who has not read it. */
+/*  Clients add the same elements to a set repeatedly, without reading it. */
 Test (fields, an_equal_value_is_renewed)
 {
     cr_assert_eq (s_put_again ("a", 0, "milk", 0), 1);

@@ -1,4 +1,4 @@
-/*  test_histogram.c - percentiles against those of the sorted values themselves: never below, and at most 1/64 above. */
+/*  test_histogram.c - percentiles are never below the exact values, and at most 1/64 above. */
 #include <criterion/criterion.h>
 #include <stdlib.h>
 
@@ -6,7 +6,7 @@
 #include "core/rng.h"
 #include "messages/memory.h"
 
-#define MOST_US (((uint64_t) 1 << 37) - 1) /* what the last bucket ends with */
+#define MOST_US (((uint64_t) 1 << 37) - 1) /* the upper bound of the last bucket */
 
 static int s_compare (const void *a, const void *b)
 {

@@ -1,4 +1,4 @@
-/*  test_merkle.c - hash trees: which node a key hash belongs to, and that a tree is what is in it, whatever the order. */
+/*  test_merkle.c - hash trees: the tree node of a key hash, and independence of insertion order. */
 #include <criterion/criterion.h>
 #include <stdlib.h>
 
@@ -47,7 +47,7 @@ Test (merkle, a_node_has_the_key_hashes_from_its_first_to_before_the_next)
         }
 }
 
-/*  Whether each node is what its children are together. */
+/*  Checks that each node is the combination of its children. */
 static void s_check (const merkle_t *merkle, uint32_t partition)
 {
     for (unsigned depth = 0; depth < merkle->depth; depth++)
@@ -103,7 +103,7 @@ Test (merkle, a_tree_is_what_is_in_it_whatever_the_order)
 
 Test (merkle, equal_changes_do_not_cancel_each_other_out)
 {
-    /* Two keys that change places, or change by the same bits: a XOR of plain hashes would not see it. */
+    /* A XOR of plain hashes would miss two keys that swap states or change by the same bits. */
     merkle_t one, other;
     merkle_init (&one, 1);
     merkle_init (&other, 1);

@@ -1,10 +1,11 @@
-/*  test_model.c - versions against an oracle of explicit histories: the random schedules of two models, in C, over the real
- *  core/object.c. Three homes and two fallbacks hold one key; clients put, delete, read, and send on the contexts that
- *  they were given; states are lost, restored, dropped, delivered late and twice.
+/*  test_model.c - versions compared with an oracle of explicit histories, in random schedules of
+ *  two models on the real core/object.c. Three homes and two fallbacks hold one key. Clients put,
+ *  delete, read, and pass on their contexts. States are lost, restored, dropped, delayed and
+ *  duplicated.
  *
- *  The oracle knows, for each event, which events its client had seen. After everything has met, the live values must be
- *  exactly those events that no client which had seen them replaced. A rule set with a deliberate mistake must fail, or
- *  the schedules show nothing.
+ *  For each event, the oracle knows the events that its client had seen. After all states have
+ *  merged, the live values must be exactly the events that no such client replaced. To prove the
+ *  schedules, a rule set with a deliberate mistake must fail.
  */
 #include <criterion/criterion.h>
 #include <stdlib.h>
@@ -22,15 +23,14 @@
 #define CLIENTS 5
 #define FLIGHTS 64
 
-/*  What one schedule may do, and which rule is broken. */
+/*  The faults that a schedule may use, and the deliberate mistake. */
 typedef struct {
-    bool faults;      /* disks lost and restored, slots dropped and regained */
-    bool keep_actor;  /* mistake: the actor outlives the loss of its disk */
-    bool reply_whole; /* mistake: a put's reply covers the whole state */
-    bool
-        reply_vector; /* mistake: a put's reply is the request's context and the new dot, as a vector */
+    bool faults;         /* disks lost and restored, slots dropped and regained */
+    bool keep_actor;     /* mistake: the actor outlives the loss of its disk */
+    bool reply_whole;    /* mistake: a put's reply covers the whole state */
+    bool reply_vector;   /* mistake: a put's reply is its context and new dot, as a vector */
     bool fallback_fixed; /* mistake: a fallback mints for ever under one actor */
-    bool fallback_reuse; /* a fallback goes on under a hint's actor while that hint lives */
+    bool fallback_reuse; /* a fallback keeps a hint's actor while that hint exists */
 } rules_t;
 
 /*  Sets of events, as bits. */
@@ -225,7 +225,7 @@ static void s_lose_memory (world_t *world, int home)
     world->counter[home] = 0;
 }
 
-/*  A home's content goes elsewhere before it is lost: the disk is gone, but no copy is the last one. */
+/*  Copies a home's state to the other homes, so that losing its disk loses no last copy. */
 static void s_save_elsewhere (world_t *world, int home)
 {
     for (int other = 0; other < HOMES; other++)
@@ -295,7 +295,7 @@ static void s_step (world_t *world)
         s_fault (world);
 }
 
-/*  Runs one schedule. What was lost and what came back, once all have met. */
+/*  Runs one schedule, merges all states, and returns the lost and the resurrected events. */
 static void s_run (uint64_t seed, rules_t rules, events_t *lost, events_t *risen)
 {
     world_t *world = memory_new (1, sizeof *world);

@@ -1,6 +1,6 @@
-/*  test_object.c - states of a key against what each dot has come to: unseen, live, or gone. A merge takes the later of
- *  the two for each dot; a mint and a delete are told in the same terms. Random sound states, and unsound ones that a
- *  decoder must refuse.
+/*  test_object.c - states of a key compared with a model in which each dot is unseen, live or gone.
+ *  A merge takes the later status of each dot; mints and deletes are modelled likewise. Uses random
+ *  valid states, and invalid states that the decoder must refuse.
  */
 #include <criterion/criterion.h>
 #include <stdlib.h>
@@ -25,7 +25,7 @@ static dot_t s_dot (unsigned bit)
     return (dot_t){.actor = 1 + bit / COUNTERS, .counter = 1 + bit % COUNTERS};
 }
 
-/*  The put that made a dot, the same wherever the dot is met. Every third put is one of few, so that it has twins. */
+/*  The put id of a dot, the same in all states. Every third dot has one of two shared ids. */
 static bytes_t s_put_id (unsigned bit)
 {
     static const char ids[][17] = {"one-of-the-first", "the-other-of-two"};
@@ -44,7 +44,7 @@ static sibling_t s_sibling (unsigned bit)
         .dot = s_dot (bit), .put_id = s_put_id (bit), .hlc = 1000 + bit, .value = s_value (bit)};
 }
 
-/*  Writes a context that covers the dots of a set, reaching further with exceptions now and then. */
+/*  Makes a context that covers a set of dots. Sometimes the vector is longer, with exceptions. */
 static context_t s_context (uint32_t set, rng_t *rng)
 {
     context_t context = {0};
@@ -72,7 +72,7 @@ static uint32_t s_some (rng_t *rng)
            (uint32_t) (rng_below (rng, 2) ? rng_next (rng) & ((1u << DOTS) - 1) : 0);
 }
 
-/*  A sound state: what it has seen, and which of that is live. */
+/*  A random valid state: the dots that it has seen, and the live ones among them. */
 static object_t s_random (rng_t *rng)
 {
     uint32_t seen = s_some (rng);
@@ -215,7 +215,7 @@ Test (object, merge_is_commutative_associative_idempotent)
 
 /* ---- mint and delete ---- */
 
-/*  Whether the context covers the sibling or one that the same put made. */
+/*  Whether the context covers the sibling, or another sibling of the same put. */
 static bool s_dropped (const object_t *local, size_t index, const context_t *context)
 {
     const sibling_t *sibling = &local->siblings.items[index];
@@ -229,7 +229,7 @@ static bool s_dropped (const object_t *local, size_t index, const context_t *con
     return false;
 }
 
-/*  The state after a write of `made` (NULL: a delete) with `context`, and what its reply says. */
+/*  Checks the state and the reply after a write of `made` (NULL: a delete) with `context`. */
 static void s_check_write (const object_t *local, const context_t *context, const dot_t *made,
                            const object_t *result, const context_t *reply)
 {
@@ -367,7 +367,8 @@ Test (object, a_twin_goes_with_its_twin)
     object_clear (&result);
 }
 
-/*  CPU time of one write over so many siblings, half of which it replaces; the least of some, as other programs run too. */
+/*  The CPU time of a write that replaces half of `count` siblings. Takes the minimum of several
+ *  runs, because other programs run too. */
 static double s_write_time (size_t count)
 {
     enum { TRIES = 5 };
@@ -542,7 +543,7 @@ Test (object, what_all_homes_can_make_fits_when_it_is_merged)
 
 Test (object, what_fits_can_be_stored)
 {
-    /* The largest fields that there are: what is encoded is never more than what was measured. */
+    /* Even with the largest fields, the encoding never exceeds the measured size. */
     enum { COUNT = 50, VALUE = 70000 };
     sibling_t siblings[COUNT];
     dot_t dots[COUNT];
@@ -574,7 +575,8 @@ Test (object, what_fits_has_a_context_that_clients_can_carry)
     while (siblings > 0 && !s_fits (siblings, count, 0, 0))
         siblings -= 64;
     cr_assert_gt (siblings, 1000);
-    /* What a blind put at such a key is answered: each sibling excepted, in the largest of numbers. */
+    /* The reply to a blind put at such a key: each sibling is an exception, with maximal
+     * numbers. */
     dot_t *dots = memory_new (count, sizeof *dots);
     for (size_t i = 0; i < count; i++)
         dots[i] = (dot_t){.actor = UINT64_MAX - count + i, .counter = UINT64_MAX};

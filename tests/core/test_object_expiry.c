@@ -1,4 +1,4 @@
-/*  test_object_expiry.c - which versions of a key object_expire removes, and what it leaves. */
+/*  test_object_expiry.c - the versions of a key that object_expire removes and keeps. */
 #include <criterion/criterion.h>
 
 #include "core/object.h"

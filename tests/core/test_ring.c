@@ -1,4 +1,4 @@
-/*  test_ring.c - the partition of a hash, the table of slots, and what a ring refuses. */
+/*  test_ring.c - the partition of a hash, the table of slots, and invalid rings. */
 #include "drive.h"
 
 #include "core/rng.h"
@@ -36,7 +36,7 @@ Test (ring, a_table_is_read_back)
     settings_t settings = drive_settings (8, 3, 2, 2);
     message_t *message = drive_snapshot (&settings, 2);
     message->snapshot.members.items[1].state = MEMBER_REMOVED;
-    message->snapshot.slots.items[1].pending = 1; /* from who is gone nothing comes */
+    message->snapshot.slots.items[1].pending = 1; /* no slot moves from a removed member */
     ring_t *ring = ring_new (&message->snapshot);
     message_destroy (&message); /* the ring has its own */
     cr_assert_not_null (ring);
@@ -76,7 +76,7 @@ Test (ring, a_table_is_read_back)
     ring_destroy (&ring);
 }
 
-/*  Whether a table of 4 partitions and 2 slots is taken after one row or the charter was changed. */
+/*  Changes to one row or the charter of a valid table with 4 partitions and 2 slots. */
 typedef enum {
     AS_IT_IS,
     NO_PARTITIONS,
@@ -120,7 +120,7 @@ static bool s_taken (change_t change)
     return taken;
 }
 
-/*  Three nodes and three slots; then one leaves, and has given up what it had. */
+/*  Three nodes and three slots. Then one node leaves, and gives up its slot. */
 Test (ring, a_vacant_slot_is_for_who_stays_and_owns_none)
 {
     settings_t settings = drive_settings (1, 3, 2, 2);

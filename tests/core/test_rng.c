@@ -1,4 +1,4 @@
-/*  test_rng.c - the generator against its authors' published numbers and against a second implementation. */
+/*  test_rng.c - the generator compared with published numbers and a second implementation. */
 #include <criterion/criterion.h>
 
 #include "core/rng.h"
@@ -93,7 +93,7 @@ Test (rng, below_is_in_range_and_reaches_all)
 
 Test (rng, below_has_no_bias)
 {
-    /* Of 3 * 2^62 numbers the lowest third would come half of the time if the remainder were taken as it is. */
+    /* With a plain remainder, the lowest third of 3 * 2^62 numbers would be drawn half the time. */
     rng_t rng;
     rng_seed (&rng, 8);
     uint64_t third = (uint64_t) 1 << 62;

@@ -1,7 +1,7 @@
-/*  items.h - for tests: a random valid item of any schema of the catalogue, and the list of all schemas.
+/*  items.h - random valid items for any schema of the catalogue, and the list of all schemas.
  *
- *  The generator walks the schema, so a new row of the catalogue is tested without a line here. Bounds are drawn far
- *  more often than chance would: that is where mistakes are.
+ *  The generator walks the schema, so a new row of the catalogue needs no code here. It favours
+ *  boundary values, where most mistakes are.
  */
 #ifndef CARTWHEEL_TESTS_ITEMS_H
 #define CARTWHEEL_TESTS_ITEMS_H
@@ -153,8 +153,8 @@ static inline void *items_new (uint64_t *seed, const schema_t *schema)
     return item;
 }
 
-/*  Changes some bytes of a copy of `input`, which is on the heap with exactly its size, so that a reader that goes
- *  too far is caught by AddressSanitizer. */
+/*  Returns a copy of `input` with some bytes changed. The copy is allocated at its exact size, so
+ *  that AddressSanitizer catches an over-read. */
 static inline bytes_t items_mutate (uint64_t *seed, bytes_t input)
 {
     static const uint8_t heads[] = {0x00, 0x7f, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbf,

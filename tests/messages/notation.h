@@ -1,8 +1,8 @@
-/*  notation.h - for tests: MessagePack from a readable text, right or wrong MessagePack alike.
+/*  notation.h - builds valid or invalid MessagePack from readable text.
  *
- *      nil true false 12 -3 1.5 'str' b'bin' [1 2] {'name' 1}    values, in any order, separated by blanks
- *      'x'*300 b'x'*16                                           a text that is repeated
- *      h'dd0fffffff'                                             bytes as they are, however broken
+ *      nil true false 12 -3 1.5 'str' b'bin' [1 2] {'name' 1}    values, separated by blanks
+ *      'x'*300 b'x'*16                                           a repeated text
+ *      h'dd0fffffff'                                             raw bytes, even invalid ones
  */
 #ifndef CARTWHEEL_TESTS_NOTATION_H
 #define CARTWHEEL_TESTS_NOTATION_H
@@ -21,7 +21,7 @@ static inline int notation_write (void *buffer, const char *data, size_t size)
     return buffer_append (buffer, data, size);
 }
 
-/*  A quoted text at `text`, with its repetition; returns what follows it. */
+/*  Parses a quoted text at `text`, with its repetition. Returns the position after it. */
 static inline const char *notation_quoted (const char *text, buffer_t *run)
 {
     const char *end = strchr (text + 1, '\'');

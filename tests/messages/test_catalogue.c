@@ -1,7 +1,7 @@
-/*  test_catalogue.c - every record of the catalogue: round trip, each truncation, mutations, and memory.
+/*  test_catalogue.c - each record of the catalogue: round trip, truncation, mutation and memory.
  *
- *  The items are drawn from the schemas with fixed seeds, so a new row is tested without a line here and a failure
- *  comes back.
+ *  Items are drawn from the schemas with fixed seeds. A new row needs no code here, and a failure
+ *  is reproducible.
  */
 #include "items.h"
 #include "notation.h"
@@ -275,7 +275,7 @@ Test (catalogue, mutations_are_refused_or_come_back)
 #endif
 #endif
 
-/*  Lets this process (Criterion's child for one test) have little more address space than it has. */
+/*  Limits the address space of this test's process to its current size plus `more`. */
 static void s_limit_memory (size_t more)
 {
     unsigned long pages = 0;
@@ -323,7 +323,7 @@ Test (catalogue, no_memory_for_what_the_bytes_cannot_hold)
 
 #define LEAK_BYTES (64u * 1024) /* far less than one list for each refusal would come to */
 
-/*  What a failed decode had begun is freed. malloc keeps some of what it gets back, but not more with each round. */
+/*  A failed decode frees its partial result. malloc retains some memory, but that must not grow. */
 Test (catalogue, refusals_leave_no_memory_behind)
 {
     uint64_t seed = 6;

@@ -1,4 +1,4 @@
-/*  test_certificate.c - keys as text and back, and what a certificate may look like. */
+/*  test_certificate.c - keys as text and back, and the accepted forms of a certificate. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-/*  test_codec.c - the rules of the engine one by one: kinds, bounds, shapes, and what it says of bytes that break them. */
+/*  test_codec.c - the codec's rules: kinds, bounds, shapes, and the error for each violation. */
 #include "items.h"
 #include "notation.h"
 
@@ -7,8 +7,8 @@
 
 #define BUFFER_BYTES (1u << 20)
 
-/*  What codec_decode says of a text: NULL, or what is wrong. Numbers and lists only: runs would be views into bytes that
- *  are gone. */
+/*  Returns the error of codec_decode for a text, or NULL. Only for numbers and lists: byte strings
+ *  would be views into freed memory. */
 static const char *s_decode (const schema_t *schema, const char *text, void *item)
 {
     bytes_t input = notation (text);
@@ -373,7 +373,7 @@ Test (codec, a_tail_is_written_up_to_what_says_something)
     }
 }
 
-/*  What may be missing reads as 0 or empty, which a record cannot be. */
+/*  A missing field reads as 0 or empty, so it cannot be a record. */
 Test (codec, a_tail_may_be_missing)
 {
     for (size_t i = 0; i < ITEMS_SCHEMAS_COUNT; i++) {
@@ -384,7 +384,7 @@ Test (codec, a_tail_may_be_missing)
     }
 }
 
-/*  Decodes a text and encodes it again: NULL where the same bytes come, else what is wrong. */
+/*  Decodes a text and encodes it again. Returns NULL if the bytes are equal, or else the error. */
 static const char *s_again (const schema_t *schema, const char *text)
 {
     bytes_t input = notation (text);

@@ -1,4 +1,4 @@
-/*  test_endpoint.c - what an endpoint is, with its host as it stands and judged; which ones are the same place. */
+/*  test_endpoint.c - parsing and validation of endpoints and their hosts, and their equality. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,8 +1,9 @@
-/*  test_formats.c - what former versions wrote is read as it was meant, and what this one writes they can read: the bytes in
- *  tests/formats/VERSION/frames.txt, which tests/formats/frames.c printed when that version was made. What stands in
- *  tests/formats/states.txt is even written with the same bytes by all of them.
+/*  test_formats.c - this version reads the bytes of earlier versions, and they can read its bytes.
+ *  tests/formats/frames.c printed tests/formats/VERSION/frames.txt at each release. All versions
+ *  must write the states in tests/formats/states.txt with identical bytes.
  *
- *  Fields may have been added since, each at the end of its record. CONTRIBUTING.md says what to do when a test here fails.
+ *  Later versions may add fields at the end of a record. CONTRIBUTING.md says what to do when a
+ *  test here fails.
  */
 #include <criterion/criterion.h>
 #include <glob.h>
@@ -45,7 +46,7 @@ static const char *s_skip_added (const char *text)
     return text;
 }
 
-/*  Whether a record still says what it said. */
+/*  Whether a record still has its recorded meaning. */
 static bool s_says (const char *text, const char *meant)
 {
     for (; *meant != '\0'; text++, meant++) {
@@ -57,7 +58,7 @@ static bool s_says (const char *text, const char *meant)
     return *text == '\0';
 }
 
-/*  Whether an older reader finds in `now` what it would have found in `then`. */
+/*  Whether an older reader gets the same values from `now` as from `then`. */
 static bool s_holds (const msgpack_object *now, const msgpack_object *then)
 {
     if (now->type != MSGPACK_OBJECT_ARRAY || then->type != MSGPACK_OBJECT_ARRAY)
@@ -202,8 +203,8 @@ static bytes_t s_stored (bytes_t bytes)
     return record.object;
 }
 
-/*  Replicas compare states by the hashes of their bytes: two versions that wrote one state in two ways would mend each other
- *  without end. */
+/*  Replicas compare states by the hashes of their bytes. If two versions encoded a state
+ *  differently, they would repair each other for ever. */
 Test (formats, states_keep_their_bytes)
 {
     char path[1024], *line = memory_new (LINE_BYTES, 1);

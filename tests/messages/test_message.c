@@ -1,4 +1,4 @@
-/*  test_message.c - messages and their frames: every type there and back, damaged heads, ownership. */
+/*  test_message.c - messages and frames: a round trip of each type, damaged heads, ownership. */
 #include "items.h"
 #include "notation.h"
 
@@ -37,7 +37,7 @@ static bool s_equal (message_t *a, message_t *b)
            codec_equal (message_schema (a->type), message_record (a), message_record (b));
 }
 
-/*  What message_decode says of a frame that is given as text; NULL when it decodes. */
+/*  The error of message_decode for a frame that is given as text, or NULL. */
 static const char *s_wrong (const char *text)
 {
     bytes_t frame = notation (text);
@@ -163,7 +163,7 @@ Test (message, what_is_kept_of_a_large_frame_is_not_copied)
     bytes_clear (&state);
 }
 
-/*  What message_peek says of it; NULL when it has a head. */
+/*  The error of message_peek for such a frame, or NULL. */
 static const char *s_peek_wrong (const char *text)
 {
     bytes_t frame = notation (text);
@@ -272,7 +272,7 @@ Test (message, a_head_is_read_alone)
         cr_assert_eq (head.origin.cluster, sent->origin.cluster);
         cr_assert_eq (head.origin.nonce, sent->origin.nonce);
         cr_assert_eq (head.origin.clock_ms, sent->origin.clock_ms);
-        bytes_t cut = bytes_copy (frame.data, size); /* a sanitizer sees what reads past it */
+        bytes_t cut = bytes_copy (frame.data, size); /* a sanitizer catches an over-read */
         cr_assert_eq (message_peek (cut, &head, NULL), 0);
         bytes_clear (&cut);
         for (size_t less = 0; less < size; less++) {

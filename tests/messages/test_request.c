@@ -1,4 +1,4 @@
-/*  test_request.c - client requests: what each op takes, and what is said of some hundred that are wrong. */
+/*  test_request.c - client requests: the fields of each op, and the errors for invalid requests. */
 #include "items.h"
 #include "notation.h"
 
@@ -8,8 +8,8 @@
 
 typedef struct {
     const char *text; /* as notation.h reads it */
-    const char *says; /* what the sentence has to contain */
-    const char *id;   /* what the reply is to repeat; NULL: none */
+    const char *says; /* required part of the error message */
+    const char *id;   /* the id that the reply repeats; NULL: none */
 } bad_t;
 
 static void s_check_bad (const bad_t *bad)
@@ -250,7 +250,7 @@ Test (request, good_ones_are_read)
         {"{'op' 'ping' 'id' 1 'timeout' 20000}", OP_PING},
         {"{'key' 'k' 'op' 'get'}", OP_GET},
         {"{'op' 'get' 'key' b'k' 'r' 3 'strict' true 'floor' b'' 'explain' false}", OP_GET},
-        {"{'op' 'get' 'key' 'k'*2000}", OP_GET}, /* too_large is the coordinator's to say */
+        {"{'op' 'get' 'key' 'k'*2000}", OP_GET}, /* the coordinator reports too_large */
         {"{'op' 'get' 'key' 'k' 'r' 4294967295}", OP_GET},
         {"{'op' 'put' 'key' 'k' 'value' ''}", OP_PUT},
         {"{'op' 'put' 'key' 'k' 'value' b'v'*3000000 'context' b'c' 'w' 1 'put_id' b'x'*16}",
@@ -392,7 +392,7 @@ Test (request, ops_have_their_names)
     cr_assert_str_eq (op_name (OP_COUNT), "unknown");
 }
 
-/*  What request_decode accepts the engine accepts too, with the same fields. */
+/*  If request_decode accepts a request, the codec accepts it with the same fields. */
 Test (request, mutations_are_refused_with_a_sentence_or_read)
 {
     static const char *const texts[] = {

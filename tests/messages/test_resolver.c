@@ -1,4 +1,4 @@
-/*  test_resolver.c - what is known of a host name, whatever the name server does. */
+/*  test_resolver.c - the known addresses of a host name, under any behaviour of the name server. */
 #include "tests/fake_names.h"
 
 #include <criterion/criterion.h>
@@ -6,7 +6,7 @@
 #include "messages/resolver.h"
 
 #define HOST "n1.toys"
-#define TURNS_MOST 20000 /* of a ms each: far above what a lookup takes */
+#define TURNS_MOST 20000 /* of 1 ms each: far longer than a lookup */
 
 static char s_address[RESOLVER_ADDRESS_BYTES];
 

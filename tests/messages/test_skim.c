@@ -1,4 +1,6 @@
-/*  test_skim.c - the bounded pre-walk: each type whole and cut short, depth, counts, and agreement with msgpack-c. */
+/*  test_skim.c - the bounded pre-walk: each type whole and truncated, depth, counts, and agreement
+ *  with msgpack-c.
+ */
 #include "items.h"
 #include "notation.h"
 
@@ -154,7 +156,8 @@ Test (skim, a_value_inside_is_measured_where_it_begins)
     bytes_clear (&input);
 }
 
-/*  What skim passes msgpack-c reads, to the same end; what it refuses for its form msgpack-c refuses as well. */
+/*  If skim accepts an input, msgpack-c reads it to the same end. If skim finds it malformed,
+ *  msgpack-c refuses it too. */
 static void s_agree (bytes_t input)
 {
     const char *wrong = skim_check (input, DEPTH, ITEMS);
