@@ -23,8 +23,8 @@ TEST_EXTENSIONS = .sh
 LOG_COMPILER = $(SHELL_FOR_TESTS) $(srcdir)/%D%/watch
 SH_LOG_COMPILER = $(SHELL_FOR_TESTS)
 SHELL_FOR_TESTS = bash
-# What a test may know of where it is: CARTWHEEL is the node's program, all programs are in
-# CARTWHEEL_BUILD, data files in CARTWHEEL_SOURCE.
+# The tests' environment: CARTWHEEL is the node's program, all programs are in CARTWHEEL_BUILD, and
+# data files are in CARTWHEEL_SOURCE.
 AM_TESTS_ENVIRONMENT = \
 	CARTWHEEL_BUILD='$(abs_builddir)'; export CARTWHEEL_BUILD; \
 	CARTWHEEL_SOURCE='$(abs_srcdir)'; export CARTWHEEL_SOURCE; \

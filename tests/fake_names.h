@@ -1,5 +1,6 @@
-/*  fake_names.h - a name server in the test itself: getaddrinfo as the program calls it. All names under `.toys` have the addresses that the
- *  test says, and while it is silent whoever asks for one waits. */
+/*  fake_names.h - replaces getaddrinfo with a name server inside the test. The test sets the
+ *  addresses of all names under `.toys`. While the server is silent, their look-ups block.
+ */
 #ifndef CARTWHEEL_TEST_FAKE_NAMES_H
 #define CARTWHEEL_TEST_FAKE_NAMES_H
 

@@ -1,6 +1,6 @@
-/*  loopback.h - endpoints for tests and benchmarks, on an address of this machine's loopback network that no other process
- *  uses: a port of 127.0.0.1 that was free a moment ago may be somebody's by now. The tests in Python have theirs in
- *  127.64.0.0/10 (cluster/harness.py), these are above.
+/*  loopback.h - endpoints for tests and benchmarks, on a loopback address that no other process
+ *  uses. On 127.0.0.1, another process may take a port that was free a moment ago. The Python tests
+ *  use 127.64.0.0/10 (cluster/harness.py); these addresses are above that range.
  */
 #ifndef CARTWHEEL_TEST_LOOPBACK_H
 #define CARTWHEEL_TEST_LOOPBACK_H
@@ -37,7 +37,7 @@ static inline uint16_t loopback_port (uint32_t host)
     return ntohs (address.sin_port);
 }
 
-/*  A TCP endpoint that nobody listens at, and that no other call returns. */
+/*  A TCP endpoint without a listener. No other call returns the same endpoint. */
 static inline endpoint_text_t loopback_endpoint (void)
 {
     uint32_t pid = (uint32_t) getpid ();

@@ -1,4 +1,4 @@
-##  Makefile.inc - what was acknowledged is there after each kind of death
+##  Makefile.inc - acknowledged writes survive each kind of crash
 
 test_programs += %D%/doomed %D%/kill_store %D%/wound
 # The node itself, which dies at a message.

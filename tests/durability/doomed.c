@@ -1,8 +1,9 @@
-/*  doomed.c - the node, which kills itself at a message that it is told: the tests' fail-points.
+/*  doomed.c - a node with fail points: it kills itself at a chosen message.
  *
- *  DOOM in the environment is `send NAME COUNT FORMER` or `take NAME COUNT FORMER`: when an actor sends or takes the COUNTth
- *  message NAME since the first FORMER was sent or taken, the process ends as by kill -9, before the message goes or is seen.
- *  The linker puts these functions in the place of the transport's (--wrap), so that the node itself knows nothing of it.
+ *  DOOM in the environment is `send NAME COUNT FORMER` or `take NAME COUNT FORMER`. Counting starts
+ *  when the first message FORMER is sent or taken. At the COUNTth message NAME, the process ends as
+ *  by kill -9, before the message is sent or handled. The linker wraps the transport's functions
+ *  (--wrap), so the node's code is unchanged.
  */
 #include <signal.h>
 #include <stdatomic.h>

@@ -1,9 +1,10 @@
-/*  faildisk.c - a disk that fails when it is told to, for LD_PRELOAD under any program.
+/*  faildisk.c - an LD_PRELOAD library that makes a disk fail on demand.
  *
- *  CARTWHEEL_FAILDISK_FOLDER is the folder on it, CARTWHEEL_FAILDISK_ORDER the name of a file. As long as that exists
- *  its words are calls that fail on files in the folder, and the number behind them is the errno that they fail with:
- *  "fdatasync fsync 5". With "once" among the words the first that fails removes the file: the next one works, as a
- *  second fsync does, although what the first one should have written is lost. A write that fails has written nothing.
+ *  CARTWHEEL_FAILDISK_FOLDER names the folder on that disk, and CARTWHEEL_FAILDISK_ORDER a control
+ *  file. While that file exists, it lists the calls that fail on files in the folder, followed by
+ *  their errno: "fdatasync fsync 5". With the word "once", the first failure removes the control
+ *  file. The next call then succeeds, as a second fsync does although the data of the first is
+ *  lost. A failed write writes nothing.
  */
 #include <dlfcn.h>
 #include <errno.h>

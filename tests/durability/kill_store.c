@@ -1,13 +1,15 @@
-/*  kill_store.c - a program to be killed: it writes numbered keys for ever and says which are acknowledged.
+/*  kill_store.c - writes numbered keys until it is killed, and prints the acknowledged ones.
  *
- *      kill_store write FOLDER DURABILITY FIRST   writes keys FIRST, FIRST + 1, ...; prints `recovered US`, then after
- *                                                 each commit (with batch: after its flush) `acked N`: keys below N are
- *      kill_store read FOLDER NUMBER              checks that keys 0 .. NUMBER - 1 are there with their values, and that
- *                                                 what is there beyond them has no gap; prints `found N`
+ *  kill_store write FOLDER DURABILITY FIRST
+ *      writes keys FIRST, FIRST + 1, ... Prints `recovered US`, and after each commit (with
+ *      batch: after its flush) `acked N`, which acknowledges the keys below N.
+ *  kill_store read FOLDER NUMBER
+ *      checks keys 0 .. NUMBER - 1 and their values, and that later keys have no gap.
+ *      Prints `found N`.
  *
- *  Values differ in size, up to a few that fill many pages, and each batch also changes or deletes what an earlier one
- *  wrote, so that pages are split, joined, freed and used again. Flushes and checkpoints run in threads of their own,
- *  as in a node.
+ *  Values differ in size, and a few fill many pages. Each batch also changes or deletes earlier
+ *  records, so pages are split, joined, freed and reused. Flushes and checkpoints run in their own
+ *  threads, as in a node.
  */
 #include <pthread.h>
 #include <stdio.h>
@@ -132,7 +134,7 @@ static void s_committed (syncer_t *self, bool flush)
     pthread_mutex_unlock (&self->lock);
 }
 
-/*  In another database: a record that each batch writes again, and one that it makes and the next one removes. */
+/*  In another database, each batch rewrites one record, adds one, and removes an older one. */
 static void s_churn (store_t *store, uint64_t number)
 {
     uint8_t key[16], value[VALUE_BYTES_MOST];

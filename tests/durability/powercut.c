@@ -1,13 +1,14 @@
-/*  powercut.c - a disk that keeps only what was synced, for LD_PRELOAD under any program.
+/*  powercut.c - an LD_PRELOAD library that models a disk which keeps only synced data.
  *
- *  CARTWHEEL_POWERCUT_FOLDER is the folder whose files are watched, CARTWHEEL_POWERCUT_SHADOW one that holds what a disk
- *  would hold if the power failed now. Each file gets a number; a sync of it copies the blocks written since the last
- *  one from the file to `shadow/<number>`. A name reaches the disk apart from that: a sync of a directory writes its
- *  list of names to `shadow/names<directory, / as %>`. `shadow/numbers` tells which inode has which number, so that
- *  powercut.py, which makes the folder after the cut, can also mix in blocks that happened to be written.
+ *  CARTWHEEL_POWERCUT_FOLDER names the watched folder. CARTWHEEL_POWERCUT_SHADOW names a folder
+ *  with the data that would survive a power cut. Each file gets a number, and a sync copies its
+ *  changed blocks to `shadow/<number>`. Names are synced separately: a sync of a directory writes
+ *  its list to `shadow/names<directory, / as %>`. `shadow/numbers` maps inodes to numbers, so that
+ *  powercut.py can mix unsynced blocks into the folder that it builds after the cut.
  *
- *  Not seen: writes through mmap or stdio (such blocks are taken as never synced), and renames of directories. Nothing
- *  is really synced: the shadow is the disk here, and a SIGKILL leaves the page cache alone.
+ *  Writes through mmap or stdio are not seen, and count as never synced. Renames of directories are
+ *  not seen either. Nothing is really synced: the shadow is the disk, and a SIGKILL does not affect
+ *  the page cache.
  */
 #include <dirent.h>
 #include <dlfcn.h>
@@ -140,7 +141,7 @@ static void s_copy_block (int from, int to, off_t offset)
         s_die ("a block");
 }
 
-/*  Puts what was written to a file into the shadow. */
+/*  Copies a file's written blocks into the shadow. */
 static void s_sync_file (watched_t *file, int descriptor)
 {
     char name[32], path[64];
@@ -168,7 +169,7 @@ static void s_sync_file (watched_t *file, int descriptor)
 
 /* ---- names ---- */
 
-/*  The absolute path without links, of something that need not exist. False when its directory does not. */
+/*  Resolves a path that need not exist. Returns false if its directory does not exist. */
 static bool s_absolute (int directory, const char *path, char *absolute)
 {
     char copy[PATH_MAX], parent[PATH_MAX];
@@ -194,7 +195,7 @@ static bool s_absolute (int directory, const char *path, char *absolute)
     return snprintf (absolute, PATH_MAX, "%s/%s", parent, name) < PATH_MAX;
 }
 
-/*  What follows the folder in an absolute path, or NULL when that lies elsewhere. */
+/*  The part of an absolute path below the folder, or NULL if the path is outside it. */
 static const char *s_below (const char *absolute)
 {
     size_t size = strlen (s_folder);
@@ -250,7 +251,7 @@ static void s_sync_names (const char *absolute)
         s_die (path);
 }
 
-/*  What lies in the folder when the first program starts is on disk. */
+/*  Files that exist when the first program starts count as synced. */
 static void s_adopt (const char *absolute)
 {
     DIR *directory = opendir (absolute);
@@ -277,7 +278,7 @@ static void s_adopt (const char *absolute)
     s_sync_names (absolute);
 }
 
-/*  A later one goes on with the shadow; which blocks the former had written and not synced is no longer known. */
+/*  A later program continues the shadow. The earlier program's unsynced blocks are unknown. */
 static void s_go_on (void)
 {
     char path[2 * PATH_MAX];
@@ -331,9 +332,9 @@ __attribute__ ((constructor)) static void s_start (void)
         s_adopt (s_folder);
 }
 
-/* ---- what the program calls ---- */
+/* ---- intercepted calls ---- */
 
-/*  After an open: remembers what the descriptor is. `existed`: the path did, before. */
+/*  Records the file of a new descriptor. `existed`: the path existed before the open. */
 static int s_opened (int descriptor, bool watched, bool existed, int flags)
 {
     if (descriptor < 0 || descriptor >= DESCRIPTORS)
@@ -395,7 +396,7 @@ int openat (int directory, const char *path, int flags, ...)
 int open64 (const char *, int, ...) __attribute__ ((alias ("open")));
 int openat64 (int, const char *, int, ...) __attribute__ ((alias ("openat")));
 
-/*  What open becomes under _FORTIFY_SOURCE. */
+/*  The name of open under _FORTIFY_SOURCE. */
 int __open_2 (const char *path, int flags);
 int __open_2 (const char *path, int flags)
 {
@@ -456,7 +457,8 @@ static watched_t *s_take (int descriptor)
     return NULL;
 }
 
-/*  After a write of `size` bytes that ends at `end`, or at the descriptor's place when that is negative. */
+/*  Records a write of `size` bytes that ends at `end`, or at the file offset if `end` is
+ *  negative. */
 static ssize_t s_wrote (watched_t *file, int descriptor, ssize_t size, off_t end)
 {
     if (!file)
@@ -500,7 +502,7 @@ ssize_t pwritev (int descriptor, const struct iovec *parts, int count, off_t off
 }
 ssize_t pwritev64 (int, const struct iovec *, int, off_t) __attribute__ ((alias ("pwritev")));
 
-/*  What lies between the old end and the new one has changed. */
+/*  Marks the bytes between the old and the new end as changed. */
 static void s_resized (watched_t *file, off_t before, off_t after)
 {
     s_soil (file, before < after ? before : after, before < after ? after : before);

@@ -1,9 +1,9 @@
-"""powercut.py - the folder as a power cut leaves it, from what powercut.so kept beside it.
+"""powercut.py - builds the folder that a power cut leaves, from the shadow of powercut.so.
 
-The program ran with environment (folder, shadow) and was killed. `make_image` then writes to `out` what a disk could
-hold: without `rng` just what was synced; with it, each block that differs is the synced or the last written one by
-chance, each file is as long as either says, and each directory has its synced or its last names: a disk may have
-written more than it was told to, in any order.
+The program runs with environment (folder, shadow) and is killed. `make_image` then writes a
+possible disk content to `out`. Without `rng`, that is only the synced data. With `rng`, each block,
+file length and directory listing is randomly the synced or the last written one. A real disk may
+also write unsynced data, in any order.
 """
 
 import os
@@ -13,7 +13,7 @@ BLOCK = 4096
 
 
 def environment(library, folder, shadow):
-    """What to add to the environment of a program that shall run on a disk that keeps only what was synced."""
+    """Environment variables that run a program on a disk which keeps only synced data."""
     os.makedirs(folder, exist_ok=True)
     os.makedirs(shadow, exist_ok=True)
     return {
@@ -107,10 +107,10 @@ class _Image:
 
 
 def make_image(live, shadow, out, rng=None):
-    """Writes to `out`, which is replaced, what the disk holds after the power cut."""
+    """Replaces `out` with the disk's content after the power cut."""
     shutil.rmtree(out, ignore_errors=True)
     if not os.path.exists(os.path.join(shadow, "names")):
-        # The cut came before the program began; all that was there was on disk.
+        # The cut came before the program began, so all files were synced.
         shutil.copytree(live, out)
         return
     _Image(live, shadow, out, rng).directory("")

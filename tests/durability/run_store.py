@@ -1,11 +1,12 @@
 #!/usr/bin/python3
-"""run_store.py - kills the store at random moments and looks whether each acknowledged key is there.
+"""run_store.py - kills the store at random moments, and checks each acknowledged key.
 
-    run_store.py PROGRAM LIBRARY [ROUNDS [SEED]]
+run_store.py PROGRAM LIBRARY [ROUNDS [SEED]]
 
-PROGRAM is kill_store, LIBRARY powercut.so. For each durability, ROUNDS kills with SIGKILL on one folder that goes on;
-for `batch`, ROUNDS power cuts whose folder holds only what was synced, and ROUNDS with chance blocks of what was written
-besides; for the others, power cuts after which the store must open and hold a run of commits without a gap.
+PROGRAM is kill_store, and LIBRARY is powercut.so. Each durability gets ROUNDS kills with SIGKILL on
+the same folder. `batch` also gets ROUNDS power cuts that keep only synced data, and ROUNDS that
+also keep random unsynced blocks. With other durabilities, the store must open after a power cut and
+hold a sequence of commits without a gap.
 """
 
 import os
@@ -26,14 +27,14 @@ class Lost(Exception):
 
 
 def write_until_killed(program, folder, durability, first, rng, extra=None, ready=None):
-    """Runs a writer, kills it at a random moment, at the earliest when the file `ready` is there, and returns how many keys it
-    acknowledged."""
+    """Runs a writer, and kills it at a random moment after the file `ready` exists. Returns the
+    number of acknowledged keys."""
     writer = subprocess.Popen(
         [program, "write", folder, durability, str(first)],
         stdout=subprocess.PIPE, env=dict(os.environ, **(extra or {})))
     while ready and not os.path.exists(ready) and writer.poll() is None:
         time.sleep(0.001)
-    # Some kills hit the open, most the writing; a few come after so much that logs have been removed.
+    # Most kills hit the writes, some the open, and a few come after logs have been removed.
     timer = threading.Timer(rng.choice([0.02, 0.1, 0.3, 1.0]) * rng.random(), writer.kill)
     timer.start()
     lines = writer.stdout.read().splitlines(keepends=True)
@@ -41,7 +42,7 @@ def write_until_killed(program, folder, durability, first, rng, extra=None, read
     timer.cancel()
     if writer.returncode != -signal.SIGKILL:
         raise Lost(f"the writer ended by itself with {writer.returncode}")
-    # What it printed before it died, it acknowledged.
+    # Each complete line printed before the kill is an acknowledgement.
     acked = [int(line.split()[1]) for line in lines if line[:6] == b"acked " and line[-1:] == b"\n"]
     return acked[-1] if acked else first
 
@@ -66,12 +67,12 @@ def kills(program, work, durability, rounds, rng):
 
 
 def cuts(program, library, work, durability, rounds, rng, chance):
-    """Power cuts, one after the other: each life begins with what the cut before has left."""
+    """A series of power cuts. Each run starts from the folder that the previous cut left."""
     live, shadow, image = (os.path.join(work, name) for name in ("live", "shadow", "image"))
     found = 0
     for _ in range(rounds):
         extra = powercut.environment(library, live, shadow)
-        # Before that powercut.so has not taken in what is there.
+        # Until then, powercut.so has not recorded the existing files.
         acked = write_until_killed(program, live, durability, found, rng, extra, os.path.join(shadow, "names"))
         powercut.make_image(live, shadow, image, rng if chance else None)
         shutil.rmtree(live)

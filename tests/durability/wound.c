@@ -1,7 +1,7 @@
-/*  wound.c - a program that damages records, as a bit of memory that falls over does: the pages that they are on are written with
- *  sums that fit.
+/*  wound.c - damages records as a flipped bit in memory does: their pages keep valid checksums.
  *
- *      wound FOLDER data|hints [KEY]   changes the last byte of each record, or of those of KEY; prints how many that are
+ *  wound FOLDER data|hints [KEY]
+ *      changes the last byte of each record, or of the records of KEY, and prints their number
  *
  *  The folder's node must be stopped.
  */

@@ -1,4 +1,4 @@
-##  Makefile.inc - what released versions wrote, for all later ones to read
+##  Makefile.inc - the bytes of released versions, which all later versions must read
 
 EXTRA_DIST += %D%/0.3.0 \
 	%D%/README.md \
@@ -7,7 +7,7 @@ EXTRA_PROGRAMS += %D%/frames
 %C%_frames_LDADD = libmessages.a $(MSGPACK_LIBS) $(XXHASH_LIBS)
 CLEANFILES += %D%/frames$(EXEEXT)
 
-# What this version writes, for all later ones to read: once, when it is released.
+# Records this version's formats, for later versions to read. Run it once for each release.
 formats: all %D%/frames$(EXEEXT)
 	@[ ! -e '$(srcdir)/%D%/$(VERSION)' ] || \
 	    { echo '$(srcdir)/%D%/$(VERSION) is there: remove it first if nobody runs that version yet' >&2; exit 1; }

@@ -1,8 +1,9 @@
-/*  frames.c - prints a frame of each message that travels between nodes, and each record that a disk or a client sees, as this
- *  build writes them: its bytes, and what they say. `make formats` keeps that for a version; tests/messages/test_formats.c
- *  reads it with all later ones.
+/*  frames.c - prints the bytes and the content of each message between nodes, and of each record
+ *  that a disk or a client sees. `make formats` records the output for a version.
+ *  tests/messages/test_formats.c reads it in all later versions.
  *
- *  The fields are filled by walking the schemas: each number is another one, and each run of bytes is its field's name.
+ *  The schemas are walked to fill the fields. All numbers differ, and each byte string is its
+ *  field's name.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -81,7 +82,7 @@ static void s_fill (const schema_t *schema, void *item, uint64_t *count)
     }
 }
 
-/*  A line: its kind, the bytes, and what they say. */
+/*  Prints a line with the kind, the bytes, and their decoded content. */
 static void s_print (const char *kind, const buffer_t *bytes, const schema_t *schema,
                      const void *item)
 {
@@ -125,7 +126,7 @@ static void s_print_record (const schema_t *schema)
     free (item);
 }
 
-/*  What travels as a number and means a name. */
+/*  Prints the names that are encoded as numbers. */
 static void s_print_names (void)
 {
     printf ("statuses");

@@ -1,4 +1,4 @@
-##  Makefile.inc - fuzzers of all that decodes, and of each role's `step`
+##  Makefile.inc - fuzzers of all decoders, and of each role's `step`
 
 EXTRA_DIST += %D%/corpus %D%/run \
 	%D%/feed.c %D%/feed.h \
@@ -12,7 +12,7 @@ EXTRA_DIST += %D%/corpus %D%/run \
 	%D%/fuzz_replica.c \
 	%D%/rings.c %D%/rings.h \
 	%D%/stage.c %D%/stage.h
-# What a fuzzer links beside messages/ and core/.
+# Sources that a fuzzer links besides messages/ and core/.
 fuzz_library = \
 	actors/runtime/config.c \
 	actors/runtime/config_errors.c \
@@ -27,8 +27,7 @@ fuzz_library = \
 	%D%/rings.c \
 	%D%/stage.c
 
-# Needs clang, whatever this build folder was configured with; its objects stand apart, in
-# fuzz-build/.
+# Needs clang, however this build folder was configured. Its objects go to fuzz-build/.
 FUZZ_SECONDS = 60
 fuzz:
 	@cd $(srcdir) && CLANG='$(CLANG)' FUZZ_SECONDS='$(FUZZ_SECONDS)' FUZZ_BUILD='$(abs_builddir)/fuzz-build' \

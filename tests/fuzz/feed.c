@@ -164,7 +164,7 @@ static bool s_is (const field_t *field, const char *name)
     return strcmp (field->name, name) == 0;
 }
 
-/*  A context blob for one of the keys: what the role gave, or a new one. */
+/*  A context blob for one of the keys: from the role's output, or newly made. */
 static bytes_t s_blob (feed_t *self)
 {
     uint8_t choice = feed_byte (self);
@@ -302,7 +302,7 @@ static void s_store (const field_t *field, uint8_t *at, uint64_t value)
 
 /* ---- requests ---- */
 
-/*  What an op must have, and what it may have; of a few requests the fields are as they come. */
+/*  The required and optional fields of each op. A few requests get arbitrary fields. */
 static const struct {
     op_t op;
     const char *must;
@@ -433,7 +433,7 @@ void feed_fill (feed_t *self, const schema_t *schema, void *item)
 
 /* ---- messages ---- */
 
-/*  What other nodes send to each role. */
+/*  The messages that other nodes send to each role. */
 static const struct {
     role_id_t role;
     message_type_t types[8];

@@ -1,8 +1,9 @@
-/*  feed.h - a fuzzer's bytes as numbers, runs of bytes and whole records of the catalogue.
+/*  feed.h - turns a fuzzer's bytes into numbers, byte strings and records of the catalogue.
  *
- *  A record is filled field by field within the bounds that its schema has, so it is one that a frame could carry. What a
- *  field is called decides where its content comes from: numbers and runs that the role under test has sent lie in a
- *  pool, and come back now and then, since an answer to nothing that was asked ends at the door.
+ *  Each field of a record is filled within its schema's bounds, so a frame could carry the record.
+ *  A field's name decides the source of its content. Numbers and byte strings that the role has
+ *  sent are pooled and sometimes reused, because a reply that matches no request is dropped at
+ *  once.
  */
 #ifndef CARTWHEEL_FUZZ_FEED_H
 #define CARTWHEEL_FUZZ_FEED_H
@@ -50,7 +51,8 @@ void feed_fill (feed_t *self, const schema_t *schema, void *item);
 /*  A message that travels, mostly one that other nodes send to this role. */
 message_type_t feed_type (feed_t *self, role_id_t role);
 
-/*  The message as the wire makes it of a frame: views into that one. NULL when it does not encode. */
+/*  The message after a round trip through a frame, with views into that frame. NULL if it does not
+ *  encode. */
 message_t *feed_frame (const message_t *message, role_id_t to);
 
 /*  Keeps the numbers, requests, states and other runs of a record in the pool. */

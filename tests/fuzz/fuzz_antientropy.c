@@ -1,4 +1,4 @@
-/*  fuzz_antientropy.c - the step of the role antientropy, under whatever may come to it (stage.h). */
+/*  fuzz_antientropy.c - fuzzes the anti-entropy role with arbitrary events (stage.h). */
 #include "stage.h"
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size)

@@ -1,6 +1,7 @@
-/*  fuzz_codec.c - everything that decodes bytes from a socket or a disk: the first byte of an input chooses what.
+/*  fuzz_codec.c - fuzzes the decoders of bytes from sockets and disks. An input's first byte
+ *  selects the decoder.
  *
- *  Whatever decodes must encode again, to a record that is equal. Anything else traps, as do the sanitizers.
+ *  A decoded record must encode again, to an equal record. A violation traps, as do the sanitizers.
  */
 #include <stdint.h>
 #include <stdlib.h>
@@ -103,7 +104,7 @@ static void s_request (bytes_t input)
         s_must (*at >= 0x20 && *at < 0x7f);
     request_t engine;
     const char *wrong;
-    if (op != OP_COUNT) { /* the engine takes whatever passes the stricter reader */
+    if (op != OP_COUNT) { /* the codec accepts all input that passes the stricter reader */
         s_must (codec_decode (&request_schema, input, &engine, &wrong) == 0);
         s_must (codec_equal (&request_schema, &request, &engine));
         codec_clear (&request_schema, &engine);

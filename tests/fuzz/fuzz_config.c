@@ -1,6 +1,7 @@
-/*  fuzz_config.c - a configuration file of any bytes: it is refused with sentences that say where, or it is a whole one.
+/*  fuzz_config.c - fuzzes configuration files. Each is either complete, or refused with messages
+ *  that give the place.
  *
- *  An input may begin with --set strings, each up to a NUL; the last part is the file.
+ *  An input may begin with --set strings, each ended by a NUL. The last part is the file.
  */
 #include <stdint.h>
 #include <stdio.h>

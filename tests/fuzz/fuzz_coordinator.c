@@ -1,4 +1,4 @@
-/*  fuzz_coordinator.c - the step of the role coordinator, under whatever may come to it (stage.h). */
+/*  fuzz_coordinator.c - fuzzes the coordinator with arbitrary events (stage.h). */
 #include "stage.h"
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size)

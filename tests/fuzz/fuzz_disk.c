@@ -1,7 +1,8 @@
-/*  fuzz_disk.c - what the core reads of bytes beyond the catalogue's records: a record in the store and its keys, a key's
- *  state, a context that a client carries. The first byte of an input chooses what.
+/*  fuzz_disk.c - fuzzes the decoders outside the catalogue: stored records and their keys, a key's
+ *  state, and a client's context. An input's first byte selects the decoder.
  *
- *  What is taken must encode to the same bytes again, and states must merge to the same whatever the order.
+ *  Accepted input must encode to the same bytes again. States must merge to the same result in any
+ *  order.
  */
 #include <stdint.h>
 #include <stdlib.h>
@@ -37,7 +38,7 @@ static void s_record (bytes_t input)
     buffer_clear (&buffer);
 }
 
-/*  Makes the checksum right, which bytes by chance never are: what is behind it is looked at too. */
+/*  Corrects the checksum, so that random bytes reach the code behind the check. */
 static void s_good_record (bytes_t input)
 {
     stored_t record = {
@@ -72,8 +73,8 @@ static bytes_t s_merged (const object_t *a, const object_t *b)
     return state;
 }
 
-/*  What was read is written in the one way there is. It may have come in another: numbers are read in any form, and fields
- *  that a newer version added are passed over (messages/README.md). */
+/*  The encoding is canonical, although the input may not be. Decoders accept numbers in any form,
+ *  and skip fields of newer versions (messages/README.md). */
 static void s_encoded (const object_t *object)
 {
     bytes_t bytes = object_encode (object);
@@ -120,7 +121,7 @@ static void s_context (bytes_t input)
     }
     if (codec_decode (&context_schema, input, &context, NULL) != 0)
         return;
-    if (context_valid (&context)) { /* a blob that is ours opens, for its own key alone */
+    if (context_valid (&context)) { /* a valid blob opens, but only for its own key */
         bytes_t blob = context_seal (&context, 7, (seen_times_t){.hlc = 5});
         context_t again;
         s_must (context_open (blob, 7, &again, &seen) == 0 && seen.hlc == 5);

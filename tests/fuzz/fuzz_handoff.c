@@ -1,4 +1,4 @@
-/*  fuzz_handoff.c - the step of the role handoff, under whatever may come to it (stage.h). */
+/*  fuzz_handoff.c - fuzzes the handoff with arbitrary events (stage.h). */
 #include "stage.h"
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size)

@@ -1,4 +1,4 @@
-/*  fuzz_replica.c - the step of the role replica, under whatever may come to it (stage.h). */
+/*  fuzz_replica.c - fuzzes the replica with arbitrary events (stage.h). */
 #include "stage.h"
 
 int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size)

@@ -5,8 +5,9 @@
 #include "core/settings.h"
 #include "feed.h"
 
-/*  Fills an empty snapshot as node 1 has it: members 1 to `members`, slot s of partition p with node (p + s) % members + 1.
- *  `wild`: with owners, phases, versions and states of members as the bytes say. */
+/*  Fills an empty snapshot of node 1 with members 1 to `members`. Node (p + s) % members + 1 owns
+ *  slot s of partition p. With `wild`, the fuzzer chooses owners, phases, versions and member
+ *  states. */
 void rings_fill (feed_t *feed, const settings_t *settings, size_t members, bool wild,
                  snapshot_t *snapshot);
 

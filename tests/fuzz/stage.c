@@ -21,7 +21,7 @@
 #define RUN_STEPS 24u
 #define CLIENTS_MOST EVENTS_MOST
 #define REPLICAS 3u
-#define PATIENCE_US 26000000u /* in which a stopped node has answered all that it owes */
+#define PATIENCE_US 26000000u /* the time for a stopped node to send all pending replies */
 #define TICKS_MOST 20000u
 
 /*  A message on its way: to the role under test, or to a replica. */
@@ -73,7 +73,7 @@ static void s_post (stage_t *self, size_t to, message_t **message_p)
         self->mail[self->mail_count++] = (mail_t){.to = to, .message = message};
 }
 
-/* ---- what the role under test and the replicas want done ---- */
+/* ---- effects of the role under test and of the replicas ---- */
 
 /*  The event on the monitor stream is MessagePack. */
 static void s_check_notice (const notice_t *notice)
@@ -150,7 +150,7 @@ static void s_halted (stage_t *self, const effect_t *effect)
     self->halted = true;
 }
 
-/*  Carries out what node `node` wants. */
+/*  Carries out the effects of a role of `node`. */
 static void s_carry_out (stage_t *self, size_t node, role_id_t from, effects_t *effects)
 {
     s_must (effects->lost == 0 && effects->count <= EFFECTS_MOST, "too many effects");
@@ -189,7 +189,7 @@ static void s_step_replica (stage_t *self, size_t node, message_t *message)
     bool wakes = message != NULL && effects.wake_us <= self->now_us;
     s_carry_out (self, node, ROLE_REPLICA, &effects);
     event.message = NULL;
-    if (wakes) { /* what waits behind clients has its turn */
+    if (wakes) { /* lets the backlog run */
         event.kind = EVENT_TICK;
         replica_role.step (self->replicas[node], &event, &effects);
         s_carry_out (self, node, ROLE_REPLICA, &effects);
@@ -241,7 +241,7 @@ static void s_tell_ring (stage_t *self, bool wild)
         s_step_replica (self, node, copy);
         message_destroy (&copy);
     }
-    if (self->role->id != ROLE_GOSSIP) /* it tells, and is not told */
+    if (self->role->id != ROLE_GOSSIP) /* gossip sends this, and does not receive it */
         s_step (self, (event_t){.kind = EVENT_MESSAGE, .message = message});
     message_destroy (&message);
 }
@@ -285,8 +285,8 @@ static void s_foreign (stage_t *self)
     message_destroy (&arrived);
 }
 
-/*  A message of a role of this node. What gossip tells of the ring, and what only it may ask of the replica, is as it
- *  makes it; the rest is within the bounds of its schema. */
+/*  Delivers a message from a local role, within its schema's bounds. Gossip's snapshots and its
+ *  exclusive requests to the replica are never made up. */
 static void s_local (stage_t *self)
 {
     message_type_t type = (message_type_t) (feed_byte (&self->feed) % MESSAGE_COUNT);
@@ -373,7 +373,7 @@ static void s_scatter (stage_t *self)
     message_destroy (&message);
 }
 
-/*  What lies on this node's disk is not what was written, or it cannot be written any more. */
+/*  Corrupts a record of this node, or makes its commit fail. */
 static void s_damage (stage_t *self)
 {
     store_t *store = self->stores[1];
@@ -394,7 +394,7 @@ static void s_damage (stage_t *self)
     store_put (store, STORE_DATA, place, bytes_view (junk, choice % sizeof junk));
 }
 
-/*  Time passes as all wish, and what is sent arrives. */
+/*  Advances time to each timer, and delivers all messages. */
 static void s_run (stage_t *self)
 {
     uint64_t end_us = self->now_us + 200000u * (uint64_t) feed_byte (&self->feed);
@@ -542,7 +542,7 @@ static void s_begin (stage_t *self, const role_t *role)
     s_deliver_all (self, 32);
 }
 
-/*  A node that is stopped answers what it owes, and sleeps no longer than that takes. */
+/*  A stopped node sends its pending replies, and sleeps no longer than that takes. */
 static void s_end (stage_t *self)
 {
     self->stopped = true;

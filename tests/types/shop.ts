@@ -1,5 +1,6 @@
-/*  shop.ts - a program in TypeScript as people write it, which has to be right by the declarations of the Node client; and mistakes that
- *  these have to find: `tsc` refuses an expected error that does not come. It is read, and never run.
+/*  shop.ts - a typical TypeScript program that must pass the Node client's declarations, and
+ *  mistakes that they must reject. `tsc` fails if an expected error does not occur. This file is
+ *  never run.
  */
 import { randomBytes } from "node:crypto";
 import { CartwheelError, Client, type Reply, version } from "cartwheel";
@@ -46,7 +47,7 @@ async function everyday (): Promise<string> {
 async function wrong (): Promise<void> {
   // @ts-expect-error: a value is bytes
   await client.put("cart", 5);
-  // @ts-expect-error: a delete says what it has seen
+  // @ts-expect-error: a delete needs a context
   await client.delete("cart");
   // @ts-expect-error: a context is not text
   await client.put("cart", "milk", { context: "milk" });

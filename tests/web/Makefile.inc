@@ -5,8 +5,8 @@ EXTRA_DIST += \
 	%D%/look.js \
 	%D%/test_page.py
 
-# Prometheus and its own reader of metrics and rules, for test_web.py, out of Debian's package,
-# whose service nobody wants here.
+# Prometheus and promtool, for test_web.py. They are unpacked from Debian's package, because
+# installing it would start a service.
 web-browser/usr/bin/prometheus:
 	$(MKDIR_P) web-browser
 	cd web-browser && apt-get -qq download prometheus && dpkg-deb --fsys-tarfile prometheus_*.deb | tar xm ./usr/bin

@@ -1,4 +1,4 @@
-# What `promtool test rules` holds the alerts of config/prometheus/rules.yml to; test_web.py runs it.
+# Cases for `promtool test rules` on config/prometheus/rules.yml. test_web.py runs them.
 rule_files:
   - rules.yml # of config/prometheus: test_web.py copies it here
 

@@ -1,9 +1,10 @@
-/*  look.js - a browser for test_page.py: takes a line of JSON, looks at the page so, and answers with one.
+/*  look.js - a browser for test_page.py. Each input line is a JSON command, and gets a JSON reply.
  *
- *  {url, scheme, again: whether the page that is open is used,
- *   until: {selector: how its text must begin}, tab: selector to reach by the Tab key, type: text and then Enter,
- *   steps: [[a method of Playwright's page, its arguments ...]], then: as until, texts: [selectors],
- *   picture: path without `.png`, of four pictures: desk and phone, light and dark}
+ *  {url, scheme, again: whether to reuse the open page,
+ *   until: {selector: expected start of its text}, tab: selector to reach by the Tab key,
+ *   type: text to type before Enter, steps: [[a method of Playwright's page, its arguments ...]],
+ *   then: as until, texts: [selectors],
+ *   picture: path without `.png` for four pictures: desk and phone, light and dark}
  */
 'use strict';
 
@@ -35,7 +36,7 @@ async function tab (page, selector)
     throw new Error(`no Tab leads to ${selector}`);
 }
 
-/*  Leaves the pictures, and says whether the page was too wide for one of them. */
+/*  Saves the pictures, and returns whether the page was too wide in any of them. */
 async function photograph (page, path)
 {
     let wide = false;

@@ -1,8 +1,10 @@
 #!/usr/bin/python3
-"""test_page.py - a browser looks at `cartwheel web` while its cluster is well, grows, loses a node, and is gone; `make check-web`.
+"""test_page.py - `make check-web`: a browser views `cartwheel web` while its cluster is healthy,
+grows, loses a node, and is gone.
 
-Each look leaves pictures in the folder PICTURES, for people to look at too. Environment as for tests/cluster/test_web.py, and NODE,
-CHROMIUM: the programs; NODE_PATH: where playwright-core is.
+Each look saves screenshots in the folder PICTURES. The environment is that of
+tests/cluster/test_web.py. In addition, NODE and CHROMIUM name the programs, and NODE_PATH the
+folder with playwright-core.
 """
 import json
 import os
@@ -32,7 +34,7 @@ class Browser:
         self.process.communicate()
 
     def look(self, picture=None, **wish):
-        """What the page shows; whatever is shown, it makes no mistake, asks nobody else, and fits its width."""
+        """Returns the page's content. Checks for errors, foreign requests and excess width."""
         wish = {"url": self.url, **wish}
         if picture:
             wish["picture"] = os.path.join(PICTURES, picture)
@@ -87,7 +89,7 @@ class Page(harness.Case):
         self.assertEqual(seen["texts"]["#legend button"], ["node1", "node2", "node3"])
         self.assertEqual(len(seen["texts"]["#plots figcaption"]), 4)
         light = seen["ground"]
-        # By keyboard alone; and what is typed is text wherever it comes back.
+        # Uses only the keyboard. Typed input must appear as plain text everywhere.
         browser.look(again=True, tab="#key", type="key7", then={"#key-note": "Partition"}, texts=["#key-rows tr"])
         seen = browser.look(again=True, texts=["#key-rows tr", "#key-note", "#partition"])
         self.assertIn("3 owners, they agree", seen["texts"]["#key-note"][0])
