@@ -1,4 +1,4 @@
-/*  test_client_socket.c - the framing of client messages, and replies to clients that come and go. */
+/*  test_client_socket.c - framing of client messages, and replies to clients that come and go. */
 #include "toys.h"
 
 #include "actors/runtime/client_socket.h"
