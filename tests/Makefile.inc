@@ -73,5 +73,6 @@ include %D%/messages/Makefile.inc
 include %D%/sim/Makefile.inc
 include %D%/store/Makefile.inc
 include %D%/tidy/Makefile.inc
+include %D%/tools/Makefile.inc
 include %D%/types/Makefile.inc
 include %D%/web/Makefile.inc

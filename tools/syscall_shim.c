@@ -2,8 +2,9 @@
  *
  *  The functions here stand before the C library's, and pass all other calls on to it:
  *  - getpid: libzmq asks at each wait and each wake whether its process was forked.
- *  - poll: libzmq asks whether an eventfd was written, each time that it finds a queue empty. The
- *    writer is in this process too, so a counter has the answer.
+ *  - eventfds: their readers and writers are all in this process, so a counter holds the signals.
+ *    A ppoll for eventfds sleeps on a futex, and only a reader that sleeps costs a system call.
+ *    An I/O thread wakes its readers when it has nothing more to do, so that they find more work.
  *  - epoll: libzmq asks for EPOLLOUT before each send, and takes that back after it. A connection
  *    nearly always has room, so EPOLLOUT is reported at once. If the connection still has data
  *    after ROOM_GUESSES such reports, the kernel watches it.
@@ -14,6 +15,8 @@
 #undef _FORTIFY_SOURCE /* it defines some of these functions inline */
 
 #include <dlfcn.h>
+#include <limits.h>
+#include <linux/futex.h>
 #include <poll.h>
 #include <pthread.h>
 #include <stdatomic.h>
@@ -28,6 +31,8 @@
 #define DESCRIPTORS_COUNT 65536u /* calls about higher ones all go to the kernel */
 #define SENDERS_COUNT 256u       /* of one thread; the kernel watches further ones */
 #define ROOM_GUESSES 3u
+#define FUTEXES_COUNT 64u /* the bits of s_deferred */
+#define CACHE_LINE_BYTES 64
 
 /*  Declares `next`: the function of this name in a preloaded library, or else in the C library. */
 #define NEXT(name)                        \
@@ -36,8 +41,16 @@
         found = dlsym (RTLD_NEXT, #name); \
     __typeof__ (name) *next = (__typeof__ (name) *) found
 
+/*  Bit 0 says that a thread sleeps on the word, or is about to. A wake adds 1. Threads may share a
+ *  word: they then wake in vain. The words are static, because a wake may outlast its thread. */
 typedef struct {
-    _Atomic int64_t signals; /* of an eventfd: written, and not read yet */
+    _Alignas(CACHE_LINE_BYTES) atomic_uint word;
+} futex_t;
+
+typedef struct {
+    _Atomic int64_t held;    /* signals of an eventfd that the kernel has not got */
+    _Atomic int64_t written; /* those that it has got, and that are not read yet */
+    futex_t *_Atomic futex;  /* of the reader; NULL: the reader waits in the kernel */
     atomic_bool is_event;
     atomic_bool reads; /* the kernel watches it for EPOLLIN alone */
 } descriptor_t;
@@ -70,18 +83,49 @@ pid_t getpid (void)
     return s_pid;
 }
 
-/* ---- eventfds ---- */
+/* ---- futexes ---- */
 
-static bool s_is_event (int file)
+static futex_t s_futexes[FUTEXES_COUNT];
+static _Thread_local bool s_defers;       /* this is an I/O thread of libzmq */
+static _Thread_local uint64_t s_deferred; /* a bit for each futex that it has to wake */
+
+static futex_t *s_own_futex (void)
 {
-    return s_is_known (file) && s_descriptors[file].is_event;
+    static atomic_uint taken;
+    static _Thread_local futex_t *own;
+    if (own == NULL)
+        own = &s_futexes[taken++ % FUTEXES_COUNT];
+    return own;
 }
 
-static int64_t s_signals (const void *data)
+static void s_wake (futex_t *self)
 {
-    int64_t signals;
-    memcpy (&signals, data, sizeof signals);
-    return signals;
+    unsigned word = self->word;
+    if ((word & 1) != 0 && atomic_compare_exchange_strong (&self->word, &word, word + 1))
+        syscall (SYS_futex, &self->word, FUTEX_WAKE_PRIVATE, INT_MAX);
+}
+
+static void s_wake_deferred (void)
+{
+    for (; s_deferred != 0; s_deferred &= s_deferred - 1)
+        s_wake (&s_futexes[__builtin_ctzll (s_deferred)]);
+}
+
+/* ---- eventfds ---- */
+
+/*  An eventfd has one reader at a time. While that reader waits with ppoll, `held` keeps the
+ *  signals. If it waits in another way, the kernel gets them. A libzmq that waits with select would
+ *  miss held signals, so none is held before libzmq has used poll. */
+static atomic_bool s_is_poll_used;
+
+static descriptor_t *s_event (int file)
+{
+    return s_is_known (file) && s_descriptors[file].is_event ? &s_descriptors[file] : NULL;
+}
+
+static bool s_is_signalled (const descriptor_t *self)
+{
+    return self->held > 0 || self->written > 0;
 }
 
 int eventfd (unsigned count, int flags)
@@ -89,8 +133,11 @@ int eventfd (unsigned count, int flags)
     NEXT (eventfd);
     int file = next (count, flags);
     if (s_is_known (file)) {
-        s_descriptors[file].signals = count;
-        s_descriptors[file].is_event = true;
+        descriptor_t *self = &s_descriptors[file];
+        self->held = 0;
+        self->written = count;
+        self->futex = NULL;
+        self->is_event = true;
     }
     return file;
 }
@@ -98,39 +145,134 @@ int eventfd (unsigned count, int flags)
 int close (int file)
 {
     NEXT (close);
-    if (s_is_event (file))
+    if (s_event (file))
         s_descriptors[file].is_event = false;
     return next (file);
+}
+
+/*  Passes the signals that the process holds on to the kernel. */
+static void s_pass_on (int file)
+{
+    NEXT (write);
+    int64_t signals = atomic_exchange (&s_descriptors[file].held, 0);
+    /* Counted first: a reader that comes too early gets EAGAIN, and asks again. */
+    s_descriptors[file].written += signals;
+    if (signals > 0 && next (file, &signals, sizeof signals) < 0)
+        s_descriptors[file].written -= signals;
+}
+
+/*  A thread is about to wait for this descriptor in the kernel, which then needs its signals. */
+static void s_give_back (int file)
+{
+    descriptor_t *self = s_event (file);
+    if (self && self->futex) {
+        self->futex = NULL;
+        s_pass_on (file);
+    }
 }
 
 ssize_t write (int file, const void *data, size_t size)
 {
     NEXT (write);
-    /* Counted first: a reader that comes too early gets EAGAIN, and the kernel wakes it later. */
-    if (size == sizeof (int64_t) && s_is_event (file))
-        s_descriptors[file].signals += s_signals (data);
-    return next (file, data, size);
+    descriptor_t *self = s_event (file);
+    int64_t signals;
+    if (!self || size != sizeof signals)
+        return next (file, data, size);
+    memcpy (&signals, data, sizeof signals);
+    self->held += signals;
+    if (!self->futex)
+        s_pass_on (file);
+    futex_t *futex = self->futex; /* again: its reader may have come meanwhile */
+    if (futex && s_defers)
+        s_deferred |= UINT64_C (1) << (futex - s_futexes);
+    else if (futex)
+        s_wake (futex);
+    return (ssize_t) size;
 }
 
 ssize_t read (int file, void *data, size_t size)
 {
     NEXT (read);
-    ssize_t got = next (file, data, size);
-    if (got == sizeof (int64_t) && s_is_event (file))
-        s_descriptors[file].signals -= s_signals (data);
-    return got;
+    descriptor_t *self = s_event (file);
+    int64_t signals;
+    if (!self || size != sizeof signals)
+        return next (file, data, size);
+    signals = atomic_exchange (&self->held, 0);
+    if (signals == 0) {
+        if (next (file, &signals, size) < 0)
+            return -1;
+        self->written -= signals;
+    }
+    memcpy (data, &signals, size);
+    return (ssize_t) size;
 }
 
-/*  Under another name in C: the C library declares that poll never reads its items. */
+/*  Sets `revents`, and returns the number of items with a signal. */
+static int s_look (struct pollfd *items, nfds_t count)
+{
+    int ready = 0;
+    for (nfds_t i = 0; i < count; i++) {
+        bool signalled = items[i].fd >= 0 && s_is_signalled (&s_descriptors[items[i].fd]);
+        items[i].revents = signalled ? POLLIN : 0;
+        ready += signalled;
+    }
+    return ready;
+}
+
+static bool s_are_events (const struct pollfd *items, nfds_t count)
+{
+    for (nfds_t i = 0; i < count; i++)
+        if (items[i].fd >= 0 && (items[i].events != POLLIN || !s_event (items[i].fd)))
+            return false;
+    return true;
+}
+
+static void s_leave_to_kernel (const struct pollfd *items, nfds_t count)
+{
+    s_wake_deferred ();
+    for (nfds_t i = 0; i < count; i++)
+        s_give_back (items[i].fd);
+}
+
+/*  Under other names in C: the C library declares that these never read their items. */
 int syscall_shim_poll (struct pollfd *items, nfds_t count, int timeout_ms) __asm__("poll");
+int syscall_shim_ppoll (struct pollfd *items, nfds_t count, const struct timespec *timeout,
+                        const sigset_t *mask) __asm__("ppoll");
 
 int syscall_shim_poll (struct pollfd *items, nfds_t count, int timeout_ms)
 {
     NEXT (poll);
-    if (count != 1 || timeout_ms != 0 || items->events != POLLIN || !s_is_event (items->fd))
-        return next (items, count, timeout_ms);
-    items->revents = s_descriptors[items->fd].signals > 0 ? POLLIN : 0;
-    return items->revents != 0;
+    if (timeout_ms == 0 && s_are_events (items, count)) {
+        if (!s_is_poll_used)
+            s_is_poll_used = true;
+        return s_look (items, count);
+    }
+    s_leave_to_kernel (items, count);
+    return next (items, count, timeout_ms);
+}
+
+/*  Unlike the kernel's, it may return 0 before the time-out. */
+int syscall_shim_ppoll (struct pollfd *items, nfds_t count, const struct timespec *timeout,
+                        const sigset_t *mask)
+{
+    NEXT (ppoll);
+    if (mask || !s_is_poll_used || !s_are_events (items, count)) {
+        s_leave_to_kernel (items, count);
+        return next (items, count, timeout, mask);
+    }
+    futex_t *own = s_own_futex ();
+    for (nfds_t i = 0; i < count; i++)
+        if (items[i].fd >= 0 && s_descriptors[items[i].fd].futex != own)
+            s_descriptors[items[i].fd].futex = own;
+    int ready = s_look (items, count);
+    if (ready > 0 || (timeout && timeout->tv_sec == 0 && timeout->tv_nsec == 0))
+        return ready;
+    s_wake_deferred ();
+    /* A writer counts, then reads the word. This thread sets the word, then reads the counts. */
+    unsigned word = atomic_fetch_or (&own->word, 1) | 1;
+    if (s_look (items, count) == 0)
+        syscall (SYS_futex, &own->word, FUTEX_WAIT_PRIVATE, word, timeout);
+    return s_look (items, count);
 }
 
 /* ---- epoll ---- */
@@ -181,6 +323,7 @@ static int s_control (int epoll, int operation, int file, struct epoll_event *ev
 
 int epoll_ctl (int epoll, int operation, int file, struct epoll_event *event)
 {
+    s_give_back (file);
     if (s_thread.waits && s_thread.epoll == epoll) {
         s_forget_sender (file);
         if (operation == EPOLL_CTL_MOD && s_spare (file, event))
@@ -212,6 +355,10 @@ int epoll_wait (int epoll, struct epoll_event *events, int most, int timeout_ms)
     if (!s_thread.waits)
         s_thread.epoll = epoll;
     s_thread.waits = true;
+    s_defers = true;
     int count = s_thread.epoll == epoll ? s_guess (events, most) : 0;
-    return count > 0 ? count : next (epoll, events, most, timeout_ms);
+    if (count > 0)
+        return count;
+    s_wake_deferred ();
+    return next (epoll, events, most, timeout_ms);
 }
