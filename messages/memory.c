@@ -9,6 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define CACHED_BYTES 1024u /* glibc caches blocks up to this size for each thread */
+
 static _Noreturn void s_exhausted (void)
 {
     fputs ("out of memory: give this process more, or lower limits/in_flight and store/cache\n",
@@ -18,6 +20,13 @@ static _Noreturn void s_exhausted (void)
 
 void *memory_new (size_t count, size_t size)
 {
+    /* The calloc of glibc takes no block from the thread's own cache, and locks the heap. The
+     * compiler would turn malloc and memset into calloc. */
+    if (count <= CACHED_BYTES && size <= CACHED_BYTES && count * size <= CACHED_BYTES) {
+        void *small = memory_resize (NULL, count, size);
+        explicit_bzero (small, count * size);
+        return small;
+    }
     /* calloc checks the product; one byte for nothing, so that the pointer is always valid. */
     void *memory = count == 0 || size == 0 ? calloc (1, 1) : calloc (count, size);
     if (memory == NULL)
