@@ -1,4 +1,4 @@
-/*  cmd_put.c - `cartwheel put KEY VALUE`, `cartwheel put KEY -`, `cartwheel put KEY --field NAME`. */
+/*  cmd_put.c - `cartwheel put`: writes a value or a field, from an argument or standard input. */
 #include <errno.h>
 #include <poll.h>
 #include <stdio.h>
@@ -36,8 +36,8 @@ static bool s_is_starting (const cw_client_t *client, cw_status_t status)
     return status == CW_UNAVAILABLE && strstr (cw_error (client), "not a member of a cluster");
 }
 
-/*  What is there, and the context to replace it. A write is not refused because a read is: where too few owners can say
- *  what they have, one is asked, and where not even one can, nothing is known and nothing is replaced. */
+/*  Reads the key's values, and the context that replaces them. A refused read refuses no write. If
+ *  too few owners answer, one is asked. If none answers, the write replaces nothing. */
 static cw_status_t s_read (const options_t *options, cw_client_t *client, bytes_t key,
                            cw_result_t *result)
 {
