@@ -1,12 +1,11 @@
 /*  cartwheeld.c - the program that is a node: reads its configuration, starts it, waits, stops it.
  *
- *  docs/man/cartwheeld.8 is the contract: 0 after SIGTERM or SIGINT once what was acknowledged is on disk;
- *  otherwise 1 (2 for wrong usage) with a last line that says what to do. Signals are blocked before any thread
- *  starts, so that only this one sees them, through a file descriptor between two polls.
+ *  docs/man/cartwheeld.8 is the contract. After SIGTERM or SIGINT the status is 0, once all
+ *  acknowledged writes are on disk. Otherwise it is 1 (2 for wrong usage), and the last line says
+ *  what to do. Signals are blocked before any thread starts: this one reads them from a signalfd.
  */
 #include <czmq.h>
 #include <getopt.h>
-#include <sched.h>
 #include <sys/resource.h>
 #include <sys/signalfd.h>
 
@@ -187,14 +186,6 @@ static void s_raise_limits (void)
     zsys_set_max_sockets (0); /* the most that libzmq can */
 }
 
-/*  With SCHED_BATCH a running thread finishes its turn, and the one that it woke finds more to do.
- *  All later threads inherit the policy, also those of libzmq. A refusal costs only CPU time. */
-static void s_schedule (const config_t *config)
-{
-    if (config->scheduling_batch && sched_getscheduler (0) == SCHED_OTHER)
-        sched_setscheduler (0, SCHED_BATCH, &(struct sched_param){0});
-}
-
 static void s_announce (const node_t *node, const config_t *config)
 {
     node_log (node, LEVEL_NOTICE,
@@ -291,7 +282,6 @@ int main (int argc, char **argv)
         else if (config) {
             int signals = s_block_signals ();
             zsys_handler_set (NULL); /* CZMQ would take SIGINT and SIGTERM for itself */
-            s_schedule (config);
             s_raise_limits ();
             if (arguments.check)
                 status = s_check (&arguments, config);

@@ -27,6 +27,7 @@ libactors_a_SOURCES = \
 	%D%/poll.c %D%/poll.h \
 	%D%/preflight.c %D%/preflight.h \
 	%D%/roles.c %D%/roles.h \
+	%D%/scheduling.c %D%/scheduling.h \
 	%D%/security.c %D%/security.h \
 	%D%/send_window.c %D%/send_window.h \
 	%D%/socket.c %D%/socket.h \

@@ -48,6 +48,7 @@ typedef struct {
     zsock_t *main; /* PUSH, to say that the role halted */
     transport_t *transport;
     client_socket_t *clients; /* NULL but for the coordinator */
+    scheduling_t scheduling;
     effects_t effects;
     drop_counters_t drops;
     uint64_t effects_lost; /* of effects.lost, how many are counted */
@@ -174,10 +175,11 @@ static bool s_drain_transport (shell_t *self)
     return stepped;
 }
 
-/*  Reads for CLIENTS_US, or up to LIMIT_DRAIN_MESSAGES if that takes longer. */
-static bool s_drain_clients (shell_t *self, zmq_pollitem_t *item)
+/*  Reads for CLIENTS_US, or up to LIMIT_DRAIN_MESSAGES if that takes longer. Returns the number of
+ *  requests. */
+static size_t s_drain_clients (shell_t *self, zmq_pollitem_t *item)
 {
-    bool stepped = false;
+    size_t requests = 0;
     self->replied = false;
     uint64_t now_us = host_now_us ();
     uint64_t until_us = now_us + CLIENTS_US, flush_us = now_us + FLUSH_US;
@@ -192,7 +194,7 @@ static bool s_drain_clients (shell_t *self, zmq_pollitem_t *item)
             s_step (self, &event);
             bytes_clear (&event.frame);
             self->asked_us = event.now_us;
-            stepped = true;
+            requests++;
         }
         now_us = host_now_us ();
         if (now_us >= flush_us) {
@@ -200,7 +202,7 @@ static bool s_drain_clients (shell_t *self, zmq_pollitem_t *item)
             flush_us = now_us + FLUSH_US;
         }
     }
-    return stepped;
+    return requests;
 }
 
 static bool s_tick (shell_t *self)
@@ -289,8 +291,8 @@ static void s_turn (shell_t *self)
     bool commanded = (items[ITEM_PIPE].revents & ZMQ_POLLIN) != 0;
     bool asked = (items[ITEM_CLIENTS].revents & ZMQ_POLLIN) != 0;
     bool stepped = s_drain_transport (self);
-    if (asked)
-        stepped = s_drain_clients (self, &items[ITEM_CLIENTS]) || stepped;
+    size_t requests = asked ? s_drain_clients (self, &items[ITEM_CLIENTS]) : 0;
+    stepped = stepped || requests > 0;
     transport_flush_peers (self->transport); /* answers wait for no commit or background work */
     stepped = s_tick (self) || stepped;
     if (commanded) {
@@ -300,8 +302,10 @@ static void s_turn (shell_t *self)
     if (stepped)
         s_step_kind (self, EVENT_DRAINED);
     s_count_limits (self);
+    uint64_t now_us = host_now_us ();
+    scheduling_note (&self->scheduling, requests, now_us);
     char line[LIMIT_SENTENCE_BYTES];
-    while (drop_counters_line (&self->drops, host_now_us (), line, sizeof line))
+    while (drop_counters_line (&self->drops, now_us, line, sizeof line))
         s_log (self, LEVEL_WARNING, line);
     transport_flush (self->transport);
 }
@@ -358,6 +362,7 @@ static int s_shell_init (shell_t *self, const actor_options_t *options, zsock_t 
         self->clients = client_socket_new (options->clients, value_bytes, &self->drops, why);
         if (!self->clients)
             return -1;
+        scheduling_init (&self->scheduling, options->scheduling);
     }
     self->core = self->role->create (options->setup);
     s_step_kind (self, EVENT_START);
@@ -375,6 +380,7 @@ static void s_shell_clear (shell_t *self)
 {
     if (self->core)
         self->role->destroy (&self->core);
+    scheduling_clear (&self->scheduling);
     effects_clear (&self->effects);
     client_socket_destroy (&self->clients);
     transport_destroy (&self->transport);

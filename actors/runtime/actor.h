@@ -17,6 +17,7 @@
 #include "log.h"
 #include "messages/resolver.h"
 #include "mailbox.h"
+#include "scheduling.h"
 #include "socket.h"
 
 /*  The last part of inproc://PREFIX/main, where a PULL socket receives the reason for a halt. If
@@ -36,6 +37,7 @@ typedef struct {
     const message_t *roster;  /* the accepted certificates, or NULL; lent until actor_new returns */
     bool eager;               /* see transport.h */
     uint32_t stop_timeout_ms; /* counted from EVENT_STOP */
+    scheduling_mode_t scheduling; /* of the process; only the actor with clients applies it */
 } actor_options_t;
 
 typedef struct actor actor_t;

@@ -12,6 +12,7 @@
 
 #include "core/effects.h"
 #include "core/settings.h"
+#include "scheduling.h"
 
 typedef enum { ENGINE_BDB, ENGINE_MEMORY } engine_t;
 
@@ -27,7 +28,7 @@ typedef struct {
     /* Paths: absolute, or relative to the current folder; they need not exist. */
     char data[LIMIT_PATH_BYTES + 1]; /* node/data */
 
-    bool scheduling_batch; /* node/scheduling */
+    scheduling_mode_t scheduling;
     engine_t engine;
     uint64_t cache_bytes;
     uint32_t page_bytes; /* 512 .. 64 KiB, a power of two */

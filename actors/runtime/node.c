@@ -197,6 +197,7 @@ static actor_t *s_start (node_t *self, const roles_row_t *row, char *why)
         .roster = s_needs_roster (row->role->id) ? security_roster (self->security) : NULL,
         .eager = row->eager,
         .stop_timeout_ms = row->stop_timeout_ms,
+        .scheduling = self->config->scheduling,
     };
     return actor_new (&options, why);
 }

@@ -21,6 +21,7 @@ unit_tests += %D%/unit
 	%D%/test_monitor.c \
 	%D%/test_node.c \
 	%D%/test_poll.c \
+	%D%/test_scheduling.c \
 	%D%/test_security.c \
 	%D%/test_send_window.c \
 	%D%/test_syncer.c \

@@ -1,0 +1,52 @@
+/*  scheduling.c - see scheduling.h. */
+#include "scheduling.h"
+
+#include <dirent.h>
+#include <sched.h>
+#include <stdlib.h>
+
+/*  Linux has a policy for each thread. Only threads with the policy `from` change. */
+static void s_change (int from, int to)
+{
+    DIR *threads = opendir ("/proc/self/task");
+    if (!threads)
+        return;
+    for (const struct dirent *entry; (entry = readdir (threads));) {
+        pid_t thread = (pid_t) strtol (entry->d_name, NULL, 10);
+        if (thread > 0 && sched_getscheduler (thread) == from)
+            sched_setscheduler (thread, to, &(struct sched_param){0});
+    }
+    closedir (threads);
+}
+
+void scheduling_init (scheduling_t *self, scheduling_mode_t mode)
+{
+    bool normal = sched_getscheduler (0) == SCHED_OTHER;
+    *self = (scheduling_t){.adapts = normal && mode == SCHEDULING_AUTO};
+    if (normal && mode == SCHEDULING_BATCH)
+        s_change (SCHED_OTHER, SCHED_BATCH);
+}
+
+void scheduling_note (scheduling_t *self, size_t requests, uint64_t now_us)
+{
+    if (!self->adapts)
+        return;
+    if (now_us >= self->window_us) {
+        self->window_us = now_us + SCHEDULING_WINDOW_US;
+        self->queued = 0;
+    }
+    self->queued += requests > 0 ? requests - 1 : 0;
+    if (self->queued >= SCHEDULING_QUEUED_COUNT)
+        self->hold_us = now_us + SCHEDULING_HOLD_US;
+    bool batch = now_us < self->hold_us;
+    if (batch != self->batch)
+        s_change (batch ? SCHED_OTHER : SCHED_BATCH, batch ? SCHED_BATCH : SCHED_OTHER);
+    self->batch = batch;
+}
+
+void scheduling_clear (scheduling_t *self)
+{
+    if (self->batch)
+        s_change (SCHED_BATCH, SCHED_OTHER);
+    *self = (scheduling_t){.adapts = false};
+}

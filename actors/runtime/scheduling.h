@@ -1,0 +1,39 @@
+/*  scheduling.h - the kernel's scheduling policy for the threads of a node (node/scheduling).
+ *
+ *  With SCHED_BATCH a thread that wakes interrupts no other one, and so finds more work. Under load
+ *  that saves CPU time. But beside busy programs each wake then waits for the end of a time slice.
+ *  So `auto` uses SCHED_BATCH only while requests wait for each other anyway.
+ *
+ *  A policy that the process was started with stays. A refusal by the kernel costs only CPU time.
+ */
+#ifndef CARTWHEEL_SCHEDULING_H
+#define CARTWHEEL_SCHEDULING_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/*  A node is under load if so many requests wait behind another one within the window. */
+#define SCHEDULING_QUEUED_COUNT 64u
+#define SCHEDULING_WINDOW_US 50000u
+#define SCHEDULING_HOLD_US 1000000u /* SCHED_BATCH stays so long after the load */
+
+typedef enum { SCHEDULING_NORMAL, SCHEDULING_BATCH, SCHEDULING_AUTO } scheduling_mode_t;
+
+/*  Zeroed: it never changes the policy. */
+typedef struct {
+    bool adapts;
+    bool batch;         /* this module has set SCHED_BATCH */
+    size_t queued;      /* requests that waited behind another one in this window */
+    uint64_t window_us; /* the end of the window */
+    uint64_t hold_us;   /* the end of SCHED_BATCH */
+} scheduling_t;
+
+/*  With SCHEDULING_BATCH, sets the policy of all threads. Later threads inherit it. */
+void scheduling_init (scheduling_t *self, scheduling_mode_t mode);
+/*  Takes back what scheduling_note has set. */
+void scheduling_clear (scheduling_t *self);
+/*  Notes the number of client requests in a turn, 0 too. It may set the policy of all threads. */
+void scheduling_note (scheduling_t *self, size_t requests, uint64_t now_us);
+
+#endif

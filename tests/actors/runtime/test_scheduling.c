@@ -1,0 +1,94 @@
+/*  test_scheduling.c - when the threads of a process get SCHED_BATCH, and when they lose it. */
+#include <criterion/criterion.h>
+#include <pthread.h>
+#include <sched.h>
+
+#include "actors/runtime/scheduling.h"
+
+#define START_US 5000000u
+
+static void s_set (int policy)
+{
+    cr_assert_eq (sched_setscheduler (0, policy, &(struct sched_param){0}), 0);
+}
+
+static scheduling_t s_new (int policy, scheduling_mode_t mode)
+{
+    scheduling_t self;
+    s_set (policy);
+    scheduling_init (&self, mode);
+    return self;
+}
+
+/*  Notes turns with so many requests each, at this distance. Returns the time of the last. */
+static uint64_t s_turns (scheduling_t *self, size_t turns, size_t requests, uint64_t apart_us)
+{
+    for (size_t i = 0; i < turns; i++)
+        scheduling_note (self, requests, START_US + i * apart_us);
+    return START_US + (turns - 1) * apart_us;
+}
+
+Test (scheduling, auto_uses_batch_under_load_and_for_a_while_after_it)
+{
+    scheduling_t self = s_new (SCHED_OTHER, SCHEDULING_AUTO);
+    cr_assert_eq (sched_getscheduler (0), SCHED_OTHER);
+    uint64_t last_us = s_turns (&self, SCHEDULING_QUEUED_COUNT, 2, 10);
+    cr_assert_eq (sched_getscheduler (0), SCHED_BATCH);
+    scheduling_note (&self, 0, last_us + SCHEDULING_HOLD_US - 1);
+    cr_assert_eq (sched_getscheduler (0), SCHED_BATCH);
+    scheduling_note (&self, 0, last_us + SCHEDULING_HOLD_US);
+    cr_assert_eq (sched_getscheduler (0), SCHED_OTHER);
+}
+
+Test (scheduling, one_fast_client_is_no_load)
+{
+    scheduling_t self = s_new (SCHED_OTHER, SCHEDULING_AUTO);
+    s_turns (&self, 10000, 1, 10);
+    cr_assert_eq (sched_getscheduler (0), SCHED_OTHER);
+}
+
+Test (scheduling, rare_bursts_are_no_load)
+{
+    scheduling_t self = s_new (SCHED_OTHER, SCHEDULING_AUTO);
+    s_turns (&self, 100, SCHEDULING_QUEUED_COUNT, SCHEDULING_WINDOW_US);
+    cr_assert_eq (sched_getscheduler (0), SCHED_OTHER);
+}
+
+Test (scheduling, normal_ignores_load)
+{
+    scheduling_t self = s_new (SCHED_OTHER, SCHEDULING_NORMAL);
+    s_turns (&self, 1000, 10, 10);
+    cr_assert_eq (sched_getscheduler (0), SCHED_OTHER);
+}
+
+Test (scheduling, batch_needs_no_load)
+{
+    scheduling_t self = s_new (SCHED_OTHER, SCHEDULING_BATCH);
+    s_turns (&self, 3, 0, SCHEDULING_HOLD_US);
+    cr_assert_eq (sched_getscheduler (0), SCHED_BATCH);
+}
+
+Test (scheduling, the_policy_of_the_start_stays)
+{
+    scheduling_t self = s_new (SCHED_BATCH, SCHEDULING_AUTO);
+    scheduling_note (&self, 0, s_turns (&self, 1000, 10, 10) + SCHEDULING_HOLD_US);
+    scheduling_clear (&self);
+    cr_assert_eq (sched_getscheduler (0), SCHED_BATCH);
+}
+
+static void *s_load (void *self)
+{
+    s_turns (self, 1000, 10, 10);
+    return NULL;
+}
+
+Test (scheduling, other_threads_change_too)
+{
+    scheduling_t self = s_new (SCHED_OTHER, SCHEDULING_AUTO);
+    pthread_t thread;
+    cr_assert_eq (pthread_create (&thread, NULL, s_load, &self), 0);
+    pthread_join (thread, NULL);
+    cr_assert_eq (sched_getscheduler (0), SCHED_BATCH);
+    scheduling_clear (&self);
+    cr_assert_eq (sched_getscheduler (0), SCHED_OTHER);
+}
