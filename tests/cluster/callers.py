@@ -5,6 +5,7 @@ place of the last one), `get`, `put`, `delete`, `update` (adds bytes to the unio
 or puts where there is a value), `set`, `remove`, `exists`, `value` (a get for the one value), `keys` (that begin with `key`) or `traffic`.
 An answer to a get with `fields` has them by their names.
 """
+import fcntl
 import json
 import os
 import re
@@ -102,12 +103,15 @@ def has_node():
 
 
 def install():
-    """Gets the packages of the Node client where they are not there, or older than the list of them."""
+    """Fetches the Node client's packages if they are missing or older than their list. Tests run
+    side by side, so only one of them may do this at a time."""
     wanted, there = (os.path.join(NODE_CLIENT, name) for name in ("package-lock.json", "node_modules/.package-lock.json"))
-    if not os.path.exists(there) or os.path.getmtime(there) < os.path.getmtime(wanted):
-        subprocess.run(["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund"], cwd=NODE_CLIENT, check=True,
-                       stdin=subprocess.DEVNULL, timeout=INSTALL_SECONDS)
-        os.utime(there)
+    with open(wanted, "rb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not os.path.exists(there) or os.path.getmtime(there) < os.path.getmtime(wanted):
+            subprocess.run(["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund"], check=True,
+                           cwd=NODE_CLIENT, stdin=subprocess.DEVNULL, timeout=INSTALL_SECONDS)
+            os.utime(there)
 
 
 class Protocol:
