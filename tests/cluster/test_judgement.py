@@ -49,6 +49,8 @@ class Judgement(ClusterCase):
         cluster = self.start()
         first, second, third = cluster.nodes
         self.fill(first, b"key")
+        cluster.wait_equal(b"key%d" % number for number in range(KEYS))
+        cluster.wait_drained()  # an owner that was slow gets a hint
         self.assertRegex(self.said(first, "--check"), "^healthy: .*3 of 3.*; 1 more may fail before reads stop, 1 before writes do$")
         cluster.kill([second, third])
         text = self.wait_said(first, "unavailable: no key can be read or written; degraded: node1 reaches 1 of 3")

@@ -12,7 +12,7 @@ import unittest
 
 import harness
 from cluster import ClusterCase, ask
-from harness import wait_for
+from harness import REPLY_SECONDS, wait_for
 
 KEYS = int(os.environ.get("KEYS", 2000))
 GRACE_SECONDS = 1
@@ -34,8 +34,8 @@ class Purge(ClusterCase):
         return cluster
 
     def tombstones(self, cluster):
-        """What each node that runs counts, or None where one does not say."""
-        replies = [ask(node, op="stats") for node in cluster.live()]
+        """The count of each node that runs, or None if a node does not answer."""
+        replies = [ask(node, REPLY_SECONDS, op="stats") for node in cluster.live()]
         return None if None in replies else [reply["tombstones"] for reply in replies]
 
     def write(self, cluster, note, keep=10):
@@ -75,7 +75,7 @@ class Purge(ClusterCase):
         seconds = self.wait_purged(cluster)
         print("%d tombstones went on each of three nodes after %.0f s" % (len(gone), seconds), flush=True)
         self.expect(cluster, kept, gone)
-        stats = [ask(node, op="stats") for node in cluster.live()]
+        stats = [ask(node, REPLY_SECONDS, op="stats") for node in cluster.live()]
         self.assertEqual([reply["keys"] for reply in stats], [len(kept)] * 3)
 
         cluster.kill([cluster[2]])
