@@ -13,6 +13,8 @@ check_PROGRAMS = $(test_programs)
 if HAVE_CRITERION
 check_PROGRAMS += $(unit_tests)
 endif
+# The programs that tests with real nodes start, without the unit tests.
+test-programs: $(test_programs) $(check_DATA)
 LDADD = libclient.a $(node_libraries) $(SODIUM_LIBS) $(JANSSON_LIBS) $(CRITERION_LIBS)
 # Links a library that is preloaded under a program which was not instrumented, in whatever build:
 # so neither libtool nor our flags.
@@ -53,7 +55,7 @@ if !HAVE_CRITERION
 	@exit 1
 endif
 check-am: need-criterion
-.PHONY: need-criterion test
+.PHONY: need-criterion test test-programs
 
 include %D%/actors/antientropy/Makefile.inc
 include %D%/actors/coordinator/Makefile.inc

@@ -79,7 +79,7 @@ EXTRA_DIST += $(cluster_tests) %D%/words \
 	%D%/writers.py
 
 # Real processes on loopback.
-check-cluster: all $(test_programs) $(check_DATA)
+check-cluster: all test-programs
 	@set -e; for test in $(cluster_tests); do \
 	    echo "== $$test"; $(watch) $(PYTHON3) $(srcdir)/$$test; \
 	done
