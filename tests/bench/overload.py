@@ -10,7 +10,8 @@ that the processors, which the client shares, have spare time. With SLOW=0 the p
 bottleneck, and the kernel's scheduler decides which requests are late.
 
 Environment: SLOW (200), NODES (1), KEYS (10000), SIZE (100), FACTOR (2), ROUNDS (5), SECONDS of a
-load (3), FEW (4) and MANY (100) connections, BEFORE.
+load (3), FEW (4) and MANY (100) connections, BEFORE. SETTLE_SECONDS (4) at the start of each load
+are not counted, because a node needs them to detect the overload.
 """
 import contextlib
 import os
@@ -31,7 +32,7 @@ FEW = int(os.environ.get("FEW", 4))
 MANY = int(os.environ.get("MANY", 100))
 BEFORE = os.environ.get("BEFORE")
 SLOW = os.environ.get("SLOW", "200")
-SETTLE_SECONDS = 4  # not counted at the start of each load, while a node detects the overload
+SETTLE_SECONDS = float(os.environ.get("SETTLE_SECONDS", 4))
 FIGURES = ("asked /s", "served /s", "p50 ms", "p99.9 ms", "refused p50", "p99 ms", "p99.9 ms", "most ms", "other")
 
 
