@@ -153,10 +153,17 @@ class Damaged(ClusterCase):
         self.seed = self.draw_seed()
         self.rng = random.Random(self.seed)
 
-    def fill(self, client, numbers):
-        for number in numbers:
-            reply = client.op("put", key=key_of(number), value=value_of(number), timeout=10000)  # a disk may be busy
-            self.assertEqual(reply["status"], "ok", reply)
+    def fill(self, client, numbers, at_once=1):
+        """Puts these keys. Puts that are sent at once share a sync of the disk."""
+        numbers = list(numbers)
+        for first in range(0, len(numbers), at_once):
+            batch = numbers[first:first + at_once]
+            for number in batch:
+                client.send({"op": "put", "key": key_of(number), "value": value_of(number),
+                             "timeout": 10000})  # a disk may be busy
+            for _ in batch:
+                reply = harness.check_reply(client.receive())
+                self.assertEqual(reply["status"], "ok", reply)
 
     def damage(self, node, damage):
         """Stops or kills the node, and damages its folder."""
@@ -202,7 +209,7 @@ class Alone(Damaged):
             if seed:
                 node.settings["cluster/seeds"] = "%s %s" % (node.gossip, seed)
             node.start()
-            self.fill(node.client, range(KEYS))
+            self.fill(node.client, range(KEYS), at_once=1 if damage.killed else 50)
             self.damage(node, damage)
             node.launch()
             self.read_until_end(node, damage.name)
@@ -218,7 +225,7 @@ class Alone(Damaged):
 
     def test_seeds_alone_are_no_replicas(self):
         """With n = 1 nobody has what is lost, whoever else there may be."""
-        self.through(DAMAGES[0], seed="tcp://127.0.0.1:9")
+        self.through(DAMAGES[0], seed=harness.free_endpoints(1)[0])
 
     def test_while_it_runs(self):
         with Node(settings=KEPT_OPEN, partitions=PARTITIONS) as node:
