@@ -146,6 +146,9 @@ link_outcome_t link_exchange (link_t *self, bytes_t request, const uint8_t id[LI
     assert (self->zmtp);
     if (zmtp_send (self->zmtp, request))
         return LINK_UNSENT;
+    uint64_t now_ms = clock_now_ms ();
+    if (now_ms < deadline_ms) /* a read before the wait would find nothing */
+        zmtp_wait (self->zmtp, deadline_ms - now_ms);
     return s_await (self, id, deadline_ms, frame, late, refused);
 }
 
