@@ -41,7 +41,7 @@
 #define LIMIT_ENDPOINT_BYTES 255u
 #define LIMIT_SENTENCE_BYTES 1024u
 
-#define LIMIT_EXCLUSIONS_COUNT 8u /* of one member: each side of a cut may take it out */
+#define LIMIT_EXCLUSIONS_COUNT 8u /* removals of one member, by sides of a network partition */
 #define LIMIT_SIDE_COUNT 16u      /* members in one exclusion */
 #define LIMIT_EXCLUDED_COUNT 64u  /* rows of members that were taken out, in a greeting */
 

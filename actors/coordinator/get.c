@@ -14,9 +14,10 @@
 
 #define LATE_US 200000u /* from the start: how long read repair waits for late answers */
 #define ASK_ALL_ONE_IN 10u
-#define FLOOR_MARGIN_US \
-    20000u /* a reply that waits for its floor leaves this much before the deadline, */
-#define FLOOR_MARGIN_SHARE 4u /* at most this share of the whole time */
+/* A floor is a context that the reply should cover. The wait for it ends so long before the
+ * deadline, or this share of the time-out if that is less. */
+#define FLOOR_MARGIN_US 20000u
+#define FLOOR_MARGIN_SHARE 4u
 
 void get_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
               uint64_t now_us, effects_t *effects)
@@ -98,8 +99,8 @@ static void s_merge (coordinator_t *self, operation_t *operation, object_t *obje
     }
 }
 
-/*  The time that decides which values have ended: this node's clock, or a later end from the
- *  client's floor. A session would otherwise see an ended value again on a node with a slow
+/*  The time that decides which values have expired: this node's clock, or a later expiry time from
+ *  the client's floor. A session would otherwise see an expired value on a node with a slow
  *  clock. */
 static uint64_t s_time_ms (const coordinator_t *self, const operation_t *operation)
 {
@@ -232,7 +233,7 @@ static bool s_ask_owner (coordinator_t *self, operation_t *operation, uint64_t n
     return false;
 }
 
-/*  Once others would have answered: asks one more owner, and counts less on those that are late. */
+/*  After the hedge delay, asks one more owner, and notes the pending ones as slow. */
 static void s_hedge (coordinator_t *self, operation_t *operation, uint64_t now_us,
                      effects_t *effects)
 {
@@ -253,8 +254,8 @@ static void s_hedge (coordinator_t *self, operation_t *operation, uint64_t now_u
 }
 
 /*  Asks a fallback for a slot whose owner is unlikely to answer, or the next one if the last is
- *  late. An earlier fallback would count beside live owners, and r + w > n would guarantee nothing.
- *  False if there is none. */
+ *  late. A fallback that was asked sooner would count beside live owners, and r + w > n would
+ *  guarantee nothing. False if there is none. */
 static bool s_ask_fallback (coordinator_t *self, operation_t *operation, uint64_t now_us,
                             effects_t *effects)
 {

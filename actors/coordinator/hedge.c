@@ -6,9 +6,9 @@
 #define LEAST_US 4000u
 #define MOST_US 200000u
 #define SCALE 256u
-#define READS 20u       /* for a hedge, and for one that takes longer than usual */
+#define READS 20u       /* one read in so many may be hedged; this also sets the percentile */
 #define STEP_SHARE 512u /* a step is this fraction of the estimate */
-#define OWED_MOST 1000u /* some 50 reads are under way when a node begins to be slow */
+#define OWED_MOST 1000u /* allows a burst of 50 hedges, as when a node becomes slow */
 
 uint64_t hedge_begin (hedge_t *self)
 {

@@ -9,6 +9,7 @@
 #include "fanout.h"
 #include "core/context.h"
 
+/* A home is the node that mints the version: an owner, or a fallback in its place. */
 #define MINTS_MOST 3u /* tries at one home, then another home mints */
 
 static void s_mint (coordinator_t *self, operation_t *operation, attempt_state_t *home,
@@ -96,7 +97,7 @@ static const char *s_retry_fields (const operation_t *operation)
     return operation->op == OP_ADD ? "ticket" : "put_id and context";
 }
 
-/*  Whether some replica may have made the version. One that was asked for a ticket has not. */
+/*  Whether some replica may have made the version. An add without a ticket (add.h) makes none. */
 static bool s_is_doubtful (const operation_t *operation)
 {
     return operation->doubtful && !add_seeks (operation);

@@ -17,7 +17,7 @@ typedef struct {
     bool asked;
     bool minting;    /* was asked to mint, and has not answered */
     bool unready;    /* an owner that takes writes and answers no reads (slot_phase_t) */
-    bool beyond;     /* its answer has more than the slot's own record */
+    bool beyond;     /* its answer includes hints that its own record lacks */
     bool behind;     /* it knows a newer ring, and is asked again when that arrives here */
     bool late;       /* it has timed out or is suspected, so a fallback may be asked */
     result_t result; /* PENDING until it answered; DOWN when it is not reachable */

@@ -195,7 +195,7 @@ typedef struct {
     tomb_list_t *tombs;
     uint64_t oldest_ms;   /* of the others */
     name_list_t misdated; /* keys; owned */
-    name_list_t changing; /* likewise, which are WIDE and have changed since */
+    name_list_t changing; /* likewise: RECORD_WIDE keys that changed after before_ms */
     uint32_t looked;
     bytes_t last; /* that was looked at; owned */
     bool more;
