@@ -4,9 +4,16 @@
 #include "messages/memory.h"
 
 /*  The survey is periodic, so the one timer that it needs anyway also repeats a lost request. */
-#define LOOK_US 2000000u   /* between two surveys of all partitions */
+#define LOOK_US 2000000u       /* between two surveys of all partitions, ... */
+#define LOOK_MOST_US 64000000u /* ... doubled up to this while they find nothing */
 #define SOON_US 100000u    /* until the next one, after the ring of a leaving node has changed */
 #define ANSWER_US 5000000u /* a request without an answer is sent again */
+
+static bool s_leaves (const ring_t *ring)
+{
+    const member_t *own = ring_member (ring, ring_self (ring));
+    return own != NULL && own->state == MEMBER_LEAVING;
+}
 
 static bool s_is_ours (const slot_t *row, uint64_t node)
 {
@@ -126,6 +133,16 @@ void cleanup_ended (cleanup_t *self, const pair_t *pair, bool done, const means_
     self->due_us = means->now_us;
 }
 
+/*  A survey has passed the last partition. */
+static void s_pause (cleanup_t *self, const means_t *means)
+{
+    self->due_us = means->now_us + self->pause_us;
+    if (self->pause_us < LOOK_US || s_leaves (means->ring))
+        self->pause_us = LOOK_US;
+    else if (self->pause_us < LOOK_MOST_US)
+        self->pause_us *= 2;
+}
+
 void cleanup_answer (cleanup_t *self, const message_t *message, means_t *means)
 {
     if (message->type == MESSAGE_discard_reply) {
@@ -139,22 +156,25 @@ void cleanup_answer (cleanup_t *self, const message_t *message, means_t *means)
     }
     const survey_left_reply_t *reply = &message->survey_left_reply;
     bool busy = self->compares || self->discards || self->begun || self->count > 0;
-    if (busy || reply->request != self->asked)
+    if (busy || self->asked == 0 || reply->request != self->asked)
         return;
     self->asked = 0;
     for (; self->count < reply->partitions.count && self->count < LIMIT_LEFTOVERS_COUNT;
          self->count++)
         self->partitions[self->count] = reply->partitions.items[self->count].number;
     self->next = reply->next;
-    self->due_us = means->now_us + (reply->next != 0 ? 0 : LOOK_US);
+    self->due_us = means->now_us;
+    if (self->count > 0 && self->pause_us > LOOK_US)
+        self->pause_us = LOOK_US;
+    if (reply->next == 0)
+        s_pause (self, means);
 }
 
 void cleanup_follow (cleanup_t *self, const ring_t *ring, uint64_t now_us)
 {
-    const member_t *own = ring_member (ring, ring_self (ring));
-    if (own != NULL && own->state == MEMBER_LEAVING && self->asked == 0 &&
-        self->due_us > now_us + SOON_US)
-        self->due_us = now_us + SOON_US;
+    self->pause_us = s_leaves (ring) ? SOON_US : LOOK_US;
+    if (self->asked == 0 && self->due_us > now_us + self->pause_us)
+        self->due_us = now_us + self->pause_us;
 }
 
 uint64_t cleanup_wake_us (const cleanup_t *self)

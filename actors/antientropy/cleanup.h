@@ -4,6 +4,9 @@
  *  clusters (merger.h). Before they are deleted, they are compared with each owner in reach, and
  *  the owner stores all that it lacks. If one owner alone stored them, they could be lost until the
  *  owners compare their replicas.
+ *
+ *  A survey costs a search in the store for each partition of other nodes. Only a change of the
+ *  ring leaves records behind, so surveys become rare while the ring stays and they find nothing.
  */
 #ifndef CARTWHEEL_CLEANUP_H
 #define CARTWHEEL_CLEANUP_H
@@ -15,12 +18,13 @@ typedef struct {
     uint32_t partitions[LIMIT_LEFTOVERS_COUNT];
     uint32_t next; /* where the search goes on; 0: at the beginning */
     size_t count;
-    uint64_t asked;  /* request that waits for an answer; 0: none */
-    uint64_t due_us; /* when to ask again in any case */
-    bool begun;      /* the work on partitions[count] */
-    uint8_t slot;    /* the owners of the slots before it have all records */
-    bool compares;   /* partitions[count] is being compared */
-    bool discards;   /* partitions[count] is being deleted */
+    uint64_t asked;    /* request that waits for an answer; 0: none */
+    uint64_t due_us;   /* when to ask again in any case */
+    uint64_t pause_us; /* after the survey that is under way, or the next one */
+    bool begun;        /* the work on partitions[count] */
+    uint8_t slot;      /* the owners of the slots before it have all records */
+    bool compares;     /* partitions[count] is being compared */
+    bool discards;     /* partitions[count] is being deleted */
 } cleanup_t;
 
 /*  The next partition to compare, with MEND_THERE. Returns false if there is none; the replica is
@@ -36,7 +40,7 @@ uint64_t cleanup_wake_us (const cleanup_t *self);
 /*  Whether the pair may be compared: this node has no slot of the partition, and no slot of it
  *  moves. */
 bool cleanup_holds (const ring_t *ring, const pair_t *pair);
-/*  After a new ring. A leaving node looks for its records soon, because its end waits for them. */
+/*  After a new ring: the next survey is soon, and sooner if this node waits for it to leave. */
 void cleanup_follow (cleanup_t *self, const ring_t *ring, uint64_t now_us);
 
 #endif

@@ -172,6 +172,24 @@ Test (cleanup, they_are_looked_for_at_any_time)
     rig_close (&rig);
 }
 
+Test (cleanup, surveys_are_rare_until_the_ring_changes)
+{
+    rig_t rig;
+    s_prepare (&rig);
+    rig_start (&rig);
+    s_run (&rig, 200);
+    size_t before = rig.nodes[1].asked[MESSAGE_survey_left];
+    s_run (&rig, 130);
+    cr_assert_eq (rig.nodes[1].asked[MESSAGE_survey_left], before + 2);
+    for (unsigned i = 0; i < COUNT; i++)
+        rig_write (&rig, 1, i, 1);
+    cr_assert_gt (s_left (&rig), 0);
+    rig_snapshot (&rig);
+    s_run (&rig, 3);
+    cr_assert_eq (s_left (&rig), 0);
+    rig_close (&rig);
+}
+
 static void s_refuse (rig_t *rig)
 {
     rig->nodes[2].refuses = rig->nodes[3].refuses = true;
