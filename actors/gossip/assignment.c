@@ -46,6 +46,13 @@ static void s_come_up (gossip_t *self, const placement_t *plan)
     gossip_turn (self, MEMBER_UP);
 }
 
+/*  Has the plan made again at this time, at the latest. */
+static void s_plan_by (gossip_t *self, uint64_t due_us)
+{
+    if (due_us < self->plan_us)
+        self->plan_us = due_us;
+}
+
 void assignment_make (gossip_t *self, effects_t *effects)
 {
     bool due = self->now_us >= self->plan_us && self->flight == NULL;
@@ -71,9 +78,11 @@ void assignment_make (gossip_t *self, effects_t *effects)
     self->replan = false;
     self->plan_us = UINT64_MAX;
     transfers_consider (self, &plan.moves, plan.moving, effects);
+    if (self->transfers.wanted && self->now_us < self->transfers.calm_us)
+        s_plan_by (self, self->transfers.calm_us);
     if (plan.assigned.count + plan.gifts.count + plan.vacated.count > 0) {
         if (self->now_us < s_quiet_us (self) || self->flight != NULL)
-            self->plan_us = s_quiet_us (self);
+            s_plan_by (self, s_quiet_us (self));
         else {
             for (size_t i = 0; i < plan.assigned.count; i++)
                 cluster_state_offer_slot (&self->table, &plan.assigned.items[i]);

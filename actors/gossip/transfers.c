@@ -170,8 +170,6 @@ void transfers_consider (gossip_t *self, const slot_list_t *moves, size_t moving
 {
     transfers_t *transfers = &self->transfers;
     transfers->wanted = moves->count > 0;
-    if (transfers->wanted && self->now_us < transfers->calm_us)
-        self->plan_us = transfers->calm_us;
     if (self->now_us < transfers->calm_us || transfers->paused)
         return;
     size_t busy = moving + s_expire (self);
