@@ -326,6 +326,7 @@ static void s_work (gossip_t *self, effects_t *effects)
         (self->told_late || failure_detector_heard (&self->detector) != self->heard))
         announce_ring (self, effects);
     probe_tick (self, effects);
+    transfers_tick (self, effects);
     announce_changes (self, effects);
     announce_peers_late (self, effects);
     s_beat (self, effects);
@@ -338,6 +339,7 @@ static uint64_t s_wake (const gossip_t *self)
                                merger_wake (self),
                                incarnation_wake (self),
                                consent_wake (self),
+                               transfers_wake (self),
                                self->flight == NULL ? self->plan_us : UINT64_MAX,
                                s_laden (self) ? self->calm_us : UINT64_MAX,
                                self->peers_late ? self->peers_us : UINT64_MAX,

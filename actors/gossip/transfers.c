@@ -14,9 +14,9 @@
 #define OFFER_US 2000000u    /* when an offer without an answer may be repeated */
 #define DECLINED_US 1000000u /* likewise a declined offer */
 #define PROMISE_US 5000000u
-#define HASTE_US 200000u /* between two beats of a node that is about to have left, ... */
-#define HASTY_BEATS 10u  /* ... so many times after its last slots */
-#define BARE_SURVEYS 3u  /* surveys in a row without a record, before a leaving node has left */
+#define HASTE_US 100000u  /* between two surveys of a node that is about to have left, ... */
+#define HASTY_SURVEYS 20u /* ... so many times after its last slots */
+#define BARE_SURVEYS 3u   /* surveys in a row without a record, before a leaving node has left */
 
 void transfers_clear (transfers_t *self)
 {
@@ -340,15 +340,6 @@ void transfers_merged (gossip_t *self, const rebuilt_t *merged, effects_t *effec
 
 /* ---- each second ---- */
 
-/*  A leaving node needs several beats after its last slot (transfers_survey). They come sooner. */
-static void s_hasten (gossip_t *self)
-{
-    if (self->transfers.haste > 0 && self->beat_us > self->now_us + HASTE_US) {
-        self->beat_us = self->now_us + HASTE_US;
-        self->transfers.haste--;
-    }
-}
-
 void transfers_enacted (gossip_t *self, const slot_list_t *rows, const slot_t *before,
                         effects_t *effects)
 {
@@ -359,11 +350,12 @@ void transfers_enacted (gossip_t *self, const slot_list_t *rows, const slot_t *b
             continue;
         if (row->pending != 0)
             s_publish (self, row, other, "dual", effects);
-        else if (!s_may_hold (self, self->node) && !self->transfers.wanted)
-            self->transfers.haste = HASTY_BEATS;
+        else if (!s_may_hold (self, self->node) && !self->transfers.wanted) {
+            self->transfers.haste = HASTY_SURVEYS;
+            self->transfers.haste_us = self->now_us + HASTE_US;
+        }
         push_partition (self, other, row->partition, effects);
     }
-    s_hasten (self);
 }
 
 /*  Gives up a move from or to this node if it cannot go on. */
@@ -414,7 +406,6 @@ void transfers_beat (gossip_t *self, effects_t *effects)
             transfers->merged[kept++] = *merged;
     }
     transfers->merged_count = kept;
-    s_hasten (self);
 }
 
 /* ---- leaving ---- */
@@ -458,4 +449,34 @@ void transfers_survey (gossip_t *self)
         failure_detector_unhear (&self->detector);
     else if (self->transfers.bare >= BARE_SURVEYS && s_handed_on (self))
         gossip_turn (self, MEMBER_LEFT);
+}
+
+/*  Sends a digest to a member that stays, so that it shows its table. */
+static void s_ask_heir (gossip_t *self, effects_t *effects)
+{
+    for (size_t i = 0; i < self->detector.count; i++) {
+        const watched_peer_t *peer = &self->detector.items[i];
+        if (peer->reachable && s_may_hold (self, peer->node)) {
+            push_digest (self, peer->node, bytes_view (NULL, 0), false, effects);
+            return;
+        }
+    }
+}
+
+uint64_t transfers_wake (const gossip_t *self)
+{
+    bool hastens =
+        self->transfers.haste > 0 && gossip_cluster (self) != 0 && !gossip_has_left (self);
+    return hastens ? self->transfers.haste_us : UINT64_MAX;
+}
+
+void transfers_tick (gossip_t *self, effects_t *effects)
+{
+    if (self->now_us < transfers_wake (self))
+        return;
+    self->transfers.haste--;
+    self->transfers.haste_us = self->now_us + HASTE_US;
+    if (self->transfers.bare > 0 && !s_handed_on (self))
+        s_ask_heir (self, effects);
+    gossip_survey (self, effects);
 }

@@ -50,11 +50,12 @@ typedef struct {
     size_t promises_count;
     merged_t *merged; /* owned */
     size_t merged_count;
-    unsigned bare;    /* surveys in a row that found no record here, after the last slot went */
-    unsigned haste;   /* beats that are still to come sooner */
-    bool wanted;      /* the last plan had moves that did not begin */
-    bool paused;      /* by an operator: no own slot moves */
-    uint64_t calm_us; /* when the membership counts as quiet */
+    unsigned bare;     /* surveys in a row that found no record here, after the last slot went */
+    unsigned haste;    /* extra surveys that are still to come, ... */
+    uint64_t haste_us; /* ... and when the next one is due */
+    bool wanted;       /* the last plan had moves that did not begin */
+    bool paused;       /* by an operator: no own slot moves */
+    uint64_t calm_us;  /* when the membership counts as quiet */
 } transfers_t;
 
 void transfers_clear (transfers_t *self);
@@ -83,6 +84,10 @@ void transfers_beat (gossip_t *self, effects_t *effects);
 
 /*  The replica has reported its records: a leaving node without any ends its membership. */
 void transfers_survey (gossip_t *self);
+/*  After its last slot, a leaving node needs several surveys and one member's digest. This asks for
+ *  them ten times a second. transfers_wake tells when it is due; UINT64_MAX: never. */
+void transfers_tick (gossip_t *self, effects_t *effects);
+uint64_t transfers_wake (const gossip_t *self);
 
 /*  Whether this process has reported that it has all of the slot as of that version. */
 bool transfers_has (const transfers_t *self, slot_id_t id, uint64_t version);

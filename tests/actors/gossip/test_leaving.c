@@ -42,6 +42,20 @@ Test (leaving, a_node_leaves)
     rig_close (&rig);
 }
 
+Test (leaving, the_end_follows_the_last_slot_within_half_a_second)
+{
+    for (unsigned phase = 0; phase < 10; phase++) {
+        rig_t rig;
+        rig_open (&rig, 4, 4);
+        rig_run (&rig, phase * 100 * MS);
+        rig_leave (&rig, 2);
+        while (rig_load (&rig, 2) > 0)
+            rig_step (&rig);
+        cr_assert (rig_until (&rig, s_left, 500 * MS), "%u", phase);
+        rig_close (&rig);
+    }
+}
+
 Test (leaving, a_node_leaves_and_starts_again_meanwhile)
 {
     for (unsigned when = 0; when < 12; when++) {
