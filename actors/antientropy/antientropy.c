@@ -1,16 +1,14 @@
-/*  antientropy.c - finds and mends replicas that differ (Dynamo 4.7), and rebuilds slots of ours that have lost their data.
+/*  antientropy.c - repairs replicas that differ (Dynamo 4.7), and fills slots that lack data.
  *
- *  Takes    snapshot, peers (gossip here), allowance (coordinator here), roots_reply, branches_reply, leaves_reply,
- *           fetch_reply, replicate_reply, purge_reply (replicas), aged_reply, survey_left_reply, discard_reply (the one here).
- *  Emits    roots, branches, leaves, fetch, replicate, purge to the replica here and to those of peers; aged, survey_left,
- *           discard to the replica here; rebuilt, seen to gossip; progress to the coordinator each second; the `repair` and
- *           `transfer` events.
+ *  Takes    snapshot, peers (gossip here); allowance (the coordinator here); replies of replicas.
+ *  Emits    roots, branches, leaves, fetch, replicate, purge to any replica; aged, survey_left,
+ *           discard to the replica here; rebuilt, seen to gossip; progress to the coordinator each
+ *           second; the `repair` and `transfer` events.
  *
- *  Partitions whose turn has come are looked at in rounds (schedule.h, roots.h), compared where they differ (comparison.h);
- *  slots that are not READY or come to us are filled (rebuild.h), what slots have left is given back (cleanup.h),
- *  tombstones of partitions whose first filled slot is ours are purged (purge.h). All share one window of states on their
- *  way (in_flight.h), which the coordinator allows.
- *  Nothing here is kept: after a restart it begins anew.
+ *  The actor compares the roots of partitions that are due (schedule.h, roots.h), and repairs those
+ *  that differ (comparison.h). It fills slots (rebuild.h), deletes records of former slots
+ *  (cleanup.h), and purges tombstones (purge.h). These tasks share one window of states in flight
+ *  (in_flight.h), which the coordinator sizes. The actor stores nothing: a restart begins anew.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -34,7 +32,7 @@ typedef struct {
     settings_t settings;
     ring_t *ring; /* NULL until gossip has sent one */
     rng_t rng;
-    bool begun; /* the schedule has its beginning of time */
+    bool begun; /* the schedule is initialized */
     bool stopping;
     bool exchanges_paused;
     bool rebuild_paused;
@@ -45,7 +43,7 @@ typedef struct {
     root_query_t root_query;
     pair_t *waiting; /* their roots differ; owned */
     size_t waiting_count;
-    size_t waiting_next; /* from here on they have no comparison yet */
+    size_t waiting_next; /* the first pair without a comparison */
     in_flight_t in_flight;
     comparison_t *comparisons[COMPARISONS_COUNT]; /* owned */
     size_t count;
@@ -109,7 +107,6 @@ static void s_publish (const antientropy_t *self, uint64_t peer, uint64_t keys, 
     effects_publish (effects, "repair", &repair_event_schema, &event);
 }
 
-/*  An exchange has come to its end. */
 static void s_exchanged (antientropy_t *self, const pair_t *pair, uint64_t keys, bool done,
                          bool aborted, const event_t *event, effects_t *effects)
 {
@@ -125,7 +122,7 @@ static void s_exchanged (antientropy_t *self, const pair_t *pair, uint64_t keys,
         schedule_retry (&self->schedule, pair, event->now_us);
 }
 
-/*  It has come to its end, or is `aborted`: its pair goes back to where it came from. */
+/*  Ends a comparison that is over or `aborted`, and returns its pair to the task that began it. */
 static void s_end (antientropy_t *self, size_t index, bool aborted, const event_t *event,
                    effects_t *effects)
 {
@@ -145,7 +142,7 @@ static void s_end (antientropy_t *self, size_t index, bool aborted, const event_
     self->comparisons[index] = self->comparisons[--self->count];
 }
 
-/*  Whether what it compares is as it was when it began. */
+/*  Whether the compared slots still have the owners and phases that they had at the start. */
 static bool s_holds (const antientropy_t *self, const comparison_t *comparison)
 {
     switch (comparison->mend) {
@@ -156,7 +153,8 @@ static bool s_holds (const antientropy_t *self, const comparison_t *comparison)
     return schedule_holds (self->ring, &comparison->pair);
 }
 
-/*  Ends what cannot go on: the slots are in other hands or phases, the peer is out of reach, or it is paused. */
+/*  Aborts comparisons whose slots have changed, whose peer is unreachable, or whose task is
+ *  paused. */
 static void s_review (antientropy_t *self, const event_t *event, effects_t *effects)
 {
     for (size_t i = self->count; i-- > 0;) {
@@ -168,7 +166,7 @@ static void s_review (antientropy_t *self, const event_t *event, effects_t *effe
     }
 }
 
-/* ---- its beginning ---- */
+/* ---- the start of a comparison ---- */
 
 static void s_begin (antientropy_t *self, const pair_t *pair, mend_t mend, means_t *means)
 {
@@ -177,7 +175,8 @@ static void s_begin (antientropy_t *self, const pair_t *pair, mend_t mend, means
     comparison_pump (comparison, means);
 }
 
-/*  Exchanges at once, and how many of them do not rest. */
+/*  Returns the number of two-way comparisons. `active` gets the number of those that do not
+ *  rest. */
 static size_t s_exchanges (const antientropy_t *self, size_t *active)
 {
     size_t count = 0;
@@ -207,7 +206,7 @@ static bool s_may_ask_roots (const antientropy_t *self)
            self->waiting_next == self->waiting_count;
 }
 
-/*  Whether the pair may be compared: states may be sent to a peer that was heard of in its present life. */
+/*  Whether the pair may be compared. States for the peer need a stamp of its present process. */
 static bool s_can_compare (const antientropy_t *self, const pair_t *pair, uint64_t now_us)
 {
     uint32_t age_ms;
@@ -258,7 +257,7 @@ static void s_begin_some (antientropy_t *self, const event_t *event, means_t *me
 
 /* ---- rounds ---- */
 
-/*  All pairs of the round get what has come out for them. */
+/*  Reschedules the pairs of a query of roots, and queues those that differ for a comparison. */
 static void s_end_round (antientropy_t *self, uint64_t now_us)
 {
     free (self->waiting);
@@ -278,7 +277,7 @@ static void s_end_round (antientropy_t *self, uint64_t now_us)
     roots_clear (&self->root_query);
 }
 
-/*  Puts back what waits, to be asked about again. */
+/*  Returns the queued pairs to the schedule, so that their roots are compared again. */
 static void s_forget_waiting (antientropy_t *self, uint64_t now_us)
 {
     while (self->waiting_next < self->waiting_count)
@@ -329,7 +328,8 @@ static void s_allowance (antientropy_t *self, const event_t *event, effects_t *e
         s_review (self, event, effects);
 }
 
-/*  Which side of a comparison with `peer` an answer is from; SIDES when from neither. `node` is 0 for this one. */
+/*  The side that sent an answer in a comparison with `peer`; SIDES: neither. Node 0 is this
+ *  node. */
 static unsigned s_side (uint64_t node, uint64_t peer)
 {
     return node == 0 ? SIDE_HERE : node == peer ? SIDE_THERE : SIDES;
@@ -365,7 +365,7 @@ static void s_replicated (antientropy_t *self, const message_t *message, uint64_
         s_settled (self, &ended, stored);
 }
 
-/*  What concerns purges; before there is a ring nothing was asked for. */
+/*  Takes a reply for a purge. Without a ring, no request was sent. */
 static void s_purge (antientropy_t *self, message_t *message, uint64_t node, means_t *means)
 {
     if (self->ring == NULL)
@@ -401,7 +401,7 @@ static void s_message (antientropy_t *self, const event_t *event, effects_t *eff
     case MESSAGE_replicate_reply: s_replicated (self, message, node); break;
     case MESSAGE_purge_reply:
     case MESSAGE_aged_reply: s_purge (self, message, node, &means); break;
-    default: break; /* not ours: someone else's mistake, and harmless */
+    default: break; /* no message for anti-entropy: harmless */
     }
     /* clang-format on */
 }
@@ -425,7 +425,8 @@ static void s_progress (antientropy_t *self, const event_t *event, effects_t *ef
     self->progress_us = event->now_us + PROGRESS_US;
 }
 
-/*  Each comparison in turn, so that none takes all the room. */
+/*  Advances all comparisons. Another one is first each time, so that none takes the whole
+ *  window. */
 static void s_pump (antientropy_t *self, const event_t *event, means_t *means)
 {
     self->turn++;
@@ -454,7 +455,7 @@ static void s_wake (const antientropy_t *self, uint64_t now_us, effects_t *effec
         effects_wake (effects, self->schedule.next_us);
 }
 
-/*  What the time asks for, and when it next will. */
+/*  Does all that is due, and sets the next tick. */
 static void s_advance (antientropy_t *self, const event_t *event, effects_t *effects)
 {
     means_t means = s_means (self, event->now_us, effects);

@@ -84,7 +84,7 @@ static void s_ask_branches (comparison_t *self, means_t *means)
     }
 }
 
-/*  All that differed is mended, or could not be. */
+/*  Ends the comparison after the last repair. MEND_HERE waits for a flush first. */
 static void s_end (comparison_t *self, means_t *means)
 {
     self->phase = self->repair.incomplete ? COMPARISON_FAILED : COMPARISON_DONE;
@@ -120,8 +120,8 @@ static void s_ask_leaves (comparison_t *self, means_t *means)
 
 /* ---- hashes ---- */
 
-/*  The children of the nodes asked about whose hashes differ, rising, owned; NULL when an answer is none. One way, what
- *  they have nothing of needs no look. */
+/*  The differing children of the requested tree nodes, ascending, owned. NULL: an answer is a
+ *  refusal or malformed. One way, a child that is empty at the source is left out. */
 static uint32_t *s_differing (const comparison_t *self, size_t *count)
 {
     const branches_reply_t *here = &self->answers[SIDE_HERE]->branches_reply;
@@ -142,7 +142,7 @@ static uint32_t *s_differing (const comparison_t *self, size_t *count)
     return differing;
 }
 
-/*  Of the leaves that differed before, those that still do. */
+/*  Keeps the leaves that differ in the second comparison too. */
 static void s_confirm (comparison_t *self, const uint32_t *leaves, size_t count)
 {
     size_t kept = 0, other = 0;
@@ -209,7 +209,7 @@ static void s_take_branches (comparison_t *self, means_t *means)
 
 /* ---- keys ---- */
 
-/*  Whether a list of what is in some leaves is in order. */
+/*  Whether the reply covers some of the requested leaves, and its entries are sorted. */
 static bool s_sound (const comparison_t *self, const leaves_reply_t *reply)
 {
     if (reply->result != RESULT_FOUND || reply->covered == 0 || reply->covered > self->leaves_asked)
@@ -239,7 +239,7 @@ static size_t s_until (const leaf_entry_list_t *list, uint32_t partitions, unsig
     return end;
 }
 
-/*  The key hashes of two lists that differ, rising, owned. */
+/*  The key hashes whose entries differ in the two lists, ascending, owned. */
 static uint64_t *s_differing_keys (const leaf_entry_list_t *ours, size_t ours_end,
                                    const leaf_entry_list_t *theirs, size_t theirs_end, mend_t mend,
                                    size_t *count)
@@ -287,7 +287,7 @@ static void s_take_leaves (comparison_t *self, means_t *means)
     self->phase = COMPARISON_MENDS;
 }
 
-/* ---- the way of it ---- */
+/* ---- phases ---- */
 
 bool comparison_answer (comparison_t *self, means_t *means, message_t *message, unsigned side)
 {
@@ -310,8 +310,8 @@ bool comparison_answer (comparison_t *self, means_t *means, message_t *message, 
         return true;
     }
     if (self->answers[side] != NULL)
-        return true; /* the same again */
-    /* All of it is numbers, so it needs nothing of the frame that it came in. */
+        return true; /* a duplicate */
+    /* The reply holds only numbers, so it borrows nothing from its frame. */
     message_t *answer = self->answers[side] = message_new (message->type);
     size_t size = message_schema (message->type)->size;
     memcpy (message_record (answer), message_record (message), size);
@@ -332,7 +332,7 @@ void comparison_settled (comparison_t *self, bool stored, bool counts)
     key_repair_settled (&self->repair, stored, counts);
 }
 
-/*  The next leaves, while the states of the last are being stored; after the last of them, the end. */
+/*  Lists the next leaves while earlier states are being stored. Ends after the last leaf. */
 static void s_list (comparison_t *self, means_t *means)
 {
     if (self->leaves_next < self->leaves_count) {

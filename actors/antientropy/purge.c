@@ -7,15 +7,15 @@
 #include "messages/memory.h"
 
 #define PASS_US 15000000u  /* between two searches through all partitions */
-#define SEARCH_US 5000000u /* an answer of the replica here that does not come is lost */
-#define RECORD_BYTES 64u   /* what a look at a record costs */
-#define REPLY_US 2000000u  /* an answer that does not come in it is asked for again, ... */
+#define SEARCH_US 5000000u /* time-out of a request to the replica here */
+#define RECORD_BYTES 64u   /* charged to the rate limit for each record searched */
+#define REPLY_US 2000000u  /* a request without an answer is sent again, ... */
 #define TRIES_COUNT 5u     /* ... so often in all */
 #define ROUND_US 5000000u  /* for all answers to CLEAR; under the margin of LIMIT_PURGE_WAIT_MS */
 #define AGAIN_US 5000000u  /* between two such rounds */
-#define LIFE_US 100000000u /* after PREPARE it is given up; marks live for longer (tombstones.c) */
-#define SHUT_US 60000000u  /* a member that is away for so long is worth a line ... */
-#define TOLD_US 600000000u /* ... in so long a time */
+#define LIFE_US 100000000u /* of a batch, after PREPARE; marks last longer (tombstones.c) */
+#define SHUT_US 60000000u  /* a member that is unreachable for so long is logged, ... */
+#define TOLD_US 600000000u /* ... once in this time */
 
 typedef enum {
     BATCH_LOOKS,
@@ -31,10 +31,10 @@ typedef enum {
 struct purge_batch {
     uint32_t partition;
     batch_phase_t phase;
-    uint64_t pass; /* that has found them */
+    uint64_t pass; /* the pass that found them */
     uint64_t versions[LIMIT_N];
     tomb_t *tombs; /* owned, and their keys */
-    bool *held;    /* of each: nobody has said no in this phase */
+    bool *held;    /* for each tombstone: no node has objected in this phase */
     size_t count;
     size_t bytes;
     uint64_t *nodes; /* that are asked in this phase, 0 for this one; owned */
@@ -97,7 +97,7 @@ void purge_clear (purges_t *self)
     self->batches = NULL;
 }
 
-/* ---- whether it may ---- */
+/* ---- preconditions ---- */
 
 static bool s_all_in_reach (const ring_t *ring)
 {
@@ -135,7 +135,7 @@ void purge_follow (purges_t *self, const ring_t *ring, uint64_t now_us)
             s_destroy (self, i);
 }
 
-/*  Says once in a while why nothing is purged. */
+/*  Logs why nothing is purged, at most once in TOLD_US. */
 static void s_complain (purges_t *self, means_t *means)
 {
     if (!self->found || means->now_us - self->shut_us < SHUT_US ||
@@ -155,7 +155,7 @@ static void s_complain (purges_t *self, means_t *means)
         }
 }
 
-/* ---- questions ---- */
+/* ---- requests ---- */
 
 static void s_put_tombs (const purge_batch_t *batch, tomb_list_t *list)
 {
@@ -208,7 +208,7 @@ static void s_add_node (purge_batch_t *batch, const ring_t *ring, uint64_t node)
     batch->nodes[batch->nodes_count++] = node == ring_self (ring) ? 0 : node;
 }
 
-/*  Whom a phase asks: the owners, all members, the other owners, or this node. */
+/*  Lists the nodes that a phase asks: the owners, all members, the other owners, or this node. */
 static void s_list_nodes (purge_batch_t *batch, const ring_t *ring)
 {
     size_t count;
@@ -233,7 +233,7 @@ static void s_list_nodes (purge_batch_t *batch, const ring_t *ring)
     batch->awaited = batch->nodes_count;
 }
 
-/*  Begins a phase, or passes over one that has nobody to ask. */
+/*  Begins a phase. A phase without a node to ask is skipped. */
 static void s_begin (purges_t *self, purge_batch_t *batch, batch_phase_t phase, means_t *means)
 {
     batch->phase = phase;
@@ -255,7 +255,7 @@ static void s_begin (purges_t *self, purge_batch_t *batch, batch_phase_t phase, 
 
 /* ---- answers ---- */
 
-/*  Drops those that somebody has said no to. */
+/*  Drops the tombstones to which a node has objected. */
 static void s_sift (purges_t *self, purge_batch_t *batch)
 {
     size_t kept = 0;
@@ -270,7 +270,7 @@ static void s_sift (purges_t *self, purge_batch_t *batch)
     batch->count = kept;
 }
 
-/*  A round of CLEAR has failed: again a little later, with what has not been said no to. */
+/*  Repeats a failed round of CLEAR after a pause, unless the batch is too old. */
 static void s_round_again (purges_t *self, purge_batch_t *batch, means_t *means)
 {
     batch->due_us = means->now_us + AGAIN_US;
@@ -280,7 +280,7 @@ static void s_round_again (purges_t *self, purge_batch_t *batch, means_t *means)
         s_begin (self, batch, BATCH_WAITS, means);
 }
 
-/*  All have answered: the next phase. */
+/*  All nodes have answered: begins the next phase. */
 static void s_advance (purges_t *self, purge_batch_t *batch, means_t *means)
 {
     s_sift (self, batch);
@@ -310,7 +310,7 @@ static void s_advance (purges_t *self, purge_batch_t *batch, means_t *means)
         self->next_us = batch->phase == BATCH_OVER ? means->now_us : batch->due_us;
 }
 
-/*  Which of those that are asked a node is; their number when it is none. */
+/*  The node's index in `nodes`; `nodes_count` if the node was not asked. */
 static size_t s_find_node (const purge_batch_t *batch, uint64_t node)
 {
     size_t index = 0;
@@ -319,7 +319,8 @@ static size_t s_find_node (const purge_batch_t *batch, uint64_t node)
     return index;
 }
 
-/*  What an owner lacks anti-entropy is to bring there before the next search. */
+/*  Notes an owner that lacks a tombstone, so that a comparison repairs it before the next
+ *  search. */
 static void s_note_lacking (purges_t *self, uint32_t partition, uint64_t node, const ring_t *ring)
 {
     int here = ring_slot_of (ring, partition, ring_self (ring));
@@ -362,7 +363,7 @@ void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, me
 
 /* ---- the search ---- */
 
-/*  Whether batches of an older pass are still about this partition: they are about the same keys. */
+/*  Whether a batch of an older pass still works on this partition, and so on the same keys. */
 static bool s_busy (const purges_t *self, uint32_t partition)
 {
     for (size_t i = 0; i < self->count; i++)
@@ -382,7 +383,7 @@ static void s_begin_batch (purges_t *self, uint32_t partition, tomb_list_t *tomb
     for (size_t i = 0; i < tombs->count; i++) {
         batch->tombs[i] = tombs->items[i];
         batch->tombs[i].key = bytes_take (&tombs->items[i].key);
-        tombs->items[i].idle = (dot_list_t){.count = 0}; /* it is the batch's */
+        tombs->items[i].idle = (dot_list_t){.count = 0}; /* the batch owns the list */
         batch->bytes += s_bytes (&batch->tombs[i]);
     }
     batch->count = tombs->count;
@@ -419,7 +420,7 @@ void purge_found (purges_t *self, aged_reply_t *reply, means_t *means)
         self->pass_us = means->now_us + PASS_US;
 }
 
-/*  Asks the replica here for the next tombstones, when there is time and room. */
+/*  Asks the replica here for the next tombstones, if the search is due and the limits allow it. */
 static void s_search (purges_t *self, means_t *means)
 {
     if (self->asked != 0 && self->asked_due_us <= means->now_us) {
@@ -450,7 +451,7 @@ static void s_search (purges_t *self, means_t *means)
 
 /* ---- time ---- */
 
-/*  What a batch does when its time has come. */
+/*  Advances a batch whose timer is due. */
 static void s_tick (purges_t *self, purge_batch_t *batch, means_t *means)
 {
     if (batch->phase == BATCH_WAITS)

@@ -8,8 +8,8 @@
 #include "core/hash.h"
 
 #define AGAIN_US 1000000u
-#define PATIENCE_US 5000000u /* a slot in DOUBT waits so long for owners and tables, at first */
-#define LOOKS_COUNT 256u     /* slots that one step looks at closely */
+#define PATIENCE_US 5000000u /* a slot in DOUBT waits so long for owners and their tables */
+#define LOOKS_COUNT 256u     /* slots that one step examines */
 
 /* ---- life ---- */
 
@@ -64,7 +64,7 @@ static void s_publish (const rebuild_t *self, const recovery_t *recovery, const 
     effects_publish (effects, "transfer", &transfer_event_schema, &event);
 }
 
-/*  As the contract calls it. */
+/*  The phase's name in the `transfer` event. */
 static const char *s_phase (const recovery_t *recovery)
 {
     return recovery->comes ? "stream" : "rebuild";
@@ -101,7 +101,7 @@ static bool s_comes (const ring_t *ring, const slot_t *slot)
     return slot->pending != 0 && slot->pending == ring_self (ring);
 }
 
-/*  The slot in a partition that is ours and not READY, or comes to us; NULL when there is none. */
+/*  The partition's slot that this node has to fill; NULL: there is none. */
 static const slot_t *s_lacking (const ring_t *ring, uint32_t partition)
 {
     int here = ring_slot_of (ring, partition, ring_self (ring));
@@ -184,19 +184,19 @@ bool rebuild_holds (const ring_t *ring, const pair_t *pair, uint64_t version)
            ring_slot (ring, pair->partition, pair->there)->owner == pair->peer;
 }
 
-/* ---- whom to merge from ---- */
+/* ---- sources ---- */
 
-/*  What stands between a slot and its being whole. */
+/*  The next step of a slot: none is left, a wait, or a merge. */
 typedef enum { OBSTACLE_NONE, OBSTACLE_WAIT, OBSTACLE_MERGE } obstacle_t;
 
-/*  Each partition begins with another owner, so that all of them bear their share. */
+/*  Orders the sources differently for each partition, to spread the load over all owners. */
 static uint64_t s_score (uint32_t partition, uint64_t owner)
 {
     uint64_t pair[2] = {partition, owner};
     return hash_bytes (bytes_view (pair, sizeof pair));
 }
 
-/*  Of a slot that comes to us: its owner has all of it. */
+/*  The next step of a slot that moves here. Its owner is the only source. */
 static obstacle_t s_obstacle_to_come (const recovery_t *recovery, const ring_t *ring,
                                       uint8_t *there)
 {
@@ -220,7 +220,7 @@ static obstacle_t s_obstacle (const recovery_t *recovery, const ring_t *ring, ui
         uint64_t owner = ring_slot (ring, recovery->partition, slot)->owner;
         const member_t *member = owner != 0 ? ring_member (ring, owner) : NULL;
         if (owner == 0 || (member != NULL && member->state > MEMBER_LEAVING))
-            continue; /* vacant, or as good as that */
+            continue; /* vacant, or its owner is gone */
         filled++;
         if (slot == recovery->here || (recovery->merged >> slot & 1) != 0)
             continue;
@@ -242,7 +242,7 @@ static obstacle_t s_obstacle (const recovery_t *recovery, const ring_t *ring, ui
     return waits ? OBSTACLE_WAIT : OBSTACLE_NONE;
 }
 
-/*  The first owner that it has yet to merge from and that is not reached; 0: it waits for something else. */
+/*  The first unreachable owner that the slot still has to merge from; 0: there is none. */
 static uint64_t s_missing (const recovery_t *recovery, const ring_t *ring)
 {
     for (uint8_t slot = 0; slot < ring_charter (ring)->n; slot++) {

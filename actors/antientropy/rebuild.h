@@ -1,13 +1,16 @@
-/*  rebuild.h - the slots of ours that are not READY, and from whom each has still to merge (docs/consistency.md); and those
- *  that come to us, which merge from their owner alone: what changes there meanwhile it forwards (actors/replica/dual_writes.h).
+/*  rebuild.h - fills own slots that are not READY, and slots that move here (docs/consistency.md).
  *
- *  A slot whose data is gone (REBUILD) merges from all other filled slots of its partition, also from such as are being
- *  rebuilt themselves, so nobody waits in a circle; fewer would miss what only the others have. What looks vacant may be
- *  filled in a table that we have not seen, so it counts only once each member has shown us its own. What a member that leaves
- *  had in a slot that it gave up goes to one of the owners before it has left: until then no slot beside it is whole, and after
- *  that all merge once more. A slot in DOUBT lacks
- *  at most the end of the last run and does not wait for an owner that cannot be reached. Then gossip is told, each second,
- *  until the ring shows the slot READY, or another version of its row: then it begins anew.
+ *  A moving slot is copied from its owner alone, which forwards later writes (dual_writes.h).
+ *
+ *  A slot in REBUILD merges from all other filled slots of its partition: each may have data that
+ *  no other has. Slots in REBUILD count too, so rebuilds never wait for each other. A slot counts
+ *  as vacant only after each member has shown its table. A leaving member hands the data of a
+ *  vacated slot to the other owners. The rebuild waits until it has left, and then merges again.
+ *
+ *  A slot in DOUBT lacks at most the last writes before a crash. It skips unreachable owners.
+ *
+ *  Gossip gets `rebuilt` each second until the slot is READY. If the slot's row gets another
+ *  version first, the rebuild begins anew.
  */
 #ifndef CARTWHEEL_REBUILD_H
 #define CARTWHEEL_REBUILD_H
@@ -20,19 +23,19 @@ typedef struct {
     uint32_t partition;
     uint8_t here;
     uint8_t phase;  /* of the slot */
-    bool comes;     /* it is its owner's still, and pending to us */
+    bool comes;     /* the slot moves here: another node still owns it */
     uint8_t merged; /* a bit for each slot whose content is in ours */
-    bool awaits;    /* a member that clears out may hold what the others lack */
-    bool running;   /* a comparison is at it */
-    bool begun;     /* the monitor stream knows of it */
+    bool awaits;    /* a leaving member may hold data that the owners lack */
+    bool running;   /* a comparison is under way */
+    bool begun;     /* its first `transfer` event is published */
     uint64_t version;
     uint64_t since_us;
-    uint64_t due_us; /* no look at it before */
-    uint64_t from;   /* the node that it merges from, or did last; 0: none yet */
-    uint64_t waits;  /* a member that it needs, and that is not reached; 0: none */
+    uint64_t due_us; /* when the slot is examined next */
+    uint64_t from;   /* the present or last source; 0: none yet */
+    uint64_t waits;  /* a needed member that is unreachable; 0: none */
     uint64_t done;   /* keys merged, in comparisons that are over */
-    uint64_t now;    /* likewise by the one that runs */
-    uint64_t left;   /* keys that it knows of and has not merged */
+    uint64_t now;    /* keys merged by the present comparison */
+    uint64_t left;   /* differing keys that are not merged yet */
 } recovery_t;
 
 typedef struct {
@@ -50,24 +53,26 @@ void rebuild_clear (rebuild_t *self);
 /*  How many slots of ours are not READY. */
 size_t rebuild_lacking (const rebuild_t *self);
 
-/*  After a new ring. Publishes `transfer` (done) for those that have become READY. Of the event only the time counts, also
- *  below. */
+/*  After a new ring. Publishes `transfer` (done) for slots that have become READY. Here and below,
+ *  only the time of `event` is used. */
 void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, effects_t *effects);
 
-/*  The next pair to compare, one way, or false: then `next_us` tells when to call again. A slot that has merged with all is
- *  told to gossip meanwhile. The pair's slot is left alone until rebuild_ended. */
+/*  Finds the next pair to compare one way; its slot is skipped until rebuild_ended. Returns false
+ *  if there is none: `next_us` tells when to call again. Reports complete slots to gossip. */
 bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, pair_t *pair,
                    effects_t *effects);
-/*  The comparison is over: they were `merged`, or it is to be tried again. `version` is the one it began under. */
+/*  The comparison has ended. Unless `merged`, it is repeated. It began under the row's
+ *  `version`. */
 void rebuild_ended (rebuild_t *self, const pair_t *pair, uint64_t version, uint64_t keys,
                     bool merged, uint64_t now_us);
 /*  How far the comparison has come. */
 void rebuild_moved (rebuild_t *self, const pair_t *pair, uint64_t keys, uint64_t left);
 
-/*  Whether what began under that version goes on: our slot still has it, and theirs its owner. */
+/*  Whether a comparison may go on: the slot here has that version, and the peer still owns its
+ *  slot. */
 bool rebuild_holds (const ring_t *ring, const pair_t *pair, uint64_t version);
 
-/*  Publishes `transfer` (rebuild) for those that run. */
+/*  Publishes `transfer` for each slot that is being compared. */
 void rebuild_publish (rebuild_t *self, const ring_t *ring, uint64_t wall_ms, effects_t *effects);
 /*  Fills a list, which owns its items. */
 void rebuild_report (const rebuild_t *self, rebuilding_list_t *slots);

@@ -8,13 +8,13 @@
 
 #define TENTH_US 100000u
 #define OUT UINT32_MAX         /* turn_t.due of a pair that is being compared */
-#define NEVER (UINT32_MAX - 1) /* of one that the other owner begins, unless something happens */
+#define NEVER (UINT32_MAX - 1) /* ... of a pair that the other owner begins */
 #define SOON_US 1000000u
-#define AFTER_YOU_US 3000000u /* in which the other owner begins, if it saw what we saw */
+#define AFTER_YOU_US 3000000u /* for the other owner to begin, if it saw the same change */
 #define RETRY_US 1000000u
 #define RETRY_MOST_US 60000000u
-#define LOOKS_COUNT 65536u /* turns that one step looks at */
-#define AHEAD_SHARE 20u    /* a round takes along what is due in this share of the interval */
+#define LOOKS_COUNT 65536u /* turns that one step examines */
+#define AHEAD_SHARE 20u    /* a query includes pairs due within this share of the interval */
 
 /* ---- life ---- */
 
@@ -50,7 +50,7 @@ static uint64_t s_time_us (const schedule_t *self, uint32_t tenths)
     return self->begun_us + (uint64_t) tenths * TENTH_US;
 }
 
-/*  `wait_us` from now, rounded up, as it is in the table. */
+/*  The `due` that is `wait_us` from now, rounded up. The schedule wakes by then. */
 static uint32_t s_after (schedule_t *self, uint64_t now_us, uint64_t wait_us)
 {
     uint32_t due = s_tenths (self, now_us + wait_us + TENTH_US - 1);
@@ -82,7 +82,7 @@ static fellow_owner_t *s_find_peer (fellow_owner_t *peers, size_t count, uint64_
     return count == 0 ? NULL : bsearch (&key, peers, count, sizeof *peers, s_by_node);
 }
 
-/*  The other members that hold slots. They inherit what was known of them. */
+/*  Lists the other members. A member that was listed already keeps its state. */
 static fellow_owner_t *s_list_peers (const schedule_t *self, const ring_t *ring, size_t *count)
 {
     size_t members_count;
@@ -157,14 +157,14 @@ static int s_order (const turn_t *turn, uint32_t partition, uint8_t there)
     return (turn->there > there) - (turn->there < there);
 }
 
-/*  What a new list of turns is made with. */
+/*  A new list of turns while it is built. */
 typedef struct {
     const ring_t *ring;
     fellow_owner_t *peers;
     size_t peers_count;
     turn_t *turns;
     size_t count;
-    size_t before; /* as far as the old list was gone through */
+    size_t before; /* position in the old list */
     uint32_t soon;
 } making_t;
 

@@ -1,10 +1,13 @@
-/*  schedule.h - when each partition is to be compared with each peer that holds it too.
+/*  schedule.h - when each partition is compared with each of its other owners.
  *
- *  Of two owners the one with the lower id begins. Each pair of slots that are READY is compared every repair/interval,
- *  and at once when it is new, when the peer has come back into reach, and when another process of it has started. The
- *  other owner begins too, a little later, when the peer was out of its reach: one that stood still or that is only not
- *  heard does not know that it was away. A pair is 16 bytes, sorted by (partition, slot), so that 65536 partitions cost
- *  a look now and then and nothing in between.
+ *  Of two owners, the node with the lower id begins. It compares each pair of READY slots once in
+ *  repair/interval. It also does so at once if the pair is new, or the peer returns or restarts.
+ *
+ *  If the peer was unreachable, the node with the higher id begins too, a little later. A peer that
+ *  was paused, or whose frames were lost, does not know that it was away.
+ *
+ *  A pair takes 16 bytes. Pairs are sorted by partition and slot, and are searched only when one is
+ *  due, so 65,536 partitions cost nothing in between.
  */
 #ifndef CARTWHEEL_SCHEDULE_H
 #define CARTWHEEL_SCHEDULE_H
@@ -15,7 +18,7 @@
 /*  When a pair's turn comes. */
 typedef struct {
     uint32_t partition;
-    uint32_t due;  /* tenths of a second since the beginning; UINT32_MAX: it is being compared */
+    uint32_t due;  /* tenths of a second after `begun_us`; UINT32_MAX: being compared */
     uint16_t peer; /* index */
     uint8_t here;
     uint8_t there;
@@ -26,7 +29,7 @@ typedef struct {
 typedef struct {
     uint64_t node;
     uint64_t nonce; /* of its process, as its row says */
-    bool ours;      /* we begin: its id is the higher one */
+    bool ours;      /* this node begins: the peer has the higher id */
     bool met;       /* it has been in reach */
     bool reachable;
     bool due; /* it has just come into reach */
@@ -35,13 +38,13 @@ typedef struct {
 typedef struct {
     rng_t rng;
     uint64_t interval_us;
-    uint64_t begun_us; /* the beginning of time */
+    uint64_t begun_us; /* origin of the times in `turns` */
     uint64_t next_us;  /* nothing is due before; UINT64_MAX: never */
     turn_t *turns;     /* owned */
     size_t count;
     size_t cursor;
-    size_t passed;         /* turns looked at since one was picked: after all of them it rests */
-    uint32_t earliest;     /* that is due among them, and what was put back meanwhile */
+    size_t passed;         /* turns examined since the last pick */
+    uint32_t earliest;     /* the lowest `due` of these, and of turns put back meanwhile */
     fellow_owner_t *peers; /* sorted by node; owned */
     size_t peers_count;
 } schedule_t;
@@ -53,17 +56,18 @@ void schedule_clear (schedule_t *self);
 void schedule_follow (schedule_t *self, const ring_t *ring, uint64_t now_us);
 void schedule_hear (schedule_t *self, const ring_t *ring, uint64_t now_us);
 
-/*  Fills `pairs` with at most `most` pairs of one reachable peer whose turn has come or soon comes, and returns how many.
- *  Each stays out until one of the three functions below puts it back. It may return 0 before it has looked at all:
- *  `next_us` tells when to call again. */
+/*  Fills `pairs` with at most `most` pairs of one reachable peer that are due, or will be soon.
+ *  Returns their number. Each pair stays out until a function below puts it back. It may return 0
+ *  before it has examined all pairs: `next_us` tells when to call again. */
 size_t schedule_pick (schedule_t *self, uint64_t now_us, pair_t *pairs, size_t most);
 
-/*  The pair is compared to the end; is to be tried again, later each time; is to be compared at once. */
+/*  Put a pair back: for its next regular turn; after a pause that doubles with each failure; for a
+ *  comparison at once. */
 void schedule_done (schedule_t *self, const pair_t *pair, uint64_t now_us);
 void schedule_retry (schedule_t *self, const pair_t *pair, uint64_t now_us);
 void schedule_again (schedule_t *self, const pair_t *pair, uint64_t now_us);
 
-/*  Whether both slots of the pair are READY and in the same hands still. */
+/*  Whether both slots of the pair are READY, and still have the same owners. */
 bool schedule_holds (const ring_t *ring, const pair_t *pair);
 
 #endif

@@ -11,8 +11,7 @@
 static const role_id_t s_listeners[] = {ROLE_COORDINATOR, ROLE_REPLICA, ROLE_HANDOFF,
                                         ROLE_ANTIENTROPY};
 #define LISTENERS (sizeof s_listeners / sizeof *s_listeners)
-#define MOMENT_PEERS \
-    64u /* for so many, a millisecond goes by before the roles are told of all peers again */
+#define MOMENT_PEERS 64u /* for so many peers, the pause between two `peers` is 1 ms longer */
 
 void announce_ring (gossip_t *self, effects_t *effects)
 {

@@ -11,16 +11,16 @@
 #define SURVEY_US 10000000u      /* for new members to report whether they hold a record */
 #define SURVEY_MANY_US 60000000u /* likewise, with such a ring */
 
-/*  Whether the cluster is only being founded: nobody in it has restarted, lost a folder or holds a record, as far as it is
- *  known. */
+/*  Whether the cluster is being founded: no member is known to have restarted, lost a folder or
+ *  stored a record. */
 static bool s_founding (const gossip_t *self)
 {
     return !self->resumed && !self->table.charter.adopted && !gossip_own_data (self) &&
            failure_detector_empty (&self->detector);
 }
 
-/*  When slots may be given. While a large cluster is founded, there is mostly a member that has not
- *  answered yet. To wait for it is cheaper than to have thousands of empty slots rebuilt. */
+/*  When slots may be given. While a large cluster is founded, some member usually has not answered
+ *  yet. Waiting for it is cheaper than rebuilding thousands of empty slots. */
 static uint64_t s_quiet_us (const gossip_t *self)
 {
     bool many = self->table.charter.partitions > MANY_PARTITIONS;
@@ -37,7 +37,7 @@ bool assignment_leaves (const gossip_t *self)
     return own != NULL && own->state > MEMBER_UP;
 }
 
-/*  Turns our own row up when there is nothing left to wait for. */
+/*  Sets this node's row to UP when the node has all its slots. */
 static void s_come_up (gossip_t *self, const placement_t *plan)
 {
     const entry_t *own = cluster_state_find (&self->table, self->node);

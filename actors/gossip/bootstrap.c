@@ -17,7 +17,7 @@
 #include "core/ring.h"
 
 #define GREET_US 250000u
-/* as often as this at first; later once a second, and a founder founds */
+/*  For so long a node greets that often. Then it greets once a second, or founds a cluster. */
 #define GREET_FOR_US 3000000u
 /* a node that may found waits so long after a greeting of another one */
 #define PATIENCE_US 5000000u

@@ -1,4 +1,5 @@
-/*  charter.h - whether a data folder and a configuration belong together: a node looks at its start, `cartwheeld --check` before it.
+/*  charter.h - whether a data folder and a configuration belong together. A node checks that at its
+ *  start, and so does `cartwheeld --check`.
  */
 #ifndef CARTWHEEL_GOSSIP_CHARTER_H
 #define CARTWHEEL_GOSSIP_CHARTER_H
@@ -6,8 +7,8 @@
 #include "messages/codec.h"
 #include "core/settings.h"
 
-/*  Whether the settings are those that the folder's node and cluster keep for ever. Else `why` (LIMIT_SENTENCE_BYTES) says which differs,
- *  and what to do. */
+/*  Whether the settings match the permanent ones of the folder's node and cluster. If not, `why`
+ *  (LIMIT_SENTENCE_BYTES) says which setting differs, and what to do. */
 bool charter_agrees (const charter_t *charter, const settings_t *settings, char *why);
 
 #endif

@@ -6,7 +6,7 @@
 #include "messages/memory.h"
 #include "core/hash.h"
 
-#define LOOK_BACK 256u /* earlier ones that one is held against: a cut lasts no longer */
+#define LOOK_BACK 256u /* earlier exclusions to check: more than one partition makes */
 
 /* ---- order ---- */
 
@@ -59,8 +59,8 @@ static const ruling_t *s_base (const ruling_t *rulings, size_t end, const exclus
     return NULL;
 }
 
-/*  Whether the author of `later` knew the earlier one, or a removal that it only repeats: that is
- *  among those on top of which `later` was written. */
+/*  Whether the author of `later` knew the earlier exclusion, or a removal that it repeats. It did
+ *  if `later` was written on top of that one, directly or not. */
 static bool s_knew (const ruling_t *rulings, const ruling_t *earlier, const ruling_t *later)
 {
     while ((later = s_base (rulings, (size_t) (later - rulings), later->item)) != NULL) {
@@ -74,7 +74,7 @@ static bool s_knew (const ruling_t *rulings, const ruling_t *earlier, const ruli
 static bool s_contradicts (const ruling_t *rulings, const ruling_t *earlier, const ruling_t *later)
 {
     const exclusion_t *one = earlier->item, *other = later->item;
-    if (earlier->victim == other->author) /* or all might be taken out, each by another */
+    if (earlier->victim == other->author) /* otherwise all members could remove each other */
         return true;
     if (one->author == 0 || other->author == 0 || one->author == other->author)
         return false;

@@ -118,8 +118,8 @@ bool failure_detector_stale (const failure_detector_t *self, uint64_t node, uint
 /*  The node answered a probe. Returns whether its process is new to us. */
 bool failure_detector_answer (failure_detector_t *self, uint64_t node, const origin_t *origin,
                               uint64_t sent_us, uint64_t now_us);
-/*  Whether the frame was sent after the node's present process first answered this one. Older frames
- *  may have waited on their way since before this process began. */
+/*  Whether the frame was sent after the node's present process first answered this one. An older
+ *  frame may have been in flight since before this process began. */
 bool failure_detector_recent (const failure_detector_t *self, uint64_t node,
                               const origin_t *origin);
 /*  This process of the node reports its store mark. */

@@ -83,8 +83,8 @@ bool farewell_begin (gossip_t *self, effects_t *effects)
     farewell->on = true;
     self->settings.weight = LEAST_WEIGHT;
     farewell->until_us = self->now_us + PATIENCE_US;
-    self->bootstrap.identified =
-        true; /* the folder says that the node is removed, until a member admits it */
+    /* the folder says that the node is removed, until a member admits it */
+    self->bootstrap.identified = true;
     bootstrap_seek (self, seed, effects);
     bytes_clear (&seed);
     return true;

@@ -228,11 +228,15 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
         break;
     case MESSAGE_enact_reply:  s_enacted (self, &message->enact_reply, effects); break;
     case MESSAGE_survey_reply: s_surveyed (self, &message->survey_reply, effects); break;
-    case MESSAGE_seen:         announce_seen (self, message->from.role, message->seen.sequence); break;
+    case MESSAGE_seen:
+        announce_seen (self, message->from.role, message->seen.sequence);
+        break;
     case MESSAGE_accuse:       probe_accuse (self, message->accuse.node, effects); break;
     case MESSAGE_adopt:        capabilities_adopt (self, message->adopt.capabilities); break;
     case MESSAGE_admin:        admin_take (self, message, effects); break;
-    case MESSAGE_allowance:    transfers_pause (self, message->allowance.transfers_paused, effects); break;
+    case MESSAGE_allowance:
+        transfers_pause (self, message->allowance.transfers_paused, effects);
+        break;
     case MESSAGE_greet:
         join_greet (self, &message->greet.hello, message->origin.nonce, effects);
         break;

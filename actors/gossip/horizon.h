@@ -15,9 +15,9 @@
 
 #include "state.h"
 
-#define HORIZON_NONE 1u /* of a node that knows of horizons, and forgets nobody yet */
+#define HORIZON_NONE 1u /* the node supports horizons, and has dropped no row yet */
 
-/*  Each second: raises the horizon when it is time, takes over that of others, and drops the rows. */
+/*  Each second: raises the horizon if needed, adopts that of other members, and drops the rows. */
 void horizon_tick (gossip_t *self);
 
 /*  Whether an unknown node with this time of joining is a forgotten member. */

@@ -17,8 +17,8 @@
 #include "core/ring.h"
 
 #define SUIT_US 1500000u /* a node that asks again after a longer pause may be another process */
-#define WELCOME_MEMBERS \
-    1024u /* rows in a welcome: within LIMIT_GOSSIP_FRAME_BYTES; digests bring the rest */
+/*  Rows in a welcome: within LIMIT_GOSSIP_FRAME_BYTES. Digests bring the rest. */
+#define WELCOME_MEMBERS 1024u
 
 /* ---- greetings ---- */
 

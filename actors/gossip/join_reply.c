@@ -11,8 +11,8 @@
 #include "merger.h"
 
 #define REFUSED_US 5000000u
-#define STARTS \
-    1000000u /* added to the number of starts, above that of the lost folder's processes */
+/*  Added to the number of starts, to exceed that of the lost folder's processes. */
+#define STARTS 1000000u
 
 void join_reply_refusal (gossip_t *self, const message_t *message, effects_t *effects)
 {
@@ -84,9 +84,8 @@ static void s_adopt (gossip_t *self, const welcome_t *welcome, effects_t *effect
     for (size_t i = 0; i < welcome->members.count; i++) {
         const member_t *row = &welcome->members.items[i];
         if (row->node == self->node && row->boots >= self->boots)
-            self->boots =
-                /* otherwise that member's older process could pass for a newer one */
-                row->boots + STARTS;
+            /* otherwise that member's older process could pass for a newer one */
+            self->boots = row->boots + STARTS;
     }
     effects_log (effects, LEVEL_WARNING,
                  "%s is a member already, and this folder is empty: its slots are fetched from the "
@@ -116,9 +115,9 @@ void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *ef
     for (size_t i = 0; i < welcome->members.count; i++)
         cluster_state_offer_member (&self->table, &welcome->members.items[i]);
     farewell_enter (self);
-    incarnation_renew (
-        self); /* this node's endpoints may have changed since its row was written, */
-    incarnation_clear (self); /* and its former endpoints are unused */
+    /* This node's endpoints may have changed since its row was written. The former are unused. */
+    incarnation_renew (self);
+    incarnation_clear (self);
     bootstrap_guard_clear (&self->bootstrap.guard);
     self->bootstrap.returns = false;
     effects_log (effects, LEVEL_NOTICE, "joining cluster %s through %.*s", self->settings.cluster,

@@ -63,7 +63,7 @@ static heartbeat_list_t s_heartbeats (const failure_detector_t *detector)
     return list;
 }
 
-/*  Probes up to `most` random peers: of those that exchange heartbeats, or of those that are down. */
+/*  Probes up to `most` random peers: of those that exchange heartbeats (`up`), or that are down. */
 static void s_ask_some (gossip_t *self, size_t most, bool up, const probe_t *said,
                         effects_t *effects)
 {

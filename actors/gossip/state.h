@@ -2,9 +2,10 @@
  *  (Dynamo 4.8).
  *
  *  Takes    recall_reply, enact_reply, survey_reply, doubt (the replica here); seen (each actor
- *           here that got a snapshot); accuse, admin, allowance, rows (the coordinator here); rebuilt
- *           (anti-entropy here); greet, greeting, refusal, ask_join, welcome, probe, probe_reply,
- *           digest, rows, vouch, vouch_reply, offer, offer_reply, streamed (other nodes).
+ *           here that got a snapshot); accuse, admin, allowance, rows (the coordinator here);
+ *           rebuilt (anti-entropy here); greet, greeting, refusal, ask_join, welcome, probe,
+ *           probe_reply, digest, rows, vouch, vouch_reply, offer, offer_reply, streamed (other
+ *           nodes).
  *  Emits    recall, enact, survey; snapshot and peers to each actor here; admin_reply; and messages
  *           of the last group above to other nodes.
  *
