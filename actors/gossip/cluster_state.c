@@ -467,7 +467,7 @@ void cluster_state_flush (cluster_state_t *self, enact_t *enact)
         codec_copy (&charter_schema, &self->charter, &enact->charter);
     self->charter_queued = false;
     enact->members.items =
-        memory_new (self->queued_count + self->forgotten_count, sizeof (member_t));
+        memory_new (self->members_count + self->forgotten_count, sizeof (member_t));
     for (size_t i = 0; i < self->members_count; i++) {
         entry_t *entry = &self->members[i];
         if (entry->queued)

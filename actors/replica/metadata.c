@@ -200,6 +200,10 @@ void metadata_snapshot (replica_t *self, const message_t *message, effects_t *ef
             enacted->items[kept++] = enacted->items[i];
     }
     enacted->count = kept;
+    if (kept == 0) { /* it may have held the whole ring */
+        free (enacted->items);
+        enacted->items = NULL;
+    }
     ring_enact (self->ring, enacted);
     dual_writes_follow (self);
 }

@@ -24,6 +24,7 @@
 #define BUSY_SHARE 4u   /* a fourth of a processor's time: memory is in use */
 #define QUIET_SHARE 20u /* a twentieth: the node is idle, and free memory can be returned */
 #define TRIMS 4u
+#define TRIM_REST_US 30000000u /* between two later ones */
 #define TRIM_US 10000000u
 #define STATS_US 300000000u /* from one `stats` in the event log to the next */
 /*  `stats` needs coordinator and replica, so its arrival shows that both are alive. A slow disk may
@@ -50,7 +51,7 @@ typedef struct {
     connection_limit_t *limit; /* of the socket */
     uint64_t measured_us;      /* the time of the last measurement */
     uint64_t cpu_us;           /* the processor time of the process then */
-    unsigned trims;            /* the remaining calls of host_trim */
+    unsigned trims;            /* calls of host_trim that still follow TRIM_US apart */
     uint64_t trim_us;          /* the earliest time of the next one */
 } monitor_t;
 
@@ -100,7 +101,8 @@ static void s_open (monitor_t *self, effects_t *effects)
 
 /*  The C library keeps freed memory after heavy work. When the node is idle again, the memory is
  *  returned to the kernel. This is repeated, because frames that wait for a connection are freed
- *  only when it is closed. */
+ *  only when it is closed. It never ends, because a node that shares its processor with many others
+ *  works hard without ever counting as busy. */
 static void s_trim (monitor_t *self, uint64_t now_us)
 {
     uint64_t cpu_us = host_cpu_us ();
@@ -111,10 +113,10 @@ static void s_trim (monitor_t *self, uint64_t now_us)
     if (used_us > over_us / BUSY_SHARE) {
         self->trims = TRIMS;
         self->trim_us = 0;
-    } else if (self->trims > 0 && now_us >= self->trim_us && used_us < over_us / QUIET_SHARE) {
+    } else if (now_us >= self->trim_us && used_us < over_us / QUIET_SHARE) {
         host_trim ();
-        self->trims--;
-        self->trim_us = now_us + TRIM_US;
+        self->trims -= self->trims > 0;
+        self->trim_us = now_us + (self->trims > 0 ? TRIM_US : TRIM_REST_US);
     }
 }
 
