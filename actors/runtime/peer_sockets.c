@@ -50,7 +50,9 @@ struct peer_socket {
     bool kept;
     bool was_connected;
     bool used;          /* something was sent since peer_sockets_note_used */
-    uint64_t used_us;   /* the time of the last peer_sockets_get */
+    bool sent;          /* a frame came since the last peer_sockets_suspend */
+    bool suspended;     /* it has no socket until the next frame */
+    uint64_t used_us;   /* of the last peer_sockets_get, or of the last frame that was noted */
     waiting_t *waiting; /* for the first connection, the oldest first */
     size_t waiting_count;
     size_t waiting_bytes;
@@ -386,6 +388,23 @@ void peer_sockets_prune (peer_sockets_t *self)
     s_shrink (self, self->options.spare);
 }
 
+void peer_sockets_suspend (peer_sockets_t *self, uint64_t idle_us)
+{
+    uint64_t now_us = host_now_us ();
+    for (size_t i = 0; i < self->count; i++) {
+        peer_socket_t *dealer = self->items[i];
+        if (dealer->sent)
+            dealer->used_us = now_us;
+        else if (dealer->socket && now_us - dealer->used_us >= idle_us) {
+            s_disconnect (dealer);
+            s_clear_waiting (dealer);
+            dealer->was_connected = false;
+            dealer->suspended = true;
+        }
+        dealer->sent = false;
+    }
+}
+
 /* ---- frames ---- */
 
 void peer_sockets_queue (peer_sockets_t *self, size_t frames)
@@ -448,6 +467,10 @@ static int s_send_waiting (peer_socket_t *self)
 int peer_socket_send (peer_socket_t *self, bytes_t *frame)
 {
     bytes_t lent = bytes_lend (*frame);
+    if (self->suspended)
+        s_reopen (self);
+    self->suspended = false;
+    self->sent = true;
     if (!send_window_has_room (self->window, frame->size))
         return -1;
     if (s_send (self, self->was_connected ? frame : &lent) == 0) {

@@ -9,6 +9,7 @@
 #include "poll.h"
 
 #define SPARE_DEALERS (2 * LIMIT_SEEDS_COUNT) /* to seeds and to joining nodes */
+#define BACKGROUND_IDLE_US 30000000u          /* until a large cluster closes such a connection */
 
 struct transport {
     transport_options_t options;
@@ -181,6 +182,9 @@ void transport_note_peers (transport_t *self, const peers_t *peers)
         if (peer)
             peer->takes_bundles = (sight->capabilities & CAPABILITY_BUNDLES) != 0;
     }
+    bool background = self->options.role == ROLE_ANTIENTROPY || self->options.role == ROLE_HANDOFF;
+    if (background && self->contacts.count >= LIMIT_MESH_COUNT)
+        peer_sockets_suspend (self->dealers, BACKGROUND_IDLE_US);
 }
 
 void transport_trust (transport_t *self, const roster_t *roster)
