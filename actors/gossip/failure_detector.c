@@ -306,6 +306,23 @@ void failure_detector_date (failure_detector_t *self, uint64_t node, stamp_t sai
         peer->said = said;
 }
 
+/*  In a small cluster, a frame of an unknown process brings the next probe forward. Late answers
+ *  are such frames too, so the least pause doubles with every second try, until it saves no
+ *  time. */
+static void s_hasten (failure_detector_t *self, watched_peer_t *peer, uint64_t nonce,
+                      uint64_t now_us)
+{
+    if (nonce != peer->stranger)
+        peer->tries = 0;
+    peer->stranger = nonce;
+    if (peer->tries >= 2 * TRIES || peer->probe_us <= now_us ||
+        now_us - peer->probed_us < (uint64_t) TIMEOUT_LEAST_US << peer->tries / 2)
+        return;
+    peer->tries++;
+    peer->probe_us = now_us;
+    s_appoint (self, peer);
+}
+
 bool failure_detector_hear (failure_detector_t *self, uint64_t node, const origin_t *origin,
                             uint64_t now_us)
 {
@@ -323,10 +340,8 @@ bool failure_detector_hear (failure_detector_t *self, uint64_t node, const origi
     } else if (peer->stamp.nonce == origin->nonce) {
         if (peer->stamp.clock_ms < origin->clock_ms)
             s_restamp (peer, origin->clock_ms, now_us);
-    } else if (now_us - peer->probed_us >= TIMEOUT_LEAST_US) {
-        peer->probe_us = now_us;
-        s_appoint (self, peer);
-    }
+    } else
+        s_hasten (self, peer, origin->nonce, now_us);
     return true;
 }
 

@@ -21,6 +21,12 @@
 #include "core/rtt.h"
 #include "cluster_state.h"
 
+/*  The cost of late answers. In a small cluster a known process gets one probe a second, however
+ *  late it answers. In a large cluster an answer may take 3.5 s, less the age of the peer's last
+ *  heartbeat, at no cost. After that it cannot be told from a lost frame, and one lost frame must
+ *  not make a peer down at 5 s. So up to 4 more probes follow. The budget limits them to 5 a second
+ *  on average, and a node of a cluster of ten sends more. */
+
 #define FAILURE_DETECTOR_PROBES 8
 
 typedef struct {
@@ -49,12 +55,12 @@ typedef struct {
     uint64_t wall_us;      /* ... at this time of ours; 0: not known */
     uint64_t mark;         /* the highest store mark that the process of `stamp` reported */
     rtt_t rtt;
-    /* These matter in a large cluster only. */
-    stamp_t said;      /* when it reported `data`, `refuses`, `capabilities` and `wall_ms` */
     uint64_t stranger; /* the nonce in the last frame that was not from the process of `stamp` */
-    unsigned tries;    /* probes that were due since its last answer */
-    bool vague;        /* all answers of its process were late: `stamp_us` may be too early */
-    bool wanted;       /* there is a reason for a probe, other than silence */
+    unsigned tries;    /* probes on demand, or brought forward, since its last answer */
+    /* These matter in a large cluster only. */
+    stamp_t said; /* when it reported `data`, `refuses`, `capabilities` and `wall_ms` */
+    bool vague;   /* all answers of its process were late: `stamp_us` may be too early */
+    bool wanted;  /* there is a reason for a probe, other than silence */
 } watched_peer_t;
 
 typedef struct {

@@ -44,15 +44,20 @@ static size_t s_pass (uint64_t ms, uint64_t first)
     return probes;
 }
 
-static void s_begin (void)
+static void s_watch (size_t count)
 {
     static entry_t members[PEERS];
-    for (size_t i = 0; i < PEERS; i++)
+    for (size_t i = 0; i < count; i++)
         members[i].now = members[i].newest = (member_t){.node = i + 1, .state = MEMBER_UP};
-    const cluster_state_t table = {.members = members, .members_count = PEERS};
+    const cluster_state_t table = {.members = members, .members_count = count};
+    failure_detector_follow (&s_detector, &table, PEERS + 1, s_now_us);
+}
+
+static void s_begin (void)
+{
     effects_init (&s_effects);
     failure_detector_init (&s_detector);
-    failure_detector_follow (&s_detector, &table, PEERS + 1, s_now_us);
+    s_watch (PEERS);
     cr_assert_eq (s_pass (50, 1), PEERS);
     for (uint64_t node = 1; node <= PEERS; node++) {
         failure_detector_know (&s_detector, node, CAPABILITIES_KNOWN, 0, s_now_us);
@@ -126,4 +131,50 @@ Test (failure_detector, late_answers_cost_less_than_a_cluster_of_ten)
     }
     cr_assert_lt (probes, 400 * 7);
     cr_assert (failure_detector_all_reachable (&s_detector));
+}
+
+/*  Runs a cluster of two for a minute. The peer's process is new, probes four times a second, and
+ *  answers after `delay_ms`. Returns the number of probes from second `from` on. */
+static size_t s_probes_to_a_slow_peer (uint64_t delay_ms, unsigned from)
+{
+    enum { STEPS = 60000000 / STEP_US };
+    bool probed[STEPS];
+    size_t probes = 0, delay = delay_ms * 1000 / STEP_US;
+    failure_detector_clear (&s_detector);
+    s_watch (1);
+    for (size_t step = 0; step < STEPS; step++, s_now_us += STEP_US) {
+        const origin_t origin = {.nonce = NONCE, .clock_ms = s_now_us / 1000};
+        bool answers = step >= delay && probed[step - delay];
+        if (answers || step % 5 == 2)
+            failure_detector_hear (&s_detector, 1, &origin, s_now_us);
+        if (answers)
+            failure_detector_answer (&s_detector, 1, &origin, s_now_us - delay * STEP_US, s_now_us);
+        failure_detector_tick (&s_detector, s_now_us, &s_said, &s_effects);
+        probed[step] = s_effects.count > 0;
+        if (step * STEP_US >= from * 1000000ull)
+            probes += s_effects.count;
+        effects_reset (&s_effects);
+    }
+    cr_assert (s_peer (1)->reachable, "%zu steps late", delay);
+    return probes;
+}
+
+Test (failure_detector, late_answers_cost_a_small_cluster_no_more_than_timely_ones)
+{
+    size_t timely = s_probes_to_a_slow_peer (50, 10), whole = s_probes_to_a_slow_peer (50, 0);
+    for (uint64_t delay_ms = 100; delay_ms <= 7000; delay_ms += 100) {
+        cr_assert_leq (s_probes_to_a_slow_peer (delay_ms, 10), timely);
+        cr_assert_leq (s_probes_to_a_slow_peer (delay_ms, 0), whole + 24, "until the first answer");
+    }
+}
+
+Test (failure_detector, an_answer_within_the_doubt_costs_a_large_cluster_no_probe)
+{
+    for (uint64_t delay_ms = 50; delay_ms < 3500; delay_ms += 50) {
+        s_pass (1000, 1);
+        failure_detector_ask (&s_detector, 1, s_now_us, &s_said, &s_effects);
+        effects_reset (&s_effects);
+        cr_assert_eq (s_pass (delay_ms, 1), 0);
+        s_answer (1, NONCE);
+    }
 }
