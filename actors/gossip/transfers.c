@@ -260,6 +260,15 @@ static bool s_has_another (const gossip_t *self, slot_id_t id)
     return false;
 }
 
+/*  Whether a promised slot has arrived: this node owns it, or has reported its copy as complete.
+ *  The owner's next offer may come before the row that ends the move. */
+static bool s_is_fulfilled (const gossip_t *self, slot_id_t id)
+{
+    const slot_t *row = cluster_state_slot (&self->table, id.partition, id.slot);
+    return row->owner == self->node ||
+           (row->pending == self->node && transfers_has (&self->transfers, id, row->version));
+}
+
 /*  Notes a promise, in place of an older one for the slot. Returns false if there are too many. */
 static bool s_promise (gossip_t *self, slot_id_t id)
 {
@@ -267,9 +276,7 @@ static bool s_promise (gossip_t *self, slot_id_t id)
     size_t kept = 0;
     for (size_t i = 0; i < transfers->promises_count; i++) {
         const promise_t *promise = &transfers->promises[i];
-        bool fulfilled =
-            cluster_state_slot (&self->table, promise->id.partition, promise->id.slot)->owner ==
-            self->node;
+        bool fulfilled = s_is_fulfilled (self, promise->id);
         if (promise->due_us > self->now_us && !fulfilled && !s_same (promise->id, id))
             transfers->promises[kept++] = *promise;
     }
