@@ -7,8 +7,8 @@
  *  nodes greet seeds until one knows a cluster, and ask to join it.
  *
  *  A node never founds a cluster after it was told of one, or of a node that does not know yet
- *  whether it is in one (bootstrap_guard.h). Its id is on disk before it asks to join, so a crash in
- *  between leaves no member without a node.
+ *  whether it is in one (bootstrap_guard.h). Its id is on disk before it asks to join, so a crash
+ *  in between leaves no member without a node.
  */
 #ifndef CARTWHEEL_BOOTSTRAP_H
 #define CARTWHEEL_BOOTSTRAP_H

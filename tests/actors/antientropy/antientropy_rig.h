@@ -1,14 +1,15 @@
-/*  antientropy_rig.h - for tests of anti-entropy: its role on node 1, and a model of the replica of each node
- *  (fake_replica.h).
+/*  antientropy_rig.h - for tests of anti-entropy: its role on node 1, and a model of each node's
+ *  replica (fake_replica.h).
  *
- *  Answers come at once and in order, unless a test says else. What goes to another node and back is counted as bytes of frames.
+ *  Answers come at once and in order, unless a test changes that. The rig counts the bytes of
+ *  frames to and from other nodes.
  */
 #ifndef CARTWHEEL_TEST_ANTIENTROPY_RIG_H
 #define CARTWHEEL_TEST_ANTIENTROPY_RIG_H
 
 #include "fake_replica.h"
 
-#define RIG_NODES 4u /* and index 0, which is nobody */
+#define RIG_NODES 4u /* index 0 is unused */
 #define RIG_QUEUE 16384u
 #define SECOND (1000u * MS)
 
@@ -36,7 +37,7 @@ typedef struct {
     message_t *progress;    /* the newest */
     size_t repairs;         /* `repair` events, */
     uint64_t repaired;      /* and their keys */
-    char transfers[4096];   /* what the first `transfer` events said */
+    char transfers[4096];   /* the first `transfer` events, as text */
     uint64_t stamp_ms;      /* of the newest news of peers */
     bool leaves;            /* our replica has leftovers, of which `others` tells */
     message_t *(*others) (void *rig, uint64_t node,
@@ -335,7 +336,8 @@ static inline void rig_release (rig_t *rig)
 
 /* ---- time and news ---- */
 
-/*  Lets time pass, with a tick whenever one is wanted: that does something, or it wants none at once. */
+/*  Lets time pass, with each tick that the role asks for. A tick must do something, or not ask for
+ *  the next one at once. */
 static inline void rig_run (rig_t *rig, uint64_t us)
 {
     uint64_t until_us = rig->drive.now_us + us;
@@ -408,8 +410,8 @@ static inline void rig_phase (rig_t *rig, uint32_t partition, uint8_t slot, slot
 
 /* ---- life ---- */
 
-/*  Node 1 of `count`, which knows nothing of the ring yet; all others are reachable. Slot s of partition p is with node
- *  (p + s) % count + 1. */
+/*  Node 1 of `count`, without a ring yet. All other nodes are reachable. Node (p + s) % count + 1
+ *  owns slot s of partition p. */
 static inline void rig_open (rig_t *rig, uint32_t partitions, uint8_t n, size_t count)
 {
     memset (rig, 0, sizeof *rig);

@@ -1,5 +1,5 @@
-/*  fake_replica.h - for tests of anti-entropy: a model of a replica, a sorted list of keys with their states and the trees
- *  over it. What it answers is the rig's (antientropy_rig.h).
+/*  fake_replica.h - for tests of anti-entropy: a model of a replica, with a sorted list of keys and
+ *  states, and their trees. antientropy_rig.h makes its answers.
  */
 #ifndef CARTWHEEL_TEST_FAKE_REPLICA_H
 #define CARTWHEEL_TEST_FAKE_REPLICA_H
@@ -22,10 +22,10 @@ typedef struct {
     size_t count;
     size_t capacity;
     merkle_t merkle;
-    bool refuses;        /* whatever it is asked about slots */
-    bool loses;          /* whatever it is asked */
+    bool refuses;        /* all requests about slots */
+    bool loses;          /* all requests */
     bool holds;          /* it answers replicates when it is told to */
-    bool writes;         /* its disk is busy: what brings rows gets no answer */
+    bool writes;         /* its disk is busy: a request with rows gets no answer */
     size_t loses_one_in; /* 0: none */
     size_t covers;       /* leaves and keys that it covers in one answer; 0: all */
     size_t replicates;   /* that it has stored */
@@ -136,7 +136,8 @@ static inline void fake_merge (fake_t *self, bytes_t key, bytes_t state)
     fake_set (self, key, together);
 }
 
-/*  The name of key number `index`, in `text`, and its state with a sibling of each actor whose bit is set, owned. */
+/*  Writes the name of key `index` to `text`. Its state, which is owned, has a sibling of each actor
+ *  whose bit is set. */
 static inline bytes_t fake_key (unsigned index, char text[32])
 {
     snprintf (text, 32, "key%u", index);

@@ -1,5 +1,5 @@
-/*  test_antientropy.c - the exchanges of anti-entropy: what they cost where nothing differs, that replicas which differ end
- *  equal, and what becomes of them when answers are lost or refused, peers go, or an operator pauses them.
+/*  test_antientropy.c - comparisons cost little if nothing differs, and make replicas equal. They
+ *  survive lost and refused answers, peers that go, and pauses.
  */
 #include "antientropy_rig.h"
 
@@ -86,7 +86,7 @@ Test (antientropy, many_partitions_take_no_slow_steps)
 
 /* ---- what it mends ---- */
 
-/*  Keys that differ in each way there is: here alone, there alone, newer here, newer there, both. */
+/*  Keys that differ in each way: only here, only there, newer here, newer there, and concurrent. */
 static void s_scatter (rig_t *rig, unsigned count)
 {
     for (unsigned i = 0; i < count; i++) {
@@ -98,7 +98,7 @@ static void s_scatter (rig_t *rig, unsigned count)
     }
 }
 
-/*  How many of them that are. */
+/*  The number of those keys. */
 static unsigned s_scattered (unsigned count)
 {
     unsigned differ = 0;
@@ -123,7 +123,7 @@ static void s_open_comparing (rig_t *rig, uint32_t partitions, unsigned count)
     cr_assert_gt (s_asked (rig, MESSAGE_branches), 0);
 }
 
-/*  For so long nobody is asked for anything. */
+/*  Checks that no node gets a request for so long. */
 static void s_check_silent (rig_t *rig, uint64_t seconds)
 {
     s_forget_asked (rig);
@@ -217,7 +217,7 @@ Test (antientropy, keys_that_are_written_meanwhile_lose_nothing)
     s_open_scattered (&rig, 1, 500);
     rig.nodes[2].before_fetch = s_write_on;
     rig_start (&rig);
-    s_check_mended (&rig, 550, 700); /* what is written on both sides: the next time */
+    s_check_mended (&rig, 550, 700); /* later writes wait for the next comparison */
     object_t object;
     cr_assert_eq (object_decode (fake_find (&rig.nodes[1], bytes_text ("key0"))->state, &object),
                   0);
@@ -383,7 +383,7 @@ Test (antientropy, the_lower_id_begins)
     rig_start (&rig);
     rig_run (&rig, 20 * SECOND);
     cr_assert_eq (rig.posted, 0);
-    /* But the other, which stood still or is only not heard, may not know that it was away. */
+    /* The peer may not know that it was away: it was paused, or its frames were lost. */
     const bool reachable[] = {true, false, true};
     for (size_t i = 0; i < 3; i++) {
         cr_assert_eq (rig.posted, 0);

@@ -1,4 +1,4 @@
-/*  test_cleanup.c - what slots that went away have left behind: it is deleted when an owner has all of it, and no sooner.
+/*  test_cleanup.c - records of former slots are deleted when the owners have them, and no sooner.
  */
 #include "antientropy_rig.h"
 
@@ -84,7 +84,8 @@ static void s_prepare (rig_t *rig)
 
 /* ---- what is left ---- */
 
-/*  Two partitions of two slots on three nodes; of partition 1 node 2 and node 3 have the slots, and records are left here. */
+/*  Two partitions of two slots on three nodes. Nodes 2 and 3 own partition 1, and records of it are
+ *  left here. */
 static void s_open (rig_t *rig)
 {
     s_prepare (rig);
@@ -148,7 +149,7 @@ Test (cleanup, what_an_owner_has_is_deleted)
     s_run (&rig, 5);
     cr_assert_eq (s_left (&rig), 0);
     s_check_there (&rig, 2);
-    for (unsigned i = 0; i < COUNT; i++) { /* what one owner lacked each gets before it goes here */
+    for (unsigned i = 0; i < COUNT; i++) { /* each owner has all keys */
         char text[32];
         bytes_t key = fake_key (i, text);
         if (ring_partition (2, hash_bytes (key)) == 1)
@@ -236,7 +237,7 @@ static void s_mend (rig_t *rig)
         rig_slot (rig, 1, slot)->version += 2;
 }
 
-/*  The owner that is asked first may have everything since a comparison that a move of the slots ended. */
+/*  The first owner may have all records already, from a comparison that a move interrupted. */
 Test (cleanup, each_owner_gets_what_it_lacks)
 {
     rig_t rig;
@@ -255,7 +256,8 @@ Test (cleanup, each_owner_gets_what_it_lacks)
     rig_close (&rig);
 }
 
-/*  Nothing is deleted while no owner can be asked, says that it has it, or the partition's slots move. */
+/*  Nothing is deleted while no owner is reachable, no owner confirms the records, or a slot of the
+ *  partition moves. */
 Test (cleanup, they_stay_until_an_owner_has_them)
 {
     void (*const troubles[]) (rig_t *) = {s_refuse, s_lose,    s_hold,  s_cut,
@@ -279,7 +281,8 @@ Test (cleanup, they_stay_until_an_owner_has_them)
     }
 }
 
-/*  Who leaves has given up all its slots, and an owner that lost its disk waits for what was in them. */
+/*  A leaving node has vacated all its slots, and an owner that lost its disk waits for their
+ *  records. */
 Test (cleanup, a_slot_that_is_rebuilt_gets_what_it_waits_for)
 {
     rig_t rig;
@@ -305,7 +308,7 @@ static void s_come_back (void *argument)
     rig_slot (rig, 1, 1)->version++;
 }
 
-/*  A row has the slot come back to us while it is compared: what is here is what we need, and is not deleted. */
+/*  The slot moves back to this node during the comparison. Its records are needed, and stay. */
 Test (cleanup, what_comes_back_meanwhile_stays)
 {
     rig_t rig;
@@ -335,7 +338,7 @@ Test (cleanup, not_while_transfers_are_paused)
     rig_close (&rig);
 }
 
-/*  Questions and answers get lost now and then, here too; not always the same ones. */
+/*  Varying requests and answers get lost, also inside this node. */
 Test (cleanup, losses_do_not_stop_it)
 {
     rig_t rig;

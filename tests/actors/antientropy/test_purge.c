@@ -1,4 +1,4 @@
-/*  test_purge.c - the driver of purges: whom it asks what, in which order, how long it waits, and what stops it.
+/*  test_purge.c - the steps of a purge: their receivers, order and waits, and when a purge stops.
  */
 #include "antientropy_rig.h"
 
@@ -8,8 +8,8 @@
 typedef struct {
     rig_t rig;                          /* the first, so that a pointer to it is one to all */
     bool aged;                          /* there is a tombstone of partition 0 that is old enough */
-    unsigned refuses_step;              /* what node 2 says no to: a bit for each */
-    char steps[1024];                   /* what was asked of whom */
+    unsigned refuses_step;              /* steps that node 2 refuses: a bit for each */
+    char steps[1024];                   /* the requests and their receivers, as text */
     uint64_t step_us[PURGE_STEP_COUNT]; /* when, the last time */
 } purging_t;
 
@@ -166,7 +166,7 @@ Test (purge, it_is_paused_with_anti_entropy_and_left_to_the_first_slot)
     rig_close (rig);
 }
 
-/*  Where there are fewer nodes than slots the first may be nobody's for good. */
+/*  With fewer nodes than slots, the first slot may stay vacant for good. */
 Test (purge, a_vacant_first_slot_leaves_it_to_the_next)
 {
     purging_t purging;

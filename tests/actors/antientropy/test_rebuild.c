@@ -1,9 +1,9 @@
-/*  test_rebuild.c - slots of ours that have lost their data: whom they merge from before they are called rebuilt, whom they
- *  wait for, and what the sources are told first.
+/*  test_rebuild.c - own slots that have lost their data: their sources, their waits, and the rows
+ *  that the sources get first.
  */
 #include "antientropy_rig.h"
 
-/*  Three nodes and one partition; slot 0 is ours. Node 2 and node 3 hold keys of their own and shared ones. */
+/*  Three nodes and one partition; slot 0 is this node's. Nodes 2 and 3 hold own and shared keys. */
 static void s_open (rig_t *rig, slot_phase_t phase, unsigned count)
 {
     rig_open (rig, 1, 3, 3);
@@ -225,7 +225,8 @@ Test (rebuild, a_slot_of_one_that_has_left_is_vacant)
     rig_close (&rig);
 }
 
-/*  Node 3 has given up its slot, and hands on what was in it after we have merged from node 2. */
+/*  Node 3 has vacated its slot, and hands its records over after this node has merged from node
+ *  2. */
 Test (rebuild, it_waits_for_what_a_leaving_member_had)
 {
     rig_t rig;

@@ -1,5 +1,5 @@
-/*  incarnation_rig.h - for tests of who a node is and what its slots may answer: clusters on the mesh, and folders that are put
- *  back, whose slots are looked at through the eyes of any node.
+/*  incarnation_rig.h - for tests of a node's identity and the phases of its slots: clusters on the
+ *  mesh, restored folders, and each node's view of the slots.
  */
 #ifndef CARTWHEEL_INCARNATION_RIG_H
 #define CARTWHEEL_INCARNATION_RIG_H
@@ -79,7 +79,7 @@ static inline void rig_doubt (mesh_t *mesh, size_t node, slot_t slot, uint64_t v
     mesh_run (mesh, 50 * MS);
 }
 
-/*  Whatever is to be rebuilt in the node has been. */
+/*  Reports all of the node's rebuilds as complete. */
 static inline void rig_rebuild (mesh_t *mesh, size_t node)
 {
     const snapshot_t *ring = mesh_ring (mesh, node);

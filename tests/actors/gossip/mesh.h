@@ -1,8 +1,8 @@
-/*  mesh.h - for tests of gossip: several nodes in one process, each its real gossip role and a toy replica, with frames
- *  between them that take a millisecond and can be cut, one way or both.
+/*  mesh.h - for tests of gossip: several nodes in one process, each with the real gossip role and a
+ *  toy replica. Frames take a millisecond, and links can be cut in either direction.
  *
- *  A frame is encoded and decoded on its way, and goes by node only where the sender's newest ring has that node, as the
- *  wire does it. The toy keeps rows as the replica does: a node that is stopped and started again has them.
+ *  Each frame is encoded and decoded. As in the transport, a frame reaches a node by its id only if
+ *  the sender's newest ring has that node. The toy replica keeps rows across restarts.
  */
 #ifndef CARTWHEEL_TEST_MESH_H
 #define CARTWHEEL_TEST_MESH_H
@@ -35,8 +35,8 @@ typedef struct {
     unsigned life;
     uint64_t nonce;
     uint64_t wake_us;
-    recall_reply_t folder; /* what the toy keeps */
-    recall_reply_t former; /* what a folder knew that was put aside */
+    recall_reply_t folder; /* the rows of the toy replica */
+    recall_reply_t former; /* the rows of a folder that was put aside */
     bool full[256];        /* partitions that hold a record here */
     uint64_t keys;
     message_t *ring; /* the newest snapshot, or NULL */
@@ -52,8 +52,8 @@ typedef struct {
     unsigned peer_events;
     bool read_only;                     /* as its replica says */
     void (*alter) (message_t *message); /* changes what it sends, unless NULL */
-    uint64_t flush_us;                  /* until what it is told to keep is on its disk */
-    char moves[16384];                  /* what its `transfer` events said, a line each */
+    uint64_t flush_us;                  /* duration of a flush */
+    char moves[16384];                  /* its `transfer` events, a line each */
     unsigned accepted;                  /* offers of slots that it took, */
     unsigned declined;                  /* and others, */
     char objection[256];                /* why, the last time */
@@ -134,14 +134,14 @@ static inline void mesh_empty (mesh_node_t *node)
     node->keys = 0;
 }
 
-/*  All that the node had is gone. */
+/*  Deletes the node's folder. */
 static inline void mesh_wipe (mesh_node_t *node)
 {
     mesh_empty (node);
     codec_clear (&recall_reply_schema, &node->former);
 }
 
-/*  What the node had is moved aside. */
+/*  Moves the node's folder aside. */
 static inline void mesh_set_aside (mesh_node_t *node)
 {
     codec_clear (&recall_reply_schema, &node->former);
@@ -502,7 +502,8 @@ static inline uint64_t mesh_id (const mesh_t *self, size_t node)
     return mesh_ring (self, node) != NULL ? mesh_ring (self, node)->charter.node : 0;
 }
 
-/*  Whether the nodes from `first` to before `end` are one settled cluster of just them, all up, with equal tables. */
+/*  Whether the nodes from `first` to before `end` form a settled cluster of their own: all are up,
+ *  and their tables are equal. */
 static inline bool mesh_settled (const mesh_t *self, size_t first, size_t end)
 {
     const snapshot_t *one = mesh_ring (self, first);
@@ -541,7 +542,7 @@ static inline void mesh_open_cluster (mesh_t *self, size_t nodes, size_t count)
     cr_assert (mesh_settle (self, 0, count, 15 * SECOND));
 }
 
-/*  Gives node `to` the folder and the name of node `from`, as a copy on another machine has them. */
+/*  Copies the folder and the name of node `from` to node `to`, as if to another machine. */
 static inline void mesh_clone (mesh_t *self, size_t from, size_t to)
 {
     mesh_node_t *copy = &self->nodes[to];
@@ -578,7 +579,7 @@ static inline void mesh_fill (mesh_t *self, size_t node, uint32_t partition)
     self->nodes[node].keys++;
 }
 
-/*  A peers message lacks the nodes that no ring has, and the folder may be asked for the id of a stopped node. */
+/*  Whether the node's log contains the text. */
 static inline bool mesh_said (const mesh_t *self, size_t node, const char *what)
 {
     return strstr (self->nodes[node].log, what) != NULL;

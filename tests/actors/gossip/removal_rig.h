@@ -1,4 +1,5 @@
-/*  removal_rig.h - for tests of removals on the mesh: an operator's wish, and what comes of it. */
+/*  removal_rig.h - for tests of removals on the mesh: an operator's request, and its reply.
+ */
 #ifndef CARTWHEEL_TEST_REMOVAL_RIG_H
 #define CARTWHEEL_TEST_REMOVAL_RIG_H
 
@@ -14,7 +15,8 @@ static inline void removal_wish (mesh_t *mesh, size_t node, const char *name)
     mesh_tell (mesh, node, ROLE_COORDINATOR, admin);
 }
 
-/*  The status of the answer to a removal, which says `what`. Somebody may have to be asked twice. */
+/*  The status of the reply to a removal, which must contain `what`. It allows time for a second
+ *  round of questions. */
 static inline status_t removal_answer (mesh_t *mesh, size_t node, const char *name,
                                        const char *what)
 {

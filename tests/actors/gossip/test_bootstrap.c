@@ -1,4 +1,5 @@
-/*  test_bootstrap.c - how nodes find each other: in any order, with any first seed, and refused where they must be. */
+/*  test_bootstrap.c - nodes find each other in any order and with any first seed, or are refused.
+ */
 #include "mesh.h"
 
 #include "messages/request.h"
@@ -112,7 +113,7 @@ Test (bootstrap, a_cluster_with_data_takes_who_asks)
     mesh_close (&mesh);
 }
 
-/*  A question comes late: who asked is gone, or another process is there. */
+/*  A request to join comes late: its sender has ended, or another process has its endpoint. */
 Test (bootstrap, who_asks_has_to_be_there)
 {
     for (size_t other = 0; other < 2; other++) {
@@ -141,7 +142,7 @@ Test (bootstrap, who_asks_has_to_be_there)
     }
 }
 
-/*  Two clusters of one node each that do not know each other, of which the second may greet the first. */
+/*  Two separate clusters of one node each. The second node may greet the first. */
 static void s_two (mesh_t *mesh, bool data_first, bool data_second)
 {
     mesh_open (mesh, 2, 16, 3);
@@ -183,7 +184,7 @@ Test (bootstrap, two_clusters_with_data_refuse_each_other)
     mesh_close (&mesh);
 }
 
-/*  The founder of a cluster with data loses its folder, and reaches nobody for long enough to found another. */
+/*  The founder of a cluster with data loses its folder, and is isolated until it founds another. */
 static void s_alone (mesh_t *mesh)
 {
     mesh_open_cluster (mesh, 3, 3);
@@ -419,7 +420,7 @@ Test (bootstrap, a_seed_is_an_endpoint)
 
 Test (bootstrap, a_crash_while_joining_leaves_nobody_behind)
 {
-    /* The joiner dies at any moment, and comes back with its folder: there is one member of its name. */
+    /* The joining node dies at any moment, and returns with its folder. One member has its name. */
     for (uint64_t at_us = 0; at_us < 12 * MS; at_us += 400) {
         mesh_t mesh;
         mesh_open (&mesh, 2, 16, 3);
@@ -492,8 +493,8 @@ Test (bootstrap, a_joiner_may_move_before_it_is_welcomed)
 
 Test (bootstrap, the_others_of_a_cluster_follow_one_that_left_it)
 {
-    /* Of the first three only one has a seed in the second cluster, and the others have none that would tell them. Either
-       cluster may be the one that gives way, and one of the others may be down meanwhile. */
+    /* Only one of the first three nodes has a seed in the second cluster. Either cluster may yield,
+     * and one of the other nodes may be down meanwhile. */
     for (uint64_t ids = 0; ids < 8; ids++) {
         mesh_t mesh;
         mesh_open (&mesh, 6, 16, 3);

@@ -1,9 +1,10 @@
-/*  test_capabilities.c - what only newer nodes know is used once all members know it, and keeps
- *  older ones out from then on. */
+/*  test_capabilities.c - a capability is used once all members know it. Older nodes are refused
+ *  from then on.
+ */
 #include "core/capabilities.h"
 #include "mesh.h"
 
-/*  What a node of release 0.3.0 would send in place of the message. */
+/*  Changes a message to the form that release 0.3.0 sends. */
 static void s_age (message_t *message)
 {
     hello_t *hello = message->type == MESSAGE_greet      ? &message->greet.hello

@@ -1,5 +1,5 @@
-/*  test_cluster_state.c - rows merge in any order and any number of times, take effect only when they are on disk, and have a hash
- *  that is equal where they are.
+/*  test_cluster_state.c - rows merge in any order and any number of times, and take effect only
+ *  when they are on disk. Equal rows have equal hashes.
  */
 #include "tests/core/drive.h"
 
@@ -18,7 +18,7 @@ static member_t s_member (uint64_t node, uint64_t version)
                       .version = version};
 }
 
-/*  What waits is persisted and takes effect. */
+/*  The queued rows are written and take effect. */
 static void s_persist (cluster_state_t *table)
 {
     enact_t enact = {0};
@@ -272,7 +272,8 @@ Test (cluster_state, a_digest_says_the_same_of_a_removed_member_as_that_of_an_ol
     cr_assert_eq (cluster_state_revision (&row), REVISION_OF_0_3_0);
 }
 
-/*  The sixth node was removed by the fifth, which had been removed by the first: in any order, with any repeated. */
+/*  The first node removed the fifth, which removed the sixth. Rows come in any order, and
+ *  repeatedly. */
 Test (cluster_state, a_removal_by_one_who_was_removed_does_not_stand_whatever_comes_first)
 {
     exclusion_t first = {.time = 7, .author = 1}, second = {.time = 8, .author = 5};

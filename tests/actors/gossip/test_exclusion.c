@@ -1,4 +1,5 @@
-/*  test_exclusion.c - from the same removals, in any order, each node works out the same, and one side of a cut stays whole.
+/*  test_exclusion.c - the same removals give the same verdicts in any order, and one side of a
+ *  partition stays whole.
  */
 #include <criterion/criterion.h>
 #include <string.h>
@@ -9,7 +10,7 @@
 
 #define SIDES 3
 #define EACH 3
-#define DEAD 4 /* members that answered nobody when the cut came */
+#define DEAD 4 /* members that were dead when the partition began */
 #define MOST 256
 
 typedef struct {
@@ -27,7 +28,7 @@ static size_t s_side (uint64_t node)
     return (size_t) (node - 1) / EACH;
 }
 
-/*  Somebody of the side takes a node out, knowing all that the side wrote. */
+/*  A member of the side removes a node. It knows all earlier removals of its side. */
 static void s_exclude (history_t *self, size_t side, uint64_t author, uint64_t victim)
 {
     exclusion_t *item = &self->items[self->count];
@@ -47,7 +48,7 @@ static void s_exclude (history_t *self, size_t side, uint64_t author, uint64_t v
     self->rulings[self->count++] = (ruling_t){.victim = victim, .item = item};
 }
 
-/*  A side takes some of the others out, and some who are dead. */
+/*  A side removes some members of other sides, and some dead ones. */
 static void s_quarrel (history_t *self, size_t side)
 {
     uint64_t author = side * EACH + 1 + rng_below (&self->rng, EACH);
@@ -66,7 +67,7 @@ static void s_shuffle (history_t *self)
     }
 }
 
-/*  Who is out; the first one's side in `first`. */
+/*  Finds the removed members. `first` gets the side of the first removal. */
 static void s_judge (history_t *self, bool *out, size_t *first)
 {
     exclusion_judge (self->rulings, self->count);
@@ -120,7 +121,7 @@ Test (exclusion, of_two_sides_one_goes)
     }
 }
 
-/*  Without a cut nobody contradicts anybody: members die, and those who removed others do too. */
+/*  Without a partition no removals conflict, even if their authors die and are removed later. */
 Test (exclusion, what_was_known_stands)
 {
     for (unsigned seed = 1; seed <= 500; seed++) {

@@ -1,9 +1,11 @@
-/*  test_farewell.c - a member that is removed while it runs hands over what it holds, and then ends. */
+/*  test_farewell.c - a member that is removed while it runs hands over its data, and ends.
+ */
 #include "mesh.h"
 
 #include "messages/request.h"
 
-/*  Three members that hold records; the first two have removed the third, which runs, and meet it again after `away_us`. */
+/*  Three members with records. The first two remove the third while it runs, and reach it again
+ *  after `away_us`. */
 static uint64_t s_open (mesh_t *mesh, uint64_t calm_us, uint64_t away_us)
 {
     mesh_open (mesh, 3, 16, 3);

@@ -1,10 +1,11 @@
-/*  test_horizon.c - a cluster in which thousands have come and gone takes another, and those who went stay away.
+/*  test_horizon.c - a cluster with thousands of former members admits another node, and still
+ *  refuses the former ones.
  */
 #include "mesh.h"
 
 #define FORMER 0x1000000000000000u /* the first of their ids */
 
-/*  Three nodes, and so many who have left: as the folders have it. The fourth is not in yet. */
+/*  Three members whose folders list so many former members. The fourth node has not joined yet. */
 static void s_age (mesh_t *mesh, unsigned former)
 {
     mesh_open_cluster (mesh, 4, 3);
@@ -74,7 +75,7 @@ Test (horizon, who_is_forgotten_does_not_come_back)
         cluster_state_exclude (table, gone, mesh_id (&mesh, 0), &nobody);
     }
     mesh_run (&mesh, 3 * SECOND);
-    member_t row; /* one of them says that it forgets all who went */
+    member_t row; /* one member raises its horizon above all former members */
     gossip_t *first = mesh.nodes[0].drive.core;
     codec_copy (&member_schema, &cluster_state_find (&first->table, first->node)->newest, &row);
     row.forgets = cluster_state_time (&first->table);

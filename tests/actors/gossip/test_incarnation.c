@@ -1,5 +1,5 @@
-/*  test_incarnation.c - a folder that is older than its node, copied, or wiped: it is noticed, no healthy node stops, and no slot
- *  answers reads that may lack what it acknowledged.
+/*  test_incarnation.c - an outdated, copied or wiped folder is detected. No healthy node stops, and
+ *  no slot answers reads while it may lack acknowledged writes.
  */
 #include "incarnation_rig.h"
 
@@ -89,7 +89,8 @@ Test (incarnation, a_cluster_of_one_waits_for_nobody)
 
 Test (incarnation, an_older_folder_is_put_aside)
 {
-    /* The copy was taken while the node was stopped, so with one start since its number is equal, with more it is lower. */
+    /* The copy is of a stopped node. After one more start its number of starts is equal; after
+     * several it is lower. */
     for (size_t starts = 1; starts < 4; starts++) {
         mesh_t mesh;
         uint64_t id = s_open_filled (&mesh, 3, 3);
@@ -208,7 +209,7 @@ Test (incarnation, two_that_served_apart_are_one_again_and_rebuild)
     mesh.cut[1][3] = mesh.cut[3][1] = true;
     mesh_run (&mesh, 6 * SECOND);
     mesh_stop (&mesh, 0);
-    mesh_stop (&mesh, 2); /* nobody to ask */
+    mesh_stop (&mesh, 2); /* no member can answer */
     mesh_start (&mesh, 3);
     mesh_run (&mesh, 4 * SECOND);
     mesh_start (&mesh, 0);
@@ -282,7 +283,7 @@ Test (incarnation, a_wiped_folder_at_the_same_endpoint_does_not_wait)
     mesh_close (&mesh);
 }
 
-/*  The node loses its folder, and hears a row of a slot of its own before all others. */
+/*  The node loses its folder, and receives the row of an own slot before all other rows. */
 static void s_wipe_and_tell (mesh_t *mesh, size_t node, slot_t heard)
 {
     mesh_stop (mesh, node);

@@ -1,5 +1,5 @@
-/*  test_leaving.c - a node that leaves gives all that it has to the others, and has left when nothing is there any more; who
- *  cannot leave is told so.
+/*  test_leaving.c - a leaving node hands over all its data, and has left when it holds none. A node
+ *  that cannot leave gets a refusal.
  */
 #include "transfers_rig.h"
 
@@ -70,7 +70,7 @@ Test (leaving, a_node_leaves_and_starts_again_meanwhile)
     }
 }
 
-/*  Slots without a record are slots. */
+/*  A node that owns only empty slots has not left either. */
 Test (leaving, who_has_slots_has_not_left)
 {
     rig_t rig;
@@ -87,7 +87,8 @@ Test (leaving, who_has_slots_has_not_left)
     rig_close (&rig);
 }
 
-/*  Slots without a record are given away without a word of who gets them, and who has left is not asked where they went. */
+/*  Empty slots are given away without a message to the next owner. No member asks a node that has
+ *  left, so it has to pass the rows on first. */
 Test (leaving, who_has_left_has_told_where_its_slots_went)
 {
     rig_t rig = {0};
@@ -107,7 +108,7 @@ Test (leaving, who_has_left_has_told_where_its_slots_went)
     rig_close (&rig);
 }
 
-/*  With three nodes nobody can take what the third has: each partition has two copies then. */
+/*  With three nodes no member can take the third node's slots: each partition keeps two copies. */
 Test (leaving, fewer_stay_than_there_are_copies)
 {
     rig_t rig;
@@ -153,7 +154,8 @@ Test (leaving, of_two_only_one_leaves)
     rig_close (&rig);
 }
 
-/*  Whether one member is up and has all that it can have, and the others have left; `count` of them run. */
+/*  Whether one member is up with all slots that it can hold, and the others have left. `count`
+ *  nodes run. */
 static bool s_one_stays (const rig_t *rig, size_t count)
 {
     size_t up = 0, left = 0;
@@ -176,7 +178,8 @@ static bool s_one_of_four_stays (const rig_t *rig)
     return s_one_stays (rig, 4);
 }
 
-/*  Both say so before they hear of each other: nobody is left to give what they have to. */
+/*  Both nodes begin to leave before they learn of each other, so no member could take their
+ *  data. */
 Test (leaving, one_stays_when_all_leave)
 {
     rig_t rig;
@@ -192,7 +195,8 @@ Test (leaving, one_stays_when_all_leave)
     rig_close (&rig);
 }
 
-/*  They are told on two sides of a cut, or while one is down, that comes back when all others leave. */
+/*  The nodes are told to leave on two sides of a partition, or while a member is down. That member
+ *  returns when all others are leaving. */
 Test (leaving, one_stays_wherever_they_were_told)
 {
     for (unsigned down = 0; down < 2; down++) {
@@ -276,8 +280,8 @@ static bool s_fourth_left (const rig_t *rig)
     return rig_state (rig, 0, 3) == MEMBER_LEFT;
 }
 
-/*  The giver of a slot dies for good, and its taker leaves: two stay, who have slots of the partition already, so nobody
- *  writes the row again. */
+/*  The owner of a moving slot dies for good, and the receiver leaves. The two remaining members
+ *  have slots of the partition already, so no node writes the row again. */
 Test (leaving, what_was_to_come_from_who_is_gone_comes_no_more)
 {
     rig_t rig;
@@ -299,7 +303,7 @@ Test (leaving, what_was_to_come_from_who_is_gone_comes_no_more)
     cr_assert_eq (rig_state (&rig, 0, 2), MEMBER_REMOVED);
     cr_assert (rig_until (&rig, s_fourth_left, 60 * SECOND));
     cr_assert (s_comes (&rig), "the row is as it was");
-    rig_run (&rig, 5 * SECOND); /* what it gave up is rebuilt once it has left */
+    rig_run (&rig, 5 * SECOND); /* its vacated slots are rebuilt once it has left */
     cr_assert_eq (rig_load (&rig, 0) + rig_load (&rig, 1), 32);
     rig_close (&rig);
 }
@@ -320,8 +324,8 @@ static void s_start_by_who_left (rig_t *rig)
     mesh_start (&rig->mesh, JOINER);
 }
 
-/*  No member would hear of those whom it takes in: seed 700350 of the simulator, where that was a member whose folder was
- *  lost, and whom it knew nothing of. */
+/*  No member would learn of nodes that a former member admits. In seed 700350 of the simulator,
+ *  such a node was a member with a lost folder. */
 Test (leaving, who_has_left_passes_newcomers_on)
 {
     rig_t rig;
@@ -346,7 +350,7 @@ Test (leaving, who_has_left_passes_newcomers_on)
     rig_close (&rig);
 }
 
-/*  What it knows of a member may be long past, and one answer is enough for a node that starts. */
+/*  A former member's rows may be outdated, and a starting node trusts the first answer. */
 Test (leaving, who_has_left_says_nothing_of_members)
 {
     rig_t rig;
@@ -365,7 +369,8 @@ Test (leaving, who_has_left_says_nothing_of_members)
     rig_close (&rig);
 }
 
-/*  A row that gives up a slot may come before the one that says who leaves: whoever decides gives it back then. */
+/*  The row that vacates a slot may arrive before the row of the leaving member. The deciding owner
+ *  then assigns the slot to that member again. */
 Test (leaving, who_has_left_takes_no_slot_back)
 {
     rig_t rig;

@@ -1,5 +1,5 @@
-/*  test_membership.c - a cluster that is there: it restarts, loses sight of members, finds them again, agrees on its rows,
- *  and takes nothing from strangers.
+/*  test_membership.c - a running cluster restarts, loses and finds members, agrees on its rows, and
+ *  refuses rows of strangers.
  */
 #include <math.h>
 
@@ -118,7 +118,7 @@ Test (membership, our_own_pause_accuses_nobody)
     mesh_t mesh;
     s_cluster (&mesh, 3);
     unsigned events = mesh.nodes[0].peer_events;
-    mesh.nodes[0].wake_us += 20 * SECOND; /* it does not wake, and hears nothing meanwhile */
+    mesh.nodes[0].wake_us += 20 * SECOND; /* the node is paused, and receives nothing */
     mesh.cut[1][0] = mesh.cut[2][0] = true;
     uint64_t until = mesh.nodes[0].wake_us - mesh.now_us;
     mesh_run (&mesh, until - MS);
@@ -129,7 +129,8 @@ Test (membership, our_own_pause_accuses_nobody)
     mesh_close (&mesh);
 }
 
-/*  Who was slow waits longer for others. Each second that is well halves that, and must not pass for another slow one. */
+/*  A node that was late has longer time-outs. Each punctual second halves them, and must not count
+ *  as another delay. */
 Test (membership, who_dies_while_we_are_slow_is_found_down)
 {
     mesh_t mesh;
@@ -175,7 +176,7 @@ Test (membership, the_process_that_answered_last_is_the_present_one)
     mesh_run (&mesh, 1500 * MS);
     cr_assert_neq (mesh.nodes[1].nonce, before);
     cr_assert_eq (s_stamp (&mesh).nonce, mesh.nodes[1].nonce);
-    /* What the one before had sent comes late, and changes nothing. */
+    /* A late frame of the former process changes nothing. */
     s_reply (&mesh, before, mesh.now_us - 900 * MS);
     mesh.cut[0][1] = true;
     mesh_run (&mesh, 1100 * MS);
@@ -198,7 +199,7 @@ Test (membership, a_new_process_is_told_of_at_once)
     mesh_t mesh;
     s_cluster (&mesh, 2);
     mesh_stop (&mesh, 1);
-    mesh_start (&mesh, 1); /* so soon that nobody missed it */
+    mesh_start (&mesh, 1); /* before any member finds it down */
     const gossip_t *gossip = mesh.nodes[0].drive.core;
     while (gossip->detector.items[0].stamp.nonce != mesh.nodes[1].nonce)
         mesh_run (&mesh, 100);
@@ -312,7 +313,8 @@ static message_t *s_slot (slot_t change)
     return message;
 }
 
-/*  Two members let one node in at the same moment, each with a time of its own. All have to compute one claim. */
+/*  Two members admit one node at once, each with its own time. All nodes must compute the same
+ *  claim. */
 Test (membership, of_two_times_of_joining_all_take_the_later_one)
 {
     mesh_t mesh;
@@ -381,7 +383,7 @@ Test (membership, malformed_rows_are_refused_whole)
         {.partition = 1, .version = 0, .owner = fellow},
         {.partition = 1, .version = UINT64_MAX, .owner = fellow},
         {.partition = 1, .version = 9, .owner = 0, .pending = 5},
-        {.partition = 1, .version = 9, .owner = 4711}, /* nobody we know */
+        {.partition = 1, .version = 9, .owner = 4711}, /* an unknown node */
         {.partition = 1, .version = 9, .owner = fellow, .phase = 9},
     };
     for (size_t i = 0; i < sizeof bad / sizeof *bad; i++)
@@ -481,7 +483,7 @@ Test (membership, whoever_took_us_in_may_be_gone_before_it_tells)
     for (size_t i = 0; i < 3; i++)
         mesh_start (&mesh, i);
     cr_assert (mesh_settle (&mesh, 0, 3, 15 * SECOND));
-    mesh.cut[0][1] = mesh.cut[0][2] = true; /* so nobody else hears of the fourth */
+    mesh.cut[0][1] = mesh.cut[0][2] = true; /* so no other member learns of the fourth */
     mesh.nodes[3].settings.seeds_count = 2; /* itself and the first */
     mesh.cut[3][1] = mesh.cut[3][2] = true;
     mesh_start (&mesh, 3);

@@ -1,4 +1,6 @@
-/*  test_merger.c - a node gives its cluster up for another one of the same name: taken in, refused, and killed on the way. */
+/*  test_merger.c - a node leaves its cluster for another of the same name. It is admitted, refused,
+ *  or killed on the way.
+ */
 #include "mesh.h"
 
 #include "messages/request.h"
@@ -42,7 +44,8 @@ static int s_status (const mesh_t *mesh, size_t node)
     return answer != NULL ? answer->admin_reply.status : -1;
 }
 
-/*  Whether the third node is in the cluster of the first, with its records, and nothing is left of its own. */
+/*  Whether the third node is in the first node's cluster with its records, and its own cluster is
+ *  gone. */
 static bool s_is_over (const mesh_t *mesh)
 {
     uint64_t cluster = mesh_ring (mesh, 0)->charter.cluster;
@@ -86,7 +89,7 @@ Test (merger, it_goes_over_whoever_holds_data)
 
 Test (merger, of_two_that_go_to_each_other_one_cluster_is_left)
 {
-    /* The others hold no data, and hear of this node's cluster while it asks them to take it in. */
+    /* The other nodes hold no data, and learn of this node's cluster while it asks to join. */
     for (uint64_t after_us = 0; after_us < 1100 * MS; after_us += 25 * MS) {
         mesh_t mesh;
         s_open_with (&mesh, false, true);

@@ -1,5 +1,5 @@
-/*  test_placement.c - from any placement the moves lead to the target's owners, each slot by its own owner's consent, and no
- *  node ever holds two slots of a partition.
+/*  test_placement.c - from any placement, moves lead to the target's owners. Only a slot's owner
+ *  moves it, and no node ever holds two slots of a partition.
  */
 #include "tests/core/drive.h"
 
@@ -140,10 +140,11 @@ Test (placement, who_holds_two_slots_gives_one_away)
     cluster_state_clear (&table);
 }
 
-/*  The owner of the first slot filled a vacant one while another slot was on its way to the same node. */
+/*  The owner of the first slot assigned a vacant slot while another was moving to the same node. */
 Test (placement, who_holds_two_slots_gives_up_the_one_that_is_to_be_rebuilt)
 {
-    const uint64_t targets[][N] = {{1, 2, 3}, {1, 2, 0}}; /* somebody else can have it, or nobody */
+    const uint64_t targets[][N] = {{1, 2, 3},
+                                   {1, 2, 0}}; /* with and without another member for it */
     for (unsigned i = 0; i < 16; i++) {
         cluster_state_t table = s_table (1);
         uint8_t spare = i & 1 ? 1 : 2;
@@ -293,8 +294,8 @@ Test (placement, what_a_removed_one_owned_goes_by_force_to_who_should_have_it)
     cluster_state_clear (&table);
 }
 
-/*  Of three owners two leave, and a fourth node comes. The second has given up its slot, and what it alone has with the first
- *  is on its way to the third. */
+/*  Two of three owners leave, and a fourth node joins. The second has vacated its slot. Data that
+ *  only it and the first have is on its way to the third. */
 Test (placement, nothing_is_rebuilt_without_what_those_have_who_leave)
 {
     cluster_state_t table = s_table (1);
@@ -328,8 +329,9 @@ Test (placement, nothing_is_rebuilt_without_what_those_have_who_leave)
     cluster_state_clear (&table);
 }
 
-/*  Two of three owners leave. What the first gave up is still on its way to who stays: until then a node that comes gets
- *  nothing, and a lost disk would take what the other two had. */
+/*  Two of three owners leave. The first one's data is still on its way to the owner that stays.
+ *  Until it arrives, a joining node gets no slot: one lost disk could lose data of the other
+ *  two. */
 Test (placement, who_leaves_keeps_its_slot_while_another_clears_out)
 {
     for (unsigned i = 0; i < 3; i++) {
@@ -384,7 +386,8 @@ Test (placement, what_nobody_has_is_given_up_by_one)
     cluster_state_clear (&table);
 }
 
-/*  The founder is gone for good before it said whose the slots are; those whom it had taken in share them out. */
+/*  The founder is gone for good before it sent any slot's row. The members that it admitted divide
+ *  the slots. */
 Test (placement, who_was_never_up_begins_when_nobody_else_is_left)
 {
     const uint64_t target[] = {2, 3, 0};

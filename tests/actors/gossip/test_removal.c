@@ -1,9 +1,10 @@
-/*  test_removal.c - a dead member is taken out for good: what it owned is rebuilt elsewhere, all agree on that, and it does
- *  not come back with what it had.
+/*  test_removal.c - a dead member is removed for good. All nodes agree on that, its slots are
+ *  rebuilt elsewhere, and it cannot return with its folder.
  */
 #include "removal_rig.h"
 
-/*  A cluster whose members all hold records; that with the index `dead` has been down for a while. */
+/*  A cluster whose members all hold records. The node with the index `dead` has been down for a
+ *  while. */
 static uint64_t s_mourn (mesh_t *mesh, size_t count, uint8_t n, size_t dead)
 {
     mesh_open (mesh, count + 1, 16, n);
@@ -97,7 +98,7 @@ Test (removal, not_while_another_member_reaches_it)
     mesh_close (&mesh);
 }
 
-/*  Those who may reach it are busy for a moment: silence is no consent. */
+/*  Members that may reach the node are busy for a moment. Their silence is no consent. */
 Test (removal, not_while_a_witness_is_silent)
 {
     for (unsigned dead = 0; dead < 2; dead++) {
@@ -427,7 +428,8 @@ Test (removal, what_was_given_away_in_time_is_not_lost)
     mesh_close (&mesh);
 }
 
-/*  A node joins by one member that the others do not reach, and loses its folder: those take it in as somebody new. */
+/*  A node joins through an isolated member, and loses its folder. The other members admit it as a
+ *  new node. */
 Test (removal, who_comes_with_an_empty_folder_takes_its_former_self_out)
 {
     mesh_t mesh;

@@ -1,9 +1,9 @@
-/*  test_restored_folder.c - a folder that is put back to a copy from the life of its last process is noticed by what that process told
- *  the others of its store; and nothing else is.
+/*  test_restored_folder.c - a folder is restored from a copy of the time of its last process. The
+ *  store marks that this process reported reveal that, and cause no false alarm.
  */
 #include "incarnation_rig.h"
 
-/*  The store of the node comes that far, and all have heard of it. */
+/*  Raises the node's store mark, and waits until all members know it. */
 static void s_write (mesh_t *mesh, size_t node, uint64_t more)
 {
     mesh->nodes[node].folder.mark += more;
@@ -71,7 +71,7 @@ Test (restored_folder, what_was_told_is_there_after_any_end)
     mesh.nodes[1].folder.mark += 7;
     rig_restart (&mesh, 1);
     s_expect_sound (&mesh, "further");
-    for (int i = 0; i < 3; i++) { /* nobody hears of some of its processes */
+    for (int i = 0; i < 3; i++) { /* no member learns of some of its processes */
         mesh_stop (&mesh, 1);
         mesh_start (&mesh, 1);
         mesh_run (&mesh, (uint64_t) i * MS);
@@ -109,7 +109,7 @@ Test (restored_folder, who_heard_nothing_tells_nothing)
     mesh_close (&mesh);
 }
 
-/*  What another process told, even of as many starts, is of another store perhaps. */
+/*  The mark of another process may be of another store, even with the same number of starts. */
 Test (restored_folder, only_the_last_process_of_the_folder_counts)
 {
     for (unsigned ours = 0; ours < 2; ours++) {

@@ -1,4 +1,6 @@
-/*  test_sides.c - the two sides of a cut remove each other's members, and meet again: all agree on who stays. */
+/*  test_sides.c - two sides of a partition remove each other's members, and meet again. All nodes
+ *  agree on the remaining members.
+ */
 #include "removal_rig.h"
 
 static void s_open (mesh_t *mesh)
@@ -27,7 +29,8 @@ static void s_divide (mesh_t *mesh)
     s_cut (mesh);
 }
 
-/*  Lets the sides meet. The nodes that are left, a bit each, have equal tables, in which they are up and hold all slots. */
+/*  Ends the partition. The remaining nodes, a bit each, must have equal tables in which they are up
+ *  and hold all slots. */
 static unsigned s_reunite (mesh_t *mesh)
 {
     unsigned left = 0;
@@ -73,7 +76,7 @@ Test (sides, of_two_sides_that_remove_each_other_one_stays)
     }
 }
 
-/*  Those of the other side whom nobody removed stay too, and learn who is a member. */
+/*  Members of the other side that were not removed stay too, and learn the membership. */
 Test (sides, who_was_removed_by_the_other_side_is_a_member_again_with_its_slots)
 {
     for (unsigned seed = 0; seed < 10; seed++) {
@@ -90,7 +93,7 @@ Test (sides, who_was_removed_by_the_other_side_is_a_member_again_with_its_slots)
     }
 }
 
-/*  Nobody greets a member that is gone for good; these are not. */
+/*  A member that is gone for good needs no greeting, but these members still run. */
 Test (sides, sides_that_have_no_seed_in_common_meet_too)
 {
     mesh_t mesh;
@@ -113,7 +116,8 @@ Test (sides, sides_that_have_no_seed_in_common_meet_too)
     mesh_close (&mesh);
 }
 
-/*  Of those that have to go some hear of it later: what is handed over to them would end with them. */
+/*  Some removed nodes learn of their removal later. Data that is handed over to them would be
+ *  lost. */
 Test (sides, the_side_that_goes_hands_over_to_the_one_that_stays)
 {
     for (unsigned round = 0; round < 10; round++) {
@@ -136,7 +140,7 @@ Test (sides, the_side_that_goes_hands_over_to_the_one_that_stays)
         for (size_t i = 0; i < 6; i++)
             cr_assert (mesh.nodes[i].up, "node%zu holds a record: %s", i + 1, mesh.nodes[i].halted);
         for (size_t i = 0; i < 6; i++)
-            mesh.nodes[i].keys = 0; /* all have what each had: actors/antientropy/cleanup.h */
+            mesh.nodes[i].keys = 0; /* the owners have all records: actors/antientropy/cleanup.h */
         mesh_run (&mesh, 25 * SECOND);
         for (size_t i = 0; i < 6; i++) {
             gone += !mesh.nodes[i].up;

@@ -1,5 +1,6 @@
-/*  test_single_node.c - a cluster of one: founded in an empty folder, resumed in its own, and refused, with a sentence, where
- *  folder and configuration disagree. Whatever is lost on the way is asked again. What operators wish of the membership.
+/*  test_single_node.c - a cluster of one is founded in an empty folder, and resumed in its own. If
+ *  folder and configuration disagree, the node ends and says why. Also: lost messages, and
+ *  operators' requests about the membership.
  */
 #include "tests/core/drive.h"
 
@@ -67,7 +68,7 @@ static unsigned s_all (void)
     return who;
 }
 
-/*  What a folder remembers that was founded with these settings: the recall_reply of it. */
+/*  The recall_reply of a folder that was founded with these settings. */
 static message_t *s_folder (const settings_t *settings)
 {
     drive_t drive;
@@ -218,7 +219,7 @@ Test (single_node, what_the_configuration_changed_about_us_is_a_new_version)
     }
 }
 
-/*  What the sentence must name: the folder's and the configuration's. */
+/*  The values that the message must name: the folder's and the configuration's. */
 typedef struct {
     const char *stored;
     const char *configured;
@@ -323,7 +324,7 @@ Test (single_node, a_member_that_follows_says_so)
     drive_close (&drive);
 }
 
-/*  The reply to an operator's wish. */
+/*  The reply to an operator's request. */
 static const admin_reply_t *s_wish (drive_t *drive, op_t op, const char *node)
 {
     message_t *admin = message_new (MESSAGE_admin);

@@ -1,4 +1,5 @@
-/*  test_slot_phase.c - slots that are ready, to be rebuilt or in doubt: only their owner says so, each time under a new version.
+/*  test_slot_phase.c - only a slot's owner sets READY, REBUILD or DOUBT, each time under a new
+ *  version.
  */
 #include "incarnation_rig.h"
 
@@ -85,7 +86,7 @@ Test (slot_phase, an_unclean_stop_is_in_doubt_before_it_serves)
     cr_assert_eq (rig_same_slot (&mesh, 0, slot).version, slot.version + 1);
     rig_rebuilt (&mesh, 1, slot, slot.version + 1);
     cr_assert_eq (rig_same_slot (&mesh, 0, slot).phase, SLOT_READY);
-    /* What is to be rebuilt still is after the next such stop, under a new version. */
+    /* A slot in REBUILD stays so after the next unclean stop, under a new version. */
     rig_doubt (&mesh, 1, slot, slot.version + 2);
     rig_restart (&mesh, 1);
     cr_assert_eq (rig_count (&mesh, 0, id, SLOT_DOUBT), 15);
@@ -94,7 +95,8 @@ Test (slot_phase, an_unclean_stop_is_in_doubt_before_it_serves)
     mesh_close (&mesh);
 }
 
-/*  Gives the node the slot's row as if it came from its fellow, which sent it so long ago, or from the coordinator here. */
+/*  Gives the node a slot's row as if member `fellow` had sent it `ago_us` ago, or as if it came
+ *  from the coordinator here. */
 static void s_throw_late (mesh_t *mesh, size_t node, size_t fellow, slot_t row, uint64_t ago_us)
 {
     message_t *rows = message_new (MESSAGE_rows);
@@ -118,7 +120,7 @@ static void s_throw (mesh_t *mesh, size_t node, size_t fellow, slot_t row)
     s_throw_late (mesh, node, fellow, row, 0);
 }
 
-/*  The last process may have had it for a moment, and acknowledged what is gone. */
+/*  The last process may have owned the slot for a moment, and acknowledged writes that are lost. */
 Test (slot_phase, what_was_given_to_us_before_an_unclean_stop_is_rebuilt)
 {
     for (int unclean = 0; unclean < 2; unclean++) {
@@ -194,8 +196,7 @@ Test (slot_phase, who_lost_its_folder_takes_back_no_slot_that_it_had_given_away)
     mesh_start (&mesh, 1);
     mesh_run (&mesh, 2 * SECOND);
     slot_t now = rig_slot (&mesh, 1, mesh_id (&mesh, 0)), former = now;
-    former
-        .version++; /* newer than what it has heard, and older than what it wrote before the loss */
+    former.version++; /* newer than its table, and older than its last row before the loss */
     former.owner = id;
     s_throw_late (&mesh, 1, 0, former, 3 * SECOND);
     cr_assert_eq (rig_same_slot (&mesh, 1, now).owner, now.owner);

@@ -1,4 +1,5 @@
-/*  test_timers.c - what is due first is found, whatever was moved before it. */
+/*  test_timers.c - the earliest timer is found after any sequence of changes.
+ */
 #include <criterion/criterion.h>
 
 #include "actors/gossip/timers.h"

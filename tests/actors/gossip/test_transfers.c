@@ -1,5 +1,5 @@
-/*  test_transfers.c - slots with data go from node to node: by all their steps, through refusals, silence and ends of
- *  processes.
+/*  test_transfers.c - slots with data move between nodes: each step, with refusals, lost messages
+ *  and restarts.
  */
 #include "actors/gossip/slot_phase.h"
 #include "transfers_rig.h"
@@ -235,8 +235,8 @@ Test (transfers, what_is_being_rebuilt_stays)
     rig_close (&rig);
 }
 
-/*  An empty slot is given away, and while the giver's disk takes its time another node gets the first record: now slots are
- *  offered. This one is not: the gift and the move would have one version. */
+/*  An empty slot is given away. During the owner's flush another node stores the first record, so
+ *  slots are offered. This slot is not: the gift and the move would have the same version. */
 Test (transfers, what_is_being_given_away_is_not_offered)
 {
     mesh_t mesh;
@@ -258,7 +258,8 @@ Test (transfers, what_is_being_given_away_is_not_offered)
     mesh_close (&mesh);
 }
 
-/*  Meanwhile its owner finds that all its slots lack something, because another process of it took writes. */
+/*  Meanwhile the owner finds that all its slots lack data, because another process of it took
+ *  writes. */
 Test (transfers, what_is_being_given_away_is_to_be_rebuilt_only_where_it_stays)
 {
     for (int stays = 0; stays < 2; stays++) {
@@ -291,7 +292,8 @@ static uint8_t s_slot_of (const cluster_state_t *table, uint32_t partition, uint
     return slot;
 }
 
-/*  Two who do not hear of each other each give an empty slot of one partition to the same node. */
+/*  Two owners that do not reach each other each give an empty slot of one partition to the same
+ *  node. */
 Test (transfers, a_second_slot_that_is_given_is_not_ready)
 {
     mesh_t mesh;
@@ -516,7 +518,8 @@ Test (transfers, the_giver_is_gone_for_a_while)
     }
 }
 
-/*  The taker said that it has all, and is another process when the row comes that gives it the slot. */
+/*  The receiver reports a complete copy, and restarts before the row comes that makes it the
+ *  owner. */
 Test (transfers, a_new_process_does_not_know_what_the_old_one_had)
 {
     rig_t rig;
@@ -544,7 +547,7 @@ Test (transfers, a_new_process_does_not_know_what_the_old_one_had)
     rig_close (&rig);
 }
 
-/*  What was streamed under one row is not what the next row needs. */
+/*  A copy that was streamed under one row does not count for the next row. */
 Test (transfers, what_was_said_of_a_former_row_does_not_count)
 {
     rig_t rig;

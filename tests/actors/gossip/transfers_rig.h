@@ -1,9 +1,9 @@
-/*  transfers_rig.h - for tests of slots on the move: a cluster on the mesh that holds data, and a model of what its replicas
- *  and anti-entropy do about that.
+/*  transfers_rig.h - for tests of moving slots: a cluster with data on the mesh, and a model of its
+ *  replicas and of anti-entropy.
  *
- *  The model knows whether a node has all that was acknowledged for its slot of a partition. A copy is as good as the row
- *  that it was streamed under: with another version of the row, and with another process of its node, its owner may have
- *  acknowledged what was not forwarded. After each 10 ms all that must hold of the tables is checked.
+ *  The model tracks whether a node has all acknowledged writes of its slot. A copy is valid only
+ *  under the row by which it was streamed. After a new row or a restart of the receiver, the owner
+ *  may have acknowledged writes that were not forwarded. Invariants are checked every 10 ms.
  */
 #ifndef CARTWHEEL_TEST_TRANSFERS_RIG_H
 #define CARTWHEEL_TEST_TRANSFERS_RIG_H
@@ -16,11 +16,12 @@
 
 typedef struct {
     mesh_t mesh;
-    /* What a node has of a partition: RIG_WHOLE, or the version of the row that it was streamed under; 0: not all. */
+    /* A node's data of a partition: RIG_WHOLE, or the version of the row under which it was
+     * streamed; 0: incomplete. */
     uint64_t has[MESH_NODES][RIG_PARTITIONS];
     bool streams;     /* slots that come are copied */
-    bool silent;      /* but nobody is told */
-    bool mends;       /* slots that are to be rebuilt are */
+    bool silent;      /* ... but gossip gets no `rebuilt` */
+    bool mends;       /* slots in REBUILD are rebuilt */
     bool discards;    /* leftovers are deleted */
     unsigned rebuilt; /* slots that were rebuilt */
 } rig_t;
@@ -41,7 +42,7 @@ static inline uint64_t rig_id (const rig_t *rig, size_t node)
     return rig->mesh.nodes[node].folder.charter.node;
 }
 
-/*  The node of that id; MESH_NODES for nobody. */
+/*  The index of the node with that id; MESH_NODES: there is none. */
 static inline size_t rig_index (const rig_t *rig, uint64_t id)
 {
     size_t node = 0;
@@ -124,7 +125,7 @@ static inline void rig_mend (rig_t *rig, size_t node, const slot_t *row)
     rig_tell (rig, node, row);
 }
 
-/*  What the replica and anti-entropy of a node do about one partition. */
+/*  Does the work of a node's replica and anti-entropy for one partition. */
 static inline void rig_work (rig_t *rig, size_t node, uint32_t partition)
 {
     mesh_node_t *at = &rig->mesh.nodes[node];
@@ -150,7 +151,7 @@ static inline void rig_work (rig_t *rig, size_t node, uint32_t partition)
 
 /* ---- what must hold ---- */
 
-/*  A slot that the node answers for: nobody else does, and it has all that it should have. */
+/*  Checks a slot of the node: no other node owns it, and a READY slot has all its data. */
 static inline void rig_check_own (rig_t *rig, size_t node, const slot_t *row)
 {
     uint32_t p = row->partition;
@@ -186,7 +187,7 @@ static inline void rig_check (rig_t *rig)
     }
 }
 
-/*  Whether no slot is on its way, or being rebuilt, as anybody has it. */
+/*  Whether no slot moves or is rebuilt, in any node's table. */
 static inline bool rig_at_rest (const rig_t *rig)
 {
     for (size_t node = 0; node < rig->mesh.count; node++) {
@@ -227,7 +228,7 @@ static inline bool rig_until (rig_t *rig, bool (*holds) (const rig_t *rig), uint
     return holds (rig);
 }
 
-/*  A node's process ends: what was on its way to it may be missed. */
+/*  Ends a node's process. Copies of slots that were moving to it become incomplete. */
 static inline void rig_stop (rig_t *rig, size_t node)
 {
     const slot_list_t *rows = &rig->mesh.nodes[node].folder.slots;
