@@ -6,6 +6,8 @@ is killed under a load of puts. In the end, each put of that load that was ackno
 
 Environment: CARTWHEEL is the node's program. CLUSTERS lists the sizes. RING is the number of
 partitions, and KEYS that of keys. SECONDS is the length of the rest, and of the last load.
+Twice that time passes before the rest is measured. With the default, the nodes have finished their
+comparisons by then, closed idle connections, and returned free memory.
 """
 import contextlib
 import os
@@ -24,6 +26,7 @@ SIZES = [int(word) for word in os.environ.get("CLUSTERS", "10 40 100").split()]
 PARTITIONS = int(os.environ.get("RING", "4096"))
 KEYS = int(os.environ.get("KEYS", "100000"))
 SECONDS = float(os.environ.get("SECONDS", "20"))
+SETTLE_SECONDS = 2 * SECONDS
 PATIENCE_SECONDS = 300
 REQUEST_SECONDS = 10
 BATCH = 64
@@ -147,7 +150,7 @@ def measure(size: int) -> Iterator[object]:
         while fill.sent < KEYS:
             fill.batch()
         put_seconds = (cpu_seconds(nodes) - before) / fill.sent
-        time.sleep(SECONDS / 2)
+        time.sleep(SETTLE_SECONDS)
         began, before = time.monotonic(), cpu_seconds(nodes)
         time.sleep(SECONDS)
         yield f"{100 * (cpu_seconds(nodes) - before) / (time.monotonic() - began) / size:.2f}"
