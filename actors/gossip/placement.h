@@ -16,6 +16,9 @@
 
 #include "cluster_state.h"
 
+/*  Gifts exist beside moves because an owner gives all its slots with one flush, but moves only 8
+ *  at a time. Without gifts, ten new nodes with 4,096 partitions need minutes to become even, in
+ *  place of seconds. */
 typedef struct {
     slot_list_t assigned; /* new rows of vacant slots that this node assigns */
     slot_list_t gifts;    /* new rows of own slots that other members should have */
