@@ -85,6 +85,15 @@ static message_t *s_replicate (replica_t *self, const forward_t *forward, bytes_
     return message;
 }
 
+/*  Queues a forward for the commit. With n = 1 it waits until the write is durable: if a crash lost
+ *  the version here alone, a resent put would make a twin, which a single replica must not have. */
+static void s_send (replica_t *self, const forward_t *forward, message_t **message_p)
+{
+    commit_queue_t *queue = self->settings.n == 1 ? &self->acks : &self->commits;
+    commit_queue_add (queue, (address_t){.node = forward->node, .role = ROLE_REPLICA}, message_p,
+                      false);
+}
+
 void dual_writes_hold (replica_t *self, place_t place, uint8_t slot, bytes_t *state_p, address_t to,
                        message_t **reply_p)
 {
@@ -107,8 +116,7 @@ void dual_writes_hold (replica_t *self, place_t place, uint8_t slot, bytes_t *st
     if (forward->due_us < self->forwards.due_us)
         self->forwards.due_us = forward->due_us;
     message_t *message = s_replicate (self, forward, bytes_take (state_p));
-    commit_queue_add (&self->commits, (address_t){.node = forward->node, .role = ROLE_REPLICA},
-                      &message, false);
+    s_send (self, forward, &message);
 }
 
 void dual_writes_answer (replica_t *self, const message_t *message)
@@ -154,8 +162,7 @@ static int s_send_again (replica_t *self, forward_t *forward, effects_t *effects
     if (rc == STORE_OK) {
         message_t *message =
             s_replicate (self, forward, bytes_copy (record.object.data, record.object.size));
-        commit_queue_add (&self->commits, (address_t){.node = forward->node, .role = ROLE_REPLICA},
-                          &message, false);
+        s_send (self, forward, &message);
     }
     return STORE_OK;
 }
