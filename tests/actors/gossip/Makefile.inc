@@ -14,6 +14,7 @@ unit_tests += %D%/unit
 	%D%/test_farewell.c \
 	%D%/test_horizon.c \
 	%D%/test_incarnation.c \
+	%D%/test_joining.c \
 	%D%/test_leaving.c \
 	%D%/test_membership.c \
 	%D%/test_merger.c \

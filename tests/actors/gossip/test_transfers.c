@@ -127,31 +127,6 @@ Test (transfers, a_slot_that_has_moved_makes_room_for_the_next)
     rig_close (&rig);
 }
 
-/*  Each copy is complete at once. The owners' next offers come before the rows that end their
- *  moves. */
-Test (transfers, empty_slots_move_without_a_pause)
-{
-    rig_t rig = {0};
-    mesh_open (&rig.mesh, 4, 256, 3);
-    mesh_seed_first (&rig.mesh);
-    for (size_t node = 0; node < JOINER; node++)
-        mesh_start (&rig.mesh, node);
-    cr_assert (mesh_settle (&rig.mesh, 0, JOINER, 15 * SECOND));
-    mesh_fill (&rig.mesh, GIVER, 0);
-    mesh_run (&rig.mesh, 3 * SECOND);
-    mesh_start (&rig.mesh, JOINER);
-    for (uint64_t spent = 0; spent < 2 * SECOND; spent += RIG_STEP_US) {
-        mesh_run (&rig.mesh, RIG_STEP_US);
-        const cluster_state_t *table = rig_table (&rig, JOINER);
-        for (size_t i = 0; table != NULL && i < 256 * 3; i++)
-            if (table->slots[i].pending == rig_id (&rig, JOINER))
-                rig_tell (&rig, JOINER, &table->slots[i]);
-    }
-    cr_assert_eq (rig.mesh.nodes[JOINER].declined, 0, "%s", rig.mesh.nodes[JOINER].objection);
-    cr_assert_eq (rig_load (&rig, JOINER), 256 * 3 / 4);
-    rig_close (&rig);
-}
-
 Test (transfers, only_so_many_at_once)
 {
     rig_t rig;

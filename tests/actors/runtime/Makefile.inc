@@ -20,6 +20,7 @@ unit_tests += %D%/unit
 	%D%/test_mailbox.c \
 	%D%/test_monitor.c \
 	%D%/test_node.c \
+	%D%/test_peer_sockets.c \
 	%D%/test_poll.c \
 	%D%/test_scheduling.c \
 	%D%/test_security.c \

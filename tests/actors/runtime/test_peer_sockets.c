@@ -1,0 +1,46 @@
+/*  test_peer_sockets.c - an idle connection to a peer is closed, and opened again on demand. */
+#include "toys.h"
+
+#include "actors/runtime/peer_sockets.h"
+
+/*  Sends one frame, and returns the ROUTER's id of the connection that carried it. */
+static zframe_t *s_route (peer_sockets_t *sockets, peer_socket_t *dealer, zsock_t *router)
+{
+    bytes_t frame = bytes_text ("frame");
+    cr_assert_eq (peer_socket_send (dealer, &frame), 0);
+    AWAIT (({
+        zmq_pollitem_t item = {0}, watch = {0};
+        peer_sockets_items (sockets, &item, &watch);
+        if (zmq_poll (&item, 1, 10) > 0 && (item.revents & ZMQ_POLLOUT))
+            cr_assert_eq (peer_sockets_connected (sockets, 0), 0);
+        (zsock_events (router) & ZMQ_POLLIN) != 0;
+    }));
+    zmsg_t *message = zmsg_recv (router);
+    zframe_t *route = zmsg_pop (message);
+    zmsg_destroy (&message);
+    return route;
+}
+
+Test (peer_sockets, an_idle_connection_is_closed_and_the_next_frame_arrives)
+{
+    endpoint_text_t endpoint = loopback_endpoint ();
+    zsock_t *router = zsock_new_router (endpoint.text);
+    send_window_t *whole = send_window_new (NULL, LIMIT_PEERS_BYTES);
+    peer_sockets_t *sockets = peer_sockets_new ((peer_sockets_options_t){
+        .message_bytes = 4096, .fragment_bytes = 4096, .frames = 8, .whole = whole});
+    peer_socket_t *dealer =
+        peer_sockets_get (sockets, bytes_text (endpoint.text), bytes_view (NULL, 0), true);
+    zframe_t *routes[3];
+    for (size_t i = 0; i < 3; i++) {
+        routes[i] = s_route (sockets, dealer, router);
+        peer_sockets_suspend (sockets, 0);
+        peer_sockets_suspend (sockets, i == 0 ? UINT64_MAX : 0);
+    }
+    cr_assert (zframe_eq (routes[0], routes[1]), "a connection in use stays");
+    cr_assert_not (zframe_eq (routes[1], routes[2]));
+    for (size_t i = 0; i < 3; i++)
+        zframe_destroy (&routes[i]);
+    peer_sockets_destroy (&sockets);
+    send_window_destroy (&whole);
+    zsock_destroy (&router);
+}
