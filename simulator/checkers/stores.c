@@ -361,7 +361,8 @@ typedef struct {
 } holders_t;
 
 /*  The slot, as a bit, for which the node holds the partition's data. That is its own slot, or a
- *  vacant one whose data it still has to hand over. */
+ *  vacant one whose data it still has to hand over. A removed node serves its former slot until it
+ *  learns of its removal (docs/consistency.md). The table has lost that slot, so any may be it. */
 static unsigned s_stands_for (sim_t *sim, uint32_t partition, const node_t *node)
 {
     unsigned vacant = 0;
@@ -372,7 +373,8 @@ static unsigned s_stands_for (sim_t *sim, uint32_t partition, const node_t *node
         if (!owner)
             vacant = 1u << s;
     }
-    return vacant;
+    bool unaware = node->standing == STANDING_REMOVED && node->up;
+    return unaware ? (1u << sim->plan.settings.n) - 1 : vacant;
 }
 
 static void s_find_holders (sim_t *sim, const change_t *change, holders_t *holders)
