@@ -2,9 +2,9 @@
 """disturbance.py - the effect of background work on the latency of reads and puts at a fixed rate.
 
 One run on a cluster of three measures quiet, checkpoints, hint delivery and anti-entropy. It also
-measures while one node restarts, answers late or is paused, and while a fourth joins and leaves.
-PHASES selects from "checkpoints hints anti_entropy restart late paused moves", in that order. TIMES
-(1) repeats each phase: in a short phase, a few stalls of the machine are the 99.9th percentile.
+measures while one node restarts, is rebuilt, answers late or is paused, and while a fourth joins
+and leaves. PHASES selects from "checkpoints hints anti_entropy restart rebuild late paused moves".
+TIMES (1) repeats each phase: in a short one, a few stalls of the machine are the 99.9th percentile.
 
 Checkpoints are compared with the same write rate between checkpoints, since writing has its own
 cost. Other phases are compared with quiet. A request belongs to the phase in which it was due, so
@@ -23,6 +23,7 @@ import pump
 import harness
 from cluster import Cluster, ask
 from test_monitor import Subscriber
+from test_wipe import wipe
 
 KEYS = int(os.environ.get("KEYS", 100000))
 SIZE = int(os.environ.get("SIZE", 1000))
@@ -34,7 +35,8 @@ CHECKPOINTS = int(os.environ.get("CHECKPOINTS", 3))
 DURABILITY = os.environ.get("DURABILITY", "periodic")
 CACHE = os.environ.get("CACHE", "512MB")
 PAGE = int(os.environ.get("PAGE", 4096))
-PHASES = os.environ.get("PHASES", "checkpoints hints anti_entropy restart late paused moves").split()
+PHASES = os.environ.get(
+    "PHASES", "checkpoints hints anti_entropy restart rebuild late paused moves").split()
 TIMES = int(os.environ.get("TIMES", 1))
 LATE_SECONDS = 0.05
 PARTITIONS = 64
@@ -137,13 +139,24 @@ class Bench:
 
     # ---- a node in trouble ----
 
-    def restart(self):
-        """The restarted node has to rebuild its hash trees."""
+    def start_again(self, name, wiped):
         self.away.kill()
         for node in self.stay:
             self.cluster.wait_down(self.away, by=[node])
-        self.timed("a node starts", "quiet", lambda: not self.cluster.trouble(self.cluster.nodes), "the node to be ready",
-                   self.away.launch)
+        if wiped:
+            wipe(self.away)
+        nodes = self.stay + [self.away]  # without those that have joined and left
+        names = [node.name for node in nodes]
+        self.timed(name, "quiet", lambda: not self.cluster.trouble(nodes, names),
+                   "the node to be ready", self.away.launch)
+
+    def restart(self):
+        """The node builds its hash trees anew."""
+        self.start_again("a node starts", wiped=False)
+
+    def rebuild(self):
+        """The node has lost its folder, and copies all slots from the others."""
+        self.start_again("a node is rebuilt", wiped=True)
 
     def late(self):
         """The node runs for a moment every 50 ms, so its replies are up to 50 ms late."""
