@@ -1,9 +1,10 @@
-/*  gossip.c - what membership costs with 10, 100 and 1,000 nodes (docs/benchmarks.md says how to read it).
+/*  gossip.c - what membership costs with 10, 100 and 1,000 nodes (docs/benchmarks.md).
  *
  *  gossip [NODES PARTITIONS]
  *
- *  Without arguments it prints the row of each size. A row is one crowd (crowd.h): it rests, one node joins and gets its
- *  slots, and one is started again with a new row. Then the structures of one of its nodes are measured alone.
+ *  Without arguments it prints a row for each size. A row is one crowd (crowd.h): it rests, one
+ *  node joins and gets its slots, and one restarts with a new row. Then the structures of one node
+ *  are measured alone.
  */
 #include <malloc.h>
 #include <stdio.h>
