@@ -1,11 +1,10 @@
-/*  crowd.h - hundreds of nodes in one thread, of which nothing is real but their gossip: the role of actors/gossip/state.h on
- *  virtual time, with frames that are encoded, counted, take one to two milliseconds and are decoded.
+/*  crowd.h - hundreds of nodes in one thread, of which only the gossip role is real. Time is
+ *  virtual. Frames are encoded, counted and decoded, take one to two ms, and are never lost.
  *
- *  simulator/ asks whether a cluster keeps its promises, and has whole nodes for that, eight of them; this asks what
- *  membership costs, and has a thousand. The queue is the same. A toy answers for the replica: what it is told to
- *  persist it has persisted two milliseconds later. Nothing is lost on the way.
+ *  simulator/ checks promises on a few whole nodes. This measures what membership costs with a
+ *  thousand, on the same event queue. A stub answers for the replica, two ms after each `enact`.
  *
- *  The first nodes resume from folders that know each other, as after an hour; who comes later joins by the protocol.
+ *  The first nodes resume from folders that name each other. Later nodes join by the protocol.
  */
 #ifndef CARTWHEEL_BENCH_CROWD_H
 #define CARTWHEEL_BENCH_CROWD_H
@@ -68,7 +67,7 @@ void crowd_destroy (crowd_t **self_p);
 void crowd_pass (crowd_t *self, uint64_t us);
 void crowd_count_anew (crowd_t *self);
 
-/*  Starts one more node, with an empty folder, which asks the first node to be taken in. Its number. */
+/*  Starts one more node with an empty folder, which joins by the first node. Returns its number. */
 size_t crowd_join (crowd_t *self);
 /*  Ends the process of the kept node, and starts the next one, which has its folder. */
 void crowd_restart (crowd_t *self);
@@ -80,10 +79,10 @@ bool crowd_knows (const crowd_t *self);
 /*  Whether all have the same table, and nothing is to be moved. */
 bool crowd_settled (const crowd_t *self);
 
-/*  As if each node had seen each other's whole table, which by asking takes a third of a second a node. */
+/*  Lets each node have the whole table of each other one. Asking takes 0.3 s for each node. */
 void crowd_hear_all (crowd_t *self);
 
-/*  The members of such a cluster, all up: views into `nodes`, in a list whose items the caller frees with free (). */
+/*  The members of such a cluster, all up, as views into `nodes`. The caller frees the items. */
 member_list_t crowd_members (const face_t *nodes, size_t count);
 
 #endif
