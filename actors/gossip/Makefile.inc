@@ -10,6 +10,7 @@ libcore_a_SOURCES += \
 	%D%/charter.c %D%/charter.h \
 	%D%/cluster_state.c %D%/cluster_state.h \
 	%D%/consent.c %D%/consent.h \
+	%D%/departure.c %D%/departure.h \
 	%D%/exclusion.c %D%/exclusion.h \
 	%D%/failure_detector.c %D%/failure_detector.h \
 	%D%/farewell.c %D%/farewell.h \

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "departure.h"
 #include "placement.h"
 #include "removal.h"
 
@@ -77,6 +78,8 @@ void assignment_make (gossip_t *self, effects_t *effects)
     removal_give_up (self, &plan, effects);
     self->replan = false;
     self->plan_us = UINT64_MAX;
+    if (departure_withhold (self, &plan.assigned))
+        s_plan_by (self, self->now_us + GOSSIP_SECOND_US);
     transfers_consider (self, &plan.moves, plan.moving, effects);
     if (self->transfers.wanted && self->now_us < self->transfers.calm_us)
         s_plan_by (self, self->transfers.calm_us);

@@ -18,6 +18,7 @@
 #include "assignment.h"
 #include "capabilities.h"
 #include "core/release.h"
+#include "departure.h"
 #include "push.h"
 #include "farewell.h"
 #include "bootstrap.h"
@@ -143,6 +144,7 @@ static void s_take_effect (gossip_t *self, const enact_t *enact, const slot_list
         transfers_disturb (self);
         failure_detector_follow (&self->detector, &self->table, self->node, self->now_us);
     }
+    departure_enacted (self, enact, first);
     if (enact->gifts.count > 0)
         slot_phase_given (self, given->count == enact->gifts.count);
     self->replan = true;

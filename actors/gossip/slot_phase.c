@@ -27,12 +27,14 @@ static void s_write (gossip_t *self, slot_t row, slot_phase_t phase, uint64_t la
 }
 
 /*  Whether the row gives this node a slot that was on its way to it, before this process reported
- *  the copy as complete. */
+ *  the copy as complete. If the giver is gone already, the copy may be deleted (cleanup.h). */
 static bool s_comes_early (const gossip_t *self, const slot_t *known, const slot_t *row)
 {
     slot_id_t id = {.partition = row->partition, .slot = row->slot};
+    bool copied = transfers_has (&self->transfers, id, known->version) &&
+                  !cluster_state_gone (&self->table, known->owner);
     return row->owner == self->node && row->phase == SLOT_READY && known->owner != self->node &&
-           known->pending == self->node && !transfers_has (&self->transfers, id, known->version);
+           known->pending == self->node && !copied;
 }
 
 /*  Whether the row gives this node a second slot of its partition, as ready. That happens if two

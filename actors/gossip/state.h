@@ -148,6 +148,7 @@ struct gossip {
     bool replan;           /* the placement has to be compared again */
     uint64_t quiet_us;     /* when the membership counts as quiet */
     uint64_t plan_us;      /* when moves are to be made; UINT64_MAX: none are due */
+    uint64_t departure_us; /* until when the rows of a member that left are awaited */
     bool lost;             /* some partitions have lost all owners for good */
     bool settled;          /* as in the last snapshot */
     bool heard;            /* likewise */

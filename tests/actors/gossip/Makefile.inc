@@ -9,6 +9,7 @@ unit_tests += %D%/unit
 	%D%/test_bootstrap.c \
 	%D%/test_capabilities.c \
 	%D%/test_cluster_state.c \
+	%D%/test_departure.c \
 	%D%/test_exclusion.c \
 	%D%/test_failure_detector.c \
 	%D%/test_farewell.c \

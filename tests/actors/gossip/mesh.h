@@ -52,6 +52,7 @@ typedef struct {
     unsigned peer_events;
     bool read_only;                     /* as its replica says */
     void (*alter) (message_t *message); /* changes what it sends, unless NULL */
+    bool misses_slots;                  /* rows of slots do not reach it; rows of members do */
     uint64_t flush_us;                  /* duration of a flush */
     char moves[16384];                  /* its `transfer` events, a line each */
     unsigned accepted;                  /* offers of slots that it took, */
@@ -445,6 +446,8 @@ static inline void mesh_deliver (mesh_t *self, letter_t letter)
         letter.message = message_decode (&letter.frame, &to, &why);
         cr_assert_not_null (letter.message, "%s", why);
         letter.life = node->life;
+        if (node->misses_slots && letter.message->type == MESSAGE_rows)
+            letter.message->rows.slots.count = 0;
     }
     if (node->up && letter.life == node->life)
         mesh_step (self, node, (event_t){.kind = EVENT_MESSAGE, .message = letter.message});

@@ -1,0 +1,23 @@
+/*  departure.h - waits for the last slot rows of a member that has left.
+ *
+ *  A member leaves when it owns no slot, and one other member has its table (transfers.c). Rows
+ *  travel separately, so LEFT can reach this node before the rows that name the new owners. The
+ *  slots then look vacant, and a row by force would take them from their owners.
+ *
+ *  So a partition with such a slot gets no new owner until each member has shown its table anew. A
+ *  slot that still names the member then was given to it as it left, and is vacant. If a member
+ *  does not answer, the wait ends after a minute.
+ */
+#ifndef CARTWHEEL_GOSSIP_DEPARTURE_H
+#define CARTWHEEL_GOSSIP_DEPARTURE_H
+
+#include "state.h"
+
+/*  These rows have taken effect; `first`: with them the whole table of this process. Begins the
+ *  wait if they leave a slot with an owner that has left. */
+void departure_enacted (gossip_t *self, const enact_t *enact, bool first);
+/*  Takes the rows of partitions that have to wait out of `assigned`. Returns whether there were
+ *  any. */
+bool departure_withhold (gossip_t *self, slot_list_t *assigned);
+
+#endif
