@@ -22,6 +22,7 @@ libcore_a_SOURCES += \
 	%D%/join_reply.c %D%/join_reply.h \
 	%D%/merge.c %D%/merge.h \
 	%D%/merger.c %D%/merger.h \
+	%D%/neighbours.c %D%/neighbours.h \
 	%D%/placement.c %D%/placement.h \
 	%D%/probe.c %D%/probe.h \
 	%D%/push.c %D%/push.h \

@@ -7,6 +7,7 @@
 #include "core/capabilities.h"
 #include "core/release.h"
 #include "messages/memory.h"
+#include "neighbours.h"
 #include "push.h"
 
 #define EXCHANGES 2u    /* of heartbeats, that a node begins each second */
@@ -63,7 +64,8 @@ static heartbeat_list_t s_heartbeats (const failure_detector_t *detector)
     return list;
 }
 
-/*  Probes up to `most` random peers: of those that exchange heartbeats (`up`), or that are down. */
+/*  Probes up to `most` random neighbours that exchange heartbeats (`up`), or peers that are
+ *  down. */
 static void s_ask_some (gossip_t *self, size_t most, bool up, const probe_t *said,
                         effects_t *effects)
 {
@@ -75,6 +77,8 @@ static void s_ask_some (gossip_t *self, size_t most, bool up, const probe_t *sai
         if (peer->reachable == up && fits)
             nodes[count++] = peer->node;
     }
+    if (up)
+        count = neighbours_select (self->node, self->detector.count, nodes, count);
     for (; most > 0 && count > 0; most--) {
         size_t chosen = (size_t) rng_below (&self->rng, count);
         failure_detector_ask (&self->detector, nodes[chosen], self->now_us, said, effects);

@@ -3,7 +3,7 @@
  *  A probe and its reply also report the sender's capabilities and clock, how far its store has
  *  come, and what its disk has no room for. failure_detector.h draws the conclusions.
  *
- *  In a large cluster a node probes a few members a second, at random (SWIM, Das et al. 2002).
+ *  In a large cluster a node probes a few neighbours a second, at random (SWIM, Das et al. 2002).
  *  These probes and their replies pass on the newest such report of each member, its heartbeat
  *  (van Renesse et al. 1998). SWIM spreads only suspicions. That would not do here: a write needs a
  *  recent reading of each owner's clock, its stamp. A heartbeat is never changed on its way.

@@ -6,10 +6,13 @@
 #include "messages/memory.h"
 #include "exclusion.h"
 #include "hello.h"
+#include "neighbours.h"
 #include "core/ring.h"
 
 #define PUSHES 3
-#define ODDS 10                /* one second in so many has these extra greetings */
+#define ODDS 10        /* one second in so many has these extra greetings */
+#define ANYWHERE_S 30u /* one second in so many, any member may get news */
+#define SECOND_US 1000000u
 #define MEMBERS_MOST 1024u     /* rows in a message: within LIMIT_GOSSIP_FRAME_BYTES */
 #define ROW_PAUSE_US 250u      /* for each slot row that a digest called for, ... */
 #define PAUSE_MOST_US 6000000u /* ... up to this */
@@ -81,20 +84,22 @@ static who_t s_who (const watched_peer_t *peer)
     return peer->settled ? WHO_DOWN : WHO_NEW;
 }
 
-/*  A random peer of that kind that is not marked. NULL: there is none. */
+/*  A random peer of that kind that is not marked. NULL: there is none. A reachable one is mostly a
+ *  neighbour, but not always: failures could split the graph of neighbours. */
 static const watched_peer_t *s_pick (gossip_t *self, who_t who, const bool *marked)
 {
     const failure_detector_t *detector = &self->detector;
+    uint64_t *nodes = memory_new (detector->count, sizeof *nodes);
     size_t count = 0;
     for (size_t i = 0; i < detector->count; i++)
-        count += s_who (&detector->items[i]) == who && (marked == NULL || !marked[i]);
-    if (count == 0)
-        return NULL;
-    size_t chosen = (size_t) rng_below (&self->rng, count);
-    for (size_t i = 0; i < detector->count; i++)
-        if (s_who (&detector->items[i]) == who && (marked == NULL || !marked[i]) && chosen-- == 0)
-            return &detector->items[i];
-    return NULL;
+        if (s_who (&detector->items[i]) == who && (marked == NULL || !marked[i]))
+            nodes[count++] = detector->items[i].node;
+    bool anywhere = (self->now_us / SECOND_US + self->node) % ANYWHERE_S == 0;
+    if (who == WHO_REACHABLE && !anywhere)
+        count = neighbours_select (self->node, detector->count, nodes, count);
+    uint64_t chosen = count > 0 ? nodes[rng_below (&self->rng, count)] : 0;
+    free (nodes);
+    return failure_detector_find (detector, chosen);
 }
 
 /* ---- digests ---- */

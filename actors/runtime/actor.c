@@ -86,11 +86,18 @@ static void s_reply (shell_t *self, effect_t *effect)
         drop_counters_add (&self->drops, DROP_REPLIES, 1, "no client socket");
 }
 
+static void s_tell_transport (shell_t *self, const message_t *message)
+{
+    if (message->type == MESSAGE_snapshot)
+        transport_learn (self->transport, &message->snapshot);
+    if (message->type == MESSAGE_peers)
+        transport_note_peers (self->transport, &message->peers);
+}
+
 static void s_send (shell_t *self, effect_t *effect)
 {
-    /* Gossip makes the snapshots and receives none, but its transport needs the new members too. */
-    if (effect->message->type == MESSAGE_snapshot)
-        transport_learn (self->transport, &effect->message->snapshot);
+    /* Gossip makes these messages and receives none, but its transport needs them too. */
+    s_tell_transport (self, effect->message);
     if (effect->endpoint.size > 0)
         transport_send_endpoint (self->transport, effect->endpoint, &effect->message);
     else
@@ -146,10 +153,7 @@ static void s_step_kind (shell_t *self, event_kind_t kind)
 /*  Returns when the step began. */
 static uint64_t s_step_message (shell_t *self, message_t *message)
 {
-    if (message->type == MESSAGE_snapshot)
-        transport_learn (self->transport, &message->snapshot);
-    if (message->type == MESSAGE_peers)
-        transport_note_peers (self->transport, &message->peers);
+    s_tell_transport (self, message);
     if (message->type == MESSAGE_roster)
         transport_trust (self->transport, &message->roster);
     event_t event = {.kind = EVENT_MESSAGE, .message = message};

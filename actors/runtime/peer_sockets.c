@@ -10,9 +10,9 @@
 
 #define RECONNECT_MS 100
 #define RECONNECT_MS_MOST 1000
-#define CONNECT_MS 2000  /* the kernel would try a machine without power for two minutes */
-#define WAIT_US 1000000u /* for the first connection, and no more than WAIT_BYTES */
-#define WAIT_BYTES (1024u * 1024)
+#define CONNECT_MS 2000           /* the kernel would try a machine without power for two minutes */
+#define WAIT_US 1000000u          /* for the first connection */
+#define WAIT_BYTES (1024u * 1024) /* of the one frame that waits by default */
 #define IDLE_US 60000000u
 #define LOOK_US 5000u         /* until a name without an address is looked up again */
 #define LOOK_US_MOST 1000000u /* that pause doubles each time, up to this */
@@ -55,7 +55,6 @@ struct peer_socket {
     uint64_t used_us;   /* of the last peer_sockets_get, or of the last frame that was noted */
     waiting_t *waiting; /* for the first connection, the oldest first */
     size_t waiting_count;
-    size_t waiting_bytes;
 };
 
 struct peer_sockets {
@@ -63,7 +62,8 @@ struct peer_sockets {
     peer_socket_t **items;
     size_t count;
     size_t capacity;
-    size_t queue_frames; /* that may wait for one connection */
+    size_t queue_frames;  /* that may wait for one connection */
+    size_t waiting_bytes; /* for all connections */
     bool changed;
     badge_list_t keys; /* of all nodes */
     uint64_t look_us;  /* the next look-up of names without an address */
@@ -89,13 +89,31 @@ static void s_disconnect (peer_socket_t *self)
     self->dealers->changed = true;
 }
 
+/*  Removes the oldest waiting frame; the caller owns it. */
+static waiting_t s_take_waiting (peer_socket_t *self)
+{
+    waiting_t oldest = self->waiting[0];
+    memmove (self->waiting, self->waiting + 1, --self->waiting_count * sizeof *self->waiting);
+    self->dealers->waiting_bytes -= oldest.frame.size;
+    self->dealers->changed |= self->waiting_count == 0;
+    return oldest;
+}
+
+/*  Drops all waiting frames that came before `before_us`, and the oldest beyond `most`. */
+static void s_drop_waiting (peer_socket_t *self, uint64_t before_us, size_t most)
+{
+    while (self->waiting_count > most ||
+           (self->waiting_count > 0 && self->waiting[0].since_us < before_us)) {
+        waiting_t oldest = s_take_waiting (self);
+        bytes_clear (&oldest.frame);
+    }
+}
+
 static void s_clear_waiting (peer_socket_t *self)
 {
-    for (size_t i = 0; i < self->waiting_count; i++)
-        bytes_clear (&self->waiting[i].frame);
+    s_drop_waiting (self, 0, 0);
     free (self->waiting);
     self->waiting = NULL;
-    self->waiting_count = self->waiting_bytes = 0;
 }
 
 static void s_close (peer_sockets_t *self, size_t i)
@@ -219,14 +237,21 @@ static void s_reopen (peer_socket_t *self)
     s_try (self);
 }
 
-/*  Whether there is no connection, and no frame in flight in either direction. Otherwise the queue
- *  is only full. */
-static bool s_is_stranded (const peer_socket_t *self)
+/*  What the socket is ready for. The next poll has to ask again (poll.h). */
+static int s_events (peer_socket_t *self)
 {
     int events = 0;
     size_t size = sizeof events;
     zmq_getsockopt (zsock_resolve (self->socket), ZMQ_EVENTS, &events, &size);
-    return events == 0 && send_window_held (self->window) == 0;
+    self->used = true;
+    return events;
+}
+
+/*  Whether there is no connection, and no frame in flight in either direction. Otherwise the queue
+ *  is only full. */
+static bool s_is_stranded (peer_socket_t *self)
+{
+    return s_events (self) == 0 && send_window_held (self->window) == 0;
 }
 
 /*  Called if a frame found no connection. Replaces the socket when that is due, and takes the next
@@ -393,6 +418,7 @@ void peer_sockets_suspend (peer_sockets_t *self, uint64_t idle_us)
     uint64_t now_us = host_now_us ();
     for (size_t i = 0; i < self->count; i++) {
         peer_socket_t *dealer = self->items[i];
+        s_drop_waiting (dealer, now_us - WAIT_US, SIZE_MAX);
         if (dealer->sent)
             dealer->used_us = now_us;
         else if (dealer->socket && now_us - dealer->used_us >= idle_us) {
@@ -413,21 +439,21 @@ void peer_sockets_queue (peer_sockets_t *self, size_t frames)
     self->queue_frames = frames;
 }
 
-/*  Keeps the frame for the connection. If there is no room, it replaces the oldest ones. */
+/*  Keeps the frame for the connection. If the queue is full, it replaces the oldest one. 0, or -1
+ *  if a frame is lost. */
 static int s_keep_waiting (peer_socket_t *self, bytes_t frame)
 {
+    peer_sockets_t *all = self->dealers;
+    if (all->waiting_bytes + frame.size > LIMIT_PEER_BYTES ||
+        (all->queue_frames == 1 && frame.size > WAIT_BYTES))
+        return -1;
     size_t before = self->waiting_count;
-    self->dealers->changed = self->dealers->changed || before == 0;
-    while (self->waiting_count >= self->dealers->queue_frames ||
-           self->waiting_bytes + frame.size > WAIT_BYTES) {
-        self->waiting_bytes -= self->waiting[0].frame.size;
-        bytes_clear (&self->waiting[0].frame);
-        memmove (self->waiting, self->waiting + 1, --self->waiting_count * sizeof *self->waiting);
-    }
+    all->changed |= before == 0;
+    s_drop_waiting (self, 0, all->queue_frames - 1);
     self->waiting = memory_resize (self->waiting, self->waiting_count + 1, sizeof *self->waiting);
     self->waiting[self->waiting_count++] =
         (waiting_t){.frame = bytes_copy (frame.data, frame.size), .since_us = host_now_us ()};
-    self->waiting_bytes += frame.size;
+    all->waiting_bytes += frame.size;
     return self->waiting_count > before ? 0 : -1;
 }
 
@@ -452,37 +478,39 @@ static int s_send (peer_socket_t *self, bytes_t *frame)
  *  lost. */
 static int s_send_waiting (peer_socket_t *self)
 {
-    if (self->waiting_count == 0)
-        return 0;
     int sent = 0;
-    for (size_t i = 0; i < self->waiting_count; i++)
-        if (host_now_us () - self->waiting[i].since_us > WAIT_US ||
-            s_send (self, &self->waiting[i].frame) != 0)
+    self->was_connected = true;
+    while (self->waiting_count > 0) {
+        waiting_t oldest = s_take_waiting (self);
+        if (host_now_us () - oldest.since_us > WAIT_US || s_send (self, &oldest.frame) != 0)
             sent = -1;
+        bytes_clear (&oldest.frame);
+    }
     s_clear_waiting (self);
-    self->dealers->changed = true;
     return sent;
 }
 
 int peer_socket_send (peer_socket_t *self, bytes_t *frame)
 {
-    bytes_t lent = bytes_lend (*frame);
     if (self->suspended)
         s_reopen (self);
     self->suspended = false;
     self->sent = true;
+    int earlier = 0;
+    if (!self->was_connected && self->socket && (s_events (self) & ZMQ_POLLOUT))
+        earlier = s_send_waiting (self);
     if (!send_window_has_room (self->window, frame->size))
         return -1;
-    if (s_send (self, self->was_connected ? frame : &lent) == 0) {
-        self->was_connected = true;
-        return s_send_waiting (self); /* reports the loss of a waiting frame */
-    }
-    return self->was_connected || frame->size > WAIT_BYTES ? -1 : s_keep_waiting (self, lent);
+    if (self->was_connected)
+        return s_send (self, frame) == 0 ? earlier : -1;
+    if (self->place.kind == HOST_NAME)
+        s_follow (self);
+    s_renew (self);
+    return s_keep_waiting (self, *frame);
 }
 
 int peer_sockets_connected (peer_sockets_t *self, size_t i)
 {
-    self->items[i]->was_connected = true;
     return s_send_waiting (self->items[i]);
 }
 

@@ -39,7 +39,8 @@ void peer_sockets_destroy (peer_sockets_t **self_p);
 /*  With CURVE: replaces the keys to try. */
 void peer_sockets_trust (peer_sockets_t *self, const badge_list_t *keys);
 
-/*  So many frames may wait for a first connection; 1 at the start. One more replaces the oldest. */
+/*  So many frames may wait for a first connection; 1 at the start. One more replaces the oldest.
+ *  A queue of 1 takes no frame above 1 MB. All queues together hold LIMIT_PEER_BYTES at most. */
 void peer_sockets_queue (peer_sockets_t *self, size_t frames);
 
 /*  The socket for `endpoint`, opened if there is none. With CURVE, `key` is the node's, or empty if

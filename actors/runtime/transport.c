@@ -9,7 +9,7 @@
 #include "poll.h"
 
 #define SPARE_DEALERS (2 * LIMIT_SEEDS_COUNT) /* to seeds and to joining nodes */
-#define BACKGROUND_IDLE_US 30000000u          /* until a large cluster closes such a connection */
+#define IDLE_US 30000000u                     /* until a large cluster closes a connection */
 
 struct transport {
     transport_options_t options;
@@ -153,6 +153,12 @@ static peer_socket_t *s_dealer (transport_t *self, contact_t *peer, role_id_t ro
     return peer->dealers[role];
 }
 
+/*  Whether connections are opened on demand, and closed when they are idle. */
+static bool s_is_lazy (const transport_t *self)
+{
+    return self->contacts.count >= LIMIT_MESH_COUNT;
+}
+
 void transport_learn (transport_t *self, const snapshot_t *snapshot)
 {
     transport_flush_peers (self);
@@ -167,9 +173,9 @@ void transport_learn (transport_t *self, const snapshot_t *snapshot)
             peer_sockets_keep (self->dealers, peers[i].endpoints[role], peers[i].key);
     peer_sockets_prune (self->dealers);
     role_id_t eager = self->options.role == ROLE_GOSSIP ? ROLE_GOSSIP : ROLE_REPLICA;
-    /* In a large cluster, only the requests of clients must not wait for a connection. */
-    bool lazy = count >= LIMIT_MESH_COUNT && self->options.role != ROLE_COORDINATOR;
-    peer_sockets_queue (self->dealers, lazy && eager == ROLE_REPLICA ? LIMIT_WAITING_FRAMES : 1);
+    bool lazy = s_is_lazy (self);
+    uint32_t waiting = eager == ROLE_GOSSIP ? LIMIT_GOSSIP_FRAMES : LIMIT_WAITING_FRAMES;
+    peer_sockets_queue (self->dealers, lazy ? waiting : 1);
     for (size_t i = 0; self->options.eager && !lazy && i < count; i++)
         s_dealer (self, &peers[i], eager);
 }
@@ -182,9 +188,8 @@ void transport_note_peers (transport_t *self, const peers_t *peers)
         if (peer)
             peer->takes_bundles = (sight->capabilities & CAPABILITY_BUNDLES) != 0;
     }
-    bool background = self->options.role == ROLE_ANTIENTROPY || self->options.role == ROLE_HANDOFF;
-    if (background && self->contacts.count >= LIMIT_MESH_COUNT)
-        peer_sockets_suspend (self->dealers, BACKGROUND_IDLE_US);
+    if (s_is_lazy (self))
+        peer_sockets_suspend (self->dealers, IDLE_US);
 }
 
 void transport_trust (transport_t *self, const roster_t *roster)

@@ -27,8 +27,8 @@ typedef struct {
     listen_t peers;       /* the ROUTER for other nodes; without an endpoint there is none */
     const curve_t *curve; /* NULL: connections are in the clear */
     resolver_t *resolver; /* must outlive the transport; NULL: host names cannot be reached */
-    /* Connects to each member's replica (gossip: its gossip) in advance. In a large cluster only
-     * the coordinator does, and handoff and anti-entropy close connections after 30 idle s. */
+    /* Connects to each member's replica (gossip: its gossip) in advance. In a large cluster
+     * connections are opened on demand instead, and closed after 30 idle seconds. */
     bool eager;
     drop_counters_t *drops; /* the caller's; must outlive the transport */
 } transport_options_t;

@@ -19,6 +19,7 @@ unit_tests += %D%/unit
 	%D%/test_leaving.c \
 	%D%/test_membership.c \
 	%D%/test_merger.c \
+	%D%/test_neighbours.c \
 	%D%/test_placement.c \
 	%D%/test_removal.c \
 	%D%/test_restored_folder.c \

@@ -44,3 +44,37 @@ Test (peer_sockets, an_idle_connection_is_closed_and_the_next_frame_arrives)
     send_window_destroy (&whole);
     zsock_destroy (&router);
 }
+
+Test (peer_sockets, a_burst_and_a_large_frame_wait_for_the_connection_in_order)
+{
+    enum { FRAMES = 100, LARGE_BYTES = 3 << 19 };
+    endpoint_text_t endpoint = loopback_endpoint ();
+    zsock_t *router = zsock_new_router (endpoint.text);
+    send_window_t *whole = send_window_new (NULL, LIMIT_PEERS_BYTES);
+    peer_sockets_t *sockets = peer_sockets_new ((peer_sockets_options_t){
+        .message_bytes = 4096, .fragment_bytes = LARGE_BYTES, .frames = FRAMES, .whole = whole});
+    peer_sockets_queue (sockets, FRAMES);
+    uint8_t *data = calloc (LARGE_BYTES, 1);
+    peer_socket_t *dealer =
+        peer_sockets_get (sockets, bytes_text (endpoint.text), bytes_view (NULL, 0), true);
+    zmq_pollitem_t item = {0}, watch = {0};
+    for (size_t i = 0; i < FRAMES; i++) {
+        data[0] = (uint8_t) i;
+        bytes_t frame = bytes_view (data, i == 0 ? LARGE_BYTES : 1);
+        peer_sockets_items (sockets, &item, &watch);
+        if (i == FRAMES - 1) /* the last frame finds the connection, and must not overtake */
+            AWAIT (zsock_events (item.socket) & ZMQ_POLLOUT);
+        cr_assert_eq (peer_socket_send (dealer, &frame), 0);
+    }
+    for (size_t i = 0; i < FRAMES; i++) {
+        AWAIT (zsock_events (router) & ZMQ_POLLIN);
+        zmsg_t *message = zmsg_recv (router);
+        cr_assert_eq (zframe_data (zmsg_last (message))[0], i);
+        cr_assert_eq (zframe_size (zmsg_last (message)), i == 0 ? LARGE_BYTES : 1);
+        zmsg_destroy (&message);
+    }
+    free (data);
+    peer_sockets_destroy (&sockets);
+    send_window_destroy (&whole);
+    zsock_destroy (&router);
+}
