@@ -25,7 +25,7 @@ struct ring {
     snapshot_t table; /* our own copy, without the slots */
     seat_t *seats;    /* of the members, sorted by node */
     slot_t *slots;    /* partition * n + slot; vacant if it has no row or its owner is gone */
-    named_t *named;   /* likewise, as the rows were written */
+    named_t *named;   /* likewise, as the rows were written; NULL if no member is gone */
     uint64_t *gone;   /* members that have left or were removed, sorted */
     size_t gone_count;
     sight_t *sights;   /* of each member, in the order of the rows */
@@ -58,6 +58,8 @@ static void s_put (ring_t *self, const slot_t *row)
 {
     size_t i = (size_t) row->partition * self->table.charter.n + row->slot;
     self->slots[i] = *row;
+    if (self->named == NULL)
+        return;
     self->named[i] = (named_t){.owner = row->owner, .pending = row->pending};
     if (bsearch (&row->owner, self->gone, self->gone_count, sizeof *self->gone, s_by_id) != NULL)
         self->slots[i].owner = self->slots[i].pending = 0;
@@ -69,7 +71,8 @@ static bool s_place (ring_t *self, const slot_list_t *rows)
     const charter_t *charter = &self->table.charter;
     size_t count = (size_t) charter->partitions * charter->n;
     self->slots = memory_new (count, sizeof *self->slots);
-    self->named = memory_new (count, sizeof *self->named);
+    if (self->gone_count > 0)
+        self->named = memory_new (count, sizeof *self->named);
     for (size_t i = 0; i < count; i++) {
         self->slots[i].partition = (uint32_t) (i / charter->n);
         self->slots[i].slot = (uint8_t) (i % charter->n);
@@ -336,9 +339,11 @@ void ring_rows (const ring_t *self, uint32_t partition, slot_list_t *rows)
     for (uint8_t slot = 0; slot < n; slot++) {
         if (ring_slot (self, partition, slot)->version == 0)
             continue;
-        const named_t *named = &self->named[(size_t) partition * n + slot];
         slot_t *row = &rows->items[rows->count++];
         *row = *ring_slot (self, partition, slot);
+        if (self->named == NULL)
+            continue;
+        const named_t *named = &self->named[(size_t) partition * n + slot];
         row->owner = named->owner;
         row->pending = named->pending;
     }

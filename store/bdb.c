@@ -39,6 +39,8 @@
 
 #define LOG_BUFFER_BYTES (1024u * 1024)
 #define CACHE_BYTES_LEAST (1024u * 1024)
+#define GROWING_CACHE_BYTES (256u << 20)
+#define FIRST_MUTEXES 1024u
 #define CHECKPOINT_BYTES (48u * 1024 * 1024) /* 7 to 10 ms of recovery each MiB */
 #define FILE_MODE 0640
 
@@ -291,6 +293,10 @@ static int s_environment_set (DB_ENV *env, bdb_t *self)
         error = env->set_lg_bsize (env, LOG_BUFFER_BYTES);
     if (!error)
         error = env->set_lg_max (env, LOG_FILES_BYTES);
+    /* By default, a mutex for each page is made at the start: 4 MB for a cache of 64. A large cache
+     * keeps that default, because a request would wait while its mutexes grow by half. */
+    if (!error && cache <= GROWING_CACHE_BYTES)
+        error = env->mutex_set_init (env, FIRST_MUTEXES);
     return error;
 }
 

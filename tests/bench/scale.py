@@ -32,7 +32,7 @@ REQUEST_SECONDS = 10
 BATCH = 64
 VALUE = bytes(100)
 COLUMNS = ("nodes", "ready, s", "idle, % of a core", "put, µs of all nodes", "PSS, MB", "RSS, MB",
-           "killed", "known by all, s", "puts meanwhile", "failed", "lost")
+           "PSS under load, MB", "killed", "known by all, s", "puts meanwhile", "failed", "lost")
 
 
 class Node:
@@ -150,6 +150,7 @@ def measure(size: int) -> Iterator[object]:
         while fill.sent < KEYS:
             fill.batch()
         put_seconds = (cpu_seconds(nodes) - before) / fill.sent
+        loaded = sum(node.megabytes("Pss") for node in nodes) / size
         time.sleep(SETTLE_SECONDS)
         began, before = time.monotonic(), cpu_seconds(nodes)
         time.sleep(SECONDS)
@@ -157,6 +158,7 @@ def measure(size: int) -> Iterator[object]:
         yield f"{1e6 * put_seconds:.0f}"
         for kind in "Pss", "Rss":
             yield f"{sum(node.megabytes(kind) for node in nodes) / size:.0f}"
+        yield f"{loaded:.0f}"
 
         killed = size // 10
         yield killed
