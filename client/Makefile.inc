@@ -17,6 +17,7 @@ libclient_a_SOURCES = \
 	%D%/link.c %D%/link.h \
 	%D%/many.c \
 	%D%/node_order.c %D%/node_order.h \
+	%D%/process.c %D%/process.h \
 	%D%/route.c %D%/route.h \
 	%D%/short.c \
 	%D%/tickets.c %D%/tickets.h \

@@ -12,13 +12,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "homes.h"
 #include "value_limit.h"
 #include "envelope.h"
 #include "messages/memory.h"
 #include "node_order.h"
+#include "process.h"
 
 /*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
  *  large overloaded cluster could cause a thousand more requests. */
@@ -62,7 +62,7 @@ static void s_keep_message (char text[CALL_MESSAGE_CHARS], bytes_t message)
 
 void call_begin (cw_client_t *client)
 {
-    pid_t process = getpid ();
+    pid_t process = process_id ();
     if (process == client->process)
         return;
     client->process = process;

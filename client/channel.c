@@ -2,6 +2,7 @@
 #include "channel.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <netdb.h>
 #include <netinet/tcp.h>
 #include <stdio.h>
@@ -28,8 +29,11 @@
 #define IDLE_S 10
 #define PROBE_S 2
 #define PROBES 3
+/*  The time-out of a blocking recv. The kernel may round it up, so shorter waits use poll. */
+#define RECEIVE_MS 200u
 /*  Minimum size of the receive buffer. */
 #define ROOM_BYTES 16384u
+#define SEND_FLAGS (MSG_NOSIGNAL | MSG_DONTWAIT)
 
 struct channel {
     char *host;
@@ -39,6 +43,7 @@ struct channel {
     size_t addresses;     /* number of the host's known addresses */
     int fd;               /* -1: none */
     bool connecting;
+    bool blocks; /* recv can wait, for RECEIVE_MS */
     uint64_t number;
     uint64_t again_ms; /* earliest time of the next attempt */
     uint64_t until_ms; /* deadline of the current attempt */
@@ -190,6 +195,15 @@ static void s_set (int fd, int level, int name, int value)
     setsockopt (fd, level, name, &value, sizeof value); /* a failure only costs speed */
 }
 
+/*  From here on, only calls without MSG_DONTWAIT block, for RECEIVE_MS at most. */
+static void s_established (channel_t *self)
+{
+    const struct timeval timeout = {.tv_usec = RECEIVE_MS * 1000L};
+    self->connecting = false;
+    self->blocks = setsockopt (self->fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout) == 0 &&
+                   fcntl (self->fd, F_SETFL, 0) == 0;
+}
+
 static void s_connect (channel_t *self, uint64_t now_ms)
 {
     struct sockaddr_storage address;
@@ -214,7 +228,9 @@ static void s_connect (channel_t *self, uint64_t now_ms)
     self->number++;
     self->until_ms = now_ms + self->try_ms;
     self->connecting = connect (fd, (const struct sockaddr *) &address, sizeof address) != 0;
-    if (self->connecting && errno != EINPROGRESS && errno != EINTR)
+    if (!self->connecting)
+        s_established (self);
+    else if (errno != EINPROGRESS && errno != EINTR)
         s_next_address (self, s_explain (errno));
 }
 
@@ -230,14 +246,14 @@ static void s_check_connected (channel_t *self, uint64_t now_ms)
     } else if (getsockopt (self->fd, SOL_SOCKET, SO_ERROR, &error, &size) != 0 || error != 0)
         s_next_address (self, s_explain (error));
     else
-        self->connecting = false;
+        s_established (self);
 }
 
 void channel_flush (channel_t *self)
 {
     while (self->fd >= 0 && !self->connecting && self->gone < self->out.size) {
         ssize_t sent =
-            send (self->fd, self->out.data + self->gone, self->out.size - self->gone, MSG_NOSIGNAL);
+            send (self->fd, self->out.data + self->gone, self->out.size - self->gone, SEND_FLAGS);
         if (sent >= 0)
             self->gone += (size_t) sent;
         else if (errno == EAGAIN)
@@ -293,7 +309,7 @@ int channel_write (channel_t *self, bytes_t head, bytes_t body)
         const struct msghdr message = {.msg_iov = parts, .msg_iovlen = 2};
         ssize_t rc;
         do
-            rc = sendmsg (self->fd, &message, MSG_NOSIGNAL);
+            rc = sendmsg (self->fd, &message, SEND_FLAGS);
         while (rc < 0 && errno == EINTR);
         if (rc < 0 && errno != EAGAIN) {
             channel_close (self, s_explain (errno));
@@ -335,20 +351,31 @@ static void s_make_room (channel_t *self, size_t wanted)
         self->in = memory_resize (self->in, self->room = wanted, 1);
 }
 
+/*  Reads once. A signal ends a wait early. */
+static void s_receive (channel_t *self, size_t wanted, int flags)
+{
+    s_make_room (self, wanted);
+    ssize_t got = recv (self->fd, self->in + self->end, self->room - self->end, flags);
+    if (got > 0)
+        self->end += (size_t) got;
+    else if (got == 0 || (errno != EAGAIN && errno != EINTR))
+        channel_close (self, got == 0 ? "the node closed the connection" : s_explain (errno));
+}
+
 bytes_t channel_peek (channel_t *self, size_t wanted)
 {
-    if (self->fd >= 0 && !self->connecting && self->end - self->begin < wanted) {
-        s_make_room (self, wanted);
-        ssize_t got;
-        do
-            got = recv (self->fd, self->in + self->end, self->room - self->end, 0);
-        while (got < 0 && errno == EINTR);
-        if (got > 0)
-            self->end += (size_t) got;
-        else if (got == 0 || errno != EAGAIN)
-            channel_close (self, got == 0 ? "the node closed the connection" : s_explain (errno));
-    }
+    if (self->fd >= 0 && !self->connecting && self->end - self->begin < wanted)
+        s_receive (self, wanted, MSG_DONTWAIT);
     return bytes_view (self->in + self->begin, self->end - self->begin);
+}
+
+void channel_await (channel_t *self, uint64_t most_ms)
+{
+    bool idle = channel_number (self) != 0 && self->out.size == 0 && self->begin == self->end;
+    if (idle && self->blocks && most_ms >= 2 * (uint64_t) RECEIVE_MS)
+        s_receive (self, 1, 0);
+    else
+        channel_wait (self, most_ms);
 }
 
 void channel_take (channel_t *self, size_t size)

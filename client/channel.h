@@ -1,8 +1,8 @@
 /*  channel.h - a TCP connection to one endpoint, which reconnects when it breaks.
  *
- *  A channel runs in the caller's thread. Only channel_wait blocks; the other calls advance
- *  connecting, writing and reading. Bytes that the kernel does not accept are queued for later
- *  calls.
+ *  A channel runs in the caller's thread. Only channel_wait and channel_await block; the other calls
+ *  advance connecting, writing and reading. Bytes that the kernel does not accept are queued for
+ *  later calls.
  */
 #ifndef CARTWHEEL_CHANNEL_H
 #define CARTWHEEL_CHANNEL_H
@@ -34,6 +34,8 @@ struct pollfd channel_pollfd (const channel_t *self);
 void channel_flush (channel_t *self);
 /*  Waits at most `most_ms` for bytes, a connection, or the next attempt to connect. */
 void channel_wait (channel_t *self, uint64_t most_ms);
+/*  The same, if bytes are expected. It may read them too, which saves a system call. */
+void channel_await (channel_t *self, uint64_t most_ms);
 
 /*  Sends `head`, then `body`. Returns -1 if the connection is absent or breaks. */
 int channel_write (channel_t *self, bytes_t head, bytes_t body);

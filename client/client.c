@@ -7,11 +7,11 @@
 #include <string.h>
 #include <sodium.h>
 #include <sys/random.h>
-#include <unistd.h>
 
 #include "homes.h"
 #include "tickets.h"
 #include "messages/memory.h"
+#include "process.h"
 
 #ifndef PACKAGE_VERSION
 #define PACKAGE_VERSION "unreleased"
@@ -79,7 +79,7 @@ static cw_client_t *s_new (const char *endpoints, int timeout_ms, const cw_certi
                            nodes_t nodes)
 {
     cw_client_t *self = memory_new (1, sizeof *self);
-    self->process = getpid ();
+    self->process = process_id ();
     self->timeout_ms = timeout_ms;
     s_random (&self->id, sizeof self->id);
     if (own) {

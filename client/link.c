@@ -14,6 +14,9 @@ typedef enum { RECEIVED_REPLY, RECEIVED_OTHER, RECEIVED_NOTHING } received_t;
 
 /*  link_answer reads at most this many messages, so that a flood cannot delay the caller. */
 #define LINK_LOOK_MESSAGES 16
+/*  So soon after a reply, the link does not check whether the node has closed the connection. The
+ *  news of a close takes about as long to arrive. */
+#define FRESH_US 50u
 
 void link_init (link_t *self, const char *endpoint, const cw_certificate_t *own, const uint8_t *key)
 {
@@ -66,7 +69,8 @@ bool link_connected (link_t *self)
 int link_wait_connected (link_t *self, uint64_t deadline_ms)
 {
     assert (self->zmtp);
-    zmtp_process (self->zmtp);
+    if (clock_now_us () - self->answered_us > FRESH_US)
+        zmtp_process (self->zmtp);
     while (!zmtp_ready (self->zmtp)) {
         uint64_t now_ms = clock_now_ms ();
         if (now_ms >= deadline_ms)
@@ -123,6 +127,7 @@ static link_outcome_t s_await (link_t *self, const uint8_t *id, uint64_t deadlin
         received_t received = s_receive (self, id, frame, late, refused);
         if (received == RECEIVED_REPLY) {
             self->silent = 0;
+            self->answered_us = clock_now_us ();
             return LINK_ANSWERED;
         }
         /* Checked after each message too, so that a flood cannot extend the wait. */
@@ -148,7 +153,7 @@ link_outcome_t link_exchange (link_t *self, bytes_t request, const uint8_t id[LI
         return LINK_UNSENT;
     uint64_t now_ms = clock_now_ms ();
     if (now_ms < deadline_ms) /* a read before the wait would find nothing */
-        zmtp_wait (self->zmtp, deadline_ms - now_ms);
+        zmtp_await (self->zmtp, deadline_ms - now_ms);
     return s_await (self, id, deadline_ms, frame, late, refused);
 }
 

@@ -19,7 +19,8 @@ typedef struct {
     const cw_certificate_t *own; /* with CURVE, the client's; else NULL */
     uint8_t key[CW_KEY_BYTES];   /* with CURVE, the node's public key */
     zmtp_t *zmtp;                /* NULL: it is closed */
-    uint64_t silent; /* number of the connection if its last request timed out; else 0 */
+    uint64_t silent;      /* number of the connection if its last request timed out; else 0 */
+    uint64_t answered_us; /* when the last expected reply arrived */
     /* The background request of link_ask, whose reply may arrive at any time: */
     bool asked;
     uint8_t asked_id[LINK_ID_BYTES];

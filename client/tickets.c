@@ -2,9 +2,9 @@
 #include "tickets.h"
 
 #include <stdlib.h>
-#include <unistd.h>
 
 #include "messages/memory.h"
+#include "process.h"
 
 #define KEPT_COUNT 64u
 
@@ -35,7 +35,7 @@ void tickets_free (cw_client_t *client)
 bytes_t tickets_recall (cw_client_t *client, bytes_t key)
 {
     bytes_t ticket = {0};
-    if (getpid () != client->process)
+    if (process_id () != client->process)
         tickets_free (client);
     for (size_t i = 0; client->tickets && i < KEPT_COUNT; i++) {
         kept_t *kept = &client->tickets->items[i];

@@ -293,6 +293,11 @@ void zmtp_wait (zmtp_t *self, uint64_t most_ms)
     channel_wait (self->channel, most_ms);
 }
 
+void zmtp_await (zmtp_t *self, uint64_t most_ms)
+{
+    channel_await (self->channel, most_ms);
+}
+
 struct pollfd zmtp_pollfd (const zmtp_t *self)
 {
     return channel_pollfd (self->channel);

@@ -39,6 +39,8 @@ uint64_t zmtp_number (const zmtp_t *self);
 const char *zmtp_failure (const zmtp_t *self);
 /*  Waits at most `most_ms` for activity on the connection. */
 void zmtp_wait (zmtp_t *self, uint64_t most_ms);
+/*  The same, if a message is expected. Call zmtp_receive next: a poll would not see it. */
+void zmtp_await (zmtp_t *self, uint64_t most_ms);
 /*  The descriptor and events for the caller's own poll. Call zmtp_process after the poll. */
 struct pollfd zmtp_pollfd (const zmtp_t *self);
 

@@ -31,11 +31,15 @@ EXTRA_PROGRAMS += %D%/coordination %D%/gossip %D%/pump
 %C%_gossip_SOURCES = %D%/gossip.c %D%/crowd.c %D%/crowd.h
 %C%_gossip_LDADD = libsimulator.a libcore.a libmessages.a $(MSGPACK_LIBS) $(XXHASH_LIBS)
 %C%_pump_LDADD = $(node_libraries)
+EXTRA_PROGRAMS += %D%/client_load
+%C%_client_load_LDADD = $(client_libraries)
+CLEANFILES += %D%/client_load$(EXEEXT) %D%/client_before$(EXEEXT)
 EXTRA_PROGRAMS += %D%/space
 %C%_space_LDADD = $(node_libraries)
 CLEANFILES += %D%/space$(EXEEXT)
 EXTRA_DIST += \
 	%D%/antientropy.py \
+	%D%/client.py \
 	%D%/copies.c \
 	%D%/disturbance.py \
 	%D%/fields.py \
@@ -94,6 +98,15 @@ bench-space: %D%/space$(EXEEXT)
 BENCH_REQUESTS = 20000
 bench-coordination: all %D%/coordination$(EXEEXT)
 	$(environment) %D%/coordination$(EXEEXT) $(abs_builddir)/cartwheeld $(BENCH_ROUNDS) $(BENCH_REQUESTS)
+
+# CPU time of the C client for a get. BENCH_LIBRARY=FILE compares it with another libcartwheel.a.
+BENCH_LIBRARY =
+bench-client: all %D%/client_load$(EXEEXT)
+	test -z '$(BENCH_LIBRARY)' || $(CC) $(CFLAGS) -o %D%/client_before$(EXEEXT) \
+		%D%/client_load.$(OBJEXT) '$(BENCH_LIBRARY)' $(client_libraries:%.a=)
+	$(environment) PYTHONPATH='$(abs_srcdir)/client/python' $(PYTHON3) -B $(srcdir)/%D%/client.py \
+		%D%/client_load$(EXEEXT) $$(test -z '$(BENCH_LIBRARY)' || echo %D%/client_before$(EXEEXT))
+.PHONY: bench-client
 
 # The cost of finding a few differences, and the effect of background work and overload on reads.
 # The scripts explain KEYS and SECONDS.

@@ -47,6 +47,7 @@ class Node:
                           f"    gossip = {gossip}\n"
                           f"cluster\n    name = scale\n    seeds = {seed}\n"
                           f"    partitions = {PARTITIONS}\n")
+        self.endpoint = client
         self.log = folder / "log"
         self.client = Client(client, timeout=REQUEST_SECONDS)
         with self.log.open("wb") as log:
