@@ -129,6 +129,13 @@ void push_digest (gossip_t *self, uint64_t node, bytes_t endpoint, bool answer, 
     gossip_send (self, node, endpoint, &message, effects);
 }
 
+/*  Whether this second has an extra greeting. A large cluster as a whole sends one a second,
+ *  because one node has to answer them all. */
+static bool s_greets (gossip_t *self)
+{
+    return rng_below (&self->rng, self->detector.count > ODDS ? self->detector.count : ODDS) == 0;
+}
+
 /*  Greets one of the seeds, other than this node. */
 static void s_greet_seed (gossip_t *self, effects_t *effects)
 {
@@ -183,7 +190,7 @@ static void s_greet_removed (gossip_t *self, bool alone, effects_t *effects)
         if (row->node != 0 && row->state == MEMBER_REMOVED && rng_below (&self->rng, ++seen) == 0)
             chosen = row;
     }
-    if (chosen != NULL && (alone || rng_below (&self->rng, ODDS) == 0))
+    if (chosen != NULL && (alone || s_greets (self)))
         hello_greet (self, chosen->gossip, effects);
 }
 
@@ -199,7 +206,7 @@ void push_beat (gossip_t *self, effects_t *effects)
     if (!pauses)
         s_ask_unheard (self, effects);
     s_greet_down (self, effects);
-    if (alone || rng_below (&self->rng, ODDS) == 0)
+    if (alone || s_greets (self))
         s_greet_seed (self, effects);
     s_greet_removed (self, alone, effects);
 }

@@ -12,6 +12,7 @@
 #include "messages/memory.h"
 
 #define N 3u
+#define SECOND_US 1000000ull
 #define CLUSTER 0xc0ffee
 #define LINK_US 1000u  /* a frame takes so long, or up to twice that */
 #define LOCAL_US 100u  /* from role to role */
@@ -138,13 +139,17 @@ static void s_send (crowd_t *self, face_t *node, effect_t *effect)
         s_die ("a frame is larger than gossip may send");
     letter_t *letter = letter_new (ROLE_GOSSIP);
     letter->frame = buffer_take (&buffer);
+    node->frames++;
     self->counts.frames++;
     self->counts.bytes += letter->frame.size;
     self->counts.bytes_by_type[message->type] += letter->frame.size;
+    uint64_t delay_us = LINK_US + self->frame_us;
+    if (message->type == MESSAGE_probe_reply)
+        delay_us += self->answer_us + node->answer_us;
     if (to == NULL)
         letter_destroy (&letter);
     else
-        s_post (self, to->index, 0, LINK_US + rng_below (&self->rng, LINK_US), letter);
+        s_post (self, to->index, 0, delay_us + rng_below (&self->rng, LINK_US), letter);
 }
 
 /* ---- the other roles of a node, as toys ---- */
@@ -236,13 +241,26 @@ static void s_carry_out (crowd_t *self, face_t *node, effect_t *effect)
         s_die (effect->text);
 }
 
+/*  Lends the shared claim to a first node, or takes it back. */
+static void s_swap_claim (crowd_t *self, face_t *node)
+{
+    gossip_t *gossip = node->core;
+    if (node->index >= self->first)
+        return;
+    claim_t *own = gossip->claim;
+    gossip->claim = self->claim;
+    self->claim = own;
+}
+
 static void s_step (crowd_t *self, face_t *node, event_t event)
 {
     event.now_us = self->now_us;
     event.wall_ms = self->now_us / 1000;
     bool timed = self->counts.steps++ % TIMED == 0;
     uint64_t before_ns = timed ? s_clock_ns () : 0;
+    s_swap_claim (self, node);
     gossip_role.step (node->core, &event, &self->effects);
+    s_swap_claim (self, node);
     self->counts.step_ns += timed ? s_clock_ns () - before_ns : 0;
     self->counts.timed += timed;
     uint64_t wake_us = self->effects.wake_us;
@@ -252,6 +270,8 @@ static void s_step (crowd_t *self, face_t *node, event_t event)
     if (wake_us >= node->alarm_us)
         return;
     node->alarm_us = wake_us > self->now_us ? wake_us : self->now_us + 1;
+    if (self->stall_us > 0)
+        node->alarm_us += rng_below (&self->rng, self->stall_us);
     queue_push (&self->queue, (action_t){.at_us = node->alarm_us,
                                          .kind = ACTION_TICK,
                                          .who = (uint32_t) node->index,
@@ -308,6 +328,23 @@ void crowd_pass (crowd_t *self, uint64_t us)
 void crowd_count_anew (crowd_t *self)
 {
     self->counts = (counts_t){.since_us = self->now_us};
+    for (size_t i = 0; i < self->count; i++)
+        self->nodes[i].frames = 0;
+}
+
+double crowd_busiest (const crowd_t *self)
+{
+    uint64_t most = 0;
+    for (size_t i = 0; i < self->count; i++)
+        most = self->nodes[i].frames > most ? self->nodes[i].frames : most;
+    return (double) most * SECOND_US / (double) (self->now_us - self->counts.since_us);
+}
+
+void crowd_calm (crowd_t *self)
+{
+    crowd_pass (self, 2 * SECOND_US);
+    crowd_hear_all (self);
+    crowd_pass (self, 4 * SECOND_US);
 }
 
 /* ---- life ---- */
@@ -377,6 +414,7 @@ void crowd_destroy (crowd_t **self_p)
         return;
     for (size_t i = 0; i < self->count; i++)
         gossip_role.destroy (&self->nodes[i].core);
+    claim_destroy (&self->claim);
     queue_clear (&self->queue);
     effects_clear (&self->effects);
     message_destroy (&self->ring);
@@ -407,7 +445,24 @@ void crowd_restart (crowd_t *self)
     message_destroy (&ring);
 }
 
+void crowd_kill (crowd_t *self, size_t index)
+{
+    gossip_role.destroy (&self->nodes[index].core);
+}
+
 /* ---- what all know ---- */
+
+bool crowd_detected (const crowd_t *self)
+{
+    for (size_t i = 0; i < self->count; i++) {
+        const gossip_t *gossip = self->nodes[i].core;
+        for (size_t k = 0; gossip != NULL && k < self->count; k++)
+            if (k != i && failure_detector_reachable (&gossip->detector, self->nodes[k].id) !=
+                              (self->nodes[k].core != NULL))
+                return false;
+    }
+    return true;
+}
 
 void crowd_seek (crowd_t *self, uint64_t member, uint64_t version)
 {

@@ -5,10 +5,14 @@
  *  thousand, on the same event queue. A stub answers for the replica, two ms after each `enact`.
  *
  *  The first nodes resume from folders that name each other. Later nodes join by the protocol.
+ *
+ *  The first nodes share one claim (core/claim.h). Each would compute the same one at its start,
+ *  which takes a thousand nodes in one thread minutes.
  */
 #ifndef CARTWHEEL_BENCH_CROWD_H
 #define CARTWHEEL_BENCH_CROWD_H
 
+#include "core/claim.h"
 #include "core/role.h"
 #include "simulator/queue.h"
 
@@ -21,7 +25,9 @@ typedef struct {
     void *core; /* NULL: it does not run */
     uint64_t life;
     uint64_t nonce;
-    uint64_t alarm_us; /* of the tick that is in the queue; UINT64_MAX: none */
+    uint64_t answer_us; /* its answers to probes take so much longer */
+    uint64_t frames;    /* that it sent since crowd_count_anew */
+    uint64_t alarm_us;  /* of the tick that is in the queue; UINT64_MAX: none */
     /* as its newest snapshot says; id 0: there was none */
     uint64_t id;
     uint64_t cluster;
@@ -50,6 +56,10 @@ typedef struct {
     rng_t rng;
     uint64_t now_us;
     counts_t counts;
+    claim_t *claim;
+    uint64_t frame_us;  /* each frame takes so much longer, ... */
+    uint64_t answer_us; /* ... and each answer to a probe this too */
+    uint64_t stall_us;  /* each tick comes late by a random time up to this */
     size_t kept;        /* the node of which this is kept: */
     message_t *ring;    /* its newest snapshot, or NULL */
     message_t *peers;   /* its newest peers, or NULL */
@@ -63,14 +73,22 @@ typedef struct {
 crowd_t *crowd_new (size_t count, uint32_t partitions);
 void crowd_destroy (crowd_t **self_p);
 
+/*  Lets time pass until heartbeats have replaced the first probes. */
+void crowd_calm (crowd_t *self);
 /*  Lets `us` of virtual time pass. */
 void crowd_pass (crowd_t *self, uint64_t us);
 void crowd_count_anew (crowd_t *self);
+/*  The messages a second of the node that sent most since then. */
+double crowd_busiest (const crowd_t *self);
 
 /*  Starts one more node with an empty folder, which joins by the first node. Returns its number. */
 size_t crowd_join (crowd_t *self);
 /*  Ends the process of the kept node, and starts the next one, which has its folder. */
 void crowd_restart (crowd_t *self);
+/*  Ends the process of a node. */
+void crowd_kill (crowd_t *self, size_t index);
+/*  Whether each running node reaches exactly the other running nodes. */
+bool crowd_detected (const crowd_t *self);
 
 /*  From now on it counts who knows a row of the member of at least that version. */
 void crowd_seek (crowd_t *self, uint64_t member, uint64_t version);

@@ -28,12 +28,13 @@
 static const struct {
     size_t nodes;
     uint32_t partitions;
-} s_sizes[] = {{10, 1024}, {100, 1024}, {1000, 1024}, {100, 16384}, {1000, 16384}};
+} s_sizes[] = {{10, 1024}, {100, 1024}, {1000, 1024}, {100, 16384}};
 
 /*  What there is to print of one size. */
 typedef struct {
     double rest_bytes;  /* that a node sends in a second */
     double rest_frames; /* likewise */
+    double most_frames; /* of the node that sends most */
     double rest_steps;  /* of a node in a second */
     double step_us;     /* of the processor, at rest */
     double join_s;      /* from the first member that knows of the change to the last */
@@ -78,6 +79,7 @@ static void s_rest (crowd_t *crowd, row_t *row)
     double seconds = (double) crowd->count * REST_S;
     row->rest_bytes = (double) counts->bytes / seconds;
     row->rest_frames = (double) counts->frames / seconds;
+    row->most_frames = crowd_busiest (crowd);
     row->rest_steps = (double) counts->steps / seconds;
     row->step_us = (double) counts->step_ns / 1000 / (double) counts->timed;
     for (size_t type = 0; getenv ("BENCH_TYPES") != NULL && type < MESSAGE_COUNT; type++)
@@ -141,6 +143,7 @@ static void s_claim (const crowd_t *crowd, uint32_t partitions, row_t *row)
 {
     member_list_t members = crowd_members (crowd->nodes, crowd->count);
     uint64_t *owners = memory_new ((size_t) partitions * N, sizeof *owners);
+    double before_kib = s_heap_kib ();
     claim_t *claim = claim_new (partitions, N);
     members.count = crowd->first;
     double before_s = s_cpu_s ();
@@ -150,6 +153,7 @@ static void s_claim (const crowd_t *crowd, uint32_t partitions, row_t *row)
     before_s = s_cpu_s ();
     claim_follow (claim, &members, owners);
     row->claimed_ms = (s_cpu_s () - before_s) * 1e3;
+    row->gossip_kib += s_heap_kib () - before_kib; /* the nodes of the crowd share theirs */
     claim_destroy (&claim);
     free (owners);
     free (members.items);
@@ -190,9 +194,7 @@ static void s_measure (size_t nodes, uint32_t partitions)
     row_t row = {0};
     double before_kib = s_heap_kib ();
     crowd_t *crowd = crowd_new (nodes, partitions);
-    crowd_pass (crowd, 2 * SECOND);
-    crowd_hear_all (crowd);
-    crowd_pass (crowd, 4 * SECOND); /* until heartbeats have replaced the first probes */
+    crowd_calm (crowd);
     row.gossip_kib = (s_heap_kib () - before_kib) / (double) nodes;
     s_rest (crowd, &row);
     s_join (crowd, &row);
@@ -201,11 +203,12 @@ static void s_measure (size_t nodes, uint32_t partitions)
     s_ring (crowd, &row);
     crowd_destroy (&crowd);
     printf ("| %zu | %u | %.2f | %.2f | %.1f | %.2f | %.1f | %.1f | %.0f | %.1f | %.2f | %.0f | "
-            "%.0f | %.1f | %.2f | %.0f | %.0f | %.0f | %.1f |\n",
+            "%.0f | %.1f | %.2f | %.0f | %.0f | %.0f | %.1f | %.1f |\n",
             nodes, partitions, row.join_s, row.join_settled_s, row.join_bytes / 1024, row.update_s,
             row.update_bytes / 1024, row.rest_bytes / 1024, row.rest_steps, row.step_us,
             row.rest_steps * row.step_us / 1000, row.gossip_kib, row.ring_kib, row.claim_ms,
-            row.claimed_ms, row.follow_us, row.hear_us, row.lookup_ns, row.rest_frames);
+            row.claimed_ms, row.follow_us, row.hear_us, row.lookup_ns, row.rest_frames,
+            row.most_frames);
     fflush (stdout);
 }
 
@@ -214,9 +217,9 @@ int main (int argc, char **argv)
     printf ("| nodes | partitions | join known s | settled s | join KiB | update known s | update "
             "KiB | rest KiB/s | steps/s | us/step | CPU ms/s | gossip KiB | ring KiB | claim ms | "
             "join's claim ms | "
-            "follow us | hear us | lookup ns | rest messages/s |\n");
+            "follow us | hear us | lookup ns | rest messages/s | of the busiest |\n");
     printf ("| --: | --: | --: | --: | --: | --: | --: | --: | --: | --: | --: | --: | --: | --: | "
-            "--: | --: | --: | --: | --: |\n");
+            "--: | --: | --: | --: | --: | --: |\n");
     if (argc == 3) {
         s_measure (strtoul (argv[1], NULL, 10), (uint32_t) strtoul (argv[2], NULL, 10));
         return 0;

@@ -27,4 +27,7 @@ unit_tests += %D%/unit
 	%D%/test_single_node.c \
 	%D%/test_slot_phase.c \
 	%D%/test_timers.c \
-	%D%/test_transfers.c
+	%D%/test_traffic.c \
+	%D%/test_transfers.c \
+	tests/bench/crowd.c
+%C%_unit_LDADD = libsimulator.a $(LDADD)
