@@ -25,6 +25,7 @@ libcore_a_SOURCES += \
 	%D%/neighbours.c %D%/neighbours.h \
 	%D%/placement.c %D%/placement.h \
 	%D%/probe.c %D%/probe.h \
+	%D%/probe_budget.c %D%/probe_budget.h \
 	%D%/push.c %D%/push.h \
 	%D%/removal.c %D%/removal.h \
 	%D%/slot_phase.c %D%/slot_phase.h \

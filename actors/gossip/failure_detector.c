@@ -6,22 +6,14 @@
 
 #include "core/capabilities.h"
 #include "messages/memory.h"
+#include "probe_budget.h"
 
 #define INTERVAL_US 1000000u
-#define SOON_US 250000u
-#define SILENCE_US 5000000u
 #define TIMEOUT_LEAST_US 100000u
 #define TIMEOUT_MOST_US 2000000u
 #define MISSES 3u
 #define STRAIN_MOST 8u
-
-/* In a large cluster: */
-#define DOUBT_US 3500000u /* of silence, before the first probe: TRIES of them end at SILENCE_US */
-#define TRIES 4u
-#define PAUSE_MOST_US 4000000u
-#define REFRESH_US (LIMIT_MESSAGE_AGE_MS * 1000ull / 3) /* a stamp of this age causes a probe */
-#define PRECISION_US 500000u                            /* of the age of a stamp */
-#define PROBE_COST_US 200000u /* the budget grows by one probe in this time */
+#define PRECISION_US 500000u /* of the age of a stamp, in a large cluster */
 
 void failure_detector_init (failure_detector_t *self)
 {
@@ -40,7 +32,7 @@ void failure_detector_clear (failure_detector_t *self)
 
 static uint64_t s_silent_us (const failure_detector_t *self, const watched_peer_t *peer)
 {
-    return peer->since_us + (uint64_t) SILENCE_US * self->strain;
+    return peer->since_us + (uint64_t) PROBE_BUDGET_SILENCE_US * self->strain;
 }
 
 /*  Whether silence can find the peer down: it is up, or its state is not known yet. */
@@ -64,13 +56,7 @@ static bool s_on_demand (const failure_detector_t *self, const watched_peer_t *p
 /*  When there is such a reason. `probe_us` is the earliest time that pause and budget allow. */
 static uint64_t s_demand_us (const failure_detector_t *self, const watched_peer_t *peer)
 {
-    if (peer->wanted || !peer->settled)
-        return peer->probe_us;
-    if (!peer->reachable)
-        return UINT64_MAX;
-    uint64_t due_us = peer->since_us + (uint64_t) DOUBT_US * self->strain;
-    if (peer->stamp_us + REFRESH_US < due_us)
-        due_us = peer->stamp_us + REFRESH_US;
+    uint64_t due_us = probe_budget_reason_us (self, peer);
     return due_us > peer->probe_us ? due_us : peer->probe_us;
 }
 
@@ -281,7 +267,9 @@ static void s_sign (failure_detector_t *self, watched_peer_t *peer, stamp_t sign
         uint64_t possible_ms = (now_us - peer->stamp_us + PRECISION_US) / 1000;
         peer->wanted |= !peer->reachable || sign.clock_ms - peer->stamp.clock_ms > possible_ms;
         s_restamp (peer, sign.clock_ms, now_us);
-        bool owes = peer->vague || peer->probed_us > peer->newest_us;
+        bool slow =
+            peer->delay_us > PROBE_BUDGET_TIMELY_US && now_us - peer->probed_us < peer->delay_us;
+        bool owes = peer->vague || (peer->probed_us > peer->newest_us && !slow);
         if (peer->reachable && !owes && peer->since_us < peer->stamp_us)
             peer->since_us = peer->stamp_us;
     }
@@ -315,7 +303,7 @@ static void s_hasten (failure_detector_t *self, watched_peer_t *peer, uint64_t n
     if (nonce != peer->stranger)
         peer->tries = 0;
     peer->stranger = nonce;
-    if (peer->tries >= 2 * TRIES || peer->probe_us <= now_us ||
+    if (peer->tries >= 2 * PROBE_BUDGET_TRIES || peer->probe_us <= now_us ||
         now_us - peer->probed_us < (uint64_t) TIMEOUT_LEAST_US << peer->tries / 2)
         return;
     peer->tries++;
@@ -358,6 +346,7 @@ bool failure_detector_answer (failure_detector_t *self, uint64_t node, const ori
     watched_peer_t *peer = s_find (self, node);
     if (peer == NULL || sent_us == 0 || sent_us > now_us || !s_counts (peer, origin, sent_us))
         return false;
+    probe_budget_answered (self, peer, now_us - sent_us, now_us);
     for (size_t i = 0; i < FAILURE_DETECTOR_PROBES; i++) {
         if (peer->sent_us[i] != sent_us)
             continue;
@@ -371,7 +360,8 @@ bool failure_detector_answer (failure_detector_t *self, uint64_t node, const ori
         }
         if (fresh || peer->stamp_us < sent_us) /* this also takes out the drift of the clocks */
             peer->stamp_us = sent_us;
-        rtt_answer (&peer->rtt, now_us - sent_us);
+        peer->delay_us = now_us - sent_us;
+        rtt_answer (&peer->rtt, peer->delay_us);
         if (sent_us > peer->newest_us)
             peer->newest_us = sent_us;
         peer->since_us = now_us;
@@ -420,8 +410,8 @@ static void s_probe (watched_peer_t *peer, uint64_t now_us, const probe_t *said,
  *  open yet. */
 static uint64_t s_interval (const watched_peer_t *peer, uint64_t now_us)
 {
-    bool soon = !peer->reachable && now_us - peer->since_us < SILENCE_US;
-    return soon ? SOON_US : INTERVAL_US;
+    bool soon = !peer->reachable && now_us - peer->since_us < PROBE_BUDGET_SILENCE_US;
+    return soon ? PROBE_BUDGET_SOON_US : INTERVAL_US;
 }
 
 static uint64_t s_timeout (const failure_detector_t *self, const watched_peer_t *peer)
@@ -449,49 +439,51 @@ void failure_detector_accuse (failure_detector_t *self, uint64_t node, uint64_t 
     s_appoint (self, peer);
 }
 
-/*  Takes one probe from the budget, which holds TRIES for each peer. False: none is left. */
-static bool s_spend (failure_detector_t *self, uint64_t now_us)
+static void s_try (failure_detector_t *self, watched_peer_t *peer, uint64_t now_us,
+                   const probe_t *said, effects_t *effects)
 {
-    if (self->budget_us < now_us)
-        self->budget_us = now_us;
-    if (self->budget_us - now_us >= (uint64_t) self->count * TRIES * PROBE_COST_US)
+    uint64_t silent_us = s_silent_us (self, peer);
+    s_probe (peer, now_us, said, effects);
+    peer->probe_us = now_us + probe_budget_pause_us (self, peer);
+    peer->tries++;
+    self->vain++;
+    peer->wanted = peer->wanted && peer->tries < PROBE_BUDGET_TRIES;
+    if (s_awaited (peer) && peer->tries > PROBE_BUDGET_TRIES && silent_us < peer->probe_us)
+        peer->probe_us = silent_us;
+}
+
+bool failure_detector_ask_overdue (failure_detector_t *self, uint64_t now_us, const probe_t *said,
+                                   effects_t *effects)
+{
+    watched_peer_t *chosen = NULL;
+    for (size_t i = 0; i < self->count; i++) {
+        watched_peer_t *peer = &self->items[i];
+        bool pauses = (!peer->reachable || peer->tries >= PROBE_BUDGET_TRIES) &&
+                      now_us - peer->probed_us < PROBE_BUDGET_PAUSE_MOST_US;
+        if (s_on_demand (self, peer) && probe_budget_reason_us (self, peer) <= now_us && !pauses &&
+            (chosen == NULL || peer->since_us < chosen->since_us))
+            chosen = peer;
+    }
+    if (chosen == NULL)
         return false;
-    self->budget_us += PROBE_COST_US;
+    s_try (self, chosen, now_us, said, effects);
+    s_appoint (self, chosen);
     return true;
 }
 
-/*  The pause after a probe doubles with every second try. A slow peer or node makes it longer. */
-static uint64_t s_pause (const failure_detector_t *self, const watched_peer_t *peer)
-{
-    unsigned doublings = peer->tries / 2 < TRIES ? peer->tries / 2 : TRIES;
-    uint64_t pause_us = ((uint64_t) SOON_US << doublings) * self->strain;
-    if (pause_us < peer->rtt.mean_us)
-        pause_us = peer->rtt.mean_us;
-    return pause_us < PAUSE_MOST_US ? pause_us : PAUSE_MOST_US;
-}
-
-/*  There is a reason to probe the peer. The budget only delays finding a peer down: it never keeps
- *  a peer down, or a stamp useless. */
+/*  There is a reason to probe the peer. */
 static void s_demand (failure_detector_t *self, watched_peer_t *peer, uint64_t now_us,
                       const probe_t *said, effects_t *effects)
 {
-    uint64_t silent_us = s_silent_us (self, peer);
-    if (s_awaited (peer) && peer->tries >= TRIES && now_us >= silent_us) {
+    if (s_awaited (peer) && peer->tries >= PROBE_BUDGET_TRIES &&
+        now_us >= s_silent_us (self, peer)) {
         s_turn (self, peer, false);
         return;
     }
-    if (peer->reachable && !peer->wanted && !s_spend (self, now_us)) {
-        /* A peer that was probed in vain comes first. All others wake this node together. */
-        uint64_t step_us = peer->tries > 0 ? SOON_US : INTERVAL_US;
-        peer->probe_us = now_us - now_us % step_us + step_us;
-        return;
-    }
-    s_probe (peer, now_us, said, effects);
-    peer->probe_us = now_us + s_pause (self, peer);
-    peer->tries++;
-    peer->wanted = peer->wanted && peer->tries < TRIES;
-    if (s_awaited (peer) && peer->tries > TRIES && silent_us < peer->probe_us)
-        peer->probe_us = silent_us;
+    if (probe_budget_spend (self, peer, now_us))
+        s_try (self, peer, now_us, said, effects);
+    else
+        peer->probe_us = probe_budget_retry_us (self, peer, now_us);
 }
 
 /*  Does what is due for one peer. */

@@ -6,7 +6,7 @@
  *
  *  Up to LIMIT_MESH_COUNT members, each gets a probe each second. In a larger cluster a heartbeat
  *  that others pass on (probe.h) ends the silence too, unless the peer owes this node an answer. A
- *  silent peer gets 4 probes before it is down. Those probes have a budget, and ever longer pauses.
+ *  silent peer gets 4 probes before it is down. Those probes have a budget (probe_budget.h).
  *
  *  A slow node must not accuse others (Lifeguard, Dadgar et al. 2017). A delay of this node is not
  *  counted as silence of its peers, and doubles the time-outs, up to 8 times.
@@ -20,12 +20,6 @@
 #include "core/effects.h"
 #include "core/rtt.h"
 #include "cluster_state.h"
-
-/*  The cost of late answers. In a small cluster a known process gets one probe a second, however
- *  late it answers. In a large cluster an answer may take 3.5 s, less the age of the peer's last
- *  heartbeat, at no cost. After that it cannot be told from a lost frame, and one lost frame must
- *  not make a peer down at 5 s. So up to 4 more probes follow. The budget limits them to 5 a second
- *  on average, and a node of a cluster of ten sends more. */
 
 #define FAILURE_DETECTOR_PROBES 8
 
@@ -57,10 +51,12 @@ typedef struct {
     rtt_t rtt;
     uint64_t stranger; /* the nonce in the last frame that was not from the process of `stamp` */
     unsigned tries;    /* probes on demand, or brought forward, since its last answer */
+    uint64_t tardy_us; /* when its last late answer came; 0: never */
     /* These matter in a large cluster only. */
-    stamp_t said; /* when it reported `data`, `refuses`, `capabilities` and `wall_ms` */
-    bool vague;   /* all answers of its process were late: `stamp_us` may be too early */
-    bool wanted;  /* there is a reason for a probe, other than silence */
+    stamp_t said;      /* when it reported `data`, `refuses`, `capabilities` and `wall_ms` */
+    uint64_t delay_us; /* of its last answer; if that was late, it owes the next one as late */
+    bool vague;        /* all answers of its process were late: `stamp_us` may be too early */
+    bool wanted;       /* there is a reason for a probe, other than silence */
 } watched_peer_t;
 
 typedef struct {
@@ -74,6 +70,10 @@ typedef struct {
     size_t with_data;    /* that have `data`, */
     size_t unheard;      /* that are not `heard` */
     uint64_t budget_us;  /* when the budget of probes is full again */
+    uint64_t timely_us;  /* when the last timely answer of any peer came, ... */
+    uint64_t tardy_us;   /* ... and the last late one; 0: never */
+    uint64_t delay_us;   /* of the last answer */
+    unsigned vain;       /* probes on demand since the last timely answer */
 } failure_detector_t;
 
 void failure_detector_init (failure_detector_t *self);
@@ -139,6 +139,11 @@ void failure_detector_ask (failure_detector_t *self, uint64_t node, uint64_t now
 /*  A request of this node to the peer timed out. `said` is what a probe reports about this node. */
 void failure_detector_accuse (failure_detector_t *self, uint64_t node, uint64_t now_us,
                               const probe_t *said, effects_t *effects);
+
+/*  Of the peers that need a probe, probes the one with the longest silence. Returns whether there
+ *  is one. */
+bool failure_detector_ask_overdue (failure_detector_t *self, uint64_t now_us, const probe_t *said,
+                                   effects_t *effects);
 
 /*  A step of this node was late by so much. */
 void failure_detector_late (failure_detector_t *self, uint64_t late_us, uint64_t now_us);

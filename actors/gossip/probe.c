@@ -8,6 +8,7 @@
 #include "core/release.h"
 #include "messages/memory.h"
 #include "neighbours.h"
+#include "probe_budget.h"
 #include "push.h"
 
 #define EXCHANGES 2u    /* of heartbeats, that a node begins each second */
@@ -64,27 +65,30 @@ static heartbeat_list_t s_heartbeats (const failure_detector_t *detector)
     return list;
 }
 
-/*  Probes up to `most` random neighbours that exchange heartbeats (`up`), or peers that are
- *  down. */
-static void s_ask_some (gossip_t *self, size_t most, bool up, const probe_t *said,
-                        effects_t *effects)
+/*  Probes up to `most` random neighbours that exchange heartbeats (`up`), or peers that are down.
+ *  Returns how many. */
+static size_t s_ask_some (gossip_t *self, size_t most, bool up, const probe_t *said,
+                          effects_t *effects)
 {
     uint64_t *nodes = memory_new (self->detector.count, sizeof *nodes);
     size_t count = 0;
     for (size_t i = 0; i < self->detector.count; i++) {
         const watched_peer_t *peer = &self->detector.items[i];
-        bool fits = up ? (peer->capabilities & CAPABILITY_HEARTBEATS) != 0 : peer->settled;
+        bool fits = up ? (peer->capabilities & CAPABILITY_HEARTBEATS) != 0
+                       : peer->settled && !probe_budget_tardy (peer, self->now_us);
         if (peer->reachable == up && fits)
             nodes[count++] = peer->node;
     }
     if (up)
         count = neighbours_select (self->node, self->detector.count, nodes, count);
-    for (; most > 0 && count > 0; most--) {
+    size_t asked = 0;
+    for (; asked < most && count > 0; asked++) {
         size_t chosen = (size_t) rng_below (&self->rng, count);
         failure_detector_ask (&self->detector, nodes[chosen], self->now_us, said, effects);
         nodes[chosen] = nodes[--count];
     }
     free (nodes);
+    return asked;
 }
 
 void probe_beat (gossip_t *self, effects_t *effects)
@@ -92,9 +96,15 @@ void probe_beat (gossip_t *self, effects_t *effects)
     if (!failure_detector_large (&self->detector))
         return;
     probe_t said = s_said (self);
-    s_ask_some (self, 1, false, &said, effects);
+    size_t left = EXCHANGES + (self->detector.count > MANY_PEERS);
+    bool rations = probe_budget_rations (&self->detector, self->now_us);
+    if (!rations)
+        s_ask_some (self, 1, false, &said, effects);
     said.heartbeats = s_heartbeats (&self->detector);
-    s_ask_some (self, EXCHANGES + (self->detector.count > MANY_PEERS), true, &said, effects);
+    if (rations && (failure_detector_ask_overdue (&self->detector, self->now_us, &said, effects) ||
+                    s_ask_some (self, 1, false, &said, effects) > 0))
+        left--;
+    s_ask_some (self, left, true, &said, effects);
     free (said.heartbeats.items);
 }
 

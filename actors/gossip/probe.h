@@ -15,7 +15,9 @@
 
 /*  Sends the probes that are due. */
 void probe_tick (gossip_t *self, effects_t *effects);
-/*  Each second, in a large cluster: exchanges heartbeats, and probes one member that is down. */
+/*  Each second, in a large cluster: exchanges heartbeats, and probes one member that is down.
+ *  If this node rations its probes (probe_budget.h), an overdue or down member takes the place
+ *  of one exchange. */
 void probe_beat (gossip_t *self, effects_t *effects);
 /*  Sends a probe to this member at once. */
 void probe_ask (gossip_t *self, uint64_t node, effects_t *effects);

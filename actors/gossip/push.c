@@ -7,11 +7,13 @@
 #include "exclusion.h"
 #include "hello.h"
 #include "neighbours.h"
+#include "probe_budget.h"
 #include "core/ring.h"
 
 #define PUSHES 3
 #define ODDS 10        /* one second in so many has these extra greetings */
 #define ANYWHERE_S 30u /* one second in so many, any member may get news */
+#define LAG_TURNS 6u   /* a lagging node greets a down member once in so many seconds */
 #define SECOND_US 1000000u
 #define MEMBERS_MOST 1024u     /* rows in a message: within LIMIT_GOSSIP_FRAME_BYTES */
 #define ROW_PAUSE_US 250u      /* for each slot row that a digest called for, ... */
@@ -165,11 +167,13 @@ static void s_ask_unheard (gossip_t *self, effects_t *effects)
 }
 
 /*  Greets members that are down. One may be back with an empty folder, while all its seeds are
- *  down. */
-static void s_greet_down (gossip_t *self, effects_t *effects)
+ *  down. A member that answers late needs no greeting. */
+static void s_greet_down (gossip_t *self, size_t most, effects_t *effects)
 {
     bool *marked = memory_new (self->detector.count, sizeof *marked);
-    for (size_t greeted = 0; greeted < PUSHES; greeted++) {
+    for (size_t i = 0; i < self->detector.count; i++)
+        marked[i] = probe_budget_tardy (&self->detector.items[i], self->now_us);
+    for (size_t greeted = 0; greeted < most; greeted++) {
         const watched_peer_t *peer = s_pick (self, WHO_DOWN, marked);
         if (peer == NULL)
             break;
@@ -199,13 +203,20 @@ void push_beat (gossip_t *self, effects_t *effects)
     const watched_peer_t *peer = s_pick (self, WHO_REACHABLE, NULL);
     if (peer == NULL)
         peer = s_pick (self, WHO_NEW, NULL);
-    bool alone = peer == NULL;
+    bool lags = probe_budget_lags (&self->detector, self->now_us);
+    bool alone = peer == NULL && !lags;
     bool pauses = self->now_us < self->digest_us;
+    size_t greetings = PUSHES;
+    if (lags) { /* a greeting causes three messages, and takes the place of three digests */
+        uint64_t turn = self->now_us / GOSSIP_SECOND_US % LAG_TURNS;
+        greetings = turn == 0;
+        pauses |= turn < 3 && s_pick (self, WHO_DOWN, NULL) != NULL;
+    }
     if (peer != NULL && peer->heard && !pauses)
         push_digest (self, peer->node, bytes_view (NULL, 0), false, effects);
     if (!pauses)
         s_ask_unheard (self, effects);
-    s_greet_down (self, effects);
+    s_greet_down (self, greetings, effects);
     if (alone || s_greets (self))
         s_greet_seed (self, effects);
     s_greet_removed (self, alone, effects);

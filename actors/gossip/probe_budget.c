@@ -1,0 +1,113 @@
+/*  probe_budget.c - see probe_budget.h. */
+#include "probe_budget.h"
+
+#define DOUBT_US 3500000u /* of silence, before the first probe: the last one ends at 5 s */
+#define REFRESH_US (LIMIT_MESSAGE_AGE_MS * 1000ull / 3) /* a stamp of this age causes a probe */
+
+#define COST_US 200000u   /* the budget grows by one probe in this time */
+#define RETRY_US 1000000u /* for a probe that the budget refused */
+#define LAG_US 1500000u   /* without a timely answer: more than a round of probes */
+#define VAIN_MOST 32u
+#define HOPS 4u /* a heartbeat ages on its way by up to so many delays of an answer */
+
+/* ---- late answers ---- */
+
+void probe_budget_answered (failure_detector_t *self, watched_peer_t *peer, uint64_t delay_us,
+                            uint64_t now_us)
+{
+    self->delay_us = delay_us;
+    if (delay_us <= PROBE_BUDGET_TIMELY_US) {
+        self->timely_us = now_us;
+        self->vain = 0;
+    } else
+        self->tardy_us = peer->tardy_us = now_us;
+}
+
+bool probe_budget_lags (const failure_detector_t *self, uint64_t now_us)
+{
+    return self->tardy_us > self->timely_us && now_us - self->timely_us >= LAG_US &&
+           now_us - self->tardy_us < PROBE_BUDGET_SILENCE_US;
+}
+
+bool probe_budget_rations (const failure_detector_t *self, uint64_t now_us)
+{
+    bool unanswered =
+        self->vain >= VAIN_MOST && now_us - self->timely_us >= PROBE_BUDGET_SILENCE_US + LAG_US;
+    return unanswered || probe_budget_lags (self, now_us);
+}
+
+bool probe_budget_tardy (const watched_peer_t *peer, uint64_t now_us)
+{
+    return peer->tardy_us != 0 && now_us - peer->tardy_us < PROBE_BUDGET_SILENCE_US;
+}
+
+/* ---- probes on demand ---- */
+
+static uint64_t s_doubt_us (const failure_detector_t *self, const watched_peer_t *peer)
+{
+    return peer->since_us + (uint64_t) DOUBT_US * self->strain;
+}
+
+/*  From when on the delay of answers does not explain the peer's silence. */
+static uint64_t s_missing_us (const failure_detector_t *self, const watched_peer_t *peer)
+{
+    return s_doubt_us (self, peer) + HOPS * self->delay_us;
+}
+
+uint64_t probe_budget_reason_us (const failure_detector_t *self, const watched_peer_t *peer)
+{
+    if (peer->wanted || !peer->settled)
+        return 0;
+    if (!peer->reachable)
+        return UINT64_MAX;
+    /* A timely answer ages its heartbeats a little too. */
+    uint64_t delay_us =
+        self->delay_us < PROBE_BUDGET_TIMELY_US ? self->delay_us : PROBE_BUDGET_TIMELY_US;
+    uint64_t due_us = s_doubt_us (self, peer) + 2 * delay_us;
+    return peer->stamp_us + REFRESH_US < due_us ? peer->stamp_us + REFRESH_US : due_us;
+}
+
+/*  The budget holds all tries for each peer. */
+static bool s_take (failure_detector_t *self, uint64_t now_us)
+{
+    if (self->budget_us < now_us)
+        self->budget_us = now_us;
+    if (self->budget_us - now_us >= (uint64_t) self->count * PROBE_BUDGET_TRIES * COST_US)
+        return false;
+    self->budget_us += COST_US;
+    return true;
+}
+
+/*  With timely answers the budget only delays finding a peer down: it never keeps a peer down, or a
+ *  stamp useless. A new member or process needs a probe however late answers come. */
+bool probe_budget_spend (failure_detector_t *self, const watched_peer_t *peer, uint64_t now_us)
+{
+    if (!probe_budget_rations (self, now_us))
+        return !peer->reachable || peer->wanted || s_take (self, now_us);
+    bool unknown = peer->stranger != 0 && peer->stranger != peer->stamp.nonce;
+    if (!peer->settled || (peer->wanted && unknown && peer->tries == 0))
+        return true;
+    return peer->reachable && probe_budget_lags (self, now_us) &&
+           now_us >= s_missing_us (self, peer) && s_take (self, now_us);
+}
+
+uint64_t probe_budget_retry_us (const failure_detector_t *self, const watched_peer_t *peer,
+                                uint64_t now_us)
+{
+    /* A peer that was probed in vain comes first. All others wake this node together. */
+    uint64_t step_us = peer->tries > 0 ? PROBE_BUDGET_SOON_US : RETRY_US;
+    uint64_t retry_us = now_us - now_us % step_us + step_us;
+    uint64_t missing_us = s_missing_us (self, peer);
+    return missing_us > now_us && missing_us < retry_us ? missing_us : retry_us;
+}
+
+uint64_t probe_budget_pause_us (const failure_detector_t *self, const watched_peer_t *peer)
+{
+    unsigned doublings = peer->tries / 2;
+    if (doublings > PROBE_BUDGET_TRIES)
+        doublings = PROBE_BUDGET_TRIES;
+    uint64_t pause_us = ((uint64_t) PROBE_BUDGET_SOON_US << doublings) * self->strain;
+    if (pause_us < peer->rtt.mean_us)
+        pause_us = peer->rtt.mean_us;
+    return pause_us < PROBE_BUDGET_PAUSE_MOST_US ? pause_us : PROBE_BUDGET_PAUSE_MOST_US;
+}
