@@ -72,8 +72,8 @@ static inline slot_t *rig_slot (const rig_t *rig, uint32_t partition, uint8_t sl
 static inline bool rig_owns (const rig_t *rig, uint64_t node, slot_id_t id)
 {
     bool left = node == 1 && rig->leaves;
-    return (left || rig_slot (rig, id.partition, id.slot)->owner == node) &&
-           !rig->nodes[node].refuses;
+    const slot_t *row = left ? NULL : rig_slot (rig, id.partition, id.slot);
+    return (left || row->owner == node || row->pending == node) && !rig->nodes[node].refuses;
 }
 
 static inline message_t *rig_roots (rig_t *rig, uint64_t node, const roots_t *roots)

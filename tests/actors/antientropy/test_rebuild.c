@@ -120,6 +120,25 @@ Test (rebuild, what_was_found_equal_is_on_our_disk_first)
     rig_close (&rig);
 }
 
+/*  The giver drops its records when the slot is reported as complete. */
+Test (rebuild, a_moving_slot_is_complete_only_after_the_flush)
+{
+    rig_t rig;
+    rig_open (&rig, 1, 1, 2);
+    rig_slot (&rig, 0, 0)->owner = 2;
+    rig_slot (&rig, 0, 0)->pending = 1;
+    for (uint64_t node = 1; node <= 2; node++)
+        fake_fill (&rig.nodes[node], 100);
+    rig.nodes[1].writes = true;
+    rig_start (&rig);
+    s_run (&rig, 10);
+    cr_assert_eq (rig.rebuilt.count, 0);
+    rig.nodes[1].writes = false;
+    s_run (&rig, 5);
+    cr_assert_gt (rig.rebuilt.count, 0);
+    rig_close (&rig);
+}
+
 Test (rebuild, one_that_is_being_rebuilt_itself_is_a_source)
 {
     rig_t rig;
