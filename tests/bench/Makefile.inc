@@ -34,6 +34,8 @@ EXTRA_PROGRAMS += %D%/coordination %D%/gossip %D%/pump
 EXTRA_PROGRAMS += %D%/client_load
 %C%_client_load_LDADD = $(client_libraries)
 CLEANFILES += %D%/client_load$(EXEEXT) %D%/client_before$(EXEEXT)
+EXTRA_PROGRAMS += %D%/stalls
+CLEANFILES += %D%/stalls$(EXEEXT)
 EXTRA_PROGRAMS += %D%/space
 %C%_space_LDADD = $(node_libraries)
 CLEANFILES += %D%/space$(EXEEXT)
@@ -110,7 +112,8 @@ bench-client: all %D%/client_load$(EXEEXT)
 
 # The cost of finding a few differences, and the effect of background work and overload on reads.
 # The scripts explain KEYS and SECONDS.
-bench-antientropy bench-disturbance bench-overload: all %D%/pump$(EXEEXT) %D%/slow.so
+bench-antientropy bench-disturbance bench-overload: all %D%/pump$(EXEEXT) %D%/slow.so \
+		%D%/stalls$(EXEEXT)
 	$(environment) $(PYTHON3) $(srcdir)/%D%/$(@:bench-%=%).py
 
 # One field of 1,000 beside one value of the same bytes.

@@ -10,12 +10,17 @@ Checkpoints are compared with the same write rate between checkpoints, since wri
 cost. Other phases are compared with quiet. A request belongs to the phase in which it was due, so
 its waiting time counts. A tenth of the requests are puts. All go to the two nodes that stay up.
 
+Each table is printed a second time, without the requests that met a stall of the machine (stalls.c).
+That needs root.
+
 Environment: KEYS (100000), SIZE (1000), RATE of requests a second (1000), SECONDS of quiet before
 each kind of work (10), DIFFERENT keys for hints and for anti-entropy (60000), WRITES a second for
 checkpoints (2500), CHECKPOINTS (3), DURABILITY (periodic), CACHE (512MB: all data fits; 64MB: most
 does not) and PAGE (4096) of the store.
 """
+import bisect
 import os
+import subprocess
 import tempfile
 import time
 
@@ -227,13 +232,29 @@ class Bench:
         return figures
 
 
+def unstalled(samples, stalls):
+    """The samples that were not under way in a stall. The requests that queue up in a stall need time
+    too, so it counts half as long again."""
+    begins, ends = [], []
+    for begin, end in sorted(stalls):
+        begins.append(begin)
+        ends.append(max(ends[-1:] + [end + (end - begin) / 2]))
+
+    def met(due, took):
+        before = bisect.bisect(begins, due + took / 1e6)
+        return took < pump.FAILED and before > 0 and ends[before - 1] > due
+    return [sample for sample in samples if not met(*sample)]
+
+
 def main():
     settings = {"limits/hints": "4GB", "repair/interval": 3600, "store/cache": CACHE, "store/page": PAGE}
     with Cluster(3, partitions=PARTITIONS, durability=DURABILITY, interval=1000, settings=settings) as cluster:
         bench = Bench(cluster)
         print(pump.load(cluster.nodes, 0, KEYS, SIZE), flush=True)
         cluster.wait_drained()
-        with tempfile.TemporaryDirectory() as folder:
+        program = os.path.join(os.path.dirname(pump.program()), "stalls")
+        with tempfile.TemporaryDirectory() as folder, tempfile.TemporaryFile() as lines, \
+                subprocess.Popen(program, stdin=subprocess.PIPE, stdout=lines) as watcher:
             reader = pump.Reader(bench.stay, KEYS, RATE, os.path.join(folder, "samples"), SIZE)
             try:
                 bench.phase("quiet", "quiet", bench.quiets)
@@ -247,9 +268,16 @@ def main():
                 puts = pump.samples(reader.put_path())
             finally:
                 reader.process.kill()
+            watcher.communicate()
+            lines.seek(0)
+            stalls = [tuple(map(float, line.split())) for line in lines]
         print("%s; %d keys of %d bytes, %d requests a second, n = 3, r = w = 2, %s" % (said, KEYS, SIZE, RATE, DURABILITY))
         bench.table("reads", reads)
         bench.table("puts", puts)
+        if watcher.returncode == 0:
+            print("without %d stalls of the machine:" % len(stalls))
+            bench.table("reads", unstalled(reads, stalls))
+            bench.table("puts", unstalled(puts, stalls))
 
 
 if __name__ == "__main__":
