@@ -74,6 +74,14 @@ void merkle_change (merkle_t *self, uint32_t partition, uint64_t key_hash, uint6
         (*tree)[s_begin (depth) + merkle_node (self->partitions, depth, key_hash)] ^= change;
 }
 
+void merkle_prefetch (const merkle_t *self, uint32_t partition, uint64_t key_hash)
+{
+    const uint64_t *tree = partition < self->partitions ? self->trees[partition] : NULL;
+    for (unsigned depth = 0; tree != NULL && depth <= self->depth; depth++)
+        __builtin_prefetch (
+            &tree[s_begin (depth) + merkle_node (self->partitions, depth, key_hash)], 1);
+}
+
 void merkle_toggle (merkle_t *self, uint32_t partition, uint64_t key_hash, uint64_t state_hash)
 {
     merkle_change (self, partition, key_hash, merkle_key_hash (key_hash, state_hash));

@@ -42,6 +42,8 @@ void merkle_clear (merkle_t *self);
 void merkle_toggle (merkle_t *self, uint32_t partition, uint64_t key_hash, uint64_t state_hash);
 /*  Applies a XOR of such hashes. All of them belong to keys in the leaf of this key hash. */
 void merkle_change (merkle_t *self, uint32_t partition, uint64_t key_hash, uint64_t change);
+/*  Begins to load the key's nodes into the processor's cache, for a change that follows soon. */
+void merkle_prefetch (const merkle_t *self, uint32_t partition, uint64_t key_hash);
 /*  The hash of a node; 0 if it has no keys. */
 uint64_t merkle_hash (const merkle_t *self, uint32_t partition, unsigned depth, uint32_t node);
 

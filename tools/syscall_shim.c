@@ -86,7 +86,7 @@ pid_t getpid (void)
 /* ---- futexes ---- */
 
 static futex_t s_futexes[FUTEXES_COUNT];
-static _Thread_local bool s_defers;       /* this is an I/O thread of libzmq */
+static _Thread_local bool s_is_io_thread; /* of libzmq: it has called epoll_wait */
 static _Thread_local uint64_t s_deferred; /* a bit for each futex that it has to wake */
 
 static futex_t *s_own_futex (void)
@@ -183,7 +183,7 @@ ssize_t write (int file, const void *data, size_t size)
     if (!self->futex)
         s_pass_on (file);
     futex_t *futex = self->futex; /* again: its reader may have come meanwhile */
-    if (futex && s_defers)
+    if (futex && s_is_io_thread)
         s_deferred |= UINT64_C (1) << (futex - s_futexes);
     else if (futex)
         s_wake (futex);
@@ -286,8 +286,7 @@ typedef struct {
 
 /*  An I/O thread of libzmq has one epoll, and it alone changes the events of its connections. */
 static _Thread_local struct {
-    bool waits; /* the thread has called epoll_wait, ... */
-    int epoll;  /* ... first with this one */
+    int epoll; /* of its first epoll_wait */
     sender_t senders[SENDERS_COUNT];
     size_t count;
 } s_thread;
@@ -324,7 +323,7 @@ static int s_control (int epoll, int operation, int file, struct epoll_event *ev
 int epoll_ctl (int epoll, int operation, int file, struct epoll_event *event)
 {
     s_give_back (file);
-    if (s_thread.waits && s_thread.epoll == epoll) {
+    if (s_is_io_thread && s_thread.epoll == epoll) {
         s_forget_sender (file);
         if (operation == EPOLL_CTL_MOD && s_spare (file, event))
             return 0;
@@ -352,10 +351,9 @@ static int s_guess (struct epoll_event *events, int most)
 int epoll_wait (int epoll, struct epoll_event *events, int most, int timeout_ms)
 {
     NEXT (epoll_wait);
-    if (!s_thread.waits)
+    if (!s_is_io_thread)
         s_thread.epoll = epoll;
-    s_thread.waits = true;
-    s_defers = true;
+    s_is_io_thread = true;
     int count = s_thread.epoll == epoll ? s_guess (events, most) : 0;
     if (count > 0)
         return count;

@@ -13,6 +13,12 @@ void bundle_clear (bundle_t *self)
     *self = (bundle_t){.count = 0};
 }
 
+void bundle_reset (bundle_t *self)
+{
+    buffer_trim (&self->buffer);
+    self->count = 0;
+}
+
 bool bundle_add (bundle_t *self, bytes_t frame)
 {
     if (frame.size > LIMIT_BUNDLED_BYTES ||
@@ -20,10 +26,10 @@ bool bundle_add (bundle_t *self, bytes_t frame)
         return false;
     uint8_t head[HEAD_BYTES] = {MARK};
     bytes_write_number (head + 1, frame.size, SIZE_BYTES);
-    if (self->count++ == 0) {
+    if (self->buffer.capacity == 0)
         buffer_init (&self->buffer, LIMIT_BUNDLE_BYTES);
+    if (self->count++ == 0)
         buffer_append (&self->buffer, head, 1);
-    }
     buffer_append (&self->buffer, head + 1, SIZE_BYTES);
     buffer_append (&self->buffer, frame.data, frame.size);
     return true;

@@ -18,6 +18,8 @@ typedef struct {
 
 /*  Frees its memory, and leaves it empty. */
 void bundle_clear (bundle_t *self);
+/*  Leaves it empty, and keeps its memory. */
+void bundle_reset (bundle_t *self);
 /*  Copies the frame in. False if the frame is over LIMIT_BUNDLED_BYTES, or the bundle is full. */
 bool bundle_add (bundle_t *self, bytes_t frame);
 /*  The message to send: a view, until the bundle changes. */

@@ -280,7 +280,10 @@ static void s_send_bundle (transport_t *self, contact_t *peer)
     if (drop != DROP_COUNT)
         drop_counters_add (self->options.drops, drop, peer->bundle.count,
                            role_name (peer->bundled_for));
-    bundle_clear (&peer->bundle);
+    if (s_is_lazy (self)) /* a buffer for each of many peers would take megabytes */
+        bundle_clear (&peer->bundle);
+    else
+        bundle_reset (&peer->bundle);
 }
 
 void transport_flush_peers (transport_t *self)
