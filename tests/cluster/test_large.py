@@ -84,5 +84,17 @@ class Large(ClusterCase):
         self.check()
 
 
+class FirstConnections(ClusterCase):
+    def test_large_values_wait_for_their_connections(self):
+        """Coordinators connect on demand. The first put of each reaches all owners."""
+        cluster = self.new_cluster(11, seeds=seeds_all, partitions=32, settings={"limits/value": "4MB"})
+        cluster.start()
+        for i, node in enumerate(cluster.nodes):
+            put = {"op": "put", "key": b"%d" % i, "value": os.urandom(3 << 20), "w": 3, "strict": True,
+                   "timeout": 20000}
+            (_, reply), = cluster.bulk(node, [put])
+            self.assertEqual(reply["status"], "ok", reply)
+
+
 if __name__ == "__main__":
     harness.main()
