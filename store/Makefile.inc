@@ -10,6 +10,7 @@ libstore_a_SOURCES = \
 	%D%/diagnosis.c %D%/diagnosis.h \
 	%D%/folder.c %D%/folder.h \
 	%D%/io_error.c %D%/io_error.h \
+	%D%/leaf.h \
 	%D%/log_files.c %D%/log_files.h \
 	%D%/map.c %D%/map.h \
 	%D%/members_file.c %D%/members_file.h \
@@ -19,7 +20,9 @@ libstore_a_SOURCES = \
 	%D%/record.c %D%/record.h \
 	%D%/recovery_check.c %D%/recovery_check.h \
 	%D%/reserve.c %D%/reserve.h \
+	%D%/slabs.c %D%/slabs.h \
 	%D%/store.c %D%/store.h \
+	%D%/stub.c %D%/stub.h \
 	%D%/verify.c %D%/verify.h \
 	%D%/vfs.c %D%/vfs.h \
 	%D%/watermark.c %D%/watermark.h

@@ -7,13 +7,15 @@
 
 #include "messages/memory.h"
 #include "pieces.h"
+#include "stub.h"
 
 #define ROOM_BYTES_LEAST 4096u
 #define ROOM_BYTES_KEPT (1024u * 1024) /* a buffer that grew past this is not kept */
 
-/* A row of STORE_SLOTS, committed with the first piece. Release 0.3.0 would drop pieces as damaged
- * records. It cannot decode this row, and so refuses to start. */
-#define GUARD_KEY "pieces"
+/* A row of STORE_SLOTS, committed with the first stub. Release 0.3.0 would drop stubs and cells as
+ * damaged records. It cannot decode this row, and so refuses to start. */
+#define GUARD_KEY "cells"
+#define GUARD_KEY_PIECES "pieces" /* the same, in a folder with pieces */
 #define GUARD_VALUE "this folder needs Cartwheel 0.4.0 or later"
 
 /*  Memory that Berkeley DB copies a key or a value into. */
@@ -27,24 +29,25 @@ typedef struct {
     DB *db;
     DBC *cursor; /* in the transaction, or NULL */
     uint32_t page_bytes;
-    bool cuts;     /* its values may be in pieces */
+    bool tagged;   /* its entries may be stubs or pieces */
+    slabs_t slabs; /* the cells of its stubs */
     room_t key;    /* read last; PIECES_MOST zeros follow it */
-    bool current;  /* the two fields below still hold for that key */
-    piece_t first; /* the tag of the key's entry */
-    unsigned held; /* entries that were read from there on; the cursor is on the last */
+    bool current;  /* the fields below still hold for that key */
+    bool found;    /* it has an entry; the cursor is on it, unless it has several pieces */
+    piece_t first; /* the entry's tag, if it is a piece */
+    stub_t stub;   /* or if it is a stub; otherwise only the size that was read */
 } btree_t;
 
 struct btrees {
     DB_ENV *env;
     DB_TXN *batch; /* open, or NULL */
     bool changed;  /* the batch holds a change */
-    bool looked;   /* GUARD_KEY was looked up */
-    bool guarded;  /* GUARD_KEY exists: there may be pieces */
+    bool guarded;  /* GUARD_KEY was put since the open */
     btree_t trees[STORE_DATABASES];
     room_t key;    /* of the entry that a cursor has stepped to */
     room_t value;  /* lent to the caller */
     room_t former; /* a value that a write replaces */
-    room_t piece;  /* being read or written */
+    room_t piece;  /* a piece, stub or cell that is being read or written */
 };
 
 /* ---- memory and cursors ---- */
@@ -100,7 +103,7 @@ static int s_cursor_open (btrees_t *self, btree_t *tree)
         error = tree->db->cursor (tree->db, self->batch, &tree->cursor, 0);
     /* Without this flag each call works on a copy of the cursor, to keep its position after an
      * error. That adds a third to the instructions of a get. The flag is in db.h but not in the
-     * manual; DB->get and DB->put set it too, but cannot step to the next piece. */
+     * manual; DB->get and DB->put set it too, but cannot step to the next entry. */
     if (!error)
         tree->cursor->flags |= DBC_TRANSIENT;
     return error;
@@ -111,7 +114,8 @@ static int s_cursor_close (btree_t *tree)
     DBC *cursor = tree->cursor;
     tree->cursor = NULL;
     tree->current = false;
-    return cursor ? cursor->close (cursor) : 0;
+    int error = cursor ? cursor->close (cursor) : 0, other = slabs_close (&tree->slabs);
+    return error ? error : other;
 }
 
 /* ---- reads ---- */
@@ -141,32 +145,56 @@ static int s_move (btrees_t *self, btree_t *tree, uint32_t how, bytes_t sought, 
     }
 }
 
-static piece_t s_tag (const btree_t *tree, bytes_t key, const room_t *room)
+/*  Reads the tag of the entry in a room. */
+static void s_read_tag (btree_t *tree, bytes_t key, const room_t *room)
 {
     bytes_t entry = s_view (room);
-    return tree->cuts && pieces_ambiguous (entry) ? pieces_decode (key, entry) : (piece_t){0};
+    bool tagged = tree->tagged && pieces_ambiguous (entry);
+    tree->first = tagged ? pieces_decode (key, entry) : (piece_t){0};
+    tree->stub = tagged ? stub_decode (entry) : (stub_t){0};
+    if (tree->stub.count == 0)
+        tree->stub.value_bytes = entry.size;
 }
 
-/*  The value in a room, behind the tag of its first piece. */
+/*  The value in a room, behind its tag. */
 static bytes_t s_value (const btree_t *tree, const room_t *room)
 {
-    size_t tag = tree->first.count > 0 ? PIECES_TAG_BYTES : 0;
+    size_t tag = tree->stub.count > 0    ? stub_tag_bytes (&tree->stub)
+                 : tree->first.count > 0 ? PIECES_TAG_BYTES
+                                         : 0;
     return bytes_view (room->data + tag, room->size - tag);
+}
+
+/*  Appends the cells to the stub in `room`. A missing cell ends the value. */
+static int s_gather_cells (btrees_t *self, btree_t *tree, room_t *room)
+{
+    const stub_t *stub = &tree->stub;
+    size_t cell_bytes = slabs_cell_bytes (tree->page_bytes, stub->per_slab);
+    size_t end = stub_tag_bytes (stub) + stub->value_bytes;
+    s_grow (room, room->size + stub->count * cell_bytes);
+    int error = 0;
+    for (unsigned i = 0; i < stub->count && !error; i++) {
+        error = slabs_read (&tree->slabs, self->batch, stub->per_slab, stub->cells[i],
+                            room->data + room->size);
+        room->size += error ? 0 : cell_bytes;
+    }
+    if (room->size > end)
+        room->size = end;
+    return error == DB_NOTFOUND ? 0 : error;
 }
 
 /*  Appends the other pieces of tree->key to the first one in `room`. A missing piece ends the
  *  value. */
-static int s_gather (btrees_t *self, btree_t *tree, room_t *room)
+static int s_gather_pieces (btrees_t *self, btree_t *tree, room_t *room)
 {
-    for (tree->held = 1; tree->held < tree->first.count; tree->held++) {
+    for (unsigned i = 1; i < tree->first.count; i++) {
         int error = s_move (self, tree, DB_NEXT, (bytes_t){0}, tree->page_bytes, &self->piece);
         if (error && error != DB_NOTFOUND)
             return error;
-        bytes_t key = s_piece_key (tree, tree->held);
+        bytes_t key = s_piece_key (tree, i);
         if (error || !bytes_equal (s_view (&self->key), key) ||
-            s_tag (tree, key, &self->piece).index != tree->held) {
-            error =
-                s_move (self, tree, DB_SET, s_piece_key (tree, tree->held - 1), 1, &self->piece);
+            pieces_decode (key, s_view (&self->piece)).index != i) {
+            error = s_move (self, tree, DB_SET, s_piece_key (tree, i - 1), 1, &self->piece);
             return error == DB_NOTFOUND ? DB_VERIFY_BAD : error; /* keys are out of order */
         }
         size_t size = self->piece.size - PIECES_TAG_BYTES;
@@ -177,8 +205,16 @@ static int s_gather (btrees_t *self, btree_t *tree, room_t *room)
     return 0;
 }
 
-/*  Makes a key current, present or not, and reads its value. `most` limits the first entry (0: no
- *  limit). */
+/*  Completes the value of tree->key, whose entry is in `room`. */
+static int s_gather (btrees_t *self, btree_t *tree, room_t *room)
+{
+    if (tree->stub.count > 0)
+        return s_gather_cells (self, tree, room);
+    return tree->first.index == 0 ? s_gather_pieces (self, tree, room) : 0;
+}
+
+/*  Makes a key current, present or not, and reads its value. Unless `most` is 0, it reads only so
+ *  many bytes of the entry. */
 static int s_find (btrees_t *self, btree_t *tree, bytes_t key, size_t most, room_t *room)
 {
     int error = s_cursor_open (self, tree);
@@ -186,20 +222,20 @@ static int s_find (btrees_t *self, btree_t *tree, bytes_t key, size_t most, room
         return error;
     s_set_key (tree, key);
     tree->current = true;
-    tree->first = (piece_t){0};
-    tree->held = 0;
     error = s_move (self, tree, DB_SET, key, most, room);
+    tree->found = !error;
+    if (error)
+        room->size = 0;
+    s_read_tag (tree, key, room);
     if (error)
         return error == DB_NOTFOUND ? 0 : error;
-    tree->first = s_tag (tree, key, room);
-    tree->held = 1;
-    return tree->first.count > 1 && tree->first.index == 0 ? s_gather (self, tree, room) : 0;
+    return most == 0 ? s_gather (self, tree, room) : 0;
 }
 
 /*  Whether the current key has a value. Its entry may be a piece of a shorter key instead. */
 static bool s_present (const btree_t *tree)
 {
-    return tree->held > 0 && tree->first.index == 0;
+    return tree->found && tree->first.index == 0;
 }
 
 int btrees_get (btrees_t *self, store_database_t database, bytes_t key, bytes_t *value)
@@ -212,23 +248,34 @@ int btrees_get (btrees_t *self, store_database_t database, bytes_t key, bytes_t 
     return 0;
 }
 
+/*  Whether the entry that a scan has read belongs to the engine. */
+static bool s_is_hidden (const btrees_t *self, const btree_t *tree, bytes_t key)
+{
+    if (tree == &self->trees[STORE_SLOTS])
+        return bytes_equal (key, bytes_text (GUARD_KEY)) ||
+               bytes_equal (key, bytes_text (GUARD_KEY_PIECES));
+    return tree->tagged && (tree->first.index > 0 || slabs_owns (key));
+}
+
 int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes_t end,
                  size_t prefix, store_visit_fn *visit, void *argument)
 {
     btree_t *tree = &self->trees[database];
-    size_t most = prefix > 0 ? prefix + PIECES_TAG_BYTES : 0;
+    size_t most = prefix > 0 ? prefix + STUB_TAG_BYTES_MOST : 0;
+    bool everything = first.size == 0 && prefix == 0; /* such a scan checks each leaf */
     int error = s_cursor_open (self, tree);
-    tree->current = false;
     for (uint32_t how = first.size > 0 ? DB_SET_RANGE : DB_FIRST; !error; how = DB_NEXT) {
         error = s_move (self, tree, how, first, most, &self->value);
+        if (!error && tree->tagged && !everything && slabs_owns (s_view (&self->key)))
+            error = s_move (self, tree, DB_SET_RANGE, slabs_end (), most, &self->value);
         bytes_t key = s_view (&self->key);
         if (error || (end.size > 0 && bytes_compare (key, end) >= 0))
             break;
-        tree->first = s_tag (tree, key, &self->value);
-        if (tree->first.index > 0 ||
-            (database == STORE_SLOTS && bytes_equal (key, bytes_text (GUARD_KEY))))
+        s_read_tag (tree, key, &self->value);
+        if (s_is_hidden (self, tree, key))
             continue;
-        if (tree->first.count > 1 && self->value.size != most) {
+        bool partial = tree->stub.count > 0 || tree->first.count > 1;
+        if (partial && (prefix == 0 || s_value (tree, &self->value).size < prefix)) {
             s_set_key (tree, key);
             key = s_view (&tree->key);
             error = s_gather (self, tree, &self->value);
@@ -239,7 +286,8 @@ int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes
         if (error || !visit (argument, key, value))
             break;
     }
-    return error == DB_NOTFOUND ? 0 : error;
+    int closing = s_cursor_close (tree); /* it may be on a cell or hole, which a write deletes */
+    return error && error != DB_NOTFOUND ? error : closing;
 }
 
 /* ---- writes ---- */
@@ -249,10 +297,14 @@ static bool s_is_current (const btree_t *tree, bytes_t key)
     return tree->current && bytes_equal (key, s_view (&tree->key));
 }
 
-/*  Makes a key the current one for a write, unless a read has just done so. */
+/*  Makes a key the current one for a write, unless a read has just done so. A quarter of a
+ *  page has the tag, and tells whether the entry overflows. */
 static int s_seek (btrees_t *self, btree_t *tree, bytes_t key)
 {
-    return s_is_current (tree, key) ? 0 : s_find (self, tree, key, PIECES_TAG_BYTES, &self->former);
+    assert (!tree->tagged || !slabs_owns (key));
+    if (s_is_current (tree, key))
+        return 0;
+    return s_find (self, tree, key, tree->page_bytes / 4, &self->former);
 }
 
 /*  Writes one entry: with DB_CURRENT where the cursor is, with DB_KEYLAST after a search. */
@@ -267,7 +319,9 @@ static int s_store (btrees_t *self, btree_t *tree, bytes_t key, bytes_t entry, u
 /*  Deletes the entry under the cursor. It leaves its page when the cursor is closed. */
 static int s_erase (btree_t *tree)
 {
-    int error = tree->cursor->del (tree->cursor, 0);
+    int error = slabs_close (&tree->slabs);
+    if (!error)
+        error = tree->cursor->del (tree->cursor, 0);
     return error ? error : s_cursor_close (tree);
 }
 
@@ -279,7 +333,7 @@ static int s_erase_pieces (btrees_t *self, btree_t *tree, unsigned from, unsigne
         int error = s_cursor_open (self, tree);
         if (!error)
             error = s_move (self, tree, DB_SET, key, PIECES_TAG_BYTES, &self->piece);
-        if (!error && s_tag (tree, key, &self->piece).index == i)
+        if (!error && pieces_decode (key, s_view (&self->piece)).index == i)
             error = s_erase (tree);
         if (error && error != DB_NOTFOUND)
             return error;
@@ -287,93 +341,106 @@ static int s_erase_pieces (btrees_t *self, btree_t *tree, unsigned from, unsigne
     return 0;
 }
 
-/*  The entry for one piece of a value; good until the next read. */
-static bytes_t s_entry (btrees_t *self, bytes_t value, unsigned index, pieces_plan_t plan)
+static int s_free_cells (btrees_t *self, btree_t *tree)
 {
-    if (plan.count == 1 && !pieces_ambiguous (value))
-        return value;
-    uint8_t *data = s_room (&self->piece, PIECES_TAG_BYTES + value.size).data;
-    return pieces_encode (data, value, plan, index);
-}
-
-/*  Overwrites the current key's entries with the first pieces, backwards from the
- *  cursor. */
-static int s_overwrite (btrees_t *self, btree_t *tree, bytes_t value, pieces_plan_t plan)
-{
-    if (tree->held == 0)
-        return s_store (self, tree, s_view (&tree->key), s_entry (self, value, 0, plan),
-                        DB_KEYLAST);
     int error = 0;
-    for (unsigned i = tree->held; i-- > 0 && !error;) {
-        if (i < plan.count)
-            error = s_store (self, tree, s_piece_key (tree, i), s_entry (self, value, i, plan),
-                             DB_CURRENT);
-        if (i > 0 && !error)
-            error = s_move (self, tree, DB_PREV, (bytes_t){0}, 1, &self->piece);
-    }
+    for (unsigned i = 0; i < tree->stub.count && !error; i++)
+        error = slabs_free (&tree->slabs, self->batch, tree->stub.per_slab, tree->stub.cells[i]);
     return error;
 }
 
-/*  Replaces the current key's value. It stays whole if another record has the key of a piece. */
-static int s_replace (btrees_t *self, btree_t *tree, bytes_t value, pieces_plan_t plan)
+/*  The bytes of one cell of a value; good until the next read. */
+static const uint8_t *s_cell (btrees_t *self, const btree_t *tree, const stub_t *stub,
+                              bytes_t value, unsigned index)
 {
-    int error = s_overwrite (self, tree, value, plan);
-    for (unsigned i = tree->held > 0 ? tree->held : 1; i < plan.count && !error; i++) {
-        DBT key = s_lend (s_piece_key (tree, i)), entry = s_lend (s_entry (self, value, i, plan));
-        error = tree->db->put (tree->db, self->batch, &key, &entry, DB_NOOVERWRITE);
-    }
-    if (error != DB_KEYEXIST)
-        return error ? error : s_erase_pieces (self, tree, plan.count, tree->first.count);
-    bytes_t whole = s_entry (self, value, 0, pieces_whole (value.size));
-    error = s_store (self, tree, s_view (&tree->key), whole, DB_KEYLAST);
-    return error ? error : s_erase_pieces (self, tree, 1, PIECES_MOST);
+    size_t size = slabs_cell_bytes (tree->page_bytes, stub->per_slab);
+    size_t from = stub_head_bytes (stub, tree->page_bytes) + index * size;
+    if (from + size <= value.size)
+        return value.data + from;
+    uint8_t *data = memset (s_room (&self->piece, size).data, 0, size);
+    return from < value.size ? memcpy (data, value.data + from, value.size - from) : data;
 }
 
-/*  The current key's entry is a piece of a shorter key. Stores that key's value whole, and returns
- *  to `key`. */
+/*  Writes the cells that `stub` plans, and sets their addresses. The current key's cells are
+ *  overwritten if they have that shape and none is missing. Otherwise they are freed. */
+static int s_write_cells (btrees_t *self, btree_t *tree, stub_t *stub, bytes_t value)
+{
+    bool same = stub->count == tree->stub.count && stub->per_slab == tree->stub.per_slab;
+    int error = same ? 0 : DB_NOTFOUND;
+    for (unsigned i = stub->count; i-- > 0 && !error;) { /* a read has ended on the last one */
+        stub->cells[i] = tree->stub.cells[i];
+        error = slabs_overwrite (&tree->slabs, self->batch, stub->per_slab, stub->cells[i],
+                                 s_cell (self, tree, stub, value, i));
+    }
+    if (error != DB_NOTFOUND)
+        return error;
+    error = s_free_cells (self, tree);
+    for (unsigned i = 0; i < stub->count && !error; i++)
+        error = slabs_allocate (&tree->slabs, self->batch, stub->per_slab, &stub->cells[i],
+                                s_cell (self, tree, stub, value, i));
+    return error;
+}
+
+/*  The entry under a value's key; good until the next read. */
+static bytes_t s_entry (btrees_t *self, const btree_t *tree, const stub_t *stub, bytes_t value)
+{
+    if (stub->count == 0 && !pieces_ambiguous (value))
+        return value;
+    uint8_t *data = s_room (&self->piece, STUB_TAG_BYTES_MOST + value.size).data;
+    assert (data);
+    if (stub->count == 0)
+        return pieces_encode (data, value);
+    size_t tag = stub_tag_bytes (stub), head = stub_head_bytes (stub, tree->page_bytes);
+    stub_encode (stub, data);
+    memcpy (data + tag, value.data, head);
+    return bytes_view (data, tag + head);
+}
+
+static int s_guard (btrees_t *self)
+{
+    self->guarded = true;
+    return s_store (self, &self->trees[STORE_SLOTS], bytes_text (GUARD_KEY),
+                    bytes_text (GUARD_VALUE), DB_KEYLAST);
+}
+
+/*  Replaces the current key's value. */
+static int s_replace (btrees_t *self, btree_t *tree, bytes_t value)
+{
+    bytes_t key = s_view (&tree->key);
+    stub_t stub = stub_plan (tree->page_bytes, key, value.size, &tree->stub);
+    int error = stub.count > 0 && !self->guarded ? s_guard (self) : 0;
+    if (!error)
+        error = s_write_cells (self, tree, &stub, value);
+    if (!error)
+        error = s_store (self, tree, key, s_entry (self, tree, &stub, value),
+                         tree->found && tree->first.count <= 1 ? DB_CURRENT : DB_KEYLAST);
+    return error ? error : s_erase_pieces (self, tree, 1, tree->first.count);
+}
+
+/*  The current key's entry is a piece of a shorter key. Rewrites that key's value without pieces,
+ *  and returns to `key`. */
 static int s_evict (btrees_t *self, btree_t *tree, bytes_t key)
 {
     bytes_t owner = bytes_view (key.data, key.size - tree->first.index);
     int error = s_find (self, tree, owner, 0, &self->former);
-    if (!error && s_present (tree)) {
-        bytes_t value = s_value (tree, &self->former);
-        error = s_replace (self, tree, value, pieces_whole (value.size));
-    }
-    return error ? error : s_seek (self, tree, key);
-}
-
-/*  Runs at the first put and not at the open, so a folder with a damaged slots.db can still be
- *  exported. */
-static int s_find_guard (btrees_t *self)
-{
-    btree_t *slots = &self->trees[STORE_SLOTS];
-    int error = s_seek (self, slots, bytes_text (GUARD_KEY));
-    self->looked = true;
-    self->guarded = s_present (slots);
+    if (!error && s_present (tree))
+        error = s_replace (self, tree, s_value (tree, &self->former));
+    if (!error)
+        error = s_seek (self, tree, key);
+    tree->first = (piece_t){0}; /* a piece that is still there has no value */
     return error;
 }
 
 int btrees_put (btrees_t *self, store_database_t database, bytes_t key, bytes_t value)
 {
     btree_t *tree = &self->trees[database];
-    pieces_plan_t plan = pieces_plan (tree->page_bytes, key.size, value.size);
-    int error = self->looked ? 0 : s_find_guard (self);
-    if (error)
-        return error;
     self->changed = true;
-    if (!tree->cuts || (!self->guarded && plan.count == 1 && !pieces_ambiguous (value))) {
-        bool there = s_is_current (tree, key) && tree->held == 1;
-        return s_store (self, tree, key, value, there ? DB_CURRENT : DB_KEYLAST);
-    }
-    if (!self->guarded)
-        error = s_store (self, &self->trees[STORE_SLOTS], bytes_text (GUARD_KEY),
-                         bytes_text (GUARD_VALUE), DB_KEYLAST);
-    self->guarded = true;
-    if (!error)
-        error = s_seek (self, tree, key);
+    if (!tree->tagged)
+        return s_store (self, tree, key, value, DB_KEYLAST);
+    int error = s_seek (self, tree, key);
     if (!error && tree->first.index > 0)
         error = s_evict (self, tree, key);
-    return error ? error : s_replace (self, tree, value, plan);
+    return error ? error : s_replace (self, tree, value);
 }
 
 int btrees_delete (btrees_t *self, store_database_t database, bytes_t key)
@@ -383,10 +450,10 @@ int btrees_delete (btrees_t *self, store_database_t database, bytes_t key)
     if (error || !s_present (tree))
         return error;
     self->changed = true;
-    error = s_erase (tree); /* the last that is held */
-    if (!error)
-        error = s_erase_pieces (self, tree, 0, tree->held - 1);
-    return error ? error : s_erase_pieces (self, tree, tree->held, tree->first.count);
+    if (tree->first.count > 1)
+        return s_erase_pieces (self, tree, 0, tree->first.count);
+    error = s_erase (tree);
+    return error ? error : s_free_cells (self, tree);
 }
 
 /* ---- the transaction ---- */
@@ -426,8 +493,9 @@ int btrees_open (btrees_t **self_p, DB_ENV *env, DB *const *databases)
     for (int i = 0; i < STORE_DATABASES && !error; i++) {
         btree_t *tree = &self->trees[i];
         tree->db = databases[i];
-        tree->cuts = i == STORE_DATA || i == STORE_HINTS;
+        tree->tagged = i == STORE_DATA || i == STORE_HINTS;
         error = tree->db->get_pagesize (tree->db, &tree->page_bytes);
+        tree->slabs = (slabs_t){.db = tree->db, .page_bytes = tree->page_bytes};
     }
     return error;
 }

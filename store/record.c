@@ -2,7 +2,7 @@
  *
  *  Numbers are big-endian. The checksum is the header's last field, and covers the 28 bytes before
  *  it and the object. It finds damage that a page's checksum cannot: a wrong offset in memory, a
- *  missing piece, bytes restored by hand.
+ *  missing cell, bytes restored by hand.
  */
 #include "record.h"
 

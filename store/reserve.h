@@ -1,9 +1,9 @@
 /*  reserve.h - the free disk space that a store needs for writes that it has accepted.
  *
  *  A refused write does no harm, but a full disk ends the node. So space is reserved for:
- *  - Dirty pages, which stay in the cache until a checkpoint. At worst a value of just over a
- *    quarter of a page takes a whole page (pieces.h). So a byte takes at most RESERVE_PAGES_SHARE
- *    bytes, and the size of the cache bounds the sum.
+ *  - Dirty pages, which stay in the cache until a checkpoint. At worst a key or value of just over
+ *    a quarter of a page takes a whole page. So a byte takes at most RESERVE_PAGES_SHARE bytes, and
+ *    the size of the cache bounds the sum.
  *  - The log. LIMIT_DISK_RESERVE_BYTES holds two log files, for the unflushed rest and for the
  *    node's own writes while it refuses those of clients.
  *

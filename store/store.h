@@ -4,9 +4,10 @@
  *  at once and store_commit makes atomic. The replica's thread calls everything but the group
  *  "other threads". A read never waits for a flush.
  *
- *  A value of STORE_DATA or STORE_HINTS that has lost a piece (pieces.h) reads as a shorter one.
- *  Its record then shows the damage (record.h), and one key is repaired instead of the store. The
- *  key "pieces" of STORE_SLOTS belongs to the engine.
+ *  A value of STORE_DATA or STORE_HINTS that has lost a cell (stub.h) reads as a shorter one. Its
+ *  record then shows the damage (record.h), and one key is repaired instead of the store. In these
+ *  maps, keys that begin with ff ff 80 or ff ff 81 belong to the engine. So do the keys "cells" and
+ *  "pieces" of STORE_SLOTS.
  *
  *  An int result is STORE_OK, STORE_ABSENT where stated, or STORE_FAILED. STORE_FAILED is final:
  *  store_error has cause and remedy, the node acknowledges nothing more, and the process ends.

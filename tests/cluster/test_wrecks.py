@@ -106,8 +106,8 @@ class Alone(harness.Case):
         self.assertIn("keys whole: 2", said)
 
 
-class AloneInPieces(Alone):
-    """The same with values that the store cuts into pieces."""
+class AloneInCells(Alone):
+    """The same with values that the store keeps in cells."""
     padding = b"." * 1000
 
 

@@ -31,6 +31,7 @@ typedef struct {
 } syncer_t;
 
 #define CHURNED_KEY "again and again"
+#define CHURNED_COUNT 50u /* the newest records stay */
 
 static void s_die (store_t *store, const char *what)
 {
@@ -143,7 +144,8 @@ static void s_churn (store_t *store, uint64_t number)
     if (store_get (store, STORE_HINTS, bytes_text (CHURNED_KEY), &before) == STORE_FAILED ||
         store_put (store, STORE_HINTS, bytes_text (CHURNED_KEY), content) ||
         store_put (store, STORE_HINTS, s_key (key, number), content) ||
-        store_delete (store, STORE_HINTS, s_key (key, number > 50 ? number - 50 : 0)))
+        store_delete (store, STORE_HINTS,
+                      s_key (key, number > CHURNED_COUNT ? number - CHURNED_COUNT : 0)))
         s_die (store, "churn");
 }
 
@@ -196,10 +198,11 @@ static bool s_count (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-/*  The record that each batch writes again is that of the last batch, in all its pieces. */
+/*  The record that each batch writes again is that of the last batch. The newest records are
+ *  whole, though they reuse the cells of deleted ones. */
 static void s_check_churned (store_t *store, uint64_t number)
 {
-    uint8_t value[VALUE_BYTES_MOST];
+    uint8_t key[16], value[VALUE_BYTES_MOST];
     bytes_t found;
     if (store_get (store, STORE_HINTS, bytes_text (CHURNED_KEY), &found) == STORE_FAILED)
         s_die (store, "get");
@@ -207,6 +210,12 @@ static void s_check_churned (store_t *store, uint64_t number)
         fprintf (stderr, "kill_store: the rewritten record is not that of the last batch\n");
         exit (1);
     }
+    for (uint64_t i = number > CHURNED_COUNT ? number - CHURNED_COUNT : 1; i < number; i++)
+        if (store_get (store, STORE_HINTS, s_key (key, i), &found) != STORE_OK ||
+            !bytes_equal (found, s_value (value, i))) {
+            fprintf (stderr, "kill_store: hint %llu is lost or wrong\n", (unsigned long long) i);
+            exit (1);
+        }
 }
 
 static void s_read (const char *folder, uint64_t acked)

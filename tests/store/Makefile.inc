@@ -18,4 +18,6 @@ unit_tests += %D%/unit
 	%D%/test_record.c \
 	%D%/test_recovery_check.c \
 	%D%/test_reserve.c \
-	%D%/test_store.c
+	%D%/test_slabs.c \
+	%D%/test_store.c \
+	%D%/test_stub.c

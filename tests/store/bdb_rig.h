@@ -32,7 +32,7 @@ static inline store_t *bdb_rig_open (const char *folder)
     return store;
 }
 
-/* ---- records: number i has a value of 50 to 149 bytes, or of 6,000, or one in pieces ---- */
+/* ---- records: number i has a value of 50 to 149 bytes, or of 6,000, or one with cells ---- */
 
 #define BDB_RIG_RECORDS 400
 

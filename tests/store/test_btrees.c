@@ -6,9 +6,10 @@
 
 #include "messages/codec.h"
 #include "store/pieces.h"
+#include "store/stub.h"
 
 /* Sizes of values under the key "k". */
-enum { WHOLE = 100, IN_TWO = 1500, UNEVEN = 1170, IN_THREE = 1350, OVERFLOWING = 3000 };
+enum { WHOLE = 100, ONE_CELL = 1100, TWO_CELLS = 1500, IN_THREE = 1350, OVERFLOWING = 3000 };
 
 static char s_folder[FOLDER_PATH_BYTES];
 static uint8_t s_data[OVERFLOWING];
@@ -56,13 +57,49 @@ static void s_raw_write (uint32_t index, uint32_t size)
     s_raw_close (db);
 }
 
+/*  Writes "k" as three pieces, as a folder can hold it. */
+static void s_raw_write_pieces (void)
+{
+    DB *db = s_raw_open ("data.db");
+    for (uint32_t index = 0; index < 3; index++) {
+        char name[4] = "k";
+        uint8_t data[PIECES_TAG_BYTES + IN_THREE / 3] = {PIECES_MAGIC, (uint8_t) (index << 4 | 3)};
+        memcpy (data + PIECES_TAG_BYTES, s_data + index * IN_THREE / 3, IN_THREE / 3);
+        DBT key = {.data = name, .size = 1 + index}, entry = {.data = data, .size = sizeof data};
+        cr_assert_eq (db->put (db, NULL, &key, &entry, 0), 0);
+    }
+    s_raw_close (db);
+}
+
+/*  Replaces a cell of "k" with `size` bytes; 0 deletes it. Returns the value's bytes before it. */
+static size_t s_raw_write_cell (unsigned index, uint32_t size)
+{
+    uint8_t name[3 + SLABS_ADDRESS_BYTES] = "k";
+    DB *db = s_raw_open ("data.db");
+    DBT key = {.data = name, .size = 1}, entry = {0};
+    cr_assert_eq (db->get (db, NULL, &key, &entry, 0), 0);
+    stub_t stub = stub_decode (bytes_view (entry.data, entry.size));
+    cr_assert_gt (stub.count, index);
+    bytes_write_number (name, 0xffff81, 3);
+    bytes_write_number (name + 3, stub.cells[index], SLABS_ADDRESS_BYTES);
+    key.size = sizeof name;
+    entry = (DBT){.data = s_data, .size = size};
+    cr_assert_eq (size ? db->put (db, NULL, &key, &entry, 0) : db->del (db, NULL, &key, 0), 0);
+    s_raw_close (db);
+    return stub_head_bytes (&stub, 4096) + index * slabs_cell_bytes (4096, stub.per_slab);
+}
+
+/*  The entries of a file that are not empty, and so no holes. */
 static uint32_t s_entries (const char *file)
 {
-    DB_BTREE_STAT *status;
+    DBC *cursor;
+    DBT key = {0}, entry = {0};
+    uint32_t count = 0;
     DB *db = s_raw_open (file);
-    cr_assert_eq (db->stat (db, NULL, &status, 0), 0);
-    uint32_t count = status->bt_ndata;
-    free (status);
+    cr_assert_eq (db->cursor (db, NULL, &cursor, 0), 0);
+    while (cursor->get (cursor, &key, &entry, DB_NEXT) == 0)
+        count += entry.size > 0;
+    cr_assert_eq (cursor->close (cursor), 0);
     s_raw_close (db);
     return count;
 }
@@ -100,9 +137,10 @@ static void s_expect (size_t size, size_t others)
     store_destroy (&store);
 }
 
-Test (btrees, a_value_that_changes_its_size_leaves_no_piece_behind)
+Test (btrees, a_value_that_changes_its_size_leaves_no_cell_behind)
 {
-    const size_t sizes[] = {IN_THREE, IN_TWO, IN_THREE, WHOLE, IN_TWO, OVERFLOWING, IN_THREE, 0};
+    const size_t sizes[] = {TWO_CELLS, ONE_CELL,    TWO_CELLS, WHOLE,
+                            ONE_CELL,  OVERFLOWING, TWO_CELLS, 0};
     const uint32_t entries[] = {3, 2, 3, 1, 2, 1, 3, 0};
     for (size_t i = 0; i < sizeof sizes / sizeof sizes[0]; i++) {
         s_write (sizes[i]);
@@ -111,17 +149,17 @@ Test (btrees, a_value_that_changes_its_size_leaves_no_piece_behind)
     }
 }
 
-Test (btrees, a_value_of_0_3_0_is_cut_when_it_is_written_and_0_3_0_is_locked_out)
+Test (btrees, a_value_of_0_3_0_gets_a_cell_when_it_is_written_and_0_3_0_is_locked_out)
 {
     s_write (WHOLE);
-    s_raw_write (0, IN_TWO);
-    s_expect (IN_TWO, 0);
+    s_raw_write (0, ONE_CELL);
+    s_expect (ONE_CELL, 0);
     cr_assert_eq (s_entries ("slots.db"), 0);
-    s_write (IN_TWO);
-    s_expect (IN_TWO, 0);
+    s_write (ONE_CELL);
+    s_expect (ONE_CELL, 0);
     cr_assert_eq (s_entries ("data.db"), 2);
     DB *db = s_raw_open ("slots.db");
-    char name[] = "pieces";
+    char name[] = "cells";
     DBT key = {.data = name, .size = sizeof name - 1}, row = {0};
     slot_t slot;
     cr_assert_eq (db->get (db, NULL, &key, &row, 0), 0);
@@ -129,22 +167,53 @@ Test (btrees, a_value_of_0_3_0_is_cut_when_it_is_written_and_0_3_0_is_locked_out
     s_raw_close (db);
 }
 
-Test (btrees, a_value_ends_before_a_missing_piece_and_is_mended_by_a_write)
+Test (btrees, a_value_ends_before_a_missing_or_wrong_cell_and_is_mended_by_a_write)
 {
-    for (uint32_t index = 0; index < 3; index++) {
-        s_write (IN_THREE);
-        s_raw_write (index, 0);
-        s_expect (index * IN_THREE / 3, 0);
-        s_write (IN_THREE);
-        s_expect (IN_THREE, 0);
+    const uint32_t sizes[] = {0, WHOLE, OVERFLOWING};
+    for (unsigned i = 0; i < 6; i++) {
+        s_write (TWO_CELLS);
+        s_expect (s_raw_write_cell (i % 2, sizes[i / 2]), 0);
+        s_write (TWO_CELLS);
+        s_expect (TWO_CELLS, 0);
+        s_raw_write_cell (i % 2, sizes[i / 2]);
         s_write (0);
         cr_assert_eq (s_entries ("data.db"), 0);
     }
 }
 
+Test (btrees, a_value_in_pieces_is_read_and_a_write_leaves_no_piece_behind)
+{
+    const size_t sizes[] = {WHOLE, ONE_CELL, IN_THREE, OVERFLOWING, 0};
+    const uint32_t entries[] = {1, 2, 3, 1, 0};
+    for (size_t i = 0; i < sizeof sizes / sizeof sizes[0]; i++) {
+        s_write (0);
+        s_raw_write_pieces ();
+        s_expect (IN_THREE, 0);
+        s_write (sizes[i]);
+        s_expect (sizes[i], 0);
+        cr_assert_eq (s_entries ("data.db"), entries[i], "step %zu", i);
+    }
+}
+
+Test (btrees, a_value_ends_before_a_missing_piece_and_is_mended_by_a_write)
+{
+    for (uint32_t index = 3; index-- > 0;) {
+        s_write (0);
+        s_raw_write_pieces ();
+        s_raw_write (index, 0);
+        s_expect (index * IN_THREE / 3, 0);
+        s_write (IN_THREE);
+        s_expect (IN_THREE, 0);
+        s_write (0);
+        s_expect (0, 0);
+        cr_assert_eq (s_entries ("data.db"), index > 0 ? 0 : 2, "only piece 0 names the others");
+    }
+}
+
 Test (btrees, an_entry_without_its_tag_is_no_part_of_the_value)
 {
-    s_write (IN_THREE);
+    s_write (0);
+    s_raw_write_pieces ();
     s_raw_write (1, WHOLE);
     s_expect (IN_THREE / 3, WHOLE);
     s_write (0);
@@ -152,27 +221,17 @@ Test (btrees, an_entry_without_its_tag_is_no_part_of_the_value)
     cr_assert_eq (s_entries ("data.db"), 1);
 }
 
-/*  A reader takes any cut, so the plan for a size can differ from the one that was stored. */
-Test (btrees, a_value_that_was_cut_by_another_plan_is_read_and_replaced)
+Test (btrees, a_put_under_the_key_of_a_piece_keeps_both_values)
 {
-    const pieces_plan_t plans[] = {{2, UNEVEN / 2}, {3, UNEVEN / 3}, {2, 1}};
-    for (size_t i = 0; i < sizeof plans / sizeof plans[0]; i++) {
-        s_write (UNEVEN);
-        DB *db = s_raw_open ("data.db");
-        for (unsigned index = 0; index < plans[i].count; index++) {
-            char name[4] = "k";
-            uint8_t data[UNEVEN + PIECES_TAG_BYTES];
-            bytes_t piece = pieces_encode (data, bytes_view (s_data, UNEVEN), plans[i], index);
-            DBT key = {.data = name, .size = 1 + index};
-            DBT entry = {.data = piece.data, .size = (uint32_t) piece.size};
-            cr_assert_eq (db->put (db, NULL, &key, &entry, 0), 0);
-        }
-        s_raw_close (db);
-        s_expect (UNEVEN, 0);
-        s_write (UNEVEN);
-        s_expect (UNEVEN, 0);
-        cr_assert_eq (s_entries ("data.db"), 2);
-    }
+    s_write (0);
+    s_raw_write_pieces ();
+    store_t *store = bdb_rig_open (s_folder);
+    bytes_t key = bytes_view ("k\0", 2), value;
+    cr_assert_eq (store_get (store, STORE_DATA, key, &value), STORE_ABSENT);
+    cr_assert_eq (store_put (store, STORE_DATA, key, bytes_view (s_data, ONE_CELL)), STORE_OK);
+    cr_assert_eq (store_commit (store), STORE_OK);
+    store_destroy (&store);
+    s_expect (IN_THREE, ONE_CELL);
 }
 
 static off_t s_file_bytes (const char *name)
@@ -201,14 +260,9 @@ static off_t s_fill (size_t record_bytes)
     return (s_file_bytes ("data.db") + s_file_bytes ("hints.db") + 1999) / 2000;
 }
 
-Test (btrees, records_and_hints_of_1_kb_take_less_than_twice_their_size)
+Test (btrees, records_and_hints_of_1_kb_take_less_than_1_4_times_their_size)
 {
-    cr_assert_leq (s_fill (1091), 1850);
-}
-
-Test (btrees, an_uneven_cut_fills_pages_that_halves_would_not)
-{
-    cr_assert_leq (s_fill (1141), 1050 * 185 / 100);
+    cr_assert_leq (s_fill (1091), 1400);
 }
 
 /*  A read opens a transaction, and no commit may follow for days. */

@@ -239,11 +239,11 @@ CONTRACT (a_checkpoint_waits_until_much_was_logged)
     s_expect (rig, STORE_DATA, "one", "1");
 }
 
-/*  The i-th byte of value number `seed`. Each fifth value begins like a piece. */
+/*  The i-th byte of value number `seed`. Each fifth value begins like a tag. */
 static uint8_t s_byte (uint32_t seed, size_t i)
 {
     if (seed % 5 == 0 && i < PIECES_TAG_BYTES)
-        return (uint8_t) (i == 0 ? PIECES_MAGIC : seed & 0x33);
+        return (uint8_t) (i == 0 ? PIECES_MAGIC : seed & 0x73);
     return (uint8_t) ((seed * 2654435761u + (uint32_t) i * 40503u) >> 11);
 }
 
@@ -430,9 +430,9 @@ static void s_random_change (rig_t *rig, model_t *model, int database, int i)
     }
     entry->seed = 1 + s_random (model, 1000000);
     entry->size = s_random (model, s_random (model, 20) == 0 ? 20000 : 200);
-    if (s_random (model, 3) > 0) /* around the sizes that are cut */
+    if (s_random (model, 3) > 0) /* around the sizes that get cells */
         entry->size =
-            rig->page_bytes / 5 + s_random (model, rig->page_bytes / (entry->seed % 2 ? 3 : 10));
+            rig->page_bytes / 8 + s_random (model, rig->page_bytes / (entry->seed % 2 ? 2 : 5));
     bytes_t value = s_value (entry->seed, entry->size);
     cr_assert_eq (store_put (rig->store, (store_database_t) database, model->keys[i], value),
                   STORE_OK);

@@ -1,0 +1,45 @@
+/*  stub.h - which values leave their leaf, and the entry that stays there (docs/disk-format.md).
+ *
+ *  Berkeley DB gives a value of more than a quarter of a page an overflow page, so 1 KB takes 4 KB.
+ *  Larger pages would avoid that, but a power cut can tear them. So most of such a value goes into
+ *  one or two cells, which share their pages (slabs.h). Its key gets a stub: a tag with the cells'
+ *  addresses, then the value's first bytes. A scan of record headers reads only stubs.
+ *
+ *  Values of an eighth to a quarter of a page fit into a leaf, but fill it badly. A cell costs a
+ *  second lookup, so only a share of them gets one.
+ */
+#ifndef CARTWHEEL_STUB_H
+#define CARTWHEEL_STUB_H
+
+#include "slabs.h"
+
+#define STUB_CELLS_MOST 2u
+#define STUB_TAG_BYTES_MOST (4u + STUB_CELLS_MOST * SLABS_ADDRESS_BYTES)
+
+typedef struct {
+    unsigned count;    /* of cells; 0: the value is whole, and has no stub */
+    unsigned per_slab; /* their size class */
+    size_t value_bytes;
+    uint64_t cells[STUB_CELLS_MOST]; /* addresses */
+} stub_t;
+
+/*  How to store a value, without addresses. `former` describes the value that it replaces: a value
+ *  that changes its size a little keeps its cells, or its place in the leaf. A reader needs only
+ *  the tag, so the choice can change between versions. */
+stub_t stub_plan (size_t page_bytes, bytes_t key, size_t value_bytes, const stub_t *former);
+
+/*  The bytes of the value that follow the tag. The cells hold the rest, and then zeros. */
+size_t stub_head_bytes (const stub_t *self, size_t page_bytes);
+
+static inline size_t stub_tag_bytes (const stub_t *self)
+{
+    return STUB_TAG_BYTES_MOST - (STUB_CELLS_MOST - self->count) * SLABS_ADDRESS_BYTES;
+}
+
+/*  Writes the tag. */
+void stub_encode (const stub_t *self, uint8_t *data);
+
+/*  Reads an entry's tag. Without a valid one, `count` is 0. */
+stub_t stub_decode (bytes_t entry);
+
+#endif
