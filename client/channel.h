@@ -1,8 +1,8 @@
 /*  channel.h - a TCP connection to one endpoint, which reconnects when it breaks.
  *
- *  A channel runs in the caller's thread. Only channel_wait and channel_await block; the other calls
- *  advance connecting, writing and reading. Bytes that the kernel does not accept are queued for
- *  later calls.
+ *  A channel runs in the caller's thread. Only channel_wait and channel_await block; the other
+ *  calls advance connecting, writing and reading. Bytes that the kernel does not accept are queued
+ *  for later calls.
  */
 #ifndef CARTWHEEL_CHANNEL_H
 #define CARTWHEEL_CHANNEL_H

@@ -56,8 +56,8 @@ static int s_follow (const char *name, char path[PATH_MAX])
  *  descriptors. */
 static bool s_is_direct (const char *name, const struct stat *status)
 {
-    return !S_ISREG (status->st_mode) || strncmp (name, "/dev/", 5) == 0 ||
-           strncmp (name, "/proc/", 6) == 0;
+    bool device = strncmp (name, "/dev/", 5) == 0 && strncmp (name, "/dev/shm/", 9) != 0;
+    return !S_ISREG (status->st_mode) || device || strncmp (name, "/proc/", 6) == 0;
 }
 
 static char *s_beside (const char *path, unsigned number)
