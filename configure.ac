@@ -96,6 +96,23 @@ AS_IF([test "$enable_asan" = yes || test "$enable_tsan" = yes], [enable_syscall_
 AS_IF([test "$enable_syscall_shim" = yes], [AC_SEARCH_LIBS([dlsym], [dl])])
 AM_CONDITIONAL([SYSCALL_SHIM], [test "$enable_syscall_shim" = yes])
 
+dnl Link-time optimisation saves 5 % of a request's CPU time. Only the node gets it: each program
+dnl would take 20 s to link.
+AC_ARG_ENABLE([lto],
+    [AS_HELP_STRING([--disable-lto], [link the node faster, without link-time optimisation])],
+    [], [enable_lto=yes])
+AS_IF([test -n "$INSTRUMENT"], [enable_lto=no])
+AC_SUBST([LTO_CFLAGS], ["-flto=auto -fno-plt"])
+AS_IF([test "$enable_lto" = yes], [
+    AC_MSG_CHECKING([whether $CC links with $LTO_CFLAGS])
+    cartwheel_saved_CFLAGS=$CFLAGS
+    CFLAGS="$CFLAGS $LTO_CFLAGS"
+    AC_LINK_IFELSE([AC_LANG_PROGRAM([], [])], [], [enable_lto=no])
+    CFLAGS=$cartwheel_saved_CFLAGS
+    AC_MSG_RESULT([$enable_lto])
+])
+AM_CONDITIONAL([LTO], [test "$enable_lto" = yes])
+
 dnl ---- the service ----
 
 AC_ARG_WITH([systemd],

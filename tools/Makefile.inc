@@ -12,6 +12,14 @@ if SYSCALL_SHIM
 cartwheeld_SOURCES += %D%/syscall_shim.c
 endif
 cartwheeld_LDADD = $(node_libraries)
+cartwheeld_CFLAGS = $(AM_CFLAGS)
+cartwheeld_LINK = $(CCLD) $(cartwheeld_CFLAGS) $(CFLAGS) $(AM_LDFLAGS) $(LDFLAGS) -o $@
+if LTO
+# The libraries' sources are compiled again, so the linker takes nothing from the libraries.
+cartwheeld_SOURCES += $(libactors_a_SOURCES) $(libcore_a_SOURCES) $(libstore_a_SOURCES) \
+	$(libresolver_a_SOURCES) $(libmessages_a_SOURCES)
+cartwheeld_CFLAGS += $(LTO_CFLAGS)
+endif
 cartwheel_SOURCES = \
 	%D%/archive.c %D%/archive.h \
 	%D%/atomic_file.c %D%/atomic_file.h \
