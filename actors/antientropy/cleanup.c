@@ -8,6 +8,7 @@
 #define LOOK_MOST_US 64000000u /* ... doubled up to this while they find nothing */
 #define SOON_US 100000u    /* until the next one, after the ring of a leaving node has changed */
 #define ANSWER_US 5000000u /* a request without an answer is sent again */
+#define DISCARD_BYTES 128u /* charged to the rate limit for each deleted record */
 
 static bool s_leaves (const ring_t *ring)
 {
@@ -143,15 +144,25 @@ static void s_pause (cleanup_t *self, const means_t *means)
         self->pause_us *= 2;
 }
 
+/*  Records were deleted. The next ones follow when the rate limit allows it. */
+static void s_go_on (cleanup_t *self, means_t *means)
+{
+    rate_limit_t *limit = &means->in_flight->rate_limit;
+    rate_limit_spend (limit, (size_t) LIMIT_DISCARD_RECORDS * DISCARD_BYTES, means->now_us);
+    self->due_us = means->now_us;
+    if (self->discards && rate_limit_is_free (limit, means->now_us))
+        s_discard (self, means);
+    else if (self->discards)
+        self->due_us = rate_limit_wake_us (limit, means->now_us);
+}
+
 void cleanup_answer (cleanup_t *self, const message_t *message, means_t *means)
 {
     if (message->type == MESSAGE_discard_reply) {
         if (!self->discards || message->discard_reply.request != self->asked)
             return;
         self->discards = !message->discard_reply.done;
-        self->due_us = means->now_us;
-        if (self->discards)
-            s_discard (self, means);
+        s_go_on (self, means);
         return;
     }
     const survey_left_reply_t *reply = &message->survey_left_reply;

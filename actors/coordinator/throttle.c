@@ -5,14 +5,14 @@
 
 #include "messages/limits.h"
 
-#define FIRST_SLICES 4u   /* at each begin of background work */
-#define LEAST_US 5000u    /* clients do not notice less */
-#define MOST_US 100000u   /* the highest threshold */
-#define QUIET_FACTOR 2u   /* times the measured latency without background work */
-#define ROOM_PERCENT 70u  /* of the threshold: below this, a slice is added */
-#define QUIET_SAMPLES 50u /* fewer samples are ignored */
-#define QUIET_SECONDS 60u /* after which older samples count half */
-#define UNTOLD_SECONDS 8u /* until the next slice, if no client's latency is known */
+#define FIRST_SLICES 4u    /* at each begin of background work */
+#define LEAST_US 5000u     /* clients do not notice less */
+#define MOST_US 100000u    /* the highest threshold */
+#define QUIET_PERCENT 150u /* of the measured latency without background work */
+#define ROOM_PERCENT 80u   /* of the threshold: below this, a slice is added */
+#define QUIET_SAMPLES 50u  /* fewer samples are ignored */
+#define QUIET_SECONDS 60u  /* after which older samples count half */
+#define UNTOLD_SECONDS 8u  /* until the next slice, if no client's latency is known */
 #define PERCENTILE 99u
 #define OCTAVE 8u     /* buckets to a power of two */
 #define FIRST_BITS 6u /* up to 64 us there is one bucket */
@@ -82,7 +82,7 @@ uint64_t throttle_threshold (const throttle_t *self, foreground_t kind)
 {
     const uint32_t *quiet = self->waits[kind].quiet;
     uint64_t usual = s_count (quiet) >= QUIET_SAMPLES ? s_percentile (quiet) : 0;
-    uint64_t threshold = usual * QUIET_FACTOR;
+    uint64_t threshold = usual * QUIET_PERCENT / 100;
     return threshold < LEAST_US ? LEAST_US : threshold > MOST_US ? MOST_US : threshold;
 }
 

@@ -5,7 +5,7 @@
  *  writes apart. Above the threshold it halves the slices. Well below it, in the last second too,
  *  it adds one. After a second without background work it begins anew with a few.
  *
- *  The threshold is twice the time that clients wait without background work, at least 5 ms and at
+ *  The threshold is 1.5 times what clients wait without background work, at least 5 ms and at
  *  most 100. It is measured, because disks and networks differ by far.
  *
  *  A node without client requests cannot measure that, and adds a slice every 8 s. While no client

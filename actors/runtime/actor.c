@@ -27,6 +27,8 @@
 
 /*  In a long turn, as with reads from a slow disk, bundles are sent at this interval. */
 #define BUNDLE_US 1000u
+#define WORK_US 250u /* of turns without a wait, before a rest ... */
+#define REST_US 20   /* ... of this length */
 
 /*  If the timer of an idle role is FAR_US away or more, it is rounded up to a multiple of
  *  COMMON_US. A sleeping processor then wakes once for all threads. */
@@ -53,6 +55,7 @@ typedef struct {
     drop_counters_t drops;
     uint64_t effects_lost; /* of effects.lost, how many are counted */
     uint64_t wake_us;      /* the time of the role's next tick */
+    uint64_t rest_us;      /* when turns without a wait are interrupted; 0: there are none */
     uint64_t stop_timeout_us;
     uint64_t stop_us;  /* the end of the stop time-out; UINT64_MAX: not stopping */
     uint64_t asked_us; /* the time of the last client request */
@@ -262,6 +265,24 @@ static int64_t s_timeout (const shell_t *self)
     return (int64_t) ((until_us - now_us + 999) / 1000 * 1000);
 }
 
+/*  Turns a time-out of 0 into a short one after WORK_US. An actor that works off slices would keep
+ *  its processor, and the threads that bring it the requests of clients may wait for that one. A
+ *  message ends the rest at once. */
+static int64_t s_rest (shell_t *self, int64_t timeout_us)
+{
+    if (timeout_us != 0) {
+        self->rest_us = 0;
+        return timeout_us;
+    }
+    uint64_t now_us = host_now_us ();
+    if (self->rest_us == 0)
+        self->rest_us = now_us + WORK_US;
+    if (now_us < self->rest_us)
+        return 0;
+    self->rest_us = 0;
+    return REST_US;
+}
+
 /*  Adds a socket of the actor to those of the transport. */
 static void s_set_item (zmq_pollitem_t *item, void *handle, bool used)
 {
@@ -290,7 +311,7 @@ static void s_turn (shell_t *self)
     s_set_item (&items[ITEM_CLIENTS], self->clients ? client_socket_handle (self->clients) : NULL,
                 self->replied);
     self->replied = false;
-    if (poll_sockets (items, count, s_timeout (self)) < 0)
+    if (poll_sockets (items, count, s_rest (self, s_timeout (self))) < 0)
         return; /* a signal */
     bool commanded = (items[ITEM_PIPE].revents & ZMQ_POLLIN) != 0;
     bool asked = (items[ITEM_CLIENTS].revents & ZMQ_POLLIN) != 0;

@@ -161,6 +161,20 @@ Test (cleanup, what_an_owner_has_is_deleted)
     rig_close (&rig);
 }
 
+Test (cleanup, deleting_keeps_to_the_rate_limit)
+{
+    rig_t rig;
+    s_open (&rig);
+    rig_start (&rig);
+    rig_allow (&rig, 1, false, false);
+    for (unsigned ms = 0; ms < 10000 && rig.nodes[1].asked[MESSAGE_discard] == 0; ms++)
+        rig_run (&rig, 1000);
+    cr_assert_eq (rig.nodes[1].asked[MESSAGE_discard], 1, "a pause follows the first slice");
+    s_run (&rig, 5);
+    cr_assert_eq (s_left (&rig), 0);
+    rig_close (&rig);
+}
+
 Test (cleanup, they_are_looked_for_at_any_time)
 {
     rig_t rig;

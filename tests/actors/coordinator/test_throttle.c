@@ -125,8 +125,8 @@ Test (throttle, the_threshold_is_learned_where_nothing_is_in_the_way)
     s_second (slices, FOREGROUND_WRITE, 100, 12000, false);
     cr_assert_eq (throttle_threshold (slices, FOREGROUND_WRITE), 5000, "it was in the way");
     s_second (slices, FOREGROUND_WRITE, 100, 12000, true);
-    cr_assert_geq (throttle_threshold (slices, FOREGROUND_WRITE), 24000);
-    cr_assert_leq (throttle_threshold (slices, FOREGROUND_WRITE), 27000);
+    cr_assert_geq (throttle_threshold (slices, FOREGROUND_WRITE), 18000);
+    cr_assert_leq (throttle_threshold (slices, FOREGROUND_WRITE), 20250);
     cr_assert_eq (throttle_threshold (slices, FOREGROUND_READ), 5000, "each kind by itself");
     uint32_t before = slices->slices;
     cr_assert_eq (s_second (slices, FOREGROUND_WRITE, 100, 12000, false), before + 1);
@@ -152,7 +152,7 @@ Test (throttle, what_was_learned_fades)
 {
     throttle_t *slices = s_slices ();
     s_second (slices, FOREGROUND_READ, 1000, 30000, true);
-    cr_assert_gt (throttle_threshold (slices, FOREGROUND_READ), 50000);
+    cr_assert_gt (throttle_threshold (slices, FOREGROUND_READ), 40000);
     for (int i = 0; i < 600; i++)
         s_second (slices, FOREGROUND_READ, 20, 500, true);
     cr_assert_eq (throttle_threshold (slices, FOREGROUND_READ), 5000);
