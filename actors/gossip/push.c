@@ -11,10 +11,9 @@
 #include "core/ring.h"
 
 #define PUSHES 3
-#define ODDS 10        /* one second in so many has these extra greetings */
-#define ANYWHERE_S 30u /* one second in so many, any member may get news */
-#define LAG_TURNS 6u   /* a lagging node greets a down member once in so many seconds */
-#define SECOND_US 1000000u
+#define ODDS 10                /* one second in so many has these extra greetings */
+#define ANYWHERE_S 30u         /* one second in so many, any member may get news */
+#define LAG_TURNS 6u           /* a lagging node greets a down member once in so many seconds */
 #define MEMBERS_MOST 1024u     /* rows in a message: within LIMIT_GOSSIP_FRAME_BYTES */
 #define ROW_PAUSE_US 250u      /* for each slot row that a digest called for, ... */
 #define PAUSE_MOST_US 6000000u /* ... up to this */
@@ -96,7 +95,7 @@ static const watched_peer_t *s_pick (gossip_t *self, who_t who, const bool *mark
     for (size_t i = 0; i < detector->count; i++)
         if (s_who (&detector->items[i]) == who && (marked == NULL || !marked[i]))
             nodes[count++] = detector->items[i].node;
-    bool anywhere = (self->now_us / SECOND_US + self->node) % ANYWHERE_S == 0;
+    bool anywhere = (self->now_us / GOSSIP_SECOND_US + self->node) % ANYWHERE_S == 0;
     if (who == WHO_REACHABLE && !anywhere)
         count = neighbours_select (self->node, detector->count, nodes, count);
     uint64_t chosen = count > 0 ? nodes[rng_below (&self->rng, count)] : 0;

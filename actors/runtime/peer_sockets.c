@@ -237,7 +237,7 @@ static void s_reopen (peer_socket_t *self)
     s_try (self);
 }
 
-/*  What the socket is ready for. The next poll has to ask again (poll.h). */
+/*  Returns the socket's ZMQ_EVENTS. The next poll has to read them again (poll.h). */
 static int s_events (peer_socket_t *self)
 {
     int events = 0;

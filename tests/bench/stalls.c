@@ -1,4 +1,4 @@
-/*  stalls.c - reports when the machine itself stands still, for disturbance.py.
+/*  stalls.c - reports the stalls of the machine, for disturbance.py.
  *
  *  A real-time thread on each processor wakes every millisecond. No ordinary process can delay it.
  *  If it wakes late, the kernel or the host of a virtual machine had taken the processor. Each such

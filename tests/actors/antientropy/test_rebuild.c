@@ -103,6 +103,18 @@ Test (rebuild, a_source_has_the_rows_before_it_shows_anything)
     rig_close (&rig);
 }
 
+/*  Starts the rig. The slot is reported as complete only after the replica here has flushed. */
+static void s_check_waits_for_flush (rig_t *rig)
+{
+    rig->nodes[1].writes = true;
+    rig_start (rig);
+    s_run (rig, 10);
+    cr_assert_eq (rig->rebuilt.count, 0);
+    rig->nodes[1].writes = false;
+    s_run (rig, 5);
+    cr_assert_gt (rig->rebuilt.count, 0);
+}
+
 Test (rebuild, what_was_found_equal_is_on_our_disk_first)
 {
     rig_t rig;
@@ -110,13 +122,7 @@ Test (rebuild, what_was_found_equal_is_on_our_disk_first)
     for (uint64_t node = 1; node <= 3; node++)
         fake_fill (&rig.nodes[node], 100); /* ours came by other ways, and is not flushed yet */
     rig_phase (&rig, 0, 0, SLOT_REBUILD);
-    rig.nodes[1].writes = true;
-    rig_start (&rig);
-    s_run (&rig, 10);
-    cr_assert_eq (rig.rebuilt.count, 0);
-    rig.nodes[1].writes = false;
-    s_run (&rig, 5);
-    cr_assert_gt (rig.rebuilt.count, 0);
+    s_check_waits_for_flush (&rig);
     rig_close (&rig);
 }
 
@@ -129,13 +135,7 @@ Test (rebuild, a_moving_slot_is_complete_only_after_the_flush)
     rig_slot (&rig, 0, 0)->pending = 1;
     for (uint64_t node = 1; node <= 2; node++)
         fake_fill (&rig.nodes[node], 100);
-    rig.nodes[1].writes = true;
-    rig_start (&rig);
-    s_run (&rig, 10);
-    cr_assert_eq (rig.rebuilt.count, 0);
-    rig.nodes[1].writes = false;
-    s_run (&rig, 5);
-    cr_assert_gt (rig.rebuilt.count, 0);
+    s_check_waits_for_flush (&rig);
     rig_close (&rig);
 }
 
