@@ -8,6 +8,8 @@ void network_learn (sim_t *sim, actor_t *actor, const snapshot_t *snapshot)
     actor->cluster = snapshot->charter.cluster;
     actor->node = snapshot->charter.node;
     actor->routes_count = 0;
+    if (sim->plan.prepared)
+        return; /* the ids are the routes */
     for (size_t i = 0; i < snapshot->members.count && actor->routes_count < SIM_ROUTES; i++) {
         const member_t *member = &snapshot->members.items[i];
         for (size_t k = 0; k < sim->hosts_count; k++)
@@ -27,6 +29,8 @@ node_t *network_find (sim_t *sim, node_t *self, const actor_t *actor, const effe
     }
     if (effect->to.node == 0 || effect->to.node == actor->node)
         return self;
+    if (sim->plan.prepared && effect->to.node <= sim->plan.nodes_count)
+        return &sim->nodes[effect->to.node - 1];
     for (size_t i = 0; i < actor->routes_count; i++)
         if (actor->routes[i].id == effect->to.node)
             return &sim->nodes[actor->routes[i].node];
@@ -36,7 +40,7 @@ node_t *network_find (sim_t *sim, node_t *self, const actor_t *actor, const effe
 bool network_admits (sim_t *sim, const actor_t *actor, const letter_t *letter)
 {
     head_t head;
-    bool known = false;
+    bool known = sim->plan.prepared;
     if (letter->message || letter->client.size > 0 ||
         message_peek (letter->frame, &head, NULL) != 0)
         return true;

@@ -160,6 +160,25 @@ bool node_paused (const sim_t *sim, const node_t *self)
 
 /* ---- steps ---- */
 
+/*  Shows the checkers a message that a role sends. */
+static void s_check_sent (sim_t *sim, node_t *self, role_id_t from, const node_t *to,
+                          const effect_t *effect)
+{
+    const message_t *message = effect->message;
+    ownership_said (sim, self, from, to, message);
+    if (from == ROLE_REPLICA)
+        slot_acks_said (sim, self, effect->to, message);
+    if (message->type == MESSAGE_purge && message->purge.step == PURGE_REMOVE) {
+        slot_acks_purged (sim, self, &message->purge);
+        for (size_t i = 0; i < message->purge.tombs.count; i++) {
+            sim->score.purges += message->purge.tombs.items[i].idle.count == 0;
+            sim->score.compactions += message->purge.tombs.items[i].idle.count > 0;
+        }
+    }
+    if (message->type == MESSAGE_doubt)
+        disk_damage_doubted (sim, self, &message->doubt);
+}
+
 static void s_send (sim_t *sim, node_t *self, role_id_t from, effect_t *effect)
 {
     actor_t *actor = &self->actors[from];
@@ -177,18 +196,9 @@ static void s_send (sim_t *sim, node_t *self, role_id_t from, effect_t *effect)
                                      .nonce = self->nonce,
                                      .clock_ms = node_now_us (sim, self) / 1000};
     trace_send (&sim->trace, sim->now_us, self->index, from, to->index, effect->to.role, message);
-    ownership_said (sim, self, from, to, message);
-    if (from == ROLE_REPLICA)
-        slot_acks_said (sim, self, effect->to, message);
-    if (message->type == MESSAGE_purge && message->purge.step == PURGE_REMOVE) {
-        slot_acks_purged (sim, self, &message->purge);
-        for (size_t i = 0; i < message->purge.tombs.count; i++) {
-            sim->score.purges += message->purge.tombs.items[i].idle.count == 0;
-            sim->score.compactions += message->purge.tombs.items[i].idle.count > 0;
-        }
-    }
-    if (message->type == MESSAGE_doubt)
-        disk_damage_doubted (sim, self, &message->doubt);
+    if (!sim->plan.prepared)
+        s_check_sent (sim, self, from, to, effect);
+    self->sent[from] += !here;
     if (here && message->type == MESSAGE_snapshot)
         network_learn (sim, actor, &message->snapshot);
     if (here)
@@ -283,6 +293,34 @@ static void s_watch_rest (sim_t *sim, node_t *self, role_id_t role, const event_
                   self->index + 1, role_name (role), RESTLESS_STEPS);
 }
 
+/*  Runs one step between the checkers. */
+static void s_step_checked (sim_t *sim, node_t *self, role_id_t role, const event_t *event)
+{
+    actor_t *actor = &self->actors[role];
+    if (event->message)
+        ownership_taken (sim, self, role, event->message);
+    const hint_drop_t *drop =
+        event->message && event->message->type == MESSAGE_hint_drop && role == ROLE_REPLICA
+            ? &event->message->hint_drop
+            : NULL;
+    const char *wanted =
+        event->message && role == ROLE_REPLICA ? fences_before (sim, self, event->message) : NULL;
+    if (drop)
+        hints_before (sim, self, drop);
+    actor->role->step (actor->core, event, &sim->effects);
+    s_watch_rest (sim, self, role, event);
+    if (drop)
+        hints_after (sim, self, drop);
+    if (role == ROLE_REPLICA)
+        disk_damage_watch (sim, self);
+    if (wanted)
+        fences_after (sim, self, wanted, event->message, &sim->effects);
+    if (role == ROLE_REPLICA && event->message && event->message->type == MESSAGE_read)
+        replica_reads_check (sim, self, event->message, &sim->effects);
+    if (role == ROLE_REPLICA && event->message)
+        s_stored (sim, self, event->message);
+}
+
 /*  Runs one step and its effects. Returns false if the node died or a checker failed. */
 static bool s_step (sim_t *sim, node_t *self, role_id_t role, event_t event)
 {
@@ -293,28 +331,11 @@ static bool s_step (sim_t *sim, node_t *self, role_id_t role, event_t event)
     trace_event (&sim->trace, sim->now_us, self->index, role, &event);
     if (event.message && event.message->type == MESSAGE_snapshot)
         network_learn (sim, actor, &event.message->snapshot);
-    if (event.message)
-        ownership_taken (sim, self, role, event.message);
-    const hint_drop_t *drop =
-        event.message && event.message->type == MESSAGE_hint_drop && role == ROLE_REPLICA
-            ? &event.message->hint_drop
-            : NULL;
-    const char *wanted =
-        event.message && role == ROLE_REPLICA ? fences_before (sim, self, event.message) : NULL;
-    if (drop)
-        hints_before (sim, self, drop);
-    actor->role->step (actor->core, &event, &sim->effects);
-    s_watch_rest (sim, self, role, &event);
-    if (drop)
-        hints_after (sim, self, drop);
-    if (role == ROLE_REPLICA)
-        disk_damage_watch (sim, self);
-    if (wanted)
-        fences_after (sim, self, wanted, event.message, &sim->effects);
-    if (role == ROLE_REPLICA && event.message && event.message->type == MESSAGE_read)
-        replica_reads_check (sim, self, event.message, &sim->effects);
-    if (role == ROLE_REPLICA && event.message)
-        s_stored (sim, self, event.message);
+    if (sim->plan.prepared) {
+        actor->role->step (actor->core, &event, &sim->effects);
+        s_watch_rest (sim, self, role, &event);
+    } else
+        s_step_checked (sim, self, role, &event);
     uint64_t wake_us = sim->effects.wake_us;
     if (wake_us != UINT64_MAX)
         wake_us = wake_us > self->ahead_us ? wake_us - self->ahead_us : 0;
@@ -340,7 +361,8 @@ void node_start (sim_t *sim, node_t *self)
     self->kill_by = FAULT_KILL;
     self->up = true;
     self->life++;
-    self->nonce = rng_next (&sim->rng_nodes) | 1;
+    if (!sim->plan.prepared)
+        self->nonce = rng_next (&sim->rng_nodes) | 1;
     sim->changed_us = sim->now_us;
     memset (self->channel_us, 0, sizeof self->channel_us);
     trace_say (&sim->trace, sim->now_us, "node%zu starts for the %dth time", self->index + 1,
@@ -378,7 +400,8 @@ void node_end (sim_t *sim, node_t *self)
     sim->changed_us = sim->now_us;
     s_end_roles (self);
     ownership_ended (self);
-    slot_acks_ended (sim, self);
+    if (!sim->plan.prepared)
+        slot_acks_ended (sim, self);
     disk_damage_watch (sim, self); /* writes that were not on disk yet came after the damage */
     self->paused_until_us = 0;
 }

@@ -2,6 +2,7 @@
 #include "run.h"
 #include "counter_clients.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "simulator/checkers/membership.h"
@@ -101,6 +102,19 @@ sim_t *sim_new (uint64_t seed, uint32_t ops, bool verbose)
     return sim_new_planned (&plan, verbose);
 }
 
+static void s_make_nodes (sim_t *self)
+{
+    size_t count = self->plan.nodes_count + 1;
+    assert (count <= SIM_NODES || self->plan.prepared);
+    self->nodes = memory_new (count, sizeof *self->nodes);
+    self->links = memory_new (count, sizeof (link_t *));
+    for (size_t i = 0; i < count; i++)
+        self->links[i] = memory_new (count, sizeof (link_t));
+    self->hosts_count = self->plan.nodes_count + self->plan.on[FAULT_CLONE];
+    for (size_t i = 0; i < self->plan.nodes_count; i++)
+        node_init (self, i);
+}
+
 sim_t *sim_new_planned (const scenario_t *plan, bool verbose)
 {
     sim_t *self = memory_new (1, sizeof *self);
@@ -123,9 +137,7 @@ sim_t *sim_new_planned (const scenario_t *plan, bool verbose)
     if (self->plan.counts)
         counter_clients_init (self);
     self->history.latest = self->plan.settings.policy == POLICY_LAST_WRITE_WINS;
-    self->hosts_count = self->plan.nodes_count + self->plan.on[FAULT_CLONE];
-    for (size_t i = 0; i < self->plan.nodes_count; i++)
-        node_init (self, i);
+    s_make_nodes (self);
     ownership_start (self);
     lost_disks_start (self);
     slot_acks_start (self);
@@ -144,6 +156,10 @@ void sim_destroy (sim_t **self_p)
     operator_clear (self);
     for (size_t i = 0; i < self->hosts_count; i++)
         node_clear (&self->nodes[i]);
+    for (size_t i = 0; i <= self->plan.nodes_count; i++)
+        free (self->links[i]);
+    free (self->links);
+    free (self->nodes);
     queue_clear (&self->queue);
     history_clear (&self->history);
     counter_clients_clear (self);

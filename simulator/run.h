@@ -27,8 +27,9 @@
 typedef enum { STEPS (STEP) STEP_COUNT } step_t;
 #undef STEP
 
-#define SIM_NODES (TRIAL_NODES + 1) /* one more for a second process of a node */
-#define SIM_ROUTES 64               /* the most members in a table, also of dissolved clusters */
+/*  The most nodes that the checkers hold: those of a trial, and a second process of one. */
+#define SIM_NODES (TRIAL_NODES + 1)
+#define SIM_ROUTES 64 /* the most members in a table, also of dissolved clusters */
 /*  The scheduling delay that a reply may have beyond its time-out (docs/protocol.md). */
 #define SIM_SLACK_US 100000
 
@@ -123,7 +124,8 @@ struct node {
     unsigned disputes; /* replies with roots that differed from its store */
     bool flushing;
     bool flush_again;
-    uint64_t flush_sequence; /* commits that the running flush covers */
+    uint64_t flush_sequence;   /* commits that the running flush covers */
+    uint64_t sent[ROLE_COUNT]; /* messages to other nodes, by the role that sent them */
     node_view_t view;
 };
 
@@ -300,9 +302,9 @@ struct sim {
     rng_t rng_faults;
     rng_t rng_clients;
     effects_t effects;
-    node_t nodes[SIM_NODES];
+    node_t *nodes;      /* plan.nodes_count, and one for a clone */
     size_t hosts_count; /* of nodes, and a clone */
-    link_t links[SIM_NODES][SIM_NODES];
+    link_t **links;     /* by sender and receiver */
     history_t history;
     client_t *clients;   /* plan.clients_count, and then the client of settle.h */
     struct users *users; /* in place of random_clients.h; NULL: none */

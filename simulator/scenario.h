@@ -81,6 +81,10 @@ typedef struct {
     uint64_t seed;
     /* Each node's settings in a trial; NULL: they follow from `settings`. */
     const settings_t *own;
+    /* The caller supplies the table of a settled cluster, whose members never change. Node i has
+     * the id i + 1, and the nonce that the caller sets. Of the checkers only `contract` and `rest`
+     * run, so there may be more than SIM_NODES nodes. */
+    bool prepared;
     uint32_t nodes_count; /* in all */
     uint32_t first_count; /* the nodes that found the cluster; the others join it */
     uint32_t zones_count;

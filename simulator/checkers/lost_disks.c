@@ -26,7 +26,7 @@ void lost_disks_start (sim_t *sim)
 void lost_disks_clear (sim_t *sim)
 {
     free (sim->renewed);
-    for (size_t i = 0; i < SIM_NODES; i++)
+    for (size_t i = 0; i < sim->hosts_count; i++)
         if (sim->nodes[i].copy)
             store_destroy (&sim->nodes[i].copy);
 }
