@@ -30,6 +30,10 @@ EXTRA_PROGRAMS += %D%/coordination %D%/gossip %D%/pump
 %C%_coordination_LDADD = libclient.a $(node_libraries) $(SODIUM_LIBS)
 %C%_gossip_SOURCES = %D%/gossip.c %D%/crowd.c %D%/crowd.h
 %C%_gossip_LDADD = libsimulator.a libcore.a libmessages.a $(MSGPACK_LIBS) $(XXHASH_LIBS)
+EXTRA_PROGRAMS += %D%/idle
+%C%_idle_SOURCES = %D%/census.c %D%/census.h %D%/idle.c
+%C%_idle_LDADD = libsimulator.a $(node_libraries)
+CLEANFILES += %D%/idle$(EXEEXT)
 %C%_pump_LDADD = $(node_libraries)
 EXTRA_PROGRAMS += %D%/client_load
 %C%_client_load_LDADD = $(client_libraries)
@@ -124,6 +128,12 @@ bench-fields: all
 # 1024' measures one size.
 bench-gossip: %D%/gossip$(EXEEXT)
 	%D%/gossip$(EXEEXT) $(BENCH_SIZE)
+
+# The messages of whole idle nodes in the simulator, up to 1,000. Takes minutes. BENCH_IDLE='100 600'
+# measures one size, with that repair/interval.
+bench-idle: %D%/idle$(EXEEXT)
+	%D%/idle$(EXEEXT) $(BENCH_IDLE)
+.PHONY: bench-idle
 
 # The cost of a real node in clusters of 10, 40 and 100. scale.py explains CLUSTERS, RING, KEYS and
 # SECONDS.

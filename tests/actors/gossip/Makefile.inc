@@ -29,5 +29,6 @@ unit_tests += %D%/unit
 	%D%/test_timers.c \
 	%D%/test_traffic.c \
 	%D%/test_transfers.c \
+	tests/bench/census.c \
 	tests/bench/crowd.c
 %C%_unit_LDADD = libsimulator.a $(LDADD)

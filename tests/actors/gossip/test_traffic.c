@@ -1,8 +1,9 @@
 /*  test_traffic.c - the messages that a node sends each second, by the size of the cluster and the
- *  delay of answers. The clusters run on virtual time (tests/bench/crowd.h).
+ *  delay of answers. The clusters run on virtual time (tests/bench/crowd.h, census.h).
  */
 #include <criterion/criterion.h>
 
+#include "tests/bench/census.h"
 #include "tests/bench/crowd.h"
 
 #define MS 1000ull
@@ -41,6 +42,16 @@ Test (traffic, no_node_of_a_large_cluster_sends_more_than_a_node_of_ten)
     cr_assert (crowd_detected (large));
     crowd_destroy (&small);
     crowd_destroy (&large);
+}
+
+/*  The large cluster compares its replicas 30 times as often as the small one. */
+Test (traffic, no_whole_node_of_a_large_cluster_sends_more_than_a_whole_node_of_ten)
+{
+    census_t small = census_take (10, 0), large = census_take (60, 20);
+    cr_assert_gt (small.mean[ROLE_ANTIENTROPY], 0);
+    cr_assert_gt (large.mean[ROLE_ANTIENTROPY], 0);
+    cr_assert_leq (large.most_all, small.least_all, "%.1f messages a second, not %.1f",
+                   large.most_all, small.least_all);
 }
 
 /*  Delays the answers to probes, or all frames by half as much (`both_ways`). Before the first late
