@@ -5,14 +5,15 @@
 
 #include "messages/limits.h"
 
-#define FIRST_SLICES 4u    /* at each begin of background work */
-#define LEAST_US 5000u     /* clients do not notice less */
-#define MOST_US 100000u    /* the highest threshold */
-#define QUIET_PERCENT 150u /* of the measured latency without background work */
-#define ROOM_PERCENT 80u   /* of the threshold: below this, a slice is added */
-#define QUIET_SAMPLES 50u  /* fewer samples are ignored */
-#define QUIET_SECONDS 60u  /* after which older samples count half */
-#define UNTOLD_SECONDS 8u  /* until the next slice, if no client's latency is known */
+#define FIRST_SLICES 4u     /* at each begin of background work */
+#define LEAST_US 5000u      /* clients do not notice less */
+#define MOST_US 100000u     /* the highest threshold */
+#define QUIET_PERCENT 150u  /* of the measured latency without background work */
+#define ROOM_PERCENT 80u    /* of the threshold: below this, a slice is added */
+#define QUIET_SAMPLES 50u   /* fewer samples are ignored */
+#define SECOND_SAMPLES 200u /* with so many, a single second can halve the slices */
+#define QUIET_SECONDS 60u   /* after which older samples count half */
+#define UNTOLD_SECONDS 8u   /* until the next slice, if no client's latency is known */
 #define PERCENTILE 99u
 #define OCTAVE 8u     /* buckets to a power of two */
 #define FIRST_BITS 6u /* up to 64 us there is one bucket */
@@ -123,7 +124,8 @@ uint32_t throttle_turn (throttle_t *self, bool idle)
         uint64_t waited = s_percentile (self->waits[kind].window);
         uint64_t lately = s_percentile (self->waits[kind].seconds[self->at]);
         uint64_t threshold = throttle_threshold (self, (foreground_t) kind);
-        over = over || waited > threshold;
+        bool telling = s_count (self->waits[kind].seconds[self->at]) >= SECOND_SAMPLES;
+        over = over || waited > threshold || (telling && lately > threshold);
         room = room && (waited > lately ? waited : lately) * 100 < threshold * ROOM_PERCENT;
         told = told || waited > 0;
     }

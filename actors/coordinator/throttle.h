@@ -3,7 +3,8 @@
  *
  *  Each second it compares the 99th percentile of the last minute with a threshold, for reads and
  *  writes apart. Above the threshold it halves the slices. Well below it, in the last second too,
- *  it adds one. After a second without background work it begins anew with a few.
+ *  it adds one. A slow second with many requests halves them too, or a quiet minute would hide it.
+ *  After a second without background work it begins anew with a few.
  *
  *  The threshold is 1.5 times what clients wait without background work, at least 5 ms and at
  *  most 100. It is measured, because disks and networks differ by far.

@@ -259,7 +259,7 @@ def main():
             try:
                 bench.phase("quiet", "quiet", bench.quiets)
                 bench.phase("after the load", "quiet", [bench.rest()])  # with its last checkpoint
-                for phase in PHASES:
+                for phase in sorted(PHASES, key="moves".__eq__):  # the others expect three nodes
                     for _ in range(TIMES):
                         bench.quiets.append(bench.rest())
                         getattr(bench, phase)()

@@ -74,6 +74,19 @@ Test (throttle, one_in_a_hundred_is_looked_at)
     free (slices);
 }
 
+Test (throttle, a_quiet_minute_does_not_hide_a_slow_second)
+{
+    for (size_t count = 199; count <= 200; count++) {
+        throttle_t *slices = s_slices ();
+        uint32_t first = slices->slices;
+        for (int second = 0; second < 60; second++)
+            s_second (slices, FOREGROUND_READ, 1000, 500, true);
+        cr_assert_eq (s_second (slices, FOREGROUND_READ, count, 6000, false),
+                      count < 200 ? first : first / 2);
+        free (slices);
+    }
+}
+
 Test (throttle, a_minute_later_they_come_back_one_by_one)
 {
     throttle_t *slices = s_slices ();
