@@ -48,7 +48,9 @@ bool attempts_open (coordinator_t *self, operation_t *operation, effects_t *effe
 {
     quorum_t *quorum = &operation->quorum;
     quorum_init (quorum, self->ring, operation->partition, operation->id);
-    peer_health_order (&self->peer_health, ring_self (self->ring), quorum, operation->began_us);
+    uint64_t favourite = operation->op == OP_GET ? self->reads.peer : 0;
+    peer_health_order (&self->peer_health, ring_self (self->ring), favourite, quorum,
+                       operation->began_us);
     fence_open (self, operation);
     /* Fallbacks are computed only if they are needed. */
     if (quorum_count (quorum, QUORUM_PENDING, true) >= operation->need)

@@ -14,6 +14,7 @@
 
 #define LATE_US 200000u /* from the start: how long read repair waits for late answers */
 #define ASK_ALL_ONE_IN 10u
+#define GROUP_READS_MOST 16u /* bounds the memory of a group that asks all owners */
 /* A floor is a context that the reply should cover. The wait for it ends so long before the
  * deadline, or this share of the time-out if that is less. */
 #define FLOOR_MARGIN_US 20000u
@@ -382,6 +383,22 @@ static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now
     return true;
 }
 
+/*  Adds a read to the current group. Returns whether it asks all owners. */
+static bool s_join_group (coordinator_t *self, const operation_t *operation)
+{
+    read_group_t *group = &self->reads;
+    if (group->count++ == 0) {
+        for (size_t i = 0; i < operation->quorum.count; i++)
+            if (operation->quorum.items[i].asked)
+                group->peer = operation->quorum.items[i].node;
+        group->ask_all = rng_below (&self->rng, ASK_ALL_ONE_IN) == 0;
+    }
+    bool ask_all = group->ask_all;
+    if (group->count == GROUP_READS_MOST)
+        *group = (read_group_t){0};
+    return ask_all;
+}
+
 bool get_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
     self->counters.gets++;
@@ -389,7 +406,7 @@ bool get_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, ef
         return true;
     s_ask_enough (self, operation, now_us, effects);
     bool spare = operation->quorum.count > operation->need; /* owners that are not asked */
-    if (spare && rng_below (&self->rng, ASK_ALL_ONE_IN) == 0)
+    if (spare && s_join_group (self, operation))
         s_ask_owners (self, operation, now_us, effects);
     operation->hedge_us = spare ? now_us + hedge_begin (&self->hedge) : UINT64_MAX;
     s_hedge (self, operation, now_us, effects);
@@ -399,6 +416,7 @@ bool get_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, ef
 bool get_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
                 effects_t *effects)
 {
+    self->reads = (read_group_t){0};
     if (!get_take (self, operation, message, now_us, effects))
         return false;
     return reply_overloaded (self, operation, effects) ||

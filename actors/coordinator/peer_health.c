@@ -126,6 +126,8 @@ uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, peer_hea
 
 /* ---- order ---- */
 
+enum { RANK_OWN, RANK_FAVOURITE, RANK_HEALTHY, RANK_SLOW, RANK_LACKING, RANK_SUSPECTED, RANKS };
+
 /*  0 if the peer has never answered, so that it is asked once. */
 static uint64_t s_mean (const peer_health_t *self, uint64_t node)
 {
@@ -139,7 +141,8 @@ static bool s_lacks (const peer_health_t *self, uint64_t node, uint64_t now_us)
     return peer != NULL && peer->back_us > 0 && now_us < peer->back_us + CATCH_UP_US;
 }
 
-void peer_health_order (const peer_health_t *self, uint64_t own, quorum_t *quorum, uint64_t now_us)
+void peer_health_order (const peer_health_t *self, uint64_t own, uint64_t favourite,
+                        quorum_t *quorum, uint64_t now_us)
 {
     uint64_t fastest = UINT64_MAX;
     for (size_t i = 0; i < quorum->count; i++) {
@@ -156,12 +159,14 @@ void peer_health_order (const peer_health_t *self, uint64_t own, quorum_t *quoru
     for (size_t i = 0; i < quorum->count; i++) {
         uint64_t node = quorum->items[i].node;
         bool lacks = quorum->items[i].unready || s_lacks (self, node, now_us);
-        ranks[i] = peer_health_suspects (self, node) ? 3
-                   : lacks                           ? 2
-                   : node != own                     ? s_mean (self, node) > slow
-                                                     : 0;
+        ranks[i] = peer_health_suspects (self, node) ? RANK_SUSPECTED
+                   : lacks                           ? RANK_LACKING
+                   : node == own                     ? RANK_OWN
+                   : s_mean (self, node) > slow      ? RANK_SLOW
+                   : node == favourite               ? RANK_FAVOURITE
+                                                     : RANK_HEALTHY;
     }
-    for (unsigned rank = 0; rank < 4; rank++)
+    for (unsigned rank = 0; rank < RANKS; rank++)
         for (size_t i = 0; i < quorum->count; i++)
             if (ranks[i] == rank)
                 sorted[count++] = quorum->items[i];

@@ -62,8 +62,9 @@ uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, peer_hea
 /*  Orders the slots of a new quorum. Last are suspected peers; before them, peers that may lack
  *  data, because their slot is not READY or they are just back; before them, peers that are much
  *  slower than the fastest. Otherwise the order stays, so `own`, this node, remains first unless
- *  one of these applies to it. */
-void peer_health_order (const peer_health_t *self, uint64_t own, quorum_t *quorum, uint64_t now_us);
+ *  one of these applies to it. `favourite` (0: none) is first of the other healthy peers. */
+void peer_health_order (const peer_health_t *self, uint64_t own, uint64_t favourite,
+                        quorum_t *quorum, uint64_t now_us);
 
 /*  Drops the entries of nodes that are not members. */
 void peer_health_follow (peer_health_t *self, const ring_t *ring);

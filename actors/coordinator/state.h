@@ -30,6 +30,15 @@ typedef struct {
     uint64_t at_us;
 } passed_t;
 
+/*  The reads that have begun since the last answer of a replica. They prefer the same peer, and all
+ *  or none of them go to all owners. Their messages then share one bundle, and the other peers do
+ *  not wake. Zeroed: none. */
+typedef struct {
+    unsigned count;
+    uint64_t peer; /* the last of the r owners that the first read asked */
+    bool ask_all;
+} read_group_t;
+
 typedef struct {
     settings_t settings;
     char version[32]; /* of the program */
@@ -66,6 +75,7 @@ typedef struct {
     peer_health_t peer_health;
     admission_t admission;
     hedge_t hedge;
+    read_group_t reads;
     uint64_t repairs;    /* that the budget of read repair has left */
     uint64_t repairs_us; /* when that was */
     passed_t passed;

@@ -409,4 +409,12 @@ static inline void rig_open_apart (rig_t *rig, unsigned unreachable, char key[6]
 
 #define NODE(node) (1u << (node))
 
+/*  Gets the key; the nodes that were asked. */
+static inline unsigned rig_get (rig_t *rig)
+{
+    request_t request = rig_about ("get");
+    rig_ask (rig, &request);
+    return rig_asked (rig, MESSAGE_read);
+}
+
 #endif

@@ -10,20 +10,12 @@ static bytes_t s_state (const uint64_t *actors, size_t count, const char *value)
     return drive_state (actors, count, bytes_text (value));
 }
 
-/*  Gets the key; the nodes that were asked. */
-static unsigned s_get (rig_t *rig)
-{
-    request_t request = rig_about ("get");
-    rig_ask (rig, &request);
-    return rig_asked (rig, MESSAGE_read);
-}
-
 /*  Repeats a get until it asks only the first r owners, as nine of ten do. Completes earlier
  *  gets. */
 static void s_get_few (rig_t *rig, unsigned wanted)
 {
     for (;;) {
-        unsigned asked = s_get (rig);
+        unsigned asked = rig_get (rig);
         cr_assert_not (rig_answered (rig));
         cr_assert_eq (asked & wanted, wanted);
         if (asked == wanted)
@@ -37,7 +29,7 @@ Test (get, a_value_is_answered)
 {
     rig_t rig;
     rig_open (&rig, 1, 1, 1);
-    cr_assert_eq (s_get (&rig), NODE (1));
+    cr_assert_eq (rig_get (&rig), NODE (1));
     cr_assert (bytes_equal (drive_sent (&rig.drive, MESSAGE_read, 0)->message->read.key,
                             bytes_text (KEY)));
     cr_assert (drive_busy (&rig.drive));
@@ -62,7 +54,7 @@ Test (get, a_key_without_a_value_has_a_context_all_the_same)
     rig_t rig;
     rig_open (&rig, 1, 1, 1);
     for (int tombstone = 0; tombstone < 2; tombstone++) {
-        s_get (&rig);
+        rig_get (&rig);
         bytes_t state = bytes_view (NULL, 0);
         if (tombstone) {
             dot_t seen = {.actor = 10, .counter = 3};
@@ -88,7 +80,7 @@ Test (get, equal_values_are_shown_once)
     static const uint64_t three[] = {10, 11, 12};
     rig_t rig;
     rig_open (&rig, 2, 2, 1);
-    s_get (&rig);
+    rig_get (&rig);
     rig_found (&rig, 1, s_state (three, 3, "milk"));
     cr_assert_not (rig_answered (&rig));
     rig_found (&rig, 2, s_state ((uint64_t[]){13}, 1, "eggs"));
@@ -115,7 +107,7 @@ Test (get, a_put_that_was_sent_again_is_one_value_whatever_it_says)
         {"again", first, 9}, {"first", first, 7}, {"again", other, 11}, {"third", first, 10}};
     rig_t rig;
     rig_open (&rig, 1, 1, 1);
-    s_get (&rig);
+    rig_get (&rig);
     sibling_t siblings[4];
     dot_t dots[4];
     for (size_t i = 0; i < 4; i++) {
@@ -146,7 +138,7 @@ Test (get, r_owners_are_asked_and_one_read_in_ten_asks_all)
     rig_open (&rig, 3, 2, 2);
     unsigned all = 0;
     for (int i = 0; i < 500; i++) {
-        unsigned asked = s_get (&rig);
+        unsigned asked = rig_get (&rig);
         cr_assert (asked & NODE (1), "this node is asked first");
         cr_assert (asked == (NODE (1) | NODE (2)) || asked == (NODE (1) | NODE (2) | NODE (3)));
         all += asked >> 3 & 1;
@@ -183,7 +175,7 @@ Test (get, who_is_late_is_soon_asked_last)
     unsigned late = 0;
     for (unsigned asked = 0; !(asked & NODE (3)) || asked & NODE (2); late++) {
         cr_assert_lt (late, 40);
-        asked = s_get (&rig);
+        asked = rig_get (&rig);
         rig_absent (&rig, 1);
         drive_tick (&rig.drive, 4 * MS);
         rig_absent (&rig, 3);
@@ -212,7 +204,7 @@ Test (get, a_state_that_is_none_is_no_answer)
 {
     rig_t rig;
     rig_open (&rig, 1, 1, 1);
-    s_get (&rig);
+    rig_get (&rig);
     rig_found (&rig, 1, bytes_copy ("nonsense", 8));
     rig_failure (&rig, "unavailable");
     rig_close (&rig);
@@ -223,7 +215,7 @@ Test (get, too_few_reachable_owners_are_told_at_once)
     rig_t rig;
     settings_t settings = drive_settings (1, 3, 2, 2);
     rig_open_with (&rig, &settings, 3, NODE (2) | NODE (3));
-    cr_assert_eq (s_get (&rig), 0, "nobody is asked");
+    cr_assert_eq (rig_get (&rig), 0, "nobody is asked");
     failure_t failure = rig_failure (&rig, "unavailable");
     cr_assert_not (HAS (failure, &failure, acks));
     request_t request = rig_about ("get");
@@ -241,7 +233,7 @@ Test (get, so_many_refusals_that_too_few_are_left_are_told_at_once)
 {
     rig_t rig;
     rig_open (&rig, 3, 2, 2);
-    s_get (&rig);
+    rig_get (&rig);
     rig_absent (&rig, 1);
     rig_refused (&rig, 2, STATUS_INTERNAL);
     rig_refused (&rig, 3, STATUS_INTERNAL);
@@ -464,7 +456,7 @@ Test (get, exactly_who_differs_is_mended)
     /* 0: nothing, 1: one, 2: the other, 3: both: all that three owners can hold. */
     for (unsigned held = 0; held < 64; held++) {
         unsigned seen = (held | held >> 2 | held >> 4) & 3, differ = 0;
-        s_get (&rig);
+        rig_get (&rig);
         for (uint64_t node = 1; node <= 3; node++) {
             unsigned own = held >> (2 * (node - 1)) & 3;
             differ |= own != seen ? NODE (node) : 0;
@@ -496,7 +488,7 @@ Test (get, equal_contexts_with_other_siblings_are_mended)
     bytes_t less = object_encode (&object);
     object.siblings.count = 2;
     object_clear (&object);
-    s_get (&rig);
+    rig_get (&rig);
     rig_found (&rig, 1, whole);
     rig_found (&rig, 2, bytes_copy (less.data, less.size));
     cr_assert_eq (s_mended (&rig, less), NODE (1));
@@ -533,7 +525,7 @@ Test (get, a_late_answer_is_mended_too)
     rig_open (&rig, 3, 2, 2);
     unsigned asked;
     do { /* a read that asks all */
-        asked = s_get (&rig);
+        asked = rig_get (&rig);
         rig_found (&rig, 1, s_state (ONE, 1, "v"));
         rig_found (&rig, 2, s_state (ONE, 1, "v"));
         cr_assert (rig_answered (&rig));
@@ -554,7 +546,7 @@ Test (get, who_never_answers_is_not_waited_for_with_mending)
     rig_open (&rig, 3, 2, 2);
     unsigned asked;
     do {
-        asked = s_get (&rig);
+        asked = rig_get (&rig);
         rig_found (&rig, 1, s_state (ONE, 1, "v"));
         rig_absent (&rig, 2);
         cr_assert (rig_answered (&rig));

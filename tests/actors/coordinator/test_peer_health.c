@@ -71,12 +71,12 @@ Test (peer_health, a_slow_disk_is_not_measured_by_quick_reads)
 }
 
 /*  The order of a quorum with nodes 1 to 4 at slots 0 to 3, as a number of four digits. */
-static unsigned s_order (const peer_health_t *health, uint64_t own)
+static unsigned s_order_with (const peer_health_t *health, uint64_t own, uint64_t favourite)
 {
     quorum_t quorum = {0};
     for (uint8_t slot = 0; slot < 4; slot++)
         quorum_add (&quorum, slot, slot + 1u, false);
-    peer_health_order (health, own, &quorum, NOW_US);
+    peer_health_order (health, own, favourite, &quorum, NOW_US);
     unsigned order = 0;
     cr_assert_eq (quorum.count, 4);
     for (size_t i = 0; i < 4; i++) {
@@ -84,6 +84,22 @@ static unsigned s_order (const peer_health_t *health, uint64_t own)
         order = order * 10 + (unsigned) quorum.items[i].node;
     }
     return order;
+}
+
+static unsigned s_order (const peer_health_t *health, uint64_t own)
+{
+    return s_order_with (health, own, 0);
+}
+
+Test (peer_health, the_favourite_follows_this_node_while_it_is_healthy)
+{
+    peer_health_t health = {0};
+    cr_assert_eq (s_order_with (&health, 1, 3), 1324);
+    cr_assert_eq (s_order_with (&health, 9, 3), 3124);
+    peer_health_answer (&health, 2, PEER_HEALTH_QUICK, 1 * MS);
+    peer_health_answer (&health, 3, PEER_HEALTH_QUICK, 80 * MS);
+    cr_assert_eq (s_order_with (&health, 1, 3), 1243);
+    peer_health_clear (&health);
 }
 
 Test (peer_health, suspects_are_last_and_the_slow_before_them)
@@ -124,7 +140,7 @@ Test (peer_health, those_that_are_not_ready_stand_between_the_slow_and_the_suspe
     quorum_t quorum = {0};
     for (uint8_t slot = 0; slot < 4; slot++)
         quorum_add (&quorum, slot, slot + 1u, false)->unready = slot == 0;
-    peer_health_order (&health, 1, &quorum, NOW_US);
+    peer_health_order (&health, 1, 0, &quorum, NOW_US);
     static const uint64_t order[] = {3, 4, 1, 2};
     for (size_t i = 0; i < 4; i++)
         cr_assert_eq (quorum.items[i].node, order[i]);
