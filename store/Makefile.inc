@@ -5,6 +5,7 @@ libstore_a_SOURCES = \
 	%D%/bdb.c \
 	%D%/btrees.c %D%/btrees.h \
 	%D%/checkpoint.c %D%/checkpoint.h \
+	%D%/checksum.c %D%/checksum.h \
 	%D%/clock.h \
 	%D%/control_file.c %D%/control_file.h \
 	%D%/diagnosis.c %D%/diagnosis.h \

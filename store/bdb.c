@@ -24,6 +24,7 @@
 #include "backup.h"
 #include "btrees.h"
 #include "checkpoint.h"
+#include "checksum.h"
 #include "clock.h"
 #include "io_error.h"
 #include "control_file.h"
@@ -37,7 +38,7 @@
 #include "reserve.h"
 #include "diagnosis.h"
 
-#define LOG_BUFFER_BYTES (1024u * 1024)
+#define LOG_BUFFER_BYTES (256u * 1024)
 #define CACHE_BYTES_LEAST (1024u * 1024)
 #define GROWING_CACHE_BYTES (256u << 20)
 #define FIRST_MUTEXES 1024u
@@ -73,6 +74,9 @@ typedef struct {
 } bdb_t;
 
 static const store_vtable_t s_vtable;
+
+/*  Only Berkeley DB calls this function. The reference makes the linker keep it. */
+__attribute__ ((used)) static __typeof__ (checksum_bytes) *const s_checksum = checksum_bytes;
 
 static bdb_t *s_self (store_t *base)
 {

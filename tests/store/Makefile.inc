@@ -9,6 +9,7 @@ unit_tests += %D%/unit
 	%D%/test_bdb.c \
 	%D%/test_btrees.c \
 	%D%/test_checkpoint.c \
+	%D%/test_checksum.c \
 	%D%/test_io_error.c \
 	%D%/test_log_files.c \
 	%D%/test_map.c \
