@@ -45,6 +45,13 @@
 #define LIMIT_SIDE_COUNT 16u      /* members in one exclusion */
 #define LIMIT_EXCLUDED_COUNT 64u  /* rows of members that were taken out, in a greeting */
 
+/* A larger cluster than the mesh closes a connection after this time without a frame. It exceeds
+ * the longest wait for an answer: of the coordinator, and of the other actors. */
+#define LIMIT_IDLE_REQUESTS_US 30000000u
+#define LIMIT_IDLE_US 10000000u
+/* Of a ZeroMQ context, which takes 12 bytes for each. A member needs one of each actor, and two
+ * more while gossip tries its keys. */
+#define LIMIT_SOCKETS_COUNT (8 * (int) LIMIT_MEMBERS_COUNT)
 #define LIMIT_HOSTS_COUNT (2u * LIMIT_MEMBERS_COUNT) /* names whose addresses are remembered */
 #define LIMIT_ADDRESSES_COUNT 8u                     /* of one name */
 #define LIMIT_LOOKUPS_COUNT 16u                      /* that are under way at once */

@@ -175,7 +175,7 @@ static int s_block_signals (void)
     return signalfd (-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
 }
 
-/*  As many sockets as the user may have: each client and each peer takes one. */
+/*  As many file descriptors as the user may have: each client and each peer takes one. */
 static void s_raise_limits (void)
 {
     struct rlimit limit;
@@ -183,7 +183,7 @@ static void s_raise_limits (void)
         limit.rlim_cur = limit.rlim_max;
         setrlimit (RLIMIT_NOFILE, &limit);
     }
-    zsys_set_max_sockets (0); /* the most that libzmq can */
+    zsys_set_max_sockets (LIMIT_SOCKETS_COUNT);
 }
 
 static void s_announce (const node_t *node, const config_t *config)

@@ -512,14 +512,14 @@ void cluster_state_snapshot (const cluster_state_t *self, snapshot_t *snapshot)
 {
     member_list_t members = cluster_state_members (self);
     snapshot_t view = {.charter = self->charter, .members = members};
-    view.slots.items = memory_new (s_places (self), sizeof (slot_t));
+    codec_copy (&snapshot_schema, &view, snapshot);
+    free (members.items);
+    slot_list_t *slots = &snapshot->slots;
+    slots->items = memory_new (s_places (self), sizeof *slots->items);
     for (size_t i = 0; i < s_places (self); i++)
         if (self->slots[i].version != 0)
-            view.slots.items[view.slots.count++] = self->slots[i];
-    view.version = ring_sum (&view);
-    codec_copy (&snapshot_schema, &view, snapshot);
-    free (view.slots.items);
-    free (members.items);
+            slots->items[slots->count++] = self->slots[i];
+    snapshot->version = ring_sum (snapshot);
 }
 
 /* ---- digests ---- */

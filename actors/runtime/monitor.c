@@ -23,8 +23,6 @@
 #define NEAR_MS 50u
 #define BUSY_SHARE 4u   /* a fourth of a processor's time: memory is in use */
 #define QUIET_SHARE 20u /* a twentieth: the node is idle, and free memory can be returned */
-#define TRIMS 4u
-#define TRIM_REST_US 30000000u /* between two later ones */
 #define TRIM_US 10000000u
 #define STATS_US 300000000u /* from one `stats` in the event log to the next */
 /*  `stats` needs coordinator and replica, so its arrival shows that both are alive. A slow disk may
@@ -51,8 +49,7 @@ typedef struct {
     connection_limit_t *limit; /* of the socket */
     uint64_t measured_us;      /* the time of the last measurement */
     uint64_t cpu_us;           /* the processor time of the process then */
-    unsigned trims;            /* calls of host_trim that still follow TRIM_US apart */
-    uint64_t trim_us;          /* the earliest time of the next one */
+    uint64_t trim_us;          /* the earliest time of the next host_trim */
 } monitor_t;
 
 static void *monitor_create (const setup_t *setup)
@@ -110,13 +107,11 @@ static void s_trim (monitor_t *self, uint64_t now_us)
     uint64_t over_us = now_us - self->measured_us;
     self->cpu_us = cpu_us;
     self->measured_us = now_us;
-    if (used_us > over_us / BUSY_SHARE) {
-        self->trims = TRIMS;
+    if (used_us > over_us / BUSY_SHARE)
         self->trim_us = 0;
-    } else if (now_us >= self->trim_us && used_us < over_us / QUIET_SHARE) {
+    else if (now_us >= self->trim_us && used_us < over_us / QUIET_SHARE) {
         host_trim ();
-        self->trims -= self->trims > 0;
-        self->trim_us = now_us + (self->trims > 0 ? TRIM_US : TRIM_REST_US);
+        self->trim_us = now_us + TRIM_US;
     }
 }
 

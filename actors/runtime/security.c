@@ -50,8 +50,7 @@ int security_begin (security_t *self, const prefix_t *prefix, char *why)
     if (!self)
         return 0;
     self->curve.context = zmq_ctx_new ();
-    zmq_ctx_set (self->curve.context, ZMQ_MAX_SOCKETS,
-                 zmq_ctx_get (self->curve.context, ZMQ_SOCKET_LIMIT));
+    zmq_ctx_set (self->curve.context, ZMQ_MAX_SOCKETS, LIMIT_SOCKETS_COUNT);
     self->zap = zap_new (&self->curve, prefix, self->log, self->roster);
     if (self->zap)
         return 0;

@@ -9,7 +9,6 @@
 #include "poll.h"
 
 #define SPARE_DEALERS (2 * LIMIT_SEEDS_COUNT) /* to seeds and to joining nodes */
-#define IDLE_US 30000000u                     /* until a large cluster closes a connection */
 
 struct transport {
     transport_options_t options;
@@ -188,8 +187,9 @@ void transport_note_peers (transport_t *self, const peers_t *peers)
         if (peer)
             peer->takes_bundles = (sight->capabilities & CAPABILITY_BUNDLES) != 0;
     }
+    bool requests = self->options.role == ROLE_COORDINATOR;
     if (s_is_lazy (self))
-        peer_sockets_suspend (self->dealers, IDLE_US);
+        peer_sockets_suspend (self->dealers, requests ? LIMIT_IDLE_REQUESTS_US : LIMIT_IDLE_US);
 }
 
 void transport_trust (transport_t *self, const roster_t *roster)

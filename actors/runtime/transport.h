@@ -28,7 +28,7 @@ typedef struct {
     const curve_t *curve; /* NULL: connections are in the clear */
     resolver_t *resolver; /* must outlive the transport; NULL: host names cannot be reached */
     /* Connects to each member's replica (gossip: its gossip) in advance. In a large cluster
-     * connections are opened on demand instead, and closed after 30 idle seconds. */
+     * connections are opened on demand instead, and closed when they are idle. */
     bool eager;
     drop_counters_t *drops; /* the caller's; must outlive the transport */
 } transport_options_t;

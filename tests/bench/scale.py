@@ -32,7 +32,7 @@ REQUEST_SECONDS = 10
 BATCH = 64
 VALUE = bytes(100)
 COLUMNS = ("nodes", "ready, s", "idle, % of a core", "put, µs of all nodes", "PSS, MB", "RSS, MB",
-           "PSS under load, MB", "killed", "known by all, s", "puts meanwhile", "failed", "lost")
+           "PSS under load: at its end, most", "killed", "known by all, s", "puts meanwhile", "failed", "lost")
 
 
 class Node:
@@ -139,6 +139,11 @@ def cpu_seconds(nodes: Sequence[Node]) -> float:
     return sum(node.cpu_seconds() for node in nodes)
 
 
+def megabytes(nodes: Sequence[Node], kind: str) -> float:
+    """The mean of the nodes."""
+    return sum(node.megabytes(kind) for node in nodes) / len(nodes)
+
+
 def measure(size: int) -> Iterator[object]:
     """The cells of one row."""
     yield size
@@ -148,18 +153,20 @@ def measure(size: int) -> Iterator[object]:
         yield f"{time.monotonic() - began:.0f}"
 
         fill, before = Load(nodes, b"fill"), cpu_seconds(nodes)
-        while fill.sent < KEYS:
-            fill.batch()
+        loaded = []
+        for tenth in range(1, 11):
+            while fill.sent < KEYS * tenth / 10:
+                fill.batch()
+            loaded.append(megabytes(nodes, "Pss"))
         put_seconds = (cpu_seconds(nodes) - before) / fill.sent
-        loaded = sum(node.megabytes("Pss") for node in nodes) / size
         time.sleep(SETTLE_SECONDS)
         began, before = time.monotonic(), cpu_seconds(nodes)
         time.sleep(SECONDS)
         yield f"{100 * (cpu_seconds(nodes) - before) / (time.monotonic() - began) / size:.2f}"
         yield f"{1e6 * put_seconds:.0f}"
         for kind in "Pss", "Rss":
-            yield f"{sum(node.megabytes(kind) for node in nodes) / size:.0f}"
-        yield f"{loaded:.0f}"
+            yield f"{megabytes(nodes, kind):.1f}"
+        yield f"{loaded[-1]:.1f}, {max(loaded):.1f}"
 
         killed = size // 10
         yield killed
