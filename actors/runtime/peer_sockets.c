@@ -419,7 +419,7 @@ void peer_sockets_suspend (peer_sockets_t *self, uint64_t idle_us)
     for (size_t i = 0; i < self->count; i++) {
         peer_socket_t *dealer = self->items[i];
         s_drop_waiting (dealer, now_us - WAIT_US, SIZE_MAX);
-        if (dealer->sent)
+        if (dealer->sent || send_window_held (dealer->window) > 0)
             dealer->used_us = now_us;
         else if (dealer->socket && now_us - dealer->used_us >= idle_us) {
             s_disconnect (dealer);

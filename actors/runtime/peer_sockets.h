@@ -55,8 +55,9 @@ void peer_sockets_renew (peer_sockets_t *self);
 void peer_sockets_keep (peer_sockets_t *self, bytes_t endpoint, bytes_t key);
 void peer_sockets_prune (peer_sockets_t *self);
 
-/*  Closes the connections that had no frame for `idle_us`, because each takes about 85 KB at both
- *  ends. The next frame opens a new one, and waits for it as for the first. Pointers stay valid. */
+/*  Closes the connections that had nothing to send for `idle_us`, because each takes about 85 KB at
+ *  both ends. The next frame opens a new one, and waits for it as for the first. Pointers stay
+ *  valid. */
 void peer_sockets_suspend (peer_sockets_t *self, uint64_t idle_us);
 
 /*  Sends the frame as fragments_send does, or keeps it for the first connection. Never waits. 0, or

@@ -45,6 +45,41 @@ Test (peer_sockets, an_idle_connection_is_closed_and_the_next_frame_arrives)
     zsock_destroy (&router);
 }
 
+Test (peer_sockets, a_connection_with_unsent_frames_is_not_idle)
+{
+    enum { FRAMES = 24, FRAME_BYTES = 1 << 20 };
+    endpoint_text_t endpoint = loopback_endpoint ();
+    zsock_t *router = zsock_new (ZMQ_ROUTER);
+    zsock_set_rcvhwm (router, 1);
+    cr_assert_geq (zsock_bind (router, "%s", endpoint.text), 0);
+    send_window_t *whole = send_window_new (NULL, LIMIT_PEERS_BYTES);
+    peer_sockets_t *sockets =
+        peer_sockets_new ((peer_sockets_options_t){.message_bytes = 4096,
+                                                   .fragment_bytes = FRAME_BYTES,
+                                                   .frames = 2 * FRAMES,
+                                                   .whole = whole});
+    peer_socket_t *dealer =
+        peer_sockets_get (sockets, bytes_text (endpoint.text), bytes_view (NULL, 0), true);
+    zframe_t *route = s_route (sockets, dealer, router);
+    uint8_t *data = calloc (FRAME_BYTES, 1);
+    for (size_t i = 0; i < FRAMES; i++) {
+        bytes_t frame = bytes_view (data, FRAME_BYTES);
+        cr_assert_eq (peer_socket_send (dealer, &frame), 0);
+    }
+    peer_sockets_suspend (sockets, 0);
+    peer_sockets_suspend (sockets, 0);
+    for (size_t i = 0; i < FRAMES; i++) {
+        AWAIT (zsock_events (router) & ZMQ_POLLIN);
+        zmsg_t *message = zmsg_recv (router);
+        zmsg_destroy (&message);
+    }
+    free (data);
+    zframe_destroy (&route);
+    peer_sockets_destroy (&sockets);
+    send_window_destroy (&whole);
+    zsock_destroy (&router);
+}
+
 Test (peer_sockets, a_burst_and_a_large_frame_wait_for_the_connection_in_order)
 {
     enum { FRAMES = 100, LARGE_BYTES = 3 << 19 };
