@@ -205,15 +205,23 @@ class Curve(harness.Case):
     def test_who_is_refused_is_logged_with_its_address(self):
         node = self.cluster[1]
         public = keys(self.certificates["stranger"])[0].decode()
-        host = harness.host_port(node.client_endpoint)[0]
-        clients = [self.client_of("stranger", node), self.client_of(None, node)]
+        clients = [self.client_of("stranger", node)]
+
+        def refusals():
+            return [line for line in node.errors().splitlines() if ' thread=guard message="refused ' in line]
+
+        def keyless_is_logged():
+            """libzmq can close such a connection before the node has read its address. Then another one knocks."""
+            if any("speaks no CURVE" in line and " from 127." in line for line in refusals()):
+                return True
+            clients.append(self.client_of(None, node))
+            return False
         wait_for(lambda: public in node.errors(), "the stranger's key in the log", 20)
-        wait_for(lambda: "speaks no CURVE" in node.errors(), "the client without a key in the log", 20)
-        lines = [line for line in node.errors().splitlines() if ' thread=guard message="refused ' in line]
-        self.assertTrue(all(" from 127." in line for line in lines), "%s: %s" % (host, lines))
+        wait_for(keyless_is_logged, "the address of a client without a key in the log", 45, pause=1)
+        lines = refusals()
+        self.assertTrue(all(" from 127." in line for line in lines if " its key " in line), lines)
         self.assertTrue(clients[0].refused(5))
-        again = [line for line in node.errors().splitlines() if ' thread=guard message="refused ' in line]
-        self.assertLessEqual(len(again), len(lines) + 1, "a line for each kind in 10 s")
+        self.assertLessEqual(len(refusals()), len(lines) + 1, "a line for each kind in 10 s")
 
     def test_certificates_are_read_again_on_sighup(self):
         node = self.cluster[2]
