@@ -25,7 +25,8 @@ struct ring {
     snapshot_t table; /* our own copy, without the slots */
     seat_t *seats;    /* of the members, sorted by node */
     slot_t *slots;    /* partition * n + slot; vacant if it has no row or its owner is gone */
-    named_t *named;   /* likewise, as the rows were written; NULL if no member is gone */
+    bytes_t shared;   /* holds `slots` while other actors read them too; else empty */
+    named_t *named;   /* as the rows were written; NULL: as in `slots` */
     uint64_t *gone;   /* members that have left or were removed, sorted */
     size_t gone_count;
     sight_t *sights;   /* of each member, in the order of the rows */
@@ -53,6 +54,16 @@ static void s_note_gone (ring_t *self)
     qsort (self->gone, self->gone_count, sizeof *self->gone, s_by_id);
 }
 
+static size_t s_places (const ring_t *self)
+{
+    return (size_t) self->table.charter.partitions * self->table.charter.n;
+}
+
+static bool s_is_gone (const ring_t *self, uint64_t node)
+{
+    return bsearch (&node, self->gone, self->gone_count, sizeof *self->gone, s_by_id) != NULL;
+}
+
 /*  Stores a row. If its owner has left or was removed, the slot is vacant and has no transfer. */
 static void s_put (ring_t *self, const slot_t *row)
 {
@@ -61,7 +72,7 @@ static void s_put (ring_t *self, const slot_t *row)
     if (self->named == NULL)
         return;
     self->named[i] = (named_t){.owner = row->owner, .pending = row->pending};
-    if (bsearch (&row->owner, self->gone, self->gone_count, sizeof *self->gone, s_by_id) != NULL)
+    if (s_is_gone (self, row->owner))
         self->slots[i].owner = self->slots[i].pending = 0;
 }
 
@@ -69,8 +80,8 @@ static void s_put (ring_t *self, const slot_t *row)
 static bool s_place (ring_t *self, const slot_list_t *rows)
 {
     const charter_t *charter = &self->table.charter;
-    size_t count = (size_t) charter->partitions * charter->n;
-    self->slots = memory_new (count, sizeof *self->slots);
+    size_t count = s_places (self);
+    self->slots = memory_table_new (count * sizeof *self->slots);
     if (self->gone_count > 0)
         self->named = memory_new (count, sizeof *self->named);
     for (size_t i = 0; i < count; i++) {
@@ -87,6 +98,32 @@ static bool s_place (ring_t *self, const slot_list_t *rows)
         s_put (self, row);
     }
     return true;
+}
+
+/*  Uses the shared rows of a snapshot as they are, if s_place would give the same table. */
+static bool s_share (ring_t *self, const slot_list_t *rows, bytes_t memory)
+{
+    if (memory.size == 0 || rows->count != s_places (self))
+        return false;
+    uint8_t n = self->table.charter.n;
+    for (size_t i = 0; i < rows->count; i++) {
+        const slot_t *row = &rows->items[i];
+        if (row->partition != i / n || row->slot != i % n || row->version == 0 ||
+            s_is_gone (self, row->owner))
+            return false;
+    }
+    self->shared = bytes_share (memory);
+    self->slots = rows->items;
+    return true;
+}
+
+/*  Copies shared rows, so that they can be written. */
+static void s_unshare (ring_t *self)
+{
+    if (self->shared.size == 0)
+        return;
+    s_place (self, &(slot_list_t){.items = self->slots, .count = s_places (self)});
+    bytes_clear (&self->shared);
 }
 
 static int s_by_node (const void *a, const void *b)
@@ -113,7 +150,8 @@ static size_t s_row (const ring_t *self, uint64_t node)
     return seat != NULL ? seat->row : self->table.members.count;
 }
 
-ring_t *ring_new (const snapshot_t *snapshot)
+/*  `memory` is that of the snapshot's slots if they are shared; else empty. */
+static ring_t *s_new (const snapshot_t *snapshot, bytes_t memory)
 {
     const charter_t *charter = &snapshot->charter;
     if (!s_power_of_two (charter->partitions) || charter->partitions > LIMIT_PARTITIONS_COUNT ||
@@ -126,9 +164,14 @@ ring_t *ring_new (const snapshot_t *snapshot)
     self->sights = memory_new (self->table.members.count, sizeof *self->sights);
     s_note_gone (self);
     s_seat (self);
-    if (!s_place (self, &snapshot->slots))
+    if (!s_share (self, &snapshot->slots, memory) && !s_place (self, &snapshot->slots))
         ring_destroy (&self);
     return self;
+}
+
+ring_t *ring_new (const snapshot_t *snapshot)
+{
+    return s_new (snapshot, (bytes_t){0});
 }
 
 void ring_destroy (ring_t **self_p)
@@ -137,8 +180,10 @@ void ring_destroy (ring_t **self_p)
     ring_t *self = *self_p;
     if (self == NULL)
         return;
+    if (self->shared.size == 0)
+        memory_table_free (self->slots, s_places (self) * sizeof *self->slots);
+    bytes_clear (&self->shared);
     codec_clear (&snapshot_schema, &self->table);
-    free (self->slots);
     free (self->named);
     free (self->gone);
     free (self->sights);
@@ -161,7 +206,7 @@ static void s_inherit (ring_t *self, const ring_t *before)
 
 void ring_follow (ring_t **ring_p, const message_t *message, effects_t *effects)
 {
-    ring_t *ring = ring_new (&message->snapshot);
+    ring_t *ring = s_new (&message->snapshot, message_shared_slots (message));
     if (ring == NULL)
         return;
     if (*ring_p != NULL)
@@ -226,8 +271,10 @@ void ring_enact (ring_t *self, const slot_list_t *slots)
         const slot_t *row = &slots->items[i];
         if (row->partition >= charter->partitions || row->slot >= charter->n)
             continue;
-        if (ring_slot (self, row->partition, row->slot)->version < row->version)
-            s_put (self, row);
+        if (ring_slot (self, row->partition, row->slot)->version >= row->version)
+            continue;
+        s_unshare (self);
+        s_put (self, row);
     }
 }
 
@@ -439,10 +486,8 @@ bool ring_vacated (const ring_t *self, uint32_t partition)
 
 bool ring_clears_out (const ring_t *self, uint64_t node)
 {
-    const charter_t *charter = &self->table.charter;
     const member_t *member = ring_member (self, node);
-    return member != NULL &&
-           member_gave_up (member, self->slots, (size_t) charter->partitions * charter->n);
+    return member != NULL && member_gave_up (member, self->slots, s_places (self));
 }
 
 bool ring_calm (const ring_t *self, uint32_t partition)

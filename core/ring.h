@@ -40,13 +40,15 @@ ring_t *ring_new (const snapshot_t *snapshot);
 void ring_destroy (ring_t **self_p);
 
 /*  Replaces `*ring_p`, which may be NULL, with the ring of a MESSAGE_snapshot, and acknowledges the
- *  message. Ignores an invalid snapshot. */
+ *  message. Ignores an invalid snapshot. Shared slots (message_share_slots) are not copied if each
+ *  has a row, and no owner is gone. */
 void ring_follow (ring_t **ring_p, const message_t *message, effects_t *effects);
 
 /*  Applies a MESSAGE_peers that came at `now_us`: each member's reachability and newest stamp. */
 void ring_apply_peers (ring_t *self, const peers_t *peers, uint64_t now_us);
 
-/*  Applies rows with higher versions. The replica calls it, as the authority on its own slots. */
+/*  Applies rows with higher versions. The replica calls it, as the authority on its own slots.
+ *  Earlier results of ring_slot are invalid afterwards. */
 void ring_enact (ring_t *self, const slot_list_t *slots);
 
 /*  Whether this node reaches `node`. It always reaches itself, and never a non-member. */

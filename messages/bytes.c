@@ -207,7 +207,7 @@ bytes_t buffer_take (buffer_t *self)
     return taken;
 }
 
-/*  A buffer's memory with shared ownership. */
+/*  Heap memory with shared ownership. */
 typedef struct {
     shared_t shared;
     void *data;
@@ -220,16 +220,22 @@ static void s_shared_free (shared_t *shared)
     free (self);
 }
 
+bytes_t bytes_own_to_share (void *data, size_t size)
+{
+    shared_buffer_t *shared = memory_new (1, sizeof *shared);
+    shared->shared.free = s_shared_free;
+    shared->data = data;
+    return bytes_own_shared (data, size, &shared->shared);
+}
+
 bytes_t buffer_share (buffer_t *self, size_t offset)
 {
     assert (offset <= self->size);
     size_t size = self->size - offset;
     if (size < BYTES_SHARED_LEAST)
         return bytes_copy (self->data + offset, size);
-    shared_buffer_t *shared = memory_new (1, sizeof *shared);
-    shared->shared.free = s_shared_free;
-    shared->data = self->data;
-    bytes_t taken = bytes_own_shared (self->data + offset, size, &shared->shared);
+    bytes_t taken = bytes_own_to_share (self->data, size);
+    taken.data += offset;
     buffer_init (self, self->maximum);
     return taken;
 }

@@ -43,7 +43,9 @@ bytes_t bytes_lend (bytes_t from);
 bytes_t bytes_copy (const void *data, size_t size);
 /*  Makes `data` (from the heap) owned by the result. */
 bytes_t bytes_own (void *data, size_t size);
-/*  The same for memory that may be shared. The caller sets only `free` of `shared`. */
+/*  The same, and the result may be shared. */
+bytes_t bytes_own_to_share (void *data, size_t size);
+/*  The same for memory of another allocator. The caller sets only `free` of `shared`. */
 bytes_t bytes_own_shared (void *data, size_t size, shared_t *shared);
 /*  An owned run with the same bytes, or with a part of them. A part keeps all of `whole` in memory.
  *  If `whole` is not shared memory, the result is a copy. */

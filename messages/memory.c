@@ -8,6 +8,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+
+#define MAPPED_BYTES_LEAST (128u * 1024) /* of a table */
 
 #define CACHED_BYTES 1024u /* glibc caches blocks up to this size for each thread */
 
@@ -49,6 +52,25 @@ void *memory_grow (void *memory, size_t count, size_t size)
 {
     bool full = (count & (count - 1)) == 0;
     return full ? memory_resize (memory, count > 0 ? count * 2 : 1, size) : memory;
+}
+
+void *memory_table_new (size_t bytes)
+{
+    if (bytes < MAPPED_BYTES_LEAST)
+        return memory_new (bytes, 1);
+    void *table = mmap (NULL, bytes, PROT_READ | PROT_WRITE,
+                        MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
+    if (table == MAP_FAILED)
+        s_exhausted ();
+    return table;
+}
+
+void memory_table_free (void *table, size_t bytes)
+{
+    if (bytes < MAPPED_BYTES_LEAST)
+        free (table);
+    else
+        munmap (table, bytes);
 }
 
 char *memory_string (const char *string)

@@ -19,6 +19,12 @@ void *memory_resize (void *memory, size_t count, size_t size);
  *  field. It must grow only by this function, and never shrink. */
 void *memory_grow (void *memory, size_t count, size_t size);
 
+/*  Zeroed memory for a table that is replaced now and then; only memory_table_free, with the same
+ *  `bytes`, frees it. A large one returns to the kernel at once. From the heap it would stay with
+ *  its thread, because malloc_trim leaves the end of a thread's arena. */
+void *memory_table_new (size_t bytes);
+void memory_table_free (void *table, size_t bytes);
+
 /*  A copy of a string, or of `size` bytes with a NUL appended; the caller frees it. */
 char *memory_string (const char *string);
 char *memory_text (const void *data, size_t size);

@@ -68,6 +68,8 @@ void message_destroy (message_t **self_p)
     message_t *self = *self_p;
     if (self == NULL)
         return;
+    if (message_shared_slots (self).size > 0)
+        self->snapshot.slots = (slot_list_t){0};
     codec_clear (message_schema (self->type), message_record (self));
     bytes_clear (&self->frame);
     free (self);
@@ -96,6 +98,28 @@ message_t *message_copy (const message_t *self)
     copy->from = self->from;
     copy->origin = self->origin;
     codec_copy (message_schema (self->type), &self->read, message_record (copy));
+    return copy;
+}
+
+bytes_t message_shared_slots (const message_t *self)
+{
+    bool shared =
+        self->type == MESSAGE_snapshot && (void *) self->snapshot.slots.items == self->frame.data;
+    return shared ? self->frame : (bytes_t){0};
+}
+
+message_t *message_share_slots (message_t *self)
+{
+    assert (self->type == MESSAGE_snapshot);
+    slot_list_t slots = self->snapshot.slots;
+    if (slots.count > 0 && self->frame.size == 0)
+        self->frame = bytes_own_to_share (slots.items, slots.count * sizeof *slots.items);
+    if (message_shared_slots (self).size == 0)
+        return message_copy (self);
+    self->snapshot.slots = (slot_list_t){0};
+    message_t *copy = message_copy (self);
+    copy->snapshot.slots = self->snapshot.slots = slots;
+    copy->frame = bytes_share (self->frame);
     return copy;
 }
 

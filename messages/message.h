@@ -80,6 +80,12 @@ void *message_record (message_t *self);
 /*  A deep copy with the same sender. */
 message_t *message_copy (const message_t *self);
 
+/*  A copy of a MESSAGE_snapshot that shares the items of `slots` with it. Those are read-only from
+ *  then on, and belong to `frame`: only message_destroy may free the record. */
+message_t *message_share_slots (message_t *self);
+/*  A view with the ownership of those shared items, for bytes_share; empty if there are none. */
+bytes_t message_shared_slots (const message_t *self);
+
 /*  The head of a frame. */
 typedef struct {
     message_type_t type;

@@ -36,25 +36,35 @@ void announce_none (gossip_t *self, effects_t *effects)
     }
 }
 
+static message_t *s_snapshot (const gossip_t *self)
+{
+    message_t *message = message_new (MESSAGE_snapshot);
+    snapshot_t *snapshot = &message->snapshot;
+    cluster_state_snapshot (&self->table, snapshot);
+    snapshot->sequence = self->sequence;
+    snapshot->settled = self->settled;
+    snapshot->heard = self->heard;
+    for (size_t i = 0; i < snapshot->members.count; i++) {
+        member_t *member = &snapshot->members.items[i];
+        member->reachable = member->node == self->node ||
+                            failure_detector_reachable (&self->detector, member->node);
+    }
+    return message;
+}
+
 void announce_again (gossip_t *self, effects_t *effects)
 {
     self->told_us = self->now_us;
+    message_t *original = NULL;
     for (size_t i = 0; i < LISTENERS; i++) {
         if (self->seen[s_listeners[i]])
             continue;
-        message_t *message = message_new (MESSAGE_snapshot);
-        snapshot_t *snapshot = &message->snapshot;
-        cluster_state_snapshot (&self->table, snapshot);
-        snapshot->sequence = self->sequence;
-        snapshot->settled = self->settled;
-        snapshot->heard = self->heard;
-        for (size_t k = 0; k < snapshot->members.count; k++) {
-            member_t *member = &snapshot->members.items[k];
-            member->reachable = member->node == self->node ||
-                                failure_detector_reachable (&self->detector, member->node);
-        }
+        if (original == NULL)
+            original = s_snapshot (self);
+        message_t *message = message_share_slots (original);
         effects_send_here (effects, s_listeners[i], &message);
     }
+    message_destroy (&original);
 }
 
 void announce_seen (gossip_t *self, role_id_t role, uint64_t sequence)

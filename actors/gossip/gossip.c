@@ -117,7 +117,7 @@ static void s_take_effect (gossip_t *self, const enact_t *enact, const slot_list
     const member_list_t nobody = {0};
     bool first = !self->in_effect;
     self->in_effect = true;
-    /* After each flight all actors get a copy of the table. If it is large, a pause gathers more
+    /* After each flight the table is copied for the actors. If it is large, a pause gathers more
      * changes for one flight. */
     const charter_t *charter = &self->table.charter;
     uint64_t calm_ms = (uint64_t) charter->partitions * charter->n / CALM_SLOTS +

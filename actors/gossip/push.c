@@ -63,13 +63,13 @@ static void s_put_partition (parcel_t *self, uint32_t partition)
     const cluster_state_t *table = &self->gossip->table;
     uint8_t n = table->charter.n;
     slot_list_t *list = &s_open (self)->slots;
-    if (list->items == NULL)
-        list->items =
-            memory_new (s_least ((size_t) table->charter.partitions * n, LIMIT_GOSSIP_SLOTS),
-                        sizeof *list->items);
-    for (uint8_t slot = 0; slot < n; slot++)
-        if (cluster_state_slot (table, partition, slot)->version != 0)
-            list->items[list->count++] = *cluster_state_slot (table, partition, slot);
+    for (uint8_t slot = 0; slot < n; slot++) {
+        const slot_t *row = cluster_state_slot (table, partition, slot);
+        if (row->version == 0)
+            continue;
+        list->items = memory_grow (list->items, list->count, sizeof *list->items);
+        list->items[list->count++] = *row;
+    }
     if (list->count + n > LIMIT_GOSSIP_SLOTS)
         s_dispatch (self);
 }

@@ -69,7 +69,7 @@ static uint64_t s_hints_bytes (const hint_list_t *hints)
 /*  Bytes of the values and states that a message carries. */
 static uint64_t s_values_bytes (const message_t *message)
 {
-    if (message->frame.size > 0)
+    if (message->frame.size > 0 && message->type != MESSAGE_snapshot)
         return message->frame.size; /* it has views into that */
     /* clang-format off */
     switch ((int) message->type) {

@@ -155,6 +155,65 @@ Test (ring, a_table_that_contradicts_itself_is_refused)
         cr_assert_not (s_taken ((change_t) change), "change %d", change);
 }
 
+/*  The ring of an actor that gets the slots of `original` as shared memory. */
+static ring_t *s_follower (message_t *original)
+{
+    effects_t effects;
+    effects_init (&effects);
+    ring_t *ring = NULL;
+    message_t *message = message_share_slots (original);
+    cr_assert (codec_equal (&snapshot_schema, &message->snapshot, &original->snapshot));
+    ring_follow (&ring, message, &effects);
+    message_destroy (&message);
+    effects_clear (&effects);
+    return ring;
+}
+
+Test (ring, actors_share_the_slots_until_one_enacts_a_row)
+{
+    for (uint32_t partitions = 4; partitions <= 4096; partitions *= 32) {
+        settings_t settings = drive_settings (partitions, 3, 2, 2);
+        message_t *message = drive_snapshot (&settings, 3);
+        ring_t *one = s_follower (message), *other = s_follower (message);
+        message_destroy (&message);
+        cr_assert_eq (ring_slot (one, 0, 0), ring_slot (other, 0, 0));
+        slot_t row = {.partition = 1, .slot = 2, .version = 1, .owner = 9};
+        ring_enact (one, &(slot_list_t){.items = &row, .count = 1});
+        cr_assert_eq (ring_slot (one, 0, 0), ring_slot (other, 0, 0), "the row is not newer");
+        row.version = 2;
+        ring_enact (one, &(slot_list_t){.items = &row, .count = 1});
+        cr_assert_eq (ring_slot (one, 1, 2)->owner, 9);
+        cr_assert_eq (ring_slot (other, 1, 2)->owner, 1);
+        ring_destroy (&other);
+        cr_assert_eq (ring_slot (one, partitions - 1, 2)->owner, (partitions + 1) % 3 + 1);
+        ring_destroy (&one);
+    }
+}
+
+Test (ring, shared_slots_give_the_same_table_as_copied_ones)
+{
+    enum { WHOLE, ROW_MISSING, OWNER_GONE, OUT_OF_ORDER, NO_VERSION, NO_ROWS, CASES };
+    settings_t settings = drive_settings (4, 3, 2, 2);
+    for (int i = 0; i < CASES; i++) {
+        message_t *message = drive_snapshot (&settings, 3);
+        slot_list_t *rows = &message->snapshot.slots;
+        rows->count = i == NO_ROWS ? 0 : rows->count - (i == ROW_MISSING);
+        message->snapshot.members.items[1].state = i == OWNER_GONE ? MEMBER_LEFT : MEMBER_UP;
+        rows->items[0].slot = i == OUT_OF_ORDER;
+        rows->items[1].slot = i != OUT_OF_ORDER;
+        rows->items[2].version = i != NO_VERSION;
+        ring_t *copied = ring_new (&message->snapshot), *shared = s_follower (message);
+        message_destroy (&message);
+        cr_assert_eq (shared == NULL, i == NO_VERSION);
+        for (uint8_t place = 0; shared != NULL && place < 4 * 3; place++)
+            cr_assert (codec_equal (&slot_schema, ring_slot (copied, place / 3, place % 3),
+                                    ring_slot (shared, place / 3, place % 3)),
+                       "case %d, place %u", i, place);
+        ring_destroy (&copied);
+        ring_destroy (&shared);
+    }
+}
+
 Test (ring, following_takes_the_new_and_says_so)
 {
     settings_t settings = drive_settings (4, 2, 1, 1);
