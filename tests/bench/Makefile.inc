@@ -91,13 +91,17 @@ bench-budgets: all %D%/bench$(EXEEXT) %D%/copies.so
 bench-calls: all %D%/bench$(EXEEXT)
 	%D%/bench$(EXEEXT) --rounds 1 --seconds 0.3 --only '^(one|three): (get|put), (1|64) client' $(abs_builddir)/cartwheeld loads
 
-# Disk, bytes written and CPU time of the store alone, by the size of a value.
+# Disk, bytes written and CPU time of the store alone, by the size of a value. The cache and the log
+# between two checkpoints are in MiB, and begin with a node's defaults.
 BENCH_SPACE_KEYS = 50000
+BENCH_CACHE = 64
+BENCH_LOG = 48
 BENCH_PAGE = 4096
 BENCH_KEY_BYTES = 10
 BENCH_VALUES = 100 500 560 700 900 1000 1200 1500 1600 1800
 bench-space: %D%/space$(EXEEXT)
-	%D%/space$(EXEEXT) $(BENCH_SPACE_KEYS) $(BENCH_PAGE) $(BENCH_KEY_BYTES) $(BENCH_VALUES)
+	%D%/space$(EXEEXT) $(BENCH_SPACE_KEYS) $(BENCH_CACHE) $(BENCH_LOG) $(BENCH_PAGE) \
+		$(BENCH_KEY_BYTES) $(BENCH_VALUES)
 .PHONY: bench-space
 
 # Latency through any node and straight to a home (Dynamo 6.4).

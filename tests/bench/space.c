@@ -1,10 +1,10 @@
 /*  space.c - disk, written bytes and CPU time of the store by value size (`make bench-space`).
  *
- *      space KEYS PAGE_BYTES KEY_BYTES VALUE_BYTES...
+ *      space KEYS CACHE_MIB LOG_MIB PAGE_BYTES KEY_BYTES VALUE_BYTES...
  *
  *  The store is used as a replica uses it. Keys are hashed, a value lies in a record with one
  *  sibling, and a get precedes each put. All keys are inserted, then as many random ones updated,
- *  then as many read.
+ *  then as many read. A checkpoint follows each LOG_MIB of log, and the last put of a phase.
  */
 #include <limits.h>
 #include <ftw.h>
@@ -20,15 +20,17 @@
 #include "store/record.h"
 #include "store/store.h"
 
-#define CACHE_BYTES (64u << 20)                 /* the default of store/cache */
 #define AROUND_BYTES (RECORD_HEADER_BYTES + 59) /* header, context, dot, put_id and clock */
 #define BATCH_PUTS 8
 #define NOISE_BYTES 65536u
+#define MIB_MOST 65536u
 
 typedef enum { INSERT, UPDATE, GET, PHASES } phase_t;
 
 typedef struct {
     uint64_t keys;
+    uint64_t cache_bytes;
+    uint64_t log_bytes;
     uint32_t page_bytes;
     size_t key_bytes;
     size_t value_bytes;
@@ -104,7 +106,8 @@ static void s_row (space_t *self)
     snprintf (folder, sizeof folder, "%s/space-XXXXXX", base ? base : "/tmp");
     store_options_t options = {.folder = mkdtemp (folder),
                                .durability = DURABILITY_PERIODIC,
-                               .cache_bytes = CACHE_BYTES,
+                               .cache_bytes = self->cache_bytes,
+                               .checkpoint_bytes = self->log_bytes,
                                .page_bytes = self->page_bytes};
     self->store = options.folder ? bdb_open (&options, why) : NULL;
     if (!self->store)
@@ -142,18 +145,20 @@ static uint32_t s_number (const char *text, uint32_t most)
 
 int main (int argc, char **argv)
 {
-    if (argc < 5)
-        s_die ("usage: space KEYS PAGE_BYTES KEY_BYTES VALUE_BYTES...");
+    if (argc < 7)
+        s_die ("usage: space KEYS CACHE_MIB LOG_MIB PAGE_BYTES KEY_BYTES VALUE_BYTES...");
     space_t self = {.keys = s_number (argv[1], UINT32_MAX),
-                    .page_bytes = s_number (argv[2], 65536),
-                    .key_bytes = s_number (argv[3], LIMIT_KEY_BYTES)};
+                    .cache_bytes = (uint64_t) s_number (argv[2], MIB_MOST) << 20,
+                    .log_bytes = (uint64_t) s_number (argv[3], MIB_MOST) << 20,
+                    .page_bytes = s_number (argv[4], 65536),
+                    .key_bytes = s_number (argv[5], LIMIT_KEY_BYTES)};
     size_t size = 2 * NOISE_BYTES + AROUND_BYTES;
     self.noise = memory_new (size, 1);
     for (size_t i = 0; i < size; i++)
         self.noise[i] = s_hash (i, 0) & 0x7f; /* a record begins with ASCII too */
     puts ("| value, bytes | disk | written: insert | update | us: insert | update | get |\n"
           "| ---: | ---: | ---: | ---: | ---: | ---: | ---: |");
-    for (int i = 4; i < argc; i++) {
+    for (int i = 6; i < argc; i++) {
         self.value_bytes = s_number (argv[i], NOISE_BYTES);
         s_row (&self);
     }
