@@ -575,7 +575,7 @@
     MESSAGE (survey_left, ARRAY)     \
     MESSAGE (survey_left_reply, ARRAY) \
     MESSAGE (discard, ARRAY)         \
-    MESSAGE (discard_reply, ARRAY)   \
+    MESSAGE (discard_reply, TAILED)  \
     MESSAGE (notice, ARRAY)          \
     MESSAGE (roster, ARRAY)          \
     MESSAGE (errand, ARRAY)          \

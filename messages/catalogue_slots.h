@@ -164,8 +164,10 @@
     F (U64, request, 0, UINT64_MAX) \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)
 
-#define FIELDS_discard_reply(F, L, R) \
-    F (U64, request, 0, UINT64_MAX)   \
-    F (BOOL, done, 0, 1) /* nothing is left, or it is ours again */
+#define TAIL_discard_reply(F, L, R) F (U32, deleted, 0, LIMIT_DISCARD_RECORDS) /* records */
+#define FIELDS_discard_reply(F, L, R)                                \
+    F (U64, request, 0, UINT64_MAX)                                  \
+    F (BOOL, done, 0, 1) /* nothing is left, or it is ours again */ \
+    TAIL_discard_reply (F, L, R)
 
 #endif

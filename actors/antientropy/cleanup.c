@@ -145,10 +145,10 @@ static void s_pause (cleanup_t *self, const means_t *means)
 }
 
 /*  Records were deleted. The next ones follow when the rate limit allows it. */
-static void s_go_on (cleanup_t *self, means_t *means)
+static void s_go_on (cleanup_t *self, uint32_t deleted, means_t *means)
 {
     rate_limit_t *limit = &means->in_flight->rate_limit;
-    rate_limit_spend (limit, (size_t) LIMIT_DISCARD_RECORDS * DISCARD_BYTES, means->now_us);
+    rate_limit_spend (limit, (size_t) deleted * DISCARD_BYTES, means->now_us);
     self->due_us = means->now_us;
     if (self->discards && rate_limit_is_free (limit, means->now_us))
         s_discard (self, means);
@@ -162,7 +162,7 @@ void cleanup_answer (cleanup_t *self, const message_t *message, means_t *means)
         if (!self->discards || message->discard_reply.request != self->asked)
             return;
         self->discards = !message->discard_reply.done;
-        s_go_on (self, means);
+        s_go_on (self, message->discard_reply.deleted, means);
         return;
     }
     const survey_left_reply_t *reply = &message->survey_left_reply;

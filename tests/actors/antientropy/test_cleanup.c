@@ -63,6 +63,7 @@ static message_t *s_discard (rig_t *rig, const discard_t *discard)
     node->count -= slice;
     reply->discard_reply.request = discard->request;
     reply->discard_reply.done = slice == count;
+    reply->discard_reply.deleted = (uint32_t) slice;
     return reply;
 }
 
@@ -172,6 +173,26 @@ Test (cleanup, deleting_keeps_to_the_rate_limit)
     cr_assert_eq (rig.nodes[1].asked[MESSAGE_discard], 1, "a pause follows the first slice");
     s_run (&rig, 5);
     cr_assert_eq (s_left (&rig), 0);
+    rig_close (&rig);
+}
+
+/*  One slice of the rate limit allows 64 KB in 100 ms, and a record costs 128 bytes. */
+Test (cleanup, the_rate_limit_counts_the_deleted_records)
+{
+    rig_t rig;
+    s_prepare (&rig);
+    for (unsigned i = 0; i < 10 * COUNT; i++)
+        for (uint64_t node = 1; node <= 3; node++)
+            rig_write (&rig, node, i, 1);
+    double wanted_ms = (double) s_left (&rig) * 128 * 100 / 65536;
+    rig_start (&rig);
+    rig_allow (&rig, 1, false, false);
+    unsigned deleting_ms = 0;
+    for (unsigned ms = 0; ms < 10000 && s_left (&rig) > 0; ms++) {
+        rig_run (&rig, 1000);
+        deleting_ms += rig.nodes[1].asked[MESSAGE_discard] > 0;
+    }
+    cr_assert_float_eq (deleting_ms, wanted_ms, 20, "%u ms, not %.0f", deleting_ms, wanted_ms);
     rig_close (&rig);
 }
 

@@ -111,6 +111,7 @@ static bool s_discard (rig_t *rig, uint32_t partition)
         &drive_sent (&rig->drive, MESSAGE_discard_reply, 0)->message->discard_reply;
     cr_assert_eq (reply->request, 9);
     bool done = reply->done;
+    cr_assert (done || reply->deleted == LIMIT_DISCARD_RECORDS);
     drive_kind (&rig->drive, EVENT_DRAINED);
     return done;
 }
