@@ -130,7 +130,7 @@
 #define LIMIT_CLIENT_BYTES (32u << 20)   /* replies that wait for one client */
 #define LIMIT_REPLIES_BYTES (256u << 20) /* for all of them */
 #define LIMIT_ARRIVED_BYTES (64u << 20)  /* of a connection, that ZeroMQ has read and we have not */
-#define LIMIT_GOSSIP_FRAMES 64u          /* likewise, between gossips */
+#define LIMIT_GOSSIP_FRAMES 256u         /* high-water mark towards a peer's gossip */
 /* Replies queued for one client; more than the default limits/in_flight. */
 #define LIMIT_CLIENT_FRAMES 8192u
 #define LIMIT_SUBSCRIPTION_BYTES 65536u /* a frame from a subscriber of the monitor stream */

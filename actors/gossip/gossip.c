@@ -103,7 +103,7 @@ static void s_surveyed (gossip_t *self, const survey_reply_t *reply, effects_t *
     self->read_only = reply->read_only;
     self->refuses = ring_refused (reply);
     self->surveyed = true;
-    transfers_survey (self);
+    transfers_survey (self, reply->bytes);
     if (reply->request == self->survey)
         join_decide (self, effects);
 }

@@ -16,9 +16,9 @@
 
 #include "cluster_state.h"
 
-/*  Gifts exist beside moves because an owner gives all its slots with one flush, but moves only 8
- *  at a time. Without gifts, ten new nodes with 4,096 partitions need minutes to become even, in
- *  place of seconds. */
+/*  Gifts exist beside moves because an owner gives all its slots with one flush, but moves at
+ *  most 64 at a time. Without gifts, 40 new nodes with 4,096 partitions take three times as long to
+ *  become even. On two cores, 100 are not even after 200 s. */
 typedef struct {
     slot_list_t assigned; /* new rows of vacant slots that this node assigns */
     slot_list_t gifts;    /* new rows of own slots that other members should have */

@@ -352,10 +352,25 @@ static void s_push_to (gossip_t *self, uint64_t node, const member_list_t *membe
     s_dispatch (&parcel);
 }
 
-void push_partition (gossip_t *self, uint64_t node, uint32_t partition, effects_t *effects)
+static int s_by_node (const void *a, const void *b)
 {
-    parcel_t parcel = {.gossip = self, .node = node, .effects = effects};
-    s_put_partition (&parcel, partition);
+    const push_t *one = a, *other = b;
+    if (one->node != other->node)
+        return one->node < other->node ? -1 : 1;
+    return (one->partition > other->partition) - (one->partition < other->partition);
+}
+
+void push_partitions (gossip_t *self, push_t *pushes, size_t count, effects_t *effects)
+{
+    qsort (pushes, count, sizeof *pushes, s_by_node);
+    parcel_t parcel = {.gossip = self, .effects = effects};
+    for (size_t i = 0; i < count; i++) {
+        if (pushes[i].node != parcel.node)
+            s_dispatch (&parcel);
+        parcel.node = pushes[i].node;
+        if (i == 0 || s_by_node (&pushes[i - 1], &pushes[i]) != 0)
+            s_put_partition (&parcel, pushes[i].partition);
+    }
     s_dispatch (&parcel);
 }
 

@@ -26,7 +26,14 @@ void push_changes (gossip_t *self, const member_list_t *members, const slot_list
 
 /*  Sends the rows that the sender of a digest lacks, and this node's digest if it lacks some. */
 void push_missing (gossip_t *self, const message_t *message, effects_t *effects);
-/*  Sends all rows of a partition to one member. */
-void push_partition (gossip_t *self, uint64_t node, uint32_t partition, effects_t *effects);
+
+/*  All rows of a partition, for one member. */
+typedef struct {
+    uint64_t node;
+    uint32_t partition;
+} push_t;
+
+/*  Sorts the list, and sends each member its rows in as few messages as possible. */
+void push_partitions (gossip_t *self, push_t *pushes, size_t count, effects_t *effects);
 
 #endif

@@ -115,6 +115,15 @@ static void s_write (gossip_t *self, const slot_t *now, uint64_t owner, uint64_t
         cluster_state_offer_slot (&self->table, &row);
 }
 
+static size_t s_window (const transfers_t *self)
+{
+    uint64_t slot_bytes = self->bytes / (self->owned > 0 ? self->owned : 1);
+    uint64_t slots = TRANSFERS_WINDOW_BYTES / (slot_bytes > 0 ? slot_bytes : 1);
+    if (slots < TRANSFERS_WINDOW_LEAST)
+        return TRANSFERS_WINDOW_LEAST;
+    return slots < TRANSFERS_WINDOW_MOST ? (size_t) slots : TRANSFERS_WINDOW_MOST;
+}
+
 /* ---- offers, at the owner ---- */
 
 static proposal_t *s_find (transfers_t *self, slot_id_t id)
@@ -173,7 +182,7 @@ void transfers_consider (gossip_t *self, const slot_list_t *moves, size_t moving
     if (self->now_us < transfers->calm_us || transfers->paused)
         return;
     size_t busy = moving + s_expire (self);
-    for (size_t i = 0; i < moves->count && busy < TRANSFERS_OUT; i++) {
+    for (size_t i = 0; i < moves->count && busy < s_window (transfers); i++) {
         const slot_t *move = &moves->items[i];
         const slot_t *row = s_row (self, s_id (move), move->version);
         if (row == NULL || !s_reachable (self, move->pending) || s_find (transfers, s_id (move)) ||
@@ -281,7 +290,7 @@ static bool s_promise (gossip_t *self, slot_id_t id)
             transfers->promises[kept++] = *promise;
     }
     transfers->promises_count = kept;
-    if (kept == TRANSFERS_IN)
+    if (kept >= TRANSFERS_IN_WINDOWS * s_window (transfers))
         return false;
     transfers->promises[transfers->promises_count++] =
         (promise_t){.id = id, .due_us = self->now_us + PROMISE_US};
@@ -327,6 +336,20 @@ void transfers_offered (gossip_t *self, const message_t *message, effects_t *eff
     s_reply (self, message->from.node, offer->id, offer->version, objection, effects);
 }
 
+/*  Drops the notes of complete copies whose slot has a newer row in effect. */
+static void s_prune_merged (gossip_t *self)
+{
+    transfers_t *transfers = &self->transfers;
+    size_t kept = 0;
+    for (size_t i = 0; i < transfers->merged_count; i++) {
+        const merged_t *merged = &transfers->merged[i];
+        if (cluster_state_slot (&self->table, merged->id.partition, merged->id.slot)->version <=
+            merged->version)
+            transfers->merged[kept++] = *merged;
+    }
+    transfers->merged_count = kept;
+}
+
 void transfers_merged (gossip_t *self, const rebuilt_t *merged, effects_t *effects)
 {
     transfers_t *transfers = &self->transfers;
@@ -334,6 +357,7 @@ void transfers_merged (gossip_t *self, const rebuilt_t *merged, effects_t *effec
     if (row == NULL || row->pending != self->node || s_objection (self, merged->id) != NULL)
         return;
     if (!transfers_has (transfers, merged->id, merged->version)) {
+        s_prune_merged (self);
         transfers->merged =
             memory_grow (transfers->merged, transfers->merged_count, sizeof *transfers->merged);
         transfers->merged[transfers->merged_count++] =
@@ -350,6 +374,8 @@ void transfers_merged (gossip_t *self, const rebuilt_t *merged, effects_t *effec
 void transfers_enacted (gossip_t *self, const slot_list_t *rows, const slot_t *before,
                         effects_t *effects)
 {
+    push_t *pushes = memory_new (rows->count, sizeof *pushes);
+    size_t count = 0;
     for (size_t i = 0; i < rows->count; i++) {
         const slot_t *row = &rows->items[i];
         uint64_t other = row->owner == self->node ? row->pending : row->owner;
@@ -361,8 +387,10 @@ void transfers_enacted (gossip_t *self, const slot_list_t *rows, const slot_t *b
             self->transfers.haste = HASTY_SURVEYS;
             self->transfers.haste_us = self->now_us + HASTE_US;
         }
-        push_partition (self, other, row->partition, effects);
+        pushes[count++] = (push_t){.node = other, .partition = row->partition};
     }
+    push_partitions (self, pushes, count, effects);
+    free (pushes);
 }
 
 /*  Gives up a move from or to this node if it cannot go on. */
@@ -385,9 +413,11 @@ static void s_look_at (gossip_t *self, const slot_t *row, effects_t *effects)
 static void s_look_at_all (gossip_t *self, effects_t *effects)
 {
     const charter_t *charter = &self->table.charter;
+    self->transfers.owned = 0;
     for (uint32_t partition = 0; partition < charter->partitions; partition++)
         for (uint8_t slot = 0; slot < charter->n; slot++) {
             const slot_t *row = cluster_state_slot (&self->table, partition, slot);
+            self->transfers.owned += row->owner == self->node;
             if (row->pending != 0)
                 s_look_at (self, row, effects);
         }
@@ -403,16 +433,8 @@ void transfers_pause (gossip_t *self, bool paused, effects_t *effects)
 
 void transfers_beat (gossip_t *self, effects_t *effects)
 {
-    transfers_t *transfers = &self->transfers;
     s_look_at_all (self, effects);
-    size_t kept = 0;
-    for (size_t i = 0; i < transfers->merged_count; i++) {
-        const merged_t *merged = &transfers->merged[i];
-        if (cluster_state_slot (&self->table, merged->id.partition, merged->id.slot)->version <=
-            merged->version)
-            transfers->merged[kept++] = *merged;
-    }
-    transfers->merged_count = kept;
+    s_prune_merged (self);
 }
 
 /* ---- leaving ---- */
@@ -443,8 +465,9 @@ static bool s_handed_on (const gossip_t *self)
 /*  Ends the membership of a leaving node without records. One survey may have been on its way when
  *  the last slot went, so several must find none. Another member must know the new owners first,
  *  because no node asks one that has left. */
-void transfers_survey (gossip_t *self)
+void transfers_survey (gossip_t *self, uint64_t bytes)
 {
+    self->transfers.bytes = bytes;
     const entry_t *own =
         gossip_cluster (self) != 0 ? cluster_state_find (&self->table, self->node) : NULL;
     bool leaves = own != NULL && own->newest.state == MEMBER_LEAVING;

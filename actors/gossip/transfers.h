@@ -17,9 +17,15 @@
 
 typedef struct gossip gossip_t;
 
-#define TRANSFERS_OUT 8u    /* own slots on their way, or offered, at once */
-#define TRANSFERS_IN 32u    /* slots promised to owners, or on their way here */
-#define TRANSFERS_NOTES 64u /* offers that are remembered, with declined ones */
+/*  The window is the number of own slots that are offered or on their way at once. Each step of a
+ *  move waits for a flush, which serves the whole window. So small slots get a wide one: as many as
+ *  have TRANSFERS_WINDOW_BYTES, by the mean size of this node's slots. */
+#define TRANSFERS_WINDOW_BYTES (4u * 1024 * 1024)
+#define TRANSFERS_WINDOW_LEAST 8u
+/* A queue is sure to take half its frames, and a slot has two messages in it at most. */
+#define TRANSFERS_WINDOW_MOST (LIMIT_GOSSIP_FRAMES / 4)
+#define TRANSFERS_IN_WINDOWS 4u /* of slots that are promised to owners, or on their way here */
+#define TRANSFERS_NOTES (4u * TRANSFERS_WINDOW_MOST) /* remembered offers, with declined ones */
 
 /*  An own slot that was offered. */
 typedef struct {
@@ -46,10 +52,12 @@ typedef struct {
 typedef struct {
     proposal_t proposals[TRANSFERS_NOTES];
     size_t proposals_count;
-    promise_t promises[TRANSFERS_IN];
+    promise_t promises[TRANSFERS_IN_WINDOWS * TRANSFERS_WINDOW_MOST];
     size_t promises_count;
     merged_t *merged; /* owned */
     size_t merged_count;
+    uint64_t bytes;    /* of this node's records, by the last survey */
+    size_t owned;      /* this node's slots, at the last beat */
     unsigned bare;     /* surveys in a row that found no record here, after the last slot went */
     unsigned haste;    /* extra surveys that are still to come, ... */
     uint64_t haste_us; /* ... and when the next one is due */
@@ -82,8 +90,9 @@ void transfers_enacted (gossip_t *self, const slot_list_t *rows, const slot_t *b
 /*  Each second: gives up moves that cannot go on. */
 void transfers_beat (gossip_t *self, effects_t *effects);
 
-/*  The replica has reported its records: a leaving node without any ends its membership. */
-void transfers_survey (gossip_t *self);
+/*  The replica has reported its records and their bytes. A leaving node without any ends its
+ *  membership. */
+void transfers_survey (gossip_t *self, uint64_t bytes);
 /*  After its last slot, a leaving node needs several surveys and one member's digest. This asks for
  *  them ten times a second. transfers_wake tells when it is due; UINT64_MAX: never. */
 void transfers_tick (gossip_t *self, effects_t *effects);

@@ -173,8 +173,7 @@ void transport_learn (transport_t *self, const snapshot_t *snapshot)
     peer_sockets_prune (self->dealers);
     role_id_t eager = self->options.role == ROLE_GOSSIP ? ROLE_GOSSIP : ROLE_REPLICA;
     bool lazy = s_is_lazy (self);
-    uint32_t waiting = eager == ROLE_GOSSIP ? LIMIT_GOSSIP_FRAMES : LIMIT_WAITING_FRAMES;
-    peer_sockets_queue (self->dealers, lazy ? waiting : 1);
+    peer_sockets_queue (self->dealers, lazy ? LIMIT_WAITING_FRAMES : 1);
     for (size_t i = 0; self->options.eager && !lazy && i < count; i++)
         s_dealer (self, &peers[i], eager);
 }

@@ -39,6 +39,7 @@ typedef struct {
     recall_reply_t former; /* the rows of a folder that was put aside */
     bool full[256];        /* partitions that hold a record here */
     uint64_t keys;
+    uint64_t bytes;  /* of their records */
     message_t *ring; /* the newest snapshot, or NULL */
     message_t *peers;
     message_t *answer; /* the newest admin_reply, or NULL */
@@ -316,6 +317,7 @@ static inline void mesh_replica (mesh_t *self, mesh_node_t *node, const message_
         reply = message_new (MESSAGE_survey_reply);
         reply->survey_reply.request = message->survey.request;
         reply->survey_reply.keys = node->keys;
+        reply->survey_reply.bytes = node->bytes;
         reply->survey_reply.mark = node->folder.mark;
         reply->survey_reply.read_only = node->read_only;
     } else if (message->type == MESSAGE_enact)

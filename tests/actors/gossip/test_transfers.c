@@ -119,38 +119,13 @@ Test (transfers, a_slot_that_has_moved_makes_room_for_the_next)
 {
     rig_t rig;
     rig_open (&rig, 4, 4);
+    rig.mesh.nodes[GIVER].bytes = UINT64_C (1) << 40;
     rig_leave (&rig, GIVER);
     cr_assert (rig_until (&rig, s_offered, 5 * SECOND));
-    cr_assert_gt (rig_load (&rig, GIVER), TRANSFERS_OUT);
+    cr_assert_gt (rig_load (&rig, GIVER), TRANSFERS_WINDOW_LEAST);
     rig_run (&rig, 500 * MS);
     cr_assert_eq (rig_load (&rig, GIVER), 0);
     rig_close (&rig);
-}
-
-Test (transfers, only_so_many_at_once)
-{
-    rig_t rig;
-    rig_open (&rig, 5, 4);
-    rig.streams = false;
-    mesh_start (&rig.mesh, 4);
-    rig_leave (&rig, 2); /* which has twelve, all to be given */
-    rig_run (&rig, 15 * SECOND);
-    unsigned moving = 0;
-    for (uint32_t p = 0; p < RIG_PARTITIONS; p++)
-        for (uint8_t slot = 0; slot < 3; slot++) {
-            const slot_t *row = cluster_state_slot (rig_table (&rig, 2), p, slot);
-            moving += row->owner == rig_id (&rig, 2) && row->pending != 0;
-        }
-    cr_assert_eq (moving, TRANSFERS_OUT);
-    rig_close (&rig);
-}
-
-static void s_pause (rig_t *rig, size_t node, bool paused)
-{
-    message_t *allowance = message_new (MESSAGE_allowance);
-    allowance->allowance.slices = 1;
-    allowance->allowance.transfers_paused = paused;
-    mesh_tell (&rig->mesh, node, ROLE_COORDINATOR, allowance);
 }
 
 /*  Slots of a node that are on their way to another one. */
@@ -163,6 +138,35 @@ static unsigned s_going (const rig_t *rig, size_t node)
             going += row->owner == rig_id (rig, node) && row->pending != 0;
         }
     return going;
+}
+
+Test (transfers, the_bytes_of_the_slots_decide_how_many_move_at_once)
+{
+    static const struct {
+        uint64_t slot_bytes;
+        unsigned going;
+    } cases[] = {
+        {UINT64_C (1) << 40, TRANSFERS_WINDOW_LEAST}, {TRANSFERS_WINDOW_BYTES / 10, 10}, {100, 12}};
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        rig_t rig;
+        rig_open (&rig, 5, 4);
+        rig.streams = false;
+        rig.mesh.nodes[2].bytes = 12 * cases[i].slot_bytes;
+        rig_run (&rig, 2 * SECOND);
+        mesh_start (&rig.mesh, 4);
+        rig_leave (&rig, 2); /* which has twelve, all to be given */
+        rig_run (&rig, 15 * SECOND);
+        cr_assert_eq (s_going (&rig, 2), cases[i].going, "case %zu", i);
+        rig_close (&rig);
+    }
+}
+
+static void s_pause (rig_t *rig, size_t node, bool paused)
+{
+    message_t *allowance = message_new (MESSAGE_allowance);
+    allowance->allowance.slices = 1;
+    allowance->allowance.transfers_paused = paused;
+    mesh_tell (&rig->mesh, node, ROLE_COORDINATOR, allowance);
 }
 
 Test (transfers, what_a_paused_node_has_stays)
