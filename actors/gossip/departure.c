@@ -2,18 +2,19 @@
 #include "departure.h"
 
 #define PATIENCE_US 60000000u /* for all members to show their tables */
+#define REMOVAL_US 10000000u  /* likewise, for new ones */
 
-static bool s_left (const cluster_state_t *table, uint64_t node)
+static bool s_is (const cluster_state_t *table, uint64_t node, member_state_t state)
 {
     const member_t *member = cluster_state_member (table, node);
-    return member != NULL && member->state == MEMBER_LEFT;
+    return member != NULL && member->state == state;
 }
 
-/*  Whether a slot of the partition has an owner that has left. */
-static bool s_abandoned (const cluster_state_t *table, uint32_t partition)
+/*  Whether a slot of the partition has an owner in that state. */
+static bool s_has_owner (const cluster_state_t *table, uint32_t partition, member_state_t state)
 {
     for (uint8_t slot = 0; slot < table->charter.n; slot++)
-        if (s_left (table, cluster_state_slot (table, partition, slot)->owner))
+        if (s_is (table, cluster_state_slot (table, partition, slot)->owner, state))
             return true;
     return false;
 }
@@ -29,15 +30,17 @@ static bool s_owns_any (const cluster_state_t *table, uint64_t node)
 void departure_enacted (gossip_t *self, const enact_t *enact, bool first)
 {
     const cluster_state_t *table = &self->table;
+    if (first || enact->members.count > 0)
+        self->removal_us = self->now_us + REMOVAL_US;
     bool found = false;
     for (uint32_t partition = 0; first && partition < table->charter.partitions; partition++)
-        found = found || s_abandoned (table, partition);
+        found = found || s_has_owner (table, partition, MEMBER_LEFT);
     for (size_t i = 0; i < enact->members.count; i++) {
         const member_t *row = &enact->members.items[i];
         found = found || (row->state == MEMBER_LEFT && s_owns_any (table, row->node));
     }
     for (size_t i = 0; i < enact->slots.count; i++)
-        found = found || s_left (table, enact->slots.items[i].owner);
+        found = found || s_is (table, enact->slots.items[i].owner, MEMBER_LEFT);
     if (!found)
         return;
     failure_detector_unhear (&self->detector);
@@ -48,12 +51,17 @@ bool departure_withhold (gossip_t *self, slot_list_t *assigned)
 {
     if (failure_detector_heard (&self->detector))
         self->departure_us = 0;
-    if (self->now_us >= self->departure_us)
-        return false;
+    bool left = self->now_us < self->departure_us;
+    bool removed =
+        self->now_us < self->removal_us && !failure_detector_heard_living (&self->detector);
     size_t count = assigned->count;
     assigned->count = 0;
-    for (size_t i = 0; i < count; i++)
-        if (!s_abandoned (&self->table, assigned->items[i].partition))
+    for (size_t i = 0; i < count; i++) {
+        uint32_t partition = assigned->items[i].partition;
+        bool waits = (left && s_has_owner (&self->table, partition, MEMBER_LEFT)) ||
+                     (removed && s_has_owner (&self->table, partition, MEMBER_REMOVED));
+        if (!waits)
             assigned->items[assigned->count++] = assigned->items[i];
+    }
     return assigned->count < count;
 }

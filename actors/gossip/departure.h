@@ -1,4 +1,4 @@
-/*  departure.h - waits for the last slot rows of a member that has left.
+/*  departure.h - waits for the last slot rows of a member that has left or was removed.
  *
  *  A member leaves when it owns no slot, and one other member has its table (transfers.c). Rows
  *  travel separately, so LEFT can reach this node before the rows that name the new owners. The
@@ -7,6 +7,10 @@
  *  So a partition with such a slot gets no new owner until each member has shown its table anew. A
  *  slot that still names the member then was given to it as it left, and is vacant. If a member
  *  does not answer, the wait ends after a minute.
+ *
+ *  A removed member may have given slots to a node that joined while this one was cut off. So its
+ *  partitions wait for each living member that has not shown its table to this process yet. That
+ *  wait ends 10 s after the last change of the members.
  */
 #ifndef CARTWHEEL_GOSSIP_DEPARTURE_H
 #define CARTWHEEL_GOSSIP_DEPARTURE_H
@@ -14,7 +18,7 @@
 #include "state.h"
 
 /*  These rows have taken effect; `first`: with them the whole table of this process. Begins the
- *  wait if they leave a slot with an owner that has left. */
+ *  waits that they call for. */
 void departure_enacted (gossip_t *self, const enact_t *enact, bool first);
 /*  Takes the rows of partitions that have to wait out of `assigned`. Returns whether there were
  *  any. */

@@ -208,6 +208,14 @@ bool failure_detector_heard (const failure_detector_t *self)
     return self->unheard == 0;
 }
 
+bool failure_detector_heard_living (const failure_detector_t *self)
+{
+    for (size_t i = 0; i < self->count; i++)
+        if (!self->items[i].heard && s_awaited (&self->items[i]))
+            return false;
+    return true;
+}
+
 void failure_detector_listen (failure_detector_t *self, uint64_t node)
 {
     watched_peer_t *peer = s_find (self, node);

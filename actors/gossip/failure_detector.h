@@ -106,6 +106,8 @@ bool failure_detector_all_reachable (const failure_detector_t *self);
 bool failure_detector_heard (const failure_detector_t *self);
 void failure_detector_listen (failure_detector_t *self, uint64_t node);
 void failure_detector_unhear (failure_detector_t *self);
+/*  Whether all members are `heard`, except those that were found down. */
+bool failure_detector_heard_living (const failure_detector_t *self);
 
 /*  A frame came from the node. Returns false if the node is not watched. A frame of an unknown
  *  process causes a probe at once. */

@@ -149,6 +149,7 @@ struct gossip {
     uint64_t quiet_us;     /* when the membership counts as quiet */
     uint64_t plan_us;      /* when moves are to be made; UINT64_MAX: none are due */
     uint64_t departure_us; /* until when the rows of a member that left are awaited */
+    uint64_t removal_us;   /* likewise, those of a removed member */
     bool lost;             /* some partitions have lost all owners for good */
     bool settled;          /* as in the last snapshot */
     bool heard;            /* likewise */

@@ -1,6 +1,7 @@
-/*  test_departure.c - a node learns that a member has left before it gets that member's last slot
- *  rows.
+/*  test_departure.c - a node learns that a member has left or was removed before it gets that
+ *  member's last slot rows.
  */
+#include "removal_rig.h"
 #include "transfers_rig.h"
 
 #define LEAVER 2u
@@ -87,6 +88,34 @@ Test (departure, a_slot_given_to_a_member_that_left_is_assigned_within_seconds)
     cr_assert_eq (s_abandoned (&rig, LAGGARD), 0);
     cr_assert_eq (s_forced (&rig, LAGGARD), 1);
     rig_close (&rig);
+}
+
+/*  The fourth node joins and gets slots. Then one of the givers dies. */
+Test (departure, a_removed_members_slots_wait_for_the_table_of_a_new_member)
+{
+    for (int catches_up = 0; catches_up < 2; catches_up++) {
+        rig_t rig = {0};
+        mesh_open_cluster (&rig.mesh, 4, 3);
+        mesh_run (&rig.mesh, 3 * SECOND);
+        rig.mesh.nodes[LAGGARD].misses_slots = true;
+        mesh_start (&rig.mesh, 3);
+        mesh_run (&rig.mesh, 5 * SECOND);
+        size_t owned = mesh_load (&rig.mesh, LEAVER, LEAVER);
+        cr_assert_lt (owned, s_abandoned (&rig, LAGGARD));
+        mesh_stop (&rig.mesh, LEAVER);
+        mesh_run (&rig.mesh, 20 * SECOND);
+        removal_wish (&rig.mesh, 1, "node3");
+        mesh_run (&rig.mesh, 7 * SECOND);
+        cr_assert_eq (rig_state (&rig, LAGGARD, LEAVER), MEMBER_REMOVED);
+        cr_assert_eq (s_forced (&rig, LAGGARD), 0);
+        rig.mesh.nodes[LAGGARD].misses_slots = !catches_up;
+        mesh_run (&rig.mesh, 7 * SECOND);
+        if (catches_up)
+            cr_assert_eq (s_forced (&rig, LAGGARD), owned);
+        else
+            cr_assert_gt (s_forced (&rig, LAGGARD), 0, "the wait has ended");
+        rig_close (&rig);
+    }
 }
 
 static bool s_awaits (const rig_t *rig, size_t node)
