@@ -3,6 +3,11 @@
 
 #include "simulator/counter_clients.h"
 
+static uint32_t s_adds (const sim_t *sim)
+{
+    return sim->counter_clients != NULL ? sim->counter_clients->adds_count : 0;
+}
+
 void counts_answer (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
 {
     const call_t *attempt = &sim->history.attempts[index];
@@ -34,8 +39,7 @@ void counts_answer (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
 
 void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us)
 {
-    for (uint32_t i = 0; sim->counter_clients != NULL && i < sim->counter_clients->adds_count;
-         i++) {
+    for (uint32_t i = 0; i < s_adds (sim); i++) {
         const added_once_t *add = &sim->counter_clients->adds[i];
         unsigned times = (unsigned) (count >> 2 * add->place & 3);
         if (add->key != key)
@@ -47,8 +51,34 @@ void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us)
         else if (times > 0 && add->refused >= add->sent)
             sim_fail (sim, "counted", "add %u of key-%u is counted, and each try was refused", i,
                       key);
-        else if (times == 0 && due_us > 0 && due_us < since_us)
+        else if (times == 0 && due_us > 0 && due_us < since_us && !add->forfeit)
             sim_fail (sim, "counted", "add %u of key-%u was answered ok, and is not counted", i,
                       key);
     }
+}
+
+void counts_lose (sim_t *sim, uint32_t key)
+{
+    for (uint32_t i = 0; i < s_adds (sim); i++) {
+        added_once_t *add = &sim->counter_clients->adds[i];
+        if (add->key != key || add->sent == 0 || add->forfeit)
+            continue;
+        add->forfeit = ++add->lost >= sim->plan.settings.w;
+        sim->score.forfeits += add->forfeit && add->acked_us > 0;
+    }
+}
+
+void counts_settle (sim_t *sim, uint32_t key)
+{
+    for (uint32_t i = 0; i < s_adds (sim); i++)
+        if (sim->counter_clients->adds[i].key == key)
+            sim->counter_clients->adds[i].lost = 0;
+}
+
+bool counts_at_risk (const sim_t *sim)
+{
+    for (uint32_t i = 0; i < s_adds (sim); i++)
+        if (sim->counter_clients->adds[i].lost > 0)
+            return true;
+    return false;
 }

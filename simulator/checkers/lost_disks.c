@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "counts.h"
 #include "membership.h"
 #include "core/hash.h"
 #include "actors/replica/metadata_store.h"
@@ -91,6 +92,9 @@ void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigne
             sim->score.forfeits += change->acked_us > 0;
         }
     }
+    for (uint32_t key = 0; key < sim->plan.keys_count && !(how & LOSS_AGAIN); key++)
+        if ((*before_p)->states[key] != 0 && (*before_p)->states[key] != after->states[key])
+            counts_lose (sim, key);
     inventory_destroy (&after);
     inventory_destroy (before_p);
     node->lost_us = sim->now_us;
@@ -144,7 +148,7 @@ static bool s_is_equal (sim_t *sim, uint32_t key, inventory_t *const *inventorie
 
 void lost_disks_settle (sim_t *sim)
 {
-    bool pending = false;
+    bool pending = counts_at_risk (sim);
     for (uint32_t i = 0; i < sim->history.changes_count && !pending; i++)
         pending = sim->history.changes[i].lost > 0 || sim->history.changes[i].unnoticed;
     if ((lost_disks_whole (sim) && !pending) || !membership_whole (sim) ||
@@ -157,6 +161,8 @@ void lost_disks_settle (sim_t *sim)
     }
     for (uint32_t key = 0; key < sim->plan.keys_count; key++) {
         bool equal = s_is_equal (sim, key, inventories);
+        if (equal)
+            counts_settle (sim, key);
         for (uint32_t i = 0; i < sim->history.changes_count; i++) {
             change_t *change = &sim->history.changes[i];
             if (change->key != key)
