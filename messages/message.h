@@ -50,7 +50,8 @@ typedef struct {
     message_type_t type;
     address_t from;
     origin_t origin;
-    bytes_t frame; /* owned; the fields of a message from another node are views into it */
+    /* Owned. The fields of a message from another node are views into it, as are shared slots. */
+    bytes_t frame;
     union {
 #define MESSAGE(record, shape) record##_t record;
         MESSAGES (MESSAGE)

@@ -71,7 +71,7 @@ s_prove_constant () {
 # The proof must be able to fail: names that a role must never call are put in front of it.
 s_prove_the_proof () {
     local name
-    for name in zmq_send zmsg_new db_create pthread_create clock_gettime time open read socket getenv rand getrandom printf usleep bdb_open; do
+    for name in zmq_send zmsg_new db_create pthread_create clock_gettime time open read mmap socket getenv rand getrandom printf usleep bdb_open; do
         if [ -z "$(echo "$name" | s_refused core /dev/null)" ]; then
             echo "FAIL: symbols.allow lets core/ call $name"
             failed=1
