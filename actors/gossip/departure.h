@@ -9,8 +9,9 @@
  *  does not answer, the wait ends after a minute.
  *
  *  A removed member may have given slots to a node that joined while this one was cut off. So its
- *  partitions wait for each living member that has not shown its table to this process yet. That
- *  wait ends 10 s after the last change of the members.
+ *  partitions wait for each living member that is not `heard`, until 10 s after the last change of
+ *  the members. A removal does not ask for the tables anew. If a late row is missed, its slot is
+ *  rebuilt elsewhere, and its last owner hands over its records (cleanup.h).
  */
 #ifndef CARTWHEEL_GOSSIP_DEPARTURE_H
 #define CARTWHEEL_GOSSIP_DEPARTURE_H
