@@ -57,11 +57,11 @@ void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us)
     }
 }
 
-void counts_lose (sim_t *sim, uint32_t key)
+void counts_lose (sim_t *sim, uint32_t key, uint64_t adds)
 {
-    for (uint32_t i = 0; i < s_adds (sim); i++) {
+    for (uint32_t i = 0; adds != 0 && i < s_adds (sim); i++) {
         added_once_t *add = &sim->counter_clients->adds[i];
-        if (add->key != key || add->sent == 0 || add->forfeit)
+        if (add->key != key || (adds >> 2 * add->place & 3) == 0 || add->forfeit)
             continue;
         add->forfeit = ++add->lost >= sim->plan.settings.w;
         sim->score.forfeits += add->forfeit && add->acked_us > 0;

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "core/share.h"
 #include "messages/memory.h"
 #include "store/record.h"
 #include "simulator/names.h"
@@ -31,6 +32,9 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
     if (scan->inventory && number != UINT32_MAX) {
         /* The prefix tells a hint from the owner's record. */
         scan->inventory->states[number] += record.hash + scan->prefix;
+        int64_t count;
+        if (share_sum (&object, (bytes_t){0}, &count))
+            scan->inventory->adds[number] |= (uint64_t) count;
         for (size_t i = 0; i < object.siblings.count; i++) {
             uint32_t put = history_put (&scan->sim->history, object.siblings.items[i].value);
             if (put != NO_CHANGE)
@@ -58,6 +62,7 @@ inventory_t *inventory_new (sim_t *sim, const node_t *node)
     self->puts = set_new (&sim->history);
     self->owned = set_new (&sim->history);
     self->states = memory_new (sim->plan.keys_count, sizeof *self->states);
+    self->adds = memory_new (sim->plan.keys_count, sizeof *self->adds);
     self->damaged = s_take (sim, node, self);
     return self;
 }
@@ -70,6 +75,7 @@ void inventory_destroy (inventory_t **self_p)
     free (self->puts);
     free (self->owned);
     free (self->states);
+    free (self->adds);
     free (self);
     *self_p = NULL;
 }

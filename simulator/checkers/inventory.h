@@ -10,6 +10,7 @@ typedef struct {
     uint64_t *owned;  /* likewise without hints: a strict read sees only these */
     size_t damaged;   /* unreadable records, which are in neither set */
     uint64_t *states; /* by key: a hash of all its records; 0: none */
+    uint64_t *adds;   /* by key: the OR of its records' counts, whose digits name the adds */
 } inventory_t;
 
 inventory_t *inventory_new (sim_t *sim, const node_t *node);

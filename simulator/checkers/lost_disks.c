@@ -92,9 +92,8 @@ void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigne
             sim->score.forfeits += change->acked_us > 0;
         }
     }
-    for (uint32_t key = 0; key < sim->plan.keys_count && !(how & LOSS_AGAIN); key++)
-        if ((*before_p)->states[key] != 0 && (*before_p)->states[key] != after->states[key])
-            counts_lose (sim, key);
+    for (uint32_t key = 0; key < sim->plan.keys_count; key++)
+        counts_lose (sim, key, (*before_p)->adds[key] & ~after->adds[key]);
     inventory_destroy (&after);
     inventory_destroy (before_p);
     node->lost_us = sim->now_us;

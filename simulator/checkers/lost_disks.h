@@ -2,9 +2,9 @@
  *
  *  A write that was acknowledged at w survives the loss of w - 1 of its disks, until all slots are
  *  ready again. So each loss is counted against the writes that the disk had. The count is exact if
- *  the write's value was there and is gone. For deletes, adds and replaced puts it goes by the key.
- *  After w losses a write is forfeit: it may be there or not, like an unanswered one. When all
- *  slots are ready, the counts of a key with equal replicas are reset.
+ *  the write's value was there and is gone. For deletes and replaced puts it goes by the key. After
+ *  w losses a write is forfeit: it may be there or not, like an unanswered one. When all slots are
+ *  ready, the counts of a key with equal replicas are reset.
  *
  *  By design, a node may answer reads before it has noticed two kinds of loss, so a strict read may
  *  miss those writes. One is a restored copy whose node reaches no node that could detect it. The
