@@ -183,12 +183,12 @@ static void s_send_command (sim_t *sim, operator_command_t *command)
     command->attempt = random_clients_send (sim, &spec, to);
 }
 
-/*  Whether `other` has the node's row on its disk; with `removed`, in that state. */
+/*  Whether `other` has the node's row on its disk; with `removed`, in that state. A disk that
+ *  cannot be read may have the row, but confirms no removal. */
 static bool s_knows (const sim_t *sim, const node_t *other, const node_t *node, bool removed)
 {
-    bool known = false;
     recall_reply_t table = {0};
-    metadata_store_recall (other->store, &table);
+    bool known = metadata_store_recall (other->store, &table) == STORE_FAILED && !removed;
     for (size_t i = 0; i < table.members.count; i++)
         known |= table.members.items[i].node == sim->observed.nodes[node->index] &&
                  (!removed || table.members.items[i].state == MEMBER_REMOVED);
