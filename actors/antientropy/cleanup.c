@@ -6,9 +6,10 @@
 /*  The survey is periodic, so the one timer that it needs anyway also repeats a lost request. */
 #define LOOK_US 2000000u       /* between two surveys of all partitions, ... */
 #define LOOK_MOST_US 64000000u /* ... doubled up to this while they find nothing */
-#define SOON_US 100000u    /* until the next one, after the ring of a leaving node has changed */
-#define ANSWER_US 5000000u /* a request without an answer is sent again */
-#define DISCARD_BYTES 128u /* charged to the rate limit for each deleted record */
+#define SOON_US 100000u       /* until the next one, after the ring of a leaving node has changed */
+#define ANSWER_US 5000000u    /* a request without an answer is sent again */
+#define PATIENCE_US 20000000u /* for an owner out of reach, if a slot was vacated */
+#define DISCARD_BYTES 128u    /* charged to the rate limit for each deleted record */
 
 static bool s_leaves (const ring_t *ring)
 {
@@ -50,6 +51,13 @@ bool cleanup_holds (const ring_t *ring, const pair_t *pair)
            ring_slot (ring, pair->partition, pair->there)->owner == pair->peer;
 }
 
+static bool s_in_reach (const means_t *means, uint64_t owner)
+{
+    uint32_t age_ms;
+    return ring_reachable (means->ring, owner) &&
+           ring_stamp (means->ring, owner, means->now_us, &age_ms).nonce != 0;
+}
+
 /*  An owner in reach, of slot `first` or a later one. */
 static bool s_find_owner (const means_t *means, uint32_t partition, uint8_t first, pair_t *pair)
 {
@@ -57,10 +65,8 @@ static bool s_find_owner (const means_t *means, uint32_t partition, uint8_t firs
     if (!s_may_compare (ring, partition))
         return false;
     for (uint8_t slot = first; slot < ring_charter (ring)->n; slot++) {
-        uint32_t age_ms;
         uint64_t owner = ring_slot (ring, partition, slot)->owner;
-        if (owner == 0 || !ring_reachable (ring, owner) ||
-            ring_stamp (ring, owner, means->now_us, &age_ms).nonce == 0)
+        if (owner == 0 || !s_in_reach (means, owner))
             continue;
         *pair = (pair_t){.partition = partition, .here = slot, .there = slot, .peer = owner};
         return true;
@@ -86,6 +92,25 @@ static void s_discard (cleanup_t *self, means_t *means)
     effects_send_here (means->effects, ROLE_REPLICA, &message);
 }
 
+/*  Whether the partition's records stay for an owner that was passed over. No new owner replaces a
+ *  vacated slot, so a write would otherwise lose one of its copies. Defers the next survey. */
+static bool s_waits (cleanup_t *self, const means_t *means, uint32_t partition)
+{
+    if (!ring_vacated (means->ring, partition))
+        return false;
+    unsigned owners = 0;
+    for (uint8_t slot = 0; slot < ring_charter (means->ring)->n; slot++)
+        owners += ring_slot (means->ring, partition, slot)->owner != 0;
+    if (self->compared >= owners)
+        return false;
+    if (self->patience_us == 0)
+        self->patience_us = means->now_us + PATIENCE_US;
+    if (means->now_us >= self->patience_us)
+        return false;
+    self->due_us = means->now_us + LOOK_US;
+    return true;
+}
+
 /*  Finds the next owner to compare the partition with. After the last one, the partition is deleted
  *  here. If a slot of it moves, or no owner is in reach, the partition stays: the replica reports
  *  it again. */
@@ -96,7 +121,8 @@ static bool s_next_owner (cleanup_t *self, means_t *means, pair_t *pair)
     if (self->compares)
         return true;
     self->begun = false;
-    self->discards = self->slot > 0 && s_may_compare (means->ring, partition);
+    self->discards = self->slot > 0 && s_may_compare (means->ring, partition) &&
+                     !s_waits (self, means, partition);
     if (self->discards)
         s_discard (self, means);
     return false;
@@ -110,7 +136,7 @@ bool cleanup_next (cleanup_t *self, means_t *means, pair_t *pair)
         if (!self->begun) {
             self->count--;
             self->begun = true;
-            self->slot = 0;
+            self->slot = self->compared = 0;
         }
         if (s_next_owner (self, means, pair))
             return true;
@@ -131,6 +157,7 @@ void cleanup_ended (cleanup_t *self, const pair_t *pair, bool done, const means_
     if (!done)
         return; /* the replica reports the partition again */
     self->slot = pair->there + 1;
+    self->compared++;
     self->due_us = means->now_us;
 }
 

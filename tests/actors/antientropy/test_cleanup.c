@@ -336,6 +336,35 @@ Test (cleanup, a_slot_that_is_rebuilt_gets_what_it_waits_for)
     rig_close (&rig);
 }
 
+/*  This node has vacated the third slot. Its copy may be one of the two of a write. */
+Test (cleanup, the_records_of_a_vacated_slot_wait_a_while_for_each_owner)
+{
+    for (int returns = 0; returns < 2; returns++) {
+        rig_t rig;
+        rig_open (&rig, 2, 3, 3);
+        rig.leaves = true;
+        rig.others = s_answer;
+        for (unsigned i = 0; i < COUNT; i++)
+            rig_write (&rig, 1, i, 1);
+        rig.ring->snapshot.members.items[0].state = MEMBER_LEAVING;
+        for (uint32_t place = 0; place < 2 * 3; place++) {
+            slot_t *row = rig_slot (&rig, place / 3, (uint8_t) (place % 3));
+            row->owner = row->owner == 1 ? 0 : row->owner;
+        }
+        rig.reachable = 1u << 1 | 1u << 2;
+        rig_start (&rig);
+        s_run (&rig, 15);
+        cr_assert_eq (rig.nodes[1].count, COUNT);
+        cr_assert_eq (rig.nodes[2].count, COUNT);
+        rig.reachable |= returns ? 1u << 3 : 0;
+        rig_snapshot (&rig);
+        s_run (&rig, returns ? 3 : 10);
+        cr_assert_eq (rig.nodes[1].count, 0);
+        cr_assert_eq (rig.nodes[3].count, returns ? COUNT : 0);
+        rig_close (&rig);
+    }
+}
+
 static void s_come_back (void *argument)
 {
     rig_t *rig = argument;
