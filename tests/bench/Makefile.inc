@@ -49,6 +49,7 @@ EXTRA_DIST += \
 	%D%/copies.c \
 	%D%/disturbance.py \
 	%D%/fields.py \
+	%D%/moves.py \
 	%D%/overload.py \
 	%D%/pump.py \
 	%D%/scale.py \
@@ -140,7 +141,7 @@ bench-idle: %D%/idle$(EXEEXT)
 .PHONY: bench-idle
 
 # The cost of a real node in clusters of 10, 40 and 100. scale.py explains CLUSTERS, RING, KEYS and
-# SECONDS.
-bench-scale: all
-	$(environment) PYTHONPATH='$(abs_srcdir)/client/python' $(PYTHON3) -B $(srcdir)/%D%/scale.py
-.PHONY: bench bench-antientropy bench-budgets bench-calls bench-coordination bench-disturbance bench-fields bench-gossip bench-overload bench-peers bench-scale
+# SECONDS. The time of a join and a leave: moves.py explains RINGS and LOADS.
+bench-scale bench-moves: all
+	$(environment) PYTHONPATH='$(abs_srcdir)/client/python' $(PYTHON3) -B $(srcdir)/%D%/$(@:bench-%=%).py
+.PHONY: bench bench-antientropy bench-budgets bench-calls bench-coordination bench-disturbance bench-fields bench-gossip bench-moves bench-overload bench-peers bench-scale

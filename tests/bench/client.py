@@ -25,7 +25,8 @@ def measure(program: str, endpoint: str) -> float:
 
 
 def main(programs: list[str]) -> None:
-    with scale.cluster(3) as nodes:
+    with scale.cluster(3, scale.PARTITIONS) as start:
+        nodes = [start() for _ in range(3)]
         scale.await_agreement(nodes, lambda: time.sleep(0.1))
         nodes[0].client.put(b"key", scale.VALUE)
         rounds = [[measure(one, nodes[0].endpoint) for one in programs] for _ in range(ROUNDS)]

@@ -9,6 +9,7 @@ TIMES (1) repeats each phase: in a short one, a few stalls of the machine are th
 Checkpoints are compared with the same write rate between checkpoints, since writing has its own
 cost. Other phases are compared with quiet. A request belongs to the phase in which it was due, so
 its waiting time counts. A tenth of the requests are puts. All go to the two nodes that stay up.
+Twice a second the script asks whether a phase is over. The requests of those moments are left out.
 
 Each table is printed a second time, without the requests that met a stall of the machine (stalls.c).
 That needs root.
@@ -44,6 +45,8 @@ PHASES = os.environ.get(
     "PHASES", "checkpoints hints anti_entropy restart rebuild late paused moves").split()
 TIMES = int(os.environ.get("TIMES", 1))
 LATE_SECONDS = 0.05
+SURVEY_SECONDS = 3  # a former owner looks for records more often than that
+LOOK_SECONDS = 0.01  # a longer look waits, and takes no processor
 PARTITIONS = 64
 MOST_SECONDS = 240
 
@@ -55,6 +58,7 @@ class Bench:
         self.away = cluster[2]
         self.phases = []  # (name, beside which, [(from, to)])
         self.quiets = []  # idle spans: before each kind of work, and at the end
+        self.looks = []  # spans in which this script asked whether a phase is over
         self.next_key = KEYS
 
     def phase(self, name, beside, spans):
@@ -69,8 +73,15 @@ class Bench:
         """Measures a phase that lasts until the condition holds."""
         began = time.monotonic()
         begin()
-        harness.wait_for(condition, what, MOST_SECONDS, pause=0.5)  # each look disturbs too
+        harness.wait_for(lambda: self.look(condition), what, MOST_SECONDS, pause=0.5)
         self.phase(name, beside, [(began, time.monotonic())])
+
+    def look(self, question):
+        """Asks the nodes. That takes the processors for milliseconds, so the time is noted."""
+        began = time.monotonic()
+        answer = question()
+        self.looks.append((began, min(time.monotonic(), began + LOOK_SECONDS)))
+        return answer
 
     def rest(self):
         began = time.monotonic()
@@ -200,14 +211,30 @@ class Bench:
         fourth.settings["cluster/seeds"] = cluster[0].gossip
         self.timed("a node joins", "quiet", lambda: spread(stay + [fourth.name], cluster.live()), "the slots to move",
                    fourth.launch)
+        self.phase("a node joins", "quiet", [self.cleanup()])
+        self.quiets.append(self.rest())
         self.timed("it leaves", "quiet", lambda: spread(stay, cluster.nodes[:3]), "the slots to move back",
                    lambda: ask(fourth, op="leave", seconds=10))
         cluster.stop([fourth])
 
+    def cleanup(self):
+        """Waits until no node has deleted records for a while. Returns the span in which one did."""
+        began = ended = time.monotonic()
+        before = [0] * 3
+        while time.monotonic() < ended + SURVEY_SECONDS:
+            keys = self.look(lambda: self.counters("keys", self.cluster.nodes[:3]))
+            if any(now < then for now, then in zip(keys, before)):
+                ended = time.monotonic()
+            before = keys
+            time.sleep(0.5)
+        return began, ended
+
+    def counters(self, name, nodes):
+        """A node that is too busy to answer has 0, and is asked in the next call."""
+        return [(ask(node, op="stats", timeout=5000) or {}).get(name, 0) for node in nodes]
+
     def repaired(self):
-        """The sum over all nodes. A node that is too busy to answer is asked in the next call."""
-        return sum((ask(node, op="stats", timeout=5000) or {}).get("anti_entropy_repairs", 0)
-                   for node in self.cluster.nodes)
+        return sum(self.counters("anti_entropy_repairs", self.cluster.nodes))
 
     def background(self, node, work, state):
         reply = ask(node, op="background", work=work, state=state)
@@ -271,6 +298,7 @@ def main():
             watcher.communicate()
             lines.seek(0)
             stalls = [tuple(map(float, line.split())) for line in lines]
+        reads, puts = unstalled(reads, bench.looks), unstalled(puts, bench.looks)
         print("%s; %d keys of %d bytes, %d requests a second, n = 3, r = w = 2, %s" % (said, KEYS, SIZE, RATE, DURABILITY))
         bench.table("reads", reads)
         bench.table("puts", puts)

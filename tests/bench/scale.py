@@ -38,7 +38,7 @@ COLUMNS = ("nodes", "ready, s", "idle, % of a core", "put, µs of all nodes", "P
 class Node:
     """A process, and a client of it."""
 
-    def __init__(self, folder: Path, endpoints: Sequence[str], seed: str) -> None:
+    def __init__(self, folder: Path, endpoints: Sequence[str], seed: str, partitions: int) -> None:
         client, peer, gossip = endpoints
         (folder / "data").mkdir(parents=True)
         config = folder / "node.conf"
@@ -46,7 +46,7 @@ class Node:
                           f"listen\n    client = {client}\n    peer = {peer}\n"
                           f"    gossip = {gossip}\n"
                           f"cluster\n    name = scale\n    seeds = {seed}\n"
-                          f"    partitions = {PARTITIONS}\n")
+                          f"    partitions = {partitions}\n")
         self.endpoint = client
         self.log = folder / "log"
         self.client = Client(client, timeout=REQUEST_SECONDS)
@@ -62,7 +62,7 @@ class Node:
     def version(self, reached: int) -> object:
         """The version of its ring, if it is ready and reaches so many members; else None."""
         if self.process.poll() is not None:
-            sys.exit(f"bench-scale: a node has ended:\n{self.log.read_text()[-2000:]}")
+            sys.exit(f"a node has ended:\n{self.log.read_text()[-2000:]}")
         try:
             status = self.client.ask("status")
         except CartwheelError:
@@ -89,13 +89,14 @@ def free_endpoints(number: int) -> list[str]:
 
 
 @contextlib.contextmanager
-def cluster(size: int) -> Iterator[list[Node]]:
+def cluster(size: int, partitions: int) -> Iterator[Callable[[], Node]]:
+    """A function that starts the next of so many nodes."""
     endpoints = free_endpoints(3 * size)
     with contextlib.ExitStack() as stack:
         folder = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="cartwheel-scale-")))
-        yield [stack.enter_context(contextlib.closing(
-            Node(folder / f"node{i + 1}", endpoints[3 * i:3 * i + 3], endpoints[2])))
-            for i in range(size)]
+        nodes = (Node(folder / f"node{i + 1}", endpoints[3 * i:3 * i + 3], endpoints[2], partitions)
+                 for i in range(size))
+        yield lambda: stack.enter_context(contextlib.closing(next(nodes)))
 
 
 def await_agreement(nodes: Sequence[Node], meanwhile: Callable[[], None]) -> None:
@@ -106,7 +107,7 @@ def await_agreement(nodes: Sequence[Node], meanwhile: Callable[[], None]) -> Non
         first = nodes[0].version(len(nodes))
         if first is not None and all(node.version(len(nodes)) == first for node in nodes):
             return
-    sys.exit(f"bench-scale: {len(nodes)} nodes do not agree after {PATIENCE_SECONDS} s")
+    sys.exit(f"{len(nodes)} nodes do not agree after {PATIENCE_SECONDS} s")
 
 
 class Load:
@@ -148,7 +149,8 @@ def measure(size: int) -> Iterator[object]:
     """The cells of one row."""
     yield size
     began = time.monotonic()
-    with cluster(size) as nodes:
+    with cluster(size, PARTITIONS) as start:
+        nodes = [start() for _ in range(size)]
         await_agreement(nodes, lambda: time.sleep(0.5))
         yield f"{time.monotonic() - began:.0f}"
 

@@ -25,7 +25,7 @@ FEW = {"BENCH_LOADS": "^(one|three|memcached): put, 64 clients", "BENCH_BUDGETS"
 SMALL = {"BENCH_ROUNDS": "1", "BENCH_SECONDS": "0.05", "BENCH_REQUESTS": "1000", "BENCH_KEYS": "1000", "BENCH_OPERATIONS": "1000",
          "KEYS": "1000", "SIZE": "100", "ROUNDS": "1", "SECONDS": "0.3", "DIFFERENT": "100", "TIMES": "1",
          "CLUSTERS": "12", "RING": "64", "BENCH_SPACE_KEYS": "500", "NODES": "1", "REQUESTS": "20",
-         "SETTLE_SECONDS": "0.2", "BENCH_IDLE": "12 5",
+         "SETTLE_SECONDS": "0.2", "BENCH_IDLE": "12 5", "RINGS": "64", "LOADS": "64",
          "PHASES": "hints moves"}  # a checkpoint comes after minutes of writes
 
 
