@@ -3,12 +3,15 @@
 
 #include <assert.h>
 
-#define SLICES_FIRST 8u
+#define SLICES_FIRST 2u
 #define SLICE_BYTES (64u * 1024) /* of states, in SLICE_US */
 #define SLICE_US 100000u
-#define BURST_US 10000u
-#define STATE_BYTES 256u /* a state costs this much beside its own bytes */
-#define FEW_STATES 64u   /* on their way while clients wait */
+#define BURST_US 3000u
+#define BURST_BYTES 8192u /* the least burst: each one wakes several threads */
+#define STATE_BYTES 256u  /* a state costs this much beside its own bytes */
+#define FEW_STATES 64u    /* on their way while clients wait */
+#define SLICE_STATES 4u   /* in one request while clients wait, ... */
+#define BATCH_LEAST 8u    /* ... and at least so many */
 #define ANSWER_US 2000000u
 #define ANSWER_KIB_US 1000u /* more time for each KiB on its way: 1 MB/s */
 
@@ -24,15 +27,28 @@ void rate_limit_set (rate_limit_t *self, uint32_t slices)
         self->free_us = 0;
 }
 
+/*  Whether clients wait. */
+static bool s_is_narrow (const rate_limit_t *self)
+{
+    return self->slices < LIMIT_SLICES_COUNT;
+}
+
+/*  The time in which the slices allow so many bytes. */
+static uint64_t s_time_us (const rate_limit_t *self, size_t bytes)
+{
+    return (uint64_t) bytes * SLICE_US / ((uint64_t) self->slices * SLICE_BYTES);
+}
+
 bool rate_limit_is_free (const rate_limit_t *self, uint64_t now_us)
 {
-    return self->free_us <= now_us + BURST_US;
+    uint64_t least_us = s_time_us (self, BURST_BYTES);
+    return self->free_us <= now_us + (least_us > BURST_US ? least_us : BURST_US);
 }
 
 /*  `most`, or FEW_STATES while clients wait (rate_limit.h). */
 static size_t s_states (const rate_limit_t *self, size_t most)
 {
-    return self->slices < LIMIT_SLICES_COUNT && most > FEW_STATES ? FEW_STATES : most;
+    return s_is_narrow (self) && most > FEW_STATES ? FEW_STATES : most;
 }
 
 bool rate_limit_has_room (const rate_limit_t *self, size_t bytes, uint64_t now_us)
@@ -49,7 +65,7 @@ void rate_limit_spend (rate_limit_t *self, size_t bytes, uint64_t now_us)
         return;
     if (self->free_us < now_us)
         self->free_us = now_us;
-    self->free_us += (uint64_t) bytes * SLICE_US / ((uint64_t) self->slices * SLICE_BYTES);
+    self->free_us += s_time_us (self, bytes);
 }
 
 void rate_limit_take (rate_limit_t *self, size_t bytes, uint64_t now_us)
@@ -73,7 +89,16 @@ void rate_limit_give_back (rate_limit_t *self, size_t bytes)
 
 size_t rate_limit_batch (const rate_limit_t *self, size_t most)
 {
-    return s_states (self, most);
+    size_t states = self->slices * SLICE_STATES;
+    if (!s_is_narrow (self) || most <= states || most <= BATCH_LEAST)
+        return s_states (self, most);
+    return s_states (self, states > BATCH_LEAST ? states : BATCH_LEAST);
+}
+
+size_t rate_limit_lanes (const rate_limit_t *self, size_t most)
+{
+    size_t lanes = (self->slices + 1) / 2;
+    return lanes < most ? lanes : most;
 }
 
 uint64_t rate_limit_wake_us (const rate_limit_t *self, uint64_t now_us)

@@ -1,9 +1,9 @@
 /*  rate_limit.h - how much background work may be on its way, and how fast it may go (Dynamo 6.5).
  *
  *  Each second the coordinator grants a number of slices of 64. Each slice allows 64 KB of states
- *  in 100 ms, in bursts of 10 ms with pauses between. At most 64 states and 4 MB are on their way
- *  at once: with fewer, each state would wake two threads of its own, which disturbs clients more
- *  than a burst.
+ *  in 100 ms, in bursts of 3 ms or 8 KB with pauses between. At most 64 states and 4 MB are on
+ *  their way at once. A client's request may wait behind one step of that work. So fewer slices
+ *  also mean fewer states in a request, and fewer partitions at once.
  *
  *  With 64 slices no client waits, and only the states on their way are limited. One slice is the
  *  least, so background work never stops.
@@ -27,7 +27,7 @@ typedef struct {
     uint64_t free_us; /* when the time for the sent states is over */
 } rate_limit_t;
 
-/*  8 slices, until the coordinator grants others. */
+/*  2 slices, until the coordinator grants others. */
 void rate_limit_init (rate_limit_t *self, size_t most);
 void rate_limit_set (rate_limit_t *self, uint32_t slices);
 
@@ -45,6 +45,8 @@ void rate_limit_spend (rate_limit_t *self, size_t bytes, uint64_t now_us);
 
 /*  How many states to ask for at once, at most `most`. */
 size_t rate_limit_batch (const rate_limit_t *self, size_t most);
+/*  How many partitions to work on at once: one for two slices, at least 1 and at most `most`. */
+size_t rate_limit_lanes (const rate_limit_t *self, size_t most);
 /*  When the pause ends; UINT64_MAX: there is none. */
 uint64_t rate_limit_wake_us (const rate_limit_t *self, uint64_t now_us);
 

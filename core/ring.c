@@ -284,6 +284,13 @@ bool ring_reachable (const ring_t *self, uint64_t node)
     return node == ring_self (self) || (member != NULL && member->reachable);
 }
 
+bool ring_takes_states (const ring_t *self, uint64_t node)
+{
+    if (node == ring_self (self))
+        return true;
+    return ring_reachable (self, node) && self->sights[s_row (self, node)].stamp.nonce != 0;
+}
+
 uint8_t ring_refused (const survey_reply_t *survey)
 {
     return (uint8_t) ((survey->read_only ? REFUSES_WRITES : 0) |

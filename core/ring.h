@@ -53,6 +53,8 @@ void ring_enact (ring_t *self, const slot_list_t *slots);
 
 /*  Whether this node reaches `node`. It always reaches itself, and never a non-member. */
 bool ring_reachable (const ring_t *self, uint64_t node);
+/*  Whether this node reaches `node`, and has the stamp without which that node refuses states. */
+bool ring_takes_states (const ring_t *self, uint64_t node);
 /*  The REFUSES_ bits that another node last reported. For `ring_self` use ring_refused. */
 uint8_t ring_refuses (const ring_t *self, uint64_t node);
 /*  The version that another node last reported (release.h); 0: none. */

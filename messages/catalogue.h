@@ -203,7 +203,8 @@
     F (U32, slices, 1, LIMIT_SLICES_COUNT) \
     F (BOOL, hints_paused, 0, 1)           \
     F (BOOL, anti_entropy_paused, 0, 1)    \
-    F (BOOL, transfers_paused, 0, 1)
+    F (BOOL, transfers_paused, 0, 1)       \
+    F (U8, withheld, 0, UINT8_MAX) /* slices that the clients of this node need */
 
 #define FIELDS_hint_id(F, L, R) /* a hint, and which state of it */ \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)               \
@@ -246,11 +247,12 @@
     F (U64, hints_delivered, 0, UINT64_MAX) /* likewise */                                      \
     F (U64, mark, 0, UINT64_MAX)            /* store_mark now: on disk for certain */           \
     F (U64, bytes, 0, UINT64_MAX)           /* of the records, about */                         \
-    F (U64, served, 0, UINT64_MAX)          /* messages of all coordinators, since the start */ \
+    F (U64, served, 0, UINT64_MAX)          /* requests for clients, since the start */         \
     F (BOOL, hints_full, 0, 1)              /* limits/hints is reached */                       \
     F (U64, hints_refused, 0, UINT64_MAX)   /* writes refused at that limit, since the start */ \
     F (U64, expiring, 0, UINT64_MAX)        /* keys with a value that has a ttl */              \
-    F (U64, expired, 0, UINT64_MAX)         /* values that were removed after their end */
+    F (U64, expired, 0, UINT64_MAX)         /* values that were removed after their end */      \
+    F (U64, background, 0, UINT64_MAX)      /* requests that move or delete data, so far */
 
 #define FIELDS_recall(F, L, R) /* gossip -> replica here: asks for the stored rows */ \
     F (U64, request, 0, UINT64_MAX)
@@ -298,7 +300,8 @@
     TAIL_sight (F, L, R)
 
 #define FIELDS_peers(F, L, R) /* gossip -> the actors here: each second, and on change */ \
-    L (sight, peers, LIMIT_MEMBERS_COUNT)
+    L (sight, peers, LIMIT_MEMBERS_COUNT)                                              \
+    F (U8, withheld, 0, UINT8_MAX) /* the most slices that a peer has lately withheld */
 
 #define FIELDS_accuse(F, L, R) /* coordinator -> gossip here: this peer does not answer */ \
     F (U64, node, 0, UINT64_MAX)

@@ -26,7 +26,9 @@
     F (U64, wall_ms, 0, UINT64_MAX) /* the sender's wall clock, since 1970; 0: not said */ \
     TAIL_probe (F, L, R)
 
-#define TAIL_probe_reply TAIL_probe /* with heartbeats if the probe had some */
+#define TAIL_probe_reply(F, L, R)                                 \
+    TAIL_probe (F, L, R) /* with heartbeats if the probe had some */ \
+    F (U8, withheld, 0, UINT8_MAX) /* as in allowance; 0: none, or not said */
 #define FIELDS_probe_reply(F, L, R) \
     F (U64, sent_us, 0, UINT64_MAX) \
     F (BOOL, data, 0, 1)            \

@@ -160,9 +160,10 @@
     F (U32, next, 0, LIMIT_PARTITIONS_COUNT) /* where to go on; 0: that was the end */
 
 /*  Antientropy -> replica here: delete some leftover records of a partition. */
-#define FIELDS_discard(F, L, R)     \
-    F (U64, request, 0, UINT64_MAX) \
-    F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)
+#define FIELDS_discard(F, L, R)                       \
+    F (U64, request, 0, UINT64_MAX)                   \
+    F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1) \
+    F (U32, limit, 0, LIMIT_DISCARD_RECORDS) /* records; 0: as many as allowed */
 
 #define TAIL_discard_reply(F, L, R) F (U32, deleted, 0, LIMIT_DISCARD_RECORDS) /* records */
 #define FIELDS_discard_reply(F, L, R)                                \

@@ -25,7 +25,8 @@
 #define EXCHANGES_COUNT 128u /* at once, with those that rest */
 #define ACTIVE_COUNT 4u      /* without them */
 #define REBUILDS_COUNT 16u
-#define COMPARISONS_COUNT (EXCHANGES_COUNT + REBUILDS_COUNT + 1u)
+#define SMALL_KEYS 64u /* a copy of fewer is small */
+#define COMPARISONS_COUNT (EXCHANGES_COUNT + REBUILDS_COUNT + CLEANUP_LANES_COUNT)
 #define PROGRESS_US 1000000u
 
 typedef struct {
@@ -47,6 +48,7 @@ typedef struct {
     in_flight_t in_flight;
     comparison_t *comparisons[COMPARISONS_COUNT]; /* owned */
     size_t count;
+    size_t small;    /* copies in a row that were small or failed */
     size_t turn;     /* the comparison that is served first */
     uint64_t number; /* of the last comparison */
     uint64_t exchanges;
@@ -130,12 +132,12 @@ static void s_end (antientropy_t *self, size_t index, bool aborted, const event_
     const pair_t *pair = &comparison->pair;
     uint64_t keys = comparison->repair.mended;
     bool done = comparison->phase == COMPARISON_DONE && !aborted;
-    means_t means = s_means (self, event->now_us, effects);
     switch (comparison->mend) {
     case MEND_HERE:
+        self->small = keys < SMALL_KEYS ? self->small + 1 : 0;
         rebuild_ended (&self->rebuild, pair, comparison->version, keys, done, event->now_us);
         break;
-    case MEND_THERE: cleanup_ended (&self->cleanup, pair, done, &means); break;
+    case MEND_THERE: cleanup_ended (&self->cleanup, pair, done); break;
     case MEND_BOTH: s_exchanged (self, pair, keys, done, aborted, event, effects); break;
     }
     comparison_destroy (&self->comparisons[index], &self->in_flight);
@@ -195,9 +197,13 @@ static bool s_may_transfer (const antientropy_t *self)
     return !self->rebuild_paused && self->count < COMPARISONS_COUNT;
 }
 
+/*  The rate limit shares its bytes among few slots, so that they do not all end at once. A small
+ *  copy waits for flushes and not for bytes, so each one in a row allows one slot more. */
 static bool s_may_rebuild (const antientropy_t *self)
 {
-    return s_may_transfer (self) && self->rebuild.running < REBUILDS_COUNT;
+    size_t lanes = rate_limit_lanes (&self->in_flight.rate_limit, REBUILDS_COUNT) + self->small;
+    return s_may_transfer (self) && self->rebuild.running < lanes &&
+           self->rebuild.running < REBUILDS_COUNT;
 }
 
 static bool s_may_ask_roots (const antientropy_t *self)
@@ -206,21 +212,13 @@ static bool s_may_ask_roots (const antientropy_t *self)
            self->waiting_next == self->waiting_count;
 }
 
-/*  Whether the pair may be compared. States for the peer need a stamp of its present process. */
-static bool s_can_compare (const antientropy_t *self, const pair_t *pair, uint64_t now_us)
-{
-    uint32_t age_ms;
-    return schedule_holds (self->ring, pair) && ring_reachable (self->ring, pair->peer) &&
-           ring_stamp (self->ring, pair->peer, now_us, &age_ms).nonce != 0;
-}
-
 static void s_begin_exchanges (antientropy_t *self, means_t *means)
 {
     size_t active, count = s_exchanges (self, &active);
     while (self->waiting_next < self->waiting_count && count < EXCHANGES_COUNT &&
            active < ACTIVE_COUNT && self->count < COMPARISONS_COUNT) {
         const pair_t *pair = &self->waiting[self->waiting_next++];
-        if (!s_can_compare (self, pair, means->now_us)) {
+        if (!schedule_holds (self->ring, pair) || !ring_takes_states (self->ring, pair->peer)) {
             schedule_retry (&self->schedule, pair, means->now_us);
             continue;
         }
@@ -247,7 +245,7 @@ static void s_begin_some (antientropy_t *self, const event_t *event, means_t *me
     while (s_may_rebuild (self) &&
            rebuild_next (&self->rebuild, self->ring, event, &pair, means->effects))
         s_begin (self, &pair, MEND_HERE, means);
-    if (s_may_transfer (self) && cleanup_next (&self->cleanup, means, &pair))
+    while (s_may_transfer (self) && cleanup_next (&self->cleanup, means, &pair))
         s_begin (self, &pair, MEND_THERE, means);
     if (!self->exchanges_paused)
         s_begin_exchanges (self, means);

@@ -51,22 +51,14 @@ bool cleanup_holds (const ring_t *ring, const pair_t *pair)
            ring_slot (ring, pair->partition, pair->there)->owner == pair->peer;
 }
 
-static bool s_in_reach (const means_t *means, uint64_t owner)
-{
-    uint32_t age_ms;
-    return ring_reachable (means->ring, owner) &&
-           ring_stamp (means->ring, owner, means->now_us, &age_ms).nonce != 0;
-}
-
 /*  An owner in reach, of slot `first` or a later one. */
-static bool s_find_owner (const means_t *means, uint32_t partition, uint8_t first, pair_t *pair)
+static bool s_find_owner (const ring_t *ring, uint32_t partition, uint8_t first, pair_t *pair)
 {
-    const ring_t *ring = means->ring;
     if (!s_may_compare (ring, partition))
         return false;
     for (uint8_t slot = first; slot < ring_charter (ring)->n; slot++) {
         uint64_t owner = ring_slot (ring, partition, slot)->owner;
-        if (owner == 0 || !s_in_reach (means, owner))
+        if (owner == 0 || !ring_takes_states (ring, owner))
             continue;
         *pair = (pair_t){.partition = partition, .here = slot, .there = slot, .peer = owner};
         return true;
@@ -83,82 +75,95 @@ static void s_ask (cleanup_t *self, means_t *means)
     effects_send_here (means->effects, ROLE_REPLICA, &message);
 }
 
-static void s_discard (cleanup_t *self, means_t *means)
+static void s_discard (lane_t *lane, means_t *means)
 {
     message_t *message = message_new (MESSAGE_discard);
-    self->asked = message->discard.request = in_flight_request (means->in_flight);
-    message->discard.partition = self->partitions[self->count];
-    self->due_us = means->now_us + ANSWER_US;
+    lane->asked = message->discard.request = in_flight_request (means->in_flight);
+    message->discard.partition = lane->partition;
+    message->discard.limit =
+        (uint32_t) rate_limit_batch (&means->in_flight->rate_limit, LIMIT_DISCARD_RECORDS);
+    lane->due_us = means->now_us + ANSWER_US;
     effects_send_here (means->effects, ROLE_REPLICA, &message);
 }
 
 /*  Whether the partition's records stay for an owner that was passed over. No new owner replaces a
- *  vacated slot, so a write would otherwise lose one of its copies. Defers the next survey. */
-static bool s_waits (cleanup_t *self, const means_t *means, uint32_t partition)
+ *  vacated slot, so a write would otherwise lose one of its copies. */
+static bool s_waits (cleanup_t *self, const lane_t *lane, const means_t *means)
 {
-    if (!ring_vacated (means->ring, partition))
+    if (!ring_vacated (means->ring, lane->partition))
         return false;
     unsigned owners = 0;
     for (uint8_t slot = 0; slot < ring_charter (means->ring)->n; slot++)
-        owners += ring_slot (means->ring, partition, slot)->owner != 0;
-    if (self->compared >= owners)
+        owners += ring_slot (means->ring, lane->partition, slot)->owner != 0;
+    if (lane->compared >= owners)
         return false;
     if (self->patience_us == 0)
         self->patience_us = means->now_us + PATIENCE_US;
-    if (means->now_us >= self->patience_us)
-        return false;
-    self->due_us = means->now_us + LOOK_US;
-    return true;
+    return means->now_us < self->patience_us;
 }
 
 /*  Finds the next owner to compare the partition with. After the last one, the partition is deleted
  *  here. If a slot of it moves, or no owner is in reach, the partition stays: the replica reports
  *  it again. */
-static bool s_next_owner (cleanup_t *self, means_t *means, pair_t *pair)
+static void s_next_owner (cleanup_t *self, lane_t *lane, means_t *means, pair_t *pair)
 {
-    uint32_t partition = self->partitions[self->count];
-    self->compares = s_find_owner (means, partition, self->slot, pair);
-    if (self->compares)
-        return true;
-    self->begun = false;
-    self->discards = self->slot > 0 && s_may_compare (means->ring, partition) &&
-                     !s_waits (self, means, partition);
-    if (self->discards)
-        s_discard (self, means);
-    return false;
+    if (s_find_owner (means->ring, lane->partition, lane->slot, pair))
+        lane->phase = LANE_COMPARES;
+    else if (lane->compared > 0 && s_may_compare (means->ring, lane->partition) &&
+             !s_waits (self, lane, means)) {
+        lane->phase = LANE_DISCARDS;
+        s_discard (lane, means);
+    } else
+        lane->phase = LANE_FREE;
+}
+
+/*  Does what is due in a lane. If the lane is `open`, it takes waiting partitions. Returns whether
+ *  a comparison of `pair` begins. */
+static bool s_advance (cleanup_t *self, lane_t *lane, bool open, means_t *means, pair_t *pair)
+{
+    if (lane->phase == LANE_COMPARES)
+        return false;
+    if (lane->phase == LANE_DISCARDS && lane->due_us <= means->now_us)
+        s_discard (lane, means);
+    if (lane->phase == LANE_SEEKS_OWNER)
+        s_next_owner (self, lane, means, pair);
+    while (open && lane->phase == LANE_FREE && self->count > 0) {
+        *lane = (lane_t){.partition = self->partitions[--self->count]};
+        s_next_owner (self, lane, means, pair);
+    }
+    return lane->phase == LANE_COMPARES;
+}
+
+static bool s_is_busy (const cleanup_t *self)
+{
+    for (size_t i = 0; i < CLEANUP_LANES_COUNT; i++)
+        if (self->lanes[i].phase != LANE_FREE)
+            return true;
+    return self->count > 0;
 }
 
 bool cleanup_next (cleanup_t *self, means_t *means, pair_t *pair)
 {
-    if (self->compares)
-        return false;
-    while (!self->discards && (self->begun || self->count > 0)) {
-        if (!self->begun) {
-            self->count--;
-            self->begun = true;
-            self->slot = self->compared = 0;
-        }
-        if (s_next_owner (self, means, pair))
+    size_t open = rate_limit_lanes (&means->in_flight->rate_limit, CLEANUP_LANES_COUNT);
+    for (size_t i = 0; i < CLEANUP_LANES_COUNT; i++)
+        if (s_advance (self, &self->lanes[i], i < open, means, pair))
             return true;
-    }
-    if (means->now_us < self->due_us)
-        return false;
-    if (self->discards)
-        s_discard (self, means);
-    else
+    if (!s_is_busy (self) && self->due_us <= means->now_us)
         s_ask (self, means);
     return false;
 }
 
-void cleanup_ended (cleanup_t *self, const pair_t *pair, bool done, const means_t *means)
+void cleanup_ended (cleanup_t *self, const pair_t *pair, bool done)
 {
-    self->compares = false;
-    self->begun = done;
-    if (!done)
-        return; /* the replica reports the partition again */
-    self->slot = pair->there + 1;
-    self->compared++;
-    self->due_us = means->now_us;
+    for (size_t i = 0; i < CLEANUP_LANES_COUNT; i++) {
+        lane_t *lane = &self->lanes[i];
+        if (lane->phase != LANE_COMPARES || lane->partition != pair->partition)
+            continue;
+        lane->phase = done ? LANE_SEEKS_OWNER : LANE_FREE; /* a later survey reports it again */
+        lane->slot = pair->there + 1;
+        lane->compared++;
+        return;
+    }
 }
 
 /*  A survey has passed the last partition. */
@@ -172,29 +177,29 @@ static void s_pause (cleanup_t *self, const means_t *means)
 }
 
 /*  Records were deleted. The next ones follow when the rate limit allows it. */
-static void s_go_on (cleanup_t *self, uint32_t deleted, means_t *means)
+static void s_discarded (cleanup_t *self, const discard_reply_t *reply, const means_t *means)
 {
     rate_limit_t *limit = &means->in_flight->rate_limit;
-    rate_limit_spend (limit, (size_t) deleted * DISCARD_BYTES, means->now_us);
-    self->due_us = means->now_us;
-    if (self->discards && rate_limit_is_free (limit, means->now_us))
-        s_discard (self, means);
-    else if (self->discards)
-        self->due_us = rate_limit_wake_us (limit, means->now_us);
+    for (size_t i = 0; i < CLEANUP_LANES_COUNT; i++) {
+        lane_t *lane = &self->lanes[i];
+        if (lane->phase != LANE_DISCARDS || lane->asked != reply->request)
+            continue;
+        rate_limit_spend (limit, (size_t) reply->deleted * DISCARD_BYTES, means->now_us);
+        bool free = rate_limit_is_free (limit, means->now_us);
+        lane->due_us = free ? means->now_us : rate_limit_wake_us (limit, means->now_us);
+        lane->phase = reply->done ? LANE_FREE : LANE_DISCARDS;
+        self->due_us = means->now_us;
+    }
 }
 
 void cleanup_answer (cleanup_t *self, const message_t *message, means_t *means)
 {
     if (message->type == MESSAGE_discard_reply) {
-        if (!self->discards || message->discard_reply.request != self->asked)
-            return;
-        self->discards = !message->discard_reply.done;
-        s_go_on (self, message->discard_reply.deleted, means);
+        s_discarded (self, &message->discard_reply, means);
         return;
     }
     const survey_left_reply_t *reply = &message->survey_left_reply;
-    bool busy = self->compares || self->discards || self->begun || self->count > 0;
-    if (busy || self->asked == 0 || reply->request != self->asked)
+    if (self->asked == 0 || reply->request != self->asked)
         return;
     self->asked = 0;
     for (; self->count < reply->partitions.count && self->count < LIMIT_LEFTOVERS_COUNT;
@@ -217,5 +222,9 @@ void cleanup_follow (cleanup_t *self, const ring_t *ring, uint64_t now_us)
 
 uint64_t cleanup_wake_us (const cleanup_t *self)
 {
-    return self->compares ? UINT64_MAX : self->due_us;
+    uint64_t wake_us = s_is_busy (self) ? UINT64_MAX : self->due_us;
+    for (size_t i = 0; i < CLEANUP_LANES_COUNT; i++)
+        if (self->lanes[i].phase == LANE_DISCARDS && self->lanes[i].due_us < wake_us)
+            wake_us = self->lanes[i].due_us;
+    return wake_us;
 }

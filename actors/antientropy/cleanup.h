@@ -14,27 +14,37 @@
 
 #include "pair.h"
 
+#define CLEANUP_LANES_COUNT 16u /* partitions at once, if the rate limit allows it */
+
+typedef enum { LANE_FREE, LANE_SEEKS_OWNER, LANE_COMPARES, LANE_DISCARDS } lane_phase_t;
+
+/*  The work on one partition. */
 typedef struct {
-    /* partitions that the replica reported and that still have records here */
+    lane_phase_t phase;
+    uint32_t partition;
+    uint8_t slot;     /* the owners of the slots before it have all records */
+    uint8_t compared; /* owners that have them: those out of reach are passed over */
+    uint64_t asked;   /* the last discard */
+    uint64_t due_us;  /* of the next discard */
+} lane_t;
+
+typedef struct {
+    /* partitions that the replica reported, and that wait for a lane */
     uint32_t partitions[LIMIT_LEFTOVERS_COUNT];
-    uint32_t next; /* where the search goes on; 0: at the beginning */
     size_t count;
-    uint64_t asked;       /* request that waits for an answer; 0: none */
-    uint64_t due_us;      /* when to ask again in any case */
+    lane_t lanes[CLEANUP_LANES_COUNT];
+    uint32_t next;        /* where the search goes on; 0: at the beginning */
+    uint64_t asked;       /* survey that waits for an answer; 0: none */
+    uint64_t due_us;      /* of the next survey, which also waits for all lanes */
     uint64_t pause_us;    /* after the survey that is under way, or the next one */
-    bool begun;           /* the work on partitions[count] */
-    uint8_t slot;         /* the owners of the slots before it have all records */
-    uint8_t compared;     /* owners that have them: those out of reach are passed over */
-    uint64_t patience_us; /* until when such owners are awaited; 0: none was */
-    bool compares;        /* partitions[count] is being compared */
-    bool discards;        /* partitions[count] is being deleted */
+    uint64_t patience_us; /* until when owners out of reach are awaited; 0: none was */
 } cleanup_t;
 
 /*  The next partition to compare, with MEND_THERE. Returns false if there is none; the replica is
  *  asked for more. */
 bool cleanup_next (cleanup_t *self, means_t *means, pair_t *pair);
 /*  The comparison has ended. `done`: the peer has all records. */
-void cleanup_ended (cleanup_t *self, const pair_t *pair, bool done, const means_t *means);
+void cleanup_ended (cleanup_t *self, const pair_t *pair, bool done);
 /*  Takes a survey_left_reply or discard_reply. */
 void cleanup_answer (cleanup_t *self, const message_t *message, means_t *means);
 /*  When the next tick is due; UINT64_MAX: never. */

@@ -10,6 +10,7 @@
 #define BRANCHES_US 2000000u
 #define LEAVES_US 4000000u /* a whole leaf is looked at, however many keys it has */
 #define REST_US 1000000u
+#define BEGIN_BYTES 2048u /* charged to the rate limit for the descent */
 #define ENTRY_BYTES sizeof (leaf_entry_t)
 
 /* ---- life ---- */
@@ -332,6 +333,19 @@ void comparison_settled (comparison_t *self, bool stored, bool counts)
     key_repair_settled (&self->repair, stored, counts);
 }
 
+/*  Asks for the root's children when the rate limit allows it. MEND_HERE does not wait: its slot
+ *  may answer no read until the end. */
+static void s_begin (comparison_t *self, means_t *means)
+{
+    rate_limit_t *limit = &means->in_flight->rate_limit;
+    if (self->mend != MEND_HERE) {
+        if (!rate_limit_is_free (limit, means->now_us))
+            return;
+        rate_limit_spend (limit, BEGIN_BYTES, means->now_us);
+    }
+    s_ask_branches (self, means);
+}
+
 /*  Lists the next leaves while earlier states are being stored. Ends after the last leaf. */
 static void s_list (comparison_t *self, means_t *means)
 {
@@ -351,7 +365,7 @@ void comparison_pump (comparison_t *self, means_t *means)
     switch (self->phase) {
     case COMPARISON_DESCENDS:
         if (self->asked == 0)
-            s_ask_branches (self, means);
+            s_begin (self, means);
         break;
     case COMPARISON_RESTS:
         if (self->due_us <= means->now_us)

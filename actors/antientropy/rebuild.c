@@ -336,4 +336,8 @@ void rebuild_ended (rebuild_t *self, const pair_t *pair, uint64_t version, uint6
     recovery->due_us = now_us + (merged ? 0 : AGAIN_US);
     if (recovery->due_us < self->next_us)
         self->next_us = recovery->due_us;
+    /* This slot is finished before others begin, so that it answers reads early. */
+    size_t index = (size_t) (recovery - self->slots);
+    if (merged && index < self->cursor)
+        self->cursor = index;
 }

@@ -290,6 +290,7 @@ void attempts_follow (coordinator_t *self, const event_t *event, effects_t *effe
     } else if (self->ring != NULL) {
         look = s_lost_sight (self, &message->peers, event->now_us);
         ring_apply_peers (self->ring, &message->peers, event->now_us);
+        self->throttle.elsewhere = message->peers.withheld;
     }
     for (size_t i = 0; i < self->capacity && look && self->ring != NULL; i++) {
         if (self->table[i] == NULL)

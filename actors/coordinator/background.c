@@ -5,8 +5,11 @@
 
 #include "reply.h"
 
+#define LOAD_REQUESTS 10u /* a second: other nodes do not yield to fewer */
 #define TURN_US 1000000u
-#define SLICE_REPAIRS 64u /* a second */
+#define NEWS_US \
+    1500000u /* after the first ring, until the other nodes have told of their clients */
+#define SLICE_REPAIRS 128u /* a second */
 
 void background_init (coordinator_t *self, uint64_t now_us)
 {
@@ -47,27 +50,30 @@ void background_set (coordinator_t *self, operation_t *operation, const request_
     REPLY (self, operation, failure, &done, STATUS_OK, effects);
 }
 
-/*  Whether there was no background work here in the last second, as far as is known. */
+/*  Whether this node did no background work in the last second, for itself or for another one. */
 static bool s_idle (const coordinator_t *self)
 {
     return self->progress.exchanges == self->exchanges && self->progress.slots.count == 0 &&
-           self->survey.hints_delivered == self->surveyed.hints_delivered;
+           self->survey.hints_delivered == self->surveyed.hints_delivered &&
+           self->survey.background == self->surveyed.background;
 }
 
 /*  Whether clients may have waited for this coordinator or this replica in the last second. */
-static bool s_has_foreground (const coordinator_t *self)
+static bool s_has_foreground (const coordinator_t *self, uint64_t now_us)
 {
+    if (self->ring == NULL || now_us < self->joined_us + NEWS_US)
+        return true;
     return self->unanswered > 0 || !self->surveyed_since ||
            self->survey.served != self->surveyed.served;
 }
 
-/*  Starts the next second. Asks the replica for a new survey, unless there is no work. */
-static void s_next_second (coordinator_t *self, bool idle, effects_t *effects)
+/*  Starts the next second. Asks the replica for a new survey, unless the node `rests`. */
+static void s_next_second (coordinator_t *self, bool rests, effects_t *effects)
 {
     self->exchanges = self->progress.exchanges;
     self->surveyed = self->survey;
     self->surveyed_since = false;
-    if (idle && self->survey.hints == 0)
+    if (rests && self->survey.hints == 0)
         return;
     message_t *message = message_new (MESSAGE_survey); /* of no operation */
     effects_send_here (effects, ROLE_REPLICA, &message);
@@ -80,11 +86,12 @@ void background_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
     self->background_us += TURN_US;
     if (self->background_us <= now_us) /* the machine slept */
         self->background_us = now_us + TURN_US;
-    bool idle = s_idle (self);
-    if (s_has_foreground (self))
+    bool idle = s_idle (self), clients = self->throttle.arrived >= LOAD_REQUESTS;
+    if (s_has_foreground (self, now_us))
         throttle_arrived (&self->throttle);
     self->allowance.slices = throttle_turn (&self->throttle, idle);
-    s_next_second (self, idle, effects);
+    self->allowance.withheld = clients ? throttle_withheld (&self->throttle, idle) : 0;
+    s_next_second (self, idle && !clients, effects);
     s_tell (self, effects);
 }
 

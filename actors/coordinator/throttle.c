@@ -5,16 +5,18 @@
 
 #include "messages/limits.h"
 
-#define FIRST_SLICES 4u     /* at each begin of background work */
-#define LEAST_US 5000u      /* clients do not notice less */
+#define FIRST_SLICES 2u     /* at each begin of background work */
+#define LEAST_US 500u       /* clients do not notice less */
 #define MOST_US 100000u     /* the highest threshold */
+#define UNKNOWN_US 5000u    /* the threshold before the first quiet period */
 #define QUIET_PERCENT 150u  /* of the measured latency without background work */
 #define ROOM_PERCENT 80u    /* of the threshold: below this, a slice is added */
-#define QUIET_SAMPLES 50u   /* fewer samples are ignored */
-#define SECOND_SAMPLES 200u /* with so many, a single second can halve the slices */
-#define QUIET_SECONDS 60u   /* after which older samples count half */
+#define PERIOD_SAMPLES 200u /* so many end a period, ... */
+#define PERIOD_SECONDS 4u   /* ... and so does this time */
+#define QUIET_PERIODS 64u   /* with so many, all count half */
 #define UNTOLD_SECONDS 8u   /* until the next slice, if no client's latency is known */
 #define PERCENTILE 99u
+#define MEDIAN 50u
 #define OCTAVE 8u     /* buckets to a power of two */
 #define FIRST_BITS 6u /* up to 64 us there is one bucket */
 
@@ -47,10 +49,10 @@ static uint64_t s_count (const uint32_t *buckets)
 }
 
 /*  0 if there are no values. */
-static uint64_t s_percentile (const uint32_t *buckets)
+static uint64_t s_percentile (const uint32_t *buckets, unsigned percent)
 {
     uint64_t count = s_count (buckets);
-    uint64_t rank = (count * PERCENTILE + 99) / 100;
+    uint64_t rank = (count * percent + 99) / 100;
     uint64_t seen = 0;
     for (unsigned i = 0; i < THROTTLE_BUCKETS && count > 0; i++) {
         seen += buckets[i];
@@ -73,71 +75,84 @@ void throttle_arrived (throttle_t *self)
 
 void throttle_note (throttle_t *self, foreground_t kind, uint64_t took_us)
 {
-    waits_t *waits = &self->waits[kind];
-    unsigned bucket = s_bucket (took_us);
-    waits->seconds[self->at][bucket]++;
-    waits->window[bucket]++;
+    self->waits[kind].period[s_bucket (took_us)]++;
 }
 
 uint64_t throttle_threshold (const throttle_t *self, foreground_t kind)
 {
-    const uint32_t *quiet = self->waits[kind].quiet;
-    uint64_t usual = s_count (quiet) >= QUIET_SAMPLES ? s_percentile (quiet) : 0;
-    uint64_t threshold = usual * QUIET_PERCENT / 100;
+    uint64_t threshold = s_percentile (self->waits[kind].quiet, MEDIAN) * QUIET_PERCENT / 100;
+    if (threshold == 0)
+        return UNKNOWN_US;
     return threshold < LEAST_US ? LEAST_US : threshold > MOST_US ? MOST_US : threshold;
 }
 
-/*  Adds the past second to the samples without background work. */
-static void s_learn (throttle_t *self)
+/*  Adds the last period to those without background work. */
+static void s_learn (waits_t *waits)
 {
-    bool fade = ++self->quiets == QUIET_SECONDS;
-    for (unsigned kind = 0; kind < FOREGROUND_COUNT; kind++) {
-        waits_t *waits = &self->waits[kind];
-        for (unsigned i = 0; i < THROTTLE_BUCKETS; i++) {
-            uint32_t before = fade ? waits->quiet[i] / 2 : waits->quiet[i];
-            waits->quiet[i] = before + waits->seconds[self->at][i];
-        }
-    }
-    if (fade)
-        self->quiets = 0;
+    if (s_count (waits->quiet) >= QUIET_PERIODS)
+        for (unsigned i = 0; i < THROTTLE_BUCKETS; i++)
+            waits->quiet[i] /= 2;
+    waits->quiet[s_bucket (waits->last_us)]++;
 }
 
-/*  Moves on to the row of the second a minute ago, and clears it. */
-static void s_advance (throttle_t *self)
+/*  Whether the period would be above the threshold even if fast requests filled it. */
+static bool s_is_lost (const waits_t *waits, uint64_t threshold)
 {
-    self->at = (self->at + 1) % THROTTLE_SECONDS;
-    for (unsigned kind = 0; kind < FOREGROUND_COUNT; kind++) {
-        waits_t *waits = &self->waits[kind];
-        for (unsigned i = 0; i < THROTTLE_BUCKETS; i++)
-            waits->window[i] -= waits->seconds[self->at][i];
-        memset (waits->seconds[self->at], 0, sizeof waits->seconds[self->at]);
-    }
-    self->arrived = 0;
+    uint64_t slow = 0;
+    for (unsigned i = 0; i < THROTTLE_BUCKETS; i++)
+        slow += s_ceiling (i) > threshold ? waits->period[i] : 0;
+    return slow * 100 > (uint64_t) PERIOD_SAMPLES * (100 - PERCENTILE);
+}
+
+/*  Counts a second of the period. Returns whether it has ended above the threshold. */
+static bool s_judge (waits_t *waits, uint64_t threshold, bool disturbed)
+{
+    waits->disturbed = waits->disturbed || disturbed;
+    if (++waits->seconds < PERIOD_SECONDS && s_count (waits->period) < PERIOD_SAMPLES &&
+        !(disturbed && s_is_lost (waits, threshold)))
+        return false;
+    waits->last_us = s_percentile (waits->period, PERCENTILE);
+    if (waits->last_us > 0 && !waits->disturbed)
+        s_learn (waits);
+    memset (waits->period, 0, sizeof waits->period);
+    waits->seconds = 0;
+    waits->disturbed = false;
+    return waits->last_us > threshold;
+}
+
+/*  The slices of a node that measures no client: no more than the other nodes allow. */
+static uint32_t s_follow (const throttle_t *self)
+{
+    uint32_t most = self->elsewhere < LIMIT_SLICES_COUNT ? LIMIT_SLICES_COUNT - self->elsewhere : 1;
+    return self->slices < most ? self->slices : most;
+}
+
+uint8_t throttle_withheld (const throttle_t *self, bool idle)
+{
+    return idle ? 1 : (uint8_t) (LIMIT_SLICES_COUNT - self->slices);
 }
 
 uint32_t throttle_turn (throttle_t *self, bool idle)
 {
     bool over = false, room = true, told = false;
-    if (idle || self->slices == 1)
-        s_learn (self);
-    for (unsigned kind = 0; kind < FOREGROUND_COUNT; kind++) {
-        uint64_t waited = s_percentile (self->waits[kind].window);
-        uint64_t lately = s_percentile (self->waits[kind].seconds[self->at]);
-        uint64_t threshold = throttle_threshold (self, (foreground_t) kind);
-        bool telling = s_count (self->waits[kind].seconds[self->at]) >= SECOND_SAMPLES;
-        over = over || waited > threshold || (telling && lately > threshold);
-        room = room && (waited > lately ? waited : lately) * 100 < threshold * ROOM_PERCENT;
-        told = told || waited > 0;
+    for (foreground_t kind = 0; kind < FOREGROUND_COUNT; kind++) {
+        waits_t *waits = &self->waits[kind];
+        uint64_t threshold = throttle_threshold (self, kind);
+        over = s_judge (waits, threshold, !idle && self->slices > 1) || over;
+        room = room && waits->last_us * 100 < threshold * ROOM_PERCENT;
+        told = told || waits->last_us > 0 || s_count (waits->period) > 0;
     }
     self->untold = told ? 0 : self->untold + 1;
+    bool clients = self->arrived > 0 || self->elsewhere > 0;
     if (idle)
         self->slices = FIRST_SLICES; /* the right number is unknown without background work */
     else if (self->arrived > 0 && over)
         self->slices = self->slices > 1 ? self->slices / 2 : 1;
-    else if (self->arrived > 0 && room && self->untold % UNTOLD_SECONDS == 0 &&
+    else if (clients && room && self->untold % UNTOLD_SECONDS == 0 &&
              self->slices < LIMIT_SLICES_COUNT)
         self->slices++;
-    uint32_t allowed = self->arrived > 0 ? self->slices : LIMIT_SLICES_COUNT;
-    s_advance (self);
-    return allowed;
+    self->arrived = 0;
+    if (!clients)
+        return LIMIT_SLICES_COUNT;
+    return told ? self->slices : s_follow (self);
 }

@@ -5,6 +5,7 @@ libcore_a_SOURCES += \
 	%D%/admin_reply.c %D%/admin_reply.h \
 	%D%/announce.c %D%/announce.h \
 	%D%/assignment.c %D%/assignment.h \
+	%D%/backpressure.c %D%/backpressure.h \
 	%D%/bootstrap.c %D%/bootstrap.h \
 	%D%/capabilities.c %D%/capabilities.h \
 	%D%/charter.c %D%/charter.h \

@@ -86,6 +86,7 @@ void announce_peers (gossip_t *self, effects_t *effects)
     self->peers_us = self->now_us + detector->count / MOMENT_PEERS * 1000;
     for (size_t i = 0; i < LISTENERS && detector->count > 0; i++) {
         message_t *message = message_new (MESSAGE_peers);
+        message->peers.withheld = backpressure_most (&self->backpressure);
         sight_list_t *list = &message->peers.peers;
         list->items = memory_new (detector->count, sizeof *list->items);
         for (size_t k = 0; k < detector->count; k++) {

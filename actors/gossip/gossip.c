@@ -237,6 +237,8 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
     case MESSAGE_adopt:        capabilities_adopt (self, message->adopt.capabilities); break;
     case MESSAGE_admin:        admin_take (self, message, effects); break;
     case MESSAGE_allowance:
+        self->backpressure.slices = message->allowance.slices;
+        self->backpressure.own = message->allowance.withheld;
         transfers_pause (self, message->allowance.transfers_paused, effects);
         break;
     case MESSAGE_greet:
@@ -306,6 +308,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
         announce_again (self, effects);
     gossip_survey (self, effects);
     announce_peers (self, effects);
+    backpressure_beat (&self->backpressure);
     probe_beat (self, effects);
     push_beat (self, effects);
     transfers_beat (self, effects);

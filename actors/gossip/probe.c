@@ -166,7 +166,8 @@ void probe_take (gossip_t *self, const message_t *message, effects_t *effects)
                                          .refuses = said.refuses,
                                          .capabilities = said.capabilities,
                                          .release = said.release,
-                                         .wall_ms = said.wall_ms};
+                                         .wall_ms = said.wall_ms,
+                                         .withheld = self->backpressure.own};
     if (probe->heartbeats.count > 0)
         reply->probe_reply.heartbeats = s_heartbeats (&self->detector);
     s_note_relayed (self, &probe->heartbeats);
@@ -181,6 +182,7 @@ void probe_answered (gossip_t *self, const message_t *message, effects_t *effect
     if (!s_note (self, SENDER (message, reply)))
         return;
     s_note_relayed (self, &reply->heartbeats);
+    backpressure_hear (&self->backpressure, reply->withheld);
     if (failure_detector_answer (&self->detector, node, &message->origin, reply->sent_us,
                                  self->now_us)) {
         self->peers_late = true; /* the peer refuses messages with its old stamp */

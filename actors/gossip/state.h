@@ -19,6 +19,7 @@
 #include "core/bootstrap_guard.h"
 #include "core/ring.h"
 #include "core/role.h"
+#include "backpressure.h"
 #include "failure_detector.h"
 #include "cluster_state.h"
 #include "transfers.h"
@@ -161,6 +162,7 @@ struct gossip {
     bool seen[ROLE_COUNT]; /* which actors have the newest snapshot */
 
     transfers_t transfers;
+    backpressure_t backpressure;
 
     failure_detector_t detector;
     uint64_t digest_us; /* this node begins no exchange of digests before (push.c) */

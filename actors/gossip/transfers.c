@@ -11,6 +11,7 @@
 #include "core/ring.h"
 
 #define CALM_US 1000000u     /* after a change of the membership, before slots with data move */
+#define WAVE_US 20000u       /* from the end of a move to the next offer, while clients wait */
 #define OFFER_US 2000000u    /* when an offer without an answer may be repeated */
 #define DECLINED_US 1000000u /* likewise a declined offer */
 #define PROMISE_US 5000000u
@@ -182,7 +183,8 @@ void transfers_consider (gossip_t *self, const slot_list_t *moves, size_t moving
     if (self->now_us < transfers->calm_us || transfers->paused)
         return;
     size_t busy = moving + s_expire (self);
-    for (size_t i = 0; i < moves->count && busy < s_window (transfers); i++) {
+    size_t window = backpressure_window (&self->backpressure, s_window (transfers));
+    for (size_t i = 0; i < moves->count && busy < window; i++) {
         const slot_t *move = &moves->items[i];
         const slot_t *row = s_row (self, s_id (move), move->version);
         if (row == NULL || !s_reachable (self, move->pending) || s_find (transfers, s_id (move)) ||
@@ -232,6 +234,9 @@ void transfers_streamed (gossip_t *self, const message_t *message, effects_t *ef
         return;
     s_publish (self, row, row->pending, "retire", effects);
     s_write (self, row, row->pending, 0);
+    /* Each row wakes all nodes for a flush. Two such waves delay clients less if apart. */
+    if (backpressure_is_on (&self->backpressure) && self->transfers.calm_us <= self->now_us)
+        self->transfers.calm_us = self->now_us + WAVE_US;
 }
 
 /* ---- at whom it goes to ---- */

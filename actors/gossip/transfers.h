@@ -19,7 +19,8 @@ typedef struct gossip gossip_t;
 
 /*  The window is the number of own slots that are offered or on their way at once. Each step of a
  *  move waits for a flush, which serves the whole window. So small slots get a wide one: as many as
- *  have TRANSFERS_WINDOW_BYTES, by the mean size of this node's slots. */
+ *  have TRANSFERS_WINDOW_BYTES, by the mean size of this node's slots. While clients wait, it is
+ *  narrower (backpressure.h). */
 #define TRANSFERS_WINDOW_BYTES (4u * 1024 * 1024)
 #define TRANSFERS_WINDOW_LEAST 8u
 /* A queue is sure to take half its frames, and a slot has two messages in it at most. */
@@ -63,7 +64,7 @@ typedef struct {
     uint64_t haste_us; /* ... and when the next one is due */
     bool wanted;       /* the last plan had moves that did not begin */
     bool paused;       /* by an operator: no own slot moves */
-    uint64_t calm_us;  /* when the membership counts as quiet */
+    uint64_t calm_us;  /* when offers may be made again */
 } transfers_t;
 
 void transfers_clear (transfers_t *self);

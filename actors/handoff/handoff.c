@@ -135,15 +135,11 @@ static receiver_t *s_receiver (handoff_t *self, uint64_t node)
     return &self->receivers[self->receivers_count++];
 }
 
-/*  Whether states may be sent there. A node refuses states without a stamp of its process. */
-static bool s_can_receive (handoff_t *self, uint64_t node, uint64_t now_us)
+/*  Whether states may be sent there. */
+static bool s_can_receive (handoff_t *self, uint64_t node)
 {
-    uint32_t age_ms;
-    if (node == 0 || !ring_reachable (self->ring, node))
-        return false;
-    if (node != ring_self (self->ring) && ring_stamp (self->ring, node, now_us, &age_ms).nonce == 0)
-        return false;
-    return s_receiver (self, node)->failures < FAILURES_MOST;
+    return node != 0 && ring_takes_states (self->ring, node) &&
+           s_receiver (self, node)->failures < FAILURES_MOST;
 }
 
 /*  Whether this node leaves the cluster: its hints are not to wait here. */
@@ -153,12 +149,12 @@ static bool s_leaves (const handoff_t *self)
     return own != NULL && own->state > MEMBER_UP;
 }
 
-static uint64_t s_fallback (handoff_t *self, uint64_t now_us)
+static uint64_t s_fallback (handoff_t *self)
 {
     uint64_t nodes[FALLBACKS_COUNT];
     size_t count = ring_fallbacks (self->ring, self->partition, nodes, FALLBACKS_COUNT);
     for (size_t i = 0; i < count; i++)
-        if (s_can_receive (self, nodes[i], now_us))
+        if (s_can_receive (self, nodes[i]))
             return nodes[i];
     return 0;
 }
@@ -173,23 +169,23 @@ static bool s_stays_vacant (const handoff_t *self)
 
 /*  The receiver of the slot's hints is its owner. If the slot stays vacant, it is another owner of
  *  the partition, from which a later owner copies them. */
-static target_t s_target (handoff_t *self, uint64_t now_us)
+static target_t s_target (handoff_t *self)
 {
     const charter_t *charter = ring_charter (self->ring);
     target_t target = {.node = s_owner (self), .slot = self->slot};
     if (self->partition >= charter->partitions || self->slot >= charter->n)
         return (target_t){0};
-    if (s_can_receive (self, target.node, now_us))
+    if (s_can_receive (self, target.node))
         return target;
     target.node = 0;
     bool vacant = s_stays_vacant (self);
     for (uint8_t slot = 0; vacant && slot < charter->n; slot++) {
         uint64_t owner = ring_slot (self->ring, self->partition, slot)->owner;
-        if (s_can_receive (self, owner, now_us))
+        if (s_can_receive (self, owner))
             return (target_t){.node = owner, .slot = slot};
     }
     if (s_leaves (self))
-        target = (target_t){.node = s_fallback (self, now_us), .slot = self->slot, .hint = true};
+        target = (target_t){.node = s_fallback (self), .slot = self->slot, .hint = true};
     return target;
 }
 
@@ -204,7 +200,8 @@ static void s_ask_page (handoff_t *self, walk_phase_t phase, effects_t *effects)
     page->partition = self->partition;
     page->slot = self->slot;
     page->after = bytes_copy (self->after.data, self->after.size);
-    page->limit = phase == WALK_SEARCH ? 1 : PAGE_HINTS;
+    size_t most = phase == WALK_SEARCH ? 1 : PAGE_HINTS;
+    page->limit = (uint32_t) rate_limit_batch (&self->in_flight.rate_limit, most);
     effects_send_here (effects, ROLE_REPLICA, &message);
     self->phase = phase;
 }
@@ -213,7 +210,7 @@ static void s_ask_page (handoff_t *self, walk_phase_t phase, effects_t *effects)
 static void s_fetch (handoff_t *self, uint64_t now_us, effects_t *effects)
 {
     uint32_t age_ms;
-    self->target = s_target (self, now_us);
+    self->target = s_target (self);
     self->stamp = ring_stamp (self->ring, self->target.node, now_us, &age_ms);
     s_ask_page (self, WALK_FETCH, effects);
 }
@@ -310,7 +307,7 @@ static void s_send (handoff_t *self, hint_t *hint, uint64_t now_us, effects_t *e
 static void s_pump (handoff_t *self, uint64_t now_us, effects_t *effects)
 {
     hint_list_t *hints = &self->page.hints;
-    const target_t now = s_target (self, now_us);
+    const target_t now = s_target (self);
     bool open = now.node != 0 && now.node == self->target.node && now.slot == self->target.slot &&
                 now.hint == self->target.hint;
     while (open && self->next < hints->count &&
@@ -394,7 +391,7 @@ static void s_page_reply (handoff_t *self, const event_t *event, effects_t *effe
         bytes_clear (&self->after);
     self->partition = first->partition;
     self->slot = first->slot;
-    if (s_target (self, event->now_us).node != 0)
+    if (s_target (self).node != 0)
         s_fetch (self, event->now_us, effects);
     else
         s_next_slot (self, effects);

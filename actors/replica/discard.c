@@ -36,7 +36,8 @@ void discard_partition (replica_t *self, const message_t *message, effects_t *ef
     reply->discard_reply.done = true;
     uint32_t partition = message->discard.partition;
     if (partition < self->settings.partitions && replica_has_left (self, partition)) {
-        if (records_discard (&self->records, partition, &reply->discard_reply.deleted,
+        if (records_discard (&self->records, partition, message->discard.limit,
+                             &reply->discard_reply.deleted,
                              &reply->discard_reply.done) != STORE_OK) {
             message_destroy (&reply);
             replica_halt (self, effects);

@@ -418,13 +418,14 @@ typedef struct {
     stored_t headers[LIMIT_DISCARD_RECORDS];
     bool whole[LIMIT_DISCARD_RECORDS];
     size_t count;
+    size_t limit;
     bool more;
 } batch_t;
 
 static bool s_gather_one (void *argument, bytes_t key, bytes_t value)
 {
     batch_t *batch = argument;
-    batch->more = batch->count == LIMIT_DISCARD_RECORDS;
+    batch->more = batch->count == batch->limit;
     if (batch->more)
         return false;
     batch->keys[batch->count] = bytes_copy (key.data, key.size);
@@ -447,12 +448,14 @@ static int s_discard_one (records_t *self, const batch_t *batch, size_t index)
     return rc;
 }
 
-int records_discard (records_t *self, uint32_t partition, uint32_t *deleted, bool *done)
+int records_discard (records_t *self, uint32_t partition, uint32_t limit, uint32_t *deleted,
+                     bool *done)
 {
     uint8_t first_data[RECORD_KEY_BYTES], end_data[RECORD_KEY_BYTES];
     bytes_t first, end;
     s_range (self, partition, first_data, end_data, &first, &end);
     batch_t *batch = memory_new (1, sizeof *batch);
+    batch->limit = limit > 0 && limit < LIMIT_DISCARD_RECORDS ? limit : LIMIT_DISCARD_RECORDS;
     int rc =
         store_scan (self->store, STORE_DATA, first, end, RECORD_HEADER_BYTES, s_gather_one, batch);
     for (size_t i = 0; i < batch->count; i++) {

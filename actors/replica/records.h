@@ -76,9 +76,10 @@ int records_drop (records_t *self, place_t place);
  *  STORE_FAILED. */
 int records_wreck (records_t *self, place_t place, dot_t dot);
 
-/*  Deletes at most LIMIT_DISCARD_RECORDS records of a partition in the open batch. Sets `deleted`
- *  to their number; `done`: none is left. STORE_OK or STORE_FAILED. */
-int records_discard (records_t *self, uint32_t partition, uint32_t *deleted, bool *done);
+/*  Deletes at most `limit` (0: LIMIT_DISCARD_RECORDS) records of a partition in the open batch.
+ *  Sets `deleted` to their number; `done`: none is left. STORE_OK or STORE_FAILED. */
+int records_discard (records_t *self, uint32_t partition, uint32_t limit, uint32_t *deleted,
+                     bool *done);
 /*  Sets or clears the STABLE mark of an intact record, in the open batch. Returns as
  *  records_save. */
 int records_mark (records_t *self, place_t place, const stored_t *before, bool stable);

@@ -162,6 +162,7 @@ static void s_survey (replica_t *self, const event_t *event, effects_t *effects)
     reply->hints_delivered = self->hints.delivered;
     reply->mark = store_mark (self->store);
     reply->served = self->served;
+    reply->background = self->background;
     disk_space_count_hints (self, event->wall_ms, effects);
     reply->hints_full = self->hints_told;
     reply->hints_refused = self->hints.refusals;
@@ -318,7 +319,7 @@ static void s_peers (replica_t *self, const event_t *event)
 static void s_message (replica_t *self, const event_t *event, effects_t *effects)
 {
     const message_t *message = event->message;
-    self->served += message->from.role == ROLE_COORDINATOR;
+    self->served += message->from.role == ROLE_COORDINATOR && message->type != MESSAGE_survey;
     /* clang-format off */
     switch ((int) message->type) {
     case MESSAGE_read:      s_read (self, message, effects); break;
@@ -381,6 +382,8 @@ static void s_catch_up (replica_t *self, const event_t *event, effects_t *effect
             return;
         writes += message->type == MESSAGE_replicate ? 1 : CATCH_UP_WRITES;
         bytes += backlog_bytes (message);
+        self->background += message->type == MESSAGE_replicate || message->type == MESSAGE_fetch ||
+                            message->type == MESSAGE_discard;
         event_t late = *event;
         late.kind = EVENT_MESSAGE;
         late.message = message;

@@ -104,6 +104,7 @@ typedef struct replica {
     backlog_t backlog;   /* of background requests */
     uint64_t others;     /* other messages since the last tick, while the backlog waited */
     uint64_t served;     /* messages of coordinators, which clients wait for */
+    uint64_t background; /* requests of background work that move or delete data */
     forwards_t forwards; /* of slots that are on their way to another node */
     minter_t minter;
     tickets_t tickets;     /* of adds */

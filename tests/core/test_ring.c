@@ -282,6 +282,8 @@ Test (ring, what_is_heard_of_peers_outlives_a_snapshot)
     cr_assert (ring_reachable (ring, 2));
     cr_assert_not (ring_reachable (ring, 3));
     cr_assert_not (ring_reachable (ring, 9), "a stranger");
+    for (uint64_t node = 1; node <= 9; node++)
+        cr_assert_eq (ring_takes_states (ring, node), node <= 2);
 
     settings_t settings = drive_settings (4, 2, 1, 1);
     message_t *message = drive_snapshot (&settings, 4);

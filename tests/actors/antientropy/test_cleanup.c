@@ -196,6 +196,31 @@ Test (cleanup, the_rate_limit_counts_the_deleted_records)
     rig_close (&rig);
 }
 
+/*  Both partitions are left here, and their owners hold back their answers to states. */
+Test (cleanup, partitions_are_handed_over_side_by_side_unless_clients_wait)
+{
+    for (uint32_t slices = 1; slices <= LIMIT_SLICES_COUNT; slices *= LIMIT_SLICES_COUNT) {
+        rig_t rig;
+        s_prepare (&rig);
+        for (unsigned i = 0; i < 20; i++)
+            rig_write (&rig, 1, i, 1);
+        for (uint32_t place = 0; place < 2 * 2; place++)
+            rig_slot (&rig, place / 2, (uint8_t) (place % 2))->owner = 2 + place % 2;
+        size_t one = s_left (&rig);
+        rig.nodes[2].holds = rig.nodes[3].holds = true;
+        rig_start (&rig);
+        rig_allow (&rig, slices, false, false);
+        s_run (&rig, 3); /* the first survey knows no owner's stamp */
+        cr_assert_eq (rig.held_count, slices == 1 ? one : 20);
+        rig.nodes[2].holds = rig.nodes[3].holds = false;
+        rig_release (&rig);
+        s_run (&rig, 5);
+        cr_assert_eq (rig.nodes[1].count, 0);
+        cr_assert_eq (rig.nodes[3].count, 20);
+        rig_close (&rig);
+    }
+}
+
 Test (cleanup, they_are_looked_for_at_any_time)
 {
     rig_t rig;

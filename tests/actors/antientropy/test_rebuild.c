@@ -389,6 +389,42 @@ Test (rebuild, the_next_states_are_fetched_while_the_last_are_being_stored)
     rig_close (&rig);
 }
 
+Test (rebuild, with_few_slices_large_slots_are_copied_one_by_one_in_small_steps)
+{
+    rig_t rig;
+    rig_open (&rig, 4, 2, 2);
+    fake_fill (&rig.nodes[2], 2000);
+    for (uint32_t p = 0; p < 4; p++)
+        rig_phase (&rig, p, rig_slot (&rig, p, 0)->owner == 1 ? 0 : 1, SLOT_REBUILD);
+    rig_allow (&rig, 1, false, false);
+    rig_start (&rig);
+    while (rig.rebuilt.count == 0)
+        rig_run (&rig, 1 * MS);
+    cr_assert_lt (rig.nodes[1].count, 700, "%zu are not about a quarter", rig.nodes[1].count);
+    cr_assert_geq (rig.nodes[2].asked[MESSAGE_fetch], rig.nodes[1].count / 8);
+    rig_run (&rig, 3 * SECOND);
+    cr_assert (rig_equal (&rig, 1, 2));
+    rig_close (&rig);
+}
+
+Test (rebuild, with_few_slices_slots_that_lack_nothing_are_compared_side_by_side)
+{
+    rig_t rig;
+    rig_open (&rig, 64, 2, 2);
+    for (uint32_t p = 0; p < 64; p++)
+        rig_phase (&rig, p, rig_slot (&rig, p, 0)->owner == 1 ? 0 : 1, SLOT_DOUBT);
+    rig_allow (&rig, 1, false, false);
+    rig_start (&rig);
+    cr_assert_eq (rig.rebuilt.count, 64);
+    rig.nodes[2].loses = true;
+    size_t before = rig.posted;
+    for (uint32_t p = 0; p < 64; p++)
+        rig_phase (&rig, p, rig_slot (&rig, p, 0)->owner == 1 ? 0 : 1, SLOT_DOUBT);
+    rig_snapshot (&rig);
+    cr_assert_geq (rig.posted - before, 2 * 16, "requests to both sides");
+    rig_close (&rig);
+}
+
 Test (rebuild, many_slots_are_rebuilt_soon)
 {
     rig_t rig;

@@ -102,6 +102,69 @@ Test (background, with_no_client_in_front_of_any_node_there_is_all)
     rig_close (&rig);
 }
 
+/*  Answers so many gets at once. */
+static void s_serve (rig_t *rig, unsigned gets)
+{
+    request_t request = rig_about ("get");
+    for (unsigned i = 0; i < gets; i++) {
+        rig_ask (rig, &request);
+        rig_absent (rig, 1);
+    }
+}
+
+Test (background, other_nodes_learn_what_a_load_here_needs)
+{
+    rig_t rig;
+    rig_open (&rig, 1, 1, 1);
+    s_serve (&rig, 1);
+    s_second (&rig);
+    cr_assert_eq (s_allowed (&rig).withheld, 0, "one request is no load");
+    s_serve (&rig, 20);
+    s_second (&rig);
+    cr_assert_eq (s_allowed (&rig).withheld, 1);
+    cr_assert_geq (drive_sent_count (&rig.drive, MESSAGE_survey), 1);
+    message_t *survey = message_new (MESSAGE_survey_reply);
+    survey->survey_reply.background = 5; /* another node copies from this one */
+    rig_from (&rig, 1, survey);
+    s_serve (&rig, 20);
+    uint32_t slices = s_second (&rig);
+    cr_assert_eq (s_allowed (&rig).withheld, LIMIT_SLICES_COUNT - slices);
+    s_second (&rig);
+    cr_assert_eq (s_allowed (&rig).withheld, 0);
+    rig_close (&rig);
+}
+
+Test (background, it_gives_way_to_the_clients_of_other_nodes)
+{
+    rig_t rig;
+    rig_open (&rig, 2, 1, 1);
+    s_progress (&rig, 1, 1);
+    for (int clients = 1; clients >= 0; clients--) {
+        message_t *message = message_new (MESSAGE_peers);
+        message->peers.withheld = clients ? LIMIT_SLICES_COUNT - 1 : 0;
+        drive_message (&rig.drive, 0, ROLE_GOSSIP, message);
+        s_surveyed (&rig, 0, 0, 0);
+        cr_assert_eq (s_second (&rig), clients ? 1 : LIMIT_SLICES_COUNT);
+        cr_assert_eq (s_allowed (&rig).withheld, 0, "no echo");
+    }
+    rig_close (&rig);
+}
+
+Test (background, a_new_member_waits_for_news_of_the_others_clients)
+{
+    rig_t rig;
+    settings_t settings = drive_settings (1, 2, 1, 1);
+    rig_open_with (&rig, &settings, 0, 0);
+    s_progress (&rig, 1, 1);
+    for (int second = 0; second < 3; second++) {
+        if (second == 1)
+            rig_ring (&rig, 2, 0);
+        s_surveyed (&rig, 0, 0, 0);
+        cr_assert_eq (s_second (&rig) == LIMIT_SLICES_COUNT, second == 2);
+    }
+    rig_close (&rig);
+}
+
 Test (background, hints_that_nobody_takes_are_no_work)
 {
     rig_t rig;
@@ -122,11 +185,13 @@ Test (background, it_gives_way_to_clients)
     request_t request = rig_about ("get");
     for (uint64_t repairs = 1; slices > 1; repairs++) {
         s_progress (&rig, repairs, 1);
-        rig_ask (&rig, &request);
-        rig.drive.now_us += 40 * MS; /* the reply is slow */
-        rig_absent (&rig, 1);
-        cr_assert (rig_answered (&rig));
-        drive_tick (&rig.drive, 960 * MS);
+        for (int i = 0; i < 3; i++) {
+            rig_ask (&rig, &request);
+            rig.drive.now_us += 40 * MS; /* the reply is slow */
+            rig_absent (&rig, 1);
+            cr_assert (rig_answered (&rig));
+        }
+        drive_tick (&rig.drive, 880 * MS);
         cr_assert_eq (s_allowed (&rig).slices, slices / 2);
         slices /= 2;
     }
@@ -147,7 +212,7 @@ Test (background, requests_that_end_unanswered_count)
         rig_ask (&rig, &request);
         drive_tick (&rig.drive, 1000 * MS);
     }
-    cr_assert_leq (s_allowed (&rig).slices, first / 4);
+    cr_assert_leq (s_allowed (&rig).slices, first / 2);
     rig_close (&rig);
 }
 

@@ -420,7 +420,7 @@ Test (coordinator, a_full_table_still_publishes_stats)
     rig_ask (&rig, &request);
     rig_failure (&rig, "overloaded");
     drive_tick (&rig.drive, 50 * MS);
-    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_survey), 1);
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_survey), 2, "one is the throttle's");
     rig_close (&rig);
 }
 

@@ -46,9 +46,8 @@ Test (throttle, with_no_client_in_front_there_is_all)
 Test (throttle, clients_without_an_answer_are_clients)
 {
     throttle_t *slices = s_grown (8);
-    s_second (slices, FOREGROUND_READ, 10, 90000, false);
     throttle_arrived (slices);
-    cr_assert_eq (throttle_turn (slices, false), 2);
+    cr_assert_lt (throttle_turn (slices, false), 10);
     free (slices);
 }
 
@@ -64,38 +63,58 @@ Test (throttle, over_the_threshold_they_are_halved_and_never_none)
     }
 }
 
+/*  A second of reads, of which some are slow. */
+static uint32_t s_mixed (throttle_t *slices, size_t fast, size_t slow)
+{
+    for (size_t i = 0; i < slow; i++)
+        throttle_note (slices, FOREGROUND_READ, 20000);
+    return s_second (slices, FOREGROUND_READ, fast, 1000, false);
+}
+
 Test (throttle, one_in_a_hundred_is_looked_at)
 {
     throttle_t *slices = s_slices ();
     uint32_t before = slices->slices;
-    cr_assert_eq (s_second (slices, FOREGROUND_READ, 990, 1000, false), before + 1);
-    cr_assert_eq (s_second (slices, FOREGROUND_READ, 9, 20000, false), before + 1, "no more");
-    cr_assert_eq (s_second (slices, FOREGROUND_READ, 4, 20000, false), (before + 1) / 2);
+    cr_assert_eq (s_mixed (slices, 990, 10), before + 1);
+    cr_assert_eq (s_mixed (slices, 989, 11), (before + 1) / 2);
     free (slices);
 }
 
-Test (throttle, a_quiet_minute_does_not_hide_a_slow_second)
-{
-    for (size_t count = 199; count <= 200; count++) {
-        throttle_t *slices = s_slices ();
-        uint32_t first = slices->slices;
-        for (int second = 0; second < 60; second++)
-            s_second (slices, FOREGROUND_READ, 1000, 500, true);
-        cr_assert_eq (s_second (slices, FOREGROUND_READ, count, 6000, false),
-                      count < 200 ? first : first / 2);
-        free (slices);
-    }
-}
-
-Test (throttle, a_minute_later_they_come_back_one_by_one)
+Test (throttle, few_requests_are_judged_together)
 {
     throttle_t *slices = s_slices ();
-    s_second (slices, FOREGROUND_READ, 100, 40000, false);
-    for (int second = 1; second < 60; second++)
-        s_second (slices, FOREGROUND_READ, 1, 100, false);
-    cr_assert_eq (slices->slices, 1, "what was a minute ago still counts");
+    uint32_t before = slices->slices;
+    cr_assert_eq (s_mixed (slices, 48, 2), before + 1);
+    for (uint32_t second = 2; second <= 4; second++)
+        cr_assert_eq (s_mixed (slices, 50, 0), before + second, "2 of 200 may be slow");
+    cr_assert_eq (s_mixed (slices, 47, 3), (before + 4) / 2, "3 may not");
+    free (slices);
+}
+
+Test (throttle, after_a_good_period_they_come_back_one_by_one)
+{
+    throttle_t *slices = s_slices ();
+    cr_assert_eq (s_second (slices, FOREGROUND_READ, 100, 40000, false), 1);
+    for (int second = 1; second < 4; second++)
+        cr_assert_eq (s_second (slices, FOREGROUND_READ, 1, 100, false), 1);
     for (uint32_t expected = 2; expected < 30; expected++)
         cr_assert_eq (s_second (slices, FOREGROUND_READ, 1, 100, false), expected);
+    free (slices);
+}
+
+Test (throttle, a_node_without_clients_yields_to_those_of_others)
+{
+    throttle_t *slices = s_slices ();
+    slices->elsewhere = 1;
+    for (uint32_t second = 1; second <= 80; second++)
+        cr_assert_eq (throttle_turn (slices, false), 2 + second / 8);
+    slices->elsewhere = LIMIT_SLICES_COUNT - 3;
+    cr_assert_eq (throttle_turn (slices, false), 3);
+    slices->elsewhere = UINT8_MAX;
+    cr_assert_eq (throttle_turn (slices, false), 1, "whatever a peer says");
+    cr_assert_gt (s_second (slices, FOREGROUND_READ, 1, 100, false), 10, "its own measure counts");
+    slices->elsewhere = 0;
+    cr_assert_eq (throttle_turn (slices, false), LIMIT_SLICES_COUNT);
     free (slices);
 }
 
@@ -127,7 +146,7 @@ Test (throttle, between_room_and_threshold_nothing_changes)
     throttle_t *slices = s_slices ();
     uint32_t before = slices->slices;
     for (int i = 0; i < 5; i++)
-        cr_assert_eq (s_second (slices, FOREGROUND_WRITE, 10, 4200, false), before);
+        cr_assert_eq (s_second (slices, FOREGROUND_WRITE, 200, 4200, false), before);
     free (slices);
 }
 
@@ -135,14 +154,24 @@ Test (throttle, the_threshold_is_learned_where_nothing_is_in_the_way)
 {
     throttle_t *slices = s_slices ();
     cr_assert_eq (throttle_threshold (slices, FOREGROUND_WRITE), 5000);
-    s_second (slices, FOREGROUND_WRITE, 100, 12000, false);
+    s_second (slices, FOREGROUND_WRITE, 200, 12000, false);
     cr_assert_eq (throttle_threshold (slices, FOREGROUND_WRITE), 5000, "it was in the way");
-    s_second (slices, FOREGROUND_WRITE, 100, 12000, true);
+    s_second (slices, FOREGROUND_WRITE, 200, 12000, true);
     cr_assert_geq (throttle_threshold (slices, FOREGROUND_WRITE), 18000);
     cr_assert_leq (throttle_threshold (slices, FOREGROUND_WRITE), 20250);
     cr_assert_eq (throttle_threshold (slices, FOREGROUND_READ), 5000, "each kind by itself");
     uint32_t before = slices->slices;
-    cr_assert_eq (s_second (slices, FOREGROUND_WRITE, 100, 12000, false), before + 1);
+    cr_assert_eq (s_second (slices, FOREGROUND_WRITE, 200, 12000, false), before + 1);
+    free (slices);
+}
+
+Test (throttle, fast_clients_are_protected_after_a_burst_of_load)
+{
+    throttle_t *slices = s_slices ();
+    for (int second = 0; second < 10; second++)
+        s_second (slices, FOREGROUND_READ, second < 8 ? 200 : 50000, second < 8 ? 600 : 30000,
+                  true);
+    cr_assert_eq (s_second (slices, FOREGROUND_READ, 200, 1100, false), 1);
     free (slices);
 }
 
@@ -164,11 +193,12 @@ Test (throttle, a_slow_disk_is_learned_at_one_slice_and_the_threshold_has_a_limi
 Test (throttle, what_was_learned_fades)
 {
     throttle_t *slices = s_slices ();
-    s_second (slices, FOREGROUND_READ, 1000, 30000, true);
-    cr_assert_gt (throttle_threshold (slices, FOREGROUND_READ), 40000);
     for (int i = 0; i < 600; i++)
-        s_second (slices, FOREGROUND_READ, 20, 500, true);
-    cr_assert_eq (throttle_threshold (slices, FOREGROUND_READ), 5000);
+        s_second (slices, FOREGROUND_READ, 1000, 30000, true);
+    cr_assert_gt (throttle_threshold (slices, FOREGROUND_READ), 40000);
+    for (int i = 0; i < 60; i++)
+        s_second (slices, FOREGROUND_READ, 200, 100, true);
+    cr_assert_eq (throttle_threshold (slices, FOREGROUND_READ), 500);
     free (slices);
 }
 

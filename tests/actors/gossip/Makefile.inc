@@ -6,6 +6,7 @@ unit_tests += %D%/unit
 	%D%/mesh.h \
 	%D%/removal_rig.h \
 	%D%/transfers_rig.h \
+	%D%/test_backpressure.c \
 	%D%/test_bootstrap.c \
 	%D%/test_capabilities.c \
 	%D%/test_cluster_state.c \

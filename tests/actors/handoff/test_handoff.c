@@ -101,7 +101,7 @@ Test (handoff, no_more_are_on_their_way_than_is_allowed)
     rig_t rig;
     rig_open (&rig);
     rig_keep (&rig, 0, 1, 300, 10);
-    rig_allow (&rig, 3, false);
+    rig_allow (&rig, 32, false);
     rig_start (&rig);
     cr_assert_eq (rig.sent_count, 64);
     rig_answer (&rig, true, 0);

@@ -326,3 +326,17 @@ Test (discard, an_actor_is_as_old_as_its_memory)
     cr_assert_eq (s_actor (&rig, OURS, 2, 9), before);
     rig_close (&rig);
 }
+
+Test (discard, a_request_limits_its_slice)
+{
+    rig_t rig;
+    s_open (&rig, 20);
+    message_t *message = message_new (MESSAGE_discard);
+    message->discard = (discard_t){.partition = LEFT, .limit = 8};
+    rig_message (&rig, 0, ROLE_ANTIENTROPY, message);
+    const discard_reply_t *reply =
+        &drive_sent (&rig.drive, MESSAGE_discard_reply, 0)->message->discard_reply;
+    cr_assert_eq (reply->deleted, 8);
+    cr_assert_not (reply->done);
+    rig_close (&rig);
+}

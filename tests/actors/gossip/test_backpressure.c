@@ -1,0 +1,46 @@
+/*  test_backpressure.c - a node learns what the clients of other nodes need, and moves fewer slots.
+ */
+#include "mesh.h"
+
+#include "actors/gossip/backpressure.h"
+
+static void s_withhold (mesh_t *mesh, size_t node, uint8_t withheld)
+{
+    message_t *message = message_new (MESSAGE_allowance);
+    message->allowance = (allowance_t){.slices = 1, .withheld = withheld};
+    mesh_tell (mesh, node, ROLE_COORDINATOR, message);
+}
+
+static uint8_t s_heard (const mesh_t *mesh, size_t node)
+{
+    return mesh->nodes[node].peers->peers.withheld;
+}
+
+Test (backpressure, the_highest_report_counts_until_its_cause_is_gone)
+{
+    mesh_t mesh;
+    mesh_open_cluster (&mesh, 3, 3);
+    s_withhold (&mesh, 0, 60);
+    s_withhold (&mesh, 1, 5);
+    mesh_run (&mesh, 2 * SECOND + SECOND / 2);
+    cr_assert_eq (s_heard (&mesh, 0), 5);
+    cr_assert_eq (s_heard (&mesh, 2), 60);
+    s_withhold (&mesh, 0, 0);
+    mesh_stop (&mesh, 1);
+    mesh_run (&mesh, 5 * SECOND);
+    cr_assert_eq (s_heard (&mesh, 0), 0);
+    cr_assert_eq (s_heard (&mesh, 2), 0);
+    mesh_close (&mesh);
+}
+
+Test (backpressure, a_slice_is_a_slot_only_while_clients_wait)
+{
+    backpressure_t pressure = {.slices = 2};
+    cr_assert_eq (backpressure_window (&pressure, 8), 8);
+    backpressure_hear (&pressure, 1);
+    cr_assert_eq (backpressure_window (&pressure, 8), 2);
+    pressure = (backpressure_t){.slices = 30, .own = 34};
+    cr_assert_eq (backpressure_window (&pressure, 8), 8);
+    pressure.slices = 0; /* before the first allowance */
+    cr_assert_eq (backpressure_window (&pressure, 8), 1);
+}
