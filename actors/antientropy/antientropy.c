@@ -242,8 +242,8 @@ static void s_ask_roots (antientropy_t *self, means_t *means)
 static void s_begin_some (antientropy_t *self, const event_t *event, means_t *means)
 {
     pair_t pair;
-    while (s_may_rebuild (self) &&
-           rebuild_next (&self->rebuild, self->ring, event, &pair, means->effects))
+    while (s_may_transfer (self) && rebuild_next (&self->rebuild, self->ring, event,
+                                                  s_may_rebuild (self), &pair, means->effects))
         s_begin (self, &pair, MEND_HERE, means);
     while (s_may_transfer (self) && cleanup_next (&self->cleanup, means, &pair))
         s_begin (self, &pair, MEND_THERE, means);

@@ -75,13 +75,18 @@ static void s_ask (cleanup_t *self, means_t *means)
     effects_send_here (means->effects, ROLE_REPLICA, &message);
 }
 
+/*  Has the next records deleted, now or when the rate limit allows it. */
 static void s_discard (lane_t *lane, means_t *means)
 {
+    const rate_limit_t *limit = &means->in_flight->rate_limit;
+    if (!rate_limit_is_free (limit, means->now_us)) {
+        lane->due_us = rate_limit_wake_us (limit, means->now_us);
+        return;
+    }
     message_t *message = message_new (MESSAGE_discard);
     lane->asked = message->discard.request = in_flight_request (means->in_flight);
     message->discard.partition = lane->partition;
-    message->discard.limit =
-        (uint32_t) rate_limit_batch (&means->in_flight->rate_limit, LIMIT_DISCARD_RECORDS);
+    message->discard.limit = (uint32_t) rate_limit_batch (limit, LIMIT_DISCARD_RECORDS);
     lane->due_us = means->now_us + ANSWER_US;
     effects_send_here (means->effects, ROLE_REPLICA, &message);
 }
@@ -176,19 +181,17 @@ static void s_pause (cleanup_t *self, const means_t *means)
         self->pause_us *= 2;
 }
 
-/*  Records were deleted. The next ones follow when the rate limit allows it. */
+/*  Records were deleted, so more may be due. */
 static void s_discarded (cleanup_t *self, const discard_reply_t *reply, const means_t *means)
 {
     rate_limit_t *limit = &means->in_flight->rate_limit;
     for (size_t i = 0; i < CLEANUP_LANES_COUNT; i++) {
         lane_t *lane = &self->lanes[i];
-        if (lane->phase != LANE_DISCARDS || lane->asked != reply->request)
+        if (lane->phase != LANE_DISCARDS || lane->asked == 0 || lane->asked != reply->request)
             continue;
         rate_limit_spend (limit, (size_t) reply->deleted * DISCARD_BYTES, means->now_us);
-        bool free = rate_limit_is_free (limit, means->now_us);
-        lane->due_us = free ? means->now_us : rate_limit_wake_us (limit, means->now_us);
         lane->phase = reply->done ? LANE_FREE : LANE_DISCARDS;
-        self->due_us = means->now_us;
+        lane->due_us = self->due_us = means->now_us;
     }
 }
 

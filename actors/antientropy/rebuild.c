@@ -279,8 +279,8 @@ static pair_t s_begin (rebuild_t *self, recovery_t *recovery, const ring_t *ring
                     .peer = recovery->from};
 }
 
-bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, pair_t *pair,
-                   effects_t *effects)
+bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, bool room,
+                   pair_t *pair, effects_t *effects)
 {
     uint64_t now_us = event->now_us;
     if (self->next_us > now_us)
@@ -297,6 +297,10 @@ bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, pa
             looks++;
             obstacle_t obstacle = s_obstacle (recovery, ring, now_us, &there);
             recovery->waits = obstacle == OBSTACLE_WAIT ? s_missing (recovery, ring) : 0;
+            if (obstacle == OBSTACLE_MERGE && !room) {
+                self->cursor = (size_t) (recovery - self->slots);
+                return false;
+            }
             if (obstacle == OBSTACLE_MERGE) {
                 *pair = s_begin (self, recovery, ring, there, event->wall_ms, effects);
                 return true;

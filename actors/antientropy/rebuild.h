@@ -58,9 +58,10 @@ size_t rebuild_lacking (const rebuild_t *self);
 void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, effects_t *effects);
 
 /*  Finds the next pair to compare one way; its slot is skipped until rebuild_ended. Returns false
- *  if there is none: `next_us` tells when to call again. Reports complete slots to gossip. */
-bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, pair_t *pair,
-                   effects_t *effects);
+ *  if there is none: `next_us` tells when to call again. Reports complete slots to gossip.
+ *  Without `room` it only reports finished slots, up to the first one that needs a comparison. */
+bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, bool room,
+                   pair_t *pair, effects_t *effects);
 /*  The comparison has ended. Unless `merged`, it is repeated. It began under the row's
  *  `version`. */
 void rebuild_ended (rebuild_t *self, const pair_t *pair, uint64_t version, uint64_t keys,

@@ -5,7 +5,6 @@
 
 #include "reply.h"
 
-#define LOAD_REQUESTS 10u /* a second: other nodes do not yield to fewer */
 #define TURN_US 1000000u
 #define NEWS_US \
     1500000u /* after the first ring, until the other nodes have told of their clients */
@@ -86,7 +85,7 @@ void background_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
     self->background_us += TURN_US;
     if (self->background_us <= now_us) /* the machine slept */
         self->background_us = now_us + TURN_US;
-    bool idle = s_idle (self), clients = self->throttle.arrived >= LOAD_REQUESTS;
+    bool idle = s_idle (self), clients = self->throttle.arrived >= THROTTLE_LOAD_REQUESTS;
     if (s_has_foreground (self, now_us))
         throttle_arrived (&self->throttle);
     self->allowance.slices = throttle_turn (&self->throttle, idle);

@@ -120,7 +120,7 @@ static bool s_judge (waits_t *waits, uint64_t threshold, bool disturbed)
     return waits->last_us > threshold;
 }
 
-/*  The slices of a node that measures no client: no more than the other nodes allow. */
+/*  The slices of a node without a load of its own: no more than the other nodes allow. */
 static uint32_t s_follow (const throttle_t *self)
 {
     uint32_t most = self->elsewhere < LIMIT_SLICES_COUNT ? LIMIT_SLICES_COUNT - self->elsewhere : 1;
@@ -129,7 +129,8 @@ static uint32_t s_follow (const throttle_t *self)
 
 uint8_t throttle_withheld (const throttle_t *self, bool idle)
 {
-    return idle ? 1 : (uint8_t) (LIMIT_SLICES_COUNT - self->slices);
+    bool measured = !idle && self->slices < LIMIT_SLICES_COUNT;
+    return measured ? (uint8_t) (LIMIT_SLICES_COUNT - self->slices) : 1;
 }
 
 uint32_t throttle_turn (throttle_t *self, bool idle)
@@ -151,8 +152,9 @@ uint32_t throttle_turn (throttle_t *self, bool idle)
     else if (clients && room && self->untold % UNTOLD_SECONDS == 0 &&
              self->slices < LIMIT_SLICES_COUNT)
         self->slices++;
+    bool loaded = told && self->arrived >= THROTTLE_LOAD_REQUESTS;
     self->arrived = 0;
     if (!clients)
         return LIMIT_SLICES_COUNT;
-    return told ? self->slices : s_follow (self);
+    return loaded ? self->slices : s_follow (self);
 }

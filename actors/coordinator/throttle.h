@@ -20,6 +20,7 @@
 #include <stdint.h>
 
 #define THROTTLE_BUCKETS 176u
+#define THROTTLE_LOAD_REQUESTS 10u /* a second: a node with fewer yields to the other nodes */
 
 typedef enum { FOREGROUND_READ, FOREGROUND_WRITE, FOREGROUND_COUNT } foreground_t;
 
@@ -51,8 +52,8 @@ void throttle_note (throttle_t *self, foreground_t kind, uint64_t took_us);
  *  second. */
 uint32_t throttle_turn (throttle_t *self, bool idle);
 
-/*  After a turn with clients: the slices that other nodes should leave unused. If the node was
- *  `idle`, that is 1, which says only that clients wait. */
+/*  After a turn under load: the slices that other nodes should leave unused. That is at least 1,
+ *  which says only that clients wait. */
 uint8_t throttle_withheld (const throttle_t *self, bool idle);
 
 /*  The present threshold, in us. */

@@ -23,7 +23,7 @@
 #define PAGE_HINTS 128u                 /* in a page, so that it delays no read for long */
 #define WALK_US 5000000u                /* between walks, because new hints arrive at any time */
 #define WALK_MOST_US 60000000u          /* the longest pause between walks */
-#define PAGE_PAUSE_US 1000u             /* added to the pause for each page of the last walk */
+#define PAGE_PAUSE_US 1000u             /* added to the pause for each search of the last walk */
 #define FALLBACKS_COUNT 8u              /* candidates for a partition's hints */
 #define SOON_US 1000000u                /* the pause after a walk that delivered only some hints */
 
@@ -62,7 +62,7 @@ typedef struct {
     uint64_t view;    /* owners and their reachability, in one number */
     uint64_t walk_us; /* when the next walk begins */
     uint64_t rest_us; /* the pause after a walk that delivered nothing of what it sent; grows */
-    uint64_t pages;   /* requested by this walk */
+    uint64_t pages;   /* searches of this walk */
     bool again;       /* something changed during this one */
     bool paused;      /* by an operator */
     bool stopping;
@@ -195,7 +195,7 @@ static void s_ask_page (handoff_t *self, walk_phase_t phase, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_hint_page);
     hint_page_t *page = &message->hint_page;
-    self->pages++;
+    self->pages += phase == WALK_SEARCH;
     self->asked = page->request = in_flight_request (&self->in_flight);
     page->partition = self->partition;
     page->slot = self->slot;

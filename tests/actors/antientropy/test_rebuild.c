@@ -407,6 +407,26 @@ Test (rebuild, with_few_slices_large_slots_are_copied_one_by_one_in_small_steps)
     rig_close (&rig);
 }
 
+Test (rebuild, a_finished_slot_is_reported_while_too_many_others_run)
+{
+    rig_t rig;
+    rig_open (&rig, 4, 2, 2);
+    for (unsigned i = 0; i < 8000; i++) {
+        char text[32];
+        if (i < 400 || ring_partition (4, hash_bytes (fake_key (i, text))) != 0)
+            rig_write (&rig, 2, i, 1);
+    }
+    for (uint32_t p = 0; p < 4; p++)
+        rig_phase (&rig, p, rig_slot (&rig, p, 0)->owner == 1 ? 0 : 1, SLOT_REBUILD);
+    rig_allow (&rig, 8, false, false);
+    rig_start (&rig);
+    rig_allow (&rig, 1, false, false);
+    while (rig.rebuilt.count == 0)
+        rig_run (&rig, 1 * MS);
+    cr_assert_lt (rig.nodes[1].count, rig.nodes[2].count / 2);
+    rig_close (&rig);
+}
+
 Test (rebuild, with_few_slices_slots_that_lack_nothing_are_compared_side_by_side)
 {
     rig_t rig;

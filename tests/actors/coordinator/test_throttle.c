@@ -112,9 +112,17 @@ Test (throttle, a_node_without_clients_yields_to_those_of_others)
     cr_assert_eq (throttle_turn (slices, false), 3);
     slices->elsewhere = UINT8_MAX;
     cr_assert_eq (throttle_turn (slices, false), 1, "whatever a peer says");
-    cr_assert_gt (s_second (slices, FOREGROUND_READ, 1, 100, false), 10, "its own measure counts");
+    cr_assert_eq (s_second (slices, FOREGROUND_READ, 1, 100, false), 1, "a health check");
+    cr_assert_gt (s_second (slices, FOREGROUND_READ, 20, 100, false), 10, "its own load counts");
     slices->elsewhere = 0;
     cr_assert_eq (throttle_turn (slices, false), LIMIT_SLICES_COUNT);
+    free (slices);
+}
+
+Test (throttle, with_all_slices_it_still_says_that_clients_wait)
+{
+    throttle_t *slices = s_grown (LIMIT_SLICES_COUNT);
+    cr_assert_eq (throttle_withheld (slices, false), 1);
     free (slices);
 }
 
