@@ -7,11 +7,12 @@
 #define SLICE_BYTES (64u * 1024) /* of states, in SLICE_US */
 #define SLICE_US 100000u
 #define BURST_US 3000u
-#define BURST_BYTES 8192u /* the least burst: each one wakes several threads */
-#define STATE_BYTES 256u  /* a state costs this much beside its own bytes */
-#define FEW_STATES 64u    /* on their way while clients wait */
-#define SLICE_STATES 4u   /* in one request while clients wait, ... */
-#define BATCH_LEAST 8u    /* ... and at least so many */
+#define BURST_BYTES 8192u       /* the least burst: each one wakes several threads */
+#define STATE_BYTES 256u        /* a state costs this much beside its own bytes */
+#define FEW_STATES 64u          /* on their way while clients wait */
+#define SLICE_STATES 4u         /* in one request while clients wait, ... */
+#define BATCH_LEAST 8u          /* ... and at least so many */
+#define PAUSE_MOST_US 10000000u /* or the stamps of waiting states would grow too old */
 #define ANSWER_US 2000000u
 #define ANSWER_KIB_US 1000u /* more time for each KiB on its way: 1 MB/s */
 
@@ -66,6 +67,8 @@ void rate_limit_spend (rate_limit_t *self, size_t bytes, uint64_t now_us)
     if (self->free_us < now_us)
         self->free_us = now_us;
     self->free_us += s_time_us (self, bytes);
+    if (self->free_us > now_us + PAUSE_MOST_US)
+        self->free_us = now_us + PAUSE_MOST_US;
 }
 
 void rate_limit_take (rate_limit_t *self, size_t bytes, uint64_t now_us)

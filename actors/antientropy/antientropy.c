@@ -198,10 +198,10 @@ static bool s_may_transfer (const antientropy_t *self)
 }
 
 /*  The rate limit shares its bytes among few slots, so that they do not all end at once. A small
- *  copy waits for flushes and not for bytes, so each one in a row allows one slot more. */
+ *  copy waits for flushes and not for bytes, so each two in a row allow one slot more. */
 static bool s_may_rebuild (const antientropy_t *self)
 {
-    size_t lanes = rate_limit_lanes (&self->in_flight.rate_limit, REBUILDS_COUNT) + self->small;
+    size_t lanes = rate_limit_lanes (&self->in_flight.rate_limit, REBUILDS_COUNT) + self->small / 2;
     return s_may_transfer (self) && self->rebuild.running < lanes &&
            self->rebuild.running < REBUILDS_COUNT;
 }
@@ -215,8 +215,9 @@ static bool s_may_ask_roots (const antientropy_t *self)
 static void s_begin_exchanges (antientropy_t *self, means_t *means)
 {
     size_t active, count = s_exchanges (self, &active);
-    while (self->waiting_next < self->waiting_count && count < EXCHANGES_COUNT &&
-           active < ACTIVE_COUNT && self->count < COMPARISONS_COUNT) {
+    size_t lanes = rate_limit_lanes (&self->in_flight.rate_limit, ACTIVE_COUNT);
+    while (self->waiting_next < self->waiting_count && count < EXCHANGES_COUNT && active < lanes &&
+           self->count < COMPARISONS_COUNT) {
         const pair_t *pair = &self->waiting[self->waiting_next++];
         if (!schedule_holds (self->ring, pair) || !ring_takes_states (self->ring, pair->peer)) {
             schedule_retry (&self->schedule, pair, means->now_us);

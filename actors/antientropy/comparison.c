@@ -11,6 +11,7 @@
 #define LEAVES_US 4000000u /* a whole leaf is looked at, however many keys it has */
 #define REST_US 1000000u
 #define BEGIN_BYTES 2048u /* charged to the rate limit for the descent */
+#define LEAF_BYTES 64u    /* ... and for a leaf when it is asked for, so that few ask at once */
 #define ENTRY_BYTES sizeof (leaf_entry_t)
 
 /* ---- life ---- */
@@ -109,6 +110,8 @@ static void s_ask_leaves (comparison_t *self, means_t *means)
         self->leaves_asked = LIMIT_LEAVES_COUNT;
     self->asked = in_flight_request (means->in_flight);
     self->due_us = means->now_us + LEAVES_US;
+    rate_limit_spend (&means->in_flight->rate_limit, LEAF_BYTES * self->leaves_asked,
+                      means->now_us);
     for (unsigned side = 0; side < SIDES; side++) {
         message_t *message = message_new (MESSAGE_leaves);
         message->leaves.request = self->asked;

@@ -7,8 +7,9 @@
 
 #define TURN_US 1000000u
 #define NEWS_US \
-    1500000u /* after the first ring, until the other nodes have told of their clients */
-#define SLICE_REPAIRS 128u /* a second */
+    1500000u            /* after the first ring, until the other nodes have told of their clients */
+#define MANY_HINTS 100u /* a second: anti-entropy waits for such a delivery */
+#define SLICE_REPAIRS 256u /* a second */
 
 void background_init (coordinator_t *self, uint64_t now_us)
 {
@@ -23,6 +24,7 @@ static void s_tell (const coordinator_t *self, effects_t *effects)
     for (size_t i = 0; i < sizeof roles / sizeof *roles; i++) {
         message_t *message = message_new (MESSAGE_allowance);
         message->allowance = self->allowance;
+        message->allowance.anti_entropy_paused |= self->delivers;
         effects_send_here (effects, roles[i], &message);
     }
 }
@@ -90,6 +92,9 @@ void background_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
         throttle_arrived (&self->throttle);
     self->allowance.slices = throttle_turn (&self->throttle, idle);
     self->allowance.withheld = clients ? throttle_withheld (&self->throttle, idle) : 0;
+    /* Anti-entropy would find the keys of the hints, and send them a second time. */
+    self->delivers = self->allowance.slices < LIMIT_SLICES_COUNT &&
+                     self->survey.hints_delivered >= self->surveyed.hints_delivered + MANY_HINTS;
     s_next_second (self, idle && !clients, effects);
     s_tell (self, effects);
 }

@@ -1,5 +1,6 @@
 /*  background.h - controls background work: the `background` op, and an allowance each second for
- *  this node's handoff, anti-entropy and gossip (throttle.h).
+ *  this node's handoff, anti-entropy and gossip (throttle.h). While clients wait, anti-entropy is
+ *  paused during a large delivery of hints.
  */
 #ifndef CARTWHEEL_BACKGROUND_H
 #define CARTWHEEL_BACKGROUND_H

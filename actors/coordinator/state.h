@@ -81,6 +81,7 @@ typedef struct {
     passed_t passed;
     throttle_t throttle;    /* computes the slices of background work from client latency */
     allowance_t allowance;  /* that, and which work is paused */
+    bool delivers;          /* many hints, while clients wait */
     uint64_t background_us; /* the next background tick */
     progress_t progress;    /* the latest report of anti-entropy */
     uint64_t exchanges;     /* its count at the last background tick */

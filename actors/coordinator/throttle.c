@@ -5,7 +5,7 @@
 
 #include "messages/limits.h"
 
-#define FIRST_SLICES 2u     /* at each begin of background work */
+#define FIRST_SLICES 1u     /* at each begin of background work */
 #define LEAST_US 500u       /* clients do not notice less */
 #define MOST_US 100000u     /* the highest threshold */
 #define UNKNOWN_US 5000u    /* the threshold before the first quiet period */

@@ -3,7 +3,7 @@
  *
  *  Reads and writes are judged apart, by the 99th percentile of a period. A period lasts a second
  *  if that has 200 requests, and 4 s at most. One above the threshold halves the slices. While the
- *  last ones were well below it, each second adds a slice. New work begins with two.
+ *  last ones were well below it, each second adds a slice. New work begins with one.
  *
  *  The threshold is 1.5 times the median of the periods without background work, at least 0.5 ms
  *  and at most 100. It is measured, because disks and networks differ by far. The median ignores a

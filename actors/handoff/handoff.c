@@ -21,11 +21,12 @@
 #define OUTSTANDING_COUNT 64u           /* states in flight at most; see also rate_limit.h */
 #define FAILURES_MOST OUTSTANDING_COUNT /* a receiver with so many failures is skipped */
 #define PAGE_HINTS 128u                 /* in a page, so that it delays no read for long */
-#define WALK_US 5000000u                /* between walks, because new hints arrive at any time */
-#define WALK_MOST_US 60000000u          /* the longest pause between walks */
-#define PAGE_PAUSE_US 1000u             /* added to the pause for each search of the last walk */
-#define FALLBACKS_COUNT 8u              /* candidates for a partition's hints */
-#define SOON_US 1000000u                /* the pause after a walk that delivered only some hints */
+#define DROP_BYTES 128u        /* charged to the rate limit for a delete, beside the state */
+#define WALK_US 5000000u       /* between walks, because new hints arrive at any time */
+#define WALK_MOST_US 60000000u /* the longest pause between walks */
+#define PAGE_PAUSE_US 1000u    /* added to the pause for each search of the last walk */
+#define FALLBACKS_COUNT 8u     /* candidates for a partition's hints */
+#define SOON_US 1000000u       /* the pause after a walk that delivered only some hints */
 
 /*  The hint that an entry of `in_flight` carries. */
 typedef struct {
@@ -300,6 +301,8 @@ static void s_send (handoff_t *self, hint_t *hint, uint64_t now_us, effects_t *e
     self->sent[place] = (sent_hint_t){.node = target->node, .id = hint->id};
     self->sent[place].id.key = bytes_take (&hint->id.key);
     hint->id.key = hint->state = bytes_view (NULL, 0);
+    /* The hint is deleted afterwards, which logs its bytes again. */
+    rate_limit_spend (&self->in_flight.rate_limit, state.state.size + DROP_BYTES, now_us);
     in_flight_send (&self->in_flight, place, &state, now_us, effects);
 }
 

@@ -133,6 +133,7 @@ class Bench:
             self.cluster.wait_down(self.away, by=[node])
         print("    %s" % pump.load(self.stay, self.next_key, DIFFERENT, SIZE), flush=True)
         self.next_key += DIFFERENT
+        self.rest()  # for the checkpoint that the load has caused
         if hints:
             assert self.cluster.hints(self.stay) >= DIFFERENT // 2, "no hints"
 

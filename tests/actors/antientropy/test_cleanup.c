@@ -51,7 +51,8 @@ static message_t *s_discard (rig_t *rig, const discard_t *discard)
     message_t *reply = message_new (MESSAGE_discard_reply);
     if (s_concerns (rig, discard->partition))
         count = 0; /* it has come back */
-    size_t slice = count < SLICE ? count : SLICE;
+    size_t most = discard->limit < SLICE ? discard->limit : SLICE;
+    size_t slice = count < most ? count : most;
     for (size_t i = first; i < first + slice; i++) {
         merkle_toggle (&node->merkle, discard->partition, node->items[i].hash,
                        hash_bytes (node->items[i].state));
@@ -162,17 +163,16 @@ Test (cleanup, what_an_owner_has_is_deleted)
     rig_close (&rig);
 }
 
-Test (cleanup, deleting_keeps_to_the_rate_limit)
+Test (cleanup, with_one_slice_a_request_deletes_eight_records)
 {
     rig_t rig;
     s_open (&rig);
+    size_t left = s_left (&rig);
     rig_start (&rig);
     rig_allow (&rig, 1, false, false);
-    for (unsigned ms = 0; ms < 10000 && rig.nodes[1].asked[MESSAGE_discard] == 0; ms++)
-        rig_run (&rig, 1000);
-    cr_assert_eq (rig.nodes[1].asked[MESSAGE_discard], 1, "a pause follows the first slice");
     s_run (&rig, 5);
     cr_assert_eq (s_left (&rig), 0);
+    cr_assert_eq (rig.nodes[1].asked[MESSAGE_discard], (left + 7) / 8);
     rig_close (&rig);
 }
 

@@ -165,6 +165,23 @@ Test (background, a_new_member_waits_for_news_of_the_others_clients)
     rig_close (&rig);
 }
 
+Test (background, while_clients_wait_anti_entropy_waits_for_a_large_delivery)
+{
+    static const struct {
+        uint64_t served, delivered;
+        bool waits;
+    } seconds[] = {
+        {1, 10, false}, {2, 500, true}, {2, 1000, false}, {3, 1500, true}, {4, 1500, false}};
+    rig_t rig;
+    rig_open (&rig, 2, 1, 1);
+    for (size_t i = 0; i < sizeof seconds / sizeof *seconds; i++) {
+        s_surveyed (&rig, seconds[i].served, 10, seconds[i].delivered);
+        s_second (&rig);
+        cr_assert_eq (s_allowed (&rig).anti_entropy_paused, seconds[i].waits, "second %zu", i);
+    }
+    rig_close (&rig);
+}
+
 Test (background, hints_that_nobody_takes_are_no_work)
 {
     rig_t rig;
@@ -181,7 +198,8 @@ Test (background, it_gives_way_to_clients)
 {
     rig_t rig;
     rig_open (&rig, 1, 1, 1);
-    uint32_t slices = s_second (&rig);
+    s_second (&rig);
+    uint32_t slices = ((coordinator_t *) rig.drive.core)->throttle.slices = 8;
     request_t request = rig_about ("get");
     for (uint64_t repairs = 1; slices > 1; repairs++) {
         s_progress (&rig, repairs, 1);
@@ -202,7 +220,8 @@ Test (background, requests_that_end_unanswered_count)
 {
     rig_t rig;
     rig_open (&rig, 1, 1, 1);
-    uint32_t first = s_second (&rig);
+    s_second (&rig);
+    uint32_t first = ((coordinator_t *) rig.drive.core)->throttle.slices = 8;
     s_progress (&rig, 1, 1);
     request_t request = rig_about ("get");
     rig_ask (&rig, &request);

@@ -9,6 +9,7 @@ static throttle_t *s_slices (void)
 {
     throttle_t *slices = memory_new (1, sizeof *slices);
     throttle_init (slices);
+    slices->slices = 2; /* so that they can be halved */
     return slices;
 }
 
@@ -137,10 +138,10 @@ Test (throttle, a_node_that_nobody_asks_directly_is_slow_to_take_more)
     free (slices);
 }
 
-Test (throttle, work_that_begins_begins_with_a_few)
+Test (throttle, work_that_begins_begins_with_one_slice)
 {
     throttle_t *slices = s_slices ();
-    uint32_t first = slices->slices;
+    uint32_t first = 1;
     for (int second = 0; second < 60; second++)
         s_second (slices, FOREGROUND_READ, 100, 100, true);
     cr_assert_eq (slices->slices, first,

@@ -131,8 +131,23 @@ Test (handoff, between_bursts_there_are_pauses)
         rig_tick (&rig, rig.drive.effects.wake_us - rig.drive.now_us);
     }
     uint64_t took_ms = (rig.drive.now_us - began_us) / MS;
-    cr_assert (took_ms > 9000 && took_ms < 12000, "64 KB in 100 ms, not %u ms in all",
+    cr_assert (took_ms > 18000 && took_ms < 22000, "sent and deleted in 200 ms, not %u ms in all",
                (unsigned) took_ms);
+    rig_close (&rig);
+}
+
+Test (handoff, a_huge_hint_causes_no_pause_that_outlasts_a_stamp)
+{
+    rig_t rig;
+    rig_open (&rig);
+    rig_keep (&rig, 0, 1, 2, 12u << 20);
+    rig_allow (&rig, 1, false);
+    rig_start (&rig);
+    rig_answer (&rig, true, 0);
+    rig_drained (&rig);
+    cr_assert_eq (rig.sent_count, 0);
+    rig_tick (&rig, LIMIT_MESSAGE_AGE_MS / 2 * MS);
+    cr_assert_eq (rig.sent_count, 1);
     rig_close (&rig);
 }
 
