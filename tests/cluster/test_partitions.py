@@ -191,6 +191,8 @@ class Partitions(ClusterCase):
         cluster.wait_equal(crowd.keys(), EQUAL_SECONDS)  # by `inspect`, which mends nothing
         equal = time.monotonic() - mended
         cluster.wait_drained()  # of what was still under way when there was none before
+        for node in cluster.nodes:  # each coordinator has connections of its own, which TCP may still back off
+            harness.wait_for(lambda: not cluster.unequal(crowd.keys(), node), node.name + " to reach all owners", EQUAL_SECONDS)
         line = crowd.check(self.values(cluster, crowd.keys()))
         print("seed %d: %s; mended, then ready after %.1f s, no hint after %.1f s, %d keys equal after %.1f s" % (
             seed, ", ".join("%s %d" % pair for pair in counts.items()), ready, drained, len(crowd.keys()), equal))

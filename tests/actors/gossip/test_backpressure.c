@@ -1,6 +1,6 @@
 /*  test_backpressure.c - a node learns what the clients of other nodes need, and moves fewer slots.
  */
-#include "mesh.h"
+#include "transfers_rig.h"
 
 #include "actors/gossip/backpressure.h"
 
@@ -43,4 +43,28 @@ Test (backpressure, a_slice_is_a_slot_only_while_clients_wait)
     cr_assert_eq (backpressure_window (&pressure, 8), 8);
     pressure.slices = 0; /* before the first allowance */
     cr_assert_eq (backpressure_window (&pressure, 8), 1);
+}
+
+Test (backpressure, while_clients_wait_at_another_node_a_slice_moves_one_slot)
+{
+    rig_t rig;
+    rig_open (&rig, 5, 4);
+    rig.streams = false;
+    for (size_t node = 1; node <= 2; node++) {
+        message_t *message = message_new (MESSAGE_allowance);
+        message->allowance = (allowance_t){.slices = 3, .withheld = node == 1};
+        mesh_tell (&rig.mesh, node, ROLE_COORDINATOR, message);
+    }
+    rig_run (&rig, 2 * SECOND);
+    mesh_start (&rig.mesh, 4);
+    rig_leave (&rig, 2);
+    rig_run (&rig, 15 * SECOND);
+    unsigned going = 0;
+    for (uint32_t place = 0; place < RIG_PARTITIONS * 3; place++) {
+        const slot_t *row =
+            cluster_state_slot (rig_table (&rig, 2), place / 3, (uint8_t) (place % 3));
+        going += row->owner == rig_id (&rig, 2) && row->pending != 0;
+    }
+    cr_assert_eq (going, 3);
+    rig_close (&rig);
 }

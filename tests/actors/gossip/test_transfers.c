@@ -161,24 +161,6 @@ Test (transfers, the_bytes_of_the_slots_decide_how_many_move_at_once)
     }
 }
 
-Test (transfers, while_clients_wait_at_another_node_a_slice_moves_one_slot)
-{
-    rig_t rig;
-    rig_open (&rig, 5, 4);
-    rig.streams = false;
-    for (size_t node = 1; node <= 2; node++) {
-        message_t *message = message_new (MESSAGE_allowance);
-        message->allowance = (allowance_t){.slices = 3, .withheld = node == 1};
-        mesh_tell (&rig.mesh, node, ROLE_COORDINATOR, message);
-    }
-    rig_run (&rig, 2 * SECOND);
-    mesh_start (&rig.mesh, 4);
-    rig_leave (&rig, 2);
-    rig_run (&rig, 15 * SECOND);
-    cr_assert_eq (s_going (&rig, 2), 3);
-    rig_close (&rig);
-}
-
 static void s_pause (rig_t *rig, size_t node, bool paused)
 {
     message_t *allowance = message_new (MESSAGE_allowance);
