@@ -62,7 +62,7 @@ bool rate_limit_has_room (const rate_limit_t *self, size_t bytes, uint64_t now_u
 
 void rate_limit_spend (rate_limit_t *self, size_t bytes, uint64_t now_us)
 {
-    if (self->slices == LIMIT_SLICES_COUNT)
+    if (!s_is_narrow (self))
         return;
     if (self->free_us < now_us)
         self->free_us = now_us;
@@ -93,9 +93,9 @@ void rate_limit_give_back (rate_limit_t *self, size_t bytes)
 size_t rate_limit_batch (const rate_limit_t *self, size_t most)
 {
     size_t states = self->slices * SLICE_STATES;
-    if (!s_is_narrow (self) || most <= states || most <= BATCH_LEAST)
-        return s_states (self, most);
-    return s_states (self, states > BATCH_LEAST ? states : BATCH_LEAST);
+    if (states < BATCH_LEAST)
+        states = BATCH_LEAST;
+    return s_states (self, s_is_narrow (self) && states < most ? states : most);
 }
 
 size_t rate_limit_lanes (const rate_limit_t *self, size_t most)

@@ -18,6 +18,7 @@
 #include "messages/limits.h"
 
 #define RATE_LIMIT_BYTES (4u * 1024 * 1024) /* of states on their way, unless it is a single one */
+#define RATE_LIMIT_DELETE_BYTES 128u        /* to be charged for each deleted record or hint */
 
 typedef struct {
     uint32_t slices;

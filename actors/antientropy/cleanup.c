@@ -9,7 +9,6 @@
 #define SOON_US 100000u       /* until the next one, after the ring of a leaving node has changed */
 #define ANSWER_US 5000000u    /* a request without an answer is sent again */
 #define PATIENCE_US 20000000u /* for an owner out of reach, if a slot was vacated */
-#define DISCARD_BYTES 128u    /* charged to the rate limit for each deleted record */
 
 static bool s_leaves (const ring_t *ring)
 {
@@ -189,7 +188,7 @@ static void s_discarded (cleanup_t *self, const discard_reply_t *reply, const me
         lane_t *lane = &self->lanes[i];
         if (lane->phase != LANE_DISCARDS || lane->asked == 0 || lane->asked != reply->request)
             continue;
-        rate_limit_spend (limit, (size_t) reply->deleted * DISCARD_BYTES, means->now_us);
+        rate_limit_spend (limit, (size_t) reply->deleted * RATE_LIMIT_DELETE_BYTES, means->now_us);
         lane->phase = reply->done ? LANE_FREE : LANE_DISCARDS;
         lane->due_us = self->due_us = means->now_us;
     }

@@ -6,9 +6,8 @@
 #include "reply.h"
 
 #define TURN_US 1000000u
-#define NEWS_US \
-    1500000u            /* after the first ring, until the other nodes have told of their clients */
-#define MANY_HINTS 100u /* a second: anti-entropy waits for such a delivery */
+#define NEWS_US 1500000u   /* after the first ring, until peers have told of their clients */
+#define MANY_HINTS 100u    /* a second: anti-entropy waits for such a delivery */
 #define SLICE_REPAIRS 256u /* a second */
 
 void background_init (coordinator_t *self, uint64_t now_us)
@@ -87,15 +86,15 @@ void background_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
     self->background_us += TURN_US;
     if (self->background_us <= now_us) /* the machine slept */
         self->background_us = now_us + TURN_US;
-    bool idle = s_idle (self), clients = self->throttle.arrived >= THROTTLE_LOAD_REQUESTS;
+    bool idle = s_idle (self), loaded = self->throttle.arrived >= THROTTLE_LOAD_REQUESTS;
     if (s_has_foreground (self, now_us))
         throttle_arrived (&self->throttle);
     self->allowance.slices = throttle_turn (&self->throttle, idle);
-    self->allowance.withheld = clients ? throttle_withheld (&self->throttle, idle) : 0;
+    self->allowance.withheld = loaded ? throttle_withheld (&self->throttle, idle) : 0;
     /* Anti-entropy would find the keys of the hints, and send them a second time. */
     self->delivers = self->allowance.slices < LIMIT_SLICES_COUNT &&
                      self->survey.hints_delivered >= self->surveyed.hints_delivered + MANY_HINTS;
-    s_next_second (self, idle && !clients, effects);
+    s_next_second (self, idle && !loaded, effects);
     s_tell (self, effects);
 }
 

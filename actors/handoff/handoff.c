@@ -21,12 +21,11 @@
 #define OUTSTANDING_COUNT 64u           /* states in flight at most; see also rate_limit.h */
 #define FAILURES_MOST OUTSTANDING_COUNT /* a receiver with so many failures is skipped */
 #define PAGE_HINTS 128u                 /* in a page, so that it delays no read for long */
-#define DROP_BYTES 128u        /* charged to the rate limit for a delete, beside the state */
-#define WALK_US 5000000u       /* between walks, because new hints arrive at any time */
-#define WALK_MOST_US 60000000u /* the longest pause between walks */
-#define PAGE_PAUSE_US 1000u    /* added to the pause for each search of the last walk */
-#define FALLBACKS_COUNT 8u     /* candidates for a partition's hints */
-#define SOON_US 1000000u       /* the pause after a walk that delivered only some hints */
+#define WALK_US 5000000u                /* between walks, because new hints arrive at any time */
+#define WALK_MOST_US 60000000u          /* the longest pause between walks */
+#define SEARCH_PAUSE_US 1000u           /* added to the pause for each search of the last walk */
+#define FALLBACKS_COUNT 8u              /* candidates for a partition's hints */
+#define SOON_US 1000000u                /* the pause after a walk that delivered only some hints */
 
 /*  The hint that an entry of `in_flight` carries. */
 typedef struct {
@@ -59,13 +58,13 @@ typedef enum {
 
 typedef struct {
     settings_t settings;
-    ring_t *ring;     /* NULL until gossip has sent one */
-    uint64_t view;    /* owners and their reachability, in one number */
-    uint64_t walk_us; /* when the next walk begins */
-    uint64_t rest_us; /* the pause after a walk that delivered nothing of what it sent; grows */
-    uint64_t pages;   /* searches of this walk */
-    bool again;       /* something changed during this one */
-    bool paused;      /* by an operator */
+    ring_t *ring;      /* NULL until gossip has sent one */
+    uint64_t view;     /* owners and their reachability, in one number */
+    uint64_t walk_us;  /* when the next walk begins */
+    uint64_t rest_us;  /* the pause after a walk that delivered nothing of what it sent; grows */
+    uint64_t searches; /* of this walk */
+    bool again;        /* something changed during this one */
+    bool paused;       /* by an operator */
     bool stopping;
 
     walk_phase_t phase;
@@ -196,7 +195,7 @@ static void s_ask_page (handoff_t *self, walk_phase_t phase, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_hint_page);
     hint_page_t *page = &message->hint_page;
-    self->pages += phase == WALK_SEARCH;
+    self->searches += phase == WALK_SEARCH;
     self->asked = page->request = in_flight_request (&self->in_flight);
     page->partition = self->partition;
     page->slot = self->slot;
@@ -234,7 +233,7 @@ static void s_begin (handoff_t *self, effects_t *effects)
 {
     self->again = false;
     self->receivers_count = 0;
-    self->pages = 0;
+    self->searches = 0;
     self->partition = 0;
     self->slot = 0;
     bytes_clear (&self->after);
@@ -272,7 +271,7 @@ static void s_end (handoff_t *self, const event_t *event, effects_t *effects)
     }
     if (!left || delivered)
         self->rest_us = SOON_US;
-    uint64_t pause_us = left ? self->rest_us : WALK_US + self->pages * PAGE_PAUSE_US;
+    uint64_t pause_us = left ? self->rest_us : WALK_US + self->searches * SEARCH_PAUSE_US;
     if (pause_us > WALK_MOST_US)
         pause_us = WALK_MOST_US;
     if (left && !delivered)
@@ -302,7 +301,8 @@ static void s_send (handoff_t *self, hint_t *hint, uint64_t now_us, effects_t *e
     self->sent[place].id.key = bytes_take (&hint->id.key);
     hint->id.key = hint->state = bytes_view (NULL, 0);
     /* The hint is deleted afterwards, which logs its bytes again. */
-    rate_limit_spend (&self->in_flight.rate_limit, state.state.size + DROP_BYTES, now_us);
+    rate_limit_spend (&self->in_flight.rate_limit, state.state.size + RATE_LIMIT_DELETE_BYTES,
+                      now_us);
     in_flight_send (&self->in_flight, place, &state, now_us, effects);
 }
 
