@@ -151,6 +151,15 @@ static int s_scan (store_t *base, store_database_t database, bytes_t first, byte
     return error ? s_fail (self, "reading a range", error) : STORE_OK;
 }
 
+static int s_scrub (store_t *base, bool *ended)
+{
+    bdb_t *self = s_self (base);
+    if (!s_enter (self))
+        return STORE_FAILED;
+    int error = btrees_scrub (self->trees, ended);
+    return error ? s_fail (self, "checking the pages", error) : STORE_OK;
+}
+
 static int s_put (store_t *base, store_database_t database, bytes_t key, bytes_t value)
 {
     bdb_t *self = s_self (base);
@@ -440,6 +449,7 @@ static const store_vtable_t s_vtable = {
     .put = s_put,
     .delete = s_delete,
     .scan = s_scan,
+    .scrub = s_scrub,
     .commit = s_commit,
     .sequence = s_sequence,
     .error = s_error,

@@ -11,6 +11,8 @@
 
 #define ROOM_BYTES_LEAST 4096u
 #define ROOM_BYTES_KEPT (1024u * 1024) /* a buffer that grew past this is not kept */
+/* A slice of the scrub. Its search reads the inner pages, which have more cells below them. */
+#define SCRUB_ENTRIES 100u
 
 /* A row of STORE_SLOTS, committed with the first stub. Release 0.3.0 would drop stubs and cells as
  * damaged records. It cannot decode this row, and so refuses to start. */
@@ -48,6 +50,9 @@ struct btrees {
     room_t value;  /* lent to the caller */
     room_t former; /* a value that a write replaces */
     room_t piece;  /* a piece, stub or cell that is being read or written */
+
+    int scrubbed;       /* number of trees that the scrub has passed */
+    bytes_t scrub_from; /* where it goes on in the next one; empty: at the first slab; owned */
 };
 
 /* ---- memory and cursors ---- */
@@ -290,6 +295,37 @@ int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes
     return error && error != DB_NOTFOUND ? error : closing;
 }
 
+/*  Reads a slice of a tree's holes and cells, and moves self->scrub_from behind it. */
+static int s_scrub_slice (btrees_t *self, btree_t *tree)
+{
+    bytes_t first = self->scrub_from.size > 0 ? self->scrub_from : slabs_begin ();
+    int error = s_cursor_open (self, tree);
+    for (unsigned i = 0; i <= SCRUB_ENTRIES && !error; i++) {
+        error = s_move (self, tree, i == 0 ? DB_SET_RANGE : DB_NEXT, first, 1, &self->piece);
+        if (!error && !slabs_owns (s_view (&self->key)))
+            error = DB_NOTFOUND;
+    }
+    bytes_clear (&self->scrub_from);
+    if (!error)
+        self->scrub_from = bytes_copy (self->key.data, self->key.size);
+    int closing = s_cursor_close (tree);
+    return error && error != DB_NOTFOUND ? error : closing;
+}
+
+int btrees_scrub (btrees_t *self, bool *ended)
+{
+    int error = 0;
+    while (self->scrubbed < STORE_DATABASES && !error) {
+        btree_t *tree = &self->trees[self->scrubbed];
+        error = tree->tagged ? s_scrub_slice (self, tree) : 0;
+        if (self->scrub_from.size > 0)
+            break;
+        self->scrubbed++;
+    }
+    *ended = !error && self->scrubbed == STORE_DATABASES;
+    return error;
+}
+
 /* ---- writes ---- */
 
 static bool s_is_current (const btree_t *tree, bytes_t key)
@@ -514,6 +550,7 @@ void btrees_destroy (btrees_t **self_p)
     free (self->value.data);
     free (self->former.data);
     free (self->piece.data);
+    bytes_clear (&self->scrub_from);
     free (self);
     *self_p = NULL;
 }

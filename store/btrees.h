@@ -28,6 +28,7 @@ int btrees_put (btrees_t *self, store_database_t database, bytes_t key, bytes_t 
 int btrees_delete (btrees_t *self, store_database_t database, bytes_t key);
 int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes_t end,
                  size_t prefix, store_visit_fn *visit, void *argument);
+int btrees_scrub (btrees_t *self, bool *ended);
 
 /*  Whether the transaction holds a change. */
 bool btrees_changed (const btrees_t *self);

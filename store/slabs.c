@@ -73,6 +73,12 @@ bool slabs_owns (bytes_t key)
            key.data[2] >= KIND_HOLE && key.data[2] < KIND_END;
 }
 
+bytes_t slabs_begin (void)
+{
+    static const uint8_t begin[PREFIX_BYTES] = {0xff, 0xff, KIND_HOLE};
+    return bytes_view (begin, sizeof begin);
+}
+
 bytes_t slabs_end (void)
 {
     static const uint8_t end[PREFIX_BYTES] = {0xff, 0xff, KIND_END};

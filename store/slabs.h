@@ -37,7 +37,8 @@ size_t slabs_cell_bytes (size_t page_bytes, unsigned per_slab);
 
 /*  Whether a key is in the range of cells and holes. No record has such a key. */
 bool slabs_owns (bytes_t key);
-/*  The first key behind that range. */
+/*  The first key of that range, and the first one behind it. */
+bytes_t slabs_begin (void);
 bytes_t slabs_end (void);
 
 /*  `data` has the class's size in these three functions. Reading and overwriting give DB_NOTFOUND

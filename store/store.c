@@ -55,6 +55,12 @@ int store_empty (store_t *self, store_database_t database, bytes_t first, bytes_
     return store_scan (self, database, first, end, 1, s_found_one, empty);
 }
 
+int store_scrub (store_t *self, bool *ended)
+{
+    *ended = !self->vtable->scrub;
+    return *ended ? STORE_OK : self->vtable->scrub (self, ended);
+}
+
 int store_commit (store_t *self)
 {
     return self->vtable->commit (self);

@@ -56,6 +56,7 @@ typedef struct {
     status_t (*backup) (store_t *self, const char *folder, uint64_t *bytes,
                         char *why);            /* NULL: this engine has nothing on disk */
     uint64_t (*reserve) (const store_t *self); /* likewise */
+    int (*scrub) (store_t *self, bool *ended); /* likewise */
 } store_vtable_t;
 
 /*  The first member of every engine's struct. */
@@ -80,6 +81,9 @@ int store_scan (store_t *self, store_database_t database, bytes_t first, bytes_t
                 store_visit_fn *visit, void *argument);
 /*  Whether no record has first <= key < end, as above. */
 int store_empty (store_t *self, store_database_t database, bytes_t first, bytes_t end, bool *empty);
+/*  Reads the next slice of the pages that a scan of headers skips, so that damage there fails the
+ *  store before a request needs them. `ended`: all were read since the open. */
+int store_scrub (store_t *self, bool *ended);
 /*  Commits the open batch. With DURABILITY_BATCH a kill can lose the commit until the next flush.
  *  An empty batch is not committed, and the sequence stays. */
 int store_commit (store_t *self);

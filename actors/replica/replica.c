@@ -276,7 +276,7 @@ static bool s_walk_due (const replica_t *self, uint64_t *wake_us)
     bool due = hints_due (&self->hints, self->now_us, wake_us);
     due = tombstones_due (self, wake_us) || due;
     due = expiry_due (self, wake_us) || due;
-    return due || !self->records.counted;
+    return due || !self->scrubbed;
 }
 
 /*  A slice of each walk. */
@@ -284,6 +284,8 @@ static int s_walk_slice (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
     uint64_t wake_us = UINT64_MAX;
     int rc = records_count (&self->records);
+    if (rc == STORE_OK && self->records.counted && !self->scrubbed)
+        rc = store_scrub (self->store, &self->scrubbed);
     if (rc == STORE_OK && hints_due (&self->hints, self->now_us, &wake_us))
         rc = hints_walk (&self->hints, self->now_us);
     if (rc == STORE_OK && tombstones_due (self, &wake_us))

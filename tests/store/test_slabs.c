@@ -236,6 +236,44 @@ static void s_churn (void)
     s_verify ();
 }
 
+static bool s_skip (void *argument, bytes_t key, bytes_t value)
+{
+    (void) argument;
+    (void) key;
+    (void) value;
+    return true;
+}
+
+/*  Whether the reads of a node's start fail on this store. */
+static bool s_start_fails (store_t *store)
+{
+    bytes_t all = {0};
+    int result = store_scan (store, STORE_DATA, all, all, RECORD_HEADER_BYTES, s_skip, NULL);
+    for (bool ended = false; result == STORE_OK && !ended;)
+        result = store_scrub (store, &ended);
+    return result == STORE_FAILED;
+}
+
+Test (slabs, a_start_finds_each_damaged_page)
+{
+    s_fill (0, 500, 1, 1000);
+    s_restart ();
+    cr_assert_not (s_start_fails (s_store));
+    store_destroy (&s_store);
+    size_t size;
+    uint8_t *data = folder_read (s_folder, "data.db", &size);
+    for (size_t at = 4096 + 2048; at < size; at += 4096) {
+        data[at] ^= 1;
+        folder_write (s_folder, "data.db", data, size);
+        data[at] ^= 1;
+        s_store = bdb_rig_try (s_folder);
+        cr_assert (!s_store || (s_start_fails (s_store) && store_damaged (s_store)), "page %zu",
+                   at / 4096);
+        store_destroy (&s_store);
+    }
+    free (data);
+}
+
 Test (slabs, random_writes_keep_each_value)
 {
     s_churn ();
@@ -244,5 +282,7 @@ Test (slabs, random_writes_keep_each_value)
 Test (slabs, records_of_partition_65535_follow_the_cells)
 {
     s_partition_bits = 16;
+    s_fill (0, KEYS, 1, 1000);
+    cr_assert_not (s_start_fails (s_store));
     s_churn ();
 }
