@@ -26,6 +26,7 @@ struct ring {
     seat_t *seats;    /* of the members, sorted by node */
     slot_t *slots;    /* partition * n + slot; vacant if it has no row or its owner is gone */
     bytes_t shared;   /* holds `slots` while other actors read them too; else empty */
+    slot_t *spare;    /* the former ring's table, for s_unshare; or NULL */
     named_t *named;   /* as the rows were written; NULL: as in `slots` */
     uint64_t *gone;   /* members that have left or were removed, sorted */
     size_t gone_count;
@@ -61,7 +62,22 @@ static size_t s_places (const ring_t *self)
 
 static bool s_is_gone (const ring_t *self, uint64_t node)
 {
-    return bsearch (&node, self->gone, self->gone_count, sizeof *self->gone, s_by_id) != NULL;
+    return self->gone_count > 0 &&
+           bsearch (&node, self->gone, self->gone_count, sizeof *self->gone, s_by_id) != NULL;
+}
+
+static size_t s_table_bytes (const ring_t *self)
+{
+    return s_places (self) * sizeof *self->slots;
+}
+
+/*  Keeps the nodes that the rows name, before the first slot becomes vacant by its owner's end. */
+static void s_keep_names (ring_t *self)
+{
+    self->named = memory_new (s_places (self), sizeof *self->named);
+    for (size_t i = 0; i < s_places (self); i++)
+        self->named[i] =
+            (named_t){.owner = self->slots[i].owner, .pending = self->slots[i].pending};
 }
 
 /*  Stores a row. If its owner has left or was removed, the slot is vacant and has no transfer. */
@@ -69,10 +85,12 @@ static void s_put (ring_t *self, const slot_t *row)
 {
     size_t i = (size_t) row->partition * self->table.charter.n + row->slot;
     self->slots[i] = *row;
-    if (self->named == NULL)
-        return;
-    self->named[i] = (named_t){.owner = row->owner, .pending = row->pending};
-    if (s_is_gone (self, row->owner))
+    bool gone = s_is_gone (self, row->owner);
+    if (gone && self->named == NULL)
+        s_keep_names (self);
+    if (self->named != NULL)
+        self->named[i] = (named_t){.owner = row->owner, .pending = row->pending};
+    if (gone)
         self->slots[i].owner = self->slots[i].pending = 0;
 }
 
@@ -81,9 +99,7 @@ static bool s_place (ring_t *self, const slot_list_t *rows)
 {
     const charter_t *charter = &self->table.charter;
     size_t count = s_places (self);
-    self->slots = memory_table_new (count * sizeof *self->slots);
-    if (self->gone_count > 0)
-        self->named = memory_new (count, sizeof *self->named);
+    self->slots = memory_table_new (s_table_bytes (self));
     for (size_t i = 0; i < count; i++) {
         self->slots[i].partition = (uint32_t) (i / charter->n);
         self->slots[i].slot = (uint8_t) (i % charter->n);
@@ -105,13 +121,13 @@ static bool s_share (ring_t *self, const slot_list_t *rows, bytes_t memory)
 {
     if (memory.size == 0 || rows->count != s_places (self))
         return false;
-    uint8_t n = self->table.charter.n;
-    for (size_t i = 0; i < rows->count; i++) {
-        const slot_t *row = &rows->items[i];
-        if (row->partition != i / n || row->slot != i % n || row->version == 0 ||
-            s_is_gone (self, row->owner))
-            return false;
-    }
+    const charter_t *charter = &self->table.charter;
+    const slot_t *row = rows->items;
+    for (uint32_t partition = 0; partition < charter->partitions; partition++)
+        for (uint8_t slot = 0; slot < charter->n; slot++, row++)
+            if (row->partition != partition || row->slot != slot || row->version == 0 ||
+                s_is_gone (self, row->owner))
+                return false;
     self->shared = bytes_share (memory);
     self->slots = rows->items;
     return true;
@@ -122,8 +138,28 @@ static void s_unshare (ring_t *self)
 {
     if (self->shared.size == 0)
         return;
-    s_place (self, &(slot_list_t){.items = self->slots, .count = s_places (self)});
+    slot_t *table = self->spare != NULL ? self->spare : memory_table_new (s_table_bytes (self));
+    self->spare = NULL;
+    self->slots = memcpy (table, self->slots, s_table_bytes (self));
     bytes_clear (&self->shared);
+}
+
+/*  While slots move, the replica writes to each new ring. A table from the kernel costs ten times
+ *  as much as a used one, so the former ring's table is kept until the next MESSAGE_peers. */
+static void s_take_spare (ring_t *self, ring_t *before)
+{
+    if (self->shared.size == 0 || s_places (self) != s_places (before))
+        return;
+    slot_t **table = before->shared.size == 0 ? &before->slots : &before->spare;
+    self->spare = *table;
+    *table = NULL;
+}
+
+static void s_free_table (const ring_t *self, slot_t **table)
+{
+    if (*table != NULL)
+        memory_table_free (*table, s_table_bytes (self));
+    *table = NULL;
 }
 
 static int s_by_node (const void *a, const void *b)
@@ -181,7 +217,8 @@ void ring_destroy (ring_t **self_p)
     if (self == NULL)
         return;
     if (self->shared.size == 0)
-        memory_table_free (self->slots, s_places (self) * sizeof *self->slots);
+        s_free_table (self, &self->slots);
+    s_free_table (self, &self->spare);
     bytes_clear (&self->shared);
     codec_clear (&snapshot_schema, &self->table);
     free (self->named);
@@ -209,8 +246,10 @@ void ring_follow (ring_t **ring_p, const message_t *message, effects_t *effects)
     ring_t *ring = s_new (&message->snapshot, message_shared_slots (message));
     if (ring == NULL)
         return;
-    if (*ring_p != NULL)
+    if (*ring_p != NULL) {
         s_inherit (ring, *ring_p);
+        s_take_spare (ring, *ring_p);
+    }
     ring_destroy (ring_p);
     *ring_p = ring;
     message_t *seen = message_new (MESSAGE_seen);
@@ -220,6 +259,7 @@ void ring_follow (ring_t **ring_p, const message_t *message, effects_t *effects)
 
 void ring_apply_peers (ring_t *self, const peers_t *peers, uint64_t now_us)
 {
+    s_free_table (self, &self->spare);
     self->heard_us = now_us;
     for (size_t i = 0; i < peers->peers.count; i++) {
         const sight_t *sight = &peers->peers.items[i];

@@ -515,7 +515,7 @@ void cluster_state_snapshot (const cluster_state_t *self, snapshot_t *snapshot)
     codec_copy (&snapshot_schema, &view, snapshot);
     free (members.items);
     slot_list_t *slots = &snapshot->slots;
-    slots->items = memory_new (s_places (self), sizeof *slots->items);
+    slots->items = memory_resize (NULL, s_places (self), sizeof *slots->items);
     for (size_t i = 0; i < s_places (self); i++)
         if (self->slots[i].version != 0)
             slots->items[slots->count++] = self->slots[i];

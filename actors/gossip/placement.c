@@ -52,7 +52,10 @@ static void s_share (share_t *self, const cluster_state_t *table, uint32_t parti
                      const uint64_t *target)
 {
     uint8_t n = table->charter.n;
-    *self = (share_t){.still = true};
+    self->missing_count = 0; /* the arrays stay: zeroing them would double the time of a plan */
+    self->decider = 0;
+    self->kept = self->waits = false;
+    self->still = true;
     for (uint8_t i = 0; i < n; i++) {
         slot_t *row = &self->rows[i];
         *row = *cluster_state_slot (table, partition, i);
@@ -69,6 +72,17 @@ static void s_share (share_t *self, const cluster_state_t *table, uint32_t parti
             !s_awaits (self->rows, n, target[i]))
             self->missing[self->missing_count++] = target[i];
     }
+}
+
+/*  Whether each member of `target` owns a READY slot that does not move. Such a partition needs
+ *  no plan. */
+static bool s_is_at_rest (const slot_t *rows, const uint64_t *target, uint8_t n)
+{
+    for (uint8_t i = 0; i < n; i++)
+        if (rows[i].pending != 0 || rows[i].phase != SLOT_READY || target[i] == 0 ||
+            !s_owns (rows, n, target[i]))
+            return false;
+    return true;
 }
 
 /*  Whether a slot was given up while a member without slots is still leaving. That member may have
@@ -278,6 +292,8 @@ void placement_make (placement_t *self, const cluster_state_t *table, const uint
     bool all_new = s_all_new (table);
     for (uint32_t partition = 0; partition < table->charter.partitions; partition++) {
         const uint64_t *wanted = target + (size_t) partition * n;
+        if (s_is_at_rest (table->slots + (size_t) partition * n, wanted, n))
+            continue;
         share_t share;
         s_share (&share, table, partition, wanted);
         share.waits = !gifts && s_waits (table, partition, &share);

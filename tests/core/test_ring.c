@@ -190,6 +190,35 @@ Test (ring, actors_share_the_slots_until_one_enacts_a_row)
     }
 }
 
+Test (ring, a_table_that_is_used_again_has_the_new_rows_and_names_gone_owners)
+{
+    effects_t effects;
+    effects_init (&effects);
+    ring_t *ring = NULL;
+    for (uint32_t round = 0; round < 6; round++) {
+        settings_t settings = drive_settings (round < 3 ? 4 : 4096, 3, 2, 2);
+        message_t *original = drive_snapshot (&settings, 4);
+        for (size_t i = 0; i < original->snapshot.slots.count; i++)
+            original->snapshot.slots.items[i].owner = i % 3 + 1;
+        original->snapshot.members.items[3].state = MEMBER_LEFT;
+        message_t *message = message_share_slots (original);
+        ring_follow (&ring, message, &effects);
+        message_destroy (&message);
+        message_destroy (&original);
+        slot_t row = {.partition = round % 3, .slot = 2, .version = 2, .owner = 4};
+        ring_enact (ring, &(slot_list_t){.items = &row, .count = 1});
+        for (uint32_t p = 0; p < 4; p++) {
+            slot_list_t rows = {0};
+            ring_rows (ring, p, &rows);
+            cr_assert_eq (ring_slot (ring, p, 2)->owner, p == row.partition ? 0 : 3);
+            cr_assert_eq (rows.items[2].owner, p == row.partition ? 4 : 3);
+            free (rows.items);
+        }
+    }
+    ring_destroy (&ring);
+    effects_clear (&effects);
+}
+
 Test (ring, shared_slots_give_the_same_table_as_copied_ones)
 {
     enum { WHOLE, ROW_MISSING, OWNER_GONE, OUT_OF_ORDER, NO_VERSION, NO_ROWS, CASES };
