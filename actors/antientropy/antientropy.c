@@ -24,10 +24,12 @@
 
 #define EXCHANGES_COUNT 128u /* at once, with those that rest */
 #define ACTIVE_COUNT 4u      /* without them */
-#define REBUILDS_COUNT 16u
-#define SMALL_KEYS 64u /* a copy of fewer is small */
+#define REBUILDS_FEW 16u     /* at once, ... */
+#define REBUILDS_COUNT 64u   /* ... and of small slots, if there are as many slices */
+#define SMALL_KEYS 4u        /* a copy is small with fewer for each rebuild that may run */
 #define COMPARISONS_COUNT (EXCHANGES_COUNT + REBUILDS_COUNT + CLEANUP_LANES_COUNT)
 #define PROGRESS_US 1000000u
+#define FOLLOW_US 100000u /* between two schedules while only slots change */
 
 typedef struct {
     settings_t settings;
@@ -38,6 +40,8 @@ typedef struct {
     bool exchanges_paused;
     bool rebuild_paused;
     schedule_t schedule;
+    bool outdated;      /* the schedule is of an older ring, ... */
+    uint64_t follow_us; /* ... and is not made again before this time */
     rebuild_t rebuild;
     cleanup_t cleanup;
     purges_t purges;
@@ -49,6 +53,7 @@ typedef struct {
     comparison_t *comparisons[COMPARISONS_COUNT]; /* owned */
     size_t count;
     size_t small;    /* copies in a row that were small or failed */
+    bool failed;     /* the last copy */
     size_t turn;     /* the comparison that is served first */
     uint64_t number; /* of the last comparison */
     uint64_t exchanges;
@@ -124,6 +129,15 @@ static void s_exchanged (antientropy_t *self, const pair_t *pair, uint64_t keys,
         schedule_retry (&self->schedule, pair, event->now_us);
 }
 
+/*  The most rebuilds at once. A failed copy does not show the size of its slot. */
+static size_t s_rebuilds_most (const antientropy_t *self)
+{
+    size_t slices = self->in_flight.rate_limit.slices;
+    if (self->failed || slices < REBUILDS_FEW)
+        return REBUILDS_FEW;
+    return slices < REBUILDS_COUNT ? slices : REBUILDS_COUNT;
+}
+
 /*  Ends a comparison that is over or `aborted`, and returns its pair to the task that began it. */
 static void s_end (antientropy_t *self, size_t index, bool aborted, const event_t *event,
                    effects_t *effects)
@@ -134,7 +148,8 @@ static void s_end (antientropy_t *self, size_t index, bool aborted, const event_
     bool done = comparison->phase == COMPARISON_DONE && !aborted;
     switch (comparison->mend) {
     case MEND_HERE:
-        self->small = keys < SMALL_KEYS ? self->small + 1 : 0;
+        self->failed = !done;
+        self->small = keys < SMALL_KEYS * s_rebuilds_most (self) ? self->small + 1 : 0;
         rebuild_ended (&self->rebuild, pair, comparison->version, keys, done, event->now_us);
         break;
     case MEND_THERE: cleanup_ended (&self->cleanup, pair, done); break;
@@ -201,14 +216,14 @@ static bool s_may_transfer (const antientropy_t *self)
  *  copy waits for flushes and not for bytes, so each two in a row allow one slot more. */
 static bool s_may_rebuild (const antientropy_t *self)
 {
-    size_t lanes = rate_limit_lanes (&self->in_flight.rate_limit, REBUILDS_COUNT) + self->small / 2;
+    size_t lanes = rate_limit_lanes (&self->in_flight.rate_limit, REBUILDS_FEW) + self->small / 2;
     return s_may_transfer (self) && self->rebuild.running < lanes &&
-           self->rebuild.running < REBUILDS_COUNT;
+           self->rebuild.running < s_rebuilds_most (self);
 }
 
 static bool s_may_ask_roots (const antientropy_t *self)
 {
-    return !self->exchanges_paused && self->root_query.peer == 0 &&
+    return !self->exchanges_paused && !self->outdated && self->root_query.peer == 0 &&
            self->waiting_next == self->waiting_count;
 }
 
@@ -285,13 +300,26 @@ static void s_forget_waiting (antientropy_t *self, uint64_t now_us)
 
 /* ---- messages ---- */
 
+static void s_follow (antientropy_t *self, uint64_t now_us)
+{
+    if (!self->outdated || now_us < self->follow_us)
+        return;
+    schedule_follow (&self->schedule, self->ring, now_us);
+    self->outdated = false;
+    self->follow_us = now_us + FOLLOW_US;
+}
+
 static void s_ring (antientropy_t *self, const event_t *event, effects_t *effects)
 {
     size_t before = rebuild_lacking (&self->rebuild);
+    uint64_t members = self->ring != NULL ? ring_members_hash (self->ring) : 0;
     ring_follow (&self->ring, event->message, effects);
     if (self->ring == NULL)
         return;
-    schedule_follow (&self->schedule, self->ring, event->now_us);
+    if (ring_members_hash (self->ring) != members)
+        self->follow_us = event->now_us;
+    self->outdated = true;
+    s_follow (self, event->now_us);
     rebuild_follow (&self->rebuild, self->ring, event, effects);
     cleanup_follow (&self->cleanup, self->ring, event->now_us);
     purge_follow (&self->purges, self->ring, event->now_us);
@@ -439,6 +467,8 @@ static void s_pump (antientropy_t *self, const event_t *event, means_t *means)
 static void s_wake (const antientropy_t *self, uint64_t now_us, effects_t *effects)
 {
     effects_wake (effects, self->progress_us);
+    if (self->outdated)
+        effects_wake (effects, self->follow_us);
     effects_wake (effects, in_flight_wake_us (&self->in_flight, now_us));
     for (size_t i = 0; i < self->count; i++)
         effects_wake (effects, comparison_wake_us (self->comparisons[i]));
@@ -458,6 +488,7 @@ static void s_wake (const antientropy_t *self, uint64_t now_us, effects_t *effec
 static void s_advance (antientropy_t *self, const event_t *event, effects_t *effects)
 {
     means_t means = s_means (self, event->now_us, effects);
+    s_follow (self, event->now_us);
     in_flight_entry_t ended;
     while (in_flight_expire (&self->in_flight, event->now_us, &ended))
         s_settled (self, &ended, false);

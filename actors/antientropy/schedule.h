@@ -52,7 +52,7 @@ typedef struct {
 void schedule_init (schedule_t *self, rng_t rng, uint32_t interval_s, uint64_t now_us);
 void schedule_clear (schedule_t *self);
 
-/*  After a new ring, and when reachability changes. */
+/*  After one or more new rings, and when reachability changes. The first passes over all slots. */
 void schedule_follow (schedule_t *self, const ring_t *ring, uint64_t now_us);
 void schedule_hear (schedule_t *self, const ring_t *ring, uint64_t now_us);
 

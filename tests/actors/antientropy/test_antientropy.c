@@ -415,6 +415,20 @@ Test (antientropy, slots_that_are_not_ready_are_not_compared_until_they_are)
     rig_close (&rig);
 }
 
+Test (antientropy, the_last_of_rings_that_come_together_counts)
+{
+    rig_t rig;
+    s_open_scattered (&rig, 1, 100);
+    rig_phase (&rig, 0, 1, SLOT_REBUILD);
+    rig_start (&rig);
+    rig_snapshot (&rig);
+    rig_phase (&rig, 0, 1, SLOT_READY);
+    rig_snapshot (&rig);
+    rig_run (&rig, 3 * SECOND);
+    cr_assert (rig_equal (&rig, 1, 2));
+    rig_close (&rig);
+}
+
 Test (antientropy, one_that_loses_its_slot_meanwhile_is_left_alone)
 {
     rig_t rig;

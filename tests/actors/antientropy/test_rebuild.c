@@ -427,22 +427,36 @@ Test (rebuild, a_finished_slot_is_reported_while_too_many_others_run)
     rig_close (&rig);
 }
 
-Test (rebuild, with_few_slices_slots_that_lack_nothing_are_compared_side_by_side)
+static void s_doubt_all (rig_t *rig, uint32_t partitions)
+{
+    for (uint32_t p = 0; p < partitions; p++)
+        rig_phase (rig, p, rig_slot (rig, p, 0)->owner == 1 ? 0 : 1, SLOT_DOUBT);
+}
+
+/*  The comparisons that begin at once, after many slots that lacked nothing or were refused. */
+static size_t s_side_by_side (uint32_t slices, bool refused)
 {
     rig_t rig;
-    rig_open (&rig, 64, 2, 2);
-    for (uint32_t p = 0; p < 64; p++)
-        rig_phase (&rig, p, rig_slot (&rig, p, 0)->owner == 1 ? 0 : 1, SLOT_DOUBT);
-    rig_allow (&rig, 1, false, false);
+    rig_open (&rig, 256, 2, 2);
+    s_doubt_all (&rig, 256);
+    rig_allow (&rig, slices, false, false);
+    rig.nodes[2].refuses = refused;
     rig_start (&rig);
-    cr_assert_eq (rig.rebuilt.count, 64);
+    cr_assert_eq (rig.rebuilt.count, refused ? 0 : 256);
     rig.nodes[2].loses = true;
     size_t before = rig.posted;
-    for (uint32_t p = 0; p < 64; p++)
-        rig_phase (&rig, p, rig_slot (&rig, p, 0)->owner == 1 ? 0 : 1, SLOT_DOUBT);
+    s_doubt_all (&rig, 256);
     rig_snapshot (&rig);
-    cr_assert_geq (rig.posted - before, 2 * 16, "requests to both sides");
+    size_t requests = rig.posted - before;
     rig_close (&rig);
+    return requests / 2; /* each side gets one */
+}
+
+Test (rebuild, slots_that_lack_nothing_are_compared_side_by_side)
+{
+    cr_assert_eq (s_side_by_side (1, false), 16);
+    cr_assert_eq (s_side_by_side (LIMIT_SLICES_COUNT, false), 64);
+    cr_assert_eq (s_side_by_side (LIMIT_SLICES_COUNT, true), 16);
 }
 
 Test (rebuild, many_slots_are_rebuilt_soon)
