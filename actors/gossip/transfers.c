@@ -418,13 +418,18 @@ static void s_look_at (gossip_t *self, const slot_t *row, effects_t *effects)
 static void s_look_at_all (gossip_t *self, effects_t *effects)
 {
     const charter_t *charter = &self->table.charter;
+    if (self->transfers.still == self->sequence && self->sequence != 0)
+        return;
+    self->transfers.still = self->sequence;
     self->transfers.owned = 0;
     for (uint32_t partition = 0; partition < charter->partitions; partition++)
         for (uint8_t slot = 0; slot < charter->n; slot++) {
             const slot_t *row = cluster_state_slot (&self->table, partition, slot);
             self->transfers.owned += row->owner == self->node;
-            if (row->pending != 0)
-                s_look_at (self, row, effects);
+            if (row->pending == 0)
+                continue;
+            self->transfers.still = 0;
+            s_look_at (self, row, effects);
         }
 }
 

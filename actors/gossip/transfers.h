@@ -59,6 +59,7 @@ typedef struct {
     size_t merged_count;
     uint64_t bytes;    /* of this node's records, by the last survey */
     size_t owned;      /* this node's slots, at the last beat */
+    uint64_t still;    /* the sequence of a ring in which no slot moves; 0: none is known */
     unsigned bare;     /* surveys in a row that found no record here, after the last slot went */
     unsigned haste;    /* extra surveys that are still to come, ... */
     uint64_t haste_us; /* ... and when the next one is due */
