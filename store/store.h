@@ -81,8 +81,8 @@ int store_scan (store_t *self, store_database_t database, bytes_t first, bytes_t
                 store_visit_fn *visit, void *argument);
 /*  Whether no record has first <= key < end, as above. */
 int store_empty (store_t *self, store_database_t database, bytes_t first, bytes_t end, bool *empty);
-/*  Reads the next slice of the pages that a scan of headers skips, so that damage there fails the
- *  store before a request needs them. `ended`: all were read since the open. */
+/*  Reads the next slice of the cells, which a scan of headers skips. So a damaged page among them
+ *  fails the store before a request needs it. `ended`: all cells were read since the open. */
 int store_scrub (store_t *self, bool *ended);
 /*  Commits the open batch. With DURABILITY_BATCH a kill can lose the commit until the next flush.
  *  An empty batch is not committed, and the sequence stays. */

@@ -113,7 +113,7 @@ typedef struct replica {
     uint64_t disk_free;    /* bytes at the last measurement; UINT64_MAX: none yet */
     uint64_t disk_written; /* store_written at that time */
     uint64_t aside;        /* bytes that were moved aside, likewise */
-    bool scrubbed; /* store_scrub has ended; it follows the census */
+    bool scrubbed;         /* store_scrub has ended; it follows the census */
     bool halted;
     uint64_t now_us;        /* of the current event */
     uint64_t started_us;    /* of the first one */

@@ -254,7 +254,7 @@ static bool s_start_fails (store_t *store)
     return result == STORE_FAILED;
 }
 
-Test (slabs, a_start_finds_each_damaged_page)
+Test (slabs, a_start_finds_each_damaged_page_of_stubs_and_cells)
 {
     s_fill (0, 500, 1, 1000);
     s_restart ();
