@@ -5,7 +5,7 @@ A join ends when all nodes show one ring, in which all have equally many slots. 
 the three show one ring without the fourth. All keys are read afterwards.
 
 Environment: CARTWHEEL is the node's program. RINGS lists numbers of partitions, and LOADS numbers
-of keys.
+of keys. SIZE is the bytes of a value.
 """
 import os
 import signal

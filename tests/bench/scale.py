@@ -5,9 +5,9 @@ All nodes start at once, with default settings. They get their keys, and rest. T
 is killed under a load of puts. In the end, each put of that load that was acknowledged is read.
 
 Environment: CARTWHEEL is the node's program. CLUSTERS lists the sizes. RING is the number of
-partitions, and KEYS that of keys. SECONDS is the length of the rest, and of the last load.
-Twice that time passes before the rest is measured. With the default, the nodes have finished their
-comparisons by then, closed idle connections, and returned free memory.
+partitions, and KEYS that of keys. SIZE is the bytes of a value. SECONDS is the length of the rest,
+and of the last load. Twice that time passes before the rest is measured. With the default, the
+nodes have finished their comparisons by then, closed idle connections, and returned free memory.
 """
 import contextlib
 import os
@@ -30,7 +30,7 @@ SETTLE_SECONDS = 2 * SECONDS
 PATIENCE_SECONDS = 300
 REQUEST_SECONDS = 10
 BATCH = 64
-VALUE = bytes(100)
+VALUE = bytes(int(os.environ.get("SIZE", "100")))
 COLUMNS = ("nodes", "ready, s", "idle, % of a core", "put, µs of all nodes", "PSS, MB", "RSS, MB",
            "PSS under load: at its end, most", "killed", "known by all, s", "puts meanwhile", "failed", "lost")
 
