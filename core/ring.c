@@ -144,8 +144,8 @@ static void s_unshare (ring_t *self)
     bytes_clear (&self->shared);
 }
 
-/*  While slots move, the replica writes to each new ring. A table from the kernel costs ten times
- *  as much as a used one, so the former ring's table is kept until the next MESSAGE_peers. */
+/*  While slots move, the replica writes to each new ring. The kernel must map and zero a new
+ *  table, so the former ring's table is kept for that until the next MESSAGE_peers. */
 static void s_take_spare (ring_t *self, ring_t *before)
 {
     if (self->shared.size == 0 || s_places (self) != s_places (before))

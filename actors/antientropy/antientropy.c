@@ -26,7 +26,7 @@
 #define ACTIVE_COUNT 4u      /* without them */
 #define REBUILDS_FEW 16u     /* at once, ... */
 #define REBUILDS_COUNT 64u   /* ... and of small slots, if there are as many slices */
-#define SMALL_KEYS 4u        /* a copy is small with fewer for each rebuild that may run */
+#define SMALL_KEYS 4u        /* times s_rebuilds_most: a copy of fewer keys is small */
 #define COMPARISONS_COUNT (EXCHANGES_COUNT + REBUILDS_COUNT + CLEANUP_LANES_COUNT)
 #define PROGRESS_US 1000000u
 #define FOLLOW_US 100000u /* between two schedules while only slots change */
@@ -53,7 +53,7 @@ typedef struct {
     comparison_t *comparisons[COMPARISONS_COUNT]; /* owned */
     size_t count;
     size_t small;    /* copies in a row that were small or failed */
-    bool failed;     /* the last copy */
+    bool failed;     /* the last copy failed */
     size_t turn;     /* the comparison that is served first */
     uint64_t number; /* of the last comparison */
     uint64_t exchanges;

@@ -52,8 +52,9 @@ typedef struct {
 void schedule_init (schedule_t *self, rng_t rng, uint32_t interval_s, uint64_t now_us);
 void schedule_clear (schedule_t *self);
 
-/*  After one or more new rings, and when reachability changes. The first passes over all slots. */
+/*  After one or more new rings. It passes over all slots. */
 void schedule_follow (schedule_t *self, const ring_t *ring, uint64_t now_us);
+/*  When reachability changes. */
 void schedule_hear (schedule_t *self, const ring_t *ring, uint64_t now_us);
 
 /*  Fills `pairs` with at most `most` pairs of one reachable peer that are due, or will be soon.

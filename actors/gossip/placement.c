@@ -52,7 +52,7 @@ static void s_share (share_t *self, const cluster_state_t *table, uint32_t parti
                      const uint64_t *target)
 {
     uint8_t n = table->charter.n;
-    self->missing_count = 0; /* the arrays stay: zeroing them would double the time of a plan */
+    self->missing_count = 0; /* the arrays are not zeroed: this runs for each partition */
     self->decider = 0;
     self->kept = self->waits = false;
     self->still = true;
