@@ -389,13 +389,19 @@ Test (rebuild, the_next_states_are_fetched_while_the_last_are_being_stored)
     rig_close (&rig);
 }
 
+/*  Sets the phase of each slot of node 1, in a cluster of two. */
+static void s_phase_all (rig_t *rig, uint32_t partitions, uint8_t phase)
+{
+    for (uint32_t p = 0; p < partitions; p++)
+        rig_phase (rig, p, rig_slot (rig, p, 0)->owner == 1 ? 0 : 1, phase);
+}
+
 Test (rebuild, with_few_slices_large_slots_are_copied_one_by_one_in_small_steps)
 {
     rig_t rig;
     rig_open (&rig, 4, 2, 2);
     fake_fill (&rig.nodes[2], 2000);
-    for (uint32_t p = 0; p < 4; p++)
-        rig_phase (&rig, p, rig_slot (&rig, p, 0)->owner == 1 ? 0 : 1, SLOT_REBUILD);
+    s_phase_all (&rig, 4, SLOT_REBUILD);
     rig_allow (&rig, 1, false, false);
     rig_start (&rig);
     while (rig.rebuilt.count == 0)
@@ -416,8 +422,7 @@ Test (rebuild, a_finished_slot_is_reported_while_too_many_others_run)
         if (i < 400 || ring_partition (4, hash_bytes (fake_key (i, text))) != 0)
             rig_write (&rig, 2, i, 1);
     }
-    for (uint32_t p = 0; p < 4; p++)
-        rig_phase (&rig, p, rig_slot (&rig, p, 0)->owner == 1 ? 0 : 1, SLOT_REBUILD);
+    s_phase_all (&rig, 4, SLOT_REBUILD);
     rig_allow (&rig, 8, false, false);
     rig_start (&rig);
     rig_allow (&rig, 1, false, false);
@@ -427,25 +432,19 @@ Test (rebuild, a_finished_slot_is_reported_while_too_many_others_run)
     rig_close (&rig);
 }
 
-static void s_doubt_all (rig_t *rig, uint32_t partitions)
-{
-    for (uint32_t p = 0; p < partitions; p++)
-        rig_phase (rig, p, rig_slot (rig, p, 0)->owner == 1 ? 0 : 1, SLOT_DOUBT);
-}
-
 /*  The comparisons that begin at once, after many slots that lacked nothing or were refused. */
 static size_t s_side_by_side (uint32_t slices, bool refused)
 {
     rig_t rig;
     rig_open (&rig, 256, 2, 2);
-    s_doubt_all (&rig, 256);
+    s_phase_all (&rig, 256, SLOT_DOUBT);
     rig_allow (&rig, slices, false, false);
     rig.nodes[2].refuses = refused;
     rig_start (&rig);
     cr_assert_eq (rig.rebuilt.count, refused ? 0 : 256);
     rig.nodes[2].loses = true;
     size_t before = rig.posted;
-    s_doubt_all (&rig, 256);
+    s_phase_all (&rig, 256, SLOT_DOUBT);
     rig_snapshot (&rig);
     size_t requests = rig.posted - before;
     rig_close (&rig);

@@ -59,12 +59,6 @@ Test (backpressure, while_clients_wait_at_another_node_a_slice_moves_one_slot)
     mesh_start (&rig.mesh, 4);
     rig_leave (&rig, 2);
     rig_run (&rig, 15 * SECOND);
-    unsigned going = 0;
-    for (uint32_t place = 0; place < RIG_PARTITIONS * 3; place++) {
-        const slot_t *row =
-            cluster_state_slot (rig_table (&rig, 2), place / 3, (uint8_t) (place % 3));
-        going += row->owner == rig_id (&rig, 2) && row->pending != 0;
-    }
-    cr_assert_eq (going, 3);
+    cr_assert_eq (rig_going (&rig, 2), 3);
     rig_close (&rig);
 }

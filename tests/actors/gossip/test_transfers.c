@@ -128,18 +128,6 @@ Test (transfers, a_slot_that_has_moved_makes_room_for_the_next)
     rig_close (&rig);
 }
 
-/*  Slots of a node that are on their way to another one. */
-static unsigned s_going (const rig_t *rig, size_t node)
-{
-    unsigned going = 0;
-    for (uint32_t p = 0; p < RIG_PARTITIONS; p++)
-        for (uint8_t slot = 0; slot < 3; slot++) {
-            const slot_t *row = cluster_state_slot (rig_table (rig, node), p, slot);
-            going += row->owner == rig_id (rig, node) && row->pending != 0;
-        }
-    return going;
-}
-
 Test (transfers, the_bytes_of_the_slots_decide_how_many_move_at_once)
 {
     static const struct {
@@ -156,7 +144,7 @@ Test (transfers, the_bytes_of_the_slots_decide_how_many_move_at_once)
         mesh_start (&rig.mesh, 4);
         rig_leave (&rig, 2); /* which has twelve, all to be given */
         rig_run (&rig, 15 * SECOND);
-        cr_assert_eq (s_going (&rig, 2), cases[i].going, "case %zu", i);
+        cr_assert_eq (rig_going (&rig, 2), cases[i].going, "case %zu", i);
         rig_close (&rig);
     }
 }
@@ -178,11 +166,11 @@ Test (transfers, what_a_paused_node_has_stays)
     cr_assert (rig_until (&rig, s_dual_at_giver, 60 * SECOND));
     s_pause (&rig, GIVER, true);
     rig_run (&rig, SECOND);
-    cr_assert_eq (s_going (&rig, GIVER), 0, "what was on its way is given up");
+    cr_assert_eq (rig_going (&rig, GIVER), 0, "what was on its way is given up");
     size_t load = rig_load (&rig, GIVER);
     rig.streams = true;
     rig_run (&rig, 30 * SECOND);
-    cr_assert_eq (s_going (&rig, GIVER), 0);
+    cr_assert_eq (rig_going (&rig, GIVER), 0);
     cr_assert_eq (rig_load (&rig, GIVER), load);
     cr_assert_not (s_joined (&rig));
     s_pause (&rig, GIVER, false);

@@ -267,6 +267,18 @@ static inline void rig_close (rig_t *rig)
     mesh_close (&rig->mesh);
 }
 
+/*  Slots of a node that are on their way to another one. */
+static inline unsigned rig_going (const rig_t *rig, size_t node)
+{
+    unsigned going = 0;
+    for (uint32_t p = 0; p < RIG_PARTITIONS; p++)
+        for (uint8_t slot = 0; slot < 3; slot++) {
+            const slot_t *row = cluster_state_slot (rig_table (rig, node), p, slot);
+            going += row->owner == rig_id (rig, node) && row->pending != 0;
+        }
+    return going;
+}
+
 static inline void rig_leave (rig_t *rig, size_t node)
 {
     message_t *admin = message_new (MESSAGE_admin);
