@@ -1,6 +1,7 @@
 ##  Makefile.inc - the bytes of released versions, which all later versions must read
 
 EXTRA_DIST += %D%/0.3.0 \
+	%D%/0.4.0 \
 	%D%/README.md \
 	%D%/states.txt
 EXTRA_PROGRAMS += %D%/frames
