@@ -15,5 +15,5 @@ from .calls import CartwheelError, Field, Reply
 from .client import AsyncClient, Client, Delete, Get, Put
 from .nodes import Traffic
 
-__version__ = "0.4.0"
+__version__ = "0.5.0"
 __all__ = ["AsyncClient", "CartwheelError", "Client", "Delete", "Field", "Get", "Put", "Reply", "Traffic"]
