@@ -13,6 +13,7 @@ libclient_a_SOURCES = \
 	%D%/curve.c %D%/curve.h \
 	%D%/data.c %D%/data.h \
 	%D%/envelope.c %D%/envelope.h \
+	%D%/greeting.c %D%/greeting.h \
 	%D%/homes.c %D%/homes.h \
 	%D%/link.c %D%/link.h \
 	%D%/many.c \

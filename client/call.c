@@ -16,6 +16,7 @@
 #include "homes.h"
 #include "value_limit.h"
 #include "envelope.h"
+#include "greeting.h"
 #include "messages/memory.h"
 #include "node_order.h"
 #include "process.h"
@@ -91,6 +92,11 @@ static link_outcome_t s_try (cw_client_t *client, call_t *call, plan_t *plan)
         return LINK_UNSENT;
     if (link_wait_connected (link, connect_ms))
         return LINK_UNSENT;
+    if (call->write && client->greets && greeting_is_due (link) &&
+        !greeting_exchange (client, link, until_ms)) {
+        plan->sent = true; /* the node is silent, not absent */
+        return LINK_UNSENT;
+    }
 
     if (call->request.value.size >= VALUE_LIMIT_LEAST_BYTES) {
         uint64_t most = value_limit_get (client, plan->node, until_ms);

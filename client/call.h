@@ -33,6 +33,7 @@ struct cw_client {
     size_t reach;            /* the current call may use this many links */
     size_t current;          /* the node of cw_new that replied last */
     struct homes *homes;     /* state of direct routing; NULL: it is off */
+    bool greets;             /* also the first write on a connection has `until` (greeting.h) */
     int timeout_ms;
     uint64_t id; /* of the last try; starts at a random number */
     cw_traffic_t traffic;

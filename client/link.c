@@ -28,7 +28,7 @@ void link_init (link_t *self, const char *endpoint, const cw_certificate_t *own,
 void link_close (link_t *self)
 {
     zmtp_destroy (&self->zmtp);
-    self->silent = self->measured = self->timed = 0; /* connections are counted anew */
+    self->silent = self->greeted = self->measured = self->timed = 0; /* connections count anew */
     self->asked = false;
     bytes_clear (&self->answer);
 }

@@ -32,9 +32,12 @@ typedef struct {
     uint64_t call;             /* number of the last call that tried this node */
     uint64_t avoided_until_ms; /* after a failure, the node is tried last until then */
     unsigned failures;         /* consecutive failures, capped at the longest backoff */
-    /* For value_limit.c: */
-    uint64_t measured;    /* number of the connection on which the node reported its limit */
-    uint64_t value_bytes; /* that limit */
+    /* For greeting.c: */
+    uint64_t greeted;     /* number of the connection that carried the last greeting */
+    uint64_t greeted_ms;  /* when it was sent */
+    uint64_t measured;    /* number of the connection on which the node answered one */
+    uint64_t value_bytes; /* its limit on values */
+    bool times_restores;  /* it takes `until` in a `restore`, as nodes do since 0.5.0 */
     /* For homes.c: */
     uint64_t home;       /* number of the last call whose key has this node as a home */
     uint64_t wanted_ms;  /* time of that call */

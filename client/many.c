@@ -15,6 +15,7 @@
 #include "data.h"
 #include "value_limit.h"
 #include "envelope.h"
+#include "greeting.h"
 #include "messages/memory.h"
 #include "node_order.h"
 
@@ -238,9 +239,13 @@ static void s_turn (many_t *self, size_t node)
     node_order_tried (self->client, node);
     if (link_wait_connected (link, connect_ms))
         return;
-    uint64_t most_bytes =
-        self->large ? value_limit_get (self->client, node, s_until (self, self->reply_timeout_ms))
-                    : UINT64_MAX;
+    uint64_t reply_ms = s_until (self, self->reply_timeout_ms);
+    if (self->client->greets && greeting_is_due (link) &&
+        !greeting_exchange (self->client, link, reply_ms)) {
+        self->slow = true;
+        return;
+    }
+    uint64_t most_bytes = self->large ? value_limit_get (self->client, node, reply_ms) : UINT64_MAX;
     bool there = s_fill (self, link, most_bytes);
     while (there && self->flying_count > 0)
         there = s_listen (self, link) && s_fill (self, link, most_bytes);

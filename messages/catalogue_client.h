@@ -70,7 +70,8 @@
     F (TEXT, node, 0, LIMIT_NAME_BYTES)    \
     F (TEXT, version, 0, LIMIT_NAME_BYTES) \
     F (U32, protocol, 0, UINT32_MAX)       \
-    F (U64, value_limit, 0, UINT64_MAX) /* bytes */
+    F (U64, value_limit, 0, UINT64_MAX) /* bytes */ \
+    F (U64, clock, 0, UINT64_MAX) /* as in failure */
 
 #define FIELDS_attempt(F, L, R) /* one replica that was asked */ \
     F (TEXT, node, 0, LIMIT_NAME_BYTES)                          \

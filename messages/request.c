@@ -52,7 +52,7 @@ static const op_row_t s_ops[] = {
     [OP_BACKGROUND] = {"background", BIT (work) | BIT (state), 0},
     [OP_BACKUP] = {"backup", BIT (folder), 0},
     [OP_EVENTS] = {"events", 0, BIT (since) | BIT (limit)},
-    [OP_RESTORE] = {"restore", BIT (key) | BIT (object), BIT (w) | BIT (strict) | BIT (explain)},
+    [OP_RESTORE] = {"restore", BIT (key) | BIT (object), WRITES & ~BIT (put_id)},
     [OP_ADD] = {"add", BIT (key),
                 BIT (field) | BIT (amount) | BIT (ticket) | (WRITES & ~BIT (put_id))},
 };

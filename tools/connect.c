@@ -1,14 +1,19 @@
 /*  connect.c - see connect.h. */
 #include "connect.h"
 
+#include "client/call.h"
 #include "messages/certificate.h"
 
 cw_client_t *connect_cluster (const options_t *options)
 {
-    if (!options->certificate)
-        return cw_new (options->endpoints, options->timeout_ms);
-    return cw_new_curve (NULL, options->endpoints, options->timeout_ms, options->certificate,
-                         options->server_keys, options->server_keys_count);
+    cw_client_t *client =
+        options->certificate
+            ? cw_new_curve (NULL, options->endpoints, options->timeout_ms, options->certificate,
+                            options->server_keys, options->server_keys_count)
+            : cw_new (options->endpoints, options->timeout_ms);
+    if (client)
+        client->greets = true;
+    return client;
 }
 
 cw_client_t *connect_node (const options_t *options, const char *endpoint, size_t i, int timeout_ms)

@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/link.h"
-#include "client/zmtp.h"
+#include "client/envelope.h"
+#include "client/greeting.h"
 #include "command.h"
 #include "messages/memory.h"
 
@@ -19,23 +19,28 @@
 #define GRACE_US 100000u  /* added to the node's time-out before a try is abandoned */
 #define READ_COUNT 64u    /* replies read from one connection before the next one's turn */
 
-typedef enum { PLACE_FREE, PLACE_DUE, PLACE_FLYING } phase_t;
+typedef enum {
+    PLACE_FREE,
+    PLACE_DUE,
+    PLACE_HELD, /* a write waits for the answer to its connection's greeting */
+    PLACE_FLYING
+} phase_t;
 
 typedef struct {
     phase_t phase;
     uint32_t turn;     /* number of the request; replies to earlier ones are late */
     size_t connection; /* index of the connection that carried it */
-    uint64_t number;   /* its zmtp_number at that time */
+    uint64_t number;   /* its link_number at that time */
     unsigned tries;    /* failed tries */
-    bool get;          /* the request is a get */
     uint64_t began_us;
-    uint64_t due_us; /* when it is to be sent, or times out */
-    buffer_t request;
+    uint64_t sent_us;  /* when the last try was sent */
+    uint64_t due_us;   /* when it is to be sent, or times out */
+    request_t request; /* owned; each try sets its time limits */
 } place_t;
 
 /*  A connection. */
 typedef struct {
-    zmtp_t *zmtp;
+    link_t link;
     bool readable; /* may be readable */
     bool up;
     uint64_t avoided_until_us;
@@ -50,6 +55,7 @@ struct pipeline {
     struct pollfd *polled;
     place_t *places;
     size_t places_count;
+    buffer_t buffer;  /* the request that is being sent */
     size_t visited;   /* the connection that is being read */
     size_t taken;     /* replies read from it */
     uint64_t look_us; /* time of the next scan for overdue requests */
@@ -72,8 +78,8 @@ size_t pipeline_places (const pipeline_t *self)
 static void s_update_connections (pipeline_t *self)
 {
     for (size_t i = 0; i < self->connections_count; i++) {
-        zmtp_process (self->connections[i].zmtp);
-        self->connections[i].up = zmtp_ready (self->connections[i].zmtp);
+        zmtp_process (self->connections[i].link.zmtp);
+        self->connections[i].up = zmtp_ready (self->connections[i].link.zmtp);
         self->connections[i].readable = true;
     }
 }
@@ -86,12 +92,12 @@ static void s_sleep (pipeline_t *self, uint64_t now_us, uint64_t until_us)
     struct timespec wait = {.tv_sec = (time_t) (wait_us / 1000000),
                             .tv_nsec = (long) (wait_us % 1000000) * 1000};
     for (size_t i = 0; i < self->connections_count; i++)
-        self->polled[i] = zmtp_pollfd (self->connections[i].zmtp);
+        self->polled[i] = zmtp_pollfd (self->connections[i].link.zmtp);
     if (ppoll (self->polled, self->connections_count, &wait, NULL) <= 0)
         return;
     for (size_t i = 0; i < self->connections_count; i++)
         if (self->polled[i].revents != 0) {
-            zmtp_process (self->connections[i].zmtp);
+            zmtp_process (self->connections[i].link.zmtp);
             self->connections[i].readable = true;
         }
 }
@@ -112,10 +118,10 @@ static int s_open_all (pipeline_t *self, const options_t *options, size_t connec
     while (rc == 0 && self->connections_count < total) {
         size_t i = self->connections_count++;
         bool curve = i % count < options->server_keys_count;
-        self->connections[i].zmtp =
-            zmtp_new (endpoints[i % count], curve ? options->certificate : NULL,
-                      curve ? options->server_keys[i % count].public_key : NULL);
-        rc = self->connections[i].zmtp ? 0 : -1;
+        link_t *link = &self->connections[i].link;
+        link_init (link, endpoints[i % count], curve ? options->certificate : NULL,
+                   curve ? options->server_keys[i % count].public_key : NULL);
+        rc = link_open (link);
     }
     free (endpoints);
     free (list);
@@ -159,14 +165,13 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
     self->patience_us = patience_ms * 1000ull;
     self->places_count = connections * depth;
     self->places = memory_new (self->places_count, sizeof *self->places);
-    for (size_t i = 0; i < self->places_count; i++)
-        buffer_init (&self->places[i].request, REQUEST_BYTES);
+    buffer_init (&self->buffer, REQUEST_BYTES);
     if (s_open_all (self, options, connections) != 0) {
         command_say ("\"%s\" is no list of endpoints: one looks like " OPTIONS_NODE,
                      options->endpoints);
         pipeline_destroy (&self);
     } else if (!s_connect (self, options->timeout_ms)) {
-        const char *why = zmtp_failure (self->connections[0].zmtp);
+        const char *why = zmtp_failure (self->connections[0].link.zmtp);
         command_say ("no_node: none of %s could be reached within %d ms%s%s", options->endpoints,
                      options->timeout_ms, why[0] ? ": " : "", why);
         pipeline_destroy (&self);
@@ -174,15 +179,43 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
     return self;
 }
 
+static bool s_is (const place_t *place, const char *op)
+{
+    return bytes_equal (place->request.op, bytes_text (op));
+}
+
+static bool s_writes (const place_t *place)
+{
+    return s_is (place, "put") || s_is (place, "delete") || s_is (place, "add") ||
+           s_is (place, "restore");
+}
+
+/*  Gives up all requests. Waits for the writes in flight, which a node may still carry out. */
+static void s_drain (pipeline_t *self)
+{
+    size_t flying = 0;
+    self->patience_us = 0;
+    for (place_t *place = self->places; place < self->places + self->places_count; place++)
+        if (place->phase == PLACE_FLYING && s_writes (place))
+            flying++;
+        else
+            place->phase = PLACE_FREE;
+    completion_t completion;
+    while (flying > 0 && pipeline_next (self, &completion, UINT64_MAX))
+        flying--;
+}
+
 void pipeline_destroy (pipeline_t **self_p)
 {
     pipeline_t *self = *self_p;
     if (!self)
         return;
+    s_drain (self);
     for (size_t i = 0; i < self->connections_count; i++)
-        zmtp_destroy (&self->connections[i].zmtp);
+        link_clear (&self->connections[i].link);
     for (size_t i = 0; i < self->places_count; i++)
-        buffer_clear (&self->places[i].request);
+        codec_clear (&request_schema, &self->places[i].request);
+    buffer_clear (&self->buffer);
     free (self->places);
     free (self->polled);
     free (self->connections);
@@ -209,32 +242,49 @@ static size_t s_choose (const pipeline_t *self, const place_t *place, uint64_t n
     return spare ? (size_t) (spare - self->connections) : own % self->connections_count;
 }
 
+/*  Sends the request with the time limits of this try. Returns false without a connection. */
+static bool s_transmit (pipeline_t *self, place_t *place, link_t *link, uint64_t now_us)
+{
+    bool timed = s_is (place, "restore") ? link->times_restores : s_writes (place);
+    envelope_limit (&place->request, timed, link, now_us / 1000, (now_us + self->try_us) / 1000);
+    buffer_trim (&self->buffer);
+    int rc = codec_encode (&request_schema, &place->request, &self->buffer);
+    assert (rc == 0); /* callers hold keys and values to their limits */
+    return zmtp_send (link->zmtp, buffer_view (&self->buffer)) == 0;
+}
+
 static void s_send (pipeline_t *self, place_t *place, uint64_t now_us)
 {
     place->connection = s_choose (self, place, now_us);
-    zmtp_t *zmtp = self->connections[place->connection].zmtp;
-    place->number = zmtp_number (zmtp);
-    bool sent = zmtp_send (zmtp, buffer_view (&place->request)) == 0;
-    place->phase = sent ? PLACE_FLYING : PLACE_DUE;
-    place->due_us = now_us + (sent ? self->try_us + GRACE_US : LOOK_US);
+    link_t *link = &self->connections[place->connection].link;
+    place->number = link_number (link);
+    place->sent_us = now_us;
+    bool held = s_is (place, "restore") ? !greeting_is_answered (link)
+                                        : s_writes (place) && greeting_is_due (link);
+    if (held && place->number != 0) {
+        greeting_send (link);
+        place->phase = PLACE_HELD;
+    } else
+        place->phase = !held && s_transmit (self, place, link, now_us) ? PLACE_FLYING : PLACE_DUE;
+    place->due_us = now_us + (place->phase != PLACE_DUE ? self->try_us + GRACE_US : LOOK_US);
 }
 
 void pipeline_start (pipeline_t *self, size_t number, request_t *request)
 {
     place_t *place = &self->places[number];
     assert (place->phase == PLACE_FREE);
-    uint8_t id[2 + 8] = {0xc4, 8}; /* a MessagePack bin */
+    uint8_t id[LINK_ID_BYTES] = {0xc4, 8}; /* a MessagePack bin */
     bytes_write_number (id + 2, ++place->turn, 4);
     bytes_write_number (id + 6, number, 4);
-    uint64_t timeout_ms = self->try_us / 1000;
     GIVE (request, request, id, bytes_view (id, sizeof id));
-    GIVE (request, request, timeout,
-          timeout_ms < LIMIT_TIMEOUT_MS ? (uint32_t) timeout_ms : LIMIT_TIMEOUT_MS);
-    buffer_trim (&place->request);
-    int rc = codec_encode (&request_schema, request, &place->request);
-    assert (rc == 0); /* callers hold keys and values to their limits */
+    codec_clear (&request_schema, &place->request);
+    codec_copy (&request_schema, request, &place->request);
+    if ((s_is (place, "put") || s_is (place, "delete")) && !HAS (request, request, put_id)) {
+        uint8_t put_id[CW_PUT_ID_BYTES];
+        cw_put_id (put_id);
+        GIVE (request, &place->request, put_id, bytes_copy (put_id, sizeof put_id));
+    }
     place->tries = 0;
-    place->get = bytes_equal (request->op, bytes_text ("get"));
     place->began_us = pipeline_now_us ();
     s_send (self, place, place->began_us);
 }
@@ -251,7 +301,8 @@ static bool s_is_transient (status_t status)
 /*  Whether all connections have reported the key as damaged, which is permanent. */
 static bool s_is_permanent (const pipeline_t *self, const place_t *place, status_t status)
 {
-    return status == STATUS_INTERNAL && place->get && place->tries + 1 >= self->connections_count;
+    return status == STATUS_INTERNAL && s_is (place, "get") &&
+           place->tries + 1 >= self->connections_count;
 }
 
 /*  Completes a place's request, or schedules a retry: at once if another connection is available.
@@ -288,6 +339,14 @@ static place_t *s_find (pipeline_t *self, bytes_t id)
     return present ? place : NULL;
 }
 
+/*  Sends the writes that have waited for this connection's greeting. */
+static void s_release (pipeline_t *self, const connection_t *connection)
+{
+    for (place_t *place = self->places; place < self->places + self->places_count; place++)
+        if (place->phase == PLACE_HELD && connection == &self->connections[place->connection])
+            s_send (self, place, pipeline_now_us ());
+}
+
 /*  Receives one message, and returns whether there was one. `completion->reply` is empty unless it
  *  completed a request. */
 static bool s_receive (pipeline_t *self, connection_t *connection, completion_t *completion)
@@ -295,10 +354,14 @@ static bool s_receive (pipeline_t *self, connection_t *connection, completion_t 
     *completion = (completion_t){0};
     bytes_t body;
     written_t head; /* has all fields that replies share */
-    int got = zmtp_receive (connection->zmtp, &body);
+    int got = zmtp_receive (connection->link.zmtp, &body);
     if (got <= 0 || codec_decode (&written_schema, body, &head, NULL) != 0)
         return got != 0;
     place_t *place = s_find (self, head.id);
+    if (!place && greeting_take (&connection->link, body))
+        s_release (self, connection);
+    else if (place && head.clock > 0 && connection == &self->connections[place->connection])
+        link_set_clock (&connection->link, head.clock, place->sent_us / 1000);
     char status[LIMIT_NAME_BYTES + 1];
     snprintf (status, sizeof status, "%.*s", (int) head.status.size,
               (const char *) head.status.data);
@@ -321,7 +384,7 @@ static bool s_scan_places (pipeline_t *self, completion_t *completion, uint64_t 
     while (self->looked < self->places_count) {
         place_t *place = &self->places[self->looked++];
         connection_t *connection = &self->connections[place->connection];
-        bool lost = place->phase == PLACE_FLYING && zmtp_number (connection->zmtp) != place->number;
+        bool lost = place->phase >= PLACE_HELD && link_number (&connection->link) != place->number;
         if (place->phase == PLACE_FREE || (place->due_us > now_us && !lost))
             continue;
         /* Allows the time of one more try, in case this process was delayed. The final status

@@ -4,6 +4,9 @@
  *  over connections to the given nodes. A call of libcartwheel waits for its reply, which is too
  *  slow for a benchmark, an export or an import. After a transient error, a request is retried on
  *  another connection.
+ *
+ *  Each try of a write carries `until`, so that no node carries it out after it was given up. Only
+ *  nodes before 0.5.0 get a `restore` without it, because they refuse it there.
  */
 #ifndef CARTWHEEL_PIPELINE_H
 #define CARTWHEEL_PIPELINE_H
@@ -32,11 +35,13 @@ uint64_t pipeline_now_us (void);
  *  and retries stop `patience_ms` after a request's start. */
 pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t depth,
                           unsigned patience_ms);
+/*  Waits for the writes in flight, one try's time at most. */
 void pipeline_destroy (pipeline_t **self_p);
 /*  connections * depth. */
 size_t pipeline_places (const pipeline_t *self);
 
-/*  Sends a request from a free place, and fills in its `id` and `timeout`. */
+/*  Sends a copy of the request from a free place, with `id`, `timeout` and `until`. A put or delete
+ *  without a `put_id` gets one. */
 void pipeline_start (pipeline_t *self, size_t place, request_t *request);
 /*  Waits until `until_us` for a request to complete. Returns whether one did. */
 bool pipeline_next (pipeline_t *self, completion_t *completion, uint64_t until_us);

@@ -27,6 +27,7 @@ void report_ping (coordinator_t *self, operation_t *operation, effects_t *effect
     GIVE (pong, &pong, version, bytes_text (self->version));
     GIVE (pong, &pong, protocol, PROTOCOL);
     GIVE (pong, &pong, value_limit, self->settings.value_bytes);
+    GIVE (pong, &pong, clock, self->stepped_us / 1000);
     REPLY (self, operation, pong, &pong, STATUS_OK, effects);
 }
 

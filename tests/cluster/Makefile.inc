@@ -35,6 +35,7 @@ cluster_tests = \
 	%D%/test_kill_all.py \
 	%D%/test_large.py \
 	%D%/test_lasting.py \
+	%D%/test_late_writes.py \
 	%D%/test_latest.py \
 	%D%/test_monitor.py \
 	%D%/test_moves.py \

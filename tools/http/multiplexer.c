@@ -8,6 +8,7 @@
 
 #include "client/data.h"
 #include "client/envelope.h"
+#include "client/greeting.h"
 #include "client/value_limit.h"
 #include "client/node_order.h"
 #include "messages/memory.h"
@@ -141,6 +142,10 @@ static int s_send (multiplexer_t *self, order_t *order)
     if (!self->free_count || order->call.value.size >= VALUE_LIMIT_LEAST_BYTES ||
         !link_connected (link) || data_check (client, &order->call) != CW_OK)
         return -1;
+    if (order->call.op != CW_GET && greeting_is_due (link)) {
+        greeting_send (link);
+        return -1;
+    }
     uint32_t number = self->free[self->free_count - 1];
     place_t *place = &self->places[number];
     uint64_t try_ms = 1 + (uint64_t) order->call.options.timeout_ms / 2;
@@ -216,8 +221,10 @@ static bool s_goes_on (const multiplexer_t *self, cw_status_t status, bool write
 static void s_take (multiplexer_t *self, size_t node, bytes_t frame)
 {
     place_t *place = s_find (self, frame);
-    if (!place) /* the reply to an abandoned try */
+    if (!place) { /* the reply to a greeting, or to an abandoned try */
+        greeting_take (&self->client->links[node], frame);
         return;
+    }
     order_t *order = s_land (self, place);
     cw_call_t *call = &order->call;
     char message[CALL_MESSAGE_CHARS] = "";

@@ -93,12 +93,9 @@ static bool s_put (loader_t *self, job_t *job, const entry_t *entry)
         return false;
     }
     uint64_t ttl_s = entry->expires_ms ? (entry->expires_ms - now_ms + 999) / 1000 : entry->ttl_s;
-    uint8_t put_id[CW_PUT_ID_BYTES];
-    cw_put_id (put_id);
     request_t request = {0};
     GIVE (request, &request, value, bytes_lend (entry->value));
     GIVE (request, &request, context, bytes_lend (job->target.context));
-    GIVE (request, &request, put_id, bytes_view (put_id, sizeof put_id));
     if (ttl_s > 0)
         GIVE (request, &request, ttl, ttl_s < LIMIT_TTL_S ? (uint32_t) ttl_s : LIMIT_TTL_S);
     s_send (self, job, STEP_PUT, &request);
