@@ -401,3 +401,18 @@ int context_open (bytes_t bytes, uint64_t key_hash, context_t *self, seen_times_
     *seen = (seen_times_t){.hlc = blob.hlc, .hidden = blob.hidden, .fields = blob.fields};
     return 0;
 }
+
+bytes_t context_dot_as_id (dot_t dot)
+{
+    uint8_t id[LIMIT_PUT_ID_BYTES];
+    bytes_write_number (id, dot.actor, 8);
+    bytes_write_number (id + 8, dot.counter, 8);
+    return bytes_copy (id, sizeof id);
+}
+
+dot_t context_id_as_dot (bytes_t put_id)
+{
+    if (put_id.size != LIMIT_PUT_ID_BYTES)
+        return (dot_t){0};
+    return (dot_t){bytes_read_number (put_id.data, 8), bytes_read_number (put_id.data + 8, 8)};
+}

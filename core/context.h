@@ -23,6 +23,11 @@
 /*  Order of dots: by actor, then by counter. Returns <0, 0 or >0. */
 int context_compare_dots (dot_t a, dot_t b);
 
+/*  A dot as a put_id, by which one version refers to another; the caller owns it. */
+bytes_t context_dot_as_id (dot_t dot);
+/*  The reverse. The put_id of a client gives a dot of an unknown actor; an empty one gives 0. */
+dot_t context_id_as_dot (bytes_t put_id);
+
 /*  The position of a dot in a sorted list, or -1. */
 ptrdiff_t context_find_dot (const dot_list_t *list, dot_t dot);
 

@@ -48,33 +48,42 @@ static bool s_is_replaced (const sibling_t *sibling, const addition_t *addition)
     return s_is_of (sibling, addition->field) && sibling->dot.actor == addition->dot.actor;
 }
 
-/*  The new share, with a value of its own. */
-static sibling_t s_share (const addition_t *addition, int64_t sum)
+sibling_t share_make (const addition_t *addition, dot_t origin)
 {
     uint8_t value[SHARE_BYTES];
-    bytes_write_number (value, (uint64_t) sum, sizeof value);
+    bytes_write_number (value, (uint64_t) addition->amount, sizeof value);
     return (sibling_t){.dot = addition->dot,
+                       .put_id = context_dot_as_id (origin),
                        .hlc = addition->hlc,
                        .flags = SIBLING_SHARE,
                        .value = bytes_copy (value, sizeof value),
                        .field = bytes_lend (addition->field)};
 }
 
+dot_t share_origin (const sibling_t *share)
+{
+    return share->put_id.size > 0 ? context_id_as_dot (share->put_id)
+                                  : (dot_t){.actor = share->dot.actor};
+}
+
 bool share_add (const object_t *local, const addition_t *addition, object_t *result)
 {
-    int64_t sum = addition->amount;
+    addition_t total = *addition;
+    dot_t origin = addition->dot;
     memset (result, 0, sizeof *result);
     for (size_t i = 0; i < local->siblings.count; i++)
-        if (s_is_replaced (&local->siblings.items[i], addition))
-            share_take (&local->siblings.items[i], &sum);
-    if (sum > LIMIT_COUNT_MOST || sum < -LIMIT_COUNT_MOST)
+        if (s_is_replaced (&local->siblings.items[i], addition)) {
+            share_take (&local->siblings.items[i], &total.amount);
+            origin = share_origin (&local->siblings.items[i]);
+        }
+    if (total.amount > LIMIT_COUNT_MOST || total.amount < -LIMIT_COUNT_MOST)
         return false;
     sibling_list_t *siblings = &result->siblings;
     siblings->items = memory_new (local->siblings.count + 1, sizeof *siblings->items);
     for (size_t i = 0; i < local->siblings.count; i++)
         if (!s_is_replaced (&local->siblings.items[i], addition))
             siblings->items[siblings->count++] = object_lend (&local->siblings.items[i]);
-    object_insert (siblings, s_share (addition, sum));
+    object_insert (siblings, share_make (&total, origin));
     codec_copy (&context_schema, &local->context, &result->context);
     context_add (&result->context, addition->dot);
     return true;

@@ -5,6 +5,10 @@
  *  So shares merge like all siblings do: of two shares of one actor the later covers the earlier,
  *  and nothing is added twice. This is a PN-counter (Shapiro et al. 2011) whose entries are dotted
  *  versions.
+ *
+ *  A share's put_id is its *origin*: the dot of its first add. After a delete, the actor's next
+ *  share has another origin. So an import can tell a share that has grown from one that has begun
+ *  again, and knows a share that it has restored under a new dot.
  */
 #ifndef CARTWHEEL_SHARE_H
 #define CARTWHEEL_SHARE_H
@@ -21,6 +25,13 @@ typedef struct {
 /*  Adds to the share of the dot's actor. The result lends from both arguments. Returns false, with
  *  an empty result, if the share would be beyond LIMIT_COUNT_MOST. */
 bool share_add (const object_t *local, const addition_t *addition, object_t *result);
+
+/*  A share with the dot, time and field of `addition`, and its amount as the whole sum. It owns its
+ *  value and its put_id. */
+sibling_t share_make (const addition_t *addition, dot_t origin);
+
+/*  The share's origin. Release 0.4.0 records none: the counter is then 0. */
+dot_t share_origin (const sibling_t *share);
 
 /*  The count of a field, or the key's own. Returns whether anything was counted there. */
 bool share_sum (const object_t *object, bytes_t field, int64_t *sum);

@@ -107,3 +107,23 @@ Test (share, of_another_size_is_no_sound_state)
     cr_assert_eq (object_decode (state, &decoded), -1);
     bytes_clear (&state);
 }
+
+/*  Else an import could not tell whether the share still has the adds of an older one. */
+Test (share, keeps_its_origin_until_it_is_deleted)
+{
+    bytes_t state = {0};
+    object_t object;
+    for (uint64_t counter = 3; counter <= 5; counter++)
+        s_add (&state, (dot_t){7, counter}, "", 1);
+    cr_assert_eq (object_decode (state, &object), 0);
+    cr_assert_eq (context_compare_dots (share_origin (object.siblings.items), (dot_t){7, 3}), 0);
+    bytes_t tombstone = object_encode (&(object_t){.context = object.context});
+    object_clear (&object);
+    s_merge (&state, tombstone);
+    s_add (&state, (dot_t){7, 6}, "", 1);
+    cr_assert_eq (object_decode (state, &object), 0);
+    cr_assert_eq (context_compare_dots (share_origin (object.siblings.items), (dot_t){7, 6}), 0);
+    object_clear (&object);
+    bytes_clear (&tombstone);
+    bytes_clear (&state);
+}
