@@ -580,3 +580,19 @@ bool object_delete_field (const object_t *local, const context_t *context, bytes
     return result->siblings.count != local->siblings.count ||
            !context_includes (&local->context, &result->context);
 }
+
+void object_adapt (object_t *object, bool latest)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        sibling_t sibling = object->siblings.items[i];
+        if ((sibling.flags & SIBLING_DAMAGED) || (!latest && (sibling.flags & SIBLING_DELETED)))
+            continue;
+        bool wins = latest && !(sibling.flags & SIBLING_SHARE) && sibling.field.size == 0;
+        sibling.flags =
+            (uint8_t) (wins ? sibling.flags | SIBLING_LATEST : sibling.flags & ~SIBLING_LATEST);
+        object->siblings.items[kept++] = sibling;
+    }
+    object->siblings.count = kept;
+    s_keep_latest (&object->siblings);
+}

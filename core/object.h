@@ -58,6 +58,10 @@ void object_insert (sibling_list_t *siblings, sibling_t sibling);
  *  Commutative, associative and idempotent. */
 void object_merge (const object_t *a, const object_t *b, object_t *result);
 
+/*  Adapts a decoded state of another cluster to this one's policy; `latest`: last-write-wins. Drops
+ *  the marks of damaged records. */
+void object_adapt (object_t *object, bool latest);
+
 /*  Makes the substitute for an unreadable record that has no other copy. Its one sibling has
  *  SIBLING_DAMAGED and holds the record's bytes, up to the size of a value. It counts neither as a
  *  value nor as an absence. It is replicated and merged like any state, and every put or delete

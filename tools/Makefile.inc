@@ -59,6 +59,7 @@ cartwheel_SOURCES = \
 	%D%/config_folder.c %D%/config_folder.h \
 	%D%/connect.c %D%/connect.h \
 	%D%/descriptors.c %D%/descriptors.h \
+	%D%/draft.c %D%/draft.h \
 	%D%/event.c %D%/event.h \
 	%D%/health.c %D%/health.h \
 	%D%/http_server.c %D%/http_server.h \

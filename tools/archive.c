@@ -5,6 +5,7 @@
 #include <time.h>
 #include <xxhash.h>
 
+#include "core/bytes_map.h"
 #include "messages/memory.h"
 
 #define VERSION 1u
@@ -63,39 +64,6 @@ static uint64_t s_wall_ms (void)
     return (uint64_t) now.tv_sec * 1000 + (uint64_t) now.tv_nsec / 1000000;
 }
 
-bool archived_ttl (const archived_t *archived, size_t value, uint32_t *ttl)
-{
-    const descent_list_t *versions = &archived->record.versions;
-    uint64_t last_ms = 0, now_ms = s_wall_ms ();
-    bool share = false;
-    *ttl = 0;
-    for (size_t i = 0; i < versions->count; i++) {
-        const descent_t *version = &versions->items[i];
-        if (version->value != value || (version->flags & SIBLING_DELETED))
-            continue;
-        share = share || (version->flags & SIBLING_SHARE);
-        if (version->flags & SIBLING_SHARE)
-            continue;
-        if (version->ends == 0)
-            return true;
-        last_ms = version->ends > last_ms ? version->ends : last_ms;
-    }
-    if (last_ms == 0)
-        return !share;
-    uint64_t left_s = last_ms > now_ms ? (last_ms - now_ms + 999) / 1000 : 0;
-    *ttl = left_s < LIMIT_TTL_S ? (uint32_t) left_s : LIMIT_TTL_S;
-    return left_s > 0;
-}
-
-bytes_t archived_field (const archived_t *archived, size_t value)
-{
-    const descent_list_t *versions = &archived->record.versions;
-    for (size_t i = 0; i < versions->count; i++)
-        if (versions->items[i].value == value && !(versions->items[i].flags & SIBLING_DELETED))
-            return versions->items[i].field;
-    return bytes_view (NULL, 0);
-}
-
 int archive_create (archive_t *self, FILE *file, bytes_t cluster, bytes_t node)
 {
     *self = (archive_t){.file = file};
@@ -109,18 +77,18 @@ int archive_create (archive_t *self, FILE *file, bytes_t cluster, bytes_t node)
     return s_write (self, &record);
 }
 
-/*  Returns the index of a sibling's value in the list. Equal values of a field share an entry. */
-static uint32_t s_place (value_list_t *values, const descent_list_t *versions,
-                         const sibling_t *sibling)
+/*  Returns the index of a sibling's value in the list. Equal values of a field share an entry.
+ *  `last` is 1 more than the index of the field's latest entry, or 0; `before` has the same for the
+ *  entry before each one. */
+static uint32_t s_place (value_list_t *values, uint32_t *before, uint32_t *last, bytes_t value)
 {
-    for (size_t i = 0; i < versions->count; i++) {
-        const descent_t *other = &versions->items[i];
-        if (!(other->flags & SIBLING_DELETED) && bytes_equal (other->field, sibling->field) &&
-            bytes_equal (values->items[other->value].bytes, sibling->value))
-            return other->value;
-    }
-    values->items[values->count].bytes = bytes_lend (sibling->value);
-    return (uint32_t) values->count++;
+    for (uint32_t other = *last; other > 0; other = before[other - 1])
+        if (bytes_equal (values->items[other - 1].bytes, value))
+            return other - 1;
+    before[values->count] = *last;
+    values->items[values->count++].bytes = bytes_lend (value);
+    *last = (uint32_t) values->count;
+    return *last - 1;
 }
 
 /*  Splits the siblings into values and version data. The caller frees both lists, which point into
@@ -130,12 +98,16 @@ static void s_take_apart (const object_t *object, value_list_t *values, descent_
     size_t count = object->siblings.count;
     *values = (value_list_t){.items = memory_new (count, sizeof *values->items)};
     *versions = (descent_list_t){.items = memory_new (count, sizeof *versions->items)};
+    uint32_t *before = memory_new (count, sizeof *before);
+    bytes_map_t fields;
+    bytes_map_init (&fields, count);
     for (size_t i = 0; i < count; i++) {
         const sibling_t *sibling = &object->siblings.items[i];
         if (sibling->flags & SIBLING_DAMAGED)
             continue;
         bool deleted = sibling->flags & SIBLING_DELETED;
-        uint32_t place = deleted ? 0 : s_place (values, versions, sibling);
+        uint32_t *last = bytes_map_add (&fields, sibling->field, 0);
+        uint32_t place = deleted ? 0 : s_place (values, before, last, sibling->value);
         versions->items[versions->count++] = (descent_t){.dot = sibling->dot,
                                                          .put_id = bytes_lend (sibling->put_id),
                                                          .hlc = sibling->hlc,
@@ -144,6 +116,8 @@ static void s_take_apart (const object_t *object, value_list_t *values, descent_
                                                          .ends = sibling->ends,
                                                          .field = bytes_lend (sibling->field)};
     }
+    bytes_map_clear (&fields);
+    free (before);
 }
 
 /*  Writes a key's record, together with the pending deleted keys. */

@@ -52,11 +52,6 @@ int archive_open (archive_t *self, FILE *file, const char **why);
  *  `why` is set as by archive_open. */
 archive_found_t archive_next (archive_t *self, archived_t *archived, const char **why);
 void archived_clear (archived_t *archived);
-/*  Gets the seconds until a value expires; 0: never. Returns false if it has expired, or if it is a
- *  share of a count. */
-bool archived_ttl (const archived_t *archived, size_t value, uint32_t *ttl);
-/*  The field that a value belongs to; empty for the key's own value. */
-bytes_t archived_field (const archived_t *archived, size_t value);
 
 void archive_clear (archive_t *self);
 

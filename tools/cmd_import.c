@@ -1,8 +1,7 @@
 /*  cmd_import.c - `cartwheel import FILE`: merges an export into the cluster.
  *
- *  Each key is first read with its versions, and import_plan.h decides which versions to restore.
- *  Revived values are put without a context, so they replace nothing. Their put_id is derived from
- *  key and value, so a retry adds no second version.
+ *  Each key is first read with its versions, and import_plan.h decides which states to restore. A
+ *  restore is a merge, so a retry changes nothing.
  */
 #include <errno.h>
 #include <inttypes.h>
@@ -10,11 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include <xxhash.h>
 
 #include "archive.h"
 #include "command.h"
-#include "core/hash.h"
 #include "pipeline.h"
 #include "key.h"
 #include "messages/memory.h"
@@ -22,19 +19,21 @@
 #include "print.h"
 #include "import_plan.h"
 #include "text/text_import.h"
+#include "text/timestamp.h"
 
 #define CONNECTIONS 4u
 #define DEPTH 16u
 #define PLACES (CONNECTIONS * DEPTH)
-#define REFUSED_SHOWN 10u
 
-/*  A key's import: a get, then the restores, then a put for each revived value. */
+/*  A key's import: a get, then the restores. */
 typedef struct {
     archived_t archived;
     bool read;
+    bool damaged; /* the get has failed; the key is read again when it has the file's values */
+    bool reread;
     import_plan_t plan;
-    size_t state; /* index of the state that is being restored, or is next */
-    size_t value; /* index of the value that is being put, or is next */
+    size_t siblings_limit; /* that the plan keeps to */
+    size_t part;           /* index of the state that is being restored, or is next */
 } job_t;
 
 typedef struct {
@@ -46,14 +45,14 @@ typedef struct {
     job_t jobs[PLACES];
     size_t idle[PLACES];
     size_t idle_count;
-    bool revive;      /* replaced and deleted values are put anew */
+    import_rules_t rules;
     bool found;       /* the file has a selected key */
     uint64_t done;    /* keys */
     uint64_t written; /* values */
     uint64_t alone;   /* keys for which nothing was written */
     uint64_t newer;   /* how many of those are newer in the cluster */
     uint64_t deleted; /* keys that the file's tombstones deleted */
-    uint64_t refused; /* keys that the cluster refused */
+    uint64_t refused; /* keys that are not restored, or not in full */
 } import_t;
 
 /* ---- requests ---- */
@@ -61,6 +60,7 @@ typedef struct {
 static void s_get (import_t *self, size_t place)
 {
     request_t request = {0};
+    self->jobs[place].read = false;
     GIVE (request, &request, op, bytes_text ("get"));
     GIVE (request, &request, key, self->jobs[place].archived.record.key);
     GIVE (request, &request, whole, true);
@@ -69,46 +69,18 @@ static void s_get (import_t *self, size_t place)
     pipeline_start (self->pipeline, place, &request);
 }
 
-static void s_write (import_t *self, size_t place, request_t *request)
-{
-    GIVE (request, request, key, self->jobs[place].archived.record.key);
-    if (self->options->w)
-        GIVE (request, request, w, self->options->w);
-    if (self->options->strict)
-        GIVE (request, request, strict, true);
-    pipeline_start (self->pipeline, place, request);
-}
-
 static void s_restore (import_t *self, size_t place)
 {
     const job_t *job = &self->jobs[place];
     request_t request = {0};
     GIVE (request, &request, op, bytes_text ("restore"));
-    GIVE (request, &request, object, bytes_lend (job->plan.states[job->state]));
-    s_write (self, place, &request);
-}
-
-static void s_put (import_t *self, size_t place)
-{
-    const job_t *job = &self->jobs[place];
-    bytes_t key = job->archived.record.key;
-    bytes_t value = job->archived.record.values.items[job->value].bytes;
-    XXH128_canonical_t put_id;
-    XXH128_canonicalFromHash (&put_id,
-                              XXH3_128bits_withSeed (value.data, value.size, hash_bytes (key)));
-    request_t request = {0};
-    GIVE (request, &request, op, bytes_text ("put"));
-    GIVE (request, &request, value, value);
-    GIVE (request, &request, put_id, bytes_view (put_id.digest, sizeof put_id.digest));
-    uint32_t ttl = 0;
-    if (!archived_ttl (&job->archived, job->value, &ttl))
-        ttl = 1; /* the value has expired since it was chosen */
-    if (ttl > 0)
-        GIVE (request, &request, ttl, ttl);
-    bytes_t field = archived_field (&job->archived, job->value);
-    if (field.size > 0)
-        GIVE (request, &request, field, bytes_lend (field));
-    s_write (self, place, &request);
+    GIVE (request, &request, key, job->archived.record.key);
+    GIVE (request, &request, object, bytes_lend (job->plan.parts.items[job->part]));
+    if (self->options->w)
+        GIVE (request, &request, w, self->options->w);
+    if (self->options->strict)
+        GIVE (request, &request, strict, true);
+    pipeline_start (self->pipeline, place, &request);
 }
 
 /* ---- replies ---- */
@@ -128,76 +100,85 @@ static void s_arrive (import_t *self, size_t place)
     progress_bar_show (&self->progress, self->done);
 }
 
-/*  Counts a key's outcome. */
+/*  Names a key, or its field, and what went wrong with it. */
+static void s_name (import_t *self, bytes_t key, bytes_t field, status_t status, const char *why)
+{
+    char *key_name = key_print (key), *field_name = key_print (field);
+    progress_bar_break (&self->progress);
+    command_say ("%s%sthe key %.1024s%s%.512s: %s", status == STATUS_OK ? "" : status_name (status),
+                 status == STATUS_OK ? "" : ": ", key_name, field.size ? ", field " : "",
+                 field_name, why);
+    free (field_name);
+    free (key_name);
+}
+
+/*  Counts a key's outcome, and names what it lacks. */
 static void s_note (import_t *self, const job_t *job)
 {
     const import_plan_t *plan = &job->plan;
-    size_t count = job->archived.record.values.count;
-    uint64_t written = plan->gained;
-    for (size_t i = 0; i < count; i++)
-        written += plan->put[i];
-    self->written += written;
+    for (size_t i = 0; i < plan->losses_count; i++)
+        s_name (self, job->archived.record.key, plan->losses[i].field, plan->losses[i].status,
+                plan->losses[i].why);
+    bool alone = job->archived.record.values.count > 0 && plan->gained == 0 &&
+                 plan->losses_count == 0 && !job->damaged;
+    self->written += plan->gained;
     self->deleted += plan->deletes;
-    self->alone += count > 0 && written == 0;
-    self->newer += count > 0 && written == 0 && plan->newer;
+    self->refused += plan->losses_count > 0;
+    self->alone += alone;
+    self->newer += alone && plan->newer;
 }
 
-/*  Sends the key's next write, or completes the key. */
+/*  Sends the key's next request, or completes the key. */
 static void s_go_on (import_t *self, size_t place)
 {
     job_t *job = &self->jobs[place];
-    size_t count = job->archived.record.values.count;
-    if (job->state < job->plan.states_count) {
+    if (job->part < job->plan.parts.count)
         s_restore (self, place);
-        return;
-    }
-    while (job->value < count && !job->plan.put[job->value])
-        job->value++;
-    if (job->value < count)
-        s_put (self, place);
-    else {
+    else if (job->damaged && !job->reread && job->plan.gained > 0) {
+        job->reread = true; /* the second plan removes the mark of the damage */
+        self->written += job->plan.gained;
+        s_get (self, place);
+    } else {
         s_note (self, job);
         s_arrive (self, place);
     }
 }
 
-/*  Finds out what the cluster lacks. */
+/*  Finds out what the cluster lacks. A key that it cannot read lacks everything. */
 static command_exit_t s_compare (import_t *self, job_t *job, const completion_t *completion)
 {
-    got_t got;
+    got_t got = {0};
+    bool damaged = completion->status == STATUS_INTERNAL;
+    if (!damaged && codec_decode (&got_schema, completion->reply, &got, NULL) != 0)
+        return command_fail_reply ("values that are none");
+    import_plan_clear (&job->plan);
     job->read = true;
-    if (completion->status == STATUS_INTERNAL)
-        import_plan_replace (&job->archived, &job->plan);
-    else {
-        if (codec_decode (&got_schema, completion->reply, &got, NULL) != 0)
-            return command_fail_reply ("values that are none");
-        int rc = HAS (got, &got, object)
-                     ? import_plan_make (&job->archived, got.object, self->revive, &job->plan)
-                     : -1;
-        codec_clear (&got_schema, &got);
-        if (rc != 0)
-            return command_fail_reply ("a key's state that is none");
-    }
-    return COMMAND_DONE;
+    job->damaged = job->damaged || damaged;
+    job->part = 0;
+    job->siblings_limit = self->rules.limits.siblings_count;
+    import_rules_t rules = self->rules;
+    rules.wall_ms = timestamp_now_ms ();
+    rules.revive = rules.revive || job->damaged;
+    int rc = damaged || HAS (got, &got, object)
+                 ? import_plan_make (&job->archived, got.object, rules, &job->plan)
+                 : -1;
+    codec_clear (&got_schema, &got);
+    return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state that is none");
 }
 
 /*  Reports an error of one key, or of the import. An error of one key does not stop the others. */
 static command_exit_t s_refuse (import_t *self, const completion_t *completion)
 {
-    bytes_t key = self->jobs[completion->place].archived.record.key;
-    char *why = memory_text (completion->message.data, completion->message.size);
-    char *name = key_print (key);
+    const job_t *job = &self->jobs[completion->place];
     status_t status = completion->status;
-    bool alone = status == STATUS_TOO_LARGE || status == STATUS_TOO_MANY_SIBLINGS;
-    if (!alone || self->refused < REFUSED_SHOWN) {
-        progress_bar_break (&self->progress);
-        command_say ("%s: the key %.100s: %s", status_name (status), name, why);
-    }
-    free (name);
+    char *why = memory_text (completion->message.data, completion->message.size);
+    s_name (self, job->archived.record.key, bytes_view (NULL, 0), status, why);
     free (why);
-    if (status == STATUS_BAD_REQUEST && !self->jobs[completion->place].read)
+    if (status == STATUS_BAD_REQUEST && !job->read)
         command_say ("a node that is older than this program knows no versions; upgrade it, name "
                      "others with --node, or import with its own `cartwheel`");
+    bool alone = status == STATUS_TOO_LARGE || status == STATUS_TOO_MANY_SIBLINGS ||
+                 status == (job->read ? STATUS_BAD_REQUEST : STATUS_INTERNAL);
     if (!alone)
         return status == STATUS_TIMEOUT || status == STATUS_UNKNOWN ? COMMAND_LATE
                                                                     : COMMAND_REFUSED;
@@ -209,16 +190,20 @@ static command_exit_t s_refuse (import_t *self, const completion_t *completion)
 static command_exit_t s_take (import_t *self, const completion_t *completion)
 {
     job_t *job = &self->jobs[completion->place];
-    bool damaged = !job->read && completion->status == STATUS_INTERNAL;
-    if (completion->status != STATUS_OK && completion->status != STATUS_NOT_FOUND && !damaged)
+    status_t status = completion->status;
+    draft_limits_learn (&self->rules.limits, status, completion->message);
+    if (status == STATUS_TOO_MANY_SIBLINGS &&
+        self->rules.limits.siblings_count < job->siblings_limit) {
+        s_get (self, completion->place);
+        return COMMAND_DONE;
+    }
+    bool damaged = !job->read && !job->reread && status == STATUS_INTERNAL;
+    if (status != STATUS_OK && status != STATUS_NOT_FOUND && !damaged)
         return s_refuse (self, completion);
-    if (!job->read) {
-        if (s_compare (self, job, completion) != COMMAND_DONE)
-            return COMMAND_REFUSED;
-    } else if (job->state < job->plan.states_count)
-        job->state++;
-    else
-        job->value++;
+    if (job->read)
+        job->part++;
+    else if (s_compare (self, job, completion) != COMMAND_DONE)
+        return COMMAND_REFUSED;
     s_go_on (self, completion->place);
     return COMMAND_DONE;
 }
@@ -252,16 +237,15 @@ static command_exit_t s_check (import_t *self, FILE *file, uint64_t *keys)
 /*  Skips a key with a field from a newer release, which the import would lose. */
 static void s_refuse_unknown_field (import_t *self, const archived_t *archived)
 {
-    if (self->refused++ < REFUSED_SHOWN) {
-        char *name = key_print (archived->record.key);
-        char *field = print_text (archived->unknown_field, false);
-        progress_bar_break (&self->progress);
-        command_say ("the key %.100s: the file has its `%.100s`, which this version does not know "
-                     "and would lose; import it with the version that wrote the file",
-                     name, field);
-        free (field);
-        free (name);
-    }
+    char *field = print_text (archived->unknown_field, false);
+    char *why =
+        print_format ("the file has its `%.100s`, which this version does not know and would "
+                      "lose; import it with the version that wrote the file",
+                      field);
+    s_name (self, archived->record.key, bytes_view (NULL, 0), STATUS_OK, why);
+    free (why);
+    free (field);
+    self->refused++;
     self->done++;
 }
 
@@ -304,6 +288,20 @@ static command_exit_t s_import (import_t *self)
     return result == COMMAND_DONE && why ? s_fail_file (self, why) : result;
 }
 
+static command_exit_t s_ask_limits (import_t *self, cw_client_t *client)
+{
+    cw_reply_t reply = {0};
+    pong_t pong;
+    command_exit_t result =
+        command_decode (client, cw_ping (client, &reply), &reply, &pong_schema, &pong);
+    if (result == COMMAND_DONE) {
+        self->rules.limits = draft_limits (&pong);
+        codec_clear (&pong_schema, &pong);
+    }
+    cw_reply_clear (&reply);
+    return result;
+}
+
 static command_exit_t s_begin (import_t *self, FILE *file)
 {
     const char *why;
@@ -320,7 +318,7 @@ static command_exit_t s_begin (import_t *self, FILE *file)
         self->idle[self->idle_count++] = i;
     /* A cluster's export restores old values. Exports of single nodes are merged, so that the
      * newest version wins. */
-    self->revive = self->options->revive || !(self->archive.partial || self->options->merge);
+    self->rules.revive = self->options->revive || !(self->archive.partial || self->options->merge);
     progress_bar_begin (&self->progress, "importing", (size_t) keys);
     return COMMAND_DONE;
 }
@@ -338,7 +336,7 @@ static void s_tell (const import_t *self)
     if (self->newer) {
         free (keys);
         keys = print_count (self->newer, "key");
-        command_say (self->revive
+        command_say (self->rules.revive
                          ? "%s left alone: the cluster has newer values, and the last write wins"
                          : "%s left alone: replaced or deleted since; with --revive the file's "
                            "values come back",
@@ -359,7 +357,9 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
     import_t *self = memory_new (1, sizeof *self);
     self->options = options;
     self->name = name;
-    command_exit_t result = s_begin (self, file);
+    command_exit_t result = s_ask_limits (self, client);
+    if (result == COMMAND_DONE)
+        result = s_begin (self, file);
     if (result == COMMAND_DONE) {
         result = s_import (self);
         progress_bar_break (&self->progress);
@@ -416,6 +416,8 @@ const command_t command_import = {
         "anything is written;\n"
         "from a pipe that is only seen when it comes. What fails is tried again for ten times "
         "--timeout.\n"
+        "Fields and counts come back too, each once. What cannot be restored is named: then the "
+        "exit status is 3.\n"
         "\n"
         "JSON Lines and CSV replace the values and counts that they name. FILE may be left out.\n"
         "  --json-lines     one object a line: {\"key\":\"cart\",\"value\":\"milk\"}. Other "

@@ -1,169 +1,387 @@
 /*  import_plan.c - see import_plan.h. */
 #include "import_plan.h"
 
-#include <assert.h>
 #include <stdlib.h>
 
+#include "actors/coordinator/values.h"
+#include "core/hlc.h"
+#include "core/share.h"
 #include "messages/memory.h"
+
+static const char s_large[] = "a value is larger than limits/value; raise that, and import again";
+static const char s_wide[] = "the key has 1000 fields; remove some, and import again";
+static const char s_crowded[] = "one more value is beyond limits/siblings, or 4 times "
+                                "limits/value; merge or delete some, and import again";
+static const char s_huge[] = "its versions are more than a record may hold; delete the key, and "
+                             "import again";
+static const char s_unclear[] =
+    "the count has fallen since the export, and release 0.4.0 has not recorded whether by adds or "
+    "by a delete; to get the file's count, delete this one and import again";
+
+/*  One key. The three states are drafts so that their fields can be looked up. */
+typedef struct {
+    import_rules_t rules;
+    bool versioned; /* the file has versions */
+    draft_t present;
+    draft_t filed;
+    draft_t next; /* begins as the merge of the two */
+    import_plan_t *plan;
+} planner_t;
+
+/*  One field of the key, in each of these states. */
+typedef struct {
+    bytes_t name;
+    object_t present, filed, merged;
+    size_t siblings; /* in the next state */
+} sides_t;
 
 void import_plan_clear (import_plan_t *self)
 {
-    for (size_t i = 0; i < self->states_count; i++)
-        bytes_clear (&self->states[i]);
-    free (self->states);
-    free (self->put);
+    for (size_t i = 0; i < self->losses_count; i++)
+        bytes_clear (&self->losses[i].field);
+    free (self->losses);
+    draft_parts_clear (&self->parts);
     *self = (import_plan_t){0};
 }
 
-static bool s_is_latest (const object_t *object)
+/*  Notes a loss, once for each field and reason. */
+static void s_lose (import_plan_t *self, bytes_t field, status_t status, const char *why)
 {
-    for (size_t i = 0; i < object->siblings.count; i++)
-        if (object->siblings.items[i].flags & SIBLING_LATEST)
-            return true;
-    return false;
-}
-
-/*  Whether the sibling's version is one of the object's. */
-static bool s_has_version (const object_t *object, const sibling_t *sibling)
-{
-    for (size_t i = 0; i < object->siblings.count; i++)
-        if (context_compare_dots (object->siblings.items[i].dot, sibling->dot) == 0)
-            return true;
-    return false;
-}
-
-static bool s_has_value (const object_t *object, bytes_t field, bytes_t value)
-{
-    for (size_t i = 0; i < object->siblings.count; i++)
-        if (!(object->siblings.items[i].flags &
-              (SIBLING_DELETED | SIBLING_DAMAGED | SIBLING_SHARE)) &&
-            bytes_equal (object->siblings.items[i].field, field) &&
-            bytes_equal (object->siblings.items[i].value, value))
-            return true;
-    return false;
-}
-
-/*  Adapts the file's siblings to the conflict policy that the cluster's siblings show. The node
- *  does the same (actors/coordinator/restore.c). */
-static void s_adapt (const object_t *present, object_t *filed)
-{
-    if (object_versions (present, bytes_view (NULL, 0)) == 0) /* no sibling shows the policy */
+    const import_loss_t *last = self->losses_count ? &self->losses[self->losses_count - 1] : NULL;
+    if (last && last->why == why && bytes_equal (last->field, field))
         return;
+    self->losses = memory_grow (self->losses, self->losses_count, sizeof *self->losses);
+    self->losses[self->losses_count++] =
+        (import_loss_t){.field = bytes_copy (field.data, field.size), .why = why, .status = status};
+}
+
+/*  Whether the cluster's limits allow one more version. If not, notes the loss. */
+static bool s_has_room (planner_t *self, bytes_t field, size_t siblings, uint64_t bytes)
+{
+    status_t status = draft_check (&self->next, field, siblings, bytes);
+    if (status != STATUS_OK)
+        s_lose (self->plan, field, status, status == STATUS_TOO_LARGE ? s_wide : s_crowded);
+    return status == STATUS_OK;
+}
+
+/* ---- values ---- */
+
+/*  A version of the field with this value, or NULL. */
+static const sibling_t *s_find_value (const object_t *field, bytes_t value)
+{
+    for (size_t i = 0; i < field->siblings.count; i++) {
+        const sibling_t *sibling = &field->siblings.items[i];
+        if (!(sibling->flags & ~SIBLING_LATEST) && bytes_equal (sibling->value, value))
+            return sibling;
+    }
+    return NULL;
+}
+
+/*  The field's version under last-write-wins, or NULL. */
+static const sibling_t *s_find_latest (const object_t *field)
+{
+    for (size_t i = 0; i < field->siblings.count; i++)
+        if (field->siblings.items[i].flags & SIBLING_LATEST)
+            return &field->siblings.items[i];
+    return NULL;
+}
+
+/*  The put_id for an extension of this version. Earlier extensions of it are dropped. */
+static bytes_t s_extend (planner_t *self, const sides_t *field, const sibling_t *version)
+{
+    dot_t dot = context_id_as_dot (version->put_id);
+    if (dot.counter == 0 || !context_covers_in (&self->next.base->context, field->name, dot))
+        dot = version->dot; /* it is no extension itself */
+    bytes_t put_id = context_dot_as_id (dot);
+    for (size_t i = 0; i < field->merged.siblings.count; i++)
+        if (bytes_equal (field->merged.siblings.items[i].put_id, put_id))
+            draft_drop (&self->next, &field->merged.siblings.items[i]);
+    return put_id;
+}
+
+/*  Gives a value of the file a new version that lasts until `end_ms`. `extended` is a version with
+ *  an earlier end, or NULL. Returns whether it did. */
+static bool s_add_value (planner_t *self, sides_t *field, const sibling_t *filed, uint64_t end_ms,
+                         const sibling_t *extended)
+{
+    const sibling_t *latest = s_find_latest (&field->merged);
+    object_t rival = {.siblings = {.items = (sibling_t *) latest, .count = latest != NULL}};
+    if (!extended && !values_none (&rival, NULL, self->rules.wall_ms)) {
+        self->plan->newer = true;
+        return false;
+    }
+    if (filed->value.size > self->rules.limits.value_bytes) {
+        s_lose (self->plan, field->name, STATUS_TOO_LARGE, s_large);
+        return false;
+    }
+    if (!extended && !latest &&
+        !s_has_room (self, field->name, field->siblings + 1, self->next.bytes + filed->value.size))
+        return false;
+    sibling_t version = object_lend (filed);
+    version.put_id = extended ? s_extend (self, field, extended) : bytes_view (NULL, 0);
+    version.ends = end_ms < UINT64_MAX ? end_ms : 0;
+    if (latest) { /* the least time that wins, so that a client's write meanwhile stays */
+        version.hlc = hlc_next (0, latest->hlc);
+        draft_drop (&self->next, latest);
+    }
+    draft_add (&self->next, version);
+    field->siblings++;
+    return true;
+}
+
+/*  Decides on a value that a reader of the file would see. */
+static void s_plan_value (planner_t *self, sides_t *field, bytes_t value)
+{
+    uint64_t wall_ms = self->rules.wall_ms;
+    uint64_t present_ms = values_end (&field->present, field->name, value);
+    uint64_t merged_ms = values_end (&field->merged, field->name, value);
+    uint64_t end_ms = values_end (&field->filed, field->name, value);
+    const object_t *holder = merged_ms > wall_ms    ? &field->merged
+                             : present_ms > wall_ms ? &field->present
+                                                    : NULL;
+    if (present_ms > wall_ms && (present_ms > end_ms || !self->versioned))
+        end_ms = present_ms;
+    if (merged_ms < end_ms && (holder || self->rules.revive)) {
+        const sibling_t *extended = holder ? s_find_value (holder, value) : NULL;
+        if (s_add_value (self, field, s_find_value (&field->filed, value), end_ms, extended))
+            merged_ms = end_ms;
+    } else if (!holder)
+        self->plan->newer = true;
+    self->plan->gained += merged_ms > wall_ms && merged_ms > present_ms;
+}
+
+/* ---- counts ---- */
+
+static bool s_has_origin (const sibling_t *version, dot_t origin)
+{
+    return (version->flags & SIBLING_SHARE) &&
+           context_compare_dots (share_origin (version), origin) == 0;
+}
+
+/*  Whether the field has this share, under whatever dot. */
+static bool s_has_share (const object_t *field, const sibling_t *share)
+{
+    for (size_t i = 0; i < field->siblings.count; i++)
+        if (field->siblings.items[i].hlc == share->hlc &&
+            s_has_origin (&field->siblings.items[i], share_origin (share)))
+            return true;
+    return false;
+}
+
+/*  Whether one of two shares has all adds of the other. All shares of one node of 0.4.0 have the
+ *  same origin. If a side holds two of them, the later one began after the other's delete. */
+static bool s_overlap (const sides_t *field, const sibling_t *share, const sibling_t *other)
+{
+    dot_t origin = share_origin (share);
+    if (!s_has_origin (other, origin))
+        return false;
+    return origin.counter > 0 || share->hlc == other->hlc ||
+           !((s_has_share (&field->present, share) && s_has_share (&field->present, other)) ||
+             (s_has_share (&field->filed, share) && s_has_share (&field->filed, other)));
+}
+
+/*  The latest share of one side that overlaps with this one, or NULL. */
+static const sibling_t *s_find_share (const sides_t *field, const object_t *side,
+                                      const sibling_t *share)
+{
+    const sibling_t *found = NULL;
+    for (size_t i = 0; i < side->siblings.count; i++) {
+        const sibling_t *other = &side->siblings.items[i];
+        if ((!found || other->hlc > found->hlc) && s_overlap (field, share, other))
+            found = other;
+    }
+    return found;
+}
+
+/*  Whether `later` may have begun after a delete of `share`, although it has the same origin. */
+static bool s_is_unclear (const sibling_t *share, const sibling_t *later)
+{
+    int64_t before = 0, after = 0;
+    share_take (share, &before);
+    share_take (later, &after);
+    return share_origin (share).counter == 0 && later->hlc > share->hlc &&
+           (before > 0 ? after < before : before < 0 && after > before);
+}
+
+/*  Decides on a share of the file. Returns whether the count gains by it. */
+static bool s_plan_share (planner_t *self, const sides_t *field, const sibling_t *share)
+{
+    const sibling_t *present = s_find_share (field, &field->present, share);
+    const sibling_t *merged = s_find_share (field, &field->merged, share);
+    if (merged && merged->hlc >= share->hlc) {
+        if (self->rules.revive && s_is_unclear (share, merged))
+            s_lose (self->plan, field->name, STATUS_OK, s_unclear);
+        return !present || present->hlc < merged->hlc;
+    }
+    if (!self->rules.revive && (merged || !present)) {
+        self->plan->newer = true;
+        return false;
+    }
+    if (!s_has_room (self, field->name, 0, 0)) /* only the number of fields limits an add */
+        return false;
+    if (merged)
+        draft_drop (&self->next, merged);
+    sibling_t version = object_lend (present && present->hlc > share->hlc ? present : share);
+    version.put_id = context_dot_as_id (share_origin (share));
+    draft_add (&self->next, version);
+    return !present || present->hlc < share->hlc;
+}
+
+static void s_plan_count (planner_t *self, const sides_t *field)
+{
+    bool gains = false;
+    /* A share that was restored under a new dot may meet the original, or another such copy. */
+    for (size_t i = 0; i < field->merged.siblings.count; i++) {
+        const sibling_t *share = &field->merged.siblings.items[i];
+        if ((share->flags & SIBLING_SHARE) && s_find_share (field, &field->merged, share) != share)
+            draft_drop (&self->next, share);
+    }
+    for (size_t i = 0; i < field->filed.siblings.count; i++) {
+        const sibling_t *share = &field->filed.siblings.items[i];
+        if ((share->flags & SIBLING_SHARE) && s_find_share (field, &field->filed, share) == share)
+            gains = s_plan_share (self, field, share) || gains;
+    }
+    self->plan->gained += gains;
+}
+
+/* ---- the key ---- */
+
+static void s_plan_fields (planner_t *self)
+{
+    for (size_t i = 0; i < self->filed.sorted.count;) {
+        bytes_t name = self->filed.sorted.items[i].field;
+        sides_t field = {.name = name,
+                         .present = draft_field (&self->present, name),
+                         .filed = draft_field (&self->filed, name),
+                         .merged = draft_field (&self->next, name)};
+        field.siblings = field.merged.siblings.count;
+        value_list_t values = {0};
+        values_show (&field.filed, name, self->rules.wall_ms, &values);
+        for (size_t k = 0; k < values.count; k++)
+            s_plan_value (self, &field, values.items[k].bytes);
+        free (values.items);
+        s_plan_count (self, &field);
+        i += field.filed.siblings.count;
+    }
+}
+
+/*  Leaves out the file's new versions that the cluster would refuse for their size. The cluster's
+ *  versions of those fields stay, since their successors are missing. */
+static void s_leave_out_large (planner_t *self, object_t *filed)
+{
+    const context_t *known = &self->present.base->context;
     size_t kept = 0;
     for (size_t i = 0; i < filed->siblings.count; i++) {
-        sibling_t sibling = filed->siblings.items[i];
-        if (!s_is_latest (present) && (sibling.flags & SIBLING_DELETED))
+        sibling_t version = filed->siblings.items[i];
+        if (version.value.size <= self->rules.limits.value_bytes || !self->versioned ||
+            context_covers_in (known, version.field, version.dot)) {
+            filed->siblings.items[kept++] = version;
             continue;
-        bool latest =
-            s_is_latest (present) && !(sibling.flags & SIBLING_SHARE) && sibling.field.size == 0;
-        sibling.flags =
-            (uint8_t) (latest ? sibling.flags | SIBLING_LATEST : sibling.flags & ~SIBLING_LATEST);
-        filed->siblings.items[kept++] = sibling;
+        }
+        if (version.ends > 0 && version.ends <= self->rules.wall_ms)
+            continue;
+        s_lose (self->plan, version.field, STATUS_TOO_LARGE, s_large);
+        context_except_in (&filed->context, version.field, version.dot);
+        sibling_list_t stay = draft_field (&self->present, version.field).siblings;
+        for (size_t k = 0; k < stay.count; k++)
+            if (!(stay.items[k].flags & SIBLING_SHARE))
+                context_except_in (&filed->context, version.field, stay.items[k].dot);
     }
     filed->siblings.count = kept;
 }
 
-/*  Merges a part of the file's state into `known`, the cluster's expected state. Queues the part if
- *  it changes the visible values or the set of replaced versions. */
-static void s_send (import_plan_t *self, const object_t *part, bytes_t *known)
+/*  Whether the file replaces a version of the cluster that its context does not cover: the mark of
+ *  a damaged record, or an extension. */
+static bool s_is_obsolete (const planner_t *self, const sibling_t *version)
 {
-    object_t before, after;
-    int rc = object_decode (*known, &before);
-    assert (rc == 0); /* it was encoded here */
-    object_merge (&before, part, &after);
-    const sibling_t *sibling = part->siblings.count ? part->siblings.items : NULL;
-    bool news = after.siblings.count < before.siblings.count ||
-                !context_includes (&before.context, &part->context);
-    if (sibling) { /* a duplicate of an existing value adds nothing */
-        bool share = sibling->flags & SIBLING_SHARE; /* shares count even if they are equal */
-        bool wins = sibling->flags & SIBLING_LATEST;
-        bool twin = !share && !wins && s_has_value (&before, sibling->field, sibling->value);
-        news = s_has_version (&after, sibling) && !s_has_version (&before, sibling) && !twin;
-    }
-    if (news && object_fits (&after)) {
-        self->states = memory_grow (self->states, self->states_count, sizeof *self->states);
-        self->states[self->states_count++] = object_encode (part);
-        self->gained += sibling && !(sibling->flags & SIBLING_DELETED) &&
-                        !s_has_value (&before, sibling->field, sibling->value);
-        self->deletes = self->deletes || (object_live (&before) > 0 && object_live (&after) == 0);
-        bytes_t merged = object_encode (&after);
-        object_clear (&after);
-        object_clear (&before);
-        bytes_clear (known);
-        *known = merged;
-        return;
-    }
-    object_clear (&after);
-    object_clear (&before);
+    const object_t *filed = self->filed.base;
+    if (version->flags & SIBLING_DAMAGED)
+        return !values_none (filed, NULL, self->rules.wall_ms);
+    dot_t extended = context_id_as_dot (version->put_id);
+    if ((version->flags & ~SIBLING_LATEST) || extended.counter == 0 ||
+        !context_covers_in (&filed->context, version->field, extended))
+        return false;
+    object_t field = draft_field (&self->filed, version->field);
+    for (size_t i = 0; i < field.siblings.count; i++)
+        if (context_compare_dots (field.siblings.items[i].dot, extended) == 0)
+            return false;
+    return values_end (&field, version->field, version->value) <= self->rules.wall_ms;
 }
 
-/*  Sends each sibling separately, with the file's context of replaced versions. Without siblings,
- *  sends that context alone. */
-static void s_merge (import_plan_t *self, const object_t *filed, bytes_t *known)
+static void s_merge (const planner_t *self, object_t *merged)
 {
-    context_t replaced;
-    codec_copy (&context_schema, &filed->context, &replaced);
-    for (size_t i = 0; i < filed->siblings.count; i++)
-        context_except_in (&replaced, filed->siblings.items[i].field, filed->siblings.items[i].dot);
-    for (size_t i = 0; i < filed->siblings.count; i++) {
-        object_t part = {.siblings = {&filed->siblings.items[i], 1}};
-        codec_copy (&context_schema, &replaced, &part.context);
-        context_add (&part.context, filed->siblings.items[i].dot);
-        s_send (self, &part, known);
-        context_clear (&part.context);
+    const object_t *present = self->present.base;
+    object_t kept = {.context = present->context};
+    kept.siblings.items = memory_new (present->siblings.count, sizeof (sibling_t));
+    for (size_t i = 0; i < present->siblings.count; i++)
+        if (!s_is_obsolete (self, &present->siblings.items[i]))
+            kept.siblings.items[kept.siblings.count++] = present->siblings.items[i];
+    object_merge (&kept, self->versioned ? self->filed.base : &(object_t){0}, merged);
+    free (kept.siblings.items);
+}
+
+/*  Adapts the file to the cluster's policy, if a version of the key's own value shows it. If none
+ *  does, the policy changes nothing here, and the node applies it. */
+static void s_adapt (const object_t *present, object_t *filed)
+{
+    for (size_t i = 0; i < present->siblings.count; i++) {
+        const sibling_t *version = &present->siblings.items[i];
+        if (version->field.size == 0 && !(version->flags & (SIBLING_SHARE | SIBLING_DAMAGED))) {
+            object_adapt (filed, version->flags & SIBLING_LATEST);
+            return;
+        }
     }
-    object_t rest = {.context = replaced};
-    s_send (self, &rest, known);
-    context_clear (&replaced);
 }
 
-/*  Whether to put a value anew if the merge would drop it. */
-static bool s_revives (const archived_t *archived, const object_t *known, bool revive)
+static void s_plan (planner_t *self, const object_t *present, object_t *filed)
 {
-    if (archived->state.size == 0 &&
-        !revive) /* without versions, only a key unknown to the cluster is safe to put */
-        return known->siblings.count == 0 && known->context.vv.count == 0;
-    return revive && !(s_is_latest (known) && object_live (known) > 0);
+    import_plan_t *plan = self->plan;
+    object_t merged;
+    draft_init (&self->present, present, self->rules.limits);
+    s_adapt (present, filed);
+    s_leave_out_large (self, filed);
+    draft_init (&self->filed, filed, self->rules.limits);
+    s_merge (self, &merged);
+    draft_init (&self->next, &merged, self->rules.limits);
+    s_plan_fields (self);
+    plan->deletes =
+        object_live (present) > 0 && object_live (&merged) + self->next.added.count == 0;
+    if (draft_finish (&self->next, present, &plan->parts) != 0) {
+        s_lose (plan, bytes_view (NULL, 0), STATUS_TOO_LARGE, s_huge);
+        plan->gained = 0;
+    }
+    draft_clear (&self->next);
+    draft_clear (&self->filed);
+    draft_clear (&self->present);
+    object_clear (&merged);
 }
 
-int import_plan_make (const archived_t *archived, bytes_t present, bool revive,
+/*  The values of a file without versions, as siblings in their order. */
+static void s_list_values (const value_list_t *values, object_t *filed)
+{
+    filed->siblings.items = memory_new (values->count, sizeof (sibling_t));
+    for (size_t i = 0; i < values->count; i++)
+        filed->siblings.items[filed->siblings.count++] =
+            (sibling_t){.dot.counter = i + 1, .value = bytes_lend (values->items[i].bytes)};
+}
+
+int import_plan_make (const archived_t *archived, bytes_t present, import_rules_t rules,
                       import_plan_t *result)
 {
-    object_t now, filed;
-    const value_list_t *values = &archived->record.values;
-    *result = (import_plan_t){.put = memory_new (values->count, sizeof (bool))};
-    if (object_decode (present, &now) != 0)
-        return -1;
-    if (object_decode (archived->state, &filed) != 0) {
-        object_clear (&now);
-        return -1;
+    planner_t self = {.rules = rules, .versioned = archived->state.size > 0, .plan = result};
+    object_t now, filed = {0};
+    *result = (import_plan_t){0};
+    int rc = object_decode (present, &now);
+    if (rc == 0 && self.versioned)
+        rc = object_decode (archived->state, &filed);
+    if (rc == 0 && !self.versioned) {
+        s_list_values (&archived->record.values, &filed);
+        /* The cluster cannot have replaced them if it knows nothing of the key. */
+        self.rules.revive = rules.revive || now.context.vv.count == 0;
     }
-    s_adapt (&now, &filed);
-    bytes_t known = object_encode (&now);
-    object_clear (&now);
-    if (archived->state.size > 0)
-        s_merge (result, &filed, &known);
+    if (rc == 0)
+        s_plan (&self, &now, &filed);
     object_clear (&filed);
-    int rc = object_decode (known, &now);
-    assert (rc == 0);
-    for (size_t i = 0; i < values->count; i++) {
-        if (s_has_value (&now, archived_field (archived, i), values->items[i].bytes))
-            continue;
-        uint32_t ttl;
-        if (!archived_ttl (archived, i, &ttl)) /* expired, or a share of a count */
-            continue;
-        result->put[i] = s_revives (archived, &now, revive);
-        result->newer = result->newer || !result->put[i];
-    }
     object_clear (&now);
-    bytes_clear (&known);
-    return 0;
-}
-
-void import_plan_replace (const archived_t *archived, import_plan_t *result)
-{
-    size_t count = archived->record.values.count;
-    *result = (import_plan_t){.put = memory_new (count, sizeof (bool))};
-    for (size_t i = 0; i < count; i++)
-        result->put[i] = archived_ttl (archived, i, &(uint32_t){0});
+    return rc;
 }

@@ -1,30 +1,46 @@
 /*  import_plan.h - compares a key of an export with the cluster's state, and decides what to send.
+ *  docs/protocol.md, The export file, has the rules.
  *
- *  The versions are merged as replicas merge them. Versions that the cluster has not seen are
- *  added; versions that it has replaced or deleted stay gone. With `revive`, those old values are
- *  put as new siblings. With last-write-wins a key has one value, so only a key without a value is
- *  revived.
+ *  The two states are merged as replicas merge them. What the merge drops of the file, and is to
+ *  come back all the same, gets a new version: values and counts with `revive`, and in any case
+ *  those that both sides hold.
+ *
+ *  A version that only gives a value its later end is an *extension*. Its put_id is the dot of the
+ *  version that it extends. It goes when a later file has replaced that one, so the files of
+ *  several nodes may still come in any order.
  */
 #ifndef CARTWHEEL_IMPORT_PLAN_H
 #define CARTWHEEL_IMPORT_PLAN_H
 
 #include "archive.h"
+#include "draft.h"
 
 typedef struct {
-    bytes_t *states; /* to restore in order, each with at most one value; owned */
-    size_t states_count;
-    bool *put;       /* for each value of the file: whether to put it anew; owned */
-    uint64_t gained; /* values that the states add */
-    bool newer;      /* the cluster has replaced a value of the file, which stays gone */
+    bool revive; /* replaced and deleted values come back */
+    uint64_t wall_ms;
+    draft_limits_t limits;
+} import_rules_t;
+
+/*  A value or count of the file that cannot be restored. */
+typedef struct {
+    bytes_t field;   /* owned */
+    const char *why; /* a sentence */
+    status_t status; /* with which a node would refuse it; STATUS_OK: it is no matter of limits */
+} import_loss_t;
+
+typedef struct {
+    draft_parts_t parts;
+    import_loss_t *losses; /* owned */
+    size_t losses_count;
+    uint64_t gained; /* values and counts that are new, or last longer */
+    bool newer;      /* the cluster has replaced a value or count of the file, which stays gone */
     bool deletes;    /* the file records the deletion of the key's current values */
 } import_plan_t;
 
 /*  `present` is the cluster's state from `get`, or empty. Returns -1 if it is malformed. Always
  *  clear the result afterwards. */
-int import_plan_make (const archived_t *archived, bytes_t present, bool revive,
+int import_plan_make (const archived_t *archived, bytes_t present, import_rules_t rules,
                       import_plan_t *result);
-/*  For a key that the cluster cannot read: only a put replaces a damaged record. */
-void import_plan_replace (const archived_t *archived, import_plan_t *result);
 void import_plan_clear (import_plan_t *self);
 
 #endif

@@ -6,25 +6,6 @@
 #include "core/hlc.h"
 #include "core/object.h"
 
-/*  Adapts the siblings to this cluster's policy, which may differ from that of their origin. Drops
- *  the marks of damaged records. */
-static void s_adapt (const coordinator_t *self, object_t *object)
-{
-    bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS;
-    size_t kept = 0;
-    for (size_t i = 0; i < object->siblings.count; i++) {
-        sibling_t sibling = object->siblings.items[i];
-        bool share = sibling.flags & SIBLING_SHARE; /* the policy does not apply to shares */
-        if ((sibling.flags & SIBLING_DAMAGED) || (!latest && (sibling.flags & SIBLING_DELETED)))
-            continue;
-        bool wins = latest && !share && sibling.field.size == 0;
-        sibling.flags =
-            (uint8_t) (wins ? sibling.flags | SIBLING_LATEST : sibling.flags & ~SIBLING_LATEST);
-        object->siblings.items[kept++] = sibling;
-    }
-    object->siblings.count = kept;
-}
-
 /*  Applies the limits of a put to the restored state. */
 static bool s_is_allowed (coordinator_t *self, operation_t *operation, const object_t *object,
                           effects_t *effects)
@@ -72,10 +53,9 @@ bool restore_take (coordinator_t *self, operation_t *operation, const request_t 
                        "object: it is damaged; take it as a `get` with `whole` answers it");
         return false;
     }
-    s_adapt (self, &object);
+    object_adapt (&object, self->settings.policy == POLICY_LAST_WRITE_WINS);
     bool allowed = s_is_allowed (self, operation, &object, effects);
-    /* Under last-write-wins, only the latest sibling stays. */
-    object_merge (&object, &empty, &whole);
+    object_merge (&object, &empty, &whole); /* makes its context canonical */
     if (allowed) {
         bytes_t state = object_encode (&whole);
         memory_budget_keep (self, operation, &operation->state, &state);

@@ -163,3 +163,16 @@ bool values_none (const object_t *object, const bytes_t *field, uint64_t wall_ms
     }
     return true;
 }
+
+uint64_t values_end (const object_t *object, bytes_t field, bytes_t value)
+{
+    uint64_t last_ms = 0;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        uint64_t end_ms = sibling->ends > 0 ? sibling->ends : UINT64_MAX;
+        if (end_ms > last_ms && s_is_value (sibling) && bytes_equal (sibling->field, field) &&
+            bytes_equal (sibling->value, value))
+            last_ms = end_ms;
+    }
+    return last_ms;
+}

@@ -20,6 +20,10 @@ uint64_t values_show (const object_t *object, bytes_t field, uint64_t wall_ms,
 /*  Likewise all fields that have a value then, or a count, in the order of their names. */
 uint64_t values_show_fields (const object_t *object, uint64_t wall_ms, got_field_list_t *fields);
 
+/*  When the last version of the field with this value ends, in ms since 1970. UINT64_MAX: never.
+ *  0: there is none. */
+uint64_t values_end (const object_t *object, bytes_t field, bytes_t value);
+
 /*  Whether the field has neither a value nor a mark of damage at `wall_ms`. NULL: all fields, and
  *  the key's own value. */
 bool values_none (const object_t *object, const bytes_t *field, uint64_t wall_ms);

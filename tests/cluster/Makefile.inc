@@ -29,6 +29,8 @@ cluster_tests = \
 	%D%/test_guides.py \
 	%D%/test_hostile.py \
 	%D%/test_http.py \
+	%D%/test_import.py \
+	%D%/test_import_model.py \
 	%D%/test_install.py \
 	%D%/test_judgement.py \
 	%D%/test_kill.py \

@@ -14,6 +14,7 @@ from harness import Node, wait_for
 from test_backup import archive, verify
 from test_cli import PROGRAM, REFUSED, Ran
 from test_exports import write_export
+from test_import import record
 
 WOUND = os.path.join(os.path.dirname(PROGRAM), "tests", "durability", "wound")
 
@@ -69,10 +70,12 @@ class Alone(harness.Case):
     def test_an_older_export_has_it(self):
         self.one.start()
         path = os.path.join(self.one.folder, "older")
-        write_export(path, {"key": b"b", "values": [b"older"]})
+        write_export(path, record(b"b", (b"", b"older"), (b"", 7)))
         ran = Ran("--node", self.one.client_endpoint, "import", path)
         self.assertEqual(ran.status, 0, ran)
-        self.assertEqual(self.one.client.op("get", key=b"b")["values"], [b"older"])
+        reply = self.one.client.op("get", key=b"b")
+        self.assertEqual((reply["values"], reply.get("count")), ([b"older"], 7))
+        self.assertEqual(self.one.client.op("inspect", key=b"b")["replicas"][0]["values"], 2, "the mark of the damage is gone")
 
     def check_export(self, status, said, path):
         """The other keys are in a file beside the one that was asked for, which is as it was."""

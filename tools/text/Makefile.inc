@@ -1,6 +1,7 @@
 ##  Makefile.inc - JSON Lines and CSV, for export and import
 
 cartwheel_SOURCES += \
+	%D%/batch.c %D%/batch.h \
 	%D%/csv_reader.c %D%/csv_reader.h \
 	%D%/entry.c %D%/entry.h \
 	%D%/line_reader.c %D%/line_reader.h \

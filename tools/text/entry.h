@@ -22,6 +22,7 @@ typedef struct {
     uint32_t ttl_s;      /* from the moment of the put; 0: not given */
     uint64_t line;
     size_t order; /* among the entries of its key; the spool sets it */
+    bool batched; /* it is written with others (batch.h) */
 } entry_t;
 
 /*  Owns the bytes of its entries. */

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+#include "batch.h"
 #include "messages/memory.h"
 #include "timestamp.h"
 #include "tools/pipeline.h"
@@ -14,7 +15,7 @@
 #define DEPTH 16u
 #define PLACES (CONNECTIONS * DEPTH)
 
-typedef enum { STEP_GET, STEP_PUT, STEP_ADD } step_t;
+typedef enum { STEP_GET, STEP_PUT, STEP_ADD, STEP_GET_WHOLE, STEP_RESTORE } step_t;
 
 /*  The field that a job is writing. */
 typedef struct {
@@ -30,6 +31,10 @@ typedef struct {
     entries_t entries;
     size_t at;
     step_t step;
+    bool batch_due;        /* the key is to be read for a batch */
+    draft_parts_t parts;   /* of the batch */
+    size_t part;           /* the next one to be restored */
+    size_t siblings_limit; /* that they keep to */
     target_t target;
     bytes_t ticket; /* for the next add; owned */
     int64_t amount; /* of the add in flight */
@@ -44,6 +49,7 @@ typedef struct {
     spool_t *spool;
     pipeline_t *pipeline;
     progress_bar_t progress;
+    draft_limits_t limits;
     job_t jobs[PLACES];
     size_t running;
     uint64_t keys, values, counts, siblings, expired, refused;
@@ -61,45 +67,53 @@ static void s_clear_job (job_t *job)
     entries_clear (&job->entries);
     s_clear_target (&job->target);
     bytes_clear (&job->ticket);
+    draft_parts_clear (&job->parts);
     *job = (job_t){0};
+}
+
+/*  Counts an entry that is written. */
+static void s_note (loader_t *self, job_t *job, const entry_t *entry)
+{
+    job->written = true;
+    self->counts += entry->is_count;
+    self->values += !entry->is_count;
+    if (!entry->is_count && job->target.values++ > 0 && entry[0].line != entry[-1].line &&
+        (self->siblings++ == 0 || entry->line < self->sibling_line))
+        self->sibling_line = entry->line;
 }
 
 /* ---- requests ---- */
 
 static void s_send (loader_t *self, job_t *job, step_t step, request_t *request)
 {
-    static const char *const ops[] = {"get", "put", "add"};
+    static const char *const ops[] = {"get", "put", "add", "get", "restore"};
+    bool reads = step == STEP_GET || step == STEP_GET_WHOLE;
     const entry_t *entry = &job->entries.items[job->at];
     job->step = step;
     GIVE (request, request, op, bytes_text (ops[step]));
     GIVE (request, request, key, bytes_lend (entry->key));
-    if (entry->field.size > 0)
+    if (entry->field.size > 0 && step < STEP_GET_WHOLE)
         GIVE (request, request, field, bytes_lend (entry->field));
-    if (step == STEP_GET && self->options->r)
+    if (reads && self->options->r)
         GIVE (request, request, r, self->options->r);
-    if (step != STEP_GET && self->options->w)
+    if (!reads && self->options->w)
         GIVE (request, request, w, self->options->w);
     if (self->options->strict)
         GIVE (request, request, strict, true);
     pipeline_start (self->pipeline, (size_t) (job - self->jobs), request);
 }
 
-/*  False if the value has expired. */
-static bool s_put (loader_t *self, job_t *job, const entry_t *entry)
+static void s_put (loader_t *self, job_t *job, const entry_t *entry)
 {
-    uint64_t now_ms = timestamp_now_ms ();
-    if (entry->expires_ms > 0 && entry->expires_ms <= now_ms) {
-        self->expired++;
-        return false;
-    }
-    uint64_t ttl_s = entry->expires_ms ? (entry->expires_ms - now_ms + 999) / 1000 : entry->ttl_s;
+    uint64_t now_ms = timestamp_now_ms (), ttl_s = entry->ttl_s;
+    if (entry->expires_ms > 0)
+        ttl_s = entry->expires_ms > now_ms ? (entry->expires_ms - now_ms + 999) / 1000 : 1;
     request_t request = {0};
     GIVE (request, &request, value, bytes_lend (entry->value));
     GIVE (request, &request, context, bytes_lend (job->target.context));
     if (ttl_s > 0)
         GIVE (request, &request, ttl, ttl_s < LIMIT_TTL_S ? (uint32_t) ttl_s : LIMIT_TTL_S);
     s_send (self, job, STEP_PUT, &request);
-    return true;
 }
 
 /*  The next add on the way from one count to another. */
@@ -122,8 +136,7 @@ static bool s_add (loader_t *self, job_t *job, const entry_t *entry)
             s_send (self, job, STEP_GET, &(request_t){0});
             return true;
         }
-        self->counts++;
-        job->written = true;
+        s_note (self, job, entry);
         return false;
     }
     request_t request = {0};
@@ -133,6 +146,20 @@ static bool s_add (loader_t *self, job_t *job, const entry_t *entry)
         GIVE (request, &request, ticket, bytes_lend (job->ticket));
     s_send (self, job, STEP_ADD, &request);
     return true;
+}
+
+/*  False if the key has no batch, or all of it is written. */
+static bool s_batch (loader_t *self, job_t *job)
+{
+    request_t request = {0};
+    if (job->batch_due) {
+        GIVE (request, &request, whole, true);
+        s_send (self, job, STEP_GET_WHOLE, &request);
+    } else if (job->part < job->parts.count) {
+        GIVE (request, &request, object, bytes_lend (job->parts.items[job->part]));
+        s_send (self, job, STEP_RESTORE, &request);
+    }
+    return request.has != 0;
 }
 
 static void s_next_entry (job_t *job)
@@ -154,13 +181,26 @@ static bool s_continue (loader_t *self, job_t *job)
             s_clear_job (job);
             if (!spool_next (self->spool, &job->entries))
                 return false;
+            job->batch_due = batch_is_due (&job->entries);
         }
+        if (s_batch (self, job))
+            return true;
         const entry_t *entry = &job->entries.items[job->at];
+        if (entry->batched) {
+            s_note (self, job, entry);
+            continue;
+        }
+        if (!entry->is_count && entry->expires_ms > 0 && entry->expires_ms <= timestamp_now_ms ()) {
+            self->expired++;
+            continue;
+        }
         if (!job->target.read) {
             s_send (self, job, STEP_GET, &(request_t){0});
             return true;
         }
-        if (entry->is_count ? s_add (self, job, entry) : s_put (self, job, entry))
+        if (!entry->is_count)
+            s_put (self, job, entry);
+        if (!entry->is_count || s_add (self, job, entry))
             return true;
     }
 }
@@ -211,8 +251,43 @@ static command_exit_t s_take_refusal (loader_t *self, job_t *job, const completi
     return COMMAND_DONE;
 }
 
+static command_exit_t s_take_whole (loader_t *self, job_t *job, const completion_t *completion)
+{
+    got_t got;
+    if (codec_decode (&got_schema, completion->reply, &got, NULL) != 0)
+        return command_fail_reply ("values that are none");
+    job->siblings_limit = self->limits.siblings_count;
+    int rc = batch_make (&job->entries, got.object, self->limits, &job->parts);
+    codec_clear (&got_schema, &got);
+    return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state that is none");
+}
+
+/*  If the cluster refuses a batch, single writes find the lines that are at fault. */
+static command_exit_t s_take_batch (loader_t *self, job_t *job, const completion_t *completion)
+{
+    status_t status = completion->status;
+    job->batch_due = false;
+    if (status == STATUS_OK && job->step == STEP_RESTORE) {
+        job->part++;
+        return COMMAND_DONE;
+    }
+    if (status == STATUS_OK || status == STATUS_NOT_FOUND)
+        return s_take_whole (self, job, completion);
+    if (status != STATUS_TOO_LARGE && status != STATUS_TOO_MANY_SIBLINGS &&
+        status != STATUS_BAD_REQUEST && status != STATUS_INTERNAL)
+        return s_take_refusal (self, job, completion);
+    draft_limits_learn (&self->limits, status, completion->message);
+    job->batch_due = self->limits.siblings_count < job->siblings_limit;
+    batch_cancel (&job->entries);
+    draft_parts_clear (&job->parts);
+    job->part = job->siblings_limit = 0;
+    return COMMAND_DONE;
+}
+
 static command_exit_t s_take (loader_t *self, job_t *job, const completion_t *completion)
 {
+    if (job->step >= STEP_GET_WHOLE)
+        return s_take_batch (self, job, completion);
     const entry_t *entry = &job->entries.items[job->at];
     if (job->step == STEP_GET && completion->status == STATUS_INTERNAL && !entry->is_count) {
         job->target.read = true; /* the key is damaged, and any put replaces it */
@@ -222,12 +297,8 @@ static command_exit_t s_take (loader_t *self, job_t *job, const completion_t *co
         return s_take_refusal (self, job, completion);
     if (job->step != STEP_PUT)
         return job->step == STEP_GET ? s_take_get (job, completion) : s_take_add (job, completion);
-    self->values++;
     job->verify |= job->target.counted;
-    job->written = true;
-    if (job->target.values++ > 0 && entry[0].line != entry[-1].line &&
-        (self->siblings++ == 0 || entry->line < self->sibling_line))
-        self->sibling_line = entry->line;
+    s_note (self, job, entry);
     s_next_entry (job);
     return COMMAND_DONE;
 }
@@ -257,9 +328,10 @@ static void s_print_summary (const loader_t *self)
             self->sibling_line, self->siblings);
 }
 
-command_exit_t loader_run (const options_t *options, const char *name, spool_t *spool, size_t keys)
+command_exit_t loader_run (const options_t *options, const char *name, spool_t *spool, size_t keys,
+                           draft_limits_t limits)
 {
-    loader_t self = {.options = options, .name = name, .spool = spool};
+    loader_t self = {.options = options, .name = name, .spool = spool, .limits = limits};
     self.pipeline = pipeline_new (options, CONNECTIONS, DEPTH, 10 * (unsigned) options->timeout_ms);
     if (!self.pipeline)
         return COMMAND_REFUSED;

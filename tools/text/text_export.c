@@ -43,22 +43,6 @@ static void s_set_bytes (json_t *json, const char *name, const char *coded, byte
     free (text);
 }
 
-/*  When the last version with this value expires; 0: never. */
-static uint64_t s_expires_ms (const object_t *object, bytes_t field, bytes_t value)
-{
-    uint64_t last_ms = 0;
-    for (size_t i = 0; object && i < object->siblings.count; i++) {
-        const sibling_t *sibling = &object->siblings.items[i];
-        if ((sibling->flags & ~SIBLING_LATEST) || !bytes_equal (sibling->field, field) ||
-            !bytes_equal (sibling->value, value))
-            continue;
-        if (sibling->ends == 0)
-            return 0;
-        last_ms = sibling->ends > last_ms ? sibling->ends : last_ms;
-    }
-    return last_ms;
-}
-
 /*  Adds the members of a field, or of the key's own value. `object` is NULL if nothing expires. */
 static void s_describe (json_t *json, const got_field_t *field, const object_t *object)
 {
@@ -70,8 +54,8 @@ static void s_describe (json_t *json, const got_field_t *field, const object_t *
         bytes_t value = field->values.items[i].bytes;
         json_t *sibling = field->values.count > 1 ? json_object () : json;
         s_set_bytes (sibling, "value", "base64", value, true);
-        uint64_t expires_ms = s_expires_ms (object, field->name, value);
-        if (expires_ms > 0) {
+        uint64_t expires_ms = object ? values_end (object, field->name, value) : UINT64_MAX;
+        if (expires_ms < UINT64_MAX) {
             char *text = timestamp_print (expires_ms);
             json_object_set_new (sibling, "expires", json_string (text));
             free (text);

@@ -20,8 +20,8 @@ typedef struct {
     const char *name;
     line_reader_t lines;
     spool_t *spool;
-    uint64_t value_limit; /* in bytes */
-    char *old_node;       /* a member that runs 0.3.0, or NULL; owned */
+    draft_limits_t limits;
+    char *old_node; /* a member that runs 0.3.0, or NULL; owned */
     uint64_t bad_lines;
 } text_import_t;
 
@@ -40,7 +40,7 @@ static command_exit_t s_ask_limits (text_import_t *self, cw_client_t *client)
     command_exit_t result =
         command_decode (client, cw_ping (client, &reply), &reply, &pong_schema, &pong);
     if (result == COMMAND_DONE) {
-        self->value_limit = pong.value_limit ? pong.value_limit : LIMIT_VALUE_BYTES;
+        self->limits = draft_limits (&pong);
         s_note_version (self, pong.node, pong.version);
         codec_clear (&pong_schema, &pong);
         result = command_decode (client, cw_ring (client, &reply), &reply, &rings_schema, &ring);
@@ -57,9 +57,9 @@ static command_exit_t s_ask_limits (text_import_t *self, cw_client_t *client)
 /*  NULL, or an error that the caller frees. */
 static char *s_check_limits (const text_import_t *self, const entry_t *entry)
 {
-    if (entry->value.size > self->value_limit)
+    if (entry->value.size > self->limits.value_bytes)
         return print_format ("the value has %zu bytes, and limits/value is %" PRIu64,
-                             entry->value.size, self->value_limit);
+                             entry->value.size, self->limits.value_bytes);
     if (self->old_node &&
         (entry->is_count || entry->field.size || entry->ttl_s || entry->expires_ms))
         return print_format ("%s runs 0.3.0, which has no expiry, fields or counts; upgrade it",
@@ -163,7 +163,7 @@ static command_exit_t s_write (text_import_t *self)
         command_say ("%s; nothing was imported%s", bad,
                      keys ? "; --skip-bad imports the others" : "");
     else if (!spool_error (self->spool)) {
-        result = loader_run (options, self->name, self->spool, keys);
+        result = loader_run (options, self->name, self->spool, keys, self->limits);
         if (self->bad_lines)
             command_say ("%s skipped", bad);
     }

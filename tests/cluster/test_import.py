@@ -1,0 +1,236 @@
+#!/usr/bin/python3
+"""test_import.py - what an import brings back, what it names as lost, and what it costs. test_import_model.py has random histories."""
+import json
+import os
+
+import msgpack
+
+import harness
+from harness import Node
+from test_cli import DONE, REFUSED, Ran, start
+from test_exports import write_export
+from test_import_model import SHARE, State, shown
+
+POLICIES = "siblings", "last-write-wins"
+
+
+def record(key, *versions):
+    """A key of an export. Each version is (field, value); a number is a share of 0.4.0. Each has an actor of its own."""
+    values = [value.to_bytes(8, "big", signed=True) if isinstance(value, int) else value for _, value in versions]
+    return {"key": key, "values": values, "context": [[[i + 1, 1] for i in range(len(versions))], []],
+            "versions": [[[i + 1, 1], b"", 5, SHARE * isinstance(value, int), i, *([0, field] if field else [])]
+                         for i, (field, value) in enumerate(versions)]}
+
+
+class Case(harness.Case):
+    options = None
+
+    def begin(self, policy="siblings", **options):
+        self.node = Node(durability="none", settings={"conflict/policy": policy}, **options)
+        self.addCleanup(self.node.close)
+        self.client = self.node.client
+        self.path = os.path.join(self.node.folder, "file")
+
+    def run_on(self, *arguments, status=DONE, stdin=b""):
+        ran = Ran("--node", self.node.client_endpoint, "--timeout", "20000", *arguments, stdin=stdin)
+        self.assertEqual(ran.status, status, ran)
+        return ran.err
+
+    def export(self, name):
+        path = os.path.join(self.node.folder, name)
+        self.run_on("export", path)
+        return path
+
+    def state(self, key):
+        return State(*msgpack.unpackb(self.client.op("get", key=key, whole=True)["object"], use_list=False))
+
+    def holds(self, key):
+        """The values and the count of each field."""
+        reply = self.client.op("get", key=key, fields=True)
+        found = {one["name"]: sorted(one["values"]) + [one["count"]] if "count" in one else sorted(one["values"])
+                 for one in [{**reply, "name": b""}, *reply["fields"]]}
+        return {name: held for name, held in found.items() if held}
+
+
+class Restores(Case):
+    def test_a_value_that_both_hold_stays_until_the_later_end(self):
+        for policy in POLICIES:
+            self.begin(policy)
+            files = []
+            for ttl in "2h", "1h":
+                self.run_on("put", "session", "anna", "--ttl", ttl)
+                self.run_on("put", "tags", "--field", "sale", "--ttl", ttl)
+                files.append(self.export(ttl))
+                if ttl == "2h":
+                    wanted = [shown(self.state(key).versions) for key in (b"session", b"tags")]
+            for order in files, files[::-1]:
+                self.begin(policy)
+                for path in order:
+                    self.run_on("import", "--merge", path)
+                self.assertEqual([shown(self.state(key).versions) for key in (b"session", b"tags")], wanted)
+
+    def test_a_count_comes_back_once(self):
+        for policy in POLICIES:
+            self.begin(policy)
+            self.run_on("add", "sold", "1200")
+            monday = self.export("monday")
+            self.ok("add", key=b"sold", amount=-200)
+            tuesday = self.export("tuesday")
+            self.run_on("import", monday)
+            self.assertEqual(self.holds(b"sold"), {b"": [1000]}, "it went on, and has lost nothing")
+            self.run_on("delete", "sold")
+            self.assertIn("--revive", self.run_on("import", "--merge", monday))
+            self.run_on("add", "sold", "5")
+            for path, count in (monday, 1205), (monday, 1205), (tuesday, 1005), (monday, 1005):
+                self.run_on("import", path)
+                self.assertEqual(self.holds(b"sold"), {b"": [count]})
+
+    def test_imports_at_the_same_time_count_once(self):
+        self.begin()
+        keys = [b"%d" % number for number in range(200)]
+        for key in keys:
+            self.ok("add", key=key, amount=7)
+        path = self.export("all")
+        for key in keys:
+            self.delete(key, self.client.op("get", key=key)["context"])
+        for process in [start("--node", self.node.client_endpoint, "--timeout", "20000", "import", path) for _ in range(3)]:
+            process.communicate()
+            self.assertEqual(process.returncode, DONE)
+        self.assertEqual([self.holds(key) for key in keys], [{b"": [7]}] * len(keys))
+
+    def test_fields_and_the_value_come_back_where_the_last_write_wins(self):
+        self.begin("last-write-wins")
+        for key in "field", "value":
+            self.run_on("put", key, "mine")
+            self.run_on("put", key, "2", "--field", "milk")
+        path = self.export("all")
+        self.run_on("delete", "field", "--field", "milk")
+        self.run_on("delete", "value")
+        self.run_on("put", "value", "2", "--field", "milk")
+        self.run_on("import", path)
+        self.assertEqual([self.holds(b"field"), self.holds(b"value")], [{b"": [b"mine"], b"milk": [b"2"]}] * 2)
+
+    def test_the_policy_of_the_cluster_applies(self):
+        self.begin("last-write-wins")
+        self.run_on("add", "k")  # a share shows no policy
+        write_export(self.path, record(b"k", (b"", b"a"), (b"", b"b"), (b"f", b"a"), (b"f", b"b")))
+        for _ in range(2):
+            self.run_on("import", self.path)
+            self.assertEqual(self.holds(b"k"), {b"": [b"b", 1], b"f": [b"a", b"b"]})
+
+    def test_a_count_of_0_4_0_that_may_have_been_deleted_is_named(self):
+        self.begin()
+        older, later = record(b"stock", (b"", 1200)), record(b"stock", (b"", 5))
+        later["context"][0][0][1], later["versions"][0][:3] = 2, [[1, 2], b"", 6]
+        write_export(self.path, later)
+        self.run_on("import", self.path)
+        write_export(self.path, older)
+        self.run_on("import", "--merge", self.path)
+        self.assertRegex(self.run_on("import", self.path, status=REFUSED), "the key stock: the count ")
+        self.assertEqual(self.holds(b"stock"), {b"": [5]})
+        self.run_on("delete", "stock")
+        self.run_on("import", self.path)
+        self.assertEqual(self.holds(b"stock"), {b"": [1200]})
+        later["context"][0][0][1], later["versions"][0][:3] = 3, [[1, 3], b"", 7]
+        self.ok("restore", key=b"stock", object=msgpack.packb(  # that node adds 5 again
+            [later["context"], [later["versions"][0][:4] + later["values"]]]))
+        both = self.export("both")
+        for path in self.path, both:
+            self.run_on("import", path)
+            self.assertEqual(self.holds(b"stock"), {b"": [1205]})
+        self.run_on("delete", "stock")
+        self.run_on("import", both)
+        self.assertEqual(self.holds(b"stock"), {b"": [1205]})
+
+
+class Limits(Case):
+    def test_each_value_that_is_too_large_is_named_and_the_rest_comes(self):
+        self.begin(value="1KB")
+        keys = [b"key%d" % number for number in range(12)]
+        write_export(self.path, *(record(key, (b"photo", b"small")) for key in keys))
+        self.run_on("import", self.path)
+        records = [record(key, (b"", b""), (b"photo", b"x" * 2000), (b"title", b"sea")) for key in keys]
+        for one in records:  # the first version is the small photo, which the large one has replaced
+            del one["versions"][0]
+        write_export(self.path, *records)
+        said = self.run_on("import", self.path, status=REFUSED)
+        for key in keys:
+            self.assertIn("too_large: the key %s, field photo: " % key.decode(), said)
+            self.assertEqual(self.holds(key), {b"photo": [b"small"], b"title": [b"sea"]})
+
+    def test_old_values_keep_to_the_limits_of_a_put(self):
+        self.begin(siblings=2)
+        write_export(self.path, record(b"set", (b"old", b"")), record(b"cart", (b"", b"old"), (b"f", b"old")))
+        self.run_on("import", self.path)
+        self.run_on("delete", "set")
+        self.run_on("delete", "cart")
+        self.put(b"cart", b"a")
+        self.put(b"cart", b"b")
+        self.run_on("import", "--csv", stdin=b"key,field,value\n" + b"".join(b"set,%d,\n" % number for number in range(1000)))
+        said = self.run_on("import", self.path, status=REFUSED)
+        self.assertIn("too_large: the key set, field old: ", said)
+        self.assertIn("too_many_siblings: the key cart: ", said)
+        self.assertEqual(self.holds(b"cart"), {b"": [b"a", b"b"], b"f": [b"old"]})
+
+    def test_a_key_from_the_future_stops_no_other(self):
+        self.begin("last-write-wins")
+        ahead = record(b"ahead", (b"", b"v"))
+        ahead["versions"][0][2] = 2 ** 63
+        write_export(self.path, ahead, *(record(b"%d" % number, (b"", b"v")) for number in range(200)))
+        said = self.run_on("import", self.path, status=REFUSED)
+        self.assertIn("the key ahead: ", said)
+        self.assertIn("200 new values, 1 key refused", said)
+
+
+class Costs(Case):
+    def written(self):
+        with open("/proc/%d/io" % self.node.process.pid) as file:
+            return int(dict(line.split(":") for line in file)["wchar"])
+
+    def cheaply(self, size, *arguments, **more):
+        before = self.written()
+        said = self.run_on("import", *arguments, **more)
+        self.assertLess(self.written() - before, 40 * size)
+        return said
+
+    def test_a_key_costs_its_size(self):
+        """When it is new, and when it was deleted. Merges may take a key beyond the limits of a put."""
+        shapes = {b"members": [(b"user%d" % number, b"") for number in range(1000)],
+                  b"counts": [(b"page%d" % (number // 3), number) for number in range(3000)],
+                  b"starts": [(b"", number) for number in range(600)],
+                  b"beyond a frame": [(b"%d" % number, bytes([number]) * 50000) for number in range(100)],
+                  b"merged": [(b"user%d" % (number // 3), b"%d" % number) for number in range(3600)]}
+        self.begin(siblings=100)
+        for key, versions in shapes.items():
+            with self.subTest(key=key):
+                write_export(self.path, record(key, *versions))
+                wanted = {}
+                for field, value in versions:
+                    wanted[field] = [sum(wanted.get(field, []), value)] if isinstance(value, int) else sorted(wanted.get(field, []) + [value])
+                for _ in range(1 if key == b"merged" else 2):
+                    self.cheaply(os.path.getsize(self.path), self.path)
+                    self.assertEqual(self.holds(key), wanted)
+                    self.run_on("delete", key)
+
+    def test_so_does_a_key_of_a_text_file(self):
+        self.begin(siblings=3)
+        self.run_on("put", "k", "stays", "--field", "other")
+        self.run_on("add", "k", "5", "--field", "n0")
+        for turn in range(3):
+            rows = [{"field": "v%d" % number, "value": str(turn), "ttl": 3600} for number in range(499)]
+            rows += [{"field": "n%d" % number, "count": turn - number} for number in range(500)]
+            said = self.cheaply(70000, "--json-lines", stdin=json.dumps({"key": "k", "value": "own", "fields": rows}).encode())
+            self.assertIn("1 key: 500 values, 500 counts", said)
+            self.assertEqual(self.holds(b"k"), {b"": [b"own"], b"other": [b"stays"], **{
+                row["field"].encode(): [row["value"].encode() if "value" in row else row["count"]] for row in rows}})
+            versions = self.state(b"k").versions
+            self.assertEqual((len(versions), sum(version.ends > 0 for version in versions)), (1002, 499))
+        rows = b"key,field,value\nk,new,\n" + b"k,v0,a\nk,v0,b\nk,v0,c\nk,v0,d\n" + b"".join(b"k,v%d,x\n" % n for n in range(1, 499))
+        said = self.cheaply(70000, "--csv", stdin=rows, status=REFUSED)
+        self.assertIn("line 2: too_large", said)
+        self.assertIn("line 6: too_many_siblings", said)
+        self.assertEqual([self.holds(b"k")[field] for field in (b"v0", b"v498")], [[b"a", b"b", b"c"], [b"x"]])
+
+
+if __name__ == "__main__":
+    harness.main()

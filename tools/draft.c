@@ -1,0 +1,236 @@
+/*  draft.c - see draft.h. */
+#include "draft.h"
+
+#include <stdlib.h>
+
+#include "core/hash.h"
+#include "messages/memory.h"
+
+/* A node takes requests of 1 MiB more than limits/value (docs/protocol.md, Transport). These say
+ * how much of that a state may use, and how much its siblings; the rest is for the context. */
+#define STATE_SPARE_BYTES (1024u * 1024 - 4096)
+#define SIBLINGS_SPARE_BYTES (512u * 1024)
+#define SIBLING_BYTES 80u /* at most, beside its value and its field */
+
+draft_limits_t draft_limits (const pong_t *pong)
+{
+    return (draft_limits_t){.value_bytes =
+                                pong->value_limit ? pong->value_limit : LIMIT_VALUE_BYTES,
+                            .siblings_count = SIZE_MAX};
+}
+
+void draft_limits_learn (draft_limits_t *self, status_t status, bytes_t message)
+{
+    size_t limit = 0; /* the number at the message's end */
+    for (size_t i = 0; i < message.size; i++) {
+        unsigned digit = message.data[i] - (unsigned) '0';
+        limit = digit <= 9 ? limit * 10 + digit : 0;
+    }
+    if (status == STATUS_TOO_MANY_SIBLINGS && limit > 0 && limit < self->siblings_count)
+        self->siblings_count = limit;
+}
+
+void draft_parts_clear (draft_parts_t *self)
+{
+    for (size_t i = 0; i < self->count; i++)
+        bytes_clear (&self->items[i]);
+    free (self->items);
+    *self = (draft_parts_t){0};
+}
+
+static int s_by_dot (const void *a, const void *b)
+{
+    return context_compare_dots (((const sibling_t *) a)->dot, ((const sibling_t *) b)->dot);
+}
+
+static int s_by_field (const void *a, const void *b)
+{
+    int order = bytes_compare (((const sibling_t *) a)->field, ((const sibling_t *) b)->field);
+    return order != 0 ? order : s_by_dot (a, b);
+}
+
+static void s_sort (sibling_list_t *list, int (*compare) (const void *, const void *))
+{
+    if (list->count > 1)
+        qsort (list->items, list->count, sizeof *list->items, compare);
+}
+
+/*  A list that borrows the siblings of another, and has room for `more`. */
+static sibling_list_t s_lend (const sibling_list_t *list, size_t more)
+{
+    sibling_list_t lent = {.items = memory_new (list->count + more, sizeof (sibling_t))};
+    for (; lent.count < list->count; lent.count++)
+        lent.items[lent.count] = object_lend (&list->items[lent.count]);
+    return lent;
+}
+
+void draft_init (draft_t *self, const object_t *base, draft_limits_t limits)
+{
+    *self = (draft_t){.limits = limits,
+                      .base = base,
+                      .sorted = s_lend (&base->siblings, 0),
+                      .dropped = memory_new (base->siblings.count, sizeof (bool)),
+                      .fields = object_fields (base, &(size_t){0}),
+                      .bytes = object_value_bytes (base)};
+    s_sort (&self->sorted, s_by_field);
+}
+
+void draft_clear (draft_t *self)
+{
+    for (size_t i = 0; i < self->added.count; i++)
+        codec_clear (&sibling_schema, &self->added.items[i]);
+    free (self->added.items);
+    free (self->sorted.items);
+    free (self->dropped);
+    *self = (draft_t){0};
+}
+
+object_t draft_field (const draft_t *self, bytes_t field)
+{
+    sibling_t *items = self->sorted.items;
+    size_t low = 0, high = self->sorted.count;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (bytes_compare (items[middle].field, field) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    while (high < self->sorted.count && bytes_equal (items[high].field, field))
+        high++;
+    return (object_t){.siblings = {.items = high > low ? items + low : NULL, .count = high - low}};
+}
+
+void draft_drop (draft_t *self, const sibling_t *sibling)
+{
+    bool *dropped = &self->dropped[sibling - self->sorted.items];
+    self->bytes -= *dropped ? 0 : sibling->value.size;
+    *dropped = true;
+}
+
+static bool s_is_new_field (const draft_t *self, bytes_t field)
+{
+    const sibling_list_t *added = &self->added;
+    return field.size > 0 && draft_field (self, field).siblings.count == 0 &&
+           (added->count == 0 || !bytes_equal (added->items[added->count - 1].field, field));
+}
+
+void draft_add (draft_t *self, sibling_t sibling)
+{
+    self->fields += s_is_new_field (self, sibling.field);
+    self->bytes += sibling.value.size;
+    self->added.items = memory_grow (self->added.items, self->added.count, sizeof sibling);
+    self->added.items[self->added.count++] = sibling;
+}
+
+status_t draft_check (const draft_t *self, bytes_t field, size_t siblings, uint64_t bytes)
+{
+    if (self->fields >= LIMIT_FIELDS_COUNT && s_is_new_field (self, field))
+        return STATUS_TOO_LARGE;
+    /* A put may add one value to a key that is just below its limit. */
+    bool full = bytes > (LIMIT_SIBLINGS_VALUES + 1) * self->limits.value_bytes;
+    return full || siblings > self->limits.siblings_count ? STATUS_TOO_MANY_SIBLINGS : STATUS_OK;
+}
+
+/* ---- requests ---- */
+
+/*  Gives the added versions their dots, under an actor that the context has not seen. */
+static void s_mint (sibling_list_t *added, context_t *context)
+{
+    for (size_t i = 0; i < added->count; i++)
+        added->items[i].dot = (dot_t){.counter = i + 1};
+    bytes_t content = object_encode (&(object_t){.siblings = *added});
+    uint64_t actor = hash_bytes (content);
+    bytes_clear (&content);
+    while (actor == 0 || context_reach (context, actor) > 0)
+        actor++;
+    for (size_t i = 0; i < added->count; i++)
+        added->items[i].dot.actor = actor;
+    context_add (context, (dot_t){.actor = actor, .counter = added->count});
+}
+
+/*  Moves as many siblings as one request may have from `left`, which is sorted by field. */
+static sibling_list_t s_take_part (const draft_t *self, sibling_list_t *left)
+{
+    sibling_list_t part = {.items = memory_new (left->count, sizeof (sibling_t))};
+    size_t kept = 0, fields = 0, crowd = 0;
+    uint64_t room = self->limits.value_bytes + SIBLINGS_SPARE_BYTES;
+    for (size_t i = 0; i < left->count; i++) {
+        sibling_t sibling = left->items[i];
+        if (sibling.value.size > self->limits.value_bytes)
+            continue; /* the cluster has it from the time of a higher limit */
+        bool same = part.count > 0 && bytes_equal (part.items[part.count - 1].field, sibling.field);
+        uint64_t size = sibling.value.size + sibling.field.size + SIBLING_BYTES;
+        bool full = same ? crowd >= self->limits.siblings_count : fields >= LIMIT_FIELDS_COUNT;
+        if (full || size > room) {
+            left->items[kept++] = sibling;
+            continue;
+        }
+        part.items[part.count++] = sibling;
+        room -= size;
+        crowd = same ? crowd + 1 : 1;
+        fields += !same && sibling.field.size > 0;
+    }
+    left->count = kept;
+    s_sort (&part, s_by_dot);
+    return part;
+}
+
+/*  Takes the siblings of `other` that the part lacks out of its context, so that they stay. */
+static void s_spare (object_t *part, const object_t *other)
+{
+    for (size_t i = 0; i < other->siblings.count; i++) {
+        const sibling_t *sibling = &other->siblings.items[i];
+        if (!bsearch (sibling, part->siblings.items, part->siblings.count, sizeof *sibling,
+                      s_by_dot))
+            context_except_in (&part->context, sibling->field, sibling->dot);
+    }
+}
+
+static int s_split (const draft_t *self, const object_t *whole, const object_t *present,
+                    draft_parts_t *parts)
+{
+    sibling_list_t left = s_lend (&whole->siblings, 0);
+    bool fits;
+    s_sort (&left, s_by_field);
+    do {
+        object_t part = {.siblings = s_take_part (self, &left)};
+        codec_copy (&context_schema, &whole->context, &part.context);
+        s_spare (&part, whole);
+        if (left.count > 0) /* an import that stops here has removed nothing */
+            s_spare (&part, present);
+        fits = object_fits (&part);
+        if (fits) {
+            bytes_t state = object_encode (&part);
+            parts->items = memory_grow (parts->items, parts->count, sizeof state);
+            parts->items[parts->count++] = state;
+            fits = state.size <= self->limits.value_bytes + STATE_SPARE_BYTES;
+        }
+        object_clear (&part);
+    } while (fits && left.count > 0);
+    free (left.items);
+    if (!fits)
+        draft_parts_clear (parts);
+    return fits ? 0 : -1;
+}
+
+int draft_finish (draft_t *self, const object_t *present, draft_parts_t *parts)
+{
+    *parts = (draft_parts_t){0};
+    if (!object_fits (&(object_t){.siblings = self->added}))
+        return -1;
+    object_t whole = {0};
+    codec_copy (&context_schema, &self->base->context, &whole.context);
+    if (self->added.count > 0)
+        s_mint (&self->added, &whole.context);
+    whole.siblings = s_lend (&self->added, self->sorted.count);
+    for (size_t i = 0; i < self->sorted.count; i++)
+        if (!self->dropped[i])
+            whole.siblings.items[whole.siblings.count++] = self->sorted.items[i];
+    s_sort (&whole.siblings, s_by_dot);
+    int rc = object_fits (&whole) ? 0 : -1;
+    if (rc == 0 && !codec_equal (&object_schema, &whole, present))
+        rc = s_split (self, &whole, present, parts);
+    object_clear (&whole);
+    return rc;
+}
