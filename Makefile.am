@@ -68,7 +68,7 @@ endif
 
 check-all: check
 	$(MAKE) $(AM_MAKEFLAGS) sim
-	$(MAKE) $(AM_MAKEFLAGS) broken
+	$(MAKE) $(AM_MAKEFLAGS) broken broken-import
 	$(MAKE) $(AM_MAKEFLAGS) check-cluster
 	$(MAKE) $(AM_MAKEFLAGS) check-store ROUNDS=10
 	$(MAKE) $(AM_MAKEFLAGS) tidy

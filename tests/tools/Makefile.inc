@@ -1,4 +1,4 @@
-##  Makefile.inc - the unit tests of tools/
+##  Makefile.inc - the unit tests of tools/, and the mistakes that the model of imports has to find
 
 if SYSCALL_SHIM
 unit_tests += %D%/unit
@@ -6,3 +6,12 @@ endif
 %C%_unit_SOURCES = \
 	%D%/test_syscall_shim.c \
 	tools/syscall_shim.c
+EXTRA_DIST += %D%/broken \
+	%D%/broken.sh
+
+# The model of imports must catch each deliberate mistake in broken/; BROKEN: those alone.
+broken-import: cartwheel$(EXEEXT) cartwheeld$(EXEEXT)
+	$(environment) COMPILE='$(CC) $(INSTRUMENT) -std=c11 -D_GNU_SOURCE $(MSGPACK_CFLAGS)' \
+	    REST='$(filter-out %/import_plan.$(OBJEXT),$(cartwheel_OBJECTS)) $(cartwheel_LDADD) $(LIBS)' \
+	    $(SHELL_FOR_TESTS) $(srcdir)/%D%/broken.sh $(BROKEN)
+.PHONY: broken-import
