@@ -27,7 +27,9 @@
 #define REBUILDS_FEW 16u     /* at once, ... */
 #define REBUILDS_COUNT 64u   /* ... and of small slots, if there are as many slices */
 #define SMALL_KEYS 4u        /* times s_rebuilds_most: a copy of fewer keys is small */
-#define COMPARISONS_COUNT (EXCHANGES_COUNT + REBUILDS_COUNT + CLEANUP_LANES_COUNT)
+#define SMALL_LEAVES 64u     /* a copy of so many differing leaves needs no lane */
+#define TRIALS_COUNT 8u      /* at once, beside the rebuilds */
+#define COMPARISONS_COUNT (EXCHANGES_COUNT + REBUILDS_COUNT + TRIALS_COUNT + CLEANUP_LANES_COUNT)
 #define PROGRESS_US 1000000u
 #define FOLLOW_US 100000u /* between two schedules while only slots change */
 
@@ -52,6 +54,7 @@ typedef struct {
     in_flight_t in_flight;
     comparison_t *comparisons[COMPARISONS_COUNT]; /* owned */
     size_t count;
+    size_t trials;   /* of these */
     size_t small;    /* copies in a row that were small or failed */
     bool failed;     /* the last copy failed */
     size_t turn;     /* the comparison that is served first */
@@ -148,8 +151,11 @@ static void s_end (antientropy_t *self, size_t index, bool aborted, const event_
     bool done = comparison->phase == COMPARISON_DONE && !aborted;
     switch (comparison->mend) {
     case MEND_HERE:
-        self->failed = !done;
-        self->small = keys < SMALL_KEYS * s_rebuilds_most (self) ? self->small + 1 : 0;
+        self->trials -= comparison->trial;
+        if (!comparison->trial) {
+            self->failed = !done;
+            self->small = keys < SMALL_KEYS * s_rebuilds_most (self) ? self->small + 1 : 0;
+        }
         rebuild_ended (&self->rebuild, pair, comparison->version, keys, done, event->now_us);
         break;
     case MEND_THERE: cleanup_ended (&self->cleanup, pair, done); break;
@@ -185,11 +191,12 @@ static void s_review (antientropy_t *self, const event_t *event, effects_t *effe
 
 /* ---- the start of a comparison ---- */
 
-static void s_begin (antientropy_t *self, const pair_t *pair, mend_t mend, means_t *means)
+static comparison_t *s_begin (antientropy_t *self, const pair_t *pair, mend_t mend, means_t *means)
 {
     comparison_t *comparison = comparison_new (pair, mend, self->ring, ++self->number);
     self->comparisons[self->count++] = comparison;
     comparison_pump (comparison, means);
+    return comparison;
 }
 
 /*  Returns the number of two-way comparisons. `active` gets the number of those that do not
@@ -212,13 +219,54 @@ static bool s_may_transfer (const antientropy_t *self)
     return !self->rebuild_paused && self->count < COMPARISONS_COUNT;
 }
 
-/*  The rate limit shares its bytes among few slots, so that they do not all end at once. A small
- *  copy waits for flushes and not for bytes, so each two in a row allow one slot more. */
-static bool s_may_rebuild (const antientropy_t *self)
+/*  The ROOM_ bits. The rate limit shares its bytes among few lanes, so that the slots do not all
+ *  end at once. A small copy waits for flushes and not for bytes, so each two in a row allow one
+ *  lane more. */
+static unsigned s_room (const antientropy_t *self)
 {
     size_t lanes = rate_limit_lanes (&self->in_flight.rate_limit, REBUILDS_FEW) + self->small / 2;
-    return s_may_transfer (self) && self->rebuild.running < lanes &&
-           self->rebuild.running < s_rebuilds_most (self);
+    size_t copies = self->rebuild.running - self->trials;
+    unsigned room = self->trials < TRIALS_COUNT ? ROOM_TRIAL : 0;
+    if (copies < s_rebuilds_most (self))
+        room |= copies < lanes ? ROOM_SMALL | ROOM_LANE : ROOM_SMALL;
+    return room;
+}
+
+/*  Begins the comparisons of rebuilds, as trials if no lane is free. */
+static void s_begin_rebuilds (antientropy_t *self, const event_t *event, means_t *means)
+{
+    pair_t pair;
+    while (s_may_transfer (self)) {
+        unsigned room = s_room (self);
+        if ((room & (ROOM_TRIAL | ROOM_LANE)) == 0) /* a small copy begins as one of these */
+            room = 0;
+        if (!rebuild_next (&self->rebuild, self->ring, event, room, &pair, means->effects))
+            return;
+        bool trial = (room & ROOM_LANE) == 0;
+        s_begin (self, &pair, MEND_HERE, means)->trial = trial;
+        self->trials += trial;
+    }
+}
+
+/*  A trial that has found differences becomes a copy if there is room, and is put off otherwise. */
+static void s_judge_trials (antientropy_t *self, const event_t *event, effects_t *effects)
+{
+    for (size_t i = self->count; self->trials > 0 && i-- > 0;) {
+        comparison_t *comparison = self->comparisons[i];
+        size_t leaves = comparison_differences (comparison);
+        bool small = leaves <= SMALL_LEAVES;
+        if (!comparison->trial || leaves == 0 ||
+            (small && comparison->phase == COMPARISON_DESCENDS))
+            continue;
+        unsigned needs = small ? ROOM_SMALL : ROOM_LANE;
+        if ((s_room (self) & needs) != 0) {
+            comparison->trial = false;
+            self->trials--;
+        } else {
+            rebuild_put_off (&self->rebuild, &comparison->pair, needs);
+            s_end (self, i, true, event, effects);
+        }
+    }
 }
 
 static bool s_may_ask_roots (const antientropy_t *self)
@@ -258,9 +306,7 @@ static void s_ask_roots (antientropy_t *self, means_t *means)
 static void s_begin_some (antientropy_t *self, const event_t *event, means_t *means)
 {
     pair_t pair;
-    while (s_may_transfer (self) && rebuild_next (&self->rebuild, self->ring, event,
-                                                  s_may_rebuild (self), &pair, means->effects))
-        s_begin (self, &pair, MEND_HERE, means);
+    s_begin_rebuilds (self, event, means);
     while (s_may_transfer (self) && cleanup_next (&self->cleanup, means, &pair))
         s_begin (self, &pair, MEND_THERE, means);
     if (!self->exchanges_paused)
@@ -476,7 +522,7 @@ static void s_wake (const antientropy_t *self, uint64_t now_us, effects_t *effec
         effects_wake (effects, self->root_query.due_us);
     if (!self->exchanges_paused)
         effects_wake (effects, purge_wake_us (&self->purges, now_us));
-    if (s_may_rebuild (self))
+    if (s_may_transfer (self) && (s_room (self) & (ROOM_TRIAL | ROOM_LANE)) != 0)
         effects_wake (effects, self->rebuild.next_us);
     if (s_may_transfer (self))
         effects_wake (effects, cleanup_wake_us (&self->cleanup));
@@ -494,6 +540,7 @@ static void s_advance (antientropy_t *self, const event_t *event, effects_t *eff
         s_settled (self, &ended, false);
     if (self->root_query.peer != 0 && self->root_query.due_us <= event->now_us)
         s_end_round (self, event->now_us);
+    s_judge_trials (self, event, effects);
     s_pump (self, event, &means);
     s_begin_some (self, event, &means);
     if (!self->exchanges_paused)

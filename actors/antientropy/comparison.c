@@ -59,6 +59,11 @@ bool comparison_rests (const comparison_t *self)
     return self->phase == COMPARISON_RESTS;
 }
 
+size_t comparison_differences (const comparison_t *self)
+{
+    return self->phase == COMPARISON_DESCENDS ? self->nodes_count : self->leaves_count;
+}
+
 /* ---- asking ---- */
 
 static void s_put_numbers (number_list_t *list, const uint32_t *numbers, size_t count)
@@ -207,7 +212,8 @@ static void s_take_branches (comparison_t *self, means_t *means)
         self->nodes = differing;
         self->nodes_count = count;
         self->level++;
-        s_ask_branches (self, means);
+        if (self->mend != MEND_HERE) /* that asks at the next pump, unless it is put off */
+            s_ask_branches (self, means);
     }
 }
 

@@ -35,6 +35,7 @@ typedef struct {
     uint64_t version; /* of our slot's row when it began */
     unsigned depth;   /* of the leaves */
     comparison_phase_t phase;
+    bool trial; /* it has no room yet to copy what it finds (rebuild.h) */
 
     uint64_t asked; /* request that waits for answers; 0: none */
     uint64_t due_us;
@@ -67,5 +68,7 @@ uint64_t comparison_wake_us (const comparison_t *self);
 bool comparison_over (const comparison_t *self);
 /*  Whether the comparison waits only for the end of its rest. */
 bool comparison_rests (const comparison_t *self);
+/*  How many leaves differ. During the descent: at least so many, if any does. */
+size_t comparison_differences (const comparison_t *self);
 
 #endif

@@ -268,6 +268,7 @@ static pair_t s_begin (rebuild_t *self, recovery_t *recovery, const ring_t *ring
                        uint64_t wall_ms, effects_t *effects)
 {
     recovery->running = true;
+    recovery->needs = 0;
     recovery->from = ring_slot (ring, recovery->partition, there)->owner;
     self->running++;
     if (!recovery->begun)
@@ -279,10 +280,13 @@ static pair_t s_begin (rebuild_t *self, recovery_t *recovery, const ring_t *ring
                     .peer = recovery->from};
 }
 
-bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, bool room,
+bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, unsigned room,
                    pair_t *pair, effects_t *effects)
 {
     uint64_t now_us = event->now_us;
+    if ((room & ~self->room) != 0) /* a slot may have waited for that */
+        self->next_us = now_us;
+    self->room = room;
     if (self->next_us > now_us)
         return false;
     uint64_t earliest_us = UINT64_MAX;
@@ -292,18 +296,23 @@ bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, bo
         self->cursor = self->cursor + 1 < self->count ? self->cursor + 1 : 0;
         if (recovery->running)
             continue;
-        if (recovery->due_us <= now_us) {
+        if (recovery->due_us <= now_us || (recovery->needs & room) != 0) {
             uint8_t there = 0;
             looks++;
             obstacle_t obstacle = s_obstacle (recovery, ring, now_us, &there);
             recovery->waits = obstacle == OBSTACLE_WAIT ? s_missing (recovery, ring) : 0;
-            if (obstacle == OBSTACLE_MERGE && !room) {
-                self->cursor = (size_t) (recovery - self->slots);
-                return false;
-            }
-            if (obstacle == OBSTACLE_MERGE) {
+            if (obstacle != OBSTACLE_MERGE)
+                recovery->needs = 0;
+            else if (recovery->comes) /* its owner answers the reads meanwhile */
+                recovery->needs = ROOM_LANE;
+            unsigned needs = recovery->needs != 0 ? recovery->needs : ROOM_TRIAL | ROOM_LANE;
+            if (obstacle == OBSTACLE_MERGE && (needs & room) != 0) {
                 *pair = s_begin (self, recovery, ring, there, event->wall_ms, effects);
                 return true;
+            }
+            if (obstacle == OBSTACLE_MERGE && recovery->needs == 0) { /* trials end soon */
+                self->cursor = (size_t) (recovery - self->slots);
+                return false;
             }
             if (obstacle == OBSTACLE_NONE)
                 s_tell (recovery, effects);
@@ -314,6 +323,13 @@ bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, bo
     }
     self->next_us = passed == self->count ? earliest_us : now_us;
     return false;
+}
+
+void rebuild_put_off (rebuild_t *self, const pair_t *pair, unsigned needs)
+{
+    recovery_t *recovery = s_find (self, pair->partition);
+    if (recovery != NULL)
+        recovery->needs = (uint8_t) needs;
 }
 
 void rebuild_moved (rebuild_t *self, const pair_t *pair, uint64_t keys, uint64_t left)

@@ -18,6 +18,12 @@
 #include "core/event.h"
 #include "key_repair.h"
 
+/*  Bits for the kinds of comparison that may begin. Few large copies run at once, each in a lane. A
+ *  slot that answers no reads does not wait for a lane to learn what it lacks: it is compared
+ *  as a trial. If no leaf differs, that is all. If few do, the copy is small and needs no lane.
+ *  Otherwise the slot is put off until a lane is free. */
+enum { ROOM_TRIAL = 1, ROOM_SMALL = 2, ROOM_LANE = 4 };
+
 /*  A slot of ours that is being rebuilt, or that comes to us. */
 typedef struct {
     uint32_t partition;
@@ -28,6 +34,7 @@ typedef struct {
     bool awaits;    /* a leaving member may hold data that the owners lack */
     bool running;   /* a comparison is under way */
     bool begun;     /* its first `transfer` event is published */
+    uint8_t needs;  /* it was put off until there is one of these ROOM_ bits; 0: it was not */
     uint64_t version;
     uint64_t since_us;
     uint64_t due_us; /* when the slot is examined next */
@@ -44,6 +51,7 @@ typedef struct {
     size_t count;
     size_t running; /* comparisons */
     size_t cursor;
+    unsigned room;    /* of the last rebuild_next */
     uint64_t next_us; /* nothing is due before; UINT64_MAX: never */
 } rebuild_t;
 
@@ -59,9 +67,11 @@ void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, 
 
 /*  Finds the next pair to compare one way; its slot is skipped until rebuild_ended. Returns false
  *  if there is none: `next_us` tells when to call again. Reports complete slots to gossip.
- *  Without `room` it only reports finished slots, up to the first one that needs a comparison. */
-bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, bool room,
+ *  `room` has ROOM_ bits. With neither ROOM_TRIAL nor ROOM_LANE, `next_us` does not count. */
+bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, unsigned room,
                    pair_t *pair, effects_t *effects);
+/*  A trial has found differences, and ends. The slot waits for one of the ROOM_ bits `needs`. */
+void rebuild_put_off (rebuild_t *self, const pair_t *pair, unsigned needs);
 /*  The comparison has ended. Unless `merged`, it is repeated. It began under the row's
  *  `version`. */
 void rebuild_ended (rebuild_t *self, const pair_t *pair, uint64_t version, uint64_t keys,

@@ -432,7 +432,38 @@ Test (rebuild, a_finished_slot_is_reported_while_too_many_others_run)
     rig_close (&rig);
 }
 
-/*  The comparisons that begin at once, after many slots that lacked nothing or were refused. */
+/*  Of 64 slots in this phase, the first `large` lack 500 keys each, and the last one lacks three. */
+static void s_check_overtaking (slot_phase_t phase, uint32_t large)
+{
+    rig_t rig;
+    rig_open (&rig, 64, 2, 2);
+    for (unsigned i = 0, few = 0; i < 64 * 500; i++) {
+        char text[32];
+        uint32_t partition = ring_partition (64, hash_bytes (fake_key (i, text)));
+        if (partition < large || (partition == 63 && few++ < 3))
+            rig_write (&rig, 2, i, 1);
+    }
+    s_phase_all (&rig, 64, phase);
+    rig_allow (&rig, 1, false, false);
+    rig_start (&rig);
+    rig_run (&rig, 100 * MS);
+    cr_assert_eq (rig.rebuilt.count, 64 - large);
+    for (size_t i = 0; i < rig.rebuilt.count; i++)
+        cr_assert_geq (rig.rebuilt.items[i].id.partition, large);
+    rig_run (&rig, 15 * SECOND);
+    cr_assert (rig_equal (&rig, 1, 2), "those that were put off follow");
+    rig_close (&rig);
+}
+
+Test (rebuild, slots_that_lack_little_do_not_wait_behind_large_copies)
+{
+    s_check_overtaking (SLOT_DOUBT, 1);
+    s_check_overtaking (SLOT_DOUBT, 30);
+    s_check_overtaking (SLOT_REBUILD, 2);
+}
+
+/*  The comparisons that begin at once, after many slots that lacked nothing or were refused. Eight
+ *  of them are trials. */
 static size_t s_side_by_side (uint32_t slices, bool refused)
 {
     rig_t rig;
@@ -453,9 +484,9 @@ static size_t s_side_by_side (uint32_t slices, bool refused)
 
 Test (rebuild, slots_that_lack_nothing_are_compared_side_by_side)
 {
-    cr_assert_eq (s_side_by_side (1, false), 16);
-    cr_assert_eq (s_side_by_side (LIMIT_SLICES_COUNT, false), 64);
-    cr_assert_eq (s_side_by_side (LIMIT_SLICES_COUNT, true), 16);
+    cr_assert_eq (s_side_by_side (1, false), 16 + 8);
+    cr_assert_eq (s_side_by_side (LIMIT_SLICES_COUNT, false), 64 + 8);
+    cr_assert_eq (s_side_by_side (LIMIT_SLICES_COUNT, true), 16 + 8);
 }
 
 Test (rebuild, many_slots_are_rebuilt_soon)
