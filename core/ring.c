@@ -275,10 +275,13 @@ const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *a
 {
     for (size_t i = 0; i < self->table.members.count; i++) {
         const member_t *member = &self->table.members.items[i];
+        const sight_t *sight = &self->sights[i];
+        bool heard = sight->stamp.nonce != 0 || sight->capabilities != 0;
+        uint64_t known = heard ? sight->capabilities : member->capabilities;
         if (member->node == ring_self (self) || member->state > MEMBER_LEAVING ||
-            CAPABILITIES_LACKING (self->sights[i].capabilities, capabilities) == 0)
+            CAPABILITIES_LACKING (known, capabilities) == 0)
             continue;
-        *asked = self->sights[i].stamp.nonce == 0 && member->reachable;
+        *asked = !heard && member->reachable;
         return member;
     }
     return NULL;

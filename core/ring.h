@@ -61,8 +61,8 @@ uint8_t ring_refuses (const ring_t *self, uint64_t node);
 uint32_t ring_release (const ring_t *self, uint64_t node);
 /*  The REFUSES_ bits of this node, from a survey of its replica. */
 uint8_t ring_refused (const survey_reply_t *survey);
-/*  A member that has not reported all these CAPABILITY_ bits, or NULL. `asked` is set if that
- *  member is reachable and has not reported anything yet. This node itself has all capabilities. */
+/*  A member that has not reported all these CAPABILITY_ bits, or NULL. Until it reports to this
+ *  process its row counts, and `asked` is set if it is reachable. This node itself has all. */
 const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *asked);
 /*  The time on the slowest wall clock of all members, or 0 if a clock is unknown. `wall_ms` is this
  *  node's time. `slow` gets the member with that clock. */

@@ -58,7 +58,9 @@
     F (U64, nonce, 0, UINT64_MAX)   /* of the process that opened it last; 0: unknown */       \
     L (exclusion, exclusions, LIMIT_EXCLUSIONS_COUNT) /* its removals, in order */             \
     /* Members that left by then are forgotten (actors/gossip/horizon.h); 0: unknown. */       \
-    F (U64, forgets, 0, UINT64_MAX)
+    F (U64, forgets, 0, UINT64_MAX)                                                            \
+    /* Those that the process of `nonce` knows (actors/gossip/capabilities.h); 0: not said. */ \
+    F (U32, capabilities, 0, UINT32_MAX)
 
 #define FIELDS_slot(F, L, R)                                                          \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                                 \

@@ -14,6 +14,7 @@
 #include "horizon.h"
 #include "incarnation.h"
 #include "removal.h"
+#include "core/capabilities.h"
 #include "core/ring.h"
 
 #define GREET_US 250000u
@@ -93,6 +94,7 @@ member_t bootstrap_row (const gossip_t *self, member_state_t state)
         .boots = self->boots,
         .nonce = self->nonce,
         .forgets = HORIZON_NONE,
+        .capabilities = CAPABILITIES_KNOWN,
     };
 }
 

@@ -6,6 +6,8 @@
 #include "core/capabilities.h"
 #include "hello.h"
 
+#define ANSWER_US 1000000u /* a member that runs gets so long to say more than its row does */
+
 static void s_use (gossip_t *self, uint32_t capabilities)
 {
     if ((capabilities & ~self->used) == 0)
@@ -14,26 +16,35 @@ static void s_use (gossip_t *self, uint32_t capabilities)
     cluster_state_use (&self->table, self->used);
 }
 
-bool capabilities_hear (gossip_t *self, uint64_t node, uint64_t capabilities, uint64_t wall_ms)
+bool capabilities_hear (gossip_t *self, const heartbeat_t *beat)
 {
-    if (failure_detector_know (&self->detector, node, capabilities, wall_ms, self->now_us))
+    uint64_t capabilities = beat->capabilities;
+    if (failure_detector_know (&self->detector, beat->node, capabilities, beat->wall_ms,
+                               self->now_us))
         self->peers_late = true;
+    cluster_state_know (&self->table, beat->node, beat->nonce, (uint32_t) capabilities);
     s_use (self, CAPABILITIES_USED (capabilities) & CAPABILITIES_KNOWN);
     return CAPABILITIES_LACKING (capabilities, self->used) == 0;
 }
 
-/*  A member that is not known to have these capabilities. NULL: there is none. */
-static const member_t *s_lacking (const gossip_t *self, uint32_t capabilities)
+/*  A member that is not known to have these capabilities. NULL: there is none. The row of a member
+ *  counts if it has said nothing for `silence_us`. */
+static const member_t *s_lacking (const gossip_t *self, uint32_t capabilities, uint64_t silence_us)
 {
-    for (size_t i = 0; i < self->detector.count; i++)
-        if (CAPABILITIES_LACKING (self->detector.items[i].capabilities, capabilities) != 0)
-            return cluster_state_member (&self->table, self->detector.items[i].node);
+    for (size_t i = 0; i < self->detector.count; i++) {
+        const watched_peer_t *peer = &self->detector.items[i];
+        const member_t *row = cluster_state_member (&self->table, peer->node);
+        bool silent = peer->wall_us == 0 && self->now_us >= peer->since_us + silence_us;
+        uint64_t known = silent && row != NULL ? row->capabilities : peer->capabilities;
+        if (CAPABILITIES_LACKING (known, capabilities) != 0)
+            return row;
+    }
     return NULL;
 }
 
 void capabilities_adopt (gossip_t *self, uint32_t wanted)
 {
-    if (gossip_cluster (self) != 0 && s_lacking (self, wanted) == NULL)
+    if (gossip_cluster (self) != 0 && s_lacking (self, wanted, ANSWER_US) == NULL)
         s_use (self, wanted & CAPABILITIES_KNOWN);
 }
 
@@ -41,7 +52,7 @@ bool capabilities_refuse (gossip_t *self, const hello_t *hello, effects_t *effec
 {
     char why[LIMIT_SENTENCE_BYTES];
     uint32_t used = CAPABILITIES_USED (hello->capabilities) & ~self->used;
-    const member_t *older = used != 0 ? s_lacking (self, used) : NULL;
+    const member_t *older = used != 0 ? s_lacking (self, used, 0) : NULL;
     if (CAPABILITIES_LACKING (hello->capabilities, self->used) != 0)
         snprintf (why, sizeof why,
                   "this cluster has values that expire, and %.*s runs a release that does not know "

@@ -3,6 +3,10 @@
  *  Each probe and each hello has the capabilities that its sender knows and uses. A capability
  *  comes into use with the first request that needs it, if all members know it. The charter keeps
  *  it.
+ *
+ *  A member that this process has not heard knows what its row says. Each process writes that into
+ *  its own row; for a process of 0.4.0 the other members do. A process of 0.3.0 writes a row
+ *  without it. If a member goes back to that release unseen, it is left out when it is heard.
  */
 #ifndef CARTWHEEL_GOSSIP_CAPABILITIES_H
 #define CARTWHEEL_GOSSIP_CAPABILITIES_H
@@ -12,7 +16,7 @@
 /*  A member reports its capabilities and its clock. Returns false if it lacks one that is in use:
  *  an older program has replaced its own, and would lose data of other nodes. It gets no answer
  *  then, so it counts as down. */
-bool capabilities_hear (gossip_t *self, uint64_t node, uint64_t capabilities, uint64_t wall_ms);
+bool capabilities_hear (gossip_t *self, const heartbeat_t *beat);
 
 /*  A request needs these capabilities. They come into use if all members know them. */
 void capabilities_adopt (gossip_t *self, uint32_t wanted);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "core/capabilities.h"
 #include "slot_phase.h"
 #include "hello.h"
 #include "horizon.h"
@@ -59,6 +60,7 @@ void incarnation_renew (gossip_t *self)
     own.weight = self->settings.weight;
     own.boots = self->boots;
     own.nonce = self->nonce;
+    own.capabilities = CAPABILITIES_KNOWN;
     own.forgets = own.forgets > HORIZON_NONE ? own.forgets : HORIZON_NONE;
     own.version += changed;
     cluster_state_offer_member (&self->table, &own);
