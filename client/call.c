@@ -24,6 +24,7 @@
 /*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
  *  large overloaded cluster could cause a thousand more requests. */
 #define CALL_EXTRA_NODES_COUNT 8u
+#define CALL_LEFT_MS 500u /* the least time for which a call goes on waiting for a node's start */
 
 typedef struct {
     uint64_t deadline_ms; /* of the call */
@@ -33,6 +34,7 @@ typedef struct {
     size_t node;         /* index of the link */
     uint64_t sent_ms;    /* when the last try was sent */
     uint64_t took_us;    /* duration of the last try */
+    uint64_t until_ms;   /* its end at the latest */
     unsigned unanswered; /* consecutive unanswered tries at this node */
     size_t inconclusive; /* answers so far that did not settle the call */
     bool sent;           /* some try left this process */
@@ -111,6 +113,7 @@ static link_outcome_t s_try (cw_client_t *client, call_t *call, plan_t *plan)
     envelope_id (client, &call->request, id);
     envelope_limit (&call->request, call->write, link, now_ms, until_ms);
     plan->sent_ms = now_ms;
+    plan->until_ms = until_ms;
     buffer_t buffer;
     /* Each part is within its own limit, so the whole cannot exceed this limit. */
     buffer_init (&buffer, LIMIT_PEER_FRAME_BYTES);
@@ -225,6 +228,14 @@ static size_t s_most (const cw_client_t *client)
     return client->reach < most ? client->reach : most;
 }
 
+/*  Whether a node that starts held the request for most of the try, and the call has time left. */
+static bool s_was_held (const plan_t *plan)
+{
+    uint64_t now_ms = clock_now_ms ();
+    return plan->status == CW_UNAVAILABLE && now_ms + CALL_LEFT_MS < plan->deadline_ms &&
+           2 * now_ms > plan->sent_ms + plan->until_ms;
+}
+
 /*  Handles a reply. Returns true if the call has ended. */
 static bool s_answered (cw_client_t *client, call_t *call, plan_t *plan,
                         bool (*check) (const void *reply))
@@ -246,7 +257,8 @@ static bool s_answered (cw_client_t *client, call_t *call, plan_t *plan,
     /* The limit allows a resend after `unknown`, and ends any loop. A time-out of a brief try does
      * not count, so that the node gets a try of full length. */
     plan->inconclusive +=
-        !plan->brief || (plan->status != CW_TIMEOUT && plan->status != CW_UNKNOWN);
+        !s_was_held (plan) &&
+        (!plan->brief || (plan->status != CW_TIMEOUT && plan->status != CW_UNKNOWN));
     if (call->write && in_doubt && plan->unanswered++ == 0)
         return plan->inconclusive > s_most (client);
     s_next_node (client, plan, plan->message[0] ? plan->message : cw_status_name (plan->status));

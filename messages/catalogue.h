@@ -311,6 +311,9 @@
 #define FIELDS_adopt(F, L, R) /* coordinator -> gossip here: a write needs these */ \
     F (U32, capabilities, 0, UINT32_MAX)
 
+#define FIELDS_outside(F, L, R) /* gossip -> coordinator here: this node is in no cluster */ \
+    F (BOOL, enters, 0, 1) /* it may be in one soon */
+
 #define FIELDS_admin(F, L, R) /* coordinator -> gossip here: an operator's request */ \
     F (U64, request, 0, UINT64_MAX)                                                   \
     F (U8, op, 0, UINT8_MAX) /* op_t: join, leave, remove */                          \
@@ -586,7 +589,8 @@
     MESSAGE (errand, ARRAY)          \
     MESSAGE (errand_reply, ARRAY)    \
     MESSAGE (tidy, ARRAY)            \
-    MESSAGE (adopt, ARRAY)
+    MESSAGE (adopt, ARRAY)           \
+    MESSAGE (outside, ARRAY)
 
 /*  The last of those that travel between nodes. */
 #define MESSAGE_TRAVELS_LAST MESSAGE_purge_reply

@@ -19,6 +19,8 @@
 #define EXPIRY_FIRST 19u
 #define COUNTS_EVERY 29u
 #define COUNTS_FIRST 9u
+#define BLACKOUT_EVERY (4 * COUNTS_EVERY)
+#define BLACKOUT_FIRST (COUNTS_FIRST + 3 * COUNTS_EVERY)
 #define FIELDS_EVERY 61u
 #define FIELDS_FIRST 23u
 #define LARGE_FIRST 1000000u /* the range of seeds with large clusters */
@@ -170,6 +172,15 @@ static void s_draw_counts (scenario_t *self)
         self->first_count = 3;
     self->keys_count = 20;
     s_keep_three (self);
+    self->blackout = self->seed % BLACKOUT_EVERY == BLACKOUT_FIRST;
+    if (!self->blackout)
+        return;
+    s_calm (self);
+    self->reconfigs_count = 0;
+    self->nodes_count = self->first_count;
+    self->on[FAULT_KILL] = true;
+    self->mean_us[FAULT_KILL] = LOAD_US;
+    self->length_us[FAULT_KILL] = LOAD_US / 3;
 }
 
 /*  Keys have fields, nodes are killed, and frames are lost, so homes know less than their

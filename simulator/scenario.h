@@ -96,6 +96,8 @@ typedef struct {
     bool lone;         /* an isolated wiped node founds a cluster */
     /* The power fails, a founder loses its disk, and the machines boot at different times. */
     bool homecoming;
+    bool blackout;       /* with `counts`: all nodes are killed just before the first add */
+    bool aliases;        /* seeds name the first nodes otherwise than these name themselves */
     bool split_brain;    /* split_brain.h; "feud" in the output */
     bool duplicate_name; /* duplicate_name.h; "namesakes" in the output */
     bool double_removal; /* double_removal.h; "rivals" in the output */

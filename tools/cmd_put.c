@@ -1,10 +1,8 @@
 /*  cmd_put.c - `cartwheel put`: writes a value or a field, from an argument or standard input. */
 #include <errno.h>
-#include <poll.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "client/clock.h"
 #include "command.h"
 #include "key.h"
 #include "messages/bytes.h"
@@ -28,40 +26,23 @@ static int s_read_input (buffer_t *buffer)
     return -1;
 }
 
-#define STARTING_PAUSE_MS 20
-
-/*  A node answers a moment before it has founded its cluster, or has read it from its disk. */
-static bool s_is_starting (const cw_client_t *client, cw_status_t status)
-{
-    return status == CW_UNAVAILABLE && strstr (cw_error (client), "not a member of a cluster");
-}
-
 /*  Reads the key's values, and the context that replaces them. A refused read refuses no write. If
- *  too few owners answer, one is asked. If none answers, the write replaces nothing. */
+ *  too few owners answer, one is asked. If none answers, a `blind` write replaces nothing. */
 static cw_status_t s_read (const options_t *options, cw_client_t *client, bytes_t key,
-                           cw_result_t *result)
+                           cw_result_t *result, bool *blind)
 {
     cw_options_t with = {.r = options->r, .strict = options->strict};
     const cw_get_options_t more = {.size = sizeof more, .field = options_field (options)};
-    uint64_t end_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
     cw_status_t status = cw_get_with (client, key.data, key.size, &with, &more, result);
-    bool starting = s_is_starting (client, status);
-    while (starting && status == CW_UNAVAILABLE) { /* its slots follow its membership */
-        if (clock_now_ms () >= end_ms)
-            break;
-        poll (NULL, 0, STARTING_PAUSE_MS);
-        status = cw_get_with (client, key.data, key.size, &with, &more, result);
-    }
     bool few = status == CW_UNAVAILABLE || status == CW_TIMEOUT;
-    if (!few || s_is_starting (client, status) || options->strict || options->r != 0)
+    if (!few || options->strict || options->r != 0)
         return status;
     with.r = 1;
     status = cw_get_with (client, key.data, key.size, &with, &more, result);
     if (status != CW_UNAVAILABLE && status != CW_TIMEOUT)
         return status;
     cw_result_clear (result);
-    command_say ("%s could not be read: the value stands beside whatever is there",
-                 options->arguments[0]);
+    *blind = true;
     return CW_NOT_FOUND;
 }
 
@@ -70,7 +51,8 @@ static cw_status_t s_replace (const options_t *options, cw_client_t *client, byt
 {
     bytes_t key = key_find (client, options->arguments[0]);
     cw_result_t result = {0};
-    cw_status_t status = s_read (options, client, key, &result);
+    bool blind = false;
+    cw_status_t status = s_read (options, client, key, &result, &blind);
     size_t count = result.count;
     /* What is damaged for good is replaced by any put. */
     if (status == CW_OK || status == CW_NOT_FOUND || status == CW_INTERNAL) {
@@ -80,6 +62,9 @@ static cw_status_t s_replace (const options_t *options, cw_client_t *client, byt
         status =
             cw_put_with (client, key.data, key.size, value.data ? (const void *) value.data : "",
                          value.size, &with, &more, &result);
+        if (blind && (status == CW_OK || status == CW_UNKNOWN))
+            command_say ("%s could not be read: the value stands beside whatever is there",
+                         options->arguments[0]);
         if (status == CW_OK && count > 1)
             command_say ("%s had %zu siblings; this value replaces all of them",
                          options->arguments[0], count);

@@ -27,4 +27,5 @@ libcore_a_SOURCES += \
 	%D%/restore.c %D%/restore.h \
 	%D%/state.h \
 	%D%/throttle.c %D%/throttle.h \
-	%D%/values.c %D%/values.h
+	%D%/values.c %D%/values.h \
+	%D%/waiting.c %D%/waiting.h

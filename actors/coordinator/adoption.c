@@ -1,6 +1,7 @@
 /*  adoption.c - see adoption.h. */
 #include "adoption.h"
 
+#include "attempts.h"
 #include "core/capabilities.h"
 #include "reply.h"
 
@@ -10,13 +11,14 @@ static bool s_needs (const coordinator_t *self, const operation_t *operation)
     return operation->novel && !(ring_charter (self->ring)->used & CAPABILITY_TYPES);
 }
 
-bool adoption_refuses (coordinator_t *self, operation_t *operation, effects_t *effects)
+bool adoption_refuses (coordinator_t *self, operation_t *operation, bool patient, uint64_t now_us,
+                       effects_t *effects)
 {
     bool asked = false;
     if (!s_needs (self, operation))
         return false;
     const member_t *older = ring_lacking (self->ring, CAPABILITY_TYPES, &asked);
-    if (older == NULL || asked)
+    if (older == NULL || asked || (patient && attempts_is_awaited (self, older->node, now_us)))
         return false;
     reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                    "a ttl, a field or a count needs members that all know it, and %.*s has not "

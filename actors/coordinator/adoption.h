@@ -9,8 +9,9 @@
 #include "state.h"
 
 /*  Whether the operation needs a capability that a member lacks. The client then has its reply,
- *  which names that member. */
-bool adoption_refuses (coordinator_t *self, operation_t *operation, effects_t *effects);
+ *  which names that member. A `patient` operation waits for a member that may yet answer. */
+bool adoption_refuses (coordinator_t *self, operation_t *operation, bool patient, uint64_t now_us,
+                       effects_t *effects);
 
 /*  Whether the operation needs a capability that is not in use yet. If so, asks gossip to adopt
  *  it. */

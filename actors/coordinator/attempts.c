@@ -18,30 +18,93 @@
 #define TRIES_MOST 3u /* after so many time-outs, the operation no longer counts on the node */
 /* until all running members have connected to this process and answered */
 #define GREETINGS_US 1000000u
+#define FOUND_DOWN_US 5000000u /* a member that is silent so long after the start counts as down */
+/* after the first ring; a slot in doubt waits 5 s for an owner that is down */
+#define MOMENT_US 6000000u
+#define AGAIN_US 10000u /* between two checks whether an early operation may begin */
+#define WORK_SHARE 8u
 /* if a tick is so late, this node was suspended: that says nothing about others */
 #define LAG_US 100000u
 #define LAG_GRACE_US 20000u
 #define STAMP_SLACK_MS 500u /* the age of a stamp lacks the time that it was on its way */
 
-bool attempts_unheard (const coordinator_t *self, uint64_t node, uint64_t now_us)
+/*  Whether this process has had no message from the member yet. */
+static bool s_unheard (const coordinator_t *self, uint64_t node, uint64_t now_us)
 {
     uint32_t age_ms;
     return !ring_reachable (self->ring, node) &&
            ring_stamp (self->ring, node, now_us, &age_ms).nonce == 0;
 }
 
+bool attempts_is_awaited (const coordinator_t *self, uint64_t node, uint64_t now_us)
+{
+    return now_us - self->joined_us < FOUND_DOWN_US && s_unheard (self, node, now_us);
+}
+
 bool attempts_is_early (const coordinator_t *self, const operation_t *operation, uint64_t now_us)
 {
-    uint64_t waited_us = now_us - operation->began_us;
-    if (self->ring == NULL || now_us - self->joined_us >= GREETINGS_US ||
-        waited_us >= (operation->deadline_us - operation->began_us) / 2)
+    uint64_t since_us =
+        operation->began_us > self->joined_us ? operation->began_us : self->joined_us;
+    if (now_us - self->joined_us >= GREETINGS_US || 2 * now_us >= since_us + operation->deadline_us)
         return false;
     for (uint8_t slot = 0; slot < ring_charter (self->ring)->n; slot++) {
         uint64_t owner = ring_slot (self->ring, operation->partition, slot)->owner;
-        if (owner != 0 && attempts_unheard (self, owner, now_us))
+        if (owner != 0 && s_unheard (self, owner, now_us))
             return true;
     }
     return false;
+}
+
+bool attempts_has_time (const coordinator_t *self, const operation_t *operation, uint64_t now_us)
+{
+    uint64_t work_us = (operation->deadline_us - operation->began_us) / WORK_SHARE;
+    return !self->stopping && now_us + work_us + AGAIN_US < operation->deadline_us;
+}
+
+/*  Whether the start may still bring a node that answers for this slot. */
+static bool s_comes (const coordinator_t *self, const operation_t *operation, const slot_t *row,
+                     uint64_t now_us)
+{
+    size_t members;
+    ring_members (self->ring, &members);
+    if (row->owner == 0) /* the other nodes of a new cluster join a moment after its founding */
+        return operation->began_us < self->joined_us || members < self->settings.seeds_count ||
+               ring_fillable (self->ring, row->partition);
+    if (ring_reachable (self->ring, row->owner))
+        return row->phase != SLOT_READY;
+    return attempts_is_awaited (self, row->owner, now_us);
+}
+
+bool attempts_awaits_slots (const coordinator_t *self, const operation_t *operation,
+                            uint64_t now_us)
+{
+    if (now_us - self->joined_us >= MOMENT_US || operation->op == OP_INSPECT ||
+        !attempts_has_time (self, operation, now_us))
+        return false;
+    bool comes = false;
+    size_t ready = 0;
+    for (uint8_t slot = 0; slot < ring_charter (self->ring)->n; slot++) {
+        const slot_t *row = ring_slot (self->ring, operation->partition, slot);
+        ready += row->phase == SLOT_READY && ring_reachable (self->ring, row->owner);
+        comes = comes || s_comes (self, operation, row, now_us);
+    }
+    if (!comes || operation_reads (operation))
+        return comes && ready < operation->need;
+    quorum_t quorum;
+    quorum_init (&quorum, self->ring, operation->partition, 0);
+    return quorum_available (&quorum, self->ring, operation->strict) < operation->need ||
+           (operation->op == OP_ADD && ready == 0);
+}
+
+void attempts_put_off (coordinator_t *self, operation_t *operation, uint64_t now_us)
+{
+    for (size_t i = 0; i < operation->quorum.count; i++)
+        fence_expire (self, operation, &operation->quorum.items[i]);
+    if (operation->quorum.count > 0)
+        operation_renumber (operation, ++self->generation);
+    operation->quorum.count = 0;
+    operation->early = true;
+    operation_wake (operation, now_us + AGAIN_US);
 }
 
 bool attempts_open (coordinator_t *self, operation_t *operation, effects_t *effects)
@@ -268,7 +331,7 @@ static bool s_lost_sight (coordinator_t *self, const peers_t *peers, uint64_t no
             continue;
         peer_health_reset (&self->peer_health, sight->node);
         /* otherwise this node may have been the one that was cut off */
-        if (!attempts_unheard (self, sight->node, now_us))
+        if (!s_unheard (self, sight->node, now_us))
             peer_health_back (&self->peer_health, sight->node, now_us);
     }
     return lost;

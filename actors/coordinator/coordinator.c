@@ -14,7 +14,6 @@
 #include "background.h"
 #include "memory_budget.h"
 #include "delegate.h"
-#include "adoption.h"
 #include "get.h"
 #include "core/hash.h"
 #include "inspect.h"
@@ -24,11 +23,11 @@
 #include "put.h"
 #include "report.h"
 #include "restore.h"
+#include "waiting.h"
 #include "core/context.h"
 
 #define PAUSE_US 2000000u /* a longer gap between steps means that the process was paused */
 #define TABLE_BITS OPERATION_PLACE_BITS
-#define EARLY_US 10000u /* between two checks whether an early operation may begin */
 #define LINGER_SHARE 2u /* answered operations may take as many places again as unanswered ones */
 
 /* ---- life ---- */
@@ -181,14 +180,7 @@ static bool s_contexts_open (coordinator_t *self, const request_t *request, oper
     return false;
 }
 
-static bool s_is_member (const coordinator_t *self)
-{
-    const member_t *own =
-        self->ring != NULL ? ring_member (self->ring, ring_self (self->ring)) : NULL;
-    return own != NULL && own->state <= MEMBER_LEAVING;
-}
-
-/*  r or w against n, and whether there is a ring at all. */
+/*  r or w against n. */
 static bool s_quorum_fits (coordinator_t *self, const request_t *request, operation_t *operation,
                            effects_t *effects)
 {
@@ -202,11 +194,6 @@ static bool s_quorum_fits (coordinator_t *self, const request_t *request, operat
         reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
                        "%s: an integer from 1 to n=%u is needed", writes ? "w" : "r",
                        self->settings.n);
-        return false;
-    }
-    if (!s_is_member (self)) {
-        reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                       "this node is not a member of a cluster; try again, or ask another");
         return false;
     }
     operation->need = (uint8_t) need;
@@ -262,6 +249,9 @@ static operation_t *s_operation (coordinator_t *self, op_t op, const request_t *
     operation->began_us = event->now_us;
     operation->deadline_us = event->now_us + timeout_ms * (uint64_t) 1000;
     operation->due_us = operation->deadline_us;
+    operation->until_ms = HAS (request, request, until) ? request->until : 0;
+    if (op == OP_PLAN || op == OP_JOIN || op == OP_LEAVE || op == OP_REMOVE)
+        operation->request = bytes_share (event->frame);
     operation->has_floor = HAS (request, request, floor);
     operation->whole = HAS (request, request, whole) && request->whole;
     operation->fields = operation->whole || (HAS (request, request, fields) && request->fields);
@@ -286,43 +276,17 @@ static operation_t *s_operation (coordinator_t *self, op_t op, const request_t *
 
 /* ---- ops ---- */
 
-/*  Starts the requests to replicas, unless the operation must wait for its owners or for a
- *  capability. Returns whether it is over. */
-static bool s_ask (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
-{
-    if (operation->early && now_us >= operation->deadline_us) { /* this process was paused */
-        reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                       "this node started a moment ago and has yet to hear from the key's owners; "
-                       "nothing was asked of them; try again");
-        return true;
-    }
-    if (adoption_refuses (self, operation, effects))
-        return true;
-    operation->early =
-        attempts_is_early (self, operation, now_us) || adoption_waits (self, operation, effects);
-    if (operation->early) {
-        operation_wake (operation, now_us + EARLY_US);
-        return false;
-    }
-    switch ((int) operation->op) {
-    case OP_GET: return get_begin (self, operation, now_us, effects);
-    case OP_KEYS: return keys_begin (self, operation, now_us, effects);
-    default: return put_begin (self, operation, now_us, effects);
-    }
-}
-
-/*  Starts the op's own state machine. Returns whether it is over already. */
+/*  Checks the op's own fields, and begins it. Returns whether it is over already. */
 static bool s_begin (coordinator_t *self, const request_t *request, operation_t *operation,
                      uint64_t now_us, effects_t *effects)
 {
     /* clang-format off */
     switch ((int) operation->op) {
-    case OP_STATUS: case OP_STATS:
-        return report_begin (operation, effects);
+    case OP_STATS: return report_begin (operation, effects);
     case OP_PING: report_ping (self, operation, effects); return true;
     case OP_BACKGROUND: background_set (self, operation, request, effects); return true;
-    case OP_JOIN: case OP_LEAVE: case OP_REMOVE:
-        return delegate_change (operation, request, now_us, effects);
+    case OP_STATUS: case OP_JOIN: case OP_LEAVE: case OP_REMOVE:
+        return waiting_begin (self, operation, now_us, effects);
     case OP_BACKUP: case OP_EVENTS:
         return delegate_errand (operation, request, effects);
     default: break;
@@ -336,14 +300,8 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
         return true;
     if (operation->op == OP_ADD && !add_open (self, operation, request, effects))
         return true;
-    switch ((int) operation->op) {
-    case OP_GET: case OP_PUT: case OP_DELETE: case OP_ADD: case OP_KEYS:
-        return s_ask (self, operation, now_us, effects);
-    case OP_INSPECT: return inspect_begin (self, operation, now_us, effects);
-    case OP_PLAN: report_plan (self, operation, request, effects); return true;
-    default: report_ring (self, operation, effects); return true;
-    }
     /* clang-format on */
+    return waiting_begin (self, operation, now_us, effects);
 }
 
 /*  The next time that the shell must call. */
@@ -472,6 +430,7 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
     case MESSAGE_errand_reply:    s_answered (self, message->errand_reply.request, event, effects); break;
     case MESSAGE_snapshot:        attempts_follow (self, event, effects); break;
     case MESSAGE_peers:           attempts_follow (self, event, effects); break;
+    case MESSAGE_outside:         self->outside = true; self->enters = message->outside.enters; break;
     case MESSAGE_host:            self->host = message->host; break;
     case MESSAGE_roster:          permission_learn (self, &message->roster); break;
     case MESSAGE_progress:        background_progress (self, message); break;
@@ -505,7 +464,7 @@ static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now
 {
     operation->due_us = now_us < operation->deadline_us ? operation->deadline_us : UINT64_MAX;
     if (operation->early)
-        return s_ask (self, operation, now_us, effects);
+        return waiting_begin (self, operation, now_us, effects);
     if (s_tick_one (self, operation, now_us, effects))
         return true;
     for (size_t i = 0; i < operation->quorum.count; i++) {

@@ -367,7 +367,10 @@ static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now
     if (!operation->answered) {
         fence_add_owners (self, operation);
         s_ask_enough (self, operation, now_us, effects);
-        if (quorum_outstanding (&operation->quorum) == 0)
+        bool stuck = quorum_outstanding (&operation->quorum) == 0;
+        if (stuck && attempts_awaits_slots (self, operation, now_us))
+            attempts_put_off (self, operation, now_us);
+        else if (stuck)
             reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                            "fewer than r=%u nodes that hold this key could answer; try again "
                            "later, or with a smaller r",

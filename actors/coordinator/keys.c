@@ -125,11 +125,18 @@ static void s_answer (coordinator_t *self, operation_t *operation, effects_t *ef
     codec_clear (&listed_schema, &listed);
 }
 
-static void s_fail (coordinator_t *self, operation_t *operation, effects_t *effects)
+/*  No owner is left to ask. Returns whether the operation is over. */
+static bool s_fail (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                    effects_t *effects)
 {
+    if (attempts_awaits_slots (self, operation, now_us)) {
+        attempts_put_off (self, operation, now_us);
+        return false;
+    }
     reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                    "fewer than r=%u owners of this partition could answer; try again later",
                    operation->need);
+    return true;
 }
 
 bool keys_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
@@ -164,8 +171,7 @@ bool keys_reply (coordinator_t *self, operation_t *operation, message_t *message
     }
     if (quorum_outstanding (&operation->quorum) > 0)
         return false;
-    s_fail (self, operation, effects);
-    return true;
+    return s_fail (self, operation, now_us, effects);
 }
 
 bool keys_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
@@ -180,6 +186,5 @@ bool keys_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, ef
     s_ask (self, operation, LIMIT_N, now_us, effects);
     if (quorum_outstanding (&operation->quorum) > 0)
         return false;
-    s_fail (self, operation, effects);
-    return true;
+    return s_fail (self, operation, now_us, effects);
 }

@@ -30,6 +30,7 @@ void operation_destroy (operation_spares_t *spares, operation_t **self_p)
         return;
     bytes_clear (&self->client);
     bytes_clear (&self->reply_id);
+    bytes_clear (&self->request);
     bytes_clear (&self->key);
     bytes_clear (&self->field);
     bytes_clear (&self->value);

@@ -29,13 +29,15 @@ typedef struct {
     bool giant;        /* it holds far more than others */
     bool starved;      /* there was no room for a state that came */
     bool answered;     /* the client has its reply; late answers may still be wanted */
-    bool early;        /* it waits for first contact with its owners, or for a capability */
-    bool strict;       /* only owners count */
+    bool early;  /* it has not begun: it waits for the start, or for a capability (waiting.h) */
+    bool strict; /* only owners count */
     bool explain;
     uint8_t need; /* r or w */
     uint64_t began_us;
     uint64_t deadline_us; /* the client's */
     uint64_t due_us;      /* its next tick; at most the deadline */
+    uint64_t until_ms;    /* a write must not begin later; 0: no such time */
+    bytes_t request;      /* the frame of `plan`, `join`, `leave` or `remove` */
     bytes_t key;
     bytes_t field; /* empty: the key's own value */
     uint64_t hash; /* of the key */

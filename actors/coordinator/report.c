@@ -16,7 +16,6 @@
 #define PROTOCOL 1
 #define PAUSABLE 3u /* kinds of background work */
 #define HASH_NAME "xxh3-64"
-#define FOUND_DOWN_US 5000000u  /* a member that is silent so long after the start counts as down */
 #define SURVEY_WAIT_US 500000u  /* the wait for a survey; then the previous one is used */
 #define SURVEY_AGE_US 30000000u /* the age limit of that one: the disk then counts as dead */
 
@@ -172,8 +171,9 @@ static bool s_all_known (const coordinator_t *self, uint64_t now_us)
 {
     size_t count;
     const member_t *members = ring_members (self->ring, &count);
-    for (size_t i = 0; i < count && now_us - self->joined_us < FOUND_DOWN_US; i++) {
-        if (members[i].state <= MEMBER_LEAVING && attempts_unheard (self, members[i].node, now_us))
+    for (size_t i = 0; i < count; i++) {
+        if (members[i].state <= MEMBER_LEAVING &&
+            attempts_is_awaited (self, members[i].node, now_us))
             return false;
     }
     return true;

@@ -1,9 +1,9 @@
 /*  state.h - the coordinator serves clients. Any node coordinates any request (Dynamo 4.5, 5).
  *
  *  Takes   requests and garbage from clients; read_reply, mint_reply, replicate_reply, scan_reply
- *          (any replica); survey_reply (the replica here); snapshot, peers, admin_reply (gossip
- *          here); progress (antientropy here); host (monitor); errand_reply (monitor,
- *          checkpointer); roster (main).
+ *          (any replica); survey_reply (the replica here); snapshot, peers, outside,
+ *          admin_reply (gossip here); progress (antientropy here); host (monitor); errand_reply
+ *          (monitor, checkpointer); roster (main).
  *  Emits   replies to clients; read, mint, replicate, scan to owners and fallbacks; survey, seen,
  *          accuse, adopt, rows, admin, errand, allowance; the `stats` and `repair` events.
  *
@@ -70,6 +70,8 @@ typedef struct {
     survey_reply_t surveyed; /* the survey at the last background tick */
     bool surveyed_since;     /* a newer one has arrived since */
     bool stopping;
+    bool outside;    /* gossip has said that the folder has no cluster, ... */
+    bool enters;     /* ... and that the node may be in one soon */
     bool guarded;    /* clients have certificates */
     roster_t roster; /* the accepted ones */
     peer_health_t peer_health;

@@ -172,11 +172,24 @@ void bootstrap_enacted (gossip_t *self, effects_t *effects)
     bootstrap_tick (self, effects);
 }
 
+void bootstrap_announce (const gossip_t *self, effects_t *effects)
+{
+    bool seeks = self->phase == GOSSIP_FOUNDING || self->phase == GOSSIP_JOINING;
+    if (!seeks && self->phase != GOSSIP_IDLE)
+        return;
+    message_t *message = message_new (MESSAGE_outside);
+    message->outside.enters =
+        seeks && !self->bootstrap.refused && self->now_us - self->bootstrap.since_us < LONELY_US;
+    effects_send_here (effects, ROLE_COORDINATOR, &message);
+}
+
 static void s_seek (gossip_t *self, gossip_phase_t phase, effects_t *effects)
 {
     self->phase = phase;
     self->bootstrap.since_us = self->bootstrap.next_us = self->bootstrap.heard_us = self->now_us;
     self->bootstrap.asked = 0;
+    self->bootstrap.refused = false;
+    bootstrap_announce (self, effects);
     s_identify (self, effects);
     bootstrap_tick (self, effects);
 }
@@ -186,6 +199,7 @@ static void s_begin (gossip_t *self, effects_t *effects)
     bool told = self->bootstrap.guard.count > 0;
     if (self->settings.join_manual && !self->bootstrap.returns) {
         self->phase = GOSSIP_IDLE;
+        bootstrap_announce (self, effects);
         effects_log (effects, LEVEL_NOTICE,
                      "this node is in no cluster, and cluster/join is manual: it waits for "
                      "`cartwheel join`");

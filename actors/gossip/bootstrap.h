@@ -24,6 +24,13 @@ void bootstrap_enacted (gossip_t *self, effects_t *effects);
 void bootstrap_tick (gossip_t *self, effects_t *effects);
 uint64_t bootstrap_wake (const gossip_t *self);
 
+/*  Tells the coordinator if the node is in no cluster, and whether requests should wait for one. */
+void bootstrap_announce (const gossip_t *self, effects_t *effects);
+
+/*  This process got its own greeting, so that seed is this node under another name or address. No
+ *  name server could tell that of a wildcard listener or a forwarded port. The node still greets
+ *  the seed, because a name may stand for several nodes. */
+void bootstrap_echo (gossip_t *self, const greet_t *greet, effects_t *effects);
 /*  A hello came from another node, whose settings may differ. */
 void bootstrap_listen (gossip_t *self, const hello_t *hello);
 /*  A greeting came from a node whose settings agree. */

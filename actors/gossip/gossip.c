@@ -302,6 +302,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
     if (self->now_us - self->late_us >= GOSSIP_SECOND_US)
         failure_detector_punctual (&self->detector);
     farewell_beat (self, effects);
+    bootstrap_announce (self, effects);
     if (gossip_cluster (self) == 0)
         return;
     if (self->now_us - self->told_us >= GOSSIP_SECOND_US)

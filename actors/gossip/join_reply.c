@@ -44,6 +44,7 @@ void join_reply_refusal (gossip_t *self, const message_t *message, effects_t *ef
                      HELLO_TEXT (hello->gossip), text);
     if (self->phase != GOSSIP_JOINING && self->phase != GOSSIP_FOUNDING)
         return;
+    bootstrap->refused = self->phase == GOSSIP_JOINING;
     admin_reply_join (self, STATUS_UNAVAILABLE, text, effects);
     if (bootstrap->target.size == 0 || hello->cluster != bootstrap->cluster)
         return;

@@ -6,8 +6,8 @@
  *           rebuilt (anti-entropy here); greet, greeting, refusal, ask_join, welcome, probe,
  *           probe_reply, digest, rows, vouch, vouch_reply, offer, offer_reply, streamed (other
  *           nodes).
- *  Emits    recall, enact, survey; snapshot and peers to each actor here; admin_reply; and messages
- *           of the last group above to other nodes.
+ *  Emits    recall, enact, survey; snapshot and peers to each actor here; admin_reply, outside; and
+ *           messages of the last group above to other nodes.
  *
  *  Messages of other nodes are checked field by field before they are used. Rows are on disk before
  *  they take effect. actors/README.md lists the files.
@@ -53,7 +53,9 @@ typedef struct {
     unsigned asked;          /* requests without an answer */
     bytes_t seed;            /* where an operator's `join` sent it; empty: nowhere */
     bootstrap_guard_t guard; /* nodes that told it of a cluster */
-    bool returns;            /* its folder was put aside: to the other nodes it is a member */
+    bool refused;            /* a node has refused the present attempt */
+    bool own_seeds[LIMIT_SEEDS_COUNT]; /* a greeting to that seed has come back to this process */
+    bool returns; /* its folder was put aside: to the other nodes it is a member */
 } bootstrap_t;
 
 /*  The node's way from its own cluster into another one (merger.h). */

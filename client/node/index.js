@@ -20,6 +20,7 @@ export const { version } = createRequire(import.meta.url)("./package.json");
 
 const TIMEOUT_MS = 2000;
 const SHARES = 3; // a call's time-out is divided evenly among this many nodes at most
+const LEFT_MS = 500; // the least time for which a call goes on waiting for a node's start
 const TRY_MS = 1000; // limit of a first try if other nodes remain
 const CONNECT_MS = 100; // limit of the wait for a connection; connecting continues afterwards
 const CONNECT_AGAIN_MS = 250; // the same to resend a write: ZeroMQ reconnects after 100 to 200 ms
@@ -104,7 +105,9 @@ class Call {
       this.#nodes.askRing(link);
       this.#sent ||= sent || silent;
       deadline += heldUp;
-      if (reply && this.#take(reply, link, brief)) return reply;
+      // A node that starts holds a request for most of the try. The call then goes on.
+      const held = 2 * now() > time + until && now() < deadline - LEFT_MS;
+      if (reply && this.#take(reply, link, brief, held)) return reply;
       if (this.#again(reply, sent)) continue;
       this.#unanswered = 0;
       if (reach > 1) {
@@ -127,7 +130,7 @@ class Call {
   }
 
   /*  Returns whether the reply completes the call. Throws if it is a final error. */
-  #take (reply, link, brief) {
+  #take (reply, link, brief, held) {
     this.#turns.heard();
     this.#status = reply.status;
     // Control characters are replaced, so that the message is safe to log.
@@ -151,6 +154,7 @@ class Call {
       this.#shed++;
       this.#turns.shed();
     }
+    if (held && this.#status === "unavailable") return false;
     // A time-out of a brief try does not count, so that the node gets a try of full length.
     if (!brief || (this.#status !== "timeout" && this.#status !== "unknown")) this.#inconclusive++;
     return false;

@@ -57,6 +57,19 @@ static unsigned s_permitted (const sim_t *sim, op_t op)
     return permitted;
 }
 
+/*  Checks the reasons for `unavailable` that a node's start may bring. */
+static void s_judge_start (sim_t *sim, uint32_t index, bytes_t message)
+{
+    const call_t *attempt = &sim->history.attempts[index];
+    char *why = memory_text (message.data, message.size);
+    bool soon = sim->now_us - attempt->sent_us < sim->plan.settings.timeout_ms * 1000ull / 2;
+    if (attempt->usual && soon && strstr (why, "is starting") != NULL)
+        sim_fail (sim, "first-moment", "attempt %u did not wait: %s", index + 1, why);
+    if (strstr (why, "has not said so") != NULL)
+        sim_fail (sim, "remembered", "attempt %u was refused: %s", index + 1, why);
+    free (why);
+}
+
 /*  Checks the fields that every reply has. */
 static void s_judge_head (sim_t *sim, uint32_t index, bytes_t frame, status_t status)
 {
@@ -76,6 +89,8 @@ static void s_judge_head (sim_t *sim, uint32_t index, bytes_t frame, status_t st
     if (!well && head.message.size == 0)
         sim_fail (sim, "contract", "the reply to attempt %u, %s, has no message", index + 1,
                   status_name (status));
+    if (status == STATUS_UNAVAILABLE)
+        s_judge_start (sim, index, head.message);
     codec_clear (&failure_schema, &head);
 }
 

@@ -7,6 +7,8 @@
  *  - `floor`: a reply that misses a value of its floor, and is not marked stale.
  *  - `not-found`: that status from fewer than r owners, or despite a write that they must have.
  *  - `available`: a slow or needlessly refused request, long after the last change of faults.
+ *  - `first-moment`: a node that starts refuses a request instead of waiting.
+ *  - `remembered`: a write is refused for lack of a capability, which all nodes have.
  *  - `no-double-count`: a reply that counts a node twice.
  */
 #ifndef CARTWHEEL_SIM_REPLIES_H

@@ -19,7 +19,7 @@ from zmq.auth import create_certificates, load_certificate
 import callers
 import harness
 from breaker import Proxy
-from cluster import ClusterCase, ask
+from cluster import ClusterCase, ask, seeds_all
 from fakes import FakeNode
 from harness import wait_for
 
@@ -271,6 +271,20 @@ class Cases(Real):
                 client.remove(key)
             done = run([text for kind, text in pieces if kind != "text"], SECONDS)
             self.assertEqual((done.returncode, done.stderr, done.stdout), (0, "", said), language)
+
+
+class FirstMoment(Clients):
+    def test_a_call_outlasts_its_tries_while_a_cluster_is_founded(self):
+        """The founding takes 3 s, and the first try at each node one."""
+        with self.new_cluster(3, seeds=seeds_all) as cluster:
+            for node in cluster.nodes:
+                node.launch()
+            wait_for(lambda: all(ask(node, op="ping") for node in cluster.nodes), "all ports to open")
+            for language, caller in CALLERS.items():
+                caller.connect([node.client_endpoint for node in cluster.nodes], False, SECONDS * 1000)
+                caller.send(do="put", key=language.encode(), value=b"milk")
+            for language, caller in CALLERS.items():
+                self.expect(caller.receive(), {"do": "put"}, language)
 
 
 class Faked(Clients):

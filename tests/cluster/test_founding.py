@@ -57,7 +57,7 @@ class Founding(ClusterCase):
         self.client_to(node)
         for fields in ({"op": "get", "key": b"k", "r": 1}, {"op": "put", "key": b"k", "value": b"v", "w": 1},
                        {"op": "delete", "key": b"k", "context": b"", "w": 1}, {"op": "keys", "partition": 0}):
-            self.refused("unavailable", fields)
+            self.refused("unavailable", {"timeout": 200, **fields})
         self.client.ping()
         self.assertIs(self.ok("status")["ready"], False)
 
@@ -126,6 +126,39 @@ class BringUp(Founding):
             cluster.wait_ready()
             cluster.wait_drained()
             cluster.wait_equal([key])
+
+
+class FirstMoment(Founding):
+    def first_call(self, node, start, **fields):
+        """The status of a request that waits at the client while `start` launches the node."""
+        client = self.client_of(node)
+        client.send({"timeout": 20000, **fields})
+        start()
+        reply = client.receive(25)
+        self.assertIn(reply["status"], ("ok", "not_found"), reply)
+        return reply
+
+    def test_calls_wait_for_a_founding_and_for_restarts(self):
+        with self.new_cluster(3, seeds=seeds_all, partitions=PARTITIONS) as cluster:
+            self.first_call(cluster[0], cluster.start, op="put", key=b"cart", value=b"milk")
+            for fields in ({"op": "keys", "partition": 0}, {"op": "ring"}, {"op": "add", "key": b"sold"}):
+                cluster[0].stop()
+                self.first_call(cluster[0], cluster[0].launch, **fields)
+                cluster.wait_ready()
+            cluster.kill()
+            for node in cluster.nodes:  # as after a power cut: all slots are in doubt
+                with open(os.path.join(node.data, "boot"), "w") as file:
+                    file.write("00000000-0000-0000-0000-000000000000 periodic\n")
+            self.assertEqual(self.first_call(cluster[0], cluster.start, op="get", key=b"cart")["values"], [b"milk"])
+
+    def test_two_of_three_take_the_first_ttl_field_and_count(self):
+        with self.new_cluster(3, partitions=PARTITIONS) as cluster:
+            cluster.start()
+            cluster.kill()
+            cluster[1].launch()
+            self.first_call(cluster[0], cluster[0].launch, op="put", key=b"session", value=b"anna", ttl=1800)
+            self.client_to(cluster[1]).put(b"basket", b"2", field=b"milk")
+            self.assertEqual(self.ok("add", key=b"sold")["count"], 1)
 
 
 class Manual(Founding):

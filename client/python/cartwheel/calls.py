@@ -17,6 +17,7 @@ from .arguments import Bytes, to_bytes
 from .link import Answer, Link, Map, Try
 from .nodes import Nodes
 
+LEFT = 0.5           # the least time for which a call goes on waiting for a node's start
 SHARES = 3           # a call's time-out is divided evenly among this many nodes at most
 TRY = 1.0            # seconds: limit of a first try if other nodes remain
 CONNECT = 0.1        # limit of the wait for a connection; connecting continues afterwards
@@ -166,7 +167,9 @@ class Call:
                 answer = yield Try(link, dict(self.request), min(until, time.monotonic() + patience), until, weight=self.size)
             self.sent |= answer.sent
             self.doubtful |= self.write and answer.sent and answer.reply is None
-            if answer.reply is not None and self.take(answer.reply, link, brief):
+            # A node that starts holds a request for most of the try. The call then goes on.
+            held = (now + until) / 2 < time.monotonic() < deadline - LEFT
+            if answer.reply is not None and self.take(answer.reply, link, brief, held):
                 return answer.reply
             now = time.monotonic()
             if self.again(answer):
@@ -198,7 +201,7 @@ class Call:
     def too_large(self, most: int) -> CartwheelError:
         return CartwheelError("too_large", "value: %d bytes are more than limits/value, %d" % (self.size, most))
 
-    def take(self, reply: Map, link: Link, brief: bool) -> bool:
+    def take(self, reply: Map, link: Link, brief: bool, held: bool = False) -> bool:
         """Returns whether the reply completes the call. Raises if it is a final error."""
         self.nodes.heard = time.monotonic()
         status, message = reply.get("status"), reply.get("message", "")
@@ -215,7 +218,7 @@ class Call:
         if status in SETTLED or self.void or (self.write and status == "internal"):
             raise self.error(link)
         # A time-out of a brief try does not count, so that the node gets a try of full length.
-        self.inconclusive += not brief or status not in ("timeout", "unknown")
+        self.inconclusive += not (brief and status in ("timeout", "unknown") or held and status == "unavailable")
         self.shed += status == "overloaded"
         return False
 

@@ -30,4 +30,5 @@ unit_tests += %D%/unit
 	%D%/test_restore.c \
 	%D%/test_throttle.c \
 	%D%/test_unready.c \
-	%D%/test_values.c
+	%D%/test_values.c \
+	%D%/test_waiting.c

@@ -10,7 +10,7 @@
 
 #define CLIENT "client"
 #define KEY "cart"
-#define LATER_MS 1000u /* passes after the first ring: long enough for all peers to show up */
+#define LATER_MS 6000u /* passes after the first ring: the first moment of the start is over */
 
 typedef struct {
     settings_t settings;
@@ -85,6 +85,14 @@ static inline void rig_peers (rig_t *rig, size_t members, unsigned unreachable, 
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
 }
 
+/*  Delivers gossip's word that the node is in no cluster. */
+static inline void rig_outside (rig_t *rig, bool enters)
+{
+    message_t *message = message_new (MESSAGE_outside);
+    message->outside.enters = enters;
+    drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
+}
+
 static inline void rig_open_with (rig_t *rig, const settings_t *settings, size_t members,
                                   unsigned unreachable)
 {
@@ -98,9 +106,10 @@ static inline void rig_open_with (rig_t *rig, const settings_t *settings, size_t
     if (members == 0)
         return;
     rig_ring (rig, members, unreachable);
-    rig->drive.now_us += LATER_MS * MS;
-    drive_kind (&rig->drive, EVENT_TICK);
-    rig_note (rig);
+    for (unsigned ms = 0; ms < LATER_MS; ms += 1000) { /* a longer step would count as a pause */
+        drive_tick (&rig->drive, 1000 * MS);
+        rig_note (rig);
+    }
     rig_ring (rig, members, unreachable);
 }
 

@@ -166,6 +166,7 @@ Test (coordinator, a_node_without_a_ring_is_unavailable)
     rig_t rig;
     settings_t settings = drive_settings (1, 1, 1, 1);
     rig_open_with (&rig, &settings, 0, 0);
+    rig_outside (&rig, false);
     for (size_t i = 0; i < 5; i++) {
         request_t request = i == 1  ? rig_put ("milk")
                             : i < 3 ? rig_about (ops[i])
@@ -219,6 +220,8 @@ Test (coordinator, operators_wishes_are_gossips_to_decide)
         rig_t rig;
         settings_t settings = drive_settings (1, 1, 1, 1);
         rig_open_with (&rig, &settings, members, 0);
+        if (members == 0)
+            rig_outside (&rig, false);
         request_t join = rig_request ("join"), leave = rig_request ("leave"),
                   remove = rig_request ("remove");
         GIVE (request, &join, seed, bytes_text ("tcp://127.0.0.1:7"));

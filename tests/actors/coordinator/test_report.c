@@ -77,6 +77,7 @@ Test (report, a_plan_is_made_of_the_ring_and_of_what_is_here)
     rig_t rig;
     settings_t settings = drive_settings (4, 3, 2, 2);
     rig_open_with (&rig, &settings, 0, 0);
+    rig_outside (&rig, false);
     label_t name = {.name = bytes_text ("node1")};
     request_t plan = rig_request ("plan");
     GIVE (request, &plan, lose, (label_list_t){.items = &name, .count = 1});
@@ -133,6 +134,7 @@ Test (report, status_tells_whether_it_is_ready)
     rig_t rig;
     settings_t settings = drive_settings (2, 3, 2, 2);
     rig_open_with (&rig, &settings, 0, 0);
+    rig_outside (&rig, true);
     cr_assert_not (s_ready (&rig, 0), "no ring");
     rig_ring (&rig, 1, 0);
     cr_assert (s_ready (&rig, 1), "two vacant slots that nobody could hold");
@@ -183,12 +185,13 @@ Test (report, ready_waits_until_each_member_is_heard_from_or_found_down)
     for (int heard = 0; heard < 2; heard++) {
         rig_t rig;
         settings_t settings = drive_settings (2, 3, 2, 2);
-        rig_open_with (&rig, &settings, 3, NODE (2));
+        rig_open_with (&rig, &settings, 0, 0);
+        rig_ring (&rig, 3, NODE (2));
         cr_assert_not (s_ready (&rig, 3), "nothing is known of node 2");
         if (heard)
             rig_peers (&rig, 3, NODE (2), 100); /* it spoke, and then it went */
         else
-            rig.drive.now_us += (4900 - LATER_MS) * MS;
+            rig.drive.now_us += 4900 * MS;
         cr_assert_eq (s_ready (&rig, 3), heard);
         rig.drive.now_us += 200 * MS;
         cr_assert (s_ready (&rig, 3), "it had its time");

@@ -49,6 +49,7 @@ typedef struct {
     unsigned asides;    /* times it put its folder aside, and began anew */
     char aside[2048];   /* why, the last time */
     unsigned unsettled; /* snapshots that said so */
+    int enters;         /* by its last MESSAGE_outside; -1: this process sent none */
     unsigned member_events;
     unsigned peer_events;
     bool read_only;                     /* as its replica says */
@@ -362,7 +363,9 @@ static inline void mesh_take_here (mesh_t *self, mesh_node_t *node, effect_t *ef
     } else if (message->type == MESSAGE_admin_reply) {
         message_destroy (&node->answer);
         node->answer = message_copy (message);
-    } else if (message->type == MESSAGE_notice)
+    } else if (message->type == MESSAGE_outside)
+        node->enters = message->outside.enters;
+    else if (message->type == MESSAGE_notice)
         mesh_note_event (node, &message->notice);
     else if (effect->to.role == ROLE_REPLICA)
         mesh_replica (self, node, message);
@@ -428,6 +431,7 @@ static inline void mesh_start (mesh_t *self, size_t index)
     node->nonce = setup.nonce;
     node->up = true;
     node->halted[0] = 0;
+    node->enters = -1;
     mesh_step (self, node, (event_t){.kind = EVENT_START});
 }
 

@@ -1,0 +1,115 @@
+/*  waiting.c - see waiting.h. */
+#include "waiting.h"
+
+#include "adoption.h"
+#include "attempts.h"
+#include "delegate.h"
+#include "get.h"
+#include "inspect.h"
+#include "keys.h"
+#include "put.h"
+#include "reply.h"
+#include "report.h"
+
+#define STATUS_US 250000u /* `status` has to answer also while the start hangs */
+
+static bool s_is_member (const coordinator_t *self)
+{
+    const member_t *own =
+        self->ring != NULL ? ring_member (self->ring, ring_self (self->ring)) : NULL;
+    return own != NULL && own->state <= MEMBER_LEAVING;
+}
+
+/*  Whether gossip has yet to say if the folder is a member's. */
+static bool s_is_starting (const coordinator_t *self)
+{
+    return self->ring == NULL && !self->outside;
+}
+
+static bool s_awaits_ring (const coordinator_t *self, const operation_t *operation, uint64_t now_us)
+{
+    if (operation->op == OP_STATUS)
+        return s_is_starting (self) && now_us - operation->began_us < STATUS_US;
+    bool enters = self->ring == NULL && self->enters && operation->op != OP_JOIN;
+    return s_is_starting (self) || enters;
+}
+
+/*  Begins an op that takes its arguments from the request. */
+static bool s_begin_with_request (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                                  effects_t *effects)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    request_t request;
+    request_decode (operation->request, &request, why, sizeof why); /* it was checked before */
+    if (operation->op == OP_PLAN)
+        report_plan (self, operation, &request, effects);
+    else
+        delegate_change (operation, &request, now_us, effects);
+    request_clear (&request);
+    return operation->op == OP_PLAN;
+}
+
+static bool s_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                     effects_t *effects)
+{
+    operation->early = false;
+    switch ((int) operation->op) {
+    case OP_GET: return get_begin (self, operation, now_us, effects);
+    case OP_KEYS: return keys_begin (self, operation, now_us, effects);
+    case OP_INSPECT: return inspect_begin (self, operation, now_us, effects);
+    case OP_STATUS: return report_begin (operation, effects);
+    case OP_RING: report_ring (self, operation, effects); return true;
+    case OP_PUT:
+    case OP_DELETE:
+    case OP_ADD: return put_begin (self, operation, now_us, effects);
+    default: return s_begin_with_request (self, operation, now_us, effects);
+    }
+}
+
+/*  Why an operation that waits no longer cannot begin; NULL: it can. Gossip answers for changes of
+ *  members, also outside a cluster. */
+static const char *s_obstacle (const coordinator_t *self, const operation_t *operation,
+                               uint64_t now_us)
+{
+    op_t op = operation->op;
+    if (op == OP_STATUS)
+        return NULL;
+    if (operation->early && self->stopping)
+        return "this node is stopping; ask another one";
+    if (s_is_starting (self))
+        return "this node is starting, and has not checked its data folder yet; nothing was done; "
+               "try again, or ask another";
+    if (!s_is_member (self) && op != OP_JOIN && op != OP_LEAVE && op != OP_REMOVE)
+        return "this node is not a member of a cluster; try again, or ask another";
+    bool late = operation->until_ms != 0 && now_us / 1000 > operation->until_ms;
+    if (operation->early && (late || now_us >= operation->deadline_us))
+        return "this node started a moment ago and has yet to hear from the key's owners; "
+               "nothing was asked of them; try again";
+    return NULL;
+}
+
+bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                    effects_t *effects)
+{
+    bool patient = attempts_has_time (self, operation, now_us);
+    if (patient && s_awaits_ring (self, operation, now_us)) {
+        attempts_put_off (self, operation, now_us);
+        return false;
+    }
+    const char *obstacle = s_obstacle (self, operation, now_us);
+    if (obstacle != NULL) {
+        reply_failure (self, operation, effects, STATUS_UNAVAILABLE, "%s", obstacle);
+        return true;
+    }
+    if (!operation_reads (operation) && !operation_writes (operation))
+        return s_begin (self, operation, now_us, effects);
+    if (adoption_refuses (self, operation, patient, now_us, effects))
+        return true;
+    if (attempts_is_early (self, operation, now_us) ||
+        attempts_awaits_slots (self, operation, now_us) ||
+        adoption_waits (self, operation, effects)) {
+        attempts_put_off (self, operation, now_us);
+        return false;
+    }
+    return s_begin (self, operation, now_us, effects);
+}

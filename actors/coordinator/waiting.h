@@ -1,0 +1,20 @@
+/*  waiting.h - begins a checked operation, and holds it back in the first moment of a start.
+ *
+ *  A node's port opens before gossip has read the folder, or has found a cluster. Then the other
+ *  members have yet to answer, and slots may be vacant or in doubt. A client cannot tell that from
+ *  a lasting fault, so the node waits for all clients alike.
+ *
+ *  A waiting operation has its place in the table, so limits/in_flight and the memory budget bound
+ *  them. A write has asked no replica yet. attempts.h has the conditions that concern the owners.
+ */
+#ifndef CARTWHEEL_COORDINATOR_WAITING_H
+#define CARTWHEEL_COORDINATOR_WAITING_H
+
+#include "state.h"
+
+/*  Starts the op's own state machine, refuses the operation, or marks it `early`. An early one is
+ *  passed here again when it is due. Returns whether the operation is over. */
+bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                    effects_t *effects);
+
+#endif
