@@ -393,7 +393,8 @@
     F (U8, outlook, 0, UINT8_MAX)
 
 #define FIELDS_greet(F, L, R) /* is there a cluster? answered with a greeting, or a refusal */ \
-    R (hello, hello)
+    R (hello, hello)                                                                           \
+    F (U8, seed, 0, UINT8_MAX) /* which of the sender's seeds it was sent to, from 1; 0: none */
 
 #define FIELDS_greeting(F, L, R)                                                         \
     R (hello, hello)                                                                     \

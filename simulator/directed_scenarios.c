@@ -23,6 +23,8 @@
 #define BLACKOUT_FIRST (COUNTS_FIRST + 3 * COUNTS_EVERY)
 #define FIELDS_EVERY 61u
 #define FIELDS_FIRST 23u
+#define ALIASES_EVERY 11u
+#define ALIASES_FIRST 7u
 #define LARGE_FIRST 1000000u /* the range of seeds with large clusters */
 #define LARGE_LAST 1999999u
 
@@ -234,4 +236,5 @@ void directed_scenarios_draw (scenario_t *self)
     s_draw_counts (self);
     s_draw_fields (self);
     s_draw_large (self);
+    self->aliases = self->seed % ALIASES_EVERY == ALIASES_FIRST;
 }

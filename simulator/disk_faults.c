@@ -10,6 +10,7 @@
 #include "core/ring.h"
 #include "disk_damage.h"
 #include "simulator/checkers/lost_disks.h"
+#include "network.h"
 #include "node.h"
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/inventory.h"
@@ -68,8 +69,7 @@ static void s_name_seeds (sim_t *sim, node_t *self)
     bool alone = true, founder = s_may_found (sim, self);
     settings->join_manual = false; /* the operator need not repeat `join` */
     for (size_t i = 0; i < settings->seeds_count; i++)
-        alone =
-            alone && bytes_equal (bytes_text (settings->seeds[i]), bytes_text (settings->gossip));
+        alone = alone && network_leads_to (bytes_text (settings->seeds[i]), self);
     if (s_is_heard (sim) && !alone && !founder)
         return;
     settings->seeds_count = 0;

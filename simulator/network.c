@@ -1,6 +1,8 @@
 /*  network.c - see network.h. */
 #include "network.h"
 
+#include <stdio.h>
+
 #include "core/ring.h"
 
 void network_learn (sim_t *sim, actor_t *actor, const snapshot_t *snapshot)
@@ -19,11 +21,19 @@ void network_learn (sim_t *sim, actor_t *actor, const snapshot_t *snapshot)
     }
 }
 
+bool network_leads_to (bytes_t endpoint, const node_t *node)
+{
+    char alias[LIMIT_ENDPOINT_BYTES];
+    snprintf (alias, sizeof alias, NETWORK_ALIAS, node->index + 1);
+    return bytes_equal (endpoint, bytes_text (node->settings.gossip)) ||
+           bytes_equal (endpoint, bytes_text (alias));
+}
+
 node_t *network_find (sim_t *sim, node_t *self, const actor_t *actor, const effect_t *effect)
 {
     if (effect->endpoint.size > 0) {
         for (size_t i = 0; i < sim->hosts_count; i++)
-            if (bytes_equal (effect->endpoint, bytes_text (sim->nodes[i].settings.gossip)))
+            if (network_leads_to (effect->endpoint, &sim->nodes[i]))
                 return &sim->nodes[i];
         return NULL;
     }

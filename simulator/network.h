@@ -10,6 +10,11 @@
 /*  Takes the node's id and the members from a snapshot, as an actor's transport does. */
 void network_learn (sim_t *sim, actor_t *actor, const snapshot_t *snapshot);
 
+/*  Another endpoint of a node's gossip, by the node's number from 1. */
+#define NETWORK_ALIAS "tcp://host%zu:7003"
+/*  Whether the endpoint leads to the node's gossip. */
+bool network_leads_to (bytes_t endpoint, const node_t *node);
+
 /*  The receiver of an effect; NULL if there is no such node. */
 node_t *network_find (sim_t *sim, node_t *self, const actor_t *actor, const effect_t *effect);
 

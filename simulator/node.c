@@ -35,8 +35,7 @@ uint64_t node_now_us (const sim_t *sim, const node_t *self)
 static void s_seed (sim_t *sim, node_t *self, size_t node)
 {
     snprintf (self->seeds[self->settings.seeds_count++], sizeof self->seeds[0],
-              "tcp://127.0.0.1:7%zu03", node + 1);
-    (void) sim;
+              sim->plan.aliases ? NETWORK_ALIAS : "tcp://127.0.0.1:7%zu03", node + 1);
 }
 
 /*  A node that joins later has all others as seeds. */

@@ -64,17 +64,13 @@ void bootstrap_forget (gossip_t *self)
 static bool s_entitled (const gossip_t *self)
 {
     const settings_t *settings = &self->settings;
-    return !settings->join_manual &&
-           (settings->seeds_count == 0 || gossip_is_own (self, bytes_text (settings->seeds[0])));
+    return !settings->join_manual && (settings->seeds_count == 0 || gossip_is_seed (self, 0));
 }
 
 /*  Whether there is no other node to greet. */
 static bool s_alone (const gossip_t *self)
 {
-    for (size_t i = 0; i < self->settings.seeds_count; i++)
-        if (!gossip_is_own (self, bytes_text (self->settings.seeds[i])))
-            return false;
-    return self->bootstrap.seed.size == 0;
+    return gossip_seeds_own (self) && self->bootstrap.seed.size == 0;
 }
 
 member_t bootstrap_row (const gossip_t *self, member_state_t state)
@@ -109,7 +105,7 @@ static void s_say_alone (const gossip_t *self, effects_t *effects)
     for (size_t i = 0; i < settings->seeds_count; i++) {
         const char *seed = settings->seeds[i];
         size_t size = strlen (seed) + 1;
-        if (gossip_is_own (self, bytes_text (seed)))
+        if (gossip_is_seed (self, i))
             continue;
         if (left > 0 || used + size >= sizeof others)
             left++;
@@ -296,7 +292,7 @@ static void s_greet_seeds (gossip_t *self, effects_t *effects)
     if (self->bootstrap.seed.size > 0)
         hello_greet (self, self->bootstrap.seed, effects);
     for (size_t i = 0; i < self->settings.seeds_count; i++)
-        hello_greet (self, bytes_text (self->settings.seeds[i]), effects);
+        hello_greet_seed (self, i, effects);
     s_say_lonely (self, effects);
     bool often = self->now_us - self->bootstrap.since_us < GREET_FOR_US;
     self->bootstrap.next_us = self->now_us + (often ? GREET_US : GOSSIP_SECOND_US);
@@ -363,6 +359,20 @@ uint64_t bootstrap_wake (const gossip_t *self)
 {
     bool waits = self->phase == GOSSIP_FOUNDING || self->phase == GOSSIP_JOINING;
     return waits ? self->bootstrap.next_us : UINT64_MAX;
+}
+
+void bootstrap_echo (gossip_t *self, const greet_t *greet, effects_t *effects)
+{
+    bootstrap_t *bootstrap = &self->bootstrap;
+    size_t index = greet->seed - 1u;
+    if (greet->seed == 0 || index >= self->settings.seeds_count || bootstrap->own_seeds[index])
+        return;
+    bootstrap->own_seeds[index] = true;
+    effects_log (effects, LEVEL_NOTICE, "the seed %s is this node", self->settings.seeds[index]);
+    bool unanswered = bootstrap->heard_us == bootstrap->since_us && bootstrap->guard.count == 0;
+    if (self->phase == GOSSIP_JOINING && index == 0 && s_entitled (self) && unanswered &&
+        bootstrap->seed.size == 0)
+        s_seek (self, GOSSIP_FOUNDING, effects);
 }
 
 void bootstrap_listen (gossip_t *self, const hello_t *hello)

@@ -242,7 +242,10 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
         transfers_pause (self, message->allowance.transfers_paused, effects);
         break;
     case MESSAGE_greet:
-        join_greet (self, &message->greet.hello, message->origin.nonce, effects);
+        if (message->origin.nonce == self->nonce)
+            bootstrap_echo (self, &message->greet, effects);
+        else
+            join_greet (self, &message->greet.hello, message->origin.nonce, effects);
         break;
     case MESSAGE_greeting:     join_greeting (self, message, effects); break;
     case MESSAGE_ask_join:     join_ask (self, message, effects); break;

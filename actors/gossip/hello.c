@@ -110,13 +110,24 @@ void hello_fill (const gossip_t *self, hello_t *hello)
     codec_copy (&hello_schema, &own, hello);
 }
 
-void hello_greet (const gossip_t *self, bytes_t endpoint, effects_t *effects)
+static void s_greet (const gossip_t *self, bytes_t endpoint, size_t seed, effects_t *effects)
 {
     if (gossip_is_own (self, endpoint))
         return;
     message_t *message = message_new (MESSAGE_greet);
     hello_fill (self, &message->greet.hello);
+    message->greet.seed = (uint8_t) seed;
     effects_send_endpoint (effects, endpoint, &message);
+}
+
+void hello_greet (const gossip_t *self, bytes_t endpoint, effects_t *effects)
+{
+    s_greet (self, endpoint, 0, effects);
+}
+
+void hello_greet_seed (const gossip_t *self, size_t index, effects_t *effects)
+{
+    s_greet (self, bytes_text (self->settings.seeds[index]), index + 1, effects);
 }
 
 void hello_answer (const gossip_t *self, const hello_t *hello, effects_t *effects)

@@ -135,12 +135,12 @@ static void s_note (gossip_t *self, const member_t *row, uint64_t patience_us)
 
 /* ---- at the start ---- */
 
-/*  Greets up to GREETED members, others each time, and all seeds. Returns whether there is any. */
+/*  Greets up to GREETED members, others each time, and all seeds. Returns whether one of them is
+ *  another node. */
 static bool s_greet_all (gossip_t *self, effects_t *effects)
 {
     size_t count = self->table.members_count, greeted = 0;
     size_t first = count > 0 ? (size_t) rng_below (&self->rng, count) : 0;
-    bool any = false;
     for (size_t i = 0; i < count && greeted < GREETED; i++) {
         const member_t *row = &self->table.members[(first + i) % count].newest;
         if (row->node == self->node || row->state > MEMBER_LEAVING)
@@ -148,12 +148,9 @@ static bool s_greet_all (gossip_t *self, effects_t *effects)
         hello_greet (self, row->gossip, effects);
         greeted++;
     }
-    for (size_t i = 0; i < self->settings.seeds_count; i++) {
-        bytes_t seed = bytes_text (self->settings.seeds[i]);
-        any |= !gossip_is_own (self, seed);
-        hello_greet (self, seed, effects);
-    }
-    return any || greeted > 0;
+    for (size_t i = 0; i < self->settings.seeds_count; i++)
+        hello_greet_seed (self, i, effects);
+    return greeted > 0 || !gossip_seeds_own (self);
 }
 
 /*  The folder is older than the node. `outdated`: other members have seen a later process of it. */
@@ -210,14 +207,14 @@ void incarnation_look (gossip_t *self, uint64_t found, effects_t *effects)
 /*  One round of questions while the node does not serve yet. */
 static void s_look (gossip_t *self, effects_t *effects)
 {
-    const incarnation_t *incarnation = &self->incarnation;
+    incarnation_t *incarnation = &self->incarnation;
     bool asked = self->now_us >= incarnation->until_us;
     if (asked && (incarnation->rival.size == 0 || self->now_us >= incarnation->rival_us)) {
         s_conclude (self, effects);
         return;
     }
-    if (!asked)
-        s_greet_all (self, effects);
+    if (!asked && !s_greet_all (self, effects))
+        incarnation->until_us = self->now_us; /* the seeds have turned out to be this node */
     if (incarnation->rival.size > 0)
         hello_greet (self, incarnation->rival, effects);
 }

@@ -141,13 +141,13 @@ static bool s_greets (gossip_t *self)
 static void s_greet_seed (gossip_t *self, effects_t *effects)
 {
     const settings_t *settings = &self->settings;
-    bytes_t others[LIMIT_SEEDS_COUNT];
+    size_t others[LIMIT_SEEDS_COUNT];
     size_t count = 0;
     for (size_t i = 0; i < settings->seeds_count; i++)
         if (!gossip_is_own (self, bytes_text (settings->seeds[i])))
-            others[count++] = bytes_text (settings->seeds[i]);
+            others[count++] = i;
     if (count > 0)
-        hello_greet (self, others[rng_below (&self->rng, count)], effects);
+        hello_greet_seed (self, others[rng_below (&self->rng, count)], effects);
 }
 
 /*  Sends digests to members that have not shown their tables. */

@@ -40,6 +40,20 @@ bool gossip_is_own (const gossip_t *self, bytes_t endpoint)
     return bytes_equal (endpoint, bytes_text (self->settings.gossip));
 }
 
+bool gossip_is_seed (const gossip_t *self, size_t index)
+{
+    return self->bootstrap.own_seeds[index] ||
+           gossip_is_own (self, bytes_text (self->settings.seeds[index]));
+}
+
+bool gossip_seeds_own (const gossip_t *self)
+{
+    for (size_t i = 0; i < self->settings.seeds_count; i++)
+        if (!gossip_is_seed (self, i))
+            return false;
+    return true;
+}
+
 bool gossip_may_complain (gossip_t *self, bytes_t whom)
 {
     uint64_t *last_us = &self->complained_us[hash_bytes (whom) % GOSSIP_COMPLAINTS];

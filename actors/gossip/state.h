@@ -211,6 +211,10 @@ bool gossip_has_left (const gossip_t *self);
 uint64_t gossip_capabilities (const gossip_t *self);
 /*  Whether a gossip endpoint is this node's own. */
 bool gossip_is_own (const gossip_t *self, bytes_t endpoint);
+/*  Whether the seed of that index is this node, also under another name (bootstrap_echo). */
+bool gossip_is_seed (const gossip_t *self, size_t index);
+/*  Whether no seed is another node. */
+bool gossip_seeds_own (const gossip_t *self);
 /*  Whether the log may get another line about the node at `whom`: at most one in 10 s. */
 bool gossip_may_complain (gossip_t *self, bytes_t whom);
 

@@ -3,6 +3,7 @@
 
 #include <pthread.h>
 
+#include "messages/endpoint.h"
 #include "messages/memory.h"
 #include "client_socket.h"
 #include "connection_limit.h"
@@ -49,6 +50,7 @@ typedef struct {
     zsock_t *pipe;
     zsock_t *main; /* PUSH, to say that the role halted */
     transport_t *transport;
+    resolver_t *resolver;     /* or NULL */
     client_socket_t *clients; /* NULL but for the coordinator */
     scheduling_t scheduling;
     effects_t effects;
@@ -97,14 +99,36 @@ static void s_tell_transport (shell_t *self, const message_t *message)
         transport_note_peers (self->transport, &message->peers);
 }
 
+/*  Sends a greeting of a seed to each address of its name, if that has several. They may be several
+ *  nodes, and this one among them (actors/gossip/bootstrap.h). Returns whether it did. */
+static bool s_greet_each (shell_t *self, const effect_t *effect)
+{
+    resolver_t *resolver = self->resolver;
+    char text[ENDPOINT_TEXT_BYTES], address[RESOLVER_ADDRESS_BYTES];
+    endpoint_t seed;
+    if (effect->message->type != MESSAGE_greet || effect->message->greet.seed == 0 || !resolver)
+        return false;
+    snprintf (text, sizeof text, "%.*s", (int) effect->endpoint.size, effect->endpoint.data);
+    if (endpoint_parse (text, &seed) || seed.kind != HOST_NAME)
+        return false;
+    size_t count = resolver_find (resolver, seed.host, 0, address);
+    for (size_t i = 0; count > 1 && i < count; i++) {
+        message_t *copy = message_copy (effect->message);
+        resolver_find (resolver, seed.host, i, address);
+        endpoint_write (text, bytes_text (address), seed.port);
+        transport_send_endpoint (self->transport, bytes_text (text), &copy);
+    }
+    return count > 1;
+}
+
 static void s_send (shell_t *self, effect_t *effect)
 {
     /* Gossip makes these messages and receives none, but its transport needs them too. */
     s_tell_transport (self, effect->message);
-    if (effect->endpoint.size > 0)
-        transport_send_endpoint (self->transport, effect->endpoint, &effect->message);
-    else
+    if (effect->endpoint.size == 0)
         transport_send (self->transport, effect->to, &effect->message);
+    else if (!s_greet_each (self, effect))
+        transport_send_endpoint (self->transport, effect->endpoint, &effect->message);
 }
 
 static void s_carry_out (shell_t *self)
@@ -362,6 +386,7 @@ static int s_shell_init (shell_t *self, const actor_options_t *options, zsock_t 
 {
     self->role = options->role;
     self->log = options->log;
+    self->resolver = options->resolver;
     self->pipe = pipe;
     self->stop_timeout_us = (uint64_t) options->stop_timeout_ms * 1000;
     self->wake_us = self->stop_us = UINT64_MAX;

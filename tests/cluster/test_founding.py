@@ -85,6 +85,15 @@ class BringUp(Founding):
     def test_five_all_would_found(self):
         self.bring_up(5, seeds_own_first, (4, 0, 2, 1, 3))
 
+    def test_the_only_seed_is_the_node_by_name(self):
+        with self.new_cluster(1, partitions=PARTITIONS) as cluster, socket.create_server(("127.0.0.1", 0)) as holder:
+            port = holder.getsockname()[1]
+            cluster[0].settings.update({"listen/gossip": "tcp://127.0.0.1:%d" % port,
+                                        "cluster/seeds": "tcp://localhost:%d" % port})
+            holder.close()
+            cluster.start()
+            self.says(cluster[0], "tcp://localhost:%d is this node" % port)
+
     def test_one_after_the_other(self):
         """Each starts when the ones before it are a cluster that serves; slots without data move to it."""
         with self.new_cluster(4, n=3, r=1, w=1, partitions=PARTITIONS) as cluster:

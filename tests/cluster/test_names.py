@@ -33,7 +33,7 @@ no_names = "it was not tried"  # why there can be no name server, or None
 
 
 class NameServer:
-    """Answers questions for addresses by `names`, each of which has one, as long as it is not silent."""
+    """Answers questions for addresses by `names`, each of which has one or several (with spaces), as long as it is not silent."""
 
     def __init__(self):
         self.names = {}
@@ -56,13 +56,14 @@ class NameServer:
             labels.append(question[at + 1:at + 1 + question[at]].decode())
             at += 1 + question[at]
         kind = question[at + 1:at + 3]
-        address = self.names.get(".".join(labels).lower())
-        record = b""
-        if address and kind == (b"\0\x1c" if ":" in address else b"\0\1"):
-            packed = socket.inet_pton(socket.AF_INET6 if ":" in address else socket.AF_INET, address)
-            record = b"\xc0\x0c" + kind + struct.pack(">HIH", 1, 0, len(packed)) + packed
-        flags = 0x8180 if address else 0x8183
-        return question[:2] + struct.pack(">HHHHH", flags, 1, len(record) > 0, 0, 0) + question[12:at + 5] + record
+        addresses = self.names.get(".".join(labels).lower(), "").split()
+        records = []
+        for address in addresses:
+            if kind == (b"\0\x1c" if ":" in address else b"\0\1"):
+                packed = socket.inet_pton(socket.AF_INET6 if ":" in address else socket.AF_INET, address)
+                records.append(b"\xc0\x0c" + kind + struct.pack(">HIH", 1, 0, len(packed)) + packed)
+        head = struct.pack(">HHHHH", 0x8180 if addresses else 0x8183, 1, len(records), 0, 0)
+        return question[:2] + head + question[12:at + 5] + b"".join(records)
 
 
 def enter():
@@ -116,6 +117,35 @@ class Names(harness.Case):
             status = ask(self.cluster[0], op="status", timeout=1000)
             return status and not {one["name"]: one for one in status["members"]}[name]["reachable"]
         wait_for(gone, "%s to be taken for dead" % name)
+
+    def test_seeds_need_not_be_written_as_the_nodes_advertise_themselves(self):
+        """Each form has a cluster of three with one list of seeds. They start side by side."""
+        self.server.silent = False
+        clusters = {}
+        for number, form in enumerate(("names", "addresses", "wildcard", "one-name")):
+            cluster = clusters[form] = Cluster(number=3, start=False, settings={"cluster/name": form})
+            self.addCleanup(cluster.close)
+            seeds = []
+            for index, node in enumerate(cluster.nodes):
+                name, address = node.name + "." + form + DOMAIN, "127.9.%d.%d" % (number, index + 1)
+                port = harness.host_port((cluster[0] if form == "one-name" else node).gossip)[1]
+                by_name, by_address = "tcp://%s:%d" % (name, port), "tcp://%s:%d" % (address, port)
+                self.server.names[name] = address
+                node.settings["listen/gossip"] = by_address
+                if form in ("addresses", "wildcard"):
+                    node.settings.update({"listen/gossip": "tcp://0.0.0.0:%d" % port, "security/trusted": "yes",
+                                          "advertise/gossip": by_name if form == "addresses" else by_address})
+                seeds.append(by_address if form == "addresses" else by_name)
+            if form == "one-name":
+                self.server.names["all" + DOMAIN] = " ".join("127.9.%d.%d" % (number, last) for last in (3, 2, 1))
+                seeds = ["tcp://all%s:%d" % (DOMAIN, port)]
+            for node in cluster.nodes:
+                node.settings["cluster/seeds"] = " ".join(seeds)
+                node.launch()
+        for form, cluster in clusters.items():
+            with self.subTest(form):
+                cluster.wait_ready()
+                self.assertEqual(sum(node.errors().count("founding cluster") for node in cluster.nodes), 1)
 
     def test_a_silent_name_server_and_a_dead_node_stop_nobody(self):
         self.begin()

@@ -30,6 +30,7 @@ typedef struct {
     size_t index;
     settings_t settings;
     char seeds[MESH_SEEDS][LIMIT_ENDPOINT_BYTES + 1];
+    char alias[32]; /* another endpoint that leads to its gossip */
     drive_t drive;
     bool up;
     unsigned life;
@@ -89,6 +90,7 @@ static inline void mesh_open (mesh_t *self, size_t count, uint32_t partitions, u
         snprintf (node->settings.name, sizeof node->settings.name, "node%zu", i + 1);
         snprintf (node->settings.zone, sizeof node->settings.zone, "%s", "");
         snprintf (node->settings.gossip, sizeof node->settings.gossip, "tcp://n%zu:3", i + 1);
+        snprintf (node->alias, sizeof node->alias, "tcp://alias%zu:3", i + 1);
         snprintf (node->settings.peer, sizeof node->settings.peer, "tcp://n%zu:2", i + 1);
     }
 }
@@ -187,7 +189,8 @@ static inline void mesh_post_here (mesh_t *self, mesh_node_t *node, role_id_t fr
 static inline mesh_node_t *mesh_at (mesh_t *self, bytes_t endpoint)
 {
     for (size_t i = 0; i < self->count; i++)
-        if (bytes_equal (endpoint, bytes_text (self->nodes[i].settings.gossip)))
+        if (bytes_equal (endpoint, bytes_text (self->nodes[i].settings.gossip)) ||
+            bytes_equal (endpoint, bytes_text (self->nodes[i].alias)))
             return &self->nodes[i];
     return NULL;
 }

@@ -534,3 +534,67 @@ Test (bootstrap, who_waits_for_a_cluster_says_so)
     cr_assert (lines >= 2 && lines <= 3, "%s", mesh.nodes[1].log);
     mesh_close (&mesh);
 }
+
+/*  Three nodes with one list of seeds, which has none of them as it advertises itself. */
+static void s_open_by_aliases (mesh_t *mesh, size_t seeds)
+{
+    mesh_open (mesh, 3, 16, 3);
+    for (size_t i = 0; i < 3; i++)
+        for (size_t k = 0; k < seeds; k++)
+            memcpy (mesh->nodes[i].seeds[mesh->nodes[i].settings.seeds_count++],
+                    mesh->nodes[k].alias, sizeof mesh->nodes[k].alias);
+}
+
+Test (bootstrap, the_first_seed_founds_under_another_name)
+{
+    mesh_t mesh;
+    s_open_by_aliases (&mesh, 3);
+    mesh_start (&mesh, 1);
+    mesh_start (&mesh, 2);
+    mesh_run (&mesh, 20 * SECOND);
+    cr_assert (mesh_ring (&mesh, 1) == NULL && mesh_ring (&mesh, 2) == NULL);
+    mesh_start (&mesh, 0);
+    cr_assert (mesh_settle (&mesh, 0, 3, 6 * SECOND));
+    cr_assert (mesh_said (&mesh, 0, "the seed tcp://alias1:3 is this node"));
+    uint64_t cluster = mesh_ring (&mesh, 0)->charter.cluster;
+    mesh_stop (&mesh, 0);
+    mesh_wipe (&mesh.nodes[0]);
+    mesh_start (&mesh, 0);
+    cr_assert (mesh_settle (&mesh, 0, 3, 15 * SECOND));
+    cr_assert_eq (mesh_ring (&mesh, 0)->charter.cluster, cluster, "it asks the others first");
+    mesh_close (&mesh);
+}
+
+Test (bootstrap, a_lone_member_does_not_wait_for_itself_under_another_name)
+{
+    mesh_t mesh;
+    s_open_by_aliases (&mesh, 1);
+    mesh_start (&mesh, 0);
+    cr_assert (mesh_settle (&mesh, 0, 1, 4 * SECOND));
+    mesh_stop (&mesh, 0);
+    mesh_start (&mesh, 0);
+    cr_assert (mesh_settle (&mesh, 0, 1, 200 * MS));
+    cr_assert_eq (mesh.nodes[0].enters, -1);
+    mesh_close (&mesh);
+}
+
+Test (bootstrap, requests_wait_only_while_a_cluster_may_come_soon)
+{
+    mesh_t mesh;
+    mesh_open (&mesh, 4, 16, 3);
+    mesh_seed_first (&mesh);
+    mesh.nodes[2].settings.join_manual = true;
+    mesh.nodes[3].settings.partitions = 32;
+    mesh_start (&mesh, 1);
+    mesh_start (&mesh, 2);
+    mesh_run (&mesh, 10 * MS);
+    cr_assert_eq (mesh.nodes[1].enters, true);
+    cr_assert_eq (mesh.nodes[2].enters, false, "it waits for an operator");
+    mesh_run (&mesh, 12 * SECOND);
+    cr_assert_not (mesh.nodes[1].enters, "its seed is down");
+    mesh_start (&mesh, 0);
+    mesh_start (&mesh, 3);
+    mesh_run (&mesh, 2 * SECOND);
+    cr_assert_eq (mesh.nodes[3].enters, false, "it was refused");
+    mesh_close (&mesh);
+}
