@@ -85,6 +85,19 @@ class Restores(Case):
                 self.run_on("import", path)
                 self.assertEqual(self.holds(b"sold"), {b"": [count]})
 
+    def test_a_count_of_a_text_file_comes_back_once(self):
+        def load(count):
+            self.run_on("import", "--csv", stdin=b"key,field,count\n" + b"".join(b"k,%d,%d\n" % (field, count) for field in range(20)))
+        self.begin()
+        load(100)
+        path = self.export("all")
+        for deleted, count in (False, 7), (True, 107):
+            if deleted:
+                self.run_on("delete", "k")
+            load(7)
+            self.run_on("import", path)
+            self.assertEqual(list(self.holds(b"k").values()), [[count]] * 20)
+
     def test_imports_at_the_same_time_count_once(self):
         self.begin()
         keys = [b"%d" % number for number in range(200)]

@@ -6,9 +6,7 @@
 #include "timestamp.h"
 
 #define FIELDS_LEAST 8u
-
-/*  The origin of the share that text imports keep. No replica has the actor 0. */
-static const dot_t s_origin = {.actor = 0, .counter = 1};
+#define TEXT_ACTOR 0u /* in the origin of the share that text imports keep; no replica has it */
 
 typedef struct {
     draft_t draft;
@@ -52,17 +50,21 @@ static void s_set_count (batch_t *self, const object_t *old, const entry_t *entr
     if (share_sum (old, entry->field, &sum) && sum == entry->count)
         return;
     /* The shares of replicas stay, because a replica that adds meanwhile brings its share back. */
+    const sibling_t *own = NULL;
     for (size_t i = 0; i < old->siblings.count; i++) {
         const sibling_t *share = &old->siblings.items[i];
-        if ((share->flags & SIBLING_SHARE) && share_origin (share).actor == s_origin.actor)
-            draft_drop (&self->draft, share);
+        if (!own && (share->flags & SIBLING_SHARE) && share_origin (share).actor == TEXT_ACTOR)
+            own = share;
         else
             share_take (share, &others);
     }
+    if (own)
+        draft_drop (&self->draft, own);
+    dot_t origin = own ? share_origin (own) : (dot_t){.actor = TEXT_ACTOR, .counter = self->hlc};
     addition_t addition = {.hlc = self->hlc,
                            .field = entry->field,
                            .amount = (int64_t) ((uint64_t) entry->count - (uint64_t) others)};
-    draft_add (&self->draft, share_make (&addition, s_origin));
+    draft_add (&self->draft, share_make (&addition, origin));
 }
 
 /*  Adds the entries of one field to the draft: all of them, or none. */
