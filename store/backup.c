@@ -296,6 +296,10 @@ static void s_make_folder (struct backup *self, bool *made)
     if (strncmp (from, to, size) == 0 && (to[size] == '/' || to[size] == '\0'))
         s_refuse (self, STATUS_BAD_REQUEST,
                   "folder: %.512s is in this node's data folder; choose one outside", self->folder);
+    else if (access (self->folder, R_OK) != 0)
+        s_refuse (self, STATUS_BAD_REQUEST,
+                  "folder: %.512s cannot be read: %s; give it to this node's user", self->folder,
+                  strerror (errno));
     else if (!folder_empty (self->folder))
         s_refuse (self, STATUS_BAD_REQUEST,
                   "folder: %.512s is not empty; a backup goes into a new folder", self->folder);

@@ -58,8 +58,11 @@ bool folder_empty (const char *folder)
     size_t count = 0;
     while (readdir (entries))
         count++;
+    struct stat status;
+    bool volume = fstatat (dirfd (entries), "lost+found", &status, AT_SYMLINK_NOFOLLOW) == 0 &&
+                  S_ISDIR (status.st_mode);
     closedir (entries);
-    return count <= 2; /* "." and ".." */
+    return count <= 2u + volume; /* with "." and ".." */
 }
 
 int folder_sync (const char *folder)

@@ -23,7 +23,8 @@ int folder_lock (const char *folder, char *why);
 /*  Whether another process holds that lock. */
 bool folder_locked (const char *folder);
 
-/*  False also if the folder cannot be read. */
+/*  The subfolder lost+found of a new volume does not count, and need not be readable. False also if
+ *  the folder cannot be read. */
 bool folder_empty (const char *folder);
 
 /*  Syncs the names in a folder. Returns 0, or -1 with errno. */

@@ -30,6 +30,15 @@ def verify(folder):
     return status, out
 
 
+class Unprivileged:
+    """In the place of a host: if the test runs as root, the node runs as another user."""
+    user = os.getuid() or 65534
+
+    def enter(self):
+        os.setuid(self.user)
+        harness._follow_parent()
+
+
 class Backup(harness.Case):
     options = None
 
@@ -92,6 +101,27 @@ class Backup(harness.Case):
             self.assertRegex(verify(copy)[1], r"^not whole: .*data\.db")
             os.unlink(os.path.join(copy, "flushed"))
             self.assertRegex(verify(copy)[1], r"^not whole: there is no `flushed`")
+
+    def test_new_volumes_with_an_unreadable_lost_and_found(self):
+        with harness.Node(host=Unprivileged(), start=False) as node:
+            volume, closed = os.path.join(node.folder, "volume"), os.path.join(node.folder, "closed")
+            os.mkdir(volume)
+            os.mkdir(closed, 0)
+            for folder in (node.data, volume):
+                os.mkdir(os.path.join(folder, "lost+found"), 0)
+            for folder in (node.folder, node.data, volume):
+                os.chown(folder, Unprivileged.user, -1)
+            node.program = shutil.copy(harness.program(), node.folder)
+            node.start().client.op("put", key=b"cart", value=b"milk")
+            self.assertIn("cannot be read", node.client.op("backup", folder=closed)["message"])
+            reply = node.client.op("backup", folder=volume, timeout=20000)
+            self.assertEqual(reply["status"], "ok", reply)
+            self.assertEqual(verify(volume)[0], 0)
+            node.stop()
+            node.settings["node/data"] = volume
+            self.assertEqual(node.start().client.op("get", key=b"cart")["values"], [b"milk"])
+            for folder in (closed, node.data + "/lost+found", volume + "/lost+found"):
+                os.rmdir(folder)
 
     def test_who_looks_at_a_folder_changes_nothing(self):
         """Also where it cannot: on a disk that is mounted read-only. The folder of a node that was killed needs a recovery, which writes."""

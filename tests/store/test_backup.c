@@ -142,6 +142,31 @@ static void s_expect_refused (store_t *store, const char *folder, status_t statu
     cr_assert_not_null (strstr (why, word), "%s: %s", folder, why);
 }
 
+Test (backup, a_new_volume_counts_as_empty_also_after_a_failure)
+{
+    char folder[FOLDER_PATH_BYTES], volume[FOLDER_PATH_BYTES], lost[2 * FOLDER_PATH_BYTES];
+    folder_make (folder);
+    folder_make (volume);
+    snprintf (lost, sizeof lost, "%s/lost+found", volume);
+    store_t *store = bdb_rig_open (folder);
+    folder_write (volume, "lost+found", "a file", 6);
+    s_expect_refused (store, volume, STATUS_BAD_REQUEST, "not empty");
+    cr_assert (unlink (lost) == 0 && mkdir (lost, 0) == 0);
+    store_hurry (store);
+    s_expect_refused (store, volume, STATUS_UNAVAILABLE, "stopping");
+    store_destroy (&store);
+
+    run_t run = {.store = bdb_rig_open (folder)};
+    snprintf (run.folder, sizeof run.folder, "%s", volume);
+    s_back_up (&run);
+    cr_assert_eq (run.status, STATUS_OK, "%s", run.why);
+    s_expect_refused (run.store, volume, STATUS_BAD_REQUEST, "not empty");
+    store_destroy (&run.store);
+    cr_assert_eq (rmdir (lost), 0, "it is still there");
+    folder_remove (folder);
+    folder_remove (volume);
+}
+
 Test (backup, what_does_not_fit_is_refused_and_leaves_nothing)
 {
     char folder[FOLDER_PATH_BYTES], place[FOLDER_PATH_BYTES], path[2 * FOLDER_PATH_BYTES];

@@ -17,7 +17,7 @@ tour_SOURCES = \
 	tools/progress_bar.c tools/progress_bar.h \
 	tools/utf8.c tools/utf8.h
 # The tour's latencies go into the node's own histogram.
-tour_LDADD = libcore.a $(client_libraries)
+tour_LDADD = libcore.a libstore.a $(client_libraries) $(DB_LIBS)
 EXTRA_DIST += %D%/README.md
 
 # `cartwheel tour` runs it.

@@ -1,7 +1,6 @@
 /*  folder.c - see folder.h. */
 #include "folder.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fts.h>
 #include <stdio.h>
@@ -10,19 +9,8 @@
 #include <sys/stat.h>
 
 #include "messages/memory.h"
+#include "store/folder.h"
 #include "tools/print.h"
-
-static bool s_empty (const char *path)
-{
-    DIR *listing = opendir (path);
-    if (!listing)
-        return false;
-    size_t entries = 0;
-    while (readdir (listing))
-        entries++;
-    closedir (listing);
-    return entries <= 2; /* . and .. */
-}
 
 int folder_make (folder_t *self, const tour_t *tour)
 {
@@ -33,7 +21,7 @@ int folder_make (folder_t *self, const tour_t *tour)
             tour_complain ("%s cannot be made: %s", self->path, strerror (errno));
             return -1;
         }
-        if (s_empty (self->path))
+        if (folder_empty (self->path))
             return 0;
         tour_complain ("%s is no empty folder; name one that is, or leave --data out", self->path);
         return -1;
