@@ -52,7 +52,7 @@ AS_IF([test -n "$INSTRUMENT"], [
     CFLAGS="$CFLAGS $INSTRUMENT"
     AC_LINK_IFELSE([AC_LANG_PROGRAM([], [])], [AC_MSG_RESULT([yes])],
         [AC_MSG_RESULT([no])
-         AC_MSG_ERROR([$CC has no run-time library for that; on Debian 12 clang's is in libclang-rt-14-dev])])
+         AC_MSG_ERROR([$CC has no run-time library for that; on Debian clang's is in libclang-rt-dev])])
     CFLAGS=$cartwheel_saved_CFLAGS
 ])
 
@@ -63,19 +63,21 @@ AC_COMPILE_IFELSE([AC_LANG_SOURCE([[#ifdef NDEBUG
 dnl ---- libraries ----
 
 m4_define([cartwheel_library],
-    [PKG_CHECK_MODULES([$1], [$2], [], [AC_MSG_ERROR([$3 is missing; on Debian 12: apt-get install $4])])])
+    [PKG_CHECK_MODULES([$1], [$2], [], [AC_MSG_ERROR([$3 is missing; on Debian: apt-get install $4])])])
 cartwheel_library([ZMQ], [libzmq >= 4.3], [libzmq], [libzmq3-dev])
 cartwheel_library([CZMQ], [libczmq >= 4.2], [CZMQ], [libczmq-dev])
 cartwheel_library([SODIUM], [libsodium >= 1.0.18], [libsodium], [libsodium-dev])
-cartwheel_library([MSGPACK], [msgpack >= 3.1], [msgpack-c], [libmsgpack-dev])
+dnl Since version 6, its name in pkg-config is msgpack-c.
+PKG_CHECK_EXISTS([msgpack-c], [cartwheel_msgpack=msgpack-c], [cartwheel_msgpack=msgpack])
+cartwheel_library([MSGPACK], [$cartwheel_msgpack >= 3.1], [msgpack-c], [libmsgpack-dev])
 cartwheel_library([XXHASH], [libxxhash >= 0.8], [libxxhash], [libxxhash-dev])
 cartwheel_library([MICROHTTPD], [libmicrohttpd >= 0.9.75], [libmicrohttpd], [libmicrohttpd-dev])
 cartwheel_library([JANSSON], [jansson >= 2.13], [jansson], [libjansson-dev])
 
 AC_CHECK_LIB([csv], [csv_parse], [AC_SUBST([CSV_LIBS], [-lcsv])],
-    [AC_MSG_ERROR([libcsv is missing; on Debian 12: apt-get install libcsv-dev])])
+    [AC_MSG_ERROR([libcsv is missing; on Debian: apt-get install libcsv-dev])])
 
-m4_define([cartwheel_no_db], [AC_MSG_ERROR([Berkeley DB 5.3 is missing; on Debian 12: apt-get install libdb5.3-dev])])
+m4_define([cartwheel_no_db], [AC_MSG_ERROR([Berkeley DB 5.3 is missing; on Debian: apt-get install libdb5.3-dev])])
 AC_CHECK_HEADER([db.h], [], [cartwheel_no_db])
 AC_CHECK_LIB([db], [db_env_create], [DB_LIBS=-ldb], [cartwheel_no_db])
 AC_SUBST([DB_LIBS])
@@ -123,7 +125,7 @@ AS_IF([test "$with_systemd" != no],
         [with_systemd=yes
          SYSTEMD_CFLAGS="$SYSTEMD_CFLAGS -DHAVE_SYSTEMD"],
         [AS_IF([test "$with_systemd" = yes],
-            [AC_MSG_ERROR([libsystemd is missing; on Debian 12: apt-get install libsystemd-dev])])
+            [AC_MSG_ERROR([libsystemd is missing; on Debian: apt-get install libsystemd-dev])])
          with_systemd=no])])
 dnl A unit that waits for a word from a node which says none would never be up.
 AS_IF([test "$with_systemd" = yes], [SERVICE_TYPE=notify SERVICE_WATCHDOG=60], [SERVICE_TYPE=exec SERVICE_WATCHDOG=0])
@@ -149,7 +151,7 @@ AC_CONFIG_FILES([Makefile])
 AC_OUTPUT
 
 AS_IF([test "$have_criterion" = no],
-    [AC_MSG_NOTICE([Criterion is missing: this builds all programs, but not the tests; on Debian 12: apt-get install libcriterion-dev])])
+    [AC_MSG_NOTICE([Criterion is missing: this builds all programs, but not the tests; on Debian: apt-get install libcriterion-dev])])
 
 dnl autoconf's last act is to remove a file called core, and complains when it finds our folder of that name.
 trap 0

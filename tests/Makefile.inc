@@ -50,7 +50,7 @@ test:
 
 need-criterion:
 if !HAVE_CRITERION
-	@echo 'make check needs Criterion, which configure did not find; on Debian 12: apt-get install libcriterion-dev,' >&2
+	@echo 'make check needs Criterion, which configure did not find; on Debian: apt-get install libcriterion-dev,' >&2
 	@echo 'then run configure again.' >&2
 	@exit 1
 endif

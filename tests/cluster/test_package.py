@@ -5,6 +5,7 @@ built with the client library.
 All goes into a folder of the test's own, which dpkg takes for the root of a system; nothing of this machine is touched.
 CARTWHEEL_OLD names a `cartwheeld` of a former version, which the nodes then run before the upgrade.
 """
+import glob
 import os
 import random
 import shutil
@@ -112,7 +113,8 @@ class Package(harness.Case):
         program = os.path.join(self.root, "usr/bin/cartwheeld")
         with open(os.path.join(self.root, "etc/passwd")) as file:
             self.assertIn("cartwheel:", file.read())
-        with open(os.path.join(self.root, "lib/systemd/system/cartwheel@.service")) as file:
+        [path] = glob.glob(self.root + "/**/lib/systemd/system/cartwheel@.service", recursive=True)
+        with open(path) as file:
             unit = file.read()
         self.assertIn("ExecStart=/usr/bin/cartwheeld --config /etc/cartwheel/%i.cfg", unit)
         self.assertNotIn("@SERVICE", unit)

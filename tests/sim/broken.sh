@@ -18,11 +18,7 @@ rare_from=50
 cc=${CC:-cc}
 read -r -a flags <<<"${CFLAGS:--O1}"
 read -r -a whole <<<"${WHOLE:-}"
-libs=(-lmsgpackc -lm -lpthread)
-if command -v pkg-config >/dev/null && pkg-config --exists msgpack 2>/dev/null; then
-    read -r -a libs <<<"$(pkg-config --libs msgpack) -lm -lpthread"
-fi
-[ -z "${LIBS:-}" ] || read -r -a libs <<<"$LIBS"
+read -r -a libs <<<"${LIBS:-$(pkg-config --silence-errors --libs msgpack-c || pkg-config --libs msgpack) -lm -lpthread}"
 work=$(mktemp -d "${TMPDIR:-/tmp}/cartwheel-broken.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 

@@ -6,11 +6,12 @@ EXTRA_DIST += \
 	%D%/test_page.py
 
 # Prometheus and promtool, for test_web.py. They are unpacked from Debian's package, because
-# installing it would start a service.
+# installing it would start a service. Since Debian 13, promtool has a package of its own.
 web-browser/usr/bin/prometheus:
 	$(MKDIR_P) web-browser
-	cd web-browser && apt-get -qq download prometheus && dpkg-deb --fsys-tarfile prometheus_*.deb | tar xm ./usr/bin
-	rm web-browser/prometheus_*.deb
+	cd web-browser && apt-get -qq download prometheus $$(apt-cache pkgnames promtool) && \
+	    for package in prom*.deb; do dpkg-deb --fsys-tarfile $$package | tar xm ./usr/bin || exit; done
+	rm web-browser/prom*.deb
 
 # A browser looks at `cartwheel web`. playwright-core comes from npm, into the build folder.
 check-web: all web-browser/usr/bin/prometheus
