@@ -27,6 +27,7 @@ libcore_a_SOURCES += \
 	%D%/rtt.c %D%/rtt.h \
 	%D%/settings.h \
 	%D%/share.c %D%/share.h \
-	%D%/ticket.c %D%/ticket.h
+	%D%/ticket.c %D%/ticket.h \
+	%D%/wall_clocks.c %D%/wall_clocks.h
 EXTRA_DIST += \
 	%D%/README.md

@@ -287,24 +287,14 @@ const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *a
     return NULL;
 }
 
-uint64_t ring_slowest_ms (const ring_t *self, uint64_t wall_ms, uint64_t now_us,
-                          const member_t **slow)
+uint64_t ring_wall_ms (const ring_t *self, uint64_t node, uint64_t wall_ms, uint64_t now_us)
 {
-    uint64_t slowest_ms = wall_ms;
-    *slow = ring_member (self, ring_self (self));
-    for (size_t i = 0; i < self->table.members.count; i++) {
-        const member_t *member = &self->table.members.items[i];
-        if (member->node == ring_self (self) || member->state > MEMBER_LEAVING)
-            continue;
-        if (self->sights[i].wall_ms == 0)
-            return 0;
-        uint64_t its_ms = self->sights[i].wall_ms + (now_us - self->heard_us) / 1000;
-        if (its_ms < slowest_ms) {
-            slowest_ms = its_ms;
-            *slow = member;
-        }
-    }
-    return slowest_ms;
+    if (node == ring_self (self))
+        return wall_ms;
+    size_t row = s_row (self, node);
+    if (row == self->table.members.count || self->sights[row].wall_ms == 0)
+        return 0;
+    return self->sights[row].wall_ms + (now_us - self->heard_us) / 1000;
 }
 
 void ring_enact (ring_t *self, const slot_list_t *slots)

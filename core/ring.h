@@ -64,10 +64,8 @@ uint8_t ring_refused (const survey_reply_t *survey);
 /*  A member that has not reported all these CAPABILITY_ bits, or NULL. Until it reports to this
  *  process its row counts, and `asked` is set if it is reachable. This node itself has all. */
 const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *asked);
-/*  The time on the slowest wall clock of all members, or 0 if a clock is unknown. `wall_ms` is this
- *  node's time. `slow` gets the member with that clock. */
-uint64_t ring_slowest_ms (const ring_t *self, uint64_t wall_ms, uint64_t now_us,
-                          const member_t **slow);
+/*  The time on a member's wall clock, by its last report; 0: unknown. `wall_ms` is this node's. */
+uint64_t ring_wall_ms (const ring_t *self, uint64_t node, uint64_t wall_ms, uint64_t now_us);
 /*  The newest stamp of `node` (nonce 0: none yet), and its age in ms. For `ring_self` the stamp is
  *  the current time, so that data which this node read long ago ages like any other. */
 stamp_t ring_stamp (const ring_t *self, uint64_t node, uint64_t now_us, uint32_t *age_ms);

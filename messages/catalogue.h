@@ -254,7 +254,8 @@
     F (U64, hints_refused, 0, UINT64_MAX)   /* writes refused at that limit, since the start */ \
     F (U64, expiring, 0, UINT64_MAX)        /* keys with a value that has a ttl */              \
     F (U64, expired, 0, UINT64_MAX)         /* values that were removed after their end */      \
-    F (U64, background, 0, UINT64_MAX)      /* requests that move or delete data, so far */
+    F (U64, background, 0, UINT64_MAX)      /* requests that move or delete data, so far */ \
+    F (U64, expiry_waits, 0, UINT64_MAX)    /* ended values stay while this node is away */
 
 #define FIELDS_recall(F, L, R) /* gossip -> replica here: asks for the stored rows */ \
     F (U64, request, 0, UINT64_MAX)

@@ -168,7 +168,8 @@
     F (BOOL, disk_full, 0, 1)  /* it takes no writes */   \
     F (BOOL, hints_full, 0, 1) /* it keeps no more writes for others */ \
     F (BOOL, contested, 0, 1)  /* another member has its advertise/peer, too */ \
-    F (TEXT, version, 0, LIMIT_NAME_BYTES) /* as in peer */
+    F (TEXT, version, 0, LIMIT_NAME_BYTES) /* as in peer */ \
+    F (I64, clock_offset, 0, INT64_MAX) /* ms ahead of the median clock, if known */
 
 #define FIELDS_transfer(F, L, R)                      \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1) \
@@ -201,7 +202,8 @@
     /* Further nodes that may fail before a partition is unreadable. */ \
     F (U64, spare_reads, 0, UINT64_MAX)                                 \
     F (U64, spare_writes, 0, UINT64_MAX) /* likewise */                 \
-    L (label, paused, 3) /* background work here that an operator has paused */
+    L (label, paused, 3) /* background work here that an operator has paused */ \
+    F (TEXT, expiry_waits, 0, LIMIT_NAME_BYTES) /* ended values stay while that member is away */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

@@ -21,6 +21,7 @@ typedef struct {
     uint64_t rebuilding; /* slots under rebuild, on members that are not leaving */
     bool full;           /* a member's disk or hint store is full */
     bool contested;      /* two members have the same advertise/peer */
+    bool skewed;         /* a member's clock is far off */
 } view_t;
 
 /* ---- members ---- */
@@ -33,6 +34,11 @@ static bool s_is (const fellow_t *fellow, const char *state)
 static bool s_counts (const fellow_t *fellow)
 {
     return !s_is (fellow, "left") && !s_is (fellow, "removed");
+}
+
+static bool s_is_skewed (const fellow_t *fellow)
+{
+    return llabs (fellow->clock_offset) > LIMIT_CLOCK_MS;
 }
 
 static int s_by_name (const void *left, const void *right)
@@ -56,6 +62,7 @@ static view_t s_view (const condition_t *condition)
         view.rebuilding += s_is (fellow, "up") ? fellow->rebuilding : 0;
         view.full = view.full || fellow->disk_full || fellow->hints_full;
         view.contested = view.contested || fellow->contested;
+        view.skewed = view.skewed || s_is_skewed (fellow);
     }
     qsort (view.fellows, view.members, sizeof *view.fellows, s_by_name);
     return view;
@@ -145,6 +152,29 @@ static bytes_t s_awaited (const condition_t *condition)
     return bytes_view (NULL, 0);
 }
 
+/*  Writes "; the clock of node3 is 2 hours ahead of the others", for each such member. */
+static void s_note_clocks (FILE *out, const view_t *view)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < view->members && count < NAMES_COUNT; i++) {
+        const fellow_t *fellow = view->fellows[i];
+        if (!s_is_skewed (fellow))
+            continue;
+        uint64_t minutes = ((uint64_t) llabs (fellow->clock_offset) + 30000) / 60000;
+        uint64_t hours = (minutes + 30) / 60;
+        char *span = minutes < 120 ? print_count (minutes, "minute")
+                     : hours < 48  ? print_count (hours, "hour")
+                                   : print_count ((hours + 12) / 24, "day");
+        fputs (count++ == 0 ? "; the clock of " : ", that of ", out);
+        print_escaped (out, fellow->name, false);
+        fprintf (out, " is %s %s the others", span,
+                 fellow->clock_offset > 0 ? "ahead of" : "behind");
+        free (span);
+    }
+    if (count > 0)
+        fputs (", so ttl and last-write-wins go wrong: set the clocks (NTP)", out);
+}
+
 /*  Writes the problems other than unreachable members, each after "; ". */
 static void s_note (FILE *out, const view_t *view)
 {
@@ -153,6 +183,12 @@ static void s_note (FILE *out, const view_t *view)
         fputs (": make room there", out);
     if (s_name (out, view, "; one advertise/peer is given for ", s_is_contested) > 0)
         fputs (", so one of them gets no data: correct it there, and start that node again", out);
+    s_note_clocks (out, view);
+    if (condition->expiry_waits.size > 0) {
+        fputs ("; expired values stay on disk while ", out);
+        print_escaped (out, condition->expiry_waits, false);
+        fputs (" is away: start it, or remove it if it is gone for good", out);
+    }
     s_name (out, view, "; slots are being rebuilt at ", s_is_rebuilding);
     bytes_t awaited = s_awaited (condition);
     if (awaited.size > 0) {
@@ -271,7 +307,7 @@ static health_t s_ready (FILE *out, const view_t *view, const char *node, const 
         fputs ("unavailable: ", out);
         s_suffer (out, condition);
         s_degraded (out, view, node, cluster);
-    } else if (view->reached < view->members || view->full || view->contested ||
+    } else if (view->reached < view->members || view->full || view->contested || view->skewed ||
                view->rebuilding > 0 || s_is_young (view)) {
         health = HEALTH_DEGRADED;
         s_degraded (out, view, node, cluster);

@@ -17,7 +17,7 @@ typedef enum {
     HEALTH_FINE,
     HEALTH_CATCHING_UP, /* hints are to be delivered */
     HEALTH_MOVING,      /* slots are moving */
-    HEALTH_DEGRADED,    /* all keys are served, but nodes or disk space are missing */
+    HEALTH_DEGRADED,    /* all keys are served, but a node, its disk or its clock has a fault */
     HEALTH_NOT_READY,
     HEALTH_UNAVAILABLE /* some keys cannot be read or written */
 } health_t;

@@ -12,6 +12,7 @@
 #include "plan.h"
 #include "core/release.h"
 #include "core/availability.h"
+#include "core/wall_clocks.h"
 
 #define PROTOCOL 1
 #define PAUSABLE 3u /* kinds of background work */
@@ -233,6 +234,7 @@ static fellow_list_t s_fellows (const coordinator_t *self, uint8_t refuses)
     size_t count = 0;
     const member_t *members = ring ? ring_members (ring, &count) : NULL;
     load_t *loads = ring ? s_loads (ring, members, count) : NULL;
+    uint64_t median_ms = ring ? wall_clocks_median_ms (ring, self->wall_ms, self->stepped_us) : 0;
     fellow_list_t fellows = {.items = memory_new (count, sizeof (fellow_t))};
     for (size_t i = 0; i < count; i++) {
         bool own = members[i].node == ring_self (ring);
@@ -256,6 +258,9 @@ static fellow_list_t s_fellows (const coordinator_t *self, uint8_t refuses)
         GIVE (fellow, fellow, disk_full, (lacks & REFUSES_WRITES) != 0);
         GIVE (fellow, fellow, hints_full, (lacks & REFUSES_HINTS) != 0);
         GIVE (fellow, fellow, contested, s_contested (members, count, &members[i]));
+        uint64_t its_ms = ring_wall_ms (ring, members[i].node, self->wall_ms, self->stepped_us);
+        if (fellow->reachable && its_ms > 0 && (its_ms | median_ms) <= INT64_MAX)
+            GIVE (fellow, fellow, clock_offset, (int64_t) its_ms - (int64_t) median_ms);
     }
     free (loads);
     return fellows;
@@ -372,6 +377,7 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     s_transfers (self, transfers.items);
     GIVE (condition, &condition, transfers, transfers);
     GIVE (condition, &condition, keys, self->survey.keys);
+    GIVE (condition, &condition, expiry_waits, reply_node_name (self, self->survey.expiry_waits));
     if (self->settings.monitor[0])
         GIVE (condition, &condition, monitor, bytes_text (self->settings.monitor));
     s_serve (self, &condition, memory_new (PAUSABLE, sizeof (label_t)));

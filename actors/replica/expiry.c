@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "core/wall_clocks.h"
 #include "messages/memory.h"
 
 #define LOOK_US 1000000u  /* between two searches for partitions with ended values */
@@ -91,7 +92,7 @@ static uint64_t s_until_ms (replica_t *self, uint64_t wall_ms, effects_t *effect
 {
     uint64_t period_ms = self->settings.expire_ms > 0 ? self->settings.expire_ms : EXPIRY_PERIOD_MS;
     const member_t *slow;
-    uint64_t slowest_ms = ring_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
+    uint64_t slowest_ms = wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
     if (slowest_ms > 0 && wall_ms - slowest_ms > LIMIT_CLOCK_MS && replica_may_complain (self))
         effects_log (effects, LEVEL_WARNING,
                      "the clock of %.*s is %llu minutes behind this node's, and values that have "
@@ -111,6 +112,50 @@ bool expiry_due (const replica_t *self, uint64_t *wake_us)
     return expiry->walking || self->now_us >= expiry->look_us;
 }
 
+/*  Whether the member has a slot of the partition, or is to get one. */
+static bool s_holds (const ring_t *ring, uint32_t partition, uint64_t node)
+{
+    for (uint8_t slot = 0; slot < ring_charter (ring)->n; slot++) {
+        const slot_t *row = ring_slot (ring, partition, slot);
+        if (row->owner == node || row->pending == node)
+            return true;
+    }
+    return false;
+}
+
+/*  Whether ended values stay because of a member that is away: its clock is unknown or was far
+ *  behind, or a move or a rebuild of their partition waits for it. */
+static bool s_delays (const replica_t *self, uint64_t node, uint64_t wall_ms)
+{
+    uint64_t its_ms = ring_wall_ms (self->ring, node, wall_ms, self->now_us);
+    for (uint32_t partition = 0; partition < self->records.merkle.partitions; partition++) {
+        uint64_t ends_ms = self->records.census[partition].ends_ms;
+        if (ends_ms > wall_ms)
+            continue;
+        if ((its_ms < ends_ms && its_ms + LIMIT_CLOCK_MS < wall_ms) ||
+            (!ring_calm (self->ring, partition) && s_holds (self->ring, partition, node)))
+            return true;
+    }
+    return false;
+}
+
+/*  Notes the first such member, and logs it once. */
+static void s_note_awaited (replica_t *self, uint64_t wall_ms, effects_t *effects)
+{
+    size_t count;
+    const member_t *members = ring_members (self->ring, &count), *away = NULL;
+    for (size_t i = 0; i < count && away == NULL; i++)
+        if (members[i].state <= MEMBER_LEAVING && !members[i].reachable &&
+            s_delays (self, members[i].node, wall_ms))
+            away = &members[i];
+    if (away != NULL && away->node != self->expiry.awaited)
+        effects_log (effects, LEVEL_WARNING,
+                     "expired values stay on disk while %.*s is away: start it, or `cartwheel "
+                     "remove` it if it is gone for good",
+                     (int) away->name.size, (const char *) away->name.data);
+    self->expiry.awaited = away != NULL ? away->node : 0;
+}
+
 int expiry_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
     expiry_t *expiry = &self->expiry;
@@ -126,8 +171,10 @@ int expiry_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
         expiry->hash = 0;
         if (expiry->walking)
             self->records.census[partition].ends_ms = UINT64_MAX;
-        else
+        else {
             expiry->look_us = self->now_us + LOOK_US;
+            s_note_awaited (self, wall_ms, effects);
+        }
     }
     return expiry->walking ? s_walk (self, wall_ms) : STORE_OK;
 }

@@ -5,7 +5,8 @@
  *  would end all sessions early. The context stays, so all owners make the same delete, and an
  *  ordinary tombstone remains. They remove values at each full ten minutes of that clock, so their
  *  Merkle trees differ only briefly. Nothing is removed until each member has reported its time, or
- *  from a partition that moves or is rebuilt.
+ *  from a partition that moves or is rebuilt. If a member that is away causes this, the log and
+ *  `status` name it.
  */
 #ifndef CARTWHEEL_REPLICA_EXPIRY_H
 #define CARTWHEEL_REPLICA_EXPIRY_H

@@ -154,6 +154,7 @@ static void s_survey (replica_t *self, const event_t *event, effects_t *effects)
     reply->tombstones = self->records.tombstones;
     reply->expiring = self->records.ending;
     reply->expired = self->expiry.removed;
+    reply->expiry_waits = self->records.ending > 0 ? self->expiry.awaited : 0;
     reply->bytes = self->records.bytes;
     reply->hints = self->hints.count;
     reply->hint_oldest = hints_oldest_s (&self->hints, event->wall_ms);

@@ -79,6 +79,7 @@ typedef struct {
     uint32_t partition; /* ... from this partition ... */
     uint64_t hash;      /* ... from this key hash on; 0: from its beginning */
     uint64_t removed;   /* values, since the process started */
+    uint64_t awaited;   /* a member that is away, and keeps ended values here; 0: none */
 } expiry_t;
 
 #define REPLICA_TAKEN_BUCKETS 4096u

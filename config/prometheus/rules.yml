@@ -83,6 +83,20 @@ groups:
         annotations:
           summary: "{{ $labels.node }} has kept hints for over an hour: start the node that they are for; remove it only if it is gone for good"
 
+      - alert: CartwheelClockOff
+        expr: abs(cartwheel_clock_offset_seconds) > 300
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.node }} is {{ $value | humanizeDuration }} off, so ttl and last-write-wins go wrong: set it (NTP)"
+
+      - alert: CartwheelExpiryBlocked
+        expr: cartwheel_expiry_blocked == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Expired values stay on the disk of {{ $labels.node }} because a member is away: start it; remove it only if it is gone for good"
+
       - alert: CartwheelDiskFull
         expr: cartwheel_disk_full == 1 or cartwheel_disk_free_bytes < 1e9 or predict_linear(cartwheel_disk_free_bytes[6h], 86400) < 64 * 1024 * 1024
         for: 10m
@@ -93,7 +107,8 @@ groups:
       - alert: CartwheelErrors
         expr: |
           sum by (job, instance, node) (rate(cartwheel_errors_total{status=~"unavailable|timeout|unknown|overloaded|read_only|internal"}[5m]))
-            > 0.01 * sum by (job, instance, node) (rate(cartwheel_gets_total[5m]) + rate(cartwheel_puts_total[5m]) + rate(cartwheel_deletes_total[5m]))
+            > 0.01 * sum by (job, instance, node) (rate(cartwheel_gets_total[5m]) + rate(cartwheel_puts_total[5m]) + rate(cartwheel_deletes_total[5m])
+              + (rate(cartwheel_adds_total[5m]) or 0 * rate(cartwheel_puts_total[5m]))) # nodes of 0.3.0 have no adds
         for: 5m
         labels: {severity: critical}
         annotations:

@@ -201,6 +201,9 @@ class Cluster3(ClusterCase):
             if path.endswith(".json"):
                 json.loads(text)
         self.assertEqual(served - named, set(), "not in docs/metrics.md")
+        with open(os.path.join(folder, "dashboard.json")) as file:
+            [writes] = [panel for panel in json.load(file)["panels"] if panel["title"] == "Writes a second"]
+        self.assertIn("cartwheel_adds_total", writes["targets"][0]["expr"])
         if PROMTOOL:
             self.promtool("rules", os.path.join(folder, "rules.yml"))
             self.promtool("config", "--syntax-only", os.path.join(folder, "prometheus.yml"))

@@ -20,7 +20,8 @@ unit_tests += %D%/unit
 	%D%/test_rng.c \
 	%D%/test_rtt.c \
 	%D%/test_share.c \
-	%D%/test_ticket.c
+	%D%/test_ticket.c \
+	%D%/test_wall_clocks.c
 EXTRA_DIST += \
 	%D%/symbols.allow \
 	%D%/symbols.sh

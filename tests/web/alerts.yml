@@ -48,3 +48,43 @@ tests:
           - exp_labels: {severity: critical, job: cartwheel, instance: web, node: node1}
             exp_annotations:
               summary: "Through node1 the keys of 16 partitions cannot be read, or not be written"
+
+  # Adds are requests. One in 15,000 fails at node1, and one in 20 at node2. node3 runs 0.3.0, which has no adds.
+  - interval: 1m
+    input_series:
+      - {series: 'cartwheel_gets_total{node="node1"}', values: 0+0x30}
+      - {series: 'cartwheel_puts_total{node="node1"}', values: 0+0x30}
+      - {series: 'cartwheel_deletes_total{node="node1"}', values: 0+0x30}
+      - {series: 'cartwheel_adds_total{node="node1"}', values: 0+15000x30}
+      - {series: 'cartwheel_errors_total{node="node1", status="timeout"}', values: 0+1x30}
+      - {series: 'cartwheel_gets_total{node="node2"}', values: 0+0x30}
+      - {series: 'cartwheel_puts_total{node="node2"}', values: 0+0x30}
+      - {series: 'cartwheel_deletes_total{node="node2"}', values: 0+0x30}
+      - {series: 'cartwheel_adds_total{node="node2"}', values: 0+15000x30}
+      - {series: 'cartwheel_errors_total{node="node2", status="timeout"}', values: 0+750x30}
+      - {series: 'cartwheel_gets_total{node="node3"}', values: 0+100x30}
+      - {series: 'cartwheel_puts_total{node="node3"}', values: 0+0x30}
+      - {series: 'cartwheel_deletes_total{node="node3"}', values: 0+0x30}
+      - {series: 'cartwheel_errors_total{node="node3", status="timeout"}', values: 0+5x30}
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: CartwheelErrors
+        exp_alerts:
+          - exp_labels: {severity: critical, node: node2}
+            exp_annotations: {summary: "More than one request in a hundred fails at node2"}
+          - exp_labels: {severity: critical, node: node3}
+            exp_annotations: {summary: "More than one request in a hundred fails at node3"}
+
+  # One clock is a little ahead, and one far behind. Expired values stay at node1.
+  - interval: 1m
+    input_series:
+      - {series: 'cartwheel_clock_offset_seconds{node="node1"}', values: 2x30}
+      - {series: 'cartwheel_clock_offset_seconds{node="node2"}', values: -7200x30}
+      - {series: 'cartwheel_expiry_blocked{node="node1"}', values: 1x30}
+      - {series: 'cartwheel_expiry_blocked{node="node2"}', values: 0x30}
+    promql_expr_test:
+      - expr: count by (alertname, node) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="CartwheelClockOff", node="node2"}', value: 1}
+          - {labels: '{alertname="CartwheelExpiryBlocked", node="node1"}', value: 1}

@@ -38,6 +38,8 @@ static const metric_t s_metrics[] = {
     {"adds_total", true, false, "adds", "Requests add that the node coordinated."},
     {"expired_values_total", true, false, "expired", "Values removed here after their ttl."},
     {"expiring_keys", false, false, "expiring", "Keys here that have a value with a ttl."},
+    {"expiry_blocked", false, true, "expiry_waits",
+     "Whether expired values stay here because a member is away."},
     {"not_found_total", true, false, "not_found", "Gets of keys without a live value."},
     {"conflicts_total", true, false, "conflicts", "Gets that answered more than one value."},
     {"read_repairs_total", true, false, "read_repairs", "Replicas mended after a get."},
@@ -138,11 +140,27 @@ static void s_metric (FILE *out, const poller_t *poller, const metric_t *metric)
     for (size_t i = 0; (target = s_each (poller, &i));) {
         const json_t *value =
             json_object_get (metric->of_status ? target->status : target->stats, metric->field);
+        if (json_is_string (value)) /* a name: whether there is one */
+            value = json_boolean (json_string_length (value) > 0);
         if (!json_is_integer (value) && !json_is_boolean (value))
             continue;
         s_sample (out, metric->name, target);
         fprintf (out, "} %" JSON_INTEGER_FORMAT "\n",
                  json_is_integer (value) ? json_integer_value (value) : json_is_true (value));
+    }
+}
+
+static void s_clocks (FILE *out, const poller_t *poller)
+{
+    s_head (out, "clock_offset_seconds", "gauge",
+            "How far the node's clock is ahead of the median of all; negative: behind.");
+    for (size_t i = 0; i < poller->count; i++) {
+        const target_t *target = poller->targets[i];
+        const json_t *offset = report_clock_offset (poller, target->name);
+        if (!offset || !poller_answers (target) || !poller_shows (poller, target))
+            continue;
+        s_sample (out, "clock_offset_seconds", target);
+        fprintf (out, "} %.3f\n", (double) json_integer_value (offset) / 1e3);
     }
 }
 
@@ -244,6 +262,7 @@ char *report_metrics (const poller_t *poller)
     s_info (out, poller);
     for (size_t i = 0; i < sizeof s_metrics / sizeof *s_metrics; i++)
         s_metric (out, poller, &s_metrics[i]);
+    s_clocks (out, poller);
     s_errors (out, poller);
     s_latency (out, poller);
     s_spreads (out, poller);

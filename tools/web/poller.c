@@ -155,12 +155,19 @@ const target_t *poller_view_source (const poller_t *self)
     return source;
 }
 
+/*  Among nodes of one health, one that keeps expired values is worse: only it can tell of them. */
+static unsigned s_severity (const target_t *target)
+{
+    return 2 * target->health +
+           (json_string_length (json_object_get (target->status, "expiry_waits")) > 0);
+}
+
 const target_t *poller_worst (const poller_t *self)
 {
     const target_t *worst = NULL;
     for (size_t i = 0; i < self->count; i++) {
         const target_t *target = self->targets[i];
-        if (poller_answers (target) && (!worst || target->health > worst->health))
+        if (poller_answers (target) && (!worst || s_severity (target) > s_severity (worst)))
             worst = target;
     }
     return worst;

@@ -52,6 +52,21 @@ static json_t *s_missed_by (const poller_t *poller, const char *name)
     return names;
 }
 
+json_t *report_clock_offset (const poller_t *poller, const char *name)
+{
+    json_t *most = NULL;
+    for (size_t i = 0; i < poller->count; i++) {
+        const target_t *other = poller->targets[i];
+        if (!poller_answers (other) || !poller_shows (poller, other))
+            continue;
+        json_t *offset = json_object_get (s_member (other->status, name), "clock_offset");
+        if (json_is_integer (offset) &&
+            (!most || llabs (json_integer_value (offset)) > llabs (json_integer_value (most))))
+            most = offset;
+    }
+    return most;
+}
+
 static void s_copy (json_t *to, const json_t *from, const char *const *names)
 {
     for (; *names; names++)
@@ -69,8 +84,8 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
 {
     static const char *const of_member[] = {"state", "zone", "weight", "slots", "rebuilding", NULL};
     static const char *const of_status[] = {
-        "ready",      "uptime",      "version",      "hints",  "keys", "unreadable",
-        "unwritable", "spare_reads", "spare_writes", "paused", NULL};
+        "ready",      "uptime",      "version",      "hints",  "keys",         "unreadable",
+        "unwritable", "spare_reads", "spare_writes", "paused", "expiry_waits", NULL};
     bool answers = poller_answers (target);
     uint64_t now_ms = clock_now_ms ();
     json_t *node = json_object ();
@@ -83,6 +98,9 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
                              : json_null ());
     json_object_set_new (node, "missed_by", s_missed_by (poller, target->name));
     s_copy (node, s_member (view, target->name), of_member);
+    json_t *offset = report_clock_offset (poller, target->name);
+    if (offset && llabs (json_integer_value (offset)) > LIMIT_CLOCK_MS)
+        json_object_set (node, "clock_offset", offset);
     if (!answers)
         return node;
     s_copy (node, target->status, of_status);

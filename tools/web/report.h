@@ -17,4 +17,7 @@ json_t *report_history (const poller_t *poller);
 /*  /metrics, in Prometheus' text format. The caller frees it. */
 char *report_metrics (const poller_t *poller);
 
+/*  The largest `clock_offset` that a responding node reports for that member, borrowed; or NULL. */
+json_t *report_clock_offset (const poller_t *poller, const char *name);
+
 #endif

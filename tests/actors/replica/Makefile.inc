@@ -10,6 +10,7 @@ unit_tests += %D%/unit
 	%D%/test_compaction.c \
 	%D%/test_discard.c \
 	%D%/test_dual_writes.c \
+	%D%/test_expiry.c \
 	%D%/test_fence.c \
 	%D%/test_field_limits.c \
 	%D%/test_gathering.c \

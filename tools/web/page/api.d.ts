@@ -13,6 +13,8 @@ interface NodeStatus {
     ready?: boolean;
     stream?: boolean;
     paused?: string[];
+    clock_offset?: number;
+    expiry_waits?: string;
     hints?: number;
     keys?: number;
     reads?: number | null;

@@ -9,6 +9,11 @@ function stateOf (node)
         return ['bad', known(node.silent) ? `no answer for ${span(node.silent)}` : 'no answer'];
     if (node.missed_by.length)
         return ['warn', `not reached by ${node.missed_by.join(', ')}`];
+    if (node.clock_offset)
+        return ['warn', `clock ${span(Math.round(Math.abs(node.clock_offset) / 1000))} ` +
+            (node.clock_offset > 0 ? 'ahead' : 'behind')];
+    if (node.expiry_waits)
+        return ['warn', `expiry waits for ${node.expiry_waits}`];
     if (node.state && node.state !== 'up')
         return ['busy', node.state];
     return node.ready ? ['good', 'up'] : ['warn', 'not ready'];

@@ -1,0 +1,45 @@
+/*  test_wall_clocks.c - the slowest and the median of the members' clocks. */
+#include "drive.h"
+
+#include "core/wall_clocks.h"
+
+/*  Node 1 of 4. The others have these clocks, and node 4 may be away. */
+static ring_t *s_ring (uint64_t second, uint64_t third, uint64_t fourth, bool away)
+{
+    settings_t settings = drive_settings (4, 3, 2, 2);
+    message_t *message = drive_snapshot (&settings, 4);
+    ring_t *ring = ring_new (&message->snapshot);
+    message_destroy (&message);
+    sight_t sights[] = {{.node = 2, .reachable = true, .wall_ms = second},
+                        {.node = 3, .reachable = true, .wall_ms = third},
+                        {.node = 4, .reachable = !away, .wall_ms = fourth}};
+    ring_apply_peers (ring, &(peers_t){.peers = {sights, 3}}, 0);
+    return ring;
+}
+
+Test (wall_clocks, the_median_is_of_the_known_clocks_in_reach)
+{
+    ring_t *ring = s_ring (100, 200, 300, false);
+    cr_assert_eq (wall_clocks_median_ms (ring, 1, 0), 100, "the nearer of two in the middle");
+    cr_assert_eq (wall_clocks_median_ms (ring, 9000, 0), 300);
+    cr_assert_eq (wall_clocks_median_ms (ring, 9000, 5000), 305, "the clocks run on");
+    ring_destroy (&ring);
+    ring = s_ring (100, 200, 300, true);
+    cr_assert_eq (wall_clocks_median_ms (ring, 9000, 0), 200);
+    ring_destroy (&ring);
+    ring = s_ring (0, 0, 300, true);
+    cr_assert_eq (wall_clocks_median_ms (ring, 9000, 0), 9000);
+    ring_destroy (&ring);
+}
+
+Test (wall_clocks, the_slowest_is_of_all_members)
+{
+    const member_t *slow;
+    ring_t *ring = s_ring (200, 300, 100, true);
+    cr_assert (wall_clocks_slowest_ms (ring, 400, 0, &slow) == 100 && slow->node == 4);
+    cr_assert (wall_clocks_slowest_ms (ring, 50, 0, &slow) == 50 && slow->node == 1);
+    ring_destroy (&ring);
+    ring = s_ring (200, 0, 100, false);
+    cr_assert_eq (wall_clocks_slowest_ms (ring, 400, 0, &slow), 0);
+    ring_destroy (&ring);
+}
