@@ -307,6 +307,17 @@ cw_status_t cw_backup (cw_client_t *self, const char *folder, cw_reply_t *reply)
     return s_ask (self, &call, "backup", reply);
 }
 
+/* ---- disk space ---- */
+
+cw_status_t cw_compact (cw_client_t *self, bool watch, cw_reply_t *reply)
+{
+    assert (self && reply);
+    call_t call = {0};
+    if (watch)
+        GIVE (request, &call.request, watch, true);
+    return s_ask (self, &call, "compact", reply);
+}
+
 /* ---- background work ---- */
 
 cw_status_t cw_background (cw_client_t *self, const char *work, bool run, cw_reply_t *reply)

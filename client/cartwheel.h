@@ -526,6 +526,13 @@ cw_status_t cw_remove_replicated (cw_client_t *self, const char *node, cw_reply_
  *  most a minute after it ends. */
 cw_status_t cw_backup (cw_client_t *self, const char *folder, cw_reply_t *reply);
 
+/* ---- disk space ---- */
+
+/*  Tells the node to give the space of deleted keys back to its file system, and returns at once.
+ *  With `watch` it begins nothing. The reply's `percent` is 100 when the node is done. Use a client
+ *  with one endpoint. A node before release 0.5.0 answers CW_BAD_REQUEST. */
+cw_status_t cw_compact (cw_client_t *self, bool watch, cw_reply_t *reply);
+
 /* ---- background work ---- */
 
 /*  Pauses or resumes background work, until the node restarts. `work` is "transfers", "hints",

@@ -335,14 +335,17 @@
     F (U64, since, 0, UINT64_MAX) /* events: ms since 1970 */                       \
     F (U32, limit, 0, LIMIT_KEYS_COUNT)                                             \
     F (TEXT, folder, 0, LIMIT_PATH_BYTES) /* backup */                              \
-    F (U64, deadline_us, 0, UINT64_MAX)   /* the client's, on this machine's steady clock */
+    F (U64, deadline_us, 0, UINT64_MAX)   /* the client's, on this machine's steady clock */ \
+    F (BOOL, watch, 0, 1)                 /* compact (replica): none is begun */
 
 #define FIELDS_errand_reply(F, L, R)    \
     F (U64, request, 0, UINT64_MAX)     \
     F (U8, status, 0, STATUS_COUNT - 1) \
     F (TEXT, message, 0, LIMIT_SENTENCE_BYTES) \
     F (BIN, events, 0, LIMIT_TIMELINE_BYTES) /* an encoded array */ \
-    F (U64, bytes, 0, UINT64_MAX)            /* of the backup */
+    F (U64, bytes, 0, UINT64_MAX)            /* of the backup, or of the compacted files */ \
+    F (U64, before, 0, UINT64_MAX)           /* of those, before the compaction */ \
+    F (U8, percent, 0, 100)                  /* of it that is done */
 
 #define FIELDS_host(F, L, R)          /* monitor -> coordinator, replica: machine measurements */ \
     F (U64, rss, 0, UINT64_MAX)       /* bytes */                                                 \
@@ -509,6 +512,7 @@
     RECORD (exported, MAP)    \
     RECORD (recorded, MAP)    \
     RECORD (copied, MAP)      \
+    RECORD (compacted, MAP)   \
     RECORD (moment, MAP)      \
     RECORD (errors, MAP)      \
     RECORD (stats, MAP)       \

@@ -49,7 +49,8 @@
     F (BOOL, fields, 0, 1)                                  \
     F (I64, amount, 0, LIMIT_COUNT_MOST)                    \
     F (BIN, ticket, 0, SIZE_MAX)                          \
-    F (DATA, prefix, 0, LIMIT_KEY_BYTES)
+    F (DATA, prefix, 0, LIMIT_KEY_BYTES)                    \
+    F (BOOL, watch, 0, 1)
 
 /* ---- client replies ---- */
 
@@ -223,6 +224,12 @@
 
 #define FIELDS_copied(F, L, R) /* the reply to `backup` */ \
     FIELDS_HEAD (F)                                        \
+    F (U64, bytes, 0, UINT64_MAX)
+
+#define FIELDS_compacted(F, L, R) /* the reply to `compact` */ \
+    FIELDS_HEAD (F)                                            \
+    F (U8, percent, 0, 100)                                    \
+    F (U64, before, 0, UINT64_MAX)                             \
     F (U64, bytes, 0, UINT64_MAX)
 
 /* ---- files of `cartwheel export` (docs/protocol.md, The export file) ---- */

@@ -166,7 +166,11 @@
 /* Disk. */
 /* Writes are refused below this, plus the needs of a checkpoint (store/reserve.h). */
 #define LIMIT_DISK_RESERVE_BYTES (64u << 20)
-#define LIMIT_DISK_RESUME_BYTES (32u << 20) /* writes resume when so much more is free */
+#define LIMIT_DISK_RESUME_BYTES (32u << 20) /* writes resume when so much more is free, ... */
+#define LIMIT_DISK_STEADY_BYTES (4u << 20)  /* ... or so much more for LIMIT_DISK_STEADY_MS, ... */
+#define LIMIT_DISK_SPARE_BYTES (256u << 10) /* ... or so much in the files (store/space.h) */
+#define LIMIT_DISK_STEADY_MS 2000u
+#define LIMIT_DISK_LEAST_BYTES (8u << 20) /* below this, deletes are refused too */
 
 /* Configuration. */
 #define LIMIT_CONFIG_BYTES (1024u * 1024)

@@ -55,6 +55,7 @@ static const op_row_t s_ops[] = {
     [OP_RESTORE] = {"restore", BIT (key) | BIT (object), WRITES & ~BIT (put_id)},
     [OP_ADD] = {"add", BIT (key),
                 BIT (field) | BIT (amount) | BIT (ticket) | (WRITES & ~BIT (put_id))},
+    [OP_COMPACT] = {"compact", 0, BIT (watch)},
 };
 _Static_assert(sizeof s_ops / sizeof s_ops[0] == OP_COUNT, "a row for each op");
 
@@ -88,7 +89,7 @@ const char *op_name (op_t op)
 bool op_guarded (op_t op)
 {
     return op == OP_JOIN || op == OP_LEAVE || op == OP_REMOVE || op == OP_BACKGROUND ||
-           op == OP_BACKUP;
+           op == OP_BACKUP || op == OP_COMPACT;
 }
 
 void request_clear (request_t *request)

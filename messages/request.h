@@ -28,7 +28,8 @@
     OP (EVENTS, events)         \
     OP (BACKUP, backup)         \
     OP (RESTORE, restore)       \
-    OP (ADD, add)
+    OP (ADD, add)               \
+    OP (COMPACT, compact)
 
 #define OP(upper, lower) OP_##upper,
 typedef enum { OPS (OP) OP_COUNT } op_t;

@@ -20,8 +20,10 @@ libstore_a_SOURCES = \
 	%D%/pieces.c %D%/pieces.h \
 	%D%/record.c %D%/record.h \
 	%D%/recovery_check.c %D%/recovery_check.h \
+	%D%/repack.c %D%/repack.h \
 	%D%/reserve.c %D%/reserve.h \
 	%D%/slabs.c %D%/slabs.h \
+	%D%/space.c %D%/space.h \
 	%D%/store.c %D%/store.h \
 	%D%/stub.c %D%/stub.h \
 	%D%/verify.c %D%/verify.h \

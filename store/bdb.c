@@ -18,7 +18,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "backup.h"
@@ -35,6 +34,7 @@
 #include "messages/memory.h"
 #include "watermark.h"
 #include "recovery_check.h"
+#include "repack.h"
 #include "reserve.h"
 #include "diagnosis.h"
 
@@ -44,6 +44,8 @@
 #define FIRST_MUTEXES 1024u
 #define CHECKPOINT_BYTES (48u * 1024 * 1024) /* 7 to 10 ms of recovery each MiB */
 #define FILE_MODE 0640
+#define UNMEASURED_BYTES (1u << 20) /* store_afford looks at the disk after so much log */
+#define CHANGE_BYTES 512u           /* that a change logs beside its values */
 
 static const char *const s_files[STORE_DATABASES] = {
     [STORE_DATA] = "data.db",
@@ -64,7 +66,10 @@ typedef struct {
     _Atomic uint64_t checkpointed; /* store_written at the start of the last checkpoint */
     DB_ENV *env;
     DB *databases[STORE_DATABASES];
-    btrees_t *trees; /* their content, and the open batch */
+    btrees_t *trees;  /* their content, and the open batch */
+    repack_t *repack; /* the running compaction, or NULL */
+    space_t space;
+    uint64_t unmeasured; /* bytes of store_afford since it last found room */
     uint64_t sequence;
     atomic_bool failed;
     atomic_bool damaged;             /* the failure is damage (store_damaged) */
@@ -166,6 +171,7 @@ static int s_put (store_t *base, store_database_t database, bytes_t key, bytes_t
     if (!s_enter (self))
         return STORE_FAILED;
     int error = btrees_put (self->trees, database, key, value);
+    repack_follow (self->repack, database, key, &value);
     return error ? s_fail (self, "writing", error) : STORE_OK;
 }
 
@@ -175,6 +181,7 @@ static int s_delete (store_t *base, store_database_t database, bytes_t key)
     if (!s_enter (self))
         return STORE_FAILED;
     int error = btrees_delete (self->trees, database, key);
+    repack_follow (self->repack, database, key, NULL);
     return error ? s_fail (self, "deleting", error) : STORE_OK;
 }
 
@@ -249,47 +256,97 @@ static int s_release_logs (bdb_t *self, bool gently)
     return error ? error : log_files_drop (self->env, self->folder, gently);
 }
 
+/*  The caller has claimed the files. */
+static int s_checkpoint_make (bdb_t *self, bool hurry, bool gently)
+{
+    uint64_t written = store_written (&self->base);
+    if (!s_enter (self))
+        return STORE_FAILED;
+    int error = checkpoint_make (&self->pages, hurry);
+    if (!error) {
+        atomic_store (&self->checkpointed, written);
+        error = s_release_logs (self, gently);
+    }
+    return error ? s_fail (self, "checkpointing", error) : STORE_OK;
+}
+
 static int s_checkpoint (store_t *base, bool force, bool *done)
 {
     bdb_t *self = s_self (base);
-    if (!s_enter (self))
-        return STORE_FAILED;
+    if (!s_enter (self) || !checkpoint_claim (&self->pages, true))
+        return atomic_load (&self->failed) ? STORE_FAILED : STORE_OK;
     checkpoint_attend (&self->pages);
-    uint64_t logged, written = store_written (base), most = self->pages.log_bytes;
+    uint64_t logged, log, older, free_bytes = space_free_bytes (self->folder);
+    uint64_t most = reserve_log_bytes (self->pages.log_bytes, free_bytes);
     int error = checkpoint_logged (&self->pages, &logged);
-    if (error)
-        return s_fail (self, "measuring the log", error);
-    struct statvfs disk;
-    if (statvfs (self->folder, &disk) == 0)
-        most = reserve_log_bytes (most, (uint64_t) disk.f_bavail * disk.f_frsize);
-    if (!force && logged < most)
-        return STORE_OK;
-    /* If the disk is nearly full, writes may be waiting for this checkpoint. */
-    error = checkpoint_make (&self->pages, force || most < self->pages.log_bytes);
-    if (!error) {
-        atomic_store (&self->checkpointed, written);
-        error = s_release_logs (self, true);
-    }
-    if (error)
-        return s_fail (self, "checkpointing", error);
-    *done = true;
-    return STORE_OK;
+    error = error ? error : log_files_measure (self->env, self->folder, &log, &older);
+    int rc = error ? s_fail (self, "measuring the log", error) : STORE_OK;
+    *done =
+        !error && (force || logged >= most || reserve_awaits (s_reserve (base), older, free_bytes));
+    if (*done) /* if the disk is nearly full, writes may be waiting for this checkpoint */
+        rc = s_checkpoint_make (self, force || most < self->pages.log_bytes, true);
+    checkpoint_release (&self->pages);
+    return rc;
 }
 
 static status_t s_backup (store_t *base, const char *folder, uint64_t *bytes, char *why)
 {
     bdb_t *self = s_self (base);
     const backup_source_t source = {base, self->env, self->folder, s_files, STORE_DATABASES};
-    bool done;
-    if (s_checkpoint (base, true, &done) != STORE_OK) {
+    status_t status = STATUS_INTERNAL;
+    pthread_mutex_lock (&self->pages.claim);
+    if (s_checkpoint_make (self, true, true) == STORE_OK) {
+        self->pages.frozen = true;
+        status = backup_make (&source, folder, bytes, why);
+    } else
         snprintf (why, LIMIT_SENTENCE_BYTES, "%s", s_error (base));
-        return STATUS_INTERNAL;
-    }
-    status_t status = backup_make (&source, folder, bytes, why);
+    checkpoint_release (&self->pages);
     pthread_mutex_lock (&self->lock);
     self->said[0] = '\0'; /* those messages concern the copy */
     pthread_mutex_unlock (&self->lock);
     return status;
+}
+
+/* ---- disk space, in the replica's thread ---- */
+
+static uint64_t s_spare (store_t *base)
+{
+    bdb_t *self = s_self (base);
+    uint64_t bytes = 0;
+    self->unmeasured = UNMEASURED_BYTES; /* others may have filled the disk */
+    int error = s_enter (self) ? space_spare (&self->space, s_reserve (base), &bytes) : 0;
+    if (error)
+        s_fail (self, "counting the free pages", error);
+    return bytes;
+}
+
+static int s_afford (store_t *base, uint64_t bytes)
+{
+    bdb_t *self = s_self (base);
+    self->unmeasured += bytes + CHANGE_BYTES;
+    if (self->unmeasured < UNMEASURED_BYTES)
+        return STORE_OK;
+    if (!s_enter (self))
+        return STORE_FAILED;
+    uint64_t log, older = 0, need = bytes + bytes / 8 + LIMIT_DISK_LEAST_BYTES;
+    bool fits = space_left (&self->space, s_reserve (base)) >= need;
+    if (!fits && log_files_measure (self->env, self->folder, &log, &older) == 0 && older > 0 &&
+        s_commit (base) == STORE_OK && checkpoint_claim (&self->pages, true)) {
+        s_checkpoint_make (self, true, false);
+        checkpoint_release (&self->pages);
+    }
+    if (!s_enter (self))
+        return STORE_FAILED;
+    if (!fits && space_left (&self->space, s_reserve (base)) < need)
+        return STORE_FULL;
+    self->unmeasured = 0;
+    return STORE_OK;
+}
+
+static uint64_t s_size (store_t *base, store_database_t database)
+{
+    bdb_t *self = s_self (base);
+    return s_enter (self) ? space_database_bytes (self->databases[database]) : 0;
 }
 
 /* ---- opening and closing ---- */
@@ -325,7 +382,9 @@ static int s_environment_open (bdb_t *self, store_options_t *options)
                                  .count = STORE_DATABASES,
                                  .hurried = &self->base.hurried,
                                  .log_bytes = options->checkpoint_bytes ? options->checkpoint_bytes
-                                                                        : CHECKPOINT_BYTES};
+                                                                        : CHECKPOINT_BYTES,
+                                 .claim = PTHREAD_MUTEX_INITIALIZER};
+    self->space = (space_t){.env = self->env, .folder = self->folder, .databases = self->databases};
     error = s_environment_set (self->env, self);
     if (error)
         return error;
@@ -376,10 +435,36 @@ static int s_database_open (bdb_t *self, store_database_t database, uint32_t pag
     return error;
 }
 
+/*  A cached page of the old file would be written into the new one, which has its name. The flag is
+ *  in db.h, but not in the manual. */
+static int s_reopen (store_t *base, store_database_t database)
+{
+    bdb_t *self = s_self (base);
+    DB *old = self->databases[database];
+    btrees_destroy (&self->trees);
+    self->databases[database] = NULL;
+    old->flags |= DB_AM_DISCARD;
+    int error = old->close (old, DB_NOSYNC);
+    error = error ? error : s_database_open (self, database, 0);
+    return error ? error : btrees_open (&self->trees, self->env, self->databases);
+}
+
+static int s_compact (store_t *base, store_compaction_t *job)
+{
+    bdb_t *self = s_self (base);
+    const repack_source_t source = {base, &self->space, &self->pages, &self->trees, s_reopen};
+    if (!s_enter (self))
+        return STORE_FAILED;
+    int error = repack_slice (&self->repack, &source, job);
+    return error ? s_fail (self, "compacting", error) : STORE_OK;
+}
+
 static int s_open (bdb_t *self, store_options_t *options)
 {
     lsn_t end = {0, 0};
     vfs_install (true, options->overlay);
+    if (!options->overlay)
+        repack_tidy (self->folder);
     self->watermark.file = control_file_open (self->folder);
     int error = self->watermark.file < 0 && errno != ENOENT ? errno : 0;
     if (!error && self->watermark.file >= 0)
@@ -415,6 +500,7 @@ static int s_open (bdb_t *self, store_options_t *options)
 
 static void s_close (bdb_t *self)
 {
+    repack_destroy (&self->repack);
     btrees_destroy (&self->trees);
     /* After damage the process may open another store. Without this flag the cache would leak. */
     if (self->env && atomic_load (&self->failed))
@@ -456,6 +542,10 @@ static const store_vtable_t s_vtable = {
     .damaged = s_damaged,
     .mark = s_mark,
     .reserve = s_reserve,
+    .spare = s_spare,
+    .afford = s_afford,
+    .size = s_size,
+    .compact = s_compact,
     .flush = s_flush,
     .checkpoint = s_checkpoint,
     .backup = s_backup,

@@ -41,7 +41,7 @@ typedef struct {
 } btree_t;
 
 struct btrees {
-    DB_ENV *env;
+    DB_ENV *env;   /* NULL in a copy */
     DB_TXN *batch; /* open, or NULL */
     bool changed;  /* the batch holds a change */
     bool guarded;  /* GUARD_KEY was put since the open */
@@ -103,7 +103,8 @@ static int s_cursor_open (btrees_t *self, btree_t *tree)
 {
     if (tree->cursor)
         return 0;
-    int error = self->batch ? 0 : self->env->txn_begin (self->env, NULL, &self->batch, 0);
+    int error =
+        self->batch || !self->env ? 0 : self->env->txn_begin (self->env, NULL, &self->batch, 0);
     if (!error)
         error = tree->db->cursor (tree->db, self->batch, &tree->cursor, 0);
     /* Without this flag each call works on a copy of the cursor, to keep its position after an
@@ -434,9 +435,16 @@ static bytes_t s_entry (btrees_t *self, const btree_t *tree, const stub_t *stub,
 
 static int s_guard (btrees_t *self)
 {
-    self->guarded = true;
+    self->guarded = self->changed = true;
+    if (!self->env)
+        return 0;
     return s_store (self, &self->trees[STORE_SLOTS], bytes_text (GUARD_KEY),
                     bytes_text (GUARD_VALUE), DB_KEYLAST);
+}
+
+int btrees_adopt (btrees_t *self, const btrees_t *copy)
+{
+    return copy->guarded && !self->guarded ? s_guard (self) : 0;
 }
 
 /*  Replaces the current key's value. */
@@ -494,7 +502,7 @@ int btrees_delete (btrees_t *self, store_database_t database, bytes_t key)
 
 /* ---- the transaction ---- */
 
-static int s_cursors_close (btrees_t *self)
+int btrees_rest (btrees_t *self)
 {
     int first = 0;
     for (int i = 0; i < STORE_DATABASES; i++) {
@@ -512,7 +520,7 @@ bool btrees_changed (const btrees_t *self)
 int btrees_commit (btrees_t *self, uint32_t flags)
 {
     assert (self->changed);
-    int error = s_cursors_close (self);
+    int error = btrees_rest (self);
     if (error)
         return error;
     error = self->batch->commit (self->batch, flags);
@@ -530,10 +538,17 @@ int btrees_open (btrees_t **self_p, DB_ENV *env, DB *const *databases)
         btree_t *tree = &self->trees[i];
         tree->db = databases[i];
         tree->tagged = i == STORE_DATA || i == STORE_HINTS;
-        error = tree->db->get_pagesize (tree->db, &tree->page_bytes);
+        error = tree->db ? tree->db->get_pagesize (tree->db, &tree->page_bytes) : 0;
         tree->slabs = (slabs_t){.db = tree->db, .page_bytes = tree->page_bytes};
     }
     return error;
+}
+
+int btrees_open_copy (btrees_t **self_p, DB *db, store_database_t database)
+{
+    DB *databases[STORE_DATABASES] = {NULL};
+    databases[database] = db;
+    return btrees_open (self_p, NULL, databases);
 }
 
 void btrees_destroy (btrees_t **self_p)
@@ -541,7 +556,7 @@ void btrees_destroy (btrees_t **self_p)
     btrees_t *self = *self_p;
     if (!self)
         return;
-    s_cursors_close (self);
+    btrees_rest (self);
     if (self->batch)
         self->batch->abort (self->batch);
     for (int i = 0; i < STORE_DATABASES; i++)

@@ -19,6 +19,10 @@ typedef struct btrees btrees_t;
 /*  Borrows the environment and its STORE_DATABASES open databases. The caller destroys `*self_p`
  *  after an error too. */
 int btrees_open (btrees_t **self_p, DB_ENV *env, DB *const *databases);
+/*  Likewise for a copy of one database that has no environment, and so no transaction. */
+int btrees_open_copy (btrees_t **self_p, DB *db, store_database_t database);
+/*  Call it before such a copy replaces its database: it may have the first stub. */
+int btrees_adopt (btrees_t *self, const btrees_t *copy);
 /*  Aborts the transaction. */
 void btrees_destroy (btrees_t **self_p);
 
@@ -30,6 +34,8 @@ int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes
                  size_t prefix, store_visit_fn *visit, void *argument);
 int btrees_scrub (btrees_t *self, bool *ended);
 
+/*  Closes the cursors, so that pages may move. */
+int btrees_rest (btrees_t *self);
 /*  Whether the transaction holds a change. */
 bool btrees_changed (const btrees_t *self);
 /*  Commits a transaction that holds a change, with the flags of DB_TXN->commit. */

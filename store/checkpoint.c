@@ -95,6 +95,23 @@ void checkpoint_attend (checkpoint_t *self)
     self->attended_us = clock_us () + ATTENDED_US;
 }
 
+bool checkpoint_claim (checkpoint_t *self, bool wait)
+{
+    const struct timespec pause = {.tv_nsec = PAUSE_US_LEAST * 1000L};
+    while (pthread_mutex_trylock (&self->claim) != 0) {
+        if (!wait || self->frozen)
+            return false;
+        nanosleep (&pause, NULL);
+    }
+    return true;
+}
+
+void checkpoint_release (checkpoint_t *self)
+{
+    self->frozen = false;
+    pthread_mutex_unlock (&self->claim);
+}
+
 int checkpoint_stall (checkpoint_t *self, uint64_t written)
 {
     uint64_t steps = (written - self->paced) / STALL_STEP_BYTES, logged = 0;

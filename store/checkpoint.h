@@ -15,6 +15,7 @@
 #define CARTWHEEL_CHECKPOINT_H
 
 #include <db.h>
+#include <pthread.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -31,6 +32,8 @@ typedef struct {
     _Atomic uint64_t recovery_at; /* `began_at` of the last complete checkpoint */
     _Atomic uint64_t attended_us; /* until then, a thread makes checkpoints */
     uint64_t paced;               /* `written`, when checkpoint_stall last measured the log */
+    pthread_mutex_t claim;        /* checkpoint_claim; the caller initializes it */
+    _Atomic bool frozen;          /* the claim is a backup's, and may last for hours */
 } checkpoint_t;
 
 /*  Takes the end of the log as the last checkpoint. Call it once after recovery, with the fields up
@@ -43,6 +46,11 @@ int checkpoint_logged (const checkpoint_t *self, uint64_t *bytes);
 
 /*  Notes that a thread makes checkpoints. Call it at each test whether one is due. */
 void checkpoint_attend (checkpoint_t *self);
+
+/*  Takes the files for a checkpoint, a backup or a step of a compaction, which exclude each other.
+ *  With `wait`, waits for any of them but a backup. False if they are taken. */
+bool checkpoint_claim (checkpoint_t *self, bool wait);
+void checkpoint_release (checkpoint_t *self);
 
 /*  Writes and syncs all dirty pages. With `hurry`, pauses are minimal, and the checkpoint is made
  *  even if nothing was logged. Returns 0 or an error. */

@@ -9,9 +9,11 @@
 /*  Berkeley DB passes only a descriptor or a path to vfs.c, so the thread identifies the store. */
 static _Thread_local io_error_t *s_bound;
 
-void io_error_bind (io_error_t *io_error)
+io_error_t *io_error_bind (io_error_t *io_error)
 {
+    io_error_t *before = s_bound;
     s_bound = io_error;
+    return before;
 }
 
 int io_error_note (int error)

@@ -14,8 +14,8 @@
 /*  The first errno of one store, or 0. */
 typedef _Atomic int io_error_t;
 
-/*  Binds this thread to a store. With NULL, no error is kept. */
-void io_error_bind (io_error_t *io_error);
+/*  Binds this thread to a store. With NULL, no error is kept. Returns the former binding. */
+io_error_t *io_error_bind (io_error_t *io_error);
 
 /*  Records the result of a call, 0 or an errno. Returns the store's first error or 0, which the
  *  call must return in turn. */

@@ -83,6 +83,23 @@ int log_files_roll (DB_ENV *env, uint64_t before, uint64_t mark)
     return error;
 }
 
+int log_files_measure (DB_ENV *env, const char *folder, uint64_t *bytes, uint64_t *older)
+{
+    uint32_t file = 0, left = 0;
+    int error = s_look (env, &file, &left);
+    *older = 0;
+    while (file-- > 1) {
+        char path[PATH_MAX];
+        struct stat status;
+        snprintf (path, sizeof path, "%s/log.%010u", folder, file);
+        if (stat (path, &status))
+            break;
+        *older += (uint64_t) status.st_size;
+    }
+    *bytes = *older + LOG_FILES_BYTES - left;
+    return error;
+}
+
 /*  Truncates a log file in steps, down to its head, which Berkeley DB still reads. The more files
  *  await removal, the shorter the pauses. Returns 0 or an errno. */
 static int s_cut_down (const char *path, size_t files)

@@ -25,3 +25,9 @@ uint64_t reserve_log_bytes (uint64_t most, uint64_t free_bytes)
         bytes = LOG_BYTES_LEAST;
     return bytes < most ? bytes : most;
 }
+
+bool reserve_awaits (uint64_t reserve, uint64_t older, uint64_t free_bytes)
+{
+    return free_bytes < reserve + LIMIT_DISK_RESUME_BYTES &&
+           (reserve > LIMIT_DISK_RESERVE_BYTES || older > 0);
+}

@@ -13,6 +13,7 @@
 #ifndef CARTWHEEL_RESERVE_H
 #define CARTWHEEL_RESERVE_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #define RESERVE_PAGES_SHARE 5u
@@ -22,5 +23,9 @@ uint64_t reserve_bytes (uint64_t waiting, uint64_t cache_bytes);
 
 /*  The bytes of log between two checkpoints: `most`, or less if the disk is nearly full. */
 uint64_t reserve_log_bytes (uint64_t most, uint64_t free_bytes);
+
+/*  Whether writes are refused for room that a checkpoint would give: that of dirty pages, or of
+ *  `older` bytes in log files before the current one. No write would come to make it due. */
+bool reserve_awaits (uint64_t reserve, uint64_t older, uint64_t free_bytes);
 
 #endif

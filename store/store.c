@@ -81,6 +81,29 @@ uint64_t store_reserve (const store_t *self)
     return self->vtable->reserve ? self->vtable->reserve (self) : LIMIT_DISK_RESERVE_BYTES;
 }
 
+uint64_t store_spare (store_t *self)
+{
+    return self->vtable->spare ? self->vtable->spare (self) : 0;
+}
+
+int store_afford (store_t *self, uint64_t bytes)
+{
+    return self->vtable->afford ? self->vtable->afford (self, bytes) : STORE_OK;
+}
+
+uint64_t store_size (store_t *self, store_database_t database)
+{
+    assert (database < STORE_DATABASES);
+    return self->vtable->size ? self->vtable->size (self, database) : 0;
+}
+
+int store_compact (store_t *self, store_compaction_t *job)
+{
+    assert (job->database == STORE_DATA || job->database == STORE_HINTS);
+    job->ended = !self->vtable->compact;
+    return job->ended ? STORE_OK : self->vtable->compact (self, job);
+}
+
 const char *store_error (const store_t *self)
 {
     return self->vtable->error (self);

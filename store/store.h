@@ -16,6 +16,7 @@
 #define CARTWHEEL_STORE_H
 
 #include "messages/bytes.h"
+#include "messages/limits.h"
 #include "messages/status.h"
 
 typedef enum {
@@ -32,10 +33,21 @@ typedef enum {
     DURABILITY_NONE      /* at commit it survives the process; flushed by checkpoints only */
 } durability_t;
 
-enum { STORE_OK = 0, STORE_ABSENT = 1, STORE_FAILED = -1 };
+enum { STORE_OK = 0, STORE_ABSENT = 1, STORE_FULL = 4, STORE_FAILED = -1 };
 
 /*  Called for each record of a scan; the views end with the call. False stops the scan. */
 typedef bool (store_visit_fn) (void *argument, bytes_t key, bytes_t value);
+
+/*  A compaction of STORE_DATA or STORE_HINTS. The caller sets the first two fields. */
+typedef struct {
+    store_database_t database;
+    uint64_t live_bytes; /* of its keys and values, about */
+    uint64_t done_bytes; /* of those */
+    bool waits;          /* for a checkpoint or a backup; the next slice should come later */
+    bool ended;
+    status_t status; /* set if the file could not be made smaller; `why` then has the remedy */
+    char why[LIMIT_SENTENCE_BYTES];
+} store_compaction_t;
 
 typedef struct store store_t;
 
@@ -56,7 +68,11 @@ typedef struct {
     status_t (*backup) (store_t *self, const char *folder, uint64_t *bytes,
                         char *why);            /* NULL: this engine has nothing on disk */
     uint64_t (*reserve) (const store_t *self); /* likewise */
-    int (*scrub) (store_t *self, bool *ended); /* likewise */
+    int (*scrub) (store_t *self, bool *ended); /* likewise, and so are the others */
+    uint64_t (*spare) (store_t *self);
+    int (*afford) (store_t *self, uint64_t bytes);
+    uint64_t (*size) (store_t *self, store_database_t database);
+    int (*compact) (store_t *self, store_compaction_t *job);
 } store_vtable_t;
 
 /*  The first member of every engine's struct. */
@@ -94,6 +110,17 @@ uint64_t store_written (const store_t *self);
 /*  The free disk space needed for accepted writes (reserve.h). With less, a checkpoint may fill the
  *  disk, and the caller should stop writing. */
 uint64_t store_reserve (const store_t *self);
+/*  The bytes that may be put although less than the reserve is free, because deletes have made room
+ *  in the files (space.h). There may be more: ask again when they are used. 0 after a failure. */
+uint64_t store_spare (store_t *self);
+/*  Call it before a change that removes and writes so many bytes, since the log holds both. If the
+ *  disk is about to fill, it commits the open batch and waits for a checkpoint to free some log.
+ *  Views stay valid. STORE_FULL: the change does not fit even so. */
+int store_afford (store_t *self, uint64_t bytes);
+/*  The size of a database's file. */
+uint64_t store_size (store_t *self, store_database_t database);
+/*  The next slice of a compaction (repack.h); one runs at a time. It may commit the open batch. */
+int store_compact (store_t *self, store_compaction_t *job);
 /*  The cause and remedy of the first failure; "" if there was none. */
 const char *store_error (const store_t *self);
 /*  Whether the failure is damage: a corrupt page or log, or a missing file. The store must then be
@@ -109,7 +136,7 @@ uint64_t store_mark (const store_t *self);
 /*  Puts every commit that ended before this call on disk. */
 int store_flush (store_t *self);
 /*  Writes the dirty pages and removes obsolete logs. Without `force` it does nothing until enough
- *  was logged. `done` tells whether a checkpoint was made. */
+ *  was logged, or the disk lacks the reserve. `done` tells whether a checkpoint was made. */
 int store_checkpoint (store_t *self, bool force, bool *done);
 
 /*  Copies the store into `folder`, which is empty or absent, while reads and writes go on. The copy

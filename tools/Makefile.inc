@@ -31,6 +31,7 @@ cartwheel_SOURCES = \
 	%D%/cmd_add.c \
 	%D%/cmd_backup.c \
 	%D%/cmd_bench.c \
+	%D%/cmd_compact.c \
 	%D%/cmd_delete.c \
 	%D%/cmd_export.c \
 	%D%/cmd_get.c \

@@ -52,6 +52,7 @@ extern const command_t command_monitor;
 extern const command_t command_web;
 extern const command_t command_http;
 extern const command_t command_backup;
+extern const command_t command_compact;
 extern const command_t command_timeline;
 extern const command_t command_top;
 extern const command_t command_tour;

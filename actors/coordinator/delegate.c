@@ -50,7 +50,7 @@ bool delegate_change_tick (coordinator_t *self, operation_t *operation, uint64_t
     return true;
 }
 
-/* ---- to the monitor or the checkpointer ---- */
+/* ---- to the monitor, the checkpointer or the replica ---- */
 
 bool delegate_errand (operation_t *operation, const request_t *request, effects_t *effects)
 {
@@ -63,8 +63,11 @@ bool delegate_errand (operation_t *operation, const request_t *request, effects_
     errand->deadline_us = operation->deadline_us;
     if (HAS (request, request, folder))
         errand->folder = bytes_copy (request->folder.data, request->folder.size);
-    effects_send_here (effects, operation->op == OP_BACKUP ? ROLE_CHECKPOINTER : ROLE_MONITOR,
-                       &message);
+    errand->watch = HAS (request, request, watch) && request->watch;
+    role_id_t role = operation->op == OP_BACKUP    ? ROLE_CHECKPOINTER
+                     : operation->op == OP_COMPACT ? ROLE_REPLICA
+                                                   : ROLE_MONITOR;
+    effects_send_here (effects, role, &message);
     return false;
 }
 
@@ -81,6 +84,14 @@ bool delegate_errand_reply (coordinator_t *self, operation_t *operation, message
         copied_t copied = {0};
         GIVE (copied, &copied, bytes, reply->bytes);
         REPLY (self, operation, copied, &copied, STATUS_OK, effects);
+        return true;
+    }
+    if (operation->op == OP_COMPACT) {
+        compacted_t compacted = {0};
+        GIVE (compacted, &compacted, percent, reply->percent);
+        GIVE (compacted, &compacted, before, reply->before);
+        GIVE (compacted, &compacted, bytes, reply->bytes);
+        REPLY (self, operation, compacted, &compacted, STATUS_OK, effects);
         return true;
     }
     recorded_t recorded = {0};

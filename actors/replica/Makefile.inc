@@ -17,6 +17,7 @@ libcore_a_SOURCES += \
 	%D%/minter.c %D%/minter.h \
 	%D%/reads.c %D%/reads.h \
 	%D%/recent_replies.c %D%/recent_replies.h \
+	%D%/reclaim.c %D%/reclaim.h \
 	%D%/records.c %D%/records.h \
 	%D%/repair_source.c %D%/repair_source.h \
 	%D%/replica.c \

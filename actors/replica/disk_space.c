@@ -36,9 +36,8 @@ static void s_tidy (const replica_t *self, effects_t *effects)
     effects_send_here (effects, ROLE_MONITOR, &message);
 }
 
-/*  Writes the text to the log, and publishes it as a `store` event. */
-static void s_announce (const replica_t *self, level_t level, const char *name, const char *text,
-                        uint64_t wall_ms, effects_t *effects)
+void disk_space_announce (const replica_t *self, level_t level, const char *name, const char *text,
+                          uint64_t wall_ms, effects_t *effects)
 {
     effects_log (effects, level, "%s", text);
     store_event_t event = {0};
@@ -65,12 +64,21 @@ static void s_set_read_only (replica_t *self, bool full, uint64_t wall_ms, effec
     else if (full)
         snprintf (text, sizeof text,
                   "the disk is nearly full (%llu MB free): writes are refused until %llu MB are "
-                  "free; delete what is not Cartwheel's, or move the folder to a larger disk",
+                  "free; delete keys, delete what is not Cartwheel's, or move the folder to a "
+                  "larger disk",
                   (unsigned long long) (self->disk_free >> 20), (unsigned long long) resume >> 20);
     else
         snprintf (text, sizeof text, "the disk has room again: writes are taken");
-    s_announce (self, full ? LEVEL_ERROR : LEVEL_NOTICE, full ? "disk_full" : "disk_room", text,
-                wall_ms, effects);
+    disk_space_announce (self, full ? LEVEL_ERROR : LEVEL_NOTICE, full ? "disk_full" : "disk_room",
+                         text, wall_ms, effects);
+}
+
+/*  Whether writes fit into the space that deletes have freed in the files. */
+static bool s_has_spare (replica_t *self)
+{
+    uint64_t spare = store_spare (self->store);
+    self->spare_until = store_written (self->store) + spare;
+    return self->read_only ? spare >= LIMIT_DISK_SPARE_BYTES : spare > 0;
 }
 
 void disk_space_measured (replica_t *self, const host_t *host, uint64_t wall_ms, effects_t *effects)
@@ -78,17 +86,39 @@ void disk_space_measured (replica_t *self, const host_t *host, uint64_t wall_ms,
     self->disk_free = host->disk_free;
     self->disk_written = store_written (self->store);
     self->aside = host->aside;
-    uint64_t least = store_reserve (self->store) + (self->read_only ? LIMIT_DISK_RESUME_BYTES : 0);
-    if ((host->disk_free < least) != self->read_only)
-        s_set_read_only (self, !self->read_only, wall_ms, effects);
+    uint64_t least = store_reserve (self->store);
+    if (!self->read_only || host->disk_free < least + LIMIT_DISK_STEADY_BYTES)
+        self->short_us = self->now_us;
+    /* The margin is a log file, since the free space rises and falls by so much under writes. A
+     * small disk may never have that much. */
+    if (self->read_only && self->now_us - self->short_us < LIMIT_DISK_STEADY_MS * 1000ull)
+        least += LIMIT_DISK_RESUME_BYTES;
+    bool full = host->disk_free < least && !s_has_spare (self);
+    if (full != self->read_only)
+        s_set_read_only (self, full, wall_ms, effects);
     s_tidy (self, effects);
 }
 
 void disk_space_count (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
     uint64_t written = store_written (self->store) - self->disk_written;
-    if (!self->read_only && self->disk_free < store_reserve (self->store) + written * LOG_COPIES)
+    if (!self->read_only && self->disk_free < store_reserve (self->store) + written * LOG_COPIES &&
+        store_written (self->store) >= self->spare_until && !s_has_spare (self))
         s_set_read_only (self, true, wall_ms, effects);
+}
+
+bool disk_space_takes (const replica_t *self, const object_t *local, const object_t *merged)
+{
+    if (!self->read_only || (object_live (merged) < object_live (local) &&
+                             object_value_bytes (merged) <= object_value_bytes (local)))
+        return true;
+    for (size_t i = 0; i < merged->siblings.count; i++) {
+        const sibling_t *sibling = &merged->siblings.items[i];
+        if (!(sibling->flags & SIBLING_DELETED) &&
+            !context_covers_in (&local->context, sibling->field, sibling->dot))
+            return false;
+    }
+    return true;
 }
 
 void disk_space_count_hints (replica_t *self, uint64_t wall_ms, effects_t *effects)
@@ -107,6 +137,6 @@ void disk_space_count_hints (replica_t *self, uint64_t wall_ms, effects_t *effec
         snprintf (text, sizeof text,
                   "limits/hints has room again: writes for nodes that are away "
                   "are kept here");
-    s_announce (self, full ? LEVEL_WARNING : LEVEL_NOTICE, full ? "hints_full" : "hints_room", text,
-                wall_ms, effects);
+    disk_space_announce (self, full ? LEVEL_WARNING : LEVEL_NOTICE,
+                         full ? "hints_full" : "hints_room", text, wall_ms, effects);
 }

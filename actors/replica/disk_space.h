@@ -1,5 +1,5 @@
 /*  disk_space.h - refuses writes before the disk is full, because a full disk breaks the store, and
- *  allows them again when there is space.
+ *  allows them again when there is space. Deletes go on, since they make that space.
  *
  *  A store that was moved aside (actors/runtime/node.c) can be the only copy of some data. Its
  *  files are deleted when the disk is nearly full, this node has all its data again, and other
@@ -16,6 +16,12 @@ void disk_space_measured (replica_t *self, const host_t *host, uint64_t wall_ms,
 /*  The disk can fill up between two measurements, so the bytes logged since the last one are
  *  counted, at their maximum. */
 void disk_space_count (replica_t *self, uint64_t wall_ms, effects_t *effects);
+/*  Whether another replica's state may be stored, as `merged` over `local`. On a full disk it must
+ *  bring no new value, or remove more than it brings. */
+bool disk_space_takes (const replica_t *self, const object_t *local, const object_t *merged);
+/*  Writes the text to the log, and publishes it as a `store` event. */
+void disk_space_announce (const replica_t *self, level_t level, const char *name, const char *text,
+                          uint64_t wall_ms, effects_t *effects);
 /*  Checks whether limits/hints is reached, and logs it once. */
 void disk_space_count_hints (replica_t *self, uint64_t wall_ms, effects_t *effects);
 

@@ -40,7 +40,7 @@ static bool s_find_ended (void *argument, place_t place, const stored_t *header)
     return true;
 }
 
-/*  Writes one record without the values that have ended. STORE_OK or STORE_FAILED. */
+/*  Writes one record without the values that have ended. Returns as store_afford. */
 static int s_expire (replica_t *self, bytes_t key, uint64_t until_ms, uint64_t wall_ms)
 {
     place_t place = place_of (self->settings.partitions, key);
@@ -50,8 +50,11 @@ static int s_expire (replica_t *self, bytes_t key, uint64_t until_ms, uint64_t w
     if (rc != STORE_OK || object_decode (record.object, &object) != 0)
         return rc == STORE_FAILED ? rc : STORE_OK; /* the next read reports the damage */
     object_expire (&object, until_ms, &left);
-    rc = records_save (&self->records, place, &left, &record, wall_ms, NULL);
-    self->expiry.removed += object_live (&object) - object_live (&left);
+    rc = store_afford (self->store, record.bytes + object_value_bytes (&left));
+    if (rc == STORE_OK) {
+        rc = records_save (&self->records, place, &left, &record, wall_ms, NULL);
+        self->expiry.removed += object_live (&object) - object_live (&left);
+    }
     object_clear (&left);
     object_clear (&object);
     return rc;
@@ -82,8 +85,12 @@ static int s_walk (replica_t *self, uint64_t wall_ms)
     if (search.first_ms < census->ends_ms)
         census->ends_ms = search.first_ms;
     expiry->hash = search.last;
-    expiry->walking = search.more;
-    return rc;
+    expiry->walking = search.more && rc != STORE_FULL;
+    if (rc != STORE_FULL)
+        return rc;
+    census->ends_ms = expiry->until_ms; /* the next search comes back here */
+    expiry->look_us = self->now_us + LOOK_US;
+    return STORE_OK;
 }
 
 /*  The time up to which values are removed: the slowest clock, rounded down to a period. 0: a clock

@@ -368,6 +368,9 @@ int hints_drop (hints_t *self, place_t place, const hint_id_t *id)
     stored_t record;
     if (record_decode_header (value, &record, NULL) != 0 || record.hash != id->hash)
         return STORE_OK;
+    rc = store_afford (self->store, record.bytes);
+    if (rc != STORE_OK)
+        return rc == STORE_FULL ? STORE_OK : rc; /* it is delivered again */
     rc = s_delete (self, key, &record);
     if (rc != STORE_OK)
         return rc;

@@ -52,10 +52,10 @@ int records_load (records_t *self, place_t place, stored_t *record)
 }
 
 /*  Takes one record out of the counts and the trees, or puts it in. */
-static void s_account (records_t *self, uint32_t partition, uint64_t hash, const stored_t *record,
-                       int by)
+static void s_account (records_t *self, place_t place, const stored_t *record, int by)
 {
-    census_t *census = &self->census[partition];
+    census_t *census = &self->census[place.partition];
+    self->key_bytes += (uint64_t) (int64_t) by * place.key.size;
     uint64_t bytes = RECORD_HEADER_BYTES + (uint64_t) record->bytes;
     if (by > 0)
         self->bytes += bytes;
@@ -81,7 +81,7 @@ static void s_account (records_t *self, uint32_t partition, uint64_t hash, const
         self->stable += (uint64_t) (int64_t) by;
         census->stable += (uint32_t) by;
     } else
-        merkle_toggle (&self->merkle, partition, hash, record->hash);
+        merkle_toggle (&self->merkle, place.partition, place.hash, record->hash);
 }
 
 /*  Whether the census has passed the key. If so, each change must update the counts. */
@@ -98,8 +98,8 @@ static int s_write (records_t *self, place_t place, const stored_t *record, cons
     int rc = store_put (self->store, STORE_DATA, key, buffer_view (&self->buffer));
     if (rc == STORE_OK && s_passed (self, key)) {
         if (before != NULL)
-            s_account (self, place.partition, place.hash, before, -1);
-        s_account (self, place.partition, place.hash, record, +1);
+            s_account (self, place, before, -1);
+        s_account (self, place, record, +1);
     }
     return rc;
 }
@@ -191,7 +191,7 @@ int records_purge (records_t *self, place_t place, const stored_t *before)
     bytes_t key = record_key (data, place.partition, place.hash, place.key);
     int rc = store_delete (self->store, STORE_DATA, key);
     if (rc == STORE_OK && s_passed (self, key))
-        s_account (self, place.partition, place.hash, before, -1);
+        s_account (self, place, before, -1);
     return rc;
 }
 
@@ -281,6 +281,7 @@ int records_drop (records_t *self, place_t place)
     if (rc != STORE_OK || !s_passed (self, key))
         return rc;
     self->bytes -= bytes < self->bytes ? bytes : self->bytes;
+    self->key_bytes -= place.key.size < self->key_bytes ? place.key.size : self->key_bytes;
     /* The kind of record that it was counted as is uncertain too. */
     census_t *census = &self->census[place.partition];
     if (self->tombstones == 0 || (record.live > 0 && self->keys > 0))
@@ -442,9 +443,10 @@ static int s_discard_one (records_t *self, const batch_t *batch, size_t index)
     if (!s_place (key, &place) || !batch->whole[index])
         return s_place (key, &place) ? records_drop (self, place)
                                      : store_delete (self->store, STORE_DATA, key);
+    store_afford (self->store, batch->headers[index].bytes); /* paces it, and refuses nothing */
     int rc = store_delete (self->store, STORE_DATA, key);
     if (rc == STORE_OK && s_passed (self, key))
-        s_account (self, place.partition, place.hash, &batch->headers[index], -1);
+        s_account (self, place, &batch->headers[index], -1);
     return rc;
 }
 
@@ -499,9 +501,10 @@ static bool s_count_one (void *argument, bytes_t key, bytes_t value)
     bool found = s_place (key, &place) && place.partition < self->merkle.partitions &&
                  place.partition == ring_partition (self->merkle.partitions, place.hash);
     if (s_read_header (value, &record) && found)
-        s_account (self, place.partition, place.hash, &record, +1);
+        s_account (self, place, &record, +1);
     else {
         self->keys++;
+        self->key_bytes += key.size;
         if (found)
             merkle_toggle (&self->merkle, place.partition, place.hash, record.hash);
     }

@@ -40,16 +40,17 @@ typedef struct {
     store_t *store; /* the node's */
     uint64_t keys;
     uint64_t tombstones;
-    uint64_t bytes;   /* of all these records, about: states and headers, without their keys */
-    bytes_t cursor;   /* the last record that the census has passed */
-    bool counted;     /* it has passed all */
-    buffer_t buffer;  /* the record being written */
-    merkle_t merkle;  /* over the states that the census has passed, except STABLE ones */
-    census_t *census; /* by partition; owned */
-    uint64_t stable;  /* records, in all partitions */
-    uint64_t wide;    /* likewise */
-    uint64_t ending;  /* likewise, with a value that ends */
-    size_t idle_most; /* a context with more unneeded entries is WIDE */
+    uint64_t bytes;     /* of all these records, about: states and headers, without their keys */
+    uint64_t key_bytes; /* of their keys, about */
+    bytes_t cursor;     /* the last record that the census has passed */
+    bool counted;       /* it has passed all */
+    buffer_t buffer;    /* the record being written */
+    merkle_t merkle;    /* over the states that the census has passed, except STABLE ones */
+    census_t *census;   /* by partition; owned */
+    uint64_t stable;    /* records, in all partitions */
+    uint64_t wide;      /* likewise */
+    uint64_t ending;    /* likewise, with a value that ends */
+    size_t idle_most;   /* a context with more unneeded entries is WIDE */
 } records_t;
 
 /*  Encodes an object into `buffer`, after room for the header that record_head writes. `record`

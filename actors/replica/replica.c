@@ -12,6 +12,7 @@
 #include "expiry.h"
 #include "metadata.h"
 #include "reads.h"
+#include "reclaim.h"
 #include "disk_space.h"
 #include "repair_source.h"
 #include "tombstones.h"
@@ -260,6 +261,7 @@ static void s_drained (replica_t *self, uint64_t now_us, effects_t *effects)
     s_send_held (&self->commits, COMMIT_QUEUE_NOT_COMMITTED, effects);
     s_release (self, effects);
     s_ask_flush (self, now_us, effects);
+    reclaim_consider (self);
 }
 
 static void s_synced (replica_t *self, uint64_t sequence, effects_t *effects)
@@ -277,6 +279,7 @@ static bool s_walk_due (const replica_t *self, uint64_t *wake_us)
     bool due = hints_due (&self->hints, self->now_us, wake_us);
     due = tombstones_due (self, wake_us) || due;
     due = expiry_due (self, wake_us) || due;
+    due = reclaim_due (self, wake_us) || due;
     return due || !self->scrubbed;
 }
 
@@ -293,6 +296,8 @@ static int s_walk_slice (replica_t *self, uint64_t wall_ms, effects_t *effects)
         rc = tombstones_walk (self);
     if (rc == STORE_OK && expiry_due (self, &wake_us))
         rc = expiry_walk (self, wall_ms, effects);
+    if (rc == STORE_OK && reclaim_due (self, &wake_us))
+        rc = reclaim_walk (self, wall_ms, effects);
     return rc;
 }
 
@@ -348,6 +353,7 @@ static void s_message (replica_t *self, const event_t *event, effects_t *effects
     case MESSAGE_host:
         disk_space_measured (self, &message->host, event->wall_ms, effects);
         break;
+    case MESSAGE_errand:    reclaim_errand (self, message, effects); break;
     case MESSAGE_synced:    s_synced (self, message->synced.sequence, effects); break;
     default: break; /* a misdirected message is harmless */
     }

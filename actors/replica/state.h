@@ -4,7 +4,7 @@
  *          antientropy); roots, branches, leaves, fetch, purge (any antientropy); replicate_reply
  *          (next owners); aged, survey_left, discard (antientropy here); survey (coordinator and
  *          gossip here); recall, enact, snapshot, peers (gossip here); hint_page, hint_drop
- *          (handoff here); host (monitor); synced (syncer).
+ *          (handoff here); errand (coordinator here); host (monitor); synced (syncer).
  *  Emits   the replies; replicate to next owners; sync to the syncer; seen and doubt to gossip.
  *
  *  A batch of messages is one transaction, which EVENT_DRAINED commits. A read is answered at once,
@@ -82,6 +82,20 @@ typedef struct {
     uint64_t awaited;   /* a member that is away, and keeps ended values here; 0: none */
 } expiry_t;
 
+/*  The state of reclaim.h. The arrays are for STORE_DATA and STORE_HINTS. */
+typedef struct {
+    uint64_t look_us;       /* the next look at the records; 0: there was none */
+    uint64_t live_bytes[2]; /* of the records, at the last look */
+    uint64_t peak_bytes[2]; /* the most since the last compaction */
+    bool wanted[2];         /* its compaction has yet to begin */
+    bool working;           /* on `job` */
+    bool asked;             /* by an operator, since the process started */
+    store_compaction_t job;
+    uint64_t due_us;       /* of the next slice */
+    uint64_t began_us;     /* of the last compaction */
+    uint64_t before_bytes; /* of the files, then */
+} reclaim_t;
+
 #define REPLICA_TAKEN_BUCKETS 4096u
 #define REPLICA_TAKEN_WAYS 8u
 
@@ -100,6 +114,7 @@ typedef struct replica {
     damage_t damage;
     tombstones_t tombstones;
     expiry_t expiry;
+    reclaim_t reclaim;
     compaction_t compaction;
     recent_replies_t recent_replies;
     backlog_t backlog;   /* of background requests */
@@ -114,6 +129,8 @@ typedef struct replica {
     uint64_t disk_free;    /* bytes at the last measurement; UINT64_MAX: none yet */
     uint64_t disk_written; /* store_written at that time */
     uint64_t aside;        /* bytes that were moved aside, likewise */
+    uint64_t short_us;     /* the last measurement that found little more than the reserve */
+    uint64_t spare_until;  /* store_written at which the last store_spare is used up */
     bool scrubbed;         /* store_scrub has ended; it follows the census */
     bool halted;
     uint64_t now_us;        /* of the current event */

@@ -13,6 +13,7 @@
 #define AGED_RECORDS 256u     /* that one answer looks at: about a millisecond */
 #define UNMARKED_COUNT 32u    /* records in a slice */
 #define DATED_COUNT 32u       /* records that one search looks into, of a kind */
+#define STEP_BYTES 512u       /* of log, for a tombstone */
 #define SET_MS 1600000000000u /* September 2020: a clock that says less was never set */
 
 /* ---- the steps ---- */
@@ -171,7 +172,8 @@ void tombstones_purge (replica_t *self, const message_t *message, effects_t *eff
     message_t *reply = message_new (MESSAGE_purge_reply);
     reply->purge_reply.request = purge->request;
     reply->purge_reply.result = RESULT_REFUSED;
-    if (s_may (self, purge) && (purge->step != PURGE_CLEAR || s_is_quiet (self, purge))) {
+    if (s_may (self, purge) && (purge->step != PURGE_CLEAR || s_is_quiet (self, purge)) &&
+        store_afford (self->store, purge->tombs.count * STEP_BYTES) == STORE_OK) {
         uint8_t *held = memory_new (purge->tombs.count, 1);
         reply->purge_reply.result = RESULT_STORED;
         reply->purge_reply.held = bytes_own (held, purge->tombs.count);

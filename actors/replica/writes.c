@@ -5,6 +5,7 @@
 
 #include "messages/memory.h"
 #include "additions.h"
+#include "disk_space.h"
 #include "gathering.h"
 #include "dual_writes.h"
 #include "core/hash.h"
@@ -37,10 +38,14 @@ static status_t s_save (replica_t *self, place_t place, uint8_t slot, bool hint,
                         const object_t *object, const stored_t *before, uint64_t wall_ms,
                         bytes_t *state, effects_t *effects)
 {
-    int rc = hint ? hints_save (&self->hints, place, slot, object, before, wall_ms, state)
+    int rc = store_afford (self->store, before->bytes + 2 * object_value_bytes (object));
+    if (rc == STORE_OK)
+        rc = hint ? hints_save (&self->hints, place, slot, object, before, wall_ms, state)
                   : records_save (&self->records, place, object, before, wall_ms, state);
     if (rc == STORE_OK)
         return STATUS_OK;
+    if (rc == STORE_FULL)
+        return STATUS_READ_ONLY;
     if (rc == HINTS_FULL)
         return STATUS_OVERLOADED;
     replica_halt (self, effects);
@@ -249,7 +254,7 @@ static status_t s_admit (const replica_t *self, const mint_t *mint, place_t plac
     /* A slot that is being rebuilt may lack shares, and so gives no tickets. */
     if (mint->add && mint->ticket.size == 0 && !replica_ready (self, place.partition, mint->slot))
         return STATUS_UNAVAILABLE;
-    if (self->read_only)
+    if (self->read_only && !mint->remove)
         return STATUS_READ_ONLY;
     /* A record with another put_id could not be read again. */
     if (mint->put_id.size != 0 && mint->put_id.size != LIMIT_PUT_ID_BYTES)
@@ -498,8 +503,6 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
         !s_timely (self, event->message, &replicate->stamp, LIMIT_MESSAGE_AGE_MS) ||
         !s_takes (self, place.partition, replicate->slot, replicate->hint))
         return STATUS_UNAVAILABLE;
-    if (self->read_only)
-        return STATUS_READ_ONLY;
     object_t theirs;
     if (object_decode (replicate->state, &theirs) != 0)
         return STATUS_BAD_REQUEST;
@@ -513,7 +516,9 @@ static status_t s_try_replicate (replica_t *self, const event_t *event, place_t 
         object_t merged;
         object_merge (&local, &theirs, &merged);
         compaction_trim (&self->compaction, place, true, self->now_us, &merged, NULL);
-        if (!object_fits (&merged))
+        if (!disk_space_takes (self, &local, &merged))
+            status = STATUS_READ_ONLY;
+        else if (!object_fits (&merged))
             status = STATUS_TOO_LARGE;
         else
             status = s_keep (self, event, place, &merged,

@@ -50,7 +50,7 @@ static unsigned s_permitted (const sim_t *sim, op_t op)
         permitted |= BIT (UNKNOWN) | BIT (UNAVAILABLE);
     if (op == OP_PUT)
         permitted |= BIT (TOO_MANY_SIBLINGS);
-    if (write && sim->plan.on[FAULT_FULL_DISK])
+    if (write && op != OP_DELETE && sim->plan.on[FAULT_FULL_DISK])
         permitted |= BIT (READ_ONLY);
     if (sim->plan.on[FAULT_BROKEN_DISK] || sim->plan.on[FAULT_DAMAGE])
         permitted |= BIT (INTERNAL);

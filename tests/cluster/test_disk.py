@@ -1,10 +1,12 @@
 #!/usr/bin/python3
 """test_disk.py - disks that fill up, each a small file system in memory: a node refuses writes as `read_only` before its store
 breaks, goes on with reads, and takes writes again by itself once there is room; the others of its cluster take its writes
-as hints meanwhile. Nothing that was acknowledged is lost, however fast the disk fills.
+as hints meanwhile. Nothing that was acknowledged is lost, however fast the disk fills. Deletes go on, and make room; a
+compaction gives it back to the file system.
 
 Where no file system can be mounted, all is skipped.
 """
+import os
 import time
 
 import zmq
@@ -13,7 +15,7 @@ import harness
 from cluster import ClusterCase, ask, seeds_all
 from disk import MB, Disk, enter
 from harness import Node, pack, unpack, wait_for
-from test_cli import REFUSED, Ran
+from test_cli import DONE, REFUSED, Ran
 from test_monitor import Subscriber
 
 RESERVE = 64 * MB  # of messages/limits.h
@@ -27,6 +29,14 @@ def value_of(number, size):
     return (b"value %d;" % number).ljust(size, b".")
 
 
+def file_bytes(node):
+    return sum(os.path.getsize(os.path.join(node.data, name)) for name in ("data.db", "hints.db"))
+
+
+def put(node, key, value=b"x", **fields):
+    return ask(node, seconds=20, op="put", key=key, value=value, **fields)["status"]
+
+
 class Full(ClusterCase):
     def setUp(self):
         if no_disk:
@@ -37,6 +47,31 @@ class Full(ClusterCase):
         disk = Disk(node.data, size)
         self.addCleanup(disk.close)
         return disk
+
+    def loaded_cluster(self, number, count, size, **settings):
+        """Nodes on small disks, with keys. A tenth of the keys begins with `kept/`, the others with `old/`."""
+        cluster = self.new_cluster(number, seeds=seeds_all, partitions=PARTITIONS, interval=200,
+                                   settings={"store/engine": "bdb", "store/cache": "2MB", "request/timeout": 20000, **settings})
+        self.disks = [self.new_disk(node, 3 * RESERVE + 3 * count * size) for node in cluster.nodes]
+        cluster.start()
+        self.keys = {(b"old/%d" if i % 10 else b"kept/%d") % i: value_of(i, size) for i in range(count)}
+        for _, reply in cluster.bulk(cluster[0], [dict(op="put", key=key, value=value, w=number) for key, value in self.keys.items()]):
+            self.assertEqual(reply["status"], "ok", reply)
+        return cluster
+
+    def fill(self, cluster):
+        """Makes each disk just too full for writes."""
+        for node, disk in zip(cluster.nodes, self.disks):
+            wait_for(lambda: disk.leave(RESERVE - 2 * MB) or ask(node, seconds=20, op="stats")["disk_full"], "a full disk")
+
+    def delete_old(self, cluster):
+        ran = Ran("--node", cluster[0].client_endpoint, "delete", "--prefix", "old/", "--yes")
+        self.assertEqual(ran.status, DONE, ran)
+
+    def check_kept(self, cluster):
+        for request, reply in cluster.bulk(cluster[0], [dict(op="get", key=key) for key in self.keys]):
+            key = request["key"]
+            self.assertEqual(reply["values"], [self.keys[key]] if key.startswith(b"kept/") else [], key)
 
 
 class Alone(Full):
@@ -91,8 +126,6 @@ class Alone(Full):
             wait_for(lambda: node.client.op("put", key=b"try-%d" % next(tries), value=b"x")["status"] == "read_only",
                      "read_only")
             self.assertEqual(node.client.op("put", key=b"no", value=b"x")["status"], "read_only")
-            context = node.client.op("get", key=b"%d" % answered[0])["context"]
-            self.assertEqual(node.client.op("delete", key=b"%d" % answered[0], context=context)["status"], "read_only")
             self.assertEqual(node.client.op("get", key=b"no")["status"], "not_found")
             # Room again.
             disk.resize(2 * disk_size)
@@ -134,6 +167,85 @@ class Alone(Full):
             wait_for(lambda: node.client.op("put", key=b"no", value=b"x")["status"] == "read_only", "read_only")
             said = Ran("--node", node.client_endpoint, "status", "--check")
             self.assertEqual((said.status, said.out[:36]), (REFUSED, b"unavailable: no key can be written; "), said)
+
+
+class Deletes(Full):
+    def test_the_log_of_deletes_does_not_fill_the_disk(self):
+        """It is larger than the free space, and comes faster than checkpoints."""
+        cluster = self.loaded_cluster(1, 400, MB // 4)
+        self.fill(cluster)
+        self.delete_old(cluster)
+        wait_for(lambda: put(cluster[0], b"new") == "ok", "writes to be taken")
+        self.check_kept(cluster)
+
+    def test_freed_pages_are_room_until_they_are_used(self):
+        cluster = self.loaded_cluster(1, 300, 50000)
+        node = cluster[0]
+        self.fill(cluster)
+        for key in list(self.keys)[:100]:
+            context = ask(node, seconds=20, op="get", key=key)["context"]
+            self.assertEqual(ask(node, seconds=20, op="delete", key=key, context=context)["status"], "ok")
+        wait_for(lambda: put(node, b"new") == "ok", "writes to be taken")
+        taken = next(i for i in range(1000) if put(node, b"new/%d" % i, value_of(i, 50000)) != "ok")
+        self.assertTrue(80 < taken < 130, taken)
+
+    def test_three_full_disks_with_small_values(self):
+        """No page becomes empty, so the nodes have to compact."""
+        cluster = self.loaded_cluster(3, 8000, 350, **{"delete/grace": 1})
+        node = cluster[0]
+        self.assertEqual(put(node, b"basket", field=b"milk", w=3), "ok")
+        self.assertEqual(put(node, b"basket", field=b"eggs", w=3), "ok")
+        self.assertEqual(Ran("--node", node.client_endpoint, "add", "sold").status, DONE)
+        self.fill(cluster)
+        self.assertEqual(put(node, b"new"), "read_only")
+        for words in (["basket", "--field", "milk"], ["sold"]):
+            ran = Ran("--node", node.client_endpoint, "delete", *words)
+            self.assertEqual(ran.status, DONE, ran)
+        self.assertEqual(Ran("--node", node.client_endpoint, "get", "basket", "--fields").out.split(), [b"eggs", b"x"])
+        self.delete_old(cluster)
+        wait_for(lambda: put(node, b"new", w=3, strict=True) == "ok", "writes to be taken", 60)
+        self.check_kept(cluster)
+
+    def test_a_checkpoint_ends_a_refusal(self):
+        """The room for dirty pages is lacking, and too little is logged for a checkpoint to be due."""
+        cluster = self.loaded_cluster(1, 50, 10000)
+        self.disks[0].leave(RESERVE // 2)
+        wait_for(lambda: put(cluster[0], b"no") == "read_only", "read_only")
+        self.disks[0].leave(RESERVE + 5 * MB)
+        wait_for(lambda: put(cluster[0], b"yes") == "ok", "writes to be taken")
+
+
+class Compact(Full):
+    def compact(self, node):
+        ran = Ran("--node", node.client_endpoint, "compact")
+        self.assertEqual(ran.status, DONE, ran)
+        self.assertIn(b"the node's databases take", ran.out)
+
+    def test_by_itself_and_by_the_command(self):
+        cluster = self.loaded_cluster(1, 600, 50000)
+        node = cluster[0]
+        before = file_bytes(node)
+        self.assertEqual(ask(node, op="compact", watch=True)["status"], "bad_request")
+        self.delete_old(cluster)
+        wait_for(lambda: "the databases are compacted" in node.errors(), "a compaction", 30)
+        self.assertLess(file_bytes(node), before / 5)
+        self.compact(node)
+        self.assertEqual(ask(node, op="compact", watch=True)["percent"], 100)
+        node.kill()
+        node.start()
+        self.check_kept(cluster)
+
+    def test_without_room_for_a_copy(self):
+        cluster = self.loaded_cluster(1, 1200, 50000)
+        node = cluster[0]
+        self.fill(cluster)
+        ran = Ran("--node", node.client_endpoint, "delete", "--prefix", "old/1", "--yes")
+        self.assertEqual(ran.status, DONE, ran)
+        before = file_bytes(node)
+        self.compact(node)
+        self.assertLess(file_bytes(node), before - 10 * MB)
+        self.delete_old(cluster)
+        self.check_kept(cluster)
 
 
 class Three(Full):

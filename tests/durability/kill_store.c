@@ -9,7 +9,7 @@
  *
  *  Values differ in size, and a few fill many pages. Each batch also changes or deletes earlier
  *  records, so pages are split, joined, freed and reused. Flushes and checkpoints run in their own
- *  threads, as in a node.
+ *  threads, as in a node. One compaction follows another, by a copy or in place.
  */
 #include <pthread.h>
 #include <stdio.h>
@@ -31,6 +31,7 @@ typedef struct {
 } syncer_t;
 
 #define CHURNED_KEY "again and again"
+#define BALLAST_COUNT 8u
 #define CHURNED_COUNT 50u /* the newest records stay */
 
 static void s_die (store_t *store, const char *what)
@@ -149,6 +150,34 @@ static void s_churn (store_t *store, uint64_t number)
         s_die (store, "churn");
 }
 
+/*  Adds or removes large records, so that a compaction finds free pages before used ones. */
+static void s_change_ballast (store_t *store, bool add)
+{
+    static const uint8_t value[VALUE_BYTES_MOST];
+    for (uint64_t i = 0; i < BALLAST_COUNT; i++) {
+        uint8_t data[16];
+        bytes_t key = s_key (data, ~i);
+        if (add ? store_put (store, STORE_HINTS, key, bytes_view (value, sizeof value))
+                : store_delete (store, STORE_HINTS, key))
+            s_die (store, "ballast");
+    }
+}
+
+/*  Some slices of a compaction. With very many live bytes, no disk has room for a copy. */
+static void s_compact (store_t *store, store_compaction_t *job, uint64_t number)
+{
+    uint64_t dice = s_mix (number + 3);
+    for (uint64_t i = 0; i < dice % 8; i++) {
+        if (job->ended) {
+            *job = (store_compaction_t){.database = dice & 8 ? STORE_DATA : STORE_HINTS,
+                                        .live_bytes = dice & 16 ? UINT64_C (1) << 62 : 0};
+            s_change_ballast (store, job->database == STORE_DATA);
+        }
+        if (store_compact (store, job) || job->status == STATUS_INTERNAL)
+            s_die (store, "compact");
+    }
+}
+
 static void s_write (const char *folder, durability_t durability, uint64_t number)
 {
     syncer_t syncer = {.lock = PTHREAD_MUTEX_INITIALIZER, .changed = PTHREAD_COND_INITIALIZER};
@@ -157,6 +186,7 @@ static void s_write (const char *folder, durability_t durability, uint64_t numbe
     if (pthread_create (&threads[0], NULL, s_sync, &syncer) ||
         pthread_create (&threads[1], NULL, s_checkpoint, &syncer))
         s_die (store, "thread");
+    store_compaction_t job = {.ended = true};
     for (;;) {
         uint64_t end = number + 1 + s_mix (number + 2) % 20;
         for (; number < end; number++) {
@@ -170,6 +200,7 @@ static void s_write (const char *folder, durability_t durability, uint64_t numbe
         s_committed (&syncer, durability == DURABILITY_BATCH);
         printf ("acked %llu\n", (unsigned long long) number);
         fflush (stdout);
+        s_compact (store, &job, number);
     }
 }
 

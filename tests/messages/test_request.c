@@ -278,6 +278,7 @@ Test (request, good_ones_are_read)
         {"{'op' 'remove' 'node' 'n'}", OP_REMOVE},
         {"{'op' 'background' 'work' 'anti_entropy' 'state' 'pause'}", OP_BACKGROUND},
         {"{'op' 'backup' 'folder' '/var/backups/node1'}", OP_BACKUP},
+        {"{'op' 'compact'}", OP_COMPACT},
         {"{'op' 'events'}", OP_EVENTS},
         {"{'op' 'events' 'since' 1700000000000 'limit' 10}", OP_EVENTS},
     };

@@ -18,6 +18,7 @@ unit_tests += %D%/unit
 	%D%/test_pieces.c \
 	%D%/test_record.c \
 	%D%/test_recovery_check.c \
+	%D%/test_repack.c \
 	%D%/test_reserve.c \
 	%D%/test_slabs.c \
 	%D%/test_store.c \

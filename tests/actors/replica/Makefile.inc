@@ -9,6 +9,7 @@ unit_tests += %D%/unit
 	%D%/test_commit_queue.c \
 	%D%/test_compaction.c \
 	%D%/test_discard.c \
+	%D%/test_disk_space.c \
 	%D%/test_dual_writes.c \
 	%D%/test_expiry.c \
 	%D%/test_fence.c \

@@ -1,0 +1,155 @@
+/*  reclaim.c - see reclaim.h. */
+#include "reclaim.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "disk_space.h"
+
+#define LOOK_US 2000000u        /* between two looks at the size of the records */
+#define WAIT_US 20000u          /* while a checkpoint or a backup has the files */
+#define SLOW_SHARE 16u          /* deletes have slowed down if a look finds less than this gone */
+#define WASTE_BYTES (16u << 20) /* less is not worth a compaction ... */
+#define FULL_BYTES (1u << 20)   /* ... unless the disk is full */
+
+static uint64_t s_live_bytes (const replica_t *self, store_database_t database)
+{
+    const records_t *records = &self->records;
+    if (database == STORE_HINTS)
+        return self->hints.bytes;
+    return records->bytes + records->key_bytes +
+           (records->keys + records->tombstones) * RECORD_KEY_PREFIX_BYTES;
+}
+
+static uint64_t s_file_bytes (const replica_t *self)
+{
+    return store_size (self->store, STORE_DATA) + store_size (self->store, STORE_HINTS);
+}
+
+static bool s_is_counted (const replica_t *self)
+{
+    return self->records.counted && self->hints.counted;
+}
+
+static bool s_is_running (const reclaim_t *reclaim)
+{
+    return reclaim->working || reclaim->wanted[STORE_DATA] || reclaim->wanted[STORE_HINTS];
+}
+
+static void s_want (replica_t *self, store_database_t database)
+{
+    reclaim_t *reclaim = &self->reclaim;
+    if (!s_is_running (reclaim)) {
+        reclaim->before_bytes = s_file_bytes (self);
+        reclaim->began_us = self->now_us;
+        reclaim->job = (store_compaction_t){.status = STATUS_OK};
+    }
+    reclaim->wanted[database] = true;
+}
+
+void reclaim_consider (replica_t *self)
+{
+    reclaim_t *reclaim = &self->reclaim;
+    for (store_database_t i = STORE_DATA; i <= STORE_HINTS; i++)
+        if (s_live_bytes (self, i) > reclaim->peak_bytes[i])
+            reclaim->peak_bytes[i] = s_live_bytes (self, i);
+    if (self->now_us < reclaim->look_us || !s_is_counted (self))
+        return;
+    bool first = reclaim->look_us == 0, running = s_is_running (reclaim);
+    reclaim->look_us = self->now_us + LOOK_US;
+    for (store_database_t i = STORE_DATA; i <= STORE_HINTS; i++) {
+        uint64_t live = s_live_bytes (self, i), file = store_size (self->store, i);
+        uint64_t *peak = &reclaim->peak_bytes[i];
+        bool slow = live + live / SLOW_SHARE >= reclaim->live_bytes[i];
+        reclaim->live_bytes[i] = live;
+        if (first && file / 2 > *peak) /* an earlier process has deleted much */
+            *peak = file / 2;
+        bool halved = live < *peak / 2 && file >= 2 * live + WASTE_BYTES;
+        bool needed = self->read_only && file > live && *peak - live >= FULL_BYTES;
+        if (slow && !running && (halved || needed))
+            s_want (self, i);
+    }
+}
+
+/*  The share of the work that is done. Hints are few, and count as nothing. */
+static uint8_t s_percent (const reclaim_t *reclaim)
+{
+    const store_compaction_t *job = &reclaim->job;
+    if (!s_is_running (reclaim))
+        return 100;
+    if (reclaim->wanted[STORE_DATA] || job->database != STORE_DATA)
+        return 0;
+    uint64_t percent = job->done_bytes * 100 / (job->live_bytes + 1);
+    return percent < 99 ? (uint8_t) percent : 99;
+}
+
+void reclaim_errand (replica_t *self, const message_t *message, effects_t *effects)
+{
+    reclaim_t *reclaim = &self->reclaim;
+    if (!message->errand.watch && !(reclaim->asked && s_is_running (reclaim))) {
+        s_want (self, STORE_DATA);
+        s_want (self, STORE_HINTS);
+        reclaim->asked = true;
+    }
+    message_t *answer = message_new (MESSAGE_errand_reply);
+    errand_reply_t *reply = &answer->errand_reply;
+    const char *why = "";
+    reply->request = message->errand.request;
+    reply->bytes = s_file_bytes (self);
+    reply->before = reclaim->before_bytes;
+    reply->percent = s_percent (reclaim);
+    if (!reclaim->asked) {
+        reply->status = STATUS_BAD_REQUEST;
+        why = "no compaction was asked for since this node started; begin one with `compact`";
+    } else if (!s_is_running (reclaim)) {
+        reply->status = (uint8_t) reclaim->job.status;
+        why = reclaim->job.why;
+    }
+    reply->message = bytes_copy (why, strlen (why));
+    effects_send (effects, message->from, &answer);
+}
+
+bool reclaim_due (const replica_t *self, uint64_t *wake_us)
+{
+    const reclaim_t *reclaim = &self->reclaim;
+    if (!s_is_running (reclaim) || !s_is_counted (self))
+        return false;
+    if (self->now_us < reclaim->due_us && reclaim->due_us < *wake_us)
+        *wake_us = reclaim->due_us;
+    return self->now_us >= reclaim->due_us;
+}
+
+static void s_tell_end (const replica_t *self, uint64_t wall_ms, effects_t *effects)
+{
+    const reclaim_t *reclaim = &self->reclaim;
+    bool done = reclaim->job.status == STATUS_OK;
+    char text[LIMIT_SENTENCE_BYTES];
+    if (done)
+        snprintf (text, sizeof text,
+                  "the databases are compacted from %llu MB to %llu MB; it took %llu ms",
+                  (unsigned long long) (reclaim->before_bytes >> 20),
+                  (unsigned long long) (s_file_bytes (self) >> 20),
+                  (unsigned long long) ((self->now_us - reclaim->began_us) / 1000));
+    else
+        snprintf (text, sizeof text, "the compaction is incomplete: %.900s", reclaim->job.why);
+    disk_space_announce (self, done ? LEVEL_NOTICE : LEVEL_WARNING, "compaction", text, wall_ms,
+                         effects);
+}
+
+int reclaim_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
+{
+    reclaim_t *reclaim = &self->reclaim;
+    store_compaction_t *job = &reclaim->job;
+    if (!reclaim->working) { /* hints first: their space may be needed for the copy of the data */
+        job->database = reclaim->wanted[STORE_HINTS] ? STORE_HINTS : STORE_DATA;
+        job->live_bytes = reclaim->peak_bytes[job->database] = s_live_bytes (self, job->database);
+        job->done_bytes = 0;
+        reclaim->wanted[job->database] = false;
+    }
+    int rc = store_compact (self->store, job);
+    reclaim->working = !job->ended;
+    reclaim->due_us = self->now_us + (job->waits ? WAIT_US : 0);
+    if (rc == STORE_OK && !s_is_running (reclaim))
+        s_tell_end (self, wall_ms, effects);
+    return rc;
+}

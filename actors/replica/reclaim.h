@@ -1,0 +1,22 @@
+/*  reclaim.h - gives the space of deleted records back to the file system, by store_compact.
+ *
+ *  A compaction begins at an operator's `compact`. It also begins by itself, once deletes have
+ *  slowed down: if half of a database's records are gone, or if some are gone and the disk is still
+ *  full. In the first case it copies less than was deleted.
+ */
+#ifndef CARTWHEEL_RECLAIM_H
+#define CARTWHEEL_RECLAIM_H
+
+#include "state.h"
+
+/*  An errand of `compact`: begins a compaction unless it only watches, and tells the progress. */
+void reclaim_errand (replica_t *self, const message_t *message, effects_t *effects);
+/*  Begins a compaction if one is worth it. Call it after each batch. */
+void reclaim_consider (replica_t *self);
+
+/*  Whether a compaction has work to do now. If it will have later, lowers `wake_us` to then. */
+bool reclaim_due (const replica_t *self, uint64_t *wake_us);
+/*  A slice of it. STORE_OK or STORE_FAILED. */
+int reclaim_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
+
+#endif
