@@ -12,16 +12,20 @@ libstore_a_SOURCES = \
 	%D%/folder.c %D%/folder.h \
 	%D%/io_error.c %D%/io_error.h \
 	%D%/leaf.h \
+	%D%/leaves.c %D%/leaves.h \
 	%D%/log_files.c %D%/log_files.h \
 	%D%/map.c %D%/map.h \
 	%D%/members_file.c %D%/members_file.h \
 	%D%/memory_store.c %D%/memory_store.h \
 	%D%/overlay.c %D%/overlay.h \
+	%D%/page.c %D%/page.h \
 	%D%/pieces.c %D%/pieces.h \
 	%D%/record.c %D%/record.h \
 	%D%/recovery_check.c %D%/recovery_check.h \
 	%D%/repack.c %D%/repack.h \
+	%D%/replay.c %D%/replay.h \
 	%D%/reserve.c %D%/reserve.h \
+	%D%/salvage.c %D%/salvage.h \
 	%D%/slabs.c %D%/slabs.h \
 	%D%/space.c %D%/space.h \
 	%D%/store.c %D%/store.h \

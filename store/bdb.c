@@ -525,7 +525,7 @@ static void s_destroy (store_t **base_p)
     bool whole = s_enter (self);
     btrees_destroy (&self->trees);
     if (whole && checkpoint_make (&self->pages, true) == 0)
-        watermark_note (&self->watermark);
+        watermark_note_checkpoint (&self->watermark);
     s_close (self);
     *base_p = NULL;
 }
@@ -581,6 +581,18 @@ store_t *bdb_open (store_options_t *options, char *why)
         return NULL;
     }
     return &self->base;
+}
+
+bool bdb_exists (const char *folder)
+{
+    char path[PATH_MAX];
+    snprintf (path, sizeof path, "%s/%s", folder, s_files[STORE_DATA]);
+    return control_file_exists (folder) || access (path, F_OK) == 0;
+}
+
+const char *bdb_file_name (store_database_t database)
+{
+    return s_files[database];
 }
 
 /*  The control file moves last, so an open after an incomplete move reports missing databases. */

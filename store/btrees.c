@@ -254,13 +254,12 @@ int btrees_get (btrees_t *self, store_database_t database, bytes_t key, bytes_t 
     return 0;
 }
 
-/*  Whether the entry that a scan has read belongs to the engine. */
-static bool s_is_hidden (const btrees_t *self, const btree_t *tree, bytes_t key)
+bool btrees_owns (store_database_t database, bytes_t key)
 {
-    if (tree == &self->trees[STORE_SLOTS])
+    if (database == STORE_SLOTS)
         return bytes_equal (key, bytes_text (GUARD_KEY)) ||
                bytes_equal (key, bytes_text (GUARD_KEY_PIECES));
-    return tree->tagged && (tree->first.index > 0 || slabs_owns (key));
+    return database != STORE_MEMBERS && slabs_owns (key);
 }
 
 int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes_t end,
@@ -278,7 +277,7 @@ int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes
         if (error || (end.size > 0 && bytes_compare (key, end) >= 0))
             break;
         s_read_tag (tree, key, &self->value);
-        if (s_is_hidden (self, tree, key))
+        if (tree->first.index > 0 || btrees_owns (database, key))
             continue;
         bool partial = tree->stub.count > 0 || tree->first.count > 1;
         if (partial && (prefix == 0 || s_value (tree, &self->value).size < prefix)) {

@@ -36,6 +36,9 @@ int btrees_scrub (btrees_t *self, bool *ended);
 
 /*  Closes the cursors, so that pages may move. */
 int btrees_rest (btrees_t *self);
+/*  Whether a key belongs to the engine (store.h), so that no scan shows it. */
+bool btrees_owns (store_database_t database, bytes_t key);
+
 /*  Whether the transaction holds a change. */
 bool btrees_changed (const btrees_t *self);
 /*  Commits a transaction that holds a change, with the flags of DB_TXN->commit. */

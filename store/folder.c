@@ -112,13 +112,13 @@ static int s_make (const char *folder, char *name, size_t size)
     return -1;
 }
 
-/*  Moves a regular file into the subfolder `name`; skips anything else. */
-static int s_move (const char *folder, const char *name, const char *file)
+/*  Moves a regular file into another folder; skips anything else. */
+static int s_move (const char *folder, const char *target, const char *file)
 {
     char from[PATH_MAX], to[PATH_MAX];
     struct stat status;
     if (snprintf (from, sizeof from, "%s/%s", folder, file) >= (int) sizeof from ||
-        snprintf (to, sizeof to, "%s/%s/%s", folder, name, file) >= (int) sizeof to) {
+        snprintf (to, sizeof to, "%s/%s", target, file) >= (int) sizeof to) {
         errno = ENAMETOOLONG;
         return -1;
     }
@@ -127,7 +127,8 @@ static int s_move (const char *folder, const char *name, const char *file)
     return S_ISREG (status.st_mode) ? rename (from, to) : 0;
 }
 
-static int s_move_all (const char *folder, const char *name, const char *last)
+/*  Moves the files of a store, except `last`, and syncs both folders. */
+static int s_move_all (const char *folder, const char *target, const char *last)
 {
     DIR *entries = opendir (folder);
     if (!entries)
@@ -137,26 +138,47 @@ static int s_move_all (const char *folder, const char *name, const char *last)
     while (result == 0 && (entry = readdir (entries)))
         if (strcmp (entry->d_name, FOLDER_LOCK) != 0 &&
             strcmp (entry->d_name, FOLDER_LEGACY) != 0 && strcmp (entry->d_name, last) != 0)
-            result = s_move (folder, name, entry->d_name);
+            result = s_move (folder, target, entry->d_name);
     int error = errno;
     closedir (entries);
     errno = error;
-    return result;
+    return result || folder_sync (target) ? -1 : folder_sync (folder);
+}
+
+static int s_below (const char *folder, const char *name, char path[PATH_MAX])
+{
+    if (snprintf (path, PATH_MAX, "%s/%s", folder, name) < PATH_MAX)
+        return 0;
+    errno = ENAMETOOLONG;
+    return -1;
 }
 
 int folder_aside (const char *folder, const char *last, char *name, size_t size)
 {
-    if (s_make (folder, name, size))
-        return -1;
     char path[PATH_MAX];
-    if (snprintf (path, sizeof path, "%s/%s", folder, name) >= (int) sizeof path) {
-        errno = ENAMETOOLONG;
-        return -1;
-    }
-    if (s_move_all (folder, name, last) || folder_sync (path) || folder_sync (folder) ||
-        s_move (folder, name, last) || folder_sync (path))
+    if (s_make (folder, name, size) || s_below (folder, name, path) ||
+        s_move_all (folder, path, last) || s_move (folder, path, last) || folder_sync (path))
         return -1;
     return folder_sync (folder);
+}
+
+int folder_move_up (const char *folder, const char *name)
+{
+    char path[PATH_MAX];
+    if (s_below (folder, name, path) || s_move_all (path, folder, "") || rmdir (path))
+        return -1;
+    return folder_sync (folder);
+}
+
+void folder_delete (const char *folder)
+{
+    DIR *entries = opendir (folder);
+    if (!entries)
+        return;
+    for (struct dirent *entry; (entry = readdir (entries)) != NULL;)
+        (void) unlinkat (dirfd (entries), entry->d_name, 0);
+    closedir (entries);
+    (void) rmdir (folder);
 }
 
 /*  The bytes of a folder's regular files. With `clear`, deletes them and counts those that

@@ -37,7 +37,13 @@ int folder_sync_of (const char *path);
  *  presence shows an incomplete move. Returns 0, or -1 with errno. */
 int folder_aside (const char *folder, const char *last, char *name, size_t size);
 
-/*  The number of such subfolders. */
+/*  Moves all files of the subfolder `name` up into the folder, syncs that, and removes the
+ *  subfolder. Returns 0, or -1 with errno. */
+int folder_move_up (const char *folder, const char *name);
+/*  Deletes a folder of files, if it exists. */
+void folder_delete (const char *folder);
+
+/*  The number of subfolders that were moved aside. */
 size_t folder_asides (const char *folder);
 
 /*  The bytes of the files in them; `clear` deletes the files first. The empty subfolders stay, so

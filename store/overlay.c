@@ -23,6 +23,7 @@
 #define BELOW ".below" /* beside each database: a link to the original */
 #define HEAD_BYTES (64u * 1024)
 #define PIECE_BYTES (1u << 20)
+#define BLOCK_BYTES 4096
 #define SHADOW "cartwheel-look." /* prefix of a shadow's name */
 #define YOUNG_S 60
 
@@ -32,21 +33,26 @@ static bool s_ends (const char *name, const char *end)
     return size >= tail && strcmp (name + size - tail, end) == 0;
 }
 
-/*  0 or an errno. */
-static int s_copy (int from, int to, off_t most)
+/*  Returns 0 or an errno. A block that cannot be read stays a hole, which counts as damage. */
+static int s_copy (int from, int to, off_t size)
 {
     int error = 0;
     uint8_t *data = memory_new (PIECE_BYTES, 1);
-    for (off_t offset = 0; offset < most && !error;) {
-        size_t wanted = most - offset < PIECE_BYTES ? (size_t) (most - offset) : PIECE_BYTES;
-        ssize_t got = pread (from, data, wanted, offset);
-        if (got > 0 && pwrite (to, data, (size_t) got, offset) != got)
-            got = -1;
-        if (got <= 0) {
-            error = got < 0 ? errno : 0;
+    off_t slow_until = 0;
+    for (off_t offset = 0; offset < size && !error;) {
+        off_t wanted = offset < slow_until ? BLOCK_BYTES : PIECE_BYTES;
+        ssize_t got =
+            pread (from, data, (size_t) (size - offset < wanted ? size - offset : wanted), offset);
+        if (got < 0 && errno == EIO && wanted == BLOCK_BYTES)
+            offset += BLOCK_BYTES;
+        else if (got < 0 && errno == EIO)
+            slow_until = offset + PIECE_BYTES;
+        else if (got == 0)
             break;
-        }
-        offset += got;
+        else if (got < 0 || (got = pwrite (to, data, (size_t) got, offset)) < 0)
+            error = errno;
+        else
+            offset += got;
     }
     free (data);
     return error;
@@ -70,12 +76,13 @@ static int s_mirror (const overlay_t *self, const char *name)
     }
     int to = open (shadow, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, FILE_MODE);
     bool database = s_ends (name, ".db");
-    if (to < 0 || (database && (ftruncate (to, status.st_size) != 0 ||
-                                !realpath (original, whole) || symlink (whole, link) != 0)))
+    if (to < 0 || (database && (!realpath (original, whole) || symlink (whole, link) != 0)))
         error = errno;
     if (!error)
         error = s_copy (from, to,
                         database && status.st_size > HEAD_BYTES ? HEAD_BYTES : status.st_size);
+    if (!error && ftruncate (to, status.st_size) != 0)
+        error = errno;
     if (to >= 0)
         close (to);
     close (from);
@@ -110,17 +117,6 @@ static bool s_lock (overlay_t *self, char *why)
     return false;
 }
 
-/*  Removes a folder of files. */
-static void s_remove (const char *path)
-{
-    DIR *entries = opendir (path);
-    for (struct dirent *entry; entries && (entry = readdir (entries)) != NULL;)
-        (void) unlinkat (dirfd (entries), entry->d_name, 0);
-    if (entries)
-        closedir (entries);
-    (void) rmdir (path);
-}
-
 /*  Returns a descriptor that locks the folder, or -1. */
 static int s_hold (const char *path)
 {
@@ -147,7 +143,7 @@ static void s_remove_stale (const char *tmp)
             continue;
         int held = s_hold (path);
         if (held >= 0) {
-            s_remove (path);
+            folder_delete (path);
             close (held);
         }
     }
@@ -155,22 +151,37 @@ static void s_remove_stale (const char *tmp)
         closedir (entries);
 }
 
+/*  Creates the shadow in the folder `tmp`. Returns 0, or an errno; `path` gets the shadow's. */
+static int s_create (overlay_t *self, const char *tmp, char path[PATH_MAX])
+{
+    s_remove_stale (tmp);
+    snprintf (path, PATH_MAX, "%s/" SHADOW "XXXXXX", tmp);
+    if (!mkdtemp (path))
+        return errno;
+    self->shadow = memory_string (path);
+    self->held = s_hold (path);
+    return s_mirror_all (self);
+}
+
+int overlay_open_inside (overlay_t *self, const char *folder, char *why)
+{
+    char path[PATH_MAX];
+    *self = (overlay_t){.folder = folder, .lock = -1, .held = -1};
+    int error = s_create (self, folder, path);
+    if (error)
+        snprintf (why, LIMIT_SENTENCE_BYTES, "its log cannot be copied to %.300s: %s", path,
+                  strerror (error));
+    return error ? -1 : 0;
+}
+
 int overlay_open (overlay_t *self, const char *folder, char *why)
 {
     const char *tmp = getenv ("TMPDIR");
     char path[PATH_MAX];
-    tmp = tmp && *tmp ? tmp : "/tmp";
     *self = (overlay_t){.folder = folder, .lock = -1, .held = -1};
     if (!s_lock (self, why))
         return -1;
-    s_remove_stale (tmp);
-    snprintf (path, sizeof path, "%s/" SHADOW "XXXXXX", tmp);
-    int error = mkdtemp (path) ? 0 : errno;
-    if (!error) {
-        self->shadow = memory_string (path);
-        self->held = s_hold (path);
-        error = s_mirror_all (self);
-    }
+    int error = s_create (self, tmp && *tmp ? tmp : "/tmp", path);
     if (!error)
         return 0;
     snprintf (
@@ -184,7 +195,7 @@ int overlay_open (overlay_t *self, const char *folder, char *why)
 void overlay_close (overlay_t *self)
 {
     if (self->shadow)
-        s_remove (self->shadow);
+        folder_delete (self->shadow);
     if (self->held >= 0)
         close (self->held);
     if (self->lock >= 0)

@@ -20,6 +20,8 @@ typedef struct {
  *  returns -1 with a message in `why` (LIMIT_SENTENCE_BYTES). In both cases call overlay_close,
  *  after the store is closed. */
 int overlay_open (overlay_t *self, const char *folder, char *why);
+/*  The same for a caller that holds the folder's lock. The shadow is a subfolder of it. */
+int overlay_open_inside (overlay_t *self, const char *folder, char *why);
 void overlay_close (overlay_t *self);
 
 /*  Replaces the shadow's path by the original's in a message. */

@@ -152,3 +152,14 @@ int record_hint_place (bytes_t key, uint32_t *partition, uint8_t *slot, bytes_t 
     *name = bytes_view (key.data + RECORD_HINT_PREFIX_BYTES, key.size - RECORD_HINT_PREFIX_BYTES);
     return 0;
 }
+
+bool record_key_valid (bytes_t key, bool hint, uint32_t partitions)
+{
+    size_t prefix = hint ? RECORD_HINT_PREFIX_BYTES : RECORD_KEY_PREFIX_BYTES;
+    if (key.size <= prefix || key.size > prefix + LIMIT_KEY_BYTES ||
+        (hint && key.data[2] >= LIMIT_N))
+        return false;
+    uint64_t hash = bytes_read_number (key.data + prefix - 8, 8);
+    return hash == XXH3_64bits (key.data + prefix, key.size - prefix) &&
+           bytes_read_number (key.data, 2) == (hash >> 32) * partitions >> 32;
+}

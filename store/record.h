@@ -60,4 +60,7 @@ bytes_t record_hint_key (uint8_t *data, uint32_t partition, uint8_t slot, uint64
 /*  Splits a hint's key; `name` gets a view of the client's key. Returns -1 if it is invalid. */
 int record_hint_place (bytes_t key, uint32_t *partition, uint8_t *slot, bytes_t *name);
 
+/*  Whether a key of STORE_DATA, or of STORE_HINTS, has the hash and the partition of its name. */
+bool record_key_valid (bytes_t key, bool hint, uint32_t partitions);
+
 #endif

@@ -9,7 +9,7 @@
  * hint's is its slot. */
 enum { KIND_HOLE = 0x80, KIND_CELL, KIND_END };
 #define PREFIX_BYTES 3u
-#define CELL_KEY_BYTES (PREFIX_BYTES + SLABS_ADDRESS_BYTES)
+#define CELL_KEY_BYTES SLABS_CELL_KEY_BYTES
 #define HOLE_KEY_BYTES (CELL_KEY_BYTES + 1) /* the class precedes the address */
 
 #define INDEX_BITS 8u  /* of an address */
@@ -83,6 +83,12 @@ bytes_t slabs_end (void)
 {
     static const uint8_t end[PREFIX_BYTES] = {0xff, 0xff, KIND_END};
     return bytes_view (end, sizeof end);
+}
+
+bytes_t slabs_cell_key (uint8_t *data, uint64_t address)
+{
+    slab_key_t key = s_cell_key (address);
+    return bytes_view (memcpy (data, key.data, key.size), key.size);
 }
 
 /* ---- the cursor ---- */

@@ -21,6 +21,7 @@
 #define SLABS_CELLS_LEAST 4u /* a larger cell would overflow */
 #define SLABS_CELLS_MOST 8u
 #define SLABS_ADDRESS_BYTES 6u
+#define SLABS_CELL_KEY_BYTES (3u + SLABS_ADDRESS_BYTES)
 
 /*  The caller sets the first two fields, and zeroes the others. */
 typedef struct {
@@ -40,6 +41,8 @@ bool slabs_owns (bytes_t key);
 /*  The first key of that range, and the first one behind it. */
 bytes_t slabs_begin (void);
 bytes_t slabs_end (void);
+/*  The key of a cell, in `data` (SLABS_CELL_KEY_BYTES). */
+bytes_t slabs_cell_key (uint8_t *data, uint64_t address);
 
 /*  `data` has the class's size in these three functions. Reading and overwriting give DB_NOTFOUND
  *  for a missing cell, and reading also for a cell of another size. Both are cheapest at or beside

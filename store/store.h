@@ -168,6 +168,10 @@ typedef struct {
 /*  Locks the folder, runs recovery, and opens or creates the databases. On failure, returns NULL
  *  with cause and remedy in `why` (LIMIT_SENTENCE_BYTES). */
 store_t *bdb_open (store_options_t *options, char *why);
+/*  Whether the folder has a store, or a part of one. */
+bool bdb_exists (const char *folder);
+/*  The name of a database's file. */
+const char *bdb_file_name (store_database_t database);
 /*  Moves the store's files into a new subfolder, as folder_aside does. The store must be closed,
  *  and the folder's lock held. Returns 0, or -1 with errno. */
 int bdb_aside (const char *folder, char *name, size_t size);

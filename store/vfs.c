@@ -17,12 +17,7 @@
 #include "io_error.h"
 #include "folder.h"
 #include "overlay.h"
-
-/* The layout of Berkeley DB's pages, in the byte order of the machine that made the file. */
-#define PAGE_BYTES_LEAST 512u
-#define PAGE_NUMBER_AT 8
-#define TREE_MAGIC_AT 12
-#define TREE_MAGIC 0x053162u
+#include "page.h"
 
 /*  Marks a log file whose name is not synced yet. The mark is on the file, because these functions
  *  have no state. */
@@ -130,15 +125,6 @@ static ssize_t s_write (int file, const void *data, size_t size)
     return error ? -1 : (ssize_t) size;
 }
 
-/*  The page size from a B-tree's first page, or 0 for another file, such as a log. */
-static uint32_t s_page_bytes (int file)
-{
-    uint32_t words[3]; /* magic number, version, size */
-    bool tree =
-        pread (file, words, sizeof words, TREE_MAGIC_AT) == sizeof words && words[0] == TREE_MAGIC;
-    return tree ? words[2] : 0;
-}
-
 /*  Checks a page that was read for the cache. A page of zeros or a misplaced page passes Berkeley
  *  DB's checksum, and keys would seem absent. So a page with a wrong page number is overwritten
  *  here, and its checksum fails. A backup's reads of several pages pass unchanged. */
@@ -146,9 +132,7 @@ static ssize_t s_check_page (int file, void *page, size_t size, off_t offset, ss
 {
     if (got < 0 || (size_t) got != size || size < PAGE_BYTES_LEAST || offset % (off_t) size != 0)
         return got;
-    uint32_t number;
-    memcpy (&number, (uint8_t *) page + PAGE_NUMBER_AT, sizeof number);
-    if (number != (uint64_t) offset / size && s_page_bytes (file) == size)
+    if (page_header (page).number != (uint64_t) offset / size && page_size_of (file) == size)
         memset (page, 0xff, size);
     return got;
 }

@@ -20,6 +20,7 @@ unit_tests += %D%/unit
 	%D%/test_recovery_check.c \
 	%D%/test_repack.c \
 	%D%/test_reserve.c \
+	%D%/test_salvage.c \
 	%D%/test_slabs.c \
 	%D%/test_store.c \
 	%D%/test_stub.c

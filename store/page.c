@@ -1,0 +1,123 @@
+/*  page.c - see page.h. */
+#include "page.h"
+
+#include <assert.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "checksum.h"
+
+static_assert (sizeof (page_header_t) == LEAF_HEADER_BYTES, "the header is read as a struct");
+
+/* The offsets in a meta page. */
+enum { AT_MAGIC = 12, AT_VERSION = 16, AT_SIZE = 20, AT_TYPE = 25, AT_FLAGS = 26, AT_LAST = 32 };
+enum { AT_FILE_ID = 52, AT_KEYS_LEAST = 76, AT_ROOT = 88, AT_META_CHECKSUM = 492 };
+#define TREE_MAGIC 0x053162u
+#define TREE_VERSION 9u
+#define TREE_KEYS_LEAST 2u
+#define META_HAS_CHECKSUMS 1u
+
+/* An item is its size (2 bytes), its kind, and its bytes. Or it is 2 bytes, its kind, 1 byte, its
+ * first overflow page and its size. */
+enum { ITEM_AT_KIND = 2, ITEM_AT_OVERFLOW = 4, ITEM_AT_SIZE = 8, ITEM_OVERFLOW_BYTES = 12 };
+enum { KIND_HERE = 1, KIND_OVERFLOW = 3, KIND_DELETED = 0x80 };
+
+static uint16_t s_short (const uint8_t *data)
+{
+    uint16_t number;
+    memcpy (&number, data, sizeof number);
+    return number;
+}
+
+static uint32_t s_word (const uint8_t *data)
+{
+    uint32_t number;
+    memcpy (&number, data, sizeof number);
+    return number;
+}
+
+static void s_set_word (uint8_t *data, uint32_t number)
+{
+    memcpy (data, &number, sizeof number);
+}
+
+page_header_t page_header (const uint8_t *page)
+{
+    page_header_t header;
+    memcpy (&header, page, sizeof header);
+    return header;
+}
+
+uint64_t page_lsn (const uint8_t *page)
+{
+    page_header_t header = page_header (page);
+    return (uint64_t) header.lsn[0] << 32 | header.lsn[1];
+}
+
+bool page_is_sound (const uint8_t *page, size_t size, uint32_t number)
+{
+    uint8_t copy[PAGE_BYTES_MOST]; /* the checksum covers zeros in its own place */
+    size_t at = number == 0 ? AT_META_CHECKSUM : offsetof (page_header_t, checksum);
+    size_t covered = number == 0 ? PAGE_BYTES_LEAST : size;
+    assert (size >= PAGE_BYTES_LEAST && size <= PAGE_BYTES_MOST);
+    if (page_header (page).number != number || (number == 0 && page[AT_TYPE] != PAGE_META))
+        return false;
+    memcpy (copy, page, covered);
+    s_set_word (copy + at, 0);
+    return checksum_bytes (NULL, copy, (uint32_t) covered) == s_word (page + at);
+}
+
+bool page_is_blank (const uint8_t *page)
+{
+    page_header_t header = page_header (page);
+    return page_lsn (page) == 0 && header.number == 0 && header.type == PAGE_FREE;
+}
+
+bool page_item (const uint8_t *page, size_t size, size_t index, page_item_t *item)
+{
+    size_t at = LEAF_HEADER_BYTES + index * LEAF_ITEM_INDEX_BYTES;
+    size_t first = page_header (page).used;
+    if (first > size || at + LEAF_ITEM_INDEX_BYTES > first)
+        return false;
+    *item = (page_item_t){.offset = s_short (page + at)};
+    if (item->offset < first || item->offset >= size || item->offset % LEAF_ALIGNMENT != 0)
+        return false;
+    const uint8_t *data = page + item->offset;
+    unsigned kind = data[ITEM_AT_KIND] & ~(unsigned) KIND_DELETED;
+    item->deleted = data[ITEM_AT_KIND] & KIND_DELETED;
+    item->room = kind == KIND_HERE ? leaf_item_bytes (s_short (data)) - LEAF_ITEM_INDEX_BYTES
+                                   : ITEM_OVERFLOW_BYTES;
+    if ((kind != KIND_HERE && kind != KIND_OVERFLOW) || item->room > size - item->offset)
+        return false;
+    if (kind == KIND_OVERFLOW) {
+        item->overflow = s_word (data + ITEM_AT_OVERFLOW);
+        item->size = s_word (data + ITEM_AT_SIZE);
+        return item->overflow != 0;
+    }
+    item->size = s_short (data);
+    item->bytes = bytes_view (data + LEAF_ITEM_HEADER_BYTES, item->size);
+    return true;
+}
+
+uint32_t page_size_of (int file)
+{
+    uint8_t head[AT_SIZE + sizeof (uint32_t)];
+    bool tree =
+        pread (file, head, sizeof head, 0) == sizeof head && s_word (head + AT_MAGIC) == TREE_MAGIC;
+    return tree ? s_word (head + AT_SIZE) : 0;
+}
+
+void page_make_meta (uint8_t *page, uint32_t size, uint32_t pages, const uint8_t *file_id)
+{
+    memset (page, 0, PAGE_BYTES_LEAST);
+    s_set_word (page + AT_MAGIC, TREE_MAGIC);
+    s_set_word (page + AT_VERSION, TREE_VERSION);
+    s_set_word (page + AT_SIZE, size);
+    page[AT_TYPE] = PAGE_META;
+    page[AT_FLAGS] = META_HAS_CHECKSUMS;
+    s_set_word (page + AT_LAST, pages - 1);
+    memcpy (page + AT_FILE_ID, file_id, PAGE_FILE_ID_BYTES);
+    s_set_word (page + AT_KEYS_LEAST, TREE_KEYS_LEAST);
+    s_set_word (page + AT_ROOT, PAGE_ROOT);
+    s_set_word (page + AT_META_CHECKSUM, checksum_bytes (NULL, page, PAGE_BYTES_LEAST));
+}
