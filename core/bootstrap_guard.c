@@ -94,9 +94,15 @@ void bootstrap_guard_take (bootstrap_guard_t *self, const settings_t *settings,
         self->told_us = now_us;
 }
 
+bool bootstrap_guard_knows_cluster (const bootstrap_guard_t *self)
+{
+    return self->count > 0 || self->data_aside;
+}
+
 bool bootstrap_guard_permits (const bootstrap_guard_t *self, uint64_t now_us)
 {
-    return self->count == 0 && (self->told_us == 0 || now_us - self->told_us >= QUIET_US);
+    return !bootstrap_guard_knows_cluster (self) &&
+           (self->told_us == 0 || now_us - self->told_us >= QUIET_US);
 }
 
 size_t bootstrap_guard_choose (const bootstrap_guard_t *self, rng_t *rng, bytes_t *some)

@@ -7,7 +7,8 @@
  *
  *  A node that has witnesses but no cluster reports that, and other nodes wait while it does. Such
  *  a node is no witness itself. So nodes that only have each other's reports stop waiting, and
- *  found a cluster.
+ *  found a cluster. But a node with data of its cluster in a folder that was moved aside never
+ *  founds one, and keeps the others from it: the new cluster would look healthy without that data.
  */
 #ifndef CARTWHEEL_BOOTSTRAP_GUARD_H
 #define CARTWHEEL_BOOTSTRAP_GUARD_H
@@ -32,6 +33,7 @@ typedef struct {
     size_t count;
     /* When a node without a cluster last reported that it has witnesses; 0: never. */
     uint64_t told_us;
+    bool data_aside; /* set by the owner: this node has such data */
 } bootstrap_guard_t;
 
 void bootstrap_guard_clear (bootstrap_guard_t *self);
@@ -46,7 +48,9 @@ bool bootstrap_guard_inherit (bootstrap_guard_t *self, const settings_t *setting
 void bootstrap_guard_take (bootstrap_guard_t *self, const settings_t *settings,
                            const hello_t *hello, uint64_t now_us);
 
-/*  Whether the reports of other nodes allow this node to found a cluster. */
+/*  Whether this node has witnesses, or data that was moved aside. */
+bool bootstrap_guard_knows_cluster (const bootstrap_guard_t *self);
+/*  Whether that and the reports of other nodes allow this node to found a cluster. */
 bool bootstrap_guard_permits (const bootstrap_guard_t *self, uint64_t now_us);
 
 /*  Chooses witnesses to ask; with many witnesses the choice is random. `some` has room for

@@ -25,6 +25,8 @@
 #define FIELDS_FIRST 23u
 #define ALIASES_EVERY 11u
 #define ALIASES_FIRST 7u
+#define SALVAGE_EVERY 27u
+#define SALVAGE_FIRST 7u
 #define LARGE_FIRST 1000000u /* the range of seeds with large clusters */
 #define LARGE_LAST 1999999u
 
@@ -210,6 +212,27 @@ static void s_draw_fields (scenario_t *self)
     self->settings.policy = POLICY_SIBLINGS;
 }
 
+/*  Stores are damaged and salvaged. A seed that wipes folders does this instead, and keeps its
+ *  other faults. */
+static void s_draw_salvage (scenario_t *self)
+{
+    rng_t rng;
+    rng_seed (&rng, self->seed ^ 0x73616c76616765);
+    if (self->seed % SALVAGE_EVERY != SALVAGE_FIRST || self->expires || self->fields ||
+        self->duplicate_name || self->split_brain || self->double_removal ||
+        self->sluggish_us > 0 || scenario_expels (self) || self->first_count < 2)
+        return;
+    if (!self->on[FAULT_WIPE]) {
+        s_calm (self);
+        self->on[FAULT_WIPE] = true;
+        self->mean_us[FAULT_WIPE] = scenario_between (&rng, 2000000, 10000000);
+        self->length_us[FAULT_WIPE] = 1000000;
+        self->reckless = !self->counts && rng_below (&rng, 2);
+    }
+    self->salvages = true;
+    self->lone = self->homecoming = false;
+}
+
 /*  The cluster is so large that its members do not all probe each other, or becomes so by a join.
  *  The rest of the plan stays as drawn. */
 static void s_draw_large (scenario_t *self)
@@ -235,6 +258,7 @@ void directed_scenarios_draw (scenario_t *self)
     s_draw_expiry (self);
     s_draw_counts (self);
     s_draw_fields (self);
+    s_draw_salvage (self);
     s_draw_large (self);
     self->aliases = self->seed % ALIASES_EVERY == ALIASES_FIRST;
 }

@@ -2,6 +2,7 @@
 #include "disk_faults.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "simulator/checkers/membership.h"
@@ -14,6 +15,10 @@
 #include "node.h"
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/inventory.h"
+#include "simulator/checkers/read_quorum.h"
+#include "simulator/checkers/slot_rows.h"
+#include "simulator/checkers/slot_table.h"
+#include "messages/memory.h"
 
 #define CLONE_US 30000000u      /* longer than a second process takes to detect the first */
 #define ALONE_LEAST_US 1000000u /* some nodes reach the others during their 3 s of asking */
@@ -168,6 +173,75 @@ static void s_come_home (sim_t *sim, node_t *self)
         s_move (sim, self);
 }
 
+/*  What a salvage copies from the damaged store. */
+typedef struct {
+    rng_t *rng;
+    store_t *to;
+    store_database_t database;
+    uint64_t lost_in; /* one record in so many is lost; 0: none */
+} salvaged_t;
+
+static bool s_salvage_one (void *argument, bytes_t key, bytes_t value)
+{
+    const salvaged_t *salvaged = argument;
+    if (salvaged->lost_in == 0 || rng_below (salvaged->rng, salvaged->lost_in) > 0)
+        store_put (salvaged->to, salvaged->database, key, value);
+    return true;
+}
+
+/*  The salvage writes rows that no gossip has enacted, so the checkers are told here. */
+static void s_keep_rows (sim_t *sim, node_t *self)
+{
+    recall_reply_t rows = {.mark = 0};
+    slot_rows_recalled (sim, self, self->former.charter.cluster, &self->former.slots);
+    slot_rows_flushed (sim, self);
+    metadata_store_salvaged (self->store);
+    metadata_store_recall (self->store, &rows);
+    slot_rows_told (sim, self, rows.charter.cluster, &rows.slots);
+    slot_rows_kept (sim, rows.charter.cluster, &rows.slots);
+    bool *partitions = memory_new (sim->plan.settings.partitions, sizeof *partitions);
+    for (size_t i = 0; i < rows.slots.count && rows.charter.cluster == sim->observed.cluster; i++) {
+        const slot_t *row = &rows.slots.items[i];
+        self->view.slots[slot_table_place (sim, row)] = *row;
+        partitions[row->partition] |= row->owner == rows.charter.node && row->phase == SLOT_READY;
+    }
+    read_quorum_check (sim, self, partitions);
+    free (partitions);
+    codec_clear (&recall_reply_schema, &rows);
+    self->view.unsure = true;
+}
+
+/*  Writes a new store that lacks some records, or all rows too (actors/runtime/renewal.h). */
+static void s_salvage (sim_t *sim, node_t *self)
+{
+    bool rows = rng_below (&sim->rng_faults, 4) > 0;
+    uint64_t lost_in = scenario_between (&sim->rng_faults, 2, 10);
+    trace_say (&sim->trace, sim->now_us, "node%zu salvages its store%s", self->index + 1,
+               rows ? "" : ", without its rows");
+    inventory_t *before = inventory_new (sim, self);
+    memory_store_clear_faults (self->store);
+    store_flush (self->store);
+    codec_clear (&recall_reply_schema, &self->former);
+    metadata_store_recall (self->store, &self->former);
+    store_t *damaged = memory_store_backup (self->store);
+    memory_store_wipe (self->store);
+    for (int i = 0; i < (rows ? STORE_DATABASES : STORE_SLOTS); i++) {
+        salvaged_t salvaged = {&sim->rng_faults, self->store, (store_database_t) i,
+                               i < STORE_SLOTS ? lost_in : 0};
+        store_scan (damaged, salvaged.database, (bytes_t){0}, (bytes_t){0}, 0, s_salvage_one,
+                    &salvaged);
+    }
+    store_destroy (&damaged);
+    lost_disks_count (sim, self, &before, 0);
+    if (rows)
+        s_keep_rows (sim, self);
+    else
+        ownership_forget (sim, self);
+    store_commit (self->store);
+    store_flush (self->store);
+    self->restored = self->unclean = false;
+}
+
 static void s_strike_wipe (sim_t *sim, node_t *self)
 {
     if (sim->plan.homecoming && sim->plan.seeding == SEEDING_SAME)
@@ -179,6 +253,10 @@ static void s_strike_wipe (sim_t *sim, node_t *self)
         return;
     }
     node_kill (sim, self, FAULT_WIPE);
+    if (sim->plan.salvages) {
+        s_salvage (sim, self);
+        return;
+    }
     s_wipe (sim, self);
     if (s_may_found (sim, self))
         s_leave_alone (sim, self);

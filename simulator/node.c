@@ -373,6 +373,7 @@ void node_start (sim_t *sim, node_t *self)
                          .nonce = self->nonce,
                          .version = "sim",
                          .former = &self->former,
+                         .data_aside = true,
                          .unclean = self->unclean};
         rng_seed (&setup.rng, rng_next (&sim->rng_nodes));
         self->actors[role->id] = (actor_t){.role = role,

@@ -98,6 +98,7 @@ typedef struct {
     bool homecoming;
     bool blackout;       /* with `counts`: all nodes are killed just before the first add */
     bool aliases;        /* seeds name the first nodes otherwise than these name themselves */
+    bool salvages;       /* WIPE loses only some records, and the node salvages the others */
     bool split_brain;    /* split_brain.h; "feud" in the output */
     bool duplicate_name; /* duplicate_name.h; "namesakes" in the output */
     bool double_removal; /* double_removal.h; "rivals" in the output */

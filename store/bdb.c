@@ -583,13 +583,6 @@ store_t *bdb_open (store_options_t *options, char *why)
     return &self->base;
 }
 
-bool bdb_exists (const char *folder)
-{
-    char path[PATH_MAX];
-    snprintf (path, sizeof path, "%s/%s", folder, s_files[STORE_DATA]);
-    return control_file_exists (folder) || access (path, F_OK) == 0;
-}
-
 const char *bdb_file_name (store_database_t database)
 {
     return s_files[database];

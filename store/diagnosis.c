@@ -22,11 +22,11 @@ typedef struct {
     const char *remedy;
 } diagnosis_t;
 
-static const char s_restore[] = "restore it from a backup, or move it aside and start with an "
-                                "empty one, which the other nodes fill again";
+static const char s_restore[] =
+    "`cartwheeld --export` saves its whole keys, or restore it from a backup";
 static const char s_look[] =
-    "look at the disk, then restore the folder from a backup, or start with an empty one, which "
-    "the other nodes fill again";
+    "look at the disk; keep the folder, whose whole keys `cartwheeld --export` saves, and restore "
+    "the folder from a backup, or start with an empty one, which the other nodes fill again";
 static const char s_page[] = "is damaged: a page is not as it was written";
 static const char s_log[] = "is damaged: its log is not as it was written";
 static const char s_space[] = "free some and start again: what was acknowledged is kept";
@@ -86,8 +86,8 @@ static const diagnosis_t s_none = {0, NULL, "does not exist", "make it, or corre
 static const diagnosis_t s_file = {0, NULL, "is not a folder", "correct node/data"};
 static const diagnosis_t s_other = {
     0, NULL, "could not be used",
-    "start again, which repairs what can be repaired; if this comes back, restore the folder from "
-    "a backup, or move it aside and start with an empty one, which the other nodes fill again"};
+    "start again, which repairs what can be repaired; if this comes back, run `cartwheeld "
+    "--salvage`, or restore the folder from a backup"};
 
 static const diagnosis_t s_unreadable = {0, NULL, "is damaged: it cannot be read", s_restore};
 

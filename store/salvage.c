@@ -9,8 +9,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include "btrees.h"
+#include "control_file.h"
 #include "leaves.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
@@ -126,6 +128,13 @@ static void s_destroy (store_t **base_p)
 
 static const store_vtable_t s_vtable = {
     .get = s_get, .scan = s_scan, .error = s_error, .destroy = s_destroy};
+
+bool salvage_has_store (const char *folder)
+{
+    char path[PATH_MAX];
+    snprintf (path, sizeof path, "%s/%s", folder, bdb_file_name (STORE_DATA));
+    return control_file_exists (folder) || access (path, F_OK) == 0;
+}
 
 store_t *salvage_open (const char *shadow, uint32_t partitions, uint64_t cache_bytes,
                        salvage_report_t *report, char *why)

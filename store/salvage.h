@@ -17,6 +17,9 @@ typedef struct {
     uint64_t bytes;        /* of the pages that are in use */
 } salvage_report_t;
 
+/*  Whether the folder has a store, or a part of one. */
+bool salvage_has_store (const char *folder);
+
 /*  Reads each page of a shadow (overlay.h) once, which must outlive the store. The store has
  *  store_get, store_scan, store_error and store_destroy. `partitions` serves to verify keys. On
  *  failure, returns NULL with cause and remedy in `why` (LIMIT_SENTENCE_BYTES). */

@@ -168,8 +168,6 @@ typedef struct {
 /*  Locks the folder, runs recovery, and opens or creates the databases. On failure, returns NULL
  *  with cause and remedy in `why` (LIMIT_SENTENCE_BYTES). */
 store_t *bdb_open (store_options_t *options, char *why);
-/*  Whether the folder has a store, or a part of one. */
-bool bdb_exists (const char *folder);
 /*  The name of a database's file. */
 const char *bdb_file_name (store_database_t database);
 /*  Moves the store's files into a new subfolder, as folder_aside does. The store must be closed,

@@ -7,7 +7,7 @@ cartwheeld_SOURCES = \
 	%D%/cartwheeld.c \
 	%D%/default_config.c %D%/default_config.h \
 	%D%/descriptors.c %D%/descriptors.h \
-	%D%/salvage.c %D%/salvage.h
+	%D%/folder_export.c %D%/folder_export.h
 if SYSCALL_SHIM
 cartwheeld_SOURCES += %D%/syscall_shim.c
 endif

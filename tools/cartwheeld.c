@@ -15,7 +15,7 @@
 #include "actors/runtime/systemd.h"
 #include "descriptors.h"
 #include "messages/memory.h"
-#include "salvage.h"
+#include "folder_export.h"
 #include "default_config.h"
 #include "store/verify.h"
 
@@ -25,7 +25,7 @@
 
 #define MISTAKES_BYTES (512u * 1024)
 
-enum { EXIT_DONE = 0, EXIT_FAILED = 1, EXIT_USAGE = 2 };
+enum { EXIT_DONE = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_DAMAGED = 3 };
 
 typedef struct {
     const char *file;
@@ -33,38 +33,45 @@ typedef struct {
     char **overrides;   /* NULL follows the last one */
     size_t override_count;
     bool check;
+    bool salvage;
     const char *verify; /* a folder; NULL: none */
     const char *save;   /* a file for what the node's folder holds; NULL: none */
 } arguments_t;
 
 static void s_help (void)
 {
-    fputs ("Usage: cartwheeld [--config FILE] [--check] [--set SECTION/NAME=VALUE ...]\n"
-           "       cartwheeld --export ARCHIVE --config FILE\n"
-           "       cartwheeld --verify FOLDER\n"
-           "\n"
-           "Runs one node of Cartwheel in the foreground, until SIGTERM or SIGINT. SIGHUP has it\n"
-           "read the folders of certificates again. Without a configuration it is a node for\n"
-           "this machine alone, and says where its data and settings are.\n"
-           "\n"
-           "  -c, --config FILE               the node's configuration\n"
-           "  -s, --set SECTION/NAME=VALUE    overrides a line of it; any number of times\n"
-           "      --check                     only prints what would end the start; 1 if there is "
-           "anything\n"
-           "      --export ARCHIVE            only writes what the data folder holds, of a node "
-           "that is\n"
-           "                                  stopped or was removed, for `cartwheel import`\n"
-           "      --verify FOLDER             only reads a backup, or the data folder of a stopped "
-           "node,\n"
-           "                                  and says whether it is whole; 1 if it is not\n"
-           "  -h, --help                      this page\n"
-           "  -V, --version                   the program's version\n"
-           "\n"
-           "The manual page cartwheel.cfg(5) explains each setting.\n"
-           "\n"
-           "Example:\n"
-           "  cartwheeld --config node.cfg --set log/level=info\n",
-           stdout);
+    fputs (
+        "Usage: cartwheeld [--config FILE] [--check] [--set SECTION/NAME=VALUE ...]\n"
+        "       cartwheeld --export ARCHIVE --config FILE\n"
+        "       cartwheeld --salvage [--config FILE]\n"
+        "       cartwheeld --verify FOLDER\n"
+        "\n"
+        "Runs one node of Cartwheel in the foreground, until SIGTERM or SIGINT. SIGHUP has it\n"
+        "read the folders of certificates again. Without a configuration it is a node for\n"
+        "this machine alone, and says where its data and settings are.\n"
+        "\n"
+        "  -c, --config FILE               the node's configuration\n"
+        "  -s, --set SECTION/NAME=VALUE    overrides a line of it; any number of times\n"
+        "      --check                     only prints what would end the start; 1 if there is "
+        "anything\n"
+        "      --export ARCHIVE            only writes what the data folder holds, of a node "
+        "that is\n"
+        "                                  stopped or was removed, for `cartwheel import`;\n"
+        "                                  3 if the folder is damaged\n"
+        "      --salvage                   only replaces the damaged store of a stopped node by "
+        "its\n"
+        "                                  whole keys; the keys that are lost become `not_found`\n"
+        "      --verify FOLDER             only reads a backup, or the data folder of a stopped "
+        "node,\n"
+        "                                  and says whether it is whole; 1 if it is not\n"
+        "  -h, --help                      this page\n"
+        "  -V, --version                   the program's version\n"
+        "\n"
+        "The manual page cartwheel.cfg(5) explains each setting.\n"
+        "\n"
+        "Example:\n"
+        "  cartwheeld --config node.cfg --set log/level=info\n",
+        stdout);
 }
 
 static int s_verify (const char *folder)
@@ -98,10 +105,15 @@ static int s_begin_alone (arguments_t *arguments)
 static int s_arguments (int argc, char **argv, arguments_t *arguments)
 {
     static const struct option options[] = {
-        {"config", required_argument, NULL, 'c'}, {"set", required_argument, NULL, 's'},
-        {"check", no_argument, NULL, 'C'},        {"help", no_argument, NULL, 'h'},
-        {"version", no_argument, NULL, 'V'},      {"verify", required_argument, NULL, 'v'},
-        {"export", required_argument, NULL, 'e'}, {NULL, 0, NULL, 0},
+        {"config", required_argument, NULL, 'c'},
+        {"set", required_argument, NULL, 's'},
+        {"check", no_argument, NULL, 'C'},
+        {"help", no_argument, NULL, 'h'},
+        {"version", no_argument, NULL, 'V'},
+        {"verify", required_argument, NULL, 'v'},
+        {"export", required_argument, NULL, 'e'},
+        {"salvage", no_argument, NULL, 'S'},
+        {NULL, 0, NULL, 0},
     };
     int option;
     while ((option = getopt_long (argc, argv, "c:s:hV", options, NULL)) != -1) {
@@ -111,12 +123,18 @@ static int s_arguments (int argc, char **argv, arguments_t *arguments)
         case 'C': arguments->check = true; break;
         case 'v': arguments->verify = optarg; break;
         case 'e': arguments->save = optarg; break;
+        case 'S': arguments->salvage = true; break;
         case 'h': s_help (); return EXIT_DONE;
         case 'V': puts ("cartwheeld " PACKAGE_VERSION); return EXIT_DONE;
         default: /* getopt has said what is wrong */
             fputs ("cartwheeld: see `cartwheeld --help`\n", stderr);
             return EXIT_USAGE;
         }
+    }
+    if (arguments->salvage && (arguments->check || arguments->verify || arguments->save)) {
+        fputs ("cartwheeld: --salvage cannot be combined with --check, --export or --verify\n",
+               stderr);
+        return EXIT_USAGE;
     }
     if (arguments->verify && !arguments->file && optind == argc)
         return s_verify (arguments->verify);
@@ -204,7 +222,7 @@ static void s_announce (const node_t *node, const config_t *config)
     systemd_tell ("READY=1\nSTATUS=serving clients at %s", config->client);
 }
 
-/*  Has the node begin anew, with an empty store in place of one that is of no use. */
+/*  Restarts the node on a new store, in place of one that is damaged or outdated. */
 static node_state_t s_renew (node_t *node, const config_t *config, char *why)
 {
     if (node_renew (node, why) != 0)
@@ -216,9 +234,19 @@ static node_state_t s_renew (node_t *node, const config_t *config, char *why)
 static int s_save (const config_t *config, const char *file)
 {
     char sentence[LIMIT_SENTENCE_BYTES];
-    int result = salvage (config, file, sentence);
+    folder_export_t result = folder_export (config, file, sentence);
     fprintf (stderr, "cartwheeld: %s\n", sentence);
-    return result == 0 ? EXIT_DONE : EXIT_FAILED;
+    if (result == FOLDER_EXPORT_DAMAGED)
+        return EXIT_DAMAGED;
+    return result == FOLDER_EXPORT_WHOLE ? EXIT_DONE : EXIT_FAILED;
+}
+
+static int s_salvage (const config_t *config)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    bool done = node_salvage (config, why) == 0;
+    fprintf (stderr, "cartwheeld: %s\n", done ? "the folder is salvaged; start the node" : why);
+    return done ? EXIT_DONE : EXIT_FAILED;
 }
 
 /*  Does what a signal asks for. The one that asks the process to end, or 0. */
@@ -279,6 +307,8 @@ int main (int argc, char **argv)
                      arguments.file);
         if (config && !arguments.check && arguments.save)
             status = s_save (config, arguments.save);
+        else if (config && arguments.salvage)
+            status = s_salvage (config);
         else if (config) {
             int signals = s_block_signals ();
             zsys_handler_set (NULL); /* CZMQ would take SIGINT and SIGTERM for itself */

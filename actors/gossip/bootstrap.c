@@ -192,7 +192,7 @@ static void s_seek (gossip_t *self, gossip_phase_t phase, effects_t *effects)
 
 static void s_begin (gossip_t *self, effects_t *effects)
 {
-    bool told = self->bootstrap.guard.count > 0;
+    bool told = bootstrap_guard_knows_cluster (&self->bootstrap.guard);
     if (self->settings.join_manual && !self->bootstrap.returns) {
         self->phase = GOSSIP_IDLE;
         bootstrap_announce (self, effects);
@@ -269,7 +269,16 @@ static void s_say_lonely (gossip_t *self, effects_t *effects)
     if (self->now_us - self->bootstrap.heard_us < LONELY_US ||
         !gossip_may_complain (self, bytes_text (self->settings.gossip)))
         return;
-    if (guard->count == 0)
+    if (guard->data_aside)
+        effects_log (
+            effects, LEVEL_ERROR,
+            "no member that knows cluster %s answers, and this node founds no new one over "
+            "its data in aside-*: start the members that are down; if none has the "
+            "cluster, stop the nodes, run `cartwheeld --export FILE --config CONFIG --set "
+            "node/data=FOLDER` on each aside-* folder, move the data folders elsewhere, "
+            "start the nodes, and run `cartwheel import FILE` for each file",
+            self->settings.cluster);
+    else if (guard->count == 0)
         effects_log (effects, LEVEL_WARNING,
                      "no seed has answered yet that there is a cluster: are they started, is "
                      "cluster/seeds right, does advertise/gossip lead to this node, and with "
@@ -277,8 +286,8 @@ static void s_say_lonely (gossip_t *self, effects_t *effects)
     else
         effects_log (effects, LEVEL_WARNING,
                      "cluster %s exists, and nobody who knows it answers (%.*s%s): start its "
-                     "members; only if none of them will ever be back, start this node with an "
-                     "empty folder, to found the cluster anew",
+                     "members; only if none of them will ever be back, move this node's data "
+                     "folder elsewhere and start it again, to found the cluster anew",
                      self->settings.cluster, HELLO_TEXT (guard->witnesses[0]),
                      guard->count > 1 ? " ..." : "");
 }
@@ -369,7 +378,8 @@ void bootstrap_echo (gossip_t *self, const greet_t *greet, effects_t *effects)
         return;
     bootstrap->own_seeds[index] = true;
     effects_log (effects, LEVEL_NOTICE, "the seed %s is this node", self->settings.seeds[index]);
-    bool unanswered = bootstrap->heard_us == bootstrap->since_us && bootstrap->guard.count == 0;
+    bool unanswered = bootstrap->heard_us == bootstrap->since_us &&
+                      !bootstrap_guard_knows_cluster (&bootstrap->guard);
     if (self->phase == GOSSIP_JOINING && index == 0 && s_entitled (self) && unanswered &&
         bootstrap->seed.size == 0)
         s_seek (self, GOSSIP_FOUNDING, effects);

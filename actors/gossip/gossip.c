@@ -48,6 +48,7 @@ static void *gossip_create (const setup_t *setup)
     if (setup->former != NULL)
         self->bootstrap.returns =
             bootstrap_guard_inherit (&self->bootstrap.guard, &self->settings, setup->former);
+    self->bootstrap.guard.data_aside = self->bootstrap.returns && setup->data_aside;
     self->public_key = bytes_copy (setup->public_key.data, setup->public_key.size);
     self->wake_us = self->plan_us = UINT64_MAX;
     failure_detector_init (&self->detector);

@@ -83,7 +83,7 @@ static outlook_t s_outlook (const gossip_t *self)
     if (self->phase == GOSSIP_LOOKING || self->phase == GOSSIP_SERVING ||
         self->phase == GOSSIP_DISSOLVING)
         return OUTLOOK_UNSURE;
-    return self->bootstrap.guard.count > 0 ? OUTLOOK_TOLD : OUTLOOK_NONE;
+    return bootstrap_guard_knows_cluster (&self->bootstrap.guard) ? OUTLOOK_TOLD : OUTLOOK_NONE;
 }
 
 void hello_fill (const gossip_t *self, hello_t *hello)

@@ -141,6 +141,27 @@ int metadata_store_enact (store_t *store, const enact_t *rows)
     return rc;
 }
 
+int metadata_store_salvaged (store_t *store)
+{
+    recall_reply_t rows = {.mark = 0};
+    int rc = metadata_store_recall (store, &rows);
+    for (size_t i = 0; i < rows.members.count; i++)
+        if (rows.members.items[i].node == rows.charter.node)
+            rows.members.items[i].nonce = 0;
+    for (size_t i = 0; i < rows.slots.count; i++) {
+        slot_t *row = &rows.slots.items[i];
+        if (row->owner != rows.charter.node)
+            continue;
+        row->version++;
+        row->phase = SLOT_REBUILD;
+        row->pending = 0; /* the slot stays until it is whole */
+    }
+    if (rc == STORE_OK)
+        rc = metadata_store_enact (store, &(enact_t){.members = rows.members, .slots = rows.slots});
+    codec_clear (&recall_reply_schema, &rows);
+    return rc;
+}
+
 /*  Keys that a walk has found, to be deleted after it. */
 typedef struct {
     bytes_t *items;

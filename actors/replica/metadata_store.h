@@ -23,6 +23,12 @@ int metadata_store_enact (store_t *store, const enact_t *rows);
  *  metadata_store_recall. */
 int metadata_store_cluster (store_t *store, uint64_t *cluster);
 
+/*  For a store that was salvaged, before its node starts. Records may be missing, so the node's
+ *  slots get the phase REBUILD. Its own row forgets the last process: that one has reported the
+ *  store_mark of the old store, and the new one would seem an older copy. The rows are in the open
+ *  batch. Returns as metadata_store_recall. */
+int metadata_store_salvaged (store_t *store);
+
 /*  Deletes all rows and the charter, in the open batch. */
 int metadata_store_dissolve (store_t *store);
 

@@ -26,7 +26,9 @@ libactors_a_SOURCES = \
 	%D%/peer_sockets.c %D%/peer_sockets.h \
 	%D%/poll.c %D%/poll.h \
 	%D%/preflight.c %D%/preflight.h \
+	%D%/renewal.c %D%/renewal.h \
 	%D%/roles.c %D%/roles.h \
+	%D%/salvage_copy.c %D%/salvage_copy.h \
 	%D%/scheduling.c %D%/scheduling.h \
 	%D%/security.c %D%/security.h \
 	%D%/send_window.c %D%/send_window.h \

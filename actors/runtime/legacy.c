@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "core/bootstrap_guard.h"
 #include "messages/memory.h"
 #include "store/folder.h"
 #include "store/members_file.h"
@@ -47,17 +46,6 @@ static recall_reply_t s_find (const char *folder)
     recall_reply_t former = {.charter = {.cluster = 0}};
     members_file_scan (folder, s_row, &former);
     return former;
-}
-
-bool legacy_names (const char *folder, const settings_t *settings)
-{
-    recall_reply_t former = s_find (folder);
-    bootstrap_guard_t guard = {.count = 0};
-    bool names = former.members.count > 0 && bootstrap_guard_inherit (&guard, settings, &former) &&
-                 guard.count > 0;
-    bootstrap_guard_clear (&guard);
-    codec_clear (&recall_reply_schema, &former);
-    return names;
 }
 
 /* ---- the file ---- */

@@ -14,8 +14,6 @@
 /*  Writes the file from the readable part of the closed store, and returns when it is on disk. If
  *  nothing is readable, the file records a cluster with unknown members. 0, or -1 with errno. */
 int legacy_leave (const char *folder, const settings_t *settings);
-/*  Whether the file would name another node. The store may be open, and damaged. */
-bool legacy_names (const char *folder, const settings_t *settings);
 
 /*  Reads the file; `former` stays empty without one. The caller clears it (recall_reply_schema). */
 void legacy_read (const char *folder, recall_reply_t *former);

@@ -3,16 +3,16 @@
 
 #include "messages/memory.h"
 #include "store/folder.h"
+#include "store/salvage.h"
 #include "actor.h"
 #include "unclean_stop.h"
 #include "helpers.h"
 #include "host.h"
 #include "legacy.h"
+#include "renewal.h"
 #include "roles.h"
 #include "security.h"
 
-/*  If a store is damaged this often, an operator must check the disk. */
-#define ASIDES_MOST 4
 /*  libzmq closes sockets in the background, so a renewed node may have to wait for its ports. */
 #define PORTS_MS 5000
 #define PORTS_PAUSE_MS 50
@@ -34,6 +34,7 @@ struct node {
     bool damaged; /* the store could not be opened because it is damaged */
     store_t *store;
     recall_reply_t former; /* the members known to a store that was moved aside */
+    bool data_aside;       /* the files of such a store are still in the folder */
     uint64_t recovery_us;
     actor_t *actors[ROLES_MOST]; /* as roles_rows */
     atomic_uint accepting;       /* the number of listening sockets that are open */
@@ -54,7 +55,7 @@ static int s_take_folder (node_t *self, char *why)
     if (config->engine == ENGINE_MEMORY)
         return 0;
     self->lock = folder_lock (config->data, why);
-    if (self->lock < 0)
+    if (self->lock < 0 || renewal_resume (config, &self->log, why) != 0)
         return -1;
     return unclean_stop_begin (config->data, config->settings.durability, &self->unclean, why);
 }
@@ -79,67 +80,21 @@ static int s_open_store (node_t *self, char *why)
     return self->store ? 0 : -1;
 }
 
-/*  Whether the store is damaged and other nodes have its data, according to the configuration or
- *  the readable part of the store. */
-static bool s_replaceable (const node_t *self)
+static bool s_is_damaged (const node_t *self)
 {
-    const settings_t *settings = &self->config->settings;
-    bool others = false;
-    if (settings->n == 1 || !(self->damaged || (self->store && store_damaged (self->store))))
-        return false;
-    for (size_t i = 0; i < settings->seeds_count; i++)
-        others = others || strcmp (settings->seeds[i], settings->gossip) != 0;
-    return others || legacy_names (self->config->data, settings);
+    return self->damaged || (self->store && store_damaged (self->store));
 }
 
-/*  Logs advice if the disk has no room for a second copy of the data that was moved aside. */
-static void s_check_aside_space (node_t *self, const char *name)
-{
-    const char *folder = self->config->data;
-    uint64_t free_bytes = host_disk_free (folder), bytes = folder_aside_bytes (folder, false);
-    char text[LIMIT_SENTENCE_BYTES];
-    if (free_bytes >= bytes + LIMIT_DISK_RESERVE_BYTES)
-        return;
-    snprintf (text, sizeof text,
-              "the disk has %llu MB free, and may need %llu MB to fetch all data again: move the "
-              "folder %.200s/%s (%llu MB) to another disk, or this node will have to stop halfway",
-              (unsigned long long) (free_bytes >> 20),
-              (unsigned long long) ((bytes + LIMIT_DISK_RESERVE_BYTES) >> 20), folder, name,
-              (unsigned long long) (bytes >> 20));
-    log_write (&self->log, "main", LEVEL_ERROR, text);
-}
-
-/*  Moves the store aside. `why` has the cause. 0, or -1 with a new sentence in `why`. */
-static int s_set_aside (node_t *self, char *why)
+/*  Replaces the closed store. `why` has the cause. 0, or -1 with a new sentence in `why`. */
+static int s_replace_store (node_t *self, char *why)
 {
     const config_t *config = self->config;
-    char name[64] = "", cause[LIMIT_SENTENCE_BYTES];
     if (config->engine == ENGINE_MEMORY)
         return 0;
-    snprintf (cause, sizeof cause, "%s", why);
-    if (folder_asides (config->data) >= ASIDES_MOST) {
-        snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "the data folder was moved aside %d times, and again: %.600s; look at the disk, "
-                  "then delete the folders " FOLDER_ASIDE "* in %.200s and start again",
-                  ASIDES_MOST, cause, config->data);
+    int result = self->aside ? renewal_empty (config, &self->log, why)
+                             : renewal_salvage (config, &self->log, false, why);
+    if (result != 0)
         return -1;
-    }
-    if (legacy_leave (config->data, &config->settings) != 0 ||
-        bdb_aside (config->data, name, sizeof name) != 0) {
-        snprintf (
-            why, LIMIT_SENTENCE_BYTES,
-            "cannot move the files in %.200s aside: %s; do it by hand, and start again: %.500s",
-            config->data, strerror (errno), cause);
-        return -1;
-    }
-    char text[LIMIT_SENTENCE_BYTES];
-    snprintf (
-        text, sizeof text,
-        "what was in the data folder is in %.200s/%s now; this node begins anew with an empty "
-        "one, which the others fill; delete the old one once this node is ready: %.500s",
-        config->data, name, cause);
-    log_write (&self->log, "main", LEVEL_ERROR, text);
-    s_check_aside_space (self, name);
     return unclean_stop_begin (config->data, config->settings.durability, &self->unclean, why);
 }
 
@@ -180,6 +135,7 @@ static actor_t *s_start (node_t *self, const roles_row_t *row, char *why)
                   .public_key = bytes_view (curve ? curve->public_key : NULL,
                                             curve ? sizeof curve->public_key : 0),
                   .former = &self->former,
+                  .data_aside = self->data_aside,
                   .unclean = self->unclean},
         .folder = self->config->data,
         .listen = s_listen (self, LISTEN_MONITOR),
@@ -226,6 +182,7 @@ static int s_begin (node_t *self, char *why)
     self->failed = self->aside = self->damaged = false;
     codec_clear (&recall_reply_schema, &self->former);
     legacy_read (self->config->data, &self->former);
+    self->data_aside = folder_aside_bytes (self->config->data, false) > 0;
     if (security_begin (self->security, &self->prefix, why) == 0 && s_open_store (self, why) == 0 &&
         s_start_all (self, why) == 0)
         return 0;
@@ -248,7 +205,7 @@ node_t *node_new (const config_t *config, const char *version, char *why)
         good = self->security != NULL;
     }
     if (good && s_begin (self, why) != 0)
-        good = s_replaceable (self) && node_renew (self, why) == 0;
+        good = s_is_damaged (self) && node_renew (self, why) == 0;
     if (!good) {
         self->failed = true;
         node_destroy (&self, NULL);
@@ -283,7 +240,7 @@ node_state_t node_wait (node_t *self, int fd, int timeout_ms, char *why)
     zmq_poll (items, 2, timeout_ms);
     if (!s_failure (self, why))
         return NODE_RUNS;
-    return self->aside || s_replaceable (self) ? NODE_ASIDE : NODE_FAILED;
+    return self->aside || s_is_damaged (self) ? NODE_ASIDE : NODE_FAILED;
 }
 
 void node_log (const node_t *self, level_t level, const char *format, ...)
@@ -346,15 +303,43 @@ static void s_end (node_t *self, char *why)
 int node_renew (node_t *self, char *why)
 {
     s_end (self, NULL);
-    if (s_set_aside (self, why) != 0)
+    if (s_replace_store (self, why) != 0)
         return -1;
-    self->unclean = false; /* an empty store has no doubtful writes */
+    self->unclean = false; /* all slots of a new store are rebuilt */
     int result = s_begin (self, why);
     for (int ms = 0; result != 0 && !self->damaged && ms < PORTS_MS; ms += PORTS_PAUSE_MS) {
         s_end (self, NULL);
         zclock_sleep (PORTS_PAUSE_MS);
         result = s_begin (self, why);
     }
+    return result;
+}
+
+int node_salvage (const config_t *config, char *why)
+{
+    log_t log;
+    struct stat status;
+    log_init (&log, config->settings.name, config->level);
+    if (stat (config->data, &status) == 0 && status.st_uid != geteuid () && geteuid () == 0) {
+        snprintf (why, LIMIT_SENTENCE_BYTES,
+                  "the node could not use files that root writes; run this as the owner of %.512s",
+                  config->data);
+        return -1;
+    }
+    int lock = folder_lock (config->data, why);
+    if (lock < 0)
+        return -1;
+    int result = renewal_resume (config, &log, why);
+    if (result == 0 && !salvage_has_store (config->data)) {
+        snprintf (why, LIMIT_SENTENCE_BYTES, "node/data: %.512s holds no node's data",
+                  config->data);
+        result = -1;
+    }
+    if (result == 0) {
+        snprintf (why, LIMIT_SENTENCE_BYTES, "--salvage was given");
+        result = renewal_salvage (config, &log, true, why);
+    }
+    close (lock);
     return result;
 }
 

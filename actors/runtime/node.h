@@ -2,7 +2,7 @@
  *
  *  Nodes share nothing, so a process may run several. If a role halts, the whole node fails: the
  *  cluster copes better with a missing node than with half of one. If the store is damaged or an
- *  older copy, it is moved aside, and the other nodes fill an empty one.
+ *  older copy, the node replaces it and goes on (renewal.h).
  */
 #ifndef CARTWHEEL_NODE_H
 #define CARTWHEEL_NODE_H
@@ -12,7 +12,7 @@
 typedef struct node node_t;
 
 /*  Opens the store and starts all roles; the node serves when this returns. A damaged store is
- *  moved aside as below. `config` and `version` (of the program) stay the caller's and must outlive
+ *  replaced as below. `config` and `version` (of the program) stay the caller's and must outlive
  *  the node. After a failure the result is NULL, and nothing is left running. `why`
  *  (LIMIT_SENTENCE_BYTES) then says what is wrong and what to do. */
 node_t *node_new (const config_t *config, const char *version, char *why);
@@ -20,20 +20,21 @@ node_t *node_new (const config_t *config, const char *version, char *why);
 typedef enum {
     NODE_RUNS,
     NODE_FAILED, /* to be destroyed: it cannot go on */
-    NODE_ASIDE   /* to be renewed: its store is unusable, and other nodes have the data */
+    NODE_ASIDE   /* to be renewed: its store is damaged, or an older copy */
 } node_state_t;
 
 /*  Waits until a role halts, `fd` is readable (-1: none), or `timeout_ms` are over (-1: never).
- *  Unless the node runs, `why` has the reason. A damaged store gives NODE_ASIDE if cluster/n is
- *  over 1 and another node is known, from cluster/seeds or from the store. Otherwise it gives
- *  NODE_FAILED. */
+ *  Unless the node runs, `why` has the reason. */
 node_state_t node_wait (node_t *self, int fd, int timeout_ms, char *why);
 
-/*  To be called after NODE_ASIDE, with its `why`. Stops all roles, and moves the store's files into
- *  a subfolder of the data folder, which stays locked. Then starts with an empty store, like a
- *  wiped node. After 0 the node serves. After -1, `why` has a sentence, and the node must be
- *  destroyed. */
+/*  To be called after NODE_ASIDE, with its `why`. Stops all roles, replaces the store while the
+ *  data folder stays locked, and starts again. After 0 the node serves. After -1, `why` has a
+ *  sentence, and the node must be destroyed. */
 int node_renew (node_t *self, char *why);
+
+/*  Salvages the folder of a node that does not run, even if keys are lost that no other node has.
+ *  0, or -1 with a sentence in `why`. */
+int node_salvage (const config_t *config, char *why);
 
 /*  With CURVE: reads the folders of certificates again, and logs that. Connections stay. */
 void node_reload (node_t *self);

@@ -7,6 +7,8 @@
 
 #include "messages/limits.h"
 
+#define PATIENCE_US "86400000000" /* a day */
+
 #ifdef HAVE_SYSTEMD
 #include <systemd/sd-daemon.h>
 
@@ -54,4 +56,12 @@ void systemd_tell (const char *format, ...)
     vsnprintf (text, sizeof text, format, arguments);
     va_end (arguments);
     s_tell (text);
+}
+
+void systemd_set_patient (bool patient)
+{
+    if (patient)
+        systemd_tell ("EXTEND_TIMEOUT_USEC=" PATIENCE_US);
+    if (systemd_watches ())
+        systemd_tell ("WATCHDOG_USEC=%s", patient ? PATIENCE_US : getenv ("WATCHDOG_USEC"));
 }

@@ -16,4 +16,7 @@ bool systemd_watches (void);
 /*  Tells assignments like "READY=1", one a line. Any thread may call it. */
 void systemd_tell (const char *format, ...) __attribute__ ((format (printf, 1, 2)));
 
+/*  Keeps systemd from killing a node whose roles do not run for long; false ends that. */
+void systemd_set_patient (bool patient);
+
 #endif

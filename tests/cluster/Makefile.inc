@@ -53,6 +53,7 @@ cluster_tests = \
 	%D%/test_python.py \
 	%D%/test_quorum.py \
 	%D%/test_remove.py \
+	%D%/test_salvage.py \
 	%D%/test_script.py \
 	%D%/test_service.py \
 	%D%/test_setup.py \

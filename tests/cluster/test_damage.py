@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 """test_damage.py - what is stored is damaged: bytes flipped in pages and in the log, pages torn, emptied and misplaced,
-files cut short and files gone. A node by itself ends with a last line that says what to do and never answers wrongly or
-"not found"; one of three moves its store aside in the same process, is filled by the others, and then has everything.
+files cut short and files gone. A node by itself salvages its store, or ends with a last line that says what to do; it never
+answers wrongly or "not found". One of three salvages its store in the same process, and gets the rest from the others.
+test_salvage.py has damage on several nodes at once.
 
 Environment: ROUNDS: how many kinds of damage the three nodes go through (4; all there are at most); SEED.
 """
@@ -13,10 +14,12 @@ import time
 import harness
 from cluster import ClusterCase, ask, seeds_all
 from harness import FINE, Node, NoReply, wait_for
+from test_backup import archive
 
 ROUNDS = int(os.environ.get("ROUNDS", 4))
 PAGE = 4096
 KEYS = 1500
+PAGE_KEYS = 110  # in a leaf at most
 PARTITIONS = 16
 END_SECONDS = 20
 WHOLE_SECONDS = 90  # until a node that begins anew has everything again
@@ -55,12 +58,13 @@ def read(path, at, size):
 
 class Damage:
     """One kind: what it does to a data folder whose node is not running. `killed`: the node was killed before, so that
-    recovery needs the log."""
+    recovery needs the log. `costs`: the keys that it may cost at most."""
 
-    def __init__(self, name, do, killed=False):
+    def __init__(self, name, do, killed=False, costs=KEYS):
         self.name = name
         self.do = do
         self.killed = killed
+        self.costs = costs
 
 
 def some_page(folder, rng):
@@ -131,18 +135,18 @@ def remove_log(folder, rng):
 
 
 DAMAGES = [
-    Damage("a byte of a page", flip_page),
+    Damage("a byte of a page", flip_page, costs=PAGE_KEYS),
     Damage("a byte of the log", flip_log, killed=True),
     Damage("a database gone", remove("data.db")),
-    Damage("a torn page", tear_page),
+    Damage("a torn page", tear_page, costs=PAGE_KEYS),
     Damage("the log cut short", cut_log, killed=True),
-    Damage("an empty page", empty_page),
-    Damage("a misplaced page", misplace_page),
+    Damage("an empty page", empty_page, costs=PAGE_KEYS),
+    Damage("a misplaced page", misplace_page, costs=PAGE_KEYS),
     Damage("the data cut short", cut_data),
-    Damage("a byte of the first page", flip_head),
-    Damage("the members gone", remove("members.db")),
-    Damage("the slots gone", remove("slots.db")),
-    Damage("the members emptied", empty("members.db")),
+    Damage("a byte of the first page", flip_head, costs=0),
+    Damage("the members gone", remove("members.db"), costs=0),
+    Damage("the slots gone", remove("slots.db"), costs=0),
+    Damage("the members emptied", empty("members.db"), costs=0),
     Damage("the log gone", remove_log, killed=True),
 ]
 
@@ -165,6 +169,9 @@ class Damaged(ClusterCase):
                 reply = harness.check_reply(client.receive())
                 self.assertEqual(reply["status"], "ok", reply)
 
+    def asides(self, node):
+        return len(glob.glob(os.path.join(node.data, "aside-*")))
+
     def damage(self, node, damage):
         """Stops or kills the node, and damages its folder."""
         if damage.killed:
@@ -177,46 +184,71 @@ class Damaged(ClusterCase):
 class Alone(Damaged):
     """A single node has nobody to be filled by."""
 
-    def read_until_end(self, node, what):
-        """Reads everything until the node ends. All that it says meanwhile must be right."""
+    def read_all(self, node, what, lost=("internal",)):
+        """The number of keys that are whole, or None if the node ends. The others must have one of these statuses."""
         limit = time.monotonic() + END_SECONDS
         client = self.client_of(node)
-        number = 0
-        while node.alive():
-            self.assertLess(time.monotonic(), limit, "%s was not noticed\n%s" % (what, node.story()))
+        number = whole = 0
+        while number < KEYS:
+            self.assertLess(time.monotonic(), limit, "%s: no answer\n%s" % (what, node.story()))
+            if not node.alive():
+                return None
             try:
-                reply = client.request({"op": "get", "key": key_of(number % KEYS)}, timeout=0.5)
+                reply = client.request({"op": "get", "key": key_of(number)}, timeout=0.5)
             except NoReply:
                 continue
-            if reply["status"] in FINE:
-                self.assertEqual(reply["values"], [value_of(number % KEYS)],
-                                 "%s: key %d, SEED=%d\n%s" % (what, number % KEYS, self.seed, node.story()))
-            else:
-                self.assertIn(reply["status"], ("unavailable", "timeout", "internal"), what)
+            if reply["status"] == "ok":
+                self.assertEqual(reply["values"], [value_of(number)], "%s: key %d, SEED=%d" % (what, number, self.seed))
+                whole += 1
+            elif reply["status"] not in lost:
+                self.assertIn(reply["status"], ("unavailable", "timeout"), "%s: key %d, SEED=%d" % (what, number, self.seed))
+                continue
             number += 1
+        return whole
 
     def check_last_line(self, node, what):
-        self.assertEqual(node.process.returncode, 1, what)
+        self.assertEqual(node.wait_end(), 1, what)
         last = node.errors().splitlines()[-1]
         self.assertRegex(last, "^cartwheeld: ")
-        self.assertIn(node.data, last, what)
-        self.assertIn("is damaged", last, what)
-        self.assertIn("restore it from a backup", last, what)
-        self.assertEqual(glob.glob(os.path.join(node.data, "aside-*")), [], what)
+        for words in node.data, "is damaged", "`cartwheeld --salvage`", "restore it from a backup":
+            self.assertIn(words, last, what)
+        self.assertEqual(self.asides(node), 0, what)
+
+    def wait_noticed(self, node, what):
+        """Reads until the node has salvaged its store or has ended. All that it says meanwhile must be right."""
+        wait_for(lambda: self.read_all(node, what) is None or self.asides(node), "%s to be noticed" % what, END_SECONDS)
+
+    def check_outcome(self, node, what, costs):
+        """The node serves the other keys by itself, or after the operator has accepted the loss. So does an export."""
+        if self.asides(node):
+            whole = self.read_all(node, what)
+        else:
+            self.check_last_line(node, what)
+            node.launch()  # what is damaged stays damaged
+            self.wait_noticed(node, what)
+            self.check_last_line(node, what)
+            path = os.path.join(node.folder, "export")
+            status, _, said = harness.run("--export", path, "--config", node.config)
+            self.assertEqual(status, 3, said)
+            self.assertRegex(said, "is damaged: .*lost")
+            status, _, said = harness.run("--salvage", "--config", node.config)
+            self.assertEqual(status, 0, said)
+            node.start()
+            whole = self.read_all(node, what, lost=("internal", "not_found"))
+            self.assertEqual(len(archive(path + ".part")), whole, what)
+        self.assertGreaterEqual(whole, KEYS - costs, "%s, SEED=%d" % (what, self.seed))
+        self.assertEqual(node.client.op("put", key=b"later", value=b"x")["status"], "ok")
 
     def through(self, damage, seed=None):
         with Node(settings=KEPT_OPEN, partitions=PARTITIONS, start=False) as node:
             if seed:
                 node.settings["cluster/seeds"] = "%s %s" % (node.gossip, seed)
             node.start()
-            self.fill(node.client, range(KEYS), at_once=1 if damage.killed else 50)
+            self.fill(node.client, range(KEYS), at_once=10 if damage.killed else 50)
             self.damage(node, damage)
             node.launch()
-            self.read_until_end(node, damage.name)
-            self.check_last_line(node, damage.name)
-            node.launch()  # what is damaged stays damaged
-            self.read_until_end(node, damage.name)
-            self.check_last_line(node, damage.name)
+            self.wait_noticed(node, damage.name)
+            self.check_outcome(node, damage.name, damage.costs)
 
     def test_each(self):
         for damage in DAMAGES:
@@ -225,7 +257,7 @@ class Alone(Damaged):
 
     def test_seeds_alone_are_no_replicas(self):
         """With n = 1 nobody has what is lost, whoever else there may be."""
-        self.through(DAMAGES[0], seed=harness.free_endpoints(1)[0])
+        self.through(DAMAGES[2], seed=harness.free_endpoints(1)[0])
 
     def test_while_it_runs(self):
         with Node(settings=KEPT_OPEN, partitions=PARTITIONS) as node:
@@ -233,8 +265,8 @@ class Alone(Damaged):
             node.restart()
             for at in range(0, os.path.getsize(data(node.data)) - PAGE, PAGE):
                 change(data(node.data), at + PAGE // 2, lambda byte: byte ^ 1)
-            self.read_until_end(node, "pages damaged under a node that runs")
-            self.check_last_line(node, "pages damaged under a node that runs")
+            self.wait_noticed(node, "pages damaged under a node that runs")
+            self.check_outcome(node, "pages damaged under a node that runs", KEYS)
 
     def test_what_is_not_damage(self):
         """A note that cannot be believed is none, and folders that were set aside are not looked at."""
@@ -249,7 +281,7 @@ class Alone(Damaged):
 
 
 class Three(Damaged):
-    """The others fill a node whose store was set aside."""
+    """The others supply what a node has lost."""
 
     def wait_whole(self, cluster, what, seconds=WHOLE_SECONDS):
         try:
@@ -272,11 +304,8 @@ class Three(Damaged):
             node.launch()
         self.wait_whole(cluster, what)
 
-    def asides(self, node):
-        return len(glob.glob(os.path.join(node.data, "aside-*")))
-
     def clear_asides(self, node):
-        """As the operator is told to; a fifth one would be refused."""
+        """A fifth one would be refused."""
         for folder in glob.glob(os.path.join(node.data, "aside-*")):
             for name in os.listdir(folder):
                 os.unlink(os.path.join(folder, name))

@@ -79,7 +79,7 @@ class Alone(harness.Case):
 
     def check_export(self, status, said, path):
         """The other keys are in a file beside the one that was asked for, which is as it was."""
-        self.assertNotEqual(status, 0, said)
+        self.assertEqual(status, REFUSED, said)
         self.assertIn(".part", said)
         self.assertRegex(said, r"\bb\b.* damaged")
         with open(path, "rb") as file:

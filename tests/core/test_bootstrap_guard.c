@@ -167,7 +167,7 @@ Test (bootstrap_guard, a_folder_that_was_moved_aside_leaves_its_cluster)
         }
 }
 
-Test (bootstrap_guard, nodes_that_all_begin_anew_found_one_cluster)
+Test (bootstrap_guard, nodes_whose_old_data_was_taken_away_found_one_cluster)
 {
     for (size_t missing = 0; missing < 2; missing++) {
         mesh_t mesh;
@@ -184,6 +184,27 @@ Test (bootstrap_guard, nodes_that_all_begin_anew_found_one_cluster)
             mesh_start (&mesh, i);
         cr_assert (mesh_settle (&mesh, 0, 3, 30 * SECOND), "%s", mesh.nodes[0].log);
         cr_assert_neq (mesh_ring (&mesh, 0)->charter.cluster, cluster);
+        mesh_close (&mesh);
+    }
+}
+
+Test (bootstrap_guard, no_cluster_is_founded_over_data_that_was_set_aside)
+{
+    /* The founder has lost its whole folder, or has set it aside too. */
+    for (size_t first = 0; first < 3; first++) {
+        mesh_t mesh;
+        s_open (&mesh, 3);
+        for (size_t i = 0; i < 3; i++) {
+            s_set_aside (&mesh, i);
+            mesh.nodes[i].asides = i >= first;
+        }
+        for (size_t i = 0; i < 3; i++)
+            mesh_start (&mesh, i);
+        mesh_run (&mesh, 60 * SECOND);
+        for (size_t i = 0; i < 3; i++)
+            cr_assert_null (mesh_ring (&mesh, i), "%s", mesh.nodes[i].log);
+        cr_assert_not_null (strstr (mesh.nodes[2].log, "`cartwheeld --export"), "%s",
+                            mesh.nodes[2].log);
         mesh_close (&mesh);
     }
 }

@@ -121,14 +121,19 @@ static void s_make (rig_t *rig, uint64_t seed, bool killed)
     cr_assert_eq (store_put (store, STORE_MEMBERS, bytes_text ("charter"), bytes_text ("row")),
                   STORE_OK);
     uint64_t checkpoint = STEPS / 2 + rng_below (&rig->rng, STEPS / 2 - 100);
+    uint64_t compaction = rng_below (&rig->rng, 3 * STEPS); /* in one history of three */
+    store_compaction_t job = {.database = STORE_DATA};
     for (unsigned step = 0; step < STEPS; step++) {
         bool done;
         s_change (rig, store, rig->keys);
-        if (step % 8 == 7 || step + 1 == STEPS)
+        if (step % 8 == 7)
             cr_assert_eq (store_commit (store), STORE_OK);
+        if (step >= compaction && !job.ended)
+            cr_assert_eq (store_compact (store, &job), STORE_OK);
         if (step == checkpoint)
             cr_assert_eq (store_checkpoint (store, true, &done), STORE_OK);
     }
+    cr_assert_eq (store_commit (store), STORE_OK);
     model_key_t open[KEYS];
     memcpy (open, rig->keys, sizeof open);
     for (unsigned step = 0; step < 20 && killed; step++)

@@ -1,8 +1,7 @@
 /*  mesh.h - for tests of gossip: several nodes in one process, each with the real gossip role and a
- *  toy replica. Frames take a millisecond, and links can be cut in either direction.
- *
- *  Each frame is encoded and decoded. As in the transport, a frame reaches a node by its id only if
- *  the sender's newest ring has that node. The toy replica keeps rows across restarts.
+ *  toy replica, which keeps rows across restarts. Frames are encoded and decoded, and take a
+ *  millisecond. Links can be cut in either direction. As in the transport, a frame reaches a node
+ *  by its id only if the sender's newest ring has that node.
  */
 #ifndef CARTWHEEL_TEST_MESH_H
 #define CARTWHEEL_TEST_MESH_H
@@ -425,6 +424,7 @@ static inline void mesh_start (mesh_t *self, size_t index)
                      .nonce = ++self->nonces,
                      .version = "test",
                      .former = &node->former,
+                     .data_aside = node->asides > 0,
                      .unclean = node->unclean};
     rng_seed (&setup.rng, 1000 + self->nonces);
     memset (&node->drive, 0, sizeof node->drive);

@@ -48,15 +48,12 @@ Test (legacy, the_next_folder_knows_the_members)
     folder_make (folder);
     settings_t settings = s_settings ();
     recall_reply_t former;
-    cr_assert_not (legacy_names (folder, &settings), "there is nothing");
     legacy_read (folder, &former);
     cr_assert_eq (former.charter.cluster, 0);
     for (int round = 0; round < 2; round++) {
         s_fill (folder);
-        cr_assert (legacy_names (folder, &settings));
         cr_assert_eq (legacy_leave (folder, &settings), 0);
         cr_assert_eq (bdb_aside (folder, name, sizeof name), 0);
-        cr_assert_not (legacy_names (folder, &settings), "the store is elsewhere");
         legacy_read (folder, &former);
         cr_assert_eq (former.charter.cluster, 7);
         cr_assert_eq (former.members.count, 2);
@@ -75,7 +72,6 @@ Test (legacy, that_there_was_a_cluster_is_known_at_least)
     s_fill (folder);
     snprintf (path, sizeof path, "%s/members.db", folder);
     cr_assert_eq (truncate (path, 100), 0);
-    cr_assert_not (legacy_names (folder, &settings));
     cr_assert_eq (legacy_leave (folder, &settings), 0);
     legacy_read (folder, &former);
     cr_assert_neq (former.charter.cluster, 0);

@@ -237,7 +237,7 @@ static void s_damage (const rig_t *rig)
     cr_assert_eq (unlink (path), 0);
 }
 
-Test (node, a_damaged_store_ends_a_node_that_nobody_can_fill)
+Test (node, a_store_without_its_members_ends_a_node_that_nobody_can_fill)
 {
     rig_t rig;
     s_prepare (&rig, ENGINE_BDB);

@@ -1,5 +1,5 @@
-/*  salvage.c - see salvage.h. */
-#include "salvage.h"
+/*  folder_export.c - see folder_export.h. */
+#include "folder_export.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -12,9 +12,9 @@
 #include "core/object.h"
 #include "messages/memory.h"
 #include "atomic_file.h"
-#include "store/control_file.h"
 #include "store/overlay.h"
 #include "store/record.h"
+#include "store/salvage.h"
 
 #define PAGE_KEYS 256u /* keys read at once: a store accepts no other call during a scan */
 
@@ -27,13 +27,14 @@ typedef struct {
 
 typedef struct {
     store_t *store;
+    salvage_report_t report;
     archive_t archive;
     bytes_t page[PAGE_KEYS]; /* keys of the database; owned */
     size_t count;
     bool damaged;      /* a record of the current key is unreadable */
     uint64_t missing;  /* number of such keys */
     const char *wrong; /* the error that ended the export, unless it is the store's */
-} salvage_t;
+} export_t;
 
 /* ---- a key's state ---- */
 
@@ -50,7 +51,7 @@ static bool s_is_whole (bytes_t state)
 
 /*  Reads a record's state into `state`, which the caller owns. It is empty if the record is absent
  *  or unreadable. `found` receives whether the record exists. */
-static int s_read (salvage_t *self, store_database_t database, bytes_t key, bytes_t *state,
+static int s_read (export_t *self, store_database_t database, bytes_t key, bytes_t *state,
                    bool *found)
 {
     bytes_t value;
@@ -68,7 +69,7 @@ static int s_read (salvage_t *self, store_database_t database, bytes_t key, byte
 }
 
 /*  Merges `other` into `state`, both owned. */
-static int s_merge (salvage_t *self, bytes_t *state, bytes_t other)
+static int s_merge (export_t *self, bytes_t *state, bytes_t other)
 {
     object_t one, two, both;
     if (state->size == 0 || other.size == 0) {
@@ -97,8 +98,7 @@ static int s_merge (salvage_t *self, bytes_t *state, bytes_t other)
 
 /*  Merges all records of a key into `state`, which the caller owns. `own` receives whether the key
  *  has a record other than hints, and `slot` the slot of its first hint. */
-static int s_gather (salvage_t *self, const place_t *place, bytes_t *state, bool *own,
-                     uint8_t *slot)
+static int s_gather (export_t *self, const place_t *place, bytes_t *state, bool *own, uint8_t *slot)
 {
     uint8_t data[RECORD_HINT_KEY_BYTES];
     self->damaged = false;
@@ -121,7 +121,7 @@ static int s_gather (salvage_t *self, const place_t *place, bytes_t *state, bool
 }
 
 /*  Writes a key, even a deleted one: another node's folder may hold an older value. */
-static int s_write (salvage_t *self, bytes_t key, bytes_t state)
+static int s_write (export_t *self, bytes_t key, bytes_t state)
 {
     object_t object;
     if (state.size == 0)
@@ -141,7 +141,7 @@ static int s_write (salvage_t *self, bytes_t key, bytes_t state)
 
 static bool s_visit (void *argument, bytes_t key, bytes_t value)
 {
-    salvage_t *self = argument;
+    export_t *self = argument;
     (void) value;
     self->page[self->count++] = bytes_copy (key.data, key.size);
     return self->count < PAGE_KEYS;
@@ -174,7 +174,7 @@ static void s_name (const place_t *place, bool some)
 }
 
 /*  A key that has only hints is written at its first hint. */
-static int s_key (salvage_t *self, store_database_t database, bytes_t key)
+static int s_key (export_t *self, store_database_t database, bytes_t key)
 {
     place_t place;
     uint8_t slot, first;
@@ -195,7 +195,7 @@ static int s_key (salvage_t *self, store_database_t database, bytes_t key)
     return result;
 }
 
-static int s_database (salvage_t *self, store_database_t database)
+static int s_database (export_t *self, store_database_t database)
 {
     bytes_t first = {0};
     const bytes_t none = {0};
@@ -221,22 +221,20 @@ static int s_database (salvage_t *self, store_database_t database)
 
 /* ---- the folder and the file ---- */
 
-static store_t *s_open (const config_t *config, overlay_t *overlay, char *sentence)
+static store_t *s_open (export_t *self, const config_t *config, overlay_t *overlay, char *sentence)
 {
-    if (config->engine == ENGINE_MEMORY ||
-        !control_file_exists (config->data)) { /* an empty folder would become an empty store */
+    if (config->engine == ENGINE_MEMORY || !salvage_has_store (config->data)) {
         snprintf (sentence, LIMIT_SENTENCE_BYTES, "node/data: %.512s holds no node's data",
                   config->data);
         return NULL;
     }
     if (overlay_open (overlay, config->data, sentence) != 0)
         return NULL;
-    store_options_t options = {
-        .folder = overlay->shadow, .cache_bytes = config->cache_bytes, .overlay = true};
-    return bdb_open (&options, sentence);
+    return salvage_open (overlay->shadow, config->settings.partitions, config->cache_bytes,
+                         &self->report, sentence);
 }
 
-static int s_export (salvage_t *self, const config_t *config, FILE *file, char *sentence)
+static int s_export (export_t *self, const config_t *config, FILE *file, char *sentence)
 {
     int result = archive_create (&self->archive, file, bytes_text (config->settings.cluster),
                                  bytes_text (config->settings.name));
@@ -247,50 +245,70 @@ static int s_export (salvage_t *self, const config_t *config, FILE *file, char *
     if (result == 0)
         result = archive_finish (&self->archive);
     const char *error = store_error (self->store);
-    if (result == 0)
-        snprintf (sentence, LIMIT_SENTENCE_BYTES, "exported %" PRIu64 " key%s%s",
-                  self->archive.keys, self->archive.keys == 1 ? "" : "s",
-                  self->missing > 0 ? ", but not those that are damaged" : "");
-    else
+    if (result != 0)
         snprintf (sentence, LIMIT_SENTENCE_BYTES, "the export is not made: %s",
                   *error        ? error
                   : self->wrong ? self->wrong
                                 : strerror (errno));
-    archive_clear (&self->archive);
     return result;
 }
 
-int salvage (const config_t *config, const char *path, char *sentence)
+/*  Reports the damage that names no key. Returns whether there is any. */
+static bool s_tell_damage (const export_t *self, const char *folder)
 {
-    salvage_t *self = memory_new (1, sizeof *self);
+    buffer_t text;
+    buffer_init (&text, SIZE_MAX);
+    salvage_describe (&self->report, &text);
+    bool damaged = text.size > 0;
+    if (damaged)
+        fprintf (stderr, "cartwheeld: %s is damaged: %.*s\n", folder, (int) text.size,
+                 (const char *) text.data);
+    buffer_clear (&text);
+    return damaged;
+}
+
+/*  Gives the file its name. An existing FILE stays if the folder is damaged: it may have the keys
+ *  that are missing here. */
+static folder_export_t s_finish (const export_t *self, atomic_file_t *output, const char *path,
+                                 bool whole, char *sentence)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    bool beside = output->path != NULL;
+    if (atomic_file_commit (output, whole ? "" : ".part", false, why) != 0) {
+        memcpy (sentence, why, sizeof why);
+        return FOLDER_EXPORT_FAILED;
+    }
+    bool all = self->missing == 0 && !salvage_lost_keys (&self->report);
+    int said = snprintf (sentence, LIMIT_SENTENCE_BYTES, "exported %" PRIu64 " key%s%s",
+                         self->archive.keys, self->archive.keys == 1 ? "" : "s",
+                         whole ? ""
+                         : all ? ", and none is missing"
+                               : ", but not those that are damaged");
+    if (!whole && beside)
+        snprintf (sentence + said, LIMIT_SENTENCE_BYTES - (size_t) said,
+                  ": they are in %.512s.part, which `cartwheel import` takes", path);
+    return whole ? FOLDER_EXPORT_WHOLE : FOLDER_EXPORT_DAMAGED;
+}
+
+folder_export_t folder_export (const config_t *config, const char *path, char *sentence)
+{
+    export_t *self = memory_new (1, sizeof *self);
     atomic_file_t output = {0};
     overlay_t overlay = {.lock = -1, .held = -1};
-    int result = -1;
+    folder_export_t result = FOLDER_EXPORT_FAILED;
     if (strcmp (path, "-") == 0 && isatty (STDOUT_FILENO))
         snprintf (sentence, LIMIT_SENTENCE_BYTES,
                   "an export is no text for a terminal; name a file, or send it on with | or >");
-    else {
-        self->store = s_open (config, &overlay, sentence);
-        if (self->store && atomic_file_open (&output, path, ATOMIC_FILE_SECRET, sentence) == 0)
-            result = s_export (self, config, output.file, sentence);
+    else
+        self->store = s_open (self, config, &overlay, sentence);
+    if (self->store && atomic_file_open (&output, path, ATOMIC_FILE_SECRET, sentence) == 0 &&
+        s_export (self, config, output.file, sentence) == 0) {
+        bool damaged = s_tell_damage (self, config->data) || self->missing > 0;
+        result = s_finish (self, &output, path, !damaged, sentence);
     }
-    bool whole = self->missing == 0, beside = output.path != NULL;
-    if (result == 0) {
-        char why[LIMIT_SENTENCE_BYTES];
-        result = atomic_file_commit (&output, whole ? "" : ".part", false, why);
-        if (result != 0)
-            memcpy (sentence, why, sizeof why);
-        else if (!whole) {
-            size_t said = strlen (sentence);
-            if (beside)
-                snprintf (sentence + said, LIMIT_SENTENCE_BYTES - said,
-                          ": they are in %.512s.part, which `cartwheel import` takes", path);
-            result = -1;
-        }
-    }
+    archive_clear (&self->archive);
     atomic_file_discard (&output);
     store_destroy (&self->store);
-    overlay_explain (&overlay, sentence);
     overlay_close (&overlay);
     free (self);
     return result;

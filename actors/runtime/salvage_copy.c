@@ -1,0 +1,123 @@
+/*  salvage_copy.c - see salvage_copy.h. */
+#include "salvage_copy.h"
+
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+
+#include "actors/replica/metadata_store.h"
+#include "host.h"
+#include "store/record.h"
+
+#define BATCH_BYTES (1u << 20)
+#define PROGRESS_US 10000000u
+
+typedef struct {
+    salvage_copy_t *copy;
+    store_t *to;
+    store_database_t database;
+    rng_t rng;
+    buffer_t marked;    /* a damaged record */
+    uint64_t committed; /* store_written at the last commit */
+    uint64_t told_us;
+    const char *wrong; /* the error that ended the copy, unless it is a store's */
+} writer_t;
+
+static bool s_stop_is_pending (void)
+{
+    sigset_t pending;
+    return sigpending (&pending) == 0 &&
+           (sigismember (&pending, SIGTERM) || sigismember (&pending, SIGINT));
+}
+
+static void s_tell_progress (writer_t *self)
+{
+    char text[LIMIT_SENTENCE_BYTES];
+    if (host_now_us () - self->told_us < PROGRESS_US)
+        return;
+    self->told_us = host_now_us ();
+    snprintf (text, sizeof text, "the salvage has copied %" PRIu64 " records, %" PRIu64 " MB",
+              self->copy->whole, self->committed >> 20);
+    log_write (self->copy->log, "main", LEVEL_NOTICE, text);
+}
+
+/*  `last`: all is on disk afterwards. */
+static bool s_commit (writer_t *self, bool last)
+{
+    bool done;
+    self->committed = store_written (self->to);
+    if (s_stop_is_pending ())
+        self->wrong = "a signal stopped it";
+    s_tell_progress (self);
+    return !self->wrong && store_commit (self->to) == STORE_OK &&
+           store_checkpoint (self->to, last, &done) == STORE_OK;
+}
+
+/*  Checks a record or hint, and marks it if it is damaged. False if it cannot be placed. */
+static bool s_check (writer_t *self, bytes_t key, bytes_t *value)
+{
+    stored_t record;
+    if (!record_key_valid (key, self->database == STORE_HINTS,
+                           self->copy->config->settings.partitions)) {
+        self->wrong = "its keys do not fit cluster/partitions";
+        return false;
+    }
+    if (record_decode (*value, &record, NULL) == 0) {
+        self->copy->whole++;
+        return true;
+    }
+    self->copy->damaged++;
+    record = (stored_t){.live = 1, .hash = rng_next (&self->rng), .object = *value};
+    record.object.size = value->size < LIMIT_VALUE_BYTES ? value->size : LIMIT_VALUE_BYTES;
+    buffer_trim (&self->marked);
+    record_encode (&record, &self->marked);
+    self->marked.data[RECORD_HEADER_BYTES - 1] ^= 1; /* of its checksum */
+    *value = buffer_view (&self->marked);
+    return true;
+}
+
+static bool s_visit (void *argument, bytes_t key, bytes_t value)
+{
+    writer_t *self = argument;
+    bool record = self->database == STORE_DATA || self->database == STORE_HINTS;
+    if ((record && !s_check (self, key, &value)) ||
+        store_put (self->to, self->database, key, value) != STORE_OK)
+        return false;
+    return store_written (self->to) - self->committed < BATCH_BYTES || s_commit (self, false);
+}
+
+static bool s_copy (writer_t *self, store_database_t database)
+{
+    const bytes_t all = {0};
+    self->database = database;
+    return store_scan (self->copy->from, database, all, all, 0, s_visit, self) == STORE_OK &&
+           !self->wrong && !*store_error (self->to);
+}
+
+int salvage_copy (salvage_copy_t *self, const char *folder, char *why)
+{
+    store_options_t options = {.folder = folder,
+                               .durability = DURABILITY_NONE,
+                               .cache_bytes = self->config->cache_bytes,
+                               .page_bytes = self->config->page_bytes,
+                               .locked = true};
+    writer_t writer = {.copy = self, .to = bdb_open (&options, why), .told_us = host_now_us ()};
+    if (!writer.to)
+        return -1;
+    store_hurry (writer.to);
+    writer.rng = host_rng ();
+    buffer_init (&writer.marked, SIZE_MAX);
+    bool done = !self->records || (s_copy (&writer, STORE_DATA) && s_copy (&writer, STORE_HINTS));
+    if (done && self->rows)
+        done = s_copy (&writer, STORE_SLOTS) && s_copy (&writer, STORE_MEMBERS) &&
+               metadata_store_salvaged (writer.to) == STORE_OK;
+    done = done && s_commit (&writer, true);
+    if (!done)
+        snprintf (why, LIMIT_SENTENCE_BYTES, "%s",
+                  writer.wrong               ? writer.wrong
+                  : *store_error (writer.to) ? store_error (writer.to)
+                                             : store_error (self->from));
+    buffer_clear (&writer.marked);
+    store_destroy (&writer.to);
+    return done ? 0 : -1;
+}

@@ -1,0 +1,28 @@
+/*  salvage_copy.h - writes all that is whole in a damaged store (store/salvage.h) into a new one.
+ *
+ *  A damaged record is copied behind a header with a random hash and a wrong checksum. Its hash
+ *  tree then differs from those of the other owners, so the rebuild finds it
+ *  (actors/replica/damage.h). If no node has the key, a get fails, and does not answer `not_found`.
+ */
+#ifndef CARTWHEEL_SALVAGE_COPY_H
+#define CARTWHEEL_SALVAGE_COPY_H
+
+#include "config.h"
+#include "log.h"
+#include "store/store.h"
+
+typedef struct {
+    const config_t *config;
+    const log_t *log; /* for the progress */
+    store_t *from;
+    bool rows;        /* copy the rows of members and slots */
+    bool records;     /* copy records and hints */
+    uint64_t whole;   /* out: records and hints */
+    uint64_t damaged; /* out: likewise */
+} salvage_copy_t;
+
+/*  Makes the new store in `folder`, which is empty, and closes it. Gives up if SIGTERM or SIGINT is
+ *  pending. Returns 0, or -1 with the cause in `why` (LIMIT_SENTENCE_BYTES). */
+int salvage_copy (salvage_copy_t *self, const char *folder, char *why);
+
+#endif
