@@ -23,6 +23,7 @@
 
 #include "bytes.h"
 #include "catalogue_client.h"
+#include "catalogue_helpers.h"
 #include "catalogue_probe.h"
 #include "catalogue_slots.h"
 #include "catalogue_versions.h"
@@ -328,33 +329,6 @@
     F (U64, request, 0, UINT64_MAX)     \
     F (U8, status, 0, STATUS_COUNT - 1) \
     F (TEXT, message, 0, LIMIT_SENTENCE_BYTES)
-
-#define FIELDS_errand(F, L, R) /* coordinator -> a helper here: a delegated op */   \
-    F (U64, request, 0, UINT64_MAX)                                                 \
-    F (U8, op, 0, UINT8_MAX)    /* op_t: events (monitor), backup (checkpointer) */ \
-    F (U64, since, 0, UINT64_MAX) /* events: ms since 1970 */                       \
-    F (U32, limit, 0, LIMIT_KEYS_COUNT)                                             \
-    F (TEXT, folder, 0, LIMIT_PATH_BYTES) /* backup */                              \
-    F (U64, deadline_us, 0, UINT64_MAX)   /* the client's, on this machine's steady clock */ \
-    F (BOOL, watch, 0, 1)                 /* compact (replica): none is begun */
-
-#define FIELDS_errand_reply(F, L, R)    \
-    F (U64, request, 0, UINT64_MAX)     \
-    F (U8, status, 0, STATUS_COUNT - 1) \
-    F (TEXT, message, 0, LIMIT_SENTENCE_BYTES) \
-    F (BIN, events, 0, LIMIT_TIMELINE_BYTES) /* an encoded array */ \
-    F (U64, bytes, 0, UINT64_MAX)            /* of the backup, or of the compacted files */ \
-    F (U64, before, 0, UINT64_MAX)           /* of those, before the compaction */ \
-    F (U8, percent, 0, 100)                  /* of it that is done */
-
-#define FIELDS_host(F, L, R)          /* monitor -> coordinator, replica: machine measurements */ \
-    F (U64, rss, 0, UINT64_MAX)       /* bytes */                                                 \
-    F (U64, disk, 0, UINT64_MAX)      /* bytes that the data folder takes */                      \
-    F (U64, disk_free, 0, UINT64_MAX) /* bytes left on its file system */                         \
-    F (U64, aside, 0, UINT64_MAX)     /* bytes of the data folder that were moved aside */
-
-#define FIELDS_tidy(F, L, R) /* replica -> monitor: delete the files moved aside */ \
-    F (U64, bytes, 0, UINT64_MAX)
 
 #define FIELDS_badge(F, L, R) F (TEXT, key, 40, 40) /* a public key, in Z85 */
 
