@@ -60,9 +60,13 @@ class Full(ClusterCase):
         return cluster
 
     def fill(self, cluster):
-        """Makes each disk just too full for writes."""
+        """Makes each disk just too full for writes, and with no old log file that a checkpoint would free."""
         for node, disk in zip(cluster.nodes, self.disks):
-            wait_for(lambda: disk.leave(RESERVE - 2 * MB) or ask(node, seconds=20, op="stats")["disk_full"], "a full disk")
+            def is_full():
+                logs = [name for name in os.listdir(node.data) if name.startswith("log.")]
+                disk.leave(RESERVE - 2 * MB)
+                return len(logs) == 1 and ask(node, seconds=20, op="stats")["disk_full"]
+            wait_for(is_full, "a full disk", 30)
 
     def delete_old(self, cluster):
         ran = Ran("--node", cluster[0].client_endpoint, "delete", "--prefix", "old/", "--yes")
