@@ -25,8 +25,9 @@ typedef struct {
 static const char s_restore[] =
     "`cartwheeld --export` saves its whole keys, or restore it from a backup";
 static const char s_look[] =
-    "look at the disk; keep the folder, whose whole keys `cartwheeld --export` saves, and restore "
-    "the folder from a backup, or start with an empty one, which the other nodes fill again";
+    "look at the disk; if only some blocks are bad, `cartwheeld --salvage` keeps the other keys; "
+    "otherwise restore the folder from a backup, or move it away and start with an empty one, "
+    "which the other nodes fill again";
 static const char s_page[] = "is damaged: a page is not as it was written";
 static const char s_log[] = "is damaged: its log is not as it was written";
 static const char s_space[] = "free some and start again: what was acknowledged is kept";

@@ -209,7 +209,7 @@ static void s_describe (salvage_work_t *self)
     buffer_init (&text, SIZE_MAX);
     salvage_describe (&self->report, &text);
     if (text.size == 0)
-        buffer_print (&text, "no key is on a damaged page");
+        buffer_print (&text, "the names of all keys are known");
     snprintf (self->found, sizeof self->found, "%.*s", (int) text.size, (const char *) text.data);
     buffer_clear (&text);
 }

@@ -15,6 +15,7 @@ import zmq
 
 import harness
 from harness import FINE, Node, NoReply, pack, unpack
+from test_backup import archive
 
 LIBRARY = os.environ.get("FAILDISK_LIB")
 BEFORE = 300  # puts that are answered before the disk fails
@@ -117,6 +118,41 @@ class FailDisk(harness.Case):
     def test_a_member_does_not_begin_anew(self):
         """Others could fill it; but what is on the disk is not known to be damaged."""
         self.through("fdatasync fsync", errno.EIO, "failed to read or write", **{"cluster/n": 3})
+
+    def with_bad_sector(self, name):
+        """A stopped node, with a file of which the sector with one value cannot be read."""
+        node = self.new_node(durability="periodic").start()
+        for number in range(BEFORE):
+            self.assertEqual(node.client.op("put", key=b"%d" % number, value=value_of(number))["status"], "ok")
+        node.stop()
+        path = os.path.join(node.data, name)
+        with open(path, "rb") as file:
+            sector = file.read().index(b"." * 900, 40 * 4096)
+        node.environment.update(CARTWHEEL_FAILDISK_FOLDER=path, CARTWHEEL_FAILDISK_OFFSET=str(sector))
+        self.break_disk("read pread", errno.EIO)
+        return node
+
+    def run_on(self, node, *arguments):
+        with open(node.log, "ab") as log:
+            self.assertEqual(harness.launch([*arguments, "--config", node.config], log, node.environment).wait(), 0, node.story())
+
+    def test_a_bad_sector_in_the_data(self):
+        """The command of the last line saves the other keys."""
+        node = self.with_bad_sector("data.db")
+        node.launch()
+        self.check_end(node, "`cartwheeld --salvage`")
+        self.run_on(node, "--salvage")
+        os.unlink(self.order)
+        node.start()
+        statuses = [node.client.op("get", key=b"%d" % number)["status"] for number in range(BEFORE)]
+        self.assertEqual(set(statuses), {"ok", "internal"})
+        self.assertLessEqual(statuses.count("internal"), 4, "the cells of one page")
+
+    def test_a_bad_sector_in_the_old_log(self):
+        node = self.with_bad_sector("log.0000000001")
+        path = os.path.join(node.folder, "export")
+        self.run_on(node, "--export", path)
+        self.assertEqual(archive(path), {b"%d" % number: [value_of(number)] for number in range(BEFORE)})
 
     def test_periodic(self):
         """Acknowledged at commit; the next flush, that nobody waits for, ends it all the same."""

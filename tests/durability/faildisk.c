@@ -4,7 +4,8 @@
  *  file. While that file exists, it lists the calls that fail on files in the folder, followed by
  *  their errno: "fdatasync fsync 5". With the word "once", the first failure removes the control
  *  file. The next call then succeeds, as a second fsync does although the data of the first is
- *  lost. A failed write writes nothing.
+ *  lost. A failed write writes nothing. If CARTWHEEL_FAILDISK_OFFSET is set, a read fails only if it
+ *  covers that offset, as on a bad sector.
  */
 #include <dlfcn.h>
 #include <errno.h>
@@ -74,6 +75,12 @@ static bool s_fails (const char *call, int descriptor)
     return error != 0;
 }
 
+static bool s_covers (off_t offset, size_t size)
+{
+    const char *bad = getenv ("CARTWHEEL_FAILDISK_OFFSET");
+    return !bad || (size_t) (strtoll (bad, NULL, 10) - offset) < size;
+}
+
 ssize_t write (int descriptor, const void *data, size_t size)
 {
     ssize_t (*real) (int, const void *, size_t);
@@ -93,14 +100,18 @@ ssize_t read (int descriptor, void *data, size_t size)
 {
     ssize_t (*real) (int, void *, size_t);
     *(void **) &real = s_real ("read");
-    return s_fails ("read", descriptor) ? -1 : real (descriptor, data, size);
+    bool fails = s_is_there (descriptor) && s_covers (lseek (descriptor, 0, SEEK_CUR), size) &&
+                 s_fails ("read", descriptor);
+    return fails ? -1 : real (descriptor, data, size);
 }
 
 ssize_t pread (int descriptor, void *data, size_t size, off_t offset)
 {
     ssize_t (*real) (int, void *, size_t, off_t);
     *(void **) &real = s_real ("pread");
-    return s_fails ("pread", descriptor) ? -1 : real (descriptor, data, size, offset);
+    return s_covers (offset, size) && s_fails ("pread", descriptor)
+               ? -1
+               : real (descriptor, data, size, offset);
 }
 ssize_t pread64 (int, void *, size_t, off_t) __attribute__ ((alias ("pread")));
 
