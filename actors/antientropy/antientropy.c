@@ -28,6 +28,8 @@
 #define REBUILDS_COUNT 64u   /* ... and of small slots, if there are as many slices */
 #define SMALL_KEYS 4u        /* times s_rebuilds_most: a copy of fewer keys is small */
 #define SMALL_LEAVES 64u     /* a copy of so many differing leaves needs no lane */
+#define SMALL_BYTES 262144u  /* a comparison that has fetched more gives way to small copies, ... */
+#define YIELD_US 3000000u    /* ... for so long at a time */
 #define TRIALS_COUNT 8u      /* at once, beside the rebuilds */
 #define COMPARISONS_COUNT (EXCHANGES_COUNT + REBUILDS_COUNT + TRIALS_COUNT + CLEANUP_LANES_COUNT)
 #define PROGRESS_US 1000000u
@@ -54,11 +56,12 @@ typedef struct {
     in_flight_t in_flight;
     comparison_t *comparisons[COMPARISONS_COUNT]; /* owned */
     size_t count;
-    size_t trials;   /* of these */
-    size_t small;    /* copies in a row that were small or failed */
-    bool failed;     /* the last copy failed */
-    size_t turn;     /* the comparison that is served first */
-    uint64_t number; /* of the last comparison */
+    size_t trials;     /* of these */
+    size_t small;      /* copies in a row that were small or failed */
+    bool failed;       /* the last copy failed */
+    size_t turn;       /* the comparison that is served first */
+    uint64_t yield_us; /* until when those with many bytes give way */
+    uint64_t number;   /* of the last comparison */
     uint64_t exchanges;
     uint64_t repairs;
     uint64_t progress_us; /* when the next is due */
@@ -498,13 +501,37 @@ static void s_progress (antientropy_t *self, const event_t *event, effects_t *ef
     self->progress_us = event->now_us + PROGRESS_US;
 }
 
+/*  Whether comparisons with many bytes give way to a small copy. While clients wait, a large state
+ *  uses up the rate limit for seconds, and a small copy needs it for each of its steps. */
+static bool s_yields (const antientropy_t *self, uint64_t now_us)
+{
+    if (now_us >= self->yield_us || self->in_flight.rate_limit.slices == LIMIT_SLICES_COUNT ||
+        self->in_flight.waiting >= RATE_LIMIT_BYTES) /* then nothing can be fetched */
+        return false;
+    for (size_t i = 0; i < self->count; i++) {
+        const comparison_t *comparison = self->comparisons[i];
+        if (comparison->mend == MEND_HERE && comparison->repair.bytes <= SMALL_BYTES &&
+            comparison_differences (comparison) <= SMALL_LEAVES)
+            return true;
+    }
+    return false;
+}
+
 /*  Advances all comparisons. Another one is first each time, so that none takes the whole
  *  window. */
 static void s_pump (antientropy_t *self, const event_t *event, means_t *means)
 {
     self->turn++;
-    for (size_t i = 0; i < self->count; i++)
-        comparison_pump (self->comparisons[(self->turn + i) % self->count], means);
+    bool yields = s_yields (self, means->now_us);
+    if (!yields && rate_limit_is_free (&self->in_flight.rate_limit, means->now_us))
+        self->yield_us = means->now_us + YIELD_US;
+    for (size_t i = 0; i < self->count; i++) {
+        comparison_t *comparison = self->comparisons[(self->turn + i) % self->count];
+        if (yields && comparison->repair.bytes > SMALL_BYTES && comparison_sends (comparison))
+            in_flight_forget (&self->in_flight, comparison->number);
+        else
+            comparison_pump (comparison, means);
+    }
     for (size_t i = self->count; i-- > 0;)
         if (comparison_over (self->comparisons[i]))
             s_end (self, i, false, event, means->effects);

@@ -59,6 +59,11 @@ bool comparison_rests (const comparison_t *self)
     return self->phase == COMPARISON_RESTS;
 }
 
+bool comparison_sends (const comparison_t *self)
+{
+    return self->phase == COMPARISON_MENDS && self->repair.asked == 0;
+}
+
 size_t comparison_differences (const comparison_t *self)
 {
     return self->phase == COMPARISON_DESCENDS ? self->nodes_count : self->leaves_count;

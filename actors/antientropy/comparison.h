@@ -68,6 +68,8 @@ uint64_t comparison_wake_us (const comparison_t *self);
 bool comparison_over (const comparison_t *self);
 /*  Whether the comparison waits only for the end of its rest. */
 bool comparison_rests (const comparison_t *self);
+/*  Whether it repairs keys and awaits no answer, so that no time-out needs the next pump. */
+bool comparison_sends (const comparison_t *self);
 /*  How many leaves differ. During the descent: at least so many, if any does. */
 size_t comparison_differences (const comparison_t *self);
 

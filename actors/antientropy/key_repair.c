@@ -121,6 +121,7 @@ static void s_pack (key_repair_t *self, means_t *means, unsigned to, bytes_t *ke
     parcel->key = bytes_take (key);
     parcel->state = bytes_take (state);
     means->in_flight->waiting += parcel->state.size;
+    self->bytes += parcel->state.size;
 }
 
 /*  The merge of two states, owned. Empty if one of them is not valid. */

@@ -33,6 +33,7 @@ typedef struct {
     size_t parcels_next;
     size_t outstanding; /* states sent and not acknowledged */
     uint64_t mended;    /* repaired keys, in all */
+    uint64_t bytes;     /* of the states that were packed, in all */
     unsigned losses;    /* states that were refused or not acknowledged in time */
     bool incomplete;    /* a state was refused or lost: the comparison has to be repeated */
     bool failed;        /* the repair cannot go on */

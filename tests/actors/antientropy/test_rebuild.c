@@ -462,6 +462,37 @@ Test (rebuild, slots_that_lack_little_do_not_wait_behind_large_copies)
     s_check_overtaking (SLOT_REBUILD, 2);
 }
 
+/*  With one slice, each of these values uses up the rate limit for 1.5 s. */
+Test (rebuild, large_values_give_way_to_small_copies)
+{
+    rig_t rig;
+    rig_open (&rig, 64, 2, 2);
+    bytes_t value = bytes_own (memory_new (1000000, 1), 1000000);
+    for (unsigned i = 0, large = 0; large < 12; i++) {
+        char text[32];
+        bytes_t key = fake_key (i, text);
+        if (ring_partition (64, hash_bytes (key)) == 0) {
+            bytes_t state = drive_state (&(uint64_t){10}, 1, value);
+            fake_merge (&rig.nodes[2], key, state);
+            bytes_clear (&state);
+            large++;
+        } else if (i < 200)
+            rig_write (&rig, 2, i, 1);
+    }
+    bytes_clear (&value);
+    s_phase_all (&rig, 64, SLOT_DOUBT);
+    rig_allow (&rig, 1, false, false);
+    rig_start (&rig);
+    rig_run (&rig, 5 * SECOND);
+    uint64_t rebuilt = 0;
+    for (size_t i = 0; i < rig.rebuilt.count; i++)
+        rebuilt |= (uint64_t) 1 << rig.rebuilt.items[i].id.partition;
+    cr_assert_eq (rebuilt, ~(uint64_t) 1);
+    rig_run (&rig, 20 * SECOND);
+    cr_assert (rig_equal (&rig, 1, 2));
+    rig_close (&rig);
+}
+
 /*  The comparisons that begin at once, after many slots that lacked nothing or were refused. Eight
  *  of them are trials. */
 static size_t s_side_by_side (uint32_t slices, bool refused)
