@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "clock.h"
 #include "folder.h"
 #include "io_error.h"
 #include "log_files.h"
@@ -25,12 +26,14 @@
 #define SLICE_BYTES (128u << 10)
 #define ENTRY_BYTES 512u
 #define WRITE_OUT_BYTES (4u << 20)
+#define WAIT_US 20000u       /* while a checkpoint or a backup has the files */
 #define CUT_BYTES (8u << 20) /* of the old file, in a slice */
 
 /* In place. */
 #define FILL_PERCENT 75u
-#define MOVE_SLICE_BYTES (2u << 20)
-#define MOVE_FILE_BYTES (512u << 20) /* sorting the pages of such a file takes under a second */
+#define MOVE_SLICE_BYTES (6u << 20)
+#define MOVE_SHARE 3u                /* such slices are long, and take only this part of the time */
+#define MOVE_FILE_BYTES (512u << 20) /* sorting the pages of such a file takes up to a second */
 
 typedef enum { STEP_COPY, STEP_REPLACE, STEP_CUT, STEP_JOIN, STEP_MOVE, STEP_END } step_t;
 
@@ -316,13 +319,16 @@ static int s_in_place_slice (repack_t *self, store_compaction_t *job)
         rc = store_afford (source->store, self->step == STEP_MOVE ? cost : cost / 4);
     if (rc == STORE_FULL)
         s_lack_room (self, job);
-    job->waits = rc == STORE_OK && !checkpoint_claim (source->pages, false);
-    if (rc != STORE_OK || job->waits) {
+    if (rc != STORE_OK || !checkpoint_claim (source->pages, false)) {
+        job->pause_us = WAIT_US;
         bytes_clear (&end);
         return rc == STORE_FAILED && !error ? DB_RUNRECOVERY : error;
     }
+    uint64_t began_us = clock_us ();
     error = s_compact_range (self, end);
     checkpoint_release (source->pages);
+    if (self->step == STEP_MOVE)
+        job->pause_us = MOVE_SHARE * (clock_us () - began_us);
     job->done_bytes += s_may_move (self) ? bytes / 2 : bytes;
     bytes_clear (&self->from);
     self->from = end;
@@ -389,7 +395,7 @@ int repack_slice (repack_t **self_p, const repack_source_t *source, store_compac
 {
     repack_t *self = *self_p = *self_p ? *self_p : s_new (source, job);
     int error = 0;
-    job->waits = false;
+    job->pause_us = 0;
     if (self->io_error)
         s_give_up (self, job);
     else if (self->step == STEP_COPY)
@@ -402,7 +408,7 @@ int repack_slice (repack_t **self_p, const repack_source_t *source, store_compac
         error = s_replace (self);
         checkpoint_release (source->pages);
     } else
-        job->waits = true;
+        job->pause_us = WAIT_US;
     job->ended = self->step == STEP_END;
     if (job->ended)
         repack_destroy (self_p);

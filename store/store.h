@@ -43,7 +43,7 @@ typedef struct {
     store_database_t database;
     uint64_t live_bytes; /* of its keys and values, about */
     uint64_t done_bytes; /* of those */
-    bool waits;          /* for a checkpoint or a backup; the next slice should come later */
+    uint64_t pause_us;   /* the next slice should not come sooner after the start of the last */
     bool ended;
     status_t status; /* set if the file could not be made smaller; `why` then has the remedy */
     char why[LIMIT_SENTENCE_BYTES];

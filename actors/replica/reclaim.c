@@ -7,7 +7,6 @@
 #include "disk_space.h"
 
 #define LOOK_US 2000000u        /* between two looks at the size of the records */
-#define WAIT_US 20000u          /* while a checkpoint or a backup has the files */
 #define SLOW_SHARE 16u          /* deletes have slowed down if a look finds less than this gone */
 #define WASTE_BYTES (16u << 20) /* less is not worth a compaction ... */
 #define FULL_BYTES (1u << 20)   /* ... unless the disk is full */
@@ -148,7 +147,7 @@ int reclaim_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
     }
     int rc = store_compact (self->store, job);
     reclaim->working = !job->ended;
-    reclaim->due_us = self->now_us + (job->waits ? WAIT_US : 0);
+    reclaim->due_us = self->now_us + job->pause_us;
     if (rc == STORE_OK && !s_is_running (reclaim))
         s_tell_end (self, wall_ms, effects);
     return rc;
