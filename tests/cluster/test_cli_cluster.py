@@ -79,7 +79,7 @@ class Commands(ClusterCase):
         self.run_on(second, "--timeout", "50000", "ping")
         client = harness.Client(second.client_endpoint)
         self.addCleanup(client.close)
-        wait_for(lambda: client.op("stats")["errors"]["unavailable"] > 6, "more tries than one put makes")
+        wait_for(lambda: client.op("stats")["in_flight"] > 1, "the put to wait in the node, beside this request")
         first.launch()
         _, err = put.communicate()
         self.assertEqual(put.returncode, DONE, err)
