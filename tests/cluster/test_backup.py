@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 """test_backup.py - a node's folder is copied while it serves, checked, damaged, and put in the place of the original."""
+import ctypes
 import hashlib
 import os
 import shutil
@@ -31,12 +32,12 @@ def verify(folder):
 
 
 class Unprivileged:
-    """In the place of a host: if the test runs as root, the node runs as another user."""
-    user = os.getuid() or 65534
+    """A host on which the permissions of files hold for root too."""
+    PR_CAPBSET_DROP, CAP_DAC_OVERRIDE, CAP_DAC_READ_SEARCH = 24, 1, 2
 
     def enter(self):
-        os.setuid(self.user)
-        harness._follow_parent()
+        for capability in self.CAP_DAC_OVERRIDE, self.CAP_DAC_READ_SEARCH:
+            ctypes.CDLL(None).prctl(self.PR_CAPBSET_DROP, capability, 0, 0, 0)
 
 
 class Backup(harness.Case):
@@ -109,9 +110,6 @@ class Backup(harness.Case):
             os.mkdir(closed, 0)
             for folder in (node.data, volume):
                 os.mkdir(os.path.join(folder, "lost+found"), 0)
-            for folder in (node.folder, node.data, volume):
-                os.chown(folder, Unprivileged.user, -1)
-            node.program = shutil.copy(harness.program(), node.folder)
             node.start().client.op("put", key=b"cart", value=b"milk")
             self.assertIn("cannot be read", node.client.op("backup", folder=closed)["message"])
             reply = node.client.op("backup", folder=volume, timeout=20000)
