@@ -61,6 +61,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         codec_clear (&compacted_schema, &compacted);
     } else if (!begun && status == CW_BAD_REQUEST)
         command_say ("a node needs release 0.5.0 or later for this; upgrade it");
+    else if (status == CW_BAD_REQUEST)
+        command_say ("the node has restarted during the compaction; its log says why");
     cw_reply_clear (&reply);
     return result;
 }

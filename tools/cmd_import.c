@@ -46,7 +46,7 @@ typedef struct {
     size_t idle[PLACES];
     size_t idle_count;
     import_rules_t rules;
-    bool found;       /* the file has a selected key */
+    key_selection_t selection;
     uint64_t done;    /* keys */
     uint64_t written; /* values */
     uint64_t alone;   /* keys for which nothing was written */
@@ -257,8 +257,7 @@ static bool s_send (import_t *self, const char **why)
         archived_t archived;
         if (archive_next (&self->archive, &archived, why) != ARCHIVE_KEY)
             return false;
-        bool wanted = key_is_selected (archived.record.key, self->options);
-        self->found = self->found || wanted;
+        bool wanted = key_selection_take (&self->selection, archived.record.key);
         if (wanted && archived.unknown_field.size > 0)
             s_refuse_unknown_field (self, &archived);
         if (!wanted || archived.unknown_field.size > 0) {
@@ -357,6 +356,7 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
     import_t *self = memory_new (1, sizeof *self);
     self->options = options;
     self->name = name;
+    self->selection = key_selection_new (options);
     command_exit_t result = s_ask_limits (self, client);
     if (result == COMMAND_DONE)
         result = s_begin (self, file);
@@ -366,13 +366,10 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
         s_tell (self);
         if (result != COMMAND_DONE)
             command_say ("the import stopped early; it can be repeated, and does nothing twice");
-        else if (self->refused)
-            result = COMMAND_REFUSED;
-        else if (!self->found && (options->prefix || options->count > 1)) {
-            command_say ("not_found: %s has no such key", name);
-            result = COMMAND_ABSENT;
-        }
+        else if (!key_selection_check (&self->selection, name) || self->refused)
+            result = self->refused ? COMMAND_REFUSED : COMMAND_ABSENT;
     }
+    key_selection_clear (&self->selection);
     pipeline_destroy (&self->pipeline);
     archive_clear (&self->archive);
     for (size_t i = 0; i < PLACES; i++)

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "command.h"
 #include "messages/codec.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
@@ -126,12 +127,40 @@ cw_status_t key_count_partitions (cw_client_t *client, uint32_t *partitions)
     return status;
 }
 
-bool key_is_selected (bytes_t key, const options_t *options)
+key_selection_t key_selection_new (const options_t *options)
 {
+    return (key_selection_t){options, memory_new (options->count + 1, sizeof (bool))};
+}
+
+void key_selection_clear (key_selection_t *self)
+{
+    free (self->found);
+    self->found = NULL;
+}
+
+bool key_selection_take (key_selection_t *self, bytes_t key)
+{
+    const options_t *options = self->options;
     if (options->prefix && !key_begins (key, options->prefix))
         return false;
     bool wanted = options->count == 1;
-    for (size_t i = 1; i < options->count && !wanted; i++)
-        wanted = key_is (key, options->arguments[i]);
+    for (size_t i = 1; i < options->count; i++)
+        if (key_is (key, options->arguments[i]))
+            wanted = self->found[i] = true;
+    self->found[0] = self->found[0] || wanted;
     return wanted;
+}
+
+bool key_selection_check (const key_selection_t *self, const char *name)
+{
+    const options_t *options = self->options;
+    bool all = self->found[0] || !options->prefix || options->count > 1;
+    if (!all)
+        command_say ("not_found: %s has no such key", name);
+    for (size_t i = 1; i < options->count; i++)
+        if (!self->found[i]) {
+            command_say ("not_found: %s has no such key: %s", name, options->arguments[i]);
+            all = false;
+        }
+    return all;
 }

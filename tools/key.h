@@ -33,7 +33,19 @@ bytes_t key_read_prefix (const char *text);
 /*  Whether the key equals the text, or begins with it, read either unescaped or literally. */
 bool key_is (bytes_t key, const char *text);
 bool key_begins (bytes_t key, const char *prefix);
-/*  Whether --prefix and the keys after the file's name select the key for an import. */
-bool key_is_selected (bytes_t key, const options_t *options);
+
+/*  The keys of a file that an import takes, by --prefix and the keys after the file's name. */
+typedef struct {
+    const options_t *options;
+    bool *found; /* by argument: the file has that key; [0]: it has any selected key. Owned */
+} key_selection_t;
+
+key_selection_t key_selection_new (const options_t *options);
+void key_selection_clear (key_selection_t *self);
+/*  Whether the key is selected. If so, it counts as found. */
+bool key_selection_take (key_selection_t *self, bytes_t key);
+/*  Says on standard error what was asked for, and is not in the file `name`. False: there is such
+ *  a thing. */
+bool key_selection_check (const key_selection_t *self, const char *name);
 
 #endif

@@ -87,6 +87,8 @@ class One(harness.Case):
         self.expect_values(b"cart/1", b"value")
         self.assertEqual(self.get(b"other")["values"], [])
         self.assertIn("no such key", self.run_on("import", self.path, "cart/3", status=1))
+        self.assertIn("no such key: cart/3", self.run_on("import", self.path, "other", "cart/3", status=1))
+        self.expect_values(b"other", b"value")
 
     def test_a_file_without_versions(self):
         """As 0.3.0 wrote it."""

@@ -18,6 +18,7 @@
 typedef struct {
     const options_t *options;
     const char *name;
+    key_selection_t selection;
     line_reader_t lines;
     spool_t *spool;
     draft_limits_t limits;
@@ -84,7 +85,7 @@ static void s_take (text_import_t *self, uint64_t line, json_t *object)
 {
     entries_t entries = {0};
     char *error = entries_parse (&entries, object, line);
-    bool wanted = !error && key_is_selected (entries.items[0].key, self->options);
+    bool wanted = !error && key_selection_take (&self->selection, entries.items[0].key);
     for (size_t i = 0; wanted && !error && i < entries.count; i++)
         error = s_check_limits (self, &entries.items[i]);
     for (size_t i = 0; wanted && !error && i < entries.count; i++)
@@ -174,21 +175,23 @@ static command_exit_t s_write (text_import_t *self)
             strerror (spool_error (self->spool)));
         return COMMAND_REFUSED;
     }
-    if (result == COMMAND_DONE && keys == 0 && (options->prefix || options->count > 1)) {
-        command_say ("not_found: %s has no such key", self->name);
+    if (result == COMMAND_DONE && !key_selection_check (&self->selection, self->name))
         return COMMAND_ABSENT;
-    }
     return result;
 }
 
 command_exit_t text_import (const options_t *options, cw_client_t *client, const char *name,
                             FILE *file)
 {
-    text_import_t self = {.options = options, .name = name, .spool = spool_new ()};
+    text_import_t self = {.options = options,
+                          .name = name,
+                          .selection = key_selection_new (options),
+                          .spool = spool_new ()};
     command_exit_t result = s_ask_limits (&self, client);
     if (result == COMMAND_DONE)
         result = s_read (&self, file) ? s_write (&self) : COMMAND_REFUSED;
     spool_destroy (&self.spool);
+    key_selection_clear (&self.selection);
     free (self.old_node);
     return result;
 }
