@@ -435,17 +435,22 @@ static int s_database_open (bdb_t *self, store_database_t database, uint32_t pag
     return error;
 }
 
-/*  A cached page of the old file would be written into the new one, which has its name. The flag is
- *  in db.h, but not in the manual. */
-static int s_reopen (store_t *base, store_database_t database)
+/*  Opens a database anew, without its cached pages. The flag is in db.h, but not in the manual. */
+static int s_database_reopen (bdb_t *self, store_database_t database)
 {
-    bdb_t *self = s_self (base);
     DB *old = self->databases[database];
-    btrees_destroy (&self->trees);
     self->databases[database] = NULL;
     old->flags |= DB_AM_DISCARD;
     int error = old->close (old, DB_NOSYNC);
-    error = error ? error : s_database_open (self, database, 0);
+    return error ? error : s_database_open (self, database, 0);
+}
+
+/*  A cached page of the old file would be written into the new one, which has its name. */
+static int s_reopen (store_t *base, store_database_t database)
+{
+    bdb_t *self = s_self (base);
+    btrees_destroy (&self->trees);
+    int error = s_database_reopen (self, database);
     return error ? error : btrees_open (&self->trees, self->env, self->databases);
 }
 
@@ -477,6 +482,9 @@ static int s_open (bdb_t *self, store_options_t *options)
     vfs_install (false, options->overlay);
     for (int i = 0; i < STORE_DATABASES && !error; i++)
         error = s_database_open (self, (store_database_t) i, options->page_bytes);
+    /* Recovery has cached pages without the check of vfs.h. A search never ends on one of zeros. */
+    for (int i = 0; i < STORE_DATABASES && !error && self->watermark.file >= 0; i++)
+        error = s_database_reopen (self, (store_database_t) i);
     if (!error)
         error = btrees_open (&self->trees, self->env, self->databases);
     /* An earlier process may have been killed before it synced the name of a new file. */
@@ -586,10 +594,4 @@ store_t *bdb_open (store_options_t *options, char *why)
 const char *bdb_file_name (store_database_t database)
 {
     return s_files[database];
-}
-
-/*  The control file moves last, so an open after an incomplete move reports missing databases. */
-int bdb_aside (const char *folder, char *name, size_t size)
-{
-    return folder_aside (folder, CONTROL_FILE_NAME, name, size);
 }

@@ -14,6 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "control_file.h"
 #include "diagnosis.h"
 
 #define FILE_MODE 0640
@@ -153,8 +154,9 @@ static int s_below (const char *folder, const char *name, char path[PATH_MAX])
     return -1;
 }
 
-int folder_aside (const char *folder, const char *last, char *name, size_t size)
+int folder_aside (const char *folder, char *name, size_t size)
 {
+    const char *last = CONTROL_FILE_NAME;
     char path[PATH_MAX];
     if (s_make (folder, name, size) || s_below (folder, name, path) ||
         s_move_all (folder, path, last) || s_move (folder, path, last) || folder_sync (path))

@@ -33,9 +33,10 @@ int folder_sync (const char *folder);
 int folder_sync_of (const char *path);
 
 /*  Moves all files but those two into a new subfolder, and syncs both folders. `name` (`size`
- *  bytes) gets the subfolder's name: FOLDER_ASIDE and the time. The file `last` moves last, so its
- *  presence shows an incomplete move. Returns 0, or -1 with errno. */
-int folder_aside (const char *folder, const char *last, char *name, size_t size);
+ *  bytes) gets the subfolder's name: FOLDER_ASIDE and the time. The control file moves last, so an
+ *  open after an incomplete move reports missing databases. The store must be closed, and the lock
+ *  held. Returns 0, or -1 with errno. */
+int folder_aside (const char *folder, char *name, size_t size);
 
 /*  Moves all files of the subfolder `name` up into the folder, syncs that, and removes the
  *  subfolder. Returns 0, or -1 with errno. */

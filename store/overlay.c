@@ -25,7 +25,7 @@
 #define PIECE_BYTES (1u << 20)
 #define BLOCK_BYTES 4096
 #define SHADOW "cartwheel-look." /* prefix of a shadow's name */
-#define YOUNG_S 60
+#define YOUNG_S 60               /* the owner of a younger shadow may not have locked it yet */
 
 static bool s_ends (const char *name, const char *end)
 {
@@ -128,9 +128,7 @@ static int s_hold (const char *path)
     return -1;
 }
 
-/*  Removes the shadows of killed processes. A new shadow stays: its owner may not have locked it
- *  yet. */
-static void s_remove_stale (const char *tmp)
+void overlay_remove_stale (const char *tmp, unsigned age_s)
 {
     DIR *entries = opendir (tmp);
     for (struct dirent *entry; entries && (entry = readdir (entries)) != NULL;) {
@@ -139,7 +137,7 @@ static void s_remove_stale (const char *tmp)
         if (strncmp (entry->d_name, SHADOW, strlen (SHADOW)) != 0 ||
             snprintf (path, sizeof path, "%s/%s", tmp, entry->d_name) >= (int) sizeof path ||
             lstat (path, &status) != 0 || status.st_uid != geteuid () ||
-            status.st_mtime + YOUNG_S > time (NULL))
+            (age_s > 0 && status.st_mtime + age_s > time (NULL)))
             continue;
         int held = s_hold (path);
         if (held >= 0) {
@@ -154,7 +152,6 @@ static void s_remove_stale (const char *tmp)
 /*  Creates the shadow in the folder `tmp`. Returns 0, or an errno; `path` gets the shadow's. */
 static int s_create (overlay_t *self, const char *tmp, char path[PATH_MAX])
 {
-    s_remove_stale (tmp);
     snprintf (path, PATH_MAX, "%s/" SHADOW "XXXXXX", tmp);
     if (!mkdtemp (path))
         return errno;
@@ -181,7 +178,9 @@ int overlay_open (overlay_t *self, const char *folder, char *why)
     *self = (overlay_t){.folder = folder, .lock = -1, .held = -1};
     if (!s_lock (self, why))
         return -1;
-    int error = s_create (self, tmp && *tmp ? tmp : "/tmp", path);
+    tmp = tmp && *tmp ? tmp : "/tmp";
+    overlay_remove_stale (tmp, YOUNG_S);
+    int error = s_create (self, tmp, path);
     if (!error)
         return 0;
     snprintf (

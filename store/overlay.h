@@ -23,6 +23,8 @@ int overlay_open (overlay_t *self, const char *folder, char *why);
 /*  The same for a caller that holds the folder's lock. The shadow is a subfolder of it. */
 int overlay_open_inside (overlay_t *self, const char *folder, char *why);
 void overlay_close (overlay_t *self);
+/*  Removes the shadows of killed processes from a folder, if they are at least so old. */
+void overlay_remove_stale (const char *tmp, unsigned age_s);
 
 /*  Replaces the shadow's path by the original's in a message. */
 void overlay_explain (const overlay_t *self, char *sentence);

@@ -14,6 +14,7 @@
 #include "checksum.h"
 #include "control_file.h"
 #include "io_error.h"
+#include "log_files.h"
 #include "messages/memory.h"
 #include "overlay.h"
 #include "page.h"
@@ -99,7 +100,8 @@ static uint32_t s_record_size (const log_file_t *log, uint32_t offset)
     return valid ? size : 0;
 }
 
-/*  Gives the bytes at an offset the header of a valid record, in memory and in the file. */
+/*  Gives the bytes at an offset the header of a valid record, in memory and in the file. The first
+ *  record of a file is written whole. */
 static void s_record_seal (work_t *self, log_file_t *log, uint32_t offset, uint32_t previous,
                            uint32_t size)
 {
@@ -107,7 +109,8 @@ static void s_record_seal (work_t *self, log_file_t *log, uint32_t offset, uint3
                          htole32 (s_record_checksum (log->data + offset, previous, size))};
     memcpy (log->data + offset, header, sizeof header);
     int file = open (log->path, O_WRONLY | O_CLOEXEC);
-    s_check (self, file >= 0 && pwrite (file, header, sizeof header, offset) == sizeof header);
+    ssize_t bytes = offset == 0 ? size : sizeof header;
+    s_check (self, file >= 0 && pwrite (file, log->data + offset, (size_t) bytes, offset) == bytes);
     if (file >= 0)
         close (file);
 }
@@ -158,6 +161,12 @@ static lsn_t s_log_trim (work_t *self, lsn_t start, log_file_t *log)
     if (size > 0 && start.offset >= FIRST_RECORD + RECORD_BYTES_LEAST) {
         s_record_seal (self, log, FIRST_RECORD, 0, start.offset - FIRST_RECORD);
         s_record_seal (self, log, start.offset, FIRST_RECORD, size);
+    }
+    if (size > 0 && start.offset >= FIRST_RECORD && s_record_size (log, 0) == 0) {
+        uint32_t first[] = {htole32 (DB_LOGMAGIC), htole32 (DB_LOGVERSION),
+                            htole32 (LOG_FILES_BYTES), 0};
+        memcpy (log->data + AT_TYPE, first, sizeof first);
+        s_record_seal (self, log, 0, 0, FIRST_RECORD);
     }
     s_log_remove (self, start.file - 1, -1);
     for (lsn_t end = start;; end = (lsn_t){end.file + 1, 0}) {

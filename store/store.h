@@ -170,9 +170,6 @@ typedef struct {
 store_t *bdb_open (store_options_t *options, char *why);
 /*  The name of a database's file. */
 const char *bdb_file_name (store_database_t database);
-/*  Moves the store's files into a new subfolder, as folder_aside does. The store must be closed,
- *  and the folder's lock held. Returns 0, or -1 with errno. */
-int bdb_aside (const char *folder, char *name, size_t size);
 
 /*  An empty memory engine, for tests and caches; memory_store.h has its faults. Never NULL. */
 store_t *memory_store_new (durability_t durability);

@@ -276,7 +276,7 @@ static void s_say_lonely (gossip_t *self, effects_t *effects)
             "its data in aside-*: start the members that are down; if none has the "
             "cluster, stop the nodes, run `cartwheeld --export FILE --config CONFIG --set "
             "node/data=FOLDER` on each aside-* folder, move the data folders elsewhere, "
-            "start the nodes, and run `cartwheel import FILE` for each file",
+            "start the nodes, and run `cartwheel import` on each FILE or FILE.part",
             self->settings.cluster);
     else if (guard->count == 0)
         effects_log (effects, LEVEL_WARNING,

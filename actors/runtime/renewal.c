@@ -35,6 +35,7 @@ typedef struct {
     const log_t *log;
     salvage_report_t report;
     char found[LIMIT_SENTENCE_BYTES / 2]; /* the report in words */
+    bool listed;                          /* the list of members is complete and current */
     bool others;                          /* the cluster has other members, or may have */
     bool shared;                          /* they have copies of this node's keys */
     salvage_copy_t copy;
@@ -72,7 +73,7 @@ static int s_cannot_move (const config_t *config, char *why)
 static int s_move_aside (const config_t *config, const log_t *log)
 {
     char name[64], text[LIMIT_SENTENCE_BYTES];
-    if (bdb_aside (config->data, name, sizeof name) != 0)
+    if (folder_aside (config->data, name, sizeof name) != 0)
         return -1;
     snprintf (text, sizeof text,
               "what was in the data folder is in %.512s/%s now; it may have the only copy of some "
@@ -100,6 +101,7 @@ int renewal_resume (const config_t *config, const log_t *log, char *why)
 {
     char path[PATH_MAX];
     folder_delete (s_stage (config, STAGE_WRITING, path));
+    overlay_remove_stale (config->data, 0);
     if (access (s_stage (config, STAGE_WRITTEN, path), F_OK) == 0 &&
         (s_move_aside (config, log) != 0 || s_advance (config, STAGE_WRITTEN, STAGE_MOVING) != 0))
         return s_cannot_move (config, why);
@@ -148,8 +150,9 @@ static int s_plan (salvage_work_t *self)
     const settings_t *settings = &self->config->settings;
     recall_reply_t rows = {.mark = 0};
     int rc = metadata_store_recall (self->copy.from, &rows);
-    bool listed = report->gaps[STORE_MEMBERS] == 0 && !report->log_lost;
-    self->others = !listed && settings->n > 1;
+    self->listed = report->gaps[STORE_MEMBERS] == 0 && !report->log_lost;
+    for (size_t i = 0; i < settings->seeds_count && !self->listed; i++)
+        self->others = self->others || strcmp (settings->seeds[i], settings->gossip) != 0;
     for (size_t i = 0; i < rows.members.count; i++)
         self->others = self->others || (rows.members.items[i].node != rows.charter.node &&
                                         rows.members.items[i].state <= MEMBER_LEAVING);
@@ -173,10 +176,14 @@ static int s_check_plan (salvage_work_t *self, bool accept_loss, char *why)
     if (!self->shared && !accept_loss &&
         (salvage_lost_keys (&self->report) || salvage_lost_rows (&self->report)))
         return s_refuse (why,
-                         "the folder `%.300s` is damaged, and no other node has a copy: %s; to go "
-                         "on with the keys that are whole, run `cartwheeld --salvage` with this "
-                         "node's configuration and start again, or restore it from a backup",
-                         folder, self->found);
+                         "the folder `%.200s` is damaged, and this node knows of no other copy: "
+                         "%.400s; to go on with the keys that are whole, run `cartwheeld "
+                         "--salvage` with this node's configuration and start again, or restore it "
+                         "from a backup%s",
+                         folder, self->found,
+                         self->others || self->listed
+                             ? ""
+                             : "; if the cluster has other nodes, name one in cluster/seeds first");
     uint64_t free_bytes = host_disk_free (folder);
     uint64_t needed = (self->copy.records ? self->report.bytes : 0) + LIMIT_DISK_RESERVE_BYTES;
     if (free_bytes < needed)
@@ -239,9 +246,10 @@ static void s_tell_result (const salvage_work_t *self)
     char text[LIMIT_SENTENCE_BYTES];
     const char *rest = "";
     if (self->shared)
-        rest = copy->records ? "; the other nodes supply the rest"
-                             : "; its own may be older than delete/grace, so the other nodes "
-                               "supply all";
+        rest = copy->records ? "; it fetches what is lost from the other nodes, and a key that "
+                               "all its owners have lost needs the import of a backup"
+                             : "; its own may be older than delete/grace, so it fetches all from "
+                               "the other nodes";
     else if (copy->damaged > 0)
         rest = "; a get of a damaged key fails until the key is written anew, and `cartwheel "
                "export` names these keys";

@@ -180,10 +180,23 @@ class One(harness.Case):
                 for source, names, target in (old, left, ""), (new, staged, stage), (new, moved, ""):
                     for name in names:
                         shutil.copy(os.path.join(source, name), os.path.join(self.one.data, target))
+                shadow = shutil.copytree(old, os.path.join(self.one.data, "cartwheel-look.abcdef"))
                 self.one.launch()
                 self.expect_others()
+                self.assertFalse(os.path.exists(shadow))
                 self.one.stop()
                 shutil.rmtree(self.one.data)
+
+    def test_three_replicas_are_no_other_nodes(self):
+        with Node(n=3) as node:
+            node.client.op("put", key=b"cart", value=b"milk")
+            node.stop()
+            os.unlink(os.path.join(node.data, "members.db"))
+            node.launch()
+            self.assertEqual(node.wait_end(), 1)
+            self.assertRegex(node.errors().splitlines()[-1], "`cartwheeld --salvage`.*cluster/seeds")
+            self.assertEqual(harness.run("--salvage", "--config", node.config)[0], 0)
+            self.assertEqual(node.start().client.op("get", key=b"cart")["values"], [b"milk"])
 
     def test_another_number_of_partitions(self):
         status, _, said = harness.run("--salvage", "--config", self.one.config, "--set", "cluster/partitions=64")

@@ -134,7 +134,7 @@ Test (recovery_check, what_is_set_aside_is_out_of_the_way)
     bdb_rig_make (folder);
     cr_assert_eq (folder_asides (folder), 0);
     for (size_t i = 1; i <= 2; i++) { /* twice in one second as well */
-        cr_assert_eq (bdb_aside (folder, name, sizeof name), 0);
+        cr_assert_eq (folder_aside (folder, name, sizeof name), 0);
         cr_assert_eq (folder_asides (folder), i);
         snprintf (aside, sizeof aside, "%s/%s", folder, name);
         if (i == 1) {
@@ -155,7 +155,7 @@ Test (recovery_check, what_is_set_aside_can_be_cleared_and_is_still_counted)
     char folder[FOLDER_PATH_BYTES], name[64];
     bdb_rig_make (folder);
     cr_assert_eq (folder_aside_bytes (folder, true), 0);
-    cr_assert_eq (bdb_aside (folder, name, sizeof name), 0);
+    cr_assert_eq (folder_aside (folder, name, sizeof name), 0);
     store_t *store = bdb_rig_open (folder);
     store_destroy (&store);
     cr_assert_gt (folder_aside_bytes (folder, false), 50000);
@@ -175,5 +175,33 @@ Test (recovery_check, a_store_half_set_aside_is_damage)
     s_remove (folder, "data.db");
     s_remove (folder, "members.db");
     s_expect_damaged (folder, "is missing");
+    folder_remove (folder);
+}
+
+Test (recovery_check, a_page_of_zeros_that_recovery_has_read_is_damage, .timeout = 60)
+{
+    char folder[FOLDER_PATH_BYTES], text[16];
+    bytes_t key = bdb_rig_key (text, 205), value;
+    bdb_rig_make (folder);
+    pid_t child = fork ();
+    if (child == 0) {
+        store_t *store = bdb_rig_open (folder);
+        store_delete (store, STORE_DATA, key);
+        store_commit (store);
+        store_flush (store);
+        kill (getpid (), SIGKILL);
+    }
+    cr_assert_eq (waitpid (child, NULL, 0), child);
+    size_t size;
+    uint8_t *data = folder_read (folder, "data.db", &size);
+    for (size_t at = 2 * 4096; at < size; at += 4096)
+        if (memmem (data + at, 4096, key.data, key.size))
+            memset (data + at, 0, 4096);
+    folder_write (folder, "data.db", data, size);
+    free (data);
+    store_t *store = bdb_rig_open (folder);
+    cr_assert_eq (store_get (store, STORE_DATA, key, &value), STORE_FAILED);
+    cr_assert (store_damaged (store), "%s", store_error (store));
+    store_destroy (&store);
     folder_remove (folder);
 }

@@ -352,8 +352,9 @@ static control_file_t s_control (const rig_t *rig)
 static void s_old_log (rig_t *rig)
 {
     file_t log = s_read (rig, "log.0000000001");
-    memset (log.data + 512 + rng_below (&rig->rng, s_control (rig).checkpoint.offset / 2), 0x55,
-            512);
+    size_t at =
+        rig->seed % 4 < 2 ? 0 : rng_below (&rig->rng, s_control (rig).checkpoint.offset / 2);
+    memset (log.data + at, 0x55, 512);
     s_write (rig, &log);
     s_salvage (rig);
     s_expect_loss (rig, 0);

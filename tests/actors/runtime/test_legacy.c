@@ -6,6 +6,7 @@
 #include "actors/runtime/legacy.h"
 #include "actors/replica/metadata_store.h"
 #include "core/ring.h"
+#include "store/folder.h"
 
 static settings_t s_settings (void)
 {
@@ -53,7 +54,7 @@ Test (legacy, the_next_folder_knows_the_members)
     for (int round = 0; round < 2; round++) {
         s_fill (folder);
         cr_assert_eq (legacy_leave (folder, &settings), 0);
-        cr_assert_eq (bdb_aside (folder, name, sizeof name), 0);
+        cr_assert_eq (folder_aside (folder, name, sizeof name), 0);
         legacy_read (folder, &former);
         cr_assert_eq (former.charter.cluster, 7);
         cr_assert_eq (former.members.count, 2);
