@@ -28,6 +28,15 @@ void rate_limit_set (rate_limit_t *self, uint32_t slices)
         self->free_us = 0;
 }
 
+uint32_t rate_limit_floor (uint32_t slices, uint64_t rate)
+{
+    uint64_t each = (uint64_t) SLICE_BYTES * (1000000 / SLICE_US);
+    uint64_t needed = (rate + each - 1) / each;
+    if (needed > LIMIT_SLICES_COUNT)
+        return LIMIT_SLICES_COUNT;
+    return needed > slices ? (uint32_t) needed : slices;
+}
+
 /*  Whether clients wait. */
 static bool s_is_narrow (const rate_limit_t *self)
 {

@@ -7,6 +7,10 @@
  *
  *  With 64 slices no client waits, and only the states on their way are limited. One slice is the
  *  least, so background work never stops.
+ *
+ *  Transfers and hints restore redundancy, so they have a floor: the slices that `repair/rate`
+ *  needs. The floor only shortens pauses. Each state still waits for room among those on their way,
+ *  so a slower link or disk sets the pace. Routine comparisons and purges have no floor.
  */
 #ifndef CARTWHEEL_RATE_LIMIT_H
 #define CARTWHEEL_RATE_LIMIT_H
@@ -31,6 +35,8 @@ typedef struct {
 /*  2 slices, until the coordinator grants others. */
 void rate_limit_init (rate_limit_t *self, size_t most);
 void rate_limit_set (rate_limit_t *self, uint32_t slices);
+/*  `slices`, or as many more as `rate` bytes a second need. */
+uint32_t rate_limit_floor (uint32_t slices, uint64_t rate);
 
 /*  Whether a state of `bytes` may go. */
 bool rate_limit_has_room (const rate_limit_t *self, size_t bytes, uint64_t now_us);

@@ -41,6 +41,7 @@ typedef struct {
     uint32_t idle_count; /* 0: LIMIT_IDLE_COUNT; only tests set another value */
     uint32_t expire_ms;  /* 0: EXPIRY_PERIOD_MS of actors/replica/expiry.h; likewise */
     uint32_t repair_s;
+    uint64_t repair_bytes; /* repair/rate, a second; 0: no floor */
     uint32_t monitor_ms;
 } settings_t;
 

@@ -207,7 +207,8 @@
     F (BOOL, hints_paused, 0, 1)           \
     F (BOOL, anti_entropy_paused, 0, 1)    \
     F (BOOL, transfers_paused, 0, 1)       \
-    F (U8, withheld, 0, UINT8_MAX) /* slices that the clients of this node need */
+    F (U8, withheld, 0, UINT8_MAX) /* slices that the clients of this node need */ \
+    F (U64, rate, 0, LIMIT_RATE_BYTES) /* a second: the floor for transfers and hints */
 
 #define FIELDS_hint_id(F, L, R) /* a hint, and which state of it */ \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)               \

@@ -93,6 +93,7 @@
 #define LIMIT_BACKLOG_COUNT 256u    /* background requests queued at the replica */
 #define LIMIT_BACKLOG_BYTES (4u * 1024 * 1024) /* their bytes; a single one may be larger */
 #define LIMIT_SLICES_COUNT 64u                 /* the full allowance of background work */
+#define LIMIT_RATE_BYTES (1ull << 40)          /* a second: the highest repair/rate */
 
 /* Requests. */
 #define LIMIT_TIMEOUT_MS 20000u

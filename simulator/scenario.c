@@ -175,6 +175,7 @@ static void s_draw_losses (scenario_t *self)
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x6c6f73736573);
     self->settings.repair_s = PICK (&rng, 1, 1, 5, 10, 30, 3600, 3600, 3600);
+    self->settings.repair_bytes = self->seed % 4 == 3 ? 16u << 20 : 0;
     bool none = scenario_calm (self) || self->lasting || self->nodes_count == 1;
     const uint32_t shares[] = {[FAULT_WIPE] = 30,
                                [FAULT_RESTORE] = 20,

@@ -43,6 +43,7 @@ typedef struct {
     bool stopping;
     bool exchanges_paused;
     bool rebuild_paused;
+    allowance_t allowance; /* the last one; no slices: there was none */
     schedule_t schedule;
     bool outdated;      /* the schedule is of an older ring, ... */
     uint64_t follow_us; /* ... and is not made again before this time */
@@ -105,28 +106,13 @@ static means_t s_means (antientropy_t *self, uint64_t now_us, effects_t *effects
 
 /* ---- the end of a comparison ---- */
 
-static void s_publish (const antientropy_t *self, uint64_t peer, uint64_t keys, uint64_t wall_ms,
-                       effects_t *effects)
-{
-    const member_t *member = ring_member (self->ring, peer);
-    if (member == NULL)
-        return;
-    repair_event_t event = {0};
-    GIVE (repair_event, &event, node, bytes_text (self->settings.name));
-    GIVE (repair_event, &event, time, wall_ms);
-    GIVE (repair_event, &event, kind, bytes_text ("anti_entropy"));
-    GIVE (repair_event, &event, peer, bytes_lend (member->name));
-    GIVE (repair_event, &event, keys, keys);
-    effects_publish (effects, "repair", &repair_event_schema, &event);
-}
-
 static void s_exchanged (antientropy_t *self, const pair_t *pair, uint64_t keys, bool done,
                          bool aborted, const event_t *event, effects_t *effects)
 {
     self->repairs += keys;
     self->exchanges += done;
     if (keys > 0)
-        s_publish (self, pair->peer, keys, event->wall_ms, effects);
+        pair_publish (pair, self->ring, self->settings.name, keys, event->wall_ms, effects);
     if (done)
         schedule_done (&self->schedule, pair, event->now_us);
     else if (aborted)
@@ -390,10 +376,25 @@ static void s_peers (antientropy_t *self, const event_t *event, effects_t *effec
     s_review (self, event, effects);
 }
 
+/*  Applies the allowance. Its floor holds only while a slot is copied or discarded. */
+static void s_limit (antientropy_t *self)
+{
+    bool moves = false;
+    for (size_t i = 0; i < self->count && !moves; i++)
+        moves = self->comparisons[i]->mend != MEND_BOTH;
+    for (size_t i = 0; i < CLEANUP_LANES_COUNT && !moves; i++)
+        moves = self->cleanup.lanes[i].phase == LANE_DISCARDS;
+    if (self->allowance.slices > 0)
+        rate_limit_set (
+            &self->in_flight.rate_limit,
+            rate_limit_floor (self->allowance.slices, moves ? self->allowance.rate : 0));
+}
+
 static void s_allowance (antientropy_t *self, const event_t *event, effects_t *effects)
 {
     const allowance_t *allowance = &event->message->allowance;
-    rate_limit_set (&self->in_flight.rate_limit, allowance->slices);
+    self->allowance = *allowance;
+    s_limit (self);
     self->exchanges_paused = allowance->anti_entropy_paused;
     self->rebuild_paused = allowance->transfers_paused;
     if (self->exchanges_paused) {
@@ -570,6 +571,7 @@ static void s_advance (antientropy_t *self, const event_t *event, effects_t *eff
     s_judge_trials (self, event, effects);
     s_pump (self, event, &means);
     s_begin_some (self, event, &means);
+    s_limit (self);
     if (!self->exchanges_paused)
         purge_pump (&self->purges, &means);
     if (self->progress_us <= event->now_us)

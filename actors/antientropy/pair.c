@@ -18,3 +18,18 @@ address_t pair_replica (const pair_t *pair, unsigned side)
 {
     return (address_t){.node = side == SIDE_HERE ? 0 : pair->peer, .role = ROLE_REPLICA};
 }
+
+void pair_publish (const pair_t *self, const ring_t *ring, const char *node, uint64_t keys,
+                   uint64_t wall_ms, effects_t *effects)
+{
+    const member_t *member = ring_member (ring, self->peer);
+    if (member == NULL)
+        return;
+    repair_event_t event = {0};
+    GIVE (repair_event, &event, node, bytes_text (node));
+    GIVE (repair_event, &event, time, wall_ms);
+    GIVE (repair_event, &event, kind, bytes_text ("anti_entropy"));
+    GIVE (repair_event, &event, peer, bytes_lend (member->name));
+    GIVE (repair_event, &event, keys, keys);
+    effects_publish (effects, "repair", &repair_event_schema, &event);
+}

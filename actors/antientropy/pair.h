@@ -38,5 +38,8 @@ typedef struct {
     uint64_t now_us;
     effects_t *effects;
 } means_t;
+/*  Publishes the `repair` event: this `node` and the peer have mended so many keys. */
+void pair_publish (const pair_t *self, const ring_t *ring, const char *node, uint64_t keys,
+                   uint64_t wall_ms, effects_t *effects);
 
 #endif

@@ -11,7 +11,7 @@
  *
  *  A node without client requests cannot measure that. It adds a slice every 8 s, up to what the
  *  other nodes allow (gossip/backpressure.h). While no client waits anywhere, background work may
- *  take all slices. It always has one, because hints and rebuilds restore safety.
+ *  take all slices. It always has one. Transfers and hints have a higher floor (core/rate_limit.h).
  */
 #ifndef CARTWHEEL_THROTTLE_H
 #define CARTWHEEL_THROTTLE_H

@@ -16,7 +16,7 @@
 
 /*  Zeroed: no client waits. */
 typedef struct {
-    uint32_t slices;                     /* that background work has here */
+    uint32_t slices;                     /* that transfers have here */
     uint8_t own;                         /* slices that this node withholds */
     uint8_t heard[BACKPRESSURE_SECONDS]; /* the most that a peer did, the present second first */
 } backpressure_t;

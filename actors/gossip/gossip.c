@@ -27,6 +27,7 @@
 #include "join.h"
 #include "placement.h"
 #include "removal.h"
+#include "core/rate_limit.h"
 #include "core/ring.h"
 
 #define QUIET_US 100000u /* after a change of the membership, before slots move */
@@ -238,7 +239,7 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
     case MESSAGE_adopt:        capabilities_adopt (self, message->adopt.capabilities); break;
     case MESSAGE_admin:        admin_take (self, message, effects); break;
     case MESSAGE_allowance:
-        self->backpressure.slices = message->allowance.slices;
+        self->backpressure.slices = rate_limit_floor (message->allowance.slices, message->allowance.rate);
         self->backpressure.own = message->allowance.withheld;
         transfers_pause (self, message->allowance.transfers_paused, effects);
         break;

@@ -415,7 +415,9 @@ static void s_replicated (handoff_t *self, const message_t *message)
  *  too old for its stamp. */
 static void s_allowance (handoff_t *self, const allowance_t *allowance)
 {
-    rate_limit_set (&self->in_flight.rate_limit, allowance->slices);
+    /* A hint is charged twice: for its delivery and for its deletion. */
+    rate_limit_set (&self->in_flight.rate_limit,
+                    rate_limit_floor (allowance->slices, 2 * allowance->rate));
     self->paused = allowance->hints_paused;
     if (!self->paused || self->phase == WALK_NONE)
         return;

@@ -85,7 +85,7 @@ RIGHT = [  # (section/name, value) that --check accepts
     ("store/durability", "periodic"), ("store/engine", "memory"), ("store/page", "8KB"), ("log/level", "debug"),
     ("log/level", "error"), ("listen/client", "tcp://10.1.2.3:7101"), ("listen/client", "tcp://192.168.1.1:7101"),
     ("listen/monitor", "tcp://127.0.0.1:7104"), ("node/zone", "rack-a"), ("node/weight", "2.5"),
-    ("limits/hints", "2GB"), ("store/cache", "128MB"), ("limits/in_flight", 100),
+    ("limits/hints", "2GB"), ("store/cache", "128MB"), ("limits/in_flight", 100), ("repair/rate", "100MB"),
 ]
 
 WRONG = [  # (section/name, value) that --check refuses by name
@@ -99,6 +99,7 @@ WRONG = [  # (section/name, value) that --check refuses by name
     ("limits/siblings", 1001), ("store/sync", 0), ("store/sync", 10001), ("store/engine", "rocks"),
     ("store/durability", "always"), ("store/cache", "much"), ("store/page", "5KB"), ("conflict/policy", "newest"),
     ("delete/grace", 0), ("repair/interval", 0), ("monitor/interval", 99), ("log/level", "loud"),
+    ("repair/rate", 0), ("repair/rate", "fast"), ("repair/rate", "1025GB"),
     ("security/curve", "perhaps"), ("security/trusted", "perhaps"), ("node/weight", "heavy"), ("node/weight", -1),
     ("node/name", ""), ("node/data", ""), ("cluster/name", ""), ("listen/client", ""),
     ("listen/client", "tcp://*:7101"), ("listen/client", "tcp://0.0.0.0:7101"), ("listen/peer", "tcp://*:7102"),

@@ -143,7 +143,8 @@ Test (catalogue, other_items_are_not_equal)
             s_drop (schema, a);
             s_drop (schema, b);
         }
-        cr_assert_lt (equal, 50, "%s: the generator draws the same", schema->name);
+        /* Two draws of a single bool are equal half of the time. */
+        cr_assert_lt (equal, 75, "%s: the generator draws the same", schema->name);
     }
 }
 

@@ -43,6 +43,7 @@ typedef struct {
     message_t *(*others) (void *rig, uint64_t node,
                           const message_t *message); /* answers the rest */
     uint64_t stamps_least_ms; /* the oldest stamp of a replicate to another node */
+    uint64_t rate;            /* the floor in each allowance */
 } rig_t;
 
 /* ---- what the replicas have ---- */
@@ -393,6 +394,7 @@ static inline void rig_allow (rig_t *rig, uint32_t slices, bool exchanges_paused
 {
     message_t *message = message_new (MESSAGE_allowance);
     message->allowance.slices = slices;
+    message->allowance.rate = rig->rate;
     message->allowance.anti_entropy_paused = exchanges_paused;
     message->allowance.transfers_paused = rebuild_paused;
     drive_message (&rig->drive, 0, ROLE_COORDINATOR, message);

@@ -538,3 +538,35 @@ Test (antientropy, a_stop_ends_it)
     s_check_silent (&rig, 10);
     rig_close (&rig);
 }
+
+/*  The virtual ms in which 8,000 keys are copied with one slice. */
+static unsigned s_copy_ms (uint64_t rate, bool rebuilds)
+{
+    rig_t rig;
+    rig_open (&rig, 4, 2, 2);
+    fake_fill (&rig.nodes[2], 8000);
+    for (uint32_t p = 0; rebuilds && p < 4; p++)
+        rig_phase (&rig, p, rig_slot (&rig, p, 0)->owner == 1 ? 0 : 1, SLOT_REBUILD);
+    rig.rate = rate;
+    rig_allow (&rig, 1, false, false);
+    rig_start (&rig);
+    while (rig.nodes[1].count == 0)
+        rig_run (&rig, 10 * MS);
+    unsigned ms = 0;
+    for (; rig.nodes[1].count < 8000; ms += 10)
+        rig_run (&rig, 10 * MS);
+    rig_close (&rig);
+    return ms;
+}
+
+Test (antientropy, the_floor_sets_the_pace_while_clients_wait)
+{
+    unsigned without = s_copy_ms (0, true), with = s_copy_ms (16u << 20, true);
+    cr_assert_lt (with * 15, without, "%u and %u ms", with, without);
+    cr_assert_gt (with * 40, without, "%u and %u ms", with, without);
+}
+
+Test (antientropy, routine_comparisons_have_no_floor)
+{
+    cr_assert_eq (s_copy_ms (16u << 20, false), s_copy_ms (0, false));
+}

@@ -371,3 +371,14 @@ Test (background, read_repair_has_its_share_of_the_slices)
     cr_assert_gt (mended[1], 0);
     rig_close (&rig);
 }
+
+Test (background, the_allowance_has_the_rate_of_the_settings)
+{
+    rig_t rig;
+    settings_t settings = drive_settings (1, 1, 1, 1);
+    settings.repair_bytes = 5000000;
+    rig_open_with (&rig, &settings, 0, 0);
+    s_second (&rig);
+    cr_assert_eq (s_allowed (&rig).rate, 5000000);
+    rig_close (&rig);
+}

@@ -45,20 +45,32 @@ Test (backpressure, a_slice_is_a_slot_only_while_clients_wait)
     cr_assert_eq (backpressure_window (&pressure, 8), 1);
 }
 
-Test (backpressure, while_clients_wait_at_another_node_a_slice_moves_one_slot)
+/*  The slots that a node gives away at once while clients wait at another node. */
+static size_t s_going (uint32_t slices, uint64_t rate)
 {
     rig_t rig;
     rig_open (&rig, 5, 4);
     rig.streams = false;
     for (size_t node = 1; node <= 2; node++) {
         message_t *message = message_new (MESSAGE_allowance);
-        message->allowance = (allowance_t){.slices = 3, .withheld = node == 1};
+        message->allowance = (allowance_t){.slices = slices, .withheld = node == 1, .rate = rate};
         mesh_tell (&rig.mesh, node, ROLE_COORDINATOR, message);
     }
     rig_run (&rig, 2 * SECOND);
     mesh_start (&rig.mesh, 4);
     rig_leave (&rig, 2);
     rig_run (&rig, 15 * SECOND);
-    cr_assert_eq (rig_going (&rig, 2), 3);
+    size_t going = rig_going (&rig, 2);
     rig_close (&rig);
+    return going;
+}
+
+Test (backpressure, while_clients_wait_at_another_node_a_slice_moves_one_slot)
+{
+    cr_assert_eq (s_going (3, 0), 3);
+}
+
+Test (backpressure, the_slices_of_the_floor_count)
+{
+    cr_assert_eq (s_going (1, 1500000), 3);
 }

@@ -36,6 +36,7 @@ typedef struct {
     size_t delivered; /* as the event of the last walk says, of all peers */
     size_t left;
     size_t events;
+    uint64_t rate; /* the floor in each allowance */
 } rig_t;
 
 static inline uint64_t rig_state_hash (const kept_t *kept)
@@ -248,6 +249,7 @@ static inline void rig_allow (rig_t *rig, uint32_t slices, bool paused)
 {
     message_t *message = message_new (MESSAGE_allowance);
     message->allowance.slices = slices;
+    message->allowance.rate = rig->rate;
     message->allowance.hints_paused = paused;
     drive_message (&rig->drive, 0, ROLE_COORDINATOR, message);
     rig_react (rig);

@@ -113,10 +113,12 @@ Test (handoff, no_more_are_on_their_way_than_is_allowed)
     rig_close (&rig);
 }
 
-Test (handoff, between_bursts_there_are_pauses)
+/*  The virtual ms in which 100 hints of 64 KB are delivered with one slice. */
+static uint64_t s_deliver_ms (uint64_t rate)
 {
     rig_t rig;
     rig_open (&rig);
+    rig.rate = rate;
     rig_keep (&rig, 0, 1, 100, 64u << 10);
     rig_allow (&rig, 1, false);
     rig_start (&rig);
@@ -131,8 +133,33 @@ Test (handoff, between_bursts_there_are_pauses)
         rig_tick (&rig, rig.drive.effects.wake_us - rig.drive.now_us);
     }
     uint64_t took_ms = (rig.drive.now_us - began_us) / MS;
+    rig_close (&rig);
+    return took_ms;
+}
+
+Test (handoff, between_bursts_there_are_pauses)
+{
+    uint64_t took_ms = s_deliver_ms (0);
     cr_assert (took_ms > 18000 && took_ms < 22000, "sent and deleted in 200 ms, not %u ms in all",
                (unsigned) took_ms);
+}
+
+Test (handoff, hints_go_at_the_rate_of_the_floor)
+{
+    uint64_t took_ms = s_deliver_ms (100u << 16);
+    cr_assert (took_ms > 900 && took_ms < 1100, "%u ms", (unsigned) took_ms);
+}
+
+Test (handoff, the_floor_does_not_flood_a_slow_receiver)
+{
+    rig_t rig;
+    rig_open (&rig);
+    rig.rate = LIMIT_RATE_BYTES;
+    rig_keep (&rig, 0, 1, 20, 1u << 20);
+    rig_allow (&rig, 1, false);
+    rig_start (&rig);
+    rig_tick (&rig, 1000 * MS);
+    cr_assert (rig.sent_count > 0 && rig.sent_count <= 4, "%zu MB", rig.sent_count);
     rig_close (&rig);
 }
 
