@@ -334,3 +334,16 @@ cw_status_t cw_background (cw_client_t *self, const char *work, bool run, cw_rep
     GIVE (request, &call.request, state, bytes_text (run ? "run" : "pause"));
     return s_ask (self, &call, "background", reply);
 }
+
+cw_status_t cw_repair_rate (cw_client_t *self, uint64_t rate, cw_reply_t *reply)
+{
+    assert (self && reply);
+    call_t call = {0};
+    if (rate == 0 || rate > LIMIT_RATE_BYTES) {
+        cw_reply_clear (reply);
+        return call_fail (self, CW_BAD_REQUEST, "rate: 1 to %llu bytes a second are needed",
+                          LIMIT_RATE_BYTES);
+    }
+    GIVE (request, &call.request, rate, rate);
+    return s_ask (self, &call, "background", reply);
+}

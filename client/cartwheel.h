@@ -539,6 +539,10 @@ cw_status_t cw_compact (cw_client_t *self, bool watch, cw_reply_t *reply);
  *  "anti_entropy" or "all". Use a client with one endpoint. */
 cw_status_t cw_background (cw_client_t *self, const char *work, bool run, cw_reply_t *reply);
 
+/*  Sets the node's repair/rate in bytes a second, from 1 to 2^40, until the node restarts. Use a
+ *  client with one endpoint. A node before release 0.5.0 answers CW_BAD_REQUEST. */
+cw_status_t cw_repair_rate (cw_client_t *self, uint64_t rate, cw_reply_t *reply);
+
 #ifdef __cplusplus
 }
 #endif

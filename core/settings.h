@@ -1,8 +1,8 @@
 /*  settings.h - the part of the configuration that roles need; docs/man/cartwheel.cfg.5 explains
  *  it.
  *
- *  The values are fixed from start to stop. actors/runtime/config.h reads them from the file, and
- *  the simulator draws them from its seed.
+ *  The values are fixed from start to stop, except the coordinator's `repair_bytes`.
+ *  actors/runtime/config.h reads them from the file, and the simulator draws them from its seed.
  */
 #ifndef CARTWHEEL_SETTINGS_H
 #define CARTWHEEL_SETTINGS_H

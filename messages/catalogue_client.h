@@ -50,7 +50,8 @@
     F (I64, amount, 0, LIMIT_COUNT_MOST)                    \
     F (BIN, ticket, 0, SIZE_MAX)                          \
     F (DATA, prefix, 0, LIMIT_KEY_BYTES)                    \
-    F (BOOL, watch, 0, 1)
+    F (BOOL, watch, 0, 1)                                   \
+    F (U64, rate, 1, LIMIT_RATE_BYTES) /* a second */
 
 /* ---- client replies ---- */
 
@@ -204,7 +205,8 @@
     F (U64, spare_reads, 0, UINT64_MAX)                                 \
     F (U64, spare_writes, 0, UINT64_MAX) /* likewise */                 \
     L (label, paused, 3) /* background work here that an operator has paused */ \
-    F (TEXT, expiry_waits, 0, LIMIT_NAME_BYTES) /* ended values stay while that member is away */
+    F (TEXT, expiry_waits, 0, LIMIT_NAME_BYTES) /* ended values stay while that member is away */ \
+    F (U64, rate, 0, LIMIT_RATE_BYTES) /* repair/rate, as it is now */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

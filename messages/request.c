@@ -49,7 +49,7 @@ static const op_row_t s_ops[] = {
     [OP_JOIN] = {"join", 0, BIT (seed) | BIT (merge)},
     [OP_LEAVE] = {"leave", 0, 0},
     [OP_REMOVE] = {"remove", BIT (node), BIT (replicated)},
-    [OP_BACKGROUND] = {"background", BIT (work) | BIT (state), 0},
+    [OP_BACKGROUND] = {"background", BIT (work) | BIT (state), BIT (rate)},
     [OP_BACKUP] = {"backup", BIT (folder), 0},
     [OP_EVENTS] = {"events", 0, BIT (since) | BIT (limit)},
     [OP_RESTORE] = {"restore", BIT (key) | BIT (object), WRITES & ~BIT (put_id)},
@@ -367,6 +367,8 @@ static int s_read_fields (reading_t *self)
         if (self->request->fields)
             return s_wrong (self, "fields: all of them are shown, or the one that `field` names");
     }
+    if (HAS (request, self->request, rate) && missing == (BIT (work) | BIT (state)))
+        missing = 0; /* only the rate changes */
     if (missing != 0)
         return s_wrong (self, "%s: it is missing; `%s` needs it",
                         request_schema.fields[__builtin_ctzll (missing)].name, self->row->name);

@@ -22,12 +22,12 @@
 #endif
 
 static const command_t *const s_commands[] = {
-    &command_get,      &command_put,    &command_add,    &command_delete,   &command_keys,
-    &command_inspect,  &command_status, &command_ring,   &command_plan,     &command_join,
-    &command_leave,    &command_remove, &command_pause,  &command_resume,   &command_top,
-    &command_monitor,  &command_web,    &command_http,   &command_timeline, &command_bench,
-    &command_export,   &command_import, &command_backup, &command_compact,  &command_keygen,
-    &command_simulate, &command_tour,   &command_ping,   &command_shell,
+    &command_get,     &command_put,      &command_add,    &command_delete, &command_keys,
+    &command_inspect, &command_status,   &command_ring,   &command_plan,   &command_join,
+    &command_leave,   &command_remove,   &command_pause,  &command_resume, &command_rate,
+    &command_top,     &command_monitor,  &command_web,    &command_http,   &command_timeline,
+    &command_bench,   &command_export,   &command_import, &command_backup, &command_compact,
+    &command_keygen,  &command_simulate, &command_tour,   &command_ping,   &command_shell,
 };
 #define COMMANDS_COUNT (sizeof s_commands / sizeof s_commands[0])
 

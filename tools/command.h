@@ -46,6 +46,7 @@ extern const command_t command_plan;
 extern const command_t command_remove;
 extern const command_t command_pause;
 extern const command_t command_resume;
+extern const command_t command_rate;
 extern const command_t command_status;
 extern const command_t command_ring;
 extern const command_t command_monitor;

@@ -27,7 +27,7 @@ _cartwheel () {
     esac
 
     case $command in
-    '') words='get put add delete keys inspect status ring plan join leave remove pause resume monitor top web http timeline bench export import backup compact keygen simulate tour ping shell' ;;
+    '') words='get put add delete keys inspect status ring plan join leave remove pause resume rate monitor top web http timeline bench export import backup compact keygen simulate tour ping shell' ;;
     get) options+=' --raw --ascii --field --fields' ;;
     put | set) options+=' --ttl --field' ;;
     keys) options+=' --prefix --ascii' ;;

@@ -29,8 +29,7 @@ static void s_tell (const coordinator_t *self, effects_t *effects)
     }
 }
 
-void background_set (coordinator_t *self, operation_t *operation, const request_t *request,
-                     effects_t *effects)
+static void s_set_state (coordinator_t *self, const request_t *request, effects_t *effects)
 {
     const struct {
         const char *work;
@@ -46,6 +45,19 @@ void background_set (coordinator_t *self, operation_t *operation, const request_
     effects_log (effects, LEVEL_NOTICE, "an operator has %s background work: %.*s",
                  pause ? "paused" : "resumed", (int) request->work.size,
                  (const char *) request->work.data);
+}
+
+void background_set (coordinator_t *self, operation_t *operation, const request_t *request,
+                     effects_t *effects)
+{
+    if (HAS (request, request, work))
+        s_set_state (self, request, effects);
+    if (HAS (request, request, rate)) {
+        self->settings.repair_bytes = request->rate;
+        effects_log (effects, LEVEL_NOTICE,
+                     "an operator has set repair/rate to %llu bytes a second",
+                     (unsigned long long) request->rate);
+    }
     s_tell (self, effects);
     failure_t done = {0}; /* nothing but the head that every reply has */
     REPLY (self, operation, failure, &done, STATUS_OK, effects);

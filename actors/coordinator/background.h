@@ -9,7 +9,7 @@
 
 void background_init (coordinator_t *self, uint64_t now_us);
 
-/*  The op: pauses or resumes work, at most until the process ends. Replies at once. */
+/*  The op: pauses or resumes work, or sets repair/rate, until the process ends. Replies at once. */
 void background_set (coordinator_t *self, operation_t *operation, const request_t *request,
                      effects_t *effects);
 

@@ -359,6 +359,7 @@ static void s_serve (const coordinator_t *self, condition_t *condition, label_t 
     if (self->allowance.transfers_paused)
         paused[list.count++].name = bytes_text ("transfers");
     GIVE (condition, condition, paused, list);
+    GIVE (condition, condition, rate, settings->repair_bytes);
 }
 
 static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_us,

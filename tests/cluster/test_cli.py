@@ -23,7 +23,7 @@ from harness import free_endpoints, wait_for
 
 PROGRAM = os.path.join(os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program()), "cartwheel")
 RUN_SECONDS = 60
-COMMANDS = "get put add delete keys inspect status ring plan join leave remove pause resume monitor " \
+COMMANDS = "get put add delete keys inspect status ring plan join leave remove pause resume rate monitor " \
            "timeline top bench export import backup compact web http keygen simulate tour ping shell".split()
 DONE, ABSENT, USAGE, REFUSED, LATE = range(5)
 
@@ -292,6 +292,13 @@ class Commands(harness.Case):
         ran = self.run_on("join", "--node", self.node.client_endpoint, status=USAGE)
         self.assertIn("one --node", ran.err)
         self.run_on("join", "x" * 300, status=REFUSED)
+
+    def test_rate(self):
+        for size, rate in ("1", 1), ("1024GB", 1 << 40), ("16MB", 16 << 20):
+            self.assertEqual(self.run_on("rate", size).out, b"")
+            self.assertEqual(json.loads(self.run_on("status", "--json").out)["rate"], rate)
+        for size in "0", "MB", "1.5MB", "16XB", "1025GB", "9" * 30:
+            self.assertIn('"%s"' % size, self.run_on("rate", size, status=USAGE).err)
 
     def test_pause_and_resume(self):
         for work in "transfers", "hints", "anti_entropy", "all":

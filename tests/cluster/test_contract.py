@@ -264,6 +264,9 @@ class Background(Shared):
         self.refused("bad_request", {"op": "background", "work": "gossip", "state": "run"}, "work")
         self.refused("bad_request", {"op": "background", "work": "all"}, "state")
         self.refused("bad_request", {"op": "background", "state": "run"}, "work")
+        self.refused("bad_request", {"op": "background", "work": "all", "rate": 5}, "state")
+        for rate in (0, -1, "16MB", 2 ** 40 + 1):
+            self.refused("bad_request", {"op": "background", "rate": rate}, "rate")
         self.refused("bad_request", {"op": "background", "work": 1, "state": "run"}, "work")
         self.refused("bad_request", {"op": "background", "work": "all", "state": "run", "key": b"k"}, "key")
 

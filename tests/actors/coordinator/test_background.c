@@ -382,3 +382,19 @@ Test (background, the_allowance_has_the_rate_of_the_settings)
     cr_assert_eq (s_allowed (&rig).rate, 5000000);
     rig_close (&rig);
 }
+
+Test (background, a_new_rate_holds_at_once_and_resumes_nothing)
+{
+    rig_t rig;
+    rig_open (&rig, 2, 1, 1);
+    s_set (&rig, "hints", "pause");
+    request_t request = rig_request ("background");
+    GIVE (request, &request, rate, 7000000);
+    rig_ask (&rig, &request);
+    cr_assert_eq (s_allowed (&rig).rate, 7000000);
+    cr_assert (s_allowed (&rig).hints_paused);
+    s_set (&rig, "all", "run");
+    s_second (&rig);
+    cr_assert_eq (s_allowed (&rig).rate, 7000000, "it stays");
+    rig_close (&rig);
+}
