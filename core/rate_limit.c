@@ -6,9 +6,9 @@
 #define SLICES_FIRST 2u
 #define SLICE_BYTES (64u * 1024) /* of states, in SLICE_US */
 #define SLICE_US 100000u
+#define SLICE_RATE ((uint64_t) SLICE_BYTES * (1000000 / SLICE_US)) /* bytes a second */
 #define BURST_US 3000u
 #define BURST_BYTES 8192u       /* the least burst: each one wakes several threads */
-#define STATE_BYTES 256u        /* a state costs this much beside its own bytes */
 #define FEW_STATES 64u          /* on their way while clients wait */
 #define SLICE_STATES 4u         /* in one request while clients wait, ... */
 #define BATCH_LEAST 8u          /* ... and at least so many */
@@ -30,11 +30,15 @@ void rate_limit_set (rate_limit_t *self, uint32_t slices)
 
 uint32_t rate_limit_floor (uint32_t slices, uint64_t rate)
 {
-    uint64_t each = (uint64_t) SLICE_BYTES * (1000000 / SLICE_US);
-    uint64_t needed = (rate + each - 1) / each;
+    uint64_t needed = (rate + SLICE_RATE - 1) / SLICE_RATE;
     if (needed > LIMIT_SLICES_COUNT)
         return LIMIT_SLICES_COUNT;
     return needed > slices ? (uint32_t) needed : slices;
+}
+
+uint64_t rate_limit_least (uint64_t rate)
+{
+    return rate > SLICE_RATE ? rate : SLICE_RATE;
 }
 
 /*  Whether clients wait. */
@@ -84,7 +88,7 @@ void rate_limit_take (rate_limit_t *self, size_t bytes, uint64_t now_us)
 {
     self->states++;
     self->bytes += bytes;
-    rate_limit_spend (self, bytes + STATE_BYTES, now_us);
+    rate_limit_spend (self, bytes + RATE_LIMIT_STATE_BYTES, now_us);
 }
 
 uint64_t rate_limit_due_us (const rate_limit_t *self, uint64_t now_us)

@@ -22,6 +22,7 @@
 #include "messages/limits.h"
 
 #define RATE_LIMIT_BYTES (4u * 1024 * 1024) /* of states on their way, unless it is a single one */
+#define RATE_LIMIT_STATE_BYTES 256u         /* a state costs this much beside its own bytes */
 #define RATE_LIMIT_DELETE_BYTES 128u        /* to be charged for each deleted record or hint */
 
 typedef struct {
@@ -37,6 +38,8 @@ void rate_limit_init (rate_limit_t *self, size_t most);
 void rate_limit_set (rate_limit_t *self, uint32_t slices);
 /*  `slices`, or as many more as `rate` bytes a second need. */
 uint32_t rate_limit_floor (uint32_t slices, uint64_t rate);
+/*  The bytes a second that a floor of `rate` allows: at least those of one slice. */
+uint64_t rate_limit_least (uint64_t rate);
 
 /*  Whether a state of `bytes` may go. */
 bool rate_limit_has_room (const rate_limit_t *self, size_t bytes, uint64_t now_us);

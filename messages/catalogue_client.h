@@ -218,7 +218,8 @@
     F (U64, below_r, 0, UINT64_MAX) /* partitions */      \
     F (U64, below_w, 0, UINT64_MAX)                       \
     F (U64, lost, 0, UINT64_MAX)                          \
-    L (warning, warnings, LIMIT_WARNINGS_COUNT)
+    L (warning, warnings, LIMIT_WARNINGS_COUNT)           \
+    F (U64, seconds, 0, UINT64_MAX) /* until all slots are filled, at repair/rate; 0: not known */
 
 #define FIELDS_recorded(F, L, R) /* the reply to `events` */ \
     FIELDS_HEAD (F)                                          \

@@ -106,6 +106,11 @@ static void s_print_parts (const planned_t *planned, const loads_t *loads)
     printf ("partitions at risk: %" PRIu64 " below r, %" PRIu64 " below w, %" PRIu64 " lost\n\n",
             planned->below_r, planned->below_w, planned->lost);
     s_print_loads (loads);
+    if (planned->seconds > 0) {
+        char *time = print_duration (planned->seconds);
+        printf ("time: about %s at repair/rate\n", time);
+        free (time);
+    }
     if (planned->warnings.count)
         putchar ('\n');
     for (size_t i = 0; i < planned->warnings.count; i++) {
@@ -228,6 +233,8 @@ const command_t command_plan = {
             "that which\n"
             "answer, after a loss or when all is done. The bytes are an estimate from what the "
             "node holds.\n"
+            "The time assumes this node's repair/rate: an idle cluster may be faster, a slow disk "
+            "slower.\n"
             "\n"
             "Example:\n"
             "  cartwheel plan join node4 --zone rack-b --weight 2\n"

@@ -88,8 +88,34 @@ static void s_print (condition_t *condition, const char *health)
         s_print_transfers (condition);
 }
 
+/*  If slots move or are rebuilt, prints the time that is left: that of a plan without a change.
+ *  The line avoids the word "left", by which scripts see that a node may be stopped. */
+static void s_print_time (const condition_t *condition, cw_client_t *client)
+{
+    bool moves = condition->transfers.count > 0;
+    for (size_t i = 0; i < condition->members.count; i++) {
+        const fellow_t *fellow = &condition->members.items[i];
+        moves = moves || fellow->rebuilding > 0 ||
+                bytes_equal (fellow->state, bytes_text ("joining")) ||
+                bytes_equal (fellow->state, bytes_text ("leaving"));
+    }
+    cw_reply_t reply = {0};
+    planned_t planned;
+    if (moves && condition->rate > 0 && cw_plan (client, &(cw_plan_t){0}, &reply) == CW_OK &&
+        codec_decode (&planned_schema, bytes_view (reply.data, reply.size), &planned, NULL) == 0) {
+        char *time = print_duration (planned.seconds), *rate = print_bytes (condition->rate);
+        if (planned.seconds > 0)
+            printf ("\ntime remaining: about %s at repair/rate, %s a second\n", time, rate);
+        free (time);
+        free (rate);
+        codec_clear (&planned_schema, &planned);
+    }
+    cw_reply_clear (&reply);
+}
+
 /*  Prints a node's status. Returns whether all keys can be read and written. */
-static bool s_show (const options_t *options, condition_t *condition, const cw_reply_t *reply)
+static bool s_show (const options_t *options, cw_client_t *client, condition_t *condition,
+                    const cw_reply_t *reply)
 {
     char *health;
     health_judge (condition, &health);
@@ -97,6 +123,8 @@ static bool s_show (const options_t *options, condition_t *condition, const cw_r
         print_json_reply (bytes_view (reply->data, reply->size), health);
     else
         s_print (condition, health);
+    if (!options->json)
+        s_print_time (condition, client);
     free (health);
     return health_serves (condition);
 }
@@ -134,7 +162,7 @@ static command_exit_t s_wait (const options_t *options, cw_client_t *client)
         if (!served && !over)
             s_explain (told ? &condition : NULL, client, &said_ms);
         else if (told)
-            s_show (options, &condition, &reply);
+            s_show (options, client, &condition, &reply);
         else
             command_say ("%s", cw_error (client));
         if (told)
@@ -156,7 +184,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     command_exit_t result = command_decode (client, status, &reply, &condition_schema, &condition);
     if (result == COMMAND_DONE) {
         legacy_availability_fetch (&condition, client);
-        if (!s_show (options, &condition, &reply) && options->check)
+        if (!s_show (options, client, &condition, &reply) && options->check)
             result = COMMAND_REFUSED;
         codec_clear (&condition_schema, &condition);
     }

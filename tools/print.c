@@ -94,6 +94,15 @@ char *print_bytes (uint64_t bytes)
     return print_format (unit ? "%.1f %s" : "%.0f %s", amount, units[unit]);
 }
 
+char *print_duration (uint64_t seconds)
+{
+    if (seconds < 120)
+        return print_format ("%u s", (unsigned) seconds);
+    if (seconds < 7200)
+        return print_format ("%.0f min", (double) seconds / 60);
+    return print_format ("%.1f h", (double) seconds / 3600);
+}
+
 /* ---- a bar ---- */
 
 static size_t s_terminal_columns (void)

@@ -26,6 +26,8 @@ char *print_format (const char *format, ...) __attribute__ ((format (printf, 1, 
 char *print_count (uint64_t count, const char *what);
 /*  Formats a size in the largest unit that fits. The caller frees the string. */
 char *print_bytes (uint64_t bytes);
+/*  "45 s", "12 min" or "3.5 h". */
+char *print_duration (uint64_t seconds);
 
 /*  Redraws the terminal's line on standard error as "TITLE [###...] REST". `share` is 0 to 1. A
  *  narrow terminal shortens the bar and then the rest, because a wrapped line cannot be redrawn. */

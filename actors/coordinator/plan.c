@@ -16,6 +16,7 @@
 #include "messages/pack.h"
 #include "core/claim.h"
 #include "core/hash.h"
+#include "core/rate_limit.h"
 
 #define NOBODY SIZE_MAX
 #define NAMES_COUNT 3u    /* nodes in one sentence */
@@ -35,6 +36,7 @@ typedef struct {
     member_list_t members; /* after the change; their bytes are lent */
     fate_t *fates;         /* of each member */
     uint64_t *load;        /* slots that each would have */
+    uint64_t *fills;       /* slots that each has yet to copy */
     seat_t *seats;         /* sorted by node */
     uint64_t *target;      /* partition * n + slot: a node, or 0 */
     bool loses;
@@ -170,6 +172,7 @@ static bool s_members (plan_t *self, const request_t *request, char *why, size_t
     self->members.items = memory_new (most, sizeof *members);
     self->fates = memory_new (most, sizeof *self->fates);
     self->load = memory_new (most, sizeof *self->load);
+    self->fills = memory_new (most, sizeof *self->fills);
     self->seats = memory_new (most, sizeof *self->seats);
     for (size_t i = 0; i < known; i++) {
         self->members.items[i] = members[i];
@@ -256,7 +259,10 @@ static void s_count_target (plan_t *self, uint32_t partition, const uint64_t *wa
         return;
     self->load[owner]++;
     health->after += self->members.items[owner].reachable;
-    if (ring_slot_of (self->ring, partition, wanted[slot]) >= 0)
+    int held = ring_slot_of (self->ring, partition, wanted[slot]);
+    self->fills[owner] +=
+        held < 0 || ring_slot (self->ring, partition, (uint8_t) held)->phase == SLOT_REBUILD;
+    if (held >= 0)
         return;
     self->moves++;
     self->gains += wanted[slot] == ring_self (self->ring);
@@ -449,6 +455,26 @@ static uint64_t s_estimate_bytes (plan_t *self, plan_disk_t disk)
     return bytes < 9e18 ? (uint64_t) bytes : (uint64_t) 9e18;
 }
 
+/*  Members copy side by side, so the one with the most slots to fill sets the time. The slots that
+ *  are complete here give the size of one. */
+static uint64_t s_estimate_seconds (const plan_t *self, plan_disk_t disk)
+{
+    uint64_t whole = 0, most = 0;
+    for (uint32_t partition = 0; partition < ring_charter (self->ring)->partitions; partition++) {
+        int slot = ring_slot_of (self->ring, partition, ring_self (self->ring));
+        whole +=
+            slot >= 0 && ring_slot (self->ring, partition, (uint8_t) slot)->phase != SLOT_REBUILD;
+    }
+    for (size_t i = 0; i < self->members.count; i++)
+        most = self->fills[i] > most ? self->fills[i] : most;
+    if (whole == 0 || most == 0 || self->settings->repair_bytes == 0)
+        return 0;
+    double bytes = (double) disk.bytes + (double) disk.keys * RATE_LIMIT_STATE_BYTES;
+    double seconds = bytes / (double) whole * (double) most /
+                     (double) rate_limit_least (self->settings->repair_bytes);
+    return seconds < 9e18 ? (uint64_t) seconds + (seconds > 0) : (uint64_t) 9e18;
+}
+
 /* ---- the reply ---- */
 
 /*  A map from each member after the change to its slots. */
@@ -472,6 +498,7 @@ static void s_tell (plan_t *self, plan_disk_t disk)
     s_warn_of_zones (self);
     s_warn_of_weights (self);
     GIVE (planned, planned, bytes, s_estimate_bytes (self, disk));
+    GIVE (planned, planned, seconds, s_estimate_seconds (self, disk));
     s_warn_of_present (self);
     GIVE (planned, planned, moves, self->moves);
     GIVE (planned, planned, load, s_load (self));
@@ -495,6 +522,7 @@ bool plan_make (const ring_t *ring, const request_t *request, const settings_t *
     }
     free (self.target);
     free (self.seats);
+    free (self.fills);
     free (self.load);
     free (self.fates);
     free (self.members.items);

@@ -22,6 +22,7 @@
 typedef struct {
     uint64_t bytes;     /* of its records, about */
     uint64_t disk_free; /* on its file system; 0: not known yet */
+    uint64_t keys;
 } plan_disk_t;
 
 /*  Fills all fields of the reply but its head; codec_clear (&planned_schema, planned) frees them.

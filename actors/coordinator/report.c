@@ -137,7 +137,8 @@ void report_plan (coordinator_t *self, operation_t *operation, const request_t *
 {
     planned_t planned;
     char why[LIMIT_SENTENCE_BYTES];
-    plan_disk_t disk = {.bytes = self->survey.bytes, .disk_free = self->host.disk_free};
+    plan_disk_t disk = {
+        .bytes = self->survey.bytes, .disk_free = self->host.disk_free, .keys = self->survey.keys};
     if (!plan_make (self->ring, request, &self->settings, disk, &planned, why, sizeof why)) {
         reply_failure (self, operation, effects, STATUS_BAD_REQUEST, "%s", why);
         return;

@@ -13,7 +13,7 @@ from cluster import ClusterCase, ask, seeds_all
 from harness import wait_for
 from test_cli import DONE, PROGRAM, REFUSED, USAGE, Ran
 
-FIELDS = {"status", "moves", "bytes", "load", "below_r", "below_w", "lost", "warnings"}
+FIELDS = {"status", "moves", "bytes", "seconds", "load", "below_r", "below_w", "lost", "warnings"}
 PARTITIONS = 32
 
 
@@ -112,6 +112,24 @@ class Commands(ClusterCase):
         self.assertIn("\nbalance after: max over mean 1.00\n", text)
         self.assertNotIn("warning", text)
         self.losses(cluster)
+        cluster.stop()
+
+    def test_the_time_is_estimated(self):
+        cluster = self.new_cluster(2, n=2, r=1, w=2, seeds=seeds_all, interval=200, settings={"cluster/partitions": PARTITIONS})
+        cluster.start()
+        first = cluster.nodes[0]
+        for number in range(60):
+            self.assertEqual(ask(first, op="put", key=b"%d" % number, value=bytes(100000))["status"], "ok")
+        self.assertIn(b"\ntime: about 1 s at repair/rate\n", self.run_on(first, "plan", "join", "node3").out)
+        self.assertNotIn(b"time remaining", self.run_on(first, "status").out)
+        for node in cluster.nodes:
+            self.run_on(node, "pause", "transfers")
+        self.run_on(first, "rate", "1MB")
+        cluster.add()
+        cluster.set_seeds()
+        cluster.nodes[2].launch()
+        left = re.compile(rb"\ntime remaining: about [3-9] s at repair/rate, 1.0 MB a second\n")
+        wait_for(lambda: left.search(self.run_on(first, "status").out), "the time that is left")
         cluster.stop()
 
     def losses(self, cluster):

@@ -456,3 +456,24 @@ Test (plan, names_that_do_not_fit_are_refused)
     cr_assert_eq (s_load (&desk, "node2"), PARTITIONS, "a removed name may come back");
     s_close (&desk);
 }
+
+Test (plan, the_member_with_the_most_slots_to_fill_sets_the_time)
+{
+    desk_t desk;
+    s_open (&desk, 3, 3, 0);
+    desk.settings.repair_bytes = 1000000;
+    desk.disk.bytes = PARTITIONS * 9744000ull; /* 10 s a slot, with its keys */
+    desk.disk.keys = PARTITIONS * 1000ull;
+    s_plan (&desk);
+    cr_assert_eq (desk.planned.seconds, 0);
+    slot_list_t *slots = &desk.snapshot->snapshot.slots;
+    for (size_t i = 0; i < 15; i++) /* five partitions */
+        if (slots->items[i].owner != 1)
+            slots->items[i].phase = SLOT_REBUILD;
+    s_plan (&desk);
+    cr_assert_eq (desk.planned.seconds, 5 * 10 + 1, "two members rebuild side by side");
+    s_join (&desk, "node4", NULL, 0);
+    s_plan (&desk);
+    cr_assert_eq (desk.planned.seconds, desk.planned.moves * 10 + 1);
+    s_close (&desk);
+}
