@@ -6,6 +6,7 @@ test_salvage.py has damage on several nodes at once.
 
 Environment: ROUNDS: how many kinds of damage the three nodes go through (4; all there are at most); SEED.
 """
+import contextlib
 import glob
 import os
 import random
@@ -186,25 +187,25 @@ class Alone(Damaged):
 
     def read_all(self, node, what, lost=("internal",)):
         """The number of keys that are whole, or None if the node ends. The others must have one of these statuses."""
-        limit = time.monotonic() + END_SECONDS
         client = self.client_of(node)
-        number = whole = 0
-        while number < KEYS:
+        left, whole = set(range(KEYS)), 0
+        limit = time.monotonic() + WHOLE_SECONDS
+        while left and node.alive():
             self.assertLess(time.monotonic(), limit, "%s: no answer\n%s" % (what, node.story()))
-            if not node.alive():
-                return None
-            try:
-                reply = client.request({"op": "get", "key": key_of(number)}, timeout=0.5)
-            except NoReply:
-                continue
-            if reply["status"] == "ok":
-                self.assertEqual(reply["values"], [value_of(number)], "%s: key %d, SEED=%d" % (what, number, self.seed))
-                whole += 1
-            elif reply["status"] not in lost:
-                self.assertIn(reply["status"], ("unavailable", "timeout"), "%s: key %d, SEED=%d" % (what, number, self.seed))
-                continue
-            number += 1
-        return whole
+            batch = sorted(left)[:100]
+            for number in batch:
+                client.send({"op": "get", "key": key_of(number), "id": number})
+            with contextlib.suppress(NoReply):
+                for _ in batch:
+                    reply = harness.check_reply(client.receive(timeout=0.5), None)
+                    about = "%s: key %d, SEED=%d" % (what, reply["id"], self.seed)
+                    self.assertIn(reply["status"], ("ok", *lost, "unavailable", "timeout"), about)
+                    if reply["status"] == "ok":
+                        self.assertEqual(reply["values"], [value_of(reply["id"])], about)
+                        whole += 1
+                    if reply["status"] in ("ok", *lost):
+                        left.remove(reply["id"])
+        return None if left else whole
 
     def check_last_line(self, node, what):
         self.assertEqual(node.wait_end(), 1, what)
@@ -216,7 +217,7 @@ class Alone(Damaged):
 
     def wait_noticed(self, node, what):
         """Reads until the node has salvaged its store or has ended. All that it says meanwhile must be right."""
-        wait_for(lambda: self.read_all(node, what) is None or self.asides(node), "%s to be noticed" % what, END_SECONDS)
+        wait_for(lambda: self.read_all(node, what) is None or self.asides(node), "%s to be noticed" % what, WHOLE_SECONDS)
 
     def check_outcome(self, node, what, costs):
         """The node serves the other keys by itself, or after the operator has accepted the loss. So does an export."""
