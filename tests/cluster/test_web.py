@@ -147,7 +147,7 @@ class Cluster3(ClusterCase):
     def test_a_status(self):
         """All members are found from one of them."""
         status = wait_for(lambda: (lambda now: len(now["nodes"]) == 3 and all(node.get("stats") for node in now["nodes"])
-                                   and now)(self.web.status()), "three nodes")
+                                   and now["cluster"] and now)(self.web.status()), "three nodes and the ring")
         self.assertEqual((status["state"], status["cluster"]), ("healthy", "test"))
         self.assertRegex(status["health"], "^healthy: cluster test, 3 of 3 nodes reachable")
         self.assertEqual([node["name"] for node in status["nodes"]], ["node1", "node2", "node3"])
