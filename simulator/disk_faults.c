@@ -173,7 +173,7 @@ static void s_come_home (sim_t *sim, node_t *self)
         s_move (sim, self);
 }
 
-/*  What a salvage copies from the damaged store. */
+/*  The state of a scan that copies one database of the damaged store. */
 typedef struct {
     rng_t *rng;
     store_t *to;

@@ -6,7 +6,7 @@
  *  - The log before the last checkpoint becomes one record, which nothing reads.
  *  - The log ends at its first damaged record. Later changes build on that one, and are lost.
  *  - A damaged or missing meta page is made anew, with the file's id from the log.
- *  - Recovery reads a damaged page as zeros, and skips the changes to it. What is left of such a
+ *  - Recovery reads a damaged page as zeros, and skips the changes to it. The content of such a
  *    page is outdated, so it is erased in the shadow. A page that is younger than the checkpoint
  *    comes back whole.
  */

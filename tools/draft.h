@@ -19,7 +19,7 @@ typedef struct {
     size_t siblings_count; /* limits/siblings; SIZE_MAX until a node has named it */
 } draft_limits_t;
 
-/*  What a reply to `ping` tells of them. */
+/*  The limits that a reply to `ping` reports. */
 draft_limits_t draft_limits (const pong_t *pong);
 /*  Lowers `siblings_count` to the limit that a node's refusal of a `restore` names. A draft that
  *  was made for a higher one is then to be made again. */
