@@ -145,3 +145,10 @@ bool diagnosis_explain (char *sentence, const char *folder, const char *doing, i
               cause->what, doing, db_strerror (error), said[0] ? "; " : "", said, cause->remedy);
     return damage != NULL;
 }
+
+void diagnosis_ignore (const DB_ENV *env, const char *prefix, const char *sentence)
+{
+    (void) env;
+    (void) prefix;
+    (void) sentence;
+}

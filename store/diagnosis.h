@@ -2,6 +2,7 @@
 #ifndef CARTWHEEL_DIAGNOSIS_H
 #define CARTWHEEL_DIAGNOSIS_H
 
+#include <db.h>
 #include <stdbool.h>
 
 /* Phrases of recovery_check.c, which stand in the place of Berkeley DB's message. */
@@ -13,5 +14,8 @@
  *  message or "". Returns whether the store is damaged; a failed or full disk is not damage. */
 bool diagnosis_explain (char *sentence, const char *folder, const char *doing, int error,
                         const char *said);
+
+/*  For set_errcall: drops a message, which Berkeley DB would print to standard error. */
+void diagnosis_ignore (const DB_ENV *env, const char *prefix, const char *sentence);
 
 #endif

@@ -8,15 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "diagnosis.h"
 #include "vfs.h"
-
-/*  The damage was reported when the store was opened. */
-static void s_ignore_message (const DB_ENV *env, const char *prefix, const char *sentence)
-{
-    (void) env;
-    (void) prefix;
-    (void) sentence;
-}
 
 static void s_walk (DB *db, store_visit_fn *visit, void *argument)
 {
@@ -40,7 +33,7 @@ void members_file_scan (const char *folder, store_visit_fn *visit, void *argumen
         access (path, R_OK) != 0 || db_create (&db, NULL, 0) != 0)
         return;
     vfs_install (false, false);
-    db->set_errcall (db, s_ignore_message);
+    db->set_errcall (db, diagnosis_ignore); /* the open has reported the damage */
     if (db->open (db, NULL, path, NULL, DB_BTREE, DB_RDONLY, 0) == 0)
         s_walk (db, visit, argument);
     db->close (db, 0);

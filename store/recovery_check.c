@@ -47,14 +47,6 @@ static int s_find_log (const char *folder, lsn_t checkpoint, char *said)
     return s_find (folder, name, (off_t) checkpoint.offset + 1, said);
 }
 
-/*  Recovery reports the same errors again. */
-static void s_ignore_message (const DB_ENV *env, const char *prefix, const char *sentence)
-{
-    (void) env;
-    (void) prefix;
-    (void) sentence;
-}
-
 /*  Finds the end of the log, before recovery appends to it. */
 static int s_log_end (const char *folder, lsn_t *end)
 {
@@ -63,7 +55,7 @@ static int s_log_end (const char *folder, lsn_t *end)
     int error = db_env_create (&env, 0);
     if (error)
         return error;
-    env->set_errcall (env, s_ignore_message);
+    env->set_errcall (env, diagnosis_ignore); /* recovery reports the same errors */
     error = env->open (env, folder, DB_CREATE | DB_PRIVATE | DB_INIT_LOG, FILE_MODE);
     if (!error)
         error = env->log_stat (env, &log, 0);

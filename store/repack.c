@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "clock.h"
+#include "diagnosis.h"
 #include "folder.h"
 #include "io_error.h"
 #include "log_files.h"
@@ -122,13 +123,6 @@ static int s_walk_close (walk_t *walk, int error)
 
 /* ---- the copy ---- */
 
-static void s_ignore_message (const DB_ENV *env, const char *prefix, const char *sentence)
-{
-    (void) env;
-    (void) prefix;
-    (void) sentence;
-}
-
 static void s_copy_open (repack_t *self)
 {
     io_error_t *bound = io_error_bind (&self->io_error);
@@ -138,7 +132,7 @@ static void s_copy_open (repack_t *self)
     int error = self->file < 0 ? errno : db_create (&self->copy, NULL, 0);
     DB *db = self->copy;
     if (!error && db) {
-        db->set_errcall (db, s_ignore_message);
+        db->set_errcall (db, diagnosis_ignore);
         error = db->set_flags (db, DB_CHKSUM);
         error = error ? error : db->set_pagesize (db, page_bytes);
         error = error ? error : db->set_cachesize (db, 0, CACHE_BYTES, 1);

@@ -13,6 +13,7 @@
 
 #include "checksum.h"
 #include "control_file.h"
+#include "diagnosis.h"
 #include "io_error.h"
 #include "log_files.h"
 #include "messages/memory.h"
@@ -287,13 +288,6 @@ static ssize_t s_read_page (int file, void *page, size_t size, off_t offset)
     return (ssize_t) size;
 }
 
-static void s_ignore_error (const DB_ENV *env, const char *prefix, const char *sentence)
-{
-    (void) env;
-    (void) prefix;
-    (void) sentence;
-}
-
 /*  Returns whether recovery has run to its end. */
 static bool s_recover (work_t *self, uint64_t cache_bytes)
 {
@@ -306,7 +300,7 @@ static bool s_recover (work_t *self, uint64_t cache_bytes)
     db_env_set_func_pread (s_read_page);
     int error = db_env_create (&env, 0);
     if (!error) {
-        env->set_errcall (env, s_ignore_error);
+        env->set_errcall (env, diagnosis_ignore);
         env->set_cachesize (env, 0, (uint32_t) cache_bytes, 1);
         error = env->open (env, self->shadow,
                            DB_CREATE | DB_RECOVER | DB_PRIVATE | DB_INIT_TXN | DB_INIT_LOG |

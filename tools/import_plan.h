@@ -1,9 +1,8 @@
 /*  import_plan.h - compares a key of an export with the cluster's state, and decides what to send.
  *  docs/protocol.md, The export file, has the rules.
  *
- *  The two states are merged as replicas merge them. What the merge drops of the file, and is to
- *  come back all the same, gets a new version: values and counts with `revive`, and in any case
- *  those that both sides hold.
+ *  The two states are merged as replicas merge them. The merge may drop a value or count of the
+ *  file. That one gets a new version with `revive`, and in any case if both sides hold it.
  *
  *  A version that only gives a value its later end is an *extension*. Its put_id is the dot of the
  *  version that it extends. It goes when a later file has replaced that one, so the files of
