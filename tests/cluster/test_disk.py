@@ -125,12 +125,14 @@ class Alone(Full):
             for number in answered[::max(1, len(answered) // 50)]:
                 reply = node.client.op("get", key=b"%d" % number)
                 self.assertEqual(reply.get("values"), [value_of(number, size)])
-            disk.leave(min(free, RESERVE // 2))
-            tries = iter(range(10 ** 6))  # it may have found more room before
-            wait_for(lambda: node.client.op("put", key=b"try-%d" % next(tries), value=b"x")["status"] == "read_only",
-                     "read_only")
-            self.assertEqual(node.client.op("put", key=b"no", value=b"x")["status"], "read_only")
-            self.assertEqual(node.client.op("get", key=b"no")["status"], "not_found")
+            tries = iter(range(10 ** 6))
+
+            def refused_key():
+                """A checkpoint may free log files at any moment, so each try fills the disk anew."""
+                disk.leave(min(free, RESERVE // 2))
+                key = b"try-%d" % next(tries)
+                return node.client.op("put", key=key, value=b"x")["status"] == "read_only" and key
+            self.assertEqual(node.client.op("get", key=wait_for(refused_key, "read_only"))["status"], "not_found")
             # Room again.
             disk.resize(2 * disk_size)
             wait_for(lambda: node.client.op("put", key=b"yes", value=b"x")["status"] == "ok", "writes to be taken")
