@@ -11,20 +11,18 @@
 #include <assert.h>
 #include <db.h>
 #include <errno.h>
-#include <limits.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "backup.h"
 #include "btrees.h"
 #include "checkpoint.h"
 #include "checksum.h"
-#include "clock.h"
+#include "environment.h"
 #include "io_error.h"
 #include "control_file.h"
 #include "folder.h"
@@ -38,21 +36,9 @@
 #include "reserve.h"
 #include "diagnosis.h"
 
-#define LOG_BUFFER_BYTES (256u * 1024)
-#define CACHE_BYTES_LEAST (1024u * 1024)
-#define GROWING_CACHE_BYTES (256u << 20)
-#define FIRST_MUTEXES 1024u
 #define CHECKPOINT_BYTES (48u * 1024 * 1024) /* 7 to 10 ms of recovery each MiB */
-#define FILE_MODE 0640
-#define UNMEASURED_BYTES (1u << 20) /* store_afford looks at the disk after so much log */
-#define CHANGE_BYTES 512u           /* that a change logs beside its values */
-
-static const char *const s_files[STORE_DATABASES] = {
-    [STORE_DATA] = "data.db",
-    [STORE_HINTS] = "hints.db",
-    [STORE_SLOTS] = "slots.db",
-    [STORE_MEMBERS] = "members.db",
-};
+#define UNMEASURED_BYTES (1u << 20)          /* store_afford looks at the disk after so much log */
+#define CHANGE_BYTES 512u                    /* that a change logs beside its values */
 
 typedef struct {
     store_t base;
@@ -99,13 +85,6 @@ static void s_keep_message (const DB_ENV *env, const char *prefix, const char *s
     size_t used = strlen (self->said);
     snprintf (self->said + used, sizeof self->said - used, "%s%s", used ? "; " : "", sentence);
     pthread_mutex_unlock (&self->lock);
-}
-
-/*  Drops the progress messages of recovery. */
-static void s_ignore_message (const DB_ENV *env, const char *sentence)
-{
-    (void) env;
-    (void) sentence;
 }
 
 /*  Marks the store as failed. Only the first failure is reported. */
@@ -292,7 +271,8 @@ static int s_checkpoint (store_t *base, bool force, bool *done)
 static status_t s_backup (store_t *base, const char *folder, uint64_t *bytes, char *why)
 {
     bdb_t *self = s_self (base);
-    const backup_source_t source = {base, self->env, self->folder, s_files, STORE_DATABASES};
+    const backup_source_t source = {base, self->env, self->folder, environment_files,
+                                    STORE_DATABASES};
     status_t status = STATUS_INTERNAL;
     pthread_mutex_lock (&self->pages.claim);
     if (s_checkpoint_make (self, true, true) == STORE_OK) {
@@ -351,25 +331,6 @@ static uint64_t s_size (store_t *base, store_database_t database)
 
 /* ---- opening and closing ---- */
 
-static int s_environment_set (DB_ENV *env, bdb_t *self)
-{
-    uint64_t cache = self->cache_bytes;
-    env->app_private = self;
-    env->set_errcall (env, s_keep_message);
-    env->set_msgcall (env, s_ignore_message);
-    int error = env->set_cachesize (env, (uint32_t) (cache >> 30),
-                                    (uint32_t) (cache & ((1u << 30) - 1)), 1);
-    if (!error)
-        error = env->set_lg_bsize (env, LOG_BUFFER_BYTES);
-    if (!error)
-        error = env->set_lg_max (env, LOG_FILES_BYTES);
-    /* By default, a mutex for each page is made at the start: 4 MB for a cache of 64. A large cache
-     * keeps that default, because a request would wait while its mutexes grow by half. */
-    if (!error && cache <= GROWING_CACHE_BYTES)
-        error = env->mutex_set_init (env, FIRST_MUTEXES);
-    return error;
-}
-
 static int s_environment_open (bdb_t *self, store_options_t *options)
 {
     int error = db_env_create (&self->env, 0);
@@ -378,71 +339,16 @@ static int s_environment_open (bdb_t *self, store_options_t *options)
     self->watermark.env = self->env;
     self->pages = (checkpoint_t){.env = self->env,
                                  .folder = self->folder,
-                                 .files = s_files,
+                                 .files = environment_files,
                                  .count = STORE_DATABASES,
                                  .hurried = &self->base.hurried,
                                  .log_bytes = options->checkpoint_bytes ? options->checkpoint_bytes
                                                                         : CHECKPOINT_BYTES,
                                  .claim = PTHREAD_MUTEX_INITIALIZER};
     self->space = (space_t){.env = self->env, .folder = self->folder, .databases = self->databases};
-    error = s_environment_set (self->env, self);
-    if (error)
-        return error;
-    uint64_t start_us = clock_us ();
-    error = self->env->open (self->env, self->folder,
-                             DB_CREATE | DB_RECOVER | DB_PRIVATE | DB_THREAD | DB_INIT_TXN |
-                                 DB_INIT_LOG | DB_INIT_MPOOL,
-                             FILE_MODE);
-    options->recovery_us = clock_us () - start_us;
-    return error;
-}
-
-/*  Truncates the log file at the end of the log. After a power cut, valid old records can follow a
- *  hole there. If a new record ended exactly where an old one begins, the next recovery would
- *  replay the old one. */
-static int s_log_trim (bdb_t *self)
-{
-    DB_LOG_STAT *log;
-    int error = self->env->log_flush (self->env, NULL);
-    if (!error)
-        error = self->env->log_stat (self->env, &log, 0);
-    if (error)
-        return error;
-    char path[PATH_MAX];
-    snprintf (path, sizeof path, "%s/log.%010u", self->folder, log->st_cur_file);
-    off_t end = (off_t) log->st_cur_offset;
-    free (log);
-    struct stat status;
-    if (stat (path, &status))
-        return errno == ENOENT ? 0 : errno;
-    if (status.st_size <= end)
-        return 0;
-    return truncate (path, end) ? errno : 0;
-}
-
-static int s_database_open (bdb_t *self, store_database_t database, uint32_t page_bytes)
-{
-    int error = db_create (&self->databases[database], self->env, 0);
-    if (error)
-        return error;
-    DB *db = self->databases[database];
-    error = db->set_flags (db, DB_CHKSUM);
-    if (!error && page_bytes > 0)
-        error = db->set_pagesize (db, page_bytes);
-    if (!error)
-        error = db->open (db, NULL, s_files[database], NULL, DB_BTREE,
-                          DB_AUTO_COMMIT | DB_CREATE | DB_THREAD, FILE_MODE);
-    return error;
-}
-
-/*  Opens a database anew, without its cached pages. The flag is in db.h, but not in the manual. */
-static int s_database_reopen (bdb_t *self, store_database_t database)
-{
-    DB *old = self->databases[database];
-    self->databases[database] = NULL;
-    old->flags |= DB_AM_DISCARD;
-    int error = old->close (old, DB_NOSYNC);
-    return error ? error : s_database_open (self, database, 0);
+    self->env->app_private = self;
+    self->env->set_errcall (self->env, s_keep_message);
+    return environment_open (self->env, options);
 }
 
 /*  A cached page of the old file would be written into the new one, which has its name. */
@@ -450,7 +356,7 @@ static int s_reopen (store_t *base, store_database_t database)
 {
     bdb_t *self = s_self (base);
     btrees_destroy (&self->trees);
-    int error = s_database_reopen (self, database);
+    int error = environment_reopen_database (self->env, self->databases, database);
     return error ? error : btrees_open (&self->trees, self->env, self->databases);
 }
 
@@ -473,18 +379,17 @@ static int s_open (bdb_t *self, store_options_t *options)
     self->watermark.file = control_file_open (self->folder);
     int error = self->watermark.file < 0 && errno != ENOENT ? errno : 0;
     if (!error && self->watermark.file >= 0)
-        error = recovery_check_folder (self->folder, self->watermark.file, s_files, STORE_DATABASES,
-                                       &end, self->said);
+        error = recovery_check_folder (self->folder, self->watermark.file, environment_files,
+                                       STORE_DATABASES, &end, self->said);
     if (!error)
         error = s_environment_open (self, options);
-    if (!error)
-        error = s_log_trim (self);
     vfs_install (false, options->overlay);
     for (int i = 0; i < STORE_DATABASES && !error; i++)
-        error = s_database_open (self, (store_database_t) i, options->page_bytes);
+        error = environment_open_database (self->env, self->databases, (store_database_t) i,
+                                           options->page_bytes);
     /* Recovery has cached pages without the check of vfs.h. A search never ends on one of zeros. */
     for (int i = 0; i < STORE_DATABASES && !error && self->watermark.file >= 0; i++)
-        error = s_database_reopen (self, (store_database_t) i);
+        error = environment_reopen_database (self->env, self->databases, (store_database_t) i);
     if (!error)
         error = btrees_open (&self->trees, self->env, self->databases);
     /* An earlier process may have been killed before it synced the name of a new file. */
@@ -510,14 +415,7 @@ static void s_close (bdb_t *self)
 {
     repack_destroy (&self->repack);
     btrees_destroy (&self->trees);
-    /* After damage the process may open another store. Without this flag the cache would leak. */
-    if (self->env && atomic_load (&self->failed))
-        self->env->set_flags (self->env, DB_NOPANIC, 1);
-    for (int i = 0; i < STORE_DATABASES; i++)
-        if (self->databases[i])
-            self->databases[i]->close (self->databases[i], DB_NOSYNC);
-    if (self->env)
-        self->env->close (self->env, 0);
+    environment_close (self->env, self->databases, atomic_load (&self->failed));
     watermark_clear (&self->watermark);
     if (self->lock_file >= 0)
         close (self->lock_file);
@@ -568,8 +466,7 @@ store_t *bdb_open (store_options_t *options, char *why)
     self->lock_file = -1;
     watermark_init (&self->watermark);
     self->durability = options->durability;
-    self->cache_bytes =
-        options->cache_bytes > CACHE_BYTES_LEAST ? options->cache_bytes : CACHE_BYTES_LEAST;
+    self->cache_bytes = environment_cache_bytes (options);
     pthread_mutex_init (&self->lock, NULL);
     why[0] = '\0';
     options->recovery_us = 0;
@@ -589,9 +486,4 @@ store_t *bdb_open (store_options_t *options, char *why)
         return NULL;
     }
     return &self->base;
-}
-
-const char *bdb_file_name (store_database_t database)
-{
-    return s_files[database];
 }

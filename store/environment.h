@@ -1,0 +1,30 @@
+/*  environment.h - Berkeley DB's environment and the databases in it: settings, opening, closing.
+ *
+ *  The functions return 0 or an error of Berkeley DB.
+ */
+#ifndef CARTWHEEL_ENVIRONMENT_H
+#define CARTWHEEL_ENVIRONMENT_H
+
+#include <db.h>
+
+#include "store.h"
+
+/*  The names of the databases' files. */
+extern const char *const environment_files[STORE_DATABASES];
+
+/*  Opens a new handle on the folder of `options`, and runs recovery. Sets `recovery_us`. */
+int environment_open (DB_ENV *env, store_options_t *options);
+
+/*  Opens or creates a database. `page_bytes` is for a new one; 0: the default. */
+int environment_open_database (DB_ENV *env, DB **databases, store_database_t database,
+                               uint32_t page_bytes);
+/*  Opens a database anew, without its cached pages. */
+int environment_reopen_database (DB_ENV *env, DB **databases, store_database_t database);
+
+/*  Closes all that is open, and writes no page. `env` may be NULL. */
+void environment_close (DB_ENV *env, DB **databases, bool failed);
+
+/*  The bytes that dirty pages can take, as a size of the cache. */
+uint64_t environment_cache_bytes (const store_options_t *options);
+
+#endif
