@@ -9,6 +9,7 @@ libcore_a_SOURCES += \
 	%D%/discard.c %D%/discard.h \
 	%D%/disk_space.c %D%/disk_space.h \
 	%D%/dual_writes.c %D%/dual_writes.h \
+	%D%/due.c %D%/due.h \
 	%D%/expiry.c %D%/expiry.h \
 	%D%/gathering.c %D%/gathering.h \
 	%D%/hints.c %D%/hints.h \

@@ -23,6 +23,7 @@ void records_init (records_t *self, store_t *store, uint32_t partitions)
     memset (self, 0, sizeof *self);
     self->store = store;
     merkle_init (&self->merkle, partitions);
+    due_init (&self->due, partitions);
     self->census = memory_new (partitions, sizeof *self->census);
     for (uint32_t i = 0; i < partitions; i++)
         self->census[i].ends_ms = UINT64_MAX;
@@ -35,6 +36,7 @@ void records_clear (records_t *self)
     bytes_clear (&self->cursor);
     buffer_clear (&self->buffer);
     merkle_clear (&self->merkle);
+    due_clear (&self->due);
     free (self->census);
     self->census = NULL;
 }
@@ -61,6 +63,8 @@ static void s_account (records_t *self, place_t place, const stored_t *record, i
         self->bytes += bytes;
     else
         self->bytes -= bytes < self->bytes ? bytes : self->bytes;
+    if (by > 0)
+        due_note (&self->due, place.partition, place.hash, record);
     if (record->live > 0)
         self->keys += (uint64_t) (int64_t) by;
     else {

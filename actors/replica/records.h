@@ -10,6 +10,7 @@
 #ifndef CARTWHEEL_REPLICA_RECORDS_H
 #define CARTWHEEL_REPLICA_RECORDS_H
 
+#include "due.h"
 #include "store/record.h"
 #include "store/store.h"
 #include "core/object.h"
@@ -46,6 +47,7 @@ typedef struct {
     bool counted;       /* it has passed all */
     buffer_t buffer;    /* the record being written */
     merkle_t merkle;    /* over the states that the census has passed, except STABLE ones */
+    due_t due;          /* of the records that the census has passed */
     census_t *census;   /* by partition; owned */
     uint64_t stable;    /* records, in all partitions */
     uint64_t wide;      /* likewise */

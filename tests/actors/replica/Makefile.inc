@@ -11,6 +11,7 @@ unit_tests += %D%/unit
 	%D%/test_discard.c \
 	%D%/test_disk_space.c \
 	%D%/test_dual_writes.c \
+	%D%/test_due.c \
 	%D%/test_expiry.c \
 	%D%/test_fence.c \
 	%D%/test_field_limits.c \

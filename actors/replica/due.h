@@ -1,0 +1,86 @@
+/*  due.h - for each leaf of the Merkle trees, the earliest time at which a record in it needs work.
+ *
+ *  With these times, expiry and purges read only the leaves that have something due. A write lowers
+ *  a leaf's time, and only a visit of the whole leaf raises it. So a time is never later than that
+ *  of any record in its leaf, and a time that is too early costs one visit.
+ *
+ *  Times are seconds of the wall clock, rounded up, so that rounding never causes a visit in vain.
+ *  A partition takes 4 bytes a leaf for each kind of record that it has.
+ */
+#ifndef CARTWHEEL_REPLICA_DUE_H
+#define CARTWHEEL_REPLICA_DUE_H
+
+#include "store/record.h"
+
+typedef enum {
+    DUE_ENDS,  /* the first end of a value */
+    DUE_AGED,  /* when a tombstone or a WIDE record was first seen; without the grace period */
+    DUE_MARKS, /* DUE_AT_ONCE if a record is STABLE */
+    DUE_KINDS
+} due_kind_t;
+
+#define DUE_NEVER 0u /* the time of a leaf without such records */
+#define DUE_AT_ONCE 1u
+
+/*  The times of one kind in one partition. */
+typedef struct {
+    uint32_t *times; /* by leaf; NULL: all are DUE_NEVER. Owned */
+    uint32_t least;  /* no time is earlier, ... */
+    uint32_t most;   /* ... and none is later */
+} due_row_t;
+
+/*  The leaf that is being visited. */
+typedef struct {
+    bool open;
+    uint32_t partition;
+    uint32_t leaf;
+    uint32_t time; /* the earliest that it was lowered to since the visit began */
+} due_visit_t;
+
+typedef struct {
+    uint32_t partitions;
+    unsigned depth;  /* of the leaves in a Merkle tree */
+    uint32_t leaves; /* of a partition */
+    due_row_t *rows; /* by partition and kind; owned */
+    due_visit_t visits[DUE_KINDS];
+} due_t;
+
+/*  A leaf is due if its time is `until` or earlier, or later than `beyond`. */
+typedef struct {
+    uint32_t until;
+    uint32_t beyond;
+} due_span_t;
+
+void due_init (due_t *self, uint32_t partitions);
+void due_clear (due_t *self);
+
+/*  The time for a moment of the wall clock; never DUE_NEVER. */
+uint32_t due_time (uint64_t wall_ms);
+/*  The time to which a write of this record lowers its leaf; DUE_NEVER: it is of another kind. */
+uint32_t due_time_of (due_kind_t kind, const stored_t *header);
+
+/*  Lowers the times of the key's leaf for a record that is written or counted. */
+void due_note (due_t *self, uint32_t partition, uint64_t key_hash, const stored_t *header);
+/*  Lowers one time. DUE_NEVER changes nothing. */
+void due_lower (due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf, uint32_t time);
+
+/*  A partition's `leaves` times, as a view until the next change; NULL: all are DUE_NEVER. */
+const uint32_t *due_read (const due_t *self, due_kind_t kind, uint32_t partition);
+/*  Replaces them by a copy of `times`, which may be NULL. */
+void due_put (due_t *self, due_kind_t kind, uint32_t partition, const uint32_t *times);
+
+/*  Whether a leaf of the partition may be due. Takes constant time. */
+bool due_any (const due_t *self, due_kind_t kind, uint32_t partition, due_span_t span);
+/*  The first due leaf from `leaf` on; `leaves` if there is none. */
+uint32_t due_find (const due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf,
+                   due_span_t span);
+/*  Makes due_any exact again after visits, and frees the times if all are DUE_NEVER. */
+void due_settle (due_t *self, due_kind_t kind, uint32_t partition);
+
+/*  A visit may take many steps, with writes between them. The visitor calls due_lower for each
+ *  record that stays. due_end then raises the leaf to the earliest time that it was lowered to
+ *  since due_begin. A visit that is not ended changes nothing. Each kind has one at a time. */
+void due_begin (due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf);
+void due_end (due_t *self, due_kind_t kind);
+
+#endif
