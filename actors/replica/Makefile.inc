@@ -3,6 +3,7 @@
 libcore_a_SOURCES += \
 	%D%/additions.c %D%/additions.h \
 	%D%/backlog.c %D%/backlog.h \
+	%D%/census.c %D%/census.h \
 	%D%/commit_queue.c %D%/commit_queue.h \
 	%D%/compaction.c %D%/compaction.h \
 	%D%/damage.c %D%/damage.h \

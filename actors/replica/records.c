@@ -8,9 +8,7 @@
 #include "core/hash.h"
 #include "core/object_codec.h"
 #include "core/ring.h"
-#include "store/walk.h"
-
-#define CENSUS_RECORDS 200u /* a slice: under 1 ms, or 2 if values have their own pages */
+#include "census.h"
 
 place_t place_of (uint32_t partitions, bytes_t key)
 {
@@ -53,57 +51,16 @@ int records_load (records_t *self, place_t place, stored_t *record)
     return record_decode (value, record, NULL) == 0 ? STORE_OK : RECORDS_DAMAGED;
 }
 
-/*  Takes one record out of the counts and the trees, or puts it in. */
-static void s_account (records_t *self, place_t place, const stored_t *record, int by)
-{
-    census_t *census = &self->census[place.partition];
-    self->key_bytes += (uint64_t) (int64_t) by * place.key.size;
-    uint64_t bytes = RECORD_HEADER_BYTES + (uint64_t) record->bytes;
-    if (by > 0)
-        self->bytes += bytes;
-    else
-        self->bytes -= bytes < self->bytes ? bytes : self->bytes;
-    if (by > 0)
-        due_note (&self->due, place.partition, place.hash, record);
-    if (record->live > 0)
-        self->keys += (uint64_t) (int64_t) by;
-    else {
-        self->tombstones += (uint64_t) (int64_t) by;
-        census->tombstones += (uint32_t) by;
-    }
-    if (record->flags & RECORD_ENDS) {
-        self->ending += (uint64_t) (int64_t) by;
-        census->ending += (uint32_t) by;
-        if (by > 0 && record->seen_ms < census->ends_ms)
-            census->ends_ms = record->seen_ms;
-    }
-    if (record->flags & RECORD_WIDE) {
-        self->wide += (uint64_t) (int64_t) by;
-        census->wide += (uint32_t) by;
-    }
-    if (record->flags & RECORD_STABLE) {
-        self->stable += (uint64_t) (int64_t) by;
-        census->stable += (uint32_t) by;
-    } else
-        merkle_toggle (&self->merkle, place.partition, place.hash, record->hash);
-}
-
-/*  Whether the census has passed the key. If so, each change must update the counts. */
-static bool s_passed (const records_t *self, bytes_t key)
-{
-    return self->counted || bytes_compare (key, self->cursor) <= 0;
-}
-
 /*  Writes the record in the buffer to the open batch, replacing `before` (NULL: there was none). */
 static int s_write (records_t *self, place_t place, const stored_t *record, const stored_t *before)
 {
     uint8_t data[RECORD_KEY_BYTES];
     bytes_t key = record_key (data, place.partition, place.hash, place.key);
     int rc = store_put (self->store, STORE_DATA, key, buffer_view (&self->buffer));
-    if (rc == STORE_OK && s_passed (self, key)) {
+    if (rc == STORE_OK && census_passed (self, key)) {
         if (before != NULL)
-            s_account (self, place, before, -1);
-        s_account (self, place, record, +1);
+            census_account (self, place, before, -1);
+        census_account (self, place, record, +1);
     }
     return rc;
 }
@@ -194,33 +151,9 @@ int records_purge (records_t *self, place_t place, const stored_t *before)
     uint8_t data[RECORD_KEY_BYTES];
     bytes_t key = record_key (data, place.partition, place.hash, place.key);
     int rc = store_delete (self->store, STORE_DATA, key);
-    if (rc == STORE_OK && s_passed (self, key))
-        s_account (self, place, before, -1);
+    if (rc == STORE_OK && census_passed (self, key))
+        census_account (self, place, before, -1);
     return rc;
-}
-
-/*  Stands in the trees for the hash of a record with a damaged header. */
-#define HASH_UNKNOWN 0x64616d6167656421u
-
-/*  Reads a header for the census. A damaged one counts as one key, and gives false. */
-static bool s_read_header (bytes_t value, stored_t *record)
-{
-    bool whole = record_decode_header (value, record, NULL) == 0;
-    if (!whole)
-        *record = (stored_t){.live = 1, .hash = HASH_UNKNOWN};
-    return whole;
-}
-
-/*  The parts of a record's key on disk. False: it is none. */
-static bool s_place (bytes_t key, place_t *place)
-{
-    if (key.size <= RECORD_KEY_PREFIX_BYTES || key.size > RECORD_KEY_BYTES)
-        return false;
-    place->partition = (uint32_t) bytes_read_number (key.data, 2);
-    place->hash = bytes_read_number (key.data + 2, 8);
-    place->key =
-        bytes_view (key.data + RECORD_KEY_PREFIX_BYTES, key.size - RECORD_KEY_PREFIX_BYTES);
-    return true;
 }
 
 /*  Walks over the headers of records with such hashes, all of one partition. */
@@ -249,8 +182,9 @@ static bool s_sum_one (void *argument, bytes_t key, bytes_t value)
     leaf_sum_t *sum = argument;
     stored_t record;
     place_t place;
-    s_read_header (value, &record);
-    if (s_passed (sum->records, key) && s_place (key, &place) && !(record.flags & RECORD_STABLE))
+    census_read_header (value, &record);
+    if (census_passed (sum->records, key) && census_place (key, &place) &&
+        !(record.flags & RECORD_STABLE))
         sum->hash ^= merkle_key_hash (place.hash, record.hash);
     return true;
 }
@@ -280,9 +214,9 @@ int records_drop (records_t *self, place_t place)
     if (rc != STORE_OK)
         return rc == STORE_ABSENT ? STORE_OK : rc;
     stored_t record;
-    uint64_t bytes = s_read_header (value, &record) ? RECORD_HEADER_BYTES + record.bytes : 0;
+    uint64_t bytes = census_read_header (value, &record) ? RECORD_HEADER_BYTES + record.bytes : 0;
     rc = store_delete (self->store, STORE_DATA, key);
-    if (rc != STORE_OK || !s_passed (self, key))
+    if (rc != STORE_OK || !census_passed (self, key))
         return rc;
     self->bytes -= bytes < self->bytes ? bytes : self->bytes;
     self->key_bytes -= place.key.size < self->key_bytes ? place.key.size : self->key_bytes;
@@ -340,9 +274,9 @@ static bool s_visit_one (void *argument, bytes_t key, bytes_t value)
     const visiting_t *visiting = argument;
     place_t place;
     stored_t record;
-    if (!s_place (key, &place) || place.partition != visiting->partition)
+    if (!census_place (key, &place) || place.partition != visiting->partition)
         return true;
-    bool whole = s_read_header (value, &record);
+    bool whole = census_read_header (value, &record);
     return visiting->visit (visiting->argument, place, whole ? &record : NULL);
 }
 
@@ -434,7 +368,7 @@ static bool s_gather_one (void *argument, bytes_t key, bytes_t value)
     if (batch->more)
         return false;
     batch->keys[batch->count] = bytes_copy (key.data, key.size);
-    batch->whole[batch->count] = s_read_header (value, &batch->headers[batch->count]);
+    batch->whole[batch->count] = census_read_header (value, &batch->headers[batch->count]);
     batch->count++;
     return true;
 }
@@ -444,13 +378,13 @@ static int s_discard_one (records_t *self, const batch_t *batch, size_t index)
 {
     place_t place;
     bytes_t key = batch->keys[index];
-    if (!s_place (key, &place) || !batch->whole[index])
-        return s_place (key, &place) ? records_drop (self, place)
-                                     : store_delete (self->store, STORE_DATA, key);
+    if (!census_place (key, &place) || !batch->whole[index])
+        return census_place (key, &place) ? records_drop (self, place)
+                                          : store_delete (self->store, STORE_DATA, key);
     store_afford (self->store, batch->headers[index].bytes); /* paces it, and refuses nothing */
     int rc = store_delete (self->store, STORE_DATA, key);
-    if (rc == STORE_OK && s_passed (self, key))
-        s_account (self, place, &batch->headers[index], -1);
+    if (rc == STORE_OK && census_passed (self, key))
+        census_account (self, place, &batch->headers[index], -1);
     return rc;
 }
 
@@ -494,31 +428,4 @@ int records_list (records_t *self, uint32_t partition, bytes_t after, bytes_t pr
         *next = buffer_take (&listing.last);
     buffer_clear (&listing.last);
     return rc;
-}
-
-static bool s_count_one (void *argument, bytes_t key, bytes_t value)
-{
-    records_t *self = argument;
-    stored_t record;
-    place_t place;
-    /* No request finds a record with an invalid key, or in the wrong partition. */
-    bool found = s_place (key, &place) && place.partition < self->merkle.partitions &&
-                 place.partition == ring_partition (self->merkle.partitions, place.hash);
-    if (s_read_header (value, &record) && found)
-        s_account (self, place, &record, +1);
-    else {
-        self->keys++;
-        self->key_bytes += key.size;
-        if (found)
-            merkle_toggle (&self->merkle, place.partition, place.hash, record.hash);
-    }
-    return true;
-}
-
-int records_count (records_t *self)
-{
-    if (self->counted)
-        return STORE_OK;
-    return walk_slice (self->store, STORE_DATA, &self->cursor, CENSUS_RECORDS, s_count_one, self,
-                       &self->counted);
 }
