@@ -43,12 +43,18 @@ CLEANFILES += %D%/stalls$(EXEEXT)
 EXTRA_PROGRAMS += %D%/space
 %C%_space_LDADD = $(node_libraries)
 CLEANFILES += %D%/space$(EXEEXT)
+EXTRA_PROGRAMS += %D%/slow_disk
+CLEANFILES += %D%/slow_disk$(EXEEXT) %D%/clock_shift.so
 EXTRA_DIST += \
 	%D%/antientropy.py \
 	%D%/client.py \
+	%D%/clock_shift.c \
 	%D%/copies.c \
 	%D%/disturbance.py \
 	%D%/fields.py \
+	%D%/large.py \
+	%D%/large_rig.py \
+	%D%/large_table.py \
 	%D%/moves.py \
 	%D%/overload.py \
 	%D%/pump.py \
@@ -57,6 +63,9 @@ EXTRA_DIST += \
 CLEANFILES += bench.json bench.svg bench-peers.json bench-peers.svg %D%/copies.so %D%/slow.so \
 	%D%/coordination$(EXEEXT) %D%/gossip$(EXEEXT) %D%/pump$(EXEEXT)
 
+%D%/clock_shift.so: $(srcdir)/%D%/clock_shift.c
+	@$(MKDIR_P) %D%
+	$(preloaded) $(srcdir)/%D%/clock_shift.c
 %D%/copies.so: $(srcdir)/%D%/copies.c
 	@$(MKDIR_P) %D%
 	$(preloaded) -fno-builtin $(srcdir)/%D%/copies.c -ldl -lpthread
@@ -124,6 +133,13 @@ bench-client: all %D%/client_load$(EXEEXT)
 bench-antientropy bench-disturbance bench-overload: all %D%/pump$(EXEEXT) %D%/slow.so \
 		%D%/stalls$(EXEEXT)
 	$(environment) $(PYTHON3) $(srcdir)/%D%/$(@:bench-%=%).py
+
+# A node with far more data than memory, beside fio and RocksDB (`tools/install large`). Needs root.
+# large.py explains KEYS, SIZE, LATENCY, MEMORY, CACHE, SECONDS and PHASES.
+bench-large: all %D%/pump$(EXEEXT) %D%/slow_disk$(EXEEXT) %D%/clock_shift.so
+	$(environment) BENCH_BEFORE='$(BENCH_BEFORE)' PYTHONPATH='$(abs_srcdir)/client/python' \
+		$(PYTHON3) -B $(srcdir)/%D%/large.py
+.PHONY: bench-large
 
 # One field of 1,000 beside one value of the same bytes.
 bench-fields: all

@@ -1,11 +1,11 @@
 /*  pump.c - fills a cluster, or reads at a fixed rate and records each latency. The Python
  *  benchmarks use it, because Python's own delays would distort the figures.
  *
- *  pump load ENDPOINTS FIRST COUNT BYTES RATE
+ *  pump [OPTION ...] load ENDPOINTS FIRST COUNT BYTES RATE
  *      puts COUNT new keys with values of BYTES bytes, RATE a second (0: as fast as possible)
- *  pump read ENDPOINTS COUNT RATE FILE [BYTES FILE2]
- *      gets keys 0 .. COUNT - 1 until standard input ends (RATE 0: a closed loop of 256 reads);
- *      with BYTES, each tenth request puts a new key, and its sample goes to FILE2
+ *  pump [OPTION ...] read ENDPOINTS COUNT RATE FILE [BYTES FILE2]
+ *      gets COUNT keys at random until standard input ends (RATE 0: a closed loop); with BYTES,
+ *      each tenth request puts a new key, and its sample goes to FILE2. options_t has the options.
  *
  *  ENDPOINTS are separated by commas. Each has a connection, and requests use them in turn. Reads
  *  are sent on schedule even if replies are outstanding, so a slow node hides no latency. FILE gets
@@ -43,6 +43,15 @@ typedef struct {
 } sample_t;
 
 typedef struct {
+    uint64_t depth; /* -d: requests under way in a closed loop */
+    uint64_t first; /* -f: the first key of `read` */
+    size_t update;  /* -u: each get is followed by a put of so many bytes, in one sample */
+    size_t insert;  /* -i: in place of gets, puts of so many bytes to new keys from `first` on */
+    uint32_t ttl_s; /* -t: of each put */
+} options_t;
+
+typedef struct {
+    options_t options;
     void *context;
     zmq_pollitem_t items[3]; /* one socket for all connections, the timer, standard input */
     int timer;               /* since a poll counts in whole milliseconds */
@@ -52,6 +61,7 @@ typedef struct {
     uint64_t heard_us;
     uint64_t *due_us;  /* by number of the request, modulo FLIGHTS_MOST; 0: none is under way */
     uint64_t *numbers; /* likewise: of its key */
+    bool *gets;        /* likewise: whether it is a get */
     uint64_t again[WINDOW]; /* keys of puts that were shed, which stored nothing */
     size_t again_count;
     uint64_t shed;
@@ -75,6 +85,7 @@ static void s_open (pump_t *self, char *endpoints)
     self->context = zmq_ctx_new ();
     self->due_us = memory_new (FLIGHTS_MOST, sizeof *self->due_us);
     self->numbers = memory_new (FLIGHTS_MOST, sizeof *self->numbers);
+    self->gets = memory_new (FLIGHTS_MOST, sizeof *self->gets);
     buffer_init (&self->buffer, SIZE_MAX);
     void *socket = zmq_socket (self->context, ZMQ_DEALER);
     zmq_setsockopt (socket, ZMQ_LINGER, &none, sizeof none);
@@ -98,10 +109,11 @@ static void s_close (pump_t *self)
     buffer_clear (&self->buffer);
     free (self->due_us);
     free (self->numbers);
+    free (self->gets);
 }
 
 /*  Sends a request about key number `number`; `bytes`: of a put's value, SIZE_MAX: a get. */
-static void s_ask (pump_t *self, uint64_t number, size_t bytes, uint64_t due_us)
+static void s_send (pump_t *self, uint64_t number, size_t bytes, bytes_t context, uint64_t due_us)
 {
     static const uint8_t filling[65536] = {0};
     char key[32];
@@ -118,12 +130,22 @@ static void s_ask (pump_t *self, uint64_t number, size_t bytes, uint64_t due_us)
     GIVE (request, &request, timeout, PATIENCE_MS);
     if (bytes != SIZE_MAX)
         GIVE (request, &request, value, bytes_view (filling, bytes));
+    if (bytes != SIZE_MAX && self->options.ttl_s > 0)
+        GIVE (request, &request, ttl, self->options.ttl_s);
+    if (context.size > 0)
+        GIVE (request, &request, context, context);
     self->buffer.size = 0;
     codec_encode (&request_schema, &request, &self->buffer);
     self->due_us[flight % FLIGHTS_MOST] = due_us;
     self->numbers[flight % FLIGHTS_MOST] = number;
+    self->gets[flight % FLIGHTS_MOST] = bytes == SIZE_MAX;
     zmq_send (self->items[0].socket, "", 0, ZMQ_SNDMORE | ZMQ_DONTWAIT);
     zmq_send (self->items[0].socket, self->buffer.data, self->buffer.size, ZMQ_DONTWAIT);
+}
+
+static void s_ask (pump_t *self, uint64_t number, size_t bytes, uint64_t due_us)
+{
+    s_send (self, number, bytes, (bytes_t){0}, due_us);
 }
 
 /*  Of the request with that number. */
@@ -172,7 +194,11 @@ static void s_answer (pump_t *self, bytes_t frame)
             snprintf (self->why, sizeof self->why, "%.*s: %.*s", (int) reply.status.size,
                       (const char *) reply.status.data, (int) reply.message.size,
                       (const char *) reply.message.data);
-        s_note (self, flight, (now_us - *due_us) | (good ? 0 : FAILED) | (shed ? SHED : 0));
+        if (good && self->options.update > 0 && self->gets[flight % FLIGHTS_MOST])
+            s_send (self, self->numbers[flight % FLIGHTS_MOST], self->options.update, reply.context,
+                    *due_us);
+        else
+            s_note (self, flight, (now_us - *due_us) | (good ? 0 : FAILED) | (shed ? SHED : 0));
         *due_us = 0;
     }
     self->heard_us = now_us;
@@ -228,7 +254,7 @@ static uint64_t s_next_us (const pump_t *self, uint64_t rate, uint64_t began_us,
 {
     if (rate > 0)
         return began_us + self->sent * 1000000u / rate;
-    return self->sent - self->answered < READS_WINDOW ? now_us : now_us + SILENCE_US / 4;
+    return self->sent - self->answered < self->options.depth ? now_us : now_us + SILENCE_US / 4;
 }
 
 static FILE *s_create (const char *path)
@@ -243,8 +269,10 @@ static void s_ask_next (pump_t *self, rng_t *rng, uint64_t count, size_t bytes, 
 {
     if (self->put_samples != NULL && self->sent % PUTS_EVERY == 0)
         s_ask (self, PUTS_FIRST + self->sent, bytes, due_us);
+    else if (self->options.insert > 0)
+        s_ask (self, self->options.first + self->sent, self->options.insert, due_us);
     else
-        s_ask (self, rng_below (rng, count), SIZE_MAX, due_us);
+        s_ask (self, self->options.first + rng_below (rng, count), SIZE_MAX, due_us);
 }
 
 /*  `bytes`: of the puts between the reads, where there is a path for them. */
@@ -252,7 +280,7 @@ static int s_read (pump_t *self, uint64_t count, uint64_t rate, const char *path
                    const char *put_path)
 {
     rng_t rng;
-    rng_seed (&rng, 1);
+    rng_seed (&rng, s_now_us ()); /* or a run would find the keys of the last one in the cache */
     self->samples = s_create (path);
     self->put_samples = put_path != NULL ? s_create (put_path) : NULL;
     if (self->samples == NULL || (put_path != NULL && self->put_samples == NULL))
@@ -285,9 +313,33 @@ static int s_read (pump_t *self, uint64_t count, uint64_t rate, const char *path
     return 0;
 }
 
+static options_t s_options (int count, char **words)
+{
+    options_t options = {.depth = READS_WINDOW};
+    for (int letter; (letter = getopt (count, words, "+d:f:u:i:t:")) != -1;) {
+        if (letter == '?')
+            exit (2);
+        uint64_t number = strtoull (optarg, NULL, 10);
+        if (letter == 'd')
+            options.depth = number;
+        else if (letter == 'f')
+            options.first = number;
+        else if (letter == 'u')
+            options.update = number % 65537;
+        else if (letter == 'i')
+            options.insert = number % 65537;
+        else
+            options.ttl_s = (uint32_t) number;
+    }
+    return options;
+}
+
 int main (int count, char **words)
 {
     pump_t pump;
+    const options_t options = s_options (count, words);
+    count -= optind - 1;
+    words += optind - 1;
     bool load = count == 7 && strcmp (words[1], "load") == 0;
     bool read = (count == 6 || count == 8) && strcmp (words[1], "read") == 0;
     if (!load && !read) {
@@ -297,6 +349,7 @@ int main (int count, char **words)
         return 2;
     }
     s_open (&pump, words[2]);
+    pump.options = options;
     int rc = load ? s_load (&pump, strtoull (words[3], NULL, 10), strtoull (words[4], NULL, 10),
                             strtoull (words[5], NULL, 10) % 65537, strtoull (words[6], NULL, 10))
                   : s_read (&pump, strtoull (words[3], NULL, 10), strtoull (words[4], NULL, 10),

@@ -11,6 +11,7 @@ import shlex
 import shutil
 import signal
 import subprocess
+import sys
 import tempfile
 import xml.dom.minidom
 
@@ -95,6 +96,7 @@ class Bench(harness.Case):
             target, *given = shlex.split(text.replace("PROGRAM", harness.program()).replace("NODES PARTITIONS", FEW["BENCH_SIZE"]))
             commands.setdefault(target, {}).update(word.split("=", 1) for word in given)
         self.assertGreater(len(commands), 8)
+        del commands["bench-large"]  # it needs root, and mounts a disk
         for target, given in sorted(commands.items()):
             command = [target, *map("=".join, {**FEW, **given, **SMALL}.items())]
             with self.subTest(command):
@@ -105,6 +107,14 @@ class Bench(harness.Case):
         for path, name in re.findall(r"`(?:\w+=\S+ )*(tests/cluster/\w+\.py)(?: \w+\.(\w+))?`", page):
             with open(os.path.join(SOURCE, path), encoding="utf-8") as file:
                 self.assertIn("def " + (name or "test_"), file.read())
+
+    def test_large_says_what_it_lacks(self):
+        environment = dict(os.environ, PATH=self.temporary, TMPDIR=self.temporary, PYTHONPATH=os.path.join(SOURCE, "client/python"))
+        done = subprocess.run([sys.executable, "-B", os.path.join(SOURCE, "tests/bench/large.py")], env=environment,
+                              capture_output=True, text=True, timeout=120)
+        self.assertEqual(done.returncode, 1, done.stderr)
+        self.assertRegex(done.stderr, "^bench-large needs:\n- fio, db_bench.*tools/install large")
+        self.assert_nothing_left()
 
     def test_end_in_the_middle(self):
         bench = self.start("--only", "^three: put, 1 client", harness.program(), "loads")

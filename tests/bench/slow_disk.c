@@ -1,0 +1,191 @@
+/*  slow_disk.c - a disk in memory that answers each request after a fixed time, many at once.
+ *
+ *  slow_disk FILE MIB
+ *
+ *  It mounts itself over FILE, by the kernel's FUSE protocol. A loop device with direct I/O on that
+ *  file is then a block device with latency, like a cloud volume. The delay lies below the page
+ *  cache, so it is the same for threads, readahead and io_uring, and for any program. All transfers
+ *  share 500 MB/s. A write is durable when it is answered.
+ *
+ *  Each line of standard input sets the latency, in us, and is echoed once it holds. The program
+ *  ends with its standard input.
+ */
+#include <fcntl.h>
+#include <errno.h>
+#include <linux/fuse.h>
+#include <poll.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/mount.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/uio.h>
+#include <time.h>
+#include <unistd.h>
+
+#define TRANSFER_BYTES (1u << 20) /* of one request */
+#define WAITING_COUNT 4096u       /* far more than the queue of a loop device holds */
+#define BYTE_NS 2u
+#define SECOND_NS 1000000000u
+
+typedef struct {
+    uint64_t due_ns;
+    uint64_t unique; /* the kernel's id of the request */
+    uint64_t offset;
+    uint32_t size;
+    bool write;
+} job_t;
+
+typedef struct {
+    int fuse;
+    uint8_t *bytes;
+    uint64_t size;
+    uint64_t latency_ns;
+    uint64_t free_ns;          /* when all transfers so far have ended */
+    job_t jobs[WAITING_COUNT]; /* a ring, in the order of arrival */
+    uint64_t first, end;
+    uint64_t request[(TRANSFER_BYTES + FUSE_MIN_READ_BUFFER) / 8];
+} disk_t;
+
+static uint64_t s_now_ns (void)
+{
+    struct timespec now;
+    clock_gettime (CLOCK_MONOTONIC, &now);
+    return (uint64_t) now.tv_sec * SECOND_NS + (uint64_t) now.tv_nsec;
+}
+
+static void s_reply (const disk_t *self, uint64_t unique, int error, void *body, size_t size)
+{
+    struct fuse_out_header head = {(uint32_t) (sizeof head + size), -error, unique};
+    const struct iovec parts[] = {{&head, sizeof head}, {body, size}};
+    if (writev (self->fuse, parts, 2) < 0 && errno != ENOENT) /* ENOENT: it was interrupted */
+        perror ("slow_disk: reply");
+}
+
+static void s_finish_first (disk_t *self)
+{
+    const job_t *job = &self->jobs[self->first++ % WAITING_COUNT];
+    struct fuse_write_out written = {.size = job->size};
+    if (job->write)
+        s_reply (self, job->unique, 0, &written, sizeof written);
+    else
+        s_reply (self, job->unique, 0, self->bytes + job->offset, job->size);
+}
+
+/*  `data`: of a write; NULL for a read. */
+static void s_begin (disk_t *self, job_t job, const void *data)
+{
+    if (job.offset + job.size > self->size) {
+        s_reply (self, job.unique, EIO, NULL, 0);
+        return;
+    }
+    if (data != NULL)
+        memcpy (self->bytes + job.offset, data, job.size);
+    if (self->end - self->first == WAITING_COUNT)
+        s_finish_first (self);
+    uint64_t now_ns = s_now_ns ();
+    self->free_ns =
+        (self->free_ns > now_ns ? self->free_ns : now_ns) + (uint64_t) job.size * BYTE_NS;
+    job.due_ns = self->free_ns + self->latency_ns;
+    job.write = data != NULL;
+    self->jobs[self->end++ % WAITING_COUNT] = job;
+}
+
+static void s_serve (disk_t *self)
+{
+    const struct fuse_in_header *head = (const void *) self->request;
+    const struct fuse_read_in *in = (const void *) (head + 1);
+    const struct fuse_write_in *out = (const void *) (head + 1);
+    struct fuse_init_out init = {.major = FUSE_KERNEL_VERSION,
+                                 .minor = 31,
+                                 .flags = FUSE_ASYNC_READ | FUSE_ASYNC_DIO | FUSE_BIG_WRITES |
+                                          FUSE_MAX_PAGES,
+                                 .max_background = 1024,
+                                 .congestion_threshold = 1024,
+                                 .max_write = TRANSFER_BYTES,
+                                 .max_pages = TRANSFER_BYTES / 4096};
+    struct fuse_attr_out file = {
+        .attr_valid = 86400,
+        .attr = {.ino = 1, .size = self->size, .mode = S_IFREG | 0600, .nlink = 1}};
+    struct fuse_open_out opened = {.open_flags = FOPEN_DIRECT_IO};
+    uint64_t unique = head->unique;
+    switch (head->opcode) {
+    case FUSE_READ:
+        s_begin (self, (job_t){.unique = unique, .offset = in->offset, .size = in->size}, NULL);
+        break;
+    case FUSE_WRITE:
+        s_begin (self, (job_t){.unique = unique, .offset = out->offset, .size = out->size},
+                 out + 1);
+        break;
+    case FUSE_INIT: s_reply (self, unique, 0, &init, sizeof init); break;
+    case FUSE_GETATTR:
+    case FUSE_SETATTR: s_reply (self, unique, 0, &file, sizeof file); break;
+    case FUSE_OPEN: s_reply (self, unique, 0, &opened, sizeof opened); break;
+    case FUSE_FSYNC:
+    case FUSE_FLUSH:
+    case FUSE_RELEASE: s_reply (self, unique, 0, NULL, 0); break;
+    case FUSE_FORGET:
+    case FUSE_BATCH_FORGET:
+    case FUSE_INTERRUPT: break; /* these have no reply */
+    default: s_reply (self, unique, ENOSYS, NULL, 0);
+    }
+}
+
+/*  Whether standard input goes on. */
+static bool s_take_latency (disk_t *self)
+{
+    char line[32];
+    if (fgets (line, sizeof line, stdin) == NULL)
+        return false;
+    self->latency_ns = strtoull (line, NULL, 10) * 1000;
+    return fputs (line, stdout) >= 0 && fflush (stdout) == 0;
+}
+
+static void s_run (disk_t *self)
+{
+    struct pollfd items[] = {{self->fuse, POLLIN, 0}, {STDIN_FILENO, POLLIN, 0}};
+    for (;;) {
+        uint64_t now_ns = s_now_ns (), wait_ns = SECOND_NS;
+        if (self->first < self->end) {
+            uint64_t due_ns = self->jobs[self->first % WAITING_COUNT].due_ns;
+            wait_ns = due_ns > now_ns ? due_ns - now_ns : 0;
+        }
+        const struct timespec wait = {(time_t) (wait_ns / SECOND_NS), (long) (wait_ns % SECOND_NS)};
+        if (wait_ns == 0)
+            s_finish_first (self);
+        else if (read (self->fuse, self->request, sizeof self->request) > 0)
+            s_serve (self);
+        else if (errno == ENODEV) /* it is unmounted, and no longer open */
+            return;
+        else if (ppoll (items, 2, &wait, NULL) > 0 && items[1].revents && !s_take_latency (self))
+            return;
+    }
+}
+
+int main (int count, char **words)
+{
+    static disk_t disk;
+    char options[96];
+    if (count != 3) {
+        fprintf (stderr, "slow_disk: FILE MIB\n");
+        return 2;
+    }
+    disk.size = strtoull (words[2], NULL, 10) << 20;
+    disk.bytes = mmap (NULL, disk.size, PROT_READ | PROT_WRITE,
+                       MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+    disk.fuse = open ("/dev/fuse", O_RDWR | O_NONBLOCK);
+    snprintf (options, sizeof options, "fd=%d,rootmode=100000,user_id=0,group_id=0,allow_other",
+              disk.fuse);
+    if (disk.bytes == MAP_FAILED || disk.fuse < 0 ||
+        mount ("slow_disk", words[1], "fuse", 0, options) != 0) {
+        perror ("slow_disk");
+        return 1;
+    }
+    prctl (PR_SET_TIMERSLACK, 1000); /* ns; the default would add 50 us to each request */
+    s_run (&disk);
+    return 0;
+}
