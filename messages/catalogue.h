@@ -238,7 +238,8 @@
     L (hint_id, hints, LIMIT_HINTS_COUNT)
 
 #define FIELDS_survey(F, L, R) /* coordinator -> replica here: asks for its counts */ \
-    F (U64, request, 0, UINT64_MAX)
+    F (U64, request, 0, UINT64_MAX)                                                   \
+    F (BOOL, turn, 0, 1) /* a monitor/interval has ended */
 
 #define FIELDS_survey_reply(F, L, R)                                                            \
     F (U64, request, 0, UINT64_MAX)                                                             \
@@ -257,7 +258,8 @@
     F (U64, expiring, 0, UINT64_MAX)        /* keys with a value that has a ttl */              \
     F (U64, expired, 0, UINT64_MAX)         /* values that were removed after their end */      \
     F (U64, background, 0, UINT64_MAX)      /* requests that move or delete data, so far */ \
-    F (U64, expiry_waits, 0, UINT64_MAX)    /* ended values stay while this node is away */
+    F (U64, expiry_waits, 0, UINT64_MAX)    /* ended values stay while this node is away */ \
+    FIELDS_READS (F)
 
 #define FIELDS_recall(F, L, R) /* gossip -> replica here: asks for the stored rows */ \
     F (U64, request, 0, UINT64_MAX)

@@ -327,7 +327,8 @@
     F (U8, paused, 0, UINT8_MAX) /* kinds of background work */ \
     F (U64, adds, 0, UINT64_MAX)                     \
     F (U64, expiring, 0, UINT64_MAX)                 \
-    F (U64, expired, 0, UINT64_MAX)
+    F (U64, expired, 0, UINT64_MAX)                  \
+    FIELDS_READS (F)
 
 #define FIELDS_stats(F, L, R) FIELDS_STATS (F, L, R)
 

@@ -29,6 +29,18 @@
     F (U64, disk_free, 0, UINT64_MAX) /* bytes left on its file system */                         \
     F (U64, aside, 0, UINT64_MAX)     /* bytes of the data folder that were moved aside */
 
+#define FIELDS_READS(F) /* of the replica's cache and disk: in survey_reply, and in `stats` */   \
+    F (U64, cache_hits, 0, UINT64_MAX)   /* as in store_cache_t */                               \
+    F (U64, cache_misses, 0, UINT64_MAX)                                                         \
+    F (U64, cache_size, 0, UINT64_MAX)                                                           \
+    F (U64, cache_used, 0, UINT64_MAX)                                                           \
+    F (U64, disk_waits, 0, UINT64_MAX)   /* messages that have waited for a page (parking.h) */  \
+    F (U64, disk_waiting, 0, UINT64_MAX) /* that wait now */                                     \
+    F (U64, disk_stalls, 0, UINT64_MAX)  /* steps that have waited themselves */                 \
+    F (U64, disk_p50, 0, UINT64_MAX)     /* us, of the waits that ended in the last interval */  \
+    F (U64, disk_p99, 0, UINT64_MAX)                                                             \
+    F (U64, disk_p999, 0, UINT64_MAX)
+
 #define FIELDS_tidy(F, L, R) /* replica -> monitor: delete the files moved aside */ \
     F (U64, bytes, 0, UINT64_MAX)
 

@@ -4,6 +4,7 @@ libstore_a_SOURCES = \
 	%D%/backup.c %D%/backup.h \
 	%D%/bdb.c \
 	%D%/btrees.c %D%/btrees.h \
+	%D%/cache_meter.c %D%/cache_meter.h \
 	%D%/checkpoint.c %D%/checkpoint.h \
 	%D%/checksum.c %D%/checksum.h \
 	%D%/clock.h \

@@ -20,6 +20,7 @@
 
 #include "backup.h"
 #include "btrees.h"
+#include "cache_meter.h"
 #include "checkpoint.h"
 #include "checksum.h"
 #include "environment.h"
@@ -49,6 +50,7 @@ typedef struct {
     durability_t durability;
     uint64_t cache_bytes;
     checkpoint_t pages;
+    cache_meter_t meter;
     _Atomic uint64_t checkpointed; /* store_written at the start of the last checkpoint */
     DB_ENV *env;
     DB *databases[STORE_DATABASES];
@@ -205,6 +207,14 @@ static uint64_t s_reserve (const store_t *base)
     const bdb_t *self = (const bdb_t *) base;
     return reserve_bytes (store_written (base) - atomic_load (&self->checkpointed),
                           self->cache_bytes);
+}
+
+static store_cache_t s_cache (store_t *base)
+{
+    bdb_t *self = s_self (base);
+    if (!atomic_load (&self->failed))
+        cache_meter_update (&self->meter, self->env, self->cache_bytes);
+    return self->meter.figures;
 }
 
 static uint64_t s_mark (const store_t *base)
@@ -451,6 +461,7 @@ static const store_vtable_t s_vtable = {
     .spare = s_spare,
     .afford = s_afford,
     .size = s_size,
+    .cache = s_cache,
     .compact = s_compact,
     .flush = s_flush,
     .checkpoint = s_checkpoint,

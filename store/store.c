@@ -97,6 +97,11 @@ uint64_t store_size (store_t *self, store_database_t database)
     return self->vtable->size ? self->vtable->size (self, database) : 0;
 }
 
+store_cache_t store_cache (store_t *self)
+{
+    return self->vtable->cache ? self->vtable->cache (self) : (store_cache_t){0};
+}
+
 int store_compact (store_t *self, store_compaction_t *job)
 {
     assert (job->database == STORE_DATA || job->database == STORE_HINTS);

@@ -49,6 +49,14 @@ typedef struct {
     char why[LIMIT_SENTENCE_BYTES];
 } store_compaction_t;
 
+/*  The engine's cache of pages. A miss reads the page from the kernel's cache, or from the disk. */
+typedef struct {
+    uint64_t hits; /* pages, since the open */
+    uint64_t misses;
+    uint64_t size_bytes; /* that it may take */
+    uint64_t used_bytes; /* an estimate */
+} store_cache_t;
+
 typedef struct store store_t;
 
 typedef struct {
@@ -72,6 +80,7 @@ typedef struct {
     uint64_t (*spare) (store_t *self);
     int (*afford) (store_t *self, uint64_t bytes);
     uint64_t (*size) (store_t *self, store_database_t database);
+    store_cache_t (*cache) (store_t *self);
     int (*compact) (store_t *self, store_compaction_t *job);
 } store_vtable_t;
 
@@ -119,6 +128,8 @@ uint64_t store_spare (store_t *self);
 int store_afford (store_t *self, uint64_t bytes);
 /*  The size of a database's file. */
 uint64_t store_size (store_t *self, store_database_t database);
+/*  Takes microseconds, whatever the cache's size. All is 0 in an engine without a cache. */
+store_cache_t store_cache (store_t *self);
 /*  The next slice of a compaction (repack.h); one runs at a time. It may commit the open batch. */
 int store_compact (store_t *self, store_compaction_t *job);
 /*  The cause and remedy of the first failure; "" if there was none. */

@@ -3,6 +3,7 @@
  *  Without a terminal, or with --json, it prints once. One node lists the members, and each
  *  reachable member answers `stats`. Rates are the differences between two polls.
  */
+#include <math.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -31,6 +32,8 @@ typedef struct {
     tally_t last; /* only the numbers are valid; the texts are freed */
     double gets;  /* per second */
     double puts;
+    double waits;       /* for the disk; NAN: not known, as from a node of 0.4.0 */
+    double hit_percent; /* of the cache; NAN also if no page was needed */
 } node_t;
 
 typedef struct {
@@ -60,7 +63,9 @@ static void s_clear_nodes (node_t *nodes, size_t count)
 static node_t s_recall (top_t *self, const fellow_t *fellow)
 {
     node_t node = {.name = print_text (fellow->name, false),
-                   .endpoint = print_text (fellow->client, false)};
+                   .endpoint = print_text (fellow->client, false),
+                   .waits = NAN,
+                   .hit_percent = NAN};
     for (size_t i = 0; i < self->count; i++) {
         node_t *old = &self->nodes[i];
         if (strcmp (old->name, node.name) != 0 || strcmp (old->endpoint, node.endpoint) != 0)
@@ -74,6 +79,18 @@ static node_t s_recall (top_t *self, const fellow_t *fellow)
         node.client = connect_member (self->options, node.endpoint, fellow->key, MEMBER_MS);
     certificate_decode (fellow->key, node.key.public_key);
     return node;
+}
+
+static void s_note_reads (node_t *node, const tally_t *tally, double seconds)
+{
+    const tally_t *last = &node->last;
+    if (!HAS (tally, tally, disk_waits) || tally->disk_waits < last->disk_waits ||
+        tally->cache_hits < last->cache_hits || tally->cache_misses < last->cache_misses)
+        return;
+    double hits = (double) (tally->cache_hits - last->cache_hits);
+    double pages = hits + (double) (tally->cache_misses - last->cache_misses);
+    node->waits = (double) (tally->disk_waits - last->disk_waits) / seconds;
+    node->hit_percent = pages > 0 ? 100 * hits / pages : NAN;
 }
 
 static void s_ask (node_t *node)
@@ -91,6 +108,7 @@ static void s_ask (node_t *node)
             tally.puts >= node->last.puts) {
             node->gets = (double) (tally.gets - node->last.gets) / seconds;
             node->puts = (double) (tally.puts - node->last.puts) / seconds;
+            s_note_reads (node, &tally, seconds);
         }
         node->last = tally;
         codec_clear (&tally_schema, &tally);
@@ -171,25 +189,29 @@ static command_exit_t s_look (top_t *self, cw_client_t *client)
 
 /* ---- display ---- */
 
+typedef enum { UNIT_COUNT, UNIT_RATE, UNIT_PERCENT, UNIT_BYTES, UNIT_US } unit_t;
+
 typedef struct {
     char key; /* sorts by this column; 0: none */
     const char *title;
-    const char *name; /* in JSON; NULL: JSON has the figure elsewhere */
-    double (*figure) (const node_t *node);
+    const char *name;                      /* in JSON; NULL: JSON has the figure elsewhere */
+    double (*figure) (const node_t *node); /* NAN: there is none */
+    unit_t unit;
 } column_t;
 
-static double s_gets (const node_t *node)
-{
-    return node->gets;
-}
-static double s_puts (const node_t *node)
-{
-    return node->puts;
-}
-#define FIGURE(field)                            \
+#define RATE(field)                              \
     static double s_##field (const node_t *node) \
     {                                            \
-        return (double) node->last.field;        \
+        return node->field;                      \
+    }
+RATE (gets)
+RATE (puts)
+RATE (waits)
+RATE (hit_percent)
+#define FIGURE(field)                                                             \
+    static double s_##field (const node_t *node)                                  \
+    {                                                                             \
+        return HAS (tally, &node->last, field) ? (double) node->last.field : NAN; \
     }
 FIGURE (hints)
 FIGURE (disk)
@@ -202,37 +224,57 @@ FIGURE (get_p999)
 FIGURE (put_p50)
 FIGURE (put_p99)
 FIGURE (put_p999)
+FIGURE (cache_used)
+FIGURE (cache_size)
+FIGURE (disk_waiting)
+FIGURE (disk_p50)
+FIGURE (disk_p99)
+FIGURE (disk_p999)
 
 /*  The most important columns come first, since a narrow terminal cuts off the rest. Latencies are
  *  in us, and shown in ms. */
 static const column_t s_columns[] = {
-    {'g', "GETS/S", "gets", s_gets},
-    {'p', "PUTS/S", "puts", s_puts},
-    {'h', "HINTS", "hints", s_hints},
-    {'d', "DISK", "disk", s_disk},
-    {0, "GET P50", "get_p50", s_get_p50},
-    {'l', "P99", "get_p99", s_get_p99},
-    {0, "P99.9", "get_p999", s_get_p999},
-    {0, "PUT P50", "put_p50", s_put_p50},
-    {'w', "P99", "put_p99", s_put_p99},
-    {0, "P99.9", "put_p999", s_put_p999},
-    {'k', "KEYS", "keys", s_keys},
-    {0, "FREE", "disk_free", s_disk_free},
-    {0, "IN FLIGHT", "in_flight", s_in_flight},
+    {'g', "GETS/S", "gets", s_gets, UNIT_RATE},
+    {'p', "PUTS/S", "puts", s_puts, UNIT_RATE},
+    {'h', "HINTS", "hints", s_hints, UNIT_COUNT},
+    {'d', "DISK", "disk", s_disk, UNIT_BYTES},
+    {0, "GET P50", "get_p50", s_get_p50, UNIT_US},
+    {'l', "P99", "get_p99", s_get_p99, UNIT_US},
+    {0, "P99.9", "get_p999", s_get_p999, UNIT_US},
+    {0, "PUT P50", "put_p50", s_put_p50, UNIT_US},
+    {'w', "P99", "put_p99", s_put_p99, UNIT_US},
+    {0, "P99.9", "put_p999", s_put_p999, UNIT_US},
+    {'k', "KEYS", "keys", s_keys, UNIT_COUNT},
+    {0, "FREE", "disk_free", s_disk_free, UNIT_BYTES},
+    {0, "IN FLIGHT", "in_flight", s_in_flight, UNIT_COUNT},
+    {0, "CACHE", "cache_used", s_cache_used, UNIT_BYTES},
+    {0, "OF", "cache_size", s_cache_size, UNIT_BYTES},
+    {0, "HIT %", "hit_percent", s_hit_percent, UNIT_PERCENT},
+    {'c', "DISK WAITS/S", "waits", s_waits, UNIT_RATE},
+    {0, "NOW", "disk_waiting", s_disk_waiting, UNIT_COUNT},
+    {0, "WAIT P50", "disk_p50", s_disk_p50, UNIT_US},
+    {0, "P99", "disk_p99", s_disk_p99, UNIT_US},
+    {0, "P99.9", "disk_p999", s_disk_p999, UNIT_US},
 };
 #define COLUMNS_COUNT (sizeof s_columns / sizeof s_columns[0])
+#define CACHE_FIRST \
+    13u /* a terminal shows the columns from here on while `c` sorts, and no others */
+
+static double s_figure (const column_t *column, const node_t *node)
+{
+    return node->told ? column->figure (node) : NAN;
+}
 
 static char *s_cell (const column_t *column, const node_t *node)
 {
-    double figure = column->figure (node);
-    if (!node->told)
+    double figure = s_figure (column, node);
+    if (isnan (figure) || (column->unit == UNIT_US && figure == 0)) /* 0: none in that second */
         return memory_string ("-");
-    if (column->figure == s_disk || column->figure == s_disk_free)
+    if (column->unit == UNIT_BYTES)
         return print_bytes ((uint64_t) figure);
-    bool latency = strstr (column->name, "_p") != NULL;
-    if (latency && figure == 0) /* no request in that second */
-        return memory_string ("-");
-    return latency ? print_format ("%.2f", figure / 1e3) : print_format ("%.0f", figure);
+    if (column->unit == UNIT_US)
+        return print_format ("%.2f", figure / 1e3);
+    return print_format ("%.*f", column->unit == UNIT_PERCENT, figure);
 }
 
 static const column_t *s_sorted_by (char key)
@@ -250,11 +292,10 @@ static int s_compare (const void *left, const void *right, void *argument)
     const top_t *self = argument;
     const column_t *column = s_sorted_by (self->sort);
     int order = 0;
-    if (column && a->told && b->told)
-        order =
-            (column->figure (a) < column->figure (b)) - (column->figure (a) > column->figure (b));
-    else if (column)
-        order = b->told - a->told;
+    if (column) {
+        double one = s_figure (column, a), other = s_figure (column, b);
+        order = (one < other) - (one > other) + !!isnan (one) - !!isnan (other);
+    }
     if (self->reversed)
         order = -order;
     int names = strcmp (a->name, b->name);
@@ -264,19 +305,21 @@ static int s_compare (const void *left, const void *right, void *argument)
 /*  `keys` is the help line below the first line; empty without a terminal. */
 static void s_print (top_t *self, const char *keys, FILE *file)
 {
-    table_t table = {.columns = 2 + COLUMNS_COUNT};
+    size_t first = self->sort == 'c' ? CACHE_FIRST : 0;
+    size_t end = *keys && first == 0 ? CACHE_FIRST : COLUMNS_COUNT;
+    table_t table = {.columns = 2 + end - first};
     const column_t *sorted = s_sorted_by (self->sort);
     if (self->count)
         qsort_r (self->nodes, self->count, sizeof *self->nodes, s_compare, self);
     table_add (&table, memory_string (sorted || !*keys ? "NODE" : "NODE*"));
     table_add (&table, memory_string ("STATE"));
-    for (size_t i = 0; i < COLUMNS_COUNT; i++)
+    for (size_t i = first; i < end; i++)
         table_add (&table,
                    print_format (">%s%s", s_columns[i].title, sorted == &s_columns[i] ? "*" : ""));
     for (size_t i = 0; i < self->count; i++) {
         table_add (&table, memory_string (self->nodes[i].name));
         table_add (&table, memory_string (self->nodes[i].state));
-        for (size_t j = 0; j < COLUMNS_COUNT; j++)
+        for (size_t j = first; j < end; j++)
             table_add (&table, s_cell (&s_columns[j], &self->nodes[i]));
     }
     fprintf (file, "%s\n%s\n", self->health, keys);
@@ -286,11 +329,11 @@ static void s_print (top_t *self, const char *keys, FILE *file)
 
 static json_t *s_json_cell (const column_t *column, const node_t *node)
 {
-    double figure = column->figure (node);
-    bool rate = column->figure == s_gets || column->figure == s_puts;
-    return !node->told ? json_null ()
-           : rate      ? json_real (figure)
-                       : json_integer ((json_int_t) figure);
+    double figure = s_figure (column, node);
+    bool real = column->unit == UNIT_RATE || column->unit == UNIT_PERCENT;
+    return isnan (figure) ? json_null ()
+           : real         ? json_real (figure)
+                          : json_integer ((json_int_t) figure);
 }
 
 static void s_print_json (const top_t *self)
@@ -316,7 +359,7 @@ static void s_draw (top_t *self, const screen_t *screen)
     if (!file)
         return;
     static const char keys[] = "sort: n name, g gets, p puts, h hints, d disk, l w p99, k keys; "
-                               "r turns, q quits";
+                               "c cache; r turns, q quits";
     s_print (self, keys, file);
     fclose (file);
     uint64_t bad = 0;
@@ -389,9 +432,11 @@ const command_t command_top = {
         "Requests a second, hints held for others, disk, and latencies in milliseconds over the "
         "node's last monitor/interval (a\n"
         "second unless it is set), as each node counts them for the\n"
-        "requests that it coordinates. Keys sort the table, and q quits. Without a terminal, or "
-        "with --json, it looks\n"
-        "for one second and prints that; latencies are in microseconds in JSON.\n"
+        "requests that it coordinates. Keys sort the table, and q quits. c shows the cache, and "
+        "the "
+        "reads and writes that\n"
+        "wait for the disk. Without a terminal, or with --json, it looks\n"
+        "for one second and prints all columns; latencies are in microseconds in JSON.\n"
         "\n"
         "Example:\n"
         "  cartwheel top --json\n",

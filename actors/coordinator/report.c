@@ -417,6 +417,9 @@ static void s_gather (const coordinator_t *self, stats_t *stats)
     stats->hints_refused = self->survey.hints_refused;
     stats->hints_full = self->survey.hints_full;
     stats->disk_full = self->survey.read_only;
+#define SURVEYED(kind, name, least, most) stats->name = self->survey.name;
+    FIELDS_READS (SURVEYED)
+#undef SURVEYED
     stats->paused = (uint8_t) (self->allowance.hints_paused + self->allowance.anti_entropy_paused +
                                self->allowance.transfers_paused);
     stats->anti_entropy_repairs = self->progress.repairs;
@@ -463,9 +466,10 @@ static void s_stats (coordinator_t *self, operation_t *operation, effects_t *eff
 bool report_begin (operation_t *operation, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_survey);
-    message->survey.request = operation->id;
-    effects_send_here (effects, ROLE_REPLICA, &message);
     bool asked = operation->client.size > 0; /* the event has its interval: an idle node sleeps */
+    message->survey.request = operation->id;
+    message->survey.turn = !asked;
+    effects_send_here (effects, ROLE_REPLICA, &message);
     if (asked) {
         uint64_t half_us = (operation->deadline_us - operation->began_us) / 2;
         operation_wake (operation, operation->began_us +

@@ -165,6 +165,11 @@ static void s_survey (replica_t *self, const event_t *event, effects_t *effects)
     reply->mark = store_mark (self->store);
     reply->served = self->served;
     reply->background = self->background;
+    const store_cache_t cache = store_cache (self->store);
+    reply->cache_hits = cache.hits;
+    reply->cache_misses = cache.misses;
+    reply->cache_size = cache.size_bytes;
+    reply->cache_used = cache.used_bytes;
     disk_space_count_hints (self, event->wall_ms, effects);
     reply->hints_full = self->hints_told;
     reply->hints_refused = self->hints.refusals;

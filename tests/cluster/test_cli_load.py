@@ -260,7 +260,11 @@ class Commands(ClusterCase):
         self.assertGreater(sum(node["gets"] for node in document["nodes"]), 0)
         self.assertEqual([node["node"] for node in sorted(document["nodes"], key=lambda node: node["node"])],
                          ["node1", "node2", "node3"])
+        for node in document["nodes"]:
+            self.assertTrue(0 < node["cache_used"] <= node["cache_size"] and node["waits"] >= 0, node)
+        self.assertGreater(max(node["hit_percent"] or 0 for node in document["nodes"]), 0)
         text = self.run_on("top").out.decode()
+        self.assertRegex(text, r"IN FLIGHT +CACHE +OF +HIT % +DISK WAITS/S +NOW +WAIT P50 +P99 +P99.9\n")
         self.assertRegex(text, r"\A\w.*\n\nNODE +STATE +GETS/S .*\nnode1 +up .*\nnode2 .*\nnode3 .*\n\Z")
 
     def test_top_on_a_terminal(self):
@@ -287,6 +291,8 @@ class Commands(ClusterCase):
         wait(rb"NODE\* [^\n]*\n\S*node1 [^\n]*\n\S*node2 [^\n]*\n\S*node3 ")
         os.write(master, b"h")
         wait(rb"HINTS\* ")
+        os.write(master, b"c")
+        wait(rb"STATE +CACHE [^\n]* DISK WAITS/S\* [^\n]*\n\S*node\d +\w+ ")
         os.write(master, b"nr")
         wait(rb"NODE\* [^\n]*\n\S*node3 [^\n]*\n\S*node2 ")
         size(4, 20)

@@ -167,8 +167,22 @@ class Cluster3(ClusterCase):
         self.assertEqual(samples["cartwheel_node_up"], {'node="node%d"' % number: 1 for number in (1, 2, 3)})
         self.assertEqual(samples["cartwheel_errors_total"][labels + ',status="timeout"'], 0)
         self.assertIn(labels + ',op="get",figure="p999"', samples["cartwheel_latency_seconds"])
+        self.assertIn(labels + ',figure="p999"', samples["cartwheel_disk_wait_seconds"])
+        self.assertTrue(0 < samples["cartwheel_cache_used_bytes"][labels] <= samples["cartwheel_cache_size_bytes"][labels])
         if PROMTOOL:
             self.promtool("metrics", input=body)
+
+    def test_b_cache(self):
+        """Counters for Prometheus, and their rates for the page."""
+        key = self.new_key()
+        self.put(key, b"v")
+
+        def hit():
+            self.get(key)
+            return [node for node in self.web.status()["nodes"] if node.get("hit_percent")]
+        node = wait_for(hit, "a rate of hits")[0]
+        self.assertTrue(node["hit_percent"] <= 100 and node["waits"] >= 0, node)
+        self.assertGreater(max(self.metrics()[0]["cartwheel_cache_hits_total"].values()), 0)
 
     def test_b_latencies_only_grow(self):
         """A request counts for ever, and not for the second in which it was slow."""

@@ -8,6 +8,7 @@ unit_tests += %D%/unit
 	%D%/test_backup.c \
 	%D%/test_bdb.c \
 	%D%/test_btrees.c \
+	%D%/test_cache_meter.c \
 	%D%/test_checkpoint.c \
 	%D%/test_checksum.c \
 	%D%/test_io_error.c \

@@ -69,6 +69,15 @@ static const metric_t s_metrics[] = {
     {"background_paused", false, false, "paused",
      "Kinds of background work that an operator has paused here."},
     {"memory_bytes", false, false, "rss", "Resident memory of the node's process."},
+    {"cache_hits_total", true, false, "cache_hits", "Pages that were found in store/cache."},
+    {"cache_misses_total", true, false, "cache_misses", "Pages that were read into store/cache."},
+    {"cache_size_bytes", false, false, "cache_size", "What store/cache may take."},
+    {"cache_used_bytes", false, false, "cache_used", "What it takes now, an estimate."},
+    {"disk_waits_total", true, false, "disk_waits",
+     "Reads and writes of a key that waited for a page from the disk."},
+    {"disk_waiting", false, false, "disk_waiting", "Those that wait now."},
+    {"disk_stalls_total", true, false, "disk_stalls",
+     "Times that all requests waited with one, because its pages did not stay in memory."},
     {"disk_used_bytes", false, false, "disk", "What the node's data folder takes."},
     {"disk_free_bytes", false, false, "disk_free", "What is left on its file system."},
     {"disk_full", false, false, "disk_full", "Whether the node takes no writes for want of room."},
@@ -181,25 +190,37 @@ static void s_errors (FILE *out, const poller_t *poller)
     }
 }
 
+/*  The fields of `stats` that begin with `op`. `labels` may be empty. */
+static void s_figures (FILE *out, const char *name, const target_t *target, const char *op,
+                       const char *labels)
+{
+    static const char *const figures[] = {"mean", "p50", "p99", "p999", "max"};
+    for (size_t i = 0; i < sizeof figures / sizeof *figures; i++) {
+        char field[32];
+        snprintf (field, sizeof field, "%s_%s", op, figures[i]);
+        const json_t *value = json_object_get (target->stats, field);
+        if (!json_is_integer (value))
+            continue;
+        s_sample (out, name, target);
+        fprintf (out, "%s,figure=\"%s\"} %.6f\n", labels, figures[i],
+                 (double) json_integer_value (value) / 1e6);
+    }
+}
+
 static void s_latency (FILE *out, const poller_t *poller)
 {
-    static const char *const ops[] = {"get", "put", "settle"};
-    static const char *const figures[] = {"mean", "p50", "p99", "p999", "max"};
     const target_t *target;
     s_head (out, "latency_seconds", "gauge",
             "Time of requests over the node's last interval, 0 where there were none.");
+    for (size_t i = 0; (target = s_each (poller, &i));) {
+        s_figures (out, "latency_seconds", target, "get", ",op=\"get\"");
+        s_figures (out, "latency_seconds", target, "put", ",op=\"put\"");
+        s_figures (out, "latency_seconds", target, "settle", ",op=\"settle\"");
+    }
+    s_head (out, "disk_wait_seconds", "gauge",
+            "Time of waits for the disk over the node's last interval, 0 where there were none.");
     for (size_t i = 0; (target = s_each (poller, &i));)
-        for (size_t op = 0; op < sizeof ops / sizeof *ops; op++)
-            for (size_t figure = 0; figure < sizeof figures / sizeof *figures; figure++) {
-                char field[32];
-                snprintf (field, sizeof field, "%s_%s", ops[op], figures[figure]);
-                const json_t *value = json_object_get (target->stats, field);
-                if (!json_is_integer (value))
-                    continue;
-                s_sample (out, "latency_seconds", target);
-                fprintf (out, ",op=\"%s\",figure=\"%s\"} %.6f\n", ops[op], figures[figure],
-                         (double) json_integer_value (value) / 1e6);
-            }
+        s_figures (out, "disk_wait_seconds", target, "disk", "");
 }
 
 /*  Writes one op's latency histogram. Counts are cumulative, so rare scrapes miss no slow

@@ -54,7 +54,7 @@ static target_t *s_meet (poller_t *self, const char *endpoint, const uint8_t *ke
         free (target);
         return NULL;
     }
-    target->reads = target->writes = -1;
+    target->reads = target->writes = target->waits = target->hit_percent = -1;
     self->targets = memory_grow (self->targets, self->count, sizeof *self->targets);
     self->targets[self->count++] = target;
     return target;
@@ -302,6 +302,13 @@ static void s_take_stats (target_t *target, json_t *stats)
     double adds = s_rate (target->stats, stats, "adds"); /* 0.3.0 has none */
     target->reads = s_rate (target->stats, stats, "gets");
     target->writes = puts < 0 || deletes < 0 ? -1 : puts + deletes + (adds > 0 ? adds : 0);
+    double hits = s_rate (target->stats, stats, "cache_hits");
+    double misses = s_rate (target->stats, stats, "cache_misses");
+    target->hit_percent =
+        hits < 0 || misses < 0 || hits + misses == 0 ? -1 : 100 * hits / (hits + misses);
+    target->waits = json_object_get (stats, "disk_waits") /* 0.4.0 has none */
+                        ? s_rate (target->stats, stats, "disk_waits")
+                        : -1;
     json_decref (target->stats);
     target->stats = stats;
     if (target->reads >= 0)

@@ -37,6 +37,8 @@ typedef struct {
     uint64_t pinged; /* the link_number of that reply: a new process has a new connection */
     double reads;    /* per second; negative: unknown */
     double writes;
+    double waits;       /* for the disk */
+    double hit_percent; /* of the cache; negative also if no page was needed */
     history_t history;
 } target_t;
 

@@ -109,6 +109,8 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
                          json_boolean (target->heard_ms && now_ms < target->heard_ms + 10000));
     json_object_set_new (node, "reads", s_rate (target->reads));
     json_object_set_new (node, "writes", s_rate (target->writes));
+    json_object_set_new (node, "waits", s_rate (target->waits));
+    json_object_set_new (node, "hit_percent", s_rate (target->hit_percent));
     json_t *stats = json_copy (target->stats);
     json_object_del (stats, "id");
     json_object_del (stats, "status");

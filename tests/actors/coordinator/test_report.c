@@ -416,6 +416,27 @@ Test (report, a_survey_that_is_lost_stops_nothing)
     rig_close (&rig);
 }
 
+Test (report, the_event_ends_the_replicas_interval_and_has_its_figures)
+{
+    rig_t rig;
+    rig_open (&rig, 2, 2, 2);
+    rig_surveyed (&rig, 0);
+    request_t request = rig_request ("stats");
+    rig_ask (&rig, &request);
+    cr_assert_not (drive_sent (&rig.drive, MESSAGE_survey, 0)->message->survey.turn);
+    rig_surveyed (&rig, 0);
+    drive_tick (&rig.drive, 1000 * MS);
+    cr_assert (drive_sent (&rig.drive, MESSAGE_survey, 0)->message->survey.turn);
+    rig_note (&rig);
+    message_t *message = message_new (MESSAGE_survey_reply);
+    message->survey_reply = (survey_reply_t){
+        .request = rig.request, .cache_hits = 1, .disk_waiting = 2, .disk_p999 = 3};
+    rig_from (&rig, 1, message);
+    stats_t stats = s_published (&rig);
+    cr_assert (stats.cache_hits == 1 && stats.disk_waiting == 2 && stats.disk_p999 == 3);
+    rig_close (&rig);
+}
+
 Test (report, counters_count_and_latencies_are_the_last_intervals)
 {
     rig_t rig;

@@ -19,6 +19,8 @@ interface NodeStatus {
     keys?: number;
     reads?: number | null;
     writes?: number | null;
+    waits?: number | null;
+    hit_percent?: number | null;
     stats?: Record<string, number | undefined> | null;
 }
 

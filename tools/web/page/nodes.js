@@ -1,4 +1,4 @@
-/*  nodes.js - the table of nodes, and the buttons that single one out. */
+/*  nodes.js - the tables of nodes, and the buttons that single one out. */
 import {$, button, make, tag} from './dom.js';
 import {known, latency, size, span, whole} from './format.js';
 
@@ -40,9 +40,23 @@ function row (node)
         cell('Disk used', size(stats.disk)), cell('Disk free', size(stats.disk_free)));
 }
 
+/** @param {NodeStatus} node */
+function cacheRow (node)
+{
+    const stats = node.stats || {};
+    return make('tr', {class: node.answers ? '' : 'silent'},
+        make('th', {scope: 'row'}, tag(node.name || node.client)),
+        cell('Cache used', size(stats.cache_used)), cell('Cache size', size(stats.cache_size)),
+        cell('Hits, %', node.hit_percent?.toFixed(1) ?? '–'),
+        cell('Disk waits/s', whole(node.waits)), cell('Waiting now', whole(stats.disk_waiting)),
+        cell('Wait p50, ms', latency(stats.disk_p50)), cell('Wait p99', latency(stats.disk_p99)),
+        cell('Wait p99.9', latency(stats.disk_p999)));
+}
+
 /** @param {NodeStatus[]} nodes */
 export function showNodes (nodes)
 {
+    $('cache-rows').replaceChildren(...nodes.map(cacheRow));
     $('node-rows').replaceChildren(...nodes.map(row));
     // Nodes may differ in their monitor/interval, of which the latencies are.
     const all = nodes.map(node => node.stats?.interval).filter(known);
