@@ -120,7 +120,8 @@
 #define FIELDS_aged(F, L, R)                          \
     F (U64, request, 0, UINT64_MAX)                   \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1) \
-    F (BIN, after, 0, LIMIT_KEY_BYTES) /* a key of it; empty: from its beginning */
+    F (BIN, after, 0, LIMIT_KEY_BYTES) /* of the last reply; empty: from its beginning */ \
+    F (BIN, busy, 0, LIMIT_PARTITIONS_COUNT / 8) /* a bit for each partition to leave out */
 
 #define FIELDS_aged_reply(F, L, R)                                                       \
     F (U64, request, 0, UINT64_MAX)                                                      \

@@ -7,6 +7,7 @@
 
 #include "simulator/checkers/replica_reads.h"
 #include "disk_damage.h"
+#include "simulator/checkers/due_times.h"
 #include "simulator/checkers/fences.h"
 #include "simulator/checkers/hints.h"
 #include "simulator/checkers/last_write_wins.h"
@@ -310,8 +311,10 @@ static void s_step_checked (sim_t *sim, node_t *self, role_id_t role, const even
     s_watch_rest (sim, self, role, event);
     if (drop)
         hints_after (sim, self, drop);
-    if (role == ROLE_REPLICA)
+    if (role == ROLE_REPLICA) {
         disk_damage_watch (sim, self);
+        due_times_check (sim, self);
+    }
     if (wanted)
         fences_after (sim, self, wanted, event->message, &sim->effects);
     if (role == ROLE_REPLICA && event->message && event->message->type == MESSAGE_read)

@@ -108,6 +108,7 @@ struct node {
     fault_t kill_by;         /* KILL, POWER or STEP */
     uint64_t paused_until_us;
     uint64_t resumed_us;
+    uint64_t due_check_us; /* the next run of checkers/due_times.h */
     uint64_t slow_until_us;
     uint64_t full_until_us;
     int64_t clock_ms;      /* the offset of its wall clock */

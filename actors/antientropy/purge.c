@@ -372,6 +372,19 @@ static bool s_busy (const purges_t *self, uint32_t partition)
     return false;
 }
 
+/*  A bit for each such partition. A search there would read leaves in vain. */
+static bytes_t s_busy_bits (const purges_t *self, uint32_t partitions)
+{
+    size_t size = (partitions + 7) / 8;
+    uint8_t *bits = memory_new (size, 1);
+    for (size_t i = 0; i < self->count; i++) {
+        uint32_t partition = self->batches[i]->partition;
+        if (self->batches[i]->pass != self->pass && partition < partitions)
+            bits[partition / 8] |= (uint8_t) (1u << partition % 8);
+    }
+    return bytes_own (bits, size);
+}
+
 /*  Takes the keys of the list, which is emptied. */
 static void s_begin_batch (purges_t *self, uint32_t partition, tomb_list_t *tombs, means_t *means)
 {
@@ -424,7 +437,7 @@ void purge_found (purges_t *self, aged_reply_t *reply, means_t *means)
 static void s_search (purges_t *self, means_t *means)
 {
     if (self->asked != 0 && self->asked_due_us <= means->now_us) {
-        self->asked = 0; /* lost: the pass begins anew, later */
+        self->asked = 0; /* lost: another pass begins later */
         self->passing = false;
         self->pass_us = means->now_us + PASS_US;
     }
@@ -434,17 +447,17 @@ static void s_search (purges_t *self, means_t *means)
         self->bytes >= LIMIT_TOMBS_BYTES ||
         !rate_limit_is_free (&means->in_flight->rate_limit, means->now_us))
         return;
-    if (!self->passing) {
-        self->partition = 0;
+    if (!self->passing) { /* at the partition where the last one broke off, so each gets its turn */
         bytes_clear (&self->after);
         self->pass++;
         self->passing = true;
-        self->found = false;
+        self->found = self->count > 0;
     }
     message_t *message = message_new (MESSAGE_aged);
     self->asked = message->aged.request = in_flight_request (means->in_flight);
     message->aged.partition = self->partition;
     message->aged.after = bytes_copy (self->after.data, self->after.size);
+    message->aged.busy = s_busy_bits (self, ring_charter (means->ring)->partitions);
     effects_send_here (means->effects, ROLE_REPLICA, &message);
     self->asked_due_us = means->now_us + SEARCH_US;
 }

@@ -24,6 +24,7 @@ libcore_a_SOURCES += \
 	%D%/repair_source.c %D%/repair_source.h \
 	%D%/replica.c \
 	%D%/state.c %D%/state.h \
+	%D%/sweep.c %D%/sweep.h \
 	%D%/tickets.c %D%/tickets.h \
 	%D%/tombstones.c %D%/tombstones.h \
 	%D%/writes.c %D%/writes.h

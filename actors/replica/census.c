@@ -48,8 +48,6 @@ void census_account (records_t *self, place_t place, const stored_t *record, int
     if (record->flags & RECORD_ENDS) {
         self->ending += (uint64_t) (int64_t) by;
         census->ending += (uint32_t) by;
-        if (by > 0 && record->seen_ms < census->ends_ms)
-            census->ends_ms = record->seen_ms;
     }
     if (record->flags & RECORD_WIDE) {
         self->wide += (uint64_t) (int64_t) by;

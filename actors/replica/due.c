@@ -46,7 +46,7 @@ uint32_t due_time_of (due_kind_t kind, const stored_t *header)
     return header->live == 0 ? due_time (header->seen_ms) : DUE_NEVER;
 }
 
-static uint32_t s_earlier (uint32_t one, uint32_t other)
+uint32_t due_earlier (uint32_t one, uint32_t other)
 {
     return one == DUE_NEVER || (other != DUE_NEVER && other < one) ? other : one;
 }
@@ -54,7 +54,7 @@ static uint32_t s_earlier (uint32_t one, uint32_t other)
 static void s_set (due_row_t *row, uint32_t leaf, uint32_t time)
 {
     row->times[leaf] = time;
-    row->least = s_earlier (row->least, time);
+    row->least = due_earlier (row->least, time);
     if (time > row->most)
         row->most = time;
 }
@@ -67,10 +67,10 @@ void due_lower (due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf,
     due_row_t *row = s_row (self, kind, partition);
     if (row->times == NULL)
         row->times = memory_new (self->leaves, sizeof *row->times);
-    s_set (row, leaf, s_earlier (row->times[leaf], time));
+    s_set (row, leaf, due_earlier (row->times[leaf], time));
     due_visit_t *visit = &self->visits[kind];
     if (visit->partition == partition && visit->leaf == leaf)
-        visit->time = s_earlier (visit->time, time);
+        visit->time = due_earlier (visit->time, time);
 }
 
 void due_note (due_t *self, uint32_t partition, uint64_t key_hash, const stored_t *header)
@@ -98,15 +98,27 @@ void due_put (due_t *self, due_kind_t kind, uint32_t partition, const uint32_t *
         due_lower (self, kind, partition, leaf, times[leaf]);
 }
 
-static bool s_is_due (uint32_t time, due_span_t span)
+due_span_t due_span (uint64_t until_ms, uint64_t beyond_ms)
+{
+    /* UINT32_MAX also stands for all later moments, so it never comes. */
+    uint64_t until = until_ms / 1000 < UINT32_MAX ? until_ms / 1000 : UINT32_MAX - 1;
+    return (due_span_t){.until = (uint32_t) until, .beyond = due_time (beyond_ms)};
+}
+
+bool due_is (uint32_t time, due_span_t span)
 {
     return time != DUE_NEVER && (time <= span.until || time > span.beyond);
+}
+
+uint32_t due_first (const due_t *self, due_kind_t kind, uint32_t partition)
+{
+    return s_row (self, kind, partition)->least;
 }
 
 bool due_any (const due_t *self, due_kind_t kind, uint32_t partition, due_span_t span)
 {
     const due_row_t *row = s_row (self, kind, partition);
-    return s_is_due (row->least, span) || s_is_due (row->most, span);
+    return due_is (row->least, span) || due_is (row->most, span);
 }
 
 uint32_t due_find (const due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf,
@@ -115,7 +127,7 @@ uint32_t due_find (const due_t *self, due_kind_t kind, uint32_t partition, uint3
     if (!due_any (self, kind, partition, span))
         return self->leaves;
     const uint32_t *times = due_read (self, kind, partition);
-    while (leaf < self->leaves && !s_is_due (times[leaf], span))
+    while (leaf < self->leaves && !due_is (times[leaf], span))
         leaf++;
     return leaf;
 }

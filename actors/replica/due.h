@@ -58,6 +58,11 @@ void due_clear (due_t *self);
 uint32_t due_time (uint64_t wall_ms);
 /*  The time to which a write of this record lowers its leaf; DUE_NEVER: it is of another kind. */
 uint32_t due_time_of (due_kind_t kind, const stored_t *header);
+/*  The earlier of two times; DUE_NEVER is the latest. */
+uint32_t due_earlier (uint32_t one, uint32_t other);
+/*  The times of moments up to `until_ms`, and of those after `beyond_ms`. */
+due_span_t due_span (uint64_t until_ms, uint64_t beyond_ms);
+bool due_is (uint32_t time, due_span_t span);
 
 /*  Lowers the times of the key's leaf for a record that is written or counted. */
 void due_note (due_t *self, uint32_t partition, uint64_t key_hash, const stored_t *header);
@@ -69,6 +74,8 @@ const uint32_t *due_read (const due_t *self, due_kind_t kind, uint32_t partition
 /*  Replaces them by a copy of `times`, which may be NULL. */
 void due_put (due_t *self, due_kind_t kind, uint32_t partition, const uint32_t *times);
 
+/*  No time in the partition is earlier than this one. */
+uint32_t due_first (const due_t *self, due_kind_t kind, uint32_t partition);
 /*  Whether a leaf of the partition may be due. Takes constant time. */
 bool due_any (const due_t *self, due_kind_t kind, uint32_t partition, due_span_t span);
 /*  The first due leaf from `leaf` on; `leaves` if there is none. */

@@ -1,58 +1,31 @@
 /*  expiry.c - see expiry.h. */
 #include "expiry.h"
 
-#include <stdlib.h>
-
 #include "core/wall_clocks.h"
-#include "messages/memory.h"
 
-#define LOOK_US 1000000u  /* between two searches for partitions with ended values */
-#define LOOKED_COUNT 256u /* records that a slice looks at: about a millisecond */
-#define ENDED_COUNT 32u   /* that it changes */
+#define LOOK_US 1000000u /* between two searches for partitions with ended values */
+#define ENDED_COUNT 32u  /* records that a slice changes */
 
-/*  A walk over a partition, by the headers of its records. */
 typedef struct {
-    uint64_t until_ms;
-    name_list_t ended; /* keys; owned */
-    uint64_t first_ms; /* the first end of the others */
-    uint32_t looked;
-    uint64_t last; /* hash that was looked at */
-    bool more;
-} search_t;
-
-static bool s_find_ended (void *argument, place_t place, const stored_t *header)
-{
-    search_t *search = argument;
-    if (search->ended.count == ENDED_COUNT ||
-        (search->looked >= LOOKED_COUNT && search->last != place.hash)) {
-        search->more = true;
-        return false;
-    }
-    search->looked++;
-    search->last = place.hash;
-    if (header == NULL || !(header->flags & RECORD_ENDS))
-        return true;
-    if (header->seen_ms <= search->until_ms)
-        search->ended.items[search->ended.count++].bytes =
-            bytes_copy (place.key.data, place.key.size);
-    else if (header->seen_ms < search->first_ms)
-        search->first_ms = header->seen_ms;
-    return true;
-}
+    replica_t *replica;
+    uint64_t wall_ms;
+} removal_t;
 
 /*  Writes one record without the values that have ended. Returns as store_afford. */
-static int s_expire (replica_t *self, bytes_t key, uint64_t until_ms, uint64_t wall_ms)
+static int s_expire (void *argument, place_t place, const stored_t *header)
 {
-    place_t place = place_of (self->settings.partitions, key);
+    (void) header;
+    const removal_t *removal = argument;
+    replica_t *self = removal->replica;
     stored_t record;
     object_t object, left;
     int rc = records_load (&self->records, place, &record);
     if (rc != STORE_OK || object_decode (record.object, &object) != 0)
         return rc == STORE_FAILED ? rc : STORE_OK; /* the next read reports the damage */
-    object_expire (&object, until_ms, &left);
+    object_expire (&object, self->expiry.until_ms, &left);
     rc = store_afford (self->store, record.bytes + object_value_bytes (&left));
     if (rc == STORE_OK) {
-        rc = records_save (&self->records, place, &left, &record, wall_ms, NULL);
+        rc = records_save (&self->records, place, &left, &record, removal->wall_ms, NULL);
         self->expiry.removed += object_live (&object) - object_live (&left);
     }
     object_clear (&left);
@@ -60,36 +33,24 @@ static int s_expire (replica_t *self, bytes_t key, uint64_t until_ms, uint64_t w
     return rc;
 }
 
-/*  The next slice of the partition that is being walked. */
+static due_span_t s_span (const expiry_t *expiry)
+{
+    return due_span (expiry->until_ms, UINT64_MAX);
+}
+
+/*  The next slice of the partition that is being swept. */
 static int s_walk (replica_t *self, uint64_t wall_ms)
 {
-    expiry_t *expiry = &self->expiry;
-    const merkle_t *merkle = &self->records.merkle;
-    census_t *census = &self->records.census[expiry->partition];
-    uint64_t first = expiry->hash;
-    if (first == 0)
-        first = merkle_first (merkle->partitions, expiry->partition, 0, 0);
-    search_t search = {.until_ms = expiry->until_ms,
-                       .ended.items = memory_new (ENDED_COUNT, sizeof (name_t)),
-                       .first_ms = UINT64_MAX,
-                       .last = first};
-    int rc = records_visit (&self->records, first,
-                            merkle_first (merkle->partitions, expiry->partition, 0, 1) - 1,
-                            s_find_ended, &search);
-    for (size_t i = 0; i < search.ended.count; i++) {
-        if (rc == STORE_OK)
-            rc = s_expire (self, search.ended.items[i].bytes, expiry->until_ms, wall_ms);
-        bytes_clear (&search.ended.items[i].bytes);
-    }
-    free (search.ended.items);
-    if (search.first_ms < census->ends_ms)
-        census->ends_ms = search.first_ms;
-    expiry->hash = search.last;
-    expiry->walking = search.more && rc != STORE_FULL;
+    removal_t removal = {.replica = self, .wall_ms = wall_ms};
+    sweep_task_t task = {.kind = DUE_ENDS,
+                         .span = s_span (&self->expiry),
+                         .most = ENDED_COUNT,
+                         .work = s_expire,
+                         .argument = &removal};
+    int rc = sweep_slice (&self->expiry.sweep, &self->records, &task);
     if (rc != STORE_FULL)
         return rc;
-    census->ends_ms = expiry->until_ms; /* the next search comes back here */
-    expiry->look_us = self->now_us + LOOK_US;
+    self->expiry.look_us = self->now_us + LOOK_US; /* what is left stays due */
     return STORE_OK;
 }
 
@@ -114,9 +75,9 @@ bool expiry_due (const replica_t *self, uint64_t *wake_us)
     const expiry_t *expiry = &self->expiry;
     if (self->ring == NULL || !self->records.counted || self->records.ending == 0)
         return false;
-    if (!expiry->walking && self->now_us < expiry->look_us && expiry->look_us < *wake_us)
+    if (!expiry->sweep.walking && self->now_us < expiry->look_us && expiry->look_us < *wake_us)
         *wake_us = expiry->look_us;
-    return expiry->walking || self->now_us >= expiry->look_us;
+    return expiry->sweep.walking || self->now_us >= expiry->look_us;
 }
 
 /*  Whether the member has a slot of the partition, or is to get one. */
@@ -136,8 +97,8 @@ static bool s_delays (const replica_t *self, uint64_t node, uint64_t wall_ms)
 {
     uint64_t its_ms = ring_wall_ms (self->ring, node, wall_ms, self->now_us);
     for (uint32_t partition = 0; partition < self->records.merkle.partitions; partition++) {
-        uint64_t ends_ms = self->records.census[partition].ends_ms;
-        if (ends_ms > wall_ms)
+        uint64_t ends_ms = due_first (&self->records.due, DUE_ENDS, partition) * 1000ull;
+        if (ends_ms == DUE_NEVER || ends_ms > wall_ms)
             continue;
         if ((its_ms < ends_ms && its_ms + LIMIT_CLOCK_MS < wall_ms) ||
             (!ring_calm (self->ring, partition) && s_holds (self->ring, partition, node)))
@@ -163,25 +124,32 @@ static void s_note_awaited (replica_t *self, uint64_t wall_ms, effects_t *effect
     self->expiry.awaited = away != NULL ? away->node : 0;
 }
 
+/*  Begins to sweep the next partition that is due. They take turns, since one may be due again
+ *  before the last is reached. False: there is none. */
+static bool s_begin (replica_t *self)
+{
+    expiry_t *expiry = &self->expiry;
+    due_span_t span = s_span (expiry);
+    uint32_t partitions = self->records.merkle.partitions;
+    for (uint32_t i = 1; i <= partitions && !expiry->sweep.walking; i++) {
+        uint32_t partition = (expiry->sweep.partition + i) % partitions;
+        if (due_any (&self->records.due, DUE_ENDS, partition, span) &&
+            ring_calm (self->ring, partition))
+            sweep_begin (&expiry->sweep, partition);
+    }
+    return expiry->sweep.walking;
+}
+
 int expiry_walk (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
     expiry_t *expiry = &self->expiry;
-    if (!expiry->walking) {
-        uint32_t partition = 0, partitions = self->records.merkle.partitions;
+    if (!expiry->sweep.walking) {
         expiry->until_ms = s_until_ms (self, wall_ms, effects);
-        while (partition < partitions &&
-               (self->records.census[partition].ends_ms > expiry->until_ms ||
-                !ring_calm (self->ring, partition)))
-            partition++;
-        expiry->walking = partition < partitions;
-        expiry->partition = partition;
-        expiry->hash = 0;
-        if (expiry->walking)
-            self->records.census[partition].ends_ms = UINT64_MAX;
-        else {
+        if (!s_begin (self)) {
             expiry->look_us = self->now_us + LOOK_US;
             s_note_awaited (self, wall_ms, effects);
+            return STORE_OK;
         }
     }
-    return expiry->walking ? s_walk (self, wall_ms) : STORE_OK;
+    return s_walk (self, wall_ms);
 }

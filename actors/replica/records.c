@@ -23,8 +23,6 @@ void records_init (records_t *self, store_t *store, uint32_t partitions)
     merkle_init (&self->merkle, partitions);
     due_init (&self->due, partitions);
     self->census = memory_new (partitions, sizeof *self->census);
-    for (uint32_t i = 0; i < partitions; i++)
-        self->census[i].ends_ms = UINT64_MAX;
     self->idle_most = LIMIT_IDLE_COUNT;
     buffer_init (&self->buffer, LIMIT_STATE_BYTES + RECORD_HEADER_BYTES);
 }

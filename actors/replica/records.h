@@ -30,11 +30,9 @@ place_t place_of (uint32_t partitions, bytes_t key);
 /*  The census of one partition, for purges (tombstones.h) and expiry. */
 typedef struct {
     uint32_t tombstones;
-    uint32_t wide;    /* records that are WIDE */
-    uint32_t stable;  /* marked records of both kinds; inexact after damage */
-    uint64_t due_ms;  /* wall clock: no purge is due before this */
-    uint32_t ending;  /* records with a value that ends (expiry.h) */
-    uint64_t ends_ms; /* no value ends before this */
+    uint32_t wide;   /* records that are WIDE */
+    uint32_t stable; /* marked records of both kinds; inexact after damage */
+    uint32_t ending; /* records with a value that ends (expiry.h) */
 } census_t;
 
 typedef struct {

@@ -53,6 +53,7 @@ static void replica_destroy (void **core_p)
     dual_writes_clear (&self->forwards);
     damage_clear (&self->damage);
     tombstones_clear (&self->tombstones);
+    sweep_end (&self->expiry.sweep);
     compaction_clear (&self->compaction);
     records_clear (&self->records);
     minter_clear (&self->minter);

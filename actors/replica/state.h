@@ -25,6 +25,7 @@
 #include "recent_replies.h"
 #include "minter.h"
 #include "metadata_store.h"
+#include "sweep.h"
 #include "tickets.h"
 #include "core/ring.h"
 #include "core/role.h"
@@ -40,14 +41,12 @@ typedef struct {
 
 /*  The state of purges (tombstones.h). */
 typedef struct {
-    uint64_t *step_us;    /* by partition: the last step of a purge; NULL: none. Owned */
-    uint64_t *moved_us;   /* likewise: the last replica_hint_moved */
-    stamp_t *prepared;    /* likewise: the newest PREPARE of another node, by its own clock */
-    uint64_t oldest_ms;   /* the oldest that is too young, in the partition being searched */
-    uint64_t look_us;     /* the next search for marks to remove */
-    bool walking;         /* marks are being taken away ... */
-    uint32_t walked;      /* ... in this partition ... */
-    uint64_t walked_hash; /* ... from this key hash on; 0: from its beginning */
+    uint64_t *step_us;  /* by partition: the last step of a purge; NULL: none. Owned */
+    uint64_t *moved_us; /* likewise: the last replica_hint_moved */
+    stamp_t *prepared;  /* likewise: the newest PREPARE of another node, by its own clock */
+    sweep_t search;     /* for those that are old enough */
+    uint64_t look_us;   /* the next search for marks to remove */
+    sweep_t marks;      /* their removal */
 } tombstones_t;
 
 /*  An acknowledgement that waits for the other replica. */
@@ -73,13 +72,11 @@ typedef struct {
 
 /*  The progress of expiry.h. */
 typedef struct {
-    uint64_t until_ms;  /* wall clock: values that end by then are removed */
-    uint64_t look_us;   /* the next search for ended values */
-    bool walking;       /* values are being removed ... */
-    uint32_t partition; /* ... from this partition ... */
-    uint64_t hash;      /* ... from this key hash on; 0: from its beginning */
-    uint64_t removed;   /* values, since the process started */
-    uint64_t awaited;   /* a member that is away, and keeps ended values here; 0: none */
+    uint64_t until_ms; /* wall clock: values that end by then are removed */
+    uint64_t look_us;  /* the next search for ended values */
+    sweep_t sweep;     /* their removal */
+    uint64_t removed;  /* values, since the process started */
+    uint64_t awaited;  /* a member that is away, and keeps ended values here; 0: none */
 } expiry_t;
 
 /*  The state of reclaim.h. The arrays are for STORE_DATA and STORE_HINTS. */

@@ -2,17 +2,13 @@
 #include "tombstones.h"
 
 #include <stdlib.h>
-#include <string.h>
 
 #include "messages/memory.h"
-#include "core/hash.h"
 #include "reads.h"
 
 #define KEPT_US 120000000u    /* marks are removed after so long without a purge step */
 #define LOOK_US 1000000u      /* between two searches for such marks */
-#define AGED_RECORDS 256u     /* that one answer looks at: about a millisecond */
 #define UNMARKED_COUNT 32u    /* records in a slice */
-#define DATED_COUNT 32u       /* records that one search looks into, of a kind */
 #define STEP_BYTES 512u       /* of log, for a tombstone */
 #define SET_MS 1600000000000u /* September 2020: a clock that says less was never set */
 
@@ -44,7 +40,7 @@ static bool s_may (const replica_t *self, const purge_t *purge)
 {
     if (self->ring == NULL || !self->records.counted || !ring_calm (self->ring, purge->partition))
         return false;
-    if (self->tombstones.walking && self->tombstones.walked == purge->partition)
+    if (self->tombstones.marks.walking && self->tombstones.marks.partition == purge->partition)
         return false; /* its marks are being taken away */
     return purge->versions.count == ring_charter (self->ring)->n &&
            !ring_is_ahead (self->ring, purge->partition, &purge->versions);
@@ -161,6 +157,8 @@ static bool s_take_steps (replica_t *self, const purge_t *purge, uint8_t *held, 
             return false;
         held[i] = fine;
     }
+    if (self->records.census[purge->partition].stable == 0) /* saves visits of their leaves */
+        due_put (&self->records.due, DUE_MARKS, purge->partition, NULL);
     return true;
 }
 
@@ -189,18 +187,15 @@ void tombstones_purge (replica_t *self, const message_t *message, effects_t *eff
 
 /* ---- the search ---- */
 
-/*  A walk over a partition for those that are old enough. */
+/*  A slice of the search for those that are old enough. */
 typedef struct {
-    bytes_t after;      /* it begins behind this key, unless it is empty */
-    uint64_t before_ms; /* wall clock: those first seen by then are old enough */
+    replica_t *replica;
     uint64_t wall_ms;
+    uint64_t before_ms; /* those first seen by then are old enough */
+    due_span_t span;    /* their leaves, and those of misdated records */
+    bytes_t busy;       /* of the request */
     tomb_list_t *tombs;
-    uint64_t oldest_ms;   /* of the others */
-    name_list_t misdated; /* keys; owned */
-    name_list_t changing; /* likewise: RECORD_WIDE keys that changed after before_ms */
-    uint32_t looked;
-    bytes_t last; /* that was looked at; owned */
-    bool more;
+    size_t dots; /* in them */
 } search_t;
 
 /*  Whether the clock was wrong when the record was first seen. The record would otherwise be purged
@@ -210,150 +205,107 @@ static bool s_is_misdated (const stored_t *header, uint64_t wall_ms)
     return header->seen_ms > wall_ms || (header->seen_ms < SET_MS && wall_ms >= SET_MS);
 }
 
-static bool s_search_one (void *argument, place_t place, const stored_t *header)
+/*  Finds the context entries of a busy key that may be dropped. Lowers `since_ms` to the start of
+ *  their grace period. STORE_OK or STORE_FAILED. */
+static int s_look_at_changing (search_t *search, place_t place, uint64_t *since_ms)
+{
+    replica_t *self = search->replica;
+    if (search->dots >= LIMIT_IDLE_ROUND) {
+        *since_ms = 0; /* it is left to the next search */
+        return STORE_OK;
+    }
+    stored_t record;
+    object_t object;
+    int rc = records_load (&self->records, place, &record);
+    if (rc != STORE_OK || object_decode (record.object, &object) != 0)
+        return rc == STORE_FAILED ? rc : STORE_OK; /* the next read reports the damage */
+    tomb_t tomb = {.hash = 0};
+    uint64_t age_us = compaction_look (&self->compaction, place, &object,
+                                       self->settings.grace_s * 1000000, self->now_us, &tomb.idle);
+    object_clear (&object);
+    if (search->wall_ms - *since_ms < age_us / 1000)
+        *since_ms = search->wall_ms > age_us / 1000 ? search->wall_ms - age_us / 1000 : 0;
+    search->dots += tomb.idle.count;
+    if (tomb.idle.count > 0) {
+        tomb.key = bytes_copy (place.key.data, place.key.size);
+        search->tombs->items[search->tombs->count++] = tomb;
+    }
+    return STORE_OK;
+}
+
+/*  Sets the time at which a record was first seen; if `wall_ms` is 0, removes its mark. STORE_OK or
+ *  STORE_FAILED. */
+static int s_write_anew (replica_t *self, place_t place, uint64_t wall_ms)
+{
+    stored_t record;
+    int rc = records_load (&self->records, place, &record);
+    if (rc == STORE_OK) /* the next read reports a damaged record */
+        rc = wall_ms > 0 ? records_date (&self->records, place, &record, wall_ms)
+                         : records_mark (&self->records, place, &record, false);
+    return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
+}
+
+/*  Takes a tombstone that is old or misdated, or a WIDE record. Its leaf stays due until what is
+ *  found here is gone. */
+static int s_search_one (void *argument, place_t place, const stored_t *header)
 {
     search_t *search = argument;
-    if (search->after.size > 0 && bytes_equal (place.key, search->after))
-        return true;
-    if (search->looked == AGED_RECORDS || search->tombs->count == LIMIT_TOMBS_COUNT ||
-        search->misdated.count == DATED_COUNT || search->changing.count == DATED_COUNT) {
-        search->more = true;
-        return false;
-    }
-    search->looked++;
-    bytes_clear (&search->last);
-    search->last = bytes_copy (place.key.data, place.key.size);
-    if (header == NULL || !s_may_go (header))
-        return true;
     bool misdated = s_is_misdated (header, search->wall_ms);
-    if (misdated)
-        search->misdated.items[search->misdated.count++].bytes =
-            bytes_copy (place.key.data, place.key.size);
-    if (misdated || header->seen_ms > search->before_ms) {
-        uint64_t seen_ms = misdated ? search->wall_ms : header->seen_ms;
-        if (header->live > 0)
-            search->changing.items[search->changing.count++].bytes =
-                bytes_copy (place.key.data, place.key.size);
-        if (seen_ms < search->oldest_ms)
-            search->oldest_ms = seen_ms;
-        return true;
-    }
-    search->tombs->items[search->tombs->count++] =
-        (tomb_t){.key = bytes_copy (place.key.data, place.key.size), .hash = header->hash};
-    return true;
+    uint64_t since_ms = misdated ? search->wall_ms : header->seen_ms;
+    int rc = misdated ? s_write_anew (search->replica, place, search->wall_ms) : STORE_OK;
+    if (!misdated && since_ms <= search->before_ms)
+        search->tombs->items[search->tombs->count++] =
+            (tomb_t){.key = bytes_copy (place.key.data, place.key.size), .hash = header->hash};
+    else if (rc == STORE_OK && header->live > 0)
+        rc = s_look_at_changing (search, place, &since_ms);
+    due_t *due = &search->replica->records.due;
+    due_lower (due, DUE_AGED, place.partition,
+               merkle_node (due->partitions, due->depth, place.hash), due_time (since_ms));
+    return rc;
 }
 
-/*  Sets the first-seen time of these records to `wall_ms`; if that is 0, removes their marks. Frees
- *  the list. STORE_OK or STORE_FAILED. */
-static int s_write_anew (replica_t *self, name_list_t *keys, uint64_t wall_ms)
+/*  Whether this node purges the partition, is not at it already, and may find something. */
+static bool s_is_due (const search_t *search, uint32_t partition)
 {
-    int rc = STORE_OK;
-    for (size_t i = 0; i < keys->count; i++) {
-        stored_t record;
-        place_t place = place_of (self->settings.partitions, keys->items[i].bytes);
-        if (rc != STORE_FAILED)
-            rc = records_load (&self->records, place, &record);
-        if (rc == STORE_OK) /* the next read reports a damaged record */
-            rc = wall_ms > 0 ? records_date (&self->records, place, &record, wall_ms)
-                             : records_mark (&self->records, place, &record, false);
-        bytes_clear (&keys->items[i].bytes);
-    }
-    free (keys->items);
-    return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
-}
-
-/*  Finds the context entries of busy keys that may be dropped. STORE_OK or STORE_FAILED. */
-static int s_look_at_changing (replica_t *self, search_t *search)
-{
-    int rc = STORE_OK;
-    size_t dots = 0;
-    for (size_t i = 0; i < search->changing.count; i++) {
-        stored_t record;
-        object_t object = {.siblings = {NULL, 0}};
-        bytes_t key = search->changing.items[i].bytes;
-        place_t place = place_of (self->settings.partitions, key);
-        if (rc != STORE_FAILED)
-            rc = records_load (&self->records, place, &record);
-        if (rc == STORE_OK && dots < LIMIT_IDLE_ROUND && search->tombs->count < LIMIT_TOMBS_COUNT &&
-            object_decode (record.object, &object) == 0) {
-            tomb_t tomb = {.hash = 0};
-            uint64_t age_ms =
-                compaction_look (&self->compaction, place, &object,
-                                 self->settings.grace_s * 1000000, self->now_us, &tomb.idle) /
-                1000;
-            if (search->wall_ms - age_ms < search->oldest_ms)
-                search->oldest_ms = search->wall_ms - age_ms;
-            dots += tomb.idle.count;
-            if (tomb.idle.count > 0) {
-                tomb.key = bytes_copy (key.data, key.size);
-                search->tombs->items[search->tombs->count++] = tomb;
-            }
-        }
-        object_clear (&object);
-        bytes_clear (&search->changing.items[i].bytes);
-    }
-    free (search->changing.items);
-    return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
-}
-
-/*  Whether this node purges the partition, and tombstones may be old enough. A due time beyond the
- *  grace period comes from a clock that was ahead, and is ignored. */
-static bool s_is_due (const replica_t *self, uint32_t partition, uint64_t wall_ms)
-{
+    const replica_t *self = search->replica;
     const census_t *census = &self->records.census[partition];
-    bool old_enough =
-        census->due_ms <= wall_ms || census->due_ms - wall_ms > self->settings.grace_s * 1000;
-    return census->tombstones + census->wide > 0 && old_enough &&
+    if (partition / 8 < search->busy.size && search->busy.data[partition / 8] >> partition % 8 & 1)
+        return false;
+    return census->tombstones + census->wide > 0 &&
+           due_any (&self->records.due, DUE_AGED, partition, search->span) &&
            ring_first (self->ring, partition) == ring_self (self->ring) &&
            ring_calm (self->ring, partition);
 }
 
-/*  The next partition from this one on with any; the number of partitions when there is none. */
-static uint32_t s_next (const replica_t *self, uint32_t partition, uint64_t wall_ms)
+/*  The next such partition from this one on; at least the number of partitions if there is none. */
+static uint32_t s_next (const search_t *search, uint32_t partition)
 {
-    uint32_t partitions = self->records.merkle.partitions;
-    while (partition < partitions && !s_is_due (self, partition, wall_ms))
+    while (partition < search->replica->records.merkle.partitions && !s_is_due (search, partition))
         partition++;
     return partition;
 }
 
-/*  Searches on in a partition, and says where to go on. STORE_OK or STORE_FAILED. */
-static int s_search (replica_t *self, uint32_t partition, bytes_t after, uint64_t wall_ms,
-                     aged_reply_t *reply)
+/*  Searches on in a partition, and says where to go on. Returns as sweep_slice. */
+static int s_search (search_t *search, uint32_t partition, bytes_t after, aged_reply_t *reply)
 {
-    const merkle_t *merkle = &self->records.merkle;
-    uint64_t grace_ms = self->settings.grace_s * 1000;
-    search_t search = {.after = after,
-                       .before_ms = wall_ms > grace_ms ? wall_ms - grace_ms : 0,
-                       .wall_ms = wall_ms,
-                       .misdated.items = memory_new (DATED_COUNT, sizeof (name_t)),
-                       .changing.items = memory_new (DATED_COUNT, sizeof (name_t)),
-                       .tombs = &reply->tombs,
-                       .oldest_ms = after.size > 0 ? self->tombstones.oldest_ms : UINT64_MAX};
-    reply->partition = partition;
+    replica_t *self = search->replica;
+    sweep_t *sweep = &self->tombstones.search;
+    if (!sweep->walking || sweep->partition != partition || !bytes_equal (sweep->after.key, after))
+        sweep_begin (sweep, partition);
+    sweep_task_t task = {.kind = DUE_AGED,
+                         .span = search->span,
+                         .most = LIMIT_TOMBS_COUNT,
+                         .work = s_search_one,
+                         .argument = search};
     reply->tombs.items = memory_new (LIMIT_TOMBS_COUNT, sizeof *reply->tombs.items);
-    int rc = records_visit (
-        &self->records,
-        after.size > 0 ? hash_bytes (after) : merkle_first (merkle->partitions, partition, 0, 0),
-        merkle_first (merkle->partitions, partition, 0, 1) - 1, s_search_one, &search);
-    if (s_write_anew (self, &search.misdated, wall_ms) != STORE_OK ||
-        s_look_at_changing (self, &search) != STORE_OK)
-        rc = STORE_FAILED;
-    if (reply->tombs.count > 0)
-        search.oldest_ms = 0; /* the search stays due until they are gone */
-    self->tombstones.oldest_ms = search.oldest_ms;
-    reply->looked = search.looked;
-    reply->next = partition;
-    if (search.more) {
-        reply->after = search.last;
-        return rc;
-    }
-    bytes_clear (&search.last);
-    bool later = search.oldest_ms > 0 && search.oldest_ms < UINT64_MAX;
-    self->records.census[partition].due_ms = later ? search.oldest_ms + grace_ms : 0;
-    uint32_t next = s_next (self, partition + 1, wall_ms);
-    reply->ended = next == merkle->partitions;
+    uint64_t looked = sweep->looked;
+    int rc = sweep_slice (sweep, &self->records, &task);
+    uint32_t next = sweep->walking ? partition : s_next (search, partition + 1);
+    reply->looked = (uint32_t) (sweep->looked - looked);
+    reply->partition = partition;
+    reply->ended = next == self->records.merkle.partitions;
     reply->next = reply->ended ? 0 : next;
+    reply->after = bytes_copy (sweep->after.key.data, sweep->after.key.size);
     return rc;
 }
 
@@ -364,18 +316,22 @@ void tombstones_aged (replica_t *self, const event_t *event, effects_t *effects)
     aged_reply_t *reply = &message->aged_reply;
     reply->request = aged->request;
     reply->ended = true;
+    uint64_t grace_ms = self->settings.grace_s * 1000;
+    search_t search = {.replica = self,
+                       .wall_ms = event->wall_ms,
+                       .before_ms = event->wall_ms > grace_ms ? event->wall_ms - grace_ms : 0,
+                       .busy = aged->busy,
+                       .tombs = &reply->tombs};
+    /* DUE_AT_ONCE is due even if the clock says less than the grace period. */
+    search.span = due_span (search.before_ms > 1000 ? search.before_ms : 1000, search.wall_ms);
     bool ready = self->ring != NULL && self->records.counted &&
                  self->records.tombstones + self->records.wide > 0;
-    uint32_t at =
-        ready ? s_next (self, aged->partition, event->wall_ms) : self->records.merkle.partitions;
-    if (at < self->records.merkle.partitions) {
-        bytes_t after = at == aged->partition ? aged->after : bytes_view (NULL, 0);
-        reply->ended = false;
-        if (s_search (self, at, after, event->wall_ms, reply) != STORE_OK) {
-            message_destroy (&message);
-            replica_halt (self, effects);
-            return;
-        }
+    uint32_t at = ready ? s_next (&search, aged->partition) : UINT32_MAX;
+    if (at < self->records.merkle.partitions &&
+        s_search (&search, at, aged->after, reply) != STORE_OK) {
+        message_destroy (&message);
+        replica_halt (self, effects);
+        return;
     }
     effects_send (effects, event->message->from, &message);
 }
@@ -399,51 +355,27 @@ static bool s_is_over (const replica_t *self, uint32_t partition)
     return self->now_us - step_us >= KEPT_US || !ring_calm (self->ring, partition);
 }
 
-typedef struct {
-    name_list_t keys; /* with the mark; owned */
-    uint32_t looked;
-    uint64_t last; /* hash that was looked at */
-    bool more;
-} marked_t;
-
-static bool s_find_marked (void *argument, place_t place, const stored_t *header)
+static int s_unmark (void *argument, place_t place, const stored_t *header)
 {
-    marked_t *marked = argument;
-    if (marked->keys.count == UNMARKED_COUNT ||
-        (marked->looked >= AGED_RECORDS && marked->last != place.hash)) {
-        marked->more = true;
-        return false;
-    }
-    marked->looked++;
-    marked->last = place.hash;
-    if (header != NULL && (header->flags & RECORD_STABLE))
-        marked->keys.items[marked->keys.count++].bytes =
-            bytes_copy (place.key.data, place.key.size);
-    return true;
+    (void) header;
+    return s_write_anew (argument, place, 0);
 }
 
-/*  The next slice of the partition that is being walked. */
+/*  The next slice of the partition that is being swept. */
 static int s_unmark_some (replica_t *self)
 {
-    tombstones_t *purges = &self->tombstones;
-    const merkle_t *merkle = &self->records.merkle;
-    uint64_t first = purges->walked_hash;
-    if (first == 0)
-        first = merkle_first (merkle->partitions, purges->walked, 0, 0);
-    marked_t marked = {.keys.items = memory_new (UNMARKED_COUNT, sizeof *marked.keys.items),
-                       .last = first};
-    int found = records_visit (&self->records, first,
-                               merkle_first (merkle->partitions, purges->walked, 0, 1) - 1,
-                               s_find_marked, &marked);
-    int rc = s_write_anew (self, &marked.keys, 0);
-    rc = found == STORE_OK ? rc : found;
-    purges->walked_hash = marked.last;
-    if (marked.more || rc != STORE_OK)
+    sweep_t *sweep = &self->tombstones.marks;
+    sweep_task_t task = {.kind = DUE_MARKS,
+                         .span = {.until = DUE_AT_ONCE, .beyond = UINT32_MAX},
+                         .most = UNMARKED_COUNT,
+                         .work = s_unmark,
+                         .argument = self};
+    int rc = sweep_slice (sweep, &self->records, &task);
+    if (sweep->walking || rc != STORE_OK)
         return rc;
-    census_t *census = &self->records.census[purges->walked];
+    census_t *census = &self->records.census[sweep->partition];
     self->records.stable -= census->stable; /* of records that are damaged, and cannot be read */
     census->stable = 0;
-    purges->walking = false;
     return rc;
 }
 
@@ -452,29 +384,30 @@ bool tombstones_due (const replica_t *self, uint64_t *wake_us)
     const tombstones_t *purges = &self->tombstones;
     if (self->ring == NULL || !self->records.counted || self->records.stable == 0)
         return false;
-    if (!purges->walking && self->now_us < purges->look_us && purges->look_us < *wake_us)
+    if (!purges->marks.walking && self->now_us < purges->look_us && purges->look_us < *wake_us)
         *wake_us = purges->look_us;
-    return purges->walking || self->now_us >= purges->look_us;
+    return purges->marks.walking || self->now_us >= purges->look_us;
 }
 
 int tombstones_walk (replica_t *self)
 {
     tombstones_t *purges = &self->tombstones;
-    if (!purges->walking) {
-        uint32_t partition = 0, partitions = self->records.merkle.partitions;
-        while (partition < partitions && !s_is_over (self, partition))
-            partition++;
-        purges->walking = partition < partitions;
-        purges->walked = partition;
-        purges->walked_hash = 0;
-        if (!purges->walking)
-            purges->look_us = self->now_us + LOOK_US;
+    uint32_t partitions = self->records.merkle.partitions;
+    for (uint32_t i = 1; i <= partitions && !purges->marks.walking; i++) { /* they take turns */
+        uint32_t partition = (purges->marks.partition + i) % partitions;
+        if (s_is_over (self, partition))
+            sweep_begin (&purges->marks, partition);
     }
-    return purges->walking ? s_unmark_some (self) : STORE_OK;
+    if (purges->marks.walking)
+        return s_unmark_some (self);
+    purges->look_us = self->now_us + LOOK_US;
+    return STORE_OK;
 }
 
 void tombstones_clear (tombstones_t *self)
 {
+    sweep_end (&self->search);
+    sweep_end (&self->marks);
     free (self->step_us);
     free (self->moved_us);
     free (self->prepared);

@@ -3,6 +3,7 @@
 libsimulator_a_SOURCES += \
 	%D%/at_rest.c %D%/at_rest.h \
 	%D%/counts.c %D%/counts.h \
+	%D%/due_times.c %D%/due_times.h \
 	%D%/fences.c %D%/fences.h \
 	%D%/hints.c %D%/hints.h \
 	%D%/inventory.c %D%/inventory.h \

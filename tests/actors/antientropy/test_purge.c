@@ -11,13 +11,20 @@ typedef struct {
     unsigned refuses_step;              /* steps that node 2 refuses: a bit for each */
     char steps[1024];                   /* the requests and their receivers, as text */
     uint64_t step_us[PURGE_STEP_COUNT]; /* when, the last time */
+    uint32_t searched;                  /* the partition of the last search, ... */
+    uint8_t busy;                       /* ... and the first bits of those that it left out */
+    bool endless;                       /* the search never leaves partition 1 */
 } purging_t;
 
-static message_t *s_search (const purging_t *self, const aged_t *aged)
+static message_t *s_search (purging_t *self, const aged_t *aged)
 {
     message_t *message = message_new (MESSAGE_aged_reply);
     message->aged_reply.request = aged->request;
-    message->aged_reply.ended = true;
+    message->aged_reply.ended = !self->endless;
+    message->aged_reply.next = self->endless;
+    message->aged_reply.looked = self->endless ? 10000 : 0;
+    self->searched = aged->partition;
+    self->busy = aged->busy.data[0];
     if (!self->aged)
         return message;
     message->aged_reply.tombs.items = memory_new (1, sizeof (tomb_t));
@@ -71,8 +78,10 @@ Test (purge, a_tombstone_goes_step_by_step)
     s_open (&purging, 0);
     rig_run (rig, 20 * SECOND);
     s_expect (&purging, "L1 L2 L3 P1 P2 P3 ");
+    cr_assert_eq (purging.busy, 1, "the search leaves its partition out");
     rig_run (rig, 100 * SECOND);
     s_expect (&purging, WHOLE);
+    cr_assert_eq (purging.busy, 0);
     cr_assert_geq (purging.step_us[PURGE_CLEAR] - purging.step_us[PURGE_PREPARE], WAIT_US);
     rig_close (rig);
 }
@@ -192,5 +201,26 @@ Test (purge, what_is_lost_is_asked_again)
     rig->nodes[3].loses = false;
     rig_run (rig, 100 * SECOND);
     cr_assert_not_null (strstr (purging.steps, "P1 P2 P3 C1 C2 C3 R2 R3 R1 "), "%s", purging.steps);
+    rig_close (rig);
+}
+
+Test (purge, a_pass_that_breaks_off_goes_on_where_it_was)
+{
+    purging_t purging = {.endless = true};
+    rig_t *rig = &purging.rig;
+    rig_open (rig, 2, 3, 3);
+    rig->others = s_answer;
+    rig_allow (rig, 1, false, false); /* the rate limit lets time pass between the searches */
+    rig_start (rig);
+    rig_run (rig, 5 * SECOND);
+    cr_assert_eq (purging.searched, 1);
+    rig_allow (rig, 1, true, false);
+    purging.endless = false;
+    purging.searched = UINT32_MAX;
+    rig_allow (rig, 1, false, false);
+    rig_run (rig, 5 * SECOND);
+    cr_assert_eq (purging.searched, 1);
+    rig_run (rig, 15 * SECOND);
+    cr_assert_eq (purging.searched, 0);
     rig_close (rig);
 }

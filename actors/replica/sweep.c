@@ -1,0 +1,159 @@
+/*  sweep.c - see sweep.h. */
+#include "sweep.h"
+
+#include <stdlib.h>
+
+#include "messages/memory.h"
+
+#define LOOKED_COUNT 256u      /* records that a slice looks at: about a millisecond */
+#define FOUND_BYTES (1u << 18) /* of the states that it hands on, unless it is a single one */
+
+typedef struct {
+    place_t place; /* its key is owned */
+    stored_t header;
+} found_t;
+
+/*  A leaf that a slice has read. */
+typedef struct {
+    uint32_t leaf;
+    uint32_t time; /* the earliest of its records that are not due */
+    size_t end;    /* its records that are due come before this index of `found` */
+    bool whole;    /* it was read to its end */
+} leaf_seen_t;
+
+typedef struct {
+    const sweep_task_t *task;
+    place_t after;  /* it begins behind this one, unless the key is empty */
+    uint32_t first; /* the leaf of that key, or 0 */
+    leaf_seen_t *seen;
+    size_t seen_count;
+    found_t *found;
+    size_t found_count;
+    size_t bytes; /* of their states */
+    uint32_t looked;
+    buffer_t last; /* the key that was looked at last */
+    uint64_t last_hash;
+    bool more; /* the partition has more */
+} slice_t;
+
+void sweep_begin (sweep_t *self, uint32_t partition)
+{
+    sweep_end (self);
+    self->walking = true;
+    self->partition = partition;
+}
+
+void sweep_end (sweep_t *self)
+{
+    bytes_clear (&self->after.key);
+    self->after.hash = 0;
+    self->walking = self->within = false;
+}
+
+static bool s_is_full (const slice_t *slice)
+{
+    return slice->looked == LOOKED_COUNT || slice->found_count == slice->task->most ||
+           slice->bytes >= FOUND_BYTES;
+}
+
+static bool s_look (void *argument, place_t place, const stored_t *header)
+{
+    slice_t *slice = argument;
+    leaf_seen_t *seen = &slice->seen[slice->seen_count];
+    if (place.hash == slice->after.hash && bytes_compare (place.key, slice->after.key) <= 0)
+        return true;
+    if (s_is_full (slice)) {
+        seen->whole = false;
+        return false;
+    }
+    slice->looked++;
+    slice->last_hash = place.hash;
+    slice->last.size = 0;
+    buffer_append (&slice->last, place.key.data, place.key.size);
+    uint32_t time = header != NULL ? due_time_of (slice->task->kind, header) : DUE_NEVER;
+    if (!due_is (time, slice->task->span)) {
+        seen->time = due_earlier (seen->time, time);
+        return true;
+    }
+    place.key = bytes_copy (place.key.data, place.key.size);
+    slice->found[slice->found_count++] = (found_t){.place = place, .header = *header};
+    slice->bytes += header->bytes;
+    return true;
+}
+
+/*  Reads the headers in the next due leaves, and changes nothing. */
+static int s_read (slice_t *slice, records_t *records, uint32_t partition)
+{
+    const sweep_task_t *task = slice->task;
+    const due_t *due = &records->due;
+    for (uint32_t leaf = slice->first;; leaf++) {
+        leaf = due_find (due, task->kind, partition, leaf, task->span);
+        slice->more = leaf < due->leaves;
+        if (!slice->more || s_is_full (slice) || slice->seen_count == task->most)
+            return STORE_OK;
+        uint64_t first = merkle_first (due->partitions, partition, due->depth, leaf);
+        uint64_t last = merkle_first (due->partitions, partition, due->depth, leaf + 1ull) - 1;
+        leaf_seen_t *seen = &slice->seen[slice->seen_count];
+        *seen = (leaf_seen_t){.leaf = leaf, .whole = true};
+        int rc = records_visit (records, first > slice->after.hash ? first : slice->after.hash,
+                                last, s_look, slice);
+        seen->end = slice->found_count;
+        slice->seen_count++;
+        if (rc != STORE_OK || !seen->whole)
+            return rc;
+    }
+}
+
+/*  Hands on the records that are due, and raises the leaves. */
+static int s_work (sweep_t *self, const slice_t *slice, due_t *due)
+{
+    const sweep_task_t *task = slice->task;
+    size_t next = 0;
+    for (size_t i = 0; i < slice->seen_count; i++) {
+        const leaf_seen_t *seen = &slice->seen[i];
+        if (slice->after.key.size == 0 || seen->leaf != slice->first) {
+            due_begin (due, task->kind, self->partition, seen->leaf);
+            self->within = true;
+        }
+        due_lower (due, task->kind, self->partition, seen->leaf, seen->time);
+        for (; next < seen->end; next++) {
+            const found_t *found = &slice->found[next];
+            int rc = task->work (task->argument, found->place, &found->header);
+            if (rc != STORE_OK)
+                return rc;
+        }
+        if (seen->whole && self->within)
+            due_end (due, task->kind);
+        self->within = self->within && !seen->whole;
+    }
+    return STORE_OK;
+}
+
+int sweep_slice (sweep_t *self, records_t *records, const sweep_task_t *task)
+{
+    due_t *due = &records->due;
+    slice_t slice = {.task = task,
+                     .after = self->after,
+                     .first = merkle_node (due->partitions, due->depth, self->after.hash),
+                     .seen = memory_new (task->most, sizeof (leaf_seen_t)),
+                     .found = memory_new (task->most, sizeof (found_t))};
+    buffer_init (&slice.last, LIMIT_KEY_BYTES);
+    int rc = s_read (&slice, records, self->partition);
+    if (rc == STORE_OK)
+        rc = s_work (self, &slice, due);
+    self->looked += slice.looked;
+    if (rc != STORE_OK || !slice.more) {
+        sweep_end (self);
+        due_settle (due, task->kind, self->partition);
+    } else if (slice.looked > 0) {
+        bytes_clear (&self->after.key);
+        self->after.key = buffer_take (&slice.last);
+        self->after.hash = slice.last_hash;
+    }
+    for (size_t i = 0; i < slice.found_count; i++)
+        bytes_clear (&slice.found[i].place.key);
+    buffer_clear (&slice.last);
+    free (slice.found);
+    free (slice.seen);
+    return rc;
+}
