@@ -32,6 +32,12 @@ typedef struct {
     void (*step) (void *core, const event_t *event, effects_t *effects);
     /* After EVENT_STOP: whether the role still has replies to send. NULL: it never has. */
     bool (*busy) (const void *core);
+    /* Before the step of a message: takes it if that step would wait for the disk. NULL: never. */
+    void (*park) (void *core, message_t **message_p, uint64_t now_us);
+    /* The next such message that can be stepped now, which the caller owns. The caller asks until
+     * it gets NULL, whenever reads have ended (store_read_signal). It then steps EVENT_DRAINED, as
+     * it does after `park`, even without a message. */
+    message_t *(*unpark) (void *core, uint64_t now_us);
     void (*destroy) (void **core_p);
 } role_t;
 

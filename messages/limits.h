@@ -92,14 +92,17 @@
 #define LIMIT_FORWARDS_COUNT 16384u /* states of slots on the move that wait for the other node */
 #define LIMIT_BACKLOG_COUNT 256u    /* background requests queued at the replica */
 #define LIMIT_BACKLOG_BYTES (4u * 1024 * 1024) /* their bytes; a single one may be larger */
-#define LIMIT_SLICES_COUNT 64u                 /* the full allowance of background work */
-#define LIMIT_RATE_BYTES (1ull << 40)          /* a second: the highest repair/rate */
+#define LIMIT_PARKED_COUNT 16384u              /* messages that wait for the disk ... */
+#define LIMIT_PARKED_BYTES (256u << 20)        /* ... their bytes ... */
+#define LIMIT_PARKED_MS 10000u /* ... and how long; within the margin of LIMIT_PURGE_WAIT_MS */
+#define LIMIT_SLICES_COUNT 64u /* the full allowance of background work */
+#define LIMIT_RATE_BYTES (1ull << 40) /* a second: the highest repair/rate */
 
 /* Requests. */
 #define LIMIT_TIMEOUT_MS 20000u
 #define LIMIT_KEYS_COUNT 10000u
 #define LIMIT_ERASED_COUNT 1024u   /* deleted keys that go with one record of an export */
-#define LIMIT_SCAN_RECORDS 10000u  /* read by one `scan`, which is one step of the replica */
+#define LIMIT_SCAN_RECORDS 10000u  /* read by one `scan` */
 #define LIMIT_CANDIDATES_COUNT 64u /* new nodes in a `plan` */
 #define LIMIT_WARNINGS_COUNT 64u   /* of a plan: a few kinds, each one sentence */
 #define LIMIT_NESTING_DEPTH 8u

@@ -3,6 +3,7 @@
 libsimulator_a_SOURCES += \
 	%D%/clocks.c %D%/clocks.h \
 	%D%/cluster_merge.c %D%/cluster_merge.h \
+	%D%/cold_reads.c %D%/cold_reads.h \
 	%D%/counter_clients.c %D%/counter_clients.h \
 	%D%/directed_scenarios.c %D%/directed_scenarios.h \
 	%D%/disk_damage.c %D%/disk_damage.h \
@@ -15,6 +16,7 @@ libsimulator_a_SOURCES += \
 	%D%/names.c %D%/names.h \
 	%D%/network.c %D%/network.h \
 	%D%/node.c %D%/node.h \
+	%D%/node_settings.c %D%/node_settings.h \
 	%D%/operator.c %D%/operator.h \
 	%D%/queue.c %D%/queue.h \
 	%D%/random_clients.c %D%/random_clients.h \

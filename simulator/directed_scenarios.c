@@ -27,6 +27,8 @@
 #define ALIASES_FIRST 7u
 #define SALVAGE_EVERY 27u
 #define SALVAGE_FIRST 7u
+#define COLD_EVERY 5u
+#define COLD_FIRST 2u
 #define LARGE_FIRST 1000000u /* the range of seeds with large clusters */
 #define LARGE_LAST 1999999u
 
@@ -249,6 +251,17 @@ static void s_draw_large (scenario_t *self)
         self->settings.partitions = 16;
 }
 
+/*  The nodes hold more than their memory. This goes with any other scenario. */
+static void s_draw_cold (scenario_t *self)
+{
+    rng_t rng;
+    rng_seed (&rng, self->seed ^ 0x636f6c64);
+    if (self->seed % COLD_EVERY != COLD_FIRST)
+        return;
+    self->cold_share = (uint32_t) scenario_between (&rng, 8, 512);
+    self->read_us = (uint32_t) scenario_between (&rng, 100, rng_below (&rng, 4) ? 2000 : 10000);
+}
+
 void directed_scenarios_draw (scenario_t *self)
 {
     s_draw_split_brain (self);
@@ -260,5 +273,6 @@ void directed_scenarios_draw (scenario_t *self)
     s_draw_fields (self);
     s_draw_salvage (self);
     s_draw_large (self);
+    s_draw_cold (self);
     self->aliases = self->seed % ALIASES_EVERY == ALIASES_FIRST;
 }

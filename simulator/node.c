@@ -1,11 +1,11 @@
 /*  node.c - see node.h. */
 #include "node.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "simulator/checkers/replica_reads.h"
+#include "cold_reads.h"
 #include "disk_damage.h"
 #include "simulator/checkers/due_times.h"
 #include "simulator/checkers/fences.h"
@@ -14,6 +14,7 @@
 #include "messages/control.h"
 #include "messages/memory.h"
 #include "network.h"
+#include "node_settings.h"
 #include "simulator/checkers/slot_acks.h"
 #include "simulator/checkers/ownership.h"
 
@@ -33,85 +34,12 @@ uint64_t node_now_us (const sim_t *sim, const node_t *self)
     return sim->now_us + self->ahead_us;
 }
 
-static void s_seed (sim_t *sim, node_t *self, size_t node)
-{
-    snprintf (self->seeds[self->settings.seeds_count++], sizeof self->seeds[0],
-              sim->plan.aliases ? NETWORK_ALIAS : "tcp://127.0.0.1:7%zu03", node + 1);
-}
-
-/*  A node that joins later has all others as seeds. */
-static void s_list_all (sim_t *sim, node_t *self)
-{
-    for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        if (i != self->index)
-            s_seed (sim, self, i);
-}
-
-static void s_list_seeds (sim_t *sim, node_t *self)
-{
-    size_t index = self->index;
-    self->settings.seeds = self->seeds;
-    self->settings.seeds_count = 0;
-    if (self->standing == STANDING_OUT) {
-        s_list_all (sim, self);
-        return;
-    }
-    switch (sim->plan.seeding) {
-    case SEEDING_CHAIN:
-        if (index > 0)
-            s_seed (sim, self, index - 1);
-        break;
-    case SEEDING_FIRST: s_seed (sim, self, 0); break;
-    case SEEDING_ITSELF: s_seed (sim, self, index); break;
-    case SEEDING_SAME:
-    case SEEDING_COUNT: index = SIM_NODES; break;
-    }
-    for (size_t i = 0; i < sim->plan.first_count; i++)
-        if (sim->plan.seeding == SEEDING_SAME ||
-            (sim->plan.seeding == SEEDING_ITSELF && i != index))
-            s_seed (sim, self, i);
-}
-
-static void s_set_endpoints (node_t *self)
-{
-    snprintf (self->settings.client, sizeof self->settings.client, "tcp://127.0.0.1:7%zu01",
-              self->index + 1);
-    snprintf (self->settings.peer, sizeof self->settings.peer, "tcp://127.0.0.1:7%zu02",
-              self->index + 1);
-    snprintf (self->settings.gossip, sizeof self->settings.gossip, "tcp://127.0.0.1:7%zu03",
-              self->index + 1);
-}
-
-/*  Uses the operator's own settings. */
-static void s_configure (node_t *self, const settings_t *own)
-{
-    self->settings = *own;
-    self->settings.seeds = self->seeds;
-    for (size_t i = 0; i < own->seeds_count; i++)
-        memcpy (self->seeds[i], own->seeds[i], sizeof self->seeds[i]);
-}
-
-/*  Uses the settings that the seed has drawn. */
-static void s_invent (sim_t *sim, node_t *self)
-{
-    size_t index = self->index;
-    self->settings = sim->plan.settings;
-    snprintf (self->settings.name, sizeof self->settings.name, "node%zu", index + 1);
-    snprintf (self->settings.zone, sizeof self->settings.zone, "zone%zu",
-              index % sim->plan.zones_count);
-    s_set_endpoints (self);
-    s_list_seeds (sim, self);
-}
-
 void node_init (sim_t *sim, size_t index)
 {
     node_t *self = &sim->nodes[index];
     self->index = index;
     self->standing = index < sim->plan.first_count ? STANDING_IN : STANDING_OUT;
-    if (sim->plan.own)
-        s_configure (self, &sim->plan.own[index]);
-    else
-        s_invent (sim, self);
+    node_settings_init (sim, self);
     s_set_clock (sim, self);
     self->store = memory_store_new (self->settings.durability);
 }
@@ -120,9 +48,7 @@ void node_clone (sim_t *sim, node_t *self, const node_t *original)
 {
     node_clear (self);
     self->index = sim->plan.nodes_count;
-    self->settings = original->settings;
-    s_set_endpoints (self);
-    s_list_seeds (sim, self);
+    node_settings_clone (sim, self, original);
     self->ahead_us = original->ahead_us;
     self->store = memory_store_backup (original->store);
     self->clone = true;
@@ -149,6 +75,8 @@ void node_clear (node_t *self)
 {
     s_end_roles (self);
     codec_clear (&recall_reply_schema, &self->former);
+    free (self->parked.items);
+    self->parked = (parked_messages_t){0};
     if (self->store)
         store_destroy (&self->store);
 }
@@ -349,6 +277,8 @@ static bool s_step (sim_t *sim, node_t *self, role_id_t role, event_t event)
     effects_reset (&sim->effects);
     if (self->up)
         s_set_alarm (sim, self, role);
+    if (self->up && role == ROLE_REPLICA)
+        cold_reads_watch (sim, self);
     return self->up && !sim->failed && !s_dies (sim, self);
 }
 
@@ -366,6 +296,7 @@ void node_start (sim_t *sim, node_t *self)
     if (!sim->plan.prepared)
         self->nonce = rng_next (&sim->rng_nodes) | 1;
     sim->changed_us = sim->now_us;
+    cold_reads_start (sim, self);
     memset (self->channel_us, 0, sizeof self->channel_us);
     trace_say (&sim->trace, sim->now_us, "node%zu starts for the %dth time", self->index + 1,
                (int) self->life);
@@ -528,6 +459,34 @@ static void s_commit_slowly (sim_t *sim, node_t *self, uint64_t before)
         sim->now_us + rng_below (&sim->rng_nodes, sim->plan.sluggish_us / 4);
 }
 
+/*  Steps the letter, unless it is refused or parked. Returns as s_step. */
+static bool s_deliver (sim_t *sim, node_t *self, role_id_t role, letter_t *letter)
+{
+    if (!network_admits (sim, &self->actors[role], letter))
+        return true;
+    event_t event = s_open (sim, self, letter);
+    return (event.message && cold_reads_park (sim, self, role, &letter->message)) ||
+           s_step (sim, self, role, event);
+}
+
+/*  Steps the parked messages whose pages have come. Returns as s_step. */
+static bool s_unpark (sim_t *sim, node_t *self, role_id_t role)
+{
+    bool alive = true;
+    for (message_t *message; alive && (message = cold_reads_unpark (sim, self, role));) {
+        alive = s_step (sim, self, role, (event_t){.kind = EVENT_MESSAGE, .message = message});
+        message_destroy (&message);
+    }
+    return alive;
+}
+
+void node_read (sim_t *sim, node_t *self)
+{
+    cold_reads_end (self);
+    if (!self->actors[ROLE_REPLICA].woken)
+        s_wake_after (sim, self, ROLE_REPLICA, s_scheduling (sim));
+}
+
 void node_wake (sim_t *sim, node_t *self, role_id_t role)
 {
     actor_t *actor = &self->actors[role];
@@ -537,6 +496,8 @@ void node_wake (sim_t *sim, node_t *self, role_id_t role)
         return;
     }
     actor->woken = false;
+    if (!s_unpark (sim, self, role))
+        return;
     size_t batch = scenario_between (&sim->rng_nodes, 1, sim->plan.batch_count);
     if (batch > actor->count)
         batch = actor->count;
@@ -544,8 +505,7 @@ void node_wake (sim_t *sim, node_t *self, role_id_t role)
         letter_t *letter = actor->mail[actor->first];
         actor->first = (actor->first + 1) % actor->capacity;
         actor->count--;
-        bool alive = !network_admits (sim, actor, letter) ||
-                     s_step (sim, self, role, s_open (sim, self, letter));
+        bool alive = s_deliver (sim, self, role, letter);
         letter_destroy (&letter);
         if (!alive)
             return;

@@ -37,6 +37,8 @@ void node_stop (sim_t *sim, node_t *self);
 void node_arrive (sim_t *sim, node_t *self, letter_t **letter_p);
 /*  Lets the role take a batch from its mailbox. */
 void node_wake (sim_t *sim, node_t *self, role_id_t role);
+/*  Ends one of the reads of its disk, and wakes the replica. */
+void node_read (sim_t *sim, node_t *self);
 /*  Fires the role's timer. */
 void node_tick (sim_t *sim, node_t *self, role_id_t role);
 

@@ -23,6 +23,7 @@ typedef enum {
     ACTION_WAKE,     /* role `what` of node `who` takes a batch from its mailbox */
     ACTION_TICK,     /* the timer of role `what` of node `who` fires */
     ACTION_FLUSHED,  /* the flush of node `who` ends */
+    ACTION_READ,     /* one of its reads ends */
     ACTION_BEAT,     /* the monitor of node `who` reports on the machine */
     ACTION_RESTART,  /* node `who` starts again */
     ACTION_CLIENT,   /* client `who` continues, if its turn is still `life` */

@@ -44,6 +44,7 @@ static void s_on_node (sim_t *self, action_t *action)
     case ACTION_WAKE: node_wake (self, node, (role_id_t) action->what); break;
     case ACTION_TICK: node_tick (self, node, (role_id_t) action->what); break;
     case ACTION_FLUSHED: stub_roles_flushed (self, node); break;
+    case ACTION_READ: node_read (self, node); break;
     case ACTION_BEAT: stub_roles_beat (self, node); break;
     default: break;
     }
@@ -57,6 +58,7 @@ static void s_act (sim_t *self, action_t *action)
     case ACTION_WAKE:
     case ACTION_TICK:
     case ACTION_FLUSHED:
+    case ACTION_READ:
     case ACTION_BEAT:
     case ACTION_RESTART: s_on_node (self, action); break;
     case ACTION_CLIENT:

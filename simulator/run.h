@@ -90,6 +90,19 @@ typedef enum {
     STANDING_REMOVED
 } standing_t;
 
+/*  A message about a key that has reached the replica, and was not stepped yet
+ *  (checkers/parked_messages.h). */
+typedef struct {
+    const message_t *message; /* only its address is used */
+    uint64_t hash;            /* of its key */
+    uint64_t since_us;
+} parked_message_t;
+
+typedef struct {
+    parked_message_t *items; /* the oldest first; owned */
+    size_t count;
+} parked_messages_t;
+
 struct node {
     size_t index;
     standing_t standing;
@@ -127,6 +140,9 @@ struct node {
     bool flush_again;
     uint64_t flush_sequence;   /* commits that the running flush covers */
     uint64_t sent[ROLE_COUNT]; /* messages to other nodes, by the role that sent them */
+    rng_t rng_reads;           /* cold_reads.h */
+    size_t reads;              /* that have an ACTION_READ */
+    parked_messages_t parked;
     node_view_t view;
 };
 
@@ -255,6 +271,7 @@ typedef struct {
     uint64_t actions;
     uint64_t restarts;
     uint64_t notices;
+    uint64_t parked;                    /* messages that waited for the disk */
     uint64_t checked;                   /* keys compared at rest */
     uint64_t siblings;                  /* values beyond the first that keys had at rest */
     uint64_t us;                        /* virtual time */

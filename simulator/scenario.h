@@ -123,6 +123,8 @@ typedef struct {
     uint32_t link_delay_us;  /* the least delay of a frame between two nodes */
     uint32_t link_jitter_us; /* the most that is added to it */
     uint32_t flush_us;       /* the usual length of a flush */
+    uint32_t cold_share;     /* of 1,024 probes of a store, so many miss (cold_reads.h) */
+    uint32_t read_us;        /* the longest read of such a page */
     uint32_t mailbox_count;  /* letters that one mailbox holds */
     uint32_t batch_count;    /* messages between two EVENT_DRAINED, at most: 1 .. 64 */
     /* A timer holds until its tick, as in the runtime; else each step sets it. */

@@ -22,6 +22,8 @@ libstore_a_SOURCES = \
 	%D%/overlay.c %D%/overlay.h \
 	%D%/page.c %D%/page.h \
 	%D%/pieces.c %D%/pieces.h \
+	%D%/probes.c %D%/probes.h \
+	%D%/readers.c %D%/readers.h \
 	%D%/record.c %D%/record.h \
 	%D%/recovery_check.c %D%/recovery_check.h \
 	%D%/repack.c %D%/repack.h \

@@ -31,6 +31,7 @@
 #include "log_files.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "probes.h"
 #include "watermark.h"
 #include "recovery_check.h"
 #include "repack.h"
@@ -54,7 +55,8 @@ typedef struct {
     _Atomic uint64_t checkpointed; /* store_written at the start of the last checkpoint */
     DB_ENV *env;
     DB *databases[STORE_DATABASES];
-    btrees_t *trees;  /* their content, and the open batch */
+    btrees_t *trees; /* their content, and the open batch */
+    readers_t *readers;
     repack_t *repack; /* the running compaction, or NULL */
     space_t space;
     uint64_t unmeasured; /* bytes of store_afford since it last found room */
@@ -82,6 +84,8 @@ static bdb_t *s_self (store_t *base)
 static void s_keep_message (const DB_ENV *env, const char *prefix, const char *sentence)
 {
     (void) prefix;
+    if (readers_missed ())
+        return;
     bdb_t *self = env->app_private;
     pthread_mutex_lock (&self->lock);
     size_t used = strlen (self->said);
@@ -220,6 +224,60 @@ static store_cache_t s_cache (store_t *base)
 static uint64_t s_mark (const store_t *base)
 {
     return atomic_load (&((const bdb_t *) base)->watermark.mark);
+}
+
+/* ---- likewise, without a wait for the disk ---- */
+
+static probes_t s_probes (const bdb_t *self, store_database_t database)
+{
+    return (probes_t){self->readers, self->trees, database, self->databases[database]};
+}
+
+/*  The result of a call that may have ended with PROBES_COLD. */
+static int s_probed (bdb_t *self, const char *doing, int error)
+{
+    if (error != PROBES_COLD)
+        return error ? s_fail (self, doing, error) : STORE_OK;
+    self->base.noted = readers_noted (self->readers);
+    return STORE_COLD;
+}
+
+static int s_probe (store_t *base, store_database_t database, bytes_t key, size_t put_bytes)
+{
+    bdb_t *self = s_self (base);
+    const probes_t probes = s_probes (self, database);
+    if (!s_enter (self))
+        return STORE_FAILED;
+    return s_probed (self, "reading", probes_key (&probes, key, put_bytes));
+}
+
+static int s_try_scan (store_t *base, store_database_t database, bytes_t first, bytes_t end,
+                       size_t prefix, store_visit_fn *visit, void *argument)
+{
+    bdb_t *self = s_self (base);
+    const probes_t probes = s_probes (self, database);
+    if (!s_enter (self))
+        return STORE_FAILED;
+    int error = probes_scan (&probes, first, end, prefix, visit, argument);
+    return s_probed (self, "reading a range", error);
+}
+
+static void s_read_ahead (store_t *base, const uint64_t *ticket)
+{
+    if (ticket)
+        readers_start (s_self (base)->readers, *ticket);
+    else
+        readers_forget (s_self (base)->readers);
+}
+
+static bool s_next_read (store_t *base, uint64_t *ticket)
+{
+    return readers_next (s_self (base)->readers, ticket);
+}
+
+static int s_read_signal (const store_t *base)
+{
+    return readers_signal (((const bdb_t *) base)->readers);
 }
 
 /* ---- other threads ---- */
@@ -383,6 +441,9 @@ static int s_compact (store_t *base, store_compaction_t *job)
 static int s_open (bdb_t *self, store_options_t *options)
 {
     lsn_t end = {0, 0};
+    self->readers = readers_new ();
+    if (!self->readers)
+        return errno;
     vfs_install (true, options->overlay);
     if (!options->overlay)
         repack_tidy (self->folder);
@@ -423,6 +484,7 @@ static int s_open (bdb_t *self, store_options_t *options)
 
 static void s_close (bdb_t *self)
 {
+    readers_destroy (&self->readers);
     repack_destroy (&self->repack);
     btrees_destroy (&self->trees);
     environment_close (self->env, self->databases, atomic_load (&self->failed));
@@ -463,6 +525,11 @@ static const store_vtable_t s_vtable = {
     .size = s_size,
     .cache = s_cache,
     .compact = s_compact,
+    .probe = s_probe,
+    .try_scan = s_try_scan,
+    .read_ahead = s_read_ahead,
+    .next_read = s_next_read,
+    .read_signal = s_read_signal,
     .flush = s_flush,
     .checkpoint = s_checkpoint,
     .backup = s_backup,

@@ -46,10 +46,11 @@ struct btrees {
     bool changed;  /* the batch holds a change */
     bool guarded;  /* GUARD_KEY was put since the open */
     btree_t trees[STORE_DATABASES];
-    room_t key;    /* of the entry that a cursor has stepped to */
-    room_t value;  /* lent to the caller */
-    room_t former; /* a value that a write replaces */
-    room_t piece;  /* a piece, stub or cell that is being read or written */
+    const btree_t *probed; /* `value` is that of its current key; or NULL */
+    room_t key;            /* of the entry that a cursor has stepped to */
+    room_t value;          /* lent to the caller */
+    room_t former;         /* a value that a write replaces */
+    room_t piece;          /* a piece, stub or cell that is being read or written */
 
     int scrubbed;       /* number of trees that the scrub has passed */
     bytes_t scrub_from; /* where it goes on in the next one; empty: at the first slab; owned */
@@ -223,6 +224,7 @@ static int s_gather (btrees_t *self, btree_t *tree, room_t *room)
  *  many bytes of the entry. */
 static int s_find (btrees_t *self, btree_t *tree, bytes_t key, size_t most, room_t *room)
 {
+    self->probed = NULL;
     int error = s_cursor_open (self, tree);
     if (error)
         return error;
@@ -244,10 +246,32 @@ static bool s_present (const btree_t *tree)
     return tree->found && tree->first.index == 0;
 }
 
-int btrees_get (btrees_t *self, store_database_t database, bytes_t key, bytes_t *value)
+static bool s_is_current (const btree_t *tree, bytes_t key)
+{
+    return tree->current && bytes_equal (key, s_view (&tree->key));
+}
+
+int btrees_probe (btrees_t *self, store_database_t database, bytes_t key, bool *present)
 {
     btree_t *tree = &self->trees[database];
     int error = s_find (self, tree, key, 0, &self->value);
+    if (error)
+        s_cursor_close (tree);
+    self->probed = tree;
+    *present = s_present (tree);
+    return error;
+}
+
+int btrees_probe_hole (btrees_t *self, store_database_t database, unsigned per_slab, uint64_t *hole)
+{
+    return slabs_probe (&self->trees[database].slabs, self->batch, per_slab, hole);
+}
+
+int btrees_get (btrees_t *self, store_database_t database, bytes_t key, bytes_t *value)
+{
+    btree_t *tree = &self->trees[database];
+    bool known = self->probed == tree && s_is_current (tree, key);
+    int error = known ? 0 : s_find (self, tree, key, 0, &self->value);
     if (error || !s_present (tree))
         return error ? error : DB_NOTFOUND;
     *value = s_value (tree, &self->value);
@@ -268,6 +292,7 @@ int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes
     btree_t *tree = &self->trees[database];
     size_t most = prefix > 0 ? prefix + STUB_TAG_BYTES_MOST : 0;
     bool everything = first.size == 0 && prefix == 0; /* such a scan checks each leaf */
+    self->probed = NULL;
     int error = s_cursor_open (self, tree);
     for (uint32_t how = first.size > 0 ? DB_SET_RANGE : DB_FIRST; !error; how = DB_NEXT) {
         error = s_move (self, tree, how, first, most, &self->value);
@@ -327,11 +352,6 @@ int btrees_scrub (btrees_t *self, bool *ended)
 }
 
 /* ---- writes ---- */
-
-static bool s_is_current (const btree_t *tree, bytes_t key)
-{
-    return tree->current && bytes_equal (key, s_view (&tree->key));
-}
 
 /*  Makes a key the current one for a write, unless a read has just done so. A quarter of a
  *  page has the tag, and tells whether the entry overflows. */

@@ -26,6 +26,11 @@ int btrees_adopt (btrees_t *self, const btrees_t *copy);
 /*  Aborts the transaction. */
 void btrees_destroy (btrees_t **self_p);
 
+/*  Reads a key, so that a btrees_get right after it needs no search. It may fail at any page. */
+int btrees_probe (btrees_t *self, store_database_t database, bytes_t key, bool *present);
+/*  After that: slabs_probe. */
+int btrees_probe_hole (btrees_t *self, store_database_t database, unsigned per_slab,
+                       uint64_t *hole);
 /*  DB_NOTFOUND for an absent key. */
 int btrees_get (btrees_t *self, store_database_t database, bytes_t key, bytes_t *value);
 int btrees_put (btrees_t *self, store_database_t database, bytes_t key, bytes_t value);

@@ -34,9 +34,14 @@ typedef struct {
     store_t base;
     durability_t durability;
     map_t maps[STORE_DATABASES];
-    uint64_t sequence;    /* commits since open */
-    bool fail_commit;     /* faults: the next one fails */
-    atomic_bool failed;   /* until the next simulated kill */
+    uint64_t sequence;   /* commits since open */
+    bool fail_commit;    /* faults: the next one fails */
+    atomic_bool failed;  /* until the next simulated kill */
+    unsigned cold_share; /* memory_store_chill */
+    uint64_t cold_draw;
+    uint64_t *reads; /* their tickets; those that have ended come first */
+    size_t reads_count;
+    size_t reads_ended;
     pthread_mutex_t lock; /* guards all below, which a flush in another thread changes */
     bool fail_flush;
     change_t *changes; /* oldest first */
@@ -113,14 +118,25 @@ static int s_delete (store_t *base, store_database_t database, bytes_t key)
     return STORE_OK;
 }
 
-static int s_scan (store_t *base, store_database_t database, bytes_t first, bytes_t end,
-                   size_t prefix, store_visit_fn *visit, void *argument)
+/*  Draws whether a page is cold, in `share` of 1,024 cases (Knuth's generator of MMIX). */
+static bool s_is_cold (memory_store_t *self, unsigned share)
 {
-    memory_store_t *self = s_self (base);
+    if (share == 0)
+        return false;
+    self->cold_draw = self->cold_draw * 6364136223846793005u + 1442695040888963407u;
+    bool cold = self->cold_draw >> 54 < share;
+    self->base.noted += cold;
+    return cold;
+}
+
+static int s_walk (memory_store_t *self, const map_node_t *node, bytes_t end, size_t prefix,
+                   unsigned cold_share, store_visit_fn *visit, void *argument)
+{
     if (atomic_load (&self->failed))
         return STORE_FAILED;
-    const map_node_t *node = map_seek (&self->maps[database], first);
-    for (; node; node = node->next[0]) {
+    for (; node; node = node->next[0], cold_share = (cold_share + 1) / 2) {
+        if (s_is_cold (self, cold_share))
+            return STORE_COLD;
         if (end.size > 0 && bytes_compare (node->key, end) >= 0)
             break;
         size_t size = node->value.size;
@@ -131,6 +147,51 @@ static int s_scan (store_t *base, store_database_t database, bytes_t first, byte
             break;
     }
     return STORE_OK;
+}
+
+static int s_scan (store_t *base, store_database_t database, bytes_t first, bytes_t end,
+                   size_t prefix, store_visit_fn *visit, void *argument)
+{
+    memory_store_t *self = s_self (base);
+    return s_walk (self, map_seek (&self->maps[database], first), end, prefix, 0, visit, argument);
+}
+
+static int s_try_scan (store_t *base, store_database_t database, bytes_t first, bytes_t end,
+                       size_t prefix, store_visit_fn *visit, void *argument)
+{
+    memory_store_t *self = s_self (base);
+    return s_walk (self, map_seek (&self->maps[database], first), end, prefix, self->cold_share,
+                   visit, argument);
+}
+
+static int s_probe (store_t *base, store_database_t database, bytes_t key, size_t put_bytes)
+{
+    memory_store_t *self = s_self (base);
+    (void) database;
+    (void) key;
+    (void) put_bytes;
+    if (atomic_load (&self->failed))
+        return STORE_FAILED;
+    return s_is_cold (self, self->cold_share) ? STORE_COLD : STORE_OK;
+}
+
+static void s_read_ahead (store_t *base, const uint64_t *ticket)
+{
+    memory_store_t *self = s_self (base);
+    if (!ticket)
+        return;
+    self->reads = memory_resize (self->reads, self->reads_count + 1, sizeof *self->reads);
+    self->reads[self->reads_count++] = *ticket;
+}
+
+static bool s_next_read (store_t *base, uint64_t *ticket)
+{
+    memory_store_t *self = s_self (base);
+    if (self->reads_ended == 0)
+        return false;
+    *ticket = self->reads[--self->reads_ended];
+    self->reads[self->reads_ended] = self->reads[--self->reads_count];
+    return true;
 }
 
 static int s_commit (store_t *base)
@@ -252,6 +313,7 @@ static void s_destroy (store_t **base_p)
     s_clear (self);
     pthread_mutex_destroy (&self->lock);
     free (self->changes);
+    free (self->reads);
     free (self);
     *base_p = NULL;
 }
@@ -265,6 +327,10 @@ static const store_vtable_t s_vtable = {
     .sequence = s_sequence,
     .error = s_error,
     .mark = s_mark,
+    .probe = s_probe,
+    .try_scan = s_try_scan,
+    .read_ahead = s_read_ahead,
+    .next_read = s_next_read,
     .flush = s_flush,
     .checkpoint = s_checkpoint,
     .destroy = s_destroy,
@@ -392,4 +458,25 @@ void memory_store_begin_flush (store_t *base)
 int memory_store_end_flush (store_t *base)
 {
     return s_flush_to (s_self (base), false);
+}
+
+void memory_store_chill (store_t *base, unsigned share, uint64_t seed)
+{
+    s_self (base)->cold_share = share;
+    s_self (base)->cold_draw = seed;
+}
+
+size_t memory_store_reads (const store_t *base)
+{
+    return s_self_const (base)->reads_count - s_self_const (base)->reads_ended;
+}
+
+void memory_store_end_read (store_t *base, uint64_t draw)
+{
+    memory_store_t *self = s_self (base);
+    uint64_t *first = &self->reads[self->reads_ended];
+    uint64_t *drawn = first + draw % memory_store_reads (base), ticket = *drawn;
+    *drawn = *first;
+    *first = ticket;
+    self->reads_ended++;
 }

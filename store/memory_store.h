@@ -32,4 +32,12 @@ void memory_store_begin_flush (store_t *self);
 /*  STORE_OK or STORE_FAILED, as store_flush. */
 int memory_store_end_flush (store_t *self);
 
+/*  From now on, `share` of 1,024 probes are cold. A scan is cold as often at its first record, and
+ *  half as often at each further one. */
+void memory_store_chill (store_t *self, unsigned share, uint64_t seed);
+/*  The number of reads under way (store_read_ahead). */
+size_t memory_store_reads (const store_t *self);
+/*  Ends one of them, chosen by `draw`. */
+void memory_store_end_read (store_t *self, uint64_t draw);
+
 #endif

@@ -11,7 +11,7 @@ static_assert (sizeof (page_header_t) == LEAF_HEADER_BYTES, "the header is read 
 
 /* The offsets in a meta page. */
 enum { AT_MAGIC = 12, AT_VERSION = 16, AT_SIZE = 20, AT_TYPE = 25, AT_FLAGS = 26, AT_LAST = 32 };
-enum { AT_FILE_ID = 52, AT_KEYS_LEAST = 76, AT_ROOT = 88, AT_META_CHECKSUM = 492 };
+enum { AT_FREE = 28, AT_FILE_ID = 52, AT_KEYS_LEAST = 76, AT_ROOT = 88, AT_META_CHECKSUM = 492 };
 #define TREE_MAGIC 0x053162u
 #define TREE_VERSION 9u
 #define TREE_KEYS_LEAST 2u
@@ -20,6 +20,8 @@ enum { AT_FILE_ID = 52, AT_KEYS_LEAST = 76, AT_ROOT = 88, AT_META_CHECKSUM = 492
 /* An item is its size (2 bytes), its kind, and its bytes. Or it is 2 bytes, its kind, 1 byte, its
  * first overflow page and its size. */
 enum { ITEM_AT_KIND = 2, ITEM_AT_OVERFLOW = 4, ITEM_AT_SIZE = 8, ITEM_OVERFLOW_BYTES = 12 };
+/* An item of an inner page has its size and its kind likewise, then its child and its key. */
+enum { INNER_AT_CHILD = 4, INNER_AT_KEY = 12 };
 enum { KIND_HERE = 1, KIND_OVERFLOW = 3, KIND_DELETED = 0x80 };
 
 static uint16_t s_short (const uint8_t *data)
@@ -97,6 +99,30 @@ bool page_item (const uint8_t *page, size_t size, size_t index, page_item_t *ite
     item->size = s_short (data);
     item->bytes = bytes_view (data + LEAF_ITEM_HEADER_BYTES, item->size);
     return true;
+}
+
+bool page_child (const uint8_t *page, size_t size, size_t index, bytes_t *least, uint32_t *child)
+{
+    size_t at = LEAF_HEADER_BYTES + index * LEAF_ITEM_INDEX_BYTES;
+    size_t offset = at + LEAF_ITEM_INDEX_BYTES <= size ? s_short (page + at) : size;
+    if (offset + INNER_AT_KEY > size || page[offset + ITEM_AT_KIND] != KIND_HERE ||
+        offset + INNER_AT_KEY + s_short (page + offset) > size)
+        return false;
+    *least = bytes_view (page + offset + INNER_AT_KEY, s_short (page + offset));
+    *child = s_word (page + offset + INNER_AT_CHILD);
+    return true;
+}
+
+size_t page_free_bytes (const uint8_t *page)
+{
+    page_header_t header = page_header (page);
+    size_t index_end = LEAF_HEADER_BYTES + header.items * LEAF_ITEM_INDEX_BYTES;
+    return header.used > index_end ? header.used - index_end : 0;
+}
+
+uint32_t page_next_free (const uint8_t *page, uint32_t number)
+{
+    return number == 0 ? s_word (page + AT_FREE) : page_header (page).next;
 }
 
 uint32_t page_size_of (int file)

@@ -13,8 +13,9 @@
 #define PAGE_BYTES_MOST 65536u
 #define PAGE_ROOT 1u /* the meta page is page 0 */
 #define PAGE_FILE_ID_BYTES 20u
+#define PAGE_LEVEL_LEAF 1u
 
-enum { PAGE_FREE = 0, PAGE_LEAF = 5, PAGE_OVERFLOW = 7, PAGE_META = 9 };
+enum { PAGE_FREE = 0, PAGE_INNER = 3, PAGE_LEAF = 5, PAGE_OVERFLOW = 7, PAGE_META = 9 };
 
 /*  The first LEAF_HEADER_BYTES of each page but the meta page, which has `lsn` and `number`. */
 typedef struct {
@@ -50,6 +51,13 @@ bool page_is_blank (const uint8_t *page);
 
 /*  Decodes an item of a leaf, which may be damaged. False if the item is not within the page. */
 bool page_item (const uint8_t *page, size_t size, size_t index, page_item_t *item);
+/*  Likewise an item of an inner page: a child, and a view of the least key that it may have. The
+ *  first item's key means nothing. False also if the key overflows. */
+bool page_child (const uint8_t *page, size_t size, size_t index, bytes_t *least, uint32_t *child);
+/*  The room between a leaf's index and its items. */
+size_t page_free_bytes (const uint8_t *page);
+/*  The free page behind a free page, or the first one if `number` is 0; 0: none. */
+uint32_t page_next_free (const uint8_t *page, uint32_t number);
 
 /*  The page size in a file's meta page, unchecked; 0 for another file, such as a log. */
 uint32_t page_size_of (int file);

@@ -199,6 +199,21 @@ static int s_take_hole (slabs_t *self, DB_TXN *batch, unsigned per_slab, uint64_
     return error;
 }
 
+int slabs_probe (slabs_t *self, DB_TXN *batch, unsigned per_slab, uint64_t *hole)
+{
+    slab_key_t key = s_hole_key (per_slab, *hole + 1);
+    *hole = 0;
+    if (self->no_holes[per_slab])
+        return 0;
+    int error = s_move (self, batch, DB_SET_RANGE, &key, NULL, 0);
+    *hole = s_address (&key, s_hole_key (per_slab, 0));
+    key = s_cell_key (s_slab (*hole) << INDEX_BITS);
+    if (*hole != 0)
+        error = s_move (self, batch, DB_SET_RANGE, &key, NULL, 0);
+    int closing = slabs_close (self);
+    return error ? error : closing;
+}
+
 /*  Finds the last cell by bisection, since records of partition ffff can follow it. */
 static int s_find_last (slabs_t *self, DB_TXN *batch)
 {

@@ -52,6 +52,8 @@ int slabs_overwrite (slabs_t *self, DB_TXN *batch, unsigned per_slab, uint64_t a
                      const uint8_t *data);
 int slabs_allocate (slabs_t *self, DB_TXN *batch, unsigned per_slab, uint64_t *address,
                     const uint8_t *data);
+/*  Reads the slab of the first hole behind `hole`, which gets that hole, or 0. */
+int slabs_probe (slabs_t *self, DB_TXN *batch, unsigned per_slab, uint64_t *hole);
 /*  A missing cell is no error. */
 int slabs_free (slabs_t *self, DB_TXN *batch, unsigned per_slab, uint64_t address);
 

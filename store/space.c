@@ -1,16 +1,12 @@
 /*  space.c - see space.h. */
 #include "space.h"
 
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
 #include "log_files.h"
 #include "messages/limits.h"
-
-/* Where a file's first page has the number of the first free page, and that page the next one. */
-#define FIRST_FREE_AT 28
-#define NEXT_FREE_AT 16
+#include "page.h"
 
 #define SPARE_BYTES_MOST (1u << 20) /* bounds the walk over the free pages */
 #define LOG_ROOM_BYTES (LOG_FILES_BYTES + 2 * LIMIT_DISK_LEAST_BYTES)
@@ -73,7 +69,7 @@ static int s_freed_bytes (DB *db, uint64_t *bytes)
         int error = pages->get (pages, &number, NULL, 0, &page);
         if (error)
             return error;
-        memcpy (&number, page + (number == 0 ? FIRST_FREE_AT : NEXT_FREE_AT), sizeof number);
+        number = page_next_free (page, number);
         error = pages->put (pages, page, DB_PRIORITY_UNCHANGED, 0);
         if (error || number == 0)
             return error;

@@ -40,6 +40,62 @@ int store_scan (store_t *self, store_database_t database, bytes_t first, bytes_t
     return self->vtable->scan (self, database, first, end, prefix, visit, argument);
 }
 
+int store_probe (store_t *self, store_database_t database, bytes_t key)
+{
+    return store_probe_put (self, database, key, 0);
+}
+
+int store_probe_put (store_t *self, store_database_t database, bytes_t key, size_t bytes)
+{
+    assert (database < STORE_DATABASES && key.size > 0);
+    if (self->insists || !self->vtable->probe)
+        return STORE_OK;
+    return self->vtable->probe (self, database, key, bytes);
+}
+
+int store_try_scan (store_t *self, store_database_t database, bytes_t first, bytes_t end,
+                    size_t prefix, store_visit_fn *visit, void *argument)
+{
+    bool empty = end.size > 0 && bytes_compare (first, end) >= 0;
+    if (self->insists || !self->vtable->try_scan || empty)
+        return store_scan (self, database, first, end, prefix, visit, argument);
+    return self->vtable->try_scan (self, database, first, end, prefix, visit, argument);
+}
+
+void store_insist (store_t *self, bool insists)
+{
+    self->insists = insists;
+}
+
+size_t store_noted (const store_t *self)
+{
+    return self->noted;
+}
+
+void store_read_ahead (store_t *self, uint64_t ticket)
+{
+    if (self->noted > 0)
+        self->vtable->read_ahead (self, &ticket);
+    self->noted = 0;
+}
+
+void store_forget_noted (store_t *self)
+{
+    if (self->noted > 0)
+        self->vtable->read_ahead (self, NULL);
+    self->noted = 0;
+}
+
+bool store_next_read (store_t *self, uint64_t *ticket)
+{
+    return self->vtable->next_read && self->vtable->next_read (self, ticket);
+}
+
+int store_read_signal (const store_t *self)
+{
+    return self->vtable->read_signal ? self->vtable->read_signal (self) : -1;
+}
+
 static bool s_found_one (void *argument, bytes_t key, bytes_t value)
 {
     bool *empty = argument;

@@ -33,7 +33,7 @@ typedef enum {
     DURABILITY_NONE      /* at commit it survives the process; flushed by checkpoints only */
 } durability_t;
 
-enum { STORE_OK = 0, STORE_ABSENT = 1, STORE_FULL = 4, STORE_FAILED = -1 };
+enum { STORE_OK = 0, STORE_ABSENT = 1, STORE_FULL = 4, STORE_COLD = 5, STORE_FAILED = -1 };
 
 /*  Called for each record of a scan; the views end with the call. False stops the scan. */
 typedef bool (store_visit_fn) (void *argument, bytes_t key, bytes_t value);
@@ -82,6 +82,12 @@ typedef struct {
     uint64_t (*size) (store_t *self, store_database_t database);
     store_cache_t (*cache) (store_t *self);
     int (*compact) (store_t *self, store_compaction_t *job);
+    int (*probe) (store_t *self, store_database_t database, bytes_t key, size_t put_bytes);
+    int (*try_scan) (store_t *self, store_database_t database, bytes_t first, bytes_t end,
+                     size_t prefix, store_visit_fn *visit, void *argument);
+    void (*read_ahead) (store_t *self, const uint64_t *ticket); /* NULL: only forgets */
+    bool (*next_read) (store_t *self, uint64_t *ticket);
+    int (*read_signal) (const store_t *self);
 } store_vtable_t;
 
 /*  The first member of every engine's struct. */
@@ -90,6 +96,8 @@ struct store {
     _Atomic uint64_t written; /* by the replica's thread alone */
     struct backup *backup;    /* the running backup, or NULL */
     _Atomic bool hurried;     /* store_hurry */
+    bool insists;             /* store_insist */
+    size_t noted;             /* store_noted; the engine raises it */
 };
 
 /* ---- the replica's thread ---- */
@@ -141,6 +149,33 @@ bool store_damaged (const store_t *self);
  *  and checkpoints raise it. No crash lowers it, so a folder with a lower mark than one seen
  *  earlier is an older copy. Any thread may call this. */
 uint64_t store_mark (const store_t *self);
+
+/* ---- the replica's thread, without a wait for the disk ----
+ *
+ * These reads return STORE_COLD if a page is not in memory. The store then notes the page, and
+ * those that the read will probably need next. */
+
+/*  STORE_OK if a get of the key needs no disk. A get right after it needs no second search. */
+int store_probe (store_t *self, store_database_t database, bytes_t key);
+/*  Likewise for a get, and a put of about so many bytes. That put may still wait, but rarely. */
+int store_probe_put (store_t *self, store_database_t database, bytes_t key, size_t bytes);
+/*  As store_scan. It visits the records before the missing page. */
+int store_try_scan (store_t *self, store_database_t database, bytes_t first, bytes_t end,
+                    size_t prefix, store_visit_fn *visit, void *argument);
+/*  While this is set, those calls wait, and none returns STORE_COLD. */
+void store_insist (store_t *self, bool insists);
+/*  The number of noted pages; not 0 after STORE_COLD. */
+size_t store_noted (const store_t *self);
+/*  Has them read, many at once, and forgets them. Does nothing if there are none. */
+void store_read_ahead (store_t *self, uint64_t ticket);
+/*  Only forgets them. */
+void store_forget_noted (store_t *self);
+/*  The ticket of such a read that has ended, each once; false if there is none. Its pages are
+ *  probably in memory. */
+bool store_next_read (store_t *self, uint64_t *ticket);
+/*  A descriptor that becomes readable when store_next_read, having returned false, has a ticket
+ *  again; -1 if the engine has none. */
+int store_read_signal (const store_t *self);
 
 /* ---- other threads ---- */
 

@@ -18,6 +18,7 @@
 #include "folder.h"
 #include "overlay.h"
 #include "page.h"
+#include "probes.h"
 
 /*  Marks a log file whose name is not synced yet. The mark is on the file, because these functions
  *  have no state. */
@@ -139,7 +140,15 @@ static ssize_t s_check_page (int file, void *page, size_t size, off_t offset, ss
 
 static ssize_t s_read_page (int file, void *page, size_t size, off_t offset)
 {
-    return s_check_page (file, page, size, offset, pread (file, page, size, offset));
+    return s_check_page (file, page, size, offset, readers_pread (file, page, size, offset));
+}
+
+/*  After a failed pread, Berkeley DB tries a seek and a read. So a probe must fail here too. */
+static int s_seek (int file, off_t offset, int whence)
+{
+    if (readers_missed ())
+        return PROBES_COLD;
+    return lseek (file, offset, whence) < 0 ? errno : 0;
 }
 
 static ssize_t s_read_overlay_page (int file, void *page, size_t size, off_t offset)
@@ -156,6 +165,7 @@ void vfs_install (bool recovering, bool overlay)
     db_env_set_func_unlink (s_remove);
     db_env_set_func_close (s_close);
     db_env_set_func_write (s_write);
+    db_env_set_func_seek (s_seek);
     if (overlay)
         db_env_set_func_pread (recovering ? overlay_read : s_read_overlay_page);
     else

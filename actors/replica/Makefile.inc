@@ -14,9 +14,11 @@ libcore_a_SOURCES += \
 	%D%/expiry.c %D%/expiry.h \
 	%D%/gathering.c %D%/gathering.h \
 	%D%/hints.c %D%/hints.h \
+	%D%/listing.c %D%/listing.h \
 	%D%/metadata.c %D%/metadata.h \
 	%D%/metadata_store.c %D%/metadata_store.h \
 	%D%/minter.c %D%/minter.h \
+	%D%/parking.c %D%/parking.h \
 	%D%/reads.c %D%/reads.h \
 	%D%/recent_replies.c %D%/recent_replies.h \
 	%D%/reclaim.c %D%/reclaim.h \

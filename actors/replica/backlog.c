@@ -1,6 +1,10 @@
 /*  backlog.c - see backlog.h. */
 #include "backlog.h"
 
+#include <string.h>
+
+#include "parking.h"
+
 size_t backlog_bytes (const message_t *message)
 {
     if (message->frame.size > 0 || message->type != MESSAGE_replicate)
@@ -8,31 +12,52 @@ size_t backlog_bytes (const message_t *message)
     return message->replicate.state.size;
 }
 
-bool backlog_put (backlog_t *self, message_t *message)
+bool backlog_put (backlog_t *self, message_t *message, uint64_t now_us)
 {
     size_t bytes = backlog_bytes (message);
     if (self->count == LIMIT_BACKLOG_COUNT ||
         (self->count > 0 && self->bytes + bytes > LIMIT_BACKLOG_BYTES))
         return false;
-    self->items[(self->first + self->count++) % LIMIT_BACKLOG_COUNT] = message_take (message);
+    self->items[self->count++] = (task_t){.message = message_take (message), .since_us = now_us};
     self->bytes += bytes;
     return true;
 }
 
-message_t *backlog_take (backlog_t *self)
+task_t *backlog_next (backlog_t *self)
 {
-    if (self->count == 0)
-        return NULL;
-    message_t *message = self->items[self->first];
-    self->first = (self->first + 1) % LIMIT_BACKLOG_COUNT;
-    self->count--;
-    self->bytes -= backlog_bytes (message);
-    return message;
+    bool purge_waits = false;
+    for (size_t i = 0; i < self->count; i++) {
+        task_t *task = &self->items[i];
+        bool purges = task->message->type == MESSAGE_purge;
+        if (task->ticket == 0 && !(purges && purge_waits))
+            return task;
+        purge_waits = purge_waits || purges;
+    }
+    return NULL;
+}
+
+void backlog_remove (backlog_t *self, task_t *task)
+{
+    self->bytes -= backlog_bytes (task->message);
+    message_destroy (&task->message);
+    message_destroy (&task->reply);
+    memmove (task, task + 1, (size_t) (&self->items[--self->count] - task) * sizeof *task);
+}
+
+uint64_t backlog_suspend (backlog_t *self, task_t *task)
+{
+    return task->ticket = TICKET_BACKLOG + self->tickets++;
+}
+
+void backlog_resume (backlog_t *self, uint64_t ticket)
+{
+    for (size_t i = 0; i < self->count; i++)
+        if (self->items[i].ticket == ticket)
+            self->items[i].ticket = 0;
 }
 
 void backlog_clear (backlog_t *self)
 {
-    message_t *message;
-    while ((message = backlog_take (self)) != NULL)
-        message_destroy (&message);
+    while (self->count > 0)
+        backlog_remove (self, &self->items[self->count - 1]);
 }

@@ -1,29 +1,51 @@
-/*  backlog.h - background requests, which are handled after client requests (Dynamo 6.5).
+/*  backlog.h - background requests and listings, which are handled after client requests (Dynamo
+ *  6.5).
  *
  *  Anti-entropy, rebuild and handoff send bursts of requests that may take a millisecond each. In
  *  the order of arrival they would delay reads by tens of milliseconds. The replica takes one from
  *  this queue each turn, and one more for each 64 other messages. So background work keeps its
  *  share in long turns too.
+ *
+ *  A request that needs the disk keeps its place, and later ones pass it. Only the steps of purges
+ *  keep their order, since a late one could undo a newer one.
  */
 #ifndef CARTWHEEL_BACKLOG_H
 #define CARTWHEEL_BACKLOG_H
 
 #include "messages/message.h"
 
-/*  A queue in a ring: items[first], ... Zeroed: empty. */
+/*  A handler's result, beside those of the store: the request needs another turn. */
+enum { BACKLOG_AGAIN = 6 };
+
 typedef struct {
-    message_t *items[LIMIT_BACKLOG_COUNT];
-    size_t first;
+    message_t *message; /* owned */
+    uint64_t since_us;
+    uint64_t ticket;  /* of the read that it waits for; 0: none */
+    unsigned tries;   /* that ended with STORE_COLD, in a row */
+    message_t *reply; /* of a listing: the part that is done; owned */
+    uint32_t looked;  /* records, likewise */
+} task_t;
+
+/*  Zeroed: empty. */
+typedef struct {
+    task_t items[LIMIT_BACKLOG_COUNT]; /* the oldest first */
     size_t count;
-    size_t bytes; /* of all of them */
+    size_t bytes;     /* of all of them */
+    uint64_t tickets; /* given so far */
 } backlog_t;
 
 /*  Moves the message's content into the queue. If the queue is full, the result is false and the
  *  message is unchanged. */
-bool backlog_put (backlog_t *self, message_t *message);
+bool backlog_put (backlog_t *self, message_t *message, uint64_t now_us);
 
-/*  The oldest message, which the caller owns, or NULL. */
-message_t *backlog_take (backlog_t *self);
+/*  The oldest task that can be handled now, or NULL. Valid until the next backlog_remove. */
+task_t *backlog_next (backlog_t *self);
+void backlog_remove (backlog_t *self, task_t *task);
+
+/*  Lets the task wait for a read. Returns that read's ticket. */
+uint64_t backlog_suspend (backlog_t *self, task_t *task);
+/*  That read has ended. */
+void backlog_resume (backlog_t *self, uint64_t ticket);
 
 void backlog_clear (backlog_t *self);
 

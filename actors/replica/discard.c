@@ -3,7 +3,7 @@
 
 #include "messages/memory.h"
 
-void discard_list (replica_t *self, const message_t *message, effects_t *effects)
+int discard_list (replica_t *self, const message_t *message, effects_t *effects)
 {
     message_t *answer = message_new (MESSAGE_survey_left_reply);
     survey_left_reply_t *reply = &answer->survey_left_reply;
@@ -11,40 +11,43 @@ void discard_list (replica_t *self, const message_t *message, effects_t *effects
     uint32_t partitions = self->settings.partitions, partition = message->survey_left.partition;
     number_list_t *list = &reply->partitions;
     list->items = memory_new (LIMIT_LEFTOVERS_COUNT, sizeof *list->items);
+    int rc = STORE_OK;
     size_t looks = 0;
     for (; partition < partitions && looks < LIMIT_LEFTOVERS_COUNT; partition++) {
         bool empty = true;
         if (!replica_has_left (self, partition))
             continue;
         looks++;
-        if (records_empty (&self->records, partition, &empty) != STORE_OK) {
-            message_destroy (&answer);
-            replica_halt (self, effects);
-            return;
-        }
+        int found = records_probe_first (&self->records, partition, 1);
+        if (found == STORE_OK)
+            found = records_empty (&self->records, partition, &empty);
+        rc = rc == STORE_FAILED || found == STORE_OK ? rc : found;
         if (!empty)
             list->items[list->count++].number = partition;
     }
     reply->next = partition < partitions ? partition : 0;
-    effects_send (effects, message->from, &answer);
+    if (rc == STORE_OK)
+        effects_send (effects, message->from, &answer);
+    message_destroy (&answer);
+    return rc;
 }
 
-void discard_partition (replica_t *self, const message_t *message, effects_t *effects)
+int discard_partition (replica_t *self, const message_t *message, effects_t *effects)
 {
-    message_t *reply = message_new (MESSAGE_discard_reply);
-    reply->discard_reply.request = message->discard.request;
-    reply->discard_reply.done = true;
+    discard_reply_t result = {.request = message->discard.request, .done = true};
     uint32_t partition = message->discard.partition;
     if (partition < self->settings.partitions && replica_has_left (self, partition)) {
-        if (records_discard (&self->records, partition, message->discard.limit,
-                             &reply->discard_reply.deleted,
-                             &reply->discard_reply.done) != STORE_OK) {
-            message_destroy (&reply);
-            replica_halt (self, effects);
-            return;
-        }
+        int rc = records_probe_first (&self->records, partition, LIMIT_DISCARD_RECORDS + 1);
+        if (rc == STORE_OK)
+            rc = records_discard (&self->records, partition, message->discard.limit,
+                                  &result.deleted, &result.done);
+        if (rc != STORE_OK)
+            return rc;
         minter_forget (&self->minter, partition, &self->rng);
         replica_hint_moved (self, partition); /* a get may have been answered with them */
     }
+    message_t *reply = message_new (MESSAGE_discard_reply);
+    reply->discard_reply = result;
     effects_send (effects, message->from, &reply);
+    return STORE_OK;
 }

@@ -9,6 +9,7 @@
 #include "store/walk.h"
 
 #define WALK_RECORDS 64u /* a slice: about a millisecond where they are not in the cache */
+#define SLOT_BYTES 3u    /* of a key: the partition and the slot */
 #define ROOM_PART 8u     /* the limit counts as lifted when an eighth is free */
 #define WALK_REST 19u    /* the pause between walks is at least so many times a walk */
 
@@ -286,7 +287,7 @@ int hints_page (hints_t *self, uint32_t partitions, const hint_page_t *page,
     uint64_t hash = page->after.size > 0 ? hash_bytes (page->after) : 0;
     bytes_t first = record_hint_key (data, page->partition, page->slot, hash, page->after);
     if (page->after.size == 0)
-        first.size = 3;
+        first.size = SLOT_BYTES;
     paging_t paging = {.page = page,
                        .hints = &reply->hints,
                        .limit = page->limit,
@@ -295,8 +296,13 @@ int hints_page (hints_t *self, uint32_t partitions, const hint_page_t *page,
     if (paging.limit == 0 || paging.limit > LIMIT_HINTS_COUNT)
         paging.limit = LIMIT_HINTS_COUNT;
     reply->hints.items = memory_new (paging.limit, sizeof *reply->hints.items);
-    int rc =
-        store_scan (self->store, STORE_HINTS, first, bytes_view (NULL, 0), 0, s_page_one, &paging);
+    bytes_t end = bytes_view (NULL, 0);
+    int rc = store_try_scan (self->store, STORE_HINTS, first, end, 0, s_page_one, &paging);
+    /* The scan has stopped at the first cold value, and the others can be read beside it. */
+    const walk_extent_t extent = {paging.limit + 1, LIMIT_HINTS_BATCH_BYTES, SLOT_BYTES};
+    if (rc == STORE_COLD &&
+        walk_probe (self->store, STORE_HINTS, first, end, &extent) == STORE_FAILED)
+        rc = STORE_FAILED;
     reply->left = self->count;
     return rc;
 }

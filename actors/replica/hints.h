@@ -78,7 +78,7 @@ hint_actor_t *hints_actor (hints_t *self, place_t place, uint8_t slot, bool fres
 
 /*  Fills `reply` with hints of one slot, from the page's position on. Stops at `limit` hints or
  *  LIMIT_HINTS_BATCH_BYTES. `damaged` gets the skipped hints, as many as fit. STORE_OK or
- *  STORE_FAILED. */
+ *  STORE_FAILED; or STORE_COLD with a part of the page. */
 int hints_page (hints_t *self, uint32_t partitions, const hint_page_t *page,
                 hint_page_reply_t *reply, damaged_hints_t *damaged);
 
@@ -98,7 +98,7 @@ int hints_has (hints_t *self, place_t place, uint8_t n, bool *has);
 
 /*  Whether a walk over the headers has work to do now, or `wake_us` gets the time when it will. */
 bool hints_due (const hints_t *self, uint64_t now_us, uint64_t *wake_us);
-/*  One slice of it. STORE_OK or STORE_FAILED. */
+/*  One slice of it. Returns as walk_slice. */
 int hints_walk (hints_t *self, uint64_t now_us);
 
 /*  The age of the oldest hint, in s. After that hint is deleted, the age is too high until the next

@@ -8,6 +8,7 @@
 #include "core/hash.h"
 #include "core/object_codec.h"
 #include "core/ring.h"
+#include "store/walk.h"
 #include "census.h"
 
 place_t place_of (uint32_t partitions, bytes_t key)
@@ -155,8 +156,8 @@ int records_purge (records_t *self, place_t place, const stored_t *before)
 }
 
 /*  Walks over the headers of records with such hashes, all of one partition. */
-static int s_scan (records_t *self, uint64_t first_hash, uint64_t last_hash, store_visit_fn *visit,
-                   void *argument)
+static int s_scan (records_t *self, uint64_t first_hash, uint64_t last_hash, bool waits,
+                   store_visit_fn *visit, void *argument)
 {
     uint32_t partitions = self->merkle.partitions;
     uint8_t first_data[RECORD_KEY_BYTES], end_data[RECORD_KEY_BYTES];
@@ -166,7 +167,8 @@ static int s_scan (records_t *self, uint64_t first_hash, uint64_t last_hash, sto
     if (last_hash != UINT64_MAX)
         end = record_key (end_data, ring_partition (partitions, last_hash + 1), last_hash + 1,
                           nothing);
-    return store_scan (self->store, STORE_DATA, first, end, RECORD_HEADER_BYTES, visit, argument);
+    return (waits ? store_scan : store_try_scan) (self->store, STORE_DATA, first, end,
+                                                  RECORD_HEADER_BYTES, visit, argument);
 }
 
 /*  A walk over the leaf that a record is in. */
@@ -196,7 +198,7 @@ static int s_recompute_leaf (records_t *self, uint32_t partition, uint64_t hash)
     leaf_sum_t sum = {.records = self};
     int rc = s_scan (self, merkle_first (merkle->partitions, partition, merkle->depth, leaf),
                      merkle_first (merkle->partitions, partition, merkle->depth, leaf + 1ull) - 1,
-                     s_sum_one, &sum);
+                     true, s_sum_one, &sum);
     if (rc == STORE_OK)
         merkle_change (merkle, partition, hash,
                        sum.hash ^ merkle_hash (merkle, partition, merkle->depth, leaf));
@@ -284,22 +286,34 @@ int records_visit (records_t *self, uint64_t first_hash, uint64_t last_hash,
     visiting_t visiting = {.visit = visit,
                            .argument = argument,
                            .partition = ring_partition (self->merkle.partitions, first_hash)};
-    return s_scan (self, first_hash, last_hash, s_visit_one, &visiting);
+    return s_scan (self, first_hash, last_hash, true, s_visit_one, &visiting);
+}
+
+int records_try_visit (records_t *self, uint64_t first_hash, uint64_t last_hash,
+                       records_visit_fn *visit, void *argument)
+{
+    visiting_t visiting = {.visit = visit,
+                           .argument = argument,
+                           .partition = ring_partition (self->merkle.partitions, first_hash)};
+    return s_scan (self, first_hash, last_hash, false, s_visit_one, &visiting);
+}
+
+int records_probe (records_t *self, place_t place)
+{
+    uint8_t data[RECORD_KEY_BYTES];
+    return store_probe (self->store, STORE_DATA,
+                        record_key (data, place.partition, place.hash, place.key));
 }
 
 typedef struct {
-    name_list_t *keys;
-    uint32_t limit;
-    uint32_t looked;
-    bytes_t after; /* begins behind this one, unless it is empty */
-    bytes_t prefix;
+    listing_t *listing;
     buffer_t last; /* the key that was looked at last */
-    bool more;
-} listing_t;
+} lister_t;
 
 static bool s_list_one (void *argument, bytes_t key, bytes_t value)
 {
-    listing_t *listing = argument;
+    lister_t *lister = argument;
+    listing_t *listing = lister->listing;
     bytes_t name =
         bytes_view (key.data + RECORD_KEY_PREFIX_BYTES,
                     key.size > RECORD_KEY_PREFIX_BYTES ? key.size - RECORD_KEY_PREFIX_BYTES : 0);
@@ -307,13 +321,13 @@ static bool s_list_one (void *argument, bytes_t key, bytes_t value)
         return true;
     if (name.size > LIMIT_KEY_BYTES) /* damaged: no request finds it */
         return true;
-    if (listing->keys->count == listing->limit || listing->looked == LIMIT_SCAN_RECORDS) {
+    if (listing->keys->count == listing->limit || listing->looked == listing->most) {
         listing->more = true;
         return false;
     }
     listing->looked++;
-    listing->last.size = 0;
-    buffer_append (&listing->last, name.data, name.size);
+    lister->last.size = 0;
+    buffer_append (&lister->last, name.data, name.size);
     if (!bytes_begin (name, listing->prefix))
         return true;
     stored_t record;
@@ -347,6 +361,15 @@ int records_empty (records_t *self, uint32_t partition, bool *empty)
     bytes_t first, end;
     s_range (self, partition, first_data, end_data, &first, &end);
     return store_empty (self->store, STORE_DATA, first, end, empty);
+}
+
+int records_probe_first (records_t *self, uint32_t partition, uint32_t count)
+{
+    uint8_t first_data[RECORD_KEY_BYTES], end_data[RECORD_KEY_BYTES];
+    bytes_t first, end;
+    s_range (self, partition, first_data, end_data, &first, &end);
+    const walk_extent_t extent = {.count = count, .bytes = LIMIT_COPIES_BYTES};
+    return walk_probe (self->store, STORE_DATA, first, end, &extent);
 }
 
 /*  The first records of a partition. */
@@ -407,23 +430,21 @@ int records_discard (records_t *self, uint32_t partition, uint32_t limit, uint32
     return rc;
 }
 
-int records_list (records_t *self, uint32_t partition, bytes_t after, bytes_t prefix,
-                  uint32_t limit, name_list_t *keys, bytes_t *next)
+int records_list (records_t *self, uint32_t partition, listing_t *listing)
 {
     uint8_t first_data[RECORD_KEY_BYTES], end_data[RECORD_KEY_BYTES];
     bytes_t first, end;
     s_range (self, partition, first_data, end_data, &first, &end);
-    if (after.size > 0)
-        first = record_key (first_data, partition, hash_bytes (after), after);
-    listing_t listing = {.keys = keys, .limit = limit, .after = after, .prefix = prefix};
-    buffer_init (&listing.last, LIMIT_KEY_BYTES);
-    keys->items = memory_new (limit, sizeof *keys->items);
-    keys->count = 0;
-    int rc =
-        store_scan (self->store, STORE_DATA, first, end, RECORD_HEADER_BYTES, s_list_one, &listing);
-    *next = bytes_view (NULL, 0);
-    if (listing.more)
-        *next = buffer_take (&listing.last);
-    buffer_clear (&listing.last);
+    if (listing->after.size > 0)
+        first = record_key (first_data, partition, hash_bytes (listing->after), listing->after);
+    lister_t lister = {.listing = listing};
+    buffer_init (&lister.last, LIMIT_KEY_BYTES);
+    if (listing->keys->items == NULL)
+        listing->keys->items = memory_new (listing->limit, sizeof *listing->keys->items);
+    int rc = store_try_scan (self->store, STORE_DATA, first, end, RECORD_HEADER_BYTES, s_list_one,
+                             &lister);
+    if (listing->looked > 0 && (listing->more || rc == STORE_COLD))
+        listing->next = buffer_take (&lister.last);
+    buffer_clear (&lister.last);
     return rc;
 }

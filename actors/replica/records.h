@@ -97,12 +97,31 @@ typedef bool (records_visit_fn) (void *argument, place_t place, const stored_t *
  *  STORE_OK or STORE_FAILED. */
 int records_visit (records_t *self, uint64_t first_hash, uint64_t last_hash,
                    records_visit_fn *visit, void *argument);
+/*  Likewise, but returns STORE_COLD at a page that is not in memory (store_try_scan). */
+int records_try_visit (records_t *self, uint64_t first_hash, uint64_t last_hash,
+                       records_visit_fn *visit, void *argument);
 
-/*  Lists up to `limit` live keys of a partition with `prefix`, by (hash, key). Starts after `after`
- *  (empty: at the beginning), and reads LIMIT_SCAN_RECORDS at most. The caller owns `next`: the
- *  last key read, or empty at the partition's end. */
-int records_list (records_t *self, uint32_t partition, bytes_t after, bytes_t prefix,
-                  uint32_t limit, name_list_t *keys, bytes_t *next);
+/*  STORE_OK if the key can be read and written without the disk; else STORE_COLD or
+ *  STORE_FAILED. */
+int records_probe (records_t *self, place_t place);
+/*  Likewise for the first `count` records of a partition, or for fewer if they are large. */
+int records_probe_first (records_t *self, uint32_t partition, uint32_t count);
+
+/*  A slice of the live keys of a partition, by (hash, key). The caller sets the first five fields,
+ *  and zeroes the others. */
+typedef struct {
+    bytes_t after; /* it begins behind this key, unless that is empty */
+    bytes_t prefix;
+    uint32_t limit;    /* of `keys` */
+    uint32_t most;     /* records to read */
+    name_list_t *keys; /* gets those with the prefix; empty, or filled by the slices before */
+    uint32_t looked;   /* records that were read */
+    bool more;         /* a limit has ended it */
+    bytes_t next;      /* the last key read, owned; empty if none was, or at the partition's end */
+} listing_t;
+
+/*  STORE_OK, STORE_COLD or STORE_FAILED. */
+int records_list (records_t *self, uint32_t partition, listing_t *listing);
 
 /*  Whether no record of the partition is stored. STORE_OK or STORE_FAILED. */
 int records_empty (records_t *self, uint32_t partition, bool *empty);

@@ -10,6 +10,7 @@
 #include "tombstones.h"
 
 #define COPIES_MOST (LIMIT_COPIES_COUNT * 4u) /* in one answer: keys may share a hash */
+#define AHEAD_PAGES 32u                       /* that a cold request for leaves notes */
 
 /*  Whether the slot's tree can be served. This node's anti-entropy may also read incoming slots and
  *  leftover partitions. */
@@ -129,57 +130,63 @@ static bool s_list_one (void *argument, place_t place, const stored_t *header)
     return true;
 }
 
-/*  Lists whole leaves in order until enough records were read. STATUS_OK, or the reason for a
- *  refusal. */
-static status_t s_list (replica_t *self, const leaves_t *leaves, leaves_reply_t *reply,
-                        effects_t *effects)
+static int s_visit_leaf (replica_t *self, const leaves_t *leaves, size_t index, leaf_walk_t *walk)
 {
     const merkle_t *merkle = &self->records.merkle;
     uint32_t partition = leaves->id.partition;
+    uint64_t leaf = leaves->leaves.items[index].number;
+    return records_try_visit (
+        &self->records, merkle_first (merkle->partitions, partition, merkle->depth, leaf),
+        merkle_first (merkle->partitions, partition, merkle->depth, leaf + 1) - 1, s_list_one,
+        walk);
+}
+
+/*  Lists whole leaves in order until enough records were read, and sets the reply's status. After a
+ *  cold leaf it goes on only to note the pages of the next ones. */
+static int s_list (replica_t *self, const leaves_t *leaves, leaves_reply_t *reply,
+                   effects_t *effects)
+{
     leaf_walk_t walk = {.entries = &reply->entries};
     int rc = STORE_OK;
-    while (rc == STORE_OK && reply->covered < leaves->leaves.count && !walk.full &&
-           (reply->covered == 0 || walk.looked < LIMIT_LEAVES_RECORDS)) {
+    while (rc != STORE_FAILED && reply->covered < leaves->leaves.count && !walk.full &&
+           (reply->covered == 0 || walk.looked < LIMIT_LEAVES_RECORDS) &&
+           (rc != STORE_COLD || store_noted (self->store) < AHEAD_PAGES)) {
         size_t before = reply->entries.count;
-        uint64_t leaf = leaves->leaves.items[reply->covered].number;
-        rc = records_visit (
-            &self->records, merkle_first (merkle->partitions, partition, merkle->depth, leaf),
-            merkle_first (merkle->partitions, partition, merkle->depth, leaf + 1) - 1, s_list_one,
-            &walk);
+        int visited = s_visit_leaf (self, leaves, reply->covered, &walk);
+        rc = visited == STORE_OK ? rc : visited;
         if (walk.full)
             reply->entries.count = before;
         else
             reply->covered++;
     }
     stored_t instead = {.live = 0};
-    if (rc == STORE_OK && walk.damaged)
-        rc = reads_damaged (self, walk.bad, leaves->id.slot, false, &instead, effects);
+    if (rc == STORE_OK && walk.damaged &&
+        reads_damaged (self, walk.bad, leaves->id.slot, false, &instead, effects) == STORE_FAILED)
+        rc = STORE_FAILED;
     bytes_clear (&walk.bad.key);
-    if (rc == STORE_FAILED)
-        return STATUS_INTERNAL;
-    if (instead.object.size > 0)
-        return STATUS_UNAVAILABLE; /* the leaf has changed */
-    return reply->covered > 0 ? STATUS_OK : STATUS_TOO_LARGE;
+    if (instead.object.size == 0) /* else the leaf has changed */
+        reply->status = reply->covered > 0 ? STATUS_OK : STATUS_TOO_LARGE;
+    return rc;
 }
 
-void repair_source_leaves (replica_t *self, const message_t *message, effects_t *effects)
+int repair_source_leaves (replica_t *self, const message_t *message, effects_t *effects)
 {
     const leaves_t *leaves = &message->leaves;
-    message_t *reply = message_new (MESSAGE_leaves_reply);
-    reply->leaves_reply.request = leaves->request;
-    status_t status = STATUS_UNAVAILABLE;
-    if (s_serves (self, &leaves->id, message))
-        status = s_sound (&leaves->leaves, self->records.merkle.depth)
-                     ? s_list (self, leaves, &reply->leaves_reply, effects)
-                     : STATUS_BAD_REQUEST;
-    if (status == STATUS_INTERNAL) {
-        message_destroy (&reply);
-        replica_halt (self, effects);
-        return;
-    }
-    reply->leaves_reply.status = (uint8_t) status;
-    reply->leaves_reply.result = status == STATUS_OK ? RESULT_FOUND : RESULT_REFUSED;
-    effects_send (effects, message->from, &reply);
+    message_t *answer = message_new (MESSAGE_leaves_reply);
+    leaves_reply_t *reply = &answer->leaves_reply;
+    reply->request = leaves->request;
+    reply->status = STATUS_UNAVAILABLE;
+    int rc = STORE_OK;
+    bool serves = s_serves (self, &leaves->id, message);
+    if (serves && s_sound (&leaves->leaves, self->records.merkle.depth))
+        rc = s_list (self, leaves, reply, effects);
+    else if (serves)
+        reply->status = STATUS_BAD_REQUEST;
+    reply->result = reply->status == STATUS_OK ? RESULT_FOUND : RESULT_REFUSED;
+    if (rc == STORE_OK)
+        effects_send (effects, message->from, &answer);
+    message_destroy (&answer);
+    return rc;
 }
 
 /* ---- states ---- */
@@ -188,24 +195,25 @@ void repair_source_leaves (replica_t *self, const message_t *message, effects_t 
 typedef struct {
     bytes_t *keys;
     size_t count;
+    size_t bytes; /* of their states */
     bool full;
 } finding_t;
 
 static bool s_find_one (void *argument, place_t place, const stored_t *header)
 {
     finding_t *finding = argument;
-    (void) header; /* a damaged header is reported when the record is loaded */
     if (finding->count == COPIES_MOST) {
         finding->full = true;
         return false;
     }
+    finding->bytes += header != NULL ? header->bytes : 0; /* a load reports the damage */
     finding->keys = memory_grow (finding->keys, finding->count, sizeof *finding->keys);
     finding->keys[finding->count++] = bytes_copy (place.key.data, place.key.size);
     return true;
 }
 
 /*  Appends the key's record. STORE_OK, STORE_FAILED, or RECORDS_DAMAGED. */
-static int s_copy (replica_t *self, place_t place, uint8_t slot, copy_list_t *copies, size_t *bytes,
+static int s_copy (replica_t *self, place_t place, uint8_t slot, copy_list_t *copies,
                    effects_t *effects)
 {
     stored_t record;
@@ -216,27 +224,32 @@ static int s_copy (replica_t *self, place_t place, uint8_t slot, copy_list_t *co
     copies->items[copies->count++] =
         (copy_t){.key = bytes_copy (place.key.data, place.key.size),
                  .state = bytes_copy (record.object.data, record.object.size)};
-    *bytes += place.key.size + record.object.size;
     return STORE_OK;
 }
 
-/*  Fetches all keys of each hash, in order, until the reply is full. STORE_OK, STORE_FAILED or
- *  RECORDS_DAMAGED. */
+/*  Fetches all keys of each hash, in order, until the reply is full. After a cold one it only
+ *  probes the others. STORE_OK, STORE_COLD, STORE_FAILED or RECORDS_DAMAGED. */
 static int s_fetch (replica_t *self, const fetch_t *fetch, fetch_reply_t *reply, effects_t *effects)
 {
     size_t bytes = 0;
     int rc = STORE_OK;
-    while (rc == STORE_OK && reply->covered < fetch->keys.count &&
+    while ((rc == STORE_OK || rc == STORE_COLD) && reply->covered < fetch->keys.count &&
            (reply->covered == 0 || bytes < LIMIT_COPIES_BYTES)) {
         uint64_t hash = fetch->keys.items[reply->covered].hash;
         finding_t finding = {0};
-        rc = records_visit (&self->records, hash, hash, s_find_one, &finding);
+        int found = records_try_visit (&self->records, hash, hash, s_find_one, &finding);
+        rc = found == STORE_OK ? rc : found;
         bool room = !finding.full && reply->copies.count + finding.count <= COPIES_MOST;
+        bytes += finding.bytes;
         for (size_t i = 0; i < finding.count; i++) {
             place_t place = {
                 .partition = fetch->id.partition, .hash = hash, .key = finding.keys[i]};
+            bytes += place.key.size;
+            if ((rc == STORE_OK || rc == STORE_COLD) && room &&
+                records_probe (&self->records, place) == STORE_COLD)
+                rc = STORE_COLD;
             if (rc == STORE_OK && room)
-                rc = s_copy (self, place, fetch->id.slot, &reply->copies, &bytes, effects);
+                rc = s_copy (self, place, fetch->id.slot, &reply->copies, effects);
             bytes_clear (&finding.keys[i]);
         }
         free (finding.keys);
@@ -257,7 +270,7 @@ static bool s_within (const replica_t *self, const fetch_t *fetch)
     return fetch->keys.count > 0;
 }
 
-void repair_source_fetch (replica_t *self, const message_t *message, effects_t *effects)
+int repair_source_fetch (replica_t *self, const message_t *message, effects_t *effects)
 {
     const fetch_t *fetch = &message->fetch;
     message_t *reply = message_new (MESSAGE_fetch_reply);
@@ -267,10 +280,9 @@ void repair_source_fetch (replica_t *self, const message_t *message, effects_t *
         status = STATUS_BAD_REQUEST;
     else if (s_serves (self, &fetch->id, message)) {
         int rc = s_fetch (self, fetch, &reply->fetch_reply, effects);
-        if (rc == STORE_FAILED) {
+        if (rc == STORE_FAILED || rc == STORE_COLD) {
             message_destroy (&reply);
-            replica_halt (self, effects);
-            return;
+            return rc;
         }
         status = rc == RECORDS_DAMAGED            ? STATUS_INTERNAL
                  : reply->fetch_reply.covered > 0 ? STATUS_OK
@@ -283,4 +295,5 @@ void repair_source_fetch (replica_t *self, const message_t *message, effects_t *
     reply->fetch_reply.status = (uint8_t) status;
     reply->fetch_reply.result = status == STATUS_OK ? RESULT_FOUND : RESULT_REFUSED;
     effects_send (effects, message->from, &reply);
+    return STORE_OK;
 }

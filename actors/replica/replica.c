@@ -10,6 +10,7 @@
 #include "dual_writes.h"
 #include "discard.h"
 #include "expiry.h"
+#include "listing.h"
 #include "metadata.h"
 #include "reads.h"
 #include "reclaim.h"
@@ -49,6 +50,7 @@ static void replica_destroy (void **core_p)
         return;
     ring_destroy (&self->ring);
     free (self->enacted.items);
+    parking_clear (&self->parking);
     backlog_clear (&self->backlog);
     dual_writes_clear (&self->forwards);
     damage_clear (&self->damage);
@@ -69,8 +71,8 @@ static void replica_destroy (void **core_p)
 static bool replica_busy (const void *core)
 {
     const replica_t *self = core;
-    return !self->halted &&
-           (self->commits.count > 0 || self->acks.count > 0 || self->flushes.count > 0);
+    return !self->halted && (self->commits.count > 0 || self->acks.count > 0 ||
+                             self->flushes.count > 0 || self->parking.count > 0);
 }
 
 /* ---- reads ---- */
@@ -123,30 +125,6 @@ static void s_read (replica_t *self, const message_t *message, effects_t *effect
     replica_halt (self, effects);
 }
 
-static void s_scan (replica_t *self, const message_t *message, effects_t *effects)
-{
-    const scan_t *scan = &message->scan;
-    message_t *reply = message_new (MESSAGE_scan_reply);
-    reply->scan_reply.request = scan->request;
-    reply->scan_reply.slot = scan->slot;
-    reply->scan_reply.result = RESULT_REFUSED;
-    reply->scan_reply.status = STATUS_UNAVAILABLE;
-    reply->scan_reply.version = replica_version (self, scan->partition, scan->slot, false);
-    if (!replica_fenced (self, scan->partition, &scan->versions, &reply->scan_reply.rows) &&
-        scan->partition < self->settings.partitions &&
-        replica_serves (self, scan->partition, scan->slot, false) &&
-        replica_ready (self, scan->partition, scan->slot)) {
-        reply->scan_reply.result = RESULT_FOUND;
-        if (records_list (&self->records, scan->partition, scan->after, scan->prefix, scan->limit,
-                          &reply->scan_reply.keys, &reply->scan_reply.next) != STORE_OK) {
-            message_destroy (&reply);
-            replica_halt (self, effects);
-            return;
-        }
-    }
-    replica_answer (self, message->from, &reply, &reply->scan_reply.rows, effects);
-}
-
 static void s_survey (replica_t *self, const event_t *event, effects_t *effects)
 {
     message_t *message = message_new (MESSAGE_survey_reply);
@@ -179,22 +157,22 @@ static void s_survey (replica_t *self, const event_t *event, effects_t *effects)
 
 /* ---- hints, for the handoff ---- */
 
-static void s_hint_page (replica_t *self, const message_t *message, effects_t *effects)
+static int s_hint_page (replica_t *self, const message_t *message, effects_t *effects)
 {
     message_t *reply = message_new (MESSAGE_hint_page_reply);
     reply->hint_page_reply.request = message->hint_page.request;
     damaged_hints_t damaged = {.count = 0};
-    if (hints_page (&self->hints, self->settings.partitions, &message->hint_page,
-                    &reply->hint_page_reply, &damaged) != STORE_OK ||
-        reads_lose_hints (self, &damaged, effects) != STORE_OK) {
-        message_destroy (&reply);
-        replica_halt (self, effects);
-        return;
-    }
+    int rc = hints_page (&self->hints, self->settings.partitions, &message->hint_page,
+                         &reply->hint_page_reply, &damaged);
+    if (reads_lose_hints (self, &damaged, effects) != STORE_OK)
+        rc = STORE_FAILED;
     const hint_list_t *hints = &reply->hint_page_reply.hints;
-    if (hints->count > 0) /* all of one partition */
+    if (rc == STORE_OK && hints->count > 0) /* all of one partition */
         replica_hint_moved (self, hints->items[0].id.partition);
-    effects_send (effects, message->from, &reply);
+    if (rc == STORE_OK)
+        effects_send (effects, message->from, &reply);
+    message_destroy (&reply);
+    return rc;
 }
 
 static void s_hint_drop (replica_t *self, const message_t *message, effects_t *effects)
@@ -289,37 +267,54 @@ static bool s_walk_due (const replica_t *self, uint64_t *wake_us)
     return due || !self->scrubbed;
 }
 
-/*  A slice of each walk. */
+/*  Whether the other walks may go on after one has returned `rc`. Notes a miss in `cold`. */
+static bool s_goes_on (int rc, bool *cold)
+{
+    *cold = *cold || rc == STORE_COLD;
+    return rc != STORE_FAILED;
+}
+
+/*  A slice of each walk. STORE_OK, STORE_FAILED, or STORE_COLD if one has made no progress. */
 static int s_walk_slice (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
     uint64_t wake_us = UINT64_MAX;
-    int rc = records_count (&self->records);
-    if (rc == STORE_OK && self->records.counted && !self->scrubbed)
-        rc = store_scrub (self->store, &self->scrubbed);
-    if (rc == STORE_OK && hints_due (&self->hints, self->now_us, &wake_us))
-        rc = hints_walk (&self->hints, self->now_us);
-    if (rc == STORE_OK && tombstones_due (self, &wake_us))
-        rc = tombstones_walk (self);
-    if (rc == STORE_OK && expiry_due (self, &wake_us))
-        rc = expiry_walk (self, wall_ms, effects);
-    if (rc == STORE_OK && reclaim_due (self, &wake_us))
-        rc = reclaim_walk (self, wall_ms, effects);
-    return rc;
+    bool cold = false, ok = s_goes_on (records_count (&self->records), &cold);
+    if (ok && self->records.counted && !self->scrubbed)
+        ok = s_goes_on (store_scrub (self->store, &self->scrubbed), &cold);
+    if (ok && hints_due (&self->hints, self->now_us, &wake_us))
+        ok = s_goes_on (hints_walk (&self->hints, self->now_us), &cold);
+    if (ok && tombstones_due (self, &wake_us))
+        ok = s_goes_on (tombstones_walk (self), &cold);
+    if (ok && expiry_due (self, &wake_us))
+        ok = s_goes_on (expiry_walk (self, wall_ms, effects), &cold);
+    if (ok && reclaim_due (self, &wake_us))
+        ok = s_goes_on (reclaim_walk (self, wall_ms, effects), &cold);
+    return !ok ? STORE_FAILED : cold ? STORE_COLD : STORE_OK;
 }
 
-/*  Runs a slice of the walks, and sets the timer for the next one. */
+/*  Runs a slice of the walks, and sets the timer for the next one. If a walk needs the disk, all of
+ *  them wait for that read. */
 static void s_walk (replica_t *self, const event_t *event, effects_t *effects)
 {
     uint64_t wake_us;
+    if (self->walks_wait)
+        return;
     bool due = s_walk_due (self, &wake_us);
     if (due && (event->kind == EVENT_START || event->kind == EVENT_TICK)) {
-        if (s_walk_slice (self, event->wall_ms, effects) != STORE_OK) {
+        store_insist (self->store, self->walk_tries == PARKING_TRIES);
+        int rc = s_walk_slice (self, event->wall_ms, effects);
+        store_insist (self->store, false);
+        self->walk_tries = rc == STORE_COLD ? self->walk_tries + 1 : 0;
+        if (rc == STORE_FAILED) {
             replica_halt (self, effects);
             return;
         }
+        self->walks_wait = store_noted (self->store) > 0;
+        store_read_ahead (self->store, TICKET_WALKS);
         due = s_walk_due (self, &wake_us);
     }
-    effects_wake (effects, due ? event->now_us : wake_us);
+    if (!self->walks_wait)
+        effects_wake (effects, due ? event->now_us : wake_us);
 }
 
 /* ---- the step ---- */
@@ -333,25 +328,14 @@ static void s_peers (replica_t *self, const event_t *event)
 static void s_message (replica_t *self, const event_t *event, effects_t *effects)
 {
     const message_t *message = event->message;
-    self->served += message->from.role == ROLE_COORDINATOR && message->type != MESSAGE_survey;
     /* clang-format off */
     switch ((int) message->type) {
     case MESSAGE_read:      s_read (self, message, effects); break;
     case MESSAGE_mint:      writes_mint (self, event, effects); break;
     case MESSAGE_replicate: writes_replicate (self, event, effects); break;
     case MESSAGE_replicate_reply: dual_writes_answer (self, message); break;
-    case MESSAGE_scan:      s_scan (self, message, effects); break;
     case MESSAGE_survey:    s_survey (self, event, effects); break;
-    case MESSAGE_hint_page: s_hint_page (self, message, effects); break;
     case MESSAGE_hint_drop: s_hint_drop (self, message, effects); break;
-    case MESSAGE_roots:     repair_source_roots (self, message, effects); break;
-    case MESSAGE_branches:  repair_source_branches (self, message, effects); break;
-    case MESSAGE_leaves:    repair_source_leaves (self, message, effects); break;
-    case MESSAGE_fetch:     repair_source_fetch (self, message, effects); break;
-    case MESSAGE_survey_left: discard_list (self, message, effects); break;
-    case MESSAGE_discard:   discard_partition (self, message, effects); break;
-    case MESSAGE_purge:     tombstones_purge (self, message, effects); break;
-    case MESSAGE_aged:      tombstones_aged (self, event, effects); break;
     case MESSAGE_recall:    metadata_recall (self, message, effects); break;
     case MESSAGE_enact:     metadata_enact (self, message, effects); break;
     case MESSAGE_snapshot:  metadata_snapshot (self, message, effects); break;
@@ -366,12 +350,13 @@ static void s_message (replica_t *self, const event_t *event, effects_t *effects
     /* clang-format on */
 }
 
-/*  Whether the message is background work, for which no client waits. */
+/*  Whether the message is background work, or a listing. */
 static bool s_may_wait (const message_t *message)
 {
     bool background = message->from.role == ROLE_HANDOFF || message->from.role == ROLE_ANTIENTROPY;
     /* clang-format off */
     switch ((int) message->type) {
+    case MESSAGE_scan:
     case MESSAGE_roots:
     case MESSAGE_branches:
     case MESSAGE_leaves:
@@ -387,23 +372,62 @@ static bool s_may_wait (const message_t *message)
     /* clang-format on */
 }
 
+/*  Handles such a message. STORE_OK, BACKLOG_AGAIN, STORE_COLD or STORE_FAILED. */
+static int s_background (replica_t *self, const event_t *event, task_t *task, effects_t *effects)
+{
+    const message_t *message = task->message;
+    event_t late = *event;
+    late.kind = EVENT_MESSAGE;
+    late.message = task->message;
+    /* clang-format off */
+    switch ((int) message->type) {
+    case MESSAGE_scan:        return listing_slice (self, task, effects);
+    case MESSAGE_hint_page:   return s_hint_page (self, message, effects);
+    case MESSAGE_leaves:      return repair_source_leaves (self, message, effects);
+    case MESSAGE_fetch:       return repair_source_fetch (self, message, effects);
+    case MESSAGE_survey_left: return discard_list (self, message, effects);
+    case MESSAGE_discard:     return discard_partition (self, message, effects);
+    case MESSAGE_purge:       tombstones_purge (self, message, effects); break;
+    case MESSAGE_aged:        tombstones_aged (self, &late, effects); break;
+    case MESSAGE_roots:       repair_source_roots (self, message, effects); break;
+    case MESSAGE_branches:    repair_source_branches (self, message, effects); break;
+    default:                  writes_replicate (self, &late, effects); break;
+    }
+    /* clang-format on */
+    return STORE_OK;
+}
+
+/*  Gives a task a turn. Returns whether it is over. */
+static bool s_work (replica_t *self, const event_t *event, task_t *task, effects_t *effects)
+{
+    message_type_t type = task->message->type;
+    store_insist (self->store, task->tries == PARKING_TRIES);
+    int rc = s_background (self, event, task, effects);
+    store_insist (self->store, false);
+    if (rc == STORE_FAILED)
+        replica_halt (self, effects);
+    task->tries = rc == STORE_COLD ? task->tries + 1 : 0;
+    bool over = rc == STORE_OK || rc == STORE_FAILED;
+    if (store_noted (self->store) > 0)
+        store_read_ahead (self->store,
+                          over ? TICKET_NOBODY : backlog_suspend (&self->backlog, task));
+    self->background +=
+        over && (type == MESSAGE_replicate || type == MESSAGE_fetch || type == MESSAGE_discard);
+    return over;
+}
+
 /*  Handles one piece of the backlog: a few writes, or one other request. */
 static void s_catch_up (replica_t *self, const event_t *event, effects_t *effects)
 {
     size_t writes = 0, bytes = 0;
     while (writes < CATCH_UP_WRITES && bytes < CATCH_UP_BYTES && !self->halted) {
-        message_t *message = backlog_take (&self->backlog);
-        if (message == NULL)
+        task_t *task = backlog_next (&self->backlog);
+        if (task == NULL)
             return;
-        writes += message->type == MESSAGE_replicate ? 1 : CATCH_UP_WRITES;
-        bytes += backlog_bytes (message);
-        self->background += message->type == MESSAGE_replicate || message->type == MESSAGE_fetch ||
-                            message->type == MESSAGE_discard;
-        event_t late = *event;
-        late.kind = EVENT_MESSAGE;
-        late.message = message;
-        s_message (self, &late, effects);
-        message_destroy (&message);
+        writes += task->message->type == MESSAGE_replicate ? 1 : CATCH_UP_WRITES;
+        bytes += backlog_bytes (task->message);
+        if (s_work (self, event, task, effects))
+            backlog_remove (&self->backlog, task);
     }
 }
 
@@ -417,6 +441,48 @@ static void s_tick (replica_t *self, const event_t *event, effects_t *effects)
         s_catch_up (self, event, effects);
 }
 
+static void s_take (replica_t *self, const event_t *event, effects_t *effects)
+{
+    message_t *message = event->message;
+    bool may_wait = s_may_wait (message);
+    self->served += message->from.role == ROLE_COORDINATOR && message->type != MESSAGE_survey;
+    if (may_wait && backlog_put (&self->backlog, message, self->now_us))
+        return;
+    self->others += self->backlog.count > 0;
+    if (!may_wait) {
+        s_message (self, event, effects);
+        return;
+    }
+    /* Without room it has one turn, which waits for the disk. */
+    task_t task = {.message = message, .tries = PARKING_TRIES};
+    s_work (self, event, &task, effects);
+    message_destroy (&task.reply);
+}
+
+static void replica_park (void *core, message_t **message_p, uint64_t now_us)
+{
+    replica_t *self = core;
+    self->now_us = now_us;
+    if (!self->halted)
+        parking_put (self, message_p);
+}
+
+static message_t *replica_unpark (void *core, uint64_t now_us)
+{
+    replica_t *self = core;
+    message_t *message;
+    uint64_t ticket;
+    self->now_us = now_us;
+    while ((message = parking_next (self)) == NULL && store_next_read (self->store, &ticket))
+        if (ticket & TICKET_LANE)
+            parking_open (&self->parking, ticket);
+        else if (ticket == TICKET_WALKS)
+            self->walks_wait = false;
+        else if (ticket != TICKET_NOBODY)
+            backlog_resume (&self->backlog, ticket);
+    return message;
+}
+
 static void replica_step (void *core, const event_t *event, effects_t *effects)
 {
     replica_t *self = core;
@@ -427,11 +493,9 @@ static void replica_step (void *core, const event_t *event, effects_t *effects)
         self->started_us = event->now_us;
     if (event->kind == EVENT_TICK)
         s_tick (self, event, effects);
-    else if (event->kind == EVENT_MESSAGE &&
-             !(s_may_wait (event->message) && backlog_put (&self->backlog, event->message))) {
-        self->others += self->backlog.count > 0;
-        s_message (self, event, effects);
-    } else if (event->kind == EVENT_DRAINED)
+    else if (event->kind == EVENT_MESSAGE)
+        s_take (self, event, effects);
+    else if (event->kind == EVENT_DRAINED)
         s_drained (self, event->now_us, effects);
     if (event->kind == EVENT_TICK && dual_writes_tick (self, effects) != STORE_OK)
         replica_halt (self, effects);
@@ -441,7 +505,9 @@ static void replica_step (void *core, const event_t *event, effects_t *effects)
         effects_wake (effects, self->forwards.due_us);
     if (self->flush_asked > self->flushed)
         effects_wake (effects, self->flush_asked_us + FLUSH_REPEAT_US);
-    if (self->backlog.count > 0)
+    if (event->kind != EVENT_MESSAGE)
+        parking_sweep (self, effects);
+    if (self->backlog.count > 0 && backlog_next (&self->backlog) != NULL)
         effects_wake (effects, event->now_us);
 }
 
@@ -450,5 +516,7 @@ const role_t replica_role = {
     .create = replica_create,
     .step = replica_step,
     .busy = replica_busy,
+    .park = replica_park,
+    .unpark = replica_unpark,
     .destroy = replica_destroy,
 };

@@ -10,8 +10,8 @@
  *  A batch of messages is one transaction, which EVENT_DRAINED commits. A read is answered at once,
  *  and a minted state at the commit. An acknowledgement waits for the durability of
  *  `store/durability`. So one flush serves many writes, and no read waits for it. Background
- *  requests are handled after client requests (backlog.h). If the store fails, the node halts and
- *  acknowledges nothing more.
+ *  requests come after those of clients (backlog.h), and no step waits for a read (parking.h). If
+ *  the store fails, the node halts and acknowledges nothing more.
  */
 #ifndef CARTWHEEL_REPLICA_STATE_H
 #define CARTWHEEL_REPLICA_STATE_H
@@ -21,6 +21,7 @@
 #include "damage.h"
 #include "commit_queue.h"
 #include "hints.h"
+#include "parking.h"
 #include "records.h"
 #include "recent_replies.h"
 #include "minter.h"
@@ -114,6 +115,9 @@ typedef struct replica {
     reclaim_t reclaim;
     compaction_t compaction;
     recent_replies_t recent_replies;
+    parking_t parking;
+    bool walks_wait;     /* for a read */
+    unsigned walk_tries; /* slices that ended with STORE_COLD, in a row */
     backlog_t backlog;   /* of background requests */
     uint64_t others;     /* other messages since the last tick, while the backlog waited */
     uint64_t served;     /* messages of coordinators, which clients wait for */

@@ -15,6 +15,7 @@
 /*  The items of a poll that transport.h leaves to us. */
 #define ITEM_PIPE 0
 #define ITEM_CLIENTS 1
+#define ITEM_READS 2
 
 /*  While the node stops, it tells clients to use another node. After QUIET_US without a request,
  *  and after QUIET_MOST_US in any case, it reads no more requests. */
@@ -52,6 +53,7 @@ typedef struct {
     transport_t *transport;
     resolver_t *resolver;     /* or NULL */
     client_socket_t *clients; /* NULL but for the coordinator */
+    int read_signal;          /* of the store; -1 but for the replica */
     scheduling_t scheduling;
     effects_t effects;
     drop_counters_t drops;
@@ -189,13 +191,27 @@ static uint64_t s_step_message (shell_t *self, message_t *message)
     return event.now_us;
 }
 
-/*  Returns whether anything was stepped. */
-static bool s_drain_transport (shell_t *self)
+/*  The next message that can be stepped without a wait for the disk, or NULL. `taken` is set if any
+ *  came, even one that is parked now. */
+static message_t *s_next (shell_t *self, bool *unparks, bool *taken)
 {
-    bool stepped = false;
+    message_t *message = *unparks ? self->role->unpark (self->core, host_now_us ()) : NULL;
+    *unparks = message != NULL;
+    while (!message && (message = transport_next (self->transport))) {
+        *taken = true;
+        if (self->role->park)
+            self->role->park (self->core, &message, host_now_us ());
+    }
+    return message;
+}
+
+/*  Returns whether the role needs EVENT_DRAINED. */
+static bool s_drain_transport (shell_t *self, bool has_read)
+{
+    bool stepped = false, taken = has_read;
     message_t *message;
     uint64_t flush_us = 0;
-    while ((message = transport_next (self->transport))) {
+    while ((message = s_next (self, &has_read, &taken))) {
         uint64_t now_us = s_step_message (self, message);
         if (stepped && now_us >= flush_us)
             transport_flush_peers (self->transport);
@@ -203,7 +219,7 @@ static bool s_drain_transport (shell_t *self)
             flush_us = now_us + BUNDLE_US;
         stepped = true;
     }
-    return stepped;
+    return taken;
 }
 
 /*  Reads for CLIENTS_US, or up to LIMIT_DRAIN_MESSAGES if that takes longer. Returns the number of
@@ -334,12 +350,13 @@ static void s_turn (shell_t *self)
     s_set_item (&items[ITEM_PIPE], zsock_resolve (self->pipe), false);
     s_set_item (&items[ITEM_CLIENTS], self->clients ? client_socket_handle (self->clients) : NULL,
                 self->replied);
+    items[ITEM_READS] = (zmq_pollitem_t){.fd = self->read_signal, .events = ZMQ_POLLIN};
     self->replied = false;
     if (poll_sockets (items, count, s_rest (self, s_timeout (self))) < 0)
         return; /* a signal */
     bool commanded = (items[ITEM_PIPE].revents & ZMQ_POLLIN) != 0;
     bool asked = (items[ITEM_CLIENTS].revents & ZMQ_POLLIN) != 0;
-    bool stepped = s_drain_transport (self);
+    bool stepped = s_drain_transport (self, items[ITEM_READS].revents != 0);
     size_t requests = asked ? s_drain_clients (self, &items[ITEM_CLIENTS]) : 0;
     stepped = stepped || requests > 0;
     transport_flush_peers (self->transport); /* answers wait for no commit or background work */
@@ -388,6 +405,7 @@ static int s_shell_init (shell_t *self, const actor_options_t *options, zsock_t 
     self->log = options->log;
     self->resolver = options->resolver;
     self->pipe = pipe;
+    self->read_signal = self->role->unpark ? store_read_signal (options->setup->store) : -1;
     self->stop_timeout_us = (uint64_t) options->stop_timeout_ms * 1000;
     self->wake_us = self->stop_us = UINT64_MAX;
     effects_init (&self->effects);

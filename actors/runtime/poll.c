@@ -19,7 +19,7 @@ static bool s_ask (zmq_pollitem_t *item)
 
 static struct pollfd s_descriptor (const zmq_pollitem_t *item)
 {
-    struct pollfd descriptor = {.fd = -1, .events = POLLIN};
+    struct pollfd descriptor = {.fd = item->fd > 0 ? item->fd : -1, .events = POLLIN};
     size_t size = sizeof descriptor.fd;
     if (item->socket)
         zmq_getsockopt (item->socket, ZMQ_FD, &descriptor.fd, &size);
@@ -44,7 +44,9 @@ int poll_sockets (zmq_pollitem_t *items, size_t count, int64_t timeout_us)
                                      .tv_nsec = timeout_us % 1000000 * 1000};
     int rc = ppoll (descriptors, count, timeout_us < 0 ? NULL : &timeout, NULL);
     for (size_t i = 0; i < count && rc > 0; i++)
-        if (descriptors[i].revents != 0 && items[i].revents == 0)
+        if (descriptors[i].revents != 0 && !items[i].socket)
+            items[i].revents = ZMQ_POLLIN;
+        else if (descriptors[i].revents != 0 && items[i].revents == 0)
             s_ask (&items[i]);
     if (descriptors != few)
         free (descriptors);

@@ -12,8 +12,8 @@
 
 #include <czmq.h>
 
-/*  Waits until a socket is ready, or `timeout_us` are over (-1: never). Items without a socket are
- *  passed over.
+/*  Waits until a socket is ready, or `timeout_us` are over (-1: never). An item without a socket
+ *  waits until its `fd` is readable; it is passed over unless that is above 0.
  *
  *  On entry, `revents` of an item must not be 0 if its socket is new, or was used since the last
  *  call. Afterwards it says what the socket is ready for. If the socket was ready, `revents` may

@@ -62,7 +62,7 @@ void transport_flush_peers (transport_t *self);
 
 /*  The items to poll (poll.h) before the next transport_next. The first TRANSPORT_SPARE are the
  *  caller's. Valid until the next call. */
-#define TRANSPORT_SPARE 2
+#define TRANSPORT_SPARE 3
 zmq_pollitem_t *transport_items (transport_t *self, size_t *count);
 /*  When that poll must end, in the time of host_now_us; UINT64_MAX: at any time. */
 uint64_t transport_wake_us (const transport_t *self);

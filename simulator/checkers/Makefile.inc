@@ -12,6 +12,7 @@ libsimulator_a_SOURCES += \
 	%D%/membership.c %D%/membership.h \
 	%D%/merkle_trees.c %D%/merkle_trees.h \
 	%D%/ownership.c %D%/ownership.h \
+	%D%/parked_messages.c %D%/parked_messages.h \
 	%D%/read_quorum.c %D%/read_quorum.h \
 	%D%/replica_reads.c %D%/replica_reads.h \
 	%D%/replies.c %D%/replies.h \

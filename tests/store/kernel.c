@@ -3,6 +3,8 @@
 
 #include <fcntl.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 kernel_t kernel;
@@ -26,6 +28,23 @@ int fsync (int file)
 int nanosleep (const struct timespec *pause, struct timespec *left)
 {
     return kernel.nanosleep ? kernel.nanosleep (pause) : (int) syscall (SYS_nanosleep, pause, left);
+}
+
+ssize_t pread (int file, void *data, size_t size, off_t offset)
+{
+    return kernel.pread ? kernel.pread (file, data, size, offset)
+                        : syscall (SYS_pread64, file, data, size, offset);
+}
+
+ssize_t preadv2 (int file, const struct iovec *parts, int count, off_t offset, int flags)
+{
+    return kernel.pread_nowait ? kernel.pread_nowait (file, parts->iov_base, parts->iov_len, offset)
+                               : syscall (SYS_preadv2, file, parts, count, offset, 0, flags);
+}
+
+int fstatfs (int file, struct statfs *system)
+{
+    return kernel.pread_nowait ? -1 : (int) syscall (SYS_fstatfs, file, system);
 }
 
 ssize_t pwrite (int file, const void *data, size_t size, off_t offset)

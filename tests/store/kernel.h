@@ -10,6 +10,9 @@ typedef struct {
     int (*fdatasync) (int file);
     int (*fsync) (int file);
     int (*nanosleep) (const struct timespec *pause);
+    ssize_t (*pread) (int file, void *data, size_t size, off_t offset);
+    /* With this one, no file system is in memory. */
+    ssize_t (*pread_nowait) (int file, void *data, size_t size, off_t offset);
     ssize_t (*pwrite) (int file, const void *data, size_t size, off_t offset);
     int (*sync_file_range) (int file, off_t offset, off_t size, unsigned flags);
     int (*truncate) (const char *path, off_t size);

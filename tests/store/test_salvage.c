@@ -324,7 +324,6 @@ Test (salvage, one_page_costs_its_keys_alone, .timeout = 600)
 
 static void s_tree (rig_t *rig)
 {
-    enum { PAGE_INNER = 3 };
     file_t file = s_read (rig, "data.db");
     s_flip (rig, s_choose (rig, &file, PAGE_INNER), rig->page_bytes);
     memset (file.data + (rig->seed / 2 % 2) * rig->page_bytes, 0, rig->page_bytes);

@@ -22,6 +22,7 @@ unit_tests += %D%/unit
 	%D%/test_ledger.c \
 	%D%/test_metadata_store.c \
 	%D%/test_minter.c \
+	%D%/test_parking.c \
 	%D%/test_recent_replies.c \
 	%D%/test_records.c \
 	%D%/test_repair_source.c \

@@ -10,7 +10,7 @@ static bool s_put (backlog_t *backlog, uint64_t request, size_t bytes)
     message->fetch.request = request;
     if (bytes > 0)
         message->frame = bytes_own (memory_new (bytes, 1), bytes);
-    bool put = backlog_put (backlog, message);
+    bool put = backlog_put (backlog, message, 0);
     cr_assert_eq (message->frame.size, put ? 0 : bytes);
     cr_assert_eq (message->fetch.request, put ? 0 : request);
     message_destroy (&message);
@@ -19,18 +19,19 @@ static bool s_put (backlog_t *backlog, uint64_t request, size_t bytes)
 
 static void s_expect (backlog_t *backlog, uint64_t request)
 {
-    message_t *message = backlog_take (backlog);
-    cr_assert_not_null (message);
+    task_t *task = backlog_next (backlog);
+    cr_assert_not_null (task);
+    const message_t *message = task->message;
     cr_assert_eq (message->type, MESSAGE_fetch);
     cr_assert_eq (message->fetch.request, request);
     cr_assert_eq (message->from.node, request + 1);
-    message_destroy (&message);
+    backlog_remove (backlog, task);
 }
 
 Test (backlog, what_was_put_first_comes_first)
 {
     backlog_t backlog = {0};
-    cr_assert_null (backlog_take (&backlog));
+    cr_assert_null (backlog_next (&backlog));
     uint64_t put = 0, taken = 0;
     for (uint64_t round = 0; round < 2 * LIMIT_BACKLOG_COUNT; round++) {
         for (uint64_t i = 0; i < round % 3; i++)
@@ -40,7 +41,7 @@ Test (backlog, what_was_put_first_comes_first)
     }
     while (taken < put)
         s_expect (&backlog, taken++);
-    cr_assert_null (backlog_take (&backlog));
+    cr_assert_null (backlog_next (&backlog));
     cr_assert_eq (backlog.bytes, 0);
 }
 
@@ -83,10 +84,9 @@ Test (backlog, writes_of_this_node_count_by_their_states)
     char *large = memory_new (LIMIT_BACKLOG_BYTES / 2 + 1, 1);
     memset (large, 'x', LIMIT_BACKLOG_BYTES / 2);
     message_t *one = s_own_write (large), *other = s_own_write (large);
-    cr_assert (backlog_put (&backlog, one));
-    cr_assert_not (backlog_put (&backlog, other), "their states are more than fit");
-    message_destroy (&one);
-    one = backlog_take (&backlog);
+    cr_assert (backlog_put (&backlog, one, 0));
+    cr_assert_not (backlog_put (&backlog, other, 0), "their states are more than fit");
+    backlog_remove (&backlog, backlog_next (&backlog));
     cr_assert_eq (backlog.bytes, 0);
     message_destroy (&one);
     message_destroy (&other);

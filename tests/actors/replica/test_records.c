@@ -64,6 +64,18 @@ static uint64_t s_save (rig_t *rig, bytes_t key, unsigned live, uint64_t wall_ms
     return hash;
 }
 
+/*  One page in one slice. */
+static int s_list (records_t *records, uint32_t partition, bytes_t after, bytes_t prefix,
+                   uint32_t limit, name_list_t *keys, bytes_t *next)
+{
+    listing_t listing = {
+        .after = after, .prefix = prefix, .limit = limit, .most = LIMIT_SCAN_RECORDS, .keys = keys};
+    *keys = (name_list_t){0};
+    int rc = records_list (records, partition, &listing);
+    *next = listing.next;
+    return rc;
+}
+
 Test (records, what_was_saved_is_loaded)
 {
     rig_t rig;
@@ -126,8 +138,8 @@ Test (records, a_damaged_record_is_never_absent)
     /* It is listed and counted as a key: nothing that is there goes unseen. */
     name_list_t keys;
     bytes_t next;
-    cr_assert_eq (records_list (&rig.records, place.partition, bytes_view (NULL, 0),
-                                bytes_view (NULL, 0), 10, &keys, &next),
+    cr_assert_eq (s_list (&rig.records, place.partition, bytes_view (NULL, 0), bytes_view (NULL, 0),
+                          10, &keys, &next),
                   STORE_OK);
     cr_assert_eq (keys.count, 1);
     cr_assert_eq (next.size, 0);
@@ -151,9 +163,9 @@ Test (records, a_store_that_fails_is_no_absence)
     cr_assert_eq (records_load (&rig.records, place, &record), STORE_FAILED);
     name_list_t keys;
     bytes_t next;
-    cr_assert_eq (records_list (&rig.records, 0, bytes_view (NULL, 0), bytes_view (NULL, 0), 10,
-                                &keys, &next),
-                  STORE_FAILED);
+    cr_assert_eq (
+        s_list (&rig.records, 0, bytes_view (NULL, 0), bytes_view (NULL, 0), 10, &keys, &next),
+        STORE_FAILED);
     free (keys.items);
     object_t object = {0};
     bytes_t saved = {0};
@@ -206,9 +218,9 @@ static void s_walk (rig_t *rig, uint32_t partition, uint32_t limit, const entry_
     for (;;) {
         name_list_t keys;
         bytes_t next;
-        cr_assert_eq (records_list (&rig->records, partition, after, bytes_view (NULL, 0), limit,
-                                    &keys, &next),
-                      STORE_OK);
+        cr_assert_eq (
+            s_list (&rig->records, partition, after, bytes_view (NULL, 0), limit, &keys, &next),
+            STORE_OK);
         cr_assert_leq (keys.count, limit);
         for (size_t i = 0; i < keys.count; i++) {
             while (at < count && !entries[at].live)
@@ -282,9 +294,9 @@ Test (records, after_a_key_that_is_gone)
                 s_save (&rig, entries[at].key, 0, WALL_MS);
             name_list_t keys;
             bytes_t next;
-            cr_assert_eq (records_list (&rig.records, 0, entries[at].key, bytes_view (NULL, 0), 100,
-                                        &keys, &next),
-                          STORE_OK);
+            cr_assert_eq (
+                s_list (&rig.records, 0, entries[at].key, bytes_view (NULL, 0), 100, &keys, &next),
+                STORE_OK);
             cr_assert_eq (next.size, 0);
             size_t wanted = at + 1;
             for (size_t i = 0; i < keys.count; i++, wanted++) {
@@ -314,14 +326,13 @@ Test (records, a_page_of_tombstones_ends_and_says_where)
     }
     name_list_t keys;
     bytes_t next, last;
-    cr_assert_eq (records_list (&rig.records, 0, bytes_view (NULL, 0), bytes_view (NULL, 0), 10,
-                                &keys, &next),
-                  STORE_OK);
+    cr_assert_eq (
+        s_list (&rig.records, 0, bytes_view (NULL, 0), bytes_view (NULL, 0), 10, &keys, &next),
+        STORE_OK);
     cr_assert_eq (keys.count, 0);
     cr_assert_gt (next.size, 0, "one step looks at so many and no more");
     free (keys.items);
-    cr_assert_eq (records_list (&rig.records, 0, next, bytes_view (NULL, 0), 10, &keys, &last),
-                  STORE_OK);
+    cr_assert_eq (s_list (&rig.records, 0, next, bytes_view (NULL, 0), 10, &keys, &last), STORE_OK);
     cr_assert_eq (keys.count, 0);
     cr_assert_eq (last.size, 0);
     free (keys.items);
@@ -341,7 +352,7 @@ Test (records, a_page_may_be_of_keys_with_a_prefix)
     do {
         name_list_t keys;
         bytes_t next;
-        cr_assert_eq (records_list (&rig.records, 0, after, s_key (text, 12), 4, &keys, &next), 0);
+        cr_assert_eq (s_list (&rig.records, 0, after, s_key (text, 12), 4, &keys, &next), 0);
         for (found += keys.count; keys.count > 0; bytes_clear (&keys.items[keys.count].bytes))
             cr_assert (bytes_begin (keys.items[--keys.count].bytes, s_key (text, 12)));
         free (keys.items);

@@ -1,0 +1,60 @@
+/*  listing.c - see listing.h. */
+#include "listing.h"
+
+#define SLICE_RECORDS 128u /* take about as long as a get's round trip */
+#define PAGE_US 100000u
+
+/*  Whether the slot can be listed, and is the same as in the slices before. */
+static bool s_may_list (replica_t *self, const task_t *task, scan_reply_t *reply)
+{
+    const scan_t *scan = &task->message->scan;
+    uint64_t version = replica_version (self, scan->partition, scan->slot, false);
+    bool same = task->looked == 0 || version == reply->version;
+    reply->version = version;
+    return !replica_fenced (self, scan->partition, &scan->versions, &reply->rows) && same &&
+           scan->partition < self->settings.partitions &&
+           replica_serves (self, scan->partition, scan->slot, false) &&
+           replica_ready (self, scan->partition, scan->slot);
+}
+
+/*  Adds a slice to the reply. STORE_OK if that is complete. */
+static int s_list (replica_t *self, task_t *task, scan_reply_t *reply)
+{
+    const scan_t *scan = &task->message->scan;
+    uint32_t left = LIMIT_SCAN_RECORDS - task->looked;
+    listing_t listing = {.after = task->looked > 0 ? reply->next : scan->after,
+                         .prefix = scan->prefix,
+                         .limit = scan->limit,
+                         .most = left < SLICE_RECORDS ? left : SLICE_RECORDS,
+                         .keys = &reply->keys};
+    int rc = records_list (&self->records, scan->partition, &listing);
+    if (rc == STORE_FAILED || (rc == STORE_COLD && listing.looked == 0)) {
+        bytes_clear (&listing.next);
+        return rc;
+    }
+    bool ended = rc == STORE_OK && !listing.more;
+    if (ended || listing.looked > 0) {
+        bytes_clear (&reply->next);
+        reply->next = listing.next;
+    }
+    task->looked += listing.looked;
+    if (ended || reply->keys.count == scan->limit || task->looked == LIMIT_SCAN_RECORDS ||
+        self->now_us >= task->since_us + PAGE_US)
+        return STORE_OK;
+    return BACKLOG_AGAIN;
+}
+
+int listing_slice (replica_t *self, task_t *task, effects_t *effects)
+{
+    if (task->reply == NULL)
+        task->reply = message_new (MESSAGE_scan_reply);
+    scan_reply_t *reply = &task->reply->scan_reply;
+    reply->request = task->message->scan.request;
+    reply->slot = task->message->scan.slot;
+    reply->status = STATUS_UNAVAILABLE;
+    reply->result = s_may_list (self, task, reply) ? RESULT_FOUND : RESULT_REFUSED;
+    int rc = reply->result == RESULT_FOUND ? s_list (self, task, reply) : STORE_OK;
+    if (rc == STORE_OK)
+        replica_answer (self, task->message->from, &task->reply, &reply->rows, effects);
+    return rc;
+}

@@ -1,0 +1,228 @@
+/*  parking.c - see parking.h. */
+#include "parking.h"
+
+#include <stdlib.h>
+
+#include "gathering.h"
+#include "messages/memory.h"
+#include "state.h"
+
+#define BUCKETS_COUNT 1024u
+#define SWEEP_US 1000000u
+#define VERSIONS_BYTES 96u /* of a record, beside the client's value; about */
+
+typedef struct parked {
+    struct parked *next;
+    message_t *message; /* owned */
+    uint64_t since_us;
+    size_t bytes;
+} parked_t;
+
+/*  A lane stays until its read has ended, even if all its messages were dropped. */
+typedef struct lane {
+    struct lane *next; /* in its bucket */
+    uint64_t ticket;
+    parked_t *first;
+    parked_t *last;
+    unsigned tries; /* of the first message */
+} lane_t;
+
+/* ---- what a message reads ---- */
+
+typedef struct {
+    bytes_t key;
+    uint8_t slot;
+    bool hint;
+    bool gathers;     /* it reads all states of the key (gathering.h) */
+    size_t put_bytes; /* 0: it writes nothing */
+} need_t;
+
+/*  Returns false for a message that is not about one key. */
+static bool s_need (const message_t *message, need_t *need)
+{
+    const read_t *read = &message->read;
+    const mint_t *mint = &message->mint;
+    const replicate_t *replicate = &message->replicate;
+    if (message->type == MESSAGE_read)
+        *need = (need_t){read->key, read->slot, read->hint, read->whole, 0};
+    else if (message->type == MESSAGE_mint)
+        *need =
+            (need_t){mint->key, mint->slot, mint->hint, true, mint->value.size + VERSIONS_BYTES};
+    else if (message->type == MESSAGE_replicate)
+        *need = (need_t){replicate->key, replicate->slot, replicate->hint, false,
+                         replicate->state.size + RECORD_HEADER_BYTES};
+    else
+        return false;
+    return true;
+}
+
+/*  Probes the state that the step reads first as the last one, so that its get needs no search. If
+ *  the store has failed, the step finds that. */
+static bool s_is_cold (replica_t *self, const need_t *need, place_t place)
+{
+    uint8_t data[RECORD_HINT_KEY_BYTES];
+    bool cold = false, gathers = need->gathers && gathering_is_due (self, need->hint);
+    for (uint8_t slot = 0; gathers && slot < ring_charter (self->ring)->n; slot++) {
+        bytes_t key = record_hint_key (data, place.partition, slot, place.hash, place.key);
+        if (!need->hint || slot != need->slot)
+            cold = store_probe (self->store, STORE_HINTS, key) == STORE_COLD || cold;
+    }
+    if (gathers && need->hint)
+        cold = records_probe (&self->records, place) == STORE_COLD || cold;
+    bytes_t key = need->hint
+                      ? record_hint_key (data, place.partition, need->slot, place.hash, place.key)
+                      : record_key (data, place.partition, place.hash, place.key);
+    store_database_t database = need->hint ? STORE_HINTS : STORE_DATA;
+    return store_probe_put (self->store, database, key, need->put_bytes) == STORE_COLD || cold;
+}
+
+/* ---- lanes ---- */
+
+/*  The link to the lane with that ticket; if there is none, the end of its bucket. */
+static lane_t **s_link (const parking_t *self, uint64_t ticket)
+{
+    lane_t **link = &self->buckets[ticket % BUCKETS_COUNT];
+    while (*link != NULL && (*link)->ticket != ticket)
+        link = &(*link)->next;
+    return link;
+}
+
+static lane_t *s_lane_new (parking_t *self, uint64_t ticket)
+{
+    if (self->buckets == NULL)
+        self->buckets = memory_new (BUCKETS_COUNT, sizeof (lane_t *));
+    lane_t *lane = *s_link (self, ticket) = memory_new (1, sizeof *lane);
+    lane->ticket = ticket;
+    self->lanes++;
+    return lane;
+}
+
+static void s_lane_destroy (parking_t *self, lane_t *lane)
+{
+    *s_link (self, lane->ticket) = lane->next;
+    self->lanes--;
+    free (lane);
+}
+
+static message_t *s_take (parking_t *self, lane_t *lane)
+{
+    parked_t *parked = lane->first;
+    message_t *message = parked->message;
+    lane->first = parked->next;
+    lane->tries = 0;
+    self->count--;
+    self->bytes -= parked->bytes;
+    free (parked);
+    return message;
+}
+
+/*  Drops the lane's messages that came before `before_us`. */
+static void s_drop (parking_t *self, lane_t *lane, uint64_t before_us)
+{
+    while (lane->first != NULL && lane->first->since_us < before_us) {
+        message_t *message = s_take (self, lane);
+        message_destroy (&message);
+        self->lost++;
+    }
+}
+
+static uint64_t s_overdue_us (const replica_t *replica)
+{
+    const uint64_t most_us = LIMIT_PARKED_MS * 1000ull;
+    return replica->now_us > most_us ? replica->now_us - most_us : 0;
+}
+
+void parking_clear (parking_t *self)
+{
+    for (size_t i = 0; i < BUCKETS_COUNT && self->lanes > 0; i++)
+        while (self->buckets[i] != NULL) {
+            s_drop (self, self->buckets[i], UINT64_MAX);
+            s_lane_destroy (self, self->buckets[i]);
+        }
+    free (self->buckets);
+    *self = (parking_t){0};
+}
+
+/* ---- messages ---- */
+
+void parking_put (replica_t *replica, message_t **message_p)
+{
+    parking_t *self = &replica->parking;
+    need_t need;
+    if (replica->ring == NULL || !s_need (*message_p, &need))
+        return;
+    place_t place = place_of (replica->settings.partitions, need.key);
+    uint64_t ticket = place.hash | TICKET_LANE;
+    lane_t *lane = self->lanes > 0 ? *s_link (self, ticket) : NULL;
+    if (lane == NULL && !s_is_cold (replica, &need, place))
+        return;
+    size_t bytes = (*message_p)->frame.size + ((*message_p)->frame.size == 0) * need.put_bytes;
+    if (self->count == LIMIT_PARKED_COUNT || self->lanes == LIMIT_PARKED_COUNT ||
+        (self->count > 0 && self->bytes + bytes > LIMIT_PARKED_BYTES)) {
+        store_forget_noted (replica->store);
+        message_destroy (message_p);
+        self->lost++;
+        return;
+    }
+    if (lane == NULL) {
+        lane = s_lane_new (self, ticket);
+        store_read_ahead (replica->store, ticket);
+    }
+    parked_t *parked = memory_new (1, sizeof *parked);
+    *parked = (parked_t){.message = *message_p, .since_us = replica->now_us, .bytes = bytes};
+    *message_p = NULL;
+    *(lane->first != NULL ? &lane->last->next : &lane->first) = parked;
+    lane->last = parked;
+    self->count++;
+    self->bytes += bytes;
+}
+
+void parking_open (parking_t *self, uint64_t ticket)
+{
+    self->open = self->lanes > 0 ? *s_link (self, ticket) : NULL;
+}
+
+message_t *parking_next (replica_t *replica)
+{
+    parking_t *self = &replica->parking;
+    lane_t *lane = self->open;
+    need_t need;
+    if (lane == NULL)
+        return NULL;
+    s_drop (self, lane, s_overdue_us (replica));
+    if (lane->first == NULL) {
+        self->open = NULL;
+        s_lane_destroy (self, lane);
+        return NULL;
+    }
+    if (++lane->tries == PARKING_TRIES)
+        self->forced++;
+    else if (replica->ring != NULL && s_need (lane->first->message, &need) &&
+             s_is_cold (replica, &need, place_of (replica->settings.partitions, need.key))) {
+        self->open = NULL;
+        store_read_ahead (replica->store, lane->ticket);
+        return NULL;
+    }
+    histogram_add (&self->waits, replica->now_us - lane->first->since_us);
+    return s_take (self, lane);
+}
+
+void parking_sweep (replica_t *replica, effects_t *effects)
+{
+    parking_t *self = &replica->parking;
+    if (self->count > 0 && replica->now_us >= self->sweep_us) {
+        self->sweep_us = replica->now_us + SWEEP_US;
+        for (size_t i = 0; i < BUCKETS_COUNT; i++)
+            for (lane_t *lane = self->buckets[i]; lane != NULL; lane = lane->next)
+                s_drop (self, lane, s_overdue_us (replica));
+    }
+    if (self->count > 0)
+        effects_wake (effects, self->sweep_us);
+    if (self->lost == self->told || !replica_may_complain (replica))
+        return;
+    effects_log (effects, LEVEL_WARNING,
+                 "the disk does not keep up with reads, and %llu requests that waited for it were "
+                 "dropped: check the disk, give the node more memory, or add nodes",
+                 (unsigned long long) (self->lost - self->told));
+    self->told = self->lost;
+}

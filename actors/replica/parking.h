@@ -1,0 +1,55 @@
+/*  parking.h - messages about a key that wait until its pages are in memory.
+ *
+ *  The replica has one thread. If it waited for the disk, all requests would wait with it, and one
+ *  read would be under way. So a `read`, `mint` or `replicate` is stepped only after a probe of its
+ *  key (store.h). To the step, a parked message has only come late.
+ *
+ *  The messages of one key form a lane, and keep their order. Only the first one of a lane has a
+ *  read under way. A message beyond LIMIT_PARKED_COUNT, LIMIT_PARKED_BYTES or LIMIT_PARKED_MS is
+ *  lost, as in a full mailbox. Purges rely on the limit of time: a local message has no stamp that
+ *  would show its age.
+ */
+#ifndef CARTWHEEL_PARKING_H
+#define CARTWHEEL_PARKING_H
+
+#include "core/effects.h"
+#include "core/histogram.h"
+
+/*  After so many misses in a row, work waits for the disk. Its pages do not stay in memory. */
+#define PARKING_TRIES 32u
+
+/*  The tickets of the replica's reads. Those of lanes have the top bit, and the backlog has the
+ *  rest. */
+enum { TICKET_NOBODY, TICKET_WALKS, TICKET_BACKLOG };
+#define TICKET_LANE (UINT64_C (1) << 63)
+
+struct replica;
+
+/*  Zeroed: empty. */
+typedef struct {
+    struct lane **buckets; /* by the lanes' tickets; NULL until one is needed */
+    struct lane *open;     /* whose read has ended; or NULL */
+    size_t lanes;
+    size_t count;      /* of messages that wait now */
+    size_t bytes;      /* of those */
+    uint64_t sweep_us; /* the next search for overdue ones */
+    /* Since the process started: */
+    histogram_t waits; /* of the messages that were parked, and then stepped */
+    uint64_t forced;   /* steps that waited for the disk after PARKING_TRIES */
+    uint64_t lost;
+    uint64_t told; /* of those, in the log */
+} parking_t;
+
+void parking_clear (parking_t *self);
+
+/*  Takes the message, unless it can be stepped now. */
+void parking_put (struct replica *replica, message_t **message_p);
+/*  The read of this lane has ended. Call parking_next until it returns NULL. */
+void parking_open (parking_t *self, uint64_t ticket);
+/*  The lane's next message that can be stepped now, which the caller owns; or NULL. */
+message_t *parking_next (struct replica *replica);
+
+/*  Drops overdue messages, logs losses, and sets the timer. */
+void parking_sweep (struct replica *replica, effects_t *effects);
+
+#endif

@@ -1,0 +1,92 @@
+/*  node_settings.c - see node_settings.h. */
+#include "node_settings.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "network.h"
+
+static void s_seed (sim_t *sim, node_t *self, size_t node)
+{
+    snprintf (self->seeds[self->settings.seeds_count++], sizeof self->seeds[0],
+              sim->plan.aliases ? NETWORK_ALIAS : "tcp://127.0.0.1:7%zu03", node + 1);
+}
+
+/*  A node that joins later has all others as seeds. */
+static void s_list_all (sim_t *sim, node_t *self)
+{
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        if (i != self->index)
+            s_seed (sim, self, i);
+}
+
+static void s_list_seeds (sim_t *sim, node_t *self)
+{
+    size_t index = self->index;
+    self->settings.seeds = self->seeds;
+    self->settings.seeds_count = 0;
+    if (self->standing == STANDING_OUT) {
+        s_list_all (sim, self);
+        return;
+    }
+    switch (sim->plan.seeding) {
+    case SEEDING_CHAIN:
+        if (index > 0)
+            s_seed (sim, self, index - 1);
+        break;
+    case SEEDING_FIRST: s_seed (sim, self, 0); break;
+    case SEEDING_ITSELF: s_seed (sim, self, index); break;
+    case SEEDING_SAME:
+    case SEEDING_COUNT: index = SIM_NODES; break;
+    }
+    for (size_t i = 0; i < sim->plan.first_count; i++)
+        if (sim->plan.seeding == SEEDING_SAME ||
+            (sim->plan.seeding == SEEDING_ITSELF && i != index))
+            s_seed (sim, self, i);
+}
+
+static void s_set_endpoints (node_t *self)
+{
+    snprintf (self->settings.client, sizeof self->settings.client, "tcp://127.0.0.1:7%zu01",
+              self->index + 1);
+    snprintf (self->settings.peer, sizeof self->settings.peer, "tcp://127.0.0.1:7%zu02",
+              self->index + 1);
+    snprintf (self->settings.gossip, sizeof self->settings.gossip, "tcp://127.0.0.1:7%zu03",
+              self->index + 1);
+}
+
+/*  Uses the operator's own settings. */
+static void s_configure (node_t *self, const settings_t *own)
+{
+    self->settings = *own;
+    self->settings.seeds = self->seeds;
+    for (size_t i = 0; i < own->seeds_count; i++)
+        memcpy (self->seeds[i], own->seeds[i], sizeof self->seeds[i]);
+}
+
+/*  Uses the settings that the seed has drawn. */
+static void s_invent (sim_t *sim, node_t *self)
+{
+    size_t index = self->index;
+    self->settings = sim->plan.settings;
+    snprintf (self->settings.name, sizeof self->settings.name, "node%zu", index + 1);
+    snprintf (self->settings.zone, sizeof self->settings.zone, "zone%zu",
+              index % sim->plan.zones_count);
+    s_set_endpoints (self);
+    s_list_seeds (sim, self);
+}
+
+void node_settings_init (sim_t *sim, node_t *self)
+{
+    if (sim->plan.own)
+        s_configure (self, &sim->plan.own[self->index]);
+    else
+        s_invent (sim, self);
+}
+
+void node_settings_clone (sim_t *sim, node_t *self, const node_t *original)
+{
+    self->settings = original->settings;
+    s_set_endpoints (self);
+    s_list_seeds (sim, self);
+}

@@ -1,0 +1,36 @@
+/*  probes.h - reads of the B-trees that do not wait for the disk, and note what they will need.
+ *
+ *  Keys are hashes, so neighbouring leaves lie anywhere in the file, and the kernel cannot read
+ *  ahead for a scan. A scan that misses a page therefore notes the following leaves from their
+ *  parent page.
+ *
+ *  The functions return 0, PROBES_COLD, or an error of Berkeley DB. store.h describes their
+ *  arguments.
+ */
+#ifndef CARTWHEEL_PROBES_H
+#define CARTWHEEL_PROBES_H
+
+#include <errno.h>
+
+#include "btrees.h"
+#include "readers.h"
+
+#define PROBES_COLD EINPROGRESS /* Berkeley DB does not retry a call that fails with it */
+
+/*  One database. All of it is borrowed. */
+typedef struct {
+    readers_t *readers;
+    btrees_t *trees;
+    store_database_t database;
+    DB *db;
+} probes_t;
+
+int probes_key (const probes_t *self, bytes_t key, size_t put_bytes);
+int probes_scan (const probes_t *self, bytes_t first, bytes_t end, size_t prefix,
+                 store_visit_fn *visit, void *argument);
+
+/*  After a miss of a walk that has come to `from`: notes the next pages, up to `end` (empty: no
+ *  bound). Returns PROBES_COLD or an error. */
+int probes_read_ahead (const probes_t *self, bytes_t from, bytes_t end);
+
+#endif

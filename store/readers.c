@@ -1,0 +1,377 @@
+/*  readers.c - see readers.h. */
+#include "readers.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/magic.h>
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <sys/eventfd.h>
+#include <sys/uio.h>
+#include <sys/vfs.h>
+#include <unistd.h>
+
+#include "clock.h"
+#include "messages/limits.h"
+#include "messages/memory.h"
+#include "page.h"
+
+#define THREADS_MOST 64u /* a disk's queue holds more, so the start of a read does not wait */
+#define STACK_BYTES (256u << 10)
+#define NOTED_MOST 1024u /* pages of a job */
+#define NARROW_PAGES 4u  /* a job with more is a scan's, and yields to the others */
+#define WIDE_JOBS 2u     /* of those at once */
+#define WINDOW_US 20000u /* if a window takes longer, the disk has a queue: the next one is half */
+#define MARKS_COUNT 8192u
+
+typedef struct {
+    int file; /* a compaction may close it meanwhile; the read is then useless, and harmless */
+    uint32_t size;
+    uint32_t number;
+    sequel_t sequel;
+} wanted_t;
+
+typedef struct job {
+    struct job *next;
+    uint64_t ticket;
+    uint64_t noted_us;
+    wanted_t *pages; /* owned */
+    size_t count;
+} job_t;
+
+typedef struct {
+    job_t *first;
+    job_t *last;
+    unsigned count;
+} jobs_t;
+
+typedef enum { ASK_KERNEL, ASK_READERS, ASK_NOBODY } asking_t;
+
+struct readers {
+    int signal; /* an eventfd; readable while `done` has a job */
+    asking_t asking;
+    sequel_t sequel; /* of the probe */
+    bool missed;     /* likewise */
+    bool trusting;   /* it is in a chain that a reader has followed */
+    job_t noted;
+    unsigned under_way;          /* narrow jobs that were started and not collected */
+    jobs_t collected;            /* from `done` */
+    uint64_t marks[MARKS_COUNT]; /* pages that a reader has just read, by their hash */
+    pthread_t threads[THREADS_MOST];
+    unsigned threads_count;
+    atomic_uint window; /* pages */
+    atomic_bool news;   /* `done` has a job */
+    atomic_bool ended;
+    pthread_mutex_t lock; /* guards the fields below */
+    pthread_cond_t work;
+    jobs_t narrow;
+    jobs_t wide;
+    jobs_t done;
+    unsigned busy;      /* threads */
+    unsigned busy_wide; /* of those, with a wide job */
+};
+
+/*  Berkeley DB passes only a descriptor to vfs.c, so the thread identifies the probe. */
+static _Thread_local readers_t *s_probing;
+
+static void s_push (jobs_t *jobs, job_t *job)
+{
+    job->next = NULL;
+    *(jobs->count++ > 0 ? &jobs->last->next : &jobs->first) = job;
+    jobs->last = job;
+}
+
+static job_t *s_pop (jobs_t *jobs)
+{
+    job_t *job = jobs->count > 0 ? jobs->first : NULL;
+    if (job) {
+        jobs->first = job->next;
+        jobs->count--;
+    }
+    return job;
+}
+
+static void s_job_destroy (job_t *job)
+{
+    free (job->pages);
+    free (job);
+}
+
+static bool s_is_wide (const job_t *job)
+{
+    return job->count > NARROW_PAGES;
+}
+
+static off_t s_offset (const wanted_t *page)
+{
+    return (off_t) page->number * page->size;
+}
+
+/* ---- a reader's thread ---- */
+
+static void s_read_page (const readers_t *self, wanted_t page)
+{
+    uint8_t data[PAGE_BYTES_MOST];
+    while (pread (page.file, data, page.size, s_offset (&page)) == page.size && !self->ended) {
+        page_header_t header = page_header (data);
+        bool chained = header.type == PAGE_OVERFLOW || header.type == PAGE_FREE;
+        if (chained && page.sequel.chain > 0)
+            page.sequel.chain--;
+        else if (header.type == PAGE_LEAF && page_free_bytes (data) < page.sequel.room)
+            page.sequel = (sequel_t){0};
+        else
+            return;
+        if (header.next == 0)
+            return;
+        page.number = header.next;
+    }
+}
+
+/*  Reads a window at a time. A job that has waited too long is of no use any more. */
+static void s_read_job (readers_t *self, const job_t *job)
+{
+    for (size_t first = 0, end; first < job->count && !self->ended; first = end) {
+        unsigned window = self->window;
+        uint64_t began_us = clock_us ();
+        if (began_us - job->noted_us > LIMIT_PARKED_MS * 1000ull)
+            return;
+        end = first + window < job->count ? first + window : job->count;
+        for (size_t i = first; i < end && job->count > 1; i++)
+            posix_fadvise (job->pages[i].file, s_offset (&job->pages[i]), job->pages[i].size,
+                           POSIX_FADV_WILLNEED);
+        for (size_t i = first; i < end; i++)
+            s_read_page (self, job->pages[i]);
+        if (s_is_wide (job) && clock_us () - began_us > WINDOW_US)
+            self->window = window / 2 > NARROW_PAGES ? window / 2 : NARROW_PAGES;
+        else if (end - first == window && window < READERS_WINDOW_PAGES)
+            self->window = window + 1;
+    }
+}
+
+/*  The caller holds the lock. */
+static void s_report (readers_t *self, job_t *job)
+{
+    s_push (&self->done, job);
+    if (!atomic_exchange (&self->news, true))
+        eventfd_write (self->signal, 1);
+}
+
+static void *s_thread (void *argument)
+{
+    readers_t *self = argument;
+    pthread_setname_np (pthread_self (), "reader");
+    pthread_mutex_lock (&self->lock);
+    while (!self->ended) {
+        job_t *job = s_pop (&self->narrow);
+        if (!job && self->busy_wide < WIDE_JOBS)
+            job = s_pop (&self->wide);
+        if (!job) {
+            pthread_cond_wait (&self->work, &self->lock);
+            continue;
+        }
+        self->busy++;
+        self->busy_wide += s_is_wide (job);
+        pthread_mutex_unlock (&self->lock);
+        s_read_job (self, job);
+        pthread_mutex_lock (&self->lock);
+        self->busy--;
+        self->busy_wide -= s_is_wide (job);
+        s_report (self, job);
+    }
+    pthread_mutex_unlock (&self->lock);
+    return NULL;
+}
+
+/* ---- probes ---- */
+
+static uint64_t s_mark_of (int file, uint32_t number)
+{
+    return (uint64_t) (file + 1) << 32 | number;
+}
+
+static uint64_t *s_mark_place (readers_t *self, uint64_t mark)
+{
+    return &self->marks[(mark * 0x9e3779b97f4a7c15u >> 32) % MARKS_COUNT];
+}
+
+static void s_note (readers_t *self, wanted_t page)
+{
+    job_t *job = &self->noted;
+    const wanted_t *last = job->count > 0 ? &job->pages[job->count - 1] : NULL;
+    if (job->count == NOTED_MOST ||
+        (last && last->file == page.file && last->number == page.number))
+        return;
+    job->pages = memory_grow (job->pages, job->count, sizeof *job->pages);
+    job->pages[job->count++] = page;
+}
+
+void readers_note (readers_t *self, int file, uint32_t size, uint32_t number)
+{
+    s_note (self, (wanted_t){.file = file, .size = size, .number = number});
+}
+
+size_t readers_noted (const readers_t *self)
+{
+    return self->noted.count;
+}
+
+void readers_forget (readers_t *self)
+{
+    free (self->noted.pages);
+    self->noted = (job_t){0};
+}
+
+void readers_probe (readers_t *self, sequel_t sequel)
+{
+    self->sequel = sequel;
+    self->missed = self->trusting = false;
+    s_probing = self;
+}
+
+bool readers_probed (readers_t *self)
+{
+    s_probing = NULL;
+    return self->missed;
+}
+
+bool readers_missed (void)
+{
+    return s_probing && s_probing->missed;
+}
+
+/*  Reads a page if the kernel has it. A file system in memory has all pages. */
+static bool s_ask_kernel (readers_t *self, int file, void *page, size_t size, off_t offset)
+{
+    struct statfs system;
+    ssize_t got = preadv2 (file, &(struct iovec){page, size}, 1, offset, RWF_NOWAIT);
+    if (got < 0 && (errno == EOPNOTSUPP || errno == ENOSYS || errno == EINVAL || errno == EPERM))
+        self->asking =
+            fstatfs (file, &system) == 0 && system.f_type == TMPFS_MAGIC ? ASK_NOBODY : ASK_READERS;
+    return got == (ssize_t) size;
+}
+
+ssize_t readers_pread (int file, void *page, size_t size, off_t offset)
+{
+    readers_t *self = s_probing;
+    if (!self || self->trusting || size < PAGE_BYTES_LEAST || size > PAGE_BYTES_MOST)
+        return pread (file, page, size, offset);
+    uint32_t number = (uint32_t) (offset / (off_t) size);
+    uint64_t mark = s_mark_of (file, number), *place = s_mark_place (self, mark);
+    if (*place == mark) {
+        *place = 0;
+        ssize_t got = pread (file, page, size, offset);
+        self->trusting = got == (ssize_t) size && self->asking == ASK_READERS &&
+                         self->sequel.chain > 0 && page_header (page).type == PAGE_OVERFLOW;
+        return got;
+    }
+    /* Once a job is needed anyway, its reader starts the other reads. */
+    if (self->asking == ASK_KERNEL && self->noted.count == 0 && self->under_way < THREADS_MOST &&
+        s_ask_kernel (self, file, page, size, offset))
+        return (ssize_t) size;
+    if (self->asking == ASK_NOBODY)
+        return pread (file, page, size, offset);
+    s_note (self, (wanted_t){file, (uint32_t) size, number, self->sequel});
+    self->missed = true;
+    return -1;
+}
+
+/* ---- jobs ---- */
+
+static void s_add_thread (readers_t *self)
+{
+    pthread_attr_t attributes;
+    pthread_attr_init (&attributes);
+    pthread_attr_setstacksize (&attributes, STACK_BYTES);
+    if (pthread_create (&self->threads[self->threads_count], &attributes, s_thread, self) == 0)
+        self->threads_count++;
+    pthread_attr_destroy (&attributes);
+}
+
+void readers_start (readers_t *self, uint64_t ticket)
+{
+    job_t *job = memory_new (1, sizeof *job);
+    *job = self->noted;
+    self->noted = (job_t){0};
+    job->ticket = ticket;
+    job->noted_us = clock_us ();
+    self->under_way += !s_is_wide (job);
+    pthread_mutex_lock (&self->lock);
+    unsigned wanted = self->busy + self->narrow.count + 1;
+    if (self->wide.count > 0 && self->busy_wide < WIDE_JOBS)
+        wanted++;
+    if (self->threads_count < wanted && self->threads_count < THREADS_MOST)
+        s_add_thread (self);
+    if (self->threads_count == 0) /* the caller's next probe waits by itself */
+        s_report (self, job);
+    else
+        s_push (s_is_wide (job) ? &self->wide : &self->narrow, job);
+    pthread_mutex_unlock (&self->lock);
+    pthread_cond_signal (&self->work);
+}
+
+bool readers_next (readers_t *self, uint64_t *ticket)
+{
+    if (self->collected.count == 0 && self->news) {
+        eventfd_t count;
+        pthread_mutex_lock (&self->lock);
+        self->collected = self->done;
+        self->done = (jobs_t){0};
+        self->news = false;
+        eventfd_read (self->signal, &count);
+        pthread_mutex_unlock (&self->lock);
+    }
+    job_t *job = s_pop (&self->collected);
+    if (!job)
+        return false;
+    bool read = clock_us () - job->noted_us <= LIMIT_PARKED_MS * 1000ull;
+    for (size_t i = 0; i < job->count && read; i++) {
+        uint64_t mark = s_mark_of (job->pages[i].file, job->pages[i].number);
+        *s_mark_place (self, mark) = mark;
+    }
+    self->under_way -= !s_is_wide (job);
+    *ticket = job->ticket;
+    s_job_destroy (job);
+    return true;
+}
+
+int readers_signal (const readers_t *self)
+{
+    return self->signal;
+}
+
+readers_t *readers_new (void)
+{
+    int signal = eventfd (0, EFD_CLOEXEC | EFD_NONBLOCK);
+    if (signal < 0)
+        return NULL;
+    readers_t *self = memory_new (1, sizeof *self);
+    self->signal = signal;
+    self->window = READERS_WINDOW_PAGES;
+    pthread_mutex_init (&self->lock, NULL);
+    pthread_cond_init (&self->work, NULL);
+    return self;
+}
+
+void readers_destroy (readers_t **self_p)
+{
+    readers_t *self = *self_p;
+    if (!self)
+        return;
+    pthread_mutex_lock (&self->lock);
+    self->ended = true;
+    pthread_mutex_unlock (&self->lock);
+    pthread_cond_broadcast (&self->work);
+    for (unsigned i = 0; i < self->threads_count; i++)
+        pthread_join (self->threads[i], NULL);
+    jobs_t *const lists[] = {&self->narrow, &self->wide, &self->done, &self->collected};
+    for (size_t i = 0; i < sizeof lists / sizeof *lists; i++)
+        for (job_t *job; (job = s_pop (lists[i]));)
+            s_job_destroy (job);
+    readers_forget (self);
+    close (self->signal);
+    pthread_cond_destroy (&self->work);
+    pthread_mutex_destroy (&self->lock);
+    free (self);
+    *self_p = NULL;
+}

@@ -1,0 +1,54 @@
+/*  readers.h - threads that wait for the disk in place of the replica's thread.
+ *
+ *  During a probe, a read of a page that is not in memory fails, and the page is noted. The noted
+ *  pages become a job. A reader brings them into the kernel's page cache, and reports the job's
+ *  ticket. Readers never call Berkeley DB and hand over no bytes, so they need none of its locks,
+ *  and what they read may be outdated. The next probe meets any error.
+ *
+ *  A probe asks the kernel with RWF_NOWAIT, which also starts the read. If the file system lacks
+ *  that flag, or the disk has a long queue, each page outside store/cache goes to a reader.
+ *
+ *  Only the replica's thread calls these functions. Readers are started when jobs need them.
+ */
+#ifndef CARTWHEEL_READERS_H
+#define CARTWHEEL_READERS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+#define READERS_WINDOW_PAGES 32u /* that one job has under way at most */
+
+typedef struct readers readers_t;
+
+/*  What a reader reads behind a page. Zeroed: nothing. */
+typedef struct {
+    uint32_t chain; /* so many pages that follow an overflow page or a free page */
+    uint32_t room;  /* the next leaf, if this one has fewer free bytes: a split changes both */
+} sequel_t;
+
+/*  NULL with errno if there is no file descriptor. */
+readers_t *readers_new (void);
+/*  Waits for the reads that are under way. */
+void readers_destroy (readers_t **self_p);
+
+/*  Begins a probe in this thread. Its reads must change nothing, since each of them may fail. */
+void readers_probe (readers_t *self, sequel_t sequel);
+/*  Ends it. Returns whether a read has failed for a page that is not in memory. */
+bool readers_probed (readers_t *self);
+/*  Whether this thread is in such a probe. Berkeley DB's errors then mean nothing. */
+bool readers_missed (void);
+/*  As pread; in a probe, -1 in place of a wait. */
+ssize_t readers_pread (int file, void *page, size_t size, off_t offset);
+
+/*  Notes a page of `size` bytes that will be needed soon. */
+void readers_note (readers_t *self, int file, uint32_t size, uint32_t number);
+
+/*  See store_noted, store_forget_noted, store_read_ahead, store_next_read and store_read_signal. */
+size_t readers_noted (const readers_t *self);
+void readers_forget (readers_t *self);
+void readers_start (readers_t *self, uint64_t ticket);
+bool readers_next (readers_t *self, uint64_t *ticket);
+int readers_signal (const readers_t *self);
+
+#endif

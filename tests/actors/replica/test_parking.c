@@ -1,0 +1,201 @@
+/*  test_parking.c - work that needs the disk waits for it, and holds up nothing else. */
+#include "replica_rig.h"
+
+#include <stdio.h>
+
+#define ALL_COLD 1024u
+#define MOST_US (LIMIT_PARKED_MS * 1000ull)
+
+static rig_t s_rig;
+
+static void s_init (void)
+{
+    rig_open (&s_rig, DURABILITY_NONE);
+}
+
+static void s_fini (void)
+{
+    rig_close (&s_rig);
+}
+
+TestSuite (parking, .init = s_init, .fini = s_fini);
+
+static const parking_t *s_parking (void)
+{
+    return &((const replica_t *) s_rig.drive.core)->parking;
+}
+
+/*  Offers a message as the shell does, with a cold store or a warm one. Returns whether it was
+ *  taken. */
+static bool s_parks (message_t *message, bool cold)
+{
+    memory_store_chill (s_rig.store, cold ? ALL_COLD : 0, 0);
+    replica_role.park (s_rig.drive.core, &message, s_rig.drive.now_us);
+    memory_store_chill (s_rig.store, 0, 0);
+    bool parked = message == NULL;
+    message_destroy (&message);
+    return parked;
+}
+
+/*  The request of the next message that may be stepped; 0: there is none. */
+static uint64_t s_next (void)
+{
+    message_t *message = replica_role.unpark (s_rig.drive.core, s_rig.drive.now_us);
+    if (message == NULL)
+        return 0;
+    uint64_t request =
+        message->type == MESSAGE_mint ? message->mint.request : message->read.request;
+    message_destroy (&message);
+    return request;
+}
+
+Test (parking, only_the_messages_of_a_cold_key_wait_and_in_their_order)
+{
+    cr_assert (s_parks (rig_mint (&s_rig, "milk", &NOTHING), true));
+    uint64_t first = s_rig.request;
+    cr_assert (s_parks (rig_read (&s_rig, KEY), false));
+    cr_assert_not (s_parks (rig_read (&s_rig, "another"), false));
+    cr_assert_not (s_parks (message_new (MESSAGE_survey), true));
+    cr_assert (drive_busy (&s_rig.drive), "a stop waits for them");
+    cr_assert_eq (memory_store_reads (s_rig.store), 1);
+    cr_assert_eq (s_next (), 0);
+    s_rig.drive.now_us += 40;
+    memory_store_end_read (s_rig.store, 0);
+    cr_assert_eq (s_next (), first);
+    cr_assert_eq (s_next (), first + 1);
+    cr_assert_eq (s_next (), 0);
+    cr_assert_not (drive_busy (&s_rig.drive));
+    cr_assert_eq (s_parking ()->waits.sum_us, 80);
+    cr_assert_not (s_parks (rig_read (&s_rig, KEY), false));
+}
+
+Test (parking, pages_that_never_stay_in_memory_are_waited_for)
+{
+    cr_assert (s_parks (rig_read (&s_rig, KEY), true));
+    memory_store_chill (s_rig.store, ALL_COLD, 0);
+    for (unsigned i = 1; i <= PARKING_TRIES; i++) {
+        memory_store_end_read (s_rig.store, 0);
+        cr_assert_eq (s_next (), i < PARKING_TRIES ? 0 : s_rig.request);
+    }
+    cr_assert_eq (s_parking ()->forced, 1);
+}
+
+Test (parking, a_message_waits_for_a_limited_time)
+{
+    cr_assert (s_parks (rig_read (&s_rig, KEY), true));
+    drive_tick (&s_rig.drive, MOST_US);
+    cr_assert (s_parks (rig_read (&s_rig, KEY), true));
+    cr_assert_eq (s_parking ()->count, 2);
+    drive_tick (&s_rig.drive, s_rig.drive.effects.wake_us - s_rig.drive.now_us);
+    cr_assert_eq (s_parking ()->count, 1);
+    cr_assert_not_null (strstr (drive_effect (&s_rig.drive, EFFECT_LOG)->text, "does not keep up"));
+    s_rig.drive.now_us += MOST_US; /* the thread was paused */
+    memory_store_end_read (s_rig.store, 0);
+    cr_assert_eq (s_next (), 0);
+    cr_assert_eq (s_parking ()->lost, 2);
+}
+
+Test (parking, so_many_messages_wait_and_warm_keys_are_still_served)
+{
+    char key[16];
+    for (unsigned i = 0; i < LIMIT_PARKED_COUNT + 10; i++) {
+        snprintf (key, sizeof key, "key %u", i);
+        cr_assert (s_parks (rig_read (&s_rig, key), true));
+    }
+    cr_assert_eq (s_parking ()->count, LIMIT_PARKED_COUNT);
+    cr_assert_eq (memory_store_reads (s_rig.store), LIMIT_PARKED_COUNT);
+    cr_assert_eq (s_parking ()->lost, 10);
+    cr_assert_not (s_parks (rig_read (&s_rig, KEY), false));
+}
+
+/* ---- the backlog ---- */
+
+static void s_fill (unsigned count)
+{
+    for (unsigned i = 0; i < count; i++) {
+        message_t *mint = rig_mint (&s_rig, "milk", &NOTHING);
+        bytes_clear (&mint->mint.key);
+        mint->mint.key = bytes_copy (&i, sizeof i);
+        rig_ask (&s_rig, mint);
+        drive_kind (&s_rig.drive, EVENT_DRAINED);
+    }
+}
+
+static void s_ask_scan (uint32_t limit)
+{
+    message_t *scan = message_new (MESSAGE_scan);
+    scan->scan.limit = limit;
+    drive_message (&s_rig.drive, PEER, ROLE_COORDINATOR, scan);
+}
+
+/*  Ends reads and gives turns of `turn_us`, until the listing is answered. */
+static const scan_reply_t *s_listed (uint64_t turn_us, unsigned *turns)
+{
+    for (*turns = 1;; ++*turns) {
+        drive_tick (&s_rig.drive, turn_us);
+        if (drive_sent_count (&s_rig.drive, MESSAGE_scan_reply) > 0)
+            return &rig_only (&s_rig, MESSAGE_scan_reply)->scan_reply;
+        while (memory_store_reads (s_rig.store) > 0)
+            memory_store_end_read (s_rig.store, 0);
+        cr_assert_eq (s_next (), 0);
+    }
+}
+
+Test (parking, a_cold_listing_has_each_key_once_and_takes_many_turns)
+{
+    unsigned turns;
+    s_fill (1000);
+    for (uint64_t seed = 1; seed <= 20; seed++) {
+        bool seen[1000] = {false};
+        memory_store_chill (s_rig.store, seed == 1 ? 0 : seed == 2 ? ALL_COLD : 500, seed);
+        s_ask_scan (2000);
+        const scan_reply_t *reply = s_listed (0, &turns);
+        cr_assert_geq (turns, 8);
+        cr_assert_eq (reply->keys.count, 1000);
+        cr_assert_eq (reply->next.size, 0);
+        for (size_t i = 0; i < reply->keys.count; i++) {
+            unsigned number;
+            memcpy (&number, reply->keys.items[i].bytes.data, sizeof number);
+            cr_assert_not (seen[number]);
+            seen[number] = true;
+        }
+    }
+}
+
+Test (parking, a_listing_that_takes_long_gives_a_short_page)
+{
+    unsigned turns;
+    s_fill (1000);
+    s_ask_scan (2000);
+    const scan_reply_t *reply = s_listed (60000, &turns);
+    cr_assert_eq (turns, 2);
+    cr_assert (bytes_equal (reply->next, reply->keys.items[reply->keys.count - 1].bytes));
+}
+
+Test (parking, other_requests_pass_a_cold_one)
+{
+    s_fill (1);
+    memory_store_chill (s_rig.store, ALL_COLD, 0);
+    s_ask_scan (10);
+    drive_message (&s_rig.drive, PEER, ROLE_ANTIENTROPY, message_new (MESSAGE_roots));
+    drive_tick (&s_rig.drive, 0);
+    drive_tick (&s_rig.drive, 0);
+    cr_assert_eq (drive_sent_count (&s_rig.drive, MESSAGE_roots_reply), 1);
+    cr_assert_gt (s_rig.drive.effects.wake_us, s_rig.drive.now_us, "it sleeps until the read ends");
+}
+
+Test (parking, but_no_purge_passes_another)
+{
+    backlog_t backlog = {0};
+    const message_type_t types[] = {MESSAGE_purge, MESSAGE_purge, MESSAGE_fetch};
+    for (size_t i = 0; i < 3; i++) {
+        message_t *message = message_new (types[i]);
+        cr_assert (backlog_put (&backlog, message, 0));
+        message_destroy (&message);
+    }
+    uint64_t ticket = backlog_suspend (&backlog, backlog_next (&backlog));
+    cr_assert_eq (backlog_next (&backlog), &backlog.items[2]);
+    backlog_resume (&backlog, ticket);
+    cr_assert_eq (backlog_next (&backlog), &backlog.items[0]);
+    backlog_clear (&backlog);
+}

@@ -1,0 +1,295 @@
+/*  test_probes.c - reads that do not wait for the disk, on a model of the kernel's page cache. */
+#include "bdb_rig.h"
+
+#include <db.h>
+#include <errno.h>
+#include <poll.h>
+#include <stdatomic.h>
+#include <sys/syscall.h>
+
+#include "kernel.h"
+
+#define KEYS 6000u
+#define PAGE 4096u
+#define PAGES_MOST 65536u
+#define VALUE_MOST 40000u
+
+static char s_folder[FOLDER_PATH_BYTES];
+static store_t *s_store;
+static uint32_t s_sizes[KEYS]; /* 0: absent */
+static uint8_t s_versions[KEYS];
+static uint64_t s_state;
+static atomic_bool s_cached[PAGES_MOST]; /* by page; only data.db has many */
+static unsigned s_waits;                 /* reads of the store's own thread that needed the disk */
+static int s_refusal;                    /* of RWF_NOWAIT, for a page that is not cached */
+
+static uint64_t s_mix (uint64_t number)
+{
+    number = (number ^ number >> 30) * 0xbf58476d1ce4e5b9u;
+    number = (number ^ number >> 27) * 0x94d049bb133111ebu;
+    return number ^ number >> 31;
+}
+
+static uint32_t s_random (uint32_t below)
+{
+    return (uint32_t) (s_mix (++s_state) % below);
+}
+
+static ssize_t s_pread (int file, void *data, size_t size, off_t offset)
+{
+    if (size == PAGE && !atomic_exchange (&s_cached[offset / PAGE % PAGES_MOST], true) &&
+        gettid () == getpid ())
+        s_waits++;
+    return syscall (SYS_pread64, file, data, size, offset);
+}
+
+static ssize_t s_pwrite (int file, const void *data, size_t size, off_t offset)
+{
+    if (size == PAGE)
+        s_cached[offset / PAGE % PAGES_MOST] = true;
+    return syscall (SYS_pwrite64, file, data, size, offset);
+}
+
+static ssize_t s_pread_nowait (int file, void *data, size_t size, off_t offset)
+{
+    if (s_refusal == EAGAIN && s_cached[offset / PAGE % PAGES_MOST])
+        return syscall (SYS_pread64, file, data, size, offset);
+    errno = s_refusal;
+    return -1;
+}
+
+static bytes_t s_key (uint8_t *data, uint32_t number)
+{
+    bytes_write_number (data, s_mix (number) >> 1, 8);
+    bytes_write_number (data + 8, number, 4);
+    return bytes_view (data, 12);
+}
+
+static bytes_t s_value (uint32_t number)
+{
+    static uint8_t data[VALUE_MOST];
+    memset (data, (int) (number + s_versions[number]) % 128, s_sizes[number]);
+    return bytes_view (data, s_sizes[number]);
+}
+
+static void s_put (uint32_t number, uint32_t size)
+{
+    uint8_t key[12];
+    s_sizes[number] = size;
+    s_versions[number]++;
+    cr_assert_eq (size > 0 ? store_put (s_store, STORE_DATA, s_key (key, number), s_value (number))
+                           : store_delete (s_store, STORE_DATA, s_key (key, number)),
+                  STORE_OK, "%s", store_error (s_store));
+}
+
+/*  Opens the store anew, with nothing in memory. */
+static void s_chill (void)
+{
+    cr_assert_eq (store_commit (s_store), STORE_OK);
+    store_destroy (&s_store);
+    s_store = bdb_rig_open (s_folder);
+    for (size_t i = 0; i < PAGES_MOST; i++)
+        s_cached[i] = false;
+    s_waits = 0;
+}
+
+/*  Values of `size` bytes; 0: whole ones, cells and overflow pages. */
+static void s_open (int refusal, uint32_t keys, uint32_t size)
+{
+    static const uint32_t sizes[] = {60, 200, 700, 1100, 1100, 1800, 5000};
+    folder_make (s_folder);
+    kernel = (kernel_t){.pread = s_pread, .pwrite = s_pwrite, .pread_nowait = s_pread_nowait};
+    s_refusal = refusal;
+    s_store = bdb_rig_open (s_folder);
+    for (uint32_t i = 0; i < keys; i++)
+        s_put (i, size > 0 ? size : sizes[s_random (7)]);
+    s_chill ();
+}
+
+static void s_close (void)
+{
+    store_destroy (&s_store);
+    folder_remove (s_folder);
+}
+
+TestSuite (probes, .fini = s_close);
+
+/*  Has the noted pages read, and waits for that as the shell does. */
+static void s_await (void)
+{
+    uint64_t ticket, wanted = s_mix (++s_state);
+    struct pollfd signal = {.fd = store_read_signal (s_store), .events = POLLIN};
+    cr_assert_gt (store_noted (s_store), 0);
+    store_read_ahead (s_store, wanted);
+    cr_assert_eq (poll (&signal, 1, -1), 1);
+    cr_assert (store_next_read (s_store, &ticket));
+    cr_assert_eq (ticket, wanted);
+    cr_assert_not (store_next_read (s_store, &ticket));
+    cr_assert_eq (poll (&signal, 1, 0), 0, "the shell would not sleep");
+}
+
+/*  Probes until the key is warm, and compares it with the model. Returns the number of waits. */
+static unsigned s_check (uint32_t number, size_t put_bytes)
+{
+    uint8_t data[12];
+    bytes_t key = s_key (data, number), value;
+    unsigned rounds = 0;
+    int rc;
+    for (; (rc = store_probe_put (s_store, STORE_DATA, key, put_bytes)) == STORE_COLD; rounds++) {
+        cr_assert_lt (rounds, 32);
+        s_await ();
+    }
+    cr_assert_eq (rc, STORE_OK, "%s", store_error (s_store));
+    rc = store_get (s_store, STORE_DATA, key, &value);
+    cr_assert_eq (rc, s_sizes[number] > 0 ? STORE_OK : STORE_ABSENT);
+    cr_assert (bytes_equal (value, s_value (number)), "key %u", number);
+    return rounds;
+}
+
+static void s_gets_never_wait (int refusal)
+{
+    unsigned rounds = 0;
+    s_open (refusal, KEYS, 0);
+    for (uint32_t i = 0; i < 1000; i++)
+        rounds += s_check (s_random (KEYS), 0);
+    cr_assert_gt (rounds, 500);
+    cr_assert_eq (s_waits, 0);
+}
+
+Test (probes, a_get_after_a_probe_does_not_wait)
+{
+    s_gets_never_wait (EAGAIN);
+}
+
+Test (probes, a_file_system_need_not_have_nowait)
+{
+    s_gets_never_wait (EOPNOTSUPP);
+}
+
+Test (probes, a_reader_follows_the_pages_of_a_large_value)
+{
+    s_open (EOPNOTSUPP, 50, VALUE_MOST);
+    s_check (0, 0);
+    cr_assert_eq (s_check (1, 0), 1);
+    cr_assert_eq (s_waits, 0);
+}
+
+/*  Inserts split leaves, fill holes and take free pages. */
+Test (probes, few_inserts_wait)
+{
+    s_open (EAGAIN, KEYS, 1100);
+    for (uint32_t i = 0; i < KEYS; i += 2)
+        s_put (i, 0);
+    for (uint32_t i = 1; i < KEYS / 4; i += 2)
+        s_put (i, 0);
+    s_chill ();
+    for (uint32_t i = 0; i < KEYS; i += 2) {
+        s_check (i, 1100);
+        s_put (i, 1100);
+    }
+    cr_assert_lt (s_waits, KEYS / 2 / 100);
+}
+
+typedef struct {
+    uint8_t next[13];
+    size_t size;
+    unsigned count;
+} scanned_t;
+
+static bool s_visit (void *argument, bytes_t key, bytes_t value)
+{
+    scanned_t *scanned = argument;
+    bytes_t wanted = s_value ((uint32_t) bytes_read_number (key.data + 8, 4));
+    cr_assert_geq (bytes_compare (key, bytes_view (scanned->next, scanned->size)), 0);
+    cr_assert (bytes_begin (wanted, value) && value.size == (wanted.size < 32 ? wanted.size : 32));
+    memcpy (scanned->next, key.data, key.size);
+    scanned->size = sizeof scanned->next;
+    scanned->count++;
+    return true;
+}
+
+/*  Scans all headers, and compares them with the model. Returns the number of waits. */
+static unsigned s_scan (void)
+{
+    scanned_t scanned = {.size = 1};
+    unsigned rounds = 0, present = 0;
+    for (int rc = STORE_COLD; rc != STORE_OK; rounds += rc == STORE_COLD) {
+        scanned_t from = scanned;
+        rc = store_try_scan (s_store, STORE_DATA, bytes_view (from.next, from.size),
+                             bytes_view (NULL, 0), 32, s_visit, &scanned);
+        cr_assert_neq (rc, STORE_FAILED, "%s", store_error (s_store));
+        if (rc == STORE_COLD)
+            s_await ();
+    }
+    for (uint32_t i = 0; i < KEYS; i++)
+        present += s_sizes[i] > 0;
+    cr_assert_eq (scanned.count, present);
+    return rounds;
+}
+
+Test (probes, a_scan_has_many_leaves_read_at_once)
+{
+    s_open (EAGAIN, KEYS, 300);
+    cr_assert_lt (s_scan (), KEYS * 300 / PAGE / 10);
+    cr_assert_eq (s_waits, 0);
+}
+
+Test (probes, and_the_first_pages_of_large_values)
+{
+    s_open (EOPNOTSUPP, KEYS / 4, 3000);
+    cr_assert_lt (s_scan (), KEYS / 4 / 10);
+    cr_assert_eq (s_waits, 0);
+}
+
+/*  Failed reads in the middle of transactions, beside splits, frees and checkpoints. */
+Test (probes, a_miss_changes_nothing)
+{
+    bool done;
+    s_open (EAGAIN, KEYS, 0);
+    for (uint32_t i = 0; i < 6000; i++) {
+        uint8_t key[12];
+        uint32_t number = s_random (KEYS), size = s_random (5) ? 40 + s_random (2500) : 0;
+        for (int k = 0; k < 8; k++)
+            s_cached[s_random (4096)] = false;
+        store_probe (s_store, STORE_DATA, s_key (key, s_random (KEYS))); /* and is given up */
+        store_forget_noted (s_store);
+        if (s_random (4) > 0)
+            s_check (number, size);
+        if (s_random (2) > 0)
+            s_put (number, size);
+        if (s_random (8) == 0)
+            s_check (number, 0);
+        if (s_random (16) == 0)
+            cr_assert_eq (store_commit (s_store), STORE_OK);
+        if (i % 2000 == 1000) {
+            s_scan ();
+            cr_assert_eq (store_checkpoint (s_store, true, &done), STORE_OK);
+        }
+    }
+    s_chill ();
+    for (uint32_t i = 0; i < KEYS; i++)
+        s_check (i, 0);
+    store_destroy (&s_store);
+    DB *db;
+    char path[FOLDER_PATH_BYTES + 16];
+    snprintf (path, sizeof path, "%s/data.db", s_folder);
+    cr_assert_eq (db_create (&db, NULL, 0), 0);
+    cr_assert_eq (db->verify (db, path, NULL, NULL, 0), 0);
+}
+
+Test (probes, a_probe_finds_a_damaged_page)
+{
+    s_open (EAGAIN, KEYS, 300);
+    size_t size;
+    uint8_t *file = folder_read (s_folder, "data.db", &size), key[12];
+    store_destroy (&s_store);
+    file[size / 2 + PAGE / 4] ^= 1;
+    folder_write (s_folder, "data.db", file, size);
+    free (file);
+    s_store = bdb_rig_open (s_folder);
+    for (uint32_t i = 0; i < KEYS && !store_damaged (s_store); i++)
+        while (store_probe (s_store, STORE_DATA, s_key (key, i)) == STORE_COLD)
+            s_await ();
+    cr_assert (store_damaged (s_store));
+    cr_assert_null (strstr (store_error (s_store), "in progress"), "%s", store_error (s_store));
+}
