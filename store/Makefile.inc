@@ -4,6 +4,7 @@ libstore_a_SOURCES = \
 	%D%/backup.c %D%/backup.h \
 	%D%/bdb.c \
 	%D%/btrees.c %D%/btrees.h \
+	%D%/cache.c %D%/cache.h \
 	%D%/cache_meter.c %D%/cache_meter.h \
 	%D%/checkpoint.c %D%/checkpoint.h \
 	%D%/checksum.c %D%/checksum.h \
@@ -16,6 +17,7 @@ libstore_a_SOURCES = \
 	%D%/leaf.h \
 	%D%/leaves.c %D%/leaves.h \
 	%D%/log_files.c %D%/log_files.h \
+	%D%/machine.c %D%/machine.h \
 	%D%/map.c %D%/map.h \
 	%D%/members_file.c %D%/members_file.h \
 	%D%/memory_store.c %D%/memory_store.h \

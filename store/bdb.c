@@ -20,6 +20,7 @@
 
 #include "backup.h"
 #include "btrees.h"
+#include "cache.h"
 #include "cache_meter.h"
 #include "checkpoint.h"
 #include "checksum.h"
@@ -49,7 +50,7 @@ typedef struct {
     watermark_t watermark;
     io_error_t io_error;
     durability_t durability;
-    uint64_t cache_bytes;
+    cache_t *cache;
     checkpoint_t pages;
     cache_meter_t meter;
     _Atomic uint64_t checkpointed; /* store_written at the start of the last checkpoint */
@@ -210,14 +211,14 @@ static uint64_t s_reserve (const store_t *base)
 {
     const bdb_t *self = (const bdb_t *) base;
     return reserve_bytes (store_written (base) - atomic_load (&self->checkpointed),
-                          self->cache_bytes);
+                          cache_bytes (self->cache));
 }
 
 static store_cache_t s_cache (store_t *base)
 {
     bdb_t *self = s_self (base);
     if (!atomic_load (&self->failed))
-        cache_meter_update (&self->meter, self->env, self->cache_bytes);
+        cache_meter_update (&self->meter, self->env, cache_bytes (self->cache));
     return self->meter.figures;
 }
 
@@ -416,7 +417,8 @@ static int s_environment_open (bdb_t *self, store_options_t *options)
     self->space = (space_t){.env = self->env, .folder = self->folder, .databases = self->databases};
     self->env->app_private = self;
     self->env->set_errcall (self->env, s_keep_message);
-    return environment_open (self->env, options);
+    error = cache_new (&self->cache, self->env, options, &self->io_error);
+    return error ? error : environment_open (self->env, options);
 }
 
 /*  A cached page of the old file would be written into the new one, which has its name. */
@@ -479,7 +481,7 @@ static int s_open (bdb_t *self, store_options_t *options)
     uint64_t copied = error ? 0 : backup_mark (self->folder, !options->overlay);
     if (copied > 0 && copied < atomic_load (&self->watermark.mark))
         atomic_store (&self->watermark.mark, copied);
-    return error;
+    return error ? error : cache_start (self->cache);
 }
 
 static void s_close (bdb_t *self)
@@ -487,7 +489,9 @@ static void s_close (bdb_t *self)
     readers_destroy (&self->readers);
     repack_destroy (&self->repack);
     btrees_destroy (&self->trees);
+    cache_stop (self->cache);
     environment_close (self->env, self->databases, atomic_load (&self->failed));
+    cache_destroy (&self->cache);
     watermark_clear (&self->watermark);
     if (self->lock_file >= 0)
         close (self->lock_file);
@@ -544,7 +548,6 @@ store_t *bdb_open (store_options_t *options, char *why)
     self->lock_file = -1;
     watermark_init (&self->watermark);
     self->durability = options->durability;
-    self->cache_bytes = environment_cache_bytes (options);
     pthread_mutex_init (&self->lock, NULL);
     why[0] = '\0';
     options->recovery_us = 0;

@@ -12,9 +12,6 @@
 #include "log_files.h"
 
 #define LOG_BUFFER_BYTES (256u * 1024)
-#define CACHE_BYTES_LEAST (1024u * 1024)
-#define GROWING_CACHE_BYTES (256u << 20)
-#define FIRST_MUTEXES 1024u
 #define FILE_MODE 0640
 
 const char *const environment_files[STORE_DATABASES] = {
@@ -29,11 +26,6 @@ const char *bdb_file_name (store_database_t database)
     return environment_files[database];
 }
 
-uint64_t environment_cache_bytes (const store_options_t *options)
-{
-    return options->cache_bytes > CACHE_BYTES_LEAST ? options->cache_bytes : CACHE_BYTES_LEAST;
-}
-
 /*  Drops the progress messages of recovery. */
 static void s_ignore_message (const DB_ENV *env, const char *sentence)
 {
@@ -41,20 +33,11 @@ static void s_ignore_message (const DB_ENV *env, const char *sentence)
     (void) sentence;
 }
 
-static int s_set (DB_ENV *env, uint64_t cache)
+static int s_set (DB_ENV *env)
 {
     env->set_msgcall (env, s_ignore_message);
-    int error = env->set_cachesize (env, (uint32_t) (cache >> 30),
-                                    (uint32_t) (cache & ((1u << 30) - 1)), 1);
-    if (!error)
-        error = env->set_lg_bsize (env, LOG_BUFFER_BYTES);
-    if (!error)
-        error = env->set_lg_max (env, LOG_FILES_BYTES);
-    /* By default, a mutex for each page is made at the start: 4 MB for a cache of 64. A large cache
-     * keeps that default, because a request would wait while its mutexes grow by half. */
-    if (!error && cache <= GROWING_CACHE_BYTES)
-        error = env->mutex_set_init (env, FIRST_MUTEXES);
-    return error;
+    int error = env->set_lg_bsize (env, LOG_BUFFER_BYTES);
+    return error ? error : env->set_lg_max (env, LOG_FILES_BYTES);
 }
 
 /*  Truncates the log file at the end of the log. After a power cut, valid old records can follow a
@@ -82,7 +65,7 @@ static int s_log_trim (DB_ENV *env, const char *folder)
 
 int environment_open (DB_ENV *env, store_options_t *options)
 {
-    int error = s_set (env, environment_cache_bytes (options));
+    int error = s_set (env);
     if (error)
         return error;
     uint64_t start_us = clock_us ();

@@ -24,7 +24,4 @@ int environment_reopen_database (DB_ENV *env, DB **databases, store_database_t d
 /*  Closes all that is open, and writes no page. `env` may be NULL. */
 void environment_close (DB_ENV *env, DB **databases, bool failed);
 
-/*  The bytes that dirty pages can take, as a size of the cache. */
-uint64_t environment_cache_bytes (const store_options_t *options);
-
 #endif

@@ -24,6 +24,7 @@
 #define FILE_MODE 0600
 #define PAGE_BYTES_USUAL 4096u
 #define CACHE_BYTES_LEAST (4u << 20)
+#define CACHE_BYTES_AUTO (64u << 20)
 #define CACHE_BYTES_MOST (256u << 20)
 
 /* The offsets in a log record: its header, its type, and the fields of two types. */
@@ -293,6 +294,7 @@ static bool s_recover (work_t *self, uint64_t cache_bytes)
 {
     DB_ENV *env = NULL;
     io_error_t io_error = 0;
+    cache_bytes = cache_bytes == STORE_CACHE_AUTO ? CACHE_BYTES_AUTO : cache_bytes;
     cache_bytes = cache_bytes < CACHE_BYTES_LEAST ? CACHE_BYTES_LEAST : cache_bytes;
     cache_bytes = cache_bytes > CACHE_BYTES_MOST ? CACHE_BYTES_MOST : cache_bytes;
     io_error_bind (&io_error);

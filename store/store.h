@@ -199,10 +199,13 @@ void store_destroy (store_t **self_p);
 
 /* ---- engines ---- */
 
+#define STORE_CACHE_AUTO 0u /* sized from the memory that the process may use (cache.h) */
+
 typedef struct {
     const char *folder; /* of the engine's files; must exist */
     durability_t durability;
-    uint64_t cache_bytes;
+    uint64_t cache_bytes;      /* or STORE_CACHE_AUTO */
+    const char *machine;       /* for tests: the `root` of machine.h */
     uint32_t page_bytes;       /* 512 .. 64 KiB, a power of two; for new databases only */
     uint64_t checkpoint_bytes; /* of log between two checkpoints; 0: 48 MiB */
     bool locked;               /* the caller holds and keeps the folder's lock (folder.h) */

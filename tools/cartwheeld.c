@@ -177,6 +177,9 @@ static int s_check (const arguments_t *arguments, const config_t *config)
     bool good = preflight (config, arguments->file, &faults);
     fwrite (faults.data, 1, faults.size, stdout);
     buffer_clear (&faults);
+    char sentence[LIMIT_SENTENCE_BYTES];
+    if (!preflight_cache (config, sentence))
+        fprintf (stderr, "%s: warning: %s\n", arguments->file, sentence);
     return good ? EXIT_DONE : EXIT_FAILED;
 }
 
@@ -212,6 +215,11 @@ static void s_announce (const node_t *node, const config_t *config)
               PACKAGE_VERSION, config->settings.name, config->settings.cluster, config->client,
               config->peer, config->gossip,
               *config->settings.monitor ? config->settings.monitor : "off", config->data);
+    char cache[LIMIT_SENTENCE_BYTES];
+    if (!preflight_cache (config, cache))
+        node_log (node, LEVEL_WARNING, "%s", cache);
+    else if (cache[0])
+        node_log (node, LEVEL_NOTICE, "%s", cache);
     if (config->curve)
         node_log (node, LEVEL_NOTICE, "all connections speak CURVE, and need a certificate");
     else if (config->trusted)

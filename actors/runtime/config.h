@@ -30,9 +30,9 @@ typedef struct {
 
     scheduling_mode_t scheduling;
     engine_t engine;
-    uint64_t cache_bytes;
-    uint32_t page_bytes; /* 512 .. 64 KiB, a power of two */
-    level_t level;       /* log/level */
+    uint64_t cache_bytes; /* or STORE_CACHE_AUTO */
+    uint32_t page_bytes;  /* 512 .. 64 KiB, a power of two */
+    level_t level;        /* log/level */
 
     char seeds[LIMIT_SEEDS_COUNT]
               [LIMIT_ENDPOINT_BYTES + 1]; /* gossip endpoints, empty ones at the end */

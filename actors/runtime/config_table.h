@@ -28,6 +28,7 @@ typedef struct {
     value_kind_t kind;
     bool required;
     bool doubling;       /* only powers of two */
+    bool automatic;      /* a size may be `auto`, which is stored as 0 */
     const char *initial; /* the default as in the file; "" also allows no value; NULL: none */
     const char *choices; /* words with a space between them */
     const char *unit;    /* behind a number, or NULL */

@@ -77,9 +77,9 @@ static char *s_right (const config_table_row_t *row, char *right)
     case VALUE_SIZE:
         snprintf (right, LIMIT_SENTENCE_BYTES,
                   "%s from %s to %s, in bytes or with KB, MB or GB right "
-                  "behind the number",
+                  "behind the number%s",
                   what ? what : "a size", s_print_size (row->least, least),
-                  s_print_size (row->most, most));
+                  s_print_size (row->most, most), row->automatic ? "; or auto" : "");
         break;
     case VALUE_WEIGHT:
         snprintf (right, LIMIT_SENTENCE_BYTES, "a number from %llu.%02llu to %llu.%02llu",
@@ -206,6 +206,10 @@ static wrong_t s_read_number (const config_table_row_t *row, void *field, const 
     const char *unit = value + digits;
     bool sized = row->kind == VALUE_SIZE;
     unsigned shift = sized ? s_unit_shift (unit) : 0;
+    if (row->automatic && strcmp (value, "auto") == 0) {
+        s_store (field, row->size, 0);
+        return NULL;
+    }
     if (digits == 0 || (*unit && shift == 0))
         return sized ? "is not a size" : "is not a whole number";
     uint64_t number = 0;

@@ -12,8 +12,10 @@
 
 #include "actors/gossip/charter.h"
 #include "messages/memory.h"
+#include "store/cache.h"
 #include "store/control_file.h"
 #include "store/folder.h"
+#include "store/machine.h"
 #include "store/overlay.h"
 #include "store/store.h"
 #include "certificates.h"
@@ -36,6 +38,30 @@ int preflight_descriptors (const config_t *config, char *why)
         "each client and each peer; raise `ulimit -n`, or LimitNOFILE of its service",
         (unsigned long long) limit.rlim_cur, (unsigned long long) least);
     return -1;
+}
+
+bool preflight_cache (const config_t *config, char *sentence)
+{
+    const store_options_t options = {.folder = config->data,
+                                     .cache_bytes = config->cache_bytes,
+                                     .page_bytes = config->page_bytes};
+    unsigned long long cache_mb = cache_plan_bytes (&options) >> 20;
+    unsigned long long limit_mb = machine_memory (NULL).limit_bytes >> 20;
+    bool fits = config->engine == ENGINE_MEMORY || cache_mb <= limit_mb;
+    if (config->engine == ENGINE_MEMORY)
+        sentence[0] = '\0';
+    else if (fits)
+        snprintf (sentence, LIMIT_SENTENCE_BYTES,
+                  "the cache grows to at most %llu MB%s; this node may use %llu MB of memory",
+                  cache_mb, config->cache_bytes == STORE_CACHE_AUTO ? " (store/cache = auto)" : "",
+                  limit_mb);
+    else
+        snprintf (
+            sentence, LIMIT_SENTENCE_BYTES,
+            "store/cache is %llu MB, but this node may use only %llu MB of memory, and can be "
+            "killed when the cache fills; write a smaller size, or auto",
+            cache_mb, limit_mb);
+    return fits;
 }
 
 /*  The folder, or the nearest one above it that is there. */

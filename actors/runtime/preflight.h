@@ -16,4 +16,8 @@ bool preflight (const config_t *config, const char *file, buffer_t *faults);
  *  otherwise. 0, or -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES). */
 int preflight_descriptors (const config_t *config, char *why);
 
+/*  Describes the store's cache in `sentence` (LIMIT_SENTENCE_BYTES); "" if it has none. If the
+ *  cache is larger than the memory that this process may use, returns false with a warning. */
+bool preflight_cache (const config_t *config, char *sentence);
+
 #endif

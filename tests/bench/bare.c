@@ -9,7 +9,7 @@
 #include "messages/limits.h"
 #include "messages/memory.h"
 
-#define CACHE_BYTES (64u * 1024 * 1024) /* store/cache and store/page as they are by default */
+#define CACHE_BYTES (64u * 1024 * 1024) /* holds all keys of a load */
 #define PAGE_BYTES 4096u
 
 static void s_check (const store_t *store, int rc)

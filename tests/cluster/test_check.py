@@ -85,7 +85,8 @@ RIGHT = [  # (section/name, value) that --check accepts
     ("store/durability", "periodic"), ("store/engine", "memory"), ("store/page", "8KB"), ("log/level", "debug"),
     ("log/level", "error"), ("listen/client", "tcp://10.1.2.3:7101"), ("listen/client", "tcp://192.168.1.1:7101"),
     ("listen/monitor", "tcp://127.0.0.1:7104"), ("node/zone", "rack-a"), ("node/weight", "2.5"),
-    ("limits/hints", "2GB"), ("store/cache", "128MB"), ("limits/in_flight", 100), ("repair/rate", "100MB"),
+    ("limits/hints", "2GB"), ("store/cache", "128MB"), ("store/cache", "auto"),
+    ("limits/in_flight", 100), ("repair/rate", "100MB"),
 ]
 
 WRONG = [  # (section/name, value) that --check refuses by name
@@ -97,7 +98,8 @@ WRONG = [  # (section/name, value) that --check refuses by name
     ("limits/value", "1023"), ("limits/value", "17MB"), ("limits/value", "64XB"), ("limits/value", "MB"),
     ("limits/value", "-1MB"), ("limits/value", "99999999999999999999"), ("limits/siblings", 0),
     ("limits/siblings", 1001), ("store/sync", 0), ("store/sync", 10001), ("store/engine", "rocks"),
-    ("store/durability", "always"), ("store/cache", "much"), ("store/page", "5KB"), ("conflict/policy", "newest"),
+    ("store/durability", "always"), ("store/cache", "much"), ("store/cache", 0), ("store/page", "auto"),
+    ("store/page", "5KB"), ("conflict/policy", "newest"),
     ("delete/grace", 0), ("repair/interval", 0), ("monitor/interval", 99), ("log/level", "loud"),
     ("repair/rate", 0), ("repair/rate", "fast"), ("repair/rate", "1025GB"),
     ("security/curve", "perhaps"), ("security/trusted", "perhaps"), ("node/weight", "heavy"), ("node/weight", -1),
@@ -169,6 +171,19 @@ class Check(harness.Case):
         self.accepts(EXAMPLE.replace("tcp://127.0.0.1:7103 tcp://127.0.0.1:7203", "tcp://127.0.0.1:7203"))
         self.accepts(EXAMPLE.replace("join = auto  ", "join = manual"))
         self.accepts("# a comment\n\n" + GOOD.replace("    name = node1\n", "    # more\n\n    name = \"node1\"\n"))
+
+    def test_a_cache_larger_than_the_memory_is_a_warning(self):
+        self.accepts(GOOD)
+        for size, warned in (("auto", False), ("64MB", False), ("1024GB", os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") < 1 << 40)):
+            status, output, errors = harness.run("--check", "--config", self.file, "--set", "store/cache=" + size)
+            self.assertEqual((status, output), (0, ""))
+            self.assertEqual("warning: store/cache is 1048576 MB, but this node may use only" in errors, warned, errors)
+            self.assertEqual(bool(errors), warned, errors)
+
+    def test_the_log_has_the_size_of_the_cache(self):
+        with harness.Node(settings={"store/engine": "bdb"}) as node:
+            harness.wait_for(lambda: re.search(r"the cache grows to at most \d+ MB \(store/cache = auto\)", node.errors()),
+                             "the size")
 
     def test_right_values(self):
         for path, value in RIGHT:

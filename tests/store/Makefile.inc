@@ -3,16 +3,19 @@
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/bdb_rig.h \
+	%D%/fake_machine.h \
 	%D%/folder.h \
 	%D%/kernel.c %D%/kernel.h \
 	%D%/test_backup.c \
 	%D%/test_bdb.c \
 	%D%/test_btrees.c \
+	%D%/test_cache.c \
 	%D%/test_cache_meter.c \
 	%D%/test_checkpoint.c \
 	%D%/test_checksum.c \
 	%D%/test_io_error.c \
 	%D%/test_log_files.c \
+	%D%/test_machine.c \
 	%D%/test_map.c \
 	%D%/test_marks.c \
 	%D%/test_memory_store.c \

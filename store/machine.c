@@ -1,0 +1,116 @@
+/*  machine.c - see machine.h. */
+#include "machine.h"
+
+#include <ctype.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#define TEXT_BYTES 8192u
+
+/*  The names in one version of cgroups. */
+typedef struct {
+    const char *line; /* precedes the group's path in /proc/self/cgroup */
+    const char *mount;
+    const char *limits[2];
+    const char *used[2]; /* in memory.stat: what the kernel cannot take back without swap */
+} version_t;
+
+static const version_t s_versions[] = {
+    {":memory:", "/memory", {"memory.limit_in_bytes"}, {"\ntotal_rss ", "\ntotal_shmem "}},
+    {"\n0::", "", {"memory.max", "memory.high"}, {"\nanon ", "\nshmem "}},
+};
+
+/*  Reads a file into `text` (TEXT_BYTES), behind a newline, so that one precedes each line. */
+static const char *s_read (char *text, const char *folder, const char *name)
+{
+    char path[2 * PATH_MAX];
+    snprintf (path, sizeof path, "%s/%s", folder ? folder : "", name);
+    int file = open (path, O_RDONLY | O_CLOEXEC);
+    ssize_t size = file < 0 ? 0 : read (file, text + 1, TEXT_BYTES - 2);
+    if (file >= 0)
+        close (file);
+    text[0] = '\n';
+    text[size > 0 ? size + 1 : 1] = '\0';
+    return text;
+}
+
+/*  The number behind `label`, times `unit`; or `otherwise`. */
+static uint64_t s_number (const char *text, const char *label, uint64_t unit, uint64_t otherwise)
+{
+    const char *at = strstr (text, label);
+    if (!at)
+        return otherwise;
+    at += strlen (label);
+    at += strspn (at, " ");
+    return isdigit ((unsigned char) *at) ? strtoull (at, NULL, 10) * unit : otherwise;
+}
+
+static void s_lower (uint64_t *bytes, uint64_t most)
+{
+    if (*bytes > most)
+        *bytes = most;
+}
+
+static void s_add_group (machine_memory_t *self, const version_t *version, const char *folder,
+                         uint64_t physical)
+{
+    char text[TEXT_BYTES];
+    uint64_t limit = physical;
+    for (size_t i = 0; i < 2 && version->limits[i]; i++)
+        s_lower (&limit, s_number (s_read (text, folder, version->limits[i]), "\n", 1, limit));
+    if (limit == physical)
+        return;
+    s_read (text, folder, "memory.stat");
+    uint64_t used =
+        s_number (text, version->used[0], 1, 0) + s_number (text, version->used[1], 1, 0);
+    s_lower (&self->limit_bytes, limit);
+    s_lower (&self->available_bytes, limit > used ? limit - used : 0);
+}
+
+/*  A container may have its own group at the mount point. The folders below it are then absent. */
+static void s_add_groups (machine_memory_t *self, const version_t *version, const char *root,
+                          const char *groups, uint64_t physical)
+{
+    char folder[PATH_MAX];
+    const char *path = strstr (groups, version->line);
+    if (!path)
+        return;
+    path += strlen (version->line);
+    for (size_t size = strcspn (path, "\n"); size > 0; size--) {
+        bool whole = path[size] == '/' || path[size] == '\n' || path[size] == '\0';
+        if (!whole && size > 1)
+            continue;
+        snprintf (folder, sizeof folder, "%s/sys/fs/cgroup%s%.*s", root ? root : "", version->mount,
+                  (int) size, path);
+        s_add_group (self, version, folder, physical);
+    }
+}
+
+machine_memory_t machine_memory (const char *root)
+{
+    char text[TEXT_BYTES];
+    uint64_t physical = s_number (s_read (text, root, "proc/meminfo"), "\nMemTotal:", 1024, 0);
+    if (physical == 0)
+        physical = (uint64_t) sysconf (_SC_PHYS_PAGES) * (uint64_t) sysconf (_SC_PAGESIZE);
+    machine_memory_t self = {physical, s_number (text, "\nMemAvailable:", 1024, physical)};
+    s_read (text, root, "proc/self/cgroup");
+    for (size_t i = 0; i < sizeof s_versions / sizeof *s_versions; i++)
+        s_add_groups (&self, &s_versions[i], root, text, physical);
+    struct rlimit limit;
+    if (getrlimit (RLIMIT_AS, &limit) == 0)
+        s_lower (&self.limit_bytes, limit.rlim_cur);
+    if (getrlimit (RLIMIT_DATA, &limit) == 0)
+        s_lower (&self.limit_bytes, limit.rlim_cur);
+    return self;
+}
+
+bool machine_strict (const char *root)
+{
+    char text[TEXT_BYTES];
+    return s_number (s_read (text, root, "proc/sys/vm/overcommit_memory"), "\n", 1, 0) == 2;
+}

@@ -1,0 +1,23 @@
+/*  machine.h - the memory that this process may use, and how much of it is left.
+ *
+ *  The limits are physical memory, those of the process's cgroup and its ancestors (version 1 and
+ *  2, mounted at /sys/fs/cgroup), `ulimit -v` and `ulimit -d`. An unreadable file sets no limit.
+ */
+#ifndef CARTWHEEL_MACHINE_H
+#define CARTWHEEL_MACHINE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+typedef struct {
+    uint64_t limit_bytes;     /* the lowest limit */
+    uint64_t available_bytes; /* the least that the machine or a cgroup has left, with page cache */
+} machine_memory_t;
+
+/*  `root` is the folder that holds proc/ and sys/. It is NULL except in tests. */
+machine_memory_t machine_memory (const char *root);
+
+/*  Whether allocated memory counts as used before it is touched (vm.overcommit_memory = 2). */
+bool machine_strict (const char *root);
+
+#endif
