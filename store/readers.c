@@ -149,12 +149,13 @@ static void s_read_job (readers_t *self, const job_t *job)
     }
 }
 
-/*  The caller holds the lock. */
+/*  The caller holds the lock. tools/syscall_shim.c would not see an eventfd_write. */
 static void s_report (readers_t *self, job_t *job)
 {
+    const eventfd_t one = 1;
     s_push (&self->done, job);
     if (!atomic_exchange (&self->news, true))
-        eventfd_write (self->signal, 1);
+        (void) !write (self->signal, &one, sizeof one);
 }
 
 static void *s_thread (void *argument)
@@ -318,14 +319,14 @@ bool readers_next (readers_t *self, uint64_t *ticket)
         self->collected = self->done;
         self->done = (jobs_t){0};
         self->news = false;
-        eventfd_read (self->signal, &count);
+        (void) !read (self->signal, &count, sizeof count);
         pthread_mutex_unlock (&self->lock);
     }
     job_t *job = s_pop (&self->collected);
     if (!job)
         return false;
-    bool read = clock_us () - job->noted_us <= LIMIT_PARKED_MS * 1000ull;
-    for (size_t i = 0; i < job->count && read; i++) {
+    bool timely = clock_us () - job->noted_us <= LIMIT_PARKED_MS * 1000ull;
+    for (size_t i = 0; i < job->count && timely; i++) {
         uint64_t mark = s_mark_of (job->pages[i].file, job->pages[i].number);
         *s_mark_place (self, mark) = mark;
     }
