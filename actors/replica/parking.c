@@ -203,6 +203,7 @@ message_t *parking_next (replica_t *replica)
         store_read_ahead (replica->store, lane->ticket);
         return NULL;
     }
+    self->waited++;
     histogram_add (&self->waits, replica->now_us - lane->first->since_us);
     return s_take (self, lane);
 }
@@ -225,4 +226,20 @@ void parking_sweep (replica_t *replica, effects_t *effects)
                  "dropped: check the disk, give the node more memory, or add nodes",
                  (unsigned long long) (self->lost - self->told));
     self->told = self->lost;
+}
+
+void parking_survey (parking_t *self, bool turn, survey_reply_t *reply)
+{
+    if (turn) {
+        self->p50_us = histogram_percentile (&self->waits, 50);
+        self->p99_us = histogram_percentile (&self->waits, 99);
+        self->p999_us = histogram_percentile (&self->waits, 99.9);
+        histogram_clear (&self->waits);
+    }
+    reply->disk_waits = self->waited;
+    reply->disk_waiting = self->count;
+    reply->disk_stalls = self->forced;
+    reply->disk_p50 = self->p50_us;
+    reply->disk_p99 = self->p99_us;
+    reply->disk_p999 = self->p999_us;
 }

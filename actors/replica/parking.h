@@ -30,12 +30,14 @@ typedef struct {
     struct lane **buckets; /* by the lanes' tickets; NULL until one is needed */
     struct lane *open;     /* whose read has ended; or NULL */
     size_t lanes;
-    size_t count;      /* of messages that wait now */
-    size_t bytes;      /* of those */
-    uint64_t sweep_us; /* the next search for overdue ones */
+    size_t count;                     /* of messages that wait now */
+    size_t bytes;                     /* of those */
+    uint64_t sweep_us;                /* the next search for overdue ones */
+    histogram_t waits;                /* that have ended in this monitor/interval */
+    uint64_t p50_us, p99_us, p999_us; /* of those in the last one */
     /* Since the process started: */
-    histogram_t waits; /* of the messages that were parked, and then stepped */
-    uint64_t forced;   /* steps that waited for the disk after PARKING_TRIES */
+    uint64_t waited; /* messages that were parked, and then stepped */
+    uint64_t forced; /* steps that waited for the disk after PARKING_TRIES */
     uint64_t lost;
     uint64_t told; /* of those, in the log */
 } parking_t;
@@ -51,5 +53,8 @@ message_t *parking_next (struct replica *replica);
 
 /*  Drops overdue messages, logs losses, and sets the timer. */
 void parking_sweep (struct replica *replica, effects_t *effects);
+
+/*  Fills in the figures of the waits. `turn`: a monitor/interval has ended. */
+void parking_survey (parking_t *self, bool turn, survey_reply_t *reply);
 
 #endif

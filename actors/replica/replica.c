@@ -149,6 +149,7 @@ static void s_survey (replica_t *self, const event_t *event, effects_t *effects)
     reply->cache_misses = cache.misses;
     reply->cache_size = cache.size_bytes;
     reply->cache_used = cache.used_bytes;
+    parking_survey (&self->parking, event->message->survey.turn, reply);
     disk_space_count_hints (self, event->wall_ms, effects);
     reply->hints_full = self->hints_told;
     reply->hints_refused = self->hints.refusals;

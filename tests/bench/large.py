@@ -234,7 +234,12 @@ class Bench:
         self.figures["idle pages"] = (self.rig.pages_read() - before) / (SECONDS / 2)
         for depth in DEPTHS:
             before = self.rig.pages_read()
-            load = self.cold(depth).stop(SECONDS)
+            load = self.cold(depth)
+            time.sleep(SECONDS)
+            waits_us = self.node.ask("stats").get("disk_p50")
+            load.stop()
+            if waits_us is not None:
+                self.figures[f"get {depth} wait"] = waits_us / 1e3
             self.figures[f"get {depth}"] = load.rate()
             self.figures[f"get {depth} p999"] = load.ms(0.999)
             self.figures[f"get {depth} pages"] = (self.rig.pages_read() - before) / len(load.samples)

@@ -44,6 +44,7 @@ def get_rows(depth: int, fio: Figures) -> Iterator[Row]:
     name = f"get {depth}"
     yield plain(f"cold gets a second, {depth} under way", name, peers=True)
     yield plain("- p99.9, ms", f"{name} p999")
+    yield plain("- `disk_p50` of `stats`, ms", f"{name} wait")
     yield plain("- pages read for each", f"{name} pages")
     yield Row("- pages a second, to fio's", lambda figures: figures[name] * figures[f"{name} pages"] / fio[name],
               Aim(least=0.6) if depth == 16 else None)

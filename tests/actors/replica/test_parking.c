@@ -49,6 +49,14 @@ static uint64_t s_next (void)
     return request;
 }
 
+static survey_reply_t s_survey (bool turn)
+{
+    message_t *message = message_new (MESSAGE_survey);
+    message->survey.turn = turn;
+    drive_message (&s_rig.drive, 0, ROLE_COORDINATOR, message);
+    return drive_sent (&s_rig.drive, MESSAGE_survey_reply, 0)->message->survey_reply;
+}
+
 Test (parking, only_the_messages_of_a_cold_key_wait_and_in_their_order)
 {
     cr_assert (s_parks (rig_mint (&s_rig, "milk", &NOTHING), true));
@@ -77,7 +85,26 @@ Test (parking, pages_that_never_stay_in_memory_are_waited_for)
         memory_store_end_read (s_rig.store, 0);
         cr_assert_eq (s_next (), i < PARKING_TRIES ? 0 : s_rig.request);
     }
-    cr_assert_eq (s_parking ()->forced, 1);
+    cr_assert_eq (s_survey (false).disk_stalls, 1);
+}
+
+Test (parking, a_survey_has_the_waits_of_the_last_interval)
+{
+    cr_assert (s_parks (rig_read (&s_rig, KEY), true));
+    s_rig.drive.now_us += 30;
+    cr_assert (s_parks (rig_read (&s_rig, KEY), true));
+    cr_assert_eq (s_survey (false).disk_waiting, 2);
+    s_rig.drive.now_us += 20;
+    memory_store_end_read (s_rig.store, 0);
+    while (s_next () != 0)
+        continue;
+    survey_reply_t reply = s_survey (false);
+    cr_assert (reply.disk_waits == 2 && reply.disk_waiting == 0 && reply.disk_p50 == 0);
+    s_survey (true);
+    reply = s_survey (false);
+    cr_assert (reply.disk_p50 == 20 && reply.disk_p99 == 50 && reply.disk_p999 == 50);
+    reply = s_survey (true);
+    cr_assert (reply.disk_waits == 2 && reply.disk_p999 == 0);
 }
 
 Test (parking, a_message_waits_for_a_limited_time)
