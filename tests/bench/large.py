@@ -41,7 +41,7 @@ SECONDS = float(os.environ.get("SECONDS", "4"))
 PHASES = os.environ.get("PHASES", "").split() or ALL_PHASES
 DATA_BYTES = KEYS * (SIZE * 3 // 2 + 200)  # of one node, at most
 WAIT_SECONDS = 10 * SECONDS  # for a start or a sweep that is measured
-PATIENCE_SECONDS = 600  # for what is not
+PATIENCE_SECONDS = 60 + KEYS // 20000  # for what is not
 HOT_KEYS = min(500, KEYS // 10)
 HOT_RATE = 3000
 SCAN_HOT_RATE = 1000
@@ -91,7 +91,7 @@ class Node:
 
     def stop(self) -> None:
         self.process.terminate()
-        self.process.wait()
+        require(lambda: self.process.poll() is not None, "the node to stop")
 
     def kill(self) -> None:
         large_rig.end(self.process)
@@ -156,14 +156,13 @@ class Bench:
         self.stored = 0  # of both
         self.figures: Figures = {}
 
-    def run(self, keys: int, phases: list[str]) -> Figures:
-        self.figures = {}
+    def run(self, keys: int, phases: list[str], figures: Figures) -> None:
+        self.figures = figures
         self.fill(keys)
         for phase in phases:
             note(f"{self.node.program}, {keys} keys: {phase}")
             getattr(self, phase)()
         self.node.kill()
-        return self.figures
 
     def fill(self, keys: int) -> None:
         """As fast as possible: without limits, and with all in the cache."""
@@ -392,14 +391,15 @@ def rocksdb(rig: Rig) -> Figures:
     return figures
 
 
-def measure(rig: Rig, program: Path) -> tuple[Figures, Figures]:
+def measure(rig: Rig, program: Path, figures: tuple[Figures, Figures]) -> None:
     """With a tenth of the keys, and with all."""
     bench = Bench(rig, program)
     phases = [phase for phase in ALL_PHASES if phase in PHASES]
     early = [phase for phase in phases if phase in GROWTH_PHASES]
-    figures = bench.run(KEYS // 10, early) if early else {}, bench.run(KEYS, phases)
+    if early:
+        bench.run(KEYS // 10, early, figures[0])
+    bench.run(KEYS, phases, figures[1])
     shutil.rmtree(bench.node.data)
-    return figures
 
 
 def main() -> None:
@@ -415,11 +415,16 @@ def main() -> None:
     with large_rig.rig(2 * DATA_BYTES + (1 << 30), MEMORY_MIB << 20) as rig:
         peers = {"fio": fio(rig) if "gets" in PHASES else {},
                  "RocksDB": rocksdb(rig) if {"gets", "updates", "inserts"} & set(PHASES) else {}}
-        now = measure(rig, Path(os.environ["CARTWHEEL"]))
-        before = measure(rig, other) if other is not None else None
-    print(f"{time.strftime('%Y-%m-%d')}, {KEYS:,} keys of {SIZE:,} bytes, {MEMORY_MIB} MiB of memory, "
-          f"a disk of {LATENCY_US:,} µs" + (f", `store/cache` {CACHE}:" if CACHE else ":"))
-    large_table.show(peers, now, before, KEYS, WAIT_SECONDS)
+        now: tuple[Figures, Figures] = {}, {}
+        before: tuple[Figures, Figures] = {}, {}
+        try:
+            measure(rig, Path(os.environ["CARTWHEEL"]), now)
+            if other is not None:
+                measure(rig, other, before)
+        finally:  # also after a failure or Ctrl-C
+            print(f"{time.strftime('%Y-%m-%d')}, {KEYS:,} keys of {SIZE:,} bytes, {MEMORY_MIB} MiB of memory, "
+                  f"a disk of {LATENCY_US:,} µs" + (f", `store/cache` {CACHE}:" if CACHE else ":"))
+            large_table.show(peers, now, before if other else None, KEYS, WAIT_SECONDS)
 
 
 if __name__ == "__main__":

@@ -121,9 +121,10 @@ def show(peers: dict[str, Figures], now: tuple[Figures, Figures], before: Option
         for row in rows(peers["fio"], before[1] if before else {}) if cell(row, now[1])])
     lines = []
     for title, name, aim in GROWTH:
-        if name in now[0]:
+        if name in now[0] and name in now[1]:
             growth = ratio(now[1][name], now[0][name])
-            cells = [text(figures[name], f"over {wait_seconds:g}") for build in builds.values() for figures in build]
+            cells = [text(figures[name], f"over {wait_seconds:g}") if name in figures else ""
+                     for build in builds.values() for figures in build]
             verdict = aim.cells(growth) if aim and now[0][name] else ["", ""]
             lines.append([title, *cells, text(growth, ""), *verdict])
     table([*(title for build in builds for title in (f"{build}: {keys // 10:,} keys", f"{keys:,}")), "ratio"], lines)
