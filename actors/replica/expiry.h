@@ -17,7 +17,7 @@
 
 /*  Whether a removal may be due. If not, `wake_us` is lowered to the time of the next check. */
 bool expiry_due (const replica_t *self, uint64_t *wake_us);
-/*  One slice of it. STORE_OK or STORE_FAILED. */
+/*  One slice of it. STORE_OK, STORE_COLD or STORE_FAILED. */
 int expiry_walk (replica_t *self, uint64_t wall_ms, effects_t *effects);
 
 #endif

@@ -280,15 +280,6 @@ static bool s_visit_one (void *argument, bytes_t key, bytes_t value)
     return visiting->visit (visiting->argument, place, whole ? &record : NULL);
 }
 
-int records_visit (records_t *self, uint64_t first_hash, uint64_t last_hash,
-                   records_visit_fn *visit, void *argument)
-{
-    visiting_t visiting = {.visit = visit,
-                           .argument = argument,
-                           .partition = ring_partition (self->merkle.partitions, first_hash)};
-    return s_scan (self, first_hash, last_hash, true, s_visit_one, &visiting);
-}
-
 int records_try_visit (records_t *self, uint64_t first_hash, uint64_t last_hash,
                        records_visit_fn *visit, void *argument)
 {

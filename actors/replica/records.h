@@ -94,10 +94,7 @@ int records_purge (records_t *self, place_t place, const stored_t *before);
  *  false to stop. It must not call the store. */
 typedef bool (records_visit_fn) (void *argument, place_t place, const stored_t *header);
 /*  Visits the records of one partition with key hashes from `first_hash` to `last_hash`, in order.
- *  STORE_OK or STORE_FAILED. */
-int records_visit (records_t *self, uint64_t first_hash, uint64_t last_hash,
-                   records_visit_fn *visit, void *argument);
-/*  Likewise, but returns STORE_COLD at a page that is not in memory (store_try_scan). */
+ *  STORE_OK or STORE_FAILED; STORE_COLD at a page that is not in memory (store_try_scan). */
 int records_try_visit (records_t *self, uint64_t first_hash, uint64_t last_hash,
                        records_visit_fn *visit, void *argument);
 

@@ -388,8 +388,8 @@ static int s_background (replica_t *self, const event_t *event, task_t *task, ef
     case MESSAGE_fetch:       return repair_source_fetch (self, message, effects);
     case MESSAGE_survey_left: return discard_list (self, message, effects);
     case MESSAGE_discard:     return discard_partition (self, message, effects);
-    case MESSAGE_purge:       tombstones_purge (self, message, effects); break;
-    case MESSAGE_aged:        tombstones_aged (self, &late, effects); break;
+    case MESSAGE_purge:       return tombstones_purge (self, message, effects);
+    case MESSAGE_aged:        return tombstones_aged (self, &late, effects);
     case MESSAGE_roots:       repair_source_roots (self, message, effects); break;
     case MESSAGE_branches:    repair_source_branches (self, message, effects); break;
     default:                  writes_replicate (self, &late, effects); break;

@@ -33,6 +33,7 @@ typedef struct {
     uint32_t looked;
     buffer_t last; /* the key that was looked at last */
     uint64_t last_hash;
+    bool cold; /* a page is not in memory */
     bool more; /* the partition has more */
 } slice_t;
 
@@ -81,7 +82,8 @@ static bool s_look (void *argument, place_t place, const stored_t *header)
     return true;
 }
 
-/*  Reads the headers in the next due leaves, and changes nothing. */
+/*  Reads the headers in the next due leaves, and changes nothing. It goes on after a miss, so that
+ *  the reads of many leaves overlap. */
 static int s_read (slice_t *slice, records_t *records, uint32_t partition)
 {
     const sweep_task_t *task = slice->task;
@@ -95,13 +97,26 @@ static int s_read (slice_t *slice, records_t *records, uint32_t partition)
         uint64_t last = merkle_first (due->partitions, partition, due->depth, leaf + 1ull) - 1;
         leaf_seen_t *seen = &slice->seen[slice->seen_count];
         *seen = (leaf_seen_t){.leaf = leaf, .whole = true};
-        int rc = records_visit (records, first > slice->after.hash ? first : slice->after.hash,
-                                last, s_look, slice);
+        int rc = records_try_visit (records, first > slice->after.hash ? first : slice->after.hash,
+                                    last, s_look, slice);
         seen->end = slice->found_count;
         slice->seen_count++;
-        if (rc != STORE_OK || !seen->whole)
-            return rc;
+        slice->cold = slice->cold || rc == STORE_COLD;
+        if (rc == STORE_FAILED || !seen->whole)
+            return rc == STORE_FAILED ? rc : STORE_OK;
     }
+}
+
+/*  Probes all records that are due. STORE_OK if the slice needs no disk. */
+static int s_probe (slice_t *slice, records_t *records)
+{
+    for (size_t i = 0; i < slice->found_count; i++) {
+        int rc = records_probe (records, slice->found[i].place);
+        if (rc == STORE_FAILED)
+            return rc;
+        slice->cold = slice->cold || rc == STORE_COLD;
+    }
+    return slice->cold ? STORE_COLD : STORE_OK;
 }
 
 /*  Hands on the records that are due, and raises the leaves. */
@@ -129,6 +144,19 @@ static int s_work (sweep_t *self, const slice_t *slice, due_t *due)
     return STORE_OK;
 }
 
+static void s_advance (sweep_t *self, slice_t *slice, due_t *due, bool goes_on)
+{
+    self->looked += slice->looked;
+    if (!goes_on) {
+        sweep_end (self);
+        due_settle (due, slice->task->kind, self->partition);
+    } else if (slice->looked > 0) {
+        bytes_clear (&self->after.key);
+        self->after.key = buffer_take (&slice->last);
+        self->after.hash = slice->last_hash;
+    }
+}
+
 int sweep_slice (sweep_t *self, records_t *records, const sweep_task_t *task)
 {
     due_t *due = &records->due;
@@ -140,15 +168,10 @@ int sweep_slice (sweep_t *self, records_t *records, const sweep_task_t *task)
     buffer_init (&slice.last, LIMIT_KEY_BYTES);
     int rc = s_read (&slice, records, self->partition);
     if (rc == STORE_OK)
+        rc = s_probe (&slice, records);
+    if (rc == STORE_OK) {
         rc = s_work (self, &slice, due);
-    self->looked += slice.looked;
-    if (rc != STORE_OK || !slice.more) {
-        sweep_end (self);
-        due_settle (due, task->kind, self->partition);
-    } else if (slice.looked > 0) {
-        bytes_clear (&self->after.key);
-        self->after.key = buffer_take (&slice.last);
-        self->after.hash = slice.last_hash;
+        s_advance (self, &slice, due, rc == STORE_OK && slice.more);
     }
     for (size_t i = 0; i < slice.found_count; i++)
         bytes_clear (&slice.found[i].place.key);

@@ -1,7 +1,7 @@
 /*  sweep.h - works through the records of a partition that are due, in slices.
  *
  *  A sweep reads only the leaves that are due (due.h), and raises the time of each leaf that it has
- *  read to its end. A slice first reads headers, and changes nothing until it has all it needs.
+ *  read to its end. A slice changes nothing until all its leaves and due records are in memory.
  *  Expiry, the search for old tombstones and the removal of marks are such sweeps.
  */
 #ifndef CARTWHEEL_REPLICA_SWEEP_H
@@ -34,7 +34,7 @@ void sweep_begin (sweep_t *self, uint32_t partition);
 /*  Frees the position. `partition` stays, so that the next sweep can take the one behind it. */
 void sweep_end (sweep_t *self);
 
-/*  The next slice. STORE_OK, STORE_FAILED, or a result of `work`. */
+/*  The next slice. STORE_OK, STORE_COLD, STORE_FAILED, or a result of `work`. */
 int sweep_slice (sweep_t *self, records_t *records, const sweep_task_t *task);
 
 #endif

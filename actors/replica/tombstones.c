@@ -162,27 +162,55 @@ static bool s_take_steps (replica_t *self, const purge_t *purge, uint8_t *held, 
     return true;
 }
 
-void tombstones_purge (replica_t *self, const message_t *message, effects_t *effects)
+/*  Probes what the step reads of one key. If the store has failed, the step finds that. */
+static bool s_is_cold (replica_t *self, purge_step_t step, place_t place, int slot)
+{
+    bool clears = step == PURGE_CLEAR, cold = false;
+    bool hints = clears && !(self->hints.counted && self->hints.count == 0);
+    for (uint8_t i = 0; hints && i < ring_charter (self->ring)->n; i++) {
+        uint8_t data[RECORD_HINT_KEY_BYTES];
+        bytes_t key = record_hint_key (data, place.partition, i, place.hash, place.key);
+        cold = store_probe (self->store, STORE_HINTS, key) == STORE_COLD || cold;
+    }
+    bool loads = clears ? slot < 0 : slot >= 0;
+    return (loads && records_probe (&self->records, place) == STORE_COLD) || cold;
+}
+
+/*  Probes all keys of the message, so that their reads overlap. */
+static bool s_needs_disk (replica_t *self, const purge_t *purge)
+{
+    int slot = ring_slot_of (self->ring, purge->partition, ring_self (self->ring));
+    bool cold = false;
+    for (size_t i = 0; i < purge->tombs.count; i++) {
+        place_t place = place_of (self->settings.partitions, purge->tombs.items[i].key);
+        cold = s_is_cold (self, (purge_step_t) purge->step, place, slot) || cold;
+    }
+    return cold;
+}
+
+int tombstones_purge (replica_t *self, const message_t *message, effects_t *effects)
 {
     const purge_t *purge = &message->purge;
+    bool may = s_may (self, purge) && (purge->step != PURGE_CLEAR || s_is_quiet (self, purge));
+    if (may && s_needs_disk (self, purge))
+        return STORE_COLD;
     if (s_is_late (self, message))
-        return;
+        return STORE_OK;
     message_t *reply = message_new (MESSAGE_purge_reply);
     reply->purge_reply.request = purge->request;
     reply->purge_reply.result = RESULT_REFUSED;
-    if (s_may (self, purge) && (purge->step != PURGE_CLEAR || s_is_quiet (self, purge)) &&
-        store_afford (self->store, purge->tombs.count * STEP_BYTES) == STORE_OK) {
+    if (may && store_afford (self->store, purge->tombs.count * STEP_BYTES) == STORE_OK) {
         uint8_t *held = memory_new (purge->tombs.count, 1);
         reply->purge_reply.result = RESULT_STORED;
         reply->purge_reply.held = bytes_own (held, purge->tombs.count);
         replica_note_time (self, &self->tombstones.step_us, purge->partition);
         if (!s_take_steps (self, purge, held, effects)) {
             message_destroy (&reply);
-            replica_halt (self, effects);
-            return;
+            return STORE_FAILED;
         }
     }
     commit_queue_add (&self->flushes, message->from, &reply, true);
+    return STORE_OK;
 }
 
 /* ---- the search ---- */
@@ -309,7 +337,7 @@ static int s_search (search_t *search, uint32_t partition, bytes_t after, aged_r
     return rc;
 }
 
-void tombstones_aged (replica_t *self, const event_t *event, effects_t *effects)
+int tombstones_aged (replica_t *self, const event_t *event, effects_t *effects)
 {
     const aged_t *aged = &event->message->aged;
     message_t *message = message_new (MESSAGE_aged_reply);
@@ -327,13 +355,13 @@ void tombstones_aged (replica_t *self, const event_t *event, effects_t *effects)
     bool ready = self->ring != NULL && self->records.counted &&
                  self->records.tombstones + self->records.wide > 0;
     uint32_t at = ready ? s_next (&search, aged->partition) : UINT32_MAX;
-    if (at < self->records.merkle.partitions &&
-        s_search (&search, at, aged->after, reply) != STORE_OK) {
-        message_destroy (&message);
-        replica_halt (self, effects);
-        return;
-    }
-    effects_send (effects, event->message->from, &message);
+    int rc = STORE_OK;
+    if (at < self->records.merkle.partitions)
+        rc = s_search (&search, at, aged->after, reply);
+    if (rc == STORE_OK)
+        effects_send (effects, event->message->from, &message);
+    message_destroy (&message);
+    return rc;
 }
 
 /* ---- removal of marks ---- */

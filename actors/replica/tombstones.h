@@ -16,16 +16,17 @@
 
 #include "state.h"
 
-/*  Answers a purge; answers aged. */
-void tombstones_purge (replica_t *self, const message_t *message, effects_t *effects);
-void tombstones_aged (replica_t *self, const event_t *event, effects_t *effects);
+/*  Answer a purge, and aged. STORE_OK; or, without an answer, STORE_FAILED or STORE_COLD. After
+ *  STORE_COLD no record has changed. */
+int tombstones_purge (replica_t *self, const message_t *message, effects_t *effects);
+int tombstones_aged (replica_t *self, const event_t *event, effects_t *effects);
 
 /*  Whether the partition's tree omits STABLE tombstones that a rebuild or a move must see. */
 bool tombstones_hidden (const replica_t *self, uint32_t partition);
 
 /*  Whether marks may be due for removal. If not, `wake_us` is lowered to the next check. */
 bool tombstones_due (const replica_t *self, uint64_t *wake_us);
-/*  One slice of that removal. STORE_OK or STORE_FAILED. */
+/*  One slice of that removal. STORE_OK, STORE_COLD or STORE_FAILED. */
 int tombstones_walk (replica_t *self);
 
 void tombstones_clear (tombstones_t *self);

@@ -559,16 +559,16 @@ Test (records, each_leaf_shows_what_it_has_and_all_of_them_show_all)
         for (uint32_t partition = 0; partition < partitions[i]; partition++)
             for (uint32_t leaf = 0; leaf < merkle_width (depth); leaf++)
                 cr_assert_eq (
-                    records_visit (&rig.records,
-                                   merkle_first (partitions[i], partition, depth, leaf),
-                                   merkle_first (partitions[i], partition, depth, leaf + 1) - 1,
-                                   s_visit, &all),
+                    records_try_visit (&rig.records,
+                                       merkle_first (partitions[i], partition, depth, leaf),
+                                       merkle_first (partitions[i], partition, depth, leaf + 1) - 1,
+                                       s_visit, &all),
                     STORE_OK);
         cr_assert_eq (all.count, COUNT);
         cr_assert_eq (all.damaged, 1);
         uint64_t hash = hash_bytes (s_key (text, 7));
         visited_t one = {.most = SIZE_MAX};
-        records_visit (&rig.records, hash, hash, s_visit, &one);
+        records_try_visit (&rig.records, hash, hash, s_visit, &one);
         cr_assert_eq (one.count, 1);
         cr_assert_eq (one.last, hash);
         s_close (&rig);

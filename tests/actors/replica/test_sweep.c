@@ -5,6 +5,8 @@
 
 #include <stdio.h>
 
+#include "actors/replica/tombstones.h"
+
 #define HOUR_MS 3600000u
 #define SECOND_US 1000000u
 
@@ -218,5 +220,69 @@ Test (sweep, what_does_not_fit_on_the_disk_stays_due)
     cr_assert_not (sweep.walking);
     s_walk (&rig);
     cr_assert_eq (s_replica (&rig)->expiry.removed, 100);
+    rig_close (&rig);
+}
+
+/*  Ends the reads that are under way, and tells the replica. */
+static void s_end_reads (rig_t *rig)
+{
+    while (memory_store_reads (rig->store) > 0)
+        memory_store_end_read (rig->store, 0);
+    cr_assert_null (replica_role.unpark (rig->drive.core, rig->drive.now_us));
+}
+
+Test (sweep, a_slice_asks_for_all_its_leaves_at_once_and_changes_nothing)
+{
+    rig_t rig;
+    s_open (&rig, 1);
+    for (unsigned i = 0; i < 100; i++)
+        s_write (&rig, s_place (&rig, i), rig.drive.wall_ms + 1);
+    s_pass (&rig, HOUR_MS);
+    memory_store_chill (rig.store, 1024, 1);
+    sweep_t sweep = {.walking = true};
+    sweep_task_t task = {.kind = DUE_ENDS,
+                         .span = due_span (rig.drive.wall_ms, UINT64_MAX),
+                         .most = 32,
+                         .work = s_no_room};
+    cr_assert_eq (sweep_slice (&sweep, &s_replica (&rig)->records, &task), STORE_COLD);
+    cr_assert (sweep.walking && store_noted (rig.store) == 32);
+    store_forget_noted (rig.store);
+    memory_store_chill (rig.store, 40, 1);
+    for (int i = 0; i < 200; i++) {
+        drive_tick (&rig.drive, SECOND_US);
+        s_end_reads (&rig);
+    }
+    cr_assert_eq (s_replica (&rig)->expiry.removed, 100);
+    cr_assert_eq (s_replica (&rig)->expiry.sweep.looked, 100);
+    rig_close (&rig);
+}
+
+Test (sweep, a_step_of_a_purge_changes_nothing_until_all_its_keys_are_in_memory)
+{
+    rig_t rig;
+    s_open (&rig, 1);
+    replica_t *replica = s_replica (&rig);
+    message_t *message = message_new (MESSAGE_purge);
+    purge_t *purge = &message->purge;
+    purge->step = PURGE_PREPARE;
+    purge->versions = rig_versions (9, 9, 9);
+    purge->tombs = (tomb_list_t){.items = memory_new (50, sizeof (tomb_t)), .count = 50};
+    for (unsigned i = 0; i < 50; i++) {
+        stored_t record;
+        place_t place = s_place (&rig, i);
+        s_write (&rig, place, UINT64_MAX);
+        cr_assert_eq (records_load (&replica->records, place, &record), STORE_OK);
+        purge->tombs.items[i] =
+            (tomb_t){.key = bytes_copy (place.key.data, place.key.size), .hash = record.hash};
+    }
+    memory_store_chill (rig.store, 512, 1);
+    cr_assert_eq (tombstones_purge (replica, message, &rig.drive.effects), STORE_COLD);
+    cr_assert_gt (store_noted (rig.store), 10, "their reads overlap");
+    cr_assert (replica->records.stable == 0 && replica->flushes.count == 0);
+    store_forget_noted (rig.store);
+    memory_store_chill (rig.store, 0, 1);
+    cr_assert_eq (tombstones_purge (replica, message, &rig.drive.effects), STORE_OK);
+    cr_assert (replica->records.stable == 50 && replica->flushes.count == 1);
+    message_destroy (&message);
     rig_close (&rig);
 }
