@@ -237,10 +237,10 @@ static probes_t s_probes (const bdb_t *self, store_database_t database)
 /*  The result of a call that may have ended with PROBES_COLD. */
 static int s_probed (bdb_t *self, const char *doing, int error)
 {
-    if (error != PROBES_COLD)
-        return error ? s_fail (self, doing, error) : STORE_OK;
     self->base.noted = readers_noted (self->readers);
-    return STORE_COLD;
+    if (error == PROBES_COLD)
+        return STORE_COLD;
+    return error ? s_fail (self, doing, error) : STORE_OK;
 }
 
 static int s_probe (store_t *base, store_database_t database, bytes_t key, size_t put_bytes)
@@ -433,11 +433,13 @@ static int s_reopen (store_t *base, store_database_t database)
 static int s_compact (store_t *base, store_compaction_t *job)
 {
     bdb_t *self = s_self (base);
-    const repack_source_t source = {base, &self->space, &self->pages, &self->trees, s_reopen};
+    const repack_source_t source = {
+        base,    &self->space, &self->pages, &self->trees, base->insists ? NULL : self->readers,
+        s_reopen};
     if (!s_enter (self))
         return STORE_FAILED;
     int error = repack_slice (&self->repack, &source, job);
-    return error ? s_fail (self, "compacting", error) : STORE_OK;
+    return s_probed (self, "compacting", error);
 }
 
 static int s_open (bdb_t *self, store_options_t *options)

@@ -17,6 +17,7 @@
 #include "io_error.h"
 #include "log_files.h"
 #include "messages/memory.h"
+#include "probes.h"
 #include "slabs.h"
 
 #define FILE_MODE 0640
@@ -26,6 +27,7 @@
 /* A slice takes about a millisecond. An entry counts with ENTRY_BYTES more than it has. */
 #define SLICE_BYTES (128u << 10)
 #define ENTRY_BYTES 512u
+#define AHEAD_ENTRIES 64u /* that a slice probes behind a cold one */
 #define WRITE_OUT_BYTES (4u << 20)
 #define WAIT_US 20000u       /* while a checkpoint or a backup has the files */
 #define CUT_BYTES (8u << 20) /* of the old file, in a slice */
@@ -44,6 +46,7 @@ struct repack {
     step_t step;
     bytes_t from;         /* the lowest key that was copied, or the next one in place; owned */
     uint64_t floor_bytes; /* the copy leaves so much of the disk free */
+    size_t value_bytes;   /* of the last value that was copied */
     uint64_t unsynced;    /* bytes copied since the kernel was last told to write */
     char path[PATH_MAX];  /* of the copy */
     int file;             /* the copy, and from STEP_CUT on the old file; or -1 */
@@ -74,6 +77,7 @@ typedef struct {
     DBC *cursor;
     DBT key;
     DBT entry;
+    readers_t *readers; /* with them, a step may fail with PROBES_COLD */
 } walk_t;
 
 static int s_walk_open (walk_t *walk, DB *db, bool entries)
@@ -85,7 +89,10 @@ static int s_walk_open (walk_t *walk, DB *db, bool entries)
 
 static int s_walk_step (walk_t *walk, uint32_t how)
 {
-    return walk->cursor->get (walk->cursor, &walk->key, &walk->entry, how);
+    if (walk->readers)
+        readers_probe (walk->readers, (sequel_t){0});
+    int error = walk->cursor->get (walk->cursor, &walk->key, &walk->entry, how);
+    return walk->readers && readers_probed (walk->readers) ? PROBES_COLD : error;
 }
 
 /*  Moves to the first key from `key` on. */
@@ -185,34 +192,53 @@ void repack_follow (repack_t *self, store_database_t database, bytes_t key, cons
         s_copy_write (self, key, value);
 }
 
+static int s_copy_one (repack_t *self, bytes_t key, store_compaction_t *job)
+{
+    bytes_t value = {0};
+    int error = btrees_get (*self->source.trees, self->database, key, &value);
+    if (error && error != DB_NOTFOUND) /* a piece has no value of its own */
+        return error;
+    if (!error) {
+        s_copy_write (self, key, &value);
+        job->done_bytes += key.size + value.size;
+    }
+    self->value_bytes = value.size;
+    s_set_from (self, key);
+    return 0;
+}
+
 /*  Copies from the last key to the first. Records then arrive at the left edge of the new tree and
  *  their cells at the right one, where splits leave full pages. */
-static int s_copy_slice (repack_t *self, store_compaction_t *job)
+static int s_copy_slice (repack_t *self, store_compaction_t *job, readers_t *readers)
 {
+    const probes_t probes = {readers, *self->source.trees, self->database, s_database (self)};
+    size_t copied = 0, ahead = 0;
     walk_t walk;
     int error = s_walk_open (&walk, s_database (self), false);
+    walk.readers = readers;
     if (!error)
         error = s_walk_before (&walk, self->from);
-    for (size_t bytes = 0; !error && bytes < SLICE_BYTES; bytes += ENTRY_BYTES) {
-        bytes_t key = s_walk_key (&walk), value;
+    for (size_t bytes = 0; !error && bytes < SLICE_BYTES && ahead < AHEAD_ENTRIES;) {
+        bytes_t key = s_walk_key (&walk);
         if (slabs_owns (key)) {
             error = s_walk_before (&walk, slabs_begin ());
+            bytes += ENTRY_BYTES;
             continue;
         }
-        error = btrees_get (*self->source.trees, self->database, key, &value);
-        if (error && error != DB_NOTFOUND) /* a piece has no value of its own */
+        error = readers ? probes_key (&probes, key, 0) : 0;
+        if (error == PROBES_COLD || (!error && ahead > 0))
+            ahead++;
+        else if (error || (error = s_copy_one (self, key, job)))
             break;
-        if (!error) {
-            s_copy_write (self, key, &value);
-            bytes += value.size;
-            job->done_bytes += key.size + value.size;
-        }
-        s_set_from (self, key);
+        copied += ahead == 0;
+        bytes += ENTRY_BYTES + self->value_bytes;
         error = s_walk_step (&walk, DB_PREV);
     }
-    if (error == DB_NOTFOUND)
+    if (error == DB_NOTFOUND && ahead == 0)
         self->step = STEP_REPLACE;
-    return s_walk_close (&walk, error);
+    bool cold = error == PROBES_COLD || ahead > 0;
+    error = s_walk_close (&walk, error == PROBES_COLD ? 0 : error);
+    return !error && cold && copied == 0 ? PROBES_COLD : error;
 }
 
 /*  The other databases must be as durable as the copy, so the log is flushed first. No checkpoint
@@ -393,7 +419,7 @@ int repack_slice (repack_t **self_p, const repack_source_t *source, store_compac
     if (self->io_error)
         s_give_up (self, job);
     else if (self->step == STEP_COPY)
-        error = s_copy_slice (self, job);
+        error = s_copy_slice (self, job, source->readers);
     else if (self->step == STEP_CUT)
         s_cut_slice (self);
     else if (self->step == STEP_JOIN || self->step == STEP_MOVE)

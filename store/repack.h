@@ -17,6 +17,7 @@
 
 #include "btrees.h"
 #include "checkpoint.h"
+#include "readers.h"
 #include "space.h"
 
 #define REPACK_FILE "compacting"
@@ -29,11 +30,13 @@ typedef struct {
     const space_t *space;
     checkpoint_t *pages;
     btrees_t *const *trees;
+    readers_t *readers; /* NULL: the slice waits for the disk */
     /* Opens the new file of a database, and drops the cached pages of the old one. */
     int (*reopen) (store_t *store, store_database_t database);
 } repack_source_t;
 
-/*  The next slice of `job`. Creates `*self_p` at the first one, and destroys it after the last. */
+/*  The next slice of `job`. Creates `*self_p` at the first one, and destroys it after the last.
+ *  A slice of the copy ends at a cold page, with PROBES_COLD if it has copied nothing. */
 int repack_slice (repack_t **self_p, const repack_source_t *source, store_compaction_t *job);
 
 /*  Call it after each write of the store. `value` is NULL after a delete. */

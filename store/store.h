@@ -138,7 +138,8 @@ int store_afford (store_t *self, uint64_t bytes);
 uint64_t store_size (store_t *self, store_database_t database);
 /*  Takes microseconds, whatever the cache's size. All is 0 in an engine without a cache. */
 store_cache_t store_cache (store_t *self);
-/*  The next slice of a compaction (repack.h); one runs at a time. It may commit the open batch. */
+/*  The next slice of a compaction (repack.h); one runs at a time. It may commit the open batch,
+ *  note pages, and return STORE_COLD (see below). */
 int store_compact (store_t *self, store_compaction_t *job);
 /*  The cause and remedy of the first failure; "" if there was none. */
 const char *store_error (const store_t *self);

@@ -11,6 +11,7 @@ cluster_tests = \
 	%D%/test_clients.py \
 	%D%/test_clocks.py \
 	%D%/test_cluster.py \
+	%D%/test_cold.py \
 	%D%/test_contract.py \
 	%D%/test_counts.py \
 	%D%/test_curve.py \

@@ -15,6 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/types.h>
+#include <sys/uio.h>
 #include <unistd.h>
 
 #define ORDER_BYTES 256
@@ -114,6 +115,17 @@ ssize_t pread (int descriptor, void *data, size_t size, off_t offset)
                : real (descriptor, data, size, offset);
 }
 ssize_t pread64 (int, void *, size_t, off_t) __attribute__ ((alias ("pread")));
+
+/*  It fails with `pread` too: a sector that cannot be read is not in the page cache. */
+ssize_t preadv2 (int descriptor, const struct iovec *parts, int count, off_t offset, int flags)
+{
+    ssize_t (*real) (int, const struct iovec *, int, off_t, int);
+    *(void **) &real = s_real ("preadv2");
+    bool fails = s_fails ("preadv2", descriptor) ||
+                 (s_covers (offset, parts->iov_len) && s_fails ("pread", descriptor));
+    return fails ? -1 : real (descriptor, parts, count, offset, flags);
+}
+ssize_t preadv64v2 (int, const struct iovec *, int, off_t, int) __attribute__ ((alias ("preadv2")));
 
 int fsync (int descriptor)
 {

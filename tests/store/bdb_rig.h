@@ -32,6 +32,17 @@ static inline store_t *bdb_rig_open (const char *folder)
     return store;
 }
 
+/*  A slice of a compaction, which waits for the disk if it must. */
+static inline int bdb_rig_compact (store_t *store, store_compaction_t *job)
+{
+    int rc = store_compact (store, job);
+    store_forget_noted (store);
+    store_insist (store, true);
+    rc = rc == STORE_COLD ? store_compact (store, job) : rc;
+    store_insist (store, false);
+    return rc;
+}
+
 /* ---- records: number i has a value of 50 to 149 bytes, or of 6,000, or one with cells ---- */
 
 #define BDB_RIG_RECORDS 400

@@ -121,7 +121,7 @@ static void s_close (rig_t *rig)
 
 static void s_slice (rig_t *rig, store_compaction_t *job)
 {
-    cr_assert_eq (store_compact (rig->store, job), STORE_OK, "%s", store_error (rig->store));
+    cr_assert_eq (bdb_rig_compact (rig->store, job), STORE_OK, "%s", store_error (rig->store));
 }
 
 /*  A whole compaction, with writes, commits and checkpoints between its slices. */
@@ -226,7 +226,7 @@ Test (repack, a_backup_beside_compactions_is_whole)
         do {
             store_compaction_t job = {.database = rig.database,
                                       .live_bytes = seed > SEEDS / 2 ? NO_ROOM_BYTES : 0};
-            while (!job.ended && store_compact (rig.store, &job) == STORE_OK)
+            while (!job.ended && bdb_rig_compact (rig.store, &job) == STORE_OK)
                 sched_yield ();
             cr_assert (job.ended, "%s", store_error (rig.store));
         } while (!backup.ended);

@@ -129,7 +129,7 @@ static void s_make (rig_t *rig, uint64_t seed, bool killed)
         if (step % 8 == 7)
             cr_assert_eq (store_commit (store), STORE_OK);
         if (step >= compaction && !job.ended)
-            cr_assert_eq (store_compact (store, &job), STORE_OK);
+            cr_assert_eq (bdb_rig_compact (store, &job), STORE_OK);
         if (step == checkpoint)
             cr_assert_eq (store_checkpoint (store, true, &done), STORE_OK);
     }
