@@ -349,16 +349,16 @@ static bool s_minted (coordinator_t *self, operation_t *operation, message_t *me
         bytes_clear (&reply->state); /* the others get it when replicas are compared */
     bytes_t state = message_keep (message, &reply->state);
     memory_budget_keep (self, operation, &operation->state, &state);
-    memory_budget_drop (self, operation, &operation->value); /* came with the request */
+    memory_budget_drop (self, operation, &operation->value);      /* came with the request */
+    if (counts && (!reply->durable || operation->state.size > 0)) /* it waited for no flush */
+        peer_health_answer (&self->peer_health, home->node, PEER_HEALTH_QUICK, home->took_us);
     if (!counts)
         fence_expire (self, operation, home);
     else if (reply->durable) {
         home->result = home->hint ? RESULT_HINTED : RESULT_STORED;
         peer_health_answer (&self->peer_health, home->node, PEER_HEALTH_FLUSH, home->took_us);
-    } else {
-        peer_health_answer (&self->peer_health, home->node, PEER_HEALTH_QUICK, home->took_us);
+    } else
         attempts_wait (self, operation, home, now_us); /* for its acknowledgement */
-    }
     fanout_state (self, operation, now_us, effects);
     return s_advance (self, operation, now_us, effects);
 }

@@ -217,7 +217,8 @@ static void s_acknowledge (replica_t *self, place_t place, uint8_t slot, bool hi
 }
 
 /*  Queues the answers to a mint: the state at the commit, and an acknowledgement when it is
- *  durable. If the state is not wanted, one reply serves as both. Takes the state. */
+ *  durable. One reply serves as both if the state is not wanted, or if both would go to this node's
+ *  coordinator at the commit. Takes the state. */
 static void s_answer_mint (replica_t *self, place_t place, const message_t *message,
                            message_t *reply, bytes_t *state_p)
 {
@@ -226,6 +227,14 @@ static void s_answer_mint (replica_t *self, place_t place, const message_t *mess
         reply->mint_reply.durable = true;
         s_acknowledge (self, place, mint->slot, mint->hint, *state_p, message->from, &reply);
         bytes_clear (state_p);
+        return;
+    }
+    reply->mint_reply.durable = message->from.node == 0 &&
+                                self->settings.durability != DURABILITY_BATCH &&
+                                !s_is_dual (self, place, mint->slot, mint->hint);
+    if (reply->mint_reply.durable) {
+        reply->mint_reply.state = bytes_take (state_p);
+        commit_queue_add (&self->commits, message->from, &reply, false);
         return;
     }
     message_t *ack = message_new (MESSAGE_replicate_reply);

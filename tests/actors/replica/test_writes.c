@@ -488,6 +488,24 @@ Test (writes, who_has_lost_memory_goes_on_under_another_actor)
     rig_close (&rig);
 }
 
+Test (writes, a_mint_of_this_node_gets_one_reply_unless_it_waits_for_a_flush)
+{
+    for (int batch = 0; batch < 2; batch++) {
+        rig_t rig;
+        rig_open (&rig, batch ? DURABILITY_BATCH : DURABILITY_PERIODIC);
+        rig_message (&rig, 0, ROLE_COORDINATOR, rig_mint (&rig, "milk", &NOTHING));
+        rig_silent (&rig);
+        drive_kind (&rig.drive, EVENT_DRAINED);
+        const mint_reply_t *reply =
+            &drive_sent (&rig.drive, MESSAGE_mint_reply, 0)->message->mint_reply;
+        cr_assert (reply->state.size > 0 && reply->durable == !batch);
+        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_replicate_reply), 0);
+        rig_synced (&rig, store_sequence (rig.store));
+        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_replicate_reply), (size_t) batch);
+        rig_close (&rig);
+    }
+}
+
 Test (writes, the_syncer_is_told_once_that_something_is_written)
 {
     rig_t rig;
