@@ -118,12 +118,6 @@ bool bytes_printable (bytes_t text)
     return true;
 }
 
-void bytes_write_number (uint8_t *data, uint64_t number, size_t width)
-{
-    for (size_t i = 0; i < width; i++)
-        data[i] = (uint8_t) (number >> (8 * (width - 1 - i)));
-}
-
 void buffer_init (buffer_t *self, size_t maximum)
 {
     *self = (buffer_t){.maximum = maximum};
@@ -143,8 +137,7 @@ void buffer_trim (buffer_t *self)
     self->overflowed = false;
 }
 
-/*  Reserves `size` more bytes, and one for vsnprintf's NUL. -1 if that exceeds the maximum. */
-static int s_buffer_reserve (buffer_t *self, size_t size)
+int buffer_reserve (buffer_t *self, size_t size)
 {
     if (size > self->maximum - self->size) {
         self->overflowed = true;
@@ -167,16 +160,6 @@ static int s_buffer_reserve (buffer_t *self, size_t size)
     return 0;
 }
 
-int buffer_append (buffer_t *self, const void *data, size_t size)
-{
-    if (size >= self->capacity - self->size && s_buffer_reserve (self, size) != 0)
-        return -1;
-    if (size > 0)
-        memcpy (self->data + self->size, data, size);
-    self->size += size;
-    return 0;
-}
-
 int buffer_print (buffer_t *self, const char *format, ...)
 {
     va_list arguments;
@@ -186,7 +169,7 @@ int buffer_print (buffer_t *self, const char *format, ...)
     int length = vsnprintf (NULL, 0, format, arguments);
     va_end (arguments);
     assert (length >= 0); /* a format of our own that vsnprintf does not know */
-    int rc = s_buffer_reserve (self, (size_t) length);
+    int rc = buffer_reserve (self, (size_t) length);
     if (rc == 0) {
         vsnprintf ((char *) self->data + self->size, (size_t) length + 1, format, again);
         self->size += (size_t) length;

@@ -13,6 +13,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 /*  The reference count of shared memory. */
 typedef struct shared {
@@ -66,10 +67,16 @@ bool bytes_begin (bytes_t run, bytes_t prefix);
 bool bytes_printable (bytes_t text);
 
 /*  Writes the lowest `width` bytes of a number, big-endian; and reads one. */
-void bytes_write_number (uint8_t *data, uint64_t number, size_t width);
+static inline void bytes_write_number (uint8_t *data, uint64_t number, size_t width)
+{
+#pragma GCC unroll 8 /* so that a constant width becomes one store */
+    for (size_t i = 0; i < width; i++)
+        data[i] = (uint8_t) (number >> (8 * (width - 1 - i)));
+}
 static inline uint64_t bytes_read_number (const uint8_t *data, size_t width)
 {
     uint64_t number = 0;
+#pragma GCC unroll 8
     for (size_t i = 0; i < width; i++)
         number = number << 8 | data[i];
     return number;
@@ -90,8 +97,18 @@ void buffer_clear (buffer_t *self);
  *  rare. */
 #define BUFFER_KEPT_BYTES (1024u * 1024)
 void buffer_trim (buffer_t *self);
-/*  0, or -1 when it would pass the maximum (nothing is appended then). */
-int buffer_append (buffer_t *self, const void *data, size_t size);
+/*  Makes room for `size` more bytes and a NUL. 0, or -1 when that would pass the maximum. */
+int buffer_reserve (buffer_t *self, size_t size);
+/*  0, or -1 likewise (nothing is appended then). Inline, since most appends have a few bytes. */
+static inline int buffer_append (buffer_t *self, const void *data, size_t size)
+{
+    if (size >= self->capacity - self->size && buffer_reserve (self, size) != 0)
+        return -1;
+    if (size > 0)
+        memcpy (self->data + self->size, data, size);
+    self->size += size;
+    return 0;
+}
 int buffer_print (buffer_t *self, const char *format, ...) __attribute__ ((format (printf, 2, 3)));
 /*  The bytes so far, still the buffer's. */
 bytes_t buffer_view (const buffer_t *self);

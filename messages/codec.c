@@ -128,13 +128,17 @@ static void s_free_field (const field_t *field, void *member)
     case KIND_BIN:
     case KIND_DATA:
     case KIND_TEXT:
-    case KIND_RAW: bytes_clear (member); break;
+    case KIND_RAW:
+        if (((bytes_t *) member)->owner != NULL) /* most are views, or empty */
+            bytes_clear (member);
+        break;
     case KIND_RECORD: s_free (field->of, member); break;
     case KIND_LIST: {
         list_t list = codec_list (member);
         for (size_t i = 0; i < list.count && !field->of->plain; i++)
             s_free (field->of, codec_list_item (field->of, list, i));
-        free (list.items);
+        if (list.items != NULL)
+            free (list.items);
         break;
     }
     case KIND_BOOL:

@@ -8,88 +8,79 @@
 #include <math.h>
 
 #include "codec_parts.h"
+#include "pack.h"
 
-static int s_encode_record (const schema_t *schema, const void *item, msgpack_packer *packer);
-
-/*  What msgpack-c calls with each piece. */
-static int s_write (void *buffer, const char *data, size_t size)
-{
-    return buffer_append (buffer, data, size);
-}
+static int s_encode_record (const schema_t *schema, const void *item, buffer_t *buffer);
 
 static bool s_within (const field_t *field, uint64_t number)
 {
     return number >= field->least && number <= field->most;
 }
 
-static int s_encode_run (const field_t *field, bytes_t run, msgpack_packer *packer)
+static int s_encode_run (const field_t *field, bytes_t run, buffer_t *buffer)
 {
     if (!s_within (field, run.size) || run.size > UINT32_MAX)
         return -1;
-    if (field->kind == KIND_RAW) {
-        bytes_t raw = codec_raw (run);
-        return buffer_append (packer->data, raw.data, raw.size);
-    }
-    int rc = field->kind == KIND_TEXT ? msgpack_pack_str (packer, run.size)
-                                      : msgpack_pack_bin (packer, run.size);
-    return rc != 0 ? rc : buffer_append (packer->data, run.data, run.size);
+    if (field->kind != KIND_RAW)
+        return field->kind == KIND_TEXT ? pack_text (buffer, run) : pack_bin (buffer, run);
+    bytes_t raw = codec_raw (run);
+    return buffer_append (buffer, raw.data, raw.size);
 }
 
-static int s_encode_double (double number, msgpack_packer *packer)
+static int s_encode_double (double number, buffer_t *buffer)
 {
-    return isfinite (number) ? msgpack_pack_double (packer, number) : -1;
+    return isfinite (number) ? pack_double (buffer, number) : -1;
 }
 
-static int s_encode_signed (const field_t *field, int64_t number, msgpack_packer *packer)
+static int s_encode_signed (const field_t *field, int64_t number, buffer_t *buffer)
 {
     uint64_t size = number < 0 ? -(uint64_t) number : (uint64_t) number;
-    return size <= field->most ? msgpack_pack_int64 (packer, number) : -1;
+    return size <= field->most ? pack_int (buffer, number) : -1;
 }
 
-static int s_encode_list (const field_t *field, list_t list, msgpack_packer *packer)
+static int s_encode_list (const field_t *field, list_t list, buffer_t *buffer)
 {
-    if (!s_within (field, list.count) || msgpack_pack_array (packer, list.count) != 0)
+    if (!s_within (field, list.count) || pack_array (buffer, list.count) != 0)
         return -1;
     for (size_t i = 0; i < list.count; i++)
-        if (s_encode_record (field->of, codec_list_item (field->of, list, i), packer) != 0)
+        if (s_encode_record (field->of, codec_list_item (field->of, list, i), buffer) != 0)
             return -1;
     return 0;
 }
 
-static int s_encode_field (const field_t *field, const void *member, msgpack_packer *packer)
+static int s_encode_field (const field_t *field, const void *member, buffer_t *buffer)
 {
     switch (field->kind) {
     case KIND_BIN:
     case KIND_DATA:
     case KIND_TEXT:
-    case KIND_RAW: return s_encode_run (field, *(const bytes_t *) member, packer);
-    case KIND_RECORD: return s_encode_record (field->of, member, packer);
-    case KIND_LIST: return s_encode_list (field, codec_list (member), packer);
-    case KIND_F64: return s_encode_double (*(const double *) member, packer);
-    case KIND_I64: return s_encode_signed (field, *(const int64_t *) member, packer);
-    case KIND_BOOL:
-        return *(const bool *) member ? msgpack_pack_true (packer) : msgpack_pack_false (packer);
+    case KIND_RAW: return s_encode_run (field, *(const bytes_t *) member, buffer);
+    case KIND_RECORD: return s_encode_record (field->of, member, buffer);
+    case KIND_LIST: return s_encode_list (field, codec_list (member), buffer);
+    case KIND_F64: return s_encode_double (*(const double *) member, buffer);
+    case KIND_I64: return s_encode_signed (field, *(const int64_t *) member, buffer);
+    case KIND_BOOL: return pack_bool (buffer, *(const bool *) member);
     case KIND_U8:
     case KIND_U16:
     case KIND_U32:
     case KIND_U64: break;
     }
     uint64_t number = codec_number (field, member);
-    return s_within (field, number) ? msgpack_pack_uint64 (packer, number) : -1;
+    return s_within (field, number) ? pack_uint (buffer, number) : -1;
 }
 
 /*  The first `count` fields, those of them that are there. */
 static int s_encode_fields (const schema_t *schema, const void *item, size_t count,
-                            msgpack_packer *packer)
+                            buffer_t *buffer)
 {
     for (size_t i = 0; i < count; i++) {
         const field_t *field = &schema->fields[i];
         if (!codec_has (schema, item, i))
             continue;
         if (schema->shape == SHAPE_MAP &&
-            msgpack_pack_str_with_body (packer, field->name, field->name_size) != 0)
+            pack_text (buffer, bytes_view (field->name, field->name_size)) != 0)
             return -1;
-        if (s_encode_field (field, codec_member (field, item), packer) != 0)
+        if (s_encode_field (field, codec_member (field, item), buffer) != 0)
             return -1;
     }
     return 0;
@@ -126,31 +117,29 @@ static size_t s_length (const schema_t *schema, const void *item)
     return count;
 }
 
-static int s_encode_record (const schema_t *schema, const void *item, msgpack_packer *packer)
+static int s_encode_record (const schema_t *schema, const void *item, buffer_t *buffer)
 {
     size_t count = schema->count, there = 0;
     int rc = 0;
     switch (schema->shape) {
     case SHAPE_ARRAY:
         count = s_length (schema, item);
-        rc = msgpack_pack_array (packer, count);
+        rc = pack_array (buffer, count);
         break;
     case SHAPE_MAP:
         for (size_t i = 0; i < count; i++)
             there += codec_has (schema, item, i);
-        rc = msgpack_pack_map (packer, there);
+        rc = pack_map (buffer, there);
         break;
     case SHAPE_BARE: break;
     }
-    return rc != 0 ? rc : s_encode_fields (schema, item, count, packer);
+    return rc != 0 ? rc : s_encode_fields (schema, item, count, buffer);
 }
 
 int codec_encode (const schema_t *schema, const void *item, buffer_t *buffer)
 {
-    msgpack_packer packer;
-    msgpack_packer_init (&packer, buffer, s_write);
     size_t before = buffer->size;
-    if (s_encode_record (schema, item, &packer) == 0)
+    if (s_encode_record (schema, item, buffer) == 0)
         return 0;
     buffer->size = before;
     return -1;

@@ -41,8 +41,8 @@ void *memory_resize (void *memory, size_t count, size_t size)
 {
     if (size != 0 && count > SIZE_MAX / size)
         s_exhausted ();
-    size_t bytes = count * size;
-    void *resized = realloc (memory, bytes == 0 ? 1 : bytes);
+    size_t bytes = count * size == 0 ? 1 : count * size;
+    void *resized = memory == NULL ? malloc (bytes) : realloc (memory, bytes);
     if (resized == NULL)
         s_exhausted ();
     return resized;

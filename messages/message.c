@@ -7,7 +7,6 @@
 
 #include "memory.h"
 #include "pack.h"
-#include "skim.h"
 
 #define FRAME_FIELDS 9u
 #define FRAME_ARRAY (0x90u | FRAME_FIELDS) /* MessagePack's array of 9 */
@@ -203,9 +202,7 @@ message_t *message_decode (bytes_t *frame, role_id_t *to, const char **why)
 {
     head_t head;
     size_t offset = 0;
-    const char *wrong = skim_check (*frame, LIMIT_NESTING_DEPTH, LIMIT_FRAME_ITEMS);
-    if (wrong == NULL)
-        wrong = s_read_head (*frame, &head, &offset);
+    const char *wrong = s_read_head (*frame, &head, &offset); /* codec_decode checks the rest */
     if (wrong != NULL) {
         bytes_clear (frame);
         if (why != NULL)

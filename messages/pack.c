@@ -3,7 +3,8 @@
 
 #include <msgpack.h>
 
-static int s_write (void *buffer, const char *data, size_t size)
+/*  Inlined with msgpack-c's functions, this copies bytes of a constant size, without a call. */
+static inline int s_write (void *buffer, const char *data, size_t size)
 {
     return buffer_append (buffer, data, size);
 }
@@ -31,6 +32,18 @@ int pack_uint (buffer_t *buffer, uint64_t value)
 {
     msgpack_packer packer = s_packer (buffer);
     return msgpack_pack_uint64 (&packer, value);
+}
+
+int pack_int (buffer_t *buffer, int64_t value)
+{
+    msgpack_packer packer = s_packer (buffer);
+    return msgpack_pack_int64 (&packer, value);
+}
+
+int pack_double (buffer_t *buffer, double value)
+{
+    msgpack_packer packer = s_packer (buffer);
+    return msgpack_pack_double (&packer, value);
 }
 
 int pack_bin (buffer_t *buffer, bytes_t bytes)

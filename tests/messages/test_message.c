@@ -249,7 +249,7 @@ Test (message, damaged_records_have_a_head_nevertheless)
         cr_assert_str_eq (wrong, cases[i].wrong);
         cr_assert_null (s_peek_wrong (cases[i].text));
     }
-    cr_assert_str_eq (s_wrong (""), "it is empty");
+    cr_assert_str_eq (s_wrong (""), "a frame is no array of 9");
     cr_assert_not_null (s_peek_wrong (""));
 }
 
