@@ -327,6 +327,7 @@ static int s_scrub_slice (btrees_t *self, btree_t *tree)
     int error = s_cursor_open (self, tree);
     for (unsigned i = 0; i <= SCRUB_ENTRIES && !error; i++) {
         error = s_move (self, tree, i == 0 ? DB_SET_RANGE : DB_NEXT, first, 1, &self->piece);
+        tree->cursor->set_priority (tree->cursor, DB_PRIORITY_VERY_LOW); /* as in slabs.c */
         if (!error && !slabs_owns (s_view (&self->key)))
             error = DB_NOTFOUND;
     }

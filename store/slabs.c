@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "leaf.h"
+#include "vfs.h"
 
 /* A key begins with ff ff and its kind. In partition ffff, a record's third byte is ff, and a
  * hint's is its slot. */
@@ -106,6 +107,23 @@ static DBT s_lend (const uint8_t *data, size_t size)
     return (DBT){.data = (uint8_t *) data, .size = (uint32_t) size};
 }
 
+/*  As the cursor's get. A page that is read for a cell gets the lowest priority in the cache, until
+ *  it is used again. A second get sets that, because a search would set it for inner pages too. */
+static int s_get (slabs_t *self, DBT *name, DBT *entry, uint32_t how)
+{
+    DBC *cursor = self->cursor;
+    unsigned before = vfs_pages_read ();
+    self->cold = self->cold && entry->data && how != DB_SET; /* a step uses the page again */
+    int error = self->cold ? 0 : cursor->get (cursor, name, entry, how);
+    if (!self->cold && (error || !entry->data || vfs_pages_read () == before))
+        return error;
+    cursor->set_priority (cursor, DB_PRIORITY_VERY_LOW);
+    error = cursor->get (cursor, name, entry, self->cold ? how : DB_CURRENT);
+    cursor->set_priority (cursor, DB_PRIORITY_UNCHANGED);
+    self->cold = true;
+    return error;
+}
+
 /*  Moves the cursor, and reads the entry into `data` unless that is NULL. `key` is the key sought,
  *  and then the key found. That is empty if there is no entry, or none of `size` bytes. */
 static int s_move (slabs_t *self, DB_TXN *batch, uint32_t how, slab_key_t *key, uint8_t *data,
@@ -121,7 +139,7 @@ static int s_move (slabs_t *self, DB_TXN *batch, uint32_t how, slab_key_t *key, 
     name.ulen = sizeof key->data;
     name.flags = DB_DBT_USERMEM;
     entry.flags = DB_DBT_USERMEM | (data ? 0 : DB_DBT_PARTIAL);
-    int error = self->cursor->get (self->cursor, &name, &entry, how);
+    int error = s_get (self, &name, &entry, how);
     key->size = !error && entry.size == size ? name.size : 0;
     self->current = s_address (key, s_cell_key (0));
     return error == DB_NOTFOUND || error == DB_BUFFER_SMALL ? 0 : error;

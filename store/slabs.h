@@ -27,10 +27,11 @@
 typedef struct {
     DB *db;
     uint32_t page_bytes;
-    DBC *cursor;                         /* or NULL */
-    uint64_t current;                    /* the cell under the cursor; 0: none */
-    uint64_t last;                       /* the cell that was appended last; 0: not looked up */
-    size_t room;                         /* that its slab has left */
+    DBC *cursor;      /* or NULL */
+    uint64_t current; /* the cell under the cursor; 0: none */
+    bool cold;        /* its page was read for it, and is the first to leave the cache */
+    uint64_t last;    /* the cell that was appended last; 0: not looked up */
+    size_t room;      /* that its slab has left */
     bool no_holes[SLABS_CELLS_MOST + 1]; /* by class; false if that is not known */
 } slabs_t;
 

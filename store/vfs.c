@@ -24,6 +24,8 @@
  *  have no state. */
 #define MARK S_ISVTX
 
+static _Thread_local unsigned s_pages_read;
+
 static bool s_is_log (const char *path)
 {
     const char *slash = strrchr (path, '/');
@@ -140,6 +142,7 @@ static ssize_t s_check_page (int file, void *page, size_t size, off_t offset, ss
 
 static ssize_t s_read_page (int file, void *page, size_t size, off_t offset)
 {
+    s_pages_read++;
     return s_check_page (file, page, size, offset, readers_pread (file, page, size, offset));
 }
 
@@ -154,6 +157,11 @@ static int s_seek (int file, off_t offset, int whence)
 static ssize_t s_read_overlay_page (int file, void *page, size_t size, off_t offset)
 {
     return s_check_page (file, page, size, offset, overlay_read (file, page, size, offset));
+}
+
+unsigned vfs_pages_read (void)
+{
+    return s_pages_read;
 }
 
 void vfs_install (bool recovering, bool overlay)

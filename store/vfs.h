@@ -15,4 +15,7 @@
  *  are valid; otherwise they are damage. `overlay`: the folder is a shadow (overlay.h). */
 void vfs_install (bool recovering, bool overlay);
 
+/*  Counts the pages that this thread has read into a cache. */
+unsigned vfs_pages_read (void);
+
 #endif
