@@ -54,6 +54,7 @@ typedef struct {
     checkpoint_t pages;
     cache_meter_t meter;
     _Atomic uint64_t checkpointed; /* store_written at the start of the last checkpoint */
+    _Atomic uint64_t grown;        /* space.grown_bytes, likewise */
     DB_ENV *env;
     DB *databases[STORE_DATABASES];
     btrees_t *trees; /* their content, and the open batch */
@@ -186,6 +187,7 @@ static int s_commit (store_t *base)
         error = checkpoint_stall (&self->pages, store_written (base));
     if (error)
         return s_fail (self, "committing", error);
+    space_note_growth (&self->space);
     self->sequence++;
     return STORE_OK;
 }
@@ -210,8 +212,9 @@ static bool s_damaged (const store_t *base)
 static uint64_t s_reserve (const store_t *base)
 {
     const bdb_t *self = (const bdb_t *) base;
-    return reserve_bytes (store_written (base) - atomic_load (&self->checkpointed),
-                          cache_bytes (self->cache));
+    uint64_t waiting = store_written (base) - atomic_load (&self->checkpointed);
+    uint64_t before = atomic_load (&self->grown), grown = self->space.grown_bytes - before;
+    return reserve_bytes (waiting, grown, cache_bytes (self->cache));
 }
 
 static store_cache_t s_cache (store_t *base)
@@ -307,12 +310,13 @@ static int s_release_logs (bdb_t *self, bool gently)
 /*  The caller has claimed the files. */
 static int s_checkpoint_make (bdb_t *self, bool hurry, bool gently)
 {
-    uint64_t written = store_written (&self->base);
+    uint64_t written = store_written (&self->base), grown = self->space.grown_bytes;
     if (!s_enter (self))
         return STORE_FAILED;
     int error = checkpoint_make (&self->pages, hurry);
     if (!error) {
         atomic_store (&self->checkpointed, written);
+        atomic_store (&self->grown, grown);
         error = s_release_logs (self, gently);
     }
     return error ? s_fail (self, "checkpointing", error) : STORE_OK;
@@ -483,7 +487,11 @@ static int s_open (bdb_t *self, store_options_t *options)
     uint64_t copied = error ? 0 : backup_mark (self->folder, !options->overlay);
     if (copied > 0 && copied < atomic_load (&self->watermark.mark))
         atomic_store (&self->watermark.mark, copied);
-    return error ? error : cache_start (self->cache);
+    if (error)
+        return error;
+    space_note_growth (&self->space);
+    atomic_store (&self->grown, self->space.grown_bytes);
+    return cache_start (self->cache);
 }
 
 static void s_close (bdb_t *self)

@@ -8,9 +8,14 @@
 /* Berkeley DB makes its cache up to a quarter larger than configured. */
 #define CACHE_PERCENT 125u
 
-uint64_t reserve_bytes (uint64_t waiting, uint64_t cache_bytes)
+#define ESTIMATED_BYTES (64u << 20) /* of cache: for more, the growth of the files is measured */
+
+uint64_t reserve_bytes (uint64_t waiting, uint64_t grown, uint64_t cache_bytes)
 {
-    uint64_t pages = waiting * RESERVE_PAGES_SHARE, most = cache_bytes / 100 * CACHE_PERCENT;
+    uint64_t used = waiting > grown ? waiting : grown;
+    used = used > ESTIMATED_BYTES ? used : ESTIMATED_BYTES;
+    uint64_t pages = waiting * RESERVE_PAGES_SHARE;
+    uint64_t most = (used < cache_bytes ? used : cache_bytes) / 100 * CACHE_PERCENT;
     return LIMIT_DISK_RESERVE_BYTES + (pages < most ? pages : most);
 }
 

@@ -43,6 +43,22 @@ static uint64_t s_least (uint64_t one, uint64_t other)
     return one < other ? one : other;
 }
 
+static uint64_t s_size (const space_t *self)
+{
+    uint64_t size = 0;
+    for (int i = 0; i < STORE_DATABASES; i++)
+        size += space_database_bytes (self->databases[i]);
+    return size;
+}
+
+void space_note_growth (space_t *self)
+{
+    uint64_t size = s_size (self);
+    if (size > self->last_bytes)
+        self->grown_bytes += size - self->last_bytes;
+    self->last_bytes = size;
+}
+
 uint64_t space_left (const space_t *self, uint64_t reserve)
 {
     uint64_t unwritten = 0;
@@ -79,9 +95,7 @@ static int s_freed_bytes (DB *db, uint64_t *bytes)
 
 int space_spare (space_t *self, uint64_t reserve, uint64_t *bytes)
 {
-    uint64_t size = 0, freed = 0, log, obsolete;
-    for (int i = 0; i < STORE_DATABASES; i++)
-        size += space_database_bytes (self->databases[i]);
+    uint64_t size = s_size (self), freed = 0, log, obsolete;
     if (size > self->peak_bytes)
         self->peak_bytes = size;
     int error = log_files_measure (self->env, self->folder, &log, &obsolete);

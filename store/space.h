@@ -17,12 +17,17 @@
 typedef struct {
     DB_ENV *env;
     const char *folder;
-    DB *const *databases; /* STORE_DATABASES of them */
-    uint64_t peak_bytes;  /* the largest size of the databases that space_spare has seen */
+    DB *const *databases;         /* STORE_DATABASES of them */
+    uint64_t peak_bytes;          /* the largest size of the databases that space_spare has seen */
+    uint64_t last_bytes;          /* their size at the last space_note_growth */
+    _Atomic uint64_t grown_bytes; /* the sum of its rises */
 } space_t;
 
 /*  The size of a database's file, with the pages that are only in the cache. */
 uint64_t space_database_bytes (DB *db);
+
+/*  Adds the new pages of the databases to `grown_bytes`. */
+void space_note_growth (space_t *self);
 
 /*  The free bytes of a folder's file system; very many if it does not tell. */
 uint64_t space_free_bytes (const char *folder);

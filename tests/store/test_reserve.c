@@ -94,10 +94,20 @@ Test (reserve, little_waits_where_little_is_free)
             uint64_t logged = reserve_log_bytes (48 * MB, free_bytes);
             cr_assert_geq (logged, MB);
             cr_assert_leq (logged, 48 * MB);
-            cr_assert_leq (reserve_bytes (logged, cache), free_bytes, "writes would be refused");
-            cr_assert_leq (reserve_bytes (UINT32_MAX, cache),
+            cr_assert_leq (reserve_bytes (logged, UINT32_MAX, cache), free_bytes,
+                           "writes would be refused");
+            cr_assert_leq (reserve_bytes (UINT32_MAX, UINT32_MAX, cache),
                            LIMIT_DISK_RESERVE_BYTES + cache + cache / 4, "no more than the cache");
         }
+}
+
+Test (reserve, a_large_cache_needs_more_only_for_what_the_files_have_grown)
+{
+    const uint64_t large = 8192 * MB;
+    cr_assert_eq (reserve_bytes (48 * MB, 50 * MB, large),
+                  reserve_bytes (48 * MB, 50 * MB, 64 * MB));
+    cr_assert_geq (reserve_bytes (48 * MB, 150 * MB, large), LIMIT_DISK_RESERVE_BYTES + 150 * MB);
+    cr_assert_geq (reserve_bytes (300 * MB, 0, large), LIMIT_DISK_RESERVE_BYTES + 300 * MB);
 }
 
 /* ---- a disk that fills ---- */
