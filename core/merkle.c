@@ -64,14 +64,30 @@ uint64_t merkle_key_hash (uint64_t key_hash, uint64_t state_hash)
     return hash_bytes (bytes_view (pair, sizeof pair));
 }
 
-void merkle_change (merkle_t *self, uint32_t partition, uint64_t key_hash, uint64_t change)
+void merkle_change (merkle_t *self, uint32_t partition, uint32_t leaf, uint64_t change)
 {
     assert (partition < self->partitions);
     uint64_t **tree = &self->trees[partition];
     if (*tree == NULL)
         *tree = memory_new (s_begin (self->depth + 1), sizeof **tree);
     for (unsigned depth = 0; depth <= self->depth; depth++)
-        (*tree)[s_begin (depth) + merkle_node (self->partitions, depth, key_hash)] ^= change;
+        (*tree)[s_begin (depth) + (leaf >> WIDTH_BITS * (self->depth - depth))] ^= change;
+}
+
+void merkle_empty (merkle_t *self, uint32_t partition)
+{
+    free (self->trees[partition]);
+    self->trees[partition] = NULL;
+}
+
+const uint64_t *merkle_leaves (const merkle_t *self, uint32_t partition)
+{
+    return self->trees[partition] != NULL ? self->trees[partition] + s_begin (self->depth) : NULL;
+}
+
+unsigned merkle_leaf_bits (const merkle_t *self)
+{
+    return WIDTH_BITS * self->depth;
 }
 
 void merkle_prefetch (const merkle_t *self, uint32_t partition, uint64_t key_hash)
@@ -84,7 +100,8 @@ void merkle_prefetch (const merkle_t *self, uint32_t partition, uint64_t key_has
 
 void merkle_toggle (merkle_t *self, uint32_t partition, uint64_t key_hash, uint64_t state_hash)
 {
-    merkle_change (self, partition, key_hash, merkle_key_hash (key_hash, state_hash));
+    merkle_change (self, partition, merkle_node (self->partitions, self->depth, key_hash),
+                   merkle_key_hash (key_hash, state_hash));
 }
 
 uint64_t merkle_hash (const merkle_t *self, uint32_t partition, unsigned depth, uint32_t node)

@@ -5,9 +5,9 @@
  *  hash) over its keys, so a write changes a leaf without a look at its other keys (Riak's tictac
  *  trees). The hash of an inner node is the XOR of its children's.
  *
- *  The trees are in memory only. The scan that counts the keys at start also builds them, and
- *  comparisons begin when that scan has ended. Trees of one partition have the same shape on all
- *  nodes, because it depends on the number of partitions only.
+ *  The trees are in memory; a replica keeps their leaves on disk too (actors/replica/summary.h).
+ *  Trees of one partition have the same shape on all nodes, because it depends on the number of
+ *  partitions only.
  */
 #ifndef CARTWHEEL_MERKLE_H
 #define CARTWHEEL_MERKLE_H
@@ -40,11 +40,17 @@ void merkle_init (merkle_t *self, uint32_t partitions);
 void merkle_clear (merkle_t *self);
 /*  Adds a key's state, or removes it: two equal calls change nothing. */
 void merkle_toggle (merkle_t *self, uint32_t partition, uint64_t key_hash, uint64_t state_hash);
-/*  Applies a XOR of such hashes. All of them belong to keys in the leaf of this key hash. */
-void merkle_change (merkle_t *self, uint32_t partition, uint64_t key_hash, uint64_t change);
+/*  Applies a XOR of such hashes, all of keys in this leaf. */
+void merkle_change (merkle_t *self, uint32_t partition, uint32_t leaf, uint64_t change);
+/*  Removes all keys of a partition. */
+void merkle_empty (merkle_t *self, uint32_t partition);
 /*  Begins to load the key's nodes into the processor's cache, for a change that follows soon. */
 void merkle_prefetch (const merkle_t *self, uint32_t partition, uint64_t key_hash);
 /*  The hash of a node; 0 if it has no keys. */
 uint64_t merkle_hash (const merkle_t *self, uint32_t partition, unsigned depth, uint32_t node);
+/*  The hashes of a partition's leaves, as a view; NULL: all are 0. */
+const uint64_t *merkle_leaves (const merkle_t *self, uint32_t partition);
+/*  A partition has 2 to this power leaves. */
+unsigned merkle_leaf_bits (const merkle_t *self);
 
 #endif

@@ -327,7 +327,8 @@ bool ring_takes_states (const ring_t *self, uint64_t node)
 uint8_t ring_refused (const survey_reply_t *survey)
 {
     return (uint8_t) ((survey->read_only ? REFUSES_WRITES : 0) |
-                      (survey->hints_full ? REFUSES_HINTS : 0));
+                      (survey->hints_full ? REFUSES_HINTS : 0) |
+                      (survey->counting ? REFUSES_REPAIR : 0));
 }
 
 uint8_t ring_refuses (const ring_t *self, uint64_t node)

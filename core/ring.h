@@ -29,7 +29,8 @@ typedef enum { SLOT_READY, SLOT_REBUILD, SLOT_DOUBT } slot_phase_t;
 /*  Bits by which a node tells the others that it is out of space. */
 enum {
     REFUSES_WRITES = 1, /* its disk is nearly full */
-    REFUSES_HINTS = 2   /* limits/hints is reached: it keeps no more writes for others */
+    REFUSES_HINTS = 2,  /* limits/hints is reached: it keeps no more writes for others */
+    REFUSES_REPAIR = 4  /* it still counts its keys, and is no source for others */
 };
 
 typedef struct ring ring_t;

@@ -24,6 +24,7 @@ typedef struct {
     bool data_aside; /* the files of that folder are still there */
     /* The machine stopped under the folder's last process, and not every write was synced. */
     bool unclean;
+    bool volatile_store; /* the store ends with the process, so it needs no summary */
 } setup_t;
 
 typedef struct {

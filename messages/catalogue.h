@@ -259,7 +259,9 @@
     F (U64, expired, 0, UINT64_MAX)         /* values that were removed after their end */      \
     F (U64, background, 0, UINT64_MAX)      /* requests that move or delete data, so far */ \
     F (U64, expiry_waits, 0, UINT64_MAX)    /* ended values stay while this node is away */ \
-    FIELDS_READS (F)
+    FIELDS_READS (F) \
+    F (BOOL, counting, 0, 1)                /* the census has yet to cover all records ... */ \
+    F (U8, counted, 0, 100)                 /* ... and has come so far, in percent */
 
 #define FIELDS_recall(F, L, R) /* gossip -> replica here: asks for the stored rows */ \
     F (U64, request, 0, UINT64_MAX)

@@ -171,7 +171,8 @@
     F (BOOL, hints_full, 0, 1) /* it keeps no more writes for others */ \
     F (BOOL, contested, 0, 1)  /* another member has its advertise/peer, too */ \
     F (TEXT, version, 0, LIMIT_NAME_BYTES) /* as in peer */ \
-    F (I64, clock_offset, 0, INT64_MAX) /* ms ahead of the median clock, if known */
+    F (I64, clock_offset, 0, INT64_MAX) /* ms ahead of the median clock, if known */ \
+    F (BOOL, counting, 0, 1) /* it counts its keys, and is no source of repair yet */
 
 #define FIELDS_transfer(F, L, R)                      \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1) \
@@ -206,7 +207,8 @@
     F (U64, spare_writes, 0, UINT64_MAX) /* likewise */                 \
     L (label, paused, 3) /* background work here that an operator has paused */ \
     F (TEXT, expiry_waits, 0, LIMIT_NAME_BYTES) /* ended values stay while that member is away */ \
-    F (U64, rate, 0, LIMIT_RATE_BYTES) /* repair/rate, as it is now */
+    F (U64, rate, 0, LIMIT_RATE_BYTES) /* repair/rate, as it is now */ \
+    F (U32, counted, 0, 100) /* percent of its keys; only while this node counts them */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

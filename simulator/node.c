@@ -17,6 +17,7 @@
 #include "node_settings.h"
 #include "simulator/checkers/slot_acks.h"
 #include "simulator/checkers/ownership.h"
+#include "simulator/checkers/summaries.h"
 
 static const role_t *const s_roles[] = {&coordinator_role, &replica_role, &gossip_role,
                                         &handoff_role, &antientropy_role};
@@ -300,6 +301,7 @@ void node_start (sim_t *sim, node_t *self)
     memset (self->channel_us, 0, sizeof self->channel_us);
     trace_say (&sim->trace, sim->now_us, "node%zu starts for the %dth time", self->index + 1,
                (int) self->life);
+    summaries_check (sim, self);
     for (size_t i = 0; i < ROLES_COUNT; i++) {
         const role_t *role = s_roles[i];
         setup_t setup = {.settings = &self->settings,

@@ -6,6 +6,8 @@
 
 #include "network.h"
 
+#define SUMMARY_BYTES 100u /* so that a run sees many rounds of a summary */
+
 static void s_seed (sim_t *sim, node_t *self, size_t node)
 {
     snprintf (self->seeds[self->settings.seeds_count++], sizeof self->seeds[0],
@@ -72,6 +74,7 @@ static void s_invent (sim_t *sim, node_t *self)
     snprintf (self->settings.name, sizeof self->settings.name, "node%zu", index + 1);
     snprintf (self->settings.zone, sizeof self->settings.zone, "zone%zu",
               index % sim->plan.zones_count);
+    self->settings.summary_bytes = index % 2 == 0 ? SUMMARY_BYTES : 0;
     s_set_endpoints (self);
     s_list_seeds (sim, self);
 }

@@ -60,6 +60,7 @@ typedef struct {
     btrees_t *trees; /* their content, and the open batch */
     readers_t *readers;
     repack_t *repack; /* the running compaction, or NULL */
+    btrees_scrub_t scrub;
     space_t space;
     uint64_t unmeasured; /* bytes of store_afford since it last found room */
     uint64_t sequence;
@@ -141,15 +142,6 @@ static int s_scan (store_t *base, store_database_t database, bytes_t first, byte
         return STORE_FAILED;
     int error = btrees_scan (self->trees, database, first, end, prefix, visit, argument);
     return error ? s_fail (self, "reading a range", error) : STORE_OK;
-}
-
-static int s_scrub (store_t *base, bool *ended)
-{
-    bdb_t *self = s_self (base);
-    if (!s_enter (self))
-        return STORE_FAILED;
-    int error = btrees_scrub (self->trees, ended);
-    return error ? s_fail (self, "checking the pages", error) : STORE_OK;
 }
 
 static int s_put (store_t *base, store_database_t database, bytes_t key, bytes_t value)
@@ -264,6 +256,20 @@ static int s_try_scan (store_t *base, store_database_t database, bytes_t first, 
         return STORE_FAILED;
     int error = probes_scan (&probes, first, end, prefix, visit, argument);
     return s_probed (self, "reading a range", error);
+}
+
+static int s_scrub (store_t *base, bool *ended)
+{
+    bdb_t *self = s_self (base);
+    btrees_scrub_t *at = &self->scrub, before = *at;
+    int rc = s_enter (self) ? STORE_OK : STORE_FAILED;
+    for (store_database_t i = at->database; i <= STORE_HINTS && i == at->database && !rc; i++) {
+        const probes_t probes = s_probes (self, i);
+        rc = s_probed (self, "checking the pages",
+                       base->insists ? btrees_scrub (self->trees, at) : probes_scrub (&probes, at));
+    }
+    *ended = rc == STORE_OK && at->database > STORE_HINTS;
+    return rc == STORE_COLD && memcmp (at->key, before.key, sizeof at->key) != 0 ? STORE_OK : rc;
 }
 
 static void s_read_ahead (store_t *base, const uint64_t *ticket)
@@ -384,7 +390,7 @@ static int s_afford (store_t *base, uint64_t bytes)
     uint64_t log, older = 0, need = bytes + bytes / 8 + LIMIT_DISK_LEAST_BYTES;
     bool fits = space_left (&self->space, s_reserve (base)) >= need;
     if (!fits && log_files_measure (self->env, self->folder, &log, &older) == 0 && older > 0 &&
-        s_commit (base) == STORE_OK && checkpoint_claim (&self->pages, true)) {
+        store_commit (base) == STORE_OK && checkpoint_claim (&self->pages, true)) {
         s_checkpoint_make (self, true, false);
         checkpoint_release (&self->pages);
     }

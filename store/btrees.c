@@ -51,9 +51,6 @@ struct btrees {
     room_t value;          /* lent to the caller */
     room_t former;         /* a value that a write replaces */
     room_t piece;          /* a piece, stub or cell that is being read or written */
-
-    int scrubbed;       /* number of trees that the scrub has passed */
-    bytes_t scrub_from; /* where it goes on in the next one; empty: at the first slab; owned */
 };
 
 /* ---- memory and cursors ---- */
@@ -320,36 +317,23 @@ int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes
     return error && error != DB_NOTFOUND ? error : closing;
 }
 
-/*  Reads a slice of a tree's holes and cells, and moves self->scrub_from behind it. */
-static int s_scrub_slice (btrees_t *self, btree_t *tree)
+int btrees_scrub (btrees_t *self, btrees_scrub_t *at)
 {
-    bytes_t first = self->scrub_from.size > 0 ? self->scrub_from : slabs_begin ();
+    btree_t *tree = &self->trees[at->database];
+    bytes_t first = at->size > 0 ? bytes_view (at->key, at->size) : slabs_begin ();
     int error = s_cursor_open (self, tree);
     for (unsigned i = 0; i <= SCRUB_ENTRIES && !error; i++) {
         error = s_move (self, tree, i == 0 ? DB_SET_RANGE : DB_NEXT, first, 1, &self->piece);
         tree->cursor->set_priority (tree->cursor, DB_PRIORITY_VERY_LOW); /* as in slabs.c */
-        if (!error && !slabs_owns (s_view (&self->key)))
+        if (!error && (!slabs_owns (s_view (&self->key)) || self->key.size > sizeof at->key))
             error = DB_NOTFOUND;
+        if (!error)
+            memcpy (at->key, self->key.data, at->size = self->key.size);
     }
-    bytes_clear (&self->scrub_from);
-    if (!error)
-        self->scrub_from = bytes_copy (self->key.data, self->key.size);
     int closing = s_cursor_close (tree);
+    if (error == DB_NOTFOUND)
+        *at = (btrees_scrub_t){.database = at->database + 1};
     return error && error != DB_NOTFOUND ? error : closing;
-}
-
-int btrees_scrub (btrees_t *self, bool *ended)
-{
-    int error = 0;
-    while (self->scrubbed < STORE_DATABASES && !error) {
-        btree_t *tree = &self->trees[self->scrubbed];
-        error = tree->tagged ? s_scrub_slice (self, tree) : 0;
-        if (self->scrub_from.size > 0)
-            break;
-        self->scrubbed++;
-    }
-    *ended = !error && self->scrubbed == STORE_DATABASES;
-    return error;
 }
 
 /* ---- writes ---- */
@@ -585,7 +569,6 @@ void btrees_destroy (btrees_t **self_p)
     free (self->value.data);
     free (self->former.data);
     free (self->piece.data);
-    bytes_clear (&self->scrub_from);
     free (self);
     *self_p = NULL;
 }

@@ -285,7 +285,8 @@ static bool s_among_cells (leaves_t *self, size_t before, size_t after)
 {
     return s_is_cell (self, before, true) &&
            (after < self->count ? s_is_cell (self, after, false)
-                                : self->options.partitions < LIMIT_PARTITIONS_COUNT);
+                                : self->options.database == STORE_MEMBERS ||
+                                      self->options.partitions < LIMIT_PARTITIONS_COUNT);
 }
 
 static uint64_t s_count_gaps (leaves_t *self)

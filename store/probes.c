@@ -182,3 +182,13 @@ int probes_scan (const probes_t *self, bytes_t first, bytes_t end, size_t prefix
     return probes_read_ahead (
         self, scanning.size > 0 ? bytes_view (scanning.last, scanning.size) : first, end);
 }
+
+int probes_scrub (const probes_t *self, btrees_scrub_t *at)
+{
+    readers_probe (self->readers, (sequel_t){0});
+    int error = s_end (self, btrees_scrub (self->trees, at));
+    if (error != PROBES_COLD)
+        return error;
+    return probes_read_ahead (self, at->size > 0 ? bytes_view (at->key, at->size) : slabs_begin (),
+                              slabs_end ());
+}

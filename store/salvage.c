@@ -95,13 +95,12 @@ static int s_scan (store_t *base, store_database_t database, bytes_t first, byte
         bytes_t key = leaves_key (&tree->entries);
         if (end.size > 0 && bytes_compare (key, end) >= 0)
             break;
-        if (!btrees_owns (database, key))
-            more = visit (argument, key, s_value (self, database, prefix)) &&
-                   leaves_next (tree->leaves, &tree->entries);
-        else if (slabs_owns (key))
+        if (slabs_owns (key)) /* cells, or a summary, which no salvaged store may keep */
             more = leaves_seek (tree->leaves, &tree->entries, slabs_end ());
         else
-            more = leaves_next (tree->leaves, &tree->entries);
+            more = (btrees_owns (database, key) ||
+                    visit (argument, key, s_value (self, database, prefix))) &&
+                   leaves_next (tree->leaves, &tree->entries);
     }
     return s_result (self, database, STORE_OK);
 }

@@ -119,7 +119,14 @@ int store_scrub (store_t *self, bool *ended)
 
 int store_commit (store_t *self)
 {
-    return self->vtable->commit (self);
+    int rc = self->closing ? self->closing (self->closing_argument) : STORE_OK;
+    return rc == STORE_OK ? self->vtable->commit (self) : rc;
+}
+
+void store_before_commit (store_t *self, store_closing_fn *closing, void *argument)
+{
+    self->closing = closing;
+    self->closing_argument = argument;
 }
 
 uint64_t store_sequence (const store_t *self)

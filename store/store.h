@@ -23,9 +23,13 @@ typedef enum {
     STORE_DATA,    /* partition, hash, key -> record (store/record.h) */
     STORE_HINTS,   /* partition, slot, hash, key -> record */
     STORE_SLOTS,   /* partition, slot -> slot_t */
-    STORE_MEMBERS, /* "charter" -> charter_t, "member" node -> member_t */
+    STORE_MEMBERS, /* "charter" -> charter_t, "member" node -> member_t; the summary */
     STORE_DATABASES
 } store_database_t;
+
+/*  The last rows of STORE_MEMBERS begin so (actors/replica/summary.h). It is the range of cells, so
+ *  that a salvage takes a lost page among them for no loss. */
+#define STORE_SUMMARY_PREFIX "\xff\xff\x80"
 
 typedef enum {
     DURABILITY_BATCH,    /* acknowledged once a flush has put it on disk */
@@ -56,6 +60,9 @@ typedef struct {
     uint64_t size_bytes; /* that it may take */
     uint64_t used_bytes; /* an estimate */
 } store_cache_t;
+
+/*  Adds to the batch that is about to be committed. STORE_OK or STORE_FAILED. */
+typedef int (store_closing_fn) (void *argument);
 
 typedef struct store store_t;
 
@@ -93,11 +100,13 @@ typedef struct {
 /*  The first member of every engine's struct. */
 struct store {
     const store_vtable_t *vtable;
-    _Atomic uint64_t written; /* by the replica's thread alone */
-    struct backup *backup;    /* the running backup, or NULL */
-    _Atomic bool hurried;     /* store_hurry */
-    bool insists;             /* store_insist */
-    size_t noted;             /* store_noted; the engine raises it */
+    _Atomic uint64_t written;  /* by the replica's thread alone */
+    struct backup *backup;     /* the running backup, or NULL */
+    _Atomic bool hurried;      /* store_hurry */
+    bool insists;              /* store_insist */
+    size_t noted;              /* store_noted; the engine raises it */
+    store_closing_fn *closing; /* store_before_commit */
+    void *closing_argument;
 };
 
 /* ---- the replica's thread ---- */
@@ -115,11 +124,15 @@ int store_scan (store_t *self, store_database_t database, bytes_t first, bytes_t
 /*  Whether no record has first <= key < end, as above. */
 int store_empty (store_t *self, store_database_t database, bytes_t first, bytes_t end, bool *empty);
 /*  Reads the next slice of the cells, which a scan of headers skips. So a damaged page among them
- *  fails the store before a request needs it. `ended`: all cells were read since the open. */
+ *  fails the store before a request needs it. `ended`: all cells were read since the open. It does
+ *  not wait for the disk (see below), and returns STORE_COLD if it has made no progress. */
 int store_scrub (store_t *self, bool *ended);
 /*  Commits the open batch. With DURABILITY_BATCH a kill can lose the commit until the next flush.
  *  An empty batch is not committed, and the sequence stays. */
 int store_commit (store_t *self);
+/*  Has `closing` called before each commit, also one that the engine begins; NULL: nothing. It may
+ *  only put, because the views of store_afford's caller must stay valid. */
+void store_before_commit (store_t *self, store_closing_fn *closing, void *argument);
 /*  The number of commits so far, from 0 at open. */
 uint64_t store_sequence (const store_t *self);
 /*  Bytes of keys and values that were put since it was opened. */

@@ -15,6 +15,8 @@
 
 typedef struct {
     store_database_t database;
+    verify_summary_fn *compare;
+    uint32_t partitions; /* 0: the node is in no cluster */
     uint64_t keys;
     uint64_t tombstones;
     uint64_t hints;
@@ -42,10 +44,11 @@ static const char *s_row (verify_t *self, bytes_t key, bytes_t value)
     } else if (bytes_equal (key, bytes_text ("charter"))) {
         charter_t charter;
         codec_decode (&charter_schema, value, &charter, &why);
+        self->partitions = charter.partitions;
         s_keep (self->node, charter.node_name);
         s_keep (self->cluster, charter.cluster_name);
         codec_clear (&charter_schema, &charter);
-    } else {
+    } else if (!bytes_begin (key, bytes_text (STORE_SUMMARY_PREFIX))) {
         member_t member;
         codec_decode (&member_schema, value, &member, &why);
         codec_clear (&member_schema, &member);
@@ -81,6 +84,22 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
+static int s_compare (store_t *store, const verify_t *self, char *sentence)
+{
+    uint32_t wrong = 0;
+    bool fits = self->partitions > 0 && (self->partitions & (self->partitions - 1)) == 0;
+    if (self->compare && fits && self->compare (store, self->partitions, &wrong) == STORE_FAILED)
+        snprintf (sentence, LIMIT_SENTENCE_BYTES, "%s", store_error (store));
+    else if (wrong > 0)
+        snprintf (sentence, LIMIT_SENTENCE_BYTES,
+                  "all records are whole, but their summary differs from them in %" PRIu32
+                  " partition%s; a node corrects that after its start",
+                  wrong, wrong == 1 ? "" : "s");
+    else
+        return 0;
+    return -1;
+}
+
 static int s_read (store_t *store, verify_t *self, char *sentence)
 {
     const bytes_t none = {0};
@@ -92,7 +111,7 @@ static int s_read (store_t *store, verify_t *self, char *sentence)
         }
     }
     if (self->damaged == 0)
-        return 0;
+        return s_compare (store, self, sentence);
     snprintf (sentence, LIMIT_SENTENCE_BYTES,
               "a record in %s.db is damaged: %s; records damaged: %" PRIu64 ", keys whole: %" PRIu64
               "; `cartwheeld --export` reads those that are whole",
@@ -117,9 +136,9 @@ static int s_verify (verify_t *self, const char *folder, char *sentence)
     return result;
 }
 
-int verify_folder (const char *folder, char *sentence)
+int verify_folder (const char *folder, verify_summary_fn *compare, char *sentence)
 {
-    verify_t self = {.wrong = NULL};
+    verify_t self = {.compare = compare};
     overlay_t overlay;
     if (!control_file_exists (folder)) { /* an empty folder would become an empty store */
         snprintf (sentence, LIMIT_SENTENCE_BYTES,

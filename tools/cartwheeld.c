@@ -9,6 +9,7 @@
 #include <sys/resource.h>
 #include <sys/signalfd.h>
 
+#include "actors/replica/summary.h"
 #include "actors/runtime/config.h"
 #include "actors/runtime/node.h"
 #include "actors/runtime/preflight.h"
@@ -77,7 +78,7 @@ static void s_help (void)
 static int s_verify (const char *folder)
 {
     char sentence[LIMIT_SENTENCE_BYTES];
-    int result = verify_folder (folder, sentence);
+    int result = verify_folder (folder, summary_verify, sentence);
     printf ("%s: %s\n", result == 0 ? "whole" : "not whole", sentence);
     return result == 0 ? EXIT_DONE : EXIT_FAILED;
 }

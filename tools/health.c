@@ -21,6 +21,7 @@ typedef struct {
     uint64_t rebuilding; /* slots under rebuild, on members that are not leaving */
     bool full;           /* a member's disk or hint store is full */
     bool contested;      /* two members have the same advertise/peer */
+    bool counting;       /* a member counts its keys */
     bool skewed;         /* a member's clock is far off */
 } view_t;
 
@@ -62,17 +63,18 @@ static view_t s_view (const condition_t *condition)
         view.rebuilding += s_is (fellow, "up") ? fellow->rebuilding : 0;
         view.full = view.full || fellow->disk_full || fellow->hints_full;
         view.contested = view.contested || fellow->contested;
+        view.counting = view.counting || fellow->counting;
         view.skewed = view.skewed || s_is_skewed (fellow);
     }
     qsort (view.fellows, view.members, sizeof *view.fellows, s_by_name);
     return view;
 }
 
-/*  The node itself among the members, or NULL. */
-static const fellow_t *s_self (const condition_t *condition)
+/*  The member of that name, or NULL. */
+static const fellow_t *s_member (const condition_t *condition, bytes_t name)
 {
     for (size_t i = 0; i < condition->members.count; i++)
-        if (bytes_equal (condition->members.items[i].name, condition->node))
+        if (bytes_equal (condition->members.items[i].name, name))
             return &condition->members.items[i];
     return NULL;
 }
@@ -92,6 +94,10 @@ static bool s_has_full_disk (const fellow_t *fellow)
 static bool s_is_contested (const fellow_t *fellow)
 {
     return fellow->contested;
+}
+static bool s_is_counting (const fellow_t *fellow)
+{
+    return fellow->reachable && fellow->counting;
 }
 static bool s_has_full_hints (const fellow_t *fellow)
 {
@@ -189,12 +195,18 @@ static void s_note (FILE *out, const view_t *view)
         print_escaped (out, condition->expiry_waits, false);
         fputs (" is away: start it, or remove it if it is gone for good", out);
     }
+    if (s_name (out, view, "; keys are being counted at ", s_is_counting) > 0)
+        fputs (": repairs from there wait for that", out);
+    if (HAS (condition, condition, counted))
+        fprintf (out, "; %" PRIu32 " %% of the keys here are counted", condition->counted);
     s_name (out, view, "; slots are being rebuilt at ", s_is_rebuilding);
     bytes_t awaited = s_awaited (condition);
     if (awaited.size > 0) {
         fputs ("; a rebuild here waits for ", out);
         print_escaped (out, awaited, false);
-        fputs (", which may hold what no other node has: start it", out);
+        const fellow_t *fellow = s_member (condition, awaited);
+        fputs (", which may hold what no other node has", out);
+        fputs (fellow && fellow->reachable ? "" : ": start it", out);
     }
     if (s_name (out, view,
                 "; limits/hints is reached, and writes for absent nodes are not kept, at ",
@@ -231,7 +243,7 @@ static void s_spare (FILE *out, const view_t *view)
 static health_t s_unready (FILE *out, const view_t *view, const char *node, const char *cluster)
 {
     const condition_t *condition = view->condition;
-    const fellow_t *self = s_self (condition);
+    const fellow_t *self = s_member (condition, condition->node);
     fputs ("not ready: ", out);
     if (!view->members) {
         fprintf (
@@ -308,7 +320,7 @@ static health_t s_ready (FILE *out, const view_t *view, const char *node, const 
         s_suffer (out, condition);
         s_degraded (out, view, node, cluster);
     } else if (view->reached < view->members || view->full || view->contested || view->skewed ||
-               view->rebuilding > 0 || s_is_young (view)) {
+               view->counting || view->rebuilding > 0 || s_is_young (view)) {
         health = HEALTH_DEGRADED;
         s_degraded (out, view, node, cluster);
     } else if (condition->transfers.count || view->joining > 0 || view->leaving > 0) {
@@ -344,7 +356,7 @@ health_t health_judge (const condition_t *condition, char **sentence)
         return HEALTH_NOT_READY;
     }
     view_t view = s_view (condition);
-    const fellow_t *self = s_self (condition);
+    const fellow_t *self = s_member (condition, condition->node);
     char *cluster = print_text (condition->cluster, false);
     char *node = print_text (condition->node, false);
     health_t health = HEALTH_LEFT;

@@ -258,6 +258,8 @@ static fellow_list_t s_fellows (const coordinator_t *self, uint8_t refuses)
         GIVE (fellow, fellow, rebuilding, loads[i].rebuilding);
         GIVE (fellow, fellow, disk_full, (lacks & REFUSES_WRITES) != 0);
         GIVE (fellow, fellow, hints_full, (lacks & REFUSES_HINTS) != 0);
+        if (lacks & REFUSES_REPAIR)
+            GIVE (fellow, fellow, counting, true);
         GIVE (fellow, fellow, contested, s_contested (members, count, &members[i]));
         uint64_t its_ms = ring_wall_ms (ring, members[i].node, self->wall_ms, self->stepped_us);
         if (fellow->reachable && its_ms > 0 && (its_ms | median_ms) <= INT64_MAX)
@@ -379,6 +381,8 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
     s_transfers (self, transfers.items);
     GIVE (condition, &condition, transfers, transfers);
     GIVE (condition, &condition, keys, self->survey.keys);
+    if (self->survey.counting)
+        GIVE (condition, &condition, counted, self->survey.counted);
     GIVE (condition, &condition, expiry_waits, reply_node_name (self, self->survey.expiry_waits));
     if (self->settings.monitor[0])
         GIVE (condition, &condition, monitor, bytes_text (self->settings.monitor));

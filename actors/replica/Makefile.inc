@@ -2,11 +2,13 @@
 
 libcore_a_SOURCES += \
 	%D%/additions.c %D%/additions.h \
+	%D%/audit.c %D%/audit.h \
 	%D%/backlog.c %D%/backlog.h \
 	%D%/census.c %D%/census.h \
 	%D%/commit_queue.c %D%/commit_queue.h \
 	%D%/compaction.c %D%/compaction.h \
 	%D%/damage.c %D%/damage.h \
+	%D%/delta.c %D%/delta.h \
 	%D%/discard.c %D%/discard.h \
 	%D%/disk_space.c %D%/disk_space.h \
 	%D%/dual_writes.c %D%/dual_writes.h \
@@ -26,6 +28,7 @@ libcore_a_SOURCES += \
 	%D%/repair_source.c %D%/repair_source.h \
 	%D%/replica.c \
 	%D%/state.c %D%/state.h \
+	%D%/summary.c %D%/summary.h \
 	%D%/sweep.c %D%/sweep.h \
 	%D%/tickets.c %D%/tickets.h \
 	%D%/tombstones.c %D%/tombstones.h \

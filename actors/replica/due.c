@@ -73,15 +73,6 @@ void due_lower (due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf,
         visit->time = due_earlier (visit->time, time);
 }
 
-void due_note (due_t *self, uint32_t partition, uint64_t key_hash, const stored_t *header)
-{
-    if (header->live > 0 && !(header->flags & (RECORD_ENDS | RECORD_WIDE | RECORD_STABLE)))
-        return;
-    uint32_t leaf = merkle_node (self->partitions, self->depth, key_hash);
-    for (due_kind_t kind = 0; kind < DUE_KINDS; kind++)
-        due_lower (self, kind, partition, leaf, due_time_of (kind, header));
-}
-
 const uint32_t *due_read (const due_t *self, due_kind_t kind, uint32_t partition)
 {
     return s_row (self, kind, partition)->times;

@@ -64,8 +64,6 @@ uint32_t due_earlier (uint32_t one, uint32_t other);
 due_span_t due_span (uint64_t until_ms, uint64_t beyond_ms);
 bool due_is (uint32_t time, due_span_t span);
 
-/*  Lowers the times of the key's leaf for a record that is written or counted. */
-void due_note (due_t *self, uint32_t partition, uint64_t key_hash, const stored_t *header);
 /*  Lowers one time. DUE_NEVER changes nothing. */
 void due_lower (due_t *self, due_kind_t kind, uint32_t partition, uint32_t leaf, uint32_t time);
 

@@ -173,6 +173,8 @@ void metadata_enact (replica_t *self, const message_t *message, effects_t *effec
             s_append (&self->enacted, &reply->enact_reply.gifts);
         }
     }
+    if (rc == STORE_OK && (enact->dissolve || enact->charter.node != 0 || enact->members.count > 0))
+        rc = summary_follow_members (&self->summary);
     self->rows_open = true;
     dual_writes_follow (self);
     if (rc != STORE_OK) {

@@ -177,11 +177,10 @@ static bool s_key (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-static int s_delete_all (store_t *store, store_database_t database)
+static int s_delete_before (store_t *store, store_database_t database, bytes_t end)
 {
     found_keys_t keys = {0};
-    bytes_t all = bytes_view (NULL, 0);
-    int rc = store_scan (store, database, all, all, 1, s_key, &keys);
+    int rc = store_scan (store, database, bytes_view (NULL, 0), end, 1, s_key, &keys);
     for (size_t i = 0; i < keys.count; i++) {
         if (rc == STORE_OK)
             rc = store_delete (store, database, keys.items[i]);
@@ -193,6 +192,8 @@ static int s_delete_all (store_t *store, store_database_t database)
 
 int metadata_store_dissolve (store_t *store)
 {
-    int rc = s_delete_all (store, STORE_SLOTS);
-    return rc == STORE_OK ? s_delete_all (store, STORE_MEMBERS) : rc;
+    int rc = s_delete_before (store, STORE_SLOTS, bytes_view (NULL, 0));
+    return rc == STORE_OK
+               ? s_delete_before (store, STORE_MEMBERS, bytes_text (STORE_SUMMARY_PREFIX))
+               : rc;
 }

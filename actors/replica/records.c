@@ -24,6 +24,7 @@ void records_init (records_t *self, store_t *store, uint32_t partitions)
     merkle_init (&self->merkle, partitions);
     due_init (&self->due, partitions);
     self->census = memory_new (partitions, sizeof *self->census);
+    self->recount.hashes = memory_new (merkle_width (self->merkle.depth), sizeof (uint64_t));
     self->idle_most = LIMIT_IDLE_COUNT;
     buffer_init (&self->buffer, LIMIT_STATE_BYTES + RECORD_HEADER_BYTES);
 }
@@ -36,6 +37,8 @@ void records_clear (records_t *self)
     due_clear (&self->due);
     free (self->census);
     self->census = NULL;
+    free (self->recount.hashes);
+    self->recount.hashes = NULL;
 }
 
 int records_load (records_t *self, place_t place, stored_t *record)
@@ -56,11 +59,8 @@ static int s_write (records_t *self, place_t place, const stored_t *record, cons
     uint8_t data[RECORD_KEY_BYTES];
     bytes_t key = record_key (data, place.partition, place.hash, place.key);
     int rc = store_put (self->store, STORE_DATA, key, buffer_view (&self->buffer));
-    if (rc == STORE_OK && census_passed (self, key)) {
-        if (before != NULL)
-            census_account (self, place, before, -1);
-        census_account (self, place, record, +1);
-    }
+    if (rc == STORE_OK)
+        census_change (self, key, place, before, record);
     return rc;
 }
 
@@ -150,8 +150,8 @@ int records_purge (records_t *self, place_t place, const stored_t *before)
     uint8_t data[RECORD_KEY_BYTES];
     bytes_t key = record_key (data, place.partition, place.hash, place.key);
     int rc = store_delete (self->store, STORE_DATA, key);
-    if (rc == STORE_OK && census_passed (self, key))
-        census_account (self, place, before, -1);
+    if (rc == STORE_OK)
+        census_change (self, key, place, before, NULL);
     return rc;
 }
 
@@ -189,20 +189,16 @@ static bool s_sum_one (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-/*  Recomputes a leaf from the store, because a damaged header does not show the hash that is in the
- *  tree. */
-static int s_recompute_leaf (records_t *self, uint32_t partition, uint64_t hash)
+/*  Computes the hash of a record's leaf from the store, because a damaged header does not show the
+ *  hash that is in the tree. */
+static int s_sum_leaf (records_t *self, place_t place, leaf_sum_t *sum)
 {
-    merkle_t *merkle = &self->merkle;
-    uint32_t leaf = merkle_node (merkle->partitions, merkle->depth, hash);
-    leaf_sum_t sum = {.records = self};
-    int rc = s_scan (self, merkle_first (merkle->partitions, partition, merkle->depth, leaf),
-                     merkle_first (merkle->partitions, partition, merkle->depth, leaf + 1ull) - 1,
-                     true, s_sum_one, &sum);
-    if (rc == STORE_OK)
-        merkle_change (merkle, partition, hash,
-                       sum.hash ^ merkle_hash (merkle, partition, merkle->depth, leaf));
-    return rc;
+    uint32_t partitions = self->merkle.partitions;
+    unsigned depth = self->merkle.depth;
+    uint64_t leaf = merkle_node (partitions, depth, place.hash);
+    return s_scan (self, merkle_first (partitions, place.partition, depth, leaf),
+                   merkle_first (partitions, place.partition, depth, leaf + 1) - 1, true, s_sum_one,
+                   sum);
 }
 
 int records_drop (records_t *self, place_t place)
@@ -214,33 +210,14 @@ int records_drop (records_t *self, place_t place)
     if (rc != STORE_OK)
         return rc == STORE_ABSENT ? STORE_OK : rc;
     stored_t record;
-    uint64_t bytes = census_read_header (value, &record) ? RECORD_HEADER_BYTES + record.bytes : 0;
+    census_read_header (value, &record);
+    leaf_sum_t sum = {.records = self};
     rc = store_delete (self->store, STORE_DATA, key);
-    if (rc != STORE_OK || !census_passed (self, key))
-        return rc;
-    self->bytes -= bytes < self->bytes ? bytes : self->bytes;
-    self->key_bytes -= place.key.size < self->key_bytes ? place.key.size : self->key_bytes;
-    /* The kind of record that it was counted as is uncertain too. */
-    census_t *census = &self->census[place.partition];
-    if (self->tombstones == 0 || (record.live > 0 && self->keys > 0))
-        self->keys--;
-    else {
-        self->tombstones--;
-        census->tombstones -= census->tombstones > 0;
-    }
-    if ((record.flags & RECORD_STABLE) && census->stable > 0) {
-        census->stable--;
-        self->stable--;
-    }
-    if ((record.flags & RECORD_WIDE) && census->wide > 0) {
-        census->wide--;
-        self->wide--;
-    }
-    if ((record.flags & RECORD_ENDS) && census->ending > 0) {
-        census->ending--;
-        self->ending--;
-    }
-    return s_recompute_leaf (self, place.partition, place.hash);
+    if (rc == STORE_OK)
+        rc = s_sum_leaf (self, place, &sum);
+    if (rc == STORE_OK)
+        census_drop (self, key, place, &record, sum.hash);
+    return rc;
 }
 
 int records_wreck (records_t *self, place_t place, dot_t dot)
@@ -395,8 +372,8 @@ static int s_discard_one (records_t *self, const batch_t *batch, size_t index)
                                           : store_delete (self->store, STORE_DATA, key);
     store_afford (self->store, batch->headers[index].bytes); /* paces it, and refuses nothing */
     int rc = store_delete (self->store, STORE_DATA, key);
-    if (rc == STORE_OK && census_passed (self, key))
-        census_account (self, place, &batch->headers[index], -1);
+    if (rc == STORE_OK)
+        census_change (self, key, place, &batch->headers[index], NULL);
     return rc;
 }
 

@@ -2,15 +2,11 @@
  *
  *  An unreadable state is DAMAGED, not absent: the caller refuses the request and does not
  *  overwrite it. A read error taken for "not found" would lose data.
- *
- *  The census (keys, tombstones, trees) walks the headers in slices after the start. Until it ends,
- *  it covers only the records that it has passed. A record with a damaged header counts as a key.
- *  It makes its tree differ from all others, so that a comparison finds it.
  */
 #ifndef CARTWHEEL_REPLICA_RECORDS_H
 #define CARTWHEEL_REPLICA_RECORDS_H
 
-#include "due.h"
+#include "delta.h"
 #include "store/record.h"
 #include "store/store.h"
 #include "core/object.h"
@@ -27,30 +23,34 @@ typedef struct {
 
 place_t place_of (uint32_t partitions, bytes_t key);
 
-/*  The census of one partition, for purges (tombstones.h) and expiry. */
+/*  The census (census.h) of one partition. */
 typedef struct {
-    uint32_t tombstones;
-    uint32_t wide;   /* records that are WIDE */
-    uint32_t stable; /* marked records of both kinds; inexact after damage */
-    uint32_t ending; /* records with a value that ends (expiry.h) */
+    DELTA_COUNTS_FIELDS; /* inexact after damage */
 } census_t;
 
+/*  The partition that the walk checks, as far as it has come. */
 typedef struct {
-    store_t *store; /* the node's */
-    uint64_t keys;
-    uint64_t tombstones;
-    uint64_t bytes;     /* of all these records, about: states and headers, without their keys */
-    uint64_t key_bytes; /* of their keys, about */
-    bytes_t cursor;     /* the last record that the census has passed */
-    bool counted;       /* it has passed all */
-    buffer_t buffer;    /* the record being written */
-    merkle_t merkle;    /* over the states that the census has passed, except STABLE ones */
-    due_t due;          /* of the records that the census has passed */
-    census_t *census;   /* by partition; owned */
-    uint64_t stable;    /* records, in all partitions */
-    uint64_t wide;      /* likewise */
-    uint64_t ending;    /* likewise, with a value that ends */
-    size_t idle_most;   /* a context with more unneeded entries is WIDE */
+    uint32_t partition;
+    DELTA_COUNTS_FIELDS;
+    uint64_t *hashes; /* by leaf; owned */
+    bool begun;       /* a record was counted */
+    bool late;        /* a due time was too late */
+    uint32_t wrong;   /* partitions that were corrected so far */
+} census_check_t;
+
+typedef struct {
+    store_t *store;      /* the node's */
+    DELTA_COUNTS_FIELDS; /* of all partitions */
+    bool counted;        /* the census covers all records */
+    bytes_t cursor;      /* the last record that its walk has passed */
+    bool walked;         /* it has passed all */
+    census_check_t recount;
+    deltas_t *journal; /* gets each change of the census; NULL: there is no summary */
+    buffer_t buffer;   /* the record being written */
+    merkle_t merkle;   /* over the states that the census covers, except STABLE ones */
+    due_t due;         /* of the records that it covers */
+    census_t *census;  /* by partition; owned */
+    size_t idle_most;  /* a context with more unneeded entries is WIDE */
 } records_t;
 
 /*  Encodes an object into `buffer`, after room for the header that record_head writes. `record`
@@ -122,8 +122,5 @@ int records_list (records_t *self, uint32_t partition, listing_t *listing);
 
 /*  Whether no record of the partition is stored. STORE_OK or STORE_FAILED. */
 int records_empty (records_t *self, uint32_t partition, bool *empty);
-
-/*  One slice of the census. STORE_OK or STORE_FAILED. */
-int records_count (records_t *self);
 
 #endif

@@ -6,10 +6,12 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "census.h"
 #include "gathering.h"
 #include "dual_writes.h"
 #include "discard.h"
 #include "expiry.h"
+#include "audit.h"
 #include "listing.h"
 #include "metadata.h"
 #include "reads.h"
@@ -32,6 +34,7 @@ static void *replica_create (const setup_t *setup)
     self->settings = *setup->settings;
     self->store = setup->store;
     self->found = store_mark (setup->store);
+    self->volatile_store = setup->volatile_store;
     self->disk_free = UINT64_MAX;
     self->rng = setup->rng;
     self->nonce = setup->nonce;
@@ -57,6 +60,7 @@ static void replica_destroy (void **core_p)
     tombstones_clear (&self->tombstones);
     sweep_end (&self->expiry.sweep);
     compaction_clear (&self->compaction);
+    summary_close (&self->summary);
     records_clear (&self->records);
     minter_clear (&self->minter);
     tickets_clear (&self->tickets);
@@ -132,6 +136,8 @@ static void s_survey (replica_t *self, const event_t *event, effects_t *effects)
     reply->request = event->message->survey.request;
     reply->keys = self->records.keys;
     reply->tombstones = self->records.tombstones;
+    reply->counting = !self->records.counted;
+    reply->counted = census_percent (&self->records);
     reply->expiring = self->records.ending;
     reply->expired = self->expiry.removed;
     reply->expiry_waits = self->records.ending > 0 ? self->expiry.awaited : 0;
@@ -234,7 +240,9 @@ static void s_ask_flush (replica_t *self, uint64_t now_us, effects_t *effects)
 /*  Ends the batch. */
 static void s_drained (replica_t *self, uint64_t now_us, effects_t *effects)
 {
-    if (reads_settle (self) != STORE_OK || store_commit (self->store) != STORE_OK) {
+    if (reads_settle (self) != STORE_OK ||
+        summary_tend (&self->summary, self->disk_free) != STORE_OK ||
+        store_commit (self->store) != STORE_OK) {
         replica_halt (self, effects);
         return;
     }
@@ -265,7 +273,8 @@ static bool s_walk_due (const replica_t *self, uint64_t *wake_us)
     due = tombstones_due (self, wake_us) || due;
     due = expiry_due (self, wake_us) || due;
     due = reclaim_due (self, wake_us) || due;
-    return due || !self->scrubbed;
+    due = audit_due (self, wake_us) || due;
+    return due || summary_due (&self->summary);
 }
 
 /*  Whether the other walks may go on after one has returned `rc`. Notes a miss in `cold`. */
@@ -279,9 +288,11 @@ static bool s_goes_on (int rc, bool *cold)
 static int s_walk_slice (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
     uint64_t wake_us = UINT64_MAX;
-    bool cold = false, ok = s_goes_on (records_count (&self->records), &cold);
-    if (ok && self->records.counted && !self->scrubbed)
-        ok = s_goes_on (store_scrub (self->store, &self->scrubbed), &cold);
+    bool cold = false, ok = true;
+    if (audit_due (self, &wake_us))
+        ok = s_goes_on (audit_walk (self, effects), &cold);
+    if (ok && summary_due (&self->summary))
+        ok = summary_tend (&self->summary, self->disk_free) == STORE_OK;
     if (ok && hints_due (&self->hints, self->now_us, &wake_us))
         ok = s_goes_on (hints_walk (&self->hints, self->now_us), &cold);
     if (ok && tombstones_due (self, &wake_us))
@@ -487,6 +498,8 @@ static message_t *replica_unpark (void *core, uint64_t now_us)
 static void replica_step (void *core, const event_t *event, effects_t *effects)
 {
     replica_t *self = core;
+    if (!self->audit.begun && audit_begin (self, effects) != STORE_OK)
+        replica_halt (self, effects);
     if (self->halted)
         return;
     self->now_us = event->now_us;

@@ -26,6 +26,7 @@
 #include "recent_replies.h"
 #include "minter.h"
 #include "metadata_store.h"
+#include "summary.h"
 #include "sweep.h"
 #include "tickets.h"
 #include "core/ring.h"
@@ -94,6 +95,15 @@ typedef struct {
     uint64_t before_bytes; /* of the files, then */
 } reclaim_t;
 
+/*  The progress of audit.h. */
+typedef struct {
+    bool begun;
+    bool ended;
+    uint64_t due_us;  /* of the next slice */
+    uint64_t served;  /* the replica's, at the last one */
+    uint64_t told_us; /* the last line about the census; 0: there was none */
+} audit_t;
+
 #define REPLICA_TAKEN_BUCKETS 4096u
 #define REPLICA_TAKEN_WAYS 8u
 
@@ -108,6 +118,8 @@ typedef struct replica {
     slot_list_t enacted; /* rows that are persisted here, and that no snapshot has shown yet */
     uint64_t dissolved;  /* the cluster that this node has left behind; 0: none */
     records_t records;
+    summary_t summary;
+    audit_t audit;
     hints_t hints;
     damage_t damage;
     tombstones_t tombstones;
@@ -132,7 +144,7 @@ typedef struct replica {
     uint64_t aside;        /* bytes that were moved aside, likewise */
     uint64_t short_us;     /* the last measurement that found little more than the reserve */
     uint64_t spare_until;  /* store_written at which the last store_spare is used up */
-    bool scrubbed;         /* store_scrub has ended; it follows the census */
+    bool volatile_store;   /* as in setup_t */
     bool halted;
     uint64_t now_us;        /* of the current event */
     uint64_t started_us;    /* of the first one */

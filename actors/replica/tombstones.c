@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "census.h"
 #include "reads.h"
 
 #define KEPT_US 120000000u    /* marks are removed after so long without a purge step */
@@ -401,9 +402,9 @@ static int s_unmark_some (replica_t *self)
     int rc = sweep_slice (sweep, &self->records, &task);
     if (sweep->walking || rc != STORE_OK)
         return rc;
-    census_t *census = &self->records.census[sweep->partition];
-    self->records.stable -= census->stable; /* of records that are damaged, and cannot be read */
-    census->stable = 0;
+    delta_t left = {.partition = sweep->partition}; /* marks of records that cannot be read */
+    left.stable = 0 - self->records.census[sweep->partition].stable;
+    census_enter (&self->records, left);
     return rc;
 }
 

@@ -29,6 +29,8 @@ static bool s_row (void *argument, bytes_t key, bytes_t value)
         codec_clear (&charter_schema, &charter);
         return true;
     }
+    if (bytes_begin (key, bytes_text (STORE_SUMMARY_PREFIX)))
+        return false;
     member_t member;
     member_list_t *members = &former->members;
     if (members->count == LIMIT_MEMBERS_COUNT ||

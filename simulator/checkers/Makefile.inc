@@ -22,5 +22,6 @@ libsimulator_a_SOURCES += \
 	%D%/slot_table.c %D%/slot_table.h \
 	%D%/stamps.c %D%/stamps.h \
 	%D%/stores.c %D%/stores.h \
+	%D%/summaries.c %D%/summaries.h \
 	%D%/ttl.c %D%/ttl.h \
 	%D%/ttl_space.c %D%/ttl_space.h

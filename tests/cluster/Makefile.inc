@@ -61,6 +61,7 @@ cluster_tests = \
 	%D%/test_simulate.py \
 	%D%/test_standins.py \
 	%D%/test_start.py \
+	%D%/test_summary.py \
 	%D%/test_text_formats.py \
 	%D%/test_texts.py \
 	%D%/test_timeline.py \

@@ -212,6 +212,13 @@ class Rounds(ClusterCase):
         return writers
 
 
+def start_verified(node):
+    """`--verify` also compares the summary with the records."""
+    status, out, _ = harness.run("--verify", node.settings["node/data"], timeout=120)
+    assert status == 0, out
+    node.start()
+
+
 class OneNode(Rounds):
     def rounds(self, node, number, restart):
         """Kills the node `number` times, each time followed by `restart`."""
@@ -224,7 +231,7 @@ class OneNode(Rounds):
 class Kill(OneNode):
     def kill_rounds(self, durability):
         with Node(durability=durability, settings={"store/engine": "bdb", "store/sync": 100}) as node:
-            self.rounds(node, ROUNDS, lambda rng: node.start())
+            self.rounds(node, ROUNDS, lambda rng: start_verified(node))
 
     def test_batch(self):
         self.kill_rounds("batch")
@@ -243,7 +250,7 @@ class Kill(OneNode):
                     node.launch()
                     time.sleep(rng.random() * 0.05)  # any moment will do
                     node.kill()
-                node.start()
+                start_verified(node)
             self.rounds(node, max(2, ROUNDS // 3), restart)
 
 
@@ -257,10 +264,10 @@ class PowerCut(OneNode):
         with Node(settings={"store/engine": "bdb"}, start=False) as node:
             images = [os.path.join(node.folder, "shadow0")]
 
-            def run_on(data, shadow):
+            def run_on(data, shadow, start=start_verified):
                 node.settings["node/data"] = data
                 node.environment = powercut.environment(os.environ["POWERCUT_LIB"], data, shadow)
-                node.start()
+                start(node)
 
             def restart(rng):
                 live, turn = node.settings["node/data"], len(images)
@@ -269,7 +276,7 @@ class PowerCut(OneNode):
                 images.append(os.path.join(node.folder, "shadow%d" % turn))
                 run_on(image, images[-1])
 
-            run_on(node.data, images[0])
+            run_on(node.data, images[0], Node.start)
             self.rounds(node, ROUNDS, restart)
 
 

@@ -119,7 +119,7 @@ Test (backup, who_only_looks_at_it_makes_it_no_newer)
     store_t *store = bdb_rig_open (folder);
     cr_assert_eq (store_backup (store, copy, &bytes, why), STATUS_OK, "%s", why);
     for (int i = 0; i < 3; i++)
-        cr_assert_eq (verify_folder (copy, why), 0, "%s", why);
+        cr_assert_eq (verify_folder (copy, NULL, why), 0, "%s", why);
     cr_assert_eq (store_put (store, STORE_DATA, bytes_text ("k"), bytes_text ("v")), STORE_OK);
     cr_assert_eq (store_commit (store), STORE_OK);
     cr_assert_eq (store_flush (store), STORE_OK);

@@ -248,6 +248,7 @@ static bool s_skip (void *argument, bytes_t key, bytes_t value)
 static bool s_start_fails (store_t *store)
 {
     bytes_t all = {0};
+    store_insist (store, true);
     int result = store_scan (store, STORE_DATA, all, all, RECORD_HEADER_BYTES, s_skip, NULL);
     for (bool ended = false; result == STORE_OK && !ended;)
         result = store_scrub (store, &ended);

@@ -27,6 +27,7 @@ unit_tests += %D%/unit
 	%D%/test_records.c \
 	%D%/test_repair_source.c \
 	%D%/test_replica.c \
+	%D%/test_summary.c \
 	%D%/test_sweep.c \
 	%D%/test_tickets.c \
 	%D%/test_tombstones.c \

@@ -12,21 +12,26 @@ static uint32_t s_find (const due_t *due, uint32_t from, uint32_t until, uint32_
     return due_find (due, DUE_AGED, 1, from, (due_span_t){.until = until, .beyond = beyond});
 }
 
+static void s_note (due_t *due, const stored_t *header)
+{
+    for (due_kind_t kind = 0; kind < DUE_KINDS; kind++)
+        due_lower (due, kind, 1, LEAF, due_time_of (kind, header));
+}
+
 Test (due, a_record_lowers_the_times_of_its_kinds)
 {
     due_t due;
     due_init (&due, PARTITIONS);
-    uint64_t hash = merkle_first (PARTITIONS, 1, due.depth, LEAF);
-    due_note (&due, 1, hash, &(stored_t){.live = 1});
-    due_note (&due, 1, hash, &(stored_t){.seen_ms = 9000});
-    due_note (&due, 1, hash, &(stored_t){.seen_ms = 5001});
-    due_note (&due, 1, hash, &(stored_t){.seen_ms = 7000});
+    s_note (&due, &(stored_t){.live = 1});
+    s_note (&due, &(stored_t){.seen_ms = 9000});
+    s_note (&due, &(stored_t){.seen_ms = 5001});
+    s_note (&due, &(stored_t){.seen_ms = 7000});
     cr_assert_eq (due_read (&due, DUE_AGED, 1)[LEAF], 6);
     cr_assert_null (due_read (&due, DUE_AGED, 0));
     cr_assert (due_read (&due, DUE_ENDS, 1) == NULL && due_read (&due, DUE_MARKS, 1) == NULL);
-    due_note (&due, 1, hash, &(stored_t){.live = 1, .flags = RECORD_ENDS, .seen_ms = UINT64_MAX});
+    s_note (&due, &(stored_t){.live = 1, .flags = RECORD_ENDS, .seen_ms = UINT64_MAX});
     cr_assert_eq (due_read (&due, DUE_ENDS, 1)[LEAF], UINT32_MAX);
-    due_note (&due, 1, hash, &(stored_t){.flags = RECORD_STABLE, .seen_ms = 0});
+    s_note (&due, &(stored_t){.flags = RECORD_STABLE, .seen_ms = 0});
     cr_assert_eq (due_read (&due, DUE_MARKS, 1)[LEAF], DUE_AT_ONCE);
     cr_assert_eq (due_read (&due, DUE_AGED, 1)[LEAF], DUE_AT_ONCE);
     due_clear (&due);

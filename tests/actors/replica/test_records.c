@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-#include "actors/replica/records.h"
+#include "actors/replica/census.h"
 #include "core/rng.h"
 #include "store/memory_store.h"
 
@@ -145,7 +145,7 @@ Test (records, a_damaged_record_is_never_absent)
     cr_assert_eq (next.size, 0);
     bytes_clear (&keys.items[0].bytes);
     free (keys.items);
-    cr_assert_eq (records_count (&rig.records), STORE_OK);
+    cr_assert_eq (census_walk (&rig.records), STORE_OK);
     cr_assert_eq (rig.records.keys, 1);
     bytes_clear (&whole);
     s_close (&rig);
@@ -171,7 +171,7 @@ Test (records, a_store_that_fails_is_no_absence)
     bytes_t saved = {0};
     cr_assert_eq (records_save (&rig.records, place, &object, &record, 0, &saved), STORE_FAILED);
     cr_assert_null (saved.data);
-    cr_assert_eq (records_count (&rig.records), STORE_FAILED);
+    cr_assert_eq (census_walk (&rig.records), STORE_FAILED);
     cr_assert_not (rig.records.counted);
     s_close (&rig);
 }
@@ -382,7 +382,7 @@ static void s_check_bytes (const rig_t *rig)
     records_t anew;
     records_init (&anew, rig->store, rig->partitions);
     while (!anew.counted)
-        cr_assert_eq (records_count (&anew), STORE_OK);
+        cr_assert_eq (census_walk (&anew), STORE_OK);
     cr_assert_gt (anew.bytes, 0);
     cr_assert_eq (rig->records.bytes, anew.bytes);
     records_clear (&anew);
@@ -394,7 +394,7 @@ static void s_check_trees (const rig_t *rig)
     records_t anew;
     records_init (&anew, rig->store, rig->partitions);
     while (!anew.counted)
-        cr_assert_eq (records_count (&anew), STORE_OK);
+        cr_assert_eq (census_walk (&anew), STORE_OK);
     const merkle_t *merkle = &rig->records.merkle;
     for (uint32_t partition = 0; partition < rig->partitions; partition++)
         for (unsigned depth = 0; depth <= merkle->depth; depth++)
@@ -429,7 +429,7 @@ Test (records, the_census_is_exact_whatever_is_written_meanwhile)
                 kind[which] = (uint8_t) (1 + rng_below (&rng, 2));
                 s_save (&rig, s_key (text, which), kind[which] - 1u, WALL_MS);
             }
-            cr_assert_eq (records_count (&rig.records), STORE_OK);
+            cr_assert_eq (census_walk (&rig.records), STORE_OK);
             slices++;
         }
         cr_assert_gt (slices, 2, "not in one go");
@@ -442,7 +442,7 @@ Test (records, the_census_is_exact_whatever_is_written_meanwhile)
             s_save (&rig, s_key (text, which), kind[which] - 1u, WALL_MS);
         }
         s_check_census (&rig, kind, COUNT);
-        cr_assert_eq (records_count (&rig.records), STORE_OK);
+        cr_assert_eq (census_walk (&rig.records), STORE_OK);
         s_check_census (&rig, kind, COUNT);
         s_check_trees (&rig);
         cr_assert_neq (merkle_hash (&rig.records.merkle, 0, 0, 0), 0);
@@ -454,7 +454,7 @@ Test (records, the_census_is_exact_whatever_is_written_meanwhile)
 static void s_count_all (rig_t *rig)
 {
     while (!rig->records.counted)
-        cr_assert_eq (records_count (&rig->records), STORE_OK);
+        cr_assert_eq (census_walk (&rig->records), STORE_OK);
 }
 
 Test (records, what_is_dropped_is_in_no_count_and_no_tree_however_damaged_it_is)
@@ -481,7 +481,7 @@ Test (records, what_is_dropped_is_in_no_count_and_no_tree_however_damaged_it_is)
             cr_assert_eq (rig.records.keys + rig.records.tombstones, COUNT);
         for (unsigned i = 0; i < COUNT; i += 2) {
             if (i == COUNT / 2)
-                cr_assert_eq (records_count (&rig.records), STORE_OK);
+                cr_assert_eq (census_walk (&rig.records), STORE_OK);
             place_t place = place_of (PARTITIONS, s_key (text, i));
             cr_assert_eq (records_drop (&rig.records, place), STORE_OK);
             stored_t record;
@@ -500,7 +500,7 @@ Test (records, keys_on_disk_that_are_none_are_in_no_tree)
     rig_t rig;
     s_open (&rig, PARTITIONS);
     s_save (&rig, bytes_text ("k"), 1, WALL_MS);
-    cr_assert_eq (records_count (&rig.records), STORE_OK);
+    cr_assert_eq (census_walk (&rig.records), STORE_OK);
     uint8_t data[RECORD_KEY_BYTES];
     place_t place = place_of (PARTITIONS, bytes_text ("k"));
     bytes_t value;
@@ -519,7 +519,7 @@ Test (records, keys_on_disk_that_are_none_are_in_no_tree)
     uint64_t root = merkle_hash (&rig.records.merkle, place.partition, 0, 0);
     records_clear (&rig.records);
     records_init (&rig.records, rig.store, PARTITIONS);
-    cr_assert_eq (records_count (&rig.records), STORE_OK);
+    cr_assert_eq (census_walk (&rig.records), STORE_OK);
     for (uint32_t i = 0; i < PARTITIONS; i++)
         cr_assert_eq (merkle_hash (&rig.records.merkle, i, 0, 0), i == place.partition ? root : 0);
     bytes_clear (&record);
@@ -579,7 +579,7 @@ Test (records, an_empty_store_is_counted_at_once)
 {
     rig_t rig;
     s_open (&rig, 1);
-    cr_assert_eq (records_count (&rig.records), STORE_OK);
+    cr_assert_eq (census_walk (&rig.records), STORE_OK);
     cr_assert (rig.records.counted);
     cr_assert_eq (rig.records.keys + rig.records.tombstones, 0);
     s_save (&rig, bytes_text ("k"), 1, WALL_MS);
@@ -604,7 +604,7 @@ Test (records, a_partition_with_a_record_is_not_empty_be_it_a_tombstone)
                     cr_assert_eq (records_empty (&rig.records, partition, &empty), STORE_OK);
                     cr_assert_eq (empty, partition != place_of (PARTITIONS, key).partition);
                 }
-                cr_assert_eq (records_count (&rig.records), STORE_OK);
+                cr_assert_eq (census_walk (&rig.records), STORE_OK);
             }
             s_close (&rig);
         }

@@ -1,0 +1,20 @@
+/*  audit.h - what a replica reads after its start: the summary (summary.h), then the headers of
+ *  all records (census.h), then their cells (store_scrub).
+ *
+ *  Without a summary, repair waits for the walk over the headers, which then runs at full speed.
+ *  Nothing waits for the rest. It finds damaged pages before a request needs them, and pauses
+ *  between its slices: briefly on an idle node, and longer beside clients.
+ */
+#ifndef CARTWHEEL_REPLICA_AUDIT_H
+#define CARTWHEEL_REPLICA_AUDIT_H
+
+#include "state.h"
+
+/*  Reads the summary, before all other work. STORE_OK or STORE_FAILED. */
+int audit_begin (replica_t *self, effects_t *effects);
+/*  Whether a slice is due now. If not, `wake_us` is lowered to when it will be. */
+bool audit_due (const replica_t *self, uint64_t *wake_us);
+/*  The next slice. STORE_OK, STORE_COLD or STORE_FAILED. */
+int audit_walk (replica_t *self, effects_t *effects);
+
+#endif

@@ -1,0 +1,292 @@
+/*  summary.c - see summary.h. */
+#include "summary.h"
+
+#include <string.h>
+
+#include "core/hash.h"
+#include "census.h"
+
+#define SUMMARY_FORMAT 1u
+#define REST_BYTES (256u << 10)       /* so that a small store does not make round after round */
+#define FIRST_SLICE_BYTES (64u << 10) /* of the first round, in one batch */
+#define ROW_BYTES 48                  /* that a row takes beside its deltas */
+#define TRIMMED_MOST 4u               /* rows in one batch, if many are obsolete */
+
+#define PREFIX_BYTES (sizeof STORE_SUMMARY_PREFIX - 1)
+#define NUMBER_BYTES 6u
+#define KEY_BYTES (PREFIX_BYTES + NUMBER_BYTES)
+#define HEAD 0u /* the number of that row */
+enum { AT_PARTITIONS = 1, AT_FIRST = 5, AT_MEMBERS = AT_FIRST + NUMBER_BYTES };
+#define HEAD_BYTES (AT_MEMBERS + 8u)
+
+/*  `--verify` of older releases decodes each row of STORE_MEMBERS. So a row is an empty member
+ *  record of 0.4.0, and its content is one more field: a bin, whose size ends these bytes. */
+static const uint8_t s_wrapper[] = {0xdc, 0, 19, 0,    0xa1, '-',  0xa0, 0xa0, 0xa0, 0xa0,
+                                    0,    0, 0,  0,    0,    0xc4, 0,    0xc2, 0,    0,
+                                    0x90, 0, 0,  0xc6, 0,    0,    0,    0};
+#define SIZE_BYTES 4u
+
+/* ---- rows ---- */
+
+static bytes_t s_key (uint8_t data[KEY_BYTES], uint64_t number)
+{
+    memcpy (data, STORE_SUMMARY_PREFIX, PREFIX_BYTES);
+    bytes_write_number (data + PREFIX_BYTES, number, NUMBER_BYTES);
+    return bytes_view (data, KEY_BYTES);
+}
+
+/*  Writes a row whose content follows room for the wrapper. */
+static int s_put (const summary_t *self, uint64_t number, uint8_t *row, size_t size)
+{
+    uint8_t key[KEY_BYTES];
+    memcpy (row, s_wrapper, sizeof s_wrapper);
+    bytes_write_number (row + sizeof s_wrapper - SIZE_BYTES, size - sizeof s_wrapper, SIZE_BYTES);
+    return store_put (self->records->store, STORE_MEMBERS, s_key (key, number),
+                      bytes_view (row, size));
+}
+
+static int s_delete (const summary_t *self, uint64_t number)
+{
+    uint8_t key[KEY_BYTES];
+    return store_delete (self->records->store, STORE_MEMBERS, s_key (key, number));
+}
+
+static int s_put_head (const summary_t *self)
+{
+    uint8_t row[sizeof s_wrapper + HEAD_BYTES], *head = row + sizeof s_wrapper;
+    head[0] = SUMMARY_FORMAT;
+    bytes_write_number (head + AT_PARTITIONS, self->records->merkle.partitions, 4);
+    bytes_write_number (head + AT_FIRST, self->first, NUMBER_BYTES);
+    bytes_write_number (head + AT_MEMBERS, self->members, 8);
+    return s_put (self, HEAD, row, sizeof row);
+}
+
+static void s_begin_row (summary_t *self)
+{
+    buffer_trim (&self->row.bytes);
+    buffer_append (&self->row.bytes, s_wrapper, sizeof s_wrapper);
+    self->row.last = 0;
+}
+
+static size_t s_row_bytes (const summary_t *self)
+{
+    return self->row.bytes.size - sizeof s_wrapper;
+}
+
+static int s_commit (void *argument)
+{
+    summary_t *self = argument;
+    if (s_row_bytes (self) == 0)
+        return STORE_OK;
+    self->credit += (int64_t) s_row_bytes (self) + ROW_BYTES;
+    int rc = s_put (self, self->next++, self->row.bytes.data, self->row.bytes.size);
+    s_begin_row (self);
+    return rc;
+}
+
+/* ---- the members ---- */
+
+static bool s_hash_row (void *argument, bytes_t key, bytes_t value)
+{
+    *(uint64_t *) argument ^= merkle_key_hash (hash_bytes (key), hash_bytes (value));
+    return true;
+}
+
+static int s_hash_members (summary_t *self)
+{
+    self->members = 0;
+    return store_scan (self->records->store, STORE_MEMBERS, bytes_view (NULL, 0),
+                       bytes_text (STORE_SUMMARY_PREFIX), 0, s_hash_row, &self->members);
+}
+
+int summary_follow_members (summary_t *self)
+{
+    if (self->records == NULL)
+        return STORE_OK;
+    uint64_t before = self->members;
+    int rc = s_hash_members (self);
+    return rc == STORE_OK && self->first != 0 && self->members != before ? s_put_head (self) : rc;
+}
+
+/* ---- reading ---- */
+
+static void s_read_head (summary_t *self, bytes_t head)
+{
+    if (head.size == HEAD_BYTES && head.data[0] == SUMMARY_FORMAT &&
+        bytes_read_number (head.data + AT_PARTITIONS, 4) == self->records->merkle.partitions &&
+        bytes_read_number (head.data + AT_MEMBERS, 8) == self->members)
+        self->first = bytes_read_number (head.data + AT_FIRST, NUMBER_BYTES);
+}
+
+/*  Applies a row, and notes how far a round has come. False if it is malformed. */
+static bool s_replay (summary_t *self, uint64_t number, bytes_t deltas)
+{
+    const merkle_t *merkle = &self->records->merkle;
+    for (uint64_t last = 0; deltas.size > 0;) {
+        delta_t delta;
+        if (!delta_read (&deltas, &last, merkle_leaf_bits (merkle), merkle->partitions, &delta))
+            return false;
+        census_apply (self->records, &delta);
+        if (delta.emptied == 0)
+            continue;
+        self->partition = delta.partition + delta.emptied;
+        if (delta.partition == 0 || self->partition == merkle->partitions)
+            self->round = self->partition == merkle->partitions ? 0 : number;
+    }
+    return true;
+}
+
+static bool s_read_row (void *argument, bytes_t key, bytes_t value)
+{
+    summary_t *self = argument;
+    if (key.size != KEY_BYTES || value.size <= sizeof s_wrapper)
+        return true;
+    uint64_t number = bytes_read_number (key.data + PREFIX_BYTES, NUMBER_BYTES);
+    bytes_t content = bytes_view (value.data + sizeof s_wrapper, value.size - sizeof s_wrapper);
+    if (number == HEAD) {
+        s_read_head (self, content);
+        return true;
+    }
+    bool follows = number == self->first || number == self->next;
+    if (self->first != 0 && number >= self->first && !(follows && s_replay (self, number, content)))
+        self->first = 0;
+    if (self->next == 1)
+        self->oldest = number;
+    self->next = number + 1;
+    return true;
+}
+
+static int s_read (summary_t *self, records_t *records)
+{
+    *self = (summary_t){.records = records, .oldest = 1, .next = 1};
+    int rc = s_hash_members (self);
+    if (rc == STORE_OK)
+        rc = store_scan (records->store, STORE_MEMBERS, bytes_text (STORE_SUMMARY_PREFIX),
+                         bytes_view (NULL, 0), 0, s_read_row, self);
+    records->counted = rc == STORE_OK && self->first >= self->oldest && self->first < self->next;
+    if (!records->counted) {
+        self->first = self->round = 0;
+        census_apply (records, &(delta_t){.emptied = records->merkle.partitions});
+    }
+    return rc;
+}
+
+int summary_open (summary_t *self, records_t *records, uint32_t rest_bytes)
+{
+    int rc = s_read (self, records);
+    self->rest = rest_bytes > 0 ? rest_bytes : REST_BYTES;
+    buffer_init (&self->row.bytes, SIZE_MAX);
+    s_begin_row (self);
+    records->journal = records->counted ? &self->row : NULL;
+    store_before_commit (records->store, s_commit, self);
+    return rc == STORE_OK && !records->counted ? s_delete (self, HEAD) : rc;
+}
+
+void summary_close (summary_t *self)
+{
+    if (self->records != NULL) {
+        store_before_commit (self->records->store, NULL, NULL);
+        self->records->journal = NULL;
+    }
+    buffer_clear (&self->row.bytes);
+    self->records = NULL;
+}
+
+int summary_verify (store_t *store, uint32_t partitions, uint32_t *wrong)
+{
+    records_t records;
+    summary_t summary;
+    records_init (&records, store, partitions);
+    int rc = s_read (&summary, &records);
+    if (rc == STORE_OK && !records.counted)
+        rc = STORE_ABSENT;
+    store_insist (store, true);
+    while (rc == STORE_OK && !records.walked)
+        rc = census_walk (&records);
+    store_insist (store, false);
+    *wrong = records.recount.wrong;
+    records_clear (&records);
+    return rc;
+}
+
+/* ---- rounds ---- */
+
+/*  Logs the next partition, with the empty ones before it. */
+static void s_log_partition (summary_t *self)
+{
+    const records_t *records = self->records;
+    unsigned bits = merkle_leaf_bits (&records->merkle);
+    uint32_t last = self->partition;
+    while (last + 1 < records->merkle.partitions && census_is_empty (records, last))
+        last++;
+    size_t before = s_row_bytes (self);
+    uint32_t look = (1u << bits) / 2;
+    delta_write (&self->row, bits,
+                 &(delta_t){.partition = self->partition, .emptied = last + 1 - self->partition});
+    census_describe (records, last, &self->row);
+    self->partition = last + 1;
+    /* The commit credits these bytes too. The look at the leaves counts, even if few are used. */
+    self->credit -=
+        2 * (int64_t) (s_row_bytes (self) - before) + (look < self->rest ? look : self->rest);
+}
+
+/*  Goes on with the round, or begins one, as far as the credit allows. */
+static int s_go_round (summary_t *self)
+{
+    uint32_t partitions = self->records->merkle.partitions;
+    if (self->round == 0) {
+        self->round = self->next;
+        self->partition = 0;
+        self->records->journal = &self->row;
+    }
+    while (self->credit > 0 && self->partition < partitions)
+        s_log_partition (self);
+    if (self->partition < partitions)
+        return STORE_OK;
+    self->first = self->round;
+    self->round = 0;
+    self->credit = -(int64_t) self->rest - (int64_t) s_row_bytes (self);
+    return s_put_head (self);
+}
+
+/*  One row goes for each new one, so that the file keeps its size. Its last page is then rarely
+ *  freed, which would flush the log. */
+static int s_trim (summary_t *self)
+{
+    uint64_t kept = self->first != 0 ? self->first : self->round;
+    unsigned most = kept - self->oldest > self->next - kept ? TRIMMED_MOST : 1;
+    int rc = STORE_OK;
+    for (unsigned i = 0; i < most && self->oldest < kept && rc == STORE_OK; i++)
+        rc = s_delete (self, self->oldest++);
+    return rc;
+}
+
+static int s_give_up (summary_t *self)
+{
+    self->first = self->round = 0;
+    self->records->journal = NULL;
+    s_begin_row (self);
+    return s_delete (self, HEAD);
+}
+
+bool summary_due (const summary_t *self)
+{
+    const records_t *records = self->records;
+    return records != NULL && records->counted && self->first == 0 && !self->paused &&
+           records->keys + records->tombstones > 0;
+}
+
+int summary_tend (summary_t *self, uint64_t disk_free)
+{
+    if (self->records == NULL)
+        return STORE_OK;
+    self->paused = disk_free < LIMIT_DISK_RESERVE_BYTES / (self->paused ? 1 : 2);
+    if (self->paused)
+        return self->records->journal != NULL ? s_give_up (self) : STORE_OK;
+    if (summary_due (self))
+        self->credit = 2 * FIRST_SLICE_BYTES;
+    else if (s_row_bytes (self) == 0)
+        return STORE_OK;
+    int rc = self->credit > 0 ? s_go_round (self) : STORE_OK;
+    return rc == STORE_OK ? s_trim (self) : rc;
+}

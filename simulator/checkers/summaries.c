@@ -1,0 +1,14 @@
+/*  summaries.c - see summaries.h. */
+#include "summaries.h"
+
+#include "actors/replica/summary.h"
+
+void summaries_check (sim_t *sim, const node_t *self)
+{
+    uint32_t wrong;
+    if (sim->score.faults[FAULT_DAMAGE] > 0) /* it changes a record behind the summary's back */
+        return;
+    if (summary_verify (self->store, self->settings.partitions, &wrong) == STORE_OK && wrong > 0)
+        sim_fail (sim, "summary", "node%zu's summary differs from its records in %u partitions",
+                  self->index + 1, wrong);
+}
