@@ -17,6 +17,7 @@ libstore_a_SOURCES = \
 	%D%/leaf.h \
 	%D%/leaves.c %D%/leaves.h \
 	%D%/log_files.c %D%/log_files.h \
+	%D%/log_record.h \
 	%D%/machine.c %D%/machine.h \
 	%D%/map.c %D%/map.h \
 	%D%/members_file.c %D%/members_file.h \
@@ -24,6 +25,7 @@ libstore_a_SOURCES = \
 	%D%/overlay.c %D%/overlay.h \
 	%D%/page.c %D%/page.h \
 	%D%/pieces.c %D%/pieces.h \
+	%D%/prefetch.c %D%/prefetch.h \
 	%D%/probes.c %D%/probes.h \
 	%D%/readers.c %D%/readers.h \
 	%D%/record.c %D%/record.h \

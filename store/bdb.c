@@ -32,6 +32,7 @@
 #include "log_files.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "prefetch.h"
 #include "probes.h"
 #include "watermark.h"
 #include "recovery_check.h"
@@ -59,7 +60,8 @@ typedef struct {
     DB *databases[STORE_DATABASES];
     btrees_t *trees; /* their content, and the open batch */
     readers_t *readers;
-    repack_t *repack; /* the running compaction, or NULL */
+    repack_t *repack;               /* the running compaction, or NULL */
+    const store_options_t *options; /* during the open */
     btrees_scrub_t scrub;
     space_t space;
     uint64_t unmeasured; /* bytes of store_afford since it last found room */
@@ -410,6 +412,13 @@ static uint64_t s_size (store_t *base, store_database_t database)
 
 /* ---- opening and closing ---- */
 
+static void s_feedback (DB_ENV *env, int what, int percent)
+{
+    const bdb_t *self = env->app_private;
+    if (what == DB_RECOVER)
+        self->options->recovering (self->options, (unsigned) percent);
+}
+
 static int s_environment_open (bdb_t *self, store_options_t *options)
 {
     int error = db_env_create (&self->env, 0);
@@ -427,6 +436,9 @@ static int s_environment_open (bdb_t *self, store_options_t *options)
     self->space = (space_t){.env = self->env, .folder = self->folder, .databases = self->databases};
     self->env->app_private = self;
     self->env->set_errcall (self->env, s_keep_message);
+    self->options = options;
+    if (options->recovery_bytes > 0)
+        self->env->set_feedback (self->env, s_feedback);
     error = cache_new (&self->cache, self->env, options, &self->io_error);
     return error ? error : environment_open (self->env, options);
 }
@@ -466,6 +478,8 @@ static int s_open (bdb_t *self, store_options_t *options)
     if (!error && self->watermark.file >= 0)
         error = recovery_check_folder (self->folder, self->watermark.file, environment_files,
                                        STORE_DATABASES, &end, self->said);
+    if (!error)
+        prefetch_start (options, self->watermark.file);
     if (!error)
         error = s_environment_open (self, options);
     vfs_install (false, options->overlay);

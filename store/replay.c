@@ -1,4 +1,4 @@
-/*  replay.c - see replay.h. The numbers in a log are little-endian. */
+/*  replay.c - see replay.h. */
 #include "replay.h"
 
 #include <db.h>
@@ -16,6 +16,7 @@
 #include "diagnosis.h"
 #include "io_error.h"
 #include "log_files.h"
+#include "log_record.h"
 #include "messages/memory.h"
 #include "overlay.h"
 #include "page.h"
@@ -27,11 +28,7 @@
 #define CACHE_BYTES_AUTO (64u << 20)
 #define CACHE_BYTES_MOST (256u << 20)
 
-/* The offsets in a log record: its header, its type, and the fields of two types. */
-enum { AT_PREVIOUS = 0, AT_SIZE = 4, AT_CHECKSUM = 8, AT_TYPE = 12, RECORD_BYTES_LEAST = 28 };
-enum { TYPE_CHECKPOINT = 11, AT_REDO = 28, AT_TIME = 44, CHECKPOINT_BYTES = 48 };
-enum { TYPE_OPEN = 2, AT_NAME = 32 }; /* a name's size, the name, the id's size, the id */
-#define FIRST_RECORD 28u              /* behind the record that begins each file */
+#define FIRST_RECORD 28u /* behind the record that begins each file */
 
 /*  One file of the log, in memory. */
 typedef struct {
@@ -61,13 +58,6 @@ static void s_check (work_t *self, bool done)
 
 /* ---- the log ---- */
 
-static uint32_t s_word (const uint8_t *data)
-{
-    uint32_t number;
-    memcpy (&number, data, sizeof number);
-    return le32toh (number);
-}
-
 /*  Reads a file of the log in place of the one before. False if there is none. */
 static bool s_log_read (work_t *self, uint32_t number, log_file_t *log)
 {
@@ -95,10 +85,10 @@ static uint32_t s_record_size (const log_file_t *log, uint32_t offset)
     if (offset > log->size || log->size - offset < RECORD_BYTES_LEAST)
         return 0;
     const uint8_t *record = log->data + offset;
-    uint32_t size = s_word (record + AT_SIZE);
+    uint32_t size = log_record_word (record + AT_SIZE);
     bool valid = size >= RECORD_BYTES_LEAST && size <= log->size - offset &&
-                 s_word (record + AT_CHECKSUM) ==
-                     s_record_checksum (record, s_word (record + AT_PREVIOUS), size);
+                 log_record_word (record + AT_CHECKSUM) ==
+                     s_record_checksum (record, log_record_word (record + AT_PREVIOUS), size);
     return valid ? size : 0;
 }
 
@@ -117,14 +107,12 @@ static void s_record_seal (work_t *self, log_file_t *log, uint32_t offset, uint3
         close (file);
 }
 
-/*  Notes the id of a database from a record of its opening. Each checkpoint logs these too. */
+/*  Notes the id of a database from a record of its opening. */
 static void s_note_file_id (work_t *self, const uint8_t *record, uint32_t size)
 {
-    for (int i = 0; i < STORE_DATABASES && s_word (record + AT_TYPE) == TYPE_OPEN; i++) {
-        const char *name = bdb_file_name ((store_database_t) i);
-        size_t name_at = AT_NAME + sizeof (uint32_t), name_bytes = strlen (name) + 1;
-        size_t id_at = name_at + name_bytes + sizeof (uint32_t);
-        if (size >= id_at + PAGE_FILE_ID_BYTES && memcmp (record + name_at, name, name_bytes) == 0)
+    for (int i = 0; i < STORE_DATABASES; i++) {
+        size_t id_at = log_record_file_id (record, size, bdb_file_name ((store_database_t) i));
+        if (id_at > 0)
             memcpy (self->file_ids[i], record + id_at, PAGE_FILE_ID_BYTES);
     }
 }
@@ -138,10 +126,10 @@ static lsn_t s_find_start (work_t *self, lsn_t checkpoint, log_file_t *log)
     if (s_record_size (log, checkpoint.offset) < CHECKPOINT_BYTES)
         return (lsn_t){0, 0};
     const uint8_t *record = log->data + checkpoint.offset;
-    if (s_word (record + AT_TYPE) != TYPE_CHECKPOINT)
-        return (lsn_t){0, 0};
-    self->result->checkpoint_s = s_word (record + AT_TIME);
-    return (lsn_t){s_word (record + AT_REDO), s_word (record + AT_REDO + sizeof (uint32_t))};
+    lsn_t start = log_record_redo (record);
+    if (start.file > 0)
+        self->result->checkpoint_s = log_record_word (record + AT_TIME);
+    return start;
 }
 
 /*  Removes the files of the log from one number on, upwards or downwards. */
@@ -179,7 +167,7 @@ static lsn_t s_log_trim (work_t *self, lsn_t start, log_file_t *log)
         s_check (self, log->size == 0 || truncate (log->path, end.offset) == 0);
         /* The first record of a file has the offset of the last one in the file before. */
         if (!s_log_read (self, end.file + 1, log) || s_record_size (log, 0) == 0 ||
-            s_word (log->data + AT_PREVIOUS) != last) {
+            log_record_word (log->data + AT_PREVIOUS) != last) {
             s_log_remove (self, end.file + 1, +1);
             return end;
         }

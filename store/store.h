@@ -215,7 +215,7 @@ void store_destroy (store_t **self_p);
 
 #define STORE_CACHE_AUTO 0u /* sized from the memory that the process may use (cache.h) */
 
-typedef struct {
+typedef struct store_options {
     const char *folder; /* of the engine's files; must exist */
     durability_t durability;
     uint64_t cache_bytes;      /* or STORE_CACHE_AUTO */
@@ -224,8 +224,12 @@ typedef struct {
     uint64_t checkpoint_bytes; /* of log between two checkpoints; 0: 48 MiB */
     bool locked;               /* the caller holds and keeps the folder's lock (folder.h) */
     bool overlay;              /* the folder is a shadow (overlay.h); a backup stays one */
-    uint64_t recovery_us;      /* out: how long recovery took */
-    bool damaged;              /* out: the open failed on damage (store_damaged) */
+    /* Unless NULL, called before a recovery that has changes to replay, and often during it. */
+    void (*recovering) (const struct store_options *options, unsigned percent);
+    void *argument;          /* for that function */
+    uint64_t recovery_bytes; /* out: of the log that it is called for */
+    uint64_t recovery_us;    /* out: how long recovery took */
+    bool damaged;            /* out: the open failed on damage (store_damaged) */
 } store_options_t;
 
 /*  Locks the folder, runs recovery, and opens or creates the databases. On failure, returns NULL

@@ -26,6 +26,7 @@ libactors_a_SOURCES = \
 	%D%/peer_sockets.c %D%/peer_sockets.h \
 	%D%/poll.c %D%/poll.h \
 	%D%/preflight.c %D%/preflight.h \
+	%D%/recovery_report.c %D%/recovery_report.h \
 	%D%/renewal.c %D%/renewal.h \
 	%D%/roles.c %D%/roles.h \
 	%D%/salvage_copy.c %D%/salvage_copy.h \

@@ -9,6 +9,7 @@
 #include "helpers.h"
 #include "host.h"
 #include "legacy.h"
+#include "recovery_report.h"
 #include "renewal.h"
 #include "roles.h"
 #include "security.h"
@@ -36,9 +37,26 @@ struct node {
     recall_reply_t former; /* the members known to a store that was moved aside */
     bool data_aside;       /* the files of such a store are still in the folder */
     uint64_t recovery_us;
+    bool port_used;              /* by this process, which may not have freed it yet */
     actor_t *actors[ROLES_MOST]; /* as roles_rows */
     atomic_uint accepting;       /* the number of listening sockets that are open */
 };
+
+static listen_t s_listen (node_t *self, listen_id_t id)
+{
+    const config_t *config = self->config;
+    const curve_t *curve = security_curve (self->security);
+    atomic_uint *accepting = &self->accepting;
+    switch (id) {
+    case LISTEN_CLIENT: return (listen_t){"listen/client", config->client, curve, accepting};
+    case LISTEN_PEER: return (listen_t){"listen/peer", config->peer, curve, accepting};
+    case LISTEN_GOSSIP: return (listen_t){"listen/gossip", config->gossip, curve, accepting};
+    case LISTEN_MONITOR:
+        return (listen_t){"listen/monitor", config->settings.monitor, curve, accepting};
+    case LISTEN_NOWHERE: break;
+    }
+    return (listen_t){NULL, NULL, NULL, NULL};
+}
 
 /* ---- the data folder ---- */
 
@@ -67,14 +85,21 @@ static int s_open_store (node_t *self, char *why)
         self->store = memory_store_new (config->settings.durability);
         return 0;
     }
+    recovery_report_t report = {.log = &self->log,
+                                .listen = s_listen (self, LISTEN_CLIENT),
+                                .value_bytes = config->settings.value_bytes};
     store_options_t options = {
         .folder = config->data,
         .durability = config->settings.durability,
         .cache_bytes = config->cache_bytes,
         .page_bytes = config->page_bytes,
         .locked = true,
+        .recovering = recovery_report_step,
+        .argument = &report,
     };
     self->store = bdb_open (&options, why);
+    self->port_used |= report.socket != NULL;
+    recovery_report_end (&report);
     self->recovery_us = options.recovery_us;
     self->damaged = options.damaged;
     return self->store ? 0 : -1;
@@ -99,22 +124,6 @@ static int s_replace_store (node_t *self, char *why)
 }
 
 /* ---- start ---- */
-
-static listen_t s_listen (node_t *self, listen_id_t id)
-{
-    const config_t *config = self->config;
-    const curve_t *curve = security_curve (self->security);
-    atomic_uint *accepting = &self->accepting;
-    switch (id) {
-    case LISTEN_CLIENT: return (listen_t){"listen/client", config->client, curve, accepting};
-    case LISTEN_PEER: return (listen_t){"listen/peer", config->peer, curve, accepting};
-    case LISTEN_GOSSIP: return (listen_t){"listen/gossip", config->gossip, curve, accepting};
-    case LISTEN_MONITOR:
-        return (listen_t){"listen/monitor", config->settings.monitor, curve, accepting};
-    case LISTEN_NOWHERE: break;
-    }
-    return (listen_t){NULL, NULL, NULL, NULL};
-}
 
 /*  Whether the role gets the accepted certificates. Gossip needs them to connect to unknown nodes,
  *  and the coordinator to recognise operators. */
@@ -191,6 +200,21 @@ static int s_begin (node_t *self, char *why)
     return -1;
 }
 
+static void s_end (node_t *self, char *why);
+
+/*  As s_begin, and waits for ports that this process has used. */
+static int s_begin_patiently (node_t *self, char *why)
+{
+    int result = s_begin (self, why);
+    for (int ms = 0; result != 0 && self->port_used && !self->damaged && ms < PORTS_MS;
+         ms += PORTS_PAUSE_MS) {
+        s_end (self, NULL);
+        zclock_sleep (PORTS_PAUSE_MS);
+        result = s_begin (self, why);
+    }
+    return result;
+}
+
 node_t *node_new (const config_t *config, const char *version, char *why)
 {
     assert (roles_count <= ROLES_MOST);
@@ -205,7 +229,7 @@ node_t *node_new (const config_t *config, const char *version, char *why)
         self->security = security_new (config, &self->log, why);
         good = self->security != NULL;
     }
-    if (good && s_begin (self, why) != 0)
+    if (good && s_begin_patiently (self, why) != 0)
         good = s_is_damaged (self) && node_renew (self, why) == 0;
     if (!good) {
         self->failed = true;
@@ -307,13 +331,8 @@ int node_renew (node_t *self, char *why)
     if (s_replace_store (self, why) != 0)
         return -1;
     self->unclean = false; /* all slots of a new store are rebuilt */
-    int result = s_begin (self, why);
-    for (int ms = 0; result != 0 && !self->damaged && ms < PORTS_MS; ms += PORTS_PAUSE_MS) {
-        s_end (self, NULL);
-        zclock_sleep (PORTS_PAUSE_MS);
-        result = s_begin (self, why);
-    }
-    return result;
+    self->port_used = true;
+    return s_begin_patiently (self, why);
 }
 
 int node_salvage (const config_t *config, char *why)

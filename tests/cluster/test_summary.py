@@ -35,6 +35,7 @@ class Summary(harness.Case):
         node = self.one
         node.kill()
         node.start()
+        self.assertRegex(node.errors(), "replays its log .*: 0 % of")
         self.logged(FROM_SUMMARY % KEYS)
         self.assertEqual(node.client.op("status")["keys"], KEYS)
         fill(node, KEYS, 50)
