@@ -117,7 +117,9 @@ class Several(ClusterCase):
         """The commands that the log names bring all keys back."""
         cluster = self.begin()
         for node in cluster.nodes:
-            change(os.path.join(node.data, "members.db"), 2 * PAGE - 20, lambda byte: byte ^ 1)
+            path = os.path.join(node.data, "members.db")
+            for found in re.finditer(b"charter", read(path, 0, -1)):
+                change(path, found.start(), lambda byte: byte ^ 1)
         self.start_salvaged(cluster)
         wait_for(lambda: all("`cartwheeld --export" in node.errors().split("is salvaged")[1] for node in cluster.nodes),
                  "advice", WHOLE_SECONDS)
