@@ -12,6 +12,10 @@
 
 #define TEXT_BYTES 8192u
 
+/* The threads of a node reserve so many addresses for their stacks and heaps, mostly unused. */
+#define RESERVED_BYTES (UINT64_C (1) << 30)
+#define UNRESERVED_BYTES (256u << 20) /* of a small `ulimit -v`: the C library then reserves less */
+
 /*  The names in one version of cgroups. */
 typedef struct {
     const char *line; /* precedes the group's path in /proc/self/cgroup */
@@ -102,8 +106,11 @@ machine_memory_t machine_memory (const char *root)
     for (size_t i = 0; i < sizeof s_versions / sizeof *s_versions; i++)
         s_add_groups (&self, &s_versions[i], root, text, physical);
     struct rlimit limit;
-    if (getrlimit (RLIMIT_AS, &limit) == 0)
+    if (getrlimit (RLIMIT_AS, &limit) == 0) {
+        bool large = limit.rlim_cur > RESERVED_BYTES + UNRESERVED_BYTES;
+        s_lower (&self.limit_bytes, large ? limit.rlim_cur - RESERVED_BYTES : UNRESERVED_BYTES);
         s_lower (&self.limit_bytes, limit.rlim_cur);
+    }
     if (getrlimit (RLIMIT_DATA, &limit) == 0)
         s_lower (&self.limit_bytes, limit.rlim_cur);
     return self;

@@ -13,7 +13,7 @@
 #define POLL_US 5000u
 
 static char s_root[FOLDER_PATH_BYTES];
-static store_options_t s_options = {.folder = s_root, .machine = s_root};
+static store_options_t s_options;
 static DB_ENV *s_env;
 static DB_MPOOLFILE *s_file;
 static cache_t *s_cache;
@@ -21,6 +21,7 @@ static cache_t *s_cache;
 static void s_begin (void)
 {
     folder_make (s_root);
+    s_options = (store_options_t){.folder = s_root, .machine = s_root};
 }
 
 static void s_end (void)
@@ -28,6 +29,7 @@ static void s_end (void)
     cache_stop (s_cache);
     if (s_env)
         s_env->close (s_env, 0);
+    s_env = NULL;
     cache_destroy (&s_cache);
     folder_remove (s_root);
 }

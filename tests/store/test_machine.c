@@ -74,7 +74,7 @@ Test (machine, a_container_has_its_group_at_the_mount_point)
     s_expect (500, 500);
 }
 
-/*  Sanitizers reserve terabytes of addresses, so the limits are larger still. */
+/*  The limits are huge, because sanitizers reserve terabytes of addresses. */
 Test (machine, ulimit_counts)
 {
     const int resources[] = {RLIMIT_AS, RLIMIT_DATA};
@@ -84,6 +84,7 @@ Test (machine, ulimit_counts)
         cr_assert_eq (getrlimit (resources[i], &limit), 0);
         limit.rlim_cur = (rlim_t) 1 << (50 - i);
         if (setrlimit (resources[i], &limit) == 0)
-            cr_assert_eq (machine_memory (s_root).limit_bytes, limit.rlim_cur);
+            cr_assert_eq (machine_memory (s_root).limit_bytes,
+                          limit.rlim_cur - (i == 0 ? 1u << 30 : 0));
     }
 }
