@@ -204,18 +204,24 @@ static int s_no_room (void *argument, place_t place, const stored_t *header)
     return STORE_FULL;
 }
 
+/*  Stores 100 values that have ended. Returns a task that finds no room for them. */
+static sweep_task_t s_open_ended (rig_t *rig)
+{
+    s_open (rig, 1);
+    for (unsigned i = 0; i < 100; i++)
+        s_write (rig, s_place (rig, i), rig->drive.wall_ms + 1);
+    s_pass (rig, HOUR_MS);
+    return (sweep_task_t){.kind = DUE_ENDS,
+                          .span = due_span (rig->drive.wall_ms, UINT64_MAX),
+                          .most = 32,
+                          .work = s_no_room};
+}
+
 Test (sweep, what_does_not_fit_on_the_disk_stays_due)
 {
     rig_t rig;
-    s_open (&rig, 1);
-    for (unsigned i = 0; i < 100; i++)
-        s_write (&rig, s_place (&rig, i), rig.drive.wall_ms + 1);
-    s_pass (&rig, HOUR_MS);
+    sweep_task_t task = s_open_ended (&rig);
     sweep_t sweep = {.walking = true};
-    sweep_task_t task = {.kind = DUE_ENDS,
-                         .span = due_span (rig.drive.wall_ms, UINT64_MAX),
-                         .most = 32,
-                         .work = s_no_room};
     cr_assert_eq (sweep_slice (&sweep, &s_replica (&rig)->records, &task), STORE_FULL);
     cr_assert_not (sweep.walking);
     s_walk (&rig);
@@ -234,16 +240,9 @@ static void s_end_reads (rig_t *rig)
 Test (sweep, a_slice_asks_for_all_its_leaves_at_once_and_changes_nothing)
 {
     rig_t rig;
-    s_open (&rig, 1);
-    for (unsigned i = 0; i < 100; i++)
-        s_write (&rig, s_place (&rig, i), rig.drive.wall_ms + 1);
-    s_pass (&rig, HOUR_MS);
+    sweep_task_t task = s_open_ended (&rig);
     memory_store_chill (rig.store, 1024, 1);
     sweep_t sweep = {.walking = true};
-    sweep_task_t task = {.kind = DUE_ENDS,
-                         .span = due_span (rig.drive.wall_ms, UINT64_MAX),
-                         .most = 32,
-                         .work = s_no_room};
     cr_assert_eq (sweep_slice (&sweep, &s_replica (&rig)->records, &task), STORE_COLD);
     cr_assert (sweep.walking && store_noted (rig.store) == 32);
     store_forget_noted (rig.store);
