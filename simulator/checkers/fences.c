@@ -75,9 +75,22 @@ static bool s_is_damaged (const sim_t *sim, const node_t *self, const message_t 
            record_decode (value, &record, NULL) != 0;
 }
 
+/*  Whether the replica has carried this mint out before. A refusal would have it made twice, so a
+ *  former owner does not answer it. */
+static bool s_was_made (const node_t *self, const message_t *message)
+{
+    const replica_t *replica = self->actors[ROLE_REPLICA].core;
+    for (size_t i = 0;
+         message->type == MESSAGE_mint && i < REPLICA_TAKEN_BUCKETS * REPLICA_TAKEN_WAYS; i++)
+        if (replica->taken[i].request == message->mint.request &&
+            replica->taken[i].node == message->from.node && replica->taken[i].status == STATUS_OK)
+            return true;
+    return false;
+}
+
 const char *fences_before (const sim_t *sim, const node_t *self, const message_t *message)
 {
-    if (s_is_anothers (sim, self, message))
+    if (s_is_anothers (sim, self, message) && !s_was_made (self, message))
         return "retired";
     if (s_is_behind (sim, self, message))
         return "fence";

@@ -3,7 +3,8 @@
  *  - `fence`: a message with older versions of the slots than the replica's. A write that is
  *    acknowledged under an older version may be missing from a slot that was rebuilt since.
  *  - `rebuilt-too-early`: a read of a slot that is not ready.
- *  - `retired`: a message for another node's slot, except a state for a slot that moves here.
+ *  - `retired`: a message for another node's slot, except a state for a slot that moves here, and
+ *    a repetition of a mint that was made here.
  *  - `damage`: a read of an unreadable record, which must not count as absent.
  */
 #ifndef CARTWHEEL_SIM_FENCES_H
