@@ -415,7 +415,8 @@ static uint64_t s_size (store_t *base, store_database_t database)
 static void s_feedback (DB_ENV *env, int what, int percent)
 {
     const bdb_t *self = env->app_private;
-    if (what == DB_RECOVER)
+    cache_recovering (self->cache);
+    if (what == DB_RECOVER && self->options->recovery_bytes > 0)
         self->options->recovering (self->options, (unsigned) percent);
 }
 
@@ -437,8 +438,7 @@ static int s_environment_open (bdb_t *self, store_options_t *options)
     self->env->app_private = self;
     self->env->set_errcall (self->env, s_keep_message);
     self->options = options;
-    if (options->recovery_bytes > 0)
-        self->env->set_feedback (self->env, s_feedback);
+    self->env->set_feedback (self->env, s_feedback);
     error = cache_new (&self->cache, self->env, options, &self->io_error);
     return error ? error : environment_open (self->env, options);
 }

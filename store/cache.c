@@ -69,8 +69,6 @@ struct cache {
     bool stopped;
 };
 
-static _Thread_local cache_t *s_recovering;
-
 static uint64_t s_clamp (uint64_t number, uint64_t least, uint64_t most)
 {
     return number > most ? most : number < least ? least : number;
@@ -258,13 +256,9 @@ static uint64_t s_look (cache_t *self, unsigned left_share)
     return s_clamp (surplus / GROWTH_BYTES_PER_US, PAUSE_US_LEAST, PAUSE_US_MOST);
 }
 
-/*  Berkeley DB calls this between two records of a recovery. */
-static void s_recovery_step (DB_ENV *env, int operation, int percent)
+void cache_recovering (cache_t *self)
 {
-    (void) env;
-    (void) percent;
-    cache_t *self = s_recovering;
-    if (operation == DB_RECOVER && clock_us () >= self->due_us) {
+    if (self->automatic && clock_us () >= self->due_us) {
         s_look (self, RECOVERY_SHARE);
         self->due_us = clock_us () + PAUSE_US_LEAST;
     }
@@ -304,11 +298,7 @@ int cache_new (cache_t **self_p, DB_ENV *env, const store_options_t *options, io
         error = env->mutex_set_init (env, FIRST_MUTEXES);
     if (!error && self->buckets > 0)
         error = env->set_mp_tablesize (env, self->buckets);
-    if (error || !self->automatic)
-        return error;
-    s_recovering = self;
-    error = env->set_feedback (env, s_recovery_step);
-    return error ? error : env->set_mp_mtxcount (env, BUCKET_MUTEXES);
+    return error || !self->automatic ? error : env->set_mp_mtxcount (env, BUCKET_MUTEXES);
 }
 
 int cache_start (cache_t *self)

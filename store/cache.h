@@ -23,12 +23,13 @@ typedef struct cache cache_t;
 /*  The size that a store with these options gives its cache. */
 uint64_t cache_plan_bytes (const store_options_t *options);
 
-/*  Configures the cache of an environment. The calling thread must open that next, and watches the
- *  growth during recovery. The thread's writes report to `io_error`. Returns 0 or an error; the
- *  caller destroys `*self_p` in both cases. */
+/*  Configures the cache of an environment that is not open yet. The thread's writes report to
+ *  `io_error`. Returns 0 or an error; the caller destroys `*self_p` in both cases. */
 int cache_new (cache_t **self_p, DB_ENV *env, const store_options_t *options, io_error_t *io_error);
 uint64_t cache_bytes (const cache_t *self);
 
+/*  Watches the growth in place of the thread. Call it between two records of a recovery. */
+void cache_recovering (cache_t *self);
 /*  Starts the thread, once the databases are open. Returns 0 or an errno. */
 int cache_start (cache_t *self);
 /*  Ends the thread. Call it before the environment closes, and cache_destroy afterwards. Both

@@ -205,3 +205,27 @@ Test (recovery_check, a_page_of_zeros_that_recovery_has_read_is_damage, .timeout
     store_destroy (&store);
     folder_remove (folder);
 }
+
+static void s_note_percent (const store_options_t *options, unsigned percent)
+{
+    *(unsigned *) options->argument = percent;
+}
+
+Test (recovery_progress, is_reported_with_any_cache)
+{
+    const uint64_t sizes[] = {1u << 20, STORE_CACHE_AUTO};
+    for (size_t i = 0; i < 2; i++) {
+        char folder[FOLDER_PATH_BYTES];
+        unsigned percent = 0;
+        bdb_rig_make_killed (folder);
+        store_options_t options = {.folder = folder,
+                                   .cache_bytes = sizes[i],
+                                   .recovering = s_note_percent,
+                                   .argument = &percent};
+        store_t *store = bdb_open (&options, bdb_rig_why);
+        cr_assert_not_null (store, "%s", bdb_rig_why);
+        store_destroy (&store);
+        folder_remove (folder);
+        cr_assert_gt (percent, 50, "a cache of %u bytes", (unsigned) sizes[i]);
+    }
+}
