@@ -411,11 +411,13 @@ static int s_unmark_some (replica_t *self)
 bool tombstones_due (const replica_t *self, uint64_t *wake_us)
 {
     const tombstones_t *purges = &self->tombstones;
+    if (purges->marks.walking) /* also behind the last mark: s_may waits for its end */
+        return true;
     if (self->ring == NULL || !self->records.counted || self->records.stable == 0)
         return false;
-    if (!purges->marks.walking && self->now_us < purges->look_us && purges->look_us < *wake_us)
+    if (self->now_us < purges->look_us && purges->look_us < *wake_us)
         *wake_us = purges->look_us;
-    return purges->marks.walking || self->now_us >= purges->look_us;
+    return self->now_us >= purges->look_us;
 }
 
 int tombstones_walk (replica_t *self)

@@ -154,6 +154,24 @@ Test (sweep, only_the_leaves_with_marks_are_read_to_remove_them)
     rig_close (&rig);
 }
 
+/*  No step of a purge is taken in a partition while its sweep runs. */
+Test (sweep, the_removal_of_marks_ends_even_if_records_follow_the_last_one)
+{
+    rig_t rig;
+    stored_t record;
+    s_open (&rig, 1);
+    replica_t *replica = s_replica (&rig);
+    for (unsigned i = 0; i < 900; i++)
+        s_write (&rig, s_crowded (&rig, 0, i), UINT64_MAX);
+    cr_assert_eq (records_load (&replica->records, s_crowded (&rig, 0, 0), &record), STORE_OK);
+    records_mark (&replica->records, s_crowded (&rig, 0, 0), &record, true);
+    rig.drive.now_us += 120 * SECOND_US;
+    s_walk (&rig);
+    cr_assert_eq (replica->records.stable, 0);
+    cr_assert_not (replica->tombstones.marks.walking);
+    rig_close (&rig);
+}
+
 /*  The leaf takes many slices, and 300 keys each share a hash. */
 Test (sweep, a_write_behind_the_visit_of_a_large_leaf_is_not_forgotten)
 {
