@@ -12,6 +12,7 @@
 
 #define PARTITIONS 4u
 #define WALL_MS 1234567u
+#define NONE bytes_view (NULL, 0)
 
 typedef struct {
     store_t *store;
@@ -138,9 +139,7 @@ Test (records, a_damaged_record_is_never_absent)
     /* It is listed and counted as a key: nothing that is there goes unseen. */
     name_list_t keys;
     bytes_t next;
-    cr_assert_eq (s_list (&rig.records, place.partition, bytes_view (NULL, 0), bytes_view (NULL, 0),
-                          10, &keys, &next),
-                  STORE_OK);
+    cr_assert_eq (s_list (&rig.records, place.partition, NONE, NONE, 10, &keys, &next), STORE_OK);
     cr_assert_eq (keys.count, 1);
     cr_assert_eq (next.size, 0);
     bytes_clear (&keys.items[0].bytes);
@@ -163,9 +162,7 @@ Test (records, a_store_that_fails_is_no_absence)
     cr_assert_eq (records_load (&rig.records, place, &record), STORE_FAILED);
     name_list_t keys;
     bytes_t next;
-    cr_assert_eq (
-        s_list (&rig.records, 0, bytes_view (NULL, 0), bytes_view (NULL, 0), 10, &keys, &next),
-        STORE_FAILED);
+    cr_assert_eq (s_list (&rig.records, 0, NONE, NONE, 10, &keys, &next), STORE_FAILED);
     free (keys.items);
     object_t object = {0};
     bytes_t saved = {0};
@@ -213,14 +210,12 @@ static size_t s_fill (rig_t *rig, unsigned count, uint32_t partition, entry_t *e
 static void s_walk (rig_t *rig, uint32_t partition, uint32_t limit, const entry_t *entries,
                     size_t count)
 {
-    bytes_t after = bytes_view (NULL, 0);
+    bytes_t after = NONE;
     size_t at = 0;
     for (;;) {
         name_list_t keys;
         bytes_t next;
-        cr_assert_eq (
-            s_list (&rig->records, partition, after, bytes_view (NULL, 0), limit, &keys, &next),
-            STORE_OK);
+        cr_assert_eq (s_list (&rig->records, partition, after, NONE, limit, &keys, &next), 0);
         cr_assert_leq (keys.count, limit);
         for (size_t i = 0; i < keys.count; i++) {
             while (at < count && !entries[at].live)
@@ -294,9 +289,7 @@ Test (records, after_a_key_that_is_gone)
                 s_save (&rig, entries[at].key, 0, WALL_MS);
             name_list_t keys;
             bytes_t next;
-            cr_assert_eq (
-                s_list (&rig.records, 0, entries[at].key, bytes_view (NULL, 0), 100, &keys, &next),
-                STORE_OK);
+            cr_assert_eq (s_list (&rig.records, 0, entries[at].key, NONE, 100, &keys, &next), 0);
             cr_assert_eq (next.size, 0);
             size_t wanted = at + 1;
             for (size_t i = 0; i < keys.count; i++, wanted++) {
@@ -326,13 +319,11 @@ Test (records, a_page_of_tombstones_ends_and_says_where)
     }
     name_list_t keys;
     bytes_t next, last;
-    cr_assert_eq (
-        s_list (&rig.records, 0, bytes_view (NULL, 0), bytes_view (NULL, 0), 10, &keys, &next),
-        STORE_OK);
+    cr_assert_eq (s_list (&rig.records, 0, NONE, NONE, 10, &keys, &next), STORE_OK);
     cr_assert_eq (keys.count, 0);
     cr_assert_gt (next.size, 0, "one step looks at so many and no more");
     free (keys.items);
-    cr_assert_eq (s_list (&rig.records, 0, next, bytes_view (NULL, 0), 10, &keys, &last), STORE_OK);
+    cr_assert_eq (s_list (&rig.records, 0, next, NONE, 10, &keys, &last), STORE_OK);
     cr_assert_eq (keys.count, 0);
     cr_assert_eq (last.size, 0);
     free (keys.items);
@@ -347,7 +338,7 @@ Test (records, a_page_may_be_of_keys_with_a_prefix)
     char text[24];
     for (unsigned i = 0; i < 130; i++)
         s_save (&rig, s_key (text, i), i != 125, WALL_MS);
-    bytes_t after = bytes_view (NULL, 0);
+    bytes_t after = NONE;
     size_t found = 0;
     do {
         name_list_t keys;
@@ -365,6 +356,12 @@ Test (records, a_page_may_be_of_keys_with_a_prefix)
 
 /* ---- the census ---- */
 
+static void s_count_all (records_t *records)
+{
+    while (!records->counted)
+        cr_assert_eq (census_walk (records), STORE_OK);
+}
+
 static void s_check_census (rig_t *rig, const uint8_t *kind, unsigned count)
 {
     uint64_t keys = 0, tombstones = 0;
@@ -381,8 +378,7 @@ static void s_check_bytes (const rig_t *rig)
 {
     records_t anew;
     records_init (&anew, rig->store, rig->partitions);
-    while (!anew.counted)
-        cr_assert_eq (census_walk (&anew), STORE_OK);
+    s_count_all (&anew);
     cr_assert_gt (anew.bytes, 0);
     cr_assert_eq (rig->records.bytes, anew.bytes);
     records_clear (&anew);
@@ -393,8 +389,7 @@ static void s_check_trees (const rig_t *rig)
 {
     records_t anew;
     records_init (&anew, rig->store, rig->partitions);
-    while (!anew.counted)
-        cr_assert_eq (census_walk (&anew), STORE_OK);
+    s_count_all (&anew);
     const merkle_t *merkle = &rig->records.merkle;
     for (uint32_t partition = 0; partition < rig->partitions; partition++)
         for (unsigned depth = 0; depth <= merkle->depth; depth++)
@@ -451,12 +446,6 @@ Test (records, the_census_is_exact_whatever_is_written_meanwhile)
     }
 }
 
-static void s_count_all (rig_t *rig)
-{
-    while (!rig->records.counted)
-        cr_assert_eq (census_walk (&rig->records), STORE_OK);
-}
-
 Test (records, what_is_dropped_is_in_no_count_and_no_tree_however_damaged_it_is)
 {
     enum { COUNT = 3000 };
@@ -468,7 +457,7 @@ Test (records, what_is_dropped_is_in_no_count_and_no_tree_however_damaged_it_is)
         for (unsigned i = 0; i < COUNT; i++)
             s_save (&rig, s_key (text, i), i % 3, WALL_MS);
         if (moment == 2)
-            s_count_all (&rig);
+            s_count_all (&rig.records);
         for (unsigned i = 0; i < COUNT; i += 2)
             damage_record (rig.store, place_of (PARTITIONS, s_key (text, i)), i % 4 == 0);
         if (moment < 2) {
@@ -476,7 +465,7 @@ Test (records, what_is_dropped_is_in_no_count_and_no_tree_however_damaged_it_is)
             records_init (&rig.records, rig.store, PARTITIONS);
         }
         if (moment == 1)
-            s_count_all (&rig);
+            s_count_all (&rig.records);
         if (moment > 0) /* a record with a damaged header counts as a key */
             cr_assert_eq (rig.records.keys + rig.records.tombstones, COUNT);
         for (unsigned i = 0; i < COUNT; i += 2) {
@@ -488,7 +477,7 @@ Test (records, what_is_dropped_is_in_no_count_and_no_tree_however_damaged_it_is)
             cr_assert_eq (records_load (&rig.records, place, &record), STORE_ABSENT);
             cr_assert_eq (records_drop (&rig.records, place), STORE_OK, "it is gone already");
         }
-        s_count_all (&rig);
+        s_count_all (&rig.records);
         cr_assert_eq (rig.records.keys + rig.records.tombstones, COUNT / 2);
         s_check_trees (&rig);
         s_close (&rig);
