@@ -20,7 +20,7 @@
 #define THREADS_MOST 64u /* a disk's queue holds more, so the start of a read does not wait */
 #define STACK_BYTES (256u << 10)
 #define NOTED_MOST 1024u /* pages of a job */
-#define NARROW_PAGES 4u  /* a job with more is a scan's, and yields to the others */
+#define NARROW_PAGES 4u  /* a job with more is a scan's */
 #define WIDE_JOBS 2u     /* of those at once */
 #define WINDOW_US 20000u /* if a window takes longer, the disk has a queue: the next one is half */
 #define MARKS_COUNT 8192u
@@ -164,7 +164,8 @@ static void *s_thread (void *argument)
     pthread_setname_np (pthread_self (), "reader");
     pthread_mutex_lock (&self->lock);
     while (!self->ended) {
-        job_t *job = s_pop (&self->narrow);
+        job_t *job = self->busy_wide == 0 ? s_pop (&self->wide) : NULL; /* scans do not starve */
+        job = job ? job : s_pop (&self->narrow);
         if (!job && self->busy_wide < WIDE_JOBS)
             job = s_pop (&self->wide);
         if (!job) {

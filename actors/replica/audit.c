@@ -4,7 +4,9 @@
 #include "census.h"
 
 #define IDLE_PAUSE_US 1000u  /* after a slice of about 100 KB */
-#define BUSY_PAUSE_US 25000u /* if a client was served since the last one */
+#define BUSY_PAUSE_US 25000u /* if other work was done since the last one ... */
+#define BUSY_SHARE 9u        /* ... and so many times what the slice was late: the disk is slow */
+#define PAUSE_MOST_US 5000000u
 #define PROGRESS_US 10000000u
 
 int audit_begin (replica_t *self, effects_t *effects)
@@ -71,9 +73,12 @@ int audit_walk (replica_t *self, effects_t *effects)
     int rc = self->records.counted ? s_check (self, effects) : s_count (self, effects);
     if (rc == STORE_OK && self->records.walked)
         rc = store_scrub (self->store, &audit->ended);
+    uint64_t others = self->served + self->background;
+    uint64_t late_us = audit->due_us > 0 ? self->now_us - audit->due_us : 0;
+    uint64_t pause_us =
+        others == audit->others ? IDLE_PAUSE_US : BUSY_PAUSE_US + BUSY_SHARE * late_us;
     if (self->records.counted)
-        audit->due_us =
-            self->now_us + (self->served == audit->served ? IDLE_PAUSE_US : BUSY_PAUSE_US);
-    audit->served = self->served;
+        audit->due_us = self->now_us + (pause_us < PAUSE_MOST_US ? pause_us : PAUSE_MOST_US);
+    audit->others = others;
     return rc;
 }

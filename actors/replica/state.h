@@ -100,7 +100,7 @@ typedef struct {
     bool begun;
     bool ended;
     uint64_t due_us;  /* of the next slice */
-    uint64_t served;  /* the replica's, at the last one */
+    uint64_t others;  /* `served` and `background` of the replica, at the last slice */
     uint64_t told_us; /* the last line about the census; 0: there was none */
 } audit_t;
 
