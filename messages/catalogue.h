@@ -106,13 +106,15 @@
     F (U64, version, 0, UINT64_MAX)    \
     L (slot, rows, LIMIT_N)
 
+#define TAIL_read(F, L, R) F (BOOL, bulk, 0, 1) /* of an export or import: it yields to others */
 #define FIELDS_read(F, L, R) /* coordinator -> replica: the state of a key */ \
     F (U64, request, 0, UINT64_MAX)                                           \
     F (U8, slot, 0, LIMIT_N - 1)                                              \
     F (BOOL, hint, 0, 1) /* as a fallback: of the hint for that slot */       \
     F (BIN, key, 1, LIMIT_KEY_BYTES)                                          \
     FIELDS_FENCE (L)                                                          \
-    F (BOOL, whole, 0, 1) /* merged with the node's other states of the key */
+    F (BOOL, whole, 0, 1) /* merged with the node's other states of the key */ \
+    TAIL_read (F, L, R)
 
 #define TAIL_read_reply(F, L, R) \
     F (BOOL, beyond, 0, 1) /* the state has more than the slot's record */
@@ -509,7 +511,7 @@
 /*  The messages. The position is the number on the wire, so a new one that travels goes after the
  *  last that does. */
 #define MESSAGES(MESSAGE)            \
-    MESSAGE (read, ARRAY)            \
+    MESSAGE (read, TAILED)           \
     MESSAGE (read_reply, TAILED)     \
     MESSAGE (mint, TAILED)           \
     MESSAGE (mint_reply, TAILED)     \

@@ -29,6 +29,7 @@ void get_ask (coordinator_t *self, operation_t *operation, attempt_state_t *atte
     message->read.hint = attempt->hint;
     message->read.key = bytes_copy (operation->key.data, operation->key.size);
     message->read.whole = operation->op == OP_GET; /* `inspect` tells slots apart */
+    message->read.bulk = operation->whole;
     if (!attempt->hint)
         fence_fill (self, operation, &message->read.versions);
     attempts_ask (self, operation, attempt, &message, now_us, effects);

@@ -30,8 +30,9 @@ typedef struct {
 typedef struct {
     task_t items[LIMIT_BACKLOG_COUNT]; /* the oldest first */
     size_t count;
-    size_t bytes;     /* of all of them */
-    uint64_t tickets; /* given so far */
+    size_t bytes;         /* of all of them */
+    uint64_t listings_us; /* listings rest until then */
+    uint64_t tickets;     /* given so far */
 } backlog_t;
 
 /*  Moves the message's content into the queue. If the queue is full, the result is false and the
@@ -39,7 +40,9 @@ typedef struct {
 bool backlog_put (backlog_t *self, message_t *message, uint64_t now_us);
 
 /*  The oldest task that can be handled now, or NULL. Valid until the next backlog_remove. */
-task_t *backlog_next (backlog_t *self);
+task_t *backlog_next (backlog_t *self, uint64_t now_us);
+/*  When there is one, unless a read ends before; UINT64_MAX: never. */
+uint64_t backlog_wake_us (backlog_t *self, uint64_t now_us);
 void backlog_remove (backlog_t *self, task_t *task);
 
 /*  Lets the task wait for a read. Returns that read's ticket. */

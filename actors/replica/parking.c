@@ -20,7 +20,9 @@ typedef struct parked {
 
 /*  A lane stays until its read has ended, even if all its messages were dropped. */
 typedef struct lane {
-    struct lane *next; /* in its bucket */
+    struct lane *next;   /* in its bucket */
+    struct lane *behind; /* in the queue of bulk lanes */
+    bool bulk;
     uint64_t ticket;
     parked_t *first;
     parked_t *last;
@@ -104,6 +106,24 @@ static void s_lane_destroy (parking_t *self, lane_t *lane)
     free (lane);
 }
 
+static void s_queue (parking_t *self, lane_t *lane)
+{
+    *(self->queued != NULL ? &self->last_queued->behind : &self->queued) = lane;
+    self->last_queued = lane;
+}
+
+/*  Destroys the open lane. If it was a bulk lane, the next one of the queue is opened. */
+static void s_close (parking_t *self)
+{
+    bool bulk = self->open->bulk;
+    s_lane_destroy (self, self->open);
+    self->open = bulk ? self->queued : NULL;
+    if (self->open != NULL)
+        self->queued = self->open->behind;
+    else
+        self->bulk_lanes -= bulk;
+}
+
 static message_t *s_take (parking_t *self, lane_t *lane)
 {
     parked_t *parked = lane->first;
@@ -154,7 +174,9 @@ void parking_put (replica_t *replica, message_t **message_p)
     place_t place = place_of (replica->settings.partitions, need.key);
     uint64_t ticket = place.hash | TICKET_LANE;
     lane_t *lane = self->lanes > 0 ? *s_link (self, ticket) : NULL;
-    if (lane == NULL && !s_is_cold (replica, &need, place))
+    bool bulk = (*message_p)->type == MESSAGE_read && (*message_p)->read.bulk;
+    bool queues = bulk && self->bulk_lanes >= PARKING_BULK_LANES && replica_has_clients (replica);
+    if (lane == NULL && !queues && !s_is_cold (replica, &need, place))
         return;
     size_t bytes = (*message_p)->frame.size + ((*message_p)->frame.size == 0) * need.put_bytes;
     if (self->count == LIMIT_PARKED_COUNT || self->lanes == LIMIT_PARKED_COUNT ||
@@ -166,7 +188,12 @@ void parking_put (replica_t *replica, message_t **message_p)
     }
     if (lane == NULL) {
         lane = s_lane_new (self, ticket);
-        store_read_ahead (replica->store, ticket);
+        lane->bulk = bulk;
+        self->bulk_lanes += bulk && !queues;
+        if (queues)
+            s_queue (self, lane);
+        else
+            store_read_ahead (replica->store, ticket);
     }
     parked_t *parked = memory_new (1, sizeof *parked);
     *parked = (parked_t){.message = *message_p, .since_us = replica->now_us, .bytes = bytes};
@@ -185,16 +212,15 @@ void parking_open (parking_t *self, uint64_t ticket)
 message_t *parking_next (replica_t *replica)
 {
     parking_t *self = &replica->parking;
-    lane_t *lane = self->open;
     need_t need;
+    for (; self->open != NULL; s_close (self)) {
+        s_drop (self, self->open, s_overdue_us (replica));
+        if (self->open->first != NULL)
+            break;
+    }
+    lane_t *lane = self->open;
     if (lane == NULL)
         return NULL;
-    s_drop (self, lane, s_overdue_us (replica));
-    if (lane->first == NULL) {
-        self->open = NULL;
-        s_lane_destroy (self, lane);
-        return NULL;
-    }
     if (++lane->tries == PARKING_TRIES)
         self->forced++;
     else if (replica->ring != NULL && s_need (lane->first->message, &need) &&

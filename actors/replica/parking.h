@@ -8,6 +8,9 @@
  *  read under way. A message beyond LIMIT_PARKED_COUNT, LIMIT_PARKED_BYTES or LIMIT_PARKED_MS is
  *  lost, as in a full mailbox. Purges rely on the limit of time: a local message has no stamp that
  *  would show its age.
+ *
+ *  An export has so many gets in flight that cold ones would take all processors. Beside clients,
+ *  only PARKING_BULK_LANES of them read at once, and the others queue.
  */
 #ifndef CARTWHEEL_PARKING_H
 #define CARTWHEEL_PARKING_H
@@ -17,6 +20,7 @@
 
 /*  After so many misses in a row, work waits for the disk. Its pages do not stay in memory. */
 #define PARKING_TRIES 32u
+#define PARKING_BULK_LANES 12u
 
 /*  The tickets of the replica's reads. Those of lanes have the top bit, and the backlog has the
  *  rest. */
@@ -29,7 +33,10 @@ struct replica;
 typedef struct {
     struct lane **buckets; /* by the lanes' tickets; NULL until one is needed */
     struct lane *open;     /* whose read has ended; or NULL */
+    struct lane *queued;   /* the first bulk lane that waits for its turn; or NULL */
+    struct lane *last_queued;
     size_t lanes;
+    size_t bulk_lanes;                /* of those, with a read for a bulk message */
     size_t count;                     /* of messages that wait now */
     size_t bytes;                     /* of those */
     uint64_t sweep_us;                /* the next search for overdue ones */
@@ -48,7 +55,7 @@ void parking_clear (parking_t *self);
 void parking_put (struct replica *replica, message_t **message_p);
 /*  The read of this lane has ended. Call parking_next until it returns NULL. */
 void parking_open (parking_t *self, uint64_t ticket);
-/*  The lane's next message that can be stepped now, which the caller owns; or NULL. */
+/*  The next message that can be stepped now, which the caller owns; or NULL. */
 message_t *parking_next (struct replica *replica);
 
 /*  Drops overdue messages, logs losses, and sets the timer. */

@@ -433,7 +433,7 @@ static void s_catch_up (replica_t *self, const event_t *event, effects_t *effect
 {
     size_t writes = 0, bytes = 0;
     while (writes < CATCH_UP_WRITES && bytes < CATCH_UP_BYTES && !self->halted) {
-        task_t *task = backlog_next (&self->backlog);
+        task_t *task = backlog_next (&self->backlog, self->now_us);
         if (task == NULL)
             return;
         writes += task->message->type == MESSAGE_replicate ? 1 : CATCH_UP_WRITES;
@@ -461,6 +461,9 @@ static void s_take (replica_t *self, const event_t *event, effects_t *effects)
     if (may_wait && backlog_put (&self->backlog, message, self->now_us))
         return;
     self->others += self->backlog.count > 0;
+    if (message->from.role == ROLE_COORDINATOR && message->type != MESSAGE_survey &&
+        message->type != MESSAGE_scan && !(message->type == MESSAGE_read && message->read.bulk))
+        self->served_us = self->now_us;
     if (!may_wait) {
         s_message (self, event, effects);
         return;
@@ -521,8 +524,8 @@ static void replica_step (void *core, const event_t *event, effects_t *effects)
         effects_wake (effects, self->flush_asked_us + FLUSH_REPEAT_US);
     if (event->kind != EVENT_MESSAGE)
         parking_sweep (self, effects);
-    if (self->backlog.count > 0 && backlog_next (&self->backlog) != NULL)
-        effects_wake (effects, event->now_us);
+    if (self->backlog.count > 0)
+        effects_wake (effects, backlog_wake_us (&self->backlog, event->now_us));
 }
 
 const role_t replica_role = {

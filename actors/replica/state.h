@@ -133,6 +133,7 @@ typedef struct replica {
     backlog_t backlog;   /* of background requests */
     uint64_t others;     /* other messages since the last tick, while the backlog waited */
     uint64_t served;     /* messages of coordinators, which clients wait for */
+    uint64_t served_us;  /* the last of them, without listings and bulk reads */
     uint64_t background; /* requests of background work that move or delete data */
     forwards_t forwards; /* of slots that are on their way to another node */
     minter_t minter;
@@ -169,6 +170,9 @@ void replica_halt (replica_t *self, effects_t *effects);
 /*  Whether another log line is allowed. Limits the rate of lines that peers or clients can
  *  trigger. */
 bool replica_may_complain (replica_t *self);
+
+/*  Whether clients were served just now, to whom listings and bulk reads should yield. */
+bool replica_has_clients (const replica_t *self);
 
 /*  Whether this node owns the slot; for a hint, whether it does not. */
 bool replica_serves (const replica_t *self, uint32_t partition, uint8_t slot, bool hint);

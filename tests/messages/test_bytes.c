@@ -210,7 +210,7 @@ Test (bytes, a_large_one_gives_its_memory_back)
     buffer_trim (&buffer);
     cr_assert_eq (buffer.size, 0);
     cr_assert_eq (buffer.capacity, capacity, "a small one keeps it");
-    uint8_t *large = calloc (1, 2 * BUFFER_KEPT_BYTES);
+    uint8_t *large = calloc (1, 9 * BUFFER_KEPT_BYTES);
     cr_assert_eq (buffer_append (&buffer, large, 2 * BUFFER_KEPT_BYTES), 0);
     cr_assert_neq (buffer_append (&buffer, large, 9 * BUFFER_KEPT_BYTES), 0);
     buffer_trim (&buffer);

@@ -135,6 +135,28 @@ Test (parking, so_many_messages_wait_and_warm_keys_are_still_served)
     cr_assert_not (s_parks (rig_read (&s_rig, KEY), false));
 }
 
+Test (parking, beside_clients_few_reads_of_an_export_are_under_way)
+{
+    char key[16];
+    for (unsigned round = 0; round < 3; round++) {
+        if (round > 0)
+            rig_ask (&s_rig, rig_read (&s_rig, KEY));
+        for (unsigned i = 0; i < 100; i++) {
+            snprintf (key, sizeof key, "key %u", i);
+            message_t *read = rig_read (&s_rig, key);
+            read->read.bulk = true;
+            cr_assert (s_parks (read, true));
+        }
+        cr_assert_eq (memory_store_reads (s_rig.store), round > 0 ? PARKING_BULK_LANES : 100);
+        unsigned answered = 0;
+        while (memory_store_reads (s_rig.store) > 0)
+            for (memory_store_end_read (s_rig.store, 7); s_next () != 0;)
+                answered++;
+        cr_assert_eq (answered, 100);
+        cr_assert_eq (s_parking ()->lanes, 0);
+    }
+}
+
 /* ---- the backlog ---- */
 
 static void s_fill (unsigned count)
@@ -146,6 +168,7 @@ static void s_fill (unsigned count)
         rig_ask (&s_rig, mint);
         drive_kind (&s_rig.drive, EVENT_DRAINED);
     }
+    s_rig.drive.now_us += 1000000; /* that client has gone */
 }
 
 static void s_ask_scan (uint32_t limit)
@@ -199,6 +222,25 @@ Test (parking, a_listing_that_takes_long_gives_a_short_page)
     cr_assert (bytes_equal (reply->next, reply->keys.items[reply->keys.count - 1].bytes));
 }
 
+Test (parking, beside_clients_a_cold_listing_rests)
+{
+    s_fill (1);
+    memory_store_chill (s_rig.store, ALL_COLD, 0);
+    rig_ask (&s_rig, rig_read (&s_rig, KEY));
+    s_ask_scan (10);
+    for (drive_tick (&s_rig.drive, 0); memory_store_reads (s_rig.store) > 0;) {
+        memory_store_end_read (s_rig.store, 0);
+        cr_assert_eq (s_next (), 0);
+        drive_tick (&s_rig.drive, 0);
+    }
+    cr_assert_eq (drive_sent_count (&s_rig.drive, MESSAGE_scan_reply), 0);
+    uint64_t rest_us = s_rig.drive.effects.wake_us - s_rig.drive.now_us;
+    cr_assert (rest_us > 0 && rest_us < 1000);
+    memory_store_chill (s_rig.store, 0, 0);
+    drive_tick (&s_rig.drive, rest_us);
+    cr_assert_eq (rig_only (&s_rig, MESSAGE_scan_reply)->scan_reply.keys.count, 1);
+}
+
 Test (parking, other_requests_pass_a_cold_one)
 {
     s_fill (1);
@@ -220,9 +262,9 @@ Test (parking, but_no_purge_passes_another)
         cr_assert (backlog_put (&backlog, message, 0));
         message_destroy (&message);
     }
-    uint64_t ticket = backlog_suspend (&backlog, backlog_next (&backlog));
-    cr_assert_eq (backlog_next (&backlog), &backlog.items[2]);
+    uint64_t ticket = backlog_suspend (&backlog, backlog_next (&backlog, 0));
+    cr_assert_eq (backlog_next (&backlog, 0), &backlog.items[2]);
     backlog_resume (&backlog, ticket);
-    cr_assert_eq (backlog_next (&backlog), &backlog.items[0]);
+    cr_assert_eq (backlog_next (&backlog, 0), &backlog.items[0]);
     backlog_clear (&backlog);
 }
