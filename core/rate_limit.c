@@ -9,7 +9,8 @@
 #define SLICE_RATE ((uint64_t) SLICE_BYTES * (1000000 / SLICE_US)) /* bytes a second */
 #define BURST_US 3000u
 #define BURST_BYTES 8192u       /* the least burst: each one wakes several threads */
-#define FEW_STATES 64u          /* on their way while clients wait */
+#define FEW_STATES 64u          /* on their way while clients wait, ... */
+#define SLICE_WINDOW 8u         /* ... or so many for each slice: a flush must not set the pace */
 #define SLICE_STATES 4u         /* in one request while clients wait, ... */
 #define BATCH_LEAST 8u          /* ... and at least so many */
 #define PAUSE_MOST_US 10000000u /* or the stamps of waiting states would grow too old */
@@ -59,10 +60,12 @@ bool rate_limit_is_free (const rate_limit_t *self, uint64_t now_us)
     return self->free_us <= now_us + (least_us > BURST_US ? least_us : BURST_US);
 }
 
-/*  `most`, or FEW_STATES while clients wait (rate_limit.h). */
+/*  `most`, or fewer while clients wait (rate_limit.h). */
 static size_t s_states (const rate_limit_t *self, size_t most)
 {
-    return s_is_narrow (self) && most > FEW_STATES ? FEW_STATES : most;
+    size_t few =
+        self->slices * SLICE_WINDOW > FEW_STATES ? self->slices * SLICE_WINDOW : FEW_STATES;
+    return s_is_narrow (self) && most > few ? few : most;
 }
 
 bool rate_limit_has_room (const rate_limit_t *self, size_t bytes, uint64_t now_us)
@@ -108,7 +111,9 @@ size_t rate_limit_batch (const rate_limit_t *self, size_t most)
     size_t states = self->slices * SLICE_STATES;
     if (states < BATCH_LEAST)
         states = BATCH_LEAST;
-    return s_states (self, s_is_narrow (self) && states < most ? states : most);
+    if (states > FEW_STATES)
+        states = FEW_STATES;
+    return s_is_narrow (self) && states < most ? states : most;
 }
 
 size_t rate_limit_lanes (const rate_limit_t *self, size_t most)

@@ -1,9 +1,10 @@
 /*  rate_limit.h - how much background work may be on its way, and how fast it may go (Dynamo 6.5).
  *
  *  Each second the coordinator grants a number of slices of 64. Each slice allows 64 KB of states
- *  in 100 ms, in bursts of 3 ms or 8 KB with pauses between. At most 64 states and 4 MB are on
- *  their way at once. A client's request may wait behind one step of that work. So fewer slices
- *  also mean fewer states in a request, and fewer partitions at once.
+ *  in 100 ms, in bursts of 3 ms or 8 KB with pauses between. At most 4 MB are on their way at
+ *  once, in 8 states for each slice, or 64 if that is more. A client's request may wait behind one
+ *  step of that work. So fewer slices also mean fewer states in a request, and fewer partitions at
+ *  once.
  *
  *  With 64 slices no client waits, and only the states on their way are limited. One slice is the
  *  least, so background work never stops.
