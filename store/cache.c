@@ -28,10 +28,8 @@
 #define BUCKET_BYTES 72u  /* at most, with the rounding of their number */
 #define BUCKETS_LEAST 32768u
 #define BUCKETS_MOST (1u << 30)
-#define CHAIN_PAGES 4u          /* in a bucket, if the present data is cached */
-#define CHAIN_PAGES_MOST 16u    /* each of them can cost a search 0.25 us */
-#define CROWDED_SHARE 2u        /* the data is so many times the size, or more */
-#define CROWDED_CHAIN_PAGES 12u /* at most */
+#define CHAIN_PAGES 4u       /* in a bucket, if the present data is cached */
+#define CHAIN_PAGES_MOST 16u /* each of them can cost a search 0.25 us */
 #define BUCKET_MUTEXES 128u
 
 #define FIRST_MUTEXES 1024u
@@ -91,28 +89,20 @@ static uint64_t s_automatic_bytes (const char *machine)
 /*  Returns the size. `buckets` gets 0 for Berkeley DB's own choice. */
 static uint64_t s_plan (const store_options_t *options, uint32_t *buckets)
 {
-    bool automatic = options->cache_bytes == STORE_CACHE_AUTO;
-    uint64_t bytes = automatic ? s_automatic_bytes (options->machine)
-                               : s_clamp (options->cache_bytes, BYTES_LEAST, UINT64_MAX);
+    *buckets = 0;
+    if (options->cache_bytes != STORE_CACHE_AUTO)
+        return s_clamp (options->cache_bytes, BYTES_LEAST, UINT64_MAX);
     char path[PATH_MAX];
     struct stat status;
     snprintf (path, sizeof path, "%s/%s", options->folder, bdb_file_name (STORE_DATA));
-    uint64_t data = stat (path, &status) ? 0 : (uint64_t) status.st_size;
+    uint64_t bytes = s_automatic_bytes (options->machine);
+    uint64_t data = stat (path, &status) ? 0 : s_clamp ((uint64_t) status.st_size, 0, bytes);
     uint64_t page = options->page_bytes ? options->page_bytes : PAGE_BYTES;
     uint64_t wanted = s_clamp (bytes / page / 2, 0, BUCKETS_LEAST);
-    wanted = s_clamp (s_clamp (data, 0, bytes) / page / CHAIN_PAGES, wanted, UINT32_MAX);
-    /* An eviction chooses among the pages of two buckets. If most reads miss, a good choice is
-     * worth a longer search. */
-    bool crowded = data / CROWDED_SHARE > bytes;
-    if (crowded)
-        wanted = bytes / page / CROWDED_CHAIN_PAGES;
-    *buckets = 0;
-    if (!automatic && !crowded)
-        return bytes;
-    /* Berkeley DB takes a prime near a power of two. */
-    for (*buckets = 32; *buckets < wanted && *buckets < BUCKETS_MOST;)
+    wanted = s_clamp (data / page / CHAIN_PAGES, wanted, BUCKETS_MOST);
+    for (*buckets = 32; *buckets < wanted;) /* Berkeley DB takes a prime near a power of two */
         *buckets *= 2;
-    return automatic ? s_clamp (bytes, 0, (uint64_t) *buckets * CHAIN_PAGES_MOST * page) : bytes;
+    return s_clamp (bytes, 0, (uint64_t) *buckets * CHAIN_PAGES_MOST * page);
 }
 
 uint64_t cache_plan_bytes (const store_options_t *options)
