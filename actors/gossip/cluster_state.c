@@ -237,7 +237,11 @@ static void s_rule (cluster_state_t *self, const exclusion_t **first)
     self->last = (exclusion_t){0};
     for (size_t i = 0; i < count; i++) {
         size_t place = s_index (self, rulings[i].victim);
-        if (!rulings[i].stands)
+        /* Of two removals of one member on the same base, only the first shows that both are known
+         * (exclusion.h). */
+        if (!rulings[i].stands ||
+            (first[place] != NULL && first[place]->after_time == rulings[i].item->after_time &&
+             first[place]->after_author == rulings[i].item->after_author))
             continue;
         self->last =
             (exclusion_t){.time = rulings[i].item->time, .author = rulings[i].item->author};

@@ -34,7 +34,7 @@ typedef struct {
     uint64_t horizon;       /* members that went until this time are forgotten (horizon.h) */
     uint64_t *forgotten;    /* members whose rows are still on disk, ... */
     size_t forgotten_count; /* ... until cluster_state_flush */
-    exclusion_t last;       /* the newest valid one: its time and author; 0: none */
+    exclusion_t last;       /* the base of the next one: its time and author; 0: none */
     uint64_t groups[LIMIT_GROUPS_COUNT]; /* hashes of the slots in effect */
     bool stale[LIMIT_GROUPS_COUNT];      /* the hash is out of date */
 } cluster_state_t;
