@@ -24,6 +24,7 @@
 #define WIDE_JOBS 2u     /* of those at once */
 #define WINDOW_US 20000u /* if a window takes longer, the disk has a queue: the next one is half */
 #define MARKS_COUNT 8192u
+#define MARK_US 500000u /* the kernel is trusted to keep a page for so long */
 
 typedef struct {
     int file; /* a compaction may close it meanwhile; the read is then useless, and harmless */
@@ -46,6 +47,12 @@ typedef struct {
     unsigned count;
 } jobs_t;
 
+/*  A page that a reader has just read. */
+typedef struct {
+    uint64_t page; /* file and number */
+    uint64_t until_us;
+} mark_t;
+
 typedef enum { ASK_KERNEL, ASK_READERS, ASK_NOBODY } asking_t;
 
 struct readers {
@@ -55,9 +62,9 @@ struct readers {
     bool missed;     /* likewise */
     bool trusting;   /* it is in a chain that a reader has followed */
     job_t noted;
-    unsigned under_way;          /* narrow jobs that were started and not collected */
-    jobs_t collected;            /* from `done` */
-    uint64_t marks[MARKS_COUNT]; /* pages that a reader has just read, by their hash */
+    unsigned under_way;        /* narrow jobs that were started and not collected */
+    jobs_t collected;          /* from `done` */
+    mark_t marks[MARKS_COUNT]; /* by a hash of the page */
     pthread_t threads[THREADS_MOST];
     unsigned threads_count;
     atomic_uint window; /* pages */
@@ -187,14 +194,14 @@ static void *s_thread (void *argument)
 
 /* ---- probes ---- */
 
-static uint64_t s_mark_of (int file, uint32_t number)
+static uint64_t s_page_id (int file, uint32_t number)
 {
     return (uint64_t) (file + 1) << 32 | number;
 }
 
-static uint64_t *s_mark_place (readers_t *self, uint64_t mark)
+static mark_t *s_mark (readers_t *self, uint64_t page)
 {
-    return &self->marks[(mark * 0x9e3779b97f4a7c15u >> 32) % MARKS_COUNT];
+    return &self->marks[(page * 0x9e3779b97f4a7c15u >> 32) % MARKS_COUNT];
 }
 
 static void s_note (readers_t *self, wanted_t page)
@@ -259,9 +266,9 @@ ssize_t readers_pread (int file, void *page, size_t size, off_t offset)
     if (!self || self->trusting || size < PAGE_BYTES_LEAST || size > PAGE_BYTES_MOST)
         return pread (file, page, size, offset);
     uint32_t number = (uint32_t) (offset / (off_t) size);
-    uint64_t mark = s_mark_of (file, number), *place = s_mark_place (self, mark);
-    if (*place == mark) {
-        *place = 0;
+    uint64_t id = s_page_id (file, number);
+    const mark_t *mark = s_mark (self, id);
+    if (mark->page == id && clock_us () < mark->until_us) {
         ssize_t got = pread (file, page, size, offset);
         self->trusting = got == (ssize_t) size && self->asking == ASK_READERS &&
                          self->sequel.chain > 0 && page_header (page).type == PAGE_OVERFLOW;
@@ -326,10 +333,10 @@ bool readers_next (readers_t *self, uint64_t *ticket)
     job_t *job = s_pop (&self->collected);
     if (!job)
         return false;
-    bool timely = clock_us () - job->noted_us <= LIMIT_PARKED_MS * 1000ull;
-    for (size_t i = 0; i < job->count && timely; i++) {
-        uint64_t mark = s_mark_of (job->pages[i].file, job->pages[i].number);
-        *s_mark_place (self, mark) = mark;
+    uint64_t now_us = clock_us ();
+    for (size_t i = 0; i < job->count && now_us - job->noted_us <= LIMIT_PARKED_MS * 1000ull; i++) {
+        uint64_t id = s_page_id (job->pages[i].file, job->pages[i].number);
+        *s_mark (self, id) = (mark_t){id, now_us + MARK_US};
     }
     self->under_way -= !s_is_wide (job);
     *ticket = job->ticket;
