@@ -111,9 +111,9 @@ class Node:
         return bool(status.get("ready") and status["keys"] >= keys)
 
     def is_calm(self) -> bool:
-        before = pump.cpu_seconds(self)
+        before, pages = pump.cpu_seconds(self), self.rig.pages_read()
         time.sleep(0.5)
-        return pump.cpu_seconds(self) - before < 0.05
+        return pump.cpu_seconds(self) - before < 0.05 and self.rig.pages_read() == pages
 
     def megabytes(self) -> float:
         words = Path(f"/proc/{self.process.pid}/status").read_text().split()
@@ -172,7 +172,7 @@ class Bench:
         require(lambda: self.node.has(self.stored), "the node to start")
         self.put(self.keys, keys - self.keys)
         self.keys = keys
-        self.restart(self.rig.limit)
+        self.restart(self.rig.limit, settles="start" not in PHASES)
         self.figures["disk"] = (self.node.data / "data.db").stat().st_size / 1e6
         self.warm_up()
 
@@ -182,18 +182,20 @@ class Bench:
         note(pump.finish(process))
         self.stored += count
 
-    def restart(self, limit: Optional[Cgroup], **environment: str) -> None:
+    def restart(self, limit: Optional[Cgroup], settles: bool = True, **environment: str) -> None:
         """Without latency. Pages that another cgroup has read would not count toward the limit."""
         self.rig.latency(0)
         self.node.stop()
         self.rig.evict()
         self.node.start(limit, **environment)
-        self.settle()
+        self.settle(settles)
 
-    def settle(self) -> None:
+    def settle(self, calm: bool = True) -> None:
+        """`calm`: also until the node has checked its pages."""
         self.rig.latency(0)
         require(lambda: self.node.has(self.stored), "the node to know its keys")
-        seconds_until(self.node.is_calm, WAIT_SECONDS)
+        if calm:
+            seconds_until(self.node.is_calm, 6 * WAIT_SECONDS)
 
     def warm_up(self) -> None:
         """Fills the node's memory with what random gets leave there, and turns the latency on."""
@@ -224,7 +226,7 @@ class Bench:
             self.rig.latency(LATENCY_US)
             self.node.start(self.rig.limit)
             self.figures[f"start {how}"] = seconds_until(lambda: self.node.has(self.stored), WAIT_SECONDS)
-            self.settle()
+            self.settle(how == "kill")
         self.warm_up()
 
     def gets(self) -> None:
@@ -336,7 +338,7 @@ class Bench:
         shift.write_bytes(bytes(8))
         self.rig.latency(0)
         self.put(BEYOND + self.others, EXPIRING, "-t", str(TTL_SECONDS))
-        self.restart(self.rig.limit, LD_PRELOAD=str(large_rig.BUILD / "tests/bench/clock_shift.so"),
+        self.restart(self.rig.limit, True, LD_PRELOAD=str(large_rig.BUILD / "tests/bench/clock_shift.so"),
                      CLOCK_SHIFT=str(shift))
         self.warm_up()
         self.rig.latency(0)

@@ -89,7 +89,7 @@ class FailDisk(harness.Case):
         node.start()
         for number in numbers:
             reply = node.client.op("get", key=b"%d" % number)
-            self.assertEqual((reply["status"], reply["values"]), ("ok", [value_of(number)]))
+            self.assertEqual((reply["status"], reply.get("values")), ("ok", [value_of(number)]), reply)
 
     def through(self, calls, error, words, **options):
         node = self.new_node(**options)

@@ -246,7 +246,8 @@ class Deaf(harness.Case):
 
 
 class Flood(harness.Case):
-    options = {"value": "1MB", "interval": 500, "durability": "periodic"}
+    options = {"value": "1MB", "interval": 500, "durability": "periodic",
+               "settings": {"store/cache": "64MB"}}  # an automatic one would keep the values
 
     def test_more_clients_and_larger_values_than_it_can_take(self):
         context = zmq.Context.instance()
