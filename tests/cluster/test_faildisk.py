@@ -88,7 +88,7 @@ class FailDisk(harness.Case):
     def check_kept(self, node, numbers):
         node.start()
         for number in numbers:
-            reply = node.client.op("get", key=b"%d" % number)
+            reply = node.client.op("get", key=b"%d" % number, timeout=8000)
             self.assertEqual((reply["status"], reply.get("values")), ("ok", [value_of(number)]), reply)
 
     def through(self, calls, error, words, **options):
