@@ -7,8 +7,7 @@
 #include "record.h"
 #include "stub.h"
 
-#define CHAIN_PAGES (LIMIT_STATE_BYTES / PAGE_BYTES_LEAST) /* bounds a damaged chain */
-#define FREE_PAGES_MOST 64u                                /* that a probe looks at for a put */
+#define FREE_PAGES_MOST 64u /* that a probe looks at for a put */
 #define HOLES_AHEAD 16u
 #define LEVELS_MOST 32u
 
@@ -44,7 +43,7 @@ static int s_probe_free_pages (const probes_t *self, size_t put_bytes)
 {
     size_t count = 1 + put_bytes / s_page_bytes (self);
     count = count < FREE_PAGES_MOST ? count : FREE_PAGES_MOST;
-    readers_probe (self->readers, (sequel_t){.chain = (uint32_t) count - 1});
+    readers_probe (self->readers, (sequel_t){.free_pages = (uint32_t) count - 1});
     int error = 0;
     for (uint32_t i = 0, number = 0; i <= count && !error && (i == 0 || number != 0); i++) {
         uint8_t *page;
@@ -80,7 +79,7 @@ int probes_key (const probes_t *self, bytes_t key, size_t put_bytes)
     size_t entry = key.size + (whole ? put_bytes : page_bytes / 32);
     bool present;
     readers_probe (self->readers,
-                   (sequel_t){.chain = CHAIN_PAGES, .room = put_bytes > 0 ? (uint32_t) entry : 0});
+                   (sequel_t){.value = true, .room = put_bytes > 0 ? (uint32_t) entry : 0});
     int error = s_end (self, btrees_probe (self->trees, self->database, key, &present));
     if (error || present || put_bytes == 0)
         return error;
@@ -174,7 +173,7 @@ int probes_scan (const probes_t *self, bytes_t first, bytes_t end, size_t prefix
                  store_visit_fn *visit, void *argument)
 {
     scanning_t scanning = {.visit = visit, .argument = argument};
-    readers_probe (self->readers, (sequel_t){.chain = prefix == 0 ? CHAIN_PAGES : 0});
+    readers_probe (self->readers, (sequel_t){.value = prefix == 0});
     int error = s_end (self, btrees_scan (self->trees, self->database, first, end, prefix,
                                           s_visit_one, &scanning));
     if (error != PROBES_COLD)

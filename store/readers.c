@@ -117,20 +117,25 @@ static off_t s_offset (const wanted_t *page)
 
 /* ---- a reader's thread ---- */
 
+/*  Pages on disk may be older than those in the cache, and their links may form a circle. So the
+ *  pages of a value must also link back, and never to the first one. */
 static void s_read_page (const readers_t *self, wanted_t page)
 {
     uint8_t data[PAGE_BYTES_MOST];
+    uint32_t first = page.number, previous = 0;
     while (pread (page.file, data, page.size, s_offset (&page)) == page.size && !self->ended) {
         page_header_t header = page_header (data);
-        bool chained = header.type == PAGE_OVERFLOW || header.type == PAGE_FREE;
-        if (chained && page.sequel.chain > 0)
-            page.sequel.chain--;
-        else if (header.type == PAGE_LEAF && page_free_bytes (data) < page.sequel.room)
+        bool linked = previous == 0 || header.previous == previous;
+        if (header.type == PAGE_FREE && page.sequel.free_pages > 0)
+            page.sequel.free_pages--;
+        else if (header.type == PAGE_LEAF && previous == 0 &&
+                 page_free_bytes (data) < page.sequel.room)
             page.sequel = (sequel_t){0};
-        else
+        else if (header.type != PAGE_OVERFLOW || !page.sequel.value || !linked)
             return;
-        if (header.next == 0)
+        if (header.next == 0 || header.next == first)
             return;
+        previous = page.number;
         page.number = header.next;
     }
 }
@@ -271,7 +276,7 @@ ssize_t readers_pread (int file, void *page, size_t size, off_t offset)
     if (mark->page == id && clock_us () < mark->until_us) {
         ssize_t got = pread (file, page, size, offset);
         self->trusting = got == (ssize_t) size && self->asking == ASK_READERS &&
-                         self->sequel.chain > 0 && page_header (page).type == PAGE_OVERFLOW;
+                         self->sequel.value && page_header (page).type == PAGE_OVERFLOW;
         return got;
     }
     /* Once a job is needed anyway, its reader starts the other reads. */

@@ -23,8 +23,9 @@ typedef struct readers readers_t;
 
 /*  What a reader reads behind a page. Zeroed: nothing. */
 typedef struct {
-    uint32_t chain; /* so many pages that follow an overflow page or a free page */
-    uint32_t room;  /* the next leaf, if this one has fewer free bytes: a split changes both */
+    bool value;          /* the rest of a value, behind an overflow page */
+    uint32_t free_pages; /* so many, behind a free page */
+    uint32_t room;       /* the next leaf, if this one has fewer free bytes: a split changes both */
 } sequel_t;
 
 /*  NULL with errno if there is no file descriptor. */

@@ -3,11 +3,14 @@
 
 #include <db.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <stdatomic.h>
 #include <sys/syscall.h>
 
 #include "kernel.h"
+#include "store/page.h"
+#include "store/readers.h"
 
 #define KEYS 6000u
 #define PAGE 4096u
@@ -172,6 +175,34 @@ Test (probes, a_reader_follows_the_pages_of_a_large_value)
     s_check (0, 0);
     cr_assert_eq (s_check (1, 0), 1);
     cr_assert_eq (s_waits, 0);
+}
+
+/*  Each row is a file of overflow pages: the previous and the next page of each. */
+Test (probes, outdated_links_do_not_lead_a_reader_in_a_circle)
+{
+    static const uint32_t files[][3][2] = {{{3, 2}, {1, 3}, {2, 1}}, {{0, 2}, {1, 3}, {2, 2}}};
+    s_open (EOPNOTSUPP, 0, 0);
+    for (size_t i = 0; i < 2; i++) {
+        static uint8_t data[4][PAGE];
+        char path[FOLDER_PATH_BYTES + 16];
+        for (size_t k = 0; k < 3; k++)
+            memcpy (data[k + 1],
+                    &(page_header_t){
+                        .type = PAGE_OVERFLOW, .previous = files[i][k][0], .next = files[i][k][1]},
+                    sizeof (page_header_t));
+        folder_write (s_folder, "circle", data, sizeof data);
+        snprintf (path, sizeof path, "%s/circle", s_folder);
+        int file = open (path, O_RDONLY);
+        readers_t *readers = readers_new ();
+        readers_probe (readers, (sequel_t){.value = true});
+        cr_assert_eq (readers_pread (file, data, PAGE, PAGE), -1);
+        cr_assert (readers_probed (readers));
+        readers_start (readers, 1);
+        cr_assert_eq (
+            poll (&(struct pollfd){.fd = readers_signal (readers), .events = POLLIN}, 1, -1), 1);
+        readers_destroy (&readers);
+        close (file);
+    }
 }
 
 /*  Inserts split leaves, fill holes and take free pages. */
