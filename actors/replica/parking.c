@@ -174,6 +174,8 @@ void parking_put (replica_t *replica, message_t **message_p)
     place_t place = place_of (replica->settings.partitions, need.key);
     uint64_t ticket = place.hash | TICKET_LANE;
     lane_t *lane = self->lanes > 0 ? *s_link (self, ticket) : NULL;
+    if (need.put_bytes > 0) /* the probe hides the wait for the memory */
+        merkle_prefetch (&replica->records.merkle, place.partition, place.hash);
     bool bulk = (*message_p)->type == MESSAGE_read && (*message_p)->read.bulk;
     bool queues = bulk && self->bulk_lanes >= PARKING_BULK_LANES && replica_has_clients (replica);
     if (lane == NULL && !queues && !s_is_cold (replica, &need, place))

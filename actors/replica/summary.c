@@ -10,7 +10,9 @@
 #define REST_BYTES (256u << 10)       /* so that a small store does not make round after round */
 #define FIRST_SLICE_BYTES (64u << 10) /* of the first round, in one batch */
 #define ROW_BYTES 48                  /* that a row takes beside its deltas */
-#define TRIMMED_MOST 4u               /* rows in one batch, if many are obsolete */
+#define PADDED_BYTES 448u             /* of a row that later commits fill up */
+#define FULL_BYTES (PADDED_BYTES - 48u)
+#define TRIMMED_MOST 4u /* rows in one batch, if many are obsolete */
 
 #define PREFIX_BYTES (sizeof STORE_SUMMARY_PREFIX - 1)
 #define NUMBER_BYTES 6u
@@ -66,21 +68,38 @@ static void s_begin_row (summary_t *self)
     buffer_trim (&self->row.bytes);
     buffer_append (&self->row.bytes, s_wrapper, sizeof s_wrapper);
     self->row.last = 0;
+    self->committed = sizeof s_wrapper;
 }
 
+/*  Of the deltas of the open batch. */
 static size_t s_row_bytes (const summary_t *self)
 {
-    return self->row.bytes.size - sizeof s_wrapper;
+    return self->row.bytes.size - self->committed;
 }
 
+static bool s_is_new_row (const summary_t *self)
+{
+    return self->committed == sizeof s_wrapper;
+}
+
+/*  A small row is padded with zeros, so that the next commits change it in place. Berkeley DB then
+ *  logs only the new bytes, and there are fewer rows to insert and delete. */
 static int s_commit (void *argument)
 {
+    static const uint8_t zeros[PADDED_BYTES];
     summary_t *self = argument;
+    buffer_t *row = &self->row.bytes;
+    size_t size = row->size;
     if (s_row_bytes (self) == 0)
         return STORE_OK;
-    self->credit += (int64_t) s_row_bytes (self) + ROW_BYTES;
-    int rc = s_put (self, self->next++, self->row.bytes.data, self->row.bytes.size);
-    s_begin_row (self);
+    self->credit += (int64_t) s_row_bytes (self) + (s_is_new_row (self) ? ROW_BYTES : 0);
+    buffer_append (row, zeros, size < PADDED_BYTES ? PADDED_BYTES - size : 0);
+    int rc = s_put (self, self->next, row->data, row->size);
+    self->committed = row->size = size;
+    if (size >= FULL_BYTES) {
+        self->next++;
+        s_begin_row (self);
+    }
     return rc;
 }
 
@@ -122,7 +141,7 @@ static void s_read_head (summary_t *self, bytes_t head)
 static bool s_replay (summary_t *self, uint64_t number, bytes_t deltas)
 {
     const merkle_t *merkle = &self->records->merkle;
-    for (uint64_t last = 0; deltas.size > 0;) {
+    for (uint64_t last = 0; deltas.size > 0 && deltas.data[0] != 0;) {
         delta_t delta;
         if (!delta_read (&deltas, &last, merkle_leaf_bits (merkle), merkle->partitions, &delta))
             return false;
@@ -265,6 +284,7 @@ static int s_give_up (summary_t *self)
 {
     self->first = self->round = 0;
     self->records->journal = NULL;
+    self->next += !s_is_new_row (self);
     s_begin_row (self);
     return s_delete (self, HEAD);
 }
@@ -288,5 +308,5 @@ int summary_tend (summary_t *self, uint64_t disk_free)
     else if (s_row_bytes (self) == 0)
         return STORE_OK;
     int rc = self->credit > 0 ? s_go_round (self) : STORE_OK;
-    return rc == STORE_OK ? s_trim (self) : rc;
+    return rc == STORE_OK && s_is_new_row (self) ? s_trim (self) : rc;
 }

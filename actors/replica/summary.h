@@ -1,6 +1,6 @@
 /*  summary.h - the census (census.h) on disk, so that a start does not read the records.
  *
- *  It is a log of deltas (delta.h). Each commit that changes the census appends one row, in the
+ *  It is a log of deltas (delta.h). Each commit that changes the census appends to it, in the
  *  same transaction, so no crash separates the two. A *round* goes through the partitions, and logs
  *  each one as emptied and filled anew. It writes about as many bytes as the changes do. When it
  *  ends, the log before it is obsolete, and each new row deletes an old one. A start reads at most
@@ -20,7 +20,8 @@
 /*  Rows are numbered from 1. */
 typedef struct {
     records_t *records;
-    deltas_t row;       /* of the open batch */
+    deltas_t row;       /* the last one */
+    size_t committed;   /* its bytes before those of the open batch */
     uint64_t oldest;    /* the first row on disk */
     uint64_t first;     /* the first that counts; 0: there is no head */
     uint64_t next;      /* the number of `row` */

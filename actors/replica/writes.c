@@ -21,7 +21,6 @@ static status_t s_load (replica_t *self, place_t place, uint8_t slot, bool hint,
                         object_t *object, effects_t *effects)
 {
     memset (object, 0, sizeof *object);
-    merkle_prefetch (&self->records.merkle, place.partition, place.hash);
     int rc = reads_load (self, place, slot, hint, record, effects);
     if ((rc == STORE_OK || rc == STORE_ABSENT) && object_decode (record->object, object) != 0) {
         rc = reads_damaged (self, place, slot, hint, record, effects);

@@ -187,7 +187,7 @@ Test (summary, is_void_if_a_row_is_malformed)
 {
     s_begin (4);
     s_change ();
-    buffer_append (&s_summary.row.bytes, "\x01", 1);
+    buffer_append (&s_summary.row.bytes, "\xff\x7f", 2);
     cr_assert_eq (store_commit (s_store), STORE_OK);
     s_stop ();
     s_start ();
