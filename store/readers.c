@@ -161,7 +161,7 @@ static void s_read_job (readers_t *self, const job_t *job)
     }
 }
 
-/*  The caller holds the lock. tools/syscall_shim.c would not see an eventfd_write. */
+/*  The caller holds the lock. tools/daemon/syscall_shim.c would not see an eventfd_write. */
 static void s_report (readers_t *self, job_t *job)
 {
     const eventfd_t one = 1;

@@ -82,7 +82,7 @@ class Complaints(harness.Case):
     def test_each_sentence_is_in_the_file(self):
         said = ""
         tools = os.path.join(SOURCE, "tools")
-        for path in sorted(glob.glob(tools + "/*.c") + glob.glob(tools + "/tour/*.c")):
+        for path in sorted(glob.glob(tools + "/*/*.c")):
             pattern = PIECES if os.path.basename(path) == "health.c" else COMPLAINTS
             with open(path, encoding="utf-8") as file:
                 sentences = ["".join(text[1:-1] for text in re.findall(TEXT, arguments)) for arguments in pattern.findall(file.read())]
@@ -104,7 +104,7 @@ class Manual(harness.Case):
 
     def test_it_has_each_warning_and_error(self):
         sources = ""
-        for files in ("core/*.[ch]", "actors/*/*.[ch]", "store/*.[ch]", "tools/cartwheeld.c"):
+        for files in ("core/*.[ch]", "actors/*/*.[ch]", "store/*.[ch]", "tools/daemon/cartwheeld.c"):
             for path in sorted(glob.glob(os.path.join(SOURCE, files))):
                 with open(path, encoding="utf-8") as file:
                     sources += file.read()

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 #  broken.sh - proves that tests/cluster/test_import_model.py works. Each patch in broken/ is one
-#  deliberate mistake in tools/import_plan.c, which the test must find.
+#  deliberate mistake in tools/export/import_plan.c, which the test must find.
 #
 #      make broken-import [BROKEN='NAME ...']
 #
@@ -17,9 +17,9 @@ trap 'rm -rf "$work"' EXIT
 status=0
 for name in "$@"; do
     name=$(basename "$name" .patch)
-    patch --silent --output="$work/import_plan.c" "$root/tools/import_plan.c" "$here/broken/$name.patch"
+    patch --silent --output="$work/import_plan.c" "$root/tools/export/import_plan.c" "$here/broken/$name.patch"
     # shellcheck disable=SC2086 # both are words
-    $COMPILE -I "$root" -I "$root/tools" -o "$work/cartwheel" "$work/import_plan.c" $REST
+    $COMPILE -I "$root" -I "$root/tools/export" -o "$work/cartwheel" "$work/import_plan.c" $REST
     CARTWHEEL_BUILD=$work SEED=1 "$PYTHON3" "$root/tests/cluster/test_import_model.py" --failfast \
         >"$work/log" 2>&1 || true
     if grep -q '^AssertionError: .*against the model' "$work/log"; then

@@ -3,14 +3,16 @@
 cartwheel_SOURCES += \
 	%D%/auth.c %D%/auth.h \
 	%D%/bulk.c \
+	%D%/cmd_http.c \
 	%D%/count.c \
 	%D%/exchange.c %D%/exchange.h \
 	%D%/gateway.c %D%/gateway.h \
-	%D%/listing.c \
+	%D%/http_server.c %D%/http_server.h \
+	%D%/list_keys.c \
 	%D%/multiplexer.c %D%/multiplexer.h \
-	%D%/object.c \
 	%D%/openapi.h \
 	%D%/siblings.c %D%/siblings.h \
+	%D%/single_key.c \
 	%D%/tag.c %D%/tag.h \
 	%D%/workers.c %D%/workers.h
 EXTRA_DIST += %D%/README.md %D%/openapi.json

@@ -8,7 +8,7 @@
 
 #include "messages/memory.h"
 #include "gateway.h"
-#include "tools/print.h"
+#include "tools/common/print.h"
 
 /* ---- responses ---- */
 

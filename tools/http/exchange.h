@@ -1,6 +1,6 @@
 /*  exchange.h - one HTTP request, from its headers to the last byte of its response.
  *
- *  A handler (object.c, listing.c, bulk.c) responds at once, or when the store has replied. The
+ *  A handler (such as single_key.c or bulk.c) responds at once, or when the store has replied. The
  *  connection is suspended in between.
  */
 #ifndef CARTWHEEL_EXCHANGE_H

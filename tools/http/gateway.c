@@ -12,8 +12,8 @@
 #include "auth.h"
 #include "messages/memory.h"
 #include "openapi.h"
-#include "tools/interrupt.h"
-#include "tools/print.h"
+#include "tools/cli/interrupt.h"
+#include "tools/common/print.h"
 
 #define GATEWAY_IDLE_S 60u       /* an idle connection is closed after this time */
 #define GATEWAY_LOOK_MS 20       /* for changes that no socket signals, such as a time-out */

@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_GATEWAY_H
 #define CARTWHEEL_GATEWAY_H
 
-#include "tools/http_server.h"
+#include "http_server.h"
 #include "exchange.h"
 
 /*  One method of a path. If the path ends with a slash, a key follows it. */

@@ -12,7 +12,7 @@
 #include "client/value_limit.h"
 #include "client/node_order.h"
 #include "messages/memory.h"
-#include "tools/connect.h"
+#include "tools/cli/connect.h"
 
 /*  A try gets half of the time-out, and at most this. The rest is for retries. */
 #define MULTIPLEXER_TRY_MS 1000u

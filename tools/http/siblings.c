@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "messages/codec.h"
-#include "tools/print.h"
+#include "tools/common/print.h"
 
 siblings_form_t siblings_form (const char *accept)
 {

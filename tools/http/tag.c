@@ -9,7 +9,7 @@
 
 #include "messages/limits.h"
 #include "messages/memory.h"
-#include "tools/print.h"
+#include "tools/common/print.h"
 
 #define TAG_VARIANT sodium_base64_VARIANT_URLSAFE_NO_PADDING
 #define TAG_DIGEST_CHARS 16u

@@ -15,8 +15,8 @@
 
 #include "messages/limits.h"
 #include "messages/memory.h"
-#include "tools/command.h"
-#include "tools/connect.h"
+#include "tools/cli/command.h"
+#include "tools/cli/connect.h"
 
 typedef struct {
     const workers_t *pool;

@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_WORKERS_H
 #define CARTWHEEL_WORKERS_H
 
-#include "tools/options.h"
+#include "tools/cli/options.h"
 
 typedef struct workers workers_t;
 

@@ -1,21 +1,23 @@
 ##  Makefile.inc - the program behind `cartwheel tour`
 
+cartwheel_SOURCES += %D%/cmd_tour.c
+
 noinst_PROGRAMS = tour
 tour_SOURCES = \
-	%D%/cart.c %D%/cart.h \
-	%D%/cluster.c %D%/cluster.h \
-	%D%/folder.c %D%/folder.h \
+	%D%/cart_demo.c %D%/cart_demo.h \
+	%D%/cartwheel_tour.c \
+	%D%/data_folder.c %D%/data_folder.h \
 	%D%/load.c %D%/load.h \
-	%D%/main.c \
-	%D%/node.c %D%/node.h \
-	%D%/records.c %D%/records.h \
+	%D%/local_cluster.c %D%/local_cluster.h \
+	%D%/node_process.c %D%/node_process.h \
+	%D%/package_index.c %D%/package_index.h \
 	%D%/steps.c %D%/steps.h \
 	%D%/tasks.c %D%/tasks.h \
 	%D%/tour.c %D%/tour.h \
-	tools/descriptors.c tools/descriptors.h \
-	tools/print.c tools/print.h \
-	tools/progress_bar.c tools/progress_bar.h \
-	tools/utf8.c tools/utf8.h
+	tools/common/descriptors.c tools/common/descriptors.h \
+	tools/common/print.c tools/common/print.h \
+	tools/common/progress_bar.c tools/common/progress_bar.h \
+	tools/common/utf8.c tools/common/utf8.h
 # The tour's latencies go into the node's own histogram.
 tour_LDADD = libcore.a libstore.a $(client_libraries) $(DB_LIBS)
 EXTRA_DIST += %D%/README.md

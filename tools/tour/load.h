@@ -11,8 +11,8 @@
 #include <stdatomic.h>
 
 #include "client/cartwheel.h"
-#include "cluster.h"
-#include "records.h"
+#include "local_cluster.h"
+#include "package_index.h"
 
 #define LOAD_SENTENCE_BYTES 2048
 /*  Requests within this time after a kill are also counted separately. */

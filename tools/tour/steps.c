@@ -3,9 +3,9 @@
 
 #include <inttypes.h>
 
-#include "cart.h"
+#include "cart_demo.h"
 #include "load.h"
-#include "tools/progress_bar.h"
+#include "tools/common/progress_bar.h"
 #include "tasks.h"
 
 #define STEPS_TICK_MS 20u

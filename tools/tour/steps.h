@@ -2,8 +2,8 @@
 #ifndef CARTWHEEL_TOUR_STEPS_H
 #define CARTWHEEL_TOUR_STEPS_H
 
-#include "cluster.h"
-#include "records.h"
+#include "local_cluster.h"
+#include "package_index.h"
 
 /*  Runs all steps. Returns 0 if all results were right. Returns -1 after printing an error, or
  *  after a signal. */

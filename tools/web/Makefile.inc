@@ -1,19 +1,20 @@
 ##  Makefile.inc - `cartwheel web`
 
 cartwheel_SOURCES += \
+	%D%/cmd_web.c \
 	%D%/events.c %D%/events.h \
-	%D%/expiry.c %D%/expiry.h \
 	%D%/feed.c %D%/feed.h \
 	%D%/files.h \
-	%D%/history.c %D%/history.h \
 	%D%/inspection.c %D%/inspection.h \
 	%D%/members.c %D%/members.h \
 	%D%/metrics.c \
 	%D%/poller.c %D%/poller.h \
 	%D%/proxy.c %D%/proxy.h \
 	%D%/rebalance.c %D%/rebalance.h \
-	%D%/report.c %D%/report.h \
-	%D%/server.c %D%/server.h
+	%D%/server.c %D%/server.h \
+	%D%/status_report.c %D%/status_report.h \
+	%D%/time_series.c %D%/time_series.h \
+	%D%/ttl_lookup.c %D%/ttl_lookup.h
 page_files = \
 	%D%/page/access.js \
 	%D%/page/bytes.js \

@@ -6,9 +6,9 @@
 
 #include "messages/memory.h"
 #include "messages/skim.h"
-#include "tools/command.h"
-#include "tools/connect.h"
-#include "tools/print.h"
+#include "tools/cli/command.h"
+#include "tools/cli/connect.h"
+#include "tools/common/print.h"
 
 #define EVENTS_FOLLOW_MS 500 /* between two updates of the list of streams */
 

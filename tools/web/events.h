@@ -5,7 +5,7 @@
 #ifndef CARTWHEEL_EVENTS_H
 #define CARTWHEEL_EVENTS_H
 
-#include "tools/stream.h"
+#include "tools/status/stream.h"
 #include "poller.h"
 
 typedef struct {

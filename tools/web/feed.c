@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
-#include "tools/print.h"
+#include "tools/common/print.h"
 
 #define FEED_BEAT_MS 10000 /* between two heartbeats */
 #define FEED_BLOCK_BYTES 4096u

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
-#include "tools/print.h"
+#include "tools/common/print.h"
 
 #define INSPECTION_MS 3000
 

@@ -6,9 +6,9 @@
 
 #include "client/call.h"
 #include "messages/memory.h"
-#include "tools/safety_check.h"
-#include "tools/connect.h"
-#include "tools/print.h"
+#include "tools/admin/safety_check.h"
+#include "tools/cli/connect.h"
+#include "tools/common/print.h"
 
 typedef enum { CHANGE_JOIN, CHANGE_LEAVE, CHANGE_REMOVE } change_kind_t;
 

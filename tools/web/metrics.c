@@ -1,4 +1,4 @@
-/*  metrics.c - the figures of all nodes in Prometheus' text format; see report.h.
+/*  metrics.c - the figures of all nodes in Prometheus' text format; see status_report.h.
  *
  *  Metrics use base units (seconds, bytes) and the label `node`; counters end with _total. A node
  *  that does not reply has only cartwheel_node_up, so its other series end.
@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
-#include "report.h"
+#include "status_report.h"
 
 typedef struct {
     const char *name; /* without the prefix */

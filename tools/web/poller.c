@@ -7,9 +7,9 @@
 
 #include "messages/certificate.h"
 #include "messages/memory.h"
-#include "tools/legacy_availability.h"
-#include "tools/print.h"
-#include "tools/stream.h"
+#include "tools/status/legacy_availability.h"
+#include "tools/common/print.h"
+#include "tools/status/stream.h"
 
 #define POLLER_ROUND_MS 1000  /* between two requests for a node's status */
 #define POLLER_ANSWER_MS 3000 /* time-out of a request */

@@ -10,10 +10,10 @@
 #include <poll.h>
 
 #include "client/link.h"
-#include "history.h"
+#include "time_series.h"
 #include "rebalance.h"
-#include "tools/health.h"
-#include "tools/options.h"
+#include "tools/status/health.h"
+#include "tools/cli/options.h"
 
 typedef enum { ASK_STATUS, ASK_STATS, ASK_PING, ASK_RING, ASK_PLAN, ASK_NOTHING } ask_t;
 

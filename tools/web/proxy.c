@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "expiry.h"
+#include "ttl_lookup.h"
 #include "members.h"
 #include "messages/memory.h"
 #include "tools/http/auth.h"
-#include "tools/print.h"
+#include "tools/common/print.h"
 
 #define PROXY_THREADS_COUNT 4u
 #define PROXY_LOOK_MS 20

@@ -6,9 +6,9 @@
 
 #include "files.h"
 #include "messages/memory.h"
-#include "report.h"
-#include "tools/command.h"
-#include "tools/print.h"
+#include "status_report.h"
+#include "tools/cli/command.h"
+#include "tools/common/print.h"
 
 #define SERVER_IDLE_S 30u
 

@@ -1,7 +1,7 @@
 /*  server.h - the HTTP server of `cartwheel web`: routing and origin checks.
  *
  *  The cluster's figures need no login. proxy.h serves and guards keys and changes. Pages of other
- *  sites get neither (tools/http_server.h).
+ *  sites get neither (tools/http/http_server.h).
  */
 #ifndef CARTWHEEL_SERVER_H
 #define CARTWHEEL_SERVER_H

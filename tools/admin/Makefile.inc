@@ -1,0 +1,14 @@
+##  Makefile.inc - the commands that change a cluster
+
+cartwheel_SOURCES += \
+	%D%/cmd_backup.c \
+	%D%/cmd_compact.c \
+	%D%/cmd_join.c \
+	%D%/cmd_keygen.c \
+	%D%/cmd_leave.c \
+	%D%/cmd_pause.c \
+	%D%/cmd_plan.c \
+	%D%/cmd_remove.c \
+	%D%/safety_check.c %D%/safety_check.h \
+	%D%/transfer_progress.c %D%/transfer_progress.h \
+	%D%/transfer_wait.c %D%/transfer_wait.h

@@ -1,0 +1,76 @@
+/*  cmd_backup.c - `cartwheel backup FOLDER`: a node copies its data folder while it serves.
+ *
+ *  A backup may outlast a request's time-out. The command repeats the request until the node
+ *  reports the outcome.
+ */
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "tools/cli/command.h"
+#include "tools/common/print.h"
+
+/*  Resolves a relative path against this program's working folder, which is not the node's. */
+static char *s_absolute (const char *folder)
+{
+    char *here = *folder == '/' ? NULL : getcwd (NULL, 0);
+    char *path = here ? print_format ("%s/%s", here, folder) : print_format ("%s", folder);
+    free (here);
+    return path;
+}
+
+/*  After a time-out: whether the node still replies at all. */
+static bool s_lives (cw_client_t *client)
+{
+    cw_reply_t reply = {0};
+    bool lives = cw_ping (client, &reply) == CW_OK;
+    cw_reply_clear (&reply);
+    return lives;
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    char *folder = s_absolute (options->arguments[0]);
+    cw_reply_t reply = {0};
+    cw_status_t status = cw_backup (client, folder, &reply);
+    if (status == CW_TIMEOUT)
+        command_say ("the node is copying; this ends when it is done");
+    while (status == CW_TIMEOUT && s_lives (client))
+        status = cw_backup (client, folder, &reply);
+    copied_t copied;
+    command_exit_t result = command_decode (client, status, &reply, &copied_schema, &copied);
+    if (result == COMMAND_DONE) {
+        char *size = print_bytes (copied.bytes);
+        fprintf (options->json ? stderr : stdout,
+                 "%s are in %s on the node's machine; `cartwheeld --verify %s` there says whether "
+                 "they are whole\n",
+                 size, folder, folder);
+        free (size);
+        codec_clear (&copied_schema, &copied);
+    }
+    cw_reply_clear (&reply);
+    free (folder);
+    return result;
+}
+
+const command_t command_backup = {
+    .name = "backup",
+    .synopsis = "FOLDER",
+    .summary = "Has a node write a copy of its data folder while it serves",
+    .help =
+        "FOLDER is on the node's machine, and is empty or not there yet; the one above it must "
+        "be there, and the\n"
+        "node's user may write in it. It acts on the one node that it reaches, so it takes one "
+        "--node. To restore,\n"
+        "stop the node, put the copy in the place of its data folder, and start it again. Where "
+        "other members\n"
+        "know that the node has written more since, it begins with an empty folder instead, "
+        "which they fill.\n"
+        "\n"
+        "Example:\n"
+        "  cartwheel --node tcp://127.0.0.1:7201 backup /var/backups/node2-monday\n",
+    .least = 1,
+    .most = 1,
+    .single = true,
+    .run = s_run,
+};

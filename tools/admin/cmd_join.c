@@ -1,0 +1,89 @@
+/*  cmd_join.c - `cartwheel join [--merge] [SEED]`: starts a join, and waits for its end. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "tools/cli/command.h"
+#include "transfer_wait.h"
+#include "tools/common/print.h"
+
+static void s_print_json (const condition_t *condition, const transfer_wait_result_t *followed)
+{
+    char *node = print_text (condition->node, true);
+    char *cluster = print_text (condition->cluster, true);
+    print_json_line (json_pack ("{s:s,s:s,s:I,s:I,s:f}", "node", node, "cluster", cluster,
+                                "members", (json_int_t) followed->members, "slots",
+                                (json_int_t) followed->slots, "seconds", followed->seconds),
+                     stdout, 2);
+    free (node);
+    free (cluster);
+}
+
+/*  Prints the result after all slots have moved. */
+static command_exit_t s_print (const options_t *options, cw_client_t *client,
+                               const transfer_wait_result_t *followed)
+{
+    cw_reply_t reply = {0};
+    cw_status_t status = cw_status (client, &reply);
+    condition_t condition;
+    command_exit_t result = command_decode (client, status, &reply, &condition_schema, &condition);
+    if (result == COMMAND_DONE && options->json)
+        s_print_json (&condition, followed);
+    else if (result == COMMAND_DONE) {
+        print_escaped (stdout, condition.node, false);
+        fputs (" is a member of ", stdout);
+        print_escaped (stdout, condition.cluster, false);
+        printf (", one of %zu, with %" PRIu64 " slots, after %.1f s\n", followed->members,
+                followed->slots, followed->seconds);
+    }
+    if (result == COMMAND_DONE)
+        codec_clear (&condition_schema, &condition);
+    cw_reply_clear (&reply);
+    return result;
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    cw_reply_t reply = {0};
+    const char *seed = options->count ? options->arguments[0] : NULL;
+    cw_status_t status =
+        options->merge ? cw_merge (client, seed, &reply) : cw_join (client, seed, &reply);
+    cw_reply_clear (&reply);
+    if (status != CW_OK)
+        return command_fail (client, status);
+    transfer_wait_result_t followed;
+    command_exit_t result = transfer_wait_join (options, client, &followed);
+    if (result == COMMAND_DONE)
+        return s_print (options, client, &followed);
+    command_say ("it goes on joining all the same; `cartwheel status` shows how far it is");
+    return result;
+}
+
+const command_t command_join = {
+    .name = "join",
+    .synopsis = "[--merge] [SEED]",
+    .summary = "Has a node become a member of a cluster",
+    .help =
+        "For a node that was started with cluster/join = manual. It asks the member whose "
+        "gossip endpoint is SEED, or\n"
+        "else its own cluster/seeds; then this follows it until it is up and has its slots, "
+        "and all members are ready.\n"
+        "`cartwheel plan join` at a member tells before what would move. It acts on the one "
+        "node that it reaches, so\n"
+        "it takes one --node. Asked again it is fine too.\n"
+        "\n"
+        "  --merge  where there are two clusters of one name that both hold data: the node gives "
+        "its own one up, and takes\n"
+        "           all that it holds along; where both have a key, both values are siblings, or "
+        "with last-write-wins the\n"
+        "           newest stays. Tell each node of the cluster that is to go, one after the "
+        "other\n"
+        "\n"
+        "Example:\n"
+        "  cartwheel --node tcp://127.0.0.1:7401 join tcp://127.0.0.1:7103\n",
+    .least = 0,
+    .most = 1,
+    .json = true,
+    .single = true,
+    .run = s_run,
+};

@@ -1,0 +1,132 @@
+/*  cmd_leave.c - `cartwheel leave`: tells the node to leave, and waits until it has left. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "safety_check.h"
+#include "tools/cli/command.h"
+#include "transfer_progress.h"
+#include "tools/common/print.h"
+
+#define LEAVE_LOOK_MS 200
+
+typedef struct {
+    transfer_progress_t progress;
+    bool left;      /* the node has left */
+    bool stays;     /* all members were told to leave, so this one stays up */
+    size_t members; /* without it */
+} leaving_t;
+
+/*  The node's own entry among the members; NULL if it has none. */
+static const fellow_t *s_own (const condition_t *condition)
+{
+    for (size_t i = 0; i < condition->members.count; i++)
+        if (bytes_equal (condition->members.items[i].name, condition->node))
+            return &condition->members.items[i];
+    return NULL;
+}
+
+/*  Prints why nothing moves: unreachable members, or data that remains on the node. */
+static void s_complain (leaving_t *leaving, const condition_t *condition)
+{
+    size_t away = 0;
+    for (size_t i = 0; i < condition->members.count; i++)
+        away += !condition->members.items[i].reachable;
+    char *line =
+        away > 0
+            ? print_format ("nothing has moved for a while: %zu members do not answer, and slots "
+                            "and hints for them wait; start them again. Only one that is gone for "
+                            "good is to be removed",
+                            away)
+            : print_format ("nothing has moved for a while: %" PRIu64 " hints and %" PRIu64
+                            " keys are still here; `cartwheel status` of the other nodes shows "
+                            "what they wait for",
+                            condition->hints, condition->keys);
+    transfer_progress_say (&leaving->progress, line);
+    free (line);
+}
+
+/*  Polls the node once. */
+static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
+{
+    cw_reply_t reply = {0};
+    cw_status_t status = cw_status (client, &reply);
+    condition_t condition;
+    command_exit_t result = command_decode (client, status, &reply, &condition_schema, &condition);
+    if (result == COMMAND_DONE) {
+        const fellow_t *own = s_own (&condition);
+        bool listed = own != NULL; /* it stays listed for a while after leaving */
+        leaving->left = !listed || bytes_equal (own->state, bytes_text ("left"));
+        leaving->stays = listed && bytes_equal (own->state, bytes_text ("up"));
+        leaving->members = condition.members.count - listed;
+        if (!leaving->left && !leaving->stays &&
+            transfer_progress_show (&leaving->progress,
+                                    (reading_t){.slots = own->slots,
+                                                .moving = condition.transfers.count,
+                                                .keys = condition.keys,
+                                                .version = condition.version}))
+            s_complain (leaving, &condition);
+        codec_clear (&condition_schema, &condition);
+    }
+    cw_reply_clear (&reply);
+    return result;
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    bool loses;
+    command_exit_t result = safety_check_confirm (options, client, NULL, &loses);
+    if (result != COMMAND_DONE)
+        return result;
+    cw_reply_t reply = {0};
+    cw_status_t status = cw_leave (client, &reply);
+    cw_reply_clear (&reply);
+    if (status != CW_OK)
+        return command_fail (client, status);
+    leaving_t leaving = {0};
+    transfer_progress_begin (&leaving.progress, "leaving");
+    while ((result = s_look (&leaving, client)) == COMMAND_DONE && !leaving.left && !leaving.stays)
+        nanosleep (&(struct timespec){.tv_nsec = LEAVE_LOOK_MS * 1000000L}, NULL);
+    transfer_progress_end (&leaving.progress);
+    if (result != COMMAND_DONE) {
+        command_say ("it goes on leaving all the same; `cartwheel status` shows how far it is");
+        return result;
+    }
+    if (leaving.stays) {
+        command_say ("every member was told to leave, so the last one stays with the data: this "
+                     "node is up again, and can leave when another member is up");
+        return COMMAND_REFUSED;
+    }
+    if (options->json) {
+        json_t *document = json_object ();
+        json_object_set_new (document, "left", json_true ());
+        json_object_set_new (document, "members", json_integer ((json_int_t) leaving.members));
+        print_json_line (document, stdout, 2);
+    } else
+        printf ("it has left; %zu %s on, and the node can be stopped\n", leaving.members,
+                leaving.members == 1 ? "member goes" : "members go");
+    return COMMAND_DONE;
+}
+
+const command_t command_leave = {
+    .name = "leave",
+    .synopsis = "",
+    .summary = "Has a node hand its slots over and leave the cluster",
+    .help =
+        "The node that it reaches gives all its slots to the other members while it serves, "
+        "hands on the hints that it\n"
+        "keeps, and then is no member any more: stop it. This follows that to its end. It takes "
+        "one --node. Asked again\n"
+        "it is fine too. The node may join again with an empty data folder. Where reads or writes "
+        "would be refused\n"
+        "without it, that is said first, and asked at a terminal.\n"
+        "\n"
+        "Example:\n"
+        "  cartwheel --node tcp://127.0.0.1:7401 leave\n",
+    .least = 0,
+    .most = 0,
+    .json = true,
+    .single = true,
+    .run = s_run,
+};

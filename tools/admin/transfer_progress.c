@@ -1,0 +1,105 @@
+/*  transfer_progress.c - see transfer_progress.h. */
+#include "transfer_progress.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "tools/cli/command.h"
+#include "tools/common/print.h"
+
+#define LINE_S 5  /* between two lines where there is no terminal */
+#define STILL_S 5 /* a stall is explained after this time, and repeated at six times that */
+
+static double s_now (void)
+{
+    struct timespec now;
+    clock_gettime (CLOCK_MONOTONIC, &now);
+    return (double) now.tv_sec + (double) now.tv_nsec / 1e9;
+}
+
+void transfer_progress_begin (transfer_progress_t *self, const char *what)
+{
+    double now_s = s_now ();
+    *self = (transfer_progress_t){.what = what,
+                                  .terminal = isatty (STDERR_FILENO) == 1,
+                                  .began_s = now_s,
+                                  .line_s = now_s,
+                                  .moved_s = now_s};
+}
+
+static void s_end_line (transfer_progress_t *self)
+{
+    if (self->shown)
+        fputc ('\n', stderr);
+    self->shown = false;
+}
+
+void transfer_progress_end (transfer_progress_t *self)
+{
+    s_end_line (self);
+}
+
+double transfer_progress_seconds (const transfer_progress_t *self)
+{
+    return s_now () - self->began_s;
+}
+
+void transfer_progress_say (transfer_progress_t *self, const char *line)
+{
+    s_end_line (self);
+    command_say ("%s", line);
+}
+
+/* ---- display ---- */
+
+/*  Keys gained or lost per second since the first reading. */
+static double s_rate (const transfer_progress_t *self, double seconds)
+{
+    uint64_t keys = self->last.keys;
+    uint64_t moved = keys > self->first ? keys - self->first : self->first - keys;
+    return seconds > 0 ? (double) moved / seconds : 0;
+}
+
+static void s_print (transfer_progress_t *self, double seconds)
+{
+    uint64_t slots = self->last.slots;
+    uint64_t arrived = self->most - slots;
+    char left[40] = "";
+    if (arrived > 0 && slots > 0)
+        snprintf (left, sizeof left, "about %.0f s left, ",
+                  seconds * (double) slots / (double) arrived);
+    char *rest =
+        print_format ("%" PRIu64 " of %" PRIu64 " slots to go, %s%zu on the move, %.0f keys/s",
+                      slots, self->most, left, self->last.moving, s_rate (self, seconds));
+    if (self->terminal)
+        print_bar (self->what, self->most ? (double) arrived / (double) self->most : 0, rest);
+    else
+        fprintf (stderr, "%s: %s\n", self->what, rest);
+    free (rest);
+    self->shown = self->terminal;
+}
+
+bool transfer_progress_show (transfer_progress_t *self, reading_t reading)
+{
+    double now_s = s_now ();
+    const reading_t *last = &self->last;
+    if (!self->begun || reading.slots != last->slots || reading.moving != last->moving ||
+        reading.keys != last->keys || reading.version != last->version)
+        self->moved_s = now_s;
+    if (!self->begun)
+        self->first = reading.keys;
+    self->begun = true;
+    self->last = reading;
+    self->most = reading.slots > self->most ? reading.slots : self->most;
+    bool still = now_s - self->moved_s >= STILL_S;
+    if (still)
+        self->moved_s = now_s + 5 * STILL_S;
+    if (self->terminal || now_s - self->line_s >= LINE_S) {
+        s_print (self, now_s - self->began_s);
+        self->line_s = now_s;
+    }
+    return still;
+}

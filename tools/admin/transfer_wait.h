@@ -1,0 +1,26 @@
+/*  transfer_wait.h - watches a membership change until its slots have moved.
+ *
+ *  A node knows only its own transfers, so all reachable members are polled. The change is complete
+ *  when all are ready, have no transfers, and have the same ring. If progress stalls, the cause and
+ *  the remedy are printed.
+ */
+#ifndef CARTWHEEL_TRANSFER_WAIT_H
+#define CARTWHEEL_TRANSFER_WAIT_H
+
+#include "tools/cli/command.h"
+#include "transfer_progress.h"
+
+typedef struct {
+    size_t members; /* at the end, including unreachable ones */
+    uint64_t slots; /* of the connected node */
+    double seconds; /* duration of the change */
+} transfer_wait_result_t;
+
+/*  These watch the rebuild after a removal, and the join of the connected node. They return
+ *  COMMAND_DONE, or print why they stopped watching. */
+command_exit_t transfer_wait_rebuild (const options_t *options, cw_client_t *client,
+                                      transfer_wait_result_t *followed);
+command_exit_t transfer_wait_join (const options_t *options, cw_client_t *client,
+                                   transfer_wait_result_t *followed);
+
+#endif

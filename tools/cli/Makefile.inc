@@ -1,0 +1,12 @@
+##  Makefile.inc - what all commands of `cartwheel` share, and the shell
+
+cartwheel_SOURCES += \
+	%D%/cmd_shell.c \
+	%D%/command.h \
+	%D%/connect.c %D%/connect.h \
+	%D%/interrupt.c %D%/interrupt.h \
+	%D%/key.c %D%/key.h \
+	%D%/line_editor.c %D%/line_editor.h \
+	%D%/main.c \
+	%D%/options.c %D%/options.h \
+	%D%/pipeline.c %D%/pipeline.h

@@ -1,0 +1,166 @@
+/*  key.c - see key.h. */
+#include "key.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "command.h"
+#include "messages/codec.h"
+#include "messages/limits.h"
+#include "messages/memory.h"
+#include "tools/common/utf8.h"
+
+#define ESCAPE_BYTES 4u /* \xNN */
+
+/*  Whether the data begins with \xNN. */
+static bool s_is_escape (const uint8_t *data, size_t size)
+{
+    return size >= ESCAPE_BYTES && data[0] == '\\' && data[1] == 'x' && isxdigit (data[2]) &&
+           isxdigit (data[3]);
+}
+
+char *key_print (bytes_t key)
+{
+    static const char digits[] = "0123456789abcdef";
+    char *text = memory_new (key.size + 1, ESCAPE_BYTES);
+    char *at = text;
+    for (size_t i = 0; i < key.size;) {
+        size_t size = utf8_shown (key.data + i, key.size - i);
+        if (size == 0 || s_is_escape (key.data + i, key.size - i)) {
+            *at++ = '\\';
+            *at++ = 'x';
+            *at++ = digits[key.data[i] >> 4];
+            *at++ = digits[key.data[i] & 15];
+            i++;
+            continue;
+        }
+        memcpy (at, key.data + i, size);
+        at += size;
+        i += size;
+    }
+    *at = '\0';
+    return text;
+}
+
+bytes_t key_read (const char *text)
+{
+    size_t size = strlen (text), count = 0;
+    uint8_t *data = memory_new (size + 1, 1);
+    for (size_t i = 0; i < size; count++) {
+        if (s_is_escape ((const uint8_t *) text + i, size - i)) {
+            char number[] = {text[i + 2], text[i + 3], '\0'};
+            data[count] = (uint8_t) strtoul (number, NULL, 16);
+            i += ESCAPE_BYTES;
+        } else
+            data[count] = (uint8_t) text[i++];
+    }
+    return bytes_own (data, count);
+}
+
+bytes_t key_find (cw_client_t *client, const char *text)
+{
+    bytes_t key = key_read (text);
+    if (key.size == strlen (text))
+        return key;
+    cw_result_t result = {0};
+    bool absent = cw_get (client, key.data, key.size, NULL, &result) == CW_NOT_FOUND;
+    cw_result_clear (&result);
+    if (!absent)
+        return key;
+    bytes_clear (&key);
+    return bytes_copy (text, strlen (text));
+}
+
+bool key_is (bytes_t key, const char *text)
+{
+    bytes_t read = key_read (text);
+    bool is = bytes_equal (key, read) || bytes_equal (key, bytes_text (text));
+    bytes_clear (&read);
+    return is;
+}
+
+bytes_t key_read_prefix (const char *text)
+{
+    bytes_t read = key_read (text);
+    size_t common = 0;
+    while (common < read.size && read.data[common] == (uint8_t) text[common])
+        common++;
+    read.size = common < LIMIT_KEY_BYTES ? common : LIMIT_KEY_BYTES;
+    return read;
+}
+
+bool key_begins (bytes_t key, const char *prefix)
+{
+    bytes_t read = key_read (prefix);
+    bool begins = bytes_begin (key, read) || bytes_begin (key, bytes_text (prefix));
+    bytes_clear (&read);
+    return begins;
+}
+
+int key_read_page (bytes_t reply, listed_t *page, bytes_t *next)
+{
+    name_t name = {0};
+    if (codec_decode (&listed_schema, reply, page, NULL) != 0)
+        return -1;
+    bool end = page->next.size == 0 || page->next.data[0] == 0xc0; /* nil */
+    if (!end && codec_decode (&name_schema, page->next, &name, NULL) != 0) {
+        codec_clear (&listed_schema, page);
+        return -1;
+    }
+    *next = name.bytes;
+    return 0;
+}
+
+cw_status_t key_count_partitions (cw_client_t *client, uint32_t *partitions)
+{
+    cw_reply_t reply = {0};
+    cw_status_t status = cw_ring (client, &reply);
+    rings_t rings;
+    *partitions = 0;
+    if (status == CW_OK &&
+        codec_decode (&rings_schema, bytes_view (reply.data, reply.size), &rings, NULL) == 0) {
+        *partitions = rings.partitions;
+        codec_clear (&rings_schema, &rings);
+    }
+    cw_reply_clear (&reply);
+    return status;
+}
+
+key_selection_t key_selection_new (const options_t *options)
+{
+    return (key_selection_t){options, memory_new (options->count + 1, sizeof (bool))};
+}
+
+void key_selection_clear (key_selection_t *self)
+{
+    free (self->found);
+    self->found = NULL;
+}
+
+bool key_selection_take (key_selection_t *self, bytes_t key)
+{
+    const options_t *options = self->options;
+    if (options->prefix && !key_begins (key, options->prefix))
+        return false;
+    bool wanted = options->count == 1;
+    for (size_t i = 1; i < options->count; i++)
+        if (key_is (key, options->arguments[i]))
+            wanted = self->found[i] = true;
+    self->found[0] = self->found[0] || wanted;
+    return wanted;
+}
+
+bool key_selection_check (const key_selection_t *self, const char *name)
+{
+    const options_t *options = self->options;
+    bool all = self->found[0] || !options->prefix || options->count > 1;
+    if (!all)
+        command_say ("not_found: %s has no such key", name);
+    for (size_t i = 1; i < options->count; i++)
+        if (!self->found[i]) {
+            command_say ("not_found: %s has no such key: %s", name, options->arguments[i]);
+            all = false;
+        }
+    return all;
+}

@@ -1,0 +1,9 @@
+##  Makefile.inc - modules of more than one program
+
+cartwheel_SOURCES += \
+	%D%/archive.c %D%/archive.h \
+	%D%/atomic_file.c %D%/atomic_file.h \
+	%D%/descriptors.c %D%/descriptors.h \
+	%D%/print.c %D%/print.h \
+	%D%/progress_bar.c %D%/progress_bar.h \
+	%D%/utf8.c %D%/utf8.h

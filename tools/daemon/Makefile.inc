@@ -1,0 +1,21 @@
+##  Makefile.inc - cartwheeld, the program of a node
+
+cartwheeld_SOURCES = \
+	%D%/cartwheeld.c \
+	%D%/default_config.c %D%/default_config.h \
+	%D%/folder_export.c %D%/folder_export.h \
+	tools/common/archive.c tools/common/archive.h \
+	tools/common/atomic_file.c tools/common/atomic_file.h \
+	tools/common/descriptors.c tools/common/descriptors.h
+if SYSCALL_SHIM
+cartwheeld_SOURCES += %D%/syscall_shim.c
+endif
+cartwheeld_LDADD = $(node_libraries)
+cartwheeld_CFLAGS = $(AM_CFLAGS)
+cartwheeld_LINK = $(CCLD) $(cartwheeld_CFLAGS) $(CFLAGS) $(AM_LDFLAGS) $(LDFLAGS) -o $@
+if LTO
+# The libraries' sources are compiled again, so the linker takes nothing from the libraries.
+cartwheeld_SOURCES += $(libactors_a_SOURCES) $(libcore_a_SOURCES) $(libstore_a_SOURCES) \
+	$(libresolver_a_SOURCES) $(libmessages_a_SOURCES)
+cartwheeld_CFLAGS += $(LTO_CFLAGS)
+endif

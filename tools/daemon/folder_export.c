@@ -1,0 +1,315 @@
+/*  folder_export.c - see folder_export.h. */
+#include "folder_export.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "tools/common/archive.h"
+#include "core/object.h"
+#include "messages/memory.h"
+#include "tools/common/atomic_file.h"
+#include "store/overlay.h"
+#include "store/record.h"
+#include "store/salvage.h"
+
+#define PAGE_KEYS 256u /* keys read at once: a store accepts no other call during a scan */
+
+/*  A key's position, which is the same in both databases except for the slot. */
+typedef struct {
+    uint32_t partition;
+    uint64_t hash;
+    bytes_t key; /* a view */
+} place_t;
+
+typedef struct {
+    store_t *store;
+    salvage_report_t report;
+    archive_t archive;
+    bytes_t page[PAGE_KEYS]; /* keys of the database; owned */
+    size_t count;
+    bool damaged;      /* a record of the current key is unreadable */
+    uint64_t missing;  /* number of such keys */
+    const char *wrong; /* the error that ended the export, unless it is the store's */
+} export_t;
+
+/* ---- a key's state ---- */
+
+/*  Whether the state is valid. */
+static bool s_is_whole (bytes_t state)
+{
+    object_t object;
+    if (object_decode (state, &object) != 0)
+        return false;
+    bool whole = !object_is_damaged (&object);
+    object_clear (&object);
+    return whole;
+}
+
+/*  Reads a record's state into `state`, which the caller owns. It is empty if the record is absent
+ *  or unreadable. `found` receives whether the record exists. */
+static int s_read (export_t *self, store_database_t database, bytes_t key, bytes_t *state,
+                   bool *found)
+{
+    bytes_t value;
+    stored_t record;
+    *state = bytes_view (NULL, 0);
+    int rc = store_get (self->store, database, key, &value);
+    *found = rc == STORE_OK;
+    if (rc != STORE_OK)
+        return rc == STORE_ABSENT ? 0 : -1;
+    if (record_decode (value, &record, NULL) == 0 && s_is_whole (record.object))
+        *state = bytes_copy (record.object.data, record.object.size);
+    else
+        self->damaged = true;
+    return 0;
+}
+
+/*  Merges `other` into `state`, both owned. */
+static int s_merge (export_t *self, bytes_t *state, bytes_t other)
+{
+    object_t one, two, both;
+    if (state->size == 0 || other.size == 0) {
+        bytes_t kept = state->size > 0 ? *state : other;
+        *state = kept;
+        return 0;
+    }
+    bool sound = object_decode (*state, &one) == 0;
+    if (sound && object_decode (other, &two) != 0) {
+        object_clear (&one);
+        sound = false;
+    }
+    if (sound) {
+        object_merge (&one, &two, &both);
+        bytes_t merged = object_encode (&both);
+        object_clear (&both);
+        object_clear (&two);
+        object_clear (&one);
+        bytes_clear (state);
+        *state = merged;
+    } else
+        self->wrong = "a state is none";
+    bytes_clear (&other);
+    return sound ? 0 : -1;
+}
+
+/*  Merges all records of a key into `state`, which the caller owns. `own` receives whether the key
+ *  has a record other than hints, and `slot` the slot of its first hint. */
+static int s_gather (export_t *self, const place_t *place, bytes_t *state, bool *own, uint8_t *slot)
+{
+    uint8_t data[RECORD_HINT_KEY_BYTES];
+    self->damaged = false;
+    if (s_read (self, STORE_DATA, record_key (data, place->partition, place->hash, place->key),
+                state, own) != 0)
+        return -1;
+    *slot = LIMIT_N;
+    for (uint8_t i = 0; i < LIMIT_N; i++) {
+        bytes_t hint;
+        bool found;
+        bytes_t key = record_hint_key (data, place->partition, i, place->hash, place->key);
+        if (s_read (self, STORE_HINTS, key, &hint, &found) != 0)
+            return -1;
+        if (found && *slot == LIMIT_N)
+            *slot = i;
+        if (s_merge (self, state, hint) != 0)
+            return -1;
+    }
+    return 0;
+}
+
+/*  Writes a key, even a deleted one: another node's folder may hold an older value. */
+static int s_write (export_t *self, bytes_t key, bytes_t state)
+{
+    object_t object;
+    if (state.size == 0)
+        return 0;
+    if (object_decode (state, &object) != 0) {
+        self->wrong = "a state is none";
+        return -1;
+    }
+    int result = archive_add (&self->archive, key, &object);
+    if (result != 0)
+        self->wrong = strerror (errno);
+    object_clear (&object);
+    return result;
+}
+
+/* ---- all keys ---- */
+
+static bool s_visit (void *argument, bytes_t key, bytes_t value)
+{
+    export_t *self = argument;
+    (void) value;
+    self->page[self->count++] = bytes_copy (key.data, key.size);
+    return self->count < PAGE_KEYS;
+}
+
+/*  Parses a record's key; `slot` is set for a hint. Returns -1 if it is malformed. */
+static int s_place (store_database_t database, bytes_t key, place_t *place, uint8_t *slot)
+{
+    size_t prefix = database == STORE_DATA ? RECORD_KEY_PREFIX_BYTES : RECORD_HINT_PREFIX_BYTES;
+    if (key.size <= prefix || key.size > prefix + LIMIT_KEY_BYTES)
+        return -1;
+    place->partition = (uint32_t) bytes_read_number (key.data, 2);
+    place->hash = bytes_read_number (key.data + prefix - 8, 8);
+    place->key = bytes_view (key.data + prefix, key.size - prefix);
+    *slot = database == STORE_DATA ? LIMIT_N : key.data[2];
+    return 0;
+}
+
+/*  Reports a damaged key. `some`: its other records were exported. */
+static void s_name (const place_t *place, bool some)
+{
+    fprintf (stderr, "cartwheeld: a record of ");
+    for (size_t i = 0; i < place->key.size; i++) {
+        uint8_t byte = place->key.data[i];
+        fprintf (stderr, byte >= 0x20 && byte < 0x7f ? "%c" : "\\x%02x", byte);
+    }
+    fprintf (stderr, " is damaged: %s\n",
+             some ? "the export has what a hint for another node says of it"
+                  : "the key is not in the export");
+}
+
+/*  A key that has only hints is written at its first hint. */
+static int s_key (export_t *self, store_database_t database, bytes_t key)
+{
+    place_t place;
+    uint8_t slot, first;
+    bool own;
+    bytes_t state;
+    if (s_place (database, key, &place, &slot) != 0) {
+        self->wrong = "a record's key is none";
+        return -1;
+    }
+    int result = s_gather (self, &place, &state, &own, &first);
+    if (result == 0 && (database == STORE_DATA || (!own && slot == first))) {
+        if (self->damaged)
+            s_name (&place, state.size > 0);
+        self->missing += self->damaged;
+        result = s_write (self, place.key, state);
+    }
+    bytes_clear (&state);
+    return result;
+}
+
+static int s_database (export_t *self, store_database_t database)
+{
+    bytes_t first = {0};
+    const bytes_t none = {0};
+    int result = 0;
+    do {
+        self->count = 0;
+        if (store_scan (self->store, database, first, none, 1, s_visit, self) != STORE_OK)
+            result = -1;
+        for (size_t i = 0; i < self->count && result == 0; i++)
+            result = s_key (self, database, self->page[i]);
+        bytes_clear (&first);
+        if (self->count == PAGE_KEYS) { /* the next page begins right after the last key */
+            const bytes_t *last = &self->page[PAGE_KEYS - 1];
+            first = bytes_own (memory_new (last->size + 1, 1), last->size + 1);
+            memcpy (first.data, last->data, last->size);
+        }
+        for (size_t i = 0; i < self->count; i++)
+            bytes_clear (&self->page[i]);
+    } while (result == 0 && first.size > 0);
+    bytes_clear (&first);
+    return result;
+}
+
+/* ---- the folder and the file ---- */
+
+static store_t *s_open (export_t *self, const config_t *config, overlay_t *overlay, char *sentence)
+{
+    if (config->engine == ENGINE_MEMORY || !salvage_has_store (config->data)) {
+        snprintf (sentence, LIMIT_SENTENCE_BYTES, "node/data: %.512s holds no node's data",
+                  config->data);
+        return NULL;
+    }
+    if (overlay_open (overlay, config->data, sentence) != 0)
+        return NULL;
+    return salvage_open (overlay->shadow, config->settings.partitions, config->cache_bytes,
+                         &self->report, sentence);
+}
+
+static int s_export (export_t *self, const config_t *config, FILE *file, char *sentence)
+{
+    int result = archive_create (&self->archive, file, bytes_text (config->settings.cluster),
+                                 bytes_text (config->settings.name));
+    if (result == 0)
+        result = s_database (self, STORE_DATA);
+    if (result == 0)
+        result = s_database (self, STORE_HINTS);
+    if (result == 0)
+        result = archive_finish (&self->archive);
+    const char *error = store_error (self->store);
+    if (result != 0)
+        snprintf (sentence, LIMIT_SENTENCE_BYTES, "the export is not made: %s",
+                  *error        ? error
+                  : self->wrong ? self->wrong
+                                : strerror (errno));
+    return result;
+}
+
+/*  Reports the damage that names no key. Returns whether there is any. */
+static bool s_tell_damage (const export_t *self, const char *folder)
+{
+    buffer_t text;
+    buffer_init (&text, SIZE_MAX);
+    salvage_describe (&self->report, &text);
+    bool damaged = text.size > 0;
+    if (damaged)
+        fprintf (stderr, "cartwheeld: %s is damaged: %.*s\n", folder, (int) text.size,
+                 (const char *) text.data);
+    buffer_clear (&text);
+    return damaged;
+}
+
+/*  Gives the file its name. An existing FILE stays if the folder is damaged: it may have the keys
+ *  that are missing here. */
+static folder_export_t s_finish (const export_t *self, atomic_file_t *output, const char *path,
+                                 bool whole, char *sentence)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    bool beside = output->path != NULL;
+    if (atomic_file_commit (output, whole ? "" : ".part", false, why) != 0) {
+        memcpy (sentence, why, sizeof why);
+        return FOLDER_EXPORT_FAILED;
+    }
+    bool all = self->missing == 0 && !salvage_lost_keys (&self->report);
+    int said = snprintf (sentence, LIMIT_SENTENCE_BYTES, "exported %" PRIu64 " key%s%s",
+                         self->archive.keys, self->archive.keys == 1 ? "" : "s",
+                         whole ? ""
+                         : all ? ", and none is missing"
+                               : ", but not those that are damaged");
+    if (!whole && beside)
+        snprintf (sentence + said, LIMIT_SENTENCE_BYTES - (size_t) said,
+                  ": they are in %.512s.part, which `cartwheel import` takes", path);
+    return whole ? FOLDER_EXPORT_WHOLE : FOLDER_EXPORT_DAMAGED;
+}
+
+folder_export_t folder_export (const config_t *config, const char *path, char *sentence)
+{
+    export_t *self = memory_new (1, sizeof *self);
+    atomic_file_t output = {0};
+    overlay_t overlay = {.lock = -1, .held = -1};
+    folder_export_t result = FOLDER_EXPORT_FAILED;
+    if (strcmp (path, "-") == 0 && isatty (STDOUT_FILENO))
+        snprintf (sentence, LIMIT_SENTENCE_BYTES,
+                  "an export is no text for a terminal; name a file, or send it on with | or >");
+    else
+        self->store = s_open (self, config, &overlay, sentence);
+    if (self->store && atomic_file_open (&output, path, ATOMIC_FILE_SECRET, sentence) == 0 &&
+        s_export (self, config, output.file, sentence) == 0) {
+        bool damaged = s_tell_damage (self, config->data) || self->missing > 0;
+        result = s_finish (self, &output, path, !damaged, sentence);
+    }
+    archive_clear (&self->archive);
+    atomic_file_discard (&output);
+    store_destroy (&self->store);
+    overlay_close (&overlay);
+    free (self);
+    return result;
+}

@@ -1,0 +1,18 @@
+##  Makefile.inc - `cartwheel export` and `import`
+
+cartwheel_SOURCES += \
+	%D%/batch.c %D%/batch.h \
+	%D%/cmd_export.c \
+	%D%/cmd_import.c \
+	%D%/csv_reader.c %D%/csv_reader.h \
+	%D%/draft.c %D%/draft.h \
+	%D%/entry.c %D%/entry.h \
+	%D%/import_plan.c %D%/import_plan.h \
+	%D%/line_reader.c %D%/line_reader.h \
+	%D%/loader.c %D%/loader.h \
+	%D%/spool.c %D%/spool.h \
+	%D%/text_export.c %D%/text_export.h \
+	%D%/text_import.c %D%/text_import.h \
+	%D%/timestamp.c %D%/timestamp.h
+cartwheel_LDADD += $(CSV_LIBS)
+EXTRA_DIST += %D%/README.md

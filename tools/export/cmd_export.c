@@ -1,0 +1,396 @@
+/*  cmd_export.c - `cartwheel export FILE`: exports every key with its siblings from a live cluster.
+ *
+ *  A few partitions at a time are listed page by page, and their keys are read with many gets in
+ *  flight. Memory use stays small. Each key is exported as of its own read: the file is no
+ *  snapshot.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "tools/common/archive.h"
+#include "tools/cli/command.h"
+#include "tools/cli/pipeline.h"
+#include "tools/cli/key.h"
+#include "messages/memory.h"
+#include "tools/common/progress_bar.h"
+#include "tools/common/atomic_file.h"
+#include "tools/common/print.h"
+#include "text_export.h"
+
+#define CONNECTIONS 4u
+#define DEPTH 32u          /* the first place of each connection lists, the others get */
+#define KEYS_WAITING 4000u /* listing pauses while this many keys wait to be read */
+
+/*  Lists one partition after another. */
+typedef struct {
+    bool listing; /* a page request is in flight */
+    bool open;    /* the partition has more pages */
+    uint32_t partition;
+    bytes_t after;
+} lister_t;
+
+typedef struct {
+    const options_t *options;
+    pipeline_t *pipeline;
+    archive_t archive;
+    text_export_t text; /* used instead of the archive if its file is set */
+    progress_bar_t progress;
+    uint32_t partitions;
+    uint32_t begun; /* partitions that a lister has taken */
+    lister_t listers[CONNECTIONS];
+    size_t listing; /* listers with a request in flight */
+    bytes_t *keys;  /* to be read; owned */
+    size_t keys_count;
+    bytes_t reading[CONNECTIONS * DEPTH]; /* the key of each place; owned */
+    size_t idle[CONNECTIONS * DEPTH];     /* free places for gets */
+    size_t idle_count;
+    uint64_t values;
+    uint64_t missing; /* keys that cannot be read */
+    bool plain;       /* a node of an older release returns values without versions */
+} export_t;
+
+/* ---- requests ---- */
+
+static void s_list (export_t *self, size_t number)
+{
+    lister_t *lister = &self->listers[number];
+    if (!lister->open) {
+        lister->partition = self->begun++;
+        lister->open = true;
+    }
+    request_t request = {0};
+    GIVE (request, &request, op, bytes_text ("keys"));
+    GIVE (request, &request, partition, lister->partition);
+    if (lister->after.size)
+        GIVE (request, &request, after, bytes_lend (lister->after));
+    pipeline_start (self->pipeline, number * DEPTH, &request);
+    lister->listing = true;
+    self->listing++;
+}
+
+static void s_get (export_t *self)
+{
+    size_t place = self->idle[--self->idle_count];
+    bytes_t key = self->keys[--self->keys_count];
+    request_t request = {0};
+    GIVE (request, &request, op, bytes_text ("get"));
+    GIVE (request, &request, key, bytes_lend (key));
+    if (!self->plain)
+        GIVE (request, &request, whole, true);
+    if (self->options->r)
+        GIVE (request, &request, r, self->options->r);
+    if (self->options->strict)
+        GIVE (request, &request, strict, true);
+    pipeline_start (self->pipeline, place, &request);
+    self->reading[place] = key;
+}
+
+/*  Starts all possible requests. Returns whether any is in flight. */
+static bool s_start (export_t *self)
+{
+    for (size_t i = 0; i < CONNECTIONS && self->keys_count < KEYS_WAITING; i++)
+        if (!self->listers[i].listing && (self->listers[i].open || self->begun < self->partitions))
+            s_list (self, i);
+    while (self->keys_count && self->idle_count)
+        s_get (self);
+    return self->listing || self->idle_count < CONNECTIONS * (DEPTH - 1);
+}
+
+/* ---- replies ---- */
+
+static uint64_t s_written_keys (const export_t *self)
+{
+    return self->text.file ? self->text.keys : self->archive.keys;
+}
+
+static command_exit_t s_take_page (export_t *self, const completion_t *completion)
+{
+    lister_t *lister = &self->listers[completion->place / DEPTH];
+    listed_t listed;
+    bytes_t next;
+    if (key_read_page (completion->reply, &listed, &next) != 0)
+        return command_fail_reply ("a list of keys that is none");
+    for (size_t i = 0; i < listed.keys.count; i++) {
+        bytes_t key = listed.keys.items[i].bytes;
+        self->keys = memory_grow (self->keys, self->keys_count, sizeof *self->keys);
+        self->keys[self->keys_count++] = bytes_copy (key.data, key.size);
+    }
+    bytes_clear (&lister->after);
+    lister->after = bytes_copy (next.data, next.size);
+    lister->open = next.size > 0;
+    lister->listing = false;
+    self->listing--;
+    codec_clear (&listed_schema, &listed);
+    return COMMAND_DONE;
+}
+
+/*  Writes a key with its versions, or only its values if the node is older. Skips a key that was
+ *  deleted after the listing. Returns -1 for a write error, and -2 for a malformed state. */
+static int s_write (export_t *self, bytes_t key, const got_t *got)
+{
+    object_t object;
+    if (!HAS (got, got, object)) {
+        if (self->text.file)
+            return text_export_add_values (&self->text, key, got->values);
+        self->values += got->values.count;
+        return got->values.count ? archive_add_values (&self->archive, key, got->values) : 0;
+    }
+    if (object_decode (got->object, &object) != 0)
+        return -2;
+    int rc = 0;
+    if (self->text.file)
+        rc = text_export_add (&self->text, key, &object);
+    else if (object_live (&object))
+        rc = archive_add (&self->archive, key, &object);
+    self->values += object_live (&object);
+    object_clear (&object);
+    return rc;
+}
+
+static command_exit_t s_take_values (export_t *self, const completion_t *completion)
+{
+    got_t got;
+    bytes_t *key = &self->reading[completion->place];
+    if (codec_decode (&got_schema, completion->reply, &got, NULL) != 0)
+        return command_fail_reply ("values that are none");
+    int rc = s_write (self, bytes_lend (*key), &got);
+    codec_clear (&got_schema, &got);
+    bytes_clear (key);
+    self->idle[self->idle_count++] = completion->place;
+    progress_bar_show (&self->progress, s_written_keys (self));
+    if (rc == 0)
+        return COMMAND_DONE;
+    if (rc == -2)
+        return command_fail_reply ("a key's state that is none");
+    command_say ("the export cannot be written: %s", strerror (errno));
+    return COMMAND_REFUSED;
+}
+
+/*  Whether the node refused the request because of the field `whole`. */
+static bool s_names_whole (bytes_t message)
+{
+    bytes_t field = bytes_text ("whole:");
+    return message.size >= field.size && bytes_equal (bytes_view (message.data, field.size), field);
+}
+
+/*  Reads the key again without versions, for a node of an older release. */
+static void s_read_plain (export_t *self, size_t place)
+{
+    if (!self->plain && !self->text.file) {
+        progress_bar_break (&self->progress);
+        command_say ("a node is older than this program, and the export has no versions: an import "
+                     "of it cannot tell old from new");
+    }
+    self->plain = true;
+    self->keys = memory_grow (self->keys, self->keys_count, sizeof *self->keys);
+    self->keys[self->keys_count++] = self->reading[place];
+    self->reading[place] = bytes_view (NULL, 0);
+    self->idle[self->idle_count++] = place;
+}
+
+/*  Skips a key that no node can read, so that the other keys are still exported. */
+static void s_pass_over (export_t *self, size_t place)
+{
+    bytes_t *key = &self->reading[place];
+    char *name = key_print (*key);
+    progress_bar_break (&self->progress);
+    command_say ("internal: %s is damaged, and not in the export", name);
+    free (name);
+    bytes_clear (key);
+    self->idle[self->idle_count++] = place;
+    self->missing++;
+}
+
+static command_exit_t s_export (export_t *self)
+{
+    command_exit_t result = COMMAND_DONE;
+    completion_t completion;
+    while (result == COMMAND_DONE && s_start (self)) {
+        if (!pipeline_next (self->pipeline, &completion, pipeline_now_us () + 1000000))
+            continue;
+        if (completion.status == STATUS_INTERNAL && completion.place % DEPTH != 0)
+            s_pass_over (self, completion.place);
+        else if (completion.status == STATUS_BAD_REQUEST && s_names_whole (completion.message))
+            s_read_plain (self, completion.place);
+        else if (completion.status != STATUS_OK && completion.status != STATUS_NOT_FOUND) {
+            char *why = memory_text (completion.message.data, completion.message.size);
+            command_say ("%s: %s", status_name (completion.status), why);
+            free (why);
+            result = completion.status == STATUS_TIMEOUT ? COMMAND_LATE : COMMAND_REFUSED;
+        } else if (completion.place % DEPTH == 0)
+            result = s_take_page (self, &completion);
+        else
+            result = s_take_values (self, &completion);
+    }
+    return result;
+}
+
+/* ---- beginning and end ---- */
+
+/*  Estimates the number of keys for the progress bar, from the node's keys in each of its slots. */
+static size_t s_estimate (const export_t *self, cw_client_t *client)
+{
+    cw_reply_t reply = {0};
+    condition_t condition;
+    size_t keys = 0;
+    if (cw_status (client, &reply) == CW_OK &&
+        codec_decode (&condition_schema, bytes_view (reply.data, reply.size), &condition, NULL) ==
+            0) {
+        for (size_t i = 0; i < condition.members.count; i++) {
+            const fellow_t *fellow = &condition.members.items[i];
+            if (bytes_equal (fellow->name, condition.node) && fellow->slots)
+                keys = (size_t) (condition.keys * self->partitions / fellow->slots);
+        }
+        codec_clear (&condition_schema, &condition);
+    }
+    cw_reply_clear (&reply);
+    return keys;
+}
+
+static command_exit_t s_begin (export_t *self, cw_client_t *client, FILE *file)
+{
+    cw_reply_t reply = {0};
+    rings_t rings;
+    command_exit_t result =
+        command_decode (client, cw_ring (client, &reply), &reply, &rings_schema, &rings);
+    if (result == COMMAND_DONE) {
+        self->partitions = rings.partitions;
+        int rc = options_text_format (self->options)
+                     ? text_export_begin (&self->text, file, self->options->csv)
+                     : archive_create (&self->archive, file, rings.cluster, bytes_view (NULL, 0));
+        if (rc != 0) {
+            command_say ("the export cannot be written: %s", strerror (errno));
+            result = COMMAND_REFUSED;
+        }
+        codec_clear (&rings_schema, &rings);
+    }
+    cw_reply_clear (&reply);
+    if (result != COMMAND_DONE)
+        return result;
+    self->pipeline =
+        pipeline_new (self->options, CONNECTIONS, DEPTH, 10 * (unsigned) self->options->timeout_ms);
+    if (!self->pipeline)
+        return COMMAND_REFUSED;
+    for (size_t i = 0; i < CONNECTIONS * DEPTH; i++)
+        if (i % DEPTH)
+            self->idle[self->idle_count++] = i;
+    progress_bar_begin (&self->progress, "exporting", s_estimate (self, client));
+    return COMMAND_DONE;
+}
+
+static void s_clear (export_t *self)
+{
+    pipeline_destroy (&self->pipeline);
+    archive_clear (&self->archive);
+    for (size_t i = 0; i < self->keys_count; i++)
+        bytes_clear (&self->keys[i]);
+    free (self->keys);
+    for (size_t i = 0; i < CONNECTIONS * DEPTH; i++)
+        bytes_clear (&self->reading[i]);
+    for (size_t i = 0; i < CONNECTIONS; i++)
+        bytes_clear (&self->listers[i].after);
+}
+
+/*  `missing` receives the number of unreadable keys. The file has all other keys. */
+static command_exit_t s_export_to (const options_t *options, cw_client_t *client, FILE *file,
+                                   uint64_t *missing)
+{
+    export_t *self = memory_new (1, sizeof *self);
+    self->options = options;
+    command_exit_t result = s_begin (self, client, file);
+    if (result == COMMAND_DONE) {
+        result = s_export (self);
+        progress_bar_break (&self->progress);
+    }
+    if (result == COMMAND_DONE &&
+        (self->text.file ? fflush (file) : archive_finish (&self->archive)) != 0) {
+        command_say ("the export cannot be written: %s", strerror (errno));
+        result = COMMAND_REFUSED;
+    }
+    if (result == COMMAND_DONE) {
+        char *keys = print_count (s_written_keys (self), "key");
+        char *values = print_count (self->text.file ? self->text.values : self->values, "value");
+        fprintf (stderr, "exported %s with %s\n", keys, values);
+        free (keys);
+        free (values);
+    }
+    *missing = self->missing;
+    s_clear (self);
+    free (self);
+    return result;
+}
+
+/*  Reports that keys are missing, and which file has the others. */
+static command_exit_t s_tell_missing (uint64_t missing, const char *path, bool beside)
+{
+    char *keys = print_count (missing, "key");
+    if (beside)
+        command_say ("%s could not be read: put each anew or delete it, and export again; the "
+                     "others are in %s.part, which `cartwheel import` takes; %s is not touched",
+                     keys, path, path);
+    else
+        command_say ("%s could not be read: put each anew or delete it, and export again; the "
+                     "export has all others",
+                     keys);
+    free (keys);
+    return COMMAND_REFUSED;
+}
+
+/*  A failed or incomplete export leaves the previous file intact: it may have keys that are
+ *  unreadable today. */
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    const char *path = options->arguments[0];
+    char why[LIMIT_SENTENCE_BYTES];
+    atomic_file_t output;
+    uint64_t missing = 0;
+    if (strcmp (path, "-") == 0 && isatty (STDOUT_FILENO) && !options_text_format (options)) {
+        command_say ("an export is no text for a terminal; name a file, or send it on with | or >");
+        return COMMAND_USAGE;
+    }
+    if (atomic_file_open (&output, path, ATOMIC_FILE_SECRET, why) != 0) {
+        command_say ("%s", why);
+        return COMMAND_REFUSED;
+    }
+    const char *suffix = strrchr (path, '.');
+    if (!options_text_format (options) && suffix &&
+        (!strcmp (suffix, ".csv") || !strncmp (suffix, ".json", 5)))
+        command_say ("%s will be binary; --json-lines or --csv writes text", path);
+    bool beside = output.path != NULL;
+    command_exit_t result = s_export_to (options, client, output.file, &missing);
+    if (result == COMMAND_DONE &&
+        atomic_file_commit (&output, missing ? ".part" : "", false, why) != 0) {
+        command_say ("%s", why);
+        result = COMMAND_REFUSED;
+    }
+    atomic_file_discard (&output);
+    return result == COMMAND_DONE && missing ? s_tell_missing (missing, path, beside) : result;
+}
+
+const command_t command_export = {
+    .name = "export",
+    .synopsis = "FILE",
+    .summary = "Writes every key with its siblings into a file",
+    .help =
+        "`-` is standard output. The cluster goes on meanwhile: each key is written as it is when "
+        "its turn comes, and\n"
+        "one that is new since then may be missing. FILE appears when it is whole. What fails is "
+        "tried again for ten\n"
+        "times --timeout. Keys that are damaged on all disks are named and left out: then the exit "
+        "status is 3, and the\n"
+        "others are in FILE.part.\n"
+        "\n"
+        "For other programs, without versions; FILE may be left out:\n"
+        "  --json-lines   one object a key: {\"key\":\"cart\",\"value\":\"milk\"}\n"
+        "  --csv          a header, then one row a value\n"
+        "\n"
+        "Example:\n"
+        "  cartwheel export - | gzip > monday.export.gz\n",
+    .least = 1,
+    .most = 1,
+    .run = s_run,
+};

@@ -1,0 +1,436 @@
+/*  cmd_import.c - `cartwheel import FILE`: merges an export into the cluster.
+ *
+ *  Each key is first read with its versions, and import_plan.h decides which states to restore. A
+ *  restore is a merge, so a retry changes nothing.
+ */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "tools/common/archive.h"
+#include "tools/cli/command.h"
+#include "tools/cli/pipeline.h"
+#include "tools/cli/key.h"
+#include "messages/memory.h"
+#include "tools/common/progress_bar.h"
+#include "tools/common/print.h"
+#include "import_plan.h"
+#include "text_import.h"
+#include "timestamp.h"
+
+#define CONNECTIONS 4u
+#define DEPTH 16u
+#define PLACES (CONNECTIONS * DEPTH)
+
+/*  A key's import: a get, then the restores. */
+typedef struct {
+    archived_t archived;
+    bool read;
+    bool damaged; /* the get has failed; the key is read again when it has the file's values */
+    bool reread;
+    import_plan_t plan;
+    size_t siblings_limit; /* that the plan keeps to */
+    size_t part;           /* index of the state that is being restored, or is next */
+} job_t;
+
+typedef struct {
+    const options_t *options;
+    const char *name; /* of the file, for messages */
+    pipeline_t *pipeline;
+    archive_t archive;
+    progress_bar_t progress;
+    job_t jobs[PLACES];
+    size_t idle[PLACES];
+    size_t idle_count;
+    import_rules_t rules;
+    key_selection_t selection;
+    uint64_t done;    /* keys */
+    uint64_t written; /* values */
+    uint64_t alone;   /* keys for which nothing was written */
+    uint64_t newer;   /* how many of those are newer in the cluster */
+    uint64_t deleted; /* keys that the file's tombstones deleted */
+    uint64_t refused; /* keys that are not restored, or not in full */
+} import_t;
+
+/* ---- requests ---- */
+
+static void s_get (import_t *self, size_t place)
+{
+    request_t request = {0};
+    self->jobs[place].read = false;
+    GIVE (request, &request, op, bytes_text ("get"));
+    GIVE (request, &request, key, self->jobs[place].archived.record.key);
+    GIVE (request, &request, whole, true);
+    if (self->options->r)
+        GIVE (request, &request, r, self->options->r);
+    pipeline_start (self->pipeline, place, &request);
+}
+
+static void s_restore (import_t *self, size_t place)
+{
+    const job_t *job = &self->jobs[place];
+    request_t request = {0};
+    GIVE (request, &request, op, bytes_text ("restore"));
+    GIVE (request, &request, key, job->archived.record.key);
+    GIVE (request, &request, object, bytes_lend (job->plan.parts.items[job->part]));
+    if (self->options->w)
+        GIVE (request, &request, w, self->options->w);
+    if (self->options->strict)
+        GIVE (request, &request, strict, true);
+    pipeline_start (self->pipeline, place, &request);
+}
+
+/* ---- replies ---- */
+
+static void s_clear_journey (job_t *job)
+{
+    archived_clear (&job->archived);
+    import_plan_clear (&job->plan);
+    *job = (job_t){0};
+}
+
+static void s_arrive (import_t *self, size_t place)
+{
+    self->done += self->jobs[place].archived.record.values.count > 0;
+    s_clear_journey (&self->jobs[place]);
+    self->idle[self->idle_count++] = place;
+    progress_bar_show (&self->progress, self->done);
+}
+
+/*  Names a key, or its field, and what went wrong with it. */
+static void s_name (import_t *self, bytes_t key, bytes_t field, status_t status, const char *why)
+{
+    char *key_name = key_print (key), *field_name = key_print (field);
+    progress_bar_break (&self->progress);
+    command_say ("%s%sthe key %.1024s%s%.512s: %s", status == STATUS_OK ? "" : status_name (status),
+                 status == STATUS_OK ? "" : ": ", key_name, field.size ? ", field " : "",
+                 field_name, why);
+    free (field_name);
+    free (key_name);
+}
+
+/*  Counts a key's outcome, and names what it lacks. */
+static void s_note (import_t *self, const job_t *job)
+{
+    const import_plan_t *plan = &job->plan;
+    for (size_t i = 0; i < plan->losses_count; i++)
+        s_name (self, job->archived.record.key, plan->losses[i].field, plan->losses[i].status,
+                plan->losses[i].why);
+    bool alone = job->archived.record.values.count > 0 && plan->gained == 0 &&
+                 plan->losses_count == 0 && !job->damaged;
+    self->written += plan->gained;
+    self->deleted += plan->deletes;
+    self->refused += plan->losses_count > 0;
+    self->alone += alone;
+    self->newer += alone && plan->newer;
+}
+
+/*  Sends the key's next request, or completes the key. */
+static void s_go_on (import_t *self, size_t place)
+{
+    job_t *job = &self->jobs[place];
+    if (job->part < job->plan.parts.count)
+        s_restore (self, place);
+    else if (job->damaged && !job->reread && job->plan.gained > 0) {
+        job->reread = true; /* the second plan removes the mark of the damage */
+        self->written += job->plan.gained;
+        s_get (self, place);
+    } else {
+        s_note (self, job);
+        s_arrive (self, place);
+    }
+}
+
+/*  Finds out what the cluster lacks. A key that it cannot read lacks everything. */
+static command_exit_t s_compare (import_t *self, job_t *job, const completion_t *completion)
+{
+    got_t got = {0};
+    bool damaged = completion->status == STATUS_INTERNAL;
+    if (!damaged && codec_decode (&got_schema, completion->reply, &got, NULL) != 0)
+        return command_fail_reply ("values that are none");
+    import_plan_clear (&job->plan);
+    job->read = true;
+    job->damaged = job->damaged || damaged;
+    job->part = 0;
+    job->siblings_limit = self->rules.limits.siblings_count;
+    import_rules_t rules = self->rules;
+    rules.wall_ms = timestamp_now_ms ();
+    rules.revive = rules.revive || job->damaged;
+    int rc = damaged || HAS (got, &got, object)
+                 ? import_plan_make (&job->archived, got.object, rules, &job->plan)
+                 : -1;
+    codec_clear (&got_schema, &got);
+    return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state that is none");
+}
+
+/*  Reports an error of one key, or of the import. An error of one key does not stop the others. */
+static command_exit_t s_refuse (import_t *self, const completion_t *completion)
+{
+    const job_t *job = &self->jobs[completion->place];
+    status_t status = completion->status;
+    char *why = memory_text (completion->message.data, completion->message.size);
+    s_name (self, job->archived.record.key, bytes_view (NULL, 0), status, why);
+    free (why);
+    if (status == STATUS_BAD_REQUEST && !job->read)
+        command_say ("a node that is older than this program knows no versions; upgrade it, name "
+                     "others with --node, or import with its own `cartwheel`");
+    bool alone = status == STATUS_TOO_LARGE || status == STATUS_TOO_MANY_SIBLINGS ||
+                 status == (job->read ? STATUS_BAD_REQUEST : STATUS_INTERNAL);
+    if (!alone)
+        return status == STATUS_TIMEOUT || status == STATUS_UNKNOWN ? COMMAND_LATE
+                                                                    : COMMAND_REFUSED;
+    self->refused++;
+    s_arrive (self, completion->place);
+    return COMMAND_DONE;
+}
+
+static command_exit_t s_take (import_t *self, const completion_t *completion)
+{
+    job_t *job = &self->jobs[completion->place];
+    status_t status = completion->status;
+    draft_limits_learn (&self->rules.limits, status, completion->message);
+    if (status == STATUS_TOO_MANY_SIBLINGS &&
+        self->rules.limits.siblings_count < job->siblings_limit) {
+        s_get (self, completion->place);
+        return COMMAND_DONE;
+    }
+    bool damaged = !job->read && !job->reread && status == STATUS_INTERNAL;
+    if (status != STATUS_OK && status != STATUS_NOT_FOUND && !damaged)
+        return s_refuse (self, completion);
+    if (job->read)
+        job->part++;
+    else if (s_compare (self, job, completion) != COMMAND_DONE)
+        return COMMAND_REFUSED;
+    s_go_on (self, completion->place);
+    return COMMAND_DONE;
+}
+
+/* ---- the file ---- */
+
+static command_exit_t s_fail_file (const import_t *self, const char *why)
+{
+    command_say ("%s %s", self->name, why);
+    return COMMAND_REFUSED;
+}
+
+/*  Validates a seekable file first, so that a damaged one changes nothing. */
+static command_exit_t s_check (import_t *self, FILE *file, uint64_t *keys)
+{
+    const char *why;
+    archived_t archived;
+    archive_found_t found = ARCHIVE_DAMAGED;
+    if (archive_open (&self->archive, file, &why) == 0)
+        while ((found = archive_next (&self->archive, &archived, &why)) == ARCHIVE_KEY)
+            archived_clear (&archived);
+    *keys = self->archive.keys;
+    archive_clear (&self->archive);
+    if (found == ARCHIVE_END && fseeko (file, 0, SEEK_SET) == 0)
+        return COMMAND_DONE;
+    s_fail_file (self, found == ARCHIVE_END ? "cannot be read twice" : why);
+    command_say ("nothing was imported");
+    return COMMAND_REFUSED;
+}
+
+/*  Skips a key with a field from a newer release, which the import would lose. */
+static void s_refuse_unknown_field (import_t *self, const archived_t *archived)
+{
+    char *field = print_text (archived->unknown_field, false);
+    char *why =
+        print_format ("the file has its `%.100s`, which this version does not know and would "
+                      "lose; import it with the version that wrote the file",
+                      field);
+    s_name (self, archived->record.key, bytes_view (NULL, 0), STATUS_OK, why);
+    free (why);
+    free (field);
+    self->refused++;
+    self->done++;
+}
+
+/*  Starts the next keys while places are idle. Returns whether more remain. Sets `why` if the file
+ *  is damaged. */
+static bool s_send (import_t *self, const char **why)
+{
+    while (self->idle_count) {
+        archived_t archived;
+        if (archive_next (&self->archive, &archived, why) != ARCHIVE_KEY)
+            return false;
+        bool wanted = key_selection_take (&self->selection, archived.record.key);
+        if (wanted && archived.unknown_field.size > 0)
+            s_refuse_unknown_field (self, &archived);
+        if (!wanted || archived.unknown_field.size > 0) {
+            archived_clear (&archived);
+            continue;
+        }
+        size_t place = self->idle[--self->idle_count];
+        self->jobs[place] = (job_t){.archived = archived};
+        s_get (self, place);
+    }
+    return true;
+}
+
+/*  Runs until the file ends and all requests are complete. */
+static command_exit_t s_import (import_t *self)
+{
+    command_exit_t result = COMMAND_DONE;
+    const char *why = NULL;
+    bool more = true;
+    while (result == COMMAND_DONE && (more || self->idle_count < PLACES)) {
+        more = more && s_send (self, &why);
+        completion_t completion;
+        if (self->idle_count < PLACES &&
+            pipeline_next (self->pipeline, &completion, pipeline_now_us () + 1000000))
+            result = s_take (self, &completion);
+    }
+    return result == COMMAND_DONE && why ? s_fail_file (self, why) : result;
+}
+
+static command_exit_t s_ask_limits (import_t *self, cw_client_t *client)
+{
+    cw_reply_t reply = {0};
+    pong_t pong;
+    command_exit_t result =
+        command_decode (client, cw_ping (client, &reply), &reply, &pong_schema, &pong);
+    if (result == COMMAND_DONE) {
+        self->rules.limits = draft_limits (&pong);
+        codec_clear (&pong_schema, &pong);
+    }
+    cw_reply_clear (&reply);
+    return result;
+}
+
+static command_exit_t s_begin (import_t *self, FILE *file)
+{
+    const char *why;
+    uint64_t keys = 0;
+    if (fseeko (file, 0, SEEK_SET) == 0 && s_check (self, file, &keys) != COMMAND_DONE)
+        return COMMAND_REFUSED;
+    if (archive_open (&self->archive, file, &why) != 0)
+        return s_fail_file (self, why);
+    self->pipeline =
+        pipeline_new (self->options, CONNECTIONS, DEPTH, 10 * (unsigned) self->options->timeout_ms);
+    if (!self->pipeline)
+        return COMMAND_REFUSED;
+    for (size_t i = 0; i < PLACES; i++)
+        self->idle[self->idle_count++] = i;
+    /* A cluster's export restores old values. Exports of single nodes are merged, so that the
+     * newest version wins. */
+    self->rules.revive = self->options->revive || !(self->archive.partial || self->options->merge);
+    progress_bar_begin (&self->progress, "importing", (size_t) keys);
+    return COMMAND_DONE;
+}
+
+/*  Prints the summary. */
+static void s_tell (const import_t *self)
+{
+    char *keys = print_count (self->done, "key"), *refused = print_count (self->refused, "key");
+    char *values = print_count (self->written, "new value");
+    char *alone = print_count (self->alone, "key"), *deleted = print_count (self->deleted, "key");
+    fprintf (stderr, "imported %s: %s, %s refused, %s left alone", keys, values, refused, alone);
+    if (self->deleted)
+        fprintf (stderr, ", %s deleted, as the file says", deleted);
+    fputc ('\n', stderr);
+    if (self->newer) {
+        free (keys);
+        keys = print_count (self->newer, "key");
+        command_say (self->rules.revive
+                         ? "%s left alone: the cluster has newer values, and the last write wins"
+                         : "%s left alone: replaced or deleted since; with --revive the file's "
+                           "values come back",
+                     keys);
+    }
+    free (keys);
+    free (refused);
+    free (values);
+    free (alone);
+    free (deleted);
+}
+
+static command_exit_t s_import_from (const options_t *options, cw_client_t *client,
+                                     const char *name, FILE *file)
+{
+    if (options_text_format (options))
+        return text_import (options, client, name, file);
+    import_t *self = memory_new (1, sizeof *self);
+    self->options = options;
+    self->name = name;
+    self->selection = key_selection_new (options);
+    command_exit_t result = s_ask_limits (self, client);
+    if (result == COMMAND_DONE)
+        result = s_begin (self, file);
+    if (result == COMMAND_DONE) {
+        result = s_import (self);
+        progress_bar_break (&self->progress);
+        s_tell (self);
+        if (result != COMMAND_DONE)
+            command_say ("the import stopped early; it can be repeated, and does nothing twice");
+        else if (!key_selection_check (&self->selection, name) || self->refused)
+            result = self->refused ? COMMAND_REFUSED : COMMAND_ABSENT;
+    }
+    key_selection_clear (&self->selection);
+    pipeline_destroy (&self->pipeline);
+    archive_clear (&self->archive);
+    for (size_t i = 0; i < PLACES; i++)
+        s_clear_journey (&self->jobs[i]);
+    free (self);
+    return result;
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    const char *path = options->arguments[0];
+    command_exit_t result = command_reach (client);
+    if (result != COMMAND_DONE)
+        return result;
+    if (!strcmp (path, "-"))
+        return s_import_from (options, client, "standard input", stdin);
+    FILE *file = fopen (path, "r");
+    if (!file) {
+        command_say ("%s cannot be read: %s", path, strerror (errno));
+        return COMMAND_REFUSED;
+    }
+    result = s_import_from (options, client, path, file);
+    fclose (file);
+    return result;
+}
+
+const command_t command_import = {
+    .name = "import",
+    .synopsis = "FILE [KEY ...]",
+    .summary = "Puts every key of an export beside what there is",
+    .help =
+        "`-` is standard input. With a KEY, or --prefix, only such keys are taken from the file. "
+        "Nothing newer is\n"
+        "replaced. What was deleted or replaced since a cluster was exported comes back, replaced "
+        "values as siblings;\n"
+        "where the last write wins, only to keys that have no value. With --merge it stays as it "
+        "is. So it does with\n"
+        "the file of one node's folder, unless --revive is given: those of several nodes, in any "
+        "order, make what was\n"
+        "last. An import can be repeated. A file that is damaged or cut short is refused before "
+        "anything is written;\n"
+        "from a pipe that is only seen when it comes. What fails is tried again for ten times "
+        "--timeout.\n"
+        "Fields and counts come back too, each once. What cannot be restored is named: then the "
+        "exit status is 3.\n"
+        "\n"
+        "JSON Lines and CSV replace the values and counts that they name. FILE may be left out.\n"
+        "  --json-lines     one object a line: {\"key\":\"cart\",\"value\":\"milk\"}. Other "
+        "members:\n"
+        "                   ttl, expires, field, count, siblings, fields; and for bytes\n"
+        "                   base64, key_base64, field_base64\n"
+        "  --csv            a header with those names, then one row a value\n"
+        "  --skip-bad       imports the good lines; without it, one bad line imports nothing\n"
+        "  --encoding NAME  of a file that is neither UTF-8 nor UTF-16, such as windows-1252\n"
+        "\n"
+        "Example:\n"
+        "  cartwheel import monday.export\n"
+        "  cartwheel import monday.export cart\n"
+        "  cartwheel import --csv prices.csv\n"
+        "  gunzip < monday.export.gz | cartwheel import -\n",
+    .least = 1,
+    .most = SIZE_MAX,
+    .run = s_run,
+};

@@ -1,0 +1,55 @@
+/*  http_server.h - the shared part of the HTTP servers of `cartwheel web` and `cartwheel http`.
+ *
+ *  It has the listening address, the event loop's helpers, and the origin checks. A page of another
+ *  site must not send requests through an authorised user's browser. So a request must not be
+ *  cross-site, and must name the server by an IP address, `localhost` or the name in --listen. The
+ *  second rule defeats DNS rebinding.
+ */
+#ifndef CARTWHEEL_HTTP_SERVER_H
+#define CARTWHEEL_HTTP_SERVER_H
+
+#include <microhttpd.h>
+#include <sys/socket.h>
+
+#include "tools/cli/command.h"
+#include "messages/endpoint.h"
+
+typedef struct {
+    struct MHD_Daemon *daemon; /* NULL: it does not run */
+    endpoint_t listen;
+    struct sockaddr_storage address;
+    bool local; /* only this machine can reach it */
+} http_server_t;
+
+/*  The request handlers, and the server's limits. */
+typedef struct {
+    MHD_AccessHandlerCallback handle;
+    MHD_RequestCompletedCallback completed;
+    void *argument; /* of both */
+    unsigned connections;
+    size_t connection_bytes; /* a request with its headers, and what is being sent */
+    unsigned idle_s;
+} http_server_options_t;
+
+/*  Resolves `listen`, which is ADDRESS:PORT like `example`. Returns COMMAND_DONE, or prints the
+ *  error and returns the exit status. */
+command_exit_t http_server_resolve (http_server_t *self, const char *listen, const char *example);
+/*  Starts listening; returns like http_server_resolve. `handle` gets paths and parameters
+ *  undecoded. */
+command_exit_t http_server_begin (http_server_t *self, const char *listen,
+                                  const http_server_options_t *options);
+
+/*  The descriptor to poll for input, and the poll's time-out, at most `most_ms`. Call MHD_run after
+ *  the poll. */
+int http_server_descriptor (const http_server_t *self);
+long http_server_timeout_ms (const http_server_t *self, long most_ms);
+
+/*  Whether the header Host is an IP address, `localhost` or the name in --listen. A name from a DNS
+ *  rebinding attack is none of these. */
+bool http_server_is_own_host (const http_server_t *self, const char *host);
+/*  Whether the header Sec-Fetch-Site marks a request from another site's page. */
+bool http_server_is_cross_site (const char *fetch_site);
+/*  Whether there is a header Origin that names another server than the header Host. */
+bool http_server_is_other_origin (const char *origin, const char *host);
+
+#endif

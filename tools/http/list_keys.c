@@ -1,0 +1,116 @@
+/*  list_keys.c - GET /keys: the keys of the cluster, or those with a prefix, page by page.
+ *
+ *  The cursor holds a partition and the node's position in it. The server keeps no state, so any
+ *  `cartwheel http` can serve the next page. A slow page ends early, with fewer keys and a
+ *  cursor.
+ */
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "client/link.h"
+#include "gateway.h"
+#include "messages/memory.h"
+#include "tools/cli/key.h"
+#include "tools/common/print.h"
+
+#define LISTING_KEYS 1000u    /* default size of a page */
+#define LISTING_MS 1000u      /* time limit of a page */
+#define LISTING_HEAD_BYTES 8u /* of a cursor: the number of partitions, and the next one */
+#define LISTING_VARIANT sodium_base64_VARIANT_URLSAFE_NO_PADDING
+
+/* ---- the cursor ---- */
+
+static char *s_write_cursor (const listing_t *listing)
+{
+    size_t size = LISTING_HEAD_BYTES + listing->after.size;
+    uint8_t *bytes = memory_new (size, 1);
+    bytes_write_number (bytes, listing->partitions, 4);
+    bytes_write_number (bytes + 4, listing->partition, 4);
+    if (listing->after.size)
+        memcpy (bytes + LISTING_HEAD_BYTES, listing->after.data, listing->after.size);
+    size_t most = sodium_base64_ENCODED_LEN (size, LISTING_VARIANT);
+    char *text = memory_new (most, 1);
+    sodium_bin2base64 (text, most, bytes, size, LISTING_VARIANT);
+    free (bytes);
+    return text;
+}
+
+static int s_read_cursor (listing_t *listing, bytes_t text)
+{
+    if (!text.size)
+        return 0;
+    uint8_t *bytes = memory_new (text.size, 1);
+    size_t size = 0;
+    int rc = sodium_base642bin (bytes, text.size, (const char *) text.data, text.size, NULL, &size,
+                                NULL, LISTING_VARIANT);
+    if (rc == 0 && size >= LISTING_HEAD_BYTES) {
+        listing->partitions = (uint32_t) bytes_read_number (bytes, 4);
+        listing->partition = (uint32_t) bytes_read_number (bytes + 4, 4);
+        listing->after = bytes_copy (bytes + LISTING_HEAD_BYTES, size - LISTING_HEAD_BYTES);
+    }
+    free (bytes);
+    return listing->partition < listing->partitions ? 0 : -1;
+}
+
+/* ---- building a page, in a worker thread ---- */
+
+/*  Adds at most `room` keys of the current partition. */
+static cw_status_t s_add_keys (listing_t *self, cw_client_t *client, json_t *keys, size_t room)
+{
+    cw_page_t page = {0};
+    cw_bytes_t after = {self->after.data, self->after.size};
+    cw_bytes_t prefix = {self->prefix.data, self->prefix.size};
+    unsigned limit = room < LISTING_KEYS ? (unsigned) room : LISTING_KEYS;
+    cw_status_t status = cw_keys_with_prefix (client, self->partition, prefix, after, limit, &page);
+    for (size_t i = 0; status == CW_OK && i < page.count; i++)
+        json_array_append_new (
+            keys, print_json_bytes (bytes_view (page.keys[i].data, page.keys[i].size)));
+    if (status == CW_OK) {
+        bytes_clear (&self->after);
+        if (page.next.size)
+            self->after = bytes_copy (page.next.data, page.next.size);
+        else
+            self->partition++;
+    }
+    cw_page_clear (&page);
+    return status;
+}
+
+static void s_run (task_t *task, cw_client_t *client)
+{
+    exchange_t *exchange = (exchange_t *) task;
+    listing_t *self = &exchange->listing;
+    cw_status_t status = CW_OK;
+    json_t *keys = json_array ();
+    uint64_t until_ms = clock_now_ms () + LISTING_MS;
+    if (!self->partitions)
+        status = key_count_partitions (client, &self->partitions);
+    while (status == CW_OK && self->partition < self->partitions &&
+           json_array_size (keys) < self->limit && clock_now_ms () < until_ms)
+        status = s_add_keys (self, client, keys, self->limit - json_array_size (keys));
+    char *next = self->partition < self->partitions ? s_write_cursor (self) : NULL;
+    exchange_write_json (exchange, json_pack ("{s:o,s:s?}", "keys", keys, "next", next));
+    free (next);
+    exchange->order.call.status = status;
+    snprintf (exchange->order.why, sizeof exchange->order.why, "%s", cw_error (client));
+}
+
+void listing_begin (exchange_t *self)
+{
+    listing_t *listing = &self->listing;
+    bytes_t cursor;
+    listing->limit = LISTING_KEYS;
+    if (exchange_bytes (self, "prefix", &listing->prefix) ||
+        exchange_bytes (self, "after", &cursor))
+        return;
+    int wrong = s_read_cursor (listing, cursor);
+    bytes_clear (&cursor);
+    if (wrong)
+        exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
+                         "after wants the `next` of the page before");
+    if (wrong || exchange_number (self, "limit", 1, LIMIT_HTTP_KEYS_COUNT, &listing->limit))
+        return;
+    self->order.task = (task_t){.run = s_run, .done = exchange_show_text};
+    workers_submit (self->gateway->slow_workers, &self->order.task);
+}

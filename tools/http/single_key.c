@@ -1,0 +1,280 @@
+/*  single_key.c - /keys/KEY: one key, with its value as the body and its context as the entity tag.
+ *
+ *  A PUT or DELETE with If-Match goes straight to the store, which keeps versions that the tag does
+ *  not cover as siblings. Without If-Match, it reads the key first and replaces the current values.
+ *  With a field, all of this applies to that field.
+ */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+#include <xxhash.h>
+
+#include "gateway.h"
+#include "siblings.h"
+#include "tools/common/print.h"
+
+/* ---- reading ---- */
+
+/*  Whether If-None-Match has the tag of the response. */
+static bool s_has_it (const exchange_t *self, const char *tag)
+{
+    const char *known = exchange_header (self, MHD_HTTP_HEADER_IF_NONE_MATCH);
+    return known && (!strcmp (known, "*") || strstr (known, tag));
+}
+
+/*  Responds with the count in digits, for a key without a value. */
+static void s_show_count (exchange_t *self, int64_t count)
+{
+    self->text = print_format ("%" PRId64, count);
+    exchange_answer (self, MHD_HTTP_OK, "application/octet-stream", self->text,
+                     strlen (self->text));
+}
+
+static void s_show (exchange_t *self)
+{
+    const cw_result_t *result = &self->order.call.result;
+    int64_t count;
+    if (result->count == 0 && cw_count (result, &count)) {
+        s_show_count (self, count);
+        return;
+    }
+    bool single = result->count == 1;
+    siblings_form_t form =
+        single ? SIBLINGS_NONE : siblings_form (exchange_header (self, MHD_HTTP_HEADER_ACCEPT));
+    char *tag = tag_make (result->context, tag_digest (result->values, result->count, form));
+    unsigned code = s_has_it (self, tag) ? MHD_HTTP_NOT_MODIFIED
+                    : single             ? MHD_HTTP_OK
+                                         : MHD_HTTP_MULTIPLE_CHOICES;
+    if (single)
+        exchange_answer (self, code, "application/octet-stream", result->values[0].data,
+                         result->values[0].size);
+    else
+        siblings_answer (self, code, form);
+    exchange_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
+    if (!single)
+        exchange_add_header (self, MHD_HTTP_HEADER_VARY, MHD_HTTP_HEADER_ACCEPT);
+    free (tag);
+}
+
+/*  Responds with the whole key as one document, whose tag covers all of it. */
+static void s_show_fields (exchange_t *self)
+{
+    const cw_result_t *result = &self->order.call.result;
+    json_t *json = siblings_json (result);
+    exchange_write_json (self, json);
+    const cw_bytes_t text = {self->text, strlen (self->text)};
+    const cw_bytes_t line = {text.data, text.size - 1}; /* without its newline, as in bulk.c */
+    char *tag = tag_make (result->context, tag_digest (&line, 1, SIBLINGS_FIELDS));
+    exchange_answer (self, s_has_it (self, tag) ? MHD_HTTP_NOT_MODIFIED : MHD_HTTP_OK,
+                     "application/json", text.data, text.size);
+    exchange_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
+    free (tag);
+}
+
+static void s_got (order_t *order)
+{
+    exchange_t *self = (exchange_t *) order;
+    if (order->call.status == CW_OK && order->fields)
+        s_show_fields (self);
+    else if (order->call.status == CW_OK)
+        s_show (self);
+    else
+        exchange_fail (self, order->call.status, order->why);
+}
+
+/* ---- writing ---- */
+
+static void s_written (order_t *order)
+{
+    exchange_t *self = (exchange_t *) order;
+    const cw_call_t *call = &order->call;
+    if (call->status != CW_OK) {
+        exchange_fail (self, call->status, order->why);
+        return;
+    }
+    exchange_answer (self, self->absent ? MHD_HTTP_CREATED : MHD_HTTP_NO_CONTENT, NULL, "", 0);
+    if (call->op == CW_DELETE)
+        return;
+    char *tag = tag_make (call->result.context, tag_digest (&call->value, 1, SIBLINGS_NONE));
+    exchange_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
+    free (tag);
+}
+
+static void s_start_write (exchange_t *self)
+{
+    cw_call_t *call = &self->order.call;
+    bytes_t body = buffer_view (&self->body);
+    call->op = self->removes ? CW_DELETE : CW_PUT;
+    if (!self->removes)
+        call->value = (cw_bytes_t){body.size ? (const void *) body.data : "", body.size};
+    call->options.put_id = self->put_id;
+    self->order.done = s_written;
+    multiplexer_start (self->gateway->multiplexer, &self->order);
+}
+
+static void s_refuse_condition (exchange_t *self, const char *sentence)
+{
+    exchange_refuse (self, MHD_HTTP_PRECONDITION_FAILED, "precondition_failed", sentence);
+}
+
+/*  Checks the write's condition against the read, and adopts the read's context. If it returns
+ *  false, the request has its response. */
+static bool s_meets_condition (exchange_t *self)
+{
+    cw_call_t *call = &self->order.call;
+    bool there = call->status == CW_OK;
+    if (self->write == WRITE_NEW && there)
+        s_refuse_condition (self, "the key has a value already");
+    else if (self->write == WRITE_EXISTING && !there)
+        s_refuse_condition (self, "the key has no value");
+    else if (self->write == WRITE_SAME && tag_hash (call->result.context) != self->tag.hash)
+        s_refuse_condition (self, "the key has changed: get it again, and send that ETag");
+    else if (self->removes && !there)
+        exchange_fail (self, CW_NOT_FOUND, "");
+    else
+        return true;
+    return false;
+}
+
+static void s_start_read (exchange_t *self, unsigned r);
+
+/*  Whether the read before a write is repeated in the other form: with or without all fields. */
+static bool s_reads_again (exchange_t *self)
+{
+    const cw_call_t *call = &self->order.call;
+    bool found = call->status == CW_OK || call->status == CW_NOT_FOUND;
+    bool older = self->order.fields && call->status == CW_BAD_REQUEST; /* 0.3.0 knows no fields */
+    /* The tag may come from a response with all fields. */
+    bool other = self->write == WRITE_SAME && !self->order.fields && found &&
+                 tag_hash (call->result.context) != self->tag.hash;
+    if ((!older && !other) || self->rereads == 2)
+        return false;
+    self->rereads++;
+    self->order.fields = other;
+    s_start_read (self, call->options.r);
+    return true;
+}
+
+/*  A failed read does not block the write. Without a read quorum, one owner is asked. If that fails
+ *  too, the write replaces nothing. */
+static void s_found (order_t *order)
+{
+    exchange_t *self = (exchange_t *) order;
+    cw_call_t *call = &order->call;
+    bool few = call->status == CW_UNAVAILABLE || call->status == CW_TIMEOUT;
+    bool over = self->write == WRITE_OVER;
+    if (s_reads_again (self))
+        return;
+    /* Any write replaces a permanently damaged key. */
+    if (call->status == CW_OK || call->status == CW_NOT_FOUND ||
+        (call->status == CW_INTERNAL && over)) {
+        bool absent = call->status == CW_NOT_FOUND;
+        if (call->status == CW_INTERNAL)
+            call->status = CW_OK;
+        if (!s_meets_condition (self))
+            return;
+        self->absent = absent;
+        call->options.context = call->result.context;
+        s_start_write (self);
+    } else if (few && over && !call->options.r && !call->options.strict)
+        s_start_read (self, 1);
+    else if (few && over && !self->removes && !self->r && !call->options.strict) {
+        call->options.context = (cw_bytes_t){0};
+        s_start_write (self);
+    } else
+        exchange_fail (self, call->status, order->why);
+}
+
+static void s_start_read (exchange_t *self, unsigned r)
+{
+    self->order.call.op = CW_GET;
+    self->order.call.options.r = r;
+    self->order.done = s_found;
+    multiplexer_start (self->gateway->multiplexer, &self->order);
+}
+
+/* ---- parsing the request ---- */
+
+/*  Derives the put_id from Idempotency-Key, so that a repeated request is one write. */
+static void s_name_write (exchange_t *self)
+{
+    const char *name = exchange_header (self, "Idempotency-Key");
+    if (!name) {
+        cw_put_id (self->put_id);
+        return;
+    }
+    XXH128_canonical_t canonical;
+    XXH128_canonicalFromHash (&canonical, XXH3_128bits (name, strlen (name)));
+    memcpy (self->put_id, canonical.digest, sizeof self->put_id);
+}
+
+/*  Reads If-Match and If-None-Match of a write. Returns -1 after responding with an error. */
+static int s_take_condition (exchange_t *self)
+{
+    const char *match = exchange_header (self, MHD_HTTP_HEADER_IF_MATCH);
+    const char *none = exchange_header (self, MHD_HTTP_HEADER_IF_NONE_MATCH);
+    self->write = none ? WRITE_NEW : WRITE_OVER;
+    if (none && (match || self->removes || strcmp (none, "*"))) {
+        exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
+                         "If-None-Match of a write is `*`, of a PUT, and without If-Match");
+        return -1;
+    }
+    if (!match)
+        return 0;
+    if (tag_read (&self->tag, match)) {
+        s_refuse_condition (self, "If-Match wants one ETag of an answer about this key, or `*`");
+        return -1;
+    }
+    const write_mode_t writes[] = {[TAG_NONE] = WRITE_OVER,
+                                   [TAG_ANY] = WRITE_EXISTING,
+                                   [TAG_CONTEXT] = WRITE_BLIND,
+                                   [TAG_HASH] = WRITE_SAME};
+    self->write = writes[self->tag.kind];
+    return 0;
+}
+
+/*  Reads the parameter `fields` of a GET. Returns -1 after responding with an error. */
+static int s_take_fields (exchange_t *self)
+{
+    unsigned fields = 0;
+    if (self->writes)
+        return 0;
+    if (exchange_number (self, "fields", 0, 1, &fields))
+        return -1;
+    self->order.fields = fields;
+    if (!fields || !self->field.size)
+        return 0;
+    exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
+                     "`field` is for one, and `fields` for all of them: send one of the two");
+    return -1;
+}
+
+void object_begin (exchange_t *self)
+{
+    cw_call_t *call = &self->order.call;
+    cw_options_t *options = &call->options;
+    unsigned timeout_ms = (unsigned) self->gateway->options->timeout_ms;
+    if (exchange_quorum (self) || exchange_number (self, "timeout", 1, 60000, &timeout_ms) ||
+        exchange_field (self) || s_take_fields (self))
+        return;
+    self->r = options->r;
+    options->timeout_ms = (int) timeout_ms;
+    call->key = (cw_bytes_t){self->key.data, self->key.size};
+    if (!self->writes) {
+        self->order.done = s_got;
+        multiplexer_start (self->gateway->multiplexer, &self->order);
+        return;
+    }
+    if (s_take_condition (self) ||
+        (!self->removes && exchange_number (self, "ttl", 1, LIMIT_TTL_S, &self->order.ttl)))
+        return;
+    s_name_write (self);
+    if (self->write != WRITE_BLIND) {
+        /* A delete without a field removes all fields too. */
+        self->order.fields = self->removes && !self->field.size && self->write != WRITE_SAME;
+        s_start_read (self, options->r);
+        return;
+    }
+    options->context = (cw_bytes_t){self->tag.context.data, self->tag.context.size};
+    s_start_write (self);
+}

@@ -1,0 +1,65 @@
+/*  cmd_add.c - `cartwheel add KEY [AMOUNT]`. */
+#include <errno.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "tools/cli/command.h"
+#include "tools/cli/key.h"
+#include "messages/limits.h"
+#include "tools/common/print.h"
+
+/*  Returns 0, or prints the error and returns -1. */
+static int s_read_amount (const char *text, int64_t *amount)
+{
+    char *end;
+    errno = 0;
+    long long number = strtoll (text, &end, 10);
+    if (end == text || *end || errno || number > LIMIT_COUNT_MOST || number < -LIMIT_COUNT_MOST) {
+        command_say ("AMOUNT: a whole number from -2^53 to 2^53 is needed, not %s", text);
+        return -1;
+    }
+    *amount = number;
+    return 0;
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    int64_t amount = 1, count;
+    if (options->count > 1 && s_read_amount (options->arguments[1], &amount) != 0)
+        return COMMAND_USAGE;
+    bytes_t key = key_find (client, options->arguments[0]);
+    cw_options_t with = {.w = options->w, .strict = options->strict};
+    const cw_add_options_t more = {.size = sizeof more, .field = options_field (options)};
+    cw_status_t status = cw_add_with (client, key.data, key.size, amount, &with, &more, &count);
+    bytes_clear (&key);
+    if (status != CW_OK)
+        return command_fail (client, status);
+    if (options->json)
+        print_json_line (json_pack ("{s:I}", "count", (json_int_t) count), stdout, 2);
+    else
+        printf ("%" PRId64 "\n", count);
+    return COMMAND_DONE;
+}
+
+const command_t command_add = {
+    .name = "add",
+    .synopsis = "KEY [AMOUNT]",
+    .summary = "Adds to the count of a key, and prints the count",
+    .help =
+        "Adds 1, or AMOUNT, which may be negative. Each add is counted once, also where a node "
+        "fails "
+        "and it is sent\n"
+        "again. `get` shows the count. Exit status 4 if it is not known whether it was counted: do "
+        "not add it again then.\n"
+        "With --field F it is the count of a field of the key.\n"
+        "\n"
+        "Example:\n"
+        "  cartwheel add sold\n"
+        "  cartwheel add sold -2\n"
+        "  cartwheel add sold --field 'book 4'\n",
+    .least = 1,
+    .most = 2,
+    .json = true,
+    .run = s_run,
+};

@@ -1,0 +1,176 @@
+/*  cmd_inspect.c - `cartwheel inspect KEY`: each replica's state, side by side. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "tools/cli/command.h"
+#include "tools/cli/key.h"
+#include "messages/memory.h"
+#include "tools/common/print.h"
+
+/*  Formats a field as JSON, or as "?" if the replica did not report it. A digest is shown in
+ *  hex. */
+static char *s_said (bytes_t raw)
+{
+    if (raw.size == 0 || raw.data[0] == 0xc0)
+        return memory_string ("?");
+    if (raw.data[0] == 0xc4 && raw.size >= 2) {
+        char *text = memory_new (raw.size, 2);
+        for (size_t i = 2; i < raw.size; i++)
+            snprintf (text + 2 * (i - 2), 3, "%02x", raw.data[i]);
+        return text;
+    }
+    json_t *json = print_json (raw);
+    char *text = json_dumps (json, JSON_ENCODE_ANY);
+    json_decref (json);
+    return text ? text : memory_string ("?");
+}
+
+/*  A summary of all replicas. Hints are still in transit, so they may differ from the owners. */
+typedef struct {
+    size_t owners;
+    size_t silent; /* owners that did not reply */
+    size_t hints;
+    bool differ;
+} summary_t;
+
+static summary_t s_sum_up (const inspected_t *inspected)
+{
+    summary_t sum = {0};
+    bytes_t first = bytes_view (NULL, 0);
+    for (size_t i = 0; i < inspected->replicas.count; i++) {
+        const holding_t *holding = &inspected->replicas.items[i];
+        bytes_t digest = holding->digest;
+        if (!bytes_equal (holding->role, bytes_text ("owner"))) {
+            sum.hints++;
+            continue;
+        }
+        sum.owners++;
+        if (digest.size == 0 || digest.data[0] == 0xc0)
+            sum.silent++;
+        else if (first.size && !bytes_equal (first, digest))
+            sum.differ = true;
+        else
+            first = digest;
+    }
+    return sum;
+}
+
+static void s_print_summary (const inspected_t *inspected)
+{
+    summary_t sum = s_sum_up (inspected);
+    printf ("partition %" PRIu32 ", %zu owner%s", inspected->partition, sum.owners,
+            sum.owners == 1 ? "" : "s");
+    if (sum.silent == sum.owners)
+        fputs (", none answered", stdout);
+    else if (sum.silent)
+        printf (", those that answered %s, %zu did not", sum.differ ? "DIFFER" : "agree",
+                sum.silent);
+    else if (sum.owners > 1)
+        fputs (sum.differ ? ", they DIFFER" : ", they agree", stdout);
+    if (sum.hints)
+        printf (", %zu hint%s to be delivered", sum.hints, sum.hints == 1 ? " waits" : "s wait");
+    putchar ('\n');
+}
+
+static char *s_time (uint64_t wall_ms)
+{
+    time_t seconds = (time_t) (wall_ms / 1000);
+    struct tm date;
+    char text[32] = "?";
+    if (gmtime_r (&seconds, &date))
+        strftime (text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &date);
+    return memory_string (text);
+}
+
+/*  Whether any replica has the field with this bit. */
+static bool s_any (const inspected_t *inspected, uint64_t figure)
+{
+    for (size_t i = 0; i < inspected->replicas.count; i++)
+        if (inspected->replicas.items[i].has & figure)
+            return true;
+    return false;
+}
+
+static void s_print (const inspected_t *inspected)
+{
+    bool ends = s_any (inspected, CODEC_BIT (holding, ends));
+    bool counts = s_any (inspected, CODEC_BIT (holding, count));
+    bool fields = s_any (inspected, CODEC_BIT (holding, fields));
+    const char *titles[12] = {">SLOT",  "NODE",    "ROLE",   "REACHABLE",
+                              "DIGEST", ">VALUES", ">BYTES", "TOMBSTONE"};
+    size_t columns = 8;
+    if (ends)
+        titles[columns++] = "ENDS";
+    if (counts)
+        titles[columns++] = ">COUNT";
+    if (fields)
+        titles[columns] = ">FIELDS";
+    table_t table;
+    table_begin (&table, titles);
+    for (size_t i = 0; i < inspected->replicas.count; i++) {
+        const holding_t *holding = &inspected->replicas.items[i];
+        table_add (&table, print_format ("%" PRIu32, holding->slot));
+        table_add (&table, print_text (holding->node, false));
+        table_add (&table, print_text (holding->role, false));
+        table_add (&table, memory_string (holding->reachable ? "yes" : "no"));
+        table_add (&table, s_said (holding->digest));
+        table_add (&table, s_said (holding->values));
+        table_add (&table, s_said (holding->bytes));
+        table_add (&table, s_said (holding->tombstone));
+        if (ends)
+            table_add (&table, HAS (holding, holding, ends) ? s_time (holding->ends)
+                                                            : memory_string ("never"));
+        if (counts)
+            table_add (&table, HAS (holding, holding, count)
+                                   ? print_format ("%" PRId64, holding->count)
+                                   : memory_string ("?"));
+        if (fields)
+            table_add (&table, print_format ("%" PRIu32, holding->fields));
+    }
+    s_print_summary (inspected);
+    table_print (&table, stdout);
+    table_end (&table);
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    bytes_t key = key_find (client, options->arguments[0]);
+    cw_reply_t reply = {0};
+    cw_status_t status = cw_inspect (client, key.data, key.size, &reply);
+    bytes_clear (&key);
+    inspected_t inspected;
+    command_exit_t result = command_decode (client, status, &reply, &inspected_schema, &inspected);
+    if (result == COMMAND_DONE) {
+        if (options->json)
+            print_json_reply (bytes_view (reply.data, reply.size), NULL);
+        else
+            s_print (&inspected);
+        codec_clear (&inspected_schema, &inspected);
+    }
+    cw_reply_clear (&reply);
+    return result;
+}
+
+const command_t command_inspect = {
+    .name = "inspect",
+    .synopsis = "KEY",
+    .summary = "Shows a key's replicas side by side",
+    .help =
+        "Its partition, its owners and whoever holds a hint for one of them, with the digest of "
+        "each replica's state:\n"
+        "equal digests mean equal states. What a replica that cannot be reached would say is `?`. "
+        "A hint is not meant\n"
+        "to equal the owners: it is what its owner has missed. ENDS is there where a value has a "
+        "ttl: when the first\n"
+        "one does.\n"
+        "\n"
+        "Example:\n"
+        "  cartwheel inspect cart\n",
+    .least = 1,
+    .most = 1,
+    .json = true,
+    .run = s_run,
+};

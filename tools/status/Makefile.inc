@@ -1,0 +1,14 @@
+##  Makefile.inc - the commands that show a cluster
+
+cartwheel_SOURCES += \
+	%D%/cmd_monitor.c \
+	%D%/cmd_ping.c \
+	%D%/cmd_ring.c \
+	%D%/cmd_status.c \
+	%D%/cmd_timeline.c \
+	%D%/cmd_top.c \
+	%D%/event_text.c %D%/event_text.h \
+	%D%/health.c %D%/health.h \
+	%D%/legacy_availability.c %D%/legacy_availability.h \
+	%D%/screen.c %D%/screen.h \
+	%D%/stream.c %D%/stream.h

@@ -1,0 +1,301 @@
+/*  cmd_monitor.c - `cartwheel monitor [TOPIC ...]`: prints events until it is interrupted.
+ *
+ *  Without --monitor and $CARTWHEEL_MONITOR, it asks each node for its stream's endpoint
+ *  (stream.h).
+ */
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "client/link.h"
+#include "tools/cli/command.h"
+#include "tools/cli/connect.h"
+#include "event_text.h"
+#include "tools/cli/interrupt.h"
+#include "messages/certificate.h"
+#include "messages/codec.h"
+#include "messages/memory.h"
+#include "messages/skim.h"
+#include "tools/common/print.h"
+#include "stream.h"
+
+#define MONITOR_ASK_MS 1000 /* short, because a dead node delays the other streams */
+
+typedef struct {
+    stream_t stream;
+    bool up;
+    bool lost; /* the stream has ended, and that was reported */
+} source_t;
+
+typedef struct {
+    const options_t *options;
+    source_t *sources;
+    size_t count;
+    char *why; /* why a node did not report its stream, or NULL; owned */
+} listener_t;
+
+static int s_add (listener_t *self, const char *endpoint)
+{
+    const options_t *options = self->options;
+    const uint8_t *key = connect_server_key (options, self->count);
+    if (options->certificate && !key) {
+        command_say ("%s has no --server-key; give one --node and one --server-key for each",
+                     endpoint);
+        return -1;
+    }
+    self->sources = memory_grow (self->sources, self->count, sizeof *self->sources);
+    source_t *source = &self->sources[self->count];
+    *source = (source_t){.up = false};
+    if (endpoint && !stream_begin (&source->stream, endpoint, options->certificate, key)) {
+        source->stream.topics = options->arguments;
+        source->stream.topics_count = options->count;
+        self->count++;
+        return 0;
+    }
+    command_say (
+        "\"%s\" is no endpoint of a monitor stream; give one with --monitor, it is the node's "
+        "listen/monitor",
+        endpoint ? endpoint : "");
+    return -1;
+}
+
+/*  Returns the endpoint of the i-th node's stream, which the caller frees. Returns NULL if the
+ *  client endpoint is invalid. */
+static char *s_find (listener_t *self, const char *node, size_t i)
+{
+    const options_t *options = self->options;
+    int timeout_ms = options->timeout_ms < MONITOR_ASK_MS ? options->timeout_ms : MONITOR_ASK_MS;
+    cw_client_t *client = connect_node (options, node, i, timeout_ms);
+    cw_reply_t reply = {0};
+    condition_t condition = {0};
+    if (client && cw_status (client, &reply) == CW_OK)
+        codec_decode (&condition_schema, bytes_view (reply.data, reply.size), &condition, NULL);
+    else if (client && !self->why)
+        self->why = memory_string (cw_error (client));
+    char *endpoint = stream_endpoint (node, condition.monitor);
+    codec_clear (&condition_schema, &condition);
+    cw_reply_clear (&reply);
+    cw_destroy (&client);
+    return endpoint;
+}
+
+/*  Adds all requested streams. */
+static int s_add_all (listener_t *self)
+{
+    const options_t *options = self->options;
+    const char *given = options->monitor ? options->monitor : getenv ("CARTWHEEL_MONITOR");
+    bool derive = !given || !*given;
+    char *list = memory_string (derive ? options->endpoints : given);
+    char *state = NULL;
+    int rc = 0;
+    for (char *word = strtok_r (list, " ", &state); word && !rc;
+         word = strtok_r (NULL, " ", &state)) {
+        char *endpoint = derive ? s_find (self, word, self->count) : memory_string (word);
+        rc = s_add (self, endpoint);
+        free (endpoint);
+    }
+    free (list);
+    return rc;
+}
+
+/*  Whether the topic matches exactly. A subscription also passes topics that only begin with it. */
+static bool s_wanted (const options_t *options, bytes_t topic)
+{
+    for (size_t i = 0; i < options->count; i++)
+        if (bytes_equal (topic, bytes_text (options->arguments[i])))
+            return true;
+    return options->count == 0;
+}
+
+static void s_print (const options_t *options, bytes_t topic, bytes_t body)
+{
+    json_t *event = NULL;
+    if (!skim_check (body, LIMIT_NESTING_DEPTH, LIMIT_REQUEST_ITEMS))
+        event = print_json (body);
+    if (!json_is_object (event)) {
+        command_say ("an event that is no MessagePack map was dropped");
+        json_decref (event);
+        return;
+    }
+    char *name = print_text (topic, true);
+    json_object_set_new (event, "topic", json_string (name));
+    free (name);
+    if (options->json)
+        print_json_line (event, stdout, 0);
+    else {
+        if (options->brief)
+            event_print_short (event);
+        else
+            event_print (event);
+        json_decref (event);
+    }
+    fflush (stdout);
+}
+
+/*  Prints a bounded number of received events. Returns whether more may be pending. */
+static bool s_take (const options_t *options, stream_t *stream)
+{
+    bytes_t topic, body;
+    for (size_t i = 0; i < LIMIT_DRAIN_MESSAGES; i++) {
+        if (!stream_receive (stream, &topic, &body))
+            return false;
+        if (s_wanted (options, topic))
+            s_print (options, topic, body);
+    }
+    return true;
+}
+
+/*  Reports when a stream ends or resumes. Otherwise a dead node would look like an idle one. */
+static void s_look (source_t *source)
+{
+    bool up = stream_open (&source->stream);
+    if (up == source->up)
+        return;
+    source->up = up;
+    if (!up || source->lost)
+        command_say ("the monitor stream of %s %s", source->stream.endpoint,
+                     up ? "is back" : "has ended; this waits until it is back");
+    source->lost = !up;
+}
+
+/*  Polls the streams, and the `others` items before them, for `most_ms`; -1: without a limit. */
+static void s_wait (const listener_t *self, struct pollfd *items, size_t others, int most_ms)
+{
+    for (size_t i = 0; i < self->count; i++) {
+        items[others + i] = stream_pollfd (&self->sources[i].stream);
+        if (!self->sources[i].up && (most_ms < 0 || most_ms > STREAM_TICK_MS))
+            most_ms = STREAM_TICK_MS;
+    }
+    poll (items, others + self->count, most_ms);
+}
+
+/*  Waits for the first connection, so that a wrong endpoint causes an error. */
+static command_exit_t s_wait_connected (listener_t *self, struct pollfd *items)
+{
+    uint64_t until_ms = clock_now_ms () + (uint64_t) self->options->timeout_ms;
+    for (uint64_t now_ms = 0; now_ms < until_ms; now_ms = clock_now_ms ()) {
+        for (size_t i = 0; i < self->count; i++)
+            if (stream_open (&self->sources[i].stream))
+                return COMMAND_DONE;
+        s_wait (self, items, 0, STREAM_TICK_MS);
+    }
+    if (self->why)
+        command_say ("no_node: no monitor stream could be reached within %d ms: %s",
+                     self->options->timeout_ms, self->why);
+    else
+        command_say (
+            "no_node: no monitor stream could be reached within %d ms; is listen/monitor set, and "
+            "is --monitor that endpoint?",
+            self->options->timeout_ms);
+    return COMMAND_REFUSED;
+}
+
+static void s_follow (listener_t *self, struct pollfd *items, int signals)
+{
+    enum { SIGNALS, READER, STREAMS };
+    items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
+    /* Detects that the reader of a pipe has gone. */
+    items[READER] = (struct pollfd){.fd = STDOUT_FILENO};
+    do {
+        bool more = false;
+        for (size_t i = 0; i < self->count; i++) {
+            s_look (&self->sources[i]);
+            more |= s_take (self->options, &self->sources[i].stream);
+        }
+        items[SIGNALS].revents = items[READER].revents = 0;
+        s_wait (self, items, STREAMS, more ? 0 : -1);
+    } while (!ferror (stdout) && !items[SIGNALS].revents && !items[READER].revents);
+}
+
+static command_exit_t s_monitor (const options_t *options)
+{
+    listener_t self = {.options = options};
+    command_exit_t result = COMMAND_USAGE;
+    if (s_add_all (&self) == 0) {
+        struct pollfd *items = memory_new (self.count + 2, sizeof *items);
+        result = s_wait_connected (&self, items);
+        if (result == COMMAND_DONE) {
+            int signals = interrupt_open (0);
+            s_follow (&self, items, signals);
+            close (signals);
+        }
+        free (items);
+    }
+    for (size_t i = 0; i < self.count; i++)
+        stream_end (&self.sources[i].stream);
+    free (self.sources);
+    free (self.why);
+    return result;
+}
+
+/*  Builds options that list every member as a --node, with its key under CURVE. */
+static command_exit_t s_widen (const options_t *options, options_t *wide)
+{
+    cw_client_t *client = connect_cluster (options);
+    cw_reply_t reply = {0};
+    condition_t condition;
+    command_exit_t result = client ? command_decode (client, cw_status (client, &reply), &reply,
+                                                     &condition_schema, &condition)
+                                   : COMMAND_USAGE;
+    *wide = *options;
+    if (result == COMMAND_DONE) {
+        wide->endpoints = memory_string ("");
+        wide->server_keys = memory_new (condition.members.count + 1, sizeof *wide->server_keys);
+        wide->server_keys_count = 0;
+        for (size_t i = 0; i < condition.members.count; i++) {
+            const fellow_t *fellow = &condition.members.items[i];
+            char *endpoint = print_text (fellow->client, false);
+            char *longer = print_format ("%s %s", wide->endpoints, endpoint);
+            free (endpoint);
+            free (wide->endpoints);
+            wide->endpoints = longer;
+            if (options->certificate)
+                certificate_decode (fellow->key,
+                                    wide->server_keys[wide->server_keys_count++].public_key);
+        }
+        codec_clear (&condition_schema, &condition);
+    }
+    cw_reply_clear (&reply);
+    cw_destroy (&client);
+    return result;
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    (void) client;
+    if (!event_topics (options))
+        return COMMAND_USAGE;
+    if (!options->all)
+        return s_monitor (options);
+    options_t wide;
+    command_exit_t result = s_widen (options, &wide);
+    if (result != COMMAND_DONE)
+        return result;
+    result = s_monitor (&wide);
+    free (wide.endpoints);
+    free (wide.server_keys);
+    return result;
+}
+
+const command_t command_monitor = {
+    .name = "monitor",
+    .synopsis = "[TOPIC ...]",
+    .summary = "Follows the monitor stream, a line an event",
+    .help = "Topics: stats, member, peer, transfer, handoff, repair, store, log; none means all. "
+            "Ends with Ctrl-C. With\n"
+            "--json each line is a JSON document.\n"
+            "  --monitor ENDPOINT   the node's listen/monitor ($CARTWHEEL_MONITOR, else what each "
+            "--node says)\n"
+            "  --all                follows every member, and not only each --node\n"
+            "  --short              the time of day, and values without their names\n"
+            "\n"
+            "Example:\n"
+            "  cartwheel monitor log store --monitor tcp://127.0.0.1:7104\n",
+    .least = 0,
+    .most = 64,
+    .json = true,
+    .offline = true,
+    .run = s_run,
+};

@@ -1,0 +1,216 @@
+/*  cmd_status.c - `cartwheel status`: one sentence of health, then the members. */
+#include <inttypes.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "client/link.h"
+#include "tools/cli/command.h"
+#include "health.h"
+#include "legacy_availability.h"
+#include "messages/memory.h"
+#include "tools/common/print.h"
+
+#define AGAIN_MS 200 /* between two requests of --wait */
+#define SAY_MS 5000  /* between two progress lines of --wait */
+
+static int s_by_name (const void *left, const void *right)
+{
+    return bytes_compare (((const fellow_t *) left)->name, ((const fellow_t *) right)->name);
+}
+
+static void s_print_members (const condition_t *condition)
+{
+    static const char *const titles[] = {"NODE",   "STATE",  "REACHABLE", "ZONE", ">WEIGHT",
+                                         ">SLOTS", "CLIENT", "VERSION",   NULL};
+    table_t table;
+    table_begin (&table, titles);
+    for (size_t i = 0; i < condition->members.count; i++) {
+        const fellow_t *fellow = &condition->members.items[i];
+        table_add (&table, print_text (fellow->name, false));
+        table_add (&table, print_text (fellow->state, false));
+        table_add (&table, memory_string (fellow->reachable ? "yes" : "no"));
+        table_add (&table,
+                   fellow->zone.size ? print_text (fellow->zone, false) : memory_string ("-"));
+        table_add (&table, print_format ("%.4g", fellow->weight));
+        table_add (&table, print_format ("%" PRIu64, fellow->slots));
+        table_add (&table, print_text (fellow->client, false));
+        table_add (&table, fellow->version.size ? print_text (fellow->version, false)
+                                                : memory_string ("-"));
+    }
+    table_print (&table, stdout);
+    table_end (&table);
+}
+
+static void s_print_transfers (const condition_t *condition)
+{
+    static const char *const titles[] = {">PARTITION", ">SLOT", "FROM",   "TO",
+                                         "PHASE",      ">DONE", ">TOTAL", NULL};
+    table_t table;
+    table_begin (&table, titles);
+    for (size_t i = 0; i < condition->transfers.count; i++) {
+        const transfer_t *transfer = &condition->transfers.items[i];
+        table_add (&table, print_format ("%" PRIu32, transfer->partition));
+        table_add (&table, print_format ("%" PRIu32, transfer->slot));
+        char *waits = print_text (transfer->waits, false);
+        table_add (&table, transfer->waits.size ? print_format ("waits for %s", waits)
+                                                : print_text (transfer->from, false));
+        free (waits);
+        table_add (&table, print_text (transfer->to, false));
+        table_add (&table, print_text (transfer->phase, false));
+        table_add (&table, print_format ("%" PRIu64, transfer->done));
+        table_add (&table, print_format ("%" PRIu64, transfer->total));
+    }
+    putchar ('\n');
+    table_print (&table, stdout);
+    table_end (&table);
+}
+
+static void s_print (condition_t *condition, const char *health)
+{
+    if (condition->members.count)
+        qsort (condition->members.items, condition->members.count, sizeof (fellow_t), s_by_name);
+    printf ("%s\n", health);
+    fputs ("as ", stdout);
+    print_escaped (stdout, condition->node, false);
+    char *keys = print_count (condition->keys, "key");
+    char *hints = print_count (condition->hints, "hint");
+    char *transfers = print_count (condition->transfers.count, "transfer");
+    printf (" sees it: up for %" PRIu64 " s, ring version %" PRIu64
+            ", about %s here, %s for others, %s\n\n",
+            condition->uptime, condition->version, keys, hints, transfers);
+    free (keys);
+    free (hints);
+    free (transfers);
+    s_print_members (condition);
+    if (condition->transfers.count)
+        s_print_transfers (condition);
+}
+
+/*  If slots move or are rebuilt, prints the time that is left: that of a plan without a change.
+ *  The line avoids the word "left", by which scripts see that a node may be stopped. */
+static void s_print_time (const condition_t *condition, cw_client_t *client)
+{
+    bool moves = condition->transfers.count > 0;
+    for (size_t i = 0; i < condition->members.count; i++) {
+        const fellow_t *fellow = &condition->members.items[i];
+        moves = moves || fellow->rebuilding > 0 ||
+                bytes_equal (fellow->state, bytes_text ("joining")) ||
+                bytes_equal (fellow->state, bytes_text ("leaving"));
+    }
+    cw_reply_t reply = {0};
+    planned_t planned;
+    if (moves && condition->rate > 0 && cw_plan (client, &(cw_plan_t){0}, &reply) == CW_OK &&
+        codec_decode (&planned_schema, bytes_view (reply.data, reply.size), &planned, NULL) == 0) {
+        char *time = print_duration (planned.seconds), *rate = print_bytes (condition->rate);
+        if (planned.seconds > 0)
+            printf ("\ntime remaining: about %s at repair/rate, %s a second\n", time, rate);
+        free (time);
+        free (rate);
+        codec_clear (&planned_schema, &planned);
+    }
+    cw_reply_clear (&reply);
+}
+
+/*  Prints a node's status. Returns whether all keys can be read and written. */
+static bool s_show (const options_t *options, cw_client_t *client, condition_t *condition,
+                    const cw_reply_t *reply)
+{
+    char *health;
+    health_judge (condition, &health);
+    if (options->json)
+        print_json_reply (bytes_view (reply->data, reply->size), health);
+    else
+        s_print (condition, health);
+    if (!options->json)
+        s_print_time (condition, client);
+    free (health);
+    return health_serves (condition);
+}
+
+/*  Prints the reason for waiting: at once, and then every few seconds. */
+static void s_explain (const condition_t *condition, const cw_client_t *client, uint64_t *due_ms)
+{
+    uint64_t now_ms = clock_now_ms ();
+    if (now_ms < *due_ms)
+        return;
+    *due_ms = now_ms + SAY_MS;
+    char *health = NULL;
+    if (condition)
+        health_judge (condition, &health);
+    command_say ("waiting: %s", health ? health : cw_error (client));
+    free (health);
+}
+
+/*  Polls until all keys can be read and written, or the time-out passes. */
+static command_exit_t s_wait (const options_t *options, cw_client_t *client)
+{
+    uint64_t said_ms = 0, end_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
+    for (;;) {
+        cw_reply_t reply = {0};
+        condition_t condition;
+        bool told = cw_status (client, &reply) == CW_OK &&
+                    codec_decode (&condition_schema, bytes_view (reply.data, reply.size),
+                                  &condition, NULL) == 0;
+        bool served = false;
+        if (told) {
+            legacy_availability_fetch (&condition, client);
+            served = health_serves (&condition);
+        }
+        bool over = options->timed && clock_now_ms () >= end_ms;
+        if (!served && !over)
+            s_explain (told ? &condition : NULL, client, &said_ms);
+        else if (told)
+            s_show (options, client, &condition, &reply);
+        else
+            command_say ("%s", cw_error (client));
+        if (told)
+            codec_clear (&condition_schema, &condition);
+        cw_reply_clear (&reply);
+        if (served || over)
+            return served ? COMMAND_DONE : COMMAND_LATE;
+        poll (NULL, 0, AGAIN_MS);
+    }
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    if (options->wait)
+        return s_wait (options, client);
+    cw_reply_t reply = {0};
+    cw_status_t status = cw_status (client, &reply);
+    condition_t condition;
+    command_exit_t result = command_decode (client, status, &reply, &condition_schema, &condition);
+    if (result == COMMAND_DONE) {
+        legacy_availability_fetch (&condition, client);
+        if (!s_show (options, client, &condition, &reply) && options->check)
+            result = COMMAND_REFUSED;
+        codec_clear (&condition_schema, &condition);
+    }
+    cw_reply_clear (&reply);
+    return result;
+}
+
+const command_t command_status = {
+    .name = "status",
+    .synopsis = "[--check | --wait]",
+    .summary = "Says how the cluster is, as one node sees it",
+    .help =
+        "One sentence of health first, which begins with what clients suffer; then the members: "
+        "who is reachable, slots,\n"
+        "hints and transfers. The JSON form is the node's reply with the sentence as `health`.\n"
+        "VERSION is `-` if the node that answers has not heard from the member, or runs 0.3.0:\n"
+        "`cartwheel ping` asks each member itself.\n"
+        "\n"
+        "  --check   exit status 3 unless every key can be read and written\n"
+        "  --wait    waits until every key can be; at most so long as --timeout says, where it is "
+        "given: then 4\n"
+        "\n"
+        "Example:\n"
+        "  cartwheel status --wait --timeout 60000 && echo 'it serves'\n",
+    .least = 0,
+    .most = 0,
+    .json = true,
+    .run = s_run,
+};

@@ -1,0 +1,447 @@
+/*  cmd_top.c - `cartwheel top`: each node's activity, refreshed every second.
+ *
+ *  Without a terminal, or with --json, it prints once. One node lists the members, and each
+ *  reachable member answers `stats`. Rates are the differences between two polls.
+ */
+#include <math.h>
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "tools/cli/command.h"
+#include "tools/cli/connect.h"
+#include "health.h"
+#include "legacy_availability.h"
+#include "messages/certificate.h"
+#include "messages/memory.h"
+#include "tools/common/print.h"
+#include "screen.h"
+
+#define LOOK_MS 1000
+#define MEMBER_MS 500 /* time-out for one member's reply */
+
+typedef struct {
+    char *name;
+    char *state;
+    char *endpoint;
+    cw_certificate_t key; /* with CURVE, its public key */
+    cw_client_t *client;
+    bool told;    /* it replied */
+    tally_t last; /* only the numbers are valid; the texts are freed */
+    double gets;  /* per second */
+    double puts;
+    double waits;       /* for the disk; NAN: not known, as from a node of 0.4.0 */
+    double hit_percent; /* of the cache; NAN also if no page was needed */
+} node_t;
+
+typedef struct {
+    const options_t *options;
+    cw_client_t *client; /* of all members known at the first poll */
+    node_t *nodes;
+    size_t count;
+    char *health;
+    char sort; /* the key that selected the sort order */
+    bool reversed;
+} top_t;
+
+/* ---- polling ---- */
+
+static void s_clear_nodes (node_t *nodes, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        cw_destroy (&nodes[i].client);
+        free (nodes[i].name);
+        free (nodes[i].state);
+        free (nodes[i].endpoint);
+    }
+    free (nodes);
+}
+
+/*  Returns the member's node from the last poll, with its connection, or a new one. */
+static node_t s_recall (top_t *self, const fellow_t *fellow)
+{
+    node_t node = {.name = print_text (fellow->name, false),
+                   .endpoint = print_text (fellow->client, false),
+                   .waits = NAN,
+                   .hit_percent = NAN};
+    for (size_t i = 0; i < self->count; i++) {
+        node_t *old = &self->nodes[i];
+        if (strcmp (old->name, node.name) != 0 || strcmp (old->endpoint, node.endpoint) != 0)
+            continue;
+        node.client = old->client;
+        node.last = old->last;
+        node.told = old->told;
+        old->client = NULL;
+    }
+    if (!node.client)
+        node.client = connect_member (self->options, node.endpoint, fellow->key, MEMBER_MS);
+    certificate_decode (fellow->key, node.key.public_key);
+    return node;
+}
+
+static void s_note_reads (node_t *node, const tally_t *tally, double seconds)
+{
+    const tally_t *last = &node->last;
+    if (!HAS (tally, tally, disk_waits) || tally->disk_waits < last->disk_waits ||
+        tally->cache_hits < last->cache_hits || tally->cache_misses < last->cache_misses)
+        return;
+    double hits = (double) (tally->cache_hits - last->cache_hits);
+    double pages = hits + (double) (tally->cache_misses - last->cache_misses);
+    node->waits = (double) (tally->disk_waits - last->disk_waits) / seconds;
+    node->hit_percent = pages > 0 ? 100 * hits / pages : NAN;
+}
+
+static void s_ask (node_t *node)
+{
+    tally_t tally;
+    cw_reply_t reply = {0};
+    bool before = node->told;
+    node->told =
+        node->client && cw_stats (node->client, &reply) == CW_OK &&
+        codec_decode (&tally_schema, bytes_view (reply.data, reply.size), &tally, NULL) == 0;
+    if (node->told) {
+        double seconds = ((double) tally.time - (double) node->last.time) / 1e3;
+        /* A restarted process counts from 0. */
+        if (before && seconds > 0 && tally.gets >= node->last.gets &&
+            tally.puts >= node->last.puts) {
+            node->gets = (double) (tally.gets - node->last.gets) / seconds;
+            node->puts = (double) (tally.puts - node->last.puts) / seconds;
+            s_note_reads (node, &tally, seconds);
+        }
+        node->last = tally;
+        codec_clear (&tally_schema, &tally);
+    }
+    cw_reply_clear (&reply);
+}
+
+static void s_take (top_t *self, const condition_t *condition)
+{
+    node_t *nodes = memory_new (condition->members.count, sizeof *nodes);
+    size_t count = 0;
+    for (size_t i = 0; i < condition->members.count; i++) {
+        const fellow_t *fellow = &condition->members.items[i];
+        if (bytes_equal (fellow->state, bytes_text ("left")) ||
+            bytes_equal (fellow->state, bytes_text ("removed")))
+            continue;
+        node_t *node = &nodes[count++];
+        *node = s_recall (self, fellow);
+        if (fellow->reachable)
+            s_ask (node);
+        else
+            node->told = false;
+        node->state = fellow->reachable && !node->told ? memory_string ("silent")
+                      : fellow->reachable              ? print_text (fellow->state, false)
+                                                       : memory_string ("unreachable");
+    }
+    s_clear_nodes (self->nodes, self->count);
+    self->nodes = nodes;
+    self->count = count;
+    free (self->health);
+    health_judge (condition, &self->health);
+}
+
+/*  Makes a client of all members, so that the display survives a failure of the given node. */
+static void s_widen (top_t *self)
+{
+    const options_t *options = self->options;
+    char *all = memory_string (options->endpoints);
+    size_t count = options->server_keys_count;
+    cw_certificate_t *keys = memory_new (count + self->count, sizeof *keys);
+    if (count > 0)
+        memcpy (keys, options->server_keys, count * sizeof *keys);
+    for (size_t i = 0; i < self->count; i++) {
+        char *longer = print_format ("%s %s", all, self->nodes[i].endpoint);
+        free (all);
+        all = longer;
+        keys[count++] = self->nodes[i].key;
+    }
+    self->client = options->certificate
+                       ? cw_new_curve (NULL, all, LOOK_MS, options->certificate, keys, count)
+                       : cw_new (all, LOOK_MS);
+    free (keys);
+    free (all);
+}
+
+static command_exit_t s_look (top_t *self, cw_client_t *client)
+{
+    cw_client_t *asked = self->client ? self->client : client;
+    cw_reply_t reply = {0};
+    condition_t condition;
+    cw_status_t status = cw_status (asked, &reply);
+    command_exit_t result = COMMAND_REFUSED;
+    if (status != CW_OK && self->client) { /* the screen has no room for a separate error message */
+        free (self->health);
+        self->health = print_format ("no node answers: %s", cw_error (asked));
+    } else
+        result = command_decode (asked, status, &reply, &condition_schema, &condition);
+    if (result == COMMAND_DONE) {
+        legacy_availability_fetch (&condition, asked);
+        s_take (self, &condition);
+        codec_clear (&condition_schema, &condition);
+        if (!self->client)
+            s_widen (self);
+    }
+    cw_reply_clear (&reply);
+    return result;
+}
+
+/* ---- display ---- */
+
+typedef enum { UNIT_COUNT, UNIT_RATE, UNIT_PERCENT, UNIT_BYTES, UNIT_US } unit_t;
+
+typedef struct {
+    char key; /* sorts by this column; 0: none */
+    const char *title;
+    const char *name;                      /* in JSON; NULL: JSON has the figure elsewhere */
+    double (*figure) (const node_t *node); /* NAN: there is none */
+    unit_t unit;
+} column_t;
+
+#define RATE(field)                              \
+    static double s_##field (const node_t *node) \
+    {                                            \
+        return node->field;                      \
+    }
+RATE (gets)
+RATE (puts)
+RATE (waits)
+RATE (hit_percent)
+#define FIGURE(field)                                                             \
+    static double s_##field (const node_t *node)                                  \
+    {                                                                             \
+        return HAS (tally, &node->last, field) ? (double) node->last.field : NAN; \
+    }
+FIGURE (hints)
+FIGURE (disk)
+FIGURE (disk_free)
+FIGURE (keys)
+FIGURE (in_flight)
+FIGURE (get_p50)
+FIGURE (get_p99)
+FIGURE (get_p999)
+FIGURE (put_p50)
+FIGURE (put_p99)
+FIGURE (put_p999)
+FIGURE (cache_used)
+FIGURE (cache_size)
+FIGURE (disk_waiting)
+FIGURE (disk_p50)
+FIGURE (disk_p99)
+FIGURE (disk_p999)
+
+/*  The most important columns come first, since a narrow terminal cuts off the rest. Latencies are
+ *  in us, and shown in ms. */
+static const column_t s_columns[] = {
+    {'g', "GETS/S", "gets", s_gets, UNIT_RATE},
+    {'p', "PUTS/S", "puts", s_puts, UNIT_RATE},
+    {'h', "HINTS", "hints", s_hints, UNIT_COUNT},
+    {'d', "DISK", "disk", s_disk, UNIT_BYTES},
+    {0, "GET P50", "get_p50", s_get_p50, UNIT_US},
+    {'l', "P99", "get_p99", s_get_p99, UNIT_US},
+    {0, "P99.9", "get_p999", s_get_p999, UNIT_US},
+    {0, "PUT P50", "put_p50", s_put_p50, UNIT_US},
+    {'w', "P99", "put_p99", s_put_p99, UNIT_US},
+    {0, "P99.9", "put_p999", s_put_p999, UNIT_US},
+    {'k', "KEYS", "keys", s_keys, UNIT_COUNT},
+    {0, "FREE", "disk_free", s_disk_free, UNIT_BYTES},
+    {0, "IN FLIGHT", "in_flight", s_in_flight, UNIT_COUNT},
+    {0, "CACHE", "cache_used", s_cache_used, UNIT_BYTES},
+    {0, "OF", "cache_size", s_cache_size, UNIT_BYTES},
+    {0, "HIT %", "hit_percent", s_hit_percent, UNIT_PERCENT},
+    {'c', "DISK WAITS/S", "waits", s_waits, UNIT_RATE},
+    {0, "NOW", "disk_waiting", s_disk_waiting, UNIT_COUNT},
+    {0, "WAIT P50", "disk_p50", s_disk_p50, UNIT_US},
+    {0, "P99", "disk_p99", s_disk_p99, UNIT_US},
+    {0, "P99.9", "disk_p999", s_disk_p999, UNIT_US},
+};
+#define COLUMNS_COUNT (sizeof s_columns / sizeof s_columns[0])
+#define CACHE_FIRST \
+    13u /* a terminal shows the columns from here on while `c` sorts, and no others */
+
+static double s_figure (const column_t *column, const node_t *node)
+{
+    return node->told ? column->figure (node) : NAN;
+}
+
+static char *s_cell (const column_t *column, const node_t *node)
+{
+    double figure = s_figure (column, node);
+    if (isnan (figure) || (column->unit == UNIT_US && figure == 0)) /* 0: none in that second */
+        return memory_string ("-");
+    if (column->unit == UNIT_BYTES)
+        return print_bytes ((uint64_t) figure);
+    if (column->unit == UNIT_US)
+        return print_format ("%.2f", figure / 1e3);
+    return print_format ("%.*f", column->unit == UNIT_PERCENT, figure);
+}
+
+static const column_t *s_sorted_by (char key)
+{
+    for (size_t i = 0; i < COLUMNS_COUNT; i++)
+        if (key && s_columns[i].key == key)
+            return &s_columns[i];
+    return NULL;
+}
+
+/*  Largest first, names from a to z. */
+static int s_compare (const void *left, const void *right, void *argument)
+{
+    const node_t *a = left, *b = right;
+    const top_t *self = argument;
+    const column_t *column = s_sorted_by (self->sort);
+    int order = 0;
+    if (column) {
+        double one = s_figure (column, a), other = s_figure (column, b);
+        order = (one < other) - (one > other) + !!isnan (one) - !!isnan (other);
+    }
+    if (self->reversed)
+        order = -order;
+    int names = strcmp (a->name, b->name);
+    return order ? order : self->reversed && !column ? -names : names;
+}
+
+/*  `keys` is the help line below the first line; empty without a terminal. */
+static void s_print (top_t *self, const char *keys, FILE *file)
+{
+    size_t first = self->sort == 'c' ? CACHE_FIRST : 0;
+    size_t end = *keys && first == 0 ? CACHE_FIRST : COLUMNS_COUNT;
+    table_t table = {.columns = 2 + end - first};
+    const column_t *sorted = s_sorted_by (self->sort);
+    if (self->count)
+        qsort_r (self->nodes, self->count, sizeof *self->nodes, s_compare, self);
+    table_add (&table, memory_string (sorted || !*keys ? "NODE" : "NODE*"));
+    table_add (&table, memory_string ("STATE"));
+    for (size_t i = first; i < end; i++)
+        table_add (&table,
+                   print_format (">%s%s", s_columns[i].title, sorted == &s_columns[i] ? "*" : ""));
+    for (size_t i = 0; i < self->count; i++) {
+        table_add (&table, memory_string (self->nodes[i].name));
+        table_add (&table, memory_string (self->nodes[i].state));
+        for (size_t j = first; j < end; j++)
+            table_add (&table, s_cell (&s_columns[j], &self->nodes[i]));
+    }
+    fprintf (file, "%s\n%s\n", self->health, keys);
+    table_print (&table, file);
+    table_end (&table);
+}
+
+static json_t *s_json_cell (const column_t *column, const node_t *node)
+{
+    double figure = s_figure (column, node);
+    bool real = column->unit == UNIT_RATE || column->unit == UNIT_PERCENT;
+    return isnan (figure) ? json_null ()
+           : real         ? json_real (figure)
+                          : json_integer ((json_int_t) figure);
+}
+
+static void s_print_json (const top_t *self)
+{
+    json_t *nodes = json_array ();
+    for (size_t i = 0; i < self->count; i++) {
+        const node_t *node = &self->nodes[i];
+        json_t *json = json_pack ("{s:s,s:s}", "node", node->name, "state", node->state);
+        for (size_t j = 0; j < COLUMNS_COUNT; j++)
+            json_object_set_new (json, s_columns[j].name, s_json_cell (&s_columns[j], node));
+        json_array_append_new (nodes, json);
+    }
+    print_json_line (json_pack ("{s:s,s:o}", "health", self->health, "nodes", nodes), stdout, 2);
+}
+
+/* ---- the terminal ---- */
+
+static void s_draw (top_t *self, const screen_t *screen)
+{
+    char *text = NULL;
+    size_t size;
+    FILE *file = open_memstream (&text, &size);
+    if (!file)
+        return;
+    static const char keys[] = "sort: n name, g gets, p puts, h hints, d disk, l w p99, k keys; "
+                               "c cache; r turns, q quits";
+    s_print (self, keys, file);
+    fclose (file);
+    uint64_t bad = 0;
+    for (size_t i = 0; i < self->count && i < 63; i++)
+        bad |= (uint64_t) !self->nodes[i].told << (i + 1);
+    screen_draw (screen, text, 2, bad);
+    free (text);
+}
+
+static void s_press (top_t *self, int key)
+{
+    if (key == 'r')
+        self->reversed = !self->reversed;
+    else if (key == 'n' || (key > 0 && s_sorted_by ((char) key)))
+        self->sort = (char) key;
+}
+
+static uint64_t s_now_ms (void)
+{
+    struct timespec now;
+    clock_gettime (CLOCK_MONOTONIC, &now);
+    return (uint64_t) now.tv_sec * 1000 + (uint64_t) now.tv_nsec / 1000000;
+}
+
+static void s_follow (top_t *self, screen_t *screen)
+{
+    int key = SCREEN_NOTHING;
+    while (key != 'q' && key != SCREEN_ENDED) {
+        uint64_t due_ms = s_now_ms () + LOOK_MS;
+        do {
+            s_press (self, key);
+            s_draw (self, screen);
+            uint64_t now_ms = s_now_ms ();
+            key = screen_wait (screen, now_ms < due_ms ? (int) (due_ms - now_ms) : 0);
+        } while (key != SCREEN_NOTHING && key != 'q' && key != SCREEN_ENDED);
+        if (key == SCREEN_NOTHING)
+            s_look (self, NULL);
+    }
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    top_t self = {.options = options, .sort = 'n'};
+    screen_t screen;
+    command_exit_t result = s_look (&self, client);
+    if (result == COMMAND_DONE && !options->json && screen_open (&screen) == 0) {
+        s_follow (&self, &screen);
+        screen_close (&screen);
+    } else if (result == COMMAND_DONE) {
+        poll (NULL, 0, LOOK_MS);
+        result = s_look (&self, client);
+        if (result != COMMAND_DONE)
+            command_say ("%s", self.health);
+        else if (options->json)
+            s_print_json (&self);
+        else
+            s_print (&self, "", stdout);
+    }
+    cw_destroy (&self.client);
+    s_clear_nodes (self.nodes, self.count);
+    free (self.health);
+    return result;
+}
+
+const command_t command_top = {
+    .name = "top",
+    .synopsis = "",
+    .summary = "Shows what each node does, again each second",
+    .help =
+        "Requests a second, hints held for others, disk, and latencies in milliseconds over the "
+        "node's last monitor/interval (a\n"
+        "second unless it is set), as each node counts them for the\n"
+        "requests that it coordinates. Keys sort the table, and q quits. c shows the cache, and "
+        "the "
+        "reads and writes that\n"
+        "wait for the disk. Without a terminal, or with --json, it looks\n"
+        "for one second and prints all columns; latencies are in microseconds in JSON.\n"
+        "\n"
+        "Example:\n"
+        "  cartwheel top --json\n",
+    .least = 0,
+    .most = 0,
+    .json = true,
+    .run = s_run,
+};

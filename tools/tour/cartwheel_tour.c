@@ -1,0 +1,119 @@
+/*  cartwheel_tour.c - the tour's command line and `main`. The steps are in steps.c.
+ *
+ *  Exits with 0 only if all results are right. It leaves no process behind, even after Ctrl-C.
+ */
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/common/descriptors.h"
+#include "tour.h"
+#include "steps.h"
+
+#define TOUR_CLIENTS 16
+#define TOUR_CLIENTS_MOST 512
+#define TOUR_WAIT_S 120
+
+static const char s_help[] =
+    "Usage: tour [--records N] [--clients N] [--wait S] [--file FILE] [--data FOLDER]\n"
+    "            [--program CARTWHEELD]\n"
+    "\n"
+    "Loads the machine's Debian package index into three nodes (n = 3, r = w = 2), kills one of\n"
+    "them with SIGKILL in the middle of that, goes on without it, reads every record back byte\n"
+    "for byte, starts the node again, waits until all replicas are equal, and ends with Dynamo's\n"
+    "shopping cart on two nodes. Exit status: 0 all as it should be, 1 not, 2 wrong usage,\n"
+    "3 interrupted.\n"
+    "\n"
+    "  --records N           only the first N records\n"
+    "  --clients N           that many clients at once (16)\n"
+    "  --file FILE           records from FILE, separated by blank lines, instead of what\n"
+    "                        `apt-cache dumpavail` prints\n"
+    "  --wait S              how long hints may take to be delivered, and replicas to agree (120)\n"
+    "  --data FOLDER         keeps the nodes' data in this empty folder (a temporary one that is\n"
+    "                        removed, in $TMPDIR or /var/tmp)\n"
+    "  --program CARTWHEELD  the nodes' program (the one beside this program)\n"
+    "\n"
+    "Example:\n"
+    "  cartwheel tour -- --records 3000\n";
+
+static int s_number (const char *name, const char *text, size_t most, size_t *number)
+{
+    char *end = NULL;
+    unsigned long long value = strtoull (text, &end, 10);
+    if (*text >= '0' && *text <= '9' && !*end && value >= 1 && value <= most) {
+        *number = (size_t) value;
+        return 0;
+    }
+    tour_complain ("%s wants a whole number from 1 to %zu, not \"%s\"", name, most, text);
+    return -1;
+}
+
+static int s_take (tour_t *tour, const char *name, const char *value)
+{
+    if (!strcmp (name, "--records"))
+        return s_number (name, value, 100000000, &tour->limit);
+    if (!strcmp (name, "--clients"))
+        return s_number (name, value, TOUR_CLIENTS_MOST, &tour->clients);
+    if (!strcmp (name, "--wait"))
+        return s_number (name, value, 86400, &tour->wait_s);
+    if (!strcmp (name, "--file"))
+        tour->file = value;
+    else if (!strcmp (name, "--data"))
+        tour->data = value;
+    else if (!strcmp (name, "--program"))
+        tour->program = value;
+    else {
+        tour_complain ("there is no option %s; see `tour --help`", name);
+        return -1;
+    }
+    return 0;
+}
+
+static tour_exit_t s_run (tour_t *tour)
+{
+    records_t records;
+    cluster_t cluster = {0};
+    tour_tell ("Reading %s.", tour->file ? tour->file : "the package index (apt-cache dumpavail)");
+    int rc = records_read (&records, tour);
+    /* From here on there is something to clean up. Threads inherit the mask. */
+    sigprocmask (SIG_BLOCK, &tour->signals, NULL);
+    signal (SIGPIPE, SIG_IGN);
+    if (!rc) {
+        tour_tell ("  %zu records, %.1f MB", records.count, (double) records.bytes / 1e6);
+        rc = cluster_create (&cluster, tour);
+    }
+    if (!rc)
+        rc = steps_run (tour, &cluster, &records);
+    cluster_clear (&cluster);
+    records_clear (&records);
+    if (tour_wait (tour, 0)) {
+        tour_complain ("interrupted; everything was cleaned up");
+        return TOUR_INTERRUPTED;
+    }
+    tour_tell (rc ? "FAILED" : "All as it should be.");
+    return rc ? TOUR_FAILED : TOUR_FINE;
+}
+
+int main (int argc, char *argv[])
+{
+    descriptors_fill ();
+    tour_t tour = {.clients = TOUR_CLIENTS, .wait_s = TOUR_WAIT_S};
+    sigemptyset (&tour.signals);
+    sigaddset (&tour.signals, SIGINT);
+    sigaddset (&tour.signals, SIGTERM);
+    sigaddset (&tour.signals, SIGHUP);
+    for (int i = 1; i < argc; i += 2) {
+        if (!strcmp (argv[i], "--help")) {
+            fputs (s_help, stdout);
+            return TOUR_FINE;
+        }
+        if (i + 1 == argc) {
+            tour_complain ("%s is no option with a value; see `tour --help`", argv[i]);
+            return TOUR_USAGE;
+        }
+        if (s_take (&tour, argv[i], argv[i + 1]))
+            return TOUR_USAGE;
+    }
+    return (int) s_run (&tour);
+}

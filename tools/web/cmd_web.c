@@ -1,0 +1,111 @@
+/*  cmd_web.c - `cartwheel web`: serves the dashboard and Prometheus metrics until it is
+ *  interrupted.
+ *
+ *  One thread polls for everything: replies of nodes, events, browsers and signals.
+ */
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/signalfd.h>
+#include <unistd.h>
+
+#include "tools/cli/command.h"
+#include "server.h"
+
+#define WEB_LISTEN "127.0.0.1:7180"
+#define WEB_TICK_MS 200 /* for changes that no socket signals, such as a new connection */
+
+static int s_catch_signals (void)
+{
+    sigset_t set;
+    sigemptyset (&set);
+    sigaddset (&set, SIGINT);
+    sigaddset (&set, SIGTERM);
+    sigprocmask (SIG_BLOCK, &set, NULL);
+    signal (SIGPIPE, SIG_IGN);
+    return signalfd (-1, &set, SFD_CLOEXEC);
+}
+
+static void s_serve (server_t *server, poller_t *poller, events_t *events, int signals)
+{
+    enum { SIGNALS, BROWSERS, OTHERS };
+    struct pollfd items[OTHERS + 2 * LIMIT_WEB_NODES_COUNT + LIMIT_WEB_INSPECTIONS_COUNT +
+                        GATEWAY_POLL_COUNT];
+    gateway_t *gateway = &server->proxy.gateway;
+    items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
+    items[BROWSERS] =
+        (struct pollfd){.fd = http_server_descriptor (&gateway->http), .events = POLLIN};
+    do {
+        poller_work (poller);
+        events_work (events, poller);
+        server_work (server);
+        size_t count = OTHERS + poller_poll (poller, items + OTHERS);
+        count += events_poll (events, items + count);
+        count += inspections_poll (&server->inspections, items + count);
+        struct pollfd *store = items + count;
+        count += gateway_poll (gateway, store);
+        items[SIGNALS].revents = 0;
+        poll (items, count, (int) http_server_timeout_ms (&gateway->http, WEB_TICK_MS));
+        gateway_work (gateway, store);
+    } while (!items[SIGNALS].revents);
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    (void) client;
+    const char *listen = options->listen ? options->listen : WEB_LISTEN;
+    const char *monitor = options->monitor ? options->monitor : getenv ("CARTWHEEL_MONITOR");
+    poller_t poller;
+    events_t events = {0};
+    server_t server = {0};
+    command_exit_t result = COMMAND_USAGE;
+    if (poller_begin (&poller, options))
+        command_say ("\"%s\" is no endpoint; one looks like " OPTIONS_NODE, options->endpoints);
+    else if (!events_begin (&events, monitor && *monitor ? monitor : NULL, options)) {
+        int signals = s_catch_signals ();
+        result = server_begin (&server, listen, options, &poller, &events);
+        if (result == COMMAND_DONE) {
+            command_say ("http://%s/ shows the cluster until Ctrl-C%s%s", listen,
+                         server.proxy.gateway.http.local
+                             ? ""
+                             : "; whoever reaches that address can look, without a password",
+                         options->operate ? "; the token allows changes of keys and members" : "");
+            s_serve (&server, &poller, &events, signals);
+        }
+        close (signals);
+    }
+    server_end (&server);
+    events_end (&events);
+    poller_end (&poller);
+    return result;
+}
+
+const command_t command_web = {
+    .name = "web",
+    .synopsis = "",
+    .summary = "Serves a page that shows the cluster, and metrics for Prometheus",
+    .help = "Finds all members from the --node that it is given, and asks them every second. Ends "
+            "with Ctrl-C.\n"
+            "The page shows keys and values too: with the token, or without one on a loopback "
+            "address and\n"
+            "without --certificate. It changes nothing without --operate.\n"
+            "  --token FILE            the secret that the page asks for before it shows keys and "
+            "values\n"
+            "  --operate               with the token the page may write keys, and have nodes "
+            "join, leave or be\n"
+            "                          removed; needs --token or $CARTWHEEL_HTTP_TOKEN\n"
+            "  --listen ADDRESS:PORT   where to serve (" WEB_LISTEN ")\n"
+            "  --monitor ENDPOINT      the monitor stream to take events from ($CARTWHEEL_MONITOR, "
+            "else those of all\n"
+            "                          nodes)\n"
+            "\n"
+            "/ is the page, /metrics is for Prometheus, /api/status is the same as JSON.\n"
+            "\n"
+            "Example:\n"
+            "  cartwheel web --listen 127.0.0.1:8080 --node tcp://127.0.0.1:7101\n",
+    .least = 0,
+    .most = 0,
+    .offline = true,
+    .run = s_run,
+};

@@ -1,0 +1,23 @@
+/*  status_report.h - the polled data as JSON for the page, and as text for Prometheus.
+ *
+ *  docs/metrics.md defines the metrics. README.md in this folder has the fields of the JSON.
+ */
+#ifndef CARTWHEEL_STATUS_REPORT_H
+#define CARTWHEEL_STATUS_REPORT_H
+
+#include "poller.h"
+
+/*  /api/status: the cluster's health, each node's figures, and the transfers. */
+json_t *report_status (const poller_t *poller);
+/*  /api/ring: the reply to `ring` of the node whose view is shown, or null. */
+json_t *report_ring_reply (const poller_t *poller);
+/*  /api/history: rates and latencies of each node over the last ten minutes. */
+json_t *report_history (const poller_t *poller);
+
+/*  /metrics, in Prometheus' text format. The caller frees it. */
+char *report_metrics (const poller_t *poller);
+
+/*  The largest `clock_offset` that a responding node reports for that member, borrowed; or NULL. */
+json_t *report_clock_offset (const poller_t *poller, const char *name);
+
+#endif

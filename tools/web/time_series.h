@@ -1,0 +1,38 @@
+/*  time_series.h - a node's last ten minutes in steps of 5 s: mean rates, worst latencies. */
+#ifndef CARTWHEEL_TIME_SERIES_H
+#define CARTWHEEL_TIME_SERIES_H
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#define HISTORY_STEP_MS 5000u
+#define HISTORY_STEPS_COUNT 120u
+
+typedef enum {
+    HISTORY_READS,  /* per second */
+    HISTORY_WRITES, /* per second */
+    HISTORY_READ,   /* us, 99th percentile */
+    HISTORY_WRITE,  /* us, 99th percentile */
+    HISTORY_COUNT
+} history_series_t;
+
+typedef struct {
+    double sum[HISTORY_COUNT];
+    unsigned count[HISTORY_COUNT]; /* 0: not known */
+} history_point_t;
+
+/*  Initialise with {0}. */
+typedef struct {
+    uint64_t step; /* the newest, in steps since the clock's beginning */
+    history_point_t points[HISTORY_STEPS_COUNT]; /* step n at n % HISTORY_STEPS_COUNT */
+} history_t;
+
+/*  Adds a value to the step of `now_ms`. */
+void history_add (history_t *self, uint64_t now_ms, history_series_t series, double value);
+
+/*  A map of arrays that end with the last complete step before `now_ms`. Gaps are null. */
+json_t *history_json (const history_t *self, uint64_t now_ms);
+
+#endif
