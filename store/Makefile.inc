@@ -24,7 +24,6 @@ libstore_a_SOURCES = \
 	%D%/memory_store.c %D%/memory_store.h \
 	%D%/overlay.c %D%/overlay.h \
 	%D%/page.c %D%/page.h \
-	%D%/pieces.c %D%/pieces.h \
 	%D%/prefetch.c %D%/prefetch.h \
 	%D%/probes.c %D%/probes.h \
 	%D%/readers.c %D%/readers.h \

@@ -10,7 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "messages/limits.h"
@@ -256,19 +255,19 @@ static void s_check_room (struct backup *self)
 {
     const backup_source_t *source = self->source;
     uint64_t need = 2 * LIMIT_DISK_RESERVE_BYTES; /* with some log */
-    struct statvfs disk;
+    uint64_t free_bytes = folder_free_bytes (self->folder);
     for (size_t i = 0; i < source->count; i++) {
         char path[PATH_MAX];
         struct stat status;
         s_path (source->folder, source->databases[i], path);
         need += stat (path, &status) == 0 ? (uint64_t) status.st_size : 0;
     }
-    if (statvfs (self->folder, &disk) != 0 || (uint64_t) disk.f_bavail * disk.f_frsize >= need)
+    if (free_bytes >= need)
         return;
     s_refuse (self, STATUS_READ_ONLY,
               "folder: %.512s has %" PRIu64 " MB free, and the copy and a reserve take %" PRIu64
               " MB; choose another disk",
-              self->folder, ((uint64_t) disk.f_bavail * disk.f_frsize) >> 20, need >> 20);
+              self->folder, free_bytes >> 20, need >> 20);
 }
 
 /*  Creates or accepts the target: an empty folder with an absolute path, outside the source. */

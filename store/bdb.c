@@ -336,7 +336,7 @@ static int s_checkpoint (store_t *base, bool force, bool *done)
     if (!s_enter (self) || !checkpoint_claim (&self->pages, true))
         return atomic_load (&self->failed) ? STORE_FAILED : STORE_OK;
     checkpoint_attend (&self->pages);
-    uint64_t logged, log, older, free_bytes = space_free_bytes (self->folder);
+    uint64_t logged, log, older, free_bytes = folder_free_bytes (self->folder);
     uint64_t most = reserve_log_bytes (self->pages.log_bytes, free_bytes);
     int error = checkpoint_logged (&self->pages, &logged);
     error = error ? error : log_files_measure (self->env, self->folder, &log, &older);

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "diagnosis.h"
 #include "messages/memory.h"
-#include "pieces.h"
 #include "stub.h"
 
 #define ROOM_BYTES_LEAST 4096u
@@ -17,8 +17,9 @@
 /* A row of STORE_SLOTS, committed with the first stub. Release 0.3.0 would drop stubs and cells as
  * damaged records. It cannot decode this row, and so refuses to start. */
 #define GUARD_KEY "cells"
-#define GUARD_KEY_PIECES "pieces" /* the same, in a folder with pieces */
 #define GUARD_VALUE "this folder needs Cartwheel 0.4.0 or later"
+/* Builds between 0.3.0 and 0.4.0 wrote this row, and records in a form that is no longer read. */
+#define PIECES_KEY "pieces"
 
 /*  Memory that Berkeley DB copies a key or a value into. */
 typedef struct {
@@ -31,13 +32,12 @@ typedef struct {
     DB *db;
     DBC *cursor; /* in the transaction, or NULL */
     uint32_t page_bytes;
-    bool tagged;   /* its entries may be stubs or pieces */
+    bool tagged;   /* its entries may be stubs */
     slabs_t slabs; /* the cells of its stubs */
-    room_t key;    /* read last; PIECES_MOST zeros follow it */
+    room_t key;    /* read last */
     bool current;  /* the fields below still hold for that key */
-    bool found;    /* it has an entry; the cursor is on it, unless it has several pieces */
-    piece_t first; /* the entry's tag, if it is a piece */
-    stub_t stub;   /* or if it is a stub; otherwise only the size that was read */
+    bool found;    /* it has an entry, and the cursor is on it */
+    stub_t stub;   /* the entry's tag if it is a stub; otherwise only the size that was read */
 } btree_t;
 
 struct btrees {
@@ -50,7 +50,7 @@ struct btrees {
     room_t key;            /* of the entry that a cursor has stepped to */
     room_t value;          /* lent to the caller */
     room_t former;         /* a value that a write replaces */
-    room_t piece;          /* a piece, stub or cell that is being read or written */
+    room_t part;           /* a stub or cell that is being read or written */
 };
 
 /* ---- memory and cursors ---- */
@@ -86,15 +86,9 @@ static DBT s_lend (bytes_t bytes)
 
 static void s_set_key (btree_t *tree, bytes_t key)
 {
-    s_grow (&tree->key, key.size + PIECES_MOST);
+    s_grow (&tree->key, key.size + 1);
     memcpy (tree->key.data, key.data, key.size);
-    memset (tree->key.data + key.size, 0, PIECES_MOST);
     tree->key.size = key.size;
-}
-
-static bytes_t s_piece_key (const btree_t *tree, unsigned index)
-{
-    return bytes_view (tree->key.data, tree->key.size + index);
 }
 
 static int s_cursor_open (btrees_t *self, btree_t *tree)
@@ -150,12 +144,10 @@ static int s_move (btrees_t *self, btree_t *tree, uint32_t how, bytes_t sought, 
 }
 
 /*  Reads the tag of the entry in a room. */
-static void s_read_tag (btree_t *tree, bytes_t key, const room_t *room)
+static void s_read_tag (btree_t *tree, const room_t *room)
 {
     bytes_t entry = s_view (room);
-    bool tagged = tree->tagged && pieces_ambiguous (entry);
-    tree->first = tagged ? pieces_decode (key, entry) : (piece_t){0};
-    tree->stub = tagged ? stub_decode (entry) : (stub_t){0};
+    tree->stub = tree->tagged ? stub_decode (entry) : (stub_t){0};
     if (tree->stub.count == 0)
         tree->stub.value_bytes = entry.size;
 }
@@ -163,9 +155,7 @@ static void s_read_tag (btree_t *tree, bytes_t key, const room_t *room)
 /*  The value in a room, behind its tag. */
 static bytes_t s_value (const btree_t *tree, const room_t *room)
 {
-    size_t tag = tree->stub.count > 0    ? stub_tag_bytes (&tree->stub)
-                 : tree->first.count > 0 ? PIECES_TAG_BYTES
-                                         : 0;
+    size_t tag = tree->stub.count > 0 ? stub_tag_bytes (&tree->stub) : 0;
     return bytes_view (room->data + tag, room->size - tag);
 }
 
@@ -187,36 +177,6 @@ static int s_gather_cells (btrees_t *self, btree_t *tree, room_t *room)
     return error == DB_NOTFOUND ? 0 : error;
 }
 
-/*  Appends the other pieces of tree->key to the first one in `room`. A missing piece ends the
- *  value. */
-static int s_gather_pieces (btrees_t *self, btree_t *tree, room_t *room)
-{
-    for (unsigned i = 1; i < tree->first.count; i++) {
-        int error = s_move (self, tree, DB_NEXT, (bytes_t){0}, tree->page_bytes, &self->piece);
-        if (error && error != DB_NOTFOUND)
-            return error;
-        bytes_t key = s_piece_key (tree, i);
-        if (error || !bytes_equal (s_view (&self->key), key) ||
-            pieces_decode (key, s_view (&self->piece)).index != i) {
-            error = s_move (self, tree, DB_SET, s_piece_key (tree, i - 1), 1, &self->piece);
-            return error == DB_NOTFOUND ? DB_VERIFY_BAD : error; /* keys are out of order */
-        }
-        size_t size = self->piece.size - PIECES_TAG_BYTES;
-        s_grow (room, room->size + size);
-        memcpy (room->data + room->size, self->piece.data + PIECES_TAG_BYTES, size);
-        room->size += size;
-    }
-    return 0;
-}
-
-/*  Completes the value of tree->key, whose entry is in `room`. */
-static int s_gather (btrees_t *self, btree_t *tree, room_t *room)
-{
-    if (tree->stub.count > 0)
-        return s_gather_cells (self, tree, room);
-    return tree->first.index == 0 ? s_gather_pieces (self, tree, room) : 0;
-}
-
 /*  Makes a key current, present or not, and reads its value. Unless `most` is 0, it reads only so
  *  many bytes of the entry. */
 static int s_find (btrees_t *self, btree_t *tree, bytes_t key, size_t most, room_t *room)
@@ -231,16 +191,10 @@ static int s_find (btrees_t *self, btree_t *tree, bytes_t key, size_t most, room
     tree->found = !error;
     if (error)
         room->size = 0;
-    s_read_tag (tree, key, room);
+    s_read_tag (tree, room);
     if (error)
         return error == DB_NOTFOUND ? 0 : error;
-    return most == 0 ? s_gather (self, tree, room) : 0;
-}
-
-/*  Whether the current key has a value. Its entry may be a piece of a shorter key instead. */
-static bool s_present (const btree_t *tree)
-{
-    return tree->found && tree->first.index == 0;
+    return most == 0 && tree->stub.count > 0 ? s_gather_cells (self, tree, room) : 0;
 }
 
 static bool s_is_current (const btree_t *tree, bytes_t key)
@@ -255,7 +209,7 @@ int btrees_probe (btrees_t *self, store_database_t database, bytes_t key, bool *
     if (error)
         s_cursor_close (tree);
     self->probed = tree;
-    *present = s_present (tree);
+    *present = tree->found;
     return error;
 }
 
@@ -269,7 +223,7 @@ int btrees_get (btrees_t *self, store_database_t database, bytes_t key, bytes_t 
     btree_t *tree = &self->trees[database];
     bool known = self->probed == tree && s_is_current (tree, key);
     int error = known ? 0 : s_find (self, tree, key, 0, &self->value);
-    if (error || !s_present (tree))
+    if (error || !tree->found)
         return error ? error : DB_NOTFOUND;
     *value = s_value (tree, &self->value);
     return 0;
@@ -278,8 +232,7 @@ int btrees_get (btrees_t *self, store_database_t database, bytes_t key, bytes_t 
 bool btrees_owns (store_database_t database, bytes_t key)
 {
     if (database == STORE_SLOTS)
-        return bytes_equal (key, bytes_text (GUARD_KEY)) ||
-               bytes_equal (key, bytes_text (GUARD_KEY_PIECES));
+        return bytes_equal (key, bytes_text (GUARD_KEY));
     return database != STORE_MEMBERS && slabs_owns (key);
 }
 
@@ -298,15 +251,11 @@ int btrees_scan (btrees_t *self, store_database_t database, bytes_t first, bytes
         bytes_t key = s_view (&self->key);
         if (error || (end.size > 0 && bytes_compare (key, end) >= 0))
             break;
-        s_read_tag (tree, key, &self->value);
-        if (tree->first.index > 0 || btrees_owns (database, key))
+        s_read_tag (tree, &self->value);
+        if (btrees_owns (database, key))
             continue;
-        bool partial = tree->stub.count > 0 || tree->first.count > 1;
-        if (partial && (prefix == 0 || s_value (tree, &self->value).size < prefix)) {
-            s_set_key (tree, key);
-            key = s_view (&tree->key);
-            error = s_gather (self, tree, &self->value);
-        }
+        if (tree->stub.count > 0 && (prefix == 0 || s_value (tree, &self->value).size < prefix))
+            error = s_gather_cells (self, tree, &self->value);
         bytes_t value = s_value (tree, &self->value);
         if (prefix > 0 && value.size > prefix)
             value.size = prefix;
@@ -323,7 +272,7 @@ int btrees_scrub (btrees_t *self, btrees_scrub_t *at)
     bytes_t first = at->size > 0 ? bytes_view (at->key, at->size) : slabs_begin ();
     int error = s_cursor_open (self, tree);
     for (unsigned i = 0; i <= SCRUB_ENTRIES && !error; i++) {
-        error = s_move (self, tree, i == 0 ? DB_SET_RANGE : DB_NEXT, first, 1, &self->piece);
+        error = s_move (self, tree, i == 0 ? DB_SET_RANGE : DB_NEXT, first, 1, &self->part);
         tree->cursor->set_priority (tree->cursor, DB_PRIORITY_VERY_LOW); /* as in slabs.c */
         if (!error && (!slabs_owns (s_view (&self->key)) || self->key.size > sizeof at->key))
             error = DB_NOTFOUND;
@@ -366,22 +315,6 @@ static int s_erase (btree_t *tree)
     return error ? error : s_cursor_close (tree);
 }
 
-/*  Deletes the pieces of tree->key with `from` <= index < `to`. Entries of other keys stay. */
-static int s_erase_pieces (btrees_t *self, btree_t *tree, unsigned from, unsigned to)
-{
-    for (unsigned i = from; i < to; i++) {
-        bytes_t key = s_piece_key (tree, i);
-        int error = s_cursor_open (self, tree);
-        if (!error)
-            error = s_move (self, tree, DB_SET, key, PIECES_TAG_BYTES, &self->piece);
-        if (!error && pieces_decode (key, s_view (&self->piece)).index == i)
-            error = s_erase (tree);
-        if (error && error != DB_NOTFOUND)
-            return error;
-    }
-    return 0;
-}
-
 static int s_free_cells (btrees_t *self, btree_t *tree)
 {
     int error = 0;
@@ -398,7 +331,7 @@ static const uint8_t *s_cell (btrees_t *self, const btree_t *tree, const stub_t 
     size_t from = stub_head_bytes (stub, tree->page_bytes) + index * size;
     if (from + size <= value.size)
         return value.data + from;
-    uint8_t *data = memset (s_room (&self->piece, size).data, 0, size);
+    uint8_t *data = memset (s_room (&self->part, size).data, 0, size);
     return from < value.size ? memcpy (data, value.data + from, value.size - from) : data;
 }
 
@@ -425,12 +358,10 @@ static int s_write_cells (btrees_t *self, btree_t *tree, stub_t *stub, bytes_t v
 /*  The entry under a value's key; good until the next read. */
 static bytes_t s_entry (btrees_t *self, const btree_t *tree, const stub_t *stub, bytes_t value)
 {
-    if (stub->count == 0 && !pieces_ambiguous (value))
-        return value;
-    uint8_t *data = s_room (&self->piece, STUB_TAG_BYTES_MOST + value.size).data;
-    assert (data);
     if (stub->count == 0)
-        return pieces_encode (data, value);
+        return value;
+    uint8_t *data = s_room (&self->part, STUB_TAG_BYTES_MOST + value.size).data;
+    assert (data);
     size_t tag = stub_tag_bytes (stub), head = stub_head_bytes (stub, tree->page_bytes);
     stub_encode (stub, data);
     memcpy (data + tag, value.data, head);
@@ -459,24 +390,8 @@ static int s_replace (btrees_t *self, btree_t *tree, bytes_t value)
     int error = stub.count > 0 && !self->guarded ? s_guard (self) : 0;
     if (!error)
         error = s_write_cells (self, tree, &stub, value);
-    if (!error)
-        error = s_store (self, tree, key, s_entry (self, tree, &stub, value),
-                         tree->found && tree->first.count <= 1 ? DB_CURRENT : DB_KEYLAST);
-    return error ? error : s_erase_pieces (self, tree, 1, tree->first.count);
-}
-
-/*  The current key's entry is a piece of a shorter key. Rewrites that key's value without pieces,
- *  and returns to `key`. */
-static int s_evict (btrees_t *self, btree_t *tree, bytes_t key)
-{
-    bytes_t owner = bytes_view (key.data, key.size - tree->first.index);
-    int error = s_find (self, tree, owner, 0, &self->former);
-    if (!error && s_present (tree))
-        error = s_replace (self, tree, s_value (tree, &self->former));
-    if (!error)
-        error = s_seek (self, tree, key);
-    tree->first = (piece_t){0}; /* a piece that is still there has no value */
-    return error;
+    uint32_t how = tree->found ? DB_CURRENT : DB_KEYLAST;
+    return error ? error : s_store (self, tree, key, s_entry (self, tree, &stub, value), how);
 }
 
 int btrees_put (btrees_t *self, store_database_t database, bytes_t key, bytes_t value)
@@ -486,8 +401,6 @@ int btrees_put (btrees_t *self, store_database_t database, bytes_t key, bytes_t 
     if (!tree->tagged)
         return s_store (self, tree, key, value, DB_KEYLAST);
     int error = s_seek (self, tree, key);
-    if (!error && tree->first.index > 0)
-        error = s_evict (self, tree, key);
     return error ? error : s_replace (self, tree, value);
 }
 
@@ -495,11 +408,9 @@ int btrees_delete (btrees_t *self, store_database_t database, bytes_t key)
 {
     btree_t *tree = &self->trees[database];
     int error = s_seek (self, tree, key);
-    if (error || !s_present (tree))
+    if (error || !tree->found)
         return error;
     self->changed = true;
-    if (tree->first.count > 1)
-        return s_erase_pieces (self, tree, 0, tree->first.count);
     error = s_erase (tree);
     return error ? error : s_free_cells (self, tree);
 }
@@ -545,7 +456,9 @@ int btrees_open (btrees_t **self_p, DB_ENV *env, DB *const *databases)
         error = tree->db ? tree->db->get_pagesize (tree->db, &tree->page_bytes) : 0;
         tree->slabs = (slabs_t){.db = tree->db, .page_bytes = tree->page_bytes};
     }
-    return error;
+    DB *slots = databases[STORE_SLOTS];
+    DBT key = s_lend (bytes_text (PIECES_KEY));
+    return !error && env && slots->exists (slots, NULL, &key, 0) == 0 ? DIAGNOSIS_PIECES : error;
 }
 
 int btrees_open_copy (btrees_t **self_p, DB *db, store_database_t database)
@@ -568,7 +481,7 @@ void btrees_destroy (btrees_t **self_p)
     free (self->key.data);
     free (self->value.data);
     free (self->former.data);
-    free (self->piece.data);
+    free (self->part.data);
     free (self);
     *self_p = NULL;
 }

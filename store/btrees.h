@@ -1,4 +1,4 @@
-/*  btrees.h - reads and writes on the four B-trees of bdb.c, with stubs (stub.h) and pieces.
+/*  btrees.h - reads and writes on the four B-trees of bdb.c, with stubs (stub.h).
  *
  *  Each tree has one cursor, which stays on the key that was read last. A replica reads a key
  *  before it writes it, so the write needs no second search. Reads are therefore part of the

@@ -8,6 +8,8 @@
 /* Phrases of recovery_check.c, which stand in the place of Berkeley DB's message. */
 #define DIAGNOSIS_MISSING "is missing"
 #define DIAGNOSIS_SHORT "was on disk up to"
+/* The error of btrees_open for a folder that no release wrote. Berkeley DB leaves it unused. */
+#define DIAGNOSIS_PIECES (-1000)
 
 /*  Writes the message to `sentence` (LIMIT_SENTENCE_BYTES). `doing` is the activity, such as
  *  "opening". `error` is an errno or an error of Berkeley DB, and `said` is Berkeley DB's own

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -64,6 +65,12 @@ bool folder_empty (const char *folder)
                   S_ISDIR (status.st_mode);
     closedir (entries);
     return count <= 2u + volume; /* with "." and ".." */
+}
+
+uint64_t folder_free_bytes (const char *folder)
+{
+    struct statvfs disk;
+    return statvfs (folder, &disk) ? INT64_MAX : (uint64_t) disk.f_bavail * disk.f_frsize;
 }
 
 int folder_sync (const char *folder)

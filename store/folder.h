@@ -27,6 +27,10 @@ bool folder_locked (const char *folder);
  *  the folder cannot be read. */
 bool folder_empty (const char *folder);
 
+/*  The bytes that an unprivileged process may still write on the folder's file system. INT64_MAX if
+ *  it does not tell, so that a failed call does not look like a full disk. */
+uint64_t folder_free_bytes (const char *folder);
+
 /*  Syncs the names in a folder. Returns 0, or -1 with errno. */
 int folder_sync (const char *folder);
 /*  The same for the folder that contains `path`. */

@@ -196,7 +196,7 @@ static int s_copy_one (repack_t *self, bytes_t key, store_compaction_t *job)
 {
     bytes_t value = {0};
     int error = btrees_get (*self->source.trees, self->database, key, &value);
-    if (error && error != DB_NOTFOUND) /* a piece has no value of its own */
+    if (error && error != DB_NOTFOUND)
         return error;
     if (!error) {
         s_copy_write (self, key, &value);

@@ -2,8 +2,8 @@
 #include "space.h"
 
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 
+#include "folder.h"
 #include "log_files.h"
 #include "messages/limits.h"
 #include "page.h"
@@ -25,12 +25,6 @@ uint64_t space_database_bytes (DB *db)
     db_pgno_t last = 0;
     pages->get_last_pgno (pages, &last);
     return ((uint64_t) last + 1) * s_page_bytes (db);
-}
-
-uint64_t space_free_bytes (const char *folder)
-{
-    struct statvfs disk;
-    return statvfs (folder, &disk) ? INT64_MAX : (uint64_t) disk.f_bavail * disk.f_frsize;
 }
 
 static uint64_t s_less (uint64_t bytes, uint64_t taken)
@@ -72,7 +66,7 @@ uint64_t space_left (const space_t *self, uint64_t reserve)
     }
     /* On a file system that compresses, written pages have no blocks either. */
     unwritten = s_least (unwritten, reserve - LIMIT_DISK_RESERVE_BYTES);
-    return s_less (space_free_bytes (self->folder), unwritten);
+    return s_less (folder_free_bytes (self->folder), unwritten);
 }
 
 /*  Counts the free pages up to SPARE_BYTES_MOST. Returns 0 or an error. */

@@ -29,9 +29,6 @@ uint64_t space_database_bytes (DB *db);
 /*  Adds the new pages of the databases to `grown_bytes`. */
 void space_note_growth (space_t *self);
 
-/*  The free bytes of a folder's file system; very many if it does not tell. */
-uint64_t space_free_bytes (const char *folder);
-
 /*  The bytes that stay free when all dirty pages are written. `reserve` is store_reserve. */
 uint64_t space_left (const space_t *self, uint64_t reserve);
 

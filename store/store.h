@@ -6,8 +6,8 @@
  *
  *  A value of STORE_DATA or STORE_HINTS that has lost a cell (stub.h) reads as a shorter one. Its
  *  record then shows the damage (record.h), and one key is repaired instead of the store. In these
- *  maps, keys that begin with ff ff 80 or ff ff 81 belong to the engine. So do the keys "cells" and
- *  "pieces" of STORE_SLOTS.
+ *  maps, keys that begin with ff ff 80 or ff ff 81 belong to the engine. So does the key "cells" of
+ *  STORE_SLOTS. No value of these two maps may begin with bc, as a stub does; a record has "CW".
  *
  *  An int result is STORE_OK, STORE_ABSENT where stated, or STORE_FAILED. STORE_FAILED is final:
  *  store_error has cause and remedy, the node acknowledges nothing more, and the process ends.

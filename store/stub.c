@@ -5,7 +5,6 @@
 #include <xxhash.h>
 
 #include "leaf.h"
-#include "pieces.h"
 #include "record.h"
 
 /* The offsets of the tag's fields. */
@@ -98,7 +97,7 @@ stub_t stub_plan (size_t page_bytes, bytes_t key, size_t value_bytes, const stub
 
 void stub_encode (const stub_t *self, uint8_t *data)
 {
-    data[AT_MAGIC] = PIECES_MAGIC;
+    data[AT_MAGIC] = STUB_MAGIC;
     data[AT_SHAPE] = (uint8_t) (self->per_slab << 4 | self->count);
     bytes_write_number (data + AT_SIZE, self->value_bytes, 2);
     for (size_t i = 0; i < self->count; i++)
@@ -108,7 +107,7 @@ void stub_encode (const stub_t *self, uint8_t *data)
 
 stub_t stub_decode (bytes_t entry)
 {
-    if (!pieces_ambiguous (entry))
+    if (entry.size <= AT_SHAPE || entry.data[AT_MAGIC] != STUB_MAGIC)
         return (stub_t){0};
     stub_t self = {.count = entry.data[AT_SHAPE] & 0xfu, .per_slab = entry.data[AT_SHAPE] >> 4};
     if (self.count == 0 || self.count > STUB_CELLS_MOST || self.per_slab < SLABS_CELLS_LEAST ||

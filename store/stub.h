@@ -13,6 +13,7 @@
 
 #include "slabs.h"
 
+#define STUB_MAGIC 0xbcu /* differs in each bit from the first byte of a record */
 #define STUB_CELLS_MOST 2u
 #define STUB_TAG_BYTES_MOST (4u + STUB_CELLS_MOST * SLABS_ADDRESS_BYTES)
 

@@ -12,7 +12,6 @@
 #include <string.h>
 #include <sys/random.h>
 #include <sys/stat.h>
-#include <sys/statvfs.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -125,14 +124,6 @@ uint64_t host_disk (const char *folder)
 {
     int fd = open (folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     return fd < 0 ? 0 : s_folder_bytes (fd, FOLDER_DEPTH);
-}
-
-uint64_t host_disk_free (const char *folder)
-{
-    struct statvfs status;
-    if (statvfs (folder, &status) != 0)
-        return UINT64_MAX;
-    return (uint64_t) status.f_bavail * status.f_frsize;
 }
 
 int host_make_folder (const char *folder)

@@ -31,9 +31,6 @@ uint64_t host_cpu_us (void);
 void host_trim (void);
 /*  Bytes on disk of the files in `folder` and its subfolders. Unreadable files count as 0. */
 uint64_t host_disk (const char *folder);
-/*  Bytes that an unprivileged process may still write on the file system of `folder`. UINT64_MAX if
- *  unknown, so that a failed call does not look like a full disk. */
-uint64_t host_disk_free (const char *folder);
 
 /*  Creates `folder`, for its owner alone, and its missing parents. 0, or -1 with errno. */
 int host_make_folder (const char *folder);

@@ -207,7 +207,7 @@ static void s_measure (monitor_t *self, effects_t *effects)
     const host_t host = {
         .rss = host_rss (),
         .disk = host_disk (self->folder),
-        .disk_free = host_disk_free (self->folder),
+        .disk_free = folder_free_bytes (self->folder),
         .aside = folder_aside_bytes (self->folder, false),
     };
     s_tell (ROLE_COORDINATOR, &host, effects);
@@ -219,7 +219,7 @@ static void s_measure (monitor_t *self, effects_t *effects)
 /*  Between two measurements: tells the replica if the free space has changed. */
 static void s_check_disk (monitor_t *self, effects_t *effects)
 {
-    const host_t host = {.disk_free = host_disk_free (self->folder), .aside = self->aside};
+    const host_t host = {.disk_free = folder_free_bytes (self->folder), .aside = self->aside};
     if (host.disk_free != self->free_bytes)
         s_tell (ROLE_REPLICA, &host, effects);
     self->free_bytes = host.disk_free;

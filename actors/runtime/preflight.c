@@ -80,7 +80,7 @@ static int s_check_folder (const config_t *config, char *why)
 {
     char path[LIMIT_PATH_BYTES + 1];
     s_nearest (config->data, path);
-    uint64_t free_bytes = host_disk_free (path);
+    uint64_t free_bytes = folder_free_bytes (path);
     bool fresh = strcmp (path, config->data) != 0 || folder_empty (path);
     if (!fresh || config->engine == ENGINE_MEMORY || free_bytes >= LIMIT_DISK_RESERVE_BYTES)
         return 0;

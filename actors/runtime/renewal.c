@@ -116,7 +116,7 @@ int renewal_resume (const config_t *config, const log_t *log, char *why)
 /*  Logs advice if the disk has no room for a second copy of the data that was moved aside. */
 static void s_check_aside_space (const config_t *config, const log_t *log)
 {
-    uint64_t free_bytes = host_disk_free (config->data);
+    uint64_t free_bytes = folder_free_bytes (config->data);
     uint64_t bytes = folder_aside_bytes (config->data, false);
     char text[LIMIT_SENTENCE_BYTES];
     if (free_bytes >= bytes + LIMIT_DISK_RESERVE_BYTES)
@@ -184,7 +184,7 @@ static int s_check_plan (salvage_work_t *self, bool accept_loss, char *why)
                          self->others || self->listed
                              ? ""
                              : "; if the cluster has other nodes, name one in cluster/seeds first");
-    uint64_t free_bytes = host_disk_free (folder);
+    uint64_t free_bytes = folder_free_bytes (folder);
     uint64_t needed = (self->copy.records ? self->report.bytes : 0) + LIMIT_DISK_RESERVE_BYTES;
     if (free_bytes < needed)
         return s_refuse (why,

@@ -20,7 +20,6 @@ unit_tests += %D%/unit
 	%D%/test_map.c \
 	%D%/test_marks.c \
 	%D%/test_memory_store.c \
-	%D%/test_pieces.c \
 	%D%/test_probes.c \
 	%D%/test_record.c \
 	%D%/test_recovery_check.c \

@@ -5,11 +5,10 @@
 #include <sys/stat.h>
 
 #include "messages/codec.h"
-#include "store/pieces.h"
 #include "store/stub.h"
 
 /* Sizes of values under the key "k". */
-enum { WHOLE = 100, ONE_CELL = 1100, TWO_CELLS = 1500, IN_THREE = 1350, OVERFLOWING = 3000 };
+enum { WHOLE = 100, ONE_CELL = 1100, TWO_CELLS = 1500, OVERFLOWING = 3000 };
 
 static char s_folder[FOLDER_PATH_BYTES];
 static uint8_t s_data[OVERFLOWING];
@@ -47,27 +46,14 @@ static void s_raw_close (DB *db)
     cr_assert_eq (s_env->close (s_env, 0), 0);
 }
 
-/*  Replaces the entry of a piece of "k" with `size` bytes without a tag; 0 deletes it. */
-static void s_raw_write (uint32_t index, uint32_t size)
+/*  Puts an entry of `size` bytes without a tag. */
+static void s_raw_write (const char *file, const char *name, uint32_t size)
 {
-    char name[4] = "k";
-    DB *db = s_raw_open ("data.db");
-    DBT key = {.data = name, .size = 1 + index}, entry = {.data = s_data, .size = size};
-    cr_assert_eq (size ? db->put (db, NULL, &key, &entry, 0) : db->del (db, NULL, &key, 0), 0);
-    s_raw_close (db);
-}
-
-/*  Writes "k" as three pieces, as a folder can hold it. */
-static void s_raw_write_pieces (void)
-{
-    DB *db = s_raw_open ("data.db");
-    for (uint32_t index = 0; index < 3; index++) {
-        char name[4] = "k";
-        uint8_t data[PIECES_TAG_BYTES + IN_THREE / 3] = {PIECES_MAGIC, (uint8_t) (index << 4 | 3)};
-        memcpy (data + PIECES_TAG_BYTES, s_data + index * IN_THREE / 3, IN_THREE / 3);
-        DBT key = {.data = name, .size = 1 + index}, entry = {.data = data, .size = sizeof data};
-        cr_assert_eq (db->put (db, NULL, &key, &entry, 0), 0);
-    }
+    DB *db = s_raw_open (file);
+    bytes_t text = bytes_text (name);
+    DBT key = {.data = text.data, .size = (uint32_t) text.size};
+    DBT entry = {.data = s_data, .size = size};
+    cr_assert_eq (db->put (db, NULL, &key, &entry, 0), 0);
     s_raw_close (db);
 }
 
@@ -123,8 +109,8 @@ static bool s_sum (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-/*  A get of "k" finds the first `size` bytes (0: nothing); a scan finds those and `others`. */
-static void s_expect (size_t size, size_t others)
+/*  A get of "k" finds the first `size` bytes (0: nothing), and so does a scan. */
+static void s_expect (size_t size)
 {
     store_t *store = bdb_rig_open (s_folder);
     bytes_t value, none = {0};
@@ -133,7 +119,7 @@ static void s_expect (size_t size, size_t others)
                   size ? STORE_OK : STORE_ABSENT);
     cr_assert (bytes_equal (value, bytes_view (s_data, size)), "%zu, not %zu", value.size, size);
     cr_assert_eq (store_scan (store, STORE_DATA, none, none, 0, s_sum, &sum), STORE_OK);
-    cr_assert_eq (sum, size + others);
+    cr_assert_eq (sum, size);
     store_destroy (&store);
 }
 
@@ -144,7 +130,7 @@ Test (btrees, a_value_that_changes_its_size_leaves_no_cell_behind)
     const uint32_t entries[] = {3, 2, 3, 1, 2, 1, 3, 0};
     for (size_t i = 0; i < sizeof sizes / sizeof sizes[0]; i++) {
         s_write (sizes[i]);
-        s_expect (sizes[i], 0);
+        s_expect (sizes[i]);
         cr_assert_eq (s_entries ("data.db"), entries[i], "step %zu", i);
     }
 }
@@ -152,11 +138,11 @@ Test (btrees, a_value_that_changes_its_size_leaves_no_cell_behind)
 Test (btrees, a_value_of_0_3_0_gets_a_cell_when_it_is_written_and_0_3_0_is_locked_out)
 {
     s_write (WHOLE);
-    s_raw_write (0, ONE_CELL);
-    s_expect (ONE_CELL, 0);
+    s_raw_write ("data.db", "k", ONE_CELL);
+    s_expect (ONE_CELL);
     cr_assert_eq (s_entries ("slots.db"), 0);
     s_write (ONE_CELL);
-    s_expect (ONE_CELL, 0);
+    s_expect (ONE_CELL);
     cr_assert_eq (s_entries ("data.db"), 2);
     DB *db = s_raw_open ("slots.db");
     char name[] = "cells";
@@ -172,66 +158,24 @@ Test (btrees, a_value_ends_before_a_missing_or_wrong_cell_and_is_mended_by_a_wri
     const uint32_t sizes[] = {0, WHOLE, OVERFLOWING};
     for (unsigned i = 0; i < 6; i++) {
         s_write (TWO_CELLS);
-        s_expect (s_raw_write_cell (i % 2, sizes[i / 2]), 0);
+        s_expect (s_raw_write_cell (i % 2, sizes[i / 2]));
         s_write (TWO_CELLS);
-        s_expect (TWO_CELLS, 0);
+        s_expect (TWO_CELLS);
         s_raw_write_cell (i % 2, sizes[i / 2]);
         s_write (0);
         cr_assert_eq (s_entries ("data.db"), 0);
     }
 }
 
-Test (btrees, a_value_in_pieces_is_read_and_a_write_leaves_no_piece_behind)
+Test (btrees, a_folder_with_pieces_is_refused_and_does_not_count_as_damaged)
 {
-    const size_t sizes[] = {WHOLE, ONE_CELL, IN_THREE, OVERFLOWING, 0};
-    const uint32_t entries[] = {1, 2, 3, 1, 0};
-    for (size_t i = 0; i < sizeof sizes / sizeof sizes[0]; i++) {
-        s_write (0);
-        s_raw_write_pieces ();
-        s_expect (IN_THREE, 0);
-        s_write (sizes[i]);
-        s_expect (sizes[i], 0);
-        cr_assert_eq (s_entries ("data.db"), entries[i], "step %zu", i);
-    }
-}
-
-Test (btrees, a_value_ends_before_a_missing_piece_and_is_mended_by_a_write)
-{
-    for (uint32_t index = 3; index-- > 0;) {
-        s_write (0);
-        s_raw_write_pieces ();
-        s_raw_write (index, 0);
-        s_expect (index * IN_THREE / 3, 0);
-        s_write (IN_THREE);
-        s_expect (IN_THREE, 0);
-        s_write (0);
-        s_expect (0, 0);
-        cr_assert_eq (s_entries ("data.db"), index > 0 ? 0 : 2, "only piece 0 names the others");
-    }
-}
-
-Test (btrees, an_entry_without_its_tag_is_no_part_of_the_value)
-{
-    s_write (0);
-    s_raw_write_pieces ();
-    s_raw_write (1, WHOLE);
-    s_expect (IN_THREE / 3, WHOLE);
-    s_write (0);
-    s_expect (0, WHOLE);
+    s_write (WHOLE);
+    s_raw_write ("slots.db", "pieces", 1);
+    store_options_t options = {.folder = s_folder, .cache_bytes = 1u << 20, .page_bytes = 4096};
+    cr_assert_null (bdb_open (&options, bdb_rig_why));
+    cr_assert_not (options.damaged);
+    cr_assert (strstr (bdb_rig_why, "cartwheel export"), "%s", bdb_rig_why);
     cr_assert_eq (s_entries ("data.db"), 1);
-}
-
-Test (btrees, a_put_under_the_key_of_a_piece_keeps_both_values)
-{
-    s_write (0);
-    s_raw_write_pieces ();
-    store_t *store = bdb_rig_open (s_folder);
-    bytes_t key = bytes_view ("k\0", 2), value;
-    cr_assert_eq (store_get (store, STORE_DATA, key, &value), STORE_ABSENT);
-    cr_assert_eq (store_put (store, STORE_DATA, key, bytes_view (s_data, ONE_CELL)), STORE_OK);
-    cr_assert_eq (store_commit (store), STORE_OK);
-    store_destroy (&store);
-    s_expect (IN_THREE, ONE_CELL);
 }
 
 static off_t s_file_bytes (const char *name)

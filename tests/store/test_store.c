@@ -10,7 +10,6 @@
 
 #include "messages/limits.h"
 #include "store/memory_store.h"
-#include "store/pieces.h"
 #include "store/store.h"
 
 typedef struct {
@@ -239,12 +238,10 @@ CONTRACT (a_checkpoint_waits_until_much_was_logged)
     s_expect (rig, STORE_DATA, "one", "1");
 }
 
-/*  The i-th byte of value number `seed`. Each fifth value begins like a tag. */
+/*  The i-th byte of value number `seed`. No value begins like a stub. */
 static uint8_t s_byte (uint32_t seed, size_t i)
 {
-    if (seed % 5 == 0 && i < PIECES_TAG_BYTES)
-        return (uint8_t) (i == 0 ? PIECES_MAGIC : seed & 0x73);
-    return (uint8_t) ((seed * 2654435761u + (uint32_t) i * 40503u) >> 11);
+    return (uint8_t) ((seed * 2654435761u + (uint32_t) i * 40503u) >> 11) & (i ? 0xff : 0x7f);
 }
 
 static bytes_t s_value (uint32_t seed, size_t size)
@@ -333,7 +330,7 @@ static int s_order (const void *a, const void *b)
 }
 
 /*  Keys over a small alphabet: many are prefixes of others, and some are very long. The last byte
- *  keeps them distinct. Half are the previous key and a zero byte, like the key of a piece. */
+ *  keeps them distinct. Half are the previous key and a zero byte. */
 static void s_model_init (model_t *model, uint64_t seed)
 {
     memset (model, 0, sizeof *model);

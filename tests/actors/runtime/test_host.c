@@ -4,6 +4,7 @@
 #include <errno.h>
 
 #include "actors/runtime/host.h"
+#include "store/folder.h"
 
 Test (host, the_clocks_go_forward)
 {
@@ -49,11 +50,11 @@ Test (host, a_folder_is_measured_with_what_is_in_it)
     folder_write (folder, "one", data, sizeof data);
     folder_write (below, "two", data, sizeof data);
     cr_assert_geq (host_disk (folder), before + 2 * sizeof data);
-    cr_assert_gt (host_disk_free (folder), 0);
-    cr_assert_neq (host_disk_free (folder), UINT64_MAX);
+    cr_assert_gt (folder_free_bytes (folder), 0);
+    cr_assert_neq (folder_free_bytes (folder), INT64_MAX);
     folder_remove (folder);
     cr_assert_eq (host_disk (folder), 0);
-    cr_assert_eq (host_disk_free (folder), UINT64_MAX);
+    cr_assert_eq (folder_free_bytes (folder), INT64_MAX);
 }
 
 Test (host, a_file_is_no_folder)
