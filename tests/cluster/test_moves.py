@@ -58,7 +58,7 @@ class Moving(ClusterCase):
         self.rng = random.Random(self.seed)
         cluster = self.new_cluster(number, partitions=PARTITIONS, interval=500,
                                    settings={"repair/interval": 5}, **options)
-        self.streams, self.events, self.seen = {}, [], set()
+        self.streams, self.events = {}, []
         for node in cluster.nodes:
             self.listen(node)
         cluster.start()
@@ -154,9 +154,6 @@ class Moving(ClusterCase):
         def there():
             self.collect()
             self.why = self.trouble(nodes, left)
-            for node in cluster.live():
-                status = ask(node, op="status", timeout=1000) or {}
-                self.seen.update(one["phase"] for one in status.get("transfers", ()))
             return self.why is None
         self.assertTrue(self.load.run(MOVE_SECONDS, there), "%s: not within %g s: %s\n%s" % (
             title, MOVE_SECONDS, self.why, cluster.story()))
@@ -232,8 +229,7 @@ class Moves(Moving):
         self.step(cluster, "8 to 4", lambda: self.leave(leave), stay, leave)
         self.gone(leave)
         phases = self.phases()
-        print("transfer events: %s; status showed %s" % (dict(phases), ", ".join(sorted(self.seen))))
-        self.assertLessEqual({"dual", "stream"}, self.seen)
+        print("transfer events: %s" % dict(phases))
         for phase in ("offer", "dual", "stream", "retire"):
             self.assertGreater(phases[phase], 0, phase)
         states = {(event["member"], event["state"]) for topic, event in self.events if topic == "member"}

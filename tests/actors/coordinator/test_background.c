@@ -308,6 +308,35 @@ Test (background, words_that_it_does_not_know_name_their_field)
     rig_close (&rig);
 }
 
+Test (background, status_names_this_nodes_part_in_a_move)
+{
+    static const struct {
+        uint8_t slot;
+        uint64_t pending;
+        const char *phase, *from, *to;
+    } cases[] = {{0, 3, "dual", "node1", "node3"}, {1, 1, "stream", "node2", "node1"}};
+    for (size_t i = 0; i < 2; i++) {
+        rig_t rig;
+        rig_open (&rig, 2, 1, 1);
+        rig_change (&rig, 0, cases[i].slot == 0 ? 1 : 3, SLOT_READY);
+        rig_change (&rig, 1, 2, SLOT_READY);
+        rig.slots[cases[i].slot].pending = cases[i].pending;
+        rig_learn (&rig, 3);
+        request_t status = rig_request ("status");
+        rig_ask (&rig, &status);
+        rig_surveyed (&rig, 0);
+        condition_t reply;
+        rig_reply (&rig, &condition_schema, &reply, "ok");
+        cr_assert_eq (reply.transfers.count, 1);
+        const transfer_t *transfer = &reply.transfers.items[0];
+        cr_assert (bytes_equal (transfer->phase, bytes_text (cases[i].phase)));
+        cr_assert (bytes_equal (transfer->from, bytes_text (cases[i].from)));
+        cr_assert (bytes_equal (transfer->to, bytes_text (cases[i].to)));
+        codec_clear (&condition_schema, &reply);
+        rig_close (&rig);
+    }
+}
+
 Test (background, status_and_stats_tell_of_what_is_rebuilt_and_mended)
 {
     rig_t rig;
