@@ -461,11 +461,12 @@ class Case(unittest.TestCase):
 
     def run(self, result=None):
         result = result if result is not None else self.defaultTestResult()
-        bad, made = len(result.failures) + len(result.errors), len(nodes)
+        before, made = [(found, len(found)) for found in (result.failures, result.errors)], len(nodes)
         super().run(result)
-        if len(result.failures) + len(result.errors) > bad:
-            used = self.shared() + nodes[made:]
-            sys.stderr.write("\n%s\n%s" % (self.id(), "".join(node.story() for node in used)))
+        for found, number in before:
+            if len(found) > number:  # the logs stand beside the traceback, at the end of the output
+                test, trace = found[-1]
+                found[-1] = (test, "".join(node.story() for node in self.shared() + nodes[made:]) + trace)
 
     def shared(self):
         """The nodes that the tests of this case share."""
