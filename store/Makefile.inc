@@ -12,6 +12,7 @@ libstore_a_SOURCES = \
 	%D%/control_file.c %D%/control_file.h \
 	%D%/diagnosis.c %D%/diagnosis.h \
 	%D%/environment.c %D%/environment.h \
+	%D%/file_limit.c %D%/file_limit.h \
 	%D%/folder.c %D%/folder.h \
 	%D%/io_error.c %D%/io_error.h \
 	%D%/leaf.h \

@@ -17,6 +17,7 @@
 
 #include "control_file.h"
 #include "diagnosis.h"
+#include "file_limit.h"
 
 #define FILE_MODE 0640
 #define FOLDER_MODE 0750
@@ -75,7 +76,7 @@ uint64_t folder_free_bytes (const char *folder)
 
 int folder_sync (const char *folder)
 {
-    int file = open (folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    int file = file_limit_open (folder, O_RDONLY | O_DIRECTORY, 0);
     if (file < 0)
         return -1;
     int result = fsync (file);

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "clock.h"
+#include "file_limit.h"
 #include "io_error.h"
 
 /* A file is nearly full if a few more flushes would fill it, within these bounds. */
@@ -120,7 +121,11 @@ int log_files_drop (DB_ENV *env, const char *folder, bool gently)
 {
     char **logs = NULL;
     size_t count = 0;
-    int error = env->log_archive (env, &logs, 0);
+    unsigned tries = 0;
+    int error;
+    do
+        error = env->log_archive (env, &logs, 0); /* it may list the folder */
+    while (file_limit_wait (error, &tries));
     while (!error && logs && logs[count])
         count++;
     for (char **log = logs; !error && log && *log; log++) {

@@ -15,6 +15,7 @@
 
 #include "checkpoint.h"
 #include "io_error.h"
+#include "file_limit.h"
 #include "folder.h"
 #include "overlay.h"
 #include "page.h"
@@ -48,7 +49,7 @@ static int s_create (const char *path, int flags, ...)
     va_start (arguments, flags);
     mode_t mode = flags & O_CREAT ? (mode_t) va_arg (arguments, int) : 0;
     va_end (arguments);
-    int file = open (path, flags | O_CLOEXEC, mode);
+    int file = file_limit_open (path, flags, mode);
     if (file < 0 || !(flags & O_CREAT) || (s_is_log (path) && s_defer_name (file)))
         return file;
     int error = io_error_note (folder_sync_of (path) ? errno : 0);

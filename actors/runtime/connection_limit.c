@@ -3,7 +3,6 @@
 
 #include <fcntl.h>
 #include <linux/filter.h>
-#include <pthread.h>
 #include <stdatomic.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -26,16 +25,17 @@ struct connection_limit {
     void *socket;                    /* the caller's */
     void *watch;                     /* libzmq's notices of connections */
     failed_handshakes_t *handshakes; /* NULL: without CURVE */
-    int listener;                    /* the kernel's socket, ZeroMQ's; -1: not bound yet */
+    atomic_int listener;             /* the kernel's socket, ZeroMQ's; -1: not bound yet */
     rlim_t most;                     /* descriptors that this process may have */
     rlim_t reserve;                  /* of those, the number that must stay free */
     int held[QUEUE_MOST + HELD_MORE];
     size_t held_count;
     bool shut;
-    atomic_uint *open; /* the number of open sockets of the node */
-    atomic_uint alone; /* replaces that number if `listen` has none */
-    bool stopped;      /* libzmq sends no more notices */
-    atomic_uint news;  /* how often it was shut; the owner's thread reads it */
+    connection_limits_t *all;  /* of the node */
+    connection_limits_t alone; /* replaces them if `listen` has none */
+    connection_limit_t *next;  /* in `all` */
+    bool stopped;              /* libzmq sends no more notices */
+    atomic_uint news;          /* how often it was shut; the owner's thread reads it */
     pthread_t thread;
     bool running; /* the thread was started */
 };
@@ -48,17 +48,18 @@ static int s_take (void)
     return open ("/", O_PATH | O_DIRECTORY | O_CLOEXEC);
 }
 
-/*  Whether `wanted` descriptors are free, and the machine has one. Searches from the highest down,
- *  where most are free. */
-static bool s_free (const connection_limit_t *self, rlim_t wanted)
+/*  The number of free descriptors, up to `wanted`; 0 if the machine has none. Searches from the
+ *  highest down, where most are free. */
+static rlim_t s_free (const connection_limit_t *self, rlim_t wanted)
 {
     int next = s_take ();
     if (next < 0)
-        return false;
+        return 0;
     close (next);
-    for (rlim_t fd = self->most; fd > 0 && wanted > 0; fd--)
-        wanted -= fcntl ((int) fd - 1, F_GETFD) < 0;
-    return wanted == 0;
+    rlim_t found = 0;
+    for (rlim_t fd = self->most; fd > 0 && found < wanted; fd--)
+        found += fcntl ((int) fd - 1, F_GETFD) < 0;
+    return found;
 }
 
 /*  The backlog: connections that the kernel may accept before ZeroMQ takes them. */
@@ -126,33 +127,36 @@ static bool s_filter (connection_limit_t *self, bool shut)
            setsockopt (self->listener, SOL_SOCKET, name, &program, sizeof program) == 0;
 }
 
-static void s_shut (connection_limit_t *self)
+/*  The free descriptors that the socket needs to stay open, or to open again. */
+static rlim_t s_need (const connection_limit_t *self)
 {
-    if (!s_filter (self, true))
-        return;
-    self->shut = true;
-    atomic_fetch_sub (self->open, 1);
-    atomic_fetch_add_explicit (&self->news, 1, memory_order_relaxed);
+    return self->reserve + (self->shut ? s_quota (self) - self->held_count : 0);
 }
 
-static void s_open (connection_limit_t *self)
+/*  Shuts or opens each socket of the node, and returns whether one is shut. The held descriptors
+ *  are for the store and for connections in the backlog. They are released only when all sockets
+ *  are shut, because new connections to an open one would take them. */
+static bool s_check (connection_limit_t *self)
 {
-    if (!s_hold (self) || !s_filter (self, false))
-        return;
-    self->shut = false;
-    atomic_fetch_add (self->open, 1);
-}
-
-/*  The held descriptors are for the store and for connections in the backlog. They are released
- *  only when all sockets are shut, because new connections to an open one would take them. */
-static void s_check (connection_limit_t *self)
-{
-    if (!self->shut && !s_free (self, self->reserve))
-        s_shut (self);
-    else if (self->shut && s_free (self, self->reserve + s_quota (self) - self->held_count))
-        s_open (self);
-    if (self->shut && atomic_load (self->open) == 0)
-        s_release (self);
+    rlim_t wanted = 0;
+    for (connection_limit_t *one = self->all->first; one; one = one->next)
+        wanted = s_need (one) > wanted ? s_need (one) : wanted;
+    rlim_t spare = s_free (self, wanted);
+    bool any_shut = false, all_shut = true;
+    for (connection_limit_t *one = self->all->first; one; one = one->next) {
+        if (!one->shut && spare < s_need (one) && s_filter (one, true)) {
+            one->shut = true;
+            atomic_fetch_add_explicit (&one->news, 1, memory_order_relaxed);
+        } else if (one->shut && spare >= s_need (one) && s_hold (one) && s_filter (one, false)) {
+            one->shut = false;
+            spare = s_free (self, wanted);
+        }
+        any_shut = any_shut || one->shut;
+        all_shut = all_shut && one->shut;
+    }
+    for (connection_limit_t *one = self->all->first; one && all_shut; one = one->next)
+        s_release (one);
+    return any_shut;
 }
 
 /*  The thread. */
@@ -161,10 +165,14 @@ static void *s_watch (void *argument)
     connection_limit_t *self = argument;
     pthread_setname_np (pthread_self (), "gate");
     zmq_pollitem_t item = {.socket = zsock_resolve (self->watch), .events = ZMQ_POLLIN};
+    bool any_shut = false;
     while (!self->stopped) {
-        zmq_poll (&item, 1, self->shut ? RETRY_MS : -1);
-        if (s_notices (self) || self->shut)
-            s_check (self);
+        zmq_poll (&item, 1, any_shut ? RETRY_MS : -1);
+        if (!s_notices (self) && !any_shut)
+            continue;
+        pthread_mutex_lock (&self->all->mutex);
+        any_shut = s_check (self);
+        pthread_mutex_unlock (&self->all->mutex);
     }
     return NULL;
 }
@@ -185,9 +193,12 @@ connection_limit_t *connection_limit_new (void *socket, connection_limit_kind_t 
     self->reserve = (RESERVE + (share < RESERVE_MOST ? share : RESERVE_MOST)) /
                     (kind == CONNECTION_LIMIT_PEERS ? 2 : 1);
     s_hold (self);
-    atomic_init (&self->alone, 0);
-    self->open = listen.accepting ? listen.accepting : &self->alone;
-    atomic_fetch_add (self->open, 1);
+    self->alone = CONNECTION_LIMITS_NONE;
+    self->all = listen.limits ? listen.limits : &self->alone;
+    pthread_mutex_lock (&self->all->mutex);
+    self->next = self->all->first;
+    self->all->first = self;
+    pthread_mutex_unlock (&self->all->mutex);
     zsock_set_backlog (socket, (int) s_queue (self));
     if (listen.curve)
         self->handshakes = failed_handshakes_new (listen);
@@ -209,8 +220,12 @@ void connection_limit_destroy (connection_limit_t **self_p)
         pthread_join (self->thread, NULL);
     socket_close (&self->watch);
     failed_handshakes_destroy (&self->handshakes);
-    if (!self->shut)
-        atomic_fetch_sub (self->open, 1);
+    pthread_mutex_lock (&self->all->mutex);
+    connection_limit_t **link = &self->all->first;
+    while (*link != self)
+        link = &(*link)->next;
+    *link = self->next;
+    pthread_mutex_unlock (&self->all->mutex);
     s_release (self);
     free (self);
     *self_p = NULL;

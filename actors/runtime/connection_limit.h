@@ -9,14 +9,25 @@
  *  filter is gone. No actor could do this in time, because a burst is over in a millisecond.
  *
  *  The kernel accepts more connections until the thread wakes. Each open socket therefore holds
- *  some descriptors in reserve. They are released when all sockets of the node are shut.
+ *  some descriptors in reserve. They are released when all sockets of the node are shut. A thread
+ *  that wakes too late finds no descriptor free, and the store waits (store/file_limit.h).
  */
 #ifndef CARTWHEEL_CONNECTION_LIMIT_H
 #define CARTWHEEL_CONNECTION_LIMIT_H
 
+#include <pthread.h>
+
 #include "socket.h"
 
 typedef struct connection_limit connection_limit_t;
+
+/*  The limits of one node. A connection at one socket can shut all of them. */
+typedef struct connection_limits {
+    pthread_mutex_t mutex; /* for the list, and for what each limit has shut and holds */
+    connection_limit_t *first;
+} connection_limits_t;
+
+#define CONNECTION_LIMITS_NONE ((connection_limits_t){.mutex = PTHREAD_MUTEX_INITIALIZER})
 
 /*  Peers may use descriptors that clients may not, so a crowd of clients keeps no peer out. */
 typedef enum {

@@ -7,6 +7,7 @@
 #include "actor.h"
 #include "unclean_stop.h"
 #include "helpers.h"
+#include "connection_limit.h"
 #include "host.h"
 #include "legacy.h"
 #include "recovery_report.h"
@@ -39,20 +40,20 @@ struct node {
     uint64_t recovery_us;
     bool port_used;              /* by this process, which may not have freed it yet */
     actor_t *actors[ROLES_MOST]; /* as roles_rows */
-    atomic_uint accepting;       /* the number of listening sockets that are open */
+    connection_limits_t limits;  /* of all listening sockets */
 };
 
 static listen_t s_listen (node_t *self, listen_id_t id)
 {
     const config_t *config = self->config;
     const curve_t *curve = security_curve (self->security);
-    atomic_uint *accepting = &self->accepting;
+    connection_limits_t *limits = &self->limits;
     switch (id) {
-    case LISTEN_CLIENT: return (listen_t){"listen/client", config->client, curve, accepting};
-    case LISTEN_PEER: return (listen_t){"listen/peer", config->peer, curve, accepting};
-    case LISTEN_GOSSIP: return (listen_t){"listen/gossip", config->gossip, curve, accepting};
+    case LISTEN_CLIENT: return (listen_t){"listen/client", config->client, curve, limits};
+    case LISTEN_PEER: return (listen_t){"listen/peer", config->peer, curve, limits};
+    case LISTEN_GOSSIP: return (listen_t){"listen/gossip", config->gossip, curve, limits};
     case LISTEN_MONITOR:
-        return (listen_t){"listen/monitor", config->settings.monitor, curve, accepting};
+        return (listen_t){"listen/monitor", config->settings.monitor, curve, limits};
     case LISTEN_NOWHERE: break;
     }
     return (listen_t){NULL, NULL, NULL, NULL};
@@ -222,6 +223,7 @@ node_t *node_new (const config_t *config, const char *version, char *why)
     self->config = config;
     self->version = version;
     self->lock = -1;
+    self->limits = CONNECTION_LIMITS_NONE;
     self->resolver = resolver_new ();
     log_init (&self->log, config->settings.name, config->level);
     bool good = s_take_folder (self, why) == 0;

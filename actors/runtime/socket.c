@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "messages/memory.h"
+#include "store/file_limit.h"
 #include "host.h"
 
 /*  The connection to a silent peer, such as a machine without power, is closed after this time. */
@@ -18,17 +19,21 @@ static void s_give_up (void)
     abort ();
 }
 
-zsock_t *socket_new (int type)
+/*  CZMQ asserts that it gets a descriptor, so this is asked first. Sets errno. */
+static bool s_has_descriptors (void)
 {
-    zsock_t *self = zsock_new (type);
-    if (!self)
-        s_give_up ();
-    zsock_set_linger (self, 0);
-    return self;
+    int pair[2];
+    if (pipe2 (pair, O_CLOEXEC))
+        return false;
+    close (pair[0]);
+    close (pair[1]);
+    return true;
 }
 
 void *socket_try (const curve_t *curve, int type)
 {
+    if (!s_has_descriptors ())
+        return NULL;
     void *self = curve ? zmq_socket (curve->context, type) : (void *) zsock_new (type);
     if (self)
         zsock_set_linger (self, 0);
@@ -37,10 +42,16 @@ void *socket_try (const curve_t *curve, int type)
 
 void *socket_open (const curve_t *curve, int type)
 {
-    void *self = socket_try (curve, type);
-    if (!self)
-        s_give_up ();
+    void *self;
+    for (unsigned tries = 0; !(self = socket_try (curve, type));)
+        if (!file_limit_wait (errno, &tries))
+            s_give_up ();
     return self;
+}
+
+zsock_t *socket_new (int type)
+{
+    return socket_open (NULL, type);
 }
 
 void socket_close (void **self_p)

@@ -2,8 +2,6 @@
 #ifndef CARTWHEEL_SOCKET_H
 #define CARTWHEEL_SOCKET_H
 
-#include <stdatomic.h>
-
 #include <czmq.h>
 
 #include "messages/bytes.h"
@@ -22,18 +20,17 @@ typedef struct {
     const char *setting;  /* "listen/client" */
     const char *endpoint; /* NULL or empty: there is no such socket */
     const curve_t *curve;
-    atomic_uint
-        *accepting; /* connection_limit.h: how many of the node are open; NULL: it has one */
+    struct connection_limits *limits; /* of the node's sockets; NULL: this is its only one */
 } listen_t;
 
-/*  A socket between threads; closing discards its queue. If no file descriptor is left, the process
- *  aborts, because a node's roles must reach each other. */
+/*  A socket between threads; closing discards its queue. It waits for a file descriptor
+ *  (store/file_limit.h). Without one the process aborts, because the roles must reach each other. */
 zsock_t *socket_new (int type);
 
 /*  The same for a socket to other processes. With CURVE it is a plain libzmq socket, because CZMQ
  *  has only one context. CZMQ's functions take either kind, and zsock_resolve gives the handle. */
 void *socket_open (const curve_t *curve, int type);
-/*  Likewise, but NULL when there are no more files. */
+/*  Likewise, but NULL at once if no file descriptor is free. */
 void *socket_try (const curve_t *curve, int type);
 void socket_close (void **self_p);
 

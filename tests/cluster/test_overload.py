@@ -320,6 +320,25 @@ class Connections(harness.Case):
             streams.append(stream)
         return streams
 
+    def test_the_store_waits_for_a_descriptor(self):
+        """As if a crowd had taken the last one before the node could shut its sockets."""
+        with Node(value="1MB") as node, contextlib.closing(Client(node.client_endpoint)) as client:
+            client.ping()
+            usual = resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE)
+            resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, (3, usual[1]))
+            stored = []
+            for number in range(100):  # until the store needs its next log file
+                client.send({"op": "put", "key": b"key %d" % number, "value": bytes(MB - 1)})
+                if not client.socket.poll(1000) or client.receive()["status"] != "ok":
+                    break
+                stored.append(b"key %d" % number)
+            resource.prlimit(node.process.pid, resource.RLIMIT_NOFILE, usual)
+            self.assertLess(len(stored), 100)
+            client.open()
+            wait_for(lambda: client.op("put", key=b"later", value=b"v")["status"] == "ok", "a put to succeed")
+            for key in stored:
+                self.assertEqual(client.op("get", key=key, timeout=10000)["status"], "ok")
+
     def test_idle_connections_do_not_take_the_last_descriptors(self):
         node = Node(host=Few(), value="1MB", durability="batch", interval=500)
         self.addCleanup(node.close)

@@ -14,6 +14,7 @@
 typedef struct {
     zsock_t *socket; /* ROUTER */
     connection_limit_t *limit;
+    connection_limits_t limits;
     int clients[MOST];
     size_t count;
     struct sockaddr_in address;
@@ -26,7 +27,8 @@ static void s_init (rig_t *rig)
     cr_assert_eq (setrlimit (RLIMIT_NOFILE, &limit), 0); /* each test is a process of its own */
     rig->socket = socket_new (ZMQ_ROUTER);
     endpoint_text_t endpoint = loopback_endpoint ();
-    const listen_t listen = {"listen", endpoint.text, NULL, NULL};
+    rig->limits = CONNECTION_LIMITS_NONE;
+    const listen_t listen = {"listen", endpoint.text, NULL, &rig->limits};
     rig->limit = connection_limit_new (rig->socket, CONNECTION_LIMIT_CLIENTS, listen);
     char why[LIMIT_SENTENCE_BYTES];
     cr_assert_eq (socket_bind (rig->socket, listen, why), 0, "%s", why);
@@ -98,6 +100,24 @@ Test (connection_limit, it_shuts_before_the_last_descriptor_and_opens_again)
         struct pollfd client = {.fd = rig.clients[i], .events = POLLHUP};
         cr_assert_eq (poll (&client, 1, 0), 0);
     }
+    s_clear (&rig);
+}
+
+Test (connection_limit, a_crowd_at_one_socket_shuts_the_other)
+{
+    rig_t rig;
+    s_init (&rig);
+    zsock_t *socket = socket_new (ZMQ_ROUTER);
+    endpoint_text_t endpoint = loopback_endpoint ();
+    const listen_t listen = {"other", endpoint.text, NULL, &rig.limits};
+    connection_limit_t *other = connection_limit_new (socket, CONNECTION_LIMIT_CLIENTS, listen);
+    char why[LIMIT_SENTENCE_BYTES];
+    cr_assert_eq (socket_bind (socket, listen, why), 0, "%s", why);
+    s_crowd (&rig);
+    while (connection_limit_news (other) == 0)
+        poll (NULL, 0, 10);
+    connection_limit_destroy (&other);
+    zsock_destroy (&socket);
     s_clear (&rig);
 }
 

@@ -1,0 +1,29 @@
+/*  file_limit.c - see file_limit.h. */
+#include "file_limit.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <time.h>
+
+#define PAUSE_NS 10000000L
+#define TRIES_MOST 1000u
+
+bool file_limit_wait (int error, unsigned *tries)
+{
+    if ((error != EMFILE && error != ENFILE) || (*tries)++ >= TRIES_MOST)
+        return false;
+    int kept = errno;
+    nanosleep (&(struct timespec){.tv_nsec = PAUSE_NS}, NULL);
+    errno = kept;
+    return true;
+}
+
+int file_limit_open (const char *path, int flags, mode_t mode)
+{
+    unsigned tries = 0;
+    int file;
+    do
+        file = open (path, flags | O_CLOEXEC, mode);
+    while (file < 0 && file_limit_wait (errno, &tries));
+    return file;
+}
