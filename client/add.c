@@ -26,8 +26,8 @@ typedef struct {
 
 static bool s_is_whole (const void *reply)
 {
-    const added_t *added = reply;
-    return HAS (added, added, count) && added->ticket.size > 0 &&
+    const add_reply_t *added = reply;
+    return HAS (add_reply, added, count) && added->ticket.size > 0 &&
            bytes_equal (added->status, bytes_text ("ok"));
 }
 
@@ -35,8 +35,8 @@ static bool s_is_whole (const void *reply)
  *  replaces the ticket sent. */
 static cw_status_t s_send (adding_t *self, bool *is_void)
 {
-    added_t added;
-    call_t call = {.keyed = true, .schema = &added_schema, .reply = &added};
+    add_reply_t added;
+    call_t call = {.keyed = true, .schema = &add_reply_schema, .reply = &added};
     request_t *request = &call.request;
     uint64_t now_ms = clock_now_ms ();
     call.write = self->ticket.size > 0;
@@ -59,7 +59,7 @@ static cw_status_t s_send (adding_t *self, bool *is_void)
     self->count = added.count;
     bytes_clear (&self->ticket);
     self->ticket = bytes_copy (added.ticket.data, added.ticket.size);
-    codec_clear (&added_schema, &added);
+    codec_clear (&add_reply_schema, &added);
     bytes_clear (&call.frame);
     return CW_OK;
 }

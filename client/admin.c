@@ -40,9 +40,9 @@ static bool s_read_bin (bytes_t value, bytes_t *run)
 
 static bool s_listed_whole (const void *reply)
 {
-    const listed_t *listed = reply;
+    const keys_reply_t *listed = reply;
     bytes_t next;
-    return HAS (listed, listed, keys) && HAS (listed, listed, next) &&
+    return HAS (keys_reply, listed, keys) && HAS (keys_reply, listed, next) &&
            s_read_bin (listed->next, &next);
 }
 
@@ -50,8 +50,8 @@ static bool s_listed_whole (const void *reply)
 static cw_status_t s_list (cw_client_t *self, uint32_t partition, bytes_t asked, bytes_t prefix,
                            cw_bytes_t after, unsigned limit, cw_page_t *page)
 {
-    listed_t listed;
-    call_t call = {.schema = &listed_schema, .reply = &listed};
+    keys_reply_t listed;
+    call_t call = {.schema = &keys_reply_schema, .reply = &listed};
     GIVE (request, &call.request, op, bytes_text ("keys"));
     GIVE (request, &call.request, partition, partition);
     if (after.size)
@@ -77,7 +77,7 @@ static cw_status_t s_list (cw_client_t *self, uint32_t partition, bytes_t asked,
     }
     page->next = (cw_bytes_t){.data = next.data, .size = next.size};
     page->reply = (cw_bytes_t){.data = call.frame.data, .size = call.frame.size};
-    codec_clear (&listed_schema, &listed);
+    codec_clear (&keys_reply_schema, &listed);
     return status;
 }
 
@@ -111,15 +111,15 @@ void cw_reply_clear (cw_reply_t *reply)
 static cw_status_t s_ask (cw_client_t *self, call_t *call, const char *op, cw_reply_t *reply)
 {
     assert (self && reply);
-    failure_t head;
-    call->schema = &failure_schema;
+    error_reply_t head;
+    call->schema = &error_reply_schema;
     call->reply = &head;
     GIVE (request, &call->request, op, bytes_text (op));
     cw_status_t status = call_run (self, call, NULL);
     cw_reply_clear (reply);
     if (!call->frame.data)
         return status;
-    codec_clear (&failure_schema, &head);
+    codec_clear (&error_reply_schema, &head);
     *reply = (cw_reply_t){.data = call->frame.data, .size = call->frame.size};
     return status;
 }

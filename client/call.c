@@ -136,9 +136,9 @@ static link_outcome_t s_try (cw_client_t *client, call_t *call, plan_t *plan)
 cw_status_t call_read (call_t *call, char message[CALL_MESSAGE_CHARS],
                        bool (*check) (const void *reply))
 {
-    failure_t head;
+    error_reply_t head;
     const char *why = "it is not a map";
-    if (codec_decode (&failure_schema, call->frame, &head, &why)) {
+    if (codec_decode (&error_reply_schema, call->frame, &head, &why)) {
         snprintf (message, CALL_MESSAGE_CHARS, "the reply is malformed: %s", why);
         return CW_INTERNAL;
     }
@@ -146,10 +146,10 @@ cw_status_t call_read (call_t *call, char message[CALL_MESSAGE_CHARS],
     char *name = memory_text (head.status.data, head.status.size);
     status_t found = status_find (name);
     free (name);
-    bool known = found != STATUS_COUNT && HAS (failure, &head, status);
-    call->clock_ms = HAS (failure, &head, clock) ? head.clock : 0;
-    call->is_void = found == STATUS_UNAVAILABLE && HAS (failure, &head, ticket);
-    codec_clear (&failure_schema, &head);
+    bool known = found != STATUS_COUNT && HAS (error_reply, &head, status);
+    call->clock_ms = HAS (error_reply, &head, clock) ? head.clock : 0;
+    call->is_void = found == STATUS_UNAVAILABLE && HAS (error_reply, &head, ticket);
+    codec_clear (&error_reply_schema, &head);
     if (!known) {
         snprintf (message, CALL_MESSAGE_CHARS, "the reply has no status that is known here");
         return CW_INTERNAL;

@@ -56,23 +56,23 @@ cw_status_t data_check (cw_client_t *client, const cw_call_t *what)
 
 static bool s_got_whole (const void *reply)
 {
-    const got_t *got = reply;
-    bool any = got->values.count + got->fields.count > 0 || HAS (got, got, count);
+    const get_reply_t *got = reply;
+    bool any = got->values.count + got->fields.count > 0 || HAS (get_reply, got, count);
     status_t found = any ? STATUS_OK : STATUS_NOT_FOUND;
-    return HAS (got, got, values) && HAS (got, got, context) &&
+    return HAS (get_reply, got, values) && HAS (get_reply, got, context) &&
            bytes_equal (got->status, bytes_text (status_name (found)));
 }
 
 static bool s_written_whole (const void *reply)
 {
-    const written_t *written = reply;
-    return HAS (written, written, context) && bytes_equal (written->status, bytes_text ("ok"));
+    const write_reply_t *written = reply;
+    return HAS (write_reply, written, context) && bytes_equal (written->status, bytes_text ("ok"));
 }
 
 static void s_init_get (data_request_t *self, const cw_options_t *options)
 {
     request_t *request = &self->call.request;
-    self->call.schema = &got_schema;
+    self->call.schema = &get_reply_schema;
     self->check = s_got_whole;
     GIVE (request, request, op, bytes_text ("get"));
     if (options->floor.size)
@@ -84,7 +84,7 @@ static void s_init_get (data_request_t *self, const cw_options_t *options)
 static void s_init_write (data_request_t *self, const cw_call_t *what)
 {
     request_t *request = &self->call.request;
-    self->call.schema = &written_schema;
+    self->call.schema = &write_reply_schema;
     self->call.write = true;
     self->check = s_written_whole;
     GIVE (request, request, op, bytes_text (what->op == CW_PUT ? "put" : "delete"));
@@ -128,21 +128,21 @@ static cw_bytes_t *s_values (const value_list_t *list)
 
 void data_deliver_fields (const data_request_t *self, cw_fields_t *fields)
 {
-    const got_field_list_t *list = &self->reply.got.fields;
+    const field_values_list_t *list = &self->reply.got.fields;
     fields->items = memory_new (list->count, sizeof *fields->items);
     for (; fields->count < list->count; fields->count++) {
-        const got_field_t *field = &list->items[fields->count];
+        const field_values_t *field = &list->items[fields->count];
         fields->items[fields->count] = (cw_field_t){.name = s_bytes (field->name),
                                                     .values = s_values (&field->values),
                                                     .count = field->values.count,
-                                                    .counted = HAS (got_field, field, count),
+                                                    .counted = HAS (field_values, field, count),
                                                     .sum = field->count};
     }
 }
 
 static void s_deliver_got (data_request_t *self, cw_result_t *result)
 {
-    const got_t *got = &self->reply.got;
+    const get_reply_t *got = &self->reply.got;
     result->values = s_values (&got->values);
     result->count = got->values.count;
     result->context = s_bytes (got->context);
@@ -263,14 +263,15 @@ cw_status_t cw_get_with (cw_client_t *self, const void *key, size_t key_size,
 
 bool cw_count (const cw_result_t *result, int64_t *count)
 {
-    got_t got;
+    get_reply_t got;
     assert (result && count);
     *count = 0;
-    if (!result->reply.size || codec_decode (&got_schema, s_view (result->reply), &got, NULL) != 0)
+    if (!result->reply.size ||
+        codec_decode (&get_reply_schema, s_view (result->reply), &got, NULL) != 0)
         return false;
-    bool counted = HAS (got, &got, count);
+    bool counted = HAS (get_reply, &got, count);
     *count = got.count;
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     return counted;
 }
 

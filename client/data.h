@@ -8,8 +8,8 @@
 typedef struct {
     call_t call;
     union {
-        got_t got;
-        written_t written;
+        get_reply_t got;
+        write_reply_t written;
     } reply;
     bool (*check) (const void *reply); /* whether the reply has all required fields */
 } data_request_t;

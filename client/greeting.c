@@ -34,18 +34,18 @@ static bytes_t s_encode (link_t *link, request_t *request)
 
 static bool s_take (link_t *link, bytes_t frame, bytes_t id)
 {
-    pong_t pong;
-    if (codec_decode (&pong_schema, frame, &pong, NULL) != 0)
+    ping_reply_t pong;
+    if (codec_decode (&ping_reply_schema, frame, &pong, NULL) != 0)
         return false;
     bool answers = bytes_equal (pong.id, id);
     if (answers) {
         link->measured = link_number (link);
-        link->value_bytes = HAS (pong, &pong, value_limit) ? pong.value_limit : UINT64_MAX;
-        link->times_restores = HAS (pong, &pong, clock) && HAS (pong, &pong, version);
+        link->value_bytes = HAS (ping_reply, &pong, value_limit) ? pong.value_limit : UINT64_MAX;
+        link->times_restores = HAS (ping_reply, &pong, clock) && HAS (ping_reply, &pong, version);
         if (pong.clock > 0)
             link_set_clock (link, pong.clock, link->greeted_ms);
     }
-    codec_clear (&pong_schema, &pong);
+    codec_clear (&ping_reply_schema, &pong);
     return answers;
 }
 

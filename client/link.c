@@ -85,15 +85,15 @@ int link_wait_connected (link_t *self, uint64_t deadline_ms)
 static received_t s_validate (link_t *self, bytes_t body, const uint8_t *id, uint64_t *late,
                               uint64_t *refused)
 {
-    failure_t head;
-    if (codec_decode (&failure_schema, body, &head, NULL)) {
+    error_reply_t head;
+    if (codec_decode (&error_reply_schema, body, &head, NULL)) {
         ++*refused;
         return RECEIVED_OTHER;
     }
     bool answer = self->asked && bytes_equal (head.id, bytes_view (self->asked_id, LINK_ID_BYTES));
     bool ours =
         !answer && id && (id == s_any || bytes_equal (head.id, bytes_view (id, LINK_ID_BYTES)));
-    codec_clear (&failure_schema, &head);
+    codec_clear (&error_reply_schema, &head);
     if (answer) {
         self->asked = false;
         self->answer = bytes_copy (body.data, body.size);

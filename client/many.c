@@ -161,14 +161,14 @@ static size_t s_remove_in_flight (many_t *self, size_t place)
 /*  Finds a reply's call among those in flight. Returns flying_count for an abandoned try. */
 static size_t s_find (const many_t *self, bytes_t frame)
 {
-    failure_t head;
+    error_reply_t head;
     size_t place = 0;
-    if (codec_decode (&failure_schema, frame, &head, NULL))
+    if (codec_decode (&error_reply_schema, frame, &head, NULL))
         return self->flying_count;
     while (place < self->flying_count &&
            !bytes_equal (head.id, bytes_view (self->states[self->flying[place]].id, LINK_ID_BYTES)))
         place++;
-    codec_clear (&failure_schema, &head);
+    codec_clear (&error_reply_schema, &head);
     return place;
 }
 

@@ -111,45 +111,46 @@ static char *s_endpoint (bytes_t text)
 }
 
 /*  Validates the reply's fields. Returns the fault, or NULL. */
-static const char *s_validate (const rings_t *rings)
+static const char *s_validate (const ring_reply_t *ring)
 {
-    if (!bytes_equal (rings->status, bytes_text ("ok")))
+    if (!bytes_equal (ring->status, bytes_text ("ok")))
         return "the node has no ring to tell";
-    if (!HAS (rings, rings, cluster) || !HAS (rings, rings, version) ||
-        !HAS (rings, rings, nodes) || !HAS (rings, rings, owners))
+    if (!HAS (ring_reply, ring, cluster) || !HAS (ring_reply, ring, version) ||
+        !HAS (ring_reply, ring, nodes) || !HAS (ring_reply, ring, owners))
         return "a field is missing";
-    if (!bytes_equal (rings->hash, bytes_text (ROUTE_HASH)))
+    if (!bytes_equal (ring->hash, bytes_text (ROUTE_HASH)))
         return "the keys are spread by a hash that is not known here";
-    if (rings->partitions == 0 || (rings->partitions & (rings->partitions - 1)))
+    if (ring->partitions == 0 || (ring->partitions & (ring->partitions - 1)))
         return "the number of partitions is no power of two";
-    return rings->n == 0 ? "partitions without slots" : NULL;
+    return ring->n == 0 ? "partitions without slots" : NULL;
 }
 
 int route_read (route_t *self, bytes_t reply, const char **why)
 {
-    rings_t rings;
+    ring_reply_t ring;
     *self = (route_t){0};
     *why = "it is no map";
-    if (codec_decode (&rings_schema, reply, &rings, why))
+    if (codec_decode (&ring_reply_schema, reply, &ring, why))
         return -1;
-    *why = s_validate (&rings);
+    *why = s_validate (&ring);
     if (!*why) {
-        self->cluster = memory_text (rings.cluster.data, rings.cluster.size);
-        self->version = rings.version;
-        self->partitions = rings.partitions;
-        self->n = rings.n;
-        self->endpoints = memory_new (rings.nodes.count, sizeof *self->endpoints);
-        self->keys = memory_new (rings.nodes.count, sizeof *self->keys);
-        self->nodes_count = rings.nodes.count;
-        for (size_t i = 0; i < rings.nodes.count; i++) {
-            const peer_t *node = &rings.nodes.items[i];
-            bool sound = !HAS (peer, node, key) || !certificate_decode (node->key, self->keys[i]);
+        self->cluster = memory_text (ring.cluster.data, ring.cluster.size);
+        self->version = ring.version;
+        self->partitions = ring.partitions;
+        self->n = ring.n;
+        self->endpoints = memory_new (ring.nodes.count, sizeof *self->endpoints);
+        self->keys = memory_new (ring.nodes.count, sizeof *self->keys);
+        self->nodes_count = ring.nodes.count;
+        for (size_t i = 0; i < ring.nodes.count; i++) {
+            const ring_node_t *node = &ring.nodes.items[i];
+            bool sound =
+                !HAS (ring_node, node, key) || !certificate_decode (node->key, self->keys[i]);
             self->endpoints[i] = sound ? s_endpoint (node->client) : NULL;
         }
-        if (s_read_owners (self, rings.owners))
+        if (s_read_owners (self, ring.owners))
             *why = "owners that are not indexes into nodes, a list for each partition";
     }
-    codec_clear (&rings_schema, &rings);
+    codec_clear (&ring_reply_schema, &ring);
     if (*why)
         route_clear (self);
     return *why ? -1 : 0;

@@ -144,14 +144,14 @@ const cw_bytes_t *cw_value (cw_client_t *self, const cw_result_t *result)
 static cw_status_t s_count_partitions (cw_client_t *self, uint32_t *partitions)
 {
     cw_reply_t reply = {0};
-    rings_t rings;
+    ring_reply_t ring;
     cw_status_t status = cw_ring (self, &reply);
     if (status == CW_OK &&
-        codec_decode (&rings_schema, bytes_view (reply.data, reply.size), &rings, NULL))
+        codec_decode (&ring_reply_schema, bytes_view (reply.data, reply.size), &ring, NULL))
         status = call_fail (self, CW_INTERNAL, "the reply to `ring` is malformed");
     else if (status == CW_OK) {
-        *partitions = rings.partitions;
-        codec_clear (&rings_schema, &rings);
+        *partitions = ring.partitions;
+        codec_clear (&ring_reply_schema, &ring);
     }
     cw_reply_clear (&reply);
     return status;

@@ -44,7 +44,7 @@ static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abi
 {
     size_t count, filled = 0, reading = 0, writing = stand_ins;
     const member_t *members = ring_members (ring, &count);
-    for (uint8_t i = 0; i < ring_charter (ring)->n; i++) {
+    for (uint8_t i = 0; i < ring_identity (ring)->n; i++) {
         const slot_t *slot = ring_slot (ring, partition, i);
         const member_t *owner = slot->owner != 0 ? ring_member (ring, slot->owner) : NULL;
         if (owner == NULL)
@@ -69,7 +69,7 @@ availability_t availability_compute (const ring_t *ring, uint32_t partitions, ui
     availability_t availability = {.spare_reads = UINT64_MAX, .spare_writes = UINT64_MAX};
     size_t stand_ins;
     ability_t *abilities = s_abilities (ring, refuses, &stand_ins);
-    for (uint32_t partition = 0; partition < ring_charter (ring)->partitions; partition++)
+    for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++)
         s_look (ring, partition, abilities, stand_ins, r, w, &availability);
     free (abilities);
     return availability;

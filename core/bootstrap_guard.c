@@ -59,19 +59,19 @@ static void s_drop (bootstrap_guard_t *self, bytes_t endpoint)
 }
 
 bool bootstrap_guard_inherit (bootstrap_guard_t *self, const settings_t *settings,
-                              const recall_reply_t *former)
+                              const load_rows_reply_t *former)
 {
-    const charter_t *charter = &former->charter;
+    const identity_t *identity = &former->identity;
     const member_list_t *members = &former->members;
-    if (charter->cluster == 0 ||
-        !bytes_equal (charter->cluster_name, bytes_text (settings->cluster)) ||
-        !bytes_equal (charter->node_name, bytes_text (settings->name)))
+    if (identity->cluster == 0 ||
+        !bytes_equal (identity->cluster_name, bytes_text (settings->cluster)) ||
+        !bytes_equal (identity->node_name, bytes_text (settings->name)))
         return false;
     for (size_t i = 0; i < members->count; i++)
-        if (members->items[i].node == charter->node && members->items[i].state > MEMBER_LEAVING)
+        if (members->items[i].node == identity->node && members->items[i].state > MEMBER_LEAVING)
             return false;
     for (size_t i = 0; i < members->count; i++)
-        if (members->items[i].node != charter->node && row_member_valid (&members->items[i]) &&
+        if (members->items[i].node != identity->node && row_member_valid (&members->items[i]) &&
             members->items[i].state <= MEMBER_LEAVING)
             s_add (self, settings, members->items[i].gossip);
     for (size_t i = 0; i < settings->seeds_count && members->count == 0; i++)

@@ -42,7 +42,7 @@ void bootstrap_guard_clear (bootstrap_guard_t *self);
  *  former members become witnesses, or the seeds if no member is known. Returns whether this node
  *  is still a member by those rows. */
 bool bootstrap_guard_inherit (bootstrap_guard_t *self, const settings_t *settings,
-                              const recall_reply_t *former);
+                              const load_rows_reply_t *former);
 
 /*  Adds or drops the sender of the hello as a witness. */
 void bootstrap_guard_take (bootstrap_guard_t *self, const settings_t *settings,

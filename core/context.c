@@ -362,15 +362,15 @@ void context_clear (context_t *self)
 bytes_t context_seal (const context_t *self, uint64_t key_hash, seen_times_t seen)
 {
     /* The blob borrows the lists: it is encoded and never cleared. */
-    blob_t blob = {.format = BLOB_FORMAT,
-                   .key_hash = key_hash,
-                   .context = *self,
-                   .hlc = seen.hlc,
-                   .hidden = seen.hidden,
-                   .fields = seen.fields};
+    context_token_t blob = {.format = BLOB_FORMAT,
+                            .key_hash = key_hash,
+                            .context = *self,
+                            .hlc = seen.hlc,
+                            .hidden = seen.hidden,
+                            .fields = seen.fields};
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
-    codec_encode (&blob_schema, &blob, &buffer);
+    codec_encode (&context_token_schema, &blob, &buffer);
     uint8_t tail[BLOB_CHECKSUM_BYTES];
     bytes_write_number (tail, hash_bytes (buffer_view (&buffer)), sizeof tail);
     buffer_append (&buffer, tail, sizeof tail);
@@ -389,11 +389,11 @@ int context_open (bytes_t bytes, uint64_t key_hash, context_t *self, seen_times_
     uint64_t checksum = bytes_read_number (bytes.data + size, BLOB_CHECKSUM_BYTES);
     if (checksum != hash_bytes (bytes_view (bytes.data, size)))
         return -1;
-    blob_t blob;
-    if (codec_decode (&blob_schema, bytes_view (bytes.data, size), &blob, NULL) != 0)
+    context_token_t blob;
+    if (codec_decode (&context_token_schema, bytes_view (bytes.data, size), &blob, NULL) != 0)
         return -1;
     if (blob.format != BLOB_FORMAT || blob.key_hash != key_hash || !context_valid (&blob.context)) {
-        codec_clear (&blob_schema, &blob);
+        codec_clear (&context_token_schema, &blob);
         return -1;
     }
     *self = blob.context;

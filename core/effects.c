@@ -93,9 +93,9 @@ void effects_publish (effects_t *self, const char *topic, const schema_t *schema
     buffer_t buffer;
     buffer_init (&buffer, LIMIT_EVENT_BYTES);
     codec_encode (schema, event, &buffer);
-    message_t *message = message_new (MESSAGE_notice);
-    message->notice.topic = bytes_copy (topic, strlen (topic));
-    message->notice.event = buffer_take (&buffer);
+    message_t *message = message_new (MESSAGE_publish);
+    message->publish.topic = bytes_copy (topic, strlen (topic));
+    message->publish.event = buffer_take (&buffer);
     effects_send_here (self, ROLE_MONITOR, &message);
 }
 

@@ -30,8 +30,8 @@ struct ring {
     named_t *named;   /* as the rows were written; NULL: as in `slots` */
     uint64_t *gone;   /* members that have left or were removed, sorted */
     size_t gone_count;
-    sight_t *sights;   /* of each member, in the order of the rows */
-    uint64_t heard_us; /* when the sights came */
+    peer_status_t *peers; /* of each member, in the order of the rows */
+    uint64_t heard_us;    /* when `peers` came */
 };
 
 static bool s_power_of_two (uint32_t x)
@@ -57,7 +57,7 @@ static void s_note_gone (ring_t *self)
 
 static size_t s_places (const ring_t *self)
 {
-    return (size_t) self->table.charter.partitions * self->table.charter.n;
+    return (size_t) self->table.identity.partitions * self->table.identity.n;
 }
 
 static bool s_is_gone (const ring_t *self, uint64_t node)
@@ -83,7 +83,7 @@ static void s_keep_names (ring_t *self)
 /*  Stores a row. If its owner has left or was removed, the slot is vacant and has no transfer. */
 static void s_put (ring_t *self, const slot_t *row)
 {
-    size_t i = (size_t) row->partition * self->table.charter.n + row->slot;
+    size_t i = (size_t) row->partition * self->table.identity.n + row->slot;
     self->slots[i] = *row;
     bool gone = s_is_gone (self, row->owner);
     if (gone && self->named == NULL)
@@ -97,16 +97,16 @@ static void s_put (ring_t *self, const slot_t *row)
 /*  Stores all rows. Returns false if a row is out of range, or two rows name the same slot. */
 static bool s_place (ring_t *self, const slot_list_t *rows)
 {
-    const charter_t *charter = &self->table.charter;
+    const identity_t *identity = &self->table.identity;
     size_t count = s_places (self);
     self->slots = memory_table_new (s_table_bytes (self));
     for (size_t i = 0; i < count; i++) {
-        self->slots[i].partition = (uint32_t) (i / charter->n);
-        self->slots[i].slot = (uint8_t) (i % charter->n);
+        self->slots[i].partition = (uint32_t) (i / identity->n);
+        self->slots[i].slot = (uint8_t) (i % identity->n);
     }
     for (size_t i = 0; i < rows->count; i++) {
         const slot_t *row = &rows->items[i];
-        if (row->partition >= charter->partitions || row->slot >= charter->n)
+        if (row->partition >= identity->partitions || row->slot >= identity->n)
             return false;
         const slot_t *place = ring_slot (self, row->partition, row->slot);
         if (place->version != 0 || row->version == 0) /* 0 marks a place without a row */
@@ -121,10 +121,10 @@ static bool s_share (ring_t *self, const slot_list_t *rows, bytes_t memory)
 {
     if (memory.size == 0 || rows->count != s_places (self))
         return false;
-    const charter_t *charter = &self->table.charter;
+    const identity_t *identity = &self->table.identity;
     const slot_t *row = rows->items;
-    for (uint32_t partition = 0; partition < charter->partitions; partition++)
-        for (uint8_t slot = 0; slot < charter->n; slot++, row++)
+    for (uint32_t partition = 0; partition < identity->partitions; partition++)
+        for (uint8_t slot = 0; slot < identity->n; slot++, row++)
             if (row->partition != partition || row->slot != slot || row->version == 0 ||
                 s_is_gone (self, row->owner))
                 return false;
@@ -189,15 +189,15 @@ static size_t s_row (const ring_t *self, uint64_t node)
 /*  `memory` is that of the snapshot's slots if they are shared; else empty. */
 static ring_t *s_new (const snapshot_t *snapshot, bytes_t memory)
 {
-    const charter_t *charter = &snapshot->charter;
-    if (!s_power_of_two (charter->partitions) || charter->partitions > LIMIT_PARTITIONS_COUNT ||
-        charter->n == 0 || charter->n > LIMIT_N)
+    const identity_t *identity = &snapshot->identity;
+    if (!s_power_of_two (identity->partitions) || identity->partitions > LIMIT_PARTITIONS_COUNT ||
+        identity->n == 0 || identity->n > LIMIT_N)
         return NULL;
     ring_t *self = memory_new (1, sizeof *self);
     snapshot_t rest = *snapshot;
     rest.slots = (slot_list_t){0};
     codec_copy (&snapshot_schema, &rest, &self->table);
-    self->sights = memory_new (self->table.members.count, sizeof *self->sights);
+    self->peers = memory_new (self->table.members.count, sizeof *self->peers);
     s_note_gone (self);
     s_seat (self);
     if (!s_share (self, &snapshot->slots, memory) && !s_place (self, &snapshot->slots))
@@ -223,13 +223,13 @@ void ring_destroy (ring_t **self_p)
     codec_clear (&snapshot_schema, &self->table);
     free (self->named);
     free (self->gone);
-    free (self->sights);
+    free (self->peers);
     free (self->seats);
     free (self);
     *self_p = NULL;
 }
 
-/*  Copies the sights of the members from the previous ring. */
+/*  Copies the status of each peer from the previous ring. */
 static void s_inherit (ring_t *self, const ring_t *before)
 {
     self->heard_us = before->heard_us;
@@ -237,7 +237,7 @@ static void s_inherit (ring_t *self, const ring_t *before)
         size_t row = s_row (before, self->table.members.items[i].node);
         if (row == before->table.members.count)
             continue;
-        self->sights[i] = before->sights[row];
+        self->peers[i] = before->peers[row];
     }
 }
 
@@ -252,8 +252,8 @@ void ring_follow (ring_t **ring_p, const message_t *message, effects_t *effects)
     }
     ring_destroy (ring_p);
     *ring_p = ring;
-    message_t *seen = message_new (MESSAGE_seen);
-    seen->seen.sequence = message->snapshot.sequence;
+    message_t *seen = message_new (MESSAGE_snapshot_ack);
+    seen->snapshot_ack.sequence = message->snapshot.sequence;
     effects_send (effects, message->from, &seen);
 }
 
@@ -262,12 +262,12 @@ void ring_apply_peers (ring_t *self, const peers_t *peers, uint64_t now_us)
     s_free_table (self, &self->spare);
     self->heard_us = now_us;
     for (size_t i = 0; i < peers->peers.count; i++) {
-        const sight_t *sight = &peers->peers.items[i];
-        size_t row = s_row (self, sight->node);
+        const peer_status_t *peer = &peers->peers.items[i];
+        size_t row = s_row (self, peer->node);
         if (row == self->table.members.count)
             continue;
-        self->table.members.items[row].reachable = sight->reachable;
-        self->sights[row] = *sight;
+        self->table.members.items[row].reachable = peer->reachable;
+        self->peers[row] = *peer;
     }
 }
 
@@ -275,9 +275,9 @@ const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *a
 {
     for (size_t i = 0; i < self->table.members.count; i++) {
         const member_t *member = &self->table.members.items[i];
-        const sight_t *sight = &self->sights[i];
-        bool heard = sight->stamp.nonce != 0 || sight->capabilities != 0;
-        uint64_t known = heard ? sight->capabilities : member->capabilities;
+        const peer_status_t *peer = &self->peers[i];
+        bool heard = peer->stamp.nonce != 0 || peer->capabilities != 0;
+        uint64_t known = heard ? peer->capabilities : member->capabilities;
         if (member->node == ring_self (self) || member->state > MEMBER_LEAVING ||
             CAPABILITIES_LACKING (known, capabilities) == 0)
             continue;
@@ -292,17 +292,17 @@ uint64_t ring_wall_ms (const ring_t *self, uint64_t node, uint64_t wall_ms, uint
     if (node == ring_self (self))
         return wall_ms;
     size_t row = s_row (self, node);
-    if (row == self->table.members.count || self->sights[row].wall_ms == 0)
+    if (row == self->table.members.count || self->peers[row].wall_ms == 0)
         return 0;
-    return self->sights[row].wall_ms + (now_us - self->heard_us) / 1000;
+    return self->peers[row].wall_ms + (now_us - self->heard_us) / 1000;
 }
 
-void ring_enact (ring_t *self, const slot_list_t *slots)
+void ring_apply_rows (ring_t *self, const slot_list_t *slots)
 {
-    const charter_t *charter = &self->table.charter;
+    const identity_t *identity = &self->table.identity;
     for (size_t i = 0; i < slots->count; i++) {
         const slot_t *row = &slots->items[i];
-        if (row->partition >= charter->partitions || row->slot >= charter->n)
+        if (row->partition >= identity->partitions || row->slot >= identity->n)
             continue;
         if (ring_slot (self, row->partition, row->slot)->version >= row->version)
             continue;
@@ -321,26 +321,26 @@ bool ring_takes_states (const ring_t *self, uint64_t node)
 {
     if (node == ring_self (self))
         return true;
-    return ring_reachable (self, node) && self->sights[s_row (self, node)].stamp.nonce != 0;
+    return ring_reachable (self, node) && self->peers[s_row (self, node)].stamp.nonce != 0;
 }
 
-uint8_t ring_refused (const survey_reply_t *survey)
+uint8_t ring_refused (const store_stats_reply_t *stats)
 {
-    return (uint8_t) ((survey->read_only ? REFUSES_WRITES : 0) |
-                      (survey->hints_full ? REFUSES_HINTS : 0) |
-                      (survey->counting ? REFUSES_REPAIR : 0));
+    return (uint8_t) ((stats->read_only ? REFUSES_WRITES : 0) |
+                      (stats->hints_full ? REFUSES_HINTS : 0) |
+                      (stats->counting ? REFUSES_REPAIR : 0));
 }
 
 uint8_t ring_refuses (const ring_t *self, uint64_t node)
 {
     size_t row = s_row (self, node);
-    return row < self->table.members.count ? self->sights[row].refuses : 0;
+    return row < self->table.members.count ? self->peers[row].refuses : 0;
 }
 
 uint32_t ring_release (const ring_t *self, uint64_t node)
 {
     size_t row = s_row (self, node);
-    return row < self->table.members.count ? self->sights[row].release : 0;
+    return row < self->table.members.count ? self->peers[row].release : 0;
 }
 
 stamp_t ring_stamp (const ring_t *self, uint64_t node, uint64_t now_us, uint32_t *age_ms)
@@ -354,10 +354,10 @@ stamp_t ring_stamp (const ring_t *self, uint64_t node, uint64_t now_us, uint32_t
             return (stamp_t){0};
         return (stamp_t){.nonce = member->nonce, .clock_ms = now_us / 1000};
     }
-    const sight_t *sight = &self->sights[member - self->table.members.items];
-    uint64_t age = (now_us - (sight->stamp_us > 0 ? sight->stamp_us : self->heard_us)) / 1000;
+    const peer_status_t *peer = &self->peers[member - self->table.members.items];
+    uint64_t age = (now_us - (peer->stamp_us > 0 ? peer->stamp_us : self->heard_us)) / 1000;
     *age_ms = age < UINT32_MAX ? (uint32_t) age : UINT32_MAX;
-    return sight->stamp;
+    return peer->stamp;
 }
 
 typedef struct {
@@ -411,9 +411,9 @@ bool ring_heard (const ring_t *self)
     return self->table.heard;
 }
 
-bool ring_is_ahead (const ring_t *self, uint32_t partition, const revision_list_t *versions)
+bool ring_is_ahead (const ring_t *self, uint32_t partition, const slot_version_list_t *versions)
 {
-    for (uint8_t slot = 0; slot < self->table.charter.n && slot < versions->count; slot++)
+    for (uint8_t slot = 0; slot < self->table.identity.n && slot < versions->count; slot++)
         if (ring_slot (self, partition, slot)->version > versions->items[slot].version)
             return true;
     return false;
@@ -421,7 +421,7 @@ bool ring_is_ahead (const ring_t *self, uint32_t partition, const revision_list_
 
 void ring_rows (const ring_t *self, uint32_t partition, slot_list_t *rows)
 {
-    uint8_t n = self->table.charter.n;
+    uint8_t n = self->table.identity.n;
     rows->items = memory_new (n, sizeof *rows->items);
     rows->count = 0;
     for (uint8_t slot = 0; slot < n; slot++) {
@@ -442,14 +442,14 @@ uint64_t ring_version (const ring_t *self)
     return self->table.version;
 }
 
-const charter_t *ring_charter (const ring_t *self)
+const identity_t *ring_identity (const ring_t *self)
 {
-    return &self->table.charter;
+    return &self->table.identity;
 }
 
 uint64_t ring_self (const ring_t *self)
 {
-    return self->table.charter.node;
+    return self->table.identity.node;
 }
 
 const member_t *ring_members (const ring_t *self, size_t *count)
@@ -494,14 +494,14 @@ uint32_t ring_partition (uint32_t partitions, uint64_t hash)
 
 const slot_t *ring_slot (const ring_t *self, uint32_t partition, uint8_t slot)
 {
-    const charter_t *charter = &self->table.charter;
-    assert (partition < charter->partitions && slot < charter->n);
-    return &self->slots[(size_t) partition * charter->n + slot];
+    const identity_t *identity = &self->table.identity;
+    assert (partition < identity->partitions && slot < identity->n);
+    return &self->slots[(size_t) partition * identity->n + slot];
 }
 
 uint64_t ring_first (const ring_t *self, uint32_t partition)
 {
-    for (uint8_t slot = 0; slot < self->table.charter.n; slot++)
+    for (uint8_t slot = 0; slot < self->table.identity.n; slot++)
         if (ring_slot (self, partition, slot)->owner != 0)
             return ring_slot (self, partition, slot)->owner;
     return 0;
@@ -509,7 +509,7 @@ uint64_t ring_first (const ring_t *self, uint32_t partition)
 
 int ring_slot_of (const ring_t *self, uint32_t partition, uint64_t node)
 {
-    for (uint8_t slot = 0; slot < self->table.charter.n; slot++)
+    for (uint8_t slot = 0; slot < self->table.identity.n; slot++)
         if (ring_slot (self, partition, slot)->owner == node)
             return slot;
     return -1;
@@ -517,7 +517,7 @@ int ring_slot_of (const ring_t *self, uint32_t partition, uint64_t node)
 
 bool ring_vacated (const ring_t *self, uint32_t partition)
 {
-    for (uint8_t slot = 0; slot < self->table.charter.n; slot++) {
+    for (uint8_t slot = 0; slot < self->table.identity.n; slot++) {
         const slot_t *row = ring_slot (self, partition, slot);
         if (row->version != 0 && row->owner == 0)
             return true;
@@ -533,9 +533,9 @@ bool ring_clears_out (const ring_t *self, uint64_t node)
 
 bool ring_calm (const ring_t *self, uint32_t partition)
 {
-    if (partition >= ring_charter (self)->partitions)
+    if (partition >= ring_identity (self)->partitions)
         return false;
-    for (uint8_t slot = 0; slot < ring_charter (self)->n; slot++) {
+    for (uint8_t slot = 0; slot < ring_identity (self)->n; slot++) {
         const slot_t *row = ring_slot (self, partition, slot);
         if (row->pending != 0)
             return false;

@@ -50,7 +50,7 @@ void ring_apply_peers (ring_t *self, const peers_t *peers, uint64_t now_us);
 
 /*  Applies rows with higher versions. The replica calls it, as the authority on its own slots.
  *  Earlier results of ring_slot are invalid afterwards. */
-void ring_enact (ring_t *self, const slot_list_t *slots);
+void ring_apply_rows (ring_t *self, const slot_list_t *slots);
 
 /*  Whether this node reaches `node`. It always reaches itself, and never a non-member. */
 bool ring_reachable (const ring_t *self, uint64_t node);
@@ -60,8 +60,8 @@ bool ring_takes_states (const ring_t *self, uint64_t node);
 uint8_t ring_refuses (const ring_t *self, uint64_t node);
 /*  The version that another node last reported (release.h); 0: none. */
 uint32_t ring_release (const ring_t *self, uint64_t node);
-/*  The REFUSES_ bits of this node, from a survey of its replica. */
-uint8_t ring_refused (const survey_reply_t *survey);
+/*  The REFUSES_ bits of this node, from the store_stats of its replica. */
+uint8_t ring_refused (const store_stats_reply_t *stats);
 /*  A member that has not reported all these CAPABILITY_ bits, or NULL. Until it reports to this
  *  process its row counts, and `asked` is set if it is reachable. This node itself has all. */
 const member_t *ring_lacking (const ring_t *self, uint32_t capabilities, bool *asked);
@@ -85,12 +85,12 @@ bool ring_settled (const ring_t *self);
 bool ring_heard (const ring_t *self);
 
 /*  Whether the ring has a newer version of any slot than the list. False for an empty list. */
-bool ring_is_ahead (const ring_t *self, uint32_t partition, const revision_list_t *versions);
+bool ring_is_ahead (const ring_t *self, uint32_t partition, const slot_version_list_t *versions);
 /*  Fills a list, which owns its items, with the partition's rows, as they were written. */
 void ring_rows (const ring_t *self, uint32_t partition, slot_list_t *rows);
 
 uint64_t ring_version (const ring_t *self);
-const charter_t *ring_charter (const ring_t *self);
+const identity_t *ring_identity (const ring_t *self);
 /*  The node that this snapshot was made on. */
 uint64_t ring_self (const ring_t *self);
 

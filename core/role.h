@@ -20,7 +20,7 @@ typedef struct {
     const char *version; /* of the program, for `ping` */
     bytes_t public_key;  /* of this node, with CURVE; else empty */
     /* For gossip: the rows of a folder that was moved aside, or NULL. */
-    const recall_reply_t *former;
+    const load_rows_reply_t *former;
     bool data_aside; /* the files of that folder are still there */
     /* The machine stopped under the folder's last process, and not every write was synced. */
     bool unclean;

@@ -29,9 +29,9 @@ bool row_member_valid (const member_t *row)
            (row->public_key.size == 0 || row->public_key.size == LIMIT_PUBLIC_KEY_BYTES);
 }
 
-bool row_slot_valid (const charter_t *charter, const slot_t *row)
+bool row_slot_valid (const identity_t *identity, const slot_t *row)
 {
-    return row->partition < charter->partitions && row->slot < charter->n && row->version > 0 &&
+    return row->partition < identity->partitions && row->slot < identity->n && row->version > 0 &&
            row->version < ROW_VERSION_MOST && (row->owner != 0 || row->pending == 0) &&
            row->phase <= SLOT_DOUBT;
 }

@@ -8,6 +8,6 @@
 
 /*  Whether the texts are printable, the numbers are in range, and the row has a version. */
 bool row_member_valid (const member_t *row);
-bool row_slot_valid (const charter_t *charter, const slot_t *row);
+bool row_slot_valid (const identity_t *identity, const slot_t *row);
 
 #endif

@@ -5,12 +5,12 @@
 
 int badges_order (const void *a, const void *b)
 {
-    return bytes_compare (((const badge_t *) a)->key, ((const badge_t *) b)->key);
+    return bytes_compare (((const public_key_t *) a)->key, ((const public_key_t *) b)->key);
 }
 
-bool badges_have (const badge_list_t *badges, bytes_t key)
+bool badges_have (const public_key_list_t *keys, bytes_t key)
 {
-    const badge_t wanted = {.key = key};
-    return badges->count > 0 &&
-           bsearch (&wanted, badges->items, badges->count, sizeof wanted, badges_order) != NULL;
+    const public_key_t wanted = {.key = key};
+    return keys->count > 0 &&
+           bsearch (&wanted, keys->items, keys->count, sizeof wanted, badges_order) != NULL;
 }

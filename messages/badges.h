@@ -5,7 +5,7 @@
 #include "message.h"
 
 /*  Whether a key, as text, is in the list, which is sorted by badges_order. */
-bool badges_have (const badge_list_t *badges, bytes_t key);
+bool badges_have (const public_key_list_t *keys, bytes_t key);
 int badges_order (const void *a, const void *b);
 
 #endif

@@ -10,7 +10,7 @@
  *           TEXT (str), RAW (one encoded MessagePack value, copied as it is; empty is nil)
  *  Shapes:  ARRAY: all fields by position, for nodes and disks (a third cheaper than a map). New
  *           fields go at the end, and are 0 or empty from an older node. BARE: its one field.
- *           TAILED: an ARRAY that omits the last fields of TAIL_name while they are 0 or empty.
+ *           TAILED: an ARRAY that omits the last fields of TAIL_key_name while they are 0 or empty.
  *           MAP: optional fields by name, for clients; `has` tells which are present.
  */
 /* clang-format off */
@@ -31,7 +31,7 @@
 
 /* ---- ring and membership (core/ring.h) ---- */
 
-#define FIELDS_ally(F, L, R) F (U64, node, 0, UINT64_MAX)
+#define FIELDS_node_id(F, L, R) F (U64, node, 0, UINT64_MAX)
 
 /*  A member's removal, and its witnesses (actors/gossip/exclusion.h). */
 #define FIELDS_exclusion(F, L, R)                                                                \
@@ -39,7 +39,7 @@
     F (U64, author, 0, UINT64_MAX)       /* the node that wrote it; 0: unknown */                \
     F (U64, after_time, 0, UINT64_MAX)   /* the author's newest known exclusion; 0: none */      \
     F (U64, after_author, 0, UINT64_MAX) /* likewise */                                          \
-    L (ally, side, LIMIT_SIDE_COUNT)  /* members that the author reached, as many as fit */
+    L (node_id, side, LIMIT_SIDE_COUNT)  /* members that the author reached, as many as fit */
 
 #define FIELDS_member(F, L, R)                                                                 \
     F (U64, node, 0, UINT64_MAX) /* random, drawn with the data folder */                      \
@@ -72,22 +72,22 @@
     F (U64, pending, 0, UINT64_MAX) /* node that it moves to; 0: none */              \
     F (U8, phase, 0, UINT8_MAX)     /* slot_phase_t */
 
-#define TAIL_charter(F, L, R) F (U32, used, 0, UINT32_MAX) /* core/capabilities.h */
-#define FIELDS_charter(F, L, R) /* a cluster's constants, and this node's identity */ \
-    F (U64, cluster, 0, UINT64_MAX) /* random, drawn by the founder; 0: none yet */   \
-    F (TEXT, cluster_name, 0, LIMIT_NAME_BYTES)                                       \
-    F (U64, node, 0, UINT64_MAX) /* 0: none yet */                                    \
-    F (TEXT, node_name, 0, LIMIT_NAME_BYTES)                                          \
-    F (U32, partitions, 0, LIMIT_PARTITIONS_COUNT)                                    \
-    F (U8, n, 0, LIMIT_N)                                                             \
-    F (U8, policy, 0, UINT8_MAX)                                                      \
-    F (U64, boots, 0, UINT64_MAX) /* how often this folder was opened */              \
-    F (BOOL, adopted, 0, 1) /* the empty folder took the id of a wiped member */      \
-    TAIL_charter (F, L, R)
+#define TAIL_identity(F, L, R) F (U32, used, 0, UINT32_MAX) /* core/capabilities.h */
+#define FIELDS_identity(F, L, R) /* a cluster's constants, and this node's identity */ \
+    F (U64, cluster, 0, UINT64_MAX) /* random, drawn by the founder; 0: none yet */    \
+    F (TEXT, cluster_name, 0, LIMIT_NAME_BYTES)                                        \
+    F (U64, node, 0, UINT64_MAX) /* 0: none yet */                                     \
+    F (TEXT, node_name, 0, LIMIT_NAME_BYTES)                                           \
+    F (U32, partitions, 0, LIMIT_PARTITIONS_COUNT)                                     \
+    F (U8, n, 0, LIMIT_N)                                                              \
+    F (U8, policy, 0, UINT8_MAX)                                                       \
+    F (U64, boots, 0, UINT64_MAX) /* how often this folder was opened */               \
+    F (BOOL, adopted, 0, 1) /* the empty folder took the id of a wiped member */       \
+    TAIL_identity (F, L, R)
 
 #define FIELDS_hash(F, L, R) F (U64, hash, 0, UINT64_MAX)
 
-#define FIELDS_revision(F, L, R) F (U64, version, 0, UINT64_MAX) /* of a slot's record */
+#define FIELDS_slot_version(F, L, R) F (U64, version, 0, UINT64_MAX) /* of a slot's record */
 
 /* ---- between roles ---- */
 
@@ -98,21 +98,21 @@
 
 /*  The sender's versions of the partition's slots, in order. A replica that knows a newer one
  *  refuses. Empty: no check. */
-#define FIELDS_FENCE(L) L (revision, versions, LIMIT_N)
+#define FIELDS_FENCE(L) L (slot_version, versions, LIMIT_N)
 
 /*  The slot version of a replica's answer (0 for a hint). If it refuses because the sender has an
  *  older version of any slot, `rows` are the replica's rows of the partition. */
-#define FIELDS_FENCED(F, L)            \
-    F (U64, version, 0, UINT64_MAX)    \
+#define FIELDS_FENCED(F, L)         \
+    F (U64, version, 0, UINT64_MAX) \
     L (slot, rows, LIMIT_N)
 
 #define TAIL_read(F, L, R) F (BOOL, bulk, 0, 1) /* of an export or import: it yields to others */
-#define FIELDS_read(F, L, R) /* coordinator -> replica: the state of a key */ \
-    F (U64, request, 0, UINT64_MAX)                                           \
-    F (U8, slot, 0, LIMIT_N - 1)                                              \
-    F (BOOL, hint, 0, 1) /* as a fallback: of the hint for that slot */       \
-    F (BIN, key, 1, LIMIT_KEY_BYTES)                                          \
-    FIELDS_FENCE (L)                                                          \
+#define FIELDS_read(F, L, R) /* coordinator -> replica: the state of a key */  \
+    F (U64, request, 0, UINT64_MAX)                                            \
+    F (U8, slot, 0, LIMIT_N - 1)                                               \
+    F (BOOL, hint, 0, 1) /* as a fallback: of the hint for that slot */        \
+    F (BIN, key, 1, LIMIT_KEY_BYTES)                                           \
+    FIELDS_FENCE (L)                                                           \
     F (BOOL, whole, 0, 1) /* merged with the node's other states of the key */ \
     TAIL_read (F, L, R)
 
@@ -127,30 +127,30 @@
     FIELDS_FENCED (F, L)                                                                 \
     TAIL_read_reply (F, L, R)
 
-#define TAIL_mint(F, L, R)                                                                      \
-    F (U64, ends, 0, UINT64_MAX) /* of the value: ms since 1970; 0: never */                     \
-    F (BIN, field, 0, LIMIT_FIELD_BYTES) /* that is written; empty: the key's own value */       \
-    F (BOOL, fields, 0, 1) /* the client has seen that the key has fields */                     \
-    F (BOOL, add, 0, 1)    /* to a count: no value */                                            \
-    F (I64, amount, 0, LIMIT_COUNT_MOST)                                                         \
+#define TAIL_mint(F, L, R)                                                                 \
+    F (U64, ends, 0, UINT64_MAX) /* of the value: ms since 1970; 0: never */               \
+    F (BIN, field, 0, LIMIT_FIELD_BYTES) /* that is written; empty: the key's own value */ \
+    F (BOOL, fields, 0, 1) /* the client has seen that the key has fields */               \
+    F (BOOL, add, 0, 1)    /* to a count: no value */                                      \
+    F (I64, amount, 0, LIMIT_COUNT_MOST)                                                   \
     F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* of the add; empty: it is to get one */
-#define FIELDS_mint(F, L, R) /* coordinator -> a home's replica: make a version, or delete */ \
-    F (U64, request, 0, UINT64_MAX)                                                           \
-    F (U8, slot, 0, LIMIT_N - 1)                                                              \
-    F (BOOL, hint, 0, 1) /* as a fallback: into the hint for that slot */                     \
-    R (stamp, stamp)                                                                          \
-    F (U32, patience_ms, 0, UINT32_MAX) /* refused when the stamp is older than this */       \
-    F (BIN, key, 1, LIMIT_KEY_BYTES)                                                          \
-    F (BOOL, remove, 0, 1) /* a delete: no value, no dot */                                   \
-    F (BIN, value, 0, LIMIT_VALUE_BYTES)                                                      \
-    F (BIN, put_id, 0, LIMIT_PUT_ID_BYTES)                                                    \
-    R (context, context)             /* of the request */                                     \
-    F (U64, hlc, 0, UINT64_MAX)      /* operation_t.hlc */                                    \
+#define FIELDS_mint(F, L, R) /* coordinator -> a home's replica: make a version, or delete */      \
+    F (U64, request, 0, UINT64_MAX)                                                                \
+    F (U8, slot, 0, LIMIT_N - 1)                                                                   \
+    F (BOOL, hint, 0, 1) /* as a fallback: into the hint for that slot */                          \
+    R (stamp, stamp)                                                                               \
+    F (U32, patience_ms, 0, UINT32_MAX) /* refused when the stamp is older than this */            \
+    F (BIN, key, 1, LIMIT_KEY_BYTES)                                                               \
+    F (BOOL, remove, 0, 1) /* a delete: no value, no dot */                                        \
+    F (BIN, value, 0, LIMIT_VALUE_BYTES)                                                           \
+    F (BIN, put_id, 0, LIMIT_PUT_ID_BYTES)                                                         \
+    R (context, context)             /* of the request */                                          \
+    F (U64, hlc, 0, UINT64_MAX)      /* operation_t.hlc */                                         \
     F (BOOL, state_wanted, 0, 1) /* other slots need it: answer at commit, then replicate_reply */ \
-    FIELDS_FENCE (L)                                                                          \
+    FIELDS_FENCE (L)                                                                               \
     TAIL_mint (F, L, R)
 
-#define TAIL_mint_reply(F, L, R)                                                     \
+#define TAIL_mint_reply(F, L, R)                                                          \
     F (I64, sum, 0, INT64_MAX)             /* an add: the count, as this home knows it */ \
     F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* for the next add to this key */
 #define FIELDS_mint_reply(F, L, R)                                                            \
@@ -190,25 +190,25 @@
     FIELDS_FENCE (L)                                                                         \
     F (BIN, prefix, 0, LIMIT_KEY_BYTES) /* only keys that begin with it */
 
-#define FIELDS_name(F, L, R) F (DATA, bytes, 0, LIMIT_KEY_BYTES)
+#define FIELDS_key_name(F, L, R) F (DATA, bytes, 0, LIMIT_KEY_BYTES)
 
-#define FIELDS_scan_reply(F, L, R)                                      \
-    F (U64, request, 0, UINT64_MAX)                                     \
-    F (U8, slot, 0, LIMIT_N - 1)                                        \
-    F (U8, result, 0, RESULT_COUNT - 1) /* FOUND, REFUSED */            \
-    F (U8, status, 0, STATUS_COUNT - 1)                                 \
-    L (name, keys, LIMIT_KEYS_COUNT)  /* in the order of (hash, key) */ \
+#define FIELDS_scan_reply(F, L, R)                                                             \
+    F (U64, request, 0, UINT64_MAX)                                                            \
+    F (U8, slot, 0, LIMIT_N - 1)                                                               \
+    F (U8, result, 0, RESULT_COUNT - 1) /* FOUND, REFUSED */                                   \
+    F (U8, status, 0, STATUS_COUNT - 1)                                                        \
+    L (key_name, keys, LIMIT_KEYS_COUNT)  /* in the order of (hash, key) */                    \
     F (BIN, next, 0, LIMIT_KEY_BYTES) /* the last key looked at; empty: the partition ended */ \
     FIELDS_FENCED (F, L)
 
 /* ---- between roles of one node ---- */
 
 /*  Coordinator -> handoff, antientropy, gossip here, each second: limits of background work. */
-#define FIELDS_allowance(F, L, R)          \
-    F (U32, slices, 1, LIMIT_SLICES_COUNT) \
-    F (BOOL, hints_paused, 0, 1)           \
-    F (BOOL, anti_entropy_paused, 0, 1)    \
-    F (BOOL, transfers_paused, 0, 1)       \
+#define FIELDS_allowance(F, L, R)                                                  \
+    F (U32, slices, 1, LIMIT_SLICES_COUNT)                                         \
+    F (BOOL, hints_paused, 0, 1)                                                   \
+    F (BOOL, anti_entropy_paused, 0, 1)                                            \
+    F (BOOL, transfers_paused, 0, 1)                                               \
     F (U8, withheld, 0, UINT8_MAX) /* slices that the clients of this node need */ \
     F (U64, rate, 0, LIMIT_RATE_BYTES) /* a second: the floor for transfers and hints */
 
@@ -239,11 +239,11 @@
 #define FIELDS_hint_drop(F, L, R) \
     L (hint_id, hints, LIMIT_HINTS_COUNT)
 
-#define FIELDS_survey(F, L, R) /* coordinator -> replica here: asks for its counts */ \
-    F (U64, request, 0, UINT64_MAX)                                                   \
+#define FIELDS_store_stats(F, L, R) /* coordinator -> replica here: asks for its counts */ \
+    F (U64, request, 0, UINT64_MAX)                                                        \
     F (BOOL, turn, 0, 1) /* a monitor/interval has ended */
 
-#define FIELDS_survey_reply(F, L, R)                                                            \
+#define FIELDS_store_stats_reply(F, L, R)                                                       \
     F (U64, request, 0, UINT64_MAX)                                                             \
     F (U64, keys, 0, UINT64_MAX)                                                                \
     F (U64, tombstones, 0, UINT64_MAX)                                                          \
@@ -259,36 +259,36 @@
     F (U64, hints_refused, 0, UINT64_MAX)   /* writes refused at that limit, since the start */ \
     F (U64, expiring, 0, UINT64_MAX)        /* keys with a value that has a ttl */              \
     F (U64, expired, 0, UINT64_MAX)         /* values that were removed after their end */      \
-    F (U64, background, 0, UINT64_MAX)      /* requests that move or delete data, so far */ \
-    F (U64, expiry_waits, 0, UINT64_MAX)    /* ended values stay while this node is away */ \
-    FIELDS_READS (F) \
-    F (BOOL, counting, 0, 1)                /* the census has yet to cover all records ... */ \
+    F (U64, background, 0, UINT64_MAX)      /* requests that move or delete data, so far */     \
+    F (U64, expiry_waits, 0, UINT64_MAX)    /* ended values stay while this node is away */     \
+    FIELDS_READS (F)                                                                            \
+    F (BOOL, counting, 0, 1)                /* the census has yet to cover all records ... */   \
     F (U8, counted, 0, 100)                 /* ... and has come so far, in percent */
 
-#define FIELDS_recall(F, L, R) /* gossip -> replica here: asks for the stored rows */ \
+#define FIELDS_load_rows(F, L, R) /* gossip -> replica here: asks for the stored rows */ \
     F (U64, request, 0, UINT64_MAX)
 
-#define FIELDS_recall_reply(F, L, R)         \
-    R (charter, charter)                     \
+#define FIELDS_load_rows_reply(F, L, R)      \
+    R (identity, identity)                   \
     L (member, members, LIMIT_MEMBERS_COUNT) \
     L (slot, slots, LIMIT_SLOTS_COUNT)       \
     F (U64, mark, 0, UINT64_MAX) /* store_mark, as it was when the store was opened */
 
-#define FIELDS_enact(F, L, R) /* gossip -> replica here: persist these rows, then answer */  \
-    F (U64, request, 0, UINT64_MAX)                                                          \
-    F (BOOL, dissolve, 0, 1) /* instead: forget the cluster, if this node holds no record */ \
-    R (charter, charter)                                                                     \
-    L (member, members, LIMIT_MEMBERS_COUNT)                                                 \
-    L (slot, slots, LIMIT_SLOTS_COUNT)                                                       \
-    L (slot, gifts, LIMIT_SLOTS_COUNT) /* own slots to give away if they are empty */
+#define FIELDS_persist_rows(F, L, R) /* gossip -> replica here: persist these rows, then answer */ \
+    F (U64, request, 0, UINT64_MAX)                                                                \
+    F (BOOL, dissolve, 0, 1) /* instead: forget the cluster, if this node holds no record */       \
+    R (identity, identity)                                                                         \
+    L (member, members, LIMIT_MEMBERS_COUNT)                                                       \
+    L (slot, slots, LIMIT_SLOTS_COUNT)                                                             \
+    L (slot, empty_moves, LIMIT_SLOTS_COUNT) /* own slots to give away if they are empty */
 
-#define FIELDS_enact_reply(F, L, R)    \
-    F (U64, request, 0, UINT64_MAX)    \
-    F (BOOL, dissolved, 0, 1)          \
-    L (slot, gifts, LIMIT_SLOTS_COUNT) /* those that were given */
+#define FIELDS_persist_rows_reply(F, L, R) \
+    F (U64, request, 0, UINT64_MAX)        \
+    F (BOOL, dissolved, 0, 1)              \
+    L (slot, empty_moves, LIMIT_SLOTS_COUNT) /* those that were given */
 
 #define FIELDS_snapshot(F, L, R) /* gossip -> the actors here: the current ring */   \
-    R (charter, charter)                                                             \
+    R (identity, identity)                                                           \
     F (U64, version, 0, UINT64_MAX)                                                  \
     F (U64, sequence, 0, UINT64_MAX) /* of this process's snapshots */               \
     F (BOOL, settled, 0, 1) /* no slot is vacant or on its way that could be held */ \
@@ -296,11 +296,11 @@
     L (slot, slots, LIMIT_SLOTS_COUNT)                                               \
     F (BOOL, heard, 0, 1) /* each member has shown this process its whole table */
 
-#define FIELDS_seen(F, L, R) /* an actor -> gossip here: acknowledges a snapshot */ \
+#define FIELDS_snapshot_ack(F, L, R) /* an actor -> gossip here: acknowledges a snapshot */ \
     F (U64, sequence, 0, UINT64_MAX)
 
-#define TAIL_sight(F, L, R) F (U32, release, 0, UINT32_MAX) /* of its last probe */
-#define FIELDS_sight(F, L, R)       /* a peer, as gossip here sees it now */                   \
+#define TAIL_peer_status(F, L, R) F (U32, release, 0, UINT32_MAX) /* of its last probe */
+#define FIELDS_peer_status(F, L, R)       /* a peer, as gossip here sees it now */             \
     F (U64, node, 0, UINT64_MAX)                                                               \
     F (BOOL, reachable, 0, 1)                                                                  \
     R (stamp, stamp) /* its newest; nonce 0: none from its current process */                  \
@@ -308,19 +308,19 @@
     F (U64, capabilities, 0, UINT64_MAX) /* likewise */                                        \
     F (U64, wall_ms, 0, UINT64_MAX) /* likewise: its wall clock, as it is now; 0: not known */ \
     F (U64, stamp_us, 0, UINT64_MAX) /* when the stamp was made, by our clock; 0: just now */  \
-    TAIL_sight (F, L, R)
+    TAIL_peer_status (F, L, R)
 
 #define FIELDS_peers(F, L, R) /* gossip -> the actors here: each second, and on change */ \
-    L (sight, peers, LIMIT_MEMBERS_COUNT)                                              \
+    L (peer_status, peers, LIMIT_MEMBERS_COUNT)                                           \
     F (U8, withheld, 0, UINT8_MAX) /* the most slices that a peer has lately withheld */
 
-#define FIELDS_accuse(F, L, R) /* coordinator -> gossip here: this peer does not answer */ \
+#define FIELDS_suspect(F, L, R) /* coordinator -> gossip here: this peer does not answer */ \
     F (U64, node, 0, UINT64_MAX)
 
-#define FIELDS_adopt(F, L, R) /* coordinator -> gossip here: a write needs these */ \
+#define FIELDS_use_capabilities(F, L, R) /* coordinator -> gossip here: a write needs these */ \
     F (U32, capabilities, 0, UINT32_MAX)
 
-#define FIELDS_outside(F, L, R) /* gossip -> coordinator here: this node is in no cluster */ \
+#define FIELDS_no_cluster(F, L, R) /* gossip -> coordinator here: this node is in no cluster */ \
     F (BOOL, enters, 0, 1) /* it may be in one soon */
 
 #define FIELDS_admin(F, L, R) /* coordinator -> gossip here: an operator's request */ \
@@ -337,13 +337,13 @@
     F (U8, status, 0, STATUS_COUNT - 1) \
     F (TEXT, message, 0, LIMIT_SENTENCE_BYTES)
 
-#define FIELDS_badge(F, L, R) F (TEXT, key, 40, 40) /* a public key, in Z85 */
+#define FIELDS_public_key(F, L, R) F (TEXT, key, 40, 40) /* a public key, in Z85 */
 
 /*  Main -> gossip, coordinator here: the accepted certificates, sorted by key. */
-#define FIELDS_roster(F, L, R)             \
-    L (badge, nodes, LIMIT_BADGES_COUNT)   \
-    L (badge, clients, LIMIT_BADGES_COUNT) \
-    L (badge, operators, LIMIT_BADGES_COUNT)
+#define FIELDS_allowed_keys(F, L, R)                  \
+    L (public_key, nodes, LIMIT_ALLOWED_KEYS_COUNT)   \
+    L (public_key, clients, LIMIT_ALLOWED_KEYS_COUNT) \
+    L (public_key, operators, LIMIT_ALLOWED_KEYS_COUNT)
 
 #define FIELDS_sync(F, L, R) /* replica -> syncer: flush the log up to here, and beyond */ \
     F (U64, sequence, 0, UINT64_MAX)                                                       \
@@ -352,8 +352,8 @@
 #define FIELDS_synced(F, L, R) /* syncer -> replica: all commits up to here are on disk */ \
     F (U64, sequence, 0, UINT64_MAX)
 
-#define FIELDS_notice(F, L, R) /* any role -> monitor: an event to publish */ \
-    F (TEXT, topic, 1, LIMIT_NAME_BYTES)                                      \
+#define FIELDS_publish(F, L, R) /* any role -> monitor: an event to publish */ \
+    F (TEXT, topic, 1, LIMIT_NAME_BYTES)                                       \
     F (BIN, event, 0, LIMIT_EVENT_BYTES) /* a MessagePack map */
 
 /* ---- gossip between nodes ---- */
@@ -396,16 +396,16 @@
     R (hello, hello)                                                    \
     R (member, member)
 
-#define FIELDS_welcome(F, L, R)                                               \
-    R (hello, hello)                                                          \
-    R (charter, charter) /* the cluster's; `node` is the receiver's new id */ \
+#define FIELDS_welcome(F, L, R)                                                 \
+    R (hello, hello)                                                            \
+    R (identity, identity) /* the cluster's; `node` is the receiver's new id */ \
     L (member, members, LIMIT_MEMBERS_COUNT)
 
-#define FIELDS_vouch(F, L, R) /* asks whether a member to be removed is reachable */ \
-    F (U64, node, 0, UINT64_MAX)                                                     \
+#define FIELDS_confirm_down(F, L, R) /* asks whether a member to be removed is reachable */ \
+    F (U64, node, 0, UINT64_MAX)                                                            \
     F (U64, series, 0, UINT64_MAX) /* the answer repeats it; 0: unknown */
 
-#define FIELDS_vouch_reply(F, L, R)                                   \
+#define FIELDS_confirm_down_reply(F, L, R)                            \
     F (U64, node, 0, UINT64_MAX)                                      \
     F (BOOL, reachable, 0, 1)                                         \
     /* 1 + the age of the last probe that it answered; 0: unknown. */ \
@@ -435,149 +435,149 @@
     L (slot, slots, LIMIT_SLOTS_COUNT)
 
 /*  RECORD (name, shape). A record stands after those that its fields name. */
-#define RECORDS(RECORD)       \
-    RECORD (dot, ARRAY)       \
-    RECORD (scope, ARRAY)     \
-    RECORD (context, TAILED)  \
-    RECORD (sibling, TAILED)  \
-    RECORD (object, ARRAY)    \
-    RECORD (blob, TAILED)     \
-    RECORD (ticket, ARRAY)    \
-    RECORD (ally, BARE)       \
-    RECORD (exclusion, ARRAY) \
-    RECORD (member, ARRAY)    \
-    RECORD (slot, ARRAY)      \
-    RECORD (charter, TAILED)  \
-    RECORD (name, BARE)       \
-    RECORD (stamp, ARRAY)     \
-    RECORD (revision, BARE)   \
-    RECORD (number, BARE)     \
-    RECORD (slot_id, ARRAY)   \
-    RECORD (root, ARRAY)      \
-    RECORD (leaf_entry, ARRAY) \
-    RECORD (copy, ARRAY)      \
-    RECORD (tomb, ARRAY)      \
-    RECORD (rebuilding, ARRAY) \
-    RECORD (hint_id, ARRAY)   \
-    RECORD (hint, ARRAY)      \
-    RECORD (sight, TAILED)    \
-    RECORD (hello, ARRAY)     \
-    RECORD (heartbeat, ARRAY) \
-    RECORD (row_id, ARRAY)    \
-    RECORD (hash, BARE)       \
-    RECORD (badge, BARE)      \
-    MESSAGES (RECORD)         \
-    RECORD (candidate, MAP)   \
-    RECORD (label, BARE)      \
-    RECORD (warning, BARE)    \
-    RECORD (request, MAP)     \
-    RECORD (attempt, MAP)     \
-    RECORD (failure, MAP)     \
-    RECORD (pong, MAP)        \
-    RECORD (value, BARE)      \
-    RECORD (got_field, MAP)   \
-    RECORD (got, MAP)         \
-    RECORD (written, MAP)     \
-    RECORD (added, MAP)       \
-    RECORD (listed, MAP)      \
-    RECORD (holding, MAP)     \
-    RECORD (inspected, MAP)   \
-    RECORD (peer, MAP)        \
-    RECORD (rings, MAP)       \
-    RECORD (fellow, MAP)      \
-    RECORD (transfer, MAP)    \
-    RECORD (condition, MAP)   \
-    RECORD (planned, MAP)     \
-    RECORD (descent, TAILED)  \
-    RECORD (erased, MAP)      \
-    RECORD (exported, MAP)    \
-    RECORD (recorded, MAP)    \
-    RECORD (copied, MAP)      \
-    RECORD (compacted, MAP)   \
-    RECORD (moment, MAP)      \
-    RECORD (errors, MAP)      \
-    RECORD (stats, MAP)       \
-    RECORD (bucket, MAP)      \
-    RECORD (spread, MAP)      \
-    RECORD (tally, MAP)       \
-    RECORD (member_event, MAP) \
-    RECORD (peer_event, MAP)  \
-    RECORD (handoff_event, MAP) \
-    RECORD (repair_event, MAP) \
-    RECORD (transfer_event, MAP) \
-    RECORD (store_event, MAP) \
+#define RECORDS(RECORD)               \
+    RECORD (dot, ARRAY)               \
+    RECORD (scope, ARRAY)             \
+    RECORD (context, TAILED)          \
+    RECORD (sibling, TAILED)          \
+    RECORD (object, ARRAY)            \
+    RECORD (context_token, TAILED)    \
+    RECORD (ticket, ARRAY)            \
+    RECORD (node_id, BARE)            \
+    RECORD (exclusion, ARRAY)         \
+    RECORD (member, ARRAY)            \
+    RECORD (slot, ARRAY)              \
+    RECORD (identity, TAILED)         \
+    RECORD (key_name, BARE)           \
+    RECORD (stamp, ARRAY)             \
+    RECORD (slot_version, BARE)       \
+    RECORD (number, BARE)             \
+    RECORD (slot_id, ARRAY)           \
+    RECORD (root, ARRAY)              \
+    RECORD (leaf_entry, ARRAY)        \
+    RECORD (key_state, ARRAY)         \
+    RECORD (purge_entry, ARRAY)       \
+    RECORD (rebuilding, ARRAY)        \
+    RECORD (hint_id, ARRAY)           \
+    RECORD (hint, ARRAY)              \
+    RECORD (peer_status, TAILED)      \
+    RECORD (hello, ARRAY)             \
+    RECORD (heartbeat, ARRAY)         \
+    RECORD (row_id, ARRAY)            \
+    RECORD (hash, BARE)               \
+    RECORD (public_key, BARE)         \
+    MESSAGES (RECORD)                 \
+    RECORD (candidate, MAP)           \
+    RECORD (label, BARE)              \
+    RECORD (warning, BARE)            \
+    RECORD (request, MAP)             \
+    RECORD (attempt, MAP)             \
+    RECORD (error_reply, MAP)         \
+    RECORD (ping_reply, MAP)          \
+    RECORD (value, BARE)              \
+    RECORD (field_values, MAP)        \
+    RECORD (get_reply, MAP)           \
+    RECORD (write_reply, MAP)         \
+    RECORD (add_reply, MAP)           \
+    RECORD (keys_reply, MAP)          \
+    RECORD (replica_status, MAP)      \
+    RECORD (inspect_reply, MAP)       \
+    RECORD (ring_node, MAP)           \
+    RECORD (ring_reply, MAP)          \
+    RECORD (member_status, MAP)       \
+    RECORD (transfer, MAP)            \
+    RECORD (status_reply, MAP)        \
+    RECORD (plan_reply, MAP)          \
+    RECORD (exported_version, TAILED) \
+    RECORD (exported_tombstone, MAP)  \
+    RECORD (export_record, MAP)       \
+    RECORD (events_reply, MAP)        \
+    RECORD (backup_reply, MAP)        \
+    RECORD (compact_reply, MAP)       \
+    RECORD (event_time, MAP)          \
+    RECORD (errors, MAP)              \
+    RECORD (stats, MAP)               \
+    RECORD (bucket, MAP)              \
+    RECORD (latency_histogram, MAP)   \
+    RECORD (stats_reply, MAP)         \
+    RECORD (member_event, MAP)        \
+    RECORD (peer_event, MAP)          \
+    RECORD (handoff_event, MAP)       \
+    RECORD (repair_event, MAP)        \
+    RECORD (transfer_event, MAP)      \
+    RECORD (store_event, MAP)         \
     RECORD (log_event, MAP)
 
 /*  The messages. The position is the number on the wire, so a new one that travels goes after the
  *  last that does. */
-#define MESSAGES(MESSAGE)            \
-    MESSAGE (read, TAILED)           \
-    MESSAGE (read_reply, TAILED)     \
-    MESSAGE (mint, TAILED)           \
-    MESSAGE (mint_reply, TAILED)     \
-    MESSAGE (replicate, ARRAY)       \
-    MESSAGE (replicate_reply, ARRAY) \
-    MESSAGE (scan, ARRAY)            \
-    MESSAGE (scan_reply, ARRAY)      \
-    MESSAGE (greet, ARRAY)           \
-    MESSAGE (greeting, ARRAY)        \
-    MESSAGE (refusal, ARRAY)         \
-    MESSAGE (ask_join, ARRAY)        \
-    MESSAGE (welcome, ARRAY)         \
-    MESSAGE (probe, TAILED)          \
-    MESSAGE (probe_reply, TAILED)    \
-    MESSAGE (digest, ARRAY)          \
-    MESSAGE (rows, ARRAY)            \
-    MESSAGE (roots, ARRAY)           \
-    MESSAGE (roots_reply, ARRAY)     \
-    MESSAGE (branches, ARRAY)        \
-    MESSAGE (branches_reply, ARRAY)  \
-    MESSAGE (leaves, ARRAY)          \
-    MESSAGE (leaves_reply, ARRAY)    \
-    MESSAGE (fetch, ARRAY)           \
-    MESSAGE (fetch_reply, ARRAY)     \
-    MESSAGE (offer, ARRAY)           \
-    MESSAGE (offer_reply, ARRAY)     \
-    MESSAGE (streamed, ARRAY)        \
-    MESSAGE (vouch, ARRAY)           \
-    MESSAGE (vouch_reply, ARRAY)     \
-    MESSAGE (purge, ARRAY)           \
-    MESSAGE (purge_reply, ARRAY)     \
-    MESSAGE (aged, ARRAY)            \
-    MESSAGE (aged_reply, ARRAY)      \
-    MESSAGE (survey, ARRAY)          \
-    MESSAGE (survey_reply, ARRAY)    \
-    MESSAGE (recall, ARRAY)          \
-    MESSAGE (recall_reply, ARRAY)    \
-    MESSAGE (enact, ARRAY)           \
-    MESSAGE (enact_reply, ARRAY)     \
-    MESSAGE (snapshot, ARRAY)        \
-    MESSAGE (seen, ARRAY)            \
-    MESSAGE (peers, ARRAY)           \
-    MESSAGE (accuse, ARRAY)          \
-    MESSAGE (rebuilt, ARRAY)         \
-    MESSAGE (doubt, ARRAY)           \
-    MESSAGE (allowance, ARRAY)       \
-    MESSAGE (progress, ARRAY)        \
-    MESSAGE (admin, ARRAY)           \
-    MESSAGE (admin_reply, ARRAY)     \
-    MESSAGE (hint_page, ARRAY)       \
-    MESSAGE (hint_page_reply, ARRAY) \
-    MESSAGE (hint_drop, ARRAY)       \
-    MESSAGE (host, ARRAY)            \
-    MESSAGE (sync, ARRAY)            \
-    MESSAGE (synced, ARRAY)          \
-    MESSAGE (survey_left, ARRAY)     \
-    MESSAGE (survey_left_reply, ARRAY) \
-    MESSAGE (discard, ARRAY)         \
-    MESSAGE (discard_reply, TAILED)  \
-    MESSAGE (notice, ARRAY)          \
-    MESSAGE (roster, ARRAY)          \
-    MESSAGE (errand, ARRAY)          \
-    MESSAGE (errand_reply, ARRAY)    \
-    MESSAGE (tidy, ARRAY)            \
-    MESSAGE (adopt, ARRAY)           \
-    MESSAGE (outside, ARRAY)
+#define MESSAGES(MESSAGE)                  \
+    MESSAGE (read, TAILED)                 \
+    MESSAGE (read_reply, TAILED)           \
+    MESSAGE (mint, TAILED)                 \
+    MESSAGE (mint_reply, TAILED)           \
+    MESSAGE (replicate, ARRAY)             \
+    MESSAGE (replicate_reply, ARRAY)       \
+    MESSAGE (scan, ARRAY)                  \
+    MESSAGE (scan_reply, ARRAY)            \
+    MESSAGE (greet, ARRAY)                 \
+    MESSAGE (greeting, ARRAY)              \
+    MESSAGE (refusal, ARRAY)               \
+    MESSAGE (ask_join, ARRAY)              \
+    MESSAGE (welcome, ARRAY)               \
+    MESSAGE (probe, TAILED)                \
+    MESSAGE (probe_reply, TAILED)          \
+    MESSAGE (digest, ARRAY)                \
+    MESSAGE (rows, ARRAY)                  \
+    MESSAGE (roots, ARRAY)                 \
+    MESSAGE (roots_reply, ARRAY)           \
+    MESSAGE (branches, ARRAY)              \
+    MESSAGE (branches_reply, ARRAY)        \
+    MESSAGE (leaves, ARRAY)                \
+    MESSAGE (leaves_reply, ARRAY)          \
+    MESSAGE (fetch, ARRAY)                 \
+    MESSAGE (fetch_reply, ARRAY)           \
+    MESSAGE (offer, ARRAY)                 \
+    MESSAGE (offer_reply, ARRAY)           \
+    MESSAGE (transfer_done, ARRAY)         \
+    MESSAGE (confirm_down, ARRAY)          \
+    MESSAGE (confirm_down_reply, ARRAY)    \
+    MESSAGE (purge, ARRAY)                 \
+    MESSAGE (purge_reply, ARRAY)           \
+    MESSAGE (list_tombstones, ARRAY)       \
+    MESSAGE (list_tombstones_reply, ARRAY) \
+    MESSAGE (store_stats, ARRAY)           \
+    MESSAGE (store_stats_reply, ARRAY)     \
+    MESSAGE (load_rows, ARRAY)             \
+    MESSAGE (load_rows_reply, ARRAY)       \
+    MESSAGE (persist_rows, ARRAY)          \
+    MESSAGE (persist_rows_reply, ARRAY)    \
+    MESSAGE (snapshot, ARRAY)              \
+    MESSAGE (snapshot_ack, ARRAY)          \
+    MESSAGE (peers, ARRAY)                 \
+    MESSAGE (suspect, ARRAY)               \
+    MESSAGE (slot_rebuilt, ARRAY)          \
+    MESSAGE (slot_damaged, ARRAY)          \
+    MESSAGE (allowance, ARRAY)             \
+    MESSAGE (repair_progress, ARRAY)       \
+    MESSAGE (admin, ARRAY)                 \
+    MESSAGE (admin_reply, ARRAY)           \
+    MESSAGE (hint_page, ARRAY)             \
+    MESSAGE (hint_page_reply, ARRAY)       \
+    MESSAGE (hint_drop, ARRAY)             \
+    MESSAGE (host_stats, ARRAY)            \
+    MESSAGE (sync, ARRAY)                  \
+    MESSAGE (synced, ARRAY)                \
+    MESSAGE (list_orphans, ARRAY)          \
+    MESSAGE (list_orphans_reply, ARRAY)    \
+    MESSAGE (discard, ARRAY)               \
+    MESSAGE (discard_reply, TAILED)        \
+    MESSAGE (publish, ARRAY)               \
+    MESSAGE (allowed_keys, ARRAY)          \
+    MESSAGE (delegated, ARRAY)             \
+    MESSAGE (delegated_reply, ARRAY)       \
+    MESSAGE (delete_aside, ARRAY)          \
+    MESSAGE (use_capabilities, ARRAY)      \
+    MESSAGE (no_cluster, ARRAY)
 
 /*  The last of those that travel between nodes. */
 #define MESSAGE_TRAVELS_LAST MESSAGE_purge_reply

@@ -14,43 +14,43 @@
 
 #define FIELDS_label(F, L, R) F (TEXT, name, 1, LIMIT_NAME_BYTES) /* of a node */
 
-#define FIELDS_request(F, L, R)                             \
-    F (TEXT, op, 0, LIMIT_NAME_BYTES)                       \
-    F (RAW, id, 0, LIMIT_ID_ENCODED_BYTES)                  \
-    F (U32, timeout, 1, LIMIT_TIMEOUT_MS)                   \
-    F (DATA, key, 1, SIZE_MAX)                              \
-    F (DATA, value, 0, SIZE_MAX)                            \
-    F (BIN, context, 0, SIZE_MAX)                           \
-    F (BIN, floor, 0, SIZE_MAX)                             \
-    F (BIN, put_id, LIMIT_PUT_ID_BYTES, LIMIT_PUT_ID_BYTES) \
-    F (U32, r, 1, UINT32_MAX)                               \
-    F (U32, w, 1, UINT32_MAX)                               \
-    F (BOOL, strict, 0, 1)                                  \
-    F (BOOL, explain, 0, 1)                                 \
-    F (U32, partition, 0, UINT32_MAX)                       \
-    F (BIN, after, 0, LIMIT_KEY_BYTES)                      \
-    F (U32, limit, 1, LIMIT_KEYS_COUNT)                     \
-    F (TEXT, seed, 1, LIMIT_ENDPOINT_BYTES)                 \
-    F (TEXT, node, 1, LIMIT_NAME_BYTES)                     \
-    F (TEXT, work, 1, LIMIT_NAME_BYTES)                     \
-    F (TEXT, state, 1, LIMIT_NAME_BYTES)                    \
-    F (U64, since, 0, UINT64_MAX) /* ms since 1970 */       \
-    F (TEXT, folder, 1, LIMIT_PATH_BYTES)                   \
-    L (candidate, join, LIMIT_CANDIDATES_COUNT)             \
-    L (label, leave, LIMIT_MEMBERS_COUNT)                   \
-    L (label, lose, LIMIT_MEMBERS_COUNT)                    \
-    F (BOOL, merge, 0, 1)                                   \
+#define FIELDS_request(F, L, R)                                   \
+    F (TEXT, op, 0, LIMIT_NAME_BYTES)                             \
+    F (RAW, id, 0, LIMIT_ID_ENCODED_BYTES)                        \
+    F (U32, timeout, 1, LIMIT_TIMEOUT_MS)                         \
+    F (DATA, key, 1, SIZE_MAX)                                    \
+    F (DATA, value, 0, SIZE_MAX)                                  \
+    F (BIN, context, 0, SIZE_MAX)                                 \
+    F (BIN, floor, 0, SIZE_MAX)                                   \
+    F (BIN, put_id, LIMIT_PUT_ID_BYTES, LIMIT_PUT_ID_BYTES)       \
+    F (U32, r, 1, UINT32_MAX)                                     \
+    F (U32, w, 1, UINT32_MAX)                                     \
+    F (BOOL, strict, 0, 1)                                        \
+    F (BOOL, explain, 0, 1)                                       \
+    F (U32, partition, 0, UINT32_MAX)                             \
+    F (BIN, after, 0, LIMIT_KEY_BYTES)                            \
+    F (U32, limit, 1, LIMIT_KEYS_COUNT)                           \
+    F (TEXT, seed, 1, LIMIT_ENDPOINT_BYTES)                       \
+    F (TEXT, node, 1, LIMIT_NAME_BYTES)                           \
+    F (TEXT, work, 1, LIMIT_NAME_BYTES)                           \
+    F (TEXT, state, 1, LIMIT_NAME_BYTES)                          \
+    F (U64, since, 0, UINT64_MAX) /* ms since 1970 */             \
+    F (TEXT, folder, 1, LIMIT_PATH_BYTES)                         \
+    L (candidate, join, LIMIT_CANDIDATES_COUNT)                   \
+    L (label, leave, LIMIT_MEMBERS_COUNT)                         \
+    L (label, lose, LIMIT_MEMBERS_COUNT)                          \
+    F (BOOL, merge, 0, 1)                                         \
     F (U64, until, 0, UINT64_MAX) /* ms, by the node's `clock` */ \
-    F (BOOL, whole, 0, 1)                                   \
-    F (BIN, object, 1, SIZE_MAX)                            \
-    F (BOOL, replicated, 0, 1)                              \
-    F (U32, ttl, 1, LIMIT_TTL_S)                            \
-    F (DATA, field, 1, SIZE_MAX)                            \
-    F (BOOL, fields, 0, 1)                                  \
-    F (I64, amount, 0, LIMIT_COUNT_MOST)                    \
-    F (BIN, ticket, 0, SIZE_MAX)                          \
-    F (DATA, prefix, 0, LIMIT_KEY_BYTES)                    \
-    F (BOOL, watch, 0, 1)                                   \
+    F (BOOL, whole, 0, 1)                                         \
+    F (BIN, object, 1, SIZE_MAX)                                  \
+    F (BOOL, replicated, 0, 1)                                    \
+    F (U32, ttl, 1, LIMIT_TTL_S)                                  \
+    F (DATA, field, 1, SIZE_MAX)                                  \
+    F (BOOL, fields, 0, 1)                                        \
+    F (I64, amount, 0, LIMIT_COUNT_MOST)                          \
+    F (BIN, ticket, 0, SIZE_MAX)                                  \
+    F (DATA, prefix, 0, LIMIT_KEY_BYTES)                          \
+    F (BOOL, watch, 0, 1)                                         \
     F (U64, rate, 1, LIMIT_RATE_BYTES) /* a second */
 
 /* ---- client replies ---- */
@@ -61,17 +61,17 @@
     F (TEXT, message, 0, LIMIT_SENTENCE_BYTES) \
     F (U32, acks, 0, LIMIT_N)
 
-#define FIELDS_failure(F, L, R) \
-    FIELDS_HEAD (F)             \
-    L (attempt, explain, 64)    \
+#define FIELDS_error_reply(F, L, R)                                         \
+    FIELDS_HEAD (F)                                                         \
+    L (attempt, explain, 64)                                                \
     F (U64, clock, 0, UINT64_MAX) /* ms since the node's machine started */ \
     F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* of an add, whose own is void */
 
-#define FIELDS_pong(F, L, R)               \
-    FIELDS_HEAD (F)                        \
-    F (TEXT, node, 0, LIMIT_NAME_BYTES)    \
-    F (TEXT, version, 0, LIMIT_NAME_BYTES) \
-    F (U32, protocol, 0, UINT32_MAX)       \
+#define FIELDS_ping_reply(F, L, R)                  \
+    FIELDS_HEAD (F)                                 \
+    F (TEXT, node, 0, LIMIT_NAME_BYTES)             \
+    F (TEXT, version, 0, LIMIT_NAME_BYTES)          \
+    F (U32, protocol, 0, UINT32_MAX)                \
     F (U64, value_limit, 0, UINT64_MAX) /* bytes */ \
     F (U64, clock, 0, UINT64_MAX) /* as in failure */
 
@@ -84,12 +84,12 @@
 
 #define FIELDS_value(F, L, R) F (DATA, bytes, 0, LIMIT_VALUE_BYTES)
 
-#define FIELDS_got_field(F, L, R)           \
+#define FIELDS_field_values(F, L, R)        \
     F (DATA, name, 0, LIMIT_FIELD_BYTES)    \
     L (value, values, LIMIT_SIBLINGS_COUNT) \
     F (I64, count, 0, INT64_MAX) /* where something was counted */
 
-#define FIELDS_got(F, L, R)                                                                 \
+#define FIELDS_get_reply(F, L, R)                                                           \
     FIELDS_HEAD (F)                                                                         \
     L (value, values, LIMIT_SIBLINGS_COUNT)                                                 \
     F (BIN, context, 0, LIMIT_CONTEXT_BYTES)                                                \
@@ -98,54 +98,54 @@
     F (U64, clock, 0, UINT64_MAX)                                                           \
     F (BIN, object, 0, LIMIT_STATE_BYTES) /* with `whole`: the state, in place of values */ \
     F (I64, count, 0, INT64_MAX) /* as in got_field */                                      \
-    L (got_field, fields, LIMIT_SIBLINGS_COUNT) /* in the order of their names */
+    L (field_values, fields, LIMIT_SIBLINGS_COUNT) /* in the order of their names */
 
-#define FIELDS_written(F, L, R) /* put and delete */ \
-    FIELDS_HEAD (F)                                  \
-    F (BIN, context, 0, LIMIT_CONTEXT_BYTES)         \
-    L (attempt, explain, 64)                         \
+#define FIELDS_write_reply(F, L, R) /* put and delete */ \
+    FIELDS_HEAD (F)                                      \
+    F (BIN, context, 0, LIMIT_CONTEXT_BYTES)             \
+    L (attempt, explain, 64)                             \
     F (U64, clock, 0, UINT64_MAX)
 
-#define FIELDS_added(F, L, R) /* add */    \
-    FIELDS_HEAD (F)                        \
-    F (I64, count, 0, INT64_MAX)           \
-    F (BIN, ticket, 0, LIMIT_TICKET_BYTES) \
-    L (attempt, explain, 64)               \
+#define FIELDS_add_reply(F, L, R) /* add */ \
+    FIELDS_HEAD (F)                         \
+    F (I64, count, 0, INT64_MAX)            \
+    F (BIN, ticket, 0, LIMIT_TICKET_BYTES)  \
+    L (attempt, explain, 64)                \
     F (U64, clock, 0, UINT64_MAX)
 
-#define FIELDS_listed(F, L, R)       \
-    FIELDS_HEAD (F)                  \
-    L (name, keys, LIMIT_KEYS_COUNT) \
+#define FIELDS_keys_reply(F, L, R)       \
+    FIELDS_HEAD (F)                      \
+    L (key_name, keys, LIMIT_KEYS_COUNT) \
     F (RAW, next, 0, LIMIT_KEY_BYTES + 8) /* bin, or nil at the end */
 
-#define FIELDS_holding(F, L, R) /* one replica's state of a key; nil: it did not say */ \
-    F (U32, slot, 0, LIMIT_N - 1)                                                       \
-    F (TEXT, node, 0, LIMIT_NAME_BYTES)                                                 \
-    F (TEXT, role, 0, LIMIT_NAME_BYTES)                                                 \
-    F (BOOL, reachable, 0, 1)                                                           \
-    F (RAW, digest, 0, 16)                                                              \
-    F (RAW, values, 0, 16)                                                              \
-    F (RAW, bytes, 0, 16)                                                               \
-    F (RAW, tombstone, 0, 16)                                                           \
-    F (U64, ends, 0, UINT64_MAX) /* of its first value that does, in ms since 1970 */  \
-    F (U32, fields, 0, LIMIT_SIBLINGS_COUNT) /* where it has some */                            \
+#define FIELDS_replica_status(F, L, R) /* one replica's state of a key; nil: it did not say */ \
+    F (U32, slot, 0, LIMIT_N - 1)                                                              \
+    F (TEXT, node, 0, LIMIT_NAME_BYTES)                                                        \
+    F (TEXT, role, 0, LIMIT_NAME_BYTES)                                                        \
+    F (BOOL, reachable, 0, 1)                                                                  \
+    F (RAW, digest, 0, 16)                                                                     \
+    F (RAW, values, 0, 16)                                                                     \
+    F (RAW, bytes, 0, 16)                                                                      \
+    F (RAW, tombstone, 0, 16)                                                                  \
+    F (U64, ends, 0, UINT64_MAX) /* of its first value that does, in ms since 1970 */          \
+    F (U32, fields, 0, LIMIT_SIBLINGS_COUNT) /* where it has some */                           \
     F (I64, count, 0, INT64_MAX) /* as in got_field */
 
-#define FIELDS_inspected(F, L, R)                     \
+#define FIELDS_inspect_reply(F, L, R)                 \
     FIELDS_HEAD (F)                                   \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1) \
-    L (holding, replicas, LIMIT_MEMBERS_COUNT)
+    L (replica_status, replicas, LIMIT_MEMBERS_COUNT)
 
-#define FIELDS_peer(F, L, R) /* a node in `ring` */ \
-    F (TEXT, name, 0, LIMIT_NAME_BYTES)             \
-    F (TEXT, client, 0, LIMIT_ENDPOINT_BYTES)       \
-    F (TEXT, zone, 0, LIMIT_NAME_BYTES)             \
-    F (F64, weight, 0, 0)                           \
-    F (TEXT, state, 0, LIMIT_NAME_BYTES)            \
+#define FIELDS_ring_node(F, L, R) /* a node in `ring` */                \
+    F (TEXT, name, 0, LIMIT_NAME_BYTES)                                 \
+    F (TEXT, client, 0, LIMIT_ENDPOINT_BYTES)                           \
+    F (TEXT, zone, 0, LIMIT_NAME_BYTES)                                 \
+    F (F64, weight, 0, 0)                                               \
+    F (TEXT, state, 0, LIMIT_NAME_BYTES)                                \
     F (TEXT, key, 0, LIMIT_NAME_BYTES) /* public, in Z85; with CURVE */ \
     F (TEXT, version, 0, LIMIT_NAME_BYTES) /* of its program, if known */
 
-#define FIELDS_rings(F, L, R)                      \
+#define FIELDS_ring_reply(F, L, R)                 \
     FIELDS_HEAD (F)                                \
     F (TEXT, cluster, 0, LIMIT_NAME_BYTES)         \
     F (U64, version, 0, UINT64_MAX)                \
@@ -154,24 +154,24 @@
     F (U32, r, 0, LIMIT_N)                         \
     F (U32, w, 0, LIMIT_N)                         \
     F (TEXT, hash, 0, LIMIT_NAME_BYTES)            \
-    L (peer, nodes, LIMIT_MEMBERS_COUNT)           \
+    L (ring_node, nodes, LIMIT_MEMBERS_COUNT)      \
     F (RAW, owners, 0, SIZE_MAX) /* an array a partition, of indexes into nodes */
 
-#define FIELDS_fellow(F, L, R) /* a member in `status` */ \
-    F (TEXT, name, 0, LIMIT_NAME_BYTES)                   \
-    F (TEXT, state, 0, LIMIT_NAME_BYTES)                  \
-    F (BOOL, reachable, 0, 1)                             \
-    F (TEXT, zone, 0, LIMIT_NAME_BYTES)                   \
-    F (F64, weight, 0, 0)                                 \
-    F (U64, slots, 0, UINT64_MAX)                         \
-    F (TEXT, client, 0, LIMIT_ENDPOINT_BYTES)             \
-    F (TEXT, key, 0, LIMIT_NAME_BYTES) /* as in peer */   \
+#define FIELDS_member_status(F, L, R) /* a member in `status` */                          \
+    F (TEXT, name, 0, LIMIT_NAME_BYTES)                                                   \
+    F (TEXT, state, 0, LIMIT_NAME_BYTES)                                                  \
+    F (BOOL, reachable, 0, 1)                                                             \
+    F (TEXT, zone, 0, LIMIT_NAME_BYTES)                                                   \
+    F (F64, weight, 0, 0)                                                                 \
+    F (U64, slots, 0, UINT64_MAX)                                                         \
+    F (TEXT, client, 0, LIMIT_ENDPOINT_BYTES)                                             \
+    F (TEXT, key, 0, LIMIT_NAME_BYTES) /* as in peer */                                   \
     F (U64, rebuilding, 0, UINT64_MAX) /* of its slots, those that answer no reads yet */ \
-    F (BOOL, disk_full, 0, 1)  /* it takes no writes */   \
-    F (BOOL, hints_full, 0, 1) /* it keeps no more writes for others */ \
-    F (BOOL, contested, 0, 1)  /* another member has its advertise/peer, too */ \
-    F (TEXT, version, 0, LIMIT_NAME_BYTES) /* as in peer */ \
-    F (I64, clock_offset, 0, INT64_MAX) /* ms ahead of the median clock, if known */ \
+    F (BOOL, disk_full, 0, 1)  /* it takes no writes */                                   \
+    F (BOOL, hints_full, 0, 1) /* it keeps no more writes for others */                   \
+    F (BOOL, contested, 0, 1)  /* another member has its advertise/peer, too */           \
+    F (TEXT, version, 0, LIMIT_NAME_BYTES) /* as in peer */                               \
+    F (I64, clock_offset, 0, INT64_MAX) /* ms ahead of the median clock, if known */      \
     F (BOOL, counting, 0, 1) /* it counts its keys, and is no source of repair yet */
 
 #define FIELDS_transfer(F, L, R)                      \
@@ -184,89 +184,89 @@
     F (U64, total, 0, UINT64_MAX)                     \
     F (TEXT, waits, 0, LIMIT_NAME_BYTES) /* for that node, which is not reached */
 
-#define FIELDS_condition(F, L, R) /* the reply to `status` */           \
-    FIELDS_HEAD (F)                                                     \
-    F (TEXT, node, 0, LIMIT_NAME_BYTES)                                 \
-    F (TEXT, cluster, 0, LIMIT_NAME_BYTES)                              \
-    F (U64, version, 0, UINT64_MAX)                                     \
-    F (U64, uptime, 0, UINT64_MAX) /* s */                              \
-    F (BOOL, ready, 0, 1)                                               \
-    L (fellow, members, LIMIT_MEMBERS_COUNT)                            \
-    F (U64, hints, 0, UINT64_MAX)                                       \
-    L (transfer, transfers, LIMIT_SLOTS_COUNT)                          \
-    F (U64, keys, 0, UINT64_MAX)                                        \
-    F (TEXT, monitor, 0, LIMIT_ENDPOINT_BYTES)                          \
-    F (U32, partitions, 0, LIMIT_PARTITIONS_COUNT)                      \
-    F (U32, n, 0, LIMIT_N)                                              \
-    F (U32, r, 0, LIMIT_N)                                              \
-    F (U32, w, 0, LIMIT_N)                                              \
-    F (U64, unreadable, 0, UINT64_MAX) /* partitions, at r */           \
-    F (U64, unwritable, 0, UINT64_MAX) /* likewise, at w */             \
-    /* Further nodes that may fail before a partition is unreadable. */ \
-    F (U64, spare_reads, 0, UINT64_MAX)                                 \
-    F (U64, spare_writes, 0, UINT64_MAX) /* likewise */                 \
-    L (label, paused, 3) /* background work here that an operator has paused */ \
+#define FIELDS_status_reply(F, L, R) /* the reply to `status` */                                  \
+    FIELDS_HEAD (F)                                                                               \
+    F (TEXT, node, 0, LIMIT_NAME_BYTES)                                                           \
+    F (TEXT, cluster, 0, LIMIT_NAME_BYTES)                                                        \
+    F (U64, version, 0, UINT64_MAX)                                                               \
+    F (U64, uptime, 0, UINT64_MAX) /* s */                                                        \
+    F (BOOL, ready, 0, 1)                                                                         \
+    L (member_status, members, LIMIT_MEMBERS_COUNT)                                               \
+    F (U64, hints, 0, UINT64_MAX)                                                                 \
+    L (transfer, transfers, LIMIT_SLOTS_COUNT)                                                    \
+    F (U64, keys, 0, UINT64_MAX)                                                                  \
+    F (TEXT, monitor, 0, LIMIT_ENDPOINT_BYTES)                                                    \
+    F (U32, partitions, 0, LIMIT_PARTITIONS_COUNT)                                                \
+    F (U32, n, 0, LIMIT_N)                                                                        \
+    F (U32, r, 0, LIMIT_N)                                                                        \
+    F (U32, w, 0, LIMIT_N)                                                                        \
+    F (U64, unreadable, 0, UINT64_MAX) /* partitions, at r */                                     \
+    F (U64, unwritable, 0, UINT64_MAX) /* likewise, at w */                                       \
+    /* Further nodes that may fail before a partition is unreadable. */                           \
+    F (U64, spare_reads, 0, UINT64_MAX)                                                           \
+    F (U64, spare_writes, 0, UINT64_MAX) /* likewise */                                           \
+    L (label, paused, 3) /* background work here that an operator has paused */                   \
     F (TEXT, expiry_waits, 0, LIMIT_NAME_BYTES) /* ended values stay while that member is away */ \
-    F (U64, rate, 0, LIMIT_RATE_BYTES) /* repair/rate, as it is now */ \
+    F (U64, rate, 0, LIMIT_RATE_BYTES) /* repair/rate, as it is now */                            \
     F (U32, counted, 0, 100) /* percent of its keys; only while this node counts them */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 
-#define FIELDS_planned(F, L, R) /* the reply to `plan` */ \
-    FIELDS_HEAD (F)                                       \
-    F (U64, moves, 0, UINT64_MAX) /* slots */             \
-    F (U64, bytes, 0, UINT64_MAX)                         \
-    F (RAW, load, 0, SIZE_MAX) /* a map: name, slots */   \
-    F (U64, below_r, 0, UINT64_MAX) /* partitions */      \
-    F (U64, below_w, 0, UINT64_MAX)                       \
-    F (U64, lost, 0, UINT64_MAX)                          \
-    L (warning, warnings, LIMIT_WARNINGS_COUNT)           \
+#define FIELDS_plan_reply(F, L, R) /* the reply to `plan` */ \
+    FIELDS_HEAD (F)                                          \
+    F (U64, moves, 0, UINT64_MAX) /* slots */                \
+    F (U64, bytes, 0, UINT64_MAX)                            \
+    F (RAW, load, 0, SIZE_MAX) /* a map: name, slots */      \
+    F (U64, below_r, 0, UINT64_MAX) /* partitions */         \
+    F (U64, below_w, 0, UINT64_MAX)                          \
+    F (U64, lost, 0, UINT64_MAX)                             \
+    L (warning, warnings, LIMIT_WARNINGS_COUNT)              \
     F (U64, seconds, 0, UINT64_MAX) /* until all slots are filled, at repair/rate; 0: not known */
 
-#define FIELDS_recorded(F, L, R) /* the reply to `events` */ \
-    FIELDS_HEAD (F)                                          \
+#define FIELDS_events_reply(F, L, R) /* the reply to `events` */ \
+    FIELDS_HEAD (F)                                              \
     F (RAW, events, 0, LIMIT_TIMELINE_BYTES) /* an array of the events' maps, with their `topic` */
 
-#define FIELDS_copied(F, L, R) /* the reply to `backup` */ \
-    FIELDS_HEAD (F)                                        \
+#define FIELDS_backup_reply(F, L, R) /* the reply to `backup` */ \
+    FIELDS_HEAD (F)                                              \
     F (U64, bytes, 0, UINT64_MAX)
 
-#define FIELDS_compacted(F, L, R) /* the reply to `compact` */ \
-    FIELDS_HEAD (F)                                            \
-    F (U8, percent, 0, 100)                                    \
-    F (U64, before, 0, UINT64_MAX)                             \
+#define FIELDS_compact_reply(F, L, R) /* the reply to `compact` */ \
+    FIELDS_HEAD (F)                                                \
+    F (U8, percent, 0, 100)                                        \
+    F (U64, before, 0, UINT64_MAX)                                 \
     F (U64, bytes, 0, UINT64_MAX)
 
 /* ---- files of `cartwheel export` (docs/protocol.md, The export file) ---- */
 
-#define TAIL_descent(F, L, R) /* as those of a sibling */ \
-    F (U64, ends, 0, UINT64_MAX)                          \
+#define TAIL_exported_version(F, L, R) /* as those of a sibling */ \
+    F (U64, ends, 0, UINT64_MAX)                                   \
     F (BIN, field, 0, LIMIT_FIELD_BYTES)
 
-#define FIELDS_descent(F, L, R) /* a sibling without its value, of which there may be several */ \
-    R (dot, dot)                                                                              \
-    F (BIN, put_id, 0, LIMIT_PUT_ID_BYTES)                                                    \
-    F (U64, hlc, 0, UINT64_MAX)                                                               \
-    F (U8, flags, 0, UINT8_MAX)                                                               \
-    F (U32, value, 0, LIMIT_SIBLINGS_COUNT) /* which of the key's values */                   \
-    TAIL_descent (F, L, R)
+#define FIELDS_exported_version(F, L, R) /* a sibling without its value, of which there may be several */ \
+    R (dot, dot)                                                                                   \
+    F (BIN, put_id, 0, LIMIT_PUT_ID_BYTES)                                                         \
+    F (U64, hlc, 0, UINT64_MAX)                                                                    \
+    F (U8, flags, 0, UINT8_MAX)                                                                    \
+    F (U32, value, 0, LIMIT_SIBLINGS_COUNT) /* which of the key's values */                        \
+    TAIL_exported_version (F, L, R)
 
-#define FIELDS_erased(F, L, R) /* a key that was deleted */ \
-    F (DATA, key, 1, LIMIT_KEY_BYTES)                      \
-    R (context, context)                                   \
-    L (descent, versions, LIMIT_SIBLINGS_COUNT)
+#define FIELDS_exported_tombstone(F, L, R) /* a key that was deleted */ \
+    F (DATA, key, 1, LIMIT_KEY_BYTES)                                   \
+    R (context, context)                                                \
+    L (exported_version, versions, LIMIT_SIBLINGS_COUNT)
 
-#define FIELDS_exported(F, L, R) /* the first has a version, the last `keys`, each other a key */ \
-    F (U32, version, 1, UINT32_MAX)                                                              \
-    F (TEXT, cluster, 0, LIMIT_NAME_BYTES)                                                       \
-    F (U64, time, 0, UINT64_MAX) /* ms since 1970 */                                             \
-    F (DATA, key, 1, LIMIT_KEY_BYTES)                                                            \
-    L (value, values, LIMIT_SIBLINGS_COUNT)                                                      \
-    F (U64, keys, 0, UINT64_MAX)                                                                 \
-    F (TEXT, node, 0, LIMIT_NAME_BYTES) /* of whose folder it is */                              \
-    R (context, context)                                                                         \
-    L (descent, versions, LIMIT_SIBLINGS_COUNT)                                                   \
-    L (erased, erased, LIMIT_ERASED_COUNT)
+#define FIELDS_export_record(F, L, R) /* the first has a version, the last `keys`, each other a key */ \
+    F (U32, version, 1, UINT32_MAX)                                                                \
+    F (TEXT, cluster, 0, LIMIT_NAME_BYTES)                                                         \
+    F (U64, time, 0, UINT64_MAX) /* ms since 1970 */                                               \
+    F (DATA, key, 1, LIMIT_KEY_BYTES)                                                              \
+    L (value, values, LIMIT_SIBLINGS_COUNT)                                                        \
+    F (U64, keys, 0, UINT64_MAX)                                                                   \
+    F (TEXT, node, 0, LIMIT_NAME_BYTES) /* of whose folder it is */                                \
+    R (context, context)                                                                           \
+    L (exported_version, versions, LIMIT_SIBLINGS_COUNT)                                           \
+    L (exported_tombstone, erased, LIMIT_ERASED_COUNT)
 
 /* ---- the monitor stream (docs/protocol.md, The monitor stream) ---- */
 
@@ -290,68 +290,68 @@
     F (U64, op##_p999, 0, UINT64_MAX)                          \
     F (U64, op##_max, 0, UINT64_MAX)
 
-#define FIELDS_STATS(F, L, R)                        \
-    F (TEXT, node, 0, LIMIT_NAME_BYTES)              \
-    F (U64, time, 0, UINT64_MAX) /* ms since 1970 */ \
-    F (U64, gets, 0, UINT64_MAX)                     \
-    F (U64, puts, 0, UINT64_MAX)                     \
-    F (U64, deletes, 0, UINT64_MAX)                  \
-    F (U64, not_found, 0, UINT64_MAX)                \
-    R (errors, errors)                               \
-    F (U64, conflicts, 0, UINT64_MAX)                \
-    F (U64, read_repairs, 0, UINT64_MAX)             \
-    F (U64, hints_stored, 0, UINT64_MAX)             \
-    F (U64, hints_delivered, 0, UINT64_MAX)          \
-    F (U64, anti_entropy_repairs, 0, UINT64_MAX)     \
-    F (U64, anti_entropy_exchanges, 0, UINT64_MAX)   \
-    F (U64, bytes_in, 0, UINT64_MAX)                 \
-    F (U64, bytes_out, 0, UINT64_MAX)                \
-    F (U64, hints, 0, UINT64_MAX)                    \
-    F (U64, hint_oldest, 0, UINT64_MAX)              \
-    F (U64, keys, 0, UINT64_MAX)                     \
-    F (U64, tombstones, 0, UINT64_MAX)               \
-    F (U64, transfers, 0, UINT64_MAX)                \
-    F (U64, peers_up, 0, UINT64_MAX)                 \
-    F (U64, peers_down, 0, UINT64_MAX)               \
-    F (U64, in_flight, 0, UINT64_MAX)                \
-    F (U64, in_flight_limit, 0, UINT64_MAX)          \
-    F (U64, allowance, 0, LIMIT_SLICES_COUNT)        \
-    F (U64, rss, 0, UINT64_MAX)                      \
-    F (U64, disk, 0, UINT64_MAX)                     \
-    F (U64, disk_free, 0, UINT64_MAX)                \
-    FIELDS_LATENCY (F, get)                          \
-    FIELDS_LATENCY (F, put)                          \
-    F (U64, settle_p50, 0, UINT64_MAX)               \
-    F (U64, settle_p99, 0, UINT64_MAX)               \
-    F (U64, hints_refused, 0, UINT64_MAX)            \
-    F (BOOL, hints_full, 0, 1)                       \
-    F (BOOL, disk_full, 0, 1)                        \
+#define FIELDS_STATS(F, L, R)                                   \
+    F (TEXT, node, 0, LIMIT_NAME_BYTES)                         \
+    F (U64, time, 0, UINT64_MAX) /* ms since 1970 */            \
+    F (U64, gets, 0, UINT64_MAX)                                \
+    F (U64, puts, 0, UINT64_MAX)                                \
+    F (U64, deletes, 0, UINT64_MAX)                             \
+    F (U64, not_found, 0, UINT64_MAX)                           \
+    R (errors, errors)                                          \
+    F (U64, conflicts, 0, UINT64_MAX)                           \
+    F (U64, read_repairs, 0, UINT64_MAX)                        \
+    F (U64, hints_stored, 0, UINT64_MAX)                        \
+    F (U64, hints_delivered, 0, UINT64_MAX)                     \
+    F (U64, anti_entropy_repairs, 0, UINT64_MAX)                \
+    F (U64, anti_entropy_exchanges, 0, UINT64_MAX)              \
+    F (U64, bytes_in, 0, UINT64_MAX)                            \
+    F (U64, bytes_out, 0, UINT64_MAX)                           \
+    F (U64, hints, 0, UINT64_MAX)                               \
+    F (U64, hint_oldest, 0, UINT64_MAX)                         \
+    F (U64, keys, 0, UINT64_MAX)                                \
+    F (U64, tombstones, 0, UINT64_MAX)                          \
+    F (U64, transfers, 0, UINT64_MAX)                           \
+    F (U64, peers_up, 0, UINT64_MAX)                            \
+    F (U64, peers_down, 0, UINT64_MAX)                          \
+    F (U64, in_flight, 0, UINT64_MAX)                           \
+    F (U64, in_flight_limit, 0, UINT64_MAX)                     \
+    F (U64, allowance, 0, LIMIT_SLICES_COUNT)                   \
+    F (U64, rss, 0, UINT64_MAX)                                 \
+    F (U64, disk, 0, UINT64_MAX)                                \
+    F (U64, disk_free, 0, UINT64_MAX)                           \
+    FIELDS_LATENCY (F, get)                                     \
+    FIELDS_LATENCY (F, put)                                     \
+    F (U64, settle_p50, 0, UINT64_MAX)                          \
+    F (U64, settle_p99, 0, UINT64_MAX)                          \
+    F (U64, hints_refused, 0, UINT64_MAX)                       \
+    F (BOOL, hints_full, 0, 1)                                  \
+    F (BOOL, disk_full, 0, 1)                                   \
     F (U8, paused, 0, UINT8_MAX) /* kinds of background work */ \
-    F (U64, adds, 0, UINT64_MAX)                     \
-    F (U64, expiring, 0, UINT64_MAX)                 \
-    F (U64, expired, 0, UINT64_MAX)                  \
+    F (U64, adds, 0, UINT64_MAX)                                \
+    F (U64, expiring, 0, UINT64_MAX)                            \
+    F (U64, expired, 0, UINT64_MAX)                             \
     FIELDS_READS (F)
 
 #define FIELDS_stats(F, L, R) FIELDS_STATS (F, L, R)
 
-#define FIELDS_bucket(F, L, R) /* of a histogram */           \
-    F (U64, most, 0, UINT64_MAX) /* us; absent: any time */   \
+#define FIELDS_bucket(F, L, R) /* of a histogram */         \
+    F (U64, most, 0, UINT64_MAX) /* us; absent: any time */ \
     F (U64, count, 0, UINT64_MAX) /* that took no longer */
 
-#define FIELDS_spread(F, L, R) /* how long requests took since the process started */ \
-    F (TEXT, op, 0, LIMIT_NAME_BYTES)                                                 \
-    F (U64, sum, 0, UINT64_MAX) /* us */                                              \
+#define FIELDS_latency_histogram(F, L, R) /* how long requests took since the process started */ \
+    F (TEXT, op, 0, LIMIT_NAME_BYTES)                                                            \
+    F (U64, sum, 0, UINT64_MAX) /* us */                                                         \
     L (bucket, buckets, LIMIT_BUCKETS_COUNT) /* rising; the last is of all */
 
 /*  The reply to `stats`: the event's fields, the encoded event, and cumulative histograms. */
-#define FIELDS_tally(F, L, R)                                                               \
+#define FIELDS_stats_reply(F, L, R)                                                         \
     FIELDS_HEAD (F)                                                                         \
     FIELDS_STATS (F, L, R)                                                                  \
     F (RAW, stats, 0, LIMIT_EVENT_BYTES)                                                    \
     F (U64, interval, 0, UINT64_MAX) /* ms: monitor/interval, of which the latencies are */ \
-    L (spread, spreads, 3)
+    L (latency_histogram, spreads, 3)
 
-#define FIELDS_moment(F, L, R) F (U64, time, 0, UINT64_MAX) /* of any event */
+#define FIELDS_event_time(F, L, R) F (U64, time, 0, UINT64_MAX) /* of any event */
 
 #define FIELDS_member_event(F, L, R)      \
     F (TEXT, node, 0, LIMIT_NAME_BYTES)   \

@@ -5,43 +5,43 @@
 #ifndef CARTWHEEL_CATALOGUE_HELPERS_H
 #define CARTWHEEL_CATALOGUE_HELPERS_H
 
-#define FIELDS_errand(F, L, R) /* coordinator -> a helper here: a delegated op */   \
-    F (U64, request, 0, UINT64_MAX)                                                 \
-    F (U8, op, 0, UINT8_MAX)    /* op_t: events (monitor), backup (checkpointer) */ \
-    F (U64, since, 0, UINT64_MAX) /* events: ms since 1970 */                       \
-    F (U32, limit, 0, LIMIT_KEYS_COUNT)                                             \
-    F (TEXT, folder, 0, LIMIT_PATH_BYTES) /* backup */                              \
+#define FIELDS_delegated(F, L, R) /* coordinator -> a helper here: a delegated op */         \
+    F (U64, request, 0, UINT64_MAX)                                                          \
+    F (U8, op, 0, UINT8_MAX)    /* op_t: events (monitor), backup (checkpointer) */          \
+    F (U64, since, 0, UINT64_MAX) /* events: ms since 1970 */                                \
+    F (U32, limit, 0, LIMIT_KEYS_COUNT)                                                      \
+    F (TEXT, folder, 0, LIMIT_PATH_BYTES) /* backup */                                       \
     F (U64, deadline_us, 0, UINT64_MAX)   /* the client's, on this machine's steady clock */ \
     F (BOOL, watch, 0, 1)                 /* compact (replica): none is begun */
 
-#define FIELDS_errand_reply(F, L, R)    \
-    F (U64, request, 0, UINT64_MAX)     \
-    F (U8, status, 0, STATUS_COUNT - 1) \
-    F (TEXT, message, 0, LIMIT_SENTENCE_BYTES) \
-    F (BIN, events, 0, LIMIT_TIMELINE_BYTES) /* an encoded array */ \
+#define FIELDS_delegated_reply(F, L, R)                                                     \
+    F (U64, request, 0, UINT64_MAX)                                                         \
+    F (U8, status, 0, STATUS_COUNT - 1)                                                     \
+    F (TEXT, message, 0, LIMIT_SENTENCE_BYTES)                                              \
+    F (BIN, events, 0, LIMIT_TIMELINE_BYTES) /* an encoded array */                         \
     F (U64, bytes, 0, UINT64_MAX)            /* of the backup, or of the compacted files */ \
-    F (U64, before, 0, UINT64_MAX)           /* of those, before the compaction */ \
+    F (U64, before, 0, UINT64_MAX)           /* of those, before the compaction */          \
     F (U8, percent, 0, 100)                  /* of it that is done */
 
-#define FIELDS_host(F, L, R)          /* monitor -> coordinator, replica: machine measurements */ \
-    F (U64, rss, 0, UINT64_MAX)       /* bytes */                                                 \
-    F (U64, disk, 0, UINT64_MAX)      /* bytes that the data folder takes */                      \
-    F (U64, disk_free, 0, UINT64_MAX) /* bytes left on its file system */                         \
+#define FIELDS_host_stats(F, L, R)          /* monitor -> coordinator, replica: machine measurements */ \
+    F (U64, rss, 0, UINT64_MAX)       /* bytes */                                                  \
+    F (U64, disk, 0, UINT64_MAX)      /* bytes that the data folder takes */                       \
+    F (U64, disk_free, 0, UINT64_MAX) /* bytes left on its file system */                          \
     F (U64, aside, 0, UINT64_MAX)     /* bytes of the data folder that were moved aside */
 
-#define FIELDS_READS(F) /* of the replica's cache and disk: in survey_reply, and in `stats` */   \
-    F (U64, cache_hits, 0, UINT64_MAX)   /* as in store_cache_t */                               \
-    F (U64, cache_misses, 0, UINT64_MAX)                                                         \
-    F (U64, cache_size, 0, UINT64_MAX)                                                           \
-    F (U64, cache_used, 0, UINT64_MAX)                                                           \
-    F (U64, disk_waits, 0, UINT64_MAX)   /* messages that have waited for a page (parking.h) */  \
-    F (U64, disk_waiting, 0, UINT64_MAX) /* that wait now */                                     \
-    F (U64, disk_stalls, 0, UINT64_MAX)  /* steps that have waited themselves */                 \
-    F (U64, disk_p50, 0, UINT64_MAX)     /* us, of the waits that ended in the last interval */  \
-    F (U64, disk_p99, 0, UINT64_MAX)                                                             \
+#define FIELDS_READS(F) /* of the replica's cache and disk: in store_stats_reply, and in `stats` */ \
+    F (U64, cache_hits, 0, UINT64_MAX)   /* as in store_cache_t */                                 \
+    F (U64, cache_misses, 0, UINT64_MAX)                                                           \
+    F (U64, cache_size, 0, UINT64_MAX)                                                             \
+    F (U64, cache_used, 0, UINT64_MAX)                                                             \
+    F (U64, disk_waits, 0, UINT64_MAX)   /* messages that have waited for a page (parking.h) */    \
+    F (U64, disk_waiting, 0, UINT64_MAX) /* that wait now */                                       \
+    F (U64, disk_stalls, 0, UINT64_MAX)  /* steps that have waited themselves */                   \
+    F (U64, disk_p50, 0, UINT64_MAX)     /* us, of the waits that ended in the last interval */    \
+    F (U64, disk_p99, 0, UINT64_MAX)                                                               \
     F (U64, disk_p999, 0, UINT64_MAX)
 
-#define FIELDS_tidy(F, L, R) /* replica -> monitor: delete the files moved aside */ \
+#define FIELDS_delete_aside(F, L, R) /* replica -> monitor: delete the files moved aside */ \
     F (U64, bytes, 0, UINT64_MAX)
 
 #endif

@@ -14,28 +14,28 @@
     F (U64, capabilities, 0, UINT64_MAX)                                               \
     F (U64, wall_ms, 0, UINT64_MAX)
 
-#define TAIL_probe(F, L, R) \
+#define TAIL_probe(F, L, R)                                           \
     F (U32, release, 0, UINT32_MAX) /* core/release.h; 0: not said */ \
     L (heartbeat, heartbeats, LIMIT_MEMBERS_COUNT) /* in a large cluster: actors/gossip/probe.h */
-#define FIELDS_probe(F, L, R) /* answered at once */ \
-    F (U64, sent_us, 0, UINT64_MAX)                                            \
-    F (BOOL, data, 0, 1) /* the sender holds a record */                       \
-    F (U64, mark, 0, UINT64_MAX) /* its survey_reply's */                      \
-    F (U8, refuses, 0, UINT8_MAX) /* REFUSES_ of core/ring.h; 0: nothing, or not said */ \
-    F (U64, capabilities, 0, UINT64_MAX) /* as in hello */                     \
+#define FIELDS_probe(F, L, R) /* answered at once */                                       \
+    F (U64, sent_us, 0, UINT64_MAX)                                                        \
+    F (BOOL, data, 0, 1) /* the sender holds a record */                                   \
+    F (U64, mark, 0, UINT64_MAX) /* its store_stats_reply's */                             \
+    F (U8, refuses, 0, UINT8_MAX) /* REFUSES_ of core/ring.h; 0: nothing, or not said */   \
+    F (U64, capabilities, 0, UINT64_MAX) /* as in hello */                                 \
     F (U64, wall_ms, 0, UINT64_MAX) /* the sender's wall clock, since 1970; 0: not said */ \
     TAIL_probe (F, L, R)
 
-#define TAIL_probe_reply(F, L, R)                                 \
+#define TAIL_probe_reply(F, L, R)                                    \
     TAIL_probe (F, L, R) /* with heartbeats if the probe had some */ \
     F (U8, withheld, 0, UINT8_MAX) /* as in allowance; 0: none, or not said */
-#define FIELDS_probe_reply(F, L, R) \
-    F (U64, sent_us, 0, UINT64_MAX) \
-    F (BOOL, data, 0, 1)            \
-    F (U64, mark, 0, UINT64_MAX)    \
-    F (U8, refuses, 0, UINT8_MAX)   /* as in probe */ \
+#define FIELDS_probe_reply(F, L, R)                     \
+    F (U64, sent_us, 0, UINT64_MAX)                     \
+    F (BOOL, data, 0, 1)                                \
+    F (U64, mark, 0, UINT64_MAX)                        \
+    F (U8, refuses, 0, UINT8_MAX)   /* as in probe */   \
     F (U64, capabilities, 0, UINT64_MAX) /* likewise */ \
-    F (U64, wall_ms, 0, UINT64_MAX) /* likewise */ \
+    F (U64, wall_ms, 0, UINT64_MAX) /* likewise */      \
     TAIL_probe_reply (F, L, R)
 
 #endif

@@ -8,10 +8,10 @@
 /* ---- comparison (core/merkle.h): antientropy -> any replica whose trees are built ---- */
 
 #define FIELDS_slot_id(F, L, R) /* a slot of a partition */ \
-    F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)     \
+    F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)       \
     F (U8, slot, 0, LIMIT_N - 1)
 
-#define FIELDS_root(F, L, R)      \
+#define FIELDS_root(F, L, R)                                                      \
     F (BOOL, served, 0, 1) /* the slot is the replica's, and its tree is built */ \
     F (U64, hash, 0, UINT64_MAX)
 
@@ -32,10 +32,10 @@
     L (number, nodes, LIMIT_BRANCHES_COUNT) /* at that depth, from the left */ \
     L (slot, rows, LIMIT_N) /* fence: rows that must be on disk before the answer */
 
-#define FIELDS_branches_reply(F, L, R)  \
-    F (U64, request, 0, UINT64_MAX)     \
+#define FIELDS_branches_reply(F, L, R)                       \
+    F (U64, request, 0, UINT64_MAX)                          \
     F (U8, result, 0, RESULT_COUNT - 1) /* FOUND, REFUSED */ \
-    F (U8, status, 0, STATUS_COUNT - 1) \
+    F (U8, status, 0, STATUS_COUNT - 1)                      \
     L (hash, hashes, LIMIT_BRANCHES_COUNT * LIMIT_TREE_WIDTH) /* of 16 children for each node */
 
 #define FIELDS_leaf_entry(F, L, R)   \
@@ -47,38 +47,38 @@
     R (slot_id, id)                                                    \
     L (number, leaves, LIMIT_LEAVES_COUNT) /* rising */
 
-#define FIELDS_leaves_reply(F, L, R)    \
-    F (U64, request, 0, UINT64_MAX)     \
-    F (U8, result, 0, RESULT_COUNT - 1) \
-    F (U8, status, 0, STATUS_COUNT - 1) \
+#define FIELDS_leaves_reply(F, L, R)                                                              \
+    F (U64, request, 0, UINT64_MAX)                                                               \
+    F (U8, result, 0, RESULT_COUNT - 1)                                                           \
+    F (U8, status, 0, STATUS_COUNT - 1)                                                           \
     F (U32, covered, 0, UINT32_MAX)     /* so many of the leaves, from the first; at least one */ \
     L (leaf_entry, entries, LIMIT_LEAF_ENTRIES_COUNT) /* of these, by key hash */
 
-#define FIELDS_copy(F, L, R) \
+#define FIELDS_key_state(F, L, R)    \
     F (BIN, key, 1, LIMIT_KEY_BYTES) \
     F (BIN, state, 0, LIMIT_STATE_BYTES)
 
 #define FIELDS_fetch(F, L, R) /* the states of the keys that have these hashes */ \
     F (U64, request, 0, UINT64_MAX)                                               \
-    R (slot_id, id)                                                              \
+    R (slot_id, id)                                                               \
     L (hash, keys, LIMIT_COPIES_COUNT)
 
-#define FIELDS_fetch_reply(F, L, R)     \
-    F (U64, request, 0, UINT64_MAX)     \
-    F (U8, result, 0, RESULT_COUNT - 1) \
-    F (U8, status, 0, STATUS_COUNT - 1) \
+#define FIELDS_fetch_reply(F, L, R)                                                           \
+    F (U64, request, 0, UINT64_MAX)                                                           \
+    F (U8, result, 0, RESULT_COUNT - 1)                                                       \
+    F (U8, status, 0, STATUS_COUNT - 1)                                                       \
     F (U32, covered, 0, UINT32_MAX) /* so many of the hashes, from the first; at least one */ \
-    L (copy, copies, LIMIT_COPIES_COUNT * 4u)
+    L (key_state, copies, LIMIT_COPIES_COUNT * 4u)
 
 /* ---- slots that have lost something (actors/antientropy/rebuild.h) ---- */
 
 /*  Antientropy -> gossip here: the slot has merged all others, and may answer reads. */
-#define FIELDS_rebuilt(F, L, R) \
-    R (slot_id, id)             \
+#define FIELDS_slot_rebuilt(F, L, R) \
+    R (slot_id, id)                  \
     F (U64, version, 0, UINT64_MAX) /* of the slot's record that it was rebuilt under */
 
-#define FIELDS_doubt(F, L, R) /* replica -> gossip here: this slot has a damaged record */ \
-    R (slot_id, id)                                                                        \
+#define FIELDS_slot_damaged(F, L, R) /* replica -> gossip here: this slot has a damaged record */ \
+    R (slot_id, id)                                                                               \
     F (U64, version, 0, UINT64_MAX)
 
 #define FIELDS_rebuilding(F, L, R) /* a slot of ours */                          \
@@ -89,7 +89,7 @@
     F (U64, waits, 0, UINT64_MAX) /* an unreachable member that it needs; 0: none */
 
 /*  Antientropy -> coordinator here, each second; counts since the start. */
-#define FIELDS_progress(F, L, R)                        \
+#define FIELDS_repair_progress(F, L, R)                 \
     F (U64, exchanges, 0, UINT64_MAX)                   \
     F (U64, repairs, 0, UINT64_MAX) /* keys repaired */ \
     L (rebuilding, slots, LIMIT_SLOTS_COUNT)
@@ -97,7 +97,7 @@
 /* ---- purges (actors/antientropy/purge.h): the first filled slot's owner -> replicas ---- */
 
 /*  A tombstone and its state's hash, or a key whose context is to lose entries. */
-#define FIELDS_tomb(F, L, R)                                                                \
+#define FIELDS_purge_entry(F, L, R)                                                         \
     F (BIN, key, 1, LIMIT_KEY_BYTES)                                                        \
     F (U64, hash, 0, UINT64_MAX)                                                            \
     /* Those entries, sorted by actor; the hash is then 0 (actors/replica/compaction.h). */ \
@@ -108,25 +108,25 @@
     F (U8, step, 0, PURGE_STEP_COUNT - 1)                                          \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                              \
     F (U64, members, 0, UINT64_MAX) /* a hash of the sender's member list */       \
-    L (tomb, tombs, LIMIT_TOMBS_COUNT) /* all of that partition */                 \
+    L (purge_entry, entries, LIMIT_PURGE_COUNT) /* all of that partition */        \
     FIELDS_FENCE (L)
 
 #define FIELDS_purge_reply(F, L, R)                                            \
     F (U64, request, 0, UINT64_MAX)                                            \
     F (U8, result, 0, RESULT_COUNT - 1) /* STORED; REFUSED: for all of them */ \
-    F (BIN, held, 0, LIMIT_TOMBS_COUNT) /* a byte for each: 1, its purge may continue; 0, not */
+    F (BIN, held, 0, LIMIT_PURGE_COUNT) /* a byte for each: 1, its purge may continue; 0, not */
 
 /*  Antientropy -> replica here: the next tombstones that may be purged, from a position on. */
-#define FIELDS_aged(F, L, R)                          \
-    F (U64, request, 0, UINT64_MAX)                   \
-    F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1) \
+#define FIELDS_list_tombstones(F, L, R)                                                   \
+    F (U64, request, 0, UINT64_MAX)                                                       \
+    F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                                     \
     F (BIN, after, 0, LIMIT_KEY_BYTES) /* of the last reply; empty: from its beginning */ \
     F (BIN, busy, 0, LIMIT_PARTITIONS_COUNT / 8) /* a bit for each partition to leave out */
 
-#define FIELDS_aged_reply(F, L, R)                                                       \
+#define FIELDS_list_tombstones_reply(F, L, R)                                            \
     F (U64, request, 0, UINT64_MAX)                                                      \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                                    \
-    L (tomb, tombs, LIMIT_TOMBS_COUNT) /* all of that partition */                       \
+    L (purge_entry, entries, LIMIT_PURGE_COUNT) /* all of that partition */              \
     F (BOOL, ended, 0, 1) /* nothing is behind this partition; else to be asked next: */ \
     F (U32, next, 0, LIMIT_PARTITIONS_COUNT - 1)                                         \
     F (BIN, after, 0, LIMIT_KEY_BYTES)                                                   \
@@ -144,20 +144,20 @@
     F (BOOL, accepted, 0, 1)        \
     F (TEXT, message, 0, LIMIT_SENTENCE_BYTES) /* why not */
 
-#define FIELDS_streamed(F, L, R) /* a slot's next owner -> its owner: the copy is complete */ \
-    R (slot_id, id)                                                                           \
+#define FIELDS_transfer_done(F, L, R) /* a slot's next owner -> its owner: the copy is complete */ \
+    R (slot_id, id)                                                                                \
     F (U64, version, 0, UINT64_MAX) /* of the record that says so */
 
 /* ---- leftovers of former slots (actors/antientropy/cleanup.h) ---- */
 
 /*  Antientropy -> replica here: lists partitions with records but no slot here. */
-#define FIELDS_survey_left(F, L, R) \
-    F (U64, request, 0, UINT64_MAX) \
+#define FIELDS_list_orphans(F, L, R) \
+    F (U64, request, 0, UINT64_MAX)  \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT) /* from this one on */
 
-#define FIELDS_survey_left_reply(F, L, R)               \
-    F (U64, request, 0, UINT64_MAX)                   \
-    L (number, partitions, LIMIT_LEFTOVERS_COUNT)     \
+#define FIELDS_list_orphans_reply(F, L, R)        \
+    F (U64, request, 0, UINT64_MAX)               \
+    L (number, partitions, LIMIT_LEFTOVERS_COUNT) \
     F (U32, next, 0, LIMIT_PARTITIONS_COUNT) /* where to go on; 0: that was the end */
 
 /*  Antientropy -> replica here: delete some leftover records of a partition. */
@@ -167,8 +167,8 @@
     F (U32, limit, 0, LIMIT_DISCARD_RECORDS) /* records; 0: as many as allowed */
 
 #define TAIL_discard_reply(F, L, R) F (U32, deleted, 0, LIMIT_DISCARD_RECORDS) /* records */
-#define FIELDS_discard_reply(F, L, R)                                \
-    F (U64, request, 0, UINT64_MAX)                                  \
+#define FIELDS_discard_reply(F, L, R)                               \
+    F (U64, request, 0, UINT64_MAX)                                 \
     F (BOOL, done, 0, 1) /* nothing is left, or it is ours again */ \
     TAIL_discard_reply (F, L, R)
 

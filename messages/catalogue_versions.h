@@ -25,7 +25,7 @@
     FIELDS_SEEN (L)                                                                         \
     TAIL_context (F, L, R)
 
-#define TAIL_sibling(F, L, R)                               \
+#define TAIL_sibling(F, L, R)                                  \
     F (U64, ends, 0, UINT64_MAX) /* ms since 1970; 0: never */ \
     F (BIN, field, 0, LIMIT_FIELD_BYTES) /* that it is a value of; empty: the key's own */
 #define FIELDS_sibling(F, L, R)                                                            \
@@ -37,18 +37,18 @@
     TAIL_sibling (F, L, R)
 
 #define FIELDS_object(F, L, R) /* the whole state of a key; no live siblings: a tombstone */ \
-    R (context, context)                                                                \
+    R (context, context)                                                                     \
     L (sibling, siblings, LIMIT_SIBLINGS_COUNT) /* sorted by dot */
 
-#define TAIL_blob(F, L, R) /* core/context.h */ \
-    F (U64, hidden, 0, UINT64_MAX)              \
+#define TAIL_context_token(F, L, R) /* core/context.h */ \
+    F (U64, hidden, 0, UINT64_MAX)                       \
     F (BOOL, fields, 0, 1) /* the client has seen that the key has fields */
-#define FIELDS_blob(F, L, R) /* a context as a client carries it, before its checksum */ \
-    F (U8, format, 1, 1)                                                                 \
-    F (U64, key_hash, 0, UINT64_MAX)                                                     \
-    R (context, context)                                                                 \
-    F (U64, hlc, 0, UINT64_MAX)                                                          \
-    TAIL_blob (F, L, R)
+#define FIELDS_context_token(F, L, R) /* a context as a client carries it, before its checksum */ \
+    F (U8, format, 1, 1)                                                                          \
+    F (U64, key_hash, 0, UINT64_MAX)                                                              \
+    R (context, context)                                                                          \
+    F (U64, hlc, 0, UINT64_MAX)                                                                   \
+    TAIL_context_token (F, L, R)
 
 #define FIELDS_ticket(F, L, R) /* makes an add repeatable; without its checksum */ \
     F (U64, key_hash, 0, UINT64_MAX)                                               \

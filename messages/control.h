@@ -17,9 +17,9 @@ static inline bool control_is (const message_t *message)
     if (message == NULL)
         return false;
     message_type_t type = message->type;
-    return type == MESSAGE_recall || type == MESSAGE_recall_reply || type == MESSAGE_enact ||
-           type == MESSAGE_enact_reply || type == MESSAGE_hint_page ||
-           type == MESSAGE_hint_page_reply;
+    return type == MESSAGE_load_rows || type == MESSAGE_load_rows_reply ||
+           type == MESSAGE_persist_rows || type == MESSAGE_persist_rows_reply ||
+           type == MESSAGE_hint_page || type == MESSAGE_hint_page_reply;
 }
 
 #endif

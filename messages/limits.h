@@ -57,8 +57,8 @@
 #define LIMIT_LOOKUPS_COUNT 16u                      /* that are under way at once */
 
 #define LIMIT_PUBLIC_KEY_BYTES 32u
-#define LIMIT_BADGES_COUNT 65536u /* certificates in one folder */
-#define LIMIT_GROUPS_COUNT 64u    /* of slot rows, in a digest */
+#define LIMIT_ALLOWED_KEYS_COUNT 65536u /* certificates in one folder */
+#define LIMIT_GROUPS_COUNT 64u          /* of slot rows, in a digest */
 /* Rows in one message between nodes; a partition's stay together. */
 #define LIMIT_GOSSIP_SLOTS 8192u
 #define LIMIT_GOSSIP_FRAME_BYTES (4u * 1024 * 1024)
@@ -69,9 +69,9 @@
 #define LIMIT_IDLE_COUNT 32u   /* entries of a context that no sibling needs; more are compacted */
 #define LIMIT_IDLE_DOTS 4096u  /* of those, dropped from one key at once */
 #define LIMIT_IDLE_ROUND 8192u /* found by one search in all keys, roughly */
-#define LIMIT_TOMBS_COUNT 128u /* tombstones in one message of a purge */
-#define LIMIT_TOMBS_BATCHES 1024u     /* such messages that a node handles at once */
-#define LIMIT_TOMBS_BYTES (16u << 20) /* of their keys */
+#define LIMIT_PURGE_COUNT 128u /* tombstones in one message of a purge */
+#define LIMIT_PURGE_BATCHES 1024u     /* such messages that a node handles at once */
+#define LIMIT_PURGE_BYTES (16u << 20) /* of their keys */
 #define LIMIT_HINTS_COUNT 256u        /* in one batch of a delivery */
 #define LIMIT_HINTS_BATCH_BYTES (1024u * 1024)
 /* Replicas that one request asks: owners and fallbacks. */

@@ -55,7 +55,7 @@ const node_t *cluster_merge_host (sim_t *sim, const node_t *node)
 
 bool cluster_merge_is_over (const sim_t *sim, node_t *node)
 {
-    if (node->view.charter.cluster != sim->observed.cluster)
+    if (node->view.identity.cluster != sim->observed.cluster)
         return false;
     size_t count = 0;
     for (size_t i = 0; i < sim->plan.nodes_count; i++)

@@ -112,15 +112,16 @@ static void s_act (sim_t *sim, uint32_t client)
 /*  The ticket in a reply, owned. */
 static bytes_t s_ticket (status_t status, bytes_t frame)
 {
-    added_t added;
-    failure_t failure;
+    add_reply_t added;
+    error_reply_t failure;
     bytes_t ticket = {0};
-    if (status == STATUS_OK && codec_decode (&added_schema, frame, &added, NULL) == 0) {
+    if (status == STATUS_OK && codec_decode (&add_reply_schema, frame, &added, NULL) == 0) {
         ticket = bytes_copy (added.ticket.data, added.ticket.size);
-        codec_clear (&added_schema, &added);
-    } else if (status != STATUS_OK && codec_decode (&failure_schema, frame, &failure, NULL) == 0) {
+        codec_clear (&add_reply_schema, &added);
+    } else if (status != STATUS_OK &&
+               codec_decode (&error_reply_schema, frame, &failure, NULL) == 0) {
         ticket = bytes_copy (failure.ticket.data, failure.ticket.size);
-        codec_clear (&failure_schema, &failure);
+        codec_clear (&error_reply_schema, &failure);
     }
     return ticket;
 }

@@ -61,7 +61,7 @@ void disk_damage_strike (sim_t *sim, node_t *self)
     sim->damaged_record = (damaged_record_t){.node = self->index, .key = choice.key};
 }
 
-void disk_damage_doubted (sim_t *sim, const node_t *self, const doubt_t *doubt)
+void disk_damage_doubted (sim_t *sim, const node_t *self, const slot_damaged_t *doubt)
 {
     const damaged_record_t *damaged_record = &sim->damaged_record;
     if (damaged_record->key.size > 0 && damaged_record->node == self->index &&

@@ -14,7 +14,7 @@ void disk_damage_strike (sim_t *sim, node_t *self);
 void disk_damage_cut (sim_t *sim, node_t *self);
 
 /*  A replica reports that a record of that slot is damaged. */
-void disk_damage_doubted (sim_t *sim, const node_t *self, const doubt_t *doubt);
+void disk_damage_doubted (sim_t *sim, const node_t *self, const slot_damaged_t *doubt);
 /*  Call after each step of a replica: the damaged record may be gone. */
 void disk_damage_watch (sim_t *sim, const node_t *self);
 

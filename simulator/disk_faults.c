@@ -113,7 +113,7 @@ static void s_empty (sim_t *sim, node_t *self, unsigned how)
     lost_disks_count (sim, self, &before, how);
     ownership_forget (sim, self);
     self->restored = self->unclean = false;
-    codec_clear (&recall_reply_schema, &self->former);
+    codec_clear (&load_rows_reply_schema, &self->former);
 }
 
 static void s_wipe (sim_t *sim, node_t *self)
@@ -189,25 +189,26 @@ static bool s_salvage_one (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-/*  The salvage writes rows that no gossip has enacted, so the checkers are told here. */
+/*  The salvage writes rows that no gossip has persisted, so the checkers are told here. */
 static void s_keep_rows (sim_t *sim, node_t *self)
 {
-    recall_reply_t rows = {.mark = 0};
-    slot_rows_recalled (sim, self, self->former.charter.cluster, &self->former.slots);
+    load_rows_reply_t rows = {.mark = 0};
+    slot_rows_loaded (sim, self, self->former.identity.cluster, &self->former.slots);
     slot_rows_flushed (sim, self);
     metadata_store_salvaged (self->store);
-    metadata_store_recall (self->store, &rows);
-    slot_rows_told (sim, self, rows.charter.cluster, &rows.slots);
-    slot_rows_kept (sim, rows.charter.cluster, &rows.slots);
+    metadata_store_load (self->store, &rows);
+    slot_rows_told (sim, self, rows.identity.cluster, &rows.slots);
+    slot_rows_kept (sim, rows.identity.cluster, &rows.slots);
     bool *partitions = memory_new (sim->plan.settings.partitions, sizeof *partitions);
-    for (size_t i = 0; i < rows.slots.count && rows.charter.cluster == sim->observed.cluster; i++) {
+    for (size_t i = 0; i < rows.slots.count && rows.identity.cluster == sim->observed.cluster;
+         i++) {
         const slot_t *row = &rows.slots.items[i];
         self->view.slots[slot_table_place (sim, row)] = *row;
-        partitions[row->partition] |= row->owner == rows.charter.node && row->phase == SLOT_READY;
+        partitions[row->partition] |= row->owner == rows.identity.node && row->phase == SLOT_READY;
     }
     read_quorum_check (sim, self, partitions);
     free (partitions);
-    codec_clear (&recall_reply_schema, &rows);
+    codec_clear (&load_rows_reply_schema, &rows);
     self->view.unsure = true;
 }
 
@@ -221,8 +222,8 @@ static void s_salvage (sim_t *sim, node_t *self)
     inventory_t *before = inventory_new (sim, self);
     memory_store_clear_faults (self->store);
     store_flush (self->store);
-    codec_clear (&recall_reply_schema, &self->former);
-    metadata_store_recall (self->store, &self->former);
+    codec_clear (&load_rows_reply_schema, &self->former);
+    metadata_store_load (self->store, &self->former);
     store_t *damaged = memory_store_backup (self->store);
     memory_store_wipe (self->store);
     for (int i = 0; i < (rows ? STORE_DATABASES : STORE_SLOTS); i++) {
@@ -273,8 +274,8 @@ void disk_faults_put_aside (sim_t *sim, node_t *self, const char *why)
     memory_store_kill (self->store);
     if (self->clone)
         return;
-    recall_reply_t former = {.mark = 0};
-    if (metadata_store_recall (self->store, &former) != STORE_OK)
+    load_rows_reply_t former = {.mark = 0};
+    if (metadata_store_load (self->store, &former) != STORE_OK)
         sim_fail (sim, "identity", "node%zu: nobody can read who was in its cluster",
                   self->index + 1);
     s_empty (sim, self, restored ? LOSS_AGAIN : 0);

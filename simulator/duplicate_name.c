@@ -74,14 +74,14 @@ static uint32_t s_count (const sim_t *sim, const node_t *node)
 {
     uint32_t count = 0;
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
-        recall_reply_t table = {0};
+        load_rows_reply_t table = {0};
         if (!membership_has (&sim->nodes[i]))
             continue;
-        metadata_store_recall (sim->nodes[i].store, &table);
+        metadata_store_load (sim->nodes[i].store, &table);
         for (size_t k = 0; k < table.members.count; k++)
             count += table.members.items[k].node == sim->observed.nodes[node->index] &&
                      table.members.items[k].state == MEMBER_REMOVED;
-        codec_clear (&recall_reply_schema, &table);
+        codec_clear (&load_rows_reply_schema, &table);
     }
     return count;
 }

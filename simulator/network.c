@@ -7,8 +7,8 @@
 
 void network_learn (sim_t *sim, actor_t *actor, const snapshot_t *snapshot)
 {
-    actor->cluster = snapshot->charter.cluster;
-    actor->node = snapshot->charter.node;
+    actor->cluster = snapshot->identity.cluster;
+    actor->node = snapshot->identity.node;
     actor->routes_count = 0;
     if (sim->plan.prepared)
         return; /* the ids are the routes */

@@ -75,7 +75,7 @@ static void s_end_roles (node_t *self)
 void node_clear (node_t *self)
 {
     s_end_roles (self);
-    codec_clear (&recall_reply_schema, &self->former);
+    codec_clear (&load_rows_reply_schema, &self->former);
     free (self->parked.items);
     self->parked = (parked_messages_t){0};
     if (self->store)
@@ -99,13 +99,13 @@ static void s_check_sent (sim_t *sim, node_t *self, role_id_t from, const node_t
         slot_acks_said (sim, self, effect->to, message);
     if (message->type == MESSAGE_purge && message->purge.step == PURGE_REMOVE) {
         slot_acks_purged (sim, self, &message->purge);
-        for (size_t i = 0; i < message->purge.tombs.count; i++) {
-            sim->score.purges += message->purge.tombs.items[i].idle.count == 0;
-            sim->score.compactions += message->purge.tombs.items[i].idle.count > 0;
+        for (size_t i = 0; i < message->purge.entries.count; i++) {
+            sim->score.purges += message->purge.entries.items[i].idle.count == 0;
+            sim->score.compactions += message->purge.entries.items[i].idle.count > 0;
         }
     }
-    if (message->type == MESSAGE_doubt)
-        disk_damage_doubted (sim, self, &message->doubt);
+    if (message->type == MESSAGE_slot_damaged)
+        disk_damage_doubted (sim, self, &message->slot_damaged);
 }
 
 static void s_send (sim_t *sim, node_t *self, role_id_t from, effect_t *effect)

@@ -187,12 +187,12 @@ static void s_send_command (sim_t *sim, operator_command_t *command)
  *  cannot be read may have the row, but confirms no removal. */
 static bool s_knows (const sim_t *sim, const node_t *other, const node_t *node, bool removed)
 {
-    recall_reply_t table = {0};
-    bool known = metadata_store_recall (other->store, &table) == STORE_FAILED && !removed;
+    load_rows_reply_t table = {0};
+    bool known = metadata_store_load (other->store, &table) == STORE_FAILED && !removed;
     for (size_t i = 0; i < table.members.count; i++)
         known |= table.members.items[i].node == sim->observed.nodes[node->index] &&
                  (!removed || table.members.items[i].state == MEMBER_REMOVED);
-    codec_clear (&recall_reply_schema, &table);
+    codec_clear (&load_rows_reply_schema, &table);
     return known;
 }
 

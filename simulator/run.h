@@ -66,18 +66,18 @@ typedef struct {
     uint64_t cluster; /* of its replica's last snapshot in this process; 0: none */
     uint64_t node;
     bool settled;
-    bool unsure;            /* its folder was replaced, so it may recall any rows */
+    bool unsure;            /* its folder was replaced, so it may load any rows */
     uint32_t up_count;      /* members that are up */
     uint32_t known_count;   /* members */
     uint32_t reached_count; /* other members that its gossip reports as reachable */
     slot_t *slots;          /* partition * n + slot: the rows that the replica uses */
-    charter_t charter;      /* this and the rest: persisted by the replica, over all processes */
+    identity_t identity;    /* this and the rest: persisted by the replica, over all processes */
     uint64_t nonces[SIM_NODES]; /* by node: of its process, as the snapshot says */
     uint64_t member_ids[SIM_ROUTES];
     uint64_t member_revisions[SIM_ROUTES];
     size_t members_count;
     slot_t *kept;
-    message_t *enacting; /* the rows that the replica is persisting and has not confirmed */
+    message_t *persisting; /* the rows that the replica is persisting and has not confirmed */
 } node_view_t;
 
 /*  The state of a node, as its operator intends it. */
@@ -124,14 +124,14 @@ struct node {
     uint64_t due_check_us; /* the next run of checkers/due_times.h */
     uint64_t slow_until_us;
     uint64_t full_until_us;
-    int64_t clock_ms;      /* the offset of its wall clock */
-    int64_t clock_most_ms; /* the largest such offset; 0: it was never ahead */
-    store_t *copy;         /* of its folder, owned; NULL: none */
-    uint64_t copy_life;    /* of the process that had it open last */
-    recall_reply_t former; /* the rows of a folder that was moved aside */
-    bool lost;             /* it lost its disk since all slots were last ready */
-    bool restored;         /* it runs on a restored copy, and has not noticed yet */
-    bool unclean;          /* the machine stopped with unflushed writes */
+    int64_t clock_ms;         /* the offset of its wall clock */
+    int64_t clock_most_ms;    /* the largest such offset; 0: it was never ahead */
+    store_t *copy;            /* of its folder, owned; NULL: none */
+    uint64_t copy_life;       /* of the process that had it open last */
+    load_rows_reply_t former; /* the rows of a folder that was moved aside */
+    bool lost;                /* it lost its disk since all slots were last ready */
+    bool restored;            /* it runs on a restored copy, and has not noticed yet */
+    bool unclean;             /* the machine stopped with unflushed writes */
     bool clone;
     uint64_t lost_us;
     bool asked;        /* a request for the roots of its trees is open */
@@ -166,11 +166,11 @@ typedef struct {
 typedef struct {
     uint64_t cluster;
     slot_t row;
-    size_t writer;     /* the first node that was told to persist it; SIM_NODES: unknown */
-    unsigned taken;    /* all nodes that were told to, as bits */
-    unsigned recalled; /* the nodes that found it at their start, and have not flushed since */
-    bool kept;         /* it is on its writer's disk, or on another that got it from there */
-    bool lost;         /* the only disk that had it, or was about to, is lost */
+    size_t writer;   /* the first node that was told to persist it; SIM_NODES: unknown */
+    unsigned taken;  /* all nodes that were told to, as bits */
+    unsigned loaded; /* the nodes that found it at their start, and have not flushed since */
+    bool kept;       /* it is on its writer's disk, or on another that got it from there */
+    bool lost;       /* the only disk that had it, or was about to, is lost */
 } row_version_t;
 
 typedef struct {

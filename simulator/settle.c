@@ -50,11 +50,11 @@ bool settle_ask (sim_t *sim, request_spec_t *spec)
 }
 
 /*  Asks a node for its `status`. Returns false if that fails. */
-static bool s_status (sim_t *sim, const node_t *node, condition_t *condition)
+static bool s_status (sim_t *sim, const node_t *node, status_reply_t *status)
 {
     request_spec_t spec = {.op = OP_STATUS};
     return s_try (sim, &spec, node) == STATUS_OK && !sim->failed &&
-           codec_decode (&condition_schema, sim->answer, condition, NULL) == 0;
+           codec_decode (&status_reply_schema, sim->answer, status, NULL) == 0;
 }
 
 /*  Whether each node reports `ready`. With `peace` it must also reach all members and hold no
@@ -62,16 +62,16 @@ static bool s_status (sim_t *sim, const node_t *node, condition_t *condition)
 static bool s_all_ready (sim_t *sim, bool peace)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
-        condition_t condition;
+        status_reply_t status;
         if (!membership_has (&sim->nodes[i]))
             continue;
-        if (!s_status (sim, &sim->nodes[i], &condition))
+        if (!s_status (sim, &sim->nodes[i], &status))
             return false;
-        bool ready = condition.ready && condition.members.count == membership_count (sim);
-        for (size_t k = 0; peace && k < condition.members.count; k++)
-            ready = ready && condition.members.items[k].reachable;
-        ready = ready && (!peace || condition.hints == 0);
-        codec_clear (&condition_schema, &condition);
+        bool ready = status.ready && status.members.count == membership_count (sim);
+        for (size_t k = 0; peace && k < status.members.count; k++)
+            ready = ready && status.members.items[k].reachable;
+        ready = ready && (!peace || status.hints == 0);
+        codec_clear (&status_reply_schema, &status);
         if (!ready)
             return false;
     }

@@ -61,13 +61,13 @@ void split_brain_begin (sim_t *sim)
 /*  Whether the node's disk says that the victim is removed. */
 static bool s_has_noted (const sim_t *sim, size_t node, size_t victim)
 {
-    recall_reply_t table = {0};
+    load_rows_reply_t table = {0};
     bool noted = false;
-    metadata_store_recall (sim->nodes[node].store, &table);
+    metadata_store_load (sim->nodes[node].store, &table);
     for (size_t i = 0; i < table.members.count; i++)
         noted = noted || (table.members.items[i].node == sim->observed.nodes[victim] &&
                           table.members.items[i].state == MEMBER_REMOVED);
-    codec_clear (&recall_reply_schema, &table);
+    codec_clear (&load_rows_reply_schema, &table);
     return noted;
 }
 

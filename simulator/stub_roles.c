@@ -65,7 +65,7 @@ static void s_sync (sim_t *sim, node_t *self, const message_t *message)
 
 /* ---- the monitor ---- */
 
-static void s_notice (sim_t *sim, const node_t *self, const notice_t *notice)
+static void s_notice (sim_t *sim, const node_t *self, const publish_t *notice)
 {
     sim->score.notices++;
     const char *why = skim_check (notice->event, LIMIT_NESTING_DEPTH, LIMIT_REQUEST_ITEMS);
@@ -78,10 +78,10 @@ void stub_roles_host (sim_t *sim, node_t *self)
 {
     const role_id_t to[] = {ROLE_COORDINATOR, ROLE_REPLICA};
     for (size_t i = 0; i < sizeof to / sizeof to[0]; i++) {
-        message_t *message = message_new (MESSAGE_host);
-        message->host.rss = 1 << 24;
-        message->host.disk = 1 << 20;
-        message->host.disk_free =
+        message_t *message = message_new (MESSAGE_host_stats);
+        message->host_stats.rss = 1 << 24;
+        message->host_stats.disk = 1 << 20;
+        message->host_stats.disk_free =
             self->full_until_us > sim->now_us && !sim->healed ? 1000 : PLENTY_BYTES;
         s_send (sim, self, ROLE_MONITOR, to[i], &message);
     }
@@ -96,8 +96,8 @@ void stub_roles_take (sim_t *sim, node_t *self, letter_t *letter)
         return; /* a frame from another node: these actors bind no socket */
     if (letter->role == ROLE_SYNCER && message->type == MESSAGE_sync)
         s_sync (sim, self, message);
-    else if (letter->role == ROLE_MONITOR && message->type == MESSAGE_notice)
-        s_notice (sim, self, &message->notice);
+    else if (letter->role == ROLE_MONITOR && message->type == MESSAGE_publish)
+        s_notice (sim, self, &message->publish);
     else if (letter->role == ROLE_MONITOR && message->type == MESSAGE_roots_reply)
         merkle_trees_judge (sim, self, &message->roots_reply);
 }

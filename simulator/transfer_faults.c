@@ -24,7 +24,7 @@ typedef struct {
 
 static const clue_t s_clues[] = {{"offer", ROLE_GOSSIP, STEP_OFFER},
                                  {"offer_reply", ROLE_GOSSIP, STEP_OFFER},
-                                 {"streamed", ROLE_GOSSIP, STEP_VERIFY},
+                                 {"transfer_done", ROLE_GOSSIP, STEP_VERIFY},
                                  {"discard", ROLE_REPLICA, STEP_DROP}};
 
 static void s_schedule_kill (sim_t *sim, node_t *node)

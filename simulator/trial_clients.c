@@ -190,13 +190,13 @@ static void s_receive (sim_t *sim, uint32_t attempt, status_t status, bytes_t fr
 {
     uint32_t client = sim->history.attempts[attempt].client;
     operation_t *operation = &sim->users->operations[client];
-    got_t got;
+    get_reply_t got;
     size_t values = 0;
     operation->status = status;
     if (operation->op == OP_GET && status == STATUS_OK &&
-        codec_decode (&got_schema, frame, &got, NULL) == 0) {
+        codec_decode (&get_reply_schema, frame, &got, NULL) == 0) {
         values = got.values.count;
-        codec_clear (&got_schema, &got);
+        codec_clear (&get_reply_schema, &got);
     }
     bool elsewhere = status == STATUS_UNAVAILABLE || status == STATUS_TIMEOUT ||
                      status == STATUS_UNKNOWN || status == STATUS_OVERLOADED ||

@@ -23,7 +23,7 @@ typedef enum {
     STORE_DATA,    /* partition, hash, key -> record (store/record.h) */
     STORE_HINTS,   /* partition, slot, hash, key -> record */
     STORE_SLOTS,   /* partition, slot -> slot_t */
-    STORE_MEMBERS, /* "charter" -> charter_t, "member" node -> member_t; the summary */
+    STORE_MEMBERS, /* "charter" -> identity_t, "member" node -> member_t; the summary */
     STORE_DATABASES
 } store_database_t;
 

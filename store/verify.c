@@ -42,12 +42,12 @@ static const char *s_row (verify_t *self, bytes_t key, bytes_t value)
         codec_decode (&slot_schema, value, &slot, &why);
         codec_clear (&slot_schema, &slot);
     } else if (bytes_equal (key, bytes_text ("charter"))) {
-        charter_t charter;
-        codec_decode (&charter_schema, value, &charter, &why);
-        self->partitions = charter.partitions;
-        s_keep (self->node, charter.node_name);
-        s_keep (self->cluster, charter.cluster_name);
-        codec_clear (&charter_schema, &charter);
+        identity_t identity;
+        codec_decode (&identity_schema, value, &identity, &why);
+        self->partitions = identity.partitions;
+        s_keep (self->node, identity.node_name);
+        s_keep (self->cluster, identity.cluster_name);
+        codec_clear (&identity_schema, &identity);
     } else if (!bytes_begin (key, bytes_text (STORE_SUMMARY_PREFIX))) {
         member_t member;
         codec_decode (&member_schema, value, &member, &why);

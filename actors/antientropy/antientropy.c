@@ -1,9 +1,9 @@
 /*  antientropy.c - repairs replicas that differ (Dynamo 4.7), and fills slots that lack data.
  *
  *  Takes    snapshot, peers (gossip here); allowance (the coordinator here); replies of replicas.
- *  Emits    roots, branches, leaves, fetch, replicate, purge to any replica; aged, survey_left,
- *           discard to the replica here; rebuilt, seen to gossip; progress to the coordinator each
- *           second; the `repair` and `transfer` events.
+ *  Emits    roots, branches, leaves, fetch, replicate, purge to any replica; list_tombstones,
+ *           list_orphans, discard to the replica here; slot_rebuilt, snapshot_ack to gossip;
+ *           repair_progress to the coordinator each second; the `repair` and `transfer` events.
  *
  *  The actor compares the roots of partitions that are due (schedule.h, roots.h), and repairs those
  *  that differ (comparison.h). It fills slots (rebuild.h), deletes records of former slots
@@ -451,7 +451,7 @@ static void s_purge (antientropy_t *self, message_t *message, uint64_t node, mea
     if (message->type == MESSAGE_purge_reply)
         purge_answer (purges, &message->purge_reply, node, means);
     else if (node == 0)
-        purge_found (purges, &message->aged_reply, means);
+        purge_found (purges, &message->list_tombstones_reply, means);
     if (purges->lacking.peer != 0)
         schedule_again (&self->schedule, &purges->lacking, means->now_us);
     purges->lacking.peer = 0;
@@ -473,11 +473,11 @@ static void s_message (antientropy_t *self, const event_t *event, effects_t *eff
     case MESSAGE_branches_reply:
     case MESSAGE_leaves_reply:
     case MESSAGE_fetch_reply: s_answer (self, message, node, &means); break;
-    case MESSAGE_survey_left_reply:
+    case MESSAGE_list_orphans_reply:
     case MESSAGE_discard_reply: cleanup_answer (&self->cleanup, message, &means); break;
     case MESSAGE_replicate_reply: s_replicated (self, message, node); break;
     case MESSAGE_purge_reply:
-    case MESSAGE_aged_reply: s_purge (self, message, node, &means); break;
+    case MESSAGE_list_tombstones_reply: s_purge (self, message, node, &means); break;
     default: break; /* no message for anti-entropy: harmless */
     }
     /* clang-format on */
@@ -494,10 +494,10 @@ static void s_progress (antientropy_t *self, const event_t *event, effects_t *ef
                            key_repair_left (&comparison->repair));
     }
     rebuild_publish (&self->rebuild, self->ring, event->wall_ms, effects);
-    message_t *message = message_new (MESSAGE_progress);
-    message->progress.exchanges = self->exchanges;
-    message->progress.repairs = self->repairs;
-    rebuild_report (&self->rebuild, &message->progress.slots);
+    message_t *message = message_new (MESSAGE_repair_progress);
+    message->repair_progress.exchanges = self->exchanges;
+    message->repair_progress.repairs = self->repairs;
+    rebuild_report (&self->rebuild, &message->repair_progress.slots);
     effects_send_here (effects, ROLE_COORDINATOR, &message);
     self->progress_us = event->now_us + PROGRESS_US;
 }

@@ -3,8 +3,8 @@
 
 #include "messages/memory.h"
 
-/*  The survey is periodic, so the one timer that it needs anyway also repeats a lost request. */
-#define LOOK_US 2000000u       /* between two surveys of all partitions, ... */
+/*  The scan is periodic, so the one timer that it needs anyway also repeats a lost request. */
+#define LOOK_US 2000000u       /* between two scans of all partitions, ... */
 #define LOOK_MOST_US 64000000u /* ... doubled up to this while they find nothing */
 #define SOON_US 100000u       /* until the next one, after the ring of a leaving node has changed */
 #define ANSWER_US 5000000u    /* a request without an answer is sent again */
@@ -34,9 +34,9 @@ static bool s_is_still (const ring_t *ring, const slot_t *row)
 
 static bool s_may_compare (const ring_t *ring, uint32_t partition)
 {
-    if (partition >= ring_charter (ring)->partitions)
+    if (partition >= ring_identity (ring)->partitions)
         return false;
-    for (uint8_t slot = 0; slot < ring_charter (ring)->n; slot++) {
+    for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
         const slot_t *row = ring_slot (ring, partition, slot);
         if (s_is_ours (row, ring_self (ring)) || !s_is_still (ring, row))
             return false;
@@ -55,7 +55,7 @@ static bool s_find_owner (const ring_t *ring, uint32_t partition, uint8_t first,
 {
     if (!s_may_compare (ring, partition))
         return false;
-    for (uint8_t slot = first; slot < ring_charter (ring)->n; slot++) {
+    for (uint8_t slot = first; slot < ring_identity (ring)->n; slot++) {
         uint64_t owner = ring_slot (ring, partition, slot)->owner;
         if (owner == 0 || !ring_takes_states (ring, owner))
             continue;
@@ -67,9 +67,9 @@ static bool s_find_owner (const ring_t *ring, uint32_t partition, uint8_t first,
 
 static void s_ask (cleanup_t *self, means_t *means)
 {
-    message_t *message = message_new (MESSAGE_survey_left);
-    self->asked = message->survey_left.request = in_flight_request (means->in_flight);
-    message->survey_left.partition = self->next;
+    message_t *message = message_new (MESSAGE_list_orphans);
+    self->asked = message->list_orphans.request = in_flight_request (means->in_flight);
+    message->list_orphans.partition = self->next;
     self->due_us = means->now_us + ANSWER_US;
     effects_send_here (means->effects, ROLE_REPLICA, &message);
 }
@@ -97,7 +97,7 @@ static bool s_waits (cleanup_t *self, const lane_t *lane, const means_t *means)
     if (!ring_vacated (means->ring, lane->partition))
         return false;
     unsigned owners = 0;
-    for (uint8_t slot = 0; slot < ring_charter (means->ring)->n; slot++)
+    for (uint8_t slot = 0; slot < ring_identity (means->ring)->n; slot++)
         owners += ring_slot (means->ring, lane->partition, slot)->owner != 0;
     if (lane->compared >= owners)
         return false;
@@ -163,14 +163,14 @@ void cleanup_ended (cleanup_t *self, const pair_t *pair, bool done)
         lane_t *lane = &self->lanes[i];
         if (lane->phase != LANE_COMPARES || lane->partition != pair->partition)
             continue;
-        lane->phase = done ? LANE_SEEKS_OWNER : LANE_FREE; /* a later survey reports it again */
+        lane->phase = done ? LANE_SEEKS_OWNER : LANE_FREE; /* a later scan reports it again */
         lane->slot = pair->there + 1;
         lane->compared++;
         return;
     }
 }
 
-/*  A survey has passed the last partition. */
+/*  A scan has passed the last partition. */
 static void s_pause (cleanup_t *self, const means_t *means)
 {
     self->due_us = means->now_us + self->pause_us;
@@ -200,7 +200,7 @@ void cleanup_answer (cleanup_t *self, const message_t *message, means_t *means)
         s_discarded (self, &message->discard_reply, means);
         return;
     }
-    const survey_left_reply_t *reply = &message->survey_left_reply;
+    const list_orphans_reply_t *reply = &message->list_orphans_reply;
     if (self->asked == 0 || reply->request != self->asked)
         return;
     self->asked = 0;

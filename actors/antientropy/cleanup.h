@@ -6,8 +6,8 @@
  *  owners compare their replicas. If a slot was vacated, owners out of reach are awaited for 20 s,
  *  once in a process.
  *
- *  A survey costs a search in the store for each partition of other nodes. Only a change of the
- *  ring leaves records behind, so surveys become rare while the ring stays and they find nothing.
+ *  A scan costs a search in the store for each partition of other nodes. Only a change of the
+ *  ring leaves records behind, so scans become rare while the ring stays and they find nothing.
  */
 #ifndef CARTWHEEL_CLEANUP_H
 #define CARTWHEEL_CLEANUP_H
@@ -34,9 +34,9 @@ typedef struct {
     size_t count;
     lane_t lanes[CLEANUP_LANES_COUNT];
     uint32_t next;        /* where the search goes on; 0: at the beginning */
-    uint64_t asked;       /* survey that waits for an answer; 0: none */
-    uint64_t due_us;      /* of the next survey, which also waits for all lanes */
-    uint64_t pause_us;    /* after the survey that is under way, or the next one */
+    uint64_t asked;       /* scan that waits for an answer; 0: none */
+    uint64_t due_us;      /* of the next scan, which also waits for all lanes */
+    uint64_t pause_us;    /* after the scan that is under way, or the next one */
     uint64_t patience_us; /* until when owners out of reach are awaited; 0: none was */
 } cleanup_t;
 
@@ -45,7 +45,7 @@ typedef struct {
 bool cleanup_next (cleanup_t *self, means_t *means, pair_t *pair);
 /*  The comparison has ended. `done`: the peer has all records. */
 void cleanup_ended (cleanup_t *self, const pair_t *pair, bool done);
-/*  Takes a survey_left_reply or discard_reply. */
+/*  Takes a list_orphans_reply or discard_reply. */
 void cleanup_answer (cleanup_t *self, const message_t *message, means_t *means);
 /*  When the next tick is due; UINT64_MAX: never. */
 uint64_t cleanup_wake_us (const cleanup_t *self);
@@ -53,7 +53,7 @@ uint64_t cleanup_wake_us (const cleanup_t *self);
 /*  Whether the pair may be compared: this node has no slot of the partition, and no slot of it
  *  moves. */
 bool cleanup_holds (const ring_t *ring, const pair_t *pair);
-/*  After a new ring: the next survey is soon, and sooner if this node waits for it to leave. */
+/*  After a new ring: the next scan is soon, and sooner if this node waits for it to leave. */
 void cleanup_follow (cleanup_t *self, const ring_t *ring, uint64_t now_us);
 
 #endif

@@ -23,7 +23,7 @@ comparison_t *comparison_new (const pair_t *pair, mend_t mend, const ring_t *rin
     self->pair = *pair;
     self->mend = mend;
     self->version = ring_slot (ring, pair->partition, pair->here)->version;
-    self->depth = merkle_depth (ring_charter (ring)->partitions);
+    self->depth = merkle_depth (ring_identity (ring)->partitions);
     self->nodes = memory_new (1, sizeof *self->nodes);
     self->nodes_count = 1; /* the root */
     self->repair = (key_repair_t){.pair = *pair, .mend = mend, .owner = number};
@@ -292,7 +292,7 @@ static void s_take_leaves (comparison_t *self, means_t *means)
                       ENTRY_BYTES * (here->entries.count + there->entries.count), means->now_us);
     size_t covered = here->covered < there->covered ? here->covered : there->covered;
     uint32_t last = self->leaves[self->leaves_next + covered - 1];
-    uint32_t partitions = ring_charter (means->ring)->partitions;
+    uint32_t partitions = ring_identity (means->ring)->partitions;
     size_t count;
     uint64_t *keys = s_differing_keys (
         &here->entries, s_until (&here->entries, partitions, self->depth, last), &there->entries,

@@ -20,7 +20,7 @@ static void s_drop_copies (key_repair_t *self)
     for (unsigned side = 0; side < SIDES; side++) {
         fetch_reply_t reply = {.copies = self->copies[side]};
         codec_clear (&fetch_reply_schema, &reply);
-        self->copies[side] = (copy_list_t){0};
+        self->copies[side] = (key_state_list_t){0};
         self->answered[side] = false;
     }
 }
@@ -143,7 +143,7 @@ static bytes_t s_merge (bytes_t a, bytes_t b)
 }
 
 /*  Both replicas have the key: each gets the merge, unless it has exactly that. */
-static void s_pack_both (key_repair_t *self, means_t *means, copy_t *here, copy_t *there)
+static void s_pack_both (key_repair_t *self, means_t *means, key_state_t *here, key_state_t *there)
 {
     if (bytes_equal (here->state, there->state))
         return; /* the states have become equal since */
@@ -165,7 +165,7 @@ static void s_pack_both (key_repair_t *self, means_t *means, copy_t *here, copy_
 
 static int s_by_key (const void *a, const void *b)
 {
-    const copy_t *one = a, *other = b;
+    const key_state_t *one = a, *other = b;
     return bytes_compare (one->key, other->key);
 }
 
@@ -177,14 +177,14 @@ static int s_by_number (const void *a, const void *b)
 
 /*  Drops states of keys that were not asked for, or that one side did not answer for. Sorts the
  *  others. */
-static void s_sift (key_repair_t *self, copy_list_t *copies, size_t covered)
+static void s_sift (key_repair_t *self, key_state_list_t *copies, size_t covered)
 {
     const uint64_t *keys = self->keys + self->next;
     size_t kept = 0;
     for (size_t i = 0; i < copies->count; i++) {
         uint64_t hash = hash_bytes (copies->items[i].key);
         if (bsearch (&hash, keys, covered, sizeof *keys, s_by_number) != NULL) {
-            copy_t copy = copies->items[i];
+            key_state_t copy = copies->items[i];
             copies->items[i] = copies->items[kept];
             copies->items[kept++] = copy;
         }
@@ -201,7 +201,7 @@ static void s_sift (key_repair_t *self, copy_list_t *copies, size_t covered)
 /*  Both replicas have answered: packs what each of them lacks. */
 static void s_sort_out (key_repair_t *self, means_t *means)
 {
-    copy_list_t *ours = &self->copies[SIDE_HERE], *theirs = &self->copies[SIDE_THERE];
+    key_state_list_t *ours = &self->copies[SIDE_HERE], *theirs = &self->copies[SIDE_THERE];
     size_t covered = self->asked_count;
     for (unsigned side = 0; side < SIDES; side++)
         if (self->mend != (side == SIDE_HERE ? MEND_HERE : MEND_THERE) &&
@@ -214,8 +214,8 @@ static void s_sort_out (key_repair_t *self, means_t *means)
         memory_new (PARCELS_A_KEY * (ours->count + theirs->count), sizeof *self->parcels);
     size_t h = 0, t = 0;
     while (h < ours->count || t < theirs->count) {
-        copy_t *here = h < ours->count ? &ours->items[h] : NULL;
-        copy_t *there = t < theirs->count ? &theirs->items[t] : NULL;
+        key_state_t *here = h < ours->count ? &ours->items[h] : NULL;
+        key_state_t *there = t < theirs->count ? &theirs->items[t] : NULL;
         int order = here == NULL ? 1 : there == NULL ? -1 : bytes_compare (here->key, there->key);
         if (order < 0)
             s_pack (self, means, SIDE_THERE, &here->key, &here->state, true);
@@ -241,9 +241,9 @@ void key_repair_fetched (key_repair_t *self, means_t *means, fetch_reply_t *repl
     }
     self->answered[side] = true;
     self->covered[side] = reply->covered;
-    copy_list_t *copies = &self->copies[side];
+    key_state_list_t *copies = &self->copies[side];
     *copies = reply->copies;
-    reply->copies = (copy_list_t){0};
+    reply->copies = (key_state_list_t){0};
     for (size_t i = 0; i < copies->count; i++) { /* copied out of the frame */
         copies->items[i].key = bytes_take (&copies->items[i].key);
         copies->items[i].state = bytes_take (&copies->items[i].state);

@@ -26,7 +26,7 @@ typedef struct {
     stamp_t asked_stamps[SIDES];
     bool answered[SIDES];
     size_t covered[SIDES];
-    copy_list_t copies[SIDES]; /* owned */
+    key_state_list_t copies[SIDES]; /* owned */
 
     in_flight_state_t *parcels; /* fetched states to be sent; owned */
     size_t parcels_count;

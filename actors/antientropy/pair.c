@@ -3,9 +3,9 @@
 
 bool pair_exists (const pair_t *pair, const ring_t *ring)
 {
-    const charter_t *charter = ring_charter (ring);
-    return pair->partition < charter->partitions && pair->here < charter->n &&
-           pair->there < charter->n;
+    const identity_t *identity = ring_identity (ring);
+    return pair->partition < identity->partitions && pair->here < identity->n &&
+           pair->there < identity->n;
 }
 
 slot_id_t pair_slot (const pair_t *pair, unsigned side)

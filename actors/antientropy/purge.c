@@ -33,8 +33,8 @@ struct purge_batch {
     batch_phase_t phase;
     uint64_t pass; /* the pass that found them */
     uint64_t versions[LIMIT_N];
-    tomb_t *tombs; /* owned, and their keys */
-    bool *held;    /* for each tombstone: no node has objected in this phase */
+    purge_entry_t *entries; /* owned, and their keys */
+    bool *held;             /* for each tombstone: no node has objected in this phase */
     size_t count;
     size_t bytes;
     uint64_t *nodes; /* that are asked in this phase, 0 for this one; owned */
@@ -55,25 +55,25 @@ void purge_init (purges_t *self)
     *self = (purges_t){.next_us = UINT64_MAX};
 }
 
-static size_t s_bytes (const tomb_t *tomb)
+static size_t s_bytes (const purge_entry_t *entry)
 {
-    return tomb->key.size + tomb->idle.count * sizeof *tomb->idle.items;
+    return entry->key.size + entry->idle.count * sizeof *entry->idle.items;
 }
 
-static void s_drop_tomb (purges_t *self, purge_batch_t *batch, size_t index)
+static void s_drop_entry (purges_t *self, purge_batch_t *batch, size_t index)
 {
-    size_t bytes = s_bytes (&batch->tombs[index]);
+    size_t bytes = s_bytes (&batch->entries[index]);
     batch->bytes -= bytes;
     self->bytes -= bytes;
-    codec_clear (&tomb_schema, &batch->tombs[index]);
+    codec_clear (&purge_entry_schema, &batch->entries[index]);
 }
 
 static void s_destroy (purges_t *self, size_t index)
 {
     purge_batch_t *batch = self->batches[index];
     for (size_t i = 0; i < batch->count; i++)
-        s_drop_tomb (self, batch, i);
-    free (batch->tombs);
+        s_drop_entry (self, batch, i);
+    free (batch->entries);
     free (batch->held);
     free (batch->nodes);
     free (batch->answered);
@@ -112,11 +112,11 @@ static bool s_all_in_reach (const ring_t *ring)
 
 static bool s_holds (const purge_batch_t *batch, const ring_t *ring)
 {
-    const charter_t *charter = ring_charter (ring);
-    if (batch->partition >= charter->partitions || !ring_calm (ring, batch->partition) ||
+    const identity_t *identity = ring_identity (ring);
+    if (batch->partition >= identity->partitions || !ring_calm (ring, batch->partition) ||
         ring_first (ring, batch->partition) != ring_self (ring))
         return false;
-    for (uint8_t slot = 0; slot < charter->n; slot++)
+    for (uint8_t slot = 0; slot < identity->n; slot++)
         if (ring_slot (ring, batch->partition, slot)->version != batch->versions[slot])
             return false;
     return true;
@@ -157,12 +157,12 @@ static void s_complain (purges_t *self, means_t *means)
 
 /* ---- requests ---- */
 
-static void s_put_tombs (const purge_batch_t *batch, tomb_list_t *list)
+static void s_put_entries (const purge_batch_t *batch, purge_entry_list_t *list)
 {
     list->items = memory_new (batch->count, sizeof *list->items);
     list->count = batch->count;
     for (size_t i = 0; i < batch->count; i++)
-        codec_copy (&tomb_schema, &batch->tombs[i], &list->items[i]);
+        codec_copy (&purge_entry_schema, &batch->entries[i], &list->items[i]);
 }
 
 static purge_step_t s_step (const purge_batch_t *batch)
@@ -191,8 +191,8 @@ static void s_ask (purge_batch_t *batch, means_t *means)
         purge->step = (uint8_t) s_step (batch);
         purge->partition = batch->partition;
         purge->members = ring_members_hash (means->ring);
-        s_put_tombs (batch, &purge->tombs);
-        purge->versions.count = ring_charter (means->ring)->n;
+        s_put_entries (batch, &purge->entries);
+        purge->versions.count = ring_identity (means->ring)->n;
         purge->versions.items = memory_new (purge->versions.count, sizeof *purge->versions.items);
         for (size_t k = 0; k < purge->versions.count; k++)
             purge->versions.items[k].version = batch->versions[k];
@@ -213,7 +213,7 @@ static void s_list_nodes (purge_batch_t *batch, const ring_t *ring)
 {
     size_t count;
     const member_t *members = ring_members (ring, &count);
-    uint8_t n = ring_charter (ring)->n;
+    uint8_t n = ring_identity (ring)->n;
     free (batch->nodes);
     free (batch->answered);
     batch->nodes = memory_new (count + n, sizeof *batch->nodes);
@@ -261,10 +261,10 @@ static void s_sift (purges_t *self, purge_batch_t *batch)
     size_t kept = 0;
     for (size_t i = 0; i < batch->count; i++) {
         if (!batch->held[i]) {
-            s_drop_tomb (self, batch, i);
+            s_drop_entry (self, batch, i);
             continue;
         }
-        batch->tombs[kept] = batch->tombs[i];
+        batch->entries[kept] = batch->entries[i];
         batch->held[kept++] = true;
     }
     batch->count = kept;
@@ -352,7 +352,7 @@ void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, me
     batch->answered[asked] = true;
     bool lacks = false;
     for (size_t i = 0; i < batch->count; i++) {
-        lacks = lacks || (reply->held.data[i] != 1 && batch->tombs[i].idle.count == 0);
+        lacks = lacks || (reply->held.data[i] != 1 && batch->entries[i].idle.count == 0);
         batch->held[i] = batch->held[i] && reply->held.data[i] == 1;
     }
     if (lacks && batch->phase == BATCH_LOOKS && node != 0)
@@ -386,45 +386,46 @@ static bytes_t s_busy_bits (const purges_t *self, uint32_t partitions)
 }
 
 /*  Takes the keys of the list, which is emptied. */
-static void s_begin_batch (purges_t *self, uint32_t partition, tomb_list_t *tombs, means_t *means)
+static void s_begin_batch (purges_t *self, uint32_t partition, purge_entry_list_t *entries,
+                           means_t *means)
 {
     purge_batch_t *batch = memory_new (1, sizeof *batch);
     batch->partition = partition;
     batch->pass = self->pass;
-    batch->tombs = memory_new (tombs->count, sizeof *batch->tombs);
-    batch->held = memory_new (tombs->count, sizeof *batch->held);
-    for (size_t i = 0; i < tombs->count; i++) {
-        batch->tombs[i] = tombs->items[i];
-        batch->tombs[i].key = bytes_take (&tombs->items[i].key);
-        tombs->items[i].idle = (dot_list_t){.count = 0}; /* the batch owns the list */
-        batch->bytes += s_bytes (&batch->tombs[i]);
+    batch->entries = memory_new (entries->count, sizeof *batch->entries);
+    batch->held = memory_new (entries->count, sizeof *batch->held);
+    for (size_t i = 0; i < entries->count; i++) {
+        batch->entries[i] = entries->items[i];
+        batch->entries[i].key = bytes_take (&entries->items[i].key);
+        entries->items[i].idle = (dot_list_t){.count = 0}; /* the batch owns the list */
+        batch->bytes += s_bytes (&batch->entries[i]);
     }
-    batch->count = tombs->count;
+    batch->count = entries->count;
     self->bytes += batch->bytes;
-    for (uint8_t slot = 0; slot < ring_charter (means->ring)->n; slot++)
+    for (uint8_t slot = 0; slot < ring_identity (means->ring)->n; slot++)
         batch->versions[slot] = ring_slot (means->ring, partition, slot)->version;
     if (self->batches == NULL)
-        self->batches = memory_new (LIMIT_TOMBS_BATCHES, sizeof (purge_batch_t *));
+        self->batches = memory_new (LIMIT_PURGE_BATCHES, sizeof (purge_batch_t *));
     self->batches[self->count++] = batch;
     s_begin (self, batch, BATCH_LOOKS, means);
     if (batch->due_us < self->next_us)
         self->next_us = batch->due_us;
 }
 
-void purge_found (purges_t *self, aged_reply_t *reply, means_t *means)
+void purge_found (purges_t *self, list_tombstones_reply_t *reply, means_t *means)
 {
     if (self->asked == 0 || reply->request != self->asked)
         return;
     self->asked = 0;
     rate_limit_spend (&means->in_flight->rate_limit, RECORD_BYTES * (size_t) reply->looked,
                       means->now_us);
-    const charter_t *charter = ring_charter (means->ring);
-    self->found = self->found || reply->tombs.count > 0;
-    if (reply->tombs.count > 0 && reply->partition < charter->partitions &&
+    const identity_t *identity = ring_identity (means->ring);
+    self->found = self->found || reply->entries.count > 0;
+    if (reply->entries.count > 0 && reply->partition < identity->partitions &&
         ring_calm (means->ring, reply->partition) &&
         ring_first (means->ring, reply->partition) == ring_self (means->ring) &&
         !s_busy (self, reply->partition))
-        s_begin_batch (self, reply->partition, &reply->tombs, means);
+        s_begin_batch (self, reply->partition, &reply->entries, means);
     self->partition = reply->next;
     bytes_clear (&self->after);
     self->after = bytes_take (&reply->after);
@@ -443,8 +444,8 @@ static void s_search (purges_t *self, means_t *means)
     }
     if (!self->passing && self->pass_us > means->now_us)
         return;
-    if (self->asked != 0 || self->count == LIMIT_TOMBS_BATCHES ||
-        self->bytes >= LIMIT_TOMBS_BYTES ||
+    if (self->asked != 0 || self->count == LIMIT_PURGE_BATCHES ||
+        self->bytes >= LIMIT_PURGE_BYTES ||
         !rate_limit_is_free (&means->in_flight->rate_limit, means->now_us))
         return;
     if (!self->passing) { /* at the partition where the last one broke off, so each gets its turn */
@@ -453,11 +454,11 @@ static void s_search (purges_t *self, means_t *means)
         self->passing = true;
         self->found = self->count > 0;
     }
-    message_t *message = message_new (MESSAGE_aged);
-    self->asked = message->aged.request = in_flight_request (means->in_flight);
-    message->aged.partition = self->partition;
-    message->aged.after = bytes_copy (self->after.data, self->after.size);
-    message->aged.busy = s_busy_bits (self, ring_charter (means->ring)->partitions);
+    message_t *message = message_new (MESSAGE_list_tombstones);
+    self->asked = message->list_tombstones.request = in_flight_request (means->in_flight);
+    message->list_tombstones.partition = self->partition;
+    message->list_tombstones.after = bytes_copy (self->after.data, self->after.size);
+    message->list_tombstones.busy = s_busy_bits (self, ring_identity (means->ring)->partitions);
     effects_send_here (means->effects, ROLE_REPLICA, &message);
     self->asked_due_us = means->now_us + SEARCH_US;
 }

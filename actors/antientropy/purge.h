@@ -52,8 +52,8 @@ void purge_follow (purges_t *self, const ring_t *ring, uint64_t now_us);
 /*  Drops all batches and the search. */
 void purge_stop (purges_t *self);
 
-/*  Take an aged_reply, which is emptied, and a purge_reply of `node` (0: this node). */
-void purge_found (purges_t *self, aged_reply_t *reply, means_t *means);
+/*  Take an list_tombstones_reply, which is emptied, and a purge_reply of `node` (0: this node). */
+void purge_found (purges_t *self, list_tombstones_reply_t *reply, means_t *means);
 void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, means_t *means);
 
 /*  Sends the requests that are due; `purge_wake_us` is when the next tick is due. */

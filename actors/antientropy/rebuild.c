@@ -105,7 +105,7 @@ static bool s_comes (const ring_t *ring, const slot_t *slot)
 static const slot_t *s_lacking (const ring_t *ring, uint32_t partition)
 {
     int here = ring_slot_of (ring, partition, ring_self (ring));
-    for (uint8_t slot = 0; here < 0 && slot < ring_charter (ring)->n; slot++)
+    for (uint8_t slot = 0; here < 0 && slot < ring_identity (ring)->n; slot++)
         if (s_comes (ring, ring_slot (ring, partition, slot)))
             return ring_slot (ring, partition, slot);
     if (here < 0)
@@ -139,7 +139,7 @@ void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, 
     self->slots = NULL;
     self->count = self->running = 0;
     bool clearing = s_any_clears_out (ring);
-    for (uint32_t p = 0; p < ring_charter (ring)->partitions; p++) {
+    for (uint32_t p = 0; p < ring_identity (ring)->partitions; p++) {
         const slot_t *slot = s_lacking (ring, p);
         if (slot == NULL)
             continue;
@@ -212,7 +212,7 @@ static obstacle_t s_obstacle (const recovery_t *recovery, const ring_t *ring, ui
 {
     if (recovery->comes)
         return s_obstacle_to_come (recovery, ring, there);
-    uint8_t n = ring_charter (ring)->n, filled = 0;
+    uint8_t n = ring_identity (ring)->n, filled = 0;
     bool calm = ring_heard (ring) || now_us - recovery->since_us >= PATIENCE_US;
     bool waits = false, found = false;
     uint64_t least = 0;
@@ -245,7 +245,7 @@ static obstacle_t s_obstacle (const recovery_t *recovery, const ring_t *ring, ui
 /*  The first unreachable owner that the slot still has to merge from; 0: there is none. */
 static uint64_t s_missing (const recovery_t *recovery, const ring_t *ring)
 {
-    for (uint8_t slot = 0; slot < ring_charter (ring)->n; slot++) {
+    for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
         uint64_t owner = ring_slot (ring, recovery->partition, slot)->owner;
         bool wanted = recovery->comes ? slot == recovery->here : slot != recovery->here;
         if (wanted && owner != 0 && (recovery->merged >> slot & 1) == 0 &&
@@ -257,9 +257,10 @@ static uint64_t s_missing (const recovery_t *recovery, const ring_t *ring)
 
 static void s_tell (const recovery_t *recovery, effects_t *effects)
 {
-    message_t *message = message_new (MESSAGE_rebuilt);
-    message->rebuilt.id = (slot_id_t){.partition = recovery->partition, .slot = recovery->here};
-    message->rebuilt.version = recovery->version;
+    message_t *message = message_new (MESSAGE_slot_rebuilt);
+    message->slot_rebuilt.id =
+        (slot_id_t){.partition = recovery->partition, .slot = recovery->here};
+    message->slot_rebuilt.version = recovery->version;
     effects_send_here (effects, ROLE_GOSSIP, &message);
 }
 

@@ -9,7 +9,7 @@
  *
  *  A slot in DOUBT lacks at most the last writes before a crash. It skips unreachable owners.
  *
- *  Gossip gets `rebuilt` each second until the slot is READY. If the slot's row gets another
+ *  Gossip gets `slot_rebuilt` each second until the slot is READY. If the slot's row gets another
  *  version first, the rebuild begins anew.
  */
 #ifndef CARTWHEEL_REBUILD_H

@@ -192,7 +192,7 @@ static void s_add_partition (const schedule_t *self, making_t *making, uint32_t 
     int here = ring_slot_of (making->ring, partition, ring_self (making->ring));
     if (here < 0 || ring_slot (making->ring, partition, (uint8_t) here)->phase != SLOT_READY)
         return;
-    uint8_t n = ring_charter (making->ring)->n;
+    uint8_t n = ring_identity (making->ring)->n;
     for (uint8_t there = 0; there < n; there++) {
         const slot_t *slot = ring_slot (making->ring, partition, there);
         if (there == here || slot->phase != SLOT_READY)
@@ -213,7 +213,7 @@ void schedule_follow (schedule_t *self, const ring_t *ring, uint64_t now_us)
 {
     making_t making = {.ring = ring, .soon = s_soon (self, now_us)};
     making.peers = s_list_peers (self, ring, &making.peers_count);
-    for (uint32_t p = 0; making.peers_count > 0 && p < ring_charter (ring)->partitions; p++)
+    for (uint32_t p = 0; making.peers_count > 0 && p < ring_identity (ring)->partitions; p++)
         s_add_partition (self, &making, p);
     schedule_clear (self);
     self->turns = making.turns;

@@ -130,13 +130,13 @@ bool add_is_lost (coordinator_t *self, operation_t *operation, effects_t *effect
 void add_answer (coordinator_t *self, operation_t *operation, size_t acks, uint64_t now_us,
                  effects_t *effects)
 {
-    added_t added = {0};
-    GIVE (added, &added, count, operation->count);
-    GIVE (added, &added, ticket, bytes_lend (operation->next_ticket));
-    GIVE (added, &added, acks, (uint32_t) acks);
+    add_reply_t added = {0};
+    GIVE (add_reply, &added, count, operation->count);
+    GIVE (add_reply, &added, ticket, bytes_lend (operation->next_ticket));
+    GIVE (add_reply, &added, acks, (uint32_t) acks);
     if (operation->explain)
-        GIVE (added, &added, explain, reply_explain (self, operation, now_us));
-    GIVE (added, &added, clock, now_us / 1000);
-    REPLY (self, operation, added, &added, STATUS_OK, effects);
-    codec_clear (&added_schema, &added);
+        GIVE (add_reply, &added, explain, reply_explain (self, operation, now_us));
+    GIVE (add_reply, &added, clock, now_us / 1000);
+    REPLY (self, operation, add_reply, &added, STATUS_OK, effects);
+    codec_clear (&add_reply_schema, &added);
 }

@@ -8,7 +8,7 @@
 /*  Whether the operation needs a capability that is not in use yet. */
 static bool s_needs (const coordinator_t *self, const operation_t *operation)
 {
-    return operation->novel && !(ring_charter (self->ring)->used & CAPABILITY_TYPES);
+    return operation->novel && !(ring_identity (self->ring)->used & CAPABILITY_TYPES);
 }
 
 bool adoption_refuses (coordinator_t *self, operation_t *operation, bool patient, uint64_t now_us,
@@ -31,8 +31,8 @@ bool adoption_waits (const coordinator_t *self, const operation_t *operation, ef
 {
     if (!s_needs (self, operation))
         return false;
-    message_t *message = message_new (MESSAGE_adopt);
-    message->adopt.capabilities = CAPABILITY_TYPES;
+    message_t *message = message_new (MESSAGE_use_capabilities);
+    message->use_capabilities.capabilities = CAPABILITY_TYPES;
     effects_send_here (effects, ROLE_GOSSIP, &message);
     return true;
 }

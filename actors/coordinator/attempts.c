@@ -47,7 +47,7 @@ bool attempts_is_early (const coordinator_t *self, const operation_t *operation,
         operation->began_us > self->joined_us ? operation->began_us : self->joined_us;
     if (now_us - self->joined_us >= GREETINGS_US || 2 * now_us >= since_us + operation->deadline_us)
         return false;
-    for (uint8_t slot = 0; slot < ring_charter (self->ring)->n; slot++) {
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
         uint64_t owner = ring_slot (self->ring, operation->partition, slot)->owner;
         if (owner != 0 && s_unheard (self, owner, now_us))
             return true;
@@ -83,7 +83,7 @@ bool attempts_awaits_slots (const coordinator_t *self, const operation_t *operat
         return false;
     bool comes = false;
     size_t ready = 0;
-    for (uint8_t slot = 0; slot < ring_charter (self->ring)->n; slot++) {
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
         const slot_t *row = ring_slot (self->ring, operation->partition, slot);
         ready += row->phase == SLOT_READY && ring_reachable (self->ring, row->owner);
         comes = comes || s_comes (self, operation, row, now_us);
@@ -248,8 +248,8 @@ bool attempts_overdue (coordinator_t *self, attempt_state_t *attempt, uint64_t n
     attempt->late = true;
     if (peer_health_miss (&self->peer_health, attempt->node, attempt->sent_us, now_us) &&
         attempt->node != ring_self (self->ring)) {
-        message_t *message = message_new (MESSAGE_accuse);
-        message->accuse.node = attempt->node;
+        message_t *message = message_new (MESSAGE_suspect);
+        message->suspect.node = attempt->node;
         effects_send_here (effects, ROLE_GOSSIP, &message);
     }
     return true;
@@ -324,15 +324,15 @@ static bool s_lost_sight (coordinator_t *self, const peers_t *peers, uint64_t no
 {
     bool lost = false;
     for (size_t i = 0; i < peers->peers.count; i++) {
-        const sight_t *sight = &peers->peers.items[i];
-        bool before = ring_reachable (self->ring, sight->node);
-        lost = lost || (before && !sight->reachable);
-        if (before || !sight->reachable)
+        const peer_status_t *peer = &peers->peers.items[i];
+        bool before = ring_reachable (self->ring, peer->node);
+        lost = lost || (before && !peer->reachable);
+        if (before || !peer->reachable)
             continue;
-        peer_health_reset (&self->peer_health, sight->node);
+        peer_health_reset (&self->peer_health, peer->node);
         /* otherwise this node may have been the one that was cut off */
-        if (!s_unheard (self, sight->node, now_us))
-            peer_health_back (&self->peer_health, sight->node, now_us);
+        if (!s_unheard (self, peer->node, now_us))
+            peer_health_back (&self->peer_health, peer->node, now_us);
     }
     return lost;
 }
@@ -348,7 +348,7 @@ void attempts_follow (coordinator_t *self, const event_t *event, effects_t *effe
         ring_follow (&self->ring, message, effects);
         if (self->ring != NULL)
             peer_health_follow (&self->peer_health, self->ring);
-        if (first && self->ring != NULL && ring_charter (self->ring)->boots > 1)
+        if (first && self->ring != NULL && ring_identity (self->ring)->boots > 1)
             peer_health_back (&self->peer_health, ring_self (self->ring), event->now_us);
     } else if (self->ring != NULL) {
         look = s_lost_sight (self, &message->peers, event->now_us);

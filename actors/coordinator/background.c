@@ -59,16 +59,16 @@ void background_set (coordinator_t *self, operation_t *operation, const request_
                      (unsigned long long) request->rate);
     }
     s_tell (self, effects);
-    failure_t done = {0}; /* nothing but the head that every reply has */
-    REPLY (self, operation, failure, &done, STATUS_OK, effects);
+    error_reply_t done = {0}; /* nothing but the head that every reply has */
+    REPLY (self, operation, error_reply, &done, STATUS_OK, effects);
 }
 
 /*  Whether this node did no background work in the last second, for itself or for another one. */
 static bool s_idle (const coordinator_t *self)
 {
     return self->progress.exchanges == self->exchanges && self->progress.slots.count == 0 &&
-           self->survey.hints_delivered == self->surveyed.hints_delivered &&
-           self->survey.background == self->surveyed.background;
+           self->store_stats.hints_delivered == self->last_stats.hints_delivered &&
+           self->store_stats.background == self->last_stats.background;
 }
 
 /*  Whether clients may have waited for this coordinator or this replica in the last second. */
@@ -76,19 +76,19 @@ static bool s_has_foreground (const coordinator_t *self, uint64_t now_us)
 {
     if (self->ring == NULL || now_us < self->joined_us + NEWS_US)
         return true;
-    return self->unanswered > 0 || !self->surveyed_since ||
-           self->survey.served != self->surveyed.served;
+    return self->unanswered > 0 || !self->stats_since ||
+           self->store_stats.served != self->last_stats.served;
 }
 
-/*  Starts the next second. Asks the replica for a new survey, unless the node `rests`. */
+/*  Starts the next second. Asks the replica for new store_stats, unless the node `rests`. */
 static void s_next_second (coordinator_t *self, bool rests, effects_t *effects)
 {
     self->exchanges = self->progress.exchanges;
-    self->surveyed = self->survey;
-    self->surveyed_since = false;
-    if (rests && self->survey.hints == 0)
+    self->last_stats = self->store_stats;
+    self->stats_since = false;
+    if (rests && self->store_stats.hints == 0)
         return;
-    message_t *message = message_new (MESSAGE_survey); /* of no operation */
+    message_t *message = message_new (MESSAGE_store_stats); /* of no operation */
     effects_send_here (effects, ROLE_REPLICA, &message);
 }
 
@@ -105,24 +105,25 @@ void background_tick (coordinator_t *self, uint64_t now_us, effects_t *effects)
     self->allowance.slices = throttle_turn (&self->throttle, idle);
     self->allowance.withheld = loaded ? throttle_withheld (&self->throttle, idle) : 0;
     /* Anti-entropy would find the keys of the hints, and send them a second time. */
-    self->delivers = self->allowance.slices < LIMIT_SLICES_COUNT &&
-                     self->survey.hints_delivered >= self->surveyed.hints_delivered + MANY_HINTS;
+    self->delivers =
+        self->allowance.slices < LIMIT_SLICES_COUNT &&
+        self->store_stats.hints_delivered >= self->last_stats.hints_delivered + MANY_HINTS;
     s_next_second (self, idle && !loaded, effects);
     s_tell (self, effects);
 }
 
 void background_progress (coordinator_t *self, message_t *message)
 {
-    codec_clear (&progress_schema, &self->progress);
-    self->progress = message->progress;
-    memset (&message->progress, 0, sizeof message->progress);
+    codec_clear (&repair_progress_schema, &self->progress);
+    self->progress = message->repair_progress;
+    memset (&message->repair_progress, 0, sizeof message->repair_progress);
 }
 
-void background_survey (coordinator_t *self, const survey_reply_t *survey, uint64_t now_us)
+void background_store_stats (coordinator_t *self, const store_stats_reply_t *stats, uint64_t now_us)
 {
-    self->survey = *survey;
-    self->surveyed_us = now_us;
-    self->surveyed_since = true;
+    self->store_stats = *stats;
+    self->stats_came_us = now_us;
+    self->stats_since = true;
 }
 
 uint64_t background_repairs (const coordinator_t *self)

@@ -16,11 +16,12 @@ void background_set (coordinator_t *self, operation_t *operation, const request_
 /*  Once a second: computes the allowance from the clients' latency, and sends it. */
 void background_tick (coordinator_t *self, uint64_t now_us, effects_t *effects);
 
-/*  Takes a MESSAGE_progress: its list moves out of it. */
+/*  Takes a MESSAGE_repair_progress: its list moves out of it. */
 void background_progress (coordinator_t *self, message_t *message);
 
-/*  Notes the latest survey of this node's replica. */
-void background_survey (coordinator_t *self, const survey_reply_t *survey, uint64_t now_us);
+/*  Notes the latest store_stats of this node's replica. */
+void background_store_stats (coordinator_t *self, const store_stats_reply_t *stats,
+                             uint64_t now_us);
 
 /*  The number of keys that read repair may repair in a second. */
 uint64_t background_repairs (const coordinator_t *self);

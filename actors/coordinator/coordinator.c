@@ -58,8 +58,8 @@ static void coordinator_destroy (void **core_p)
     free (self->table);
     ring_destroy (&self->ring);
     peer_health_clear (&self->peer_health);
-    codec_clear (&progress_schema, &self->progress);
-    codec_clear (&roster_schema, &self->roster);
+    codec_clear (&repair_progress_schema, &self->progress);
+    codec_clear (&allowed_keys_schema, &self->allowed_keys);
     free (self);
     *core_p = NULL;
 }
@@ -288,7 +288,7 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
     case OP_STATUS: case OP_JOIN: case OP_LEAVE: case OP_REMOVE:
         return waiting_begin (self, operation, now_us, effects);
     case OP_BACKUP: case OP_EVENTS: case OP_COMPACT:
-        return delegate_errand (operation, request, effects);
+        return delegate_send (operation, request, effects);
     default: break;
     }
     if (operation->op == OP_KEYS && !s_page_fits (self, request, operation, effects))
@@ -397,13 +397,13 @@ static void s_answered (coordinator_t *self, uint64_t id, const event_t *event, 
         over = inspect_reply (self, operation, message, now_us, effects);
     else if (message->type == MESSAGE_scan_reply && operation->op == OP_KEYS)
         over = keys_reply (self, operation, message, now_us, effects);
-    else if (message->type == MESSAGE_survey_reply &&
+    else if (message->type == MESSAGE_store_stats_reply &&
              (operation->op == OP_STATUS || operation->op == OP_STATS))
         over = report_reply (self, operation, now_us, effects);
     else if (message->type == MESSAGE_admin_reply && operation->op >= OP_JOIN)
         over = delegate_change_reply (self, operation, message, effects);
-    else if (message->type == MESSAGE_errand_reply && operation->op >= OP_EVENTS)
-        over = delegate_errand_reply (self, operation, message, effects);
+    else if (message->type == MESSAGE_delegated_reply && operation->op >= OP_EVENTS)
+        over = delegate_take_reply (self, operation, message, effects);
     else if (put &&
              (message->type == MESSAGE_mint_reply || message->type == MESSAGE_replicate_reply))
         over = put_reply (self, operation, message, now_us, effects);
@@ -422,18 +422,18 @@ static void s_message (coordinator_t *self, const event_t *event, effects_t *eff
     case MESSAGE_mint_reply:      s_answered (self, message->mint_reply.request, event, effects); break;
     case MESSAGE_replicate_reply: s_answered (self, message->replicate_reply.request, event, effects); break;
     case MESSAGE_scan_reply:      s_answered (self, message->scan_reply.request, event, effects); break;
-    case MESSAGE_survey_reply:
-        background_survey (self, &message->survey_reply, event->now_us);
-        s_answered (self, message->survey_reply.request, event, effects);
+    case MESSAGE_store_stats_reply:
+        background_store_stats (self, &message->store_stats_reply, event->now_us);
+        s_answered (self, message->store_stats_reply.request, event, effects);
         break;
     case MESSAGE_admin_reply:     s_answered (self, message->admin_reply.request, event, effects); break;
-    case MESSAGE_errand_reply:    s_answered (self, message->errand_reply.request, event, effects); break;
+    case MESSAGE_delegated_reply:    s_answered (self, message->delegated_reply.request, event, effects); break;
     case MESSAGE_snapshot:        attempts_follow (self, event, effects); break;
     case MESSAGE_peers:           attempts_follow (self, event, effects); break;
-    case MESSAGE_outside:         self->outside = true; self->enters = message->outside.enters; break;
-    case MESSAGE_host:            self->host = message->host; break;
-    case MESSAGE_roster:          permission_learn (self, &message->roster); break;
-    case MESSAGE_progress:        background_progress (self, message); break;
+    case MESSAGE_no_cluster:         self->outside = true; self->enters = message->no_cluster.enters; break;
+    case MESSAGE_host_stats:            self->host = message->host_stats; break;
+    case MESSAGE_allowed_keys:          permission_learn (self, &message->allowed_keys); break;
+    case MESSAGE_repair_progress:        background_progress (self, message); break;
     default: break; /* a misdirected message is harmless */
     }
     /* clang-format on */
@@ -453,7 +453,7 @@ static bool s_tick_one (coordinator_t *self, operation_t *operation, uint64_t no
     case OP_JOIN: case OP_LEAVE: case OP_REMOVE:
         return delegate_change_tick (self, operation, now_us, effects);
     case OP_BACKUP: case OP_EVENTS: case OP_COMPACT:
-        return delegate_errand_tick (self, operation, now_us, effects);
+        return delegate_tick (self, operation, now_us, effects);
     default: return report_tick (self, operation, now_us, effects);
     }
     /* clang-format on */

@@ -79,7 +79,7 @@ void counters_report (const counters_t *self, stats_t *stats)
     stats->has = ((uint64_t) 1 << stats_schema.count) - 1;
 }
 
-static void s_spread (const durations_t *durations, const char *op, spread_t *spread)
+static void s_spread (const durations_t *durations, const char *op, latency_histogram_t *spread)
 {
     bucket_list_t buckets = {.items = memory_new (COUNTERS_STEPS + 1, sizeof (bucket_t)),
                              .count = COUNTERS_STEPS + 1};
@@ -88,14 +88,15 @@ static void s_spread (const durations_t *durations, const char *op, spread_t *sp
         GIVE (bucket, &buckets.items[i], count, durations->below[i]);
     }
     GIVE (bucket, &buckets.items[COUNTERS_STEPS], count, durations->count);
-    GIVE (spread, spread, op, bytes_text (op));
-    GIVE (spread, spread, sum, durations->sum_us);
-    GIVE (spread, spread, buckets, buckets);
+    GIVE (latency_histogram, spread, op, bytes_text (op));
+    GIVE (latency_histogram, spread, sum, durations->sum_us);
+    GIVE (latency_histogram, spread, buckets, buckets);
 }
 
-void counters_durations (const counters_t *self, spread_list_t *spreads)
+void counters_durations (const counters_t *self, latency_histogram_list_t *spreads)
 {
-    *spreads = (spread_list_t){.items = memory_new (3, sizeof (spread_t)), .count = 3};
+    *spreads = (latency_histogram_list_t){.items = memory_new (3, sizeof (latency_histogram_t)),
+                                          .count = 3};
     s_spread (&self->get, "get", &spreads->items[0]);
     s_spread (&self->put, "put", &spreads->items[1]);
     s_spread (&self->settle, "settle", &spreads->items[2]);

@@ -54,6 +54,6 @@ void counters_turn (counters_t *self);
 void counters_report (const counters_t *self, stats_t *stats);
 /*  The durations of requests from the start of the process to the last interval's end. The caller
  *  owns the list's items. */
-void counters_durations (const counters_t *self, spread_list_t *spreads);
+void counters_durations (const counters_t *self, latency_histogram_list_t *spreads);
 
 #endif

@@ -31,8 +31,8 @@ bool delegate_change_reply (coordinator_t *self, operation_t *operation, const m
 {
     const admin_reply_t *reply = &message->admin_reply;
     if (reply->status == STATUS_OK) {
-        failure_t done = {0}; /* only the head, which each reply has */
-        REPLY (self, operation, failure, &done, STATUS_OK, effects);
+        error_reply_t done = {0}; /* only the head, which each reply has */
+        REPLY (self, operation, error_reply, &done, STATUS_OK, effects);
     } else
         reply_failure (self, operation, effects, (status_t) reply->status, "%.*s",
                        (int) reply->message.size, (const char *) reply->message.data);
@@ -52,18 +52,18 @@ bool delegate_change_tick (coordinator_t *self, operation_t *operation, uint64_t
 
 /* ---- to the monitor, the checkpointer or the replica ---- */
 
-bool delegate_errand (operation_t *operation, const request_t *request, effects_t *effects)
+bool delegate_send (operation_t *operation, const request_t *request, effects_t *effects)
 {
-    message_t *message = message_new (MESSAGE_errand);
-    errand_t *errand = &message->errand;
-    errand->request = operation->id;
-    errand->op = (uint8_t) operation->op;
-    errand->since = HAS (request, request, since) ? request->since : 0;
-    errand->limit = HAS (request, request, limit) ? request->limit : EVENTS_COUNT;
-    errand->deadline_us = operation->deadline_us;
+    message_t *message = message_new (MESSAGE_delegated);
+    delegated_t *delegated = &message->delegated;
+    delegated->request = operation->id;
+    delegated->op = (uint8_t) operation->op;
+    delegated->since = HAS (request, request, since) ? request->since : 0;
+    delegated->limit = HAS (request, request, limit) ? request->limit : EVENTS_COUNT;
+    delegated->deadline_us = operation->deadline_us;
     if (HAS (request, request, folder))
-        errand->folder = bytes_copy (request->folder.data, request->folder.size);
-    errand->watch = HAS (request, request, watch) && request->watch;
+        delegated->folder = bytes_copy (request->folder.data, request->folder.size);
+    delegated->watch = HAS (request, request, watch) && request->watch;
     role_id_t role = operation->op == OP_BACKUP    ? ROLE_CHECKPOINTER
                      : operation->op == OP_COMPACT ? ROLE_REPLICA
                                                    : ROLE_MONITOR;
@@ -71,37 +71,37 @@ bool delegate_errand (operation_t *operation, const request_t *request, effects_
     return false;
 }
 
-bool delegate_errand_reply (coordinator_t *self, operation_t *operation, message_t *message,
-                            effects_t *effects)
+bool delegate_take_reply (coordinator_t *self, operation_t *operation, message_t *message,
+                          effects_t *effects)
 {
-    errand_reply_t *reply = &message->errand_reply;
+    delegated_reply_t *reply = &message->delegated_reply;
     if (reply->status != STATUS_OK) {
         reply_failure (self, operation, effects, (status_t) reply->status, "%.*s",
                        (int) reply->message.size, (const char *) reply->message.data);
         return true;
     }
     if (operation->op == OP_BACKUP) {
-        copied_t copied = {0};
-        GIVE (copied, &copied, bytes, reply->bytes);
-        REPLY (self, operation, copied, &copied, STATUS_OK, effects);
+        backup_reply_t backup_reply = {0};
+        GIVE (backup_reply, &backup_reply, bytes, reply->bytes);
+        REPLY (self, operation, backup_reply, &backup_reply, STATUS_OK, effects);
         return true;
     }
     if (operation->op == OP_COMPACT) {
-        compacted_t compacted = {0};
-        GIVE (compacted, &compacted, percent, reply->percent);
-        GIVE (compacted, &compacted, before, reply->before);
-        GIVE (compacted, &compacted, bytes, reply->bytes);
-        REPLY (self, operation, compacted, &compacted, STATUS_OK, effects);
+        compact_reply_t compacted = {0};
+        GIVE (compact_reply, &compacted, percent, reply->percent);
+        GIVE (compact_reply, &compacted, before, reply->before);
+        GIVE (compact_reply, &compacted, bytes, reply->bytes);
+        REPLY (self, operation, compact_reply, &compacted, STATUS_OK, effects);
         return true;
     }
-    recorded_t recorded = {0};
-    GIVE (recorded, &recorded, events, bytes_lend (reply->events));
-    REPLY (self, operation, recorded, &recorded, STATUS_OK, effects);
+    events_reply_t events_reply = {0};
+    GIVE (events_reply, &events_reply, events, bytes_lend (reply->events));
+    REPLY (self, operation, events_reply, &events_reply, STATUS_OK, effects);
     return true;
 }
 
-bool delegate_errand_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
-                           effects_t *effects)
+bool delegate_tick (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                    effects_t *effects)
 {
     if (now_us < operation->deadline_us)
         return false;

@@ -13,15 +13,16 @@
 
 void fence_open (const coordinator_t *self, operation_t *operation)
 {
-    for (uint8_t slot = 0; slot < ring_charter (self->ring)->n; slot++)
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++)
         operation->versions[slot] = ring_slot (self->ring, operation->partition, slot)->version;
     for (size_t i = 0; i < operation->quorum.count && operation_reads (operation); i++)
         fence_admit (self, operation, &operation->quorum.items[i]);
 }
 
-void fence_fill (const coordinator_t *self, const operation_t *operation, revision_list_t *versions)
+void fence_fill (const coordinator_t *self, const operation_t *operation,
+                 slot_version_list_t *versions)
 {
-    versions->count = ring_charter (self->ring)->n;
+    versions->count = ring_identity (self->ring)->n;
     versions->items = memory_new (versions->count, sizeof *versions->items);
     for (size_t slot = 0; slot < versions->count; slot++)
         versions->items[slot].version = operation->versions[slot];
@@ -82,7 +83,7 @@ static bool s_examine (const coordinator_t *self, const operation_t *operation,
     *newer = false;
     for (size_t i = 0; i < rows->count; i++) {
         const slot_t *row = &rows->items[i];
-        if (row->partition != operation->partition || row->slot >= ring_charter (self->ring)->n)
+        if (row->partition != operation->partition || row->slot >= ring_identity (self->ring)->n)
             return false;
         *newer |= row->version > ring_slot (self->ring, row->partition, row->slot)->version;
     }
@@ -157,7 +158,7 @@ bool fence_is_elsewhere (const coordinator_t *self, const operation_t *operation
 void fence_add_owners (const coordinator_t *self, operation_t *operation)
 {
     quorum_t *quorum = &operation->quorum;
-    uint8_t n = ring_charter (self->ring)->n;
+    uint8_t n = ring_identity (self->ring)->n;
     for (uint8_t slot = 0; slot < n; slot++) {
         uint64_t owner = ring_slot (self->ring, operation->partition, slot)->owner;
         if (owner == 0 || quorum_has (quorum, slot, QUORUM_STORED))
@@ -197,7 +198,7 @@ void fence_follow (coordinator_t *self, operation_t *operation, uint64_t now_us)
     unsigned changed = 0;
     if (quorum->count == 0)
         return;
-    for (uint8_t slot = 0; slot < ring_charter (self->ring)->n; slot++) {
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
         uint64_t version = ring_slot (self->ring, operation->partition, slot)->version;
         changed |= (unsigned) (version != operation->versions[slot]) << slot;
         operation->versions[slot] = version;

@@ -21,7 +21,7 @@ void fence_open (const coordinator_t *self, operation_t *operation);
 
 /*  Fills the versions of a message to a slot's owner. The message owns the list. */
 void fence_fill (const coordinator_t *self, const operation_t *operation,
-                 revision_list_t *versions);
+                 slot_version_list_t *versions);
 
 /*  Sets the first result of an attempt at a slot's owner: PENDING, DOWN or REFUSED. */
 void fence_admit (const coordinator_t *self, const operation_t *operation,

@@ -126,14 +126,14 @@ static bytes_t s_context (const operation_t *operation, const object_t *object, 
 
 /*  Puts the requested values into the reply. Returns the latest end of a hidden value. */
 static uint64_t s_show (const coordinator_t *self, const operation_t *operation,
-                        const object_t *object, got_t *got)
+                        const object_t *object, get_reply_t *got)
 {
     uint64_t wall_ms = s_time_ms (self, operation), latest = operation->hidden;
     uint64_t hidden = values_show (object, operation->field, wall_ms, &got->values);
     latest = hidden > latest ? hidden : latest;
     int64_t count;
     if (share_sum (object, operation->field, &count))
-        GIVE (got, got, count, count);
+        GIVE (get_reply, got, count, count);
     if (operation->fields)
         hidden = values_show_fields (object, wall_ms, &got->fields);
     return hidden > latest ? hidden : latest;
@@ -148,24 +148,25 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
                        "put it anew, or delete it; a backup or an export may have it");
         return;
     }
-    got_t got = {0};
+    get_reply_t got = {0};
     uint64_t hidden = s_show (self, operation, object, &got);
-    bool found = got.values.count + got.fields.count > 0 || HAS (got, &got, count);
+    bool found = got.values.count + got.fields.count > 0 || HAS (get_reply, &got, count);
     status_t status = found ? STATUS_OK : STATUS_NOT_FOUND;
     self->counters.conflicts += got.values.count > 1;
     self->counters.not_found += !found;
     if (operation->whole)
-        GIVE (got, &got, object, object_encode (object));
+        GIVE (get_reply, &got, object, object_encode (object));
     else
-        got.has |= CODEC_BIT (got, values) | (operation->fields ? CODEC_BIT (got, fields) : 0);
-    GIVE (got, &got, context, s_context (operation, object, hidden));
+        got.has |=
+            CODEC_BIT (get_reply, values) | (operation->fields ? CODEC_BIT (get_reply, fields) : 0);
+    GIVE (get_reply, &got, context, s_context (operation, object, hidden));
     if (stale)
-        GIVE (got, &got, stale, true);
+        GIVE (get_reply, &got, stale, true);
     if (operation->explain)
-        GIVE (got, &got, explain, reply_explain (self, operation, now_us));
-    GIVE (got, &got, clock, now_us / 1000);
-    REPLY (self, operation, got, &got, status, effects);
-    codec_clear (&got_schema, &got);
+        GIVE (get_reply, &got, explain, reply_explain (self, operation, now_us));
+    GIVE (get_reply, &got, clock, now_us / 1000);
+    REPLY (self, operation, get_reply, &got, status, effects);
+    codec_clear (&get_reply_schema, &got);
     uint64_t took_us = now_us - operation->began_us;
     histogram_add (&self->counters.filling.get, took_us);
     throttle_note (&self->throttle, FOREGROUND_READ, took_us);

@@ -43,43 +43,43 @@ static bytes_t s_digest (bytes_t state)
 }
 
 /*  Describes a replica's state, if it can be decoded. */
-static void s_tell (holding_t *holding, bytes_t state)
+static void s_tell (replica_status_t *replica, bytes_t state)
 {
     object_t object;
     if (object_decode (state, &object) != 0)
         return;
-    holding->digest = s_digest (state);
-    holding->values = s_uint (object_live (&object));
-    holding->bytes = s_uint (object_value_bytes (&object));
-    holding->tombstone = s_bool (state.size > 0 && object_live (&object) == 0);
+    replica->digest = s_digest (state);
+    replica->values = s_uint (object_live (&object));
+    replica->bytes = s_uint (object_value_bytes (&object));
+    replica->tombstone = s_bool (state.size > 0 && object_live (&object) == 0);
     if (object_ends (&object) < UINT64_MAX)
-        GIVE (holding, holding, ends, object_ends (&object));
+        GIVE (replica_status, replica, ends, object_ends (&object));
     size_t most;
     if (object_has_fields (&object))
-        GIVE (holding, holding, fields, (uint32_t) object_fields (&object, &most));
+        GIVE (replica_status, replica, fields, (uint32_t) object_fields (&object, &most));
     int64_t count;
     if (share_sum (&object, bytes_view (NULL, 0), &count))
-        GIVE (holding, holding, count, count);
+        GIVE (replica_status, replica, count, count);
     object_clear (&object);
 }
 
 static void s_holding (const coordinator_t *self, uint8_t slot, uint64_t node, const char *role,
-                       bool reachable, holding_t *holding)
+                       bool reachable, replica_status_t *replica)
 {
-    GIVE (holding, holding, slot, slot);
-    GIVE (holding, holding, node, reply_node_name (self, node));
-    GIVE (holding, holding, role, bytes_text (role));
-    GIVE (holding, holding, reachable, reachable);
-    GIVE (holding, holding, digest, bytes_view (NULL, 0));
-    GIVE (holding, holding, values, bytes_view (NULL, 0));
-    GIVE (holding, holding, bytes, bytes_view (NULL, 0));
-    GIVE (holding, holding, tombstone, bytes_view (NULL, 0));
+    GIVE (replica_status, replica, slot, slot);
+    GIVE (replica_status, replica, node, reply_node_name (self, node));
+    GIVE (replica_status, replica, role, bytes_text (role));
+    GIVE (replica_status, replica, reachable, reachable);
+    GIVE (replica_status, replica, digest, bytes_view (NULL, 0));
+    GIVE (replica_status, replica, values, bytes_view (NULL, 0));
+    GIVE (replica_status, replica, bytes, bytes_view (NULL, 0));
+    GIVE (replica_status, replica, tombstone, bytes_view (NULL, 0));
 }
 
 /*  By slot; within a slot, the owner before the fallbacks. */
 static int s_by_slot (const void *a, const void *b)
 {
-    const holding_t *one = a, *other = b;
+    const replica_status_t *one = a, *other = b;
     if (one->slot != other->slot)
         return one->slot < other->slot ? -1 : 1;
     return bytes_compare (other->role, one->role); /* "owner", then "fallback" */
@@ -87,31 +87,31 @@ static int s_by_slot (const void *a, const void *b)
 
 static bool s_answer (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
-    inspected_t inspected = {0};
+    inspect_reply_t inspected = {0};
     const quorum_t *quorum = &operation->quorum;
-    holding_list_t replicas = {
-        .items = memory_new (quorum->count + operation->holders_count, sizeof (holding_t))};
+    replica_status_list_t replicas = {
+        .items = memory_new (quorum->count + operation->holders_count, sizeof (replica_status_t))};
     for (size_t i = 0; i < quorum->count; i++) {
         const attempt_state_t *attempt = &quorum->items[i];
-        holding_t *holding = &replicas.items[replicas.count++];
+        replica_status_t *replica = &replicas.items[replicas.count++];
         s_holding (self, attempt->slot, attempt->node, "owner", attempt->result != RESULT_DOWN,
-                   holding);
+                   replica);
         if (attempt->result == RESULT_FOUND || attempt->result == RESULT_ABSENT)
-            s_tell (holding, operation->states[i]);
+            s_tell (replica, operation->states[i]);
     }
     for (size_t i = 0; i < operation->holders_count; i++) {
         const holder_t *holder = &operation->holders[i];
         if (holder->state.size == 0 || replicas.count == LIMIT_MEMBERS_COUNT)
             continue;
-        holding_t *holding = &replicas.items[replicas.count++];
-        s_holding (self, holder->slot, holder->node, "fallback", true, holding);
-        s_tell (holding, holder->state);
+        replica_status_t *replica = &replicas.items[replicas.count++];
+        s_holding (self, holder->slot, holder->node, "fallback", true, replica);
+        s_tell (replica, holder->state);
     }
     qsort (replicas.items, replicas.count, sizeof *replicas.items, s_by_slot);
-    GIVE (inspected, &inspected, partition, operation->partition);
-    GIVE (inspected, &inspected, replicas, replicas);
-    REPLY (self, operation, inspected, &inspected, STATUS_OK, effects);
-    codec_clear (&inspected_schema, &inspected);
+    GIVE (inspect_reply, &inspected, partition, operation->partition);
+    GIVE (inspect_reply, &inspected, replicas, replicas);
+    REPLY (self, operation, inspect_reply, &inspected, STATUS_OK, effects);
+    codec_clear (&inspect_reply_schema, &inspected);
     return true;
 }
 

@@ -22,7 +22,7 @@ static int s_compare (bytes_t a, bytes_t b)
 
 static uint64_t s_page_bytes (const scan_reply_t *page)
 {
-    uint64_t bytes = page->keys.count * sizeof (name_t);
+    uint64_t bytes = page->keys.count * sizeof (key_name_t);
     for (size_t i = 0; i < page->keys.count; i++)
         bytes += page->keys.items[i].bytes.size;
     return bytes;
@@ -69,7 +69,7 @@ static const bytes_t *s_head (const operation_t *operation, size_t *at)
 {
     const bytes_t *least = NULL;
     for (size_t i = 0; i < operation->quorum.count; i++) {
-        const name_list_t *keys = &operation->pages[i].keys;
+        const key_name_list_t *keys = &operation->pages[i].keys;
         while (at[i] < keys->count && !bytes_begin (keys->items[at[i]].bytes, operation->prefix))
             at[i]++;
         if (at[i] == keys->count)
@@ -97,7 +97,7 @@ static void s_answer (coordinator_t *self, operation_t *operation, effects_t *ef
 {
     size_t at[LIMIT_N] = {0};
     bytes_t next = s_bound (operation);
-    name_list_t keys = {.items = memory_new (operation->limit, sizeof (name_t))};
+    key_name_list_t keys = {.items = memory_new (operation->limit, sizeof (key_name_t))};
     const bytes_t *head = s_head (operation, at);
     while (head != NULL && (next.size == 0 || s_compare (*head, next) <= 0)) {
         if (keys.count == operation->limit) {
@@ -107,7 +107,7 @@ static void s_answer (coordinator_t *self, operation_t *operation, effects_t *ef
         bytes_t key = bytes_view (head->data, head->size);
         keys.items[keys.count++].bytes = key;
         for (size_t i = 0; i < operation->quorum.count; i++) {
-            const name_list_t *page = &operation->pages[i].keys;
+            const key_name_list_t *page = &operation->pages[i].keys;
             at[i] += at[i] < page->count && bytes_equal (page->items[at[i]].bytes, key);
         }
         head = s_head (operation, at);
@@ -118,11 +118,11 @@ static void s_answer (coordinator_t *self, operation_t *operation, effects_t *ef
         pack_bin (&buffer, next);
     else
         pack_nil (&buffer);
-    listed_t listed = {0};
-    GIVE (listed, &listed, keys, keys);
-    GIVE (listed, &listed, next, buffer_take (&buffer));
-    REPLY (self, operation, listed, &listed, STATUS_OK, effects);
-    codec_clear (&listed_schema, &listed);
+    keys_reply_t listed = {0};
+    GIVE (keys_reply, &listed, keys, keys);
+    GIVE (keys_reply, &listed, next, buffer_take (&buffer));
+    REPLY (self, operation, keys_reply, &listed, STATUS_OK, effects);
+    codec_clear (&keys_reply_schema, &listed);
 }
 
 /*  No owner is left to ask. Returns whether the operation is over. */

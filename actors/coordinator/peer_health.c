@@ -9,7 +9,7 @@
 #define LEAST_US 20000u
 #define MOST_US 2000000u
 #define MISSES_MOST 3u
-#define ACCUSE_EVERY_US 250000u
+#define SUSPECT_EVERY_US 250000u
 #define CATCH_UP_US 20000000u /* hints and a comparison take seconds */
 #define SLOW_FACTOR 2u
 #define SLOW_MARGIN_US 1000u /* smaller differences do not justify an uneven load */
@@ -87,9 +87,9 @@ bool peer_health_miss (peer_health_t *self, uint64_t node, uint64_t sent_us, uin
         peer->missed_us = now_us;
     }
     if (peer->misses < MISSES_MOST ||
-        (peer->accused_us != 0 && now_us - peer->accused_us < ACCUSE_EVERY_US))
+        (peer->suspected_us != 0 && now_us - peer->suspected_us < SUSPECT_EVERY_US))
         return false;
-    peer->accused_us = now_us;
+    peer->suspected_us = now_us;
     return true;
 }
 
@@ -99,7 +99,7 @@ void peer_health_reset (peer_health_t *self, uint64_t node)
     if (peer == NULL)
         return;
     peer->misses = 0;
-    peer->accused_us = 0;
+    peer->suspected_us = 0;
 }
 
 void peer_health_back (peer_health_t *self, uint64_t node, uint64_t now_us)

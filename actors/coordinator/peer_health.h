@@ -3,7 +3,7 @@
  *
  *  A peer is suspected after three time-outs in a row, until it sends anything. This only changes
  *  the order of requests, and has other replicas asked too. Gossip decides whether a node is down
- *  (Dynamo 4.8.3); the coordinator asks it to check (`accuse`).
+ *  (Dynamo 4.8.3); the coordinator asks it to check (`suspect`).
  *
  *  Requests that were in flight together miss their time-outs together. They count once, because
  *  one pause may explain all of them. Answers that wait for a disk have a time-out of their own.
@@ -20,11 +20,11 @@ typedef enum { PEER_HEALTH_QUICK, PEER_HEALTH_FLUSH, PEER_HEALTH_KINDS } peer_he
 typedef struct {
     uint64_t node;
     rtt_t rtt[PEER_HEALTH_KINDS];
-    unsigned misses;     /* time-outs in a row since the peer's last message */
-    uint64_t missed_us;  /* when the last miss was counted */
-    uint64_t accused_us; /* when gossip was last asked to check */
-    uint64_t back_us;    /* when gossip last reached it again; 0: it was never away */
-    uint64_t repaired;   /* keys repaired there since the last `repair` event */
+    unsigned misses;       /* time-outs in a row since the peer's last message */
+    uint64_t missed_us;    /* when the last miss was counted */
+    uint64_t suspected_us; /* when gossip was last asked to check */
+    uint64_t back_us;      /* when gossip last reached it again; 0: it was never away */
+    uint64_t repaired;     /* keys repaired there since the last `repair` event */
 } peer_entry_t;
 
 typedef struct {

@@ -4,20 +4,20 @@
 #include "messages/badges.h"
 #include "reply.h"
 
-void permission_learn (coordinator_t *self, roster_t *roster)
+void permission_learn (coordinator_t *self, allowed_keys_t *allowed_keys)
 {
-    codec_clear (&roster_schema, &self->roster);
-    self->roster = *roster;
+    codec_clear (&allowed_keys_schema, &self->allowed_keys);
+    self->allowed_keys = *allowed_keys;
     self->guarded = true;
-    *roster = (roster_t){.nodes = {0}};
+    *allowed_keys = (allowed_keys_t){.nodes = {0}};
 }
 
 bool permission_given (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
                        effects_t *effects)
 {
-    if (!self->guarded || badges_have (&self->roster.operators, event->key))
+    if (!self->guarded || badges_have (&self->allowed_keys.operators, event->key))
         return true;
-    if (!badges_have (&self->roster.clients, event->key))
+    if (!badges_have (&self->allowed_keys.clients, event->key))
         reply_refusal (self, event->client, request->id, effects, STATUS_FORBIDDEN,
                        "this client's certificate is not in security/clients any more");
     else if (op_guarded (op))

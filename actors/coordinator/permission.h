@@ -11,7 +11,7 @@
 #include "state.h"
 
 /*  Moves the keys out of the message. */
-void permission_learn (coordinator_t *self, roster_t *roster);
+void permission_learn (coordinator_t *self, allowed_keys_t *allowed_keys);
 
 /*  Whether the operation is allowed. If not, the client has its refusal. */
 bool permission_given (coordinator_t *self, op_t op, const request_t *request, const event_t *event,

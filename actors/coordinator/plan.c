@@ -47,7 +47,7 @@ typedef struct {
     uint64_t lost;
     uint64_t crowded;   /* partitions with two replicas in one named zone */
     uint64_t unsettled; /* slots that move or are rebuilt at present */
-    planned_t *planned;
+    plan_reply_t *planned;
 } plan_t;
 
 /*  Names in a sentence: "node1, node2, node3 and 5 more". */
@@ -213,12 +213,12 @@ static size_t s_seat (const plan_t *self, uint64_t node)
 
 static void s_target (plan_t *self)
 {
-    const charter_t *charter = ring_charter (self->ring);
+    const identity_t *identity = ring_identity (self->ring);
     for (size_t i = 0; i < self->members.count; i++)
         self->seats[i] = (seat_t){.node = self->members.items[i].node, .index = i};
     qsort (self->seats, self->members.count, sizeof *self->seats, s_by_node);
-    self->target = memory_new ((size_t) charter->partitions * charter->n, sizeof *self->target);
-    claim_target (charter->partitions, charter->n, &self->members, self->target);
+    self->target = memory_new ((size_t) identity->partitions * identity->n, sizeof *self->target);
+    claim_target (identity->partitions, identity->n, &self->members, self->target);
 }
 
 /* ---- the walk ---- */
@@ -285,11 +285,11 @@ static bool s_is_crowded (const plan_t *self, const uint64_t *wanted, uint8_t n)
 
 static void s_walk (plan_t *self)
 {
-    const charter_t *charter = ring_charter (self->ring);
-    for (uint32_t partition = 0; partition < charter->partitions; partition++) {
-        const uint64_t *wanted = self->target + (size_t) partition * charter->n;
+    const identity_t *identity = ring_identity (self->ring);
+    for (uint32_t partition = 0; partition < identity->partitions; partition++) {
+        const uint64_t *wanted = self->target + (size_t) partition * identity->n;
         health_t health = {0};
-        for (uint8_t slot = 0; slot < charter->n; slot++) {
+        for (uint8_t slot = 0; slot < identity->n; slot++) {
             s_count_present (self, ring_slot (self->ring, partition, slot), &health);
             s_count_target (self, partition, wanted, slot, &health);
         }
@@ -301,7 +301,7 @@ static void s_walk (plan_t *self)
         self->below_r += reading < self->settings->r;
         self->below_w += writing < self->settings->w;
         self->lost += health.whole && !health.kept;
-        self->crowded += s_is_crowded (self, wanted, charter->n);
+        self->crowded += s_is_crowded (self, wanted, identity->n);
     }
 }
 
@@ -344,7 +344,7 @@ static const char *s_names (names_t *self)
 static void s_warn_of_members (plan_t *self)
 {
     size_t count = s_count_remaining (self);
-    uint8_t n = ring_charter (self->ring)->n;
+    uint8_t n = ring_identity (self->ring)->n;
     const settings_t *settings = self->settings;
     if (self->lost > 0)
         s_warn (self,
@@ -382,7 +382,7 @@ static size_t s_count_zones (const plan_t *self)
 static void s_warn_of_zones (plan_t *self)
 {
     size_t zones = s_count_zones (self);
-    uint8_t n = ring_charter (self->ring)->n;
+    uint8_t n = ring_identity (self->ring)->n;
     if (zones > 0 && zones < n)
         s_warn (self, "fewer zones (%zu) than n = %u: a partition's replicas cannot all be apart",
                 zones, n);
@@ -435,9 +435,9 @@ static void s_warn_of_present (plan_t *self)
 /*  Estimates the bytes from this node's own slots. Warns if this node has no room for its part. */
 static uint64_t s_estimate_bytes (plan_t *self, plan_disk_t disk)
 {
-    const charter_t *charter = ring_charter (self->ring);
+    const identity_t *identity = ring_identity (self->ring);
     uint64_t own = 0;
-    for (uint32_t partition = 0; partition < charter->partitions; partition++)
+    for (uint32_t partition = 0; partition < identity->partitions; partition++)
         own += ring_slot_of (self->ring, partition, ring_self (self->ring)) >= 0;
     if (own == 0 && self->moves > 0)
         s_warn (self, "this node holds no slot, so bytes is not known; ask another one");
@@ -460,7 +460,7 @@ static uint64_t s_estimate_bytes (plan_t *self, plan_disk_t disk)
 static uint64_t s_estimate_seconds (const plan_t *self, plan_disk_t disk)
 {
     uint64_t whole = 0, most = 0;
-    for (uint32_t partition = 0; partition < ring_charter (self->ring)->partitions; partition++) {
+    for (uint32_t partition = 0; partition < ring_identity (self->ring)->partitions; partition++) {
         int slot = ring_slot_of (self->ring, partition, ring_self (self->ring));
         whole +=
             slot >= 0 && ring_slot (self->ring, partition, (uint8_t) slot)->phase != SLOT_REBUILD;
@@ -493,23 +493,23 @@ static bytes_t s_load (const plan_t *self)
 
 static void s_tell (plan_t *self, plan_disk_t disk)
 {
-    planned_t *planned = self->planned;
+    plan_reply_t *planned = self->planned;
     s_warn_of_members (self);
     s_warn_of_zones (self);
     s_warn_of_weights (self);
-    GIVE (planned, planned, bytes, s_estimate_bytes (self, disk));
-    GIVE (planned, planned, seconds, s_estimate_seconds (self, disk));
+    GIVE (plan_reply, planned, bytes, s_estimate_bytes (self, disk));
+    GIVE (plan_reply, planned, seconds, s_estimate_seconds (self, disk));
     s_warn_of_present (self);
-    GIVE (planned, planned, moves, self->moves);
-    GIVE (planned, planned, load, s_load (self));
-    GIVE (planned, planned, below_r, self->below_r);
-    GIVE (planned, planned, below_w, self->below_w);
-    GIVE (planned, planned, lost, self->lost);
-    planned->has |= CODEC_BIT (planned, warnings);
+    GIVE (plan_reply, planned, moves, self->moves);
+    GIVE (plan_reply, planned, load, s_load (self));
+    GIVE (plan_reply, planned, below_r, self->below_r);
+    GIVE (plan_reply, planned, below_w, self->below_w);
+    GIVE (plan_reply, planned, lost, self->lost);
+    planned->has |= CODEC_BIT (plan_reply, warnings);
 }
 
 bool plan_make (const ring_t *ring, const request_t *request, const settings_t *settings,
-                plan_disk_t disk, planned_t *planned, char *why, size_t size)
+                plan_disk_t disk, plan_reply_t *planned, char *why, size_t size)
 {
     assert (ring != NULL && size > 0);
     memset (planned, 0, sizeof *planned);

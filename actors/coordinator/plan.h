@@ -25,11 +25,11 @@ typedef struct {
     uint64_t keys;
 } plan_disk_t;
 
-/*  Fills all fields of the reply but its head; codec_clear (&planned_schema, planned) frees them.
- *  `join`, `leave` and `lose` of the request may be absent. Returns false if they do not fit the
- *  ring: for example, a node that is no member leaves. `why` is then a sentence for the client that
- *  begins with the field's name, and `planned` is empty. */
+/*  Fills all fields of the reply but its head; codec_clear (&plan_reply_schema, planned) frees
+ *  them. `join`, `leave` and `lose` of the request may be absent. Returns false if they do not fit
+ *  the ring: for example, a node that is no member leaves. `why` is then a sentence for the client
+ *  that begins with the field's name, and `planned` is empty. */
 bool plan_make (const ring_t *ring, const request_t *request, const settings_t *settings,
-                plan_disk_t disk, planned_t *planned, char *why, size_t size);
+                plan_disk_t disk, plan_reply_t *planned, char *why, size_t size);
 
 #endif

@@ -76,17 +76,18 @@ static void s_answer (coordinator_t *self, operation_t *operation, size_t acks, 
         add_answer (self, operation, acks, now_us, effects);
         return;
     }
-    written_t written = {0};
+    write_reply_t written = {0};
     seen_times_t seen = {.hlc = operation->hlc,
                          .hidden = operation->hidden,
                          .fields = operation->seen_fields || operation->field.size > 0};
-    GIVE (written, &written, context, context_seal (&operation->context, operation->hash, seen));
-    GIVE (written, &written, acks, (uint32_t) acks);
+    GIVE (write_reply, &written, context,
+          context_seal (&operation->context, operation->hash, seen));
+    GIVE (write_reply, &written, acks, (uint32_t) acks);
     if (operation->explain)
-        GIVE (written, &written, explain, reply_explain (self, operation, now_us));
-    GIVE (written, &written, clock, now_us / 1000);
-    REPLY (self, operation, written, &written, STATUS_OK, effects);
-    codec_clear (&written_schema, &written);
+        GIVE (write_reply, &written, explain, reply_explain (self, operation, now_us));
+    GIVE (write_reply, &written, clock, now_us / 1000);
+    REPLY (self, operation, write_reply, &written, STATUS_OK, effects);
+    codec_clear (&write_reply_schema, &written);
     if (operation->op == OP_PUT)
         histogram_add (&self->counters.filling.put, now_us - operation->began_us);
 }

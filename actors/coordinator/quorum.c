@@ -12,7 +12,7 @@ void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64
 {
     self->partition = partition;
     self->count = 0;
-    uint8_t n = ring_charter (ring)->n;
+    uint8_t n = ring_identity (ring)->n;
     int own = ring_slot_of (ring, partition, ring_self (ring));
     uint8_t first = (uint8_t) (own >= 0 ? (unsigned) own : turn % n);
     for (uint8_t i = 0; i < n; i++) {
@@ -141,7 +141,7 @@ size_t quorum_available (const quorum_t *self, const ring_t *ring, bool owners_o
 {
     size_t count = quorum_count (self, QUORUM_PENDING | QUORUM_GOOD, owners_only);
     size_t lacking = 0;
-    for (uint8_t slot = 0; slot < ring_charter (ring)->n; slot++)
+    for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++)
         lacking += ring_slot (ring, self->partition, slot)->owner != 0 &&
                    !quorum_has (self, slot, QUORUM_PENDING | QUORUM_GOOD);
     if (owners_only || lacking == 0)

@@ -12,16 +12,16 @@
 /*  The refusal for a client whose queue has no space for a large reply, as it reads too slowly. */
 static bytes_t s_instead (bytes_t id)
 {
-    failure_t failure = {0};
-    GIVE (failure, &failure, status, bytes_text (status_name (STATUS_OVERLOADED)));
+    error_reply_t failure = {0};
+    GIVE (error_reply, &failure, status, bytes_text (status_name (STATUS_OVERLOADED)));
     if (id.size > 0)
-        GIVE (failure, &failure, id, bytes_lend (id));
+        GIVE (error_reply, &failure, id, bytes_lend (id));
     GIVE (
-        failure, &failure, message,
+        error_reply, &failure, message,
         bytes_text ("other replies wait to be read on this connection: read them, and ask again"));
     buffer_t buffer;
     buffer_init (&buffer, LIMIT_SMALL_REPLY_BYTES);
-    codec_encode (&failure_schema, &failure, &buffer);
+    codec_encode (&error_reply_schema, &failure, &buffer);
     return buffer_take (&buffer);
 }
 
@@ -35,11 +35,11 @@ static void s_send (coordinator_t *self, bytes_t client, const bytes_t *read_id,
     if (codec_encode (schema, reply, &buffer) != 0) {
         effects_log (effects, LEVEL_ERROR,
                      "a reply of kind %s is over its limits; please report it", schema->name);
-        failure_t failure = {0};
+        error_reply_t failure = {0};
         status = STATUS_INTERNAL;
-        GIVE (failure, &failure, status, bytes_text (status_name (status)));
-        GIVE (failure, &failure, message, bytes_text ("the reply is over a limit of the node"));
-        codec_encode (&failure_schema, &failure, &buffer);
+        GIVE (error_reply, &failure, status, bytes_text (status_name (status)));
+        GIVE (error_reply, &failure, message, bytes_text ("the reply is over a limit of the node"));
+        codec_encode (&error_reply_schema, &failure, &buffer);
     }
     bytes_t frame = buffer_take (&buffer);
     self->counters.bytes_out += frame.size;
@@ -72,22 +72,22 @@ void reply_send (coordinator_t *self, operation_t *operation, status_t status,
 static void s_refuse (coordinator_t *self, bytes_t client, bytes_t id, effects_t *effects,
                       status_t status, const operation_t *operation, const char *text)
 {
-    failure_t failure = {0};
-    GIVE (failure, &failure, status, bytes_text (status_name (status)));
+    error_reply_t failure = {0};
+    GIVE (error_reply, &failure, status, bytes_text (status_name (status)));
     if (id.size > 0)
-        GIVE (failure, &failure, id, bytes_lend (id));
-    GIVE (failure, &failure, message, bytes_text (text));
+        GIVE (error_reply, &failure, id, bytes_lend (id));
+    GIVE (error_reply, &failure, message, bytes_text (text));
     if (status == STATUS_TIMEOUT || status == STATUS_UNKNOWN)
-        GIVE (failure, &failure, acks,
+        GIVE (error_reply, &failure, acks,
               (uint32_t) quorum_count (&operation->quorum, QUORUM_READ | QUORUM_STORED,
                                        operation->strict));
     if (operation != NULL && operation->is_void && operation->next_ticket.size > 0)
-        GIVE (failure, &failure, ticket, bytes_lend (operation->next_ticket));
+        GIVE (error_reply, &failure, ticket, bytes_lend (operation->next_ticket));
     if (operation != NULL && operation->explain)
-        GIVE (failure, &failure, explain, reply_explain (self, operation, self->stepped_us));
-    GIVE (failure, &failure, clock, self->stepped_us / 1000);
-    s_send (self, client, NULL, status, &failure_schema, &failure, effects);
-    codec_clear (&failure_schema, &failure);
+        GIVE (error_reply, &failure, explain, reply_explain (self, operation, self->stepped_us));
+    GIVE (error_reply, &failure, clock, self->stepped_us / 1000);
+    s_send (self, client, NULL, status, &error_reply_schema, &failure, effects);
+    codec_clear (&error_reply_schema, &failure);
 }
 
 void reply_failure (coordinator_t *self, operation_t *operation, effects_t *effects,

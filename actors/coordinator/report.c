@@ -17,18 +17,18 @@
 #define PROTOCOL 1
 #define PAUSABLE 3u /* kinds of background work */
 #define HASH_NAME "xxh3-64"
-#define SURVEY_WAIT_US 500000u  /* the wait for a survey; then the previous one is used */
-#define SURVEY_AGE_US 30000000u /* the age limit of that one: the disk then counts as dead */
+#define STATS_WAIT_US 500000u  /* the wait for store_stats; then the previous ones are used */
+#define STATS_AGE_US 30000000u /* the age limit of that one: the disk then counts as dead */
 
 void report_ping (coordinator_t *self, operation_t *operation, effects_t *effects)
 {
-    pong_t pong = {0};
-    GIVE (pong, &pong, node, bytes_text (self->settings.name));
-    GIVE (pong, &pong, version, bytes_text (self->version));
-    GIVE (pong, &pong, protocol, PROTOCOL);
-    GIVE (pong, &pong, value_limit, self->settings.value_bytes);
-    GIVE (pong, &pong, clock, self->stepped_us / 1000);
-    REPLY (self, operation, pong, &pong, STATUS_OK, effects);
+    ping_reply_t pong = {0};
+    GIVE (ping_reply, &pong, node, bytes_text (self->settings.name));
+    GIVE (ping_reply, &pong, version, bytes_text (self->version));
+    GIVE (ping_reply, &pong, protocol, PROTOCOL);
+    GIVE (ping_reply, &pong, value_limit, self->settings.value_bytes);
+    GIVE (ping_reply, &pong, clock, self->stepped_us / 1000);
+    REPLY (self, operation, ping_reply, &pong, STATUS_OK, effects);
 }
 
 /* ---- ring ---- */
@@ -55,14 +55,14 @@ static const seat_t *s_seat (const seat_t *seats, size_t count, uint64_t node)
 /*  One entry a partition: the owners of its filled slots, as indexes into `nodes`. */
 static bytes_t s_owners (const ring_t *ring, const seat_t *seats, size_t count)
 {
-    const charter_t *charter = ring_charter (ring);
+    const identity_t *identity = ring_identity (ring);
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
-    pack_array (&buffer, charter->partitions);
-    for (uint32_t partition = 0; partition < charter->partitions; partition++) {
+    pack_array (&buffer, identity->partitions);
+    for (uint32_t partition = 0; partition < identity->partitions; partition++) {
         size_t indexes[LIMIT_N];
         size_t filled = 0;
-        for (uint8_t slot = 0; slot < charter->n; slot++) {
+        for (uint8_t slot = 0; slot < identity->n; slot++) {
             const seat_t *seat = s_seat (seats, count, ring_slot (ring, partition, slot)->owner);
             if (seat != NULL)
                 indexes[filled++] = seat->index;
@@ -95,38 +95,38 @@ void report_ring (coordinator_t *self, operation_t *operation, effects_t *effect
 {
     size_t count;
     const member_t *members = ring_members (self->ring, &count);
-    peer_list_t peers = {.items = memory_new (count, sizeof (peer_t))};
+    ring_node_list_t peers = {.items = memory_new (count, sizeof (ring_node_t))};
     seat_t *seats = memory_new (count, sizeof *seats);
     for (size_t i = 0; i < count; i++) {
         if (members[i].state > MEMBER_LEAVING)
             continue;
-        peer_t *peer = &peers.items[peers.count];
-        GIVE (peer, peer, name, bytes_lend (members[i].name));
-        GIVE (peer, peer, client, bytes_lend (members[i].client));
-        GIVE (peer, peer, zone, bytes_lend (members[i].zone));
-        GIVE (peer, peer, weight, members[i].weight);
-        GIVE (peer, peer, state, bytes_text (member_state_name (members[i].state)));
+        ring_node_t *peer = &peers.items[peers.count];
+        GIVE (ring_node, peer, name, bytes_lend (members[i].name));
+        GIVE (ring_node, peer, client, bytes_lend (members[i].client));
+        GIVE (ring_node, peer, zone, bytes_lend (members[i].zone));
+        GIVE (ring_node, peer, weight, members[i].weight);
+        GIVE (ring_node, peer, state, bytes_text (member_state_name (members[i].state)));
         if (members[i].public_key.size > 0)
-            GIVE (peer, peer, key, s_key (&members[i]));
+            GIVE (ring_node, peer, key, s_key (&members[i]));
         bytes_t version = s_version (self, members[i].node);
         if (version.size > 0)
-            GIVE (peer, peer, version, version);
+            GIVE (ring_node, peer, version, version);
         seats[peers.count] = (seat_t){.node = members[i].node, .index = peers.count};
         peers.count++;
     }
     qsort (seats, peers.count, sizeof *seats, s_by_node);
-    rings_t rings = {0};
-    GIVE (rings, &rings, cluster, bytes_text (self->settings.cluster));
-    GIVE (rings, &rings, version, ring_version (self->ring));
-    GIVE (rings, &rings, partitions, self->settings.partitions);
-    GIVE (rings, &rings, n, self->settings.n);
-    GIVE (rings, &rings, r, self->settings.r);
-    GIVE (rings, &rings, w, self->settings.w);
-    GIVE (rings, &rings, hash, bytes_text (HASH_NAME));
-    GIVE (rings, &rings, owners, s_owners (self->ring, seats, peers.count));
-    GIVE (rings, &rings, nodes, peers);
-    REPLY (self, operation, rings, &rings, STATUS_OK, effects);
-    codec_clear (&rings_schema, &rings);
+    ring_reply_t ring = {0};
+    GIVE (ring_reply, &ring, cluster, bytes_text (self->settings.cluster));
+    GIVE (ring_reply, &ring, version, ring_version (self->ring));
+    GIVE (ring_reply, &ring, partitions, self->settings.partitions);
+    GIVE (ring_reply, &ring, n, self->settings.n);
+    GIVE (ring_reply, &ring, r, self->settings.r);
+    GIVE (ring_reply, &ring, w, self->settings.w);
+    GIVE (ring_reply, &ring, hash, bytes_text (HASH_NAME));
+    GIVE (ring_reply, &ring, owners, s_owners (self->ring, seats, peers.count));
+    GIVE (ring_reply, &ring, nodes, peers);
+    REPLY (self, operation, ring_reply, &ring, STATUS_OK, effects);
+    codec_clear (&ring_reply_schema, &ring);
     free (seats);
 }
 
@@ -135,16 +135,17 @@ void report_ring (coordinator_t *self, operation_t *operation, effects_t *effect
 void report_plan (coordinator_t *self, operation_t *operation, const request_t *request,
                   effects_t *effects)
 {
-    planned_t planned;
+    plan_reply_t planned;
     char why[LIMIT_SENTENCE_BYTES];
-    plan_disk_t disk = {
-        .bytes = self->survey.bytes, .disk_free = self->host.disk_free, .keys = self->survey.keys};
+    plan_disk_t disk = {.bytes = self->store_stats.bytes,
+                        .disk_free = self->host.disk_free,
+                        .keys = self->store_stats.keys};
     if (!plan_make (self->ring, request, &self->settings, disk, &planned, why, sizeof why)) {
         reply_failure (self, operation, effects, STATUS_BAD_REQUEST, "%s", why);
         return;
     }
-    REPLY (self, operation, planned, &planned, STATUS_OK, effects);
-    codec_clear (&planned_schema, &planned);
+    REPLY (self, operation, plan_reply, &planned, STATUS_OK, effects);
+    codec_clear (&plan_reply_schema, &planned);
 }
 
 /* ---- status ---- */
@@ -152,10 +153,10 @@ void report_plan (coordinator_t *self, operation_t *operation, const request_t *
 /*  Whether each slot that a member could hold is held, and each of ours answers reads. */
 static bool s_slots_ready (const ring_t *ring)
 {
-    const charter_t *charter = ring_charter (ring);
-    for (uint32_t partition = 0; partition < charter->partitions; partition++) {
+    const identity_t *identity = ring_identity (ring);
+    for (uint32_t partition = 0; partition < identity->partitions; partition++) {
         bool vacant = false;
-        for (uint8_t slot = 0; slot < charter->n; slot++) {
+        for (uint8_t slot = 0; slot < identity->n; slot++) {
             const slot_t *row = ring_slot (ring, partition, slot);
             vacant = vacant || row->owner == 0;
             if (row->owner == ring_self (ring) && row->phase != SLOT_READY)
@@ -204,9 +205,9 @@ static load_t *s_loads (const ring_t *ring, const member_t *members, size_t coun
         seats[i] = (seat_t){.node = members[i].node, .index = i};
     qsort (seats, count, sizeof *seats, s_by_node);
     load_t *loads = memory_new (count, sizeof *loads);
-    const charter_t *charter = ring_charter (ring);
-    for (uint32_t partition = 0; partition < charter->partitions; partition++)
-        for (uint8_t slot = 0; slot < charter->n; slot++) {
+    const identity_t *identity = ring_identity (ring);
+    for (uint32_t partition = 0; partition < identity->partitions; partition++)
+        for (uint8_t slot = 0; slot < identity->n; slot++) {
             const slot_t *row = ring_slot (ring, partition, slot);
             const seat_t *seat = s_seat (seats, count, row->owner);
             if (seat == NULL)
@@ -229,51 +230,51 @@ static bool s_contested (const member_t *members, size_t count, const member_t *
     return false;
 }
 
-static fellow_list_t s_fellows (const coordinator_t *self, uint8_t refuses)
+static member_status_list_t s_member_statuses (const coordinator_t *self, uint8_t refuses)
 {
     const ring_t *ring = self->ring;
     size_t count = 0;
     const member_t *members = ring ? ring_members (ring, &count) : NULL;
     load_t *loads = ring ? s_loads (ring, members, count) : NULL;
     uint64_t median_ms = ring ? wall_clocks_median_ms (ring, self->wall_ms, self->stepped_us) : 0;
-    fellow_list_t fellows = {.items = memory_new (count, sizeof (fellow_t))};
+    member_status_list_t statuses = {.items = memory_new (count, sizeof (member_status_t))};
     for (size_t i = 0; i < count; i++) {
         bool own = members[i].node == ring_self (ring);
         if (members[i].state > MEMBER_LEAVING && !own)
             continue; /* a former member */
-        fellow_t *fellow = &fellows.items[fellows.count++];
-        GIVE (fellow, fellow, name, bytes_lend (members[i].name));
-        GIVE (fellow, fellow, state, bytes_text (member_state_name (members[i].state)));
-        GIVE (fellow, fellow, reachable, own || members[i].reachable);
-        GIVE (fellow, fellow, zone, bytes_lend (members[i].zone));
-        GIVE (fellow, fellow, weight, members[i].weight);
-        GIVE (fellow, fellow, slots, loads[i].slots);
-        GIVE (fellow, fellow, client, bytes_lend (members[i].client));
+        member_status_t *member = &statuses.items[statuses.count++];
+        GIVE (member_status, member, name, bytes_lend (members[i].name));
+        GIVE (member_status, member, state, bytes_text (member_state_name (members[i].state)));
+        GIVE (member_status, member, reachable, own || members[i].reachable);
+        GIVE (member_status, member, zone, bytes_lend (members[i].zone));
+        GIVE (member_status, member, weight, members[i].weight);
+        GIVE (member_status, member, slots, loads[i].slots);
+        GIVE (member_status, member, client, bytes_lend (members[i].client));
         if (members[i].public_key.size > 0)
-            GIVE (fellow, fellow, key, s_key (&members[i]));
+            GIVE (member_status, member, key, s_key (&members[i]));
         bytes_t version = s_version (self, members[i].node);
         if (version.size > 0)
-            GIVE (fellow, fellow, version, version);
+            GIVE (member_status, member, version, version);
         uint8_t lacks = own ? refuses : ring_refuses (ring, members[i].node);
-        GIVE (fellow, fellow, rebuilding, loads[i].rebuilding);
-        GIVE (fellow, fellow, disk_full, (lacks & REFUSES_WRITES) != 0);
-        GIVE (fellow, fellow, hints_full, (lacks & REFUSES_HINTS) != 0);
+        GIVE (member_status, member, rebuilding, loads[i].rebuilding);
+        GIVE (member_status, member, disk_full, (lacks & REFUSES_WRITES) != 0);
+        GIVE (member_status, member, hints_full, (lacks & REFUSES_HINTS) != 0);
         if (lacks & REFUSES_REPAIR)
-            GIVE (fellow, fellow, counting, true);
-        GIVE (fellow, fellow, contested, s_contested (members, count, &members[i]));
+            GIVE (member_status, member, counting, true);
+        GIVE (member_status, member, contested, s_contested (members, count, &members[i]));
         uint64_t its_ms = ring_wall_ms (ring, members[i].node, self->wall_ms, self->stepped_us);
-        if (fellow->reachable && its_ms > 0 && (its_ms | median_ms) <= INT64_MAX)
-            GIVE (fellow, fellow, clock_offset, (int64_t) its_ms - (int64_t) median_ms);
+        if (member->reachable && its_ms > 0 && (its_ms | median_ms) <= INT64_MAX)
+            GIVE (member_status, member, clock_offset, (int64_t) its_ms - (int64_t) median_ms);
     }
     free (loads);
-    return fellows;
+    return statuses;
 }
 
 /*  This node's part in a slot's transfer or rebuild; NULL: none. The slot may come from
  *  anti-entropy's report, which is up to a second old. */
 static const char *s_phase (const ring_t *ring, slot_id_t id)
 {
-    if (id.partition >= ring_charter (ring)->partitions || id.slot >= ring_charter (ring)->n)
+    if (id.partition >= ring_identity (ring)->partitions || id.slot >= ring_identity (ring)->n)
         return NULL;
     const slot_t *row = ring_slot (ring, id.partition, id.slot);
     if (row->owner == ring_self (ring) && row->phase != SLOT_READY)
@@ -331,9 +332,9 @@ static bool s_transfer (const coordinator_t *self, slot_id_t id, transfer_t *tra
 static size_t s_transfers (const coordinator_t *self, transfer_t *transfers)
 {
     size_t count = 0;
-    const charter_t *charter = self->ring != NULL ? ring_charter (self->ring) : NULL;
-    for (uint32_t partition = 0; charter != NULL && partition < charter->partitions; partition++)
-        for (uint8_t slot = 0; slot < charter->n; slot++) {
+    const identity_t *identity = self->ring != NULL ? ring_identity (self->ring) : NULL;
+    for (uint32_t partition = 0; identity != NULL && partition < identity->partitions; partition++)
+        for (uint8_t slot = 0; slot < identity->n; slot++) {
             slot_id_t id = {.partition = partition, .slot = slot};
             count += s_transfer (self, id, transfers != NULL ? &transfers[count] : NULL);
         }
@@ -341,19 +342,20 @@ static size_t s_transfers (const coordinator_t *self, transfer_t *transfers)
 }
 
 /*  Fills in availability (availability.h) and paused work. `paused` has room for all kinds. */
-static void s_serve (const coordinator_t *self, condition_t *condition, label_t *paused)
+static void s_serve (const coordinator_t *self, status_reply_t *status, label_t *paused)
 {
     const settings_t *settings = &self->settings;
-    availability_t availability = availability_compute (
-        self->ring, settings->partitions, settings->r, settings->w, ring_refused (&self->survey));
-    GIVE (condition, condition, partitions, settings->partitions);
-    GIVE (condition, condition, n, settings->n);
-    GIVE (condition, condition, r, settings->r);
-    GIVE (condition, condition, w, settings->w);
-    GIVE (condition, condition, unreadable, availability.unreadable);
-    GIVE (condition, condition, unwritable, availability.unwritable);
-    GIVE (condition, condition, spare_reads, availability.spare_reads);
-    GIVE (condition, condition, spare_writes, availability.spare_writes);
+    availability_t availability =
+        availability_compute (self->ring, settings->partitions, settings->r, settings->w,
+                              ring_refused (&self->store_stats));
+    GIVE (status_reply, status, partitions, settings->partitions);
+    GIVE (status_reply, status, n, settings->n);
+    GIVE (status_reply, status, r, settings->r);
+    GIVE (status_reply, status, w, settings->w);
+    GIVE (status_reply, status, unreadable, availability.unreadable);
+    GIVE (status_reply, status, unwritable, availability.unwritable);
+    GIVE (status_reply, status, spare_reads, availability.spare_reads);
+    GIVE (status_reply, status, spare_writes, availability.spare_writes);
     label_list_t list = {.items = paused};
     if (self->allowance.hints_paused)
         paused[list.count++].name = bytes_text ("hints");
@@ -361,34 +363,36 @@ static void s_serve (const coordinator_t *self, condition_t *condition, label_t 
         paused[list.count++].name = bytes_text ("anti_entropy");
     if (self->allowance.transfers_paused)
         paused[list.count++].name = bytes_text ("transfers");
-    GIVE (condition, condition, paused, list);
-    GIVE (condition, condition, rate, settings->repair_bytes);
+    GIVE (status_reply, status, paused, list);
+    GIVE (status_reply, status, rate, settings->repair_bytes);
 }
 
 static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_us,
                       effects_t *effects)
 {
-    condition_t condition = {0};
-    GIVE (condition, &condition, node, bytes_text (self->settings.name));
-    GIVE (condition, &condition, cluster, bytes_text (self->settings.cluster));
-    GIVE (condition, &condition, version, self->ring ? ring_version (self->ring) : 0);
-    GIVE (condition, &condition, uptime, (now_us - self->started_us) / 1000000);
-    GIVE (condition, &condition, ready, s_ready (self, now_us));
-    GIVE (condition, &condition, members, s_fellows (self, ring_refused (&self->survey)));
-    GIVE (condition, &condition, hints, self->survey.hints);
+    status_reply_t status = {0};
+    GIVE (status_reply, &status, node, bytes_text (self->settings.name));
+    GIVE (status_reply, &status, cluster, bytes_text (self->settings.cluster));
+    GIVE (status_reply, &status, version, self->ring ? ring_version (self->ring) : 0);
+    GIVE (status_reply, &status, uptime, (now_us - self->started_us) / 1000000);
+    GIVE (status_reply, &status, ready, s_ready (self, now_us));
+    GIVE (status_reply, &status, members,
+          s_member_statuses (self, ring_refused (&self->store_stats)));
+    GIVE (status_reply, &status, hints, self->store_stats.hints);
     transfer_list_t transfers = {.count = s_transfers (self, NULL)};
     transfers.items = memory_new (transfers.count, sizeof *transfers.items);
     s_transfers (self, transfers.items);
-    GIVE (condition, &condition, transfers, transfers);
-    GIVE (condition, &condition, keys, self->survey.keys);
-    if (self->survey.counting)
-        GIVE (condition, &condition, counted, self->survey.counted);
-    GIVE (condition, &condition, expiry_waits, reply_node_name (self, self->survey.expiry_waits));
+    GIVE (status_reply, &status, transfers, transfers);
+    GIVE (status_reply, &status, keys, self->store_stats.keys);
+    if (self->store_stats.counting)
+        GIVE (status_reply, &status, counted, self->store_stats.counted);
+    GIVE (status_reply, &status, expiry_waits,
+          reply_node_name (self, self->store_stats.expiry_waits));
     if (self->settings.monitor[0])
-        GIVE (condition, &condition, monitor, bytes_text (self->settings.monitor));
-    s_serve (self, &condition, memory_new (PAUSABLE, sizeof (label_t)));
-    REPLY (self, operation, condition, &condition, STATUS_OK, effects);
-    codec_clear (&condition_schema, &condition);
+        GIVE (status_reply, &status, monitor, bytes_text (self->settings.monitor));
+    s_serve (self, &status, memory_new (PAUSABLE, sizeof (label_t)));
+    REPLY (self, operation, status_reply, &status, STATUS_OK, effects);
+    codec_clear (&status_reply_schema, &status);
 }
 
 /* ---- stats ---- */
@@ -410,20 +414,20 @@ static void s_gather (const coordinator_t *self, stats_t *stats)
     counters_report (&self->counters, stats);
     stats->node = bytes_text (self->settings.name);
     stats->time = self->wall_ms;
-    stats->hints = self->survey.hints;
-    stats->hint_oldest = self->survey.hint_oldest;
-    stats->keys = self->survey.keys;
-    stats->tombstones = self->survey.tombstones;
-    stats->expiring = self->survey.expiring;
-    stats->expired = self->survey.expired;
-    stats->hints_stored = self->survey.hints_stored;
-    stats->hints_delivered = self->survey.hints_delivered;
-    stats->hints_refused = self->survey.hints_refused;
-    stats->hints_full = self->survey.hints_full;
-    stats->disk_full = self->survey.read_only;
-#define SURVEYED(kind, name, least, most) stats->name = self->survey.name;
-    FIELDS_READS (SURVEYED)
-#undef SURVEYED
+    stats->hints = self->store_stats.hints;
+    stats->hint_oldest = self->store_stats.hint_oldest;
+    stats->keys = self->store_stats.keys;
+    stats->tombstones = self->store_stats.tombstones;
+    stats->expiring = self->store_stats.expiring;
+    stats->expired = self->store_stats.expired;
+    stats->hints_stored = self->store_stats.hints_stored;
+    stats->hints_delivered = self->store_stats.hints_delivered;
+    stats->hints_refused = self->store_stats.hints_refused;
+    stats->hints_full = self->store_stats.hints_full;
+    stats->disk_full = self->store_stats.read_only;
+#define FROM_STORE(kind, name, least, most) stats->name = self->store_stats.name;
+    FIELDS_READS (FROM_STORE)
+#undef FROM_STORE
     stats->paused = (uint8_t) (self->allowance.hints_paused + self->allowance.anti_entropy_paused +
                                self->allowance.transfers_paused);
     stats->anti_entropy_repairs = self->progress.repairs;
@@ -450,34 +454,34 @@ static void s_stats (coordinator_t *self, operation_t *operation, effects_t *eff
 {
     stats_t stats;
     s_gather (self, &stats);
-    tally_t tally = {0};
-#define TALLY_F(kind, name, least, most) GIVE (tally, &tally, name, stats.name);
-#define TALLY_L(record, name, most)
-#define TALLY_R(record, name) GIVE (tally, &tally, name, stats.name);
-    FIELDS_STATS (TALLY_F, TALLY_L, TALLY_R)
-#undef TALLY_F
-#undef TALLY_L
-#undef TALLY_R
-    GIVE (tally, &tally, stats, s_event (&stats));
-    GIVE (tally, &tally, interval, self->settings.monitor_ms);
-    spread_list_t spreads;
+    stats_reply_t stats_reply = {0};
+#define STATS_F(kind, name, least, most) GIVE (stats_reply, &stats_reply, name, stats.name);
+#define STATS_L(record, name, most)
+#define STATS_R(record, name) GIVE (stats_reply, &stats_reply, name, stats.name);
+    FIELDS_STATS (STATS_F, STATS_L, STATS_R)
+#undef STATS_F
+#undef STATS_L
+#undef STATS_R
+    GIVE (stats_reply, &stats_reply, stats, s_event (&stats));
+    GIVE (stats_reply, &stats_reply, interval, self->settings.monitor_ms);
+    latency_histogram_list_t spreads;
     counters_durations (&self->counters, &spreads);
-    GIVE (tally, &tally, spreads, spreads);
-    REPLY (self, operation, tally, &tally, STATUS_OK, effects);
-    codec_clear (&tally_schema, &tally);
+    GIVE (stats_reply, &stats_reply, spreads, spreads);
+    REPLY (self, operation, stats_reply, &stats_reply, STATUS_OK, effects);
+    codec_clear (&stats_reply_schema, &stats_reply);
 }
 
 bool report_begin (operation_t *operation, effects_t *effects)
 {
-    message_t *message = message_new (MESSAGE_survey);
+    message_t *message = message_new (MESSAGE_store_stats);
     bool asked = operation->client.size > 0; /* the event has its interval: an idle node sleeps */
-    message->survey.request = operation->id;
-    message->survey.turn = !asked;
+    message->store_stats.request = operation->id;
+    message->store_stats.turn = !asked;
     effects_send_here (effects, ROLE_REPLICA, &message);
     if (asked) {
         uint64_t half_us = (operation->deadline_us - operation->began_us) / 2;
-        operation_wake (operation, operation->began_us +
-                                       (half_us < SURVEY_WAIT_US ? half_us : SURVEY_WAIT_US));
+        operation_wake (operation,
+                        operation->began_us + (half_us < STATS_WAIT_US ? half_us : STATS_WAIT_US));
     }
     return false;
 }
@@ -503,7 +507,7 @@ bool report_reply (coordinator_t *self, operation_t *operation, uint64_t now_us,
 
 bool report_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
-    if (self->surveyed_us > 0 && now_us < self->surveyed_us + SURVEY_AGE_US)
+    if (self->stats_came_us > 0 && now_us < self->stats_came_us + STATS_AGE_US)
         return report_reply (self, operation, now_us, effects);
     if (now_us < operation->deadline_us)
         return false;

@@ -11,9 +11,9 @@ void report_ring (coordinator_t *self, operation_t *operation, effects_t *effect
 void report_plan (coordinator_t *self, operation_t *operation, const request_t *request,
                   effects_t *effects);
 
-/*  report_begin asks this node's replica for a survey. report_reply then answers `status` or
+/*  report_begin asks this node's replica for store_stats. report_reply then answers `status` or
  *  `stats`, or publishes the event if the operation has no client. If a slow disk delays the
- *  survey, report_tick uses the previous one. Each returns whether the operation is over. */
+ *  answer, report_tick uses the previous one. Each returns whether the operation is over. */
 bool report_begin (operation_t *operation, effects_t *effects);
 bool report_reply (coordinator_t *self, operation_t *operation, uint64_t now_us,
                    effects_t *effects);

@@ -1,11 +1,12 @@
 /*  state.h - the coordinator serves clients. Any node coordinates any request (Dynamo 4.5, 5).
  *
  *  Takes   requests and garbage from clients; read_reply, mint_reply, replicate_reply, scan_reply
- *          (any replica); survey_reply (the replica here); snapshot, peers, outside,
- *          admin_reply (gossip here); progress (antientropy here); host (monitor); errand_reply
- *          (monitor, checkpointer); roster (main).
- *  Emits   replies to clients; read, mint, replicate, scan to owners and fallbacks; survey, seen,
- *          accuse, adopt, rows, admin, errand, allowance; the `stats` and `repair` events.
+ *          (any replica); store_stats_reply (the replica here); snapshot, peers, no_cluster,
+ *          admin_reply (gossip here); repair_progress (antientropy here); host_stats (monitor);
+ *          delegated_reply (monitor, checkpointer); allowed_keys (main).
+ *  Emits   replies to clients; read, mint, replicate, scan to owners and fallbacks; store_stats,
+ *          snapshot_ack, suspect, use_capabilities, rows, admin, delegated, allowance; the `stats`
+ *          and `repair` events.
  *
  *  Each request is an operation_t in the table. coordinator.c has the table, the checks and the
  *  timers. Each op's state machine has a file: get.c, put.c with fanout.c, keys.c, inspect.c,
@@ -64,16 +65,16 @@ typedef struct {
     uint64_t joined_us; /* the time of the first ring: soon after the start, or after joining */
     counters_t counters;
     uint64_t turned_us; /* the last counters_turn */
-    host_t host;
-    survey_reply_t survey;   /* the replica's latest */
-    uint64_t surveyed_us;    /* when it came; 0: there is none */
-    survey_reply_t surveyed; /* the survey at the last background tick */
-    bool surveyed_since;     /* a newer one has arrived since */
+    host_stats_t host;
+    store_stats_reply_t store_stats; /* the replica's latest */
+    uint64_t stats_came_us;          /* when it came; 0: there is none */
+    store_stats_reply_t last_stats;  /* as they were at the last background tick */
+    bool stats_since;                /* a newer one has arrived since */
     bool stopping;
-    bool outside;    /* gossip has said that the folder has no cluster, ... */
-    bool enters;     /* ... and that the node may be in one soon */
-    bool guarded;    /* clients have certificates */
-    roster_t roster; /* the accepted ones */
+    bool outside;                /* gossip has said that the folder has no cluster, ... */
+    bool enters;                 /* ... and that the node may be in one soon */
+    bool guarded;                /* clients have certificates */
+    allowed_keys_t allowed_keys; /* the accepted ones */
     peer_health_t peer_health;
     admission_t admission;
     hedge_t hedge;
@@ -81,12 +82,12 @@ typedef struct {
     uint64_t repairs;    /* that the budget of read repair has left */
     uint64_t repairs_us; /* when that was */
     passed_t passed;
-    throttle_t throttle;    /* computes the slices of background work from client latency */
-    allowance_t allowance;  /* that, and which work is paused */
-    bool delivers;          /* many hints, while clients wait */
-    uint64_t background_us; /* the next background tick */
-    progress_t progress;    /* the latest report of anti-entropy */
-    uint64_t exchanges;     /* its count at the last background tick */
+    throttle_t throttle;        /* computes the slices of background work from client latency */
+    allowance_t allowance;      /* that, and which work is paused */
+    bool delivers;              /* many hints, while clients wait */
+    uint64_t background_us;     /* the next background tick */
+    repair_progress_t progress; /* the latest report of anti-entropy */
+    uint64_t exchanges;         /* its count at the last background tick */
 } coordinator_t;
 
 #endif

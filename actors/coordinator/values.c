@@ -117,7 +117,7 @@ static int s_by_field (const void *a, const void *b)
     return order != 0 ? order : *one < *other ? -1 : *one > *other;
 }
 
-uint64_t values_show_fields (const object_t *object, uint64_t wall_ms, got_field_list_t *fields)
+uint64_t values_show_fields (const object_t *object, uint64_t wall_ms, field_values_list_t *fields)
 {
     const sibling_list_t *siblings = &object->siblings;
     group_t all = {.items = memory_new (siblings->count, sizeof *all.items)};
@@ -142,11 +142,11 @@ uint64_t values_show_fields (const object_t *object, uint64_t wall_ms, got_field
             free (values.items);
             continue;
         }
-        got_field_t *field = &fields->items[fields->count++];
-        GIVE (got_field, field, name, bytes_lend (name));
-        GIVE (got_field, field, values, values);
+        field_values_t *field = &fields->items[fields->count++];
+        GIVE (field_values, field, name, bytes_lend (name));
+        GIVE (field_values, field, values, values);
         if (counted)
-            GIVE (got_field, field, count, count);
+            GIVE (field_values, field, count, count);
     }
     free (all.items);
     return hidden;

@@ -18,7 +18,7 @@ uint64_t values_show (const object_t *object, bytes_t field, uint64_t wall_ms,
                       value_list_t *values);
 
 /*  Likewise all fields that have a value then, or a count, in the order of their names. */
-uint64_t values_show_fields (const object_t *object, uint64_t wall_ms, got_field_list_t *fields);
+uint64_t values_show_fields (const object_t *object, uint64_t wall_ms, field_values_list_t *fields);
 
 /*  When the last version of the field with this value ends, in ms since 1970. UINT64_MAX: never.
  *  0: there is none. */

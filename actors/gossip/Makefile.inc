@@ -8,7 +8,6 @@ libcore_a_SOURCES += \
 	%D%/backpressure.c %D%/backpressure.h \
 	%D%/bootstrap.c %D%/bootstrap.h \
 	%D%/capabilities.c %D%/capabilities.h \
-	%D%/charter.c %D%/charter.h \
 	%D%/cluster_state.c %D%/cluster_state.h \
 	%D%/consent.c %D%/consent.h \
 	%D%/departure.c %D%/departure.h \
@@ -18,6 +17,7 @@ libcore_a_SOURCES += \
 	%D%/gossip.c \
 	%D%/hello.c %D%/hello.h \
 	%D%/horizon.c %D%/horizon.h \
+	%D%/identity.c %D%/identity.h \
 	%D%/incarnation.c %D%/incarnation.h \
 	%D%/join.c %D%/join.h \
 	%D%/join_reply.c %D%/join_reply.h \

@@ -58,7 +58,7 @@ static void s_join (gossip_t *self, const admin_t *admin, effects_t *effects)
                      effects);
         return;
     }
-    if (self->phase == GOSSIP_RECALLING || self->phase == GOSSIP_LOOKING) {
+    if (self->phase == GOSSIP_LOADING || self->phase == GOSSIP_LOOKING) {
         admin_reply (admin->request, STATUS_UNAVAILABLE, "the node is starting; try again",
                      effects);
         return;

@@ -29,9 +29,9 @@ void announce_none (gossip_t *self, effects_t *effects)
         message_t *message = message_new (MESSAGE_snapshot);
         snapshot_t *snapshot = &message->snapshot;
         snapshot->sequence = self->sequence;
-        snapshot->charter.node = self->node;
-        snapshot->charter.partitions = self->settings.partitions;
-        snapshot->charter.n = self->settings.n;
+        snapshot->identity.node = self->node;
+        snapshot->identity.partitions = self->settings.partitions;
+        snapshot->identity.n = self->settings.n;
         effects_send_here (effects, s_listeners[i], &message);
     }
 }
@@ -87,18 +87,18 @@ void announce_peers (gossip_t *self, effects_t *effects)
     for (size_t i = 0; i < LISTENERS && detector->count > 0; i++) {
         message_t *message = message_new (MESSAGE_peers);
         message->peers.withheld = backpressure_most (&self->backpressure);
-        sight_list_t *list = &message->peers.peers;
+        peer_status_list_t *list = &message->peers.peers;
         list->items = memory_new (detector->count, sizeof *list->items);
         for (size_t k = 0; k < detector->count; k++) {
             const watched_peer_t *peer = &detector->items[k];
-            list->items[list->count++] = (sight_t){.node = peer->node,
-                                                   .reachable = peer->reachable,
-                                                   .stamp = peer->stamp,
-                                                   .stamp_us = peer->stamp_us,
-                                                   .refuses = peer->refuses,
-                                                   .capabilities = peer->capabilities,
-                                                   .release = peer->release,
-                                                   .wall_ms = s_wall_ms (self, peer)};
+            list->items[list->count++] = (peer_status_t){.node = peer->node,
+                                                         .reachable = peer->reachable,
+                                                         .stamp = peer->stamp,
+                                                         .stamp_us = peer->stamp_us,
+                                                         .refuses = peer->refuses,
+                                                         .capabilities = peer->capabilities,
+                                                         .release = peer->release,
+                                                         .wall_ms = s_wall_ms (self, peer)};
         }
         effects_send_here (effects, s_listeners[i], &message);
     }

@@ -8,15 +8,15 @@
 #include "placement.h"
 #include "removal.h"
 
-#define MANY_PARTITIONS 1024u    /* a ring with more is meant for a large cluster */
-#define SURVEY_US 10000000u      /* for new members to report whether they hold a record */
-#define SURVEY_MANY_US 60000000u /* likewise, with such a ring */
+#define MANY_PARTITIONS 1024u   /* a ring with more is meant for a large cluster */
+#define STATS_US 10000000u      /* for new members to report whether they hold a record */
+#define STATS_MANY_US 60000000u /* likewise, with such a ring */
 
 /*  Whether the cluster is being founded: no member is known to have restarted, lost a folder or
  *  stored a record. */
 static bool s_founding (const gossip_t *self)
 {
-    return !self->resumed && !self->table.charter.adopted && !gossip_own_data (self) &&
+    return !self->resumed && !self->table.identity.adopted && !gossip_own_data (self) &&
            failure_detector_empty (&self->detector);
 }
 
@@ -24,12 +24,12 @@ static bool s_founding (const gossip_t *self)
  *  yet. Waiting for it is cheaper than rebuilding thousands of empty slots. */
 static uint64_t s_quiet_us (const gossip_t *self)
 {
-    bool many = self->table.charter.partitions > MANY_PARTITIONS;
+    bool many = self->table.identity.partitions > MANY_PARTITIONS;
     bool large = failure_detector_large (&self->detector) || many;
-    bool waits = large && !self->resumed && !self->table.charter.adopted && !gossip_data (self) &&
+    bool waits = large && !self->resumed && !self->table.identity.adopted && !gossip_data (self) &&
                  !failure_detector_empty (&self->detector);
-    uint64_t survey_us = many ? SURVEY_MANY_US : SURVEY_US;
-    return self->quiet_us + (waits ? survey_us : 0);
+    uint64_t stats_asked_us = many ? STATS_MANY_US : STATS_US;
+    return self->quiet_us + (waits ? stats_asked_us : 0);
 }
 
 bool assignment_leaves (const gossip_t *self)
@@ -59,12 +59,13 @@ void assignment_make (gossip_t *self, effects_t *effects)
     bool due = self->now_us >= self->plan_us && self->flight == NULL;
     if (gossip_cluster (self) == 0 || (!self->replan && !due))
         return;
-    const charter_t *charter = &self->table.charter;
+    const identity_t *identity = &self->table.identity;
     if (self->target == NULL) {
         member_list_t members = cluster_state_members (&self->table);
-        self->target = memory_new ((size_t) charter->partitions * charter->n, sizeof *self->target);
+        self->target =
+            memory_new ((size_t) identity->partitions * identity->n, sizeof *self->target);
         if (self->claim == NULL)
-            self->claim = claim_new (charter->partitions, charter->n);
+            self->claim = claim_new (identity->partitions, identity->n);
         claim_follow (self->claim, &members, self->target);
         free (members.items);
     }
@@ -83,7 +84,7 @@ void assignment_make (gossip_t *self, effects_t *effects)
     transfers_consider (self, &plan.moves, plan.moving, effects);
     if (self->transfers.wanted && self->now_us < self->transfers.calm_us)
         s_plan_by (self, self->transfers.calm_us);
-    if (plan.assigned.count + plan.gifts.count + plan.vacated.count > 0) {
+    if (plan.assigned.count + plan.empty_moves.count + plan.vacated.count > 0) {
         if (self->now_us < s_quiet_us (self) || self->flight != NULL)
             s_plan_by (self, s_quiet_us (self));
         else {
@@ -91,9 +92,9 @@ void assignment_make (gossip_t *self, effects_t *effects)
                 cluster_state_offer_slot (&self->table, &plan.assigned.items[i]);
             for (size_t i = 0; i < plan.vacated.count; i++)
                 cluster_state_offer_slot (&self->table, &plan.vacated.items[i]);
-            free (self->gifts.items);
-            self->gifts = plan.gifts;
-            plan.gifts = (slot_list_t){0};
+            free (self->empty_moves.items);
+            self->empty_moves = plan.empty_moves;
+            plan.empty_moves = (slot_list_t){0};
         }
     }
     placement_clear (&plan);

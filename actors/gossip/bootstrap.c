@@ -9,7 +9,7 @@
 #include "slot_phase.h"
 #include "consent.h"
 #include "announce.h"
-#include "charter.h"
+#include "identity.h"
 #include "hello.h"
 #include "horizon.h"
 #include "incarnation.h"
@@ -39,9 +39,9 @@ void bootstrap_forget (gossip_t *self)
 {
     cluster_state_clear (&self->table);
     message_destroy (&self->flight);
-    free (self->gifts.items);
+    free (self->empty_moves.items);
     free (self->target);
-    self->gifts = (slot_list_t){0};
+    self->empty_moves = (slot_list_t){0};
     self->target = NULL;
     claim_destroy (&self->claim);
     failure_detector_clear (&self->detector);
@@ -127,7 +127,7 @@ static void s_say_alone (const gossip_t *self, effects_t *effects)
  *  vacant. */
 static void s_found (gossip_t *self, effects_t *effects)
 {
-    charter_t charter = {
+    identity_t identity = {
         .cluster = rng_id (&self->rng),
         .cluster_name = bytes_text (self->settings.cluster),
         .node = self->node,
@@ -137,10 +137,10 @@ static void s_found (gossip_t *self, effects_t *effects)
         .policy = (uint8_t) self->settings.policy,
         .boots = self->boots,
     };
-    cluster_state_init (&self->table, &charter);
+    cluster_state_init (&self->table, &identity);
     const member_t own = bootstrap_row (self, MEMBER_UP);
     cluster_state_offer_member (&self->table, &own);
-    for (uint32_t partition = 0; partition < charter.partitions; partition++)
+    for (uint32_t partition = 0; partition < identity.partitions; partition++)
         cluster_state_offer_slot (
             &self->table, &(slot_t){.partition = partition, .version = 1, .owner = self->node});
     effects_log (effects, LEVEL_NOTICE, "founding cluster %s with %u partitions",
@@ -154,14 +154,14 @@ static void s_identify (gossip_t *self, effects_t *effects)
 {
     if (self->bootstrap.identified || self->flight != NULL)
         return;
-    const charter_t charter = {
+    const identity_t identity = {
         .node = self->node, .node_name = bytes_text (self->settings.name), .boots = self->boots};
-    message_t *message = message_new (MESSAGE_enact);
-    codec_copy (&charter_schema, &charter, &message->enact.charter);
-    gossip_enact (self, &message, effects);
+    message_t *message = message_new (MESSAGE_persist_rows);
+    codec_copy (&identity_schema, &identity, &message->persist_rows.identity);
+    gossip_persist (self, &message, effects);
 }
 
-void bootstrap_enacted (gossip_t *self, effects_t *effects)
+void bootstrap_persisted (gossip_t *self, effects_t *effects)
 {
     self->bootstrap.identified = true;
     self->bootstrap.next_us = self->now_us;
@@ -173,8 +173,8 @@ void bootstrap_announce (const gossip_t *self, effects_t *effects)
     bool seeks = self->phase == GOSSIP_FOUNDING || self->phase == GOSSIP_JOINING;
     if (!seeks && self->phase != GOSSIP_IDLE)
         return;
-    message_t *message = message_new (MESSAGE_outside);
-    message->outside.enters =
+    message_t *message = message_new (MESSAGE_no_cluster);
+    message->no_cluster.enters =
         seeks && !self->bootstrap.refused && self->now_us - self->bootstrap.since_us < LONELY_US;
     effects_send_here (effects, ROLE_COORDINATOR, &message);
 }
@@ -216,45 +216,45 @@ void bootstrap_seek (gossip_t *self, bytes_t seed, effects_t *effects)
 
 /* ---- resuming ---- */
 
-static void s_resume (gossip_t *self, const recall_reply_t *recalled, effects_t *effects)
+static void s_resume (gossip_t *self, const load_rows_reply_t *loaded, effects_t *effects)
 {
-    charter_t charter = recalled->charter;
-    charter.boots = self->boots;
-    self->used = charter.used;
+    identity_t identity = loaded->identity;
+    identity.boots = self->boots;
+    self->used = identity.used;
     self->resumed = true;
-    cluster_state_init (&self->table, &charter);
-    for (size_t i = 0; i < recalled->members.count; i++)
-        if (row_member_valid (&recalled->members.items[i]))
-            cluster_state_recall_member (&self->table, &recalled->members.items[i]);
-    for (size_t i = 0; i < recalled->slots.count; i++)
-        if (row_slot_valid (&self->table.charter, &recalled->slots.items[i]))
-            cluster_state_recall_slot (&self->table, &recalled->slots.items[i]);
+    cluster_state_init (&self->table, &identity);
+    for (size_t i = 0; i < loaded->members.count; i++)
+        if (row_member_valid (&loaded->members.items[i]))
+            cluster_state_load_member (&self->table, &loaded->members.items[i]);
+    for (size_t i = 0; i < loaded->slots.count; i++)
+        if (row_slot_valid (&self->table.identity, &loaded->slots.items[i]))
+            cluster_state_load_slot (&self->table, &loaded->slots.items[i]);
     if (removal_ends (self, effects))
         return;
     incarnation_renew (self);
     if (self->unclean)
         slot_phase_turn (self, SLOT_DOUBT);
-    incarnation_look (self, recalled->mark, effects);
+    incarnation_look (self, loaded->mark, effects);
 }
 
-void bootstrap_recalled (gossip_t *self, const recall_reply_t *recalled, effects_t *effects)
+void bootstrap_loaded (gossip_t *self, const load_rows_reply_t *loaded, effects_t *effects)
 {
-    const charter_t *charter = &recalled->charter;
-    bool known = charter->node != 0;
+    const identity_t *identity = &loaded->identity;
+    bool known = identity->node != 0;
     char why[LIMIT_SENTENCE_BYTES];
-    if (known && charter->cluster != 0 && !charter_agrees (charter, &self->settings, why)) {
+    if (known && identity->cluster != 0 && !identity_agrees (identity, &self->settings, why)) {
         gossip_halt (self, effects, why);
         return;
     }
     /* A node that never joined may still change its name. It is another node then. */
-    if (known && charter->cluster == 0)
-        known = bytes_equal (charter->node_name, bytes_text (self->settings.name));
-    self->node = known ? charter->node : rng_id (&self->rng);
-    self->boots = known ? charter->boots + 1 : 1;
-    gossip_survey (self, effects); /* so that the other roles have an answer at once */
-    if (known && charter->cluster != 0) {
+    if (known && identity->cluster == 0)
+        known = bytes_equal (identity->node_name, bytes_text (self->settings.name));
+    self->node = known ? identity->node : rng_id (&self->rng);
+    self->boots = known ? identity->boots + 1 : 1;
+    gossip_ask_stats (self, effects); /* so that the other roles have an answer at once */
+    if (known && identity->cluster != 0) {
         bootstrap_guard_clear (&self->bootstrap.guard); /* the folder knows more */
-        s_resume (self, recalled, effects);
+        s_resume (self, loaded, effects);
     } else
         s_begin (self, effects);
 }
@@ -434,7 +434,7 @@ static void s_pass_on (const gossip_t *self, const hello_t *hello, effects_t *ef
 
 void bootstrap_dissolve (gossip_t *self, const hello_t *hello, effects_t *effects)
 {
-    if (self->flight != NULL || !self->surveyed)
+    if (self->flight != NULL || !self->has_stats)
         return;
     effects_log (
         effects, LEVEL_NOTICE,
@@ -446,9 +446,9 @@ void bootstrap_dissolve (gossip_t *self, const hello_t *hello, effects_t *effect
     self->bootstrap.target = bytes_copy (hello->gossip.data, hello->gossip.size);
     self->bootstrap.cluster = hello->cluster;
     self->phase = GOSSIP_DISSOLVING;
-    message_t *message = message_new (MESSAGE_enact);
-    message->enact.dissolve = true;
-    gossip_enact (self, &message, effects);
+    message_t *message = message_new (MESSAGE_persist_rows);
+    message->persist_rows.dissolve = true;
+    gossip_persist (self, &message, effects);
 }
 
 void bootstrap_dissolved (gossip_t *self, bool dissolved, effects_t *effects)

@@ -17,9 +17,9 @@
 #include "hello.h"
 
 /*  The replica has sent what the folder holds. */
-void bootstrap_recalled (gossip_t *self, const recall_reply_t *recalled, effects_t *effects);
+void bootstrap_loaded (gossip_t *self, const load_rows_reply_t *loaded, effects_t *effects);
 /*  The node's id is on disk, or the cluster that it was in is forgotten. */
-void bootstrap_enacted (gossip_t *self, effects_t *effects);
+void bootstrap_persisted (gossip_t *self, effects_t *effects);
 /*  Does what is due; `bootstrap_wake` is when the next tick is due. */
 void bootstrap_tick (gossip_t *self, effects_t *effects);
 uint64_t bootstrap_wake (const gossip_t *self);

@@ -1,7 +1,7 @@
 /*  capabilities.h - which capabilities of newer programs the cluster uses (core/capabilities.h).
  *
  *  Each probe and each hello has the capabilities that its sender knows and uses. A capability
- *  comes into use with the first request that needs it, if all members know it. The charter keeps
+ *  comes into use with the first request that needs it, if all members know it. The identity keeps
  *  it.
  *
  *  A member that this process has not heard knows what its row says. Each process writes that into

@@ -17,27 +17,27 @@
 
 static size_t s_places (const cluster_state_t *self)
 {
-    return (size_t) self->charter.partitions * self->charter.n;
+    return (size_t) self->identity.partitions * self->identity.n;
 }
 
 static size_t s_place (const cluster_state_t *self, const slot_t *row)
 {
-    return (size_t) row->partition * self->charter.n + row->slot;
+    return (size_t) row->partition * self->identity.n + row->slot;
 }
 
-void cluster_state_init (cluster_state_t *self, const charter_t *charter)
+void cluster_state_init (cluster_state_t *self, const identity_t *identity)
 {
-    assert (charter->partitions > 0 && charter->partitions <= LIMIT_PARTITIONS_COUNT);
-    assert (charter->n > 0 && charter->n <= LIMIT_N);
+    assert (identity->partitions > 0 && identity->partitions <= LIMIT_PARTITIONS_COUNT);
+    assert (identity->n > 0 && identity->n <= LIMIT_N);
     memset (self, 0, sizeof *self);
-    codec_copy (&charter_schema, charter, &self->charter);
-    self->charter_queued = true;
+    codec_copy (&identity_schema, identity, &self->identity);
+    self->identity_queued = true;
     self->slots = memory_new (s_places (self), sizeof *self->slots);
     self->newest = memory_new (s_places (self), sizeof *self->newest);
     self->queued = memory_new (s_places (self), sizeof *self->queued);
     for (size_t i = 0; i < s_places (self); i++) {
-        self->slots[i].partition = (uint32_t) (i / charter->n);
-        self->slots[i].slot = (uint8_t) (i % charter->n);
+        self->slots[i].partition = (uint32_t) (i / identity->n);
+        self->slots[i].slot = (uint8_t) (i % identity->n);
         self->newest[i] = self->slots[i];
     }
     memset (self->stale, true, sizeof self->stale);
@@ -45,7 +45,7 @@ void cluster_state_init (cluster_state_t *self, const charter_t *charter)
 
 void cluster_state_clear (cluster_state_t *self)
 {
-    codec_clear (&charter_schema, &self->charter);
+    codec_clear (&identity_schema, &self->identity);
     for (size_t i = 0; i < self->members_count; i++) {
         codec_clear (&member_schema, &self->members[i].now);
         codec_clear (&member_schema, &self->members[i].newest);
@@ -274,7 +274,7 @@ void cluster_state_judge (cluster_state_t *self)
 }
 
 void cluster_state_exclude (cluster_state_t *self, uint64_t node, uint64_t author,
-                            const ally_list_t *side)
+                            const node_id_list_t *side)
 {
     cluster_state_judge (self);
     exclusion_t exclusion = {.time = cluster_state_time (self) + 1,
@@ -317,7 +317,7 @@ void cluster_state_excluded (const cluster_state_t *self, size_t most, member_li
 
 /* ---- rows of members ---- */
 
-void cluster_state_recall_member (cluster_state_t *self, const member_t *row)
+void cluster_state_load_member (cluster_state_t *self, const member_t *row)
 {
     entry_t *entry = s_entry (self, row->node);
     if (entry == NULL)
@@ -414,13 +414,13 @@ member_list_t cluster_state_members (const cluster_state_t *self)
 
 const slot_t *cluster_state_slot (const cluster_state_t *self, uint32_t partition, uint8_t slot)
 {
-    return &self->slots[(size_t) partition * self->charter.n + slot];
+    return &self->slots[(size_t) partition * self->identity.n + slot];
 }
 
 const slot_t *cluster_state_newest_slot (const cluster_state_t *self, uint32_t partition,
                                          uint8_t slot)
 {
-    return &self->newest[(size_t) partition * self->charter.n + slot];
+    return &self->newest[(size_t) partition * self->identity.n + slot];
 }
 
 static bool s_slot_wins (const slot_t *row, const slot_t *over)
@@ -432,7 +432,7 @@ static bool s_slot_wins (const slot_t *row, const slot_t *over)
     return row->owner > over->owner;
 }
 
-void cluster_state_recall_slot (cluster_state_t *self, const slot_t *row)
+void cluster_state_load_slot (cluster_state_t *self, const slot_t *row)
 {
     self->slots[s_place (self, row)] = *row;
     self->newest[s_place (self, row)] = *row;
@@ -456,55 +456,55 @@ bool cluster_state_offer_slot (cluster_state_t *self, const slot_t *row)
 
 /* ---- to the disk ---- */
 
-void cluster_state_recharter (cluster_state_t *self, uint64_t boots, bool adopted)
+void cluster_state_set_identity (cluster_state_t *self, uint64_t boots, bool adopted)
 {
-    self->charter.boots = boots;
-    self->charter.adopted = adopted;
-    self->charter_queued = true;
+    self->identity.boots = boots;
+    self->identity.adopted = adopted;
+    self->identity_queued = true;
 }
 
 void cluster_state_use (cluster_state_t *self, uint32_t capabilities)
 {
-    self->charter.used = capabilities;
-    self->charter_queued = true;
+    self->identity.used = capabilities;
+    self->identity_queued = true;
 }
 
 bool cluster_state_waits (const cluster_state_t *self)
 {
-    return self->charter_queued || self->queued_count + self->forgotten_count > 0;
+    return self->identity_queued || self->queued_count + self->forgotten_count > 0;
 }
 
-void cluster_state_flush (cluster_state_t *self, enact_t *enact)
+void cluster_state_flush (cluster_state_t *self, persist_rows_t *persist)
 {
     cluster_state_judge (self);
-    if (self->charter_queued)
-        codec_copy (&charter_schema, &self->charter, &enact->charter);
-    self->charter_queued = false;
-    enact->members.items =
+    if (self->identity_queued)
+        codec_copy (&identity_schema, &self->identity, &persist->identity);
+    self->identity_queued = false;
+    persist->members.items =
         memory_new (self->members_count + self->forgotten_count, sizeof (member_t));
     for (size_t i = 0; i < self->members_count; i++) {
         entry_t *entry = &self->members[i];
         if (entry->queued)
             codec_copy (&member_schema, &entry->newest,
-                        &enact->members.items[enact->members.count++]);
+                        &persist->members.items[persist->members.count++]);
         entry->queued = false;
     }
-    size_t slots = self->queued_count - enact->members.count;
-    enact->slots.items = memory_new (slots, sizeof (slot_t));
-    for (size_t i = 0; enact->slots.count < slots; i++) {
+    size_t slots = self->queued_count - persist->members.count;
+    persist->slots.items = memory_new (slots, sizeof (slot_t));
+    for (size_t i = 0; persist->slots.count < slots; i++) {
         if (self->queued[i])
-            enact->slots.items[enact->slots.count++] = self->newest[i];
+            persist->slots.items[persist->slots.count++] = self->newest[i];
         self->queued[i] = false;
     }
     self->queued_count = 0;
     for (size_t i = 0; i < self->forgotten_count; i++)
-        enact->members.items[enact->members.count++] =
+        persist->members.items[persist->members.count++] =
             (member_t){.node = self->forgotten[i], .state = MEMBER_FORGOTTEN};
     self->forgotten_count = 0;
 }
 
-void cluster_state_enacted (cluster_state_t *self, const member_list_t *members,
-                            const slot_list_t *slots)
+void cluster_state_persisted (cluster_state_t *self, const member_list_t *members,
+                              const slot_list_t *slots)
 {
     for (size_t i = 0; i < members->count; i++) {
         uint64_t node = members->items[i].node;
@@ -513,7 +513,7 @@ void cluster_state_enacted (cluster_state_t *self, const member_list_t *members,
     }
     for (size_t i = 0; i < slots->count; i++) {
         const slot_t *row = &slots->items[i];
-        if (!row_slot_valid (&self->charter, row))
+        if (!row_slot_valid (&self->identity, row))
             continue;
         self->slots[s_place (self, row)] = *row;
         if (s_slot_wins (row, &self->newest[s_place (self, row)]))
@@ -525,7 +525,7 @@ void cluster_state_enacted (cluster_state_t *self, const member_list_t *members,
 void cluster_state_snapshot (const cluster_state_t *self, snapshot_t *snapshot)
 {
     member_list_t members = cluster_state_members (self);
-    snapshot_t view = {.charter = self->charter, .members = members};
+    snapshot_t view = {.identity = self->identity, .members = members};
     codec_copy (&snapshot_schema, &view, snapshot);
     free (members.items);
     slot_list_t *slots = &snapshot->slots;
@@ -540,13 +540,14 @@ void cluster_state_snapshot (const cluster_state_t *self, snapshot_t *snapshot)
 
 size_t cluster_state_groups (const cluster_state_t *self)
 {
-    return self->charter.partitions < LIMIT_GROUPS_COUNT ? self->charter.partitions
-                                                         : LIMIT_GROUPS_COUNT;
+    return self->identity.partitions < LIMIT_GROUPS_COUNT ? self->identity.partitions
+                                                          : LIMIT_GROUPS_COUNT;
 }
 
 size_t cluster_state_group (const cluster_state_t *self, uint32_t partition)
 {
-    return (size_t) ((uint64_t) partition * cluster_state_groups (self) / self->charter.partitions);
+    return (size_t) ((uint64_t) partition * cluster_state_groups (self) /
+                     self->identity.partitions);
 }
 
 static uint8_t *s_pack (uint8_t *data, uint64_t number, unsigned bytes)

@@ -22,8 +22,8 @@ typedef struct {
 } entry_t;
 
 typedef struct {
-    charter_t charter;      /* owned */
-    bool charter_queued;    /* it is queued for cluster_state_flush */
+    identity_t identity;    /* owned */
+    bool identity_queued;   /* it is queued for cluster_state_flush */
     entry_t *members;       /* sorted by node */
     size_t members_count;   /* at most LIMIT_MEMBERS_COUNT */
     slot_t *slots;          /* in effect: partition * n + slot; version 0: no row */
@@ -39,9 +39,9 @@ typedef struct {
     bool stale[LIMIT_GROUPS_COUNT];      /* the hash is out of date */
 } cluster_state_t;
 
-/*  Creates the empty table of a cluster. It copies the charter, which is queued for the disk. The
- *  charter's `partitions` and `n` must be within their limits. */
-void cluster_state_init (cluster_state_t *self, const charter_t *charter);
+/*  Creates the empty table of a cluster. It copies the identity, which is queued for the disk. The
+ *  identity's `partitions` and `n` must be within their limits. */
+void cluster_state_init (cluster_state_t *self, const identity_t *identity);
 void cluster_state_clear (cluster_state_t *self);
 
 /*  The revision of a member's row, for digests and to tell which of two rows is newer. It is the
@@ -50,8 +50,8 @@ void cluster_state_clear (cluster_state_t *self);
 uint64_t cluster_state_revision (const member_t *row);
 
 /*  Puts a row from the folder into effect at once. */
-void cluster_state_recall_member (cluster_state_t *self, const member_t *row);
-void cluster_state_recall_slot (cluster_state_t *self, const slot_t *row);
+void cluster_state_load_member (cluster_state_t *self, const member_t *row);
+void cluster_state_load_slot (cluster_state_t *self, const slot_t *row);
 
 /*  Copies and queues a row if it is newer than the newest known. Returns whether it is. */
 bool cluster_state_offer_member (cluster_state_t *self, const member_t *row);
@@ -64,7 +64,7 @@ void cluster_state_hear (cluster_state_t *self, const member_list_t *rows);
 void cluster_state_judge (cluster_state_t *self);
 /*  Queues the exclusion of a member by `author`, which reaches the nodes in `side`. */
 void cluster_state_exclude (cluster_state_t *self, uint64_t node, uint64_t author,
-                            const ally_list_t *side);
+                            const node_id_list_t *side);
 /*  Copies the rows of the last removed members to the list, which owns its items: `most` at
  *  most. */
 void cluster_state_excluded (const cluster_state_t *self, size_t most, member_list_t *rows);
@@ -75,19 +75,19 @@ void cluster_state_queue_member (cluster_state_t *self, uint64_t node);
  *  are news. The version stays: only the member raises it. */
 void cluster_state_know (cluster_state_t *self, uint64_t node, uint64_t nonce, uint32_t known);
 
-/*  Queues a charter with the number of times that the folder was opened, and whether it is
+/*  Queues an identity with the number of times that the folder was opened, and whether it is
  *  adopted. */
-void cluster_state_recharter (cluster_state_t *self, uint64_t boots, bool adopted);
-/*  Queues a charter with the capabilities that are used (core/capabilities.h). */
+void cluster_state_set_identity (cluster_state_t *self, uint64_t boots, bool adopted);
+/*  Queues an identity with the capabilities that are used (core/capabilities.h). */
 void cluster_state_use (cluster_state_t *self, uint32_t capabilities);
 
 /*  Whether something is queued for the disk. */
 bool cluster_state_waits (const cluster_state_t *self);
-/*  Moves the queued rows to an `enact`, whose lists must be empty. */
-void cluster_state_flush (cluster_state_t *self, enact_t *enact);
+/*  Moves the queued rows to a `persist_rows`, whose lists must be empty. */
+void cluster_state_flush (cluster_state_t *self, persist_rows_t *persist);
 /*  The rows are on disk and take effect. */
-void cluster_state_enacted (cluster_state_t *self, const member_list_t *members,
-                            const slot_list_t *slots);
+void cluster_state_persisted (cluster_state_t *self, const member_list_t *members,
+                              const slot_list_t *slots);
 
 /*  NULL if there is no such member. In an entry that is not in effect yet, `now.node` is 0. */
 const entry_t *cluster_state_find (const cluster_state_t *self, uint64_t node);

@@ -78,10 +78,10 @@ static void s_question (gossip_t *self, removal_t *removal, effects_t *effects)
     if (!removal->called)
         probe_ask (self, removal->node, effects);
     for (size_t i = 0; i < removal->asked_count; i++) {
-        message_t *vouch = message_new (MESSAGE_vouch);
-        vouch->vouch.node = removal->node;
-        vouch->vouch.series = removal->series;
-        gossip_send (self, removal->asked[i], bytes_view (NULL, 0), &vouch, effects);
+        message_t *confirm_down = message_new (MESSAGE_confirm_down);
+        confirm_down->confirm_down.node = removal->node;
+        confirm_down->confirm_down.series = removal->series;
+        gossip_send (self, removal->asked[i], bytes_view (NULL, 0), &confirm_down, effects);
     }
 }
 
@@ -101,19 +101,20 @@ static void s_yield (gossip_t *self, uint64_t node, uint64_t asker)
     }
 }
 
-void consent_vouch (gossip_t *self, const message_t *message, effects_t *effects)
+void consent_answer (gossip_t *self, const message_t *message, effects_t *effects)
 {
-    uint64_t node = message->vouch.node;
+    uint64_t node = message->confirm_down.node;
     const watched_peer_t *peer = failure_detector_find (&self->detector, node);
-    message_t *reply = message_new (MESSAGE_vouch_reply);
-    reply->vouch_reply.node = node;
-    reply->vouch_reply.reachable = peer != NULL && peer->reachable;
-    reply->vouch_reply.series = message->vouch.series;
-    reply->vouch_reply.lost = stake_lost (self, node, message->from.node);
+    message_t *reply = message_new (MESSAGE_confirm_down_reply);
+    reply->confirm_down_reply.node = node;
+    reply->confirm_down_reply.reachable = peer != NULL && peer->reachable;
+    reply->confirm_down_reply.series = message->confirm_down.series;
+    reply->confirm_down_reply.lost = stake_lost (self, node, message->from.node);
     s_yield (self, node, message->from.node);
-    if (reply->vouch_reply.reachable) {
+    if (reply->confirm_down_reply.reachable) {
         uint64_t ago_ms = (self->now_us - peer->newest_us) / 1000;
-        reply->vouch_reply.answered_ms = ago_ms < UINT32_MAX ? (uint32_t) ago_ms + 1 : UINT32_MAX;
+        reply->confirm_down_reply.answered_ms =
+            ago_ms < UINT32_MAX ? (uint32_t) ago_ms + 1 : UINT32_MAX;
         probe_ask (self, node, effects); /* for a newer answer next time */
     }
     gossip_send (self, message->from.node, bytes_view (NULL, 0), &reply, effects);
@@ -149,17 +150,17 @@ static bool s_heard (gossip_t *self, size_t place, const message_t *message, eff
 {
     char why[LIMIT_SENTENCE_BYTES];
     removal_t *removal = &self->removals[place];
-    const vouch_reply_t *vouch = &message->vouch_reply;
+    const confirm_down_reply_t *confirm_down = &message->confirm_down_reply;
     const member_t *witness = cluster_state_member (&self->table, message->from.node);
-    const member_t *member = cluster_state_member (&self->table, vouch->node);
+    const member_t *member = cluster_state_member (&self->table, confirm_down->node);
     size_t i = 0;
     while (i < removal->asked_count && removal->asked[i] != message->from.node)
         i++;
-    if (i == removal->asked_count || removal->node != vouch->node || witness == NULL ||
-        member == NULL || (vouch->series != 0 && vouch->series != removal->series))
+    if (i == removal->asked_count || removal->node != confirm_down->node || witness == NULL ||
+        member == NULL || (confirm_down->series != 0 && confirm_down->series != removal->series))
         return false;
-    if (!vouch->reachable) {
-        if (s_spares (self, removal, vouch->lost, why)) {
+    if (!confirm_down->reachable) {
+        if (s_spares (self, removal, confirm_down->lost, why)) {
             s_end (self, place, STATUS_UNAVAILABLE, why, effects);
             return true;
         }
@@ -167,8 +168,8 @@ static bool s_heard (gossip_t *self, size_t place, const message_t *message, eff
         return false;
     }
     removal->doubter = witness->node;
-    uint64_t ago_us = (uint64_t) vouch->answered_ms * 1000;
-    if (vouch->answered_ms == 0 || ago_us >= self->now_us - removal->since_us)
+    uint64_t ago_us = (uint64_t) confirm_down->answered_ms * 1000;
+    if (confirm_down->answered_ms == 0 || ago_us >= self->now_us - removal->since_us)
         return false;
     snprintf (why, sizeof why,
               "%.*s does not answer here, but %.*s reaches it: mend the way between them, or stop "
@@ -178,7 +179,7 @@ static bool s_heard (gossip_t *self, size_t place, const message_t *message, eff
     return true;
 }
 
-void consent_vouched (gossip_t *self, const message_t *message, effects_t *effects)
+void consent_take_answer (gossip_t *self, const message_t *message, effects_t *effects)
 {
     for (size_t i = self->removals_count; i > 0; i--)
         if (!self->removals[i - 1].entered)

@@ -17,8 +17,8 @@ void consent_ask (gossip_t *self, const admin_t *admin, effects_t *effects);
 void consent_tick (gossip_t *self, effects_t *effects);
 uint64_t consent_wake (const gossip_t *self);
 /*  Another member asks whether this node reaches a member, or answers that question. */
-void consent_vouch (gossip_t *self, const message_t *message, effects_t *effects);
-void consent_vouched (gossip_t *self, const message_t *message, effects_t *effects);
+void consent_answer (gossip_t *self, const message_t *message, effects_t *effects);
+void consent_take_answer (gossip_t *self, const message_t *message, effects_t *effects);
 /*  Rows have taken effect: replies to requests whose removal is among them. */
 void consent_tell (gossip_t *self, effects_t *effects);
 /*  Drops all requests. */

@@ -13,7 +13,7 @@ static bool s_is (const cluster_state_t *table, uint64_t node, member_state_t st
 /*  Whether a slot of the partition has an owner in that state. */
 static bool s_has_owner (const cluster_state_t *table, uint32_t partition, member_state_t state)
 {
-    for (uint8_t slot = 0; slot < table->charter.n; slot++)
+    for (uint8_t slot = 0; slot < table->identity.n; slot++)
         if (s_is (table, cluster_state_slot (table, partition, slot)->owner, state))
             return true;
     return false;
@@ -21,26 +21,26 @@ static bool s_has_owner (const cluster_state_t *table, uint32_t partition, membe
 
 static bool s_owns_any (const cluster_state_t *table, uint64_t node)
 {
-    for (size_t i = 0; i < (size_t) table->charter.partitions * table->charter.n; i++)
+    for (size_t i = 0; i < (size_t) table->identity.partitions * table->identity.n; i++)
         if (table->slots[i].owner == node)
             return true;
     return false;
 }
 
-void departure_enacted (gossip_t *self, const enact_t *enact, bool first)
+void departure_persisted (gossip_t *self, const persist_rows_t *persist, bool first)
 {
     const cluster_state_t *table = &self->table;
-    if (first || enact->members.count > 0)
+    if (first || persist->members.count > 0)
         self->removal_us = self->now_us + REMOVAL_US;
     bool found = false;
-    for (uint32_t partition = 0; first && partition < table->charter.partitions; partition++)
+    for (uint32_t partition = 0; first && partition < table->identity.partitions; partition++)
         found = found || s_has_owner (table, partition, MEMBER_LEFT);
-    for (size_t i = 0; i < enact->members.count; i++) {
-        const member_t *row = &enact->members.items[i];
+    for (size_t i = 0; i < persist->members.count; i++) {
+        const member_t *row = &persist->members.items[i];
         found = found || (row->state == MEMBER_LEFT && s_owns_any (table, row->node));
     }
-    for (size_t i = 0; i < enact->slots.count; i++)
-        found = found || s_is (table, enact->slots.items[i].owner, MEMBER_LEFT);
+    for (size_t i = 0; i < persist->slots.count; i++)
+        found = found || s_is (table, persist->slots.items[i].owner, MEMBER_LEFT);
     if (!found)
         return;
     failure_detector_unhear (&self->detector);

@@ -20,7 +20,7 @@
 
 /*  These rows have taken effect; `first`: with them the whole table of this process. Begins the
  *  waits that they call for. */
-void departure_enacted (gossip_t *self, const enact_t *enact, bool first);
+void departure_persisted (gossip_t *self, const persist_rows_t *persist, bool first);
 /*  Takes the rows of partitions that have to wait out of `assigned`. Returns whether there were
  *  any. */
 bool departure_withhold (gossip_t *self, slot_list_t *assigned);

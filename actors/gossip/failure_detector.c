@@ -82,10 +82,10 @@ static void s_appoint_all (failure_detector_t *self)
 
 static void s_count (failure_detector_t *self)
 {
-    self->changes = self->first_change = self->unsurveyed = self->with_data = self->unheard = 0;
+    self->changes = self->first_change = self->unreported = self->with_data = self->unheard = 0;
     for (size_t i = 0; i < self->count; i++) {
         self->changes += self->items[i].changed;
-        self->unsurveyed += !self->items[i].surveyed;
+        self->unreported += !self->items[i].reported;
         self->with_data += self->items[i].data;
         self->unheard += !self->items[i].heard;
     }
@@ -147,19 +147,19 @@ bool failure_detector_data (const failure_detector_t *self)
 
 bool failure_detector_empty (const failure_detector_t *self)
 {
-    return self->unsurveyed == 0 && self->with_data == 0;
+    return self->unreported == 0 && self->with_data == 0;
 }
 
-bool failure_detector_survey (failure_detector_t *self, uint64_t node, bool data)
+bool failure_detector_set_data (failure_detector_t *self, uint64_t node, bool data)
 {
     watched_peer_t *peer = s_find (self, node);
     if (peer == NULL)
         return false;
     bool some = failure_detector_data (self), empty = failure_detector_empty (self);
-    self->unsurveyed -= !peer->surveyed;
+    self->unreported -= !peer->reported;
     self->with_data += data;
     self->with_data -= peer->data;
-    peer->surveyed = true;
+    peer->reported = true;
     peer->data = data;
     return some != failure_detector_data (self) || empty != failure_detector_empty (self);
 }
@@ -435,8 +435,8 @@ void failure_detector_ask (failure_detector_t *self, uint64_t node, uint64_t now
         s_probe (peer, now_us, said, effects);
 }
 
-void failure_detector_accuse (failure_detector_t *self, uint64_t node, uint64_t now_us,
-                              const probe_t *said, effects_t *effects)
+void failure_detector_suspect (failure_detector_t *self, uint64_t node, uint64_t now_us,
+                               const probe_t *said, effects_t *effects)
 {
     watched_peer_t *peer = s_find (self, node);
     if (peer == NULL || !peer->reachable || peer->suspect_us != 0)

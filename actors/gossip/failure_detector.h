@@ -8,7 +8,7 @@
  *  that others pass on (probe.h) ends the silence too, unless the peer owes this node an answer. A
  *  silent peer gets 4 probes before it is down. Those probes have a budget (probe_budget.h).
  *
- *  A slow node must not accuse others (Lifeguard, Dadgar et al. 2017). A delay of this node is not
+ *  A slow node must not suspect others (Lifeguard, Dadgar et al. 2017). A delay of this node is not
  *  counted as silence of its peers, and doubles the time-outs, up to 8 times.
  *
  *  News of a peer costs O(log n): timers hold which peer is due, and counters sum up all peers.
@@ -34,12 +34,12 @@ typedef struct {
     uint64_t probed_us;                        /* when the last probe was sent */
     uint64_t probe_us;                         /* when the next probe is due */
     uint64_t since_us;                         /* of the last answer, or of the first probe */
-    uint64_t suspect_us; /* accused: when the present probe counts as lost; 0: not accused */
+    uint64_t suspect_us; /* when the present probe counts as lost; 0: it is no suspect */
     bool reachable;
     bool settled; /* it has answered, or was found down */
     /* `reachable` changed, and failure_detector_change has not returned the peer yet */
     bool changed;
-    bool surveyed;         /* it reported whether it holds a record, ... */
+    bool reported;         /* it reported whether it holds a record, ... */
     bool data;             /* ... and it does, or may */
     bool heard;            /* it sent a digest of its table, which had no row that ours lacks */
     uint8_t refuses;       /* which data it has no space for: REFUSES_ bits of ring.h */
@@ -66,7 +66,7 @@ typedef struct {
     timers_t timers;     /* when each peer is due: for a probe, or to be found down */
     size_t changes;      /* number of peers that are `changed`, ... */
     size_t first_change; /* ... and the lowest index that one of them can have */
-    size_t unsurveyed;   /* number of peers that are not `surveyed`, */
+    size_t unreported;   /* number of peers that are not `reported`, */
     size_t with_data;    /* that have `data`, */
     size_t unheard;      /* that are not `heard` */
     uint64_t budget_us;  /* when the budget of probes is full again */
@@ -91,7 +91,7 @@ bool failure_detector_data (const failure_detector_t *self);
 bool failure_detector_empty (const failure_detector_t *self);
 /*  A member reports whether it holds a record. Returns whether one of the two answers above
  *  changed. */
-bool failure_detector_survey (failure_detector_t *self, uint64_t node, bool data);
+bool failure_detector_set_data (failure_detector_t *self, uint64_t node, bool data);
 /*  A member reports which data it has no space for. Returns whether that changed. */
 bool failure_detector_refuse (failure_detector_t *self, uint64_t node, uint8_t refuses);
 /*  A member reports what it knows and uses, and its wall clock. Returns whether the former
@@ -135,12 +135,12 @@ void failure_detector_raise (failure_detector_t *self, uint64_t node, uint64_t n
                              uint64_t mark);
 /*  The highest store mark that this process of the node reported; 0: none is known. */
 uint64_t failure_detector_mark (const failure_detector_t *self, uint64_t node, uint64_t nonce);
-/*  Probes the node at once, without an accusation: a slow answer has no effect. */
+/*  Probes the node at once, without suspecting it: a slow answer has no effect. */
 void failure_detector_ask (failure_detector_t *self, uint64_t node, uint64_t now_us,
                            const probe_t *said, effects_t *effects);
 /*  A request of this node to the peer timed out. `said` is what a probe reports about this node. */
-void failure_detector_accuse (failure_detector_t *self, uint64_t node, uint64_t now_us,
-                              const probe_t *said, effects_t *effects);
+void failure_detector_suspect (failure_detector_t *self, uint64_t node, uint64_t now_us,
+                               const probe_t *said, effects_t *effects);
 
 /*  Of the peers that need a probe, probes the one with the longest silence. Returns whether there
  *  is one. */

@@ -92,7 +92,7 @@ bool farewell_begin (gossip_t *self, effects_t *effects)
 
 bool farewell_declines (gossip_t *self, const welcome_t *welcome)
 {
-    if (!self->farewell.on || welcome->charter.node == self->node)
+    if (!self->farewell.on || welcome->identity.node == self->node)
         return false;
     bytes_clear (&self->bootstrap.target);
     self->bootstrap.refused_us = self->now_us + GOSSIP_SECOND_US;

@@ -71,32 +71,32 @@ static void gossip_destroy (void **core_p)
 
 /* ---- to the replica and back ---- */
 
-static void s_ask_recall (effects_t *effects)
+static void s_ask_for_rows (effects_t *effects)
 {
-    message_t *recall = message_new (MESSAGE_recall);
-    effects_send_here (effects, ROLE_REPLICA, &recall);
+    message_t *load = message_new (MESSAGE_load_rows);
+    effects_send_here (effects, ROLE_REPLICA, &load);
 }
 
-/*  Whether rows or gifts wait, and no `enact` is in flight. */
+/*  Whether rows or empty moves wait, and no `persist_rows` is in flight. */
 static bool s_laden (const gossip_t *self)
 {
     return self->phase == GOSSIP_SERVING && self->flight == NULL &&
-           (cluster_state_waits (&self->table) || self->gifts.count > 0);
+           (cluster_state_waits (&self->table) || self->empty_moves.count > 0);
 }
 
-/*  Sends what waits to the replica, which writes the rows and gives the gifts. */
+/*  Sends what waits to the replica, which writes the rows and makes the empty moves. */
 static void s_flush (gossip_t *self, effects_t *effects)
 {
     if (!s_laden (self) || self->now_us < self->calm_us)
         return;
-    message_t *message = message_new (MESSAGE_enact);
-    cluster_state_flush (&self->table, &message->enact);
-    message->enact.gifts = self->gifts;
-    self->gifts = (slot_list_t){0};
-    gossip_enact (self, &message, effects);
+    message_t *message = message_new (MESSAGE_persist_rows);
+    cluster_state_flush (&self->table, &message->persist_rows);
+    message->persist_rows.empty_moves = self->empty_moves;
+    self->empty_moves = (slot_list_t){0};
+    gossip_persist (self, &message, effects);
 }
 
-static void s_surveyed (gossip_t *self, const survey_reply_t *reply, effects_t *effects)
+static void s_take_stats (gossip_t *self, const store_stats_reply_t *reply, effects_t *effects)
 {
     bool data = reply->keys + reply->tombstones + reply->hints > 0;
     self->replan |= data != self->data;
@@ -104,16 +104,16 @@ static void s_surveyed (gossip_t *self, const survey_reply_t *reply, effects_t *
     self->mark = reply->mark;
     self->read_only = reply->read_only;
     self->refuses = ring_refused (reply);
-    self->surveyed = true;
-    transfers_survey (self, reply->bytes);
-    if (reply->request == self->survey)
+    self->has_stats = true;
+    transfers_store_stats (self, reply->bytes);
+    if (reply->request == self->store_stats)
         join_decide (self, effects);
 }
 
 /* ---- rows take effect ---- */
 
 /*  The rows of a flight are on disk: they take effect, and other nodes get them. */
-static void s_take_effect (gossip_t *self, const enact_t *enact, const slot_list_t *given,
+static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const slot_list_t *given,
                            effects_t *effects)
 {
     const member_list_t nobody = {0};
@@ -121,40 +121,40 @@ static void s_take_effect (gossip_t *self, const enact_t *enact, const slot_list
     self->in_effect = true;
     /* After each flight the table is copied for the actors. If it is large, a pause gathers more
      * changes for one flight. */
-    const charter_t *charter = &self->table.charter;
-    uint64_t calm_ms = (uint64_t) charter->partitions * charter->n / CALM_SLOTS +
+    const identity_t *identity = &self->table.identity;
+    uint64_t calm_ms = (uint64_t) identity->partitions * identity->n / CALM_SLOTS +
                        self->table.members_count / CALM_MEMBERS;
     if (failure_detector_large (&self->detector))
         calm_ms *= CALM_LARGE;
     self->calm_us = self->now_us + calm_ms * 1000;
     if (!(first && self->resumed))
-        announce_members (self, &enact->members, effects);
-    slot_t *before = memory_new (enact->slots.count, sizeof *before);
-    for (size_t i = 0; i < enact->slots.count; i++)
-        before[i] = *cluster_state_slot (&self->table, enact->slots.items[i].partition,
-                                         enact->slots.items[i].slot);
-    cluster_state_enacted (&self->table, &enact->members, &enact->slots);
-    cluster_state_enacted (&self->table, &nobody, given);
+        announce_members (self, &persist->members, effects);
+    slot_t *before = memory_new (persist->slots.count, sizeof *before);
+    for (size_t i = 0; i < persist->slots.count; i++)
+        before[i] = *cluster_state_slot (&self->table, persist->slots.items[i].partition,
+                                         persist->slots.items[i].slot);
+    cluster_state_persisted (&self->table, &persist->members, &persist->slots);
+    cluster_state_persisted (&self->table, &nobody, given);
     if (farewell_begin (self, effects) || removal_ends (self, effects)) {
         free (before);
         return;
     }
-    if (enact->members.count > 0) {
+    if (persist->members.count > 0) {
         free (self->target);
         self->target = NULL;
         self->quiet_us = self->now_us + QUIET_US;
         transfers_disturb (self);
         failure_detector_follow (&self->detector, &self->table, self->node, self->now_us);
     }
-    departure_enacted (self, enact, first);
-    if (enact->gifts.count > 0)
-        slot_phase_given (self, given->count == enact->gifts.count);
+    departure_persisted (self, persist, first);
+    if (persist->empty_moves.count > 0)
+        slot_phase_given (self, given->count == persist->empty_moves.count);
     self->replan = true;
     assignment_make (self, effects);
     announce_ring (self, effects); /* the actors need the new members before any message to them */
-    transfers_enacted (self, &enact->slots, before, effects);
+    transfers_persisted (self, &persist->slots, before, effects);
     free (before);
-    push_changes (self, &enact->members, &enact->slots, given, effects);
+    push_changes (self, &persist->members, &persist->slots, given, effects);
     join_welcome (self, effects);
     if (assignment_leaves (self))
         admin_reply_leave (self, STATUS_OK, "", effects);
@@ -165,18 +165,18 @@ static void s_take_effect (gossip_t *self, const enact_t *enact, const slot_list
     admin_reply_join (self, STATUS_OK, "", effects);
 }
 
-static void s_enacted (gossip_t *self, const enact_reply_t *reply, effects_t *effects)
+static void s_persisted (gossip_t *self, const persist_rows_reply_t *reply, effects_t *effects)
 {
-    if (self->flight == NULL || reply->request != self->flight->enact.request)
+    if (self->flight == NULL || reply->request != self->flight->persist_rows.request)
         return;
     message_t *flight = self->flight;
     self->flight = NULL;
     if (self->phase == GOSSIP_SERVING)
-        s_take_effect (self, &flight->enact, &reply->gifts, effects);
+        s_take_effect (self, &flight->persist_rows, &reply->empty_moves, effects);
     else if (self->phase == GOSSIP_DISSOLVING)
         bootstrap_dissolved (self, reply->dissolved, effects);
     else
-        bootstrap_enacted (self, effects);
+        bootstrap_persisted (self, effects);
     message_destroy (&flight);
 }
 
@@ -208,35 +208,35 @@ static void s_from_fellow (gossip_t *self, const message_t *message, effects_t *
         probe_take (self, message, effects);
     else if (known && message->type == MESSAGE_probe_reply)
         probe_answered (self, message, effects);
-    else if (known && message->type == MESSAGE_vouch)
-        consent_vouch (self, message, effects);
-    else if (known && message->type == MESSAGE_vouch_reply)
-        consent_vouched (self, message, effects);
+    else if (known && message->type == MESSAGE_confirm_down)
+        consent_answer (self, message, effects);
+    else if (known && message->type == MESSAGE_confirm_down_reply)
+        consent_take_answer (self, message, effects);
     else if (known && message->type == MESSAGE_rows)
         merge_rows (self, message, effects);
     else if (known && message->type == MESSAGE_offer)
         transfers_offered (self, message, effects);
     else if (known && message->type == MESSAGE_offer_reply)
         transfers_answered (self, message, effects);
-    else if (known && message->type == MESSAGE_streamed)
-        transfers_streamed (self, message, effects);
+    else if (known && message->type == MESSAGE_transfer_done)
+        transfers_done (self, message, effects);
 }
 
 static void s_message (gossip_t *self, const message_t *message, effects_t *effects)
 {
     /* clang-format off */
     switch ((int) message->type) {
-    case MESSAGE_recall_reply:
-        if (self->phase == GOSSIP_RECALLING)
-            bootstrap_recalled (self, &message->recall_reply, effects);
+    case MESSAGE_load_rows_reply:
+        if (self->phase == GOSSIP_LOADING)
+            bootstrap_loaded (self, &message->load_rows_reply, effects);
         break;
-    case MESSAGE_enact_reply:  s_enacted (self, &message->enact_reply, effects); break;
-    case MESSAGE_survey_reply: s_surveyed (self, &message->survey_reply, effects); break;
-    case MESSAGE_seen:
-        announce_seen (self, message->from.role, message->seen.sequence);
+    case MESSAGE_persist_rows_reply:  s_persisted (self, &message->persist_rows_reply, effects); break;
+    case MESSAGE_store_stats_reply: s_take_stats (self, &message->store_stats_reply, effects); break;
+    case MESSAGE_snapshot_ack:
+        announce_seen (self, message->from.role, message->snapshot_ack.sequence);
         break;
-    case MESSAGE_accuse:       probe_accuse (self, message->accuse.node, effects); break;
-    case MESSAGE_adopt:        capabilities_adopt (self, message->adopt.capabilities); break;
+    case MESSAGE_suspect:       probe_suspect (self, message->suspect.node, effects); break;
+    case MESSAGE_use_capabilities:        capabilities_adopt (self, message->use_capabilities.capabilities); break;
     case MESSAGE_admin:        admin_take (self, message, effects); break;
     case MESSAGE_allowance:
         self->backpressure.slices = rate_limit_floor (message->allowance.slices, message->allowance.rate);
@@ -253,11 +253,11 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
     case MESSAGE_ask_join:     join_ask (self, message, effects); break;
     case MESSAGE_refusal:      join_reply_refusal (self, message, effects); break;
     case MESSAGE_welcome:      join_reply_welcome (self, message, effects); break;
-    case MESSAGE_rebuilt:
-        slot_phase_rebuilt (self, &message->rebuilt);
-        transfers_merged (self, &message->rebuilt, effects);
+    case MESSAGE_slot_rebuilt:
+        slot_phase_rebuilt (self, &message->slot_rebuilt);
+        transfers_merged (self, &message->slot_rebuilt, effects);
         break;
-    case MESSAGE_doubt:        slot_phase_doubt (self, &message->doubt, effects); break;
+    case MESSAGE_slot_damaged:        slot_phase_doubt (self, &message->slot_damaged, effects); break;
     case MESSAGE_rows:
         if (s_from_here (message))
             merge_rows_here (self, &message->rows);
@@ -266,11 +266,11 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
         break;
     case MESSAGE_offer:
     case MESSAGE_offer_reply:
-    case MESSAGE_streamed:
+    case MESSAGE_transfer_done:
     case MESSAGE_probe:
     case MESSAGE_probe_reply:
-    case MESSAGE_vouch:
-    case MESSAGE_vouch_reply:
+    case MESSAGE_confirm_down:
+    case MESSAGE_confirm_down_reply:
     case MESSAGE_digest:       s_from_fellow (self, message, effects); break;
     default: break; /* no message for gossip: harmless */
     }
@@ -312,7 +312,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
         return;
     if (self->now_us - self->told_us >= GOSSIP_SECOND_US)
         announce_again (self, effects);
-    gossip_survey (self, effects);
+    gossip_ask_stats (self, effects);
     announce_peers (self, effects);
     backpressure_beat (&self->backpressure);
     probe_beat (self, effects);
@@ -379,7 +379,7 @@ static void gossip_step (void *core, const event_t *event, effects_t *effects)
     }
     if (event->kind == EVENT_START) {
         self->started_us = self->beat_us = self->now_us;
-        s_ask_recall (effects);
+        s_ask_for_rows (effects);
     } else if (event->kind == EVENT_MESSAGE)
         s_message (self, event->message, effects);
     if (self->phase != GOSSIP_HALTED)

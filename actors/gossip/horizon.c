@@ -36,7 +36,7 @@ static void s_spare (const member_t *row, bool needed, uint64_t *horizon)
 /*  Marks the members that a slot names. */
 static void s_mark (const cluster_state_t *table, const slot_t *slots, bool *needed)
 {
-    for (size_t i = 0; i < (size_t) table->charter.partitions * table->charter.n; i++) {
+    for (size_t i = 0; i < (size_t) table->identity.partitions * table->identity.n; i++) {
         const uint64_t named[] = {slots[i].owner, slots[i].pending};
         for (size_t k = 0; k < 2; k++) {
             const entry_t *entry = named[k] != 0 ? cluster_state_find (table, named[k]) : NULL;

@@ -86,7 +86,7 @@ static void s_amend (gossip_t *self, effects_t *effects)
                      "afterwards: all slots are fetched from the other nodes again");
     else
         return;
-    cluster_state_recharter (&self->table, self->boots, true);
+    cluster_state_set_identity (&self->table, self->boots, true);
     slot_phase_turn (self, SLOT_REBUILD);
     failure_detector_unhear (&self->detector);
 }
@@ -177,7 +177,7 @@ static void s_conclude (gossip_t *self, effects_t *effects)
     const incarnation_t *incarnation = &self->incarnation;
     bool outdated = incarnation->boots >= self->boots;
     bool old = outdated || incarnation->older;
-    if (old && self->table.charter.n > 1) {
+    if (old && self->table.identity.n > 1) {
         s_put_aside (self, outdated, effects);
         return;
     }
@@ -259,7 +259,7 @@ void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *ef
     const member_list_t *you = &greeting->greeting.you;
     const hello_t *hello = &greeting->greeting.hello;
     if (cluster_state_find (&self->table, hello->node) == NULL &&
-        hello->cluster != self->table.charter.cluster)
+        hello->cluster != self->table.identity.cluster)
         return; /* a node outside the cluster cannot have a folder put aside */
     if (you->count == 0 || you->items[0].node != self->node || !row_member_valid (&you->items[0]))
         return;

@@ -133,11 +133,11 @@ void join_greet (gossip_t *self, const hello_t *hello, uint64_t nonce, effects_t
     }
 }
 
-static void s_enter (gossip_t *self, const ask_join_t *ask, bool fellow)
+static void s_enter (gossip_t *self, const ask_join_t *ask, bool member)
 {
     member_t row = ask->member;
     row.left = 0;
-    if (!fellow) {
+    if (!member) {
         row.state = MEMBER_JOINING;
         row.version = 1;
         row.joined = cluster_state_time (&self->table) + 1;
@@ -205,7 +205,7 @@ void join_ask (gossip_t *self, const message_t *message, effects_t *effects)
         self->applicants_count == GOSSIP_APPLICANTS)
         return;
     self->applicants[self->applicants_count++] = message_copy (message);
-    gossip_survey (self, effects);
+    gossip_ask_stats (self, effects);
 }
 
 /*  Since when the node has been asking for a name that is taken. */
@@ -238,8 +238,8 @@ static void s_welcome (gossip_t *self, const member_t *guest, bytes_t endpoint, 
     message_t *message = message_new (MESSAGE_welcome);
     welcome_t *welcome = &message->welcome;
     hello_fill (self, &welcome->hello);
-    codec_copy (&charter_schema, &self->table.charter, &welcome->charter);
-    welcome->charter.node = guest->node;
+    codec_copy (&identity_schema, &self->table.identity, &welcome->identity);
+    welcome->identity.node = guest->node;
     welcome->members.items = memory_new (WELCOME_MEMBERS, sizeof (member_t));
     codec_copy (&member_schema, guest, &welcome->members.items[welcome->members.count++]);
     for (size_t i = 0; i < self->table.members_count; i++) {
@@ -321,8 +321,8 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
 {
     const ask_join_t *ask = &message->ask_join;
     char why[LIMIT_SENTENCE_BYTES];
-    bool fellow = ask->hello.cluster == gossip_cluster (self); /* another member has admitted it */
-    if (!s_ask_valid (ask) || ask->hello.node == self->node || (ask->hello.cluster != 0 && !fellow))
+    bool member = ask->hello.cluster == gossip_cluster (self); /* another member has admitted it */
+    if (!s_ask_valid (ask) || ask->hello.node == self->node || (ask->hello.cluster != 0 && !member))
         return;
     if (hello_differs (&self->settings, &ask->hello, why)) {
         hello_refuse (self, &ask->hello, false, why, effects);
@@ -335,7 +335,7 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
         return; /* it gets a welcome when its row is on disk */
     const member_t *taken = s_namesake (self, ask->hello.name, ask->hello.node);
     const member_t *occupant =
-        fellow ? NULL : s_occupant (self, &ask->hello, bytes_view (NULL, 0), ask->member.peer);
+        member ? NULL : s_occupant (self, &ask->hello, bytes_view (NULL, 0), ask->member.peer);
     if (row != NULL)
         s_known (self, ask, row, effects);
     else if (occupant != NULL) {
@@ -346,7 +346,7 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
         hello_refuse (self, &ask->hello, false, why, effects);
     } else if (taken != NULL)
         s_decide_name (self, &ask->hello, taken, effects);
-    else if (fellow && horizon_hides (self, ask->member.joined))
+    else if (member && horizon_hides (self, ask->member.joined))
         s_turn_away (self, ask, effects);
     else if (self->table.members_count == LIMIT_MEMBERS_COUNT)
         hello_refuse (self, &ask->hello, false,
@@ -354,7 +354,7 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
                       "room once every member answers, so start those that are down. Remove "
                       "only who is gone for good",
                       effects);
-    else if (fellow)
+    else if (member)
         s_enter (self, ask, true);
     else
         s_ask_back (self, message, effects);

@@ -13,9 +13,9 @@ void join_greeting (gossip_t *self, const message_t *message, effects_t *effects
 
 /*  A node asks to join. An unknown node is admitted when it has answered a greeting.
  *
- *  The decision waits for a fresh survey of the replica. The periodic one may be a second old, and
- *  miss the cluster's first writes. The new node would then get its slots as READY without their
- *  data (assignment.c). The test bootstrap/a_cluster_with_data_takes_who_asks shows it. */
+ *  The decision waits for fresh store_stats of the replica. The periodic ones may be a second old,
+ *  and miss the cluster's first writes. The new node would then get its slots as READY without
+ *  their data (assignment.c). The test bootstrap/a_cluster_with_data_takes_who_asks shows it. */
 void join_ask (gossip_t *self, const message_t *message, effects_t *effects);
 void join_decide (gossip_t *self, effects_t *effects);
 /*  Welcomes the admitted nodes whose rows are in effect. */

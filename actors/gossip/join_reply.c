@@ -62,26 +62,26 @@ void join_reply_refusal (gossip_t *self, const message_t *message, effects_t *ef
 
 static bool s_welcome_valid (const gossip_t *self, const welcome_t *welcome)
 {
-    const charter_t *charter = &welcome->charter;
+    const identity_t *identity = &welcome->identity;
     const settings_t *settings = &self->settings;
     bool here = false;
     for (size_t i = 0; i < welcome->members.count; i++) {
         const member_t *row = &welcome->members.items[i];
         if (!row_member_valid (row))
             return false;
-        here |= row->node == charter->node && row->state <= MEMBER_LEAVING &&
+        here |= row->node == identity->node && row->state <= MEMBER_LEAVING &&
                 bytes_equal (row->name, bytes_text (settings->name));
     }
-    return here && charter->cluster != 0 && charter->cluster == self->bootstrap.cluster &&
-           bytes_equal (charter->cluster_name, bytes_text (settings->cluster)) &&
-           charter->partitions == settings->partitions && charter->n == settings->n &&
-           charter->policy == (unsigned) settings->policy;
+    return here && identity->cluster != 0 && identity->cluster == self->bootstrap.cluster &&
+           bytes_equal (identity->cluster_name, bytes_text (settings->cluster)) &&
+           identity->partitions == settings->partitions && identity->n == settings->n &&
+           identity->policy == (unsigned) settings->policy;
 }
 
 /*  This node takes the id of the member that has its name, and whose folder is lost. */
 static void s_adopt (gossip_t *self, const welcome_t *welcome, effects_t *effects)
 {
-    self->node = welcome->charter.node;
+    self->node = welcome->identity.node;
     for (size_t i = 0; i < welcome->members.count; i++) {
         const member_t *row = &welcome->members.items[i];
         if (row->node == self->node && row->boots >= self->boots)
@@ -104,15 +104,15 @@ void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *ef
         return;
     if (merges)
         merger_turn (self, effects);
-    charter_t charter = welcome->charter;
-    charter.adopted = charter.node != self->node;
-    charter.node_name = bytes_text (self->settings.name);
-    if (charter.adopted)
+    identity_t identity = welcome->identity;
+    identity.adopted = identity.node != self->node;
+    identity.node_name = bytes_text (self->settings.name);
+    if (identity.adopted)
         s_adopt (self, welcome, effects);
-    charter.boots = self->boots;
-    self->used |= charter.used; /* a node from another cluster brings its data along */
-    charter.used = self->used;
-    cluster_state_init (&self->table, &charter);
+    identity.boots = self->boots;
+    self->used |= identity.used; /* a node from another cluster brings its data along */
+    identity.used = self->used;
+    cluster_state_init (&self->table, &identity);
     for (size_t i = 0; i < welcome->members.count; i++)
         cluster_state_offer_member (&self->table, &welcome->members.items[i]);
     farewell_enter (self);

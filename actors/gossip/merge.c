@@ -32,7 +32,7 @@ static bool s_rows_valid (const gossip_t *self, const rows_t *rows)
         if (!row_member_valid (&rows->members.items[i]))
             return false;
     for (size_t i = 0; i < rows->slots.count; i++)
-        if (!row_slot_valid (&self->table.charter, &rows->slots.items[i]))
+        if (!row_slot_valid (&self->table.identity, &rows->slots.items[i]))
             return false;
     return true;
 }
@@ -75,7 +75,7 @@ void merge_rows (gossip_t *self, const message_t *message, effects_t *effects)
     }
     /* If this node has lost its folder, an old row may give it slots that it gave away since. A
      * digest brings the new rows. */
-    bool recent = !self->table.charter.adopted ||
+    bool recent = !self->table.identity.adopted ||
                   failure_detector_recent (&self->detector, message->from.node, &message->origin);
     cluster_state_hear (&self->table, &rows->members);
     for (size_t i = 0; i < rows->members.count; i++)

@@ -26,7 +26,7 @@ typedef struct {
 /*  The limits of a plan. */
 typedef struct {
     uint64_t node; /* the planning node */
-    bool gifts;
+    bool empty_moves;
     bool leaves;
     bool clears; /* a member that leaves owns no slot any more, and hands on its data */
     uint8_t phase;
@@ -51,7 +51,7 @@ static bool s_awaits (const slot_t *rows, uint8_t count, uint64_t node)
 static void s_share (share_t *self, const cluster_state_t *table, uint32_t partition,
                      const uint64_t *target)
 {
-    uint8_t n = table->charter.n;
+    uint8_t n = table->identity.n;
     self->missing_count = 0; /* the arrays are not zeroed: this runs for each partition */
     self->decider = 0;
     self->kept = self->waits = false;
@@ -89,7 +89,7 @@ static bool s_is_at_rest (const slot_t *rows, const uint64_t *target, uint8_t n)
  *  the slot's only data (cleanup.h), so the slot is assigned when it has left. */
 static bool s_waits (const cluster_state_t *table, uint32_t partition, const share_t *share)
 {
-    uint8_t n = table->charter.n;
+    uint8_t n = table->identity.n;
     bool vacated = false;
     for (uint8_t i = 0; i < n; i++) {
         const slot_t *row = cluster_state_slot (table, partition, i);
@@ -106,7 +106,7 @@ static bool s_waits (const cluster_state_t *table, uint32_t partition, const sha
 /*  Whether a member that leaves has given up all its slots. */
 static bool s_any_clears (const cluster_state_t *table)
 {
-    size_t count = (size_t) table->charter.partitions * table->charter.n;
+    size_t count = (size_t) table->identity.partitions * table->identity.n;
     for (size_t i = 0; i < table->members_count; i++) {
         const member_t *member = &table->members[i].now;
         if (member->node != 0 && member_gave_up (member, table->slots, count))
@@ -255,7 +255,8 @@ static void s_plan_filled (placement_t *self, const share_t *share, const uint64
             continue;
         }
         bool ours = row->owner == wishes->node;
-        bool taken = wishes->gifts && next < share->missing_count; /* another owner gives it away */
+        bool taken =
+            wishes->empty_moves && next < share->missing_count; /* another owner gives it away */
         if (ours && !taken && s_is_spare (share->rows, n, slot))
             s_append (&self->vacated, row, 0, SLOT_READY);
         if (!s_misplaced (share->rows, target, n, slot))
@@ -267,36 +268,36 @@ static void s_plan_filled (placement_t *self, const share_t *share, const uint64
             continue;
         }
         uint64_t to = share->missing[next++];
-        self->misplaced += wishes->gifts;
+        self->misplaced += wishes->empty_moves;
         self->coming += to == wishes->node;
         /* otherwise one version could have two owners */
-        if (ours && wishes->gifts && !share->changes[slot])
-            s_append (&self->gifts, row, to,
+        if (ours && wishes->empty_moves && !share->changes[slot])
+            s_append (&self->empty_moves, row, to,
                       row->phase == SLOT_READY ? wishes->phase : SLOT_REBUILD);
-        else if (ours && !wishes->gifts && share->still)
+        else if (ours && !wishes->empty_moves && share->still)
             s_move (self, row, to);
     }
 }
 
 void placement_make (placement_t *self, const cluster_state_t *table, const uint64_t *target,
-                     uint64_t node, bool gifts, bool leaves, uint8_t phase)
+                     uint64_t node, bool empty_moves, bool leaves, uint8_t phase)
 {
     const wishes_t wishes = {.node = node,
-                             .gifts = gifts,
+                             .empty_moves = empty_moves,
                              .leaves = leaves,
                              .clears = leaves && s_any_clears (table),
                              .phase = phase};
     memset (self, 0, sizeof *self);
     self->whole = true;
-    uint8_t n = table->charter.n;
+    uint8_t n = table->identity.n;
     bool all_new = s_all_new (table);
-    for (uint32_t partition = 0; partition < table->charter.partitions; partition++) {
+    for (uint32_t partition = 0; partition < table->identity.partitions; partition++) {
         const uint64_t *wanted = target + (size_t) partition * n;
         if (s_is_at_rest (table->slots + (size_t) partition * n, wanted, n))
             continue;
         share_t share;
         s_share (&share, table, partition, wanted);
-        share.waits = !gifts && s_waits (table, partition, &share);
+        share.waits = !empty_moves && s_waits (table, partition, &share);
         self->whole &= share.decider != 0;
         self->lost += s_is_lost (&share, n, all_new);
         uint8_t next = s_plan_vacant (self, &share, n, node, phase);
@@ -308,9 +309,9 @@ size_t placement_give_up (placement_t *self, const cluster_state_t *table, const
                           uint64_t node, uint32_t *partitions)
 {
     size_t count = 0;
-    uint8_t n = table->charter.n;
+    uint8_t n = table->identity.n;
     bool all_new = s_all_new (table);
-    for (uint32_t partition = 0; partition < table->charter.partitions; partition++) {
+    for (uint32_t partition = 0; partition < table->identity.partitions; partition++) {
         const uint64_t *wanted = target + (size_t) partition * n;
         share_t share;
         s_share (&share, table, partition, wanted);
@@ -326,7 +327,7 @@ size_t placement_give_up (placement_t *self, const cluster_state_t *table, const
 void placement_clear (placement_t *self)
 {
     free (self->assigned.items);
-    free (self->gifts.items);
+    free (self->empty_moves.items);
     free (self->moves.items);
     free (self->vacated.items);
     memset (self, 0, sizeof *self);

@@ -16,28 +16,29 @@
 
 #include "cluster_state.h"
 
-/*  Gifts exist beside moves because an owner gives all its slots with one flush, but moves at
- *  most 64 at a time. Without gifts, 40 new nodes with 4,096 partitions take three times as long to
- *  become even. On two cores, 100 are not even after 200 s. */
+/*  Empty moves exist beside transfers because an owner gives all its slots with one flush, but
+ *  moves at most 64 at a time. Without them, 40 new nodes with 4,096 partitions take three times as
+ *  long to become even. On two cores, 100 are not even after 200 s. */
 typedef struct {
-    slot_list_t assigned; /* new rows of vacant slots that this node assigns */
-    slot_list_t gifts;    /* new rows of own slots that other members should have */
-    slot_list_t moves;    /* own slots to be moved; `pending` is the next owner */
-    slot_list_t vacated;  /* own slots that no other member can have, or that are one too many */
-    size_t moving;        /* own slots on their way */
-    size_t vacant;        /* vacant slots that a member could hold, whichever node assigns them */
-    size_t misplaced;     /* slots that another member should have, whichever node gives them */
+    slot_list_t assigned;    /* new rows of vacant slots that this node assigns */
+    slot_list_t empty_moves; /* new rows of own slots that other members should have */
+    slot_list_t moves;       /* own slots to be moved; `pending` is the next owner */
+    slot_list_t vacated;     /* own slots that no other member can have, or that are one too many */
+    size_t moving;           /* own slots on their way */
+    size_t vacant;    /* vacant slots that a member could hold, whichever node assigns them */
+    size_t misplaced; /* slots that another member should have, whichever node gives them */
     /* of `vacant`, of `misplaced` and of slots on their way: those for `node` */
     size_t coming;
     size_t lost; /* partitions whose owners are all gone for good */
     bool whole;  /* each partition has an owner, by this node's table */
 } placement_t;
 
-/*  Compares the slots in effect with `target` (partition * n + slot; 0: no owner). `gifts`: filled
- *  slots are given away at once. `leaves`: this node is to have no slot at the end. Vacant slots
- *  are assigned in `phase` (slot_phase_t). The caller frees the lists with placement_clear. */
+/*  Compares the slots in effect with `target` (partition * n + slot; 0: no owner). `empty_moves`:
+ *  filled slots are given away at once. `leaves`: this node is to have no slot at the end. Vacant
+ *  slots are assigned in `phase` (slot_phase_t). The caller frees the lists with
+ *  placement_clear. */
 void placement_make (placement_t *self, const cluster_state_t *table, const uint64_t *target,
-                     uint64_t node, bool gifts, bool leaves, uint8_t phase);
+                     uint64_t node, bool empty_moves, bool leaves, uint8_t phase);
 /*  Adds new rows, all ready, of the lost partitions that `node` has to give up. `partitions` has
  *  room for all, and gets their numbers. Returns how many there are. All members must be in reach
  *  and have shown their tables, so that none can know of another owner. */

@@ -31,10 +31,10 @@ void probe_ask (gossip_t *self, uint64_t node, effects_t *effects)
     failure_detector_ask (&self->detector, node, self->now_us, &said, effects);
 }
 
-void probe_accuse (gossip_t *self, uint64_t node, effects_t *effects)
+void probe_suspect (gossip_t *self, uint64_t node, effects_t *effects)
 {
     const probe_t said = s_said (self);
-    failure_detector_accuse (&self->detector, node, self->now_us, &said, effects);
+    failure_detector_suspect (&self->detector, node, self->now_us, &said, effects);
 }
 
 void probe_tick (gossip_t *self, effects_t *effects)
@@ -113,7 +113,7 @@ static bool s_note (gossip_t *self, const heartbeat_t *beat)
 {
     if (!capabilities_hear (self, beat))
         return false;
-    self->replan |= failure_detector_survey (&self->detector, beat->node, beat->data);
+    self->replan |= failure_detector_set_data (&self->detector, beat->node, beat->data);
     self->peers_late |= failure_detector_refuse (&self->detector, beat->node, beat->refuses);
     failure_detector_raise (&self->detector, beat->node, beat->nonce, beat->mark);
     failure_detector_date (&self->detector, beat->node,
@@ -187,7 +187,7 @@ void probe_answered (gossip_t *self, const message_t *message, effects_t *effect
                                  self->now_us)) {
         self->peers_late = true; /* the peer refuses messages with its old stamp */
         /* The peer's slot rows count from here on. The first such peers are asked at once. */
-        if (self->table.charter.adopted && self->detector.unheard == self->detector.count)
+        if (self->table.identity.adopted && self->detector.unheard == self->detector.count)
             push_digest (self, node, bytes_view (NULL, 0), false, effects);
     }
     failure_detector_raise (&self->detector, node, message->origin.nonce, reply->mark);

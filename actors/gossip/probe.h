@@ -22,7 +22,7 @@ void probe_beat (gossip_t *self, effects_t *effects);
 /*  Sends a probe to this member at once. */
 void probe_ask (gossip_t *self, uint64_t node, effects_t *effects);
 /*  The coordinator here reports that this member did not answer a request in time. */
-void probe_accuse (gossip_t *self, uint64_t node, effects_t *effects);
+void probe_suspect (gossip_t *self, uint64_t node, effects_t *effects);
 
 /*  A probe came from a member: replies to it. */
 void probe_take (gossip_t *self, const message_t *message, effects_t *effects);

@@ -61,7 +61,7 @@ static void s_put_member (parcel_t *self, const member_t *row)
 static void s_put_partition (parcel_t *self, uint32_t partition)
 {
     const cluster_state_t *table = &self->gossip->table;
-    uint8_t n = table->charter.n;
+    uint8_t n = table->identity.n;
     slot_list_t *list = &s_open (self)->slots;
     for (uint8_t slot = 0; slot < n; slot++) {
         const slot_t *row = cluster_state_slot (table, partition, slot);
@@ -301,10 +301,10 @@ static bool s_put_groups (parcel_t *parcel, const digest_t *digest)
     }
     if (s_overdrawn (parcel->gossip))
         return any;
-    for (uint32_t partition = 0; any && partition < table->charter.partitions; partition++)
+    for (uint32_t partition = 0; any && partition < table->identity.partitions; partition++)
         if (differs[cluster_state_group (table, partition)]) {
             s_put_partition (parcel, partition);
-            s_pause_digests (parcel->gossip, table->charter.n);
+            s_pause_digests (parcel->gossip, table->identity.n);
         }
     return any;
 }
@@ -346,7 +346,7 @@ static void s_push_to (gossip_t *self, uint64_t node, const member_list_t *membe
         if (row != NULL)
             s_put_member (&parcel, row);
     }
-    for (uint32_t partition = 0; partition < self->table.charter.partitions; partition++)
+    for (uint32_t partition = 0; partition < self->table.identity.partitions; partition++)
         if (partitions[partition])
             s_put_partition (&parcel, partition);
     s_dispatch (&parcel);
@@ -375,13 +375,13 @@ void push_partitions (gossip_t *self, push_t *pushes, size_t count, effects_t *e
 }
 
 void push_changes (gossip_t *self, const member_list_t *members, const slot_list_t *slots,
-                   const slot_list_t *gifts, effects_t *effects)
+                   const slot_list_t *empty_moves, effects_t *effects)
 {
-    if (members->count + slots->count + gifts->count == 0 || self->detector.count == 0)
+    if (members->count + slots->count + empty_moves->count == 0 || self->detector.count == 0)
         return;
-    bool *partitions = memory_new (self->table.charter.partitions, sizeof *partitions);
+    bool *partitions = memory_new (self->table.identity.partitions, sizeof *partitions);
     bool *marked = memory_new (self->detector.count, sizeof *marked);
-    const slot_list_t *const lists[] = {slots, gifts};
+    const slot_list_t *const lists[] = {slots, empty_moves};
     for (size_t k = 0; k < 2; k++)
         for (size_t i = 0; i < lists[k]->count; i++)
             partitions[lists[k]->items[i].partition] = true;

@@ -22,7 +22,7 @@ void push_digest (gossip_t *self, uint64_t node, bytes_t endpoint, bool answer, 
 /*  Sends the rows of these members, and all rows of the partitions with changed slots, to three
  *  random members. */
 void push_changes (gossip_t *self, const member_list_t *members, const slot_list_t *slots,
-                   const slot_list_t *gifts, effects_t *effects);
+                   const slot_list_t *empty_moves, effects_t *effects);
 
 /*  Sends the rows that the sender of a digest lacks, and this node's digest if it lacks some. */
 void push_missing (gossip_t *self, const message_t *message, effects_t *effects);

@@ -12,8 +12,8 @@
 
 void removal_enter (gossip_t *self, uint64_t node)
 {
-    ally_t reached[LIMIT_SIDE_COUNT];
-    ally_list_t side = {.items = reached};
+    node_id_t reached[LIMIT_SIDE_COUNT];
+    node_id_list_t side = {.items = reached};
     for (size_t i = 0; i < self->detector.count && side.count < LIMIT_SIDE_COUNT; i++)
         if (self->detector.items[i].reachable)
             reached[side.count++].node = self->detector.items[i].node;
@@ -71,7 +71,7 @@ bool removal_outlived (gossip_t *self, const greeting_t *greeting, effects_t *ef
 {
     const hello_t *hello = &greeting->hello;
     const member_list_t *you = &greeting->you;
-    if (hello->cluster == 0 || hello->cluster != self->table.charter.cluster)
+    if (hello->cluster == 0 || hello->cluster != self->table.identity.cluster)
         return false;
     s_learn (self, &greeting->excluded);
     if (you->count == 0 || you->items[0].state != MEMBER_REMOVED)

@@ -22,7 +22,7 @@ static void s_write (gossip_t *self, slot_t row, slot_phase_t phase, uint64_t la
     row.phase = (uint8_t) phase;
     if (phase != SLOT_READY)
         row.pending = 0; /* it stays until it is whole */
-    if (row_slot_valid (&self->table.charter, &row))
+    if (row_slot_valid (&self->table.identity, &row))
         cluster_state_offer_slot (&self->table, &row);
 }
 
@@ -43,7 +43,7 @@ static bool s_is_second (const gossip_t *self, const slot_t *known, const slot_t
 {
     bool given = row->owner == self->node && row->phase == SLOT_READY &&
                  known->owner != self->node && known->pending != self->node;
-    for (uint8_t slot = 0; given && slot < self->table.charter.n; slot++)
+    for (uint8_t slot = 0; given && slot < self->table.identity.n; slot++)
         if (slot != row->slot &&
             cluster_state_newest_slot (&self->table, row->partition, slot)->owner == self->node)
             return true;
@@ -76,19 +76,19 @@ slot_t slot_phase_row (const gossip_t *self, const slot_t *row)
     const entry_t *own = cluster_state_find (&self->table, self->node);
     if (s_is_robbed (self, known, row)) {
         taken = placement_force (row, self->node, self->node, known->phase);
-        return row_slot_valid (&self->table.charter, &taken) ? taken : *known;
+        return row_slot_valid (&self->table.identity, &taken) ? taken : *known;
     }
     if (row->owner == self->node && own != NULL && own->newest.state >= MEMBER_LEFT)
         return *known; /* the writer did not know yet that this node leaves: the slot is vacant */
     /* After an unclean stop, the last process may have owned the slot for a moment, and stored
      * writes. */
     bool once = self->unclean && row->phase == SLOT_READY && known->pending != self->node;
-    bool lost = self->table.charter.adopted || known->owner == self->node || once;
+    bool lost = self->table.identity.adopted || known->owner == self->node || once;
     bool whole = !s_comes_early (self, known, row) && !s_is_second (self, known, row);
     if (!whole && cluster_state_takes_slot (&self->table, row)) {
         taken.version += lost ? s_leap (self) : 1;
         taken.phase = SLOT_REBUILD;
-        return row_slot_valid (&self->table.charter, &taken) ? taken : *known;
+        return row_slot_valid (&self->table.identity, &taken) ? taken : *known;
     }
     if (row->owner != self->node || !lost)
         return taken;
@@ -99,19 +99,20 @@ slot_t slot_phase_row (const gossip_t *self, const slot_t *row)
         return taken;
     taken.version += s_leap (self);
     taken.phase = SLOT_REBUILD;
-    return row_slot_valid (&self->table.charter, &taken) ? taken : *known;
+    return row_slot_valid (&self->table.identity, &taken) ? taken : *known;
 }
 
 void slot_phase_turn (gossip_t *self, slot_phase_t phase)
 {
-    const charter_t *charter = &self->table.charter;
-    for (uint32_t partition = 0; partition < charter->partitions; partition++)
-        for (uint8_t slot = 0; slot < charter->n; slot++) {
+    const identity_t *identity = &self->table.identity;
+    for (uint32_t partition = 0; partition < identity->partitions; partition++)
+        for (uint8_t slot = 0; slot < identity->n; slot++) {
             const slot_t *row = cluster_state_newest_slot (&self->table, partition, slot);
             const slot_id_t id = {.partition = partition, .slot = slot};
             if (row->owner != self->node)
                 continue;
-            if (transfers_gives (self, id)) { /* the gift has the next version, and may fail */
+            if (transfers_gives (self,
+                                 id)) { /* the empty move has the next version, and may fail */
                 self->turns_again = true;
                 continue;
             }
@@ -124,15 +125,16 @@ void slot_phase_turn (gossip_t *self, slot_phase_t phase)
 /*  The newest row of a slot of this node, if it still has that version; otherwise NULL. */
 static const slot_t *s_own_slot (const gossip_t *self, slot_id_t id, uint64_t version)
 {
-    const charter_t *charter = &self->table.charter;
-    if (gossip_cluster (self) == 0 || id.partition >= charter->partitions || id.slot >= charter->n)
+    const identity_t *identity = &self->table.identity;
+    if (gossip_cluster (self) == 0 || id.partition >= identity->partitions ||
+        id.slot >= identity->n)
         return NULL;
     const slot_t *row = cluster_state_newest_slot (&self->table, id.partition, id.slot);
     bool ours = row->owner == self->node && row->version == version;
     return ours && !transfers_gives (self, id) ? row : NULL;
 }
 
-void slot_phase_rebuilt (gossip_t *self, const rebuilt_t *rebuilt)
+void slot_phase_rebuilt (gossip_t *self, const slot_rebuilt_t *rebuilt)
 {
     const slot_t *row = s_own_slot (self, rebuilt->id, rebuilt->version);
     if (row != NULL && row->phase != SLOT_READY)
@@ -143,7 +145,7 @@ void slot_phase_rebuilt (gossip_t *self, const rebuilt_t *rebuilt)
  *  have data that no other has. */
 static bool s_shared (const gossip_t *self, uint32_t partition)
 {
-    for (uint8_t slot = 0; slot < self->table.charter.n; slot++) {
+    for (uint8_t slot = 0; slot < self->table.identity.n; slot++) {
         uint64_t owner = cluster_state_newest_slot (&self->table, partition, slot)->owner;
         if (owner != self->node && cluster_state_active (&self->table, owner))
             return true;
@@ -151,7 +153,7 @@ static bool s_shared (const gossip_t *self, uint32_t partition)
     return false;
 }
 
-void slot_phase_doubt (gossip_t *self, const doubt_t *doubt, effects_t *effects)
+void slot_phase_doubt (gossip_t *self, const slot_damaged_t *doubt, effects_t *effects)
 {
     const slot_t *row = s_own_slot (self, doubt->id, doubt->version);
     if (row == NULL)

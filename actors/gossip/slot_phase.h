@@ -14,10 +14,10 @@ slot_t slot_phase_row (const gossip_t *self, const slot_t *row);
 /*  All own slots get this phase under a new version. */
 void slot_phase_turn (gossip_t *self, slot_phase_t phase);
 /*  Anti-entropy has merged an own slot with all other replicas. */
-void slot_phase_rebuilt (gossip_t *self, const rebuilt_t *rebuilt);
+void slot_phase_rebuilt (gossip_t *self, const slot_rebuilt_t *rebuilt);
 /*  The replica found a damaged record in an own slot. */
-void slot_phase_doubt (gossip_t *self, const doubt_t *doubt, effects_t *effects);
-/*  The replica has answered an `enact` with gifts. `all`: it gave each of them away. */
+void slot_phase_doubt (gossip_t *self, const slot_damaged_t *doubt, effects_t *effects);
+/*  The replica has answered a `persist_rows` with empty moves. `all`: it made each of them. */
 void slot_phase_given (gossip_t *self, bool all);
 
 #endif

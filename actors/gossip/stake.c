@@ -22,12 +22,12 @@ static bool s_stays (const gossip_t *self, uint64_t node, bool all)
 
 uint32_t stake_lost (const gossip_t *self, uint64_t node, uint64_t asker)
 {
-    const charter_t *charter = &self->table.charter;
+    const identity_t *identity = &self->table.identity;
     bool all = stake_precedes (self->node, asker);
     uint32_t lost = 0;
-    for (uint32_t partition = 0; partition < charter->partitions; partition++) {
+    for (uint32_t partition = 0; partition < identity->partitions; partition++) {
         bool held = false, kept = false;
-        for (uint8_t slot = 0; slot < charter->n; slot++) {
+        for (uint8_t slot = 0; slot < identity->n; slot++) {
             const slot_t *row = cluster_state_newest_slot (&self->table, partition, slot);
             if (row->owner == 0 || row->phase == SLOT_REBUILD)
                 continue;

@@ -11,7 +11,7 @@
 
 uint64_t gossip_cluster (const gossip_t *self)
 {
-    return self->phase == GOSSIP_SERVING && self->in_effect ? self->table.charter.cluster : 0;
+    return self->phase == GOSSIP_SERVING && self->in_effect ? self->table.identity.cluster : 0;
 }
 
 bool gossip_data (const gossip_t *self)
@@ -21,7 +21,7 @@ bool gossip_data (const gossip_t *self)
 
 bool gossip_own_data (const gossip_t *self)
 {
-    return self->data || !self->surveyed;
+    return self->data || !self->has_stats;
 }
 
 bool gossip_has_left (const gossip_t *self)
@@ -100,19 +100,19 @@ void gossip_serve (gossip_t *self)
 
 /* ---- to the replica ---- */
 
-void gossip_survey (gossip_t *self, effects_t *effects)
+void gossip_ask_stats (gossip_t *self, effects_t *effects)
 {
-    message_t *survey = message_new (MESSAGE_survey);
-    survey->survey.request = self->survey = ++self->request;
-    effects_send_here (effects, ROLE_REPLICA, &survey);
+    message_t *stats = message_new (MESSAGE_store_stats);
+    stats->store_stats.request = self->store_stats = ++self->request;
+    effects_send_here (effects, ROLE_REPLICA, &stats);
 }
 
-void gossip_enact (gossip_t *self, message_t **enact_p, effects_t *effects)
+void gossip_persist (gossip_t *self, message_t **persist_p, effects_t *effects)
 {
     assert (self->flight == NULL);
-    self->flight = *enact_p;
-    *enact_p = NULL;
-    self->flight->enact.request = ++self->request;
+    self->flight = *persist_p;
+    *persist_p = NULL;
+    self->flight->persist_rows.request = ++self->request;
     message_t *copy = message_copy (self->flight);
     effects_send_here (effects, ROLE_REPLICA, &copy);
 }

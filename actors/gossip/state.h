@@ -1,13 +1,13 @@
 /*  state.h - the state of the gossip actor: members, the owner of each slot, and failure detection
  *  (Dynamo 4.8).
  *
- *  Takes    recall_reply, enact_reply, survey_reply, doubt (the replica here); seen (each actor
- *           here that got a snapshot); accuse, admin, allowance, rows (the coordinator here);
- *           rebuilt (anti-entropy here); greet, greeting, refusal, ask_join, welcome, probe,
- *           probe_reply, digest, rows, vouch, vouch_reply, offer, offer_reply, streamed (other
- *           nodes).
- *  Emits    recall, enact, survey; snapshot and peers to each actor here; admin_reply, outside; and
- *           messages of the last group above to other nodes.
+ *  Takes    load_rows_reply, persist_rows_reply, store_stats_reply, slot_damaged (the replica
+ *           here); snapshot_ack (each actor here that got a snapshot); suspect, admin, allowance,
+ *           rows (the coordinator here); slot_rebuilt (anti-entropy here); greet, greeting,
+ *           refusal, ask_join, welcome, probe, probe_reply, digest, rows, confirm_down,
+ *           confirm_down_reply, offer, offer_reply, transfer_done (other nodes).
+ *  Emits    load_rows, persist_rows, store_stats; snapshot and peers to each actor here;
+ *           admin_reply, no_cluster; and messages of the last group above to other nodes.
  *
  *  Messages of other nodes are checked field by field before they are used. Rows are on disk before
  *  they take effect. actors/README.md lists the files.
@@ -30,7 +30,7 @@
 #define GOSSIP_SECOND_US 1000000u
 
 typedef enum {
-    GOSSIP_RECALLING,  /* asks the replica what the folder remembers */
+    GOSSIP_LOADING,    /* asks the replica what the folder remembers */
     GOSSIP_LOOKING,    /* asks other members whether this process is the newest of its node */
     GOSSIP_IDLE,       /* in no cluster: waits for an operator's `join` */
     GOSSIP_FOUNDING,   /* may found a cluster, and greets its seeds first */
@@ -138,13 +138,13 @@ struct gossip {
     merger_t merger;
     farewell_t farewell;
     incarnation_t incarnation;
-    cluster_state_t table; /* LOOKING, SERVING, DISSOLVING */
-    message_t *flight;     /* an `enact` that is not answered yet, or NULL */
-    uint64_t calm_us;      /* when the next one may go */
-    slot_list_t gifts;     /* slots that the next `enact` gives away */
-    bool turns_again;      /* own slots are in doubt, should their gift fail */
-    bool resumed;          /* the rows came from the folder, and are no news to others */
-    bool in_effect;        /* the table's first rows are on disk */
+    cluster_state_t table;   /* LOOKING, SERVING, DISSOLVING */
+    message_t *flight;       /* a `persist_rows` that is not answered yet, or NULL */
+    uint64_t calm_us;        /* when the next one may go */
+    slot_list_t empty_moves; /* slots that the next `persist_rows` gives away */
+    bool turns_again;        /* own slots are in doubt, should their empty move fail */
+    bool resumed;            /* the rows came from the folder, and are no news to others */
+    bool in_effect;          /* the table's first rows are on disk */
 
     claim_t *claim;        /* NULL: nothing was claimed yet */
     uint64_t *target;      /* of the claim, at partition * n + slot; NULL: to be made anew */
@@ -167,14 +167,14 @@ struct gossip {
     backpressure_t backpressure;
 
     failure_detector_t detector;
-    uint64_t digest_us; /* this node begins no exchange of digests before (push.c) */
-    bool surveyed;      /* `data` is known */
-    bool read_only;     /* the disk is nearly full */
-    uint8_t refuses;    /* what this node's disk has no room for: REFUSES_ bits of ring.h */
-    bool data;          /* this node holds a record */
-    uint64_t mark;      /* store_mark, by the newest survey */
-    uint64_t survey;    /* request of the newest survey */
-    message_t *applicants[GOSSIP_APPLICANTS]; /* requests to join, until the survey is answered */
+    uint64_t digest_us;   /* this node begins no exchange of digests before (push.c) */
+    bool has_stats;       /* `data` is known */
+    bool read_only;       /* the disk is nearly full */
+    uint8_t refuses;      /* what this node's disk has no room for: REFUSES_ bits of ring.h */
+    bool data;            /* this node holds a record */
+    uint64_t mark;        /* store_mark, by the newest store_stats */
+    uint64_t store_stats; /* the newest such request */
+    message_t *applicants[GOSSIP_APPLICANTS]; /* requests to join, until store_stats is answered */
     size_t applicants_count;
     /* requests to join, until their sender answers a greeting; a ring */
     message_t *strangers[GOSSIP_APPLICANTS];
@@ -224,14 +224,14 @@ void gossip_send (const gossip_t *self, uint64_t node, bytes_t endpoint, message
                   effects_t *effects);
 /*  Ends the node, with a sentence that says why. */
 void gossip_halt (gossip_t *self, effects_t *effects, const char *sentence);
-/*  Gives this node's own row its next state. The row waits for the next `enact`. */
+/*  Gives this node's own row its next state. The row waits for the next `persist_rows`. */
 void gossip_turn (gossip_t *self, member_state_t state);
-/*  The table is filled: this node is a member as soon as the next `enact` is answered. */
+/*  The table is filled: this node is a member as soon as the next `persist_rows` is answered. */
 void gossip_serve (gossip_t *self);
 
 /*  Asks the replica whether this node holds a record. */
-void gossip_survey (gossip_t *self, effects_t *effects);
-/*  Sends an `enact` to the replica, and takes it. None may be in flight. */
-void gossip_enact (gossip_t *self, message_t **enact_p, effects_t *effects);
+void gossip_ask_stats (gossip_t *self, effects_t *effects);
+/*  Sends a `persist_rows` to the replica, and takes it. None may be in flight. */
+void gossip_persist (gossip_t *self, message_t **persist_p, effects_t *effects);
 
 #endif

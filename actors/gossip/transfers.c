@@ -15,9 +15,9 @@
 #define OFFER_US 2000000u    /* when an offer without an answer may be repeated */
 #define DECLINED_US 1000000u /* likewise a declined offer */
 #define PROMISE_US 5000000u
-#define HASTE_US 100000u  /* between two surveys of a node that is about to have left, ... */
-#define HASTY_SURVEYS 20u /* ... so many times after its last slots */
-#define BARE_SURVEYS 3u   /* surveys in a row without a record, before a leaving node has left */
+#define HASTE_US 100000u /* between two store_stats of a node that is about to have left, ... */
+#define HASTY_STATS 20u  /* ... so many times after its last slots */
+#define BARE_STATS 3u    /* store_stats in a row without a record, before a leaving node has left */
 
 void transfers_clear (transfers_t *self)
 {
@@ -45,16 +45,17 @@ static bool s_lists (const slot_list_t *slots, slot_id_t id)
 
 bool transfers_gives (const gossip_t *self, slot_id_t id)
 {
-    return s_lists (&self->gifts, id) ||
-           (self->flight != NULL && s_lists (&self->flight->enact.gifts, id));
+    return s_lists (&self->empty_moves, id) ||
+           (self->flight != NULL && s_lists (&self->flight->persist_rows.empty_moves, id));
 }
 
-/*  The row in effect of a slot, if it has that version, and neither a newer row nor a gift waits.
- *  NULL otherwise. */
+/*  The row in effect of a slot, if it has that version, and neither a newer row nor an empty move
+ *  waits. NULL otherwise. */
 static const slot_t *s_row (const gossip_t *self, slot_id_t id, uint64_t version)
 {
-    const charter_t *charter = &self->table.charter;
-    if (gossip_cluster (self) == 0 || id.partition >= charter->partitions || id.slot >= charter->n)
+    const identity_t *identity = &self->table.identity;
+    if (gossip_cluster (self) == 0 || id.partition >= identity->partitions ||
+        id.slot >= identity->n)
         return NULL;
     const slot_t *row = cluster_state_slot (&self->table, id.partition, id.slot);
     const slot_t *newest = cluster_state_newest_slot (&self->table, id.partition, id.slot);
@@ -112,7 +113,7 @@ static void s_write (gossip_t *self, const slot_t *now, uint64_t owner, uint64_t
     row.version++;
     row.owner = owner;
     row.pending = pending;
-    if (row_slot_valid (&self->table.charter, &row))
+    if (row_slot_valid (&self->table.identity, &row))
         cluster_state_offer_slot (&self->table, &row);
 }
 
@@ -225,10 +226,10 @@ void transfers_answered (gossip_t *self, const message_t *message, effects_t *ef
     s_write (self, row, self->node, node);
 }
 
-void transfers_streamed (gossip_t *self, const message_t *message, effects_t *effects)
+void transfers_done (gossip_t *self, const message_t *message, effects_t *effects)
 {
-    const streamed_t *streamed = &message->streamed;
-    const slot_t *row = s_row (self, streamed->id, streamed->version);
+    const transfer_done_t *done = &message->transfer_done;
+    const slot_t *row = s_row (self, done->id, done->version);
     if (row == NULL || row->owner != self->node || row->pending != message->from.node ||
         row->phase != SLOT_READY)
         return;
@@ -266,7 +267,7 @@ static bool s_has_another (const gossip_t *self, slot_id_t id)
         if (transfers->promises[i].id.partition == id.partition &&
             transfers->promises[i].id.slot != id.slot && s_is_open (self, &transfers->promises[i]))
             return true;
-    for (uint8_t slot = 0; slot < self->table.charter.n; slot++) {
+    for (uint8_t slot = 0; slot < self->table.identity.n; slot++) {
         const slot_t *row = cluster_state_newest_slot (&self->table, id.partition, slot);
         if (slot != id.slot && s_concerns_us (self, row))
             return true;
@@ -355,7 +356,7 @@ static void s_prune_merged (gossip_t *self)
     transfers->merged_count = kept;
 }
 
-void transfers_merged (gossip_t *self, const rebuilt_t *merged, effects_t *effects)
+void transfers_merged (gossip_t *self, const slot_rebuilt_t *merged, effects_t *effects)
 {
     transfers_t *transfers = &self->transfers;
     const slot_t *row = s_row (self, merged->id, merged->version);
@@ -368,16 +369,16 @@ void transfers_merged (gossip_t *self, const rebuilt_t *merged, effects_t *effec
         transfers->merged[transfers->merged_count++] =
             (merged_t){.id = merged->id, .version = merged->version};
     }
-    message_t *message = message_new (MESSAGE_streamed);
-    message->streamed.id = merged->id;
-    message->streamed.version = merged->version;
+    message_t *message = message_new (MESSAGE_transfer_done);
+    message->transfer_done.id = merged->id;
+    message->transfer_done.version = merged->version;
     gossip_send (self, row->owner, bytes_view (NULL, 0), &message, effects);
 }
 
 /* ---- each second ---- */
 
-void transfers_enacted (gossip_t *self, const slot_list_t *rows, const slot_t *before,
-                        effects_t *effects)
+void transfers_persisted (gossip_t *self, const slot_list_t *rows, const slot_t *before,
+                          effects_t *effects)
 {
     push_t *pushes = memory_new (rows->count, sizeof *pushes);
     size_t count = 0;
@@ -389,7 +390,7 @@ void transfers_enacted (gossip_t *self, const slot_list_t *rows, const slot_t *b
         if (row->pending != 0)
             s_publish (self, row, other, "dual", effects);
         else if (!s_may_hold (self, self->node) && !self->transfers.wanted) {
-            self->transfers.haste = HASTY_SURVEYS;
+            self->transfers.haste = HASTY_STATS;
             self->transfers.haste_us = self->now_us + HASTE_US;
         }
         pushes[count++] = (push_t){.node = other, .partition = row->partition};
@@ -417,13 +418,13 @@ static void s_look_at (gossip_t *self, const slot_t *row, effects_t *effects)
 
 static void s_look_at_all (gossip_t *self, effects_t *effects)
 {
-    const charter_t *charter = &self->table.charter;
+    const identity_t *identity = &self->table.identity;
     if (self->transfers.still == self->sequence && self->sequence != 0)
         return;
     self->transfers.still = self->sequence;
     self->transfers.owned = 0;
-    for (uint32_t partition = 0; partition < charter->partitions; partition++)
-        for (uint8_t slot = 0; slot < charter->n; slot++) {
+    for (uint32_t partition = 0; partition < identity->partitions; partition++)
+        for (uint8_t slot = 0; slot < identity->n; slot++) {
             const slot_t *row = cluster_state_slot (&self->table, partition, slot);
             self->transfers.owned += row->owner == self->node;
             if (row->pending == 0)
@@ -452,9 +453,9 @@ void transfers_beat (gossip_t *self, effects_t *effects)
 /*  Whether this node owns a slot, or waits for one. */
 static bool s_holds_slots (const gossip_t *self)
 {
-    const charter_t *charter = &self->table.charter;
-    for (uint32_t partition = 0; partition < charter->partitions; partition++)
-        for (uint8_t slot = 0; slot < charter->n; slot++) {
+    const identity_t *identity = &self->table.identity;
+    for (uint32_t partition = 0; partition < identity->partitions; partition++)
+        for (uint8_t slot = 0; slot < identity->n; slot++) {
             const slot_t *row = cluster_state_newest_slot (&self->table, partition, slot);
             const slot_t *now = cluster_state_slot (&self->table, partition, slot);
             if (s_concerns_us (self, row) || s_concerns_us (self, now))
@@ -472,10 +473,10 @@ static bool s_handed_on (const gossip_t *self)
     return false;
 }
 
-/*  Ends the membership of a leaving node without records. One survey may have been on its way when
- *  the last slot went, so several must find none. Another member must know the new owners first,
- *  because no node asks one that has left. */
-void transfers_survey (gossip_t *self, uint64_t bytes)
+/*  Ends the membership of a leaving node without records. One store_stats may have been on its way
+ *  when the last slot went, so several must find none. Another member must know the new owners
+ *  first, because no node asks one that has left. */
+void transfers_store_stats (gossip_t *self, uint64_t bytes)
 {
     self->transfers.bytes = bytes;
     const entry_t *own =
@@ -487,7 +488,7 @@ void transfers_survey (gossip_t *self, uint64_t bytes)
     }
     if (self->transfers.bare++ == 0)
         failure_detector_unhear (&self->detector);
-    else if (self->transfers.bare >= BARE_SURVEYS && s_handed_on (self))
+    else if (self->transfers.bare >= BARE_STATS && s_handed_on (self))
         gossip_turn (self, MEMBER_LEFT);
 }
 
@@ -518,5 +519,5 @@ void transfers_tick (gossip_t *self, effects_t *effects)
     self->transfers.haste_us = self->now_us + HASTE_US;
     if (self->transfers.bare > 0 && !s_handed_on (self))
         s_ask_heir (self, effects);
-    gossip_survey (self, effects);
+    gossip_ask_stats (self, effects);
 }

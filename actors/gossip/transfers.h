@@ -57,11 +57,11 @@ typedef struct {
     size_t promises_count;
     merged_t *merged; /* owned */
     size_t merged_count;
-    uint64_t bytes;    /* of this node's records, by the last survey */
+    uint64_t bytes;    /* of this node's records, by the last store_stats */
     size_t owned;      /* this node's slots, at the last beat */
     uint64_t still;    /* the sequence of a ring in which no slot moves; 0: none is known */
-    unsigned bare;     /* surveys in a row that found no record here, after the last slot went */
-    unsigned haste;    /* extra surveys that are still to come, ... */
+    unsigned bare;     /* store_stats in a row without a record, after the last slot went */
+    unsigned haste;    /* extra store_stats that are still to come, ... */
     uint64_t haste_us; /* ... and when the next one is due */
     bool wanted;       /* the last plan had moves that did not begin */
     bool paused;       /* by an operator: no own slot moves */
@@ -82,28 +82,28 @@ void transfers_consider (gossip_t *self, const slot_list_t *moves, size_t moving
 /*  Messages of the other node of a move. */
 void transfers_offered (gossip_t *self, const message_t *message, effects_t *effects);
 void transfers_answered (gossip_t *self, const message_t *message, effects_t *effects);
-void transfers_streamed (gossip_t *self, const message_t *message, effects_t *effects);
+void transfers_done (gossip_t *self, const message_t *message, effects_t *effects);
 /*  Anti-entropy here has all of a slot that moves to this node. */
-void transfers_merged (gossip_t *self, const rebuilt_t *merged, effects_t *effects);
+void transfers_merged (gossip_t *self, const slot_rebuilt_t *merged, effects_t *effects);
 /*  Own rows are in effect: the nodes that they name get them at once. `before` are the former
  *  rows. */
-void transfers_enacted (gossip_t *self, const slot_list_t *rows, const slot_t *before,
-                        effects_t *effects);
+void transfers_persisted (gossip_t *self, const slot_list_t *rows, const slot_t *before,
+                          effects_t *effects);
 /*  Each second: gives up moves that cannot go on. */
 void transfers_beat (gossip_t *self, effects_t *effects);
 
 /*  The replica has reported its records and their bytes. A leaving node without any ends its
  *  membership. */
-void transfers_survey (gossip_t *self, uint64_t bytes);
-/*  After its last slot, a leaving node needs several surveys and one member's digest. This asks for
- *  them ten times a second. transfers_wake tells when it is due; UINT64_MAX: never. */
+void transfers_store_stats (gossip_t *self, uint64_t bytes);
+/*  After its last slot, a leaving node needs several store_stats and one member's digest. This asks
+ *  for them ten times a second. transfers_wake tells when it is due; UINT64_MAX: never. */
 void transfers_tick (gossip_t *self, effects_t *effects);
 uint64_t transfers_wake (const gossip_t *self);
 
 /*  Whether this process has reported that it has all of the slot as of that version. */
 bool transfers_has (const transfers_t *self, slot_id_t id, uint64_t version);
-/*  Whether an own slot is being given away. The gift has its next version, so no other row may get
- *  it. */
+/*  Whether an own slot is being given away. The empty move has its next version, so no other row
+ *  may get it. */
 bool transfers_gives (const gossip_t *self, slot_id_t id);
 
 #endif

@@ -1,7 +1,8 @@
 /*  handoff.c - delivers hints to the owners of their slots (Dynamo 4.6).
  *
  *  Takes    snapshot, peers, allowance, hint_page_reply (this node); replicate_reply (any replica).
- *  Emits    hint_page, hint_drop, seen; replicate to a slot's owner or to a fallback; `handoff`.
+ *  Emits    hint_page, hint_drop, snapshot_ack; replicate to a slot's owner or to a fallback;
+ *           `handoff`.
  *
  *  A walk visits all slots that have hints here: at start, when owners or their reachability
  *  change, and every few seconds. It skips unreachable owners and sends pages to the others. The
@@ -117,8 +118,8 @@ static void handoff_destroy (void **core_p)
 /*  The owner of the slot that the walk is at, 0 when there is none. */
 static uint64_t s_owner (const handoff_t *self)
 {
-    const charter_t *charter = ring_charter (self->ring);
-    if (self->partition >= charter->partitions || self->slot >= charter->n)
+    const identity_t *identity = ring_identity (self->ring);
+    if (self->partition >= identity->partitions || self->slot >= identity->n)
         return 0;
     return ring_slot (self->ring, self->partition, self->slot)->owner;
 }
@@ -171,15 +172,15 @@ static bool s_stays_vacant (const handoff_t *self)
  *  the partition, from which a later owner copies them. */
 static target_t s_target (handoff_t *self)
 {
-    const charter_t *charter = ring_charter (self->ring);
+    const identity_t *identity = ring_identity (self->ring);
     target_t target = {.node = s_owner (self), .slot = self->slot};
-    if (self->partition >= charter->partitions || self->slot >= charter->n)
+    if (self->partition >= identity->partitions || self->slot >= identity->n)
         return (target_t){0};
     if (s_can_receive (self, target.node))
         return target;
     target.node = 0;
     bool vacant = s_stays_vacant (self);
-    for (uint8_t slot = 0; vacant && slot < charter->n; slot++) {
+    for (uint8_t slot = 0; vacant && slot < identity->n; slot++) {
         uint64_t owner = ring_slot (self->ring, self->partition, slot)->owner;
         if (s_can_receive (self, owner))
             return (target_t){.node = owner, .slot = slot};

@@ -5,10 +5,10 @@
 
 int discard_list (replica_t *self, const message_t *message, effects_t *effects)
 {
-    message_t *answer = message_new (MESSAGE_survey_left_reply);
-    survey_left_reply_t *reply = &answer->survey_left_reply;
-    reply->request = message->survey_left.request;
-    uint32_t partitions = self->settings.partitions, partition = message->survey_left.partition;
+    message_t *answer = message_new (MESSAGE_list_orphans_reply);
+    list_orphans_reply_t *reply = &answer->list_orphans_reply;
+    reply->request = message->list_orphans.request;
+    uint32_t partitions = self->settings.partitions, partition = message->list_orphans.partition;
     number_list_t *list = &reply->partitions;
     list->items = memory_new (LIMIT_LEFTOVERS_COUNT, sizeof *list->items);
     int rc = STORE_OK;

@@ -12,9 +12,9 @@ static bool s_is_whole (const replica_t *self)
     const ring_t *ring = self->ring;
     if (ring == NULL || !ring_heard (ring) || !ring_settled (ring))
         return false;
-    for (uint32_t partition = 0; partition < ring_charter (ring)->partitions; partition++) {
+    for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++) {
         bool shared = false;
-        for (uint8_t slot = 0; slot < ring_charter (ring)->n; slot++) {
+        for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
             uint64_t owner = ring_slot (ring, partition, slot)->owner;
             shared =
                 shared || (owner != 0 && owner != ring_self (ring) && ring_reachable (ring, owner));
@@ -27,12 +27,12 @@ static bool s_is_whole (const replica_t *self)
 
 /*  Asks the monitor to delete the files that were moved aside, if they are redundant and the disk
  *  is nearly full. */
-static void s_tidy (const replica_t *self, effects_t *effects)
+static void s_delete_aside (const replica_t *self, effects_t *effects)
 {
     if (!self->read_only || self->aside == 0 || !s_is_whole (self))
         return;
-    message_t *message = message_new (MESSAGE_tidy);
-    message->tidy.bytes = self->aside;
+    message_t *message = message_new (MESSAGE_delete_aside);
+    message->delete_aside.bytes = self->aside;
     effects_send_here (effects, ROLE_MONITOR, &message);
 }
 
@@ -81,7 +81,8 @@ static bool s_has_spare (replica_t *self)
     return self->read_only ? spare >= LIMIT_DISK_SPARE_BYTES : spare > 0;
 }
 
-void disk_space_measured (replica_t *self, const host_t *host, uint64_t wall_ms, effects_t *effects)
+void disk_space_measured (replica_t *self, const host_stats_t *host, uint64_t wall_ms,
+                          effects_t *effects)
 {
     self->disk_free = host->disk_free;
     self->disk_written = store_written (self->store);
@@ -96,7 +97,7 @@ void disk_space_measured (replica_t *self, const host_t *host, uint64_t wall_ms,
     bool full = host->disk_free < least && !s_has_spare (self);
     if (full != self->read_only)
         s_set_read_only (self, full, wall_ms, effects);
-    s_tidy (self, effects);
+    s_delete_aside (self, effects);
 }
 
 void disk_space_count (replica_t *self, uint64_t wall_ms, effects_t *effects)

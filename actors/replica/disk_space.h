@@ -11,7 +11,7 @@
 #include "state.h"
 
 /*  The monitor has measured the disk. */
-void disk_space_measured (replica_t *self, const host_t *host, uint64_t wall_ms,
+void disk_space_measured (replica_t *self, const host_stats_t *host, uint64_t wall_ms,
                           effects_t *effects);
 /*  The disk can fill up between two measurements, so the bytes logged since the last one are
  *  counted, at their maximum. */

@@ -76,8 +76,8 @@ static message_t *s_replicate (replica_t *self, const forward_t *forward, bytes_
     replicate->stamp = ring_stamp (self->ring, forward->node, self->now_us, &age_ms);
     replicate->key = bytes_copy (forward->key.data, forward->key.size);
     replicate->state = state;
-    revision_list_t *versions = &replicate->versions;
-    versions->count = ring_charter (self->ring)->n;
+    slot_version_list_t *versions = &replicate->versions;
+    versions->count = ring_identity (self->ring)->n;
     versions->items = memory_new (versions->count, sizeof *versions->items);
     for (size_t slot = 0; slot < versions->count; slot++)
         versions->items[slot].version =

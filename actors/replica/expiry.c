@@ -83,7 +83,7 @@ bool expiry_due (const replica_t *self, uint64_t *wake_us)
 /*  Whether the member has a slot of the partition, or is to get one. */
 static bool s_holds (const ring_t *ring, uint32_t partition, uint64_t node)
 {
-    for (uint8_t slot = 0; slot < ring_charter (ring)->n; slot++) {
+    for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
         const slot_t *row = ring_slot (ring, partition, slot);
         if (row->owner == node || row->pending == node)
             return true;

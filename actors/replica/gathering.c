@@ -47,7 +47,7 @@ int gathering_merge (replica_t *self, place_t place, uint8_t slot, bool hint, by
     if (hint) /* the record of a newly owned slot, or one left by a former slot */
         rc = s_add (records_load (&self->records, place, &record), &record, own, all);
     bool none = self->hints.counted && self->hints.count == 0;
-    for (uint8_t other = 0; other < ring_charter (self->ring)->n && !none; other++)
+    for (uint8_t other = 0; other < ring_identity (self->ring)->n && !none; other++)
         if (rc == STORE_OK && !(hint && other == slot))
             rc = s_add (hints_load (&self->hints, place, other, &record), &record, own, all);
     if (rc != STORE_OK)

@@ -339,7 +339,7 @@ int hints_discard (hints_t *self, bytes_t key)
     return s_delete (self, key, &record);
 }
 
-int hints_wreck (hints_t *self, place_t place, uint8_t slot, rng_t *rng)
+int hints_set_damaged (hints_t *self, place_t place, uint8_t slot, rng_t *rng)
 {
     uint8_t data[RECORD_HINT_KEY_BYTES];
     bytes_t key = record_hint_key (data, place.partition, slot, place.hash, place.key), value;
@@ -350,15 +350,15 @@ int hints_wreck (hints_t *self, place_t place, uint8_t slot, rng_t *rng)
     uint64_t seen_ms = self->oldest_ms;
     hint_actor_t *own = hints_actor (self, place, slot, true, rng);
     bytes_t left = bytes_copy (value.data, value.size);
-    object_t wreck;
-    object_make_damaged (left, (dot_t){.actor = own->actor, .counter = ++own->counter}, &wreck);
+    object_t damaged;
+    object_make_damaged (left, (dot_t){.actor = own->actor, .counter = ++own->counter}, &damaged);
     rc = hints_discard (self, key);
     uint64_t most = self->most;
     self->most = UINT64_MAX; /* it replaces a hint, so the limit does not apply */
     if (rc == STORE_OK)
-        rc = hints_save (self, place, slot, &wreck, &none, seen_ms, NULL);
+        rc = hints_save (self, place, slot, &damaged, &none, seen_ms, NULL);
     self->most = most;
-    object_clear (&wreck);
+    object_clear (&damaged);
     bytes_clear (&left);
     return rc;
 }

@@ -88,7 +88,7 @@ bool hints_place (bytes_t key, uint32_t partitions, place_t *place, uint8_t *slo
 int hints_discard (hints_t *self, bytes_t key);
 /*  Writes object_make_damaged in the place of a hint that cannot be read. STORE_OK or
  *  STORE_FAILED. */
-int hints_wreck (hints_t *self, place_t place, uint8_t slot, rng_t *rng);
+int hints_set_damaged (hints_t *self, place_t place, uint8_t slot, rng_t *rng);
 
 /*  Deletes the hint if it is still the state of that hash. STORE_OK or STORE_FAILED. */
 int hints_drop (hints_t *self, place_t place, const hint_id_t *id);

@@ -8,11 +8,11 @@
 #include "messages/memory.h"
 #include "core/row.h"
 
-void metadata_recall (replica_t *self, const message_t *message, effects_t *effects)
+void metadata_load (replica_t *self, const message_t *message, effects_t *effects)
 {
-    message_t *reply = message_new (MESSAGE_recall_reply);
-    int rc = metadata_store_recall (self->store, &reply->recall_reply);
-    reply->recall_reply.mark = self->found;
+    message_t *reply = message_new (MESSAGE_load_rows_reply);
+    int rc = metadata_store_load (self->store, &reply->load_rows_reply);
+    reply->load_rows_reply.mark = self->found;
     if (rc == STORE_OK) {
         effects_send (effects, message->from, &reply);
         return;
@@ -45,8 +45,8 @@ static void s_append (slot_list_t *list, const slot_list_t *rows)
 /*  The ring's row of the same slot; NULL if the ring has no such slot. */
 static const slot_t *s_counterpart (const replica_t *self, const slot_t *row)
 {
-    const charter_t *charter = self->ring != NULL ? ring_charter (self->ring) : NULL;
-    if (charter == NULL || row->partition >= charter->partitions || row->slot >= charter->n)
+    const identity_t *identity = self->ring != NULL ? ring_identity (self->ring) : NULL;
+    if (identity == NULL || row->partition >= identity->partitions || row->slot >= identity->n)
         return NULL;
     return ring_slot (self->ring, row->partition, row->slot);
 }
@@ -70,20 +70,20 @@ static int s_may_give (replica_t *self, const slot_t *row)
 
 /*  Gives away the slots that can be given. Their reads and writes are refused from here on, so they
  *  stay empty. `given` gets the rows. Returns STORE_OK or STORE_FAILED. */
-static int s_give (replica_t *self, const slot_list_t *gifts, slot_list_t *given)
+static int s_give (replica_t *self, const slot_list_t *empty_moves, slot_list_t *given)
 {
-    for (size_t i = 0; i < gifts->count; i++) {
-        int may = s_may_give (self, &gifts->items[i]);
+    for (size_t i = 0; i < empty_moves->count; i++) {
+        int may = s_may_give (self, &empty_moves->items[i]);
         if (may < 0)
             return STORE_FAILED;
-        slot_list_t row = {.items = &gifts->items[i], .count = 1};
+        slot_list_t row = {.items = &empty_moves->items[i], .count = 1};
         if (may == 0)
             continue;
-        ring_enact (self->ring, &row);
+        ring_apply_rows (self->ring, &row);
         s_append (given, &row);
     }
-    const enact_t rows = {.slots = *given};
-    return metadata_store_enact (self->store, &rows);
+    const persist_rows_t rows = {.slots = *given};
+    return metadata_store_persist (self->store, &rows);
 }
 
 /*  Deletes the rows of a cluster that this node leaves. Returns STORE_OK or STORE_FAILED. */
@@ -91,19 +91,19 @@ static int s_forget (replica_t *self, uint64_t cluster)
 {
     self->dissolved = cluster;
     ring_destroy (&self->ring);
-    self->enacted.count = 0;
+    self->persisted.count = 0;
     return metadata_store_dissolve (self->store);
 }
 
 /*  Deletes another cluster's rows when the rows of this one replace them. It is one transaction, so
  *  after a crash the node is in one of the two. Returns STORE_OK or STORE_FAILED. */
-static int s_replace (replica_t *self, const charter_t *charter)
+static int s_replace (replica_t *self, const identity_t *identity)
 {
     uint64_t former = 0;
-    if (charter->cluster == 0)
+    if (identity->cluster == 0)
         return STORE_OK;
     int rc = metadata_store_cluster (self->store, &former);
-    if (rc != STORE_OK || former == 0 || former == charter->cluster)
+    if (rc != STORE_OK || former == 0 || former == identity->cluster)
         return rc == STORE_OK ? STORE_OK : STORE_FAILED;
     return s_forget (self, former);
 }
@@ -119,7 +119,7 @@ static int s_dissolve (replica_t *self, bool *dissolved)
     if (rc != STORE_OK || !*dissolved)
         return rc;
     return s_forget (self,
-                     self->ring != NULL ? ring_charter (self->ring)->cluster : self->dissolved);
+                     self->ring != NULL ? ring_identity (self->ring)->cluster : self->dissolved);
 }
 
 /*  Whether a newer row of the slot is written down. */
@@ -129,51 +129,52 @@ static bool s_outdated (const replica_t *self, const slot_t *row)
     return now != NULL && now->version > row->version && now->force >= row->force;
 }
 
-/*  Writes all enacted rows, except those that a fence has replaced. Returns STORE_OK or
+/*  Writes all of gossip's rows, except those that a fence has replaced. Returns STORE_OK or
  *  STORE_FAILED. */
-static int s_write (replica_t *self, const enact_t *enact)
+static int s_write (replica_t *self, const persist_rows_t *persist)
 {
-    enact_t rows = *enact;
+    persist_rows_t rows = *persist;
     size_t fresh = 0;
     while (fresh < rows.slots.count && !s_outdated (self, &rows.slots.items[fresh]))
         fresh++;
     if (fresh == rows.slots.count)
-        return metadata_store_enact (self->store, &rows);
-    rows.slots.items = memory_new (enact->slots.count, sizeof *rows.slots.items);
+        return metadata_store_persist (self->store, &rows);
+    rows.slots.items = memory_new (persist->slots.count, sizeof *rows.slots.items);
     rows.slots.count = 0;
-    for (size_t i = 0; i < enact->slots.count; i++)
-        if (!s_outdated (self, &enact->slots.items[i]))
-            rows.slots.items[rows.slots.count++] = enact->slots.items[i];
-    int rc = metadata_store_enact (self->store, &rows);
+    for (size_t i = 0; i < persist->slots.count; i++)
+        if (!s_outdated (self, &persist->slots.items[i]))
+            rows.slots.items[rows.slots.count++] = persist->slots.items[i];
+    int rc = metadata_store_persist (self->store, &rows);
     free (rows.slots.items);
     return rc;
 }
 
-/*  Enacted rows take effect in the same step, because this node is the authority on its own
+/*  Persisted rows take effect in the same step, because this node is the authority on its own
  *  slots. */
-void metadata_enact (replica_t *self, const message_t *message, effects_t *effects)
+void metadata_persist (replica_t *self, const message_t *message, effects_t *effects)
 {
-    const enact_t *enact = &message->enact;
-    message_t *reply = message_new (MESSAGE_enact_reply);
-    reply->enact_reply.request = enact->request;
-    if (enact->charter.cluster == self->dissolved)
+    const persist_rows_t *persist = &message->persist_rows;
+    message_t *reply = message_new (MESSAGE_persist_rows_reply);
+    reply->persist_rows_reply.request = persist->request;
+    if (persist->identity.cluster == self->dissolved)
         self->dissolved = 0; /* it is in that cluster again */
     int rc;
-    if (enact->dissolve)
-        rc = s_dissolve (self, &reply->enact_reply.dissolved);
+    if (persist->dissolve)
+        rc = s_dissolve (self, &reply->persist_rows_reply.dissolved);
     else {
-        rc = s_replace (self, &enact->charter);
+        rc = s_replace (self, &persist->identity);
         if (rc == STORE_OK)
-            rc = s_write (self, enact);
+            rc = s_write (self, persist);
         if (rc == STORE_OK)
-            rc = s_give (self, &enact->gifts, &reply->enact_reply.gifts);
+            rc = s_give (self, &persist->empty_moves, &reply->persist_rows_reply.empty_moves);
         if (self->ring != NULL) {
-            ring_enact (self->ring, &enact->slots);
-            s_append (&self->enacted, &enact->slots);
-            s_append (&self->enacted, &reply->enact_reply.gifts);
+            ring_apply_rows (self->ring, &persist->slots);
+            s_append (&self->persisted, &persist->slots);
+            s_append (&self->persisted, &reply->persist_rows_reply.empty_moves);
         }
     }
-    if (rc == STORE_OK && (enact->dissolve || enact->charter.node != 0 || enact->members.count > 0))
+    if (rc == STORE_OK &&
+        (persist->dissolve || persist->identity.node != 0 || persist->members.count > 0))
         rc = summary_follow_members (&self->summary);
     self->rows_open = true;
     dual_writes_follow (self);
@@ -186,27 +187,27 @@ void metadata_enact (replica_t *self, const message_t *message, effects_t *effec
     commit_queue_add (&self->flushes, message->from, &reply, true);
 }
 
-/*  A snapshot can be older than the rows enacted here, and must not replace them. */
+/*  A snapshot can be older than the rows persisted here, and must not replace them. */
 void metadata_snapshot (replica_t *self, const message_t *message, effects_t *effects)
 {
-    if (self->dissolved != 0 && message->snapshot.charter.cluster == self->dissolved)
+    if (self->dissolved != 0 && message->snapshot.identity.cluster == self->dissolved)
         return;
     ring_follow (&self->ring, message, effects);
     if (self->ring == NULL)
         return;
-    slot_list_t *enacted = &self->enacted;
+    slot_list_t *persisted = &self->persisted;
     size_t kept = 0;
-    for (size_t i = 0; i < enacted->count; i++) {
-        const slot_t *shown = s_counterpart (self, &enacted->items[i]);
-        if (shown != NULL && shown->version < enacted->items[i].version)
-            enacted->items[kept++] = enacted->items[i];
+    for (size_t i = 0; i < persisted->count; i++) {
+        const slot_t *shown = s_counterpart (self, &persisted->items[i]);
+        if (shown != NULL && shown->version < persisted->items[i].version)
+            persisted->items[kept++] = persisted->items[i];
     }
-    enacted->count = kept;
+    persisted->count = kept;
     if (kept == 0) { /* it may have held the whole ring */
-        free (enacted->items);
-        enacted->items = NULL;
+        free (persisted->items);
+        persisted->items = NULL;
     }
-    ring_enact (self->ring, enacted);
+    ring_apply_rows (self->ring, persisted);
     dual_writes_follow (self);
 }
 
@@ -215,7 +216,7 @@ static bool s_fences (const replica_t *self, uint32_t partition, const slot_t *r
 {
     const slot_t *now = s_counterpart (self, row);
     uint64_t here = ring_self (self->ring);
-    return now != NULL && row_slot_valid (ring_charter (self->ring), row) &&
+    return now != NULL && row_slot_valid (ring_identity (self->ring), row) &&
            row->partition == partition && row->version > now->version && now->owner != here &&
            row->owner != here;
 }
@@ -224,8 +225,8 @@ static bool s_fences (const replica_t *self, uint32_t partition, const slot_t *r
  *  grow without end. */
 static void s_note (replica_t *self, const slot_t *row)
 {
-    for (size_t i = 0; i < self->enacted.count; i++) {
-        slot_t *noted = &self->enacted.items[i];
+    for (size_t i = 0; i < self->persisted.count; i++) {
+        slot_t *noted = &self->persisted.items[i];
         if (noted->partition == row->partition && noted->slot == row->slot) {
             *noted = *row;
             return;
@@ -233,7 +234,7 @@ static void s_note (replica_t *self, const slot_t *row)
     }
     slot_t copy = *row;
     const slot_list_t one = {.items = &copy, .count = 1};
-    s_append (&self->enacted, &one);
+    s_append (&self->persisted, &one);
 }
 
 int metadata_fence (replica_t *self, uint32_t partition, const slot_list_t *rows)
@@ -242,10 +243,10 @@ int metadata_fence (replica_t *self, uint32_t partition, const slot_list_t *rows
         slot_t row = rows->items[i];
         if (!s_fences (self, partition, &row))
             continue;
-        const enact_t enact = {.slots = {.items = &row, .count = 1}};
-        if (metadata_store_enact (self->store, &enact) != STORE_OK)
+        const persist_rows_t persist = {.slots = {.items = &row, .count = 1}};
+        if (metadata_store_persist (self->store, &persist) != STORE_OK)
             return STORE_FAILED;
-        ring_enact (self->ring, &enact.slots);
+        ring_apply_rows (self->ring, &persist.slots);
         self->rows_open = true;
         s_note (self, &row);
     }

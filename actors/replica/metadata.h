@@ -1,5 +1,5 @@
 /*  metadata.h - the rows of ring and membership that the replica writes down and applies at once:
- *  rows that gossip enacts, slots that are given away, and fences.
+ *  rows that gossip persists, slots that are given away, and fences.
  *
  *  A fence is the set of newer rows that a node sends when it rebuilds a slot of the partition. The
  *  replica applies them and writes them to disk before it sends its data. So it refuses later
@@ -12,8 +12,8 @@
 #include "state.h"
 
 /*  Each handles the message of that name from this node's gossip. */
-void metadata_recall (replica_t *self, const message_t *message, effects_t *effects);
-void metadata_enact (replica_t *self, const message_t *message, effects_t *effects);
+void metadata_load (replica_t *self, const message_t *message, effects_t *effects);
+void metadata_persist (replica_t *self, const message_t *message, effects_t *effects);
 void metadata_snapshot (replica_t *self, const message_t *message, effects_t *effects);
 
 /*  Applies the partition's rows that are newer than the ring's, except rows of this node's slots,

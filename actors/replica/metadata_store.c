@@ -9,9 +9,10 @@
 #include "messages/memory.h"
 #include "core/ring.h"
 
-#define CHARTER_KEY "charter"
+#define IDENTITY_KEY "charter" /* as every release has written it */
 #define MEMBER_KEY "member"
-#define FORMER_CHARTER 0x98u /* as it begins in a folder of version 0.2: MessagePack's array of 8 */
+#define FORMER_IDENTITY \
+    0x98u /* as it begins in a folder of version 0.2: MessagePack's array of 8 */
 
 typedef struct {
     const schema_t *schema;
@@ -19,12 +20,12 @@ typedef struct {
     size_t count;
     size_t most;
     bool damaged;
-} recalled_rows_t;
+} loaded_rows_t;
 
 /*  Decodes one row into the growing list, with its bytes copied out of the store's view. */
 static bool s_row (void *argument, bytes_t key, bytes_t value)
 {
-    recalled_rows_t *rows = argument;
+    loaded_rows_t *rows = argument;
     size_t size = rows->schema->size;
     uint8_t *row = memory_new (1, size);
     (void) key;
@@ -42,7 +43,7 @@ static bool s_row (void *argument, bytes_t key, bytes_t value)
 }
 
 static int s_rows (store_t *store, store_database_t database, const char *prefix,
-                   recalled_rows_t *rows)
+                   loaded_rows_t *rows)
 {
     bytes_t first = bytes_text (prefix);
     char end_text[16];
@@ -58,45 +59,45 @@ static int s_rows (store_t *store, store_database_t database, const char *prefix
     return rc;
 }
 
-static int s_charter (store_t *store, charter_t *charter)
+static int s_identity (store_t *store, identity_t *identity)
 {
     bytes_t value;
-    int rc = store_get (store, STORE_MEMBERS, bytes_text (CHARTER_KEY), &value);
+    int rc = store_get (store, STORE_MEMBERS, bytes_text (IDENTITY_KEY), &value);
     if (rc == STORE_ABSENT)
         return STORE_OK;
     if (rc != STORE_OK)
         return rc;
-    if (value.size > 0 && value.data[0] == FORMER_CHARTER)
+    if (value.size > 0 && value.data[0] == FORMER_IDENTITY)
         return METADATA_STORE_FORMER;
-    charter_t row;
-    if (codec_decode (&charter_schema, value, &row, NULL) != 0)
+    identity_t row;
+    if (codec_decode (&identity_schema, value, &row, NULL) != 0)
         return METADATA_STORE_DAMAGED;
-    codec_copy (&charter_schema, &row, charter);
-    codec_clear (&charter_schema, &row);
+    codec_copy (&identity_schema, &row, identity);
+    codec_clear (&identity_schema, &row);
     return STORE_OK;
 }
 
 int metadata_store_cluster (store_t *store, uint64_t *cluster)
 {
-    charter_t charter = {0};
-    int rc = s_charter (store, &charter);
-    *cluster = charter.cluster;
-    codec_clear (&charter_schema, &charter);
+    identity_t identity = {0};
+    int rc = s_identity (store, &identity);
+    *cluster = identity.cluster;
+    codec_clear (&identity_schema, &identity);
     return rc;
 }
 
-int metadata_store_recall (store_t *store, recall_reply_t *reply)
+int metadata_store_load (store_t *store, load_rows_reply_t *reply)
 {
-    int rc = s_charter (store, &reply->charter);
+    int rc = s_identity (store, &reply->identity);
     if (rc != STORE_OK)
         return rc;
-    recalled_rows_t members = {.schema = &member_schema, .most = LIMIT_MEMBERS_COUNT};
+    loaded_rows_t members = {.schema = &member_schema, .most = LIMIT_MEMBERS_COUNT};
     rc = s_rows (store, STORE_MEMBERS, MEMBER_KEY, &members);
     reply->members.items = (member_t *) (void *) members.items;
     reply->members.count = members.count;
     if (rc != STORE_OK)
         return rc;
-    recalled_rows_t slots = {.schema = &slot_schema, .most = LIMIT_SLOTS_COUNT};
+    loaded_rows_t slots = {.schema = &slot_schema, .most = LIMIT_SLOTS_COUNT};
     rc = s_rows (store, STORE_SLOTS, "", &slots);
     reply->slots.items = (slot_t *) (void *) slots.items;
     reply->slots.count = slots.count;
@@ -112,14 +113,14 @@ static int s_put (store_t *store, store_database_t database, bytes_t key, const 
     return store_put (store, database, key, buffer_view (buffer));
 }
 
-int metadata_store_enact (store_t *store, const enact_t *rows)
+int metadata_store_persist (store_t *store, const persist_rows_t *rows)
 {
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
     int rc = STORE_OK;
-    if (rows->charter.node != 0)
-        rc = s_put (store, STORE_MEMBERS, bytes_text (CHARTER_KEY), &charter_schema, &rows->charter,
-                    &buffer);
+    if (rows->identity.node != 0)
+        rc = s_put (store, STORE_MEMBERS, bytes_text (IDENTITY_KEY), &identity_schema,
+                    &rows->identity, &buffer);
     for (size_t i = 0; i < rows->members.count && rc == STORE_OK; i++) {
         const member_t *member = &rows->members.items[i];
         uint8_t key[sizeof MEMBER_KEY - 1 + 8];
@@ -143,22 +144,23 @@ int metadata_store_enact (store_t *store, const enact_t *rows)
 
 int metadata_store_salvaged (store_t *store)
 {
-    recall_reply_t rows = {.mark = 0};
-    int rc = metadata_store_recall (store, &rows);
+    load_rows_reply_t rows = {.mark = 0};
+    int rc = metadata_store_load (store, &rows);
     for (size_t i = 0; i < rows.members.count; i++)
-        if (rows.members.items[i].node == rows.charter.node)
+        if (rows.members.items[i].node == rows.identity.node)
             rows.members.items[i].nonce = 0;
     for (size_t i = 0; i < rows.slots.count; i++) {
         slot_t *row = &rows.slots.items[i];
-        if (row->owner != rows.charter.node)
+        if (row->owner != rows.identity.node)
             continue;
         row->version++;
         row->phase = SLOT_REBUILD;
         row->pending = 0; /* the slot stays until it is whole */
     }
     if (rc == STORE_OK)
-        rc = metadata_store_enact (store, &(enact_t){.members = rows.members, .slots = rows.slots});
-    codec_clear (&recall_reply_schema, &rows);
+        rc = metadata_store_persist (
+            store, &(persist_rows_t){.members = rows.members, .slots = rows.slots});
+    codec_clear (&load_rows_reply_schema, &rows);
     return rc;
 }
 

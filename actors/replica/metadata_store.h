@@ -1,8 +1,8 @@
 /*  metadata_store.h - the rows of ring and membership in this node's store, for gossip.
  *
- *  Only the replica uses the store. Gossip sends `recall` to read all rows, and `enact` to write
- *  some. A row replaces the one of the same slot or member. The answer to `enact` leaves when the
- *  rows are on disk.
+ *  Only the replica uses the store. Gossip sends `load_rows` to read all rows, and `persist_rows`
+ *  to write some. A row replaces the one of the same slot or member. The answer to `persist_rows`
+ *  leaves when the rows are on disk.
  */
 #ifndef CARTWHEEL_METADATA_STORE_H
 #define CARTWHEEL_METADATA_STORE_H
@@ -10,26 +10,26 @@
 #include "messages/message.h"
 #include "store/store.h"
 
-/*  Fills a recall_reply, which owns its content. Returns STORE_OK, STORE_FAILED,
+/*  Fills a load_rows_reply, which owns its content. Returns STORE_OK, STORE_FAILED,
  *  METADATA_STORE_DAMAGED for a row that cannot be decoded, or METADATA_STORE_FORMER for the rows
  *  of version 0.2. */
 enum { METADATA_STORE_DAMAGED = 2, METADATA_STORE_FORMER = 3 };
-int metadata_store_recall (store_t *store, recall_reply_t *reply);
+int metadata_store_load (store_t *store, load_rows_reply_t *reply);
 
 /*  Writes the rows in the open batch. */
-int metadata_store_enact (store_t *store, const enact_t *rows);
+int metadata_store_persist (store_t *store, const persist_rows_t *rows);
 
-/*  The cluster in the store's charter; 0: none. Returns STORE_OK, STORE_FAILED, or as
- *  metadata_store_recall. */
+/*  The cluster in the store's identity; 0: none. Returns STORE_OK, STORE_FAILED, or as
+ *  metadata_store_load. */
 int metadata_store_cluster (store_t *store, uint64_t *cluster);
 
 /*  For a store that was salvaged, before its node starts. Records may be missing, so the node's
  *  slots get the phase REBUILD. Its own row forgets the last process: that one has reported the
  *  store_mark of the old store, and the new one would seem an older copy. The rows are in the open
- *  batch. Returns as metadata_store_recall. */
+ *  batch. Returns as metadata_store_load. */
 int metadata_store_salvaged (store_t *store);
 
-/*  Deletes all rows and the charter, in the open batch. */
+/*  Deletes all rows and the identity, in the open batch. */
 int metadata_store_dissolve (store_t *store);
 
 #endif

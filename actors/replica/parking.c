@@ -64,7 +64,7 @@ static bool s_is_cold (replica_t *self, const need_t *need, place_t place)
 {
     uint8_t data[RECORD_HINT_KEY_BYTES];
     bool cold = false, gathers = need->gathers && gathering_is_due (self, need->hint);
-    for (uint8_t slot = 0; gathers && slot < ring_charter (self->ring)->n; slot++) {
+    for (uint8_t slot = 0; gathers && slot < ring_identity (self->ring)->n; slot++) {
         bytes_t key = record_hint_key (data, place.partition, slot, place.hash, place.key);
         if (!need->hint || slot != need->slot)
             cold = store_probe (self->store, STORE_HINTS, key) == STORE_COLD || cold;
@@ -256,7 +256,7 @@ void parking_sweep (replica_t *replica, effects_t *effects)
     self->told = self->lost;
 }
 
-void parking_survey (parking_t *self, bool turn, survey_reply_t *reply)
+void parking_stats (parking_t *self, bool turn, store_stats_reply_t *reply)
 {
     if (turn) {
         self->p50_us = histogram_percentile (&self->waits, 50);

@@ -62,6 +62,6 @@ message_t *parking_next (struct replica *replica);
 void parking_sweep (struct replica *replica, effects_t *effects);
 
 /*  Fills in the figures of the waits. `turn`: a monitor/interval has ended. */
-void parking_survey (parking_t *self, bool turn, survey_reply_t *reply);
+void parking_stats (parking_t *self, bool turn, store_stats_reply_t *reply);
 
 #endif

@@ -7,7 +7,7 @@
  *  not count. */
 static bool s_has_others (const replica_t *self, uint32_t partition, bool whole)
 {
-    for (uint8_t slot = 0; slot < ring_charter (self->ring)->n; slot++) {
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
         const slot_t *row = ring_slot (self->ring, partition, slot);
         if (row->owner != 0 && row->owner != ring_self (self->ring) &&
             !(whole && row->phase == SLOT_REBUILD))
@@ -34,9 +34,9 @@ static bool s_rebuilds (const replica_t *self, uint32_t partition, int slot, uin
 /*  Reports the slot of a damaged record to gossip, which tells the operator. */
 static void s_tell (replica_t *self, place_t place, uint8_t slot, effects_t *effects)
 {
-    message_t *doubt = message_new (MESSAGE_doubt);
-    doubt->doubt.id = (slot_id_t){.partition = place.partition, .slot = slot};
-    doubt->doubt.version = replica_version (self, place.partition, slot, false);
+    message_t *doubt = message_new (MESSAGE_slot_damaged);
+    doubt->slot_damaged.id = (slot_id_t){.partition = place.partition, .slot = slot};
+    doubt->slot_damaged.version = replica_version (self, place.partition, slot, false);
     effects_send_here (effects, ROLE_GOSSIP, &doubt);
 }
 
@@ -47,7 +47,8 @@ static int s_give_up (replica_t *self, place_t place)
     minter_forget (&self->minter, place.partition, &self->rng);
     if (s_has_others (self, place.partition, true))
         return records_drop (&self->records, place);
-    return records_wreck (&self->records, place, minter_next (&self->minter, place.partition));
+    return records_set_damaged (&self->records, place,
+                                minter_next (&self->minter, place.partition));
 }
 
 /*  Likewise, and then loads the result as records_load does. */
@@ -63,11 +64,11 @@ static int s_lose_hint (replica_t *self, place_t place, uint8_t slot)
 {
     uint8_t data[RECORD_HINT_KEY_BYTES];
     replica_hint_moved (self, place.partition);
-    for (uint8_t other = 0; other < ring_charter (self->ring)->n; other++)
+    for (uint8_t other = 0; other < ring_identity (self->ring)->n; other++)
         if (other != slot && ring_slot (self->ring, place.partition, other)->owner != 0)
             return hints_discard (
                 &self->hints, record_hint_key (data, place.partition, slot, place.hash, place.key));
-    return hints_wreck (&self->hints, place, slot, &self->rng);
+    return hints_set_damaged (&self->hints, place, slot, &self->rng);
 }
 
 int reads_lose_hints (replica_t *self, damaged_hints_t *damaged, effects_t *effects)
@@ -83,7 +84,7 @@ int reads_lose_hints (replica_t *self, damaged_hints_t *damaged, effects_t *effe
         uint8_t slot;
         bytes_t key = damaged->keys[i];
         bool placed = hints_place (key, self->settings.partitions, &place, &slot) &&
-                      self->ring != NULL && slot < ring_charter (self->ring)->n;
+                      self->ring != NULL && slot < ring_identity (self->ring)->n;
         if (rc == STORE_OK)
             rc = placed ? s_lose_hint (self, place, slot) : hints_discard (&self->hints, key);
         bytes_clear (&damaged->keys[i]);
@@ -153,7 +154,7 @@ int reads_settle (replica_t *self)
 {
     for (size_t i = self->damage.count; i-- > 0 && self->ring != NULL;) {
         uint32_t partition = self->damage.items[i].partition;
-        bool known = partition < ring_charter (self->ring)->partitions;
+        bool known = partition < ring_identity (self->ring)->partitions;
         int slot = known ? ring_slot_of (self->ring, partition, ring_self (self->ring)) : -1;
         if (slot >= 0 && !s_rebuilds (self, partition, slot, self->damage.items[i].version))
             continue;

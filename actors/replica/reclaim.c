@@ -82,18 +82,18 @@ static uint8_t s_percent (const reclaim_t *reclaim)
     return percent < 99 ? (uint8_t) percent : 99;
 }
 
-void reclaim_errand (replica_t *self, const message_t *message, effects_t *effects)
+void reclaim_delegated (replica_t *self, const message_t *message, effects_t *effects)
 {
     reclaim_t *reclaim = &self->reclaim;
-    if (!message->errand.watch && !(reclaim->asked && s_is_running (reclaim))) {
+    if (!message->delegated.watch && !(reclaim->asked && s_is_running (reclaim))) {
         s_want (self, STORE_DATA);
         s_want (self, STORE_HINTS);
         reclaim->asked = true;
     }
-    message_t *answer = message_new (MESSAGE_errand_reply);
-    errand_reply_t *reply = &answer->errand_reply;
+    message_t *answer = message_new (MESSAGE_delegated_reply);
+    delegated_reply_t *reply = &answer->delegated_reply;
     const char *why = "";
-    reply->request = message->errand.request;
+    reply->request = message->delegated.request;
     reply->bytes = s_file_bytes (self);
     reply->before = reclaim->before_bytes;
     reply->percent = s_percent (reclaim);

@@ -9,8 +9,8 @@
 
 #include "state.h"
 
-/*  An errand of `compact`: begins a compaction unless it only watches, and tells the progress. */
-void reclaim_errand (replica_t *self, const message_t *message, effects_t *effects);
+/*  A delegated `compact`: begins a compaction unless it only watches, and tells the progress. */
+void reclaim_delegated (replica_t *self, const message_t *message, effects_t *effects);
 /*  Begins a compaction if one is worth it. Call it after each batch. */
 void reclaim_consider (replica_t *self);
 

@@ -220,7 +220,7 @@ int records_drop (records_t *self, place_t place)
     return rc;
 }
 
-int records_wreck (records_t *self, place_t place, dot_t dot)
+int records_set_damaged (records_t *self, place_t place, dot_t dot)
 {
     uint8_t data[RECORD_KEY_BYTES];
     bytes_t value;
@@ -230,12 +230,12 @@ int records_wreck (records_t *self, place_t place, dot_t dot)
         return rc == STORE_ABSENT ? STORE_OK : rc;
     static const stored_t none = {.live = 0};
     bytes_t left = bytes_copy (value.data, value.size);
-    object_t wreck;
-    object_make_damaged (left, dot, &wreck);
+    object_t damaged;
+    object_make_damaged (left, dot, &damaged);
     rc = records_drop (self, place);
     if (rc == STORE_OK)
-        rc = records_save (self, place, &wreck, &none, 0, NULL);
-    object_clear (&wreck);
+        rc = records_save (self, place, &damaged, &none, 0, NULL);
+    object_clear (&damaged);
     bytes_clear (&left);
     return rc;
 }

@@ -75,7 +75,7 @@ int records_drop (records_t *self, place_t place);
 
 /*  Replaces an unreadable record by object_make_damaged, in the open batch. STORE_OK or
  *  STORE_FAILED. */
-int records_wreck (records_t *self, place_t place, dot_t dot);
+int records_set_damaged (records_t *self, place_t place, dot_t dot);
 
 /*  Deletes at most `limit` (0: LIMIT_DISCARD_RECORDS) records of a partition in the open batch.
  *  Sets `deleted` to their number; `done`: none is left. STORE_OK or STORE_FAILED. */
@@ -109,12 +109,12 @@ int records_probe_first (records_t *self, uint32_t partition, uint32_t count);
 typedef struct {
     bytes_t after; /* it begins behind this key, unless that is empty */
     bytes_t prefix;
-    uint32_t limit;    /* of `keys` */
-    uint32_t most;     /* records to read */
-    name_list_t *keys; /* gets those with the prefix; empty, or filled by the slices before */
-    uint32_t looked;   /* records that were read */
-    bool more;         /* a limit has ended it */
-    bytes_t next;      /* the last key read, owned; empty if none was, or at the partition's end */
+    uint32_t limit;        /* of `keys` */
+    uint32_t most;         /* records to read */
+    key_name_list_t *keys; /* gets those with the prefix; empty, or filled by the slices before */
+    uint32_t looked;       /* records that were read */
+    bool more;             /* a limit has ended it */
+    bytes_t next; /* the last key read, owned; empty if none was, or at the partition's end */
 } listing_t;
 
 /*  STORE_OK, STORE_COLD or STORE_FAILED. */

@@ -213,7 +213,7 @@ static bool s_find_one (void *argument, place_t place, const stored_t *header)
 }
 
 /*  Appends the key's record. STORE_OK, STORE_FAILED, or RECORDS_DAMAGED. */
-static int s_copy (replica_t *self, place_t place, uint8_t slot, copy_list_t *copies,
+static int s_copy (replica_t *self, place_t place, uint8_t slot, key_state_list_t *copies,
                    effects_t *effects)
 {
     stored_t record;
@@ -222,8 +222,8 @@ static int s_copy (replica_t *self, place_t place, uint8_t slot, copy_list_t *co
         return rc == STORE_ABSENT ? STORE_OK : rc;
     copies->items = memory_grow (copies->items, copies->count, sizeof *copies->items);
     copies->items[copies->count++] =
-        (copy_t){.key = bytes_copy (place.key.data, place.key.size),
-                 .state = bytes_copy (record.object.data, record.object.size)};
+        (key_state_t){.key = bytes_copy (place.key.data, place.key.size),
+                      .state = bytes_copy (record.object.data, record.object.size)};
     return STORE_OK;
 }
 

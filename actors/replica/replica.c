@@ -52,7 +52,7 @@ static void replica_destroy (void **core_p)
     if (self == NULL)
         return;
     ring_destroy (&self->ring);
-    free (self->enacted.items);
+    free (self->persisted.items);
     parking_clear (&self->parking);
     backlog_clear (&self->backlog);
     dual_writes_clear (&self->forwards);
@@ -129,11 +129,11 @@ static void s_read (replica_t *self, const message_t *message, effects_t *effect
     replica_halt (self, effects);
 }
 
-static void s_survey (replica_t *self, const event_t *event, effects_t *effects)
+static void s_store_stats (replica_t *self, const event_t *event, effects_t *effects)
 {
-    message_t *message = message_new (MESSAGE_survey_reply);
-    survey_reply_t *reply = &message->survey_reply;
-    reply->request = event->message->survey.request;
+    message_t *message = message_new (MESSAGE_store_stats_reply);
+    store_stats_reply_t *reply = &message->store_stats_reply;
+    reply->request = event->message->store_stats.request;
     reply->keys = self->records.keys;
     reply->tombstones = self->records.tombstones;
     reply->counting = !self->records.counted;
@@ -155,7 +155,7 @@ static void s_survey (replica_t *self, const event_t *event, effects_t *effects)
     reply->cache_misses = cache.misses;
     reply->cache_size = cache.size_bytes;
     reply->cache_used = cache.used_bytes;
-    parking_survey (&self->parking, event->message->survey.turn, reply);
+    parking_stats (&self->parking, event->message->store_stats.turn, reply);
     disk_space_count_hints (self, event->wall_ms, effects);
     reply->hints_full = self->hints_told;
     reply->hints_refused = self->hints.refusals;
@@ -346,16 +346,16 @@ static void s_message (replica_t *self, const event_t *event, effects_t *effects
     case MESSAGE_mint:      writes_mint (self, event, effects); break;
     case MESSAGE_replicate: writes_replicate (self, event, effects); break;
     case MESSAGE_replicate_reply: dual_writes_answer (self, message); break;
-    case MESSAGE_survey:    s_survey (self, event, effects); break;
+    case MESSAGE_store_stats:    s_store_stats (self, event, effects); break;
     case MESSAGE_hint_drop: s_hint_drop (self, message, effects); break;
-    case MESSAGE_recall:    metadata_recall (self, message, effects); break;
-    case MESSAGE_enact:     metadata_enact (self, message, effects); break;
+    case MESSAGE_load_rows:    metadata_load (self, message, effects); break;
+    case MESSAGE_persist_rows:     metadata_persist (self, message, effects); break;
     case MESSAGE_snapshot:  metadata_snapshot (self, message, effects); break;
     case MESSAGE_peers:     s_peers (self, event); break;
-    case MESSAGE_host:
-        disk_space_measured (self, &message->host, event->wall_ms, effects);
+    case MESSAGE_host_stats:
+        disk_space_measured (self, &message->host_stats, event->wall_ms, effects);
         break;
-    case MESSAGE_errand:    reclaim_errand (self, message, effects); break;
+    case MESSAGE_delegated:    reclaim_delegated (self, message, effects); break;
     case MESSAGE_synced:    s_synced (self, message->synced.sequence, effects); break;
     default: break; /* a misdirected message is harmless */
     }
@@ -373,10 +373,10 @@ static bool s_may_wait (const message_t *message)
     case MESSAGE_branches:
     case MESSAGE_leaves:
     case MESSAGE_fetch:
-    case MESSAGE_survey_left:
+    case MESSAGE_list_orphans:
     case MESSAGE_discard:
     case MESSAGE_purge:
-    case MESSAGE_aged:
+    case MESSAGE_list_tombstones:
     case MESSAGE_hint_page: return true;
     case MESSAGE_replicate: return background;
     default:                return false;
@@ -397,10 +397,10 @@ static int s_background (replica_t *self, const event_t *event, task_t *task, ef
     case MESSAGE_hint_page:   return s_hint_page (self, message, effects);
     case MESSAGE_leaves:      return repair_source_leaves (self, message, effects);
     case MESSAGE_fetch:       return repair_source_fetch (self, message, effects);
-    case MESSAGE_survey_left: return discard_list (self, message, effects);
+    case MESSAGE_list_orphans: return discard_list (self, message, effects);
     case MESSAGE_discard:     return discard_partition (self, message, effects);
     case MESSAGE_purge:       return tombstones_purge (self, message, effects);
-    case MESSAGE_aged:        return tombstones_aged (self, &late, effects);
+    case MESSAGE_list_tombstones:        return tombstones_list (self, &late, effects);
     case MESSAGE_roots:       repair_source_roots (self, message, effects); break;
     case MESSAGE_branches:    repair_source_branches (self, message, effects); break;
     default:                  writes_replicate (self, &late, effects); break;
@@ -457,11 +457,11 @@ static void s_take (replica_t *self, const event_t *event, effects_t *effects)
 {
     message_t *message = event->message;
     bool may_wait = s_may_wait (message);
-    self->served += message->from.role == ROLE_COORDINATOR && message->type != MESSAGE_survey;
+    self->served += message->from.role == ROLE_COORDINATOR && message->type != MESSAGE_store_stats;
     if (may_wait && backlog_put (&self->backlog, message, self->now_us))
         return;
     self->others += self->backlog.count > 0;
-    if (message->from.role == ROLE_COORDINATOR && message->type != MESSAGE_survey &&
+    if (message->from.role == ROLE_COORDINATOR && message->type != MESSAGE_store_stats &&
         message->type != MESSAGE_scan && !(message->type == MESSAGE_read && message->read.bulk))
         self->served_us = self->now_us;
     if (!may_wait) {

@@ -28,8 +28,8 @@ bool replica_has_clients (const replica_t *self)
 
 bool replica_serves (const replica_t *self, uint32_t partition, uint8_t slot, bool hint)
 {
-    if (self->ring == NULL || slot >= ring_charter (self->ring)->n ||
-        partition >= ring_charter (self->ring)->partitions)
+    if (self->ring == NULL || slot >= ring_identity (self->ring)->n ||
+        partition >= ring_identity (self->ring)->partitions)
         return false;
     bool owned = ring_slot (self->ring, partition, slot)->owner == ring_self (self->ring);
     return owned != hint;
@@ -37,16 +37,16 @@ bool replica_serves (const replica_t *self, uint32_t partition, uint8_t slot, bo
 
 bool replica_awaits (const replica_t *self, uint32_t partition, uint8_t slot)
 {
-    return self->ring != NULL && slot < ring_charter (self->ring)->n &&
-           partition < ring_charter (self->ring)->partitions &&
+    return self->ring != NULL && slot < ring_identity (self->ring)->n &&
+           partition < ring_identity (self->ring)->partitions &&
            ring_slot (self->ring, partition, slot)->pending == ring_self (self->ring);
 }
 
 bool replica_has_left (const replica_t *self, uint32_t partition)
 {
-    if (self->ring == NULL || partition >= ring_charter (self->ring)->partitions)
+    if (self->ring == NULL || partition >= ring_identity (self->ring)->partitions)
         return false;
-    for (uint8_t slot = 0; slot < ring_charter (self->ring)->n; slot++)
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++)
         if (replica_serves (self, partition, slot, false) || replica_awaits (self, partition, slot))
             return false;
     return true;
@@ -64,11 +64,11 @@ bool replica_ready (const replica_t *self, uint32_t partition, uint8_t slot)
     return ring_slot (self->ring, partition, slot)->phase == SLOT_READY;
 }
 
-bool replica_fenced (const replica_t *self, uint32_t partition, const revision_list_t *versions,
+bool replica_fenced (const replica_t *self, uint32_t partition, const slot_version_list_t *versions,
                      slot_list_t *rows)
 {
     if (versions->count == 0 || self->ring == NULL ||
-        partition >= ring_charter (self->ring)->partitions ||
+        partition >= ring_identity (self->ring)->partitions ||
         !ring_is_ahead (self->ring, partition, versions))
         return false;
     ring_rows (self->ring, partition, rows);

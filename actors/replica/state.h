@@ -1,11 +1,11 @@
 /*  state.h - the replica, the only actor that uses the store (Dynamo 4.5, 4.6, 5).
  *
- *  Takes   read, mint, replicate, scan (any coordinator; replicate also from any handoff or
- *          antientropy); roots, branches, leaves, fetch, purge (any antientropy); replicate_reply
- *          (next owners); aged, survey_left, discard (antientropy here); survey (coordinator and
- *          gossip here); recall, enact, snapshot, peers (gossip here); hint_page, hint_drop
- *          (handoff here); errand (coordinator here); host (monitor); synced (syncer).
- *  Emits   the replies; replicate to next owners; sync to the syncer; seen and doubt to gossip.
+ *  Takes   read, mint, scan (any coordinator); replicate (any actor); roots, branches, leaves,
+ *          fetch, purge (any antientropy); replicate_reply (next owners). From this node:
+ *          list_tombstones, list_orphans, discard (antientropy); store_stats (coordinator, gossip);
+ *          load_rows, persist_rows, snapshot, peers (gossip); hint_page, hint_drop (handoff);
+ *          delegated (coordinator); host_stats (monitor); synced (syncer).
+ *  Emits   the replies; replicate (next owners); sync; snapshot_ack, slot_damaged (gossip).
  *
  *  A batch of messages is one transaction, which EVENT_DRAINED commits. A read is answered at once,
  *  and a minted state at the commit. An acknowledgement waits for the durability of
@@ -113,10 +113,10 @@ typedef struct replica {
     uint64_t found; /* store_mark as the store was opened */
     taken_t taken[REPLICA_TAKEN_BUCKETS * REPLICA_TAKEN_WAYS]; /* each bucket: the newest first */
     rng_t rng;
-    uint64_t nonce;      /* of this process */
-    ring_t *ring;        /* NULL until gossip has sent one */
-    slot_list_t enacted; /* rows that are persisted here, and that no snapshot has shown yet */
-    uint64_t dissolved;  /* the cluster that this node has left behind; 0: none */
+    uint64_t nonce;        /* of this process */
+    ring_t *ring;          /* NULL until gossip has sent one */
+    slot_list_t persisted; /* rows that are persisted here, and that no snapshot has shown yet */
+    uint64_t dissolved;    /* the cluster that this node has left behind; 0: none */
     records_t records;
     summary_t summary;
     audit_t audit;
@@ -192,7 +192,7 @@ bool replica_ready (const replica_t *self, uint32_t partition, uint8_t slot);
 
 /*  Whether a request has older slot versions than this node, and must be refused. `rows`, which
  *  must be empty, then gets this node's rows. */
-bool replica_fenced (const replica_t *self, uint32_t partition, const revision_list_t *versions,
+bool replica_fenced (const replica_t *self, uint32_t partition, const slot_version_list_t *versions,
                      slot_list_t *rows);
 
 /*  Sends an answer, and takes it. An answer with `rows` waits until they are on disk. Otherwise

@@ -9,7 +9,7 @@
  *  The head row names the first row that counts. Without it there is no summary.
  *
  *  Releases 0.3.0 and 0.4.0 run on such a folder, and leave the summary behind. So the head has a
- *  hash of the charter and the members. Each process writes its nonce there before it changes a
+ *  hash of the identity and the members. Each process writes its nonce there before it changes a
  *  record, and so does a salvage. Only a process that keeps the summary renews that hash.
  */
 #ifndef CARTWHEEL_REPLICA_SUMMARY_H
@@ -46,7 +46,7 @@ void summary_close (summary_t *self);
 int summary_tend (summary_t *self, uint64_t disk_free);
 /*  Whether the first round waits for summary_tend. Later ones advance only with writes. */
 bool summary_due (const summary_t *self);
-/*  Call it in the batch that changes the charter or a member. STORE_OK or STORE_FAILED. */
+/*  Call it in the batch that changes the identity or a member. STORE_OK or STORE_FAILED. */
 int summary_follow_members (summary_t *self);
 
 /*  Compares the summary of a store with its records, and changes nothing. `wrong` gets the number

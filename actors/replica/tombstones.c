@@ -43,7 +43,7 @@ static bool s_may (const replica_t *self, const purge_t *purge)
         return false;
     if (self->tombstones.marks.walking && self->tombstones.marks.partition == purge->partition)
         return false; /* its marks are being taken away */
-    return purge->versions.count == ring_charter (self->ring)->n &&
+    return purge->versions.count == ring_identity (self->ring)->n &&
            !ring_is_ahead (self->ring, purge->partition, &purge->versions);
 }
 
@@ -82,7 +82,7 @@ static int s_load (replica_t *self, place_t place, uint8_t slot, uint64_t hash, 
 static int s_clear (replica_t *self, place_t place, int slot, bool *clear)
 {
     bool has;
-    int rc = hints_has (&self->hints, place, ring_charter (self->ring)->n, &has);
+    int rc = hints_has (&self->hints, place, ring_identity (self->ring)->n, &has);
     *clear = !has;
     if (rc != STORE_OK || has || slot >= 0)
         return rc;
@@ -119,16 +119,16 @@ static int s_compact_step (replica_t *self, purge_step_t step, place_t place, in
 /*  A step for one tombstone. `held` gets whether its purge may continue. STORE_OK or
  *  STORE_FAILED. */
 static int s_take_step (replica_t *self, purge_step_t step, place_t place, int slot,
-                        const tomb_t *tomb, bool *held, effects_t *effects)
+                        const purge_entry_t *entry, bool *held, effects_t *effects)
 {
     stored_t record;
     bool gone;
     *held = false;
     if (step == PURGE_CLEAR)
         return s_clear (self, place, slot, held);
-    if (tomb->idle.count > 0)
-        return s_compact_step (self, step, place, slot, &tomb->idle, held, effects);
-    int rc = s_load (self, place, (uint8_t) slot, tomb->hash, &record, &gone, effects);
+    if (entry->idle.count > 0)
+        return s_compact_step (self, step, place, slot, &entry->idle, held, effects);
+    int rc = s_load (self, place, (uint8_t) slot, entry->hash, &record, &gone, effects);
     if (rc == STORE_FAILED)
         return rc;
     bool stable = rc == STORE_OK && (record.flags & RECORD_STABLE);
@@ -148,12 +148,12 @@ static int s_take_step (replica_t *self, purge_step_t step, place_t place, int s
 static bool s_take_steps (replica_t *self, const purge_t *purge, uint8_t *held, effects_t *effects)
 {
     int slot = ring_slot_of (self->ring, purge->partition, ring_self (self->ring));
-    for (size_t i = 0; i < purge->tombs.count; i++) {
-        const tomb_t *tomb = &purge->tombs.items[i];
-        place_t place = place_of (self->settings.partitions, tomb->key);
+    for (size_t i = 0; i < purge->entries.count; i++) {
+        const purge_entry_t *entry = &purge->entries.items[i];
+        place_t place = place_of (self->settings.partitions, entry->key);
         bool fine = false;
         if (place.partition == purge->partition && (slot >= 0 || purge->step == PURGE_CLEAR) &&
-            s_take_step (self, (purge_step_t) purge->step, place, slot, tomb, &fine, effects) !=
+            s_take_step (self, (purge_step_t) purge->step, place, slot, entry, &fine, effects) !=
                 STORE_OK)
             return false;
         held[i] = fine;
@@ -168,7 +168,7 @@ static bool s_is_cold (replica_t *self, purge_step_t step, place_t place, int sl
 {
     bool clears = step == PURGE_CLEAR, cold = false;
     bool hints = clears && !(self->hints.counted && self->hints.count == 0);
-    for (uint8_t i = 0; hints && i < ring_charter (self->ring)->n; i++) {
+    for (uint8_t i = 0; hints && i < ring_identity (self->ring)->n; i++) {
         uint8_t data[RECORD_HINT_KEY_BYTES];
         bytes_t key = record_hint_key (data, place.partition, i, place.hash, place.key);
         cold = store_probe (self->store, STORE_HINTS, key) == STORE_COLD || cold;
@@ -182,8 +182,8 @@ static bool s_needs_disk (replica_t *self, const purge_t *purge)
 {
     int slot = ring_slot_of (self->ring, purge->partition, ring_self (self->ring));
     bool cold = false;
-    for (size_t i = 0; i < purge->tombs.count; i++) {
-        place_t place = place_of (self->settings.partitions, purge->tombs.items[i].key);
+    for (size_t i = 0; i < purge->entries.count; i++) {
+        place_t place = place_of (self->settings.partitions, purge->entries.items[i].key);
         cold = s_is_cold (self, (purge_step_t) purge->step, place, slot) || cold;
     }
     return cold;
@@ -200,10 +200,10 @@ int tombstones_purge (replica_t *self, const message_t *message, effects_t *effe
     message_t *reply = message_new (MESSAGE_purge_reply);
     reply->purge_reply.request = purge->request;
     reply->purge_reply.result = RESULT_REFUSED;
-    if (may && store_afford (self->store, purge->tombs.count * STEP_BYTES) == STORE_OK) {
-        uint8_t *held = memory_new (purge->tombs.count, 1);
+    if (may && store_afford (self->store, purge->entries.count * STEP_BYTES) == STORE_OK) {
+        uint8_t *held = memory_new (purge->entries.count, 1);
         reply->purge_reply.result = RESULT_STORED;
-        reply->purge_reply.held = bytes_own (held, purge->tombs.count);
+        reply->purge_reply.held = bytes_own (held, purge->entries.count);
         replica_note_time (self, &self->tombstones.step_us, purge->partition);
         if (!s_take_steps (self, purge, held, effects)) {
             message_destroy (&reply);
@@ -223,7 +223,7 @@ typedef struct {
     uint64_t before_ms; /* those first seen by then are old enough */
     due_span_t span;    /* their leaves, and those of misdated records */
     bytes_t busy;       /* of the request */
-    tomb_list_t *tombs;
+    purge_entry_list_t *entries;
     size_t dots; /* in them */
 } search_t;
 
@@ -248,16 +248,16 @@ static int s_look_at_changing (search_t *search, place_t place, uint64_t *since_
     int rc = records_load (&self->records, place, &record);
     if (rc != STORE_OK || object_decode (record.object, &object) != 0)
         return rc == STORE_FAILED ? rc : STORE_OK; /* the next read reports the damage */
-    tomb_t tomb = {.hash = 0};
+    purge_entry_t entry = {.hash = 0};
     uint64_t age_us = compaction_look (&self->compaction, place, &object,
-                                       self->settings.grace_s * 1000000, self->now_us, &tomb.idle);
+                                       self->settings.grace_s * 1000000, self->now_us, &entry.idle);
     object_clear (&object);
     if (search->wall_ms - *since_ms < age_us / 1000)
         *since_ms = search->wall_ms > age_us / 1000 ? search->wall_ms - age_us / 1000 : 0;
-    search->dots += tomb.idle.count;
-    if (tomb.idle.count > 0) {
-        tomb.key = bytes_copy (place.key.data, place.key.size);
-        search->tombs->items[search->tombs->count++] = tomb;
+    search->dots += entry.idle.count;
+    if (entry.idle.count > 0) {
+        entry.key = bytes_copy (place.key.data, place.key.size);
+        search->entries->items[search->entries->count++] = entry;
     }
     return STORE_OK;
 }
@@ -283,8 +283,8 @@ static int s_search_one (void *argument, place_t place, const stored_t *header)
     uint64_t since_ms = misdated ? search->wall_ms : header->seen_ms;
     int rc = misdated ? s_write_anew (search->replica, place, search->wall_ms) : STORE_OK;
     if (!misdated && since_ms <= search->before_ms)
-        search->tombs->items[search->tombs->count++] =
-            (tomb_t){.key = bytes_copy (place.key.data, place.key.size), .hash = header->hash};
+        search->entries->items[search->entries->count++] = (purge_entry_t){
+            .key = bytes_copy (place.key.data, place.key.size), .hash = header->hash};
     else if (rc == STORE_OK && header->live > 0)
         rc = s_look_at_changing (search, place, &since_ms);
     due_t *due = &search->replica->records.due;
@@ -315,7 +315,8 @@ static uint32_t s_next (const search_t *search, uint32_t partition)
 }
 
 /*  Searches on in a partition, and says where to go on. Returns as sweep_slice. */
-static int s_search (search_t *search, uint32_t partition, bytes_t after, aged_reply_t *reply)
+static int s_search (search_t *search, uint32_t partition, bytes_t after,
+                     list_tombstones_reply_t *reply)
 {
     replica_t *self = search->replica;
     sweep_t *sweep = &self->tombstones.search;
@@ -323,10 +324,10 @@ static int s_search (search_t *search, uint32_t partition, bytes_t after, aged_r
         sweep_begin (sweep, partition);
     sweep_task_t task = {.kind = DUE_AGED,
                          .span = search->span,
-                         .most = LIMIT_TOMBS_COUNT,
+                         .most = LIMIT_PURGE_COUNT,
                          .work = s_search_one,
                          .argument = search};
-    reply->tombs.items = memory_new (LIMIT_TOMBS_COUNT, sizeof *reply->tombs.items);
+    reply->entries.items = memory_new (LIMIT_PURGE_COUNT, sizeof *reply->entries.items);
     uint64_t looked = sweep->looked;
     int rc = sweep_slice (sweep, &self->records, &task);
     uint32_t next = sweep->walking ? partition : s_next (search, partition + 1);
@@ -338,27 +339,27 @@ static int s_search (search_t *search, uint32_t partition, bytes_t after, aged_r
     return rc;
 }
 
-int tombstones_aged (replica_t *self, const event_t *event, effects_t *effects)
+int tombstones_list (replica_t *self, const event_t *event, effects_t *effects)
 {
-    const aged_t *aged = &event->message->aged;
-    message_t *message = message_new (MESSAGE_aged_reply);
-    aged_reply_t *reply = &message->aged_reply;
-    reply->request = aged->request;
+    const list_tombstones_t *query = &event->message->list_tombstones;
+    message_t *message = message_new (MESSAGE_list_tombstones_reply);
+    list_tombstones_reply_t *reply = &message->list_tombstones_reply;
+    reply->request = query->request;
     reply->ended = true;
     uint64_t grace_ms = self->settings.grace_s * 1000;
     search_t search = {.replica = self,
                        .wall_ms = event->wall_ms,
                        .before_ms = event->wall_ms > grace_ms ? event->wall_ms - grace_ms : 0,
-                       .busy = aged->busy,
-                       .tombs = &reply->tombs};
+                       .busy = query->busy,
+                       .entries = &reply->entries};
     /* DUE_AT_ONCE is due even if the clock says less than the grace period. */
     search.span = due_span (search.before_ms > 1000 ? search.before_ms : 1000, search.wall_ms);
     bool ready = self->ring != NULL && self->records.counted &&
                  self->records.tombstones + self->records.wide > 0;
-    uint32_t at = ready ? s_next (&search, aged->partition) : UINT32_MAX;
+    uint32_t at = ready ? s_next (&search, query->partition) : UINT32_MAX;
     int rc = STORE_OK;
     if (at < self->records.merkle.partitions)
-        rc = s_search (&search, at, aged->after, reply);
+        rc = s_search (&search, at, query->after, reply);
     if (rc == STORE_OK)
         effects_send (effects, event->message->from, &message);
     message_destroy (&message);

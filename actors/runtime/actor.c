@@ -78,9 +78,9 @@ static void s_log (shell_t *self, level_t level, const char *text)
     bytes_t event = log_event (self->log, level, text);
     if (event.size == 0)
         return;
-    message_t *message = message_new (MESSAGE_notice);
-    message->notice.topic = bytes_text ("log");
-    message->notice.event = event;
+    message_t *message = message_new (MESSAGE_publish);
+    message->publish.topic = bytes_text ("log");
+    message->publish.event = event;
     transport_send (self->transport, (address_t){.role = ROLE_MONITOR}, &message);
 }
 
@@ -183,8 +183,8 @@ static void s_step_kind (shell_t *self, event_kind_t kind)
 static uint64_t s_step_message (shell_t *self, message_t *message)
 {
     s_tell_transport (self, message);
-    if (message->type == MESSAGE_roster)
-        transport_trust (self->transport, &message->roster);
+    if (message->type == MESSAGE_allowed_keys)
+        transport_trust (self->transport, &message->allowed_keys);
     event_t event = {.kind = EVENT_MESSAGE, .message = message};
     s_step (self, &event);
     message_destroy (&message);
@@ -434,8 +434,8 @@ static int s_shell_init (shell_t *self, const actor_options_t *options, zsock_t 
     }
     self->core = self->role->create (options->setup);
     s_step_kind (self, EVENT_START);
-    if (options->roster)
-        s_step_message (self, message_copy (options->roster));
+    if (options->allowed_keys)
+        s_step_message (self, message_copy (options->allowed_keys));
     s_step_kind (self, EVENT_DRAINED);
     transport_flush (self->transport);
     if (!self->halted)

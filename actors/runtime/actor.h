@@ -29,12 +29,13 @@ typedef struct {
     const role_t *role;
     const setup_t *setup; /* for role.create; lent until actor_new returns */
     const prefix_t *prefix;
-    const log_t *log;         /* must outlive the actor */
-    listen_t clients;         /* the ROUTER for clients; without an endpoint there is none */
-    listen_t peers;           /* the ROUTER for other nodes; likewise */
-    const curve_t *curve;     /* NULL: connections are in the clear */
-    resolver_t *resolver;     /* of host names; must outlive the actor */
-    const message_t *roster;  /* the accepted certificates, or NULL; lent until actor_new returns */
+    const log_t *log;     /* must outlive the actor */
+    listen_t clients;     /* the ROUTER for clients; without an endpoint there is none */
+    listen_t peers;       /* the ROUTER for other nodes; likewise */
+    const curve_t *curve; /* NULL: connections are in the clear */
+    resolver_t *resolver; /* of host names; must outlive the actor */
+    const message_t
+        *allowed_keys;        /* the accepted certificates, or NULL; lent until actor_new returns */
     bool eager;               /* see transport.h */
     uint32_t stop_timeout_ms; /* counted from EVENT_STOP */
     scheduling_mode_t scheduling; /* of the process; only the actor with clients applies it */

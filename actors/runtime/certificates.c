@@ -74,8 +74,8 @@ static bool s_counts (const char *name)
 }
 
 /*  Adds the key of a certificate in the folder. */
-static void s_add (const char *folder, const char *name, const char *setting, badge_list_t *badges,
-                   char *why)
+static void s_add (const char *folder, const char *name, const char *setting,
+                   public_key_list_t *keys, char *why)
 {
     char path[LIMIT_PATH_BYTES + NAME_MAX + 2], key[CERTIFICATE_KEY_CHARS + 1];
     certificate_t certificate;
@@ -91,15 +91,15 @@ static void s_add (const char *folder, const char *name, const char *setting, ba
         return;
     }
     certificate_encode (certificate.public_key, key);
-    badges->items = memory_grow (badges->items, badges->count, sizeof *badges->items);
-    badges->items[badges->count++].key = bytes_copy (key, CERTIFICATE_KEY_CHARS);
+    keys->items = memory_grow (keys->items, keys->count, sizeof *keys->items);
+    keys->items[keys->count++].key = bytes_copy (key, CERTIFICATE_KEY_CHARS);
 }
 
 /*  0, or -1 with a sentence if the folder cannot be read. A missing folder counts as empty, unless
  *  `known` has certificates from it. It may then be missing only briefly, and an empty list would
  *  refuse all connections. */
-static int s_folder (const char *folder, const char *setting, const badge_list_t *known,
-                     badge_list_t *badges, char *why)
+static int s_folder (const char *folder, const char *setting, const public_key_list_t *known,
+                     public_key_list_t *keys, char *why)
 {
     DIR *listing = opendir (folder);
     if (!listing) {
@@ -111,26 +111,27 @@ static int s_folder (const char *folder, const char *setting, const badge_list_t
         return empty ? 0 : -1;
     }
     const struct dirent *entry;
-    while ((entry = readdir (listing)) && badges->count < LIMIT_BADGES_COUNT)
+    while ((entry = readdir (listing)) && keys->count < LIMIT_ALLOWED_KEYS_COUNT)
         if (s_counts (entry->d_name))
-            s_add (folder, entry->d_name, setting, badges, why);
+            s_add (folder, entry->d_name, setting, keys, why);
     closedir (listing);
-    if (badges->count > 0)
-        qsort (badges->items, badges->count, sizeof *badges->items, badges_order);
+    if (keys->count > 0)
+        qsort (keys->items, keys->count, sizeof *keys->items, badges_order);
     return 0;
 }
 
-message_t *certificates_roster (const config_t *config, const message_t *known, char *why)
+message_t *certificates_allowed_keys (const config_t *config, const message_t *known, char *why)
 {
-    message_t *message = message_new (MESSAGE_roster);
-    roster_t *roster = &message->roster;
-    static const roster_t nobody;
-    const roster_t *old = known ? &known->roster : &nobody;
+    message_t *message = message_new (MESSAGE_allowed_keys);
+    allowed_keys_t *allowed_keys = &message->allowed_keys;
+    static const allowed_keys_t nobody;
+    const allowed_keys_t *old = known ? &known->allowed_keys : &nobody;
     why[0] = '\0';
-    if (s_folder (config->operators, "security/operators", &old->operators, &roster->operators,
+    if (s_folder (config->operators, "security/operators", &old->operators,
+                  &allowed_keys->operators, why) != 0 ||
+        s_folder (config->clients, "security/clients", &old->clients, &allowed_keys->clients,
                   why) != 0 ||
-        s_folder (config->clients, "security/clients", &old->clients, &roster->clients, why) != 0 ||
-        s_folder (config->nodes, "security/nodes", &old->nodes, &roster->nodes, why) != 0)
+        s_folder (config->nodes, "security/nodes", &old->nodes, &allowed_keys->nodes, why) != 0)
         message_destroy (&message);
     return message;
 }

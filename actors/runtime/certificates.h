@@ -11,10 +11,10 @@
  *  owner may have access to that file. 0, or -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES). */
 int certificates_own (const config_t *config, certificate_t *own, char *why);
 
-/*  Reads the three folders into a new `roster`. `known` is the previous roster, or NULL. A missing
- *  folder counts as empty if `known` has no certificate from it. A file that is no certificate is
- *  skipped. In both cases `why` has a warning; otherwise it is empty. If a folder cannot be read,
- *  the result is NULL, with a sentence in `why`. */
-message_t *certificates_roster (const config_t *config, const message_t *known, char *why);
+/*  Reads the three folders into a new `allowed_keys`. `known` is the previous one, or NULL. A
+ *  missing folder counts as empty if `known` has no certificate from it. A file that is no
+ *  certificate is skipped. In both cases `why` has a warning; otherwise it is empty. If a folder
+ *  cannot be read, the result is NULL, with a sentence in `why`. */
+message_t *certificates_allowed_keys (const config_t *config, const message_t *known, char *why);
 
 #endif

@@ -49,7 +49,7 @@ void contacts_learn (contacts_t *self, const snapshot_t *snapshot)
     size_t count = 0;
     for (size_t i = 0; i < snapshot->members.count; i++) {
         const member_t *member = &snapshot->members.items[i];
-        if (!s_is_member (member) || member->node == snapshot->charter.node)
+        if (!s_is_member (member) || member->node == snapshot->identity.node)
             continue;
         contact_t *peer = &peers[count++];
         peer->node = member->node;

@@ -190,8 +190,8 @@ static void s_find (bytes_t rest, find_t *find)
     while (rest.size > 0) {
         bytes_t event = s_event (rest);
         size_t step = event.size > 0 ? HEAD_BYTES + event.size : 1;
-        moment_t moment;
-        if (event.size > 0 && codec_decode (&moment_schema, event, &moment, NULL) == 0 &&
+        event_time_t moment;
+        if (event.size > 0 && codec_decode (&event_time_schema, event, &moment, NULL) == 0 &&
             moment.time >= find->since_ms)
             find->items[find->count++ % find->limit] = event;
         rest = bytes_view (rest.data + step, rest.size - step);

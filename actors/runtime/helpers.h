@@ -23,15 +23,15 @@ typedef struct {
  *  start of the last flush. If a flush fails, the role halts. */
 extern const role_t syncer_role;
 
-/*  Takes   errand of `backup`.
- *  Emits   errand_reply; `store` events: "recovery" at the start, "checkpoint", "backup".
+/*  Takes   delegated of `backup`.
+ *  Emits   delegated_reply; `store` events: "recovery" at the start, "checkpoint", "backup".
  *  Four times a second it asks the store whether a checkpoint is due. If one fails, it halts. */
 extern const role_t checkpointer_role;
 
-/*  Takes   notice {topic, event}, which it publishes in two frames and keeps (event_log.h); errand
- *          of `events`.
- *  Emits   host to coordinator and replica, at once and then each monitor_ms, or each second if
- *          that is shorter; errand_reply. */
+/*  Takes   publish {topic, event}, which it publishes in two frames and keeps (event_log.h);
+ *          delegated of `events`.
+ *  Emits   host_stats to coordinator and replica, at once and then each monitor_ms, or each second
+ *          if that is shorter; delegated_reply. */
 extern const role_t monitor_role;
 
 #endif

@@ -19,14 +19,14 @@
 
 static bool s_row (void *argument, bytes_t key, bytes_t value)
 {
-    recall_reply_t *former = argument;
+    load_rows_reply_t *former = argument;
     if (bytes_equal (key, bytes_text ("charter"))) {
-        charter_t charter;
-        if (codec_decode (&charter_schema, value, &charter, NULL) != 0)
+        identity_t identity;
+        if (codec_decode (&identity_schema, value, &identity, NULL) != 0)
             return true;
-        codec_clear (&charter_schema, &former->charter);
-        codec_copy (&charter_schema, &charter, &former->charter);
-        codec_clear (&charter_schema, &charter);
+        codec_clear (&identity_schema, &former->identity);
+        codec_copy (&identity_schema, &identity, &former->identity);
+        codec_clear (&identity_schema, &identity);
         return true;
     }
     if (bytes_begin (key, bytes_text (STORE_SUMMARY_PREFIX)))
@@ -42,10 +42,10 @@ static bool s_row (void *argument, bytes_t key, bytes_t value)
     return true;
 }
 
-/*  Charter and members; zeroed where none can be read. The caller clears it. */
-static recall_reply_t s_find (const char *folder)
+/*  Identity and members; zeroed where none can be read. The caller clears it. */
+static load_rows_reply_t s_find (const char *folder)
 {
-    recall_reply_t former = {.charter = {.cluster = 0}};
+    load_rows_reply_t former = {.identity = {.cluster = 0}};
     members_file_scan (folder, s_row, &former);
     return former;
 }
@@ -75,31 +75,31 @@ static int s_write (const char *folder, bytes_t bytes)
 
 int legacy_leave (const char *folder, const settings_t *settings)
 {
-    recall_reply_t former = s_find (folder);
-    if (former.charter.node == 0) { /* nothing can be read */
-        codec_clear (&recall_reply_schema, &former);
-        former.charter = (charter_t){.cluster = UINT64_MAX,
-                                     .cluster_name = bytes_text (settings->cluster),
-                                     .node_name = bytes_text (settings->name)};
+    load_rows_reply_t former = s_find (folder);
+    if (former.identity.node == 0) { /* nothing can be read */
+        codec_clear (&load_rows_reply_schema, &former);
+        former.identity = (identity_t){.cluster = UINT64_MAX,
+                                       .cluster_name = bytes_text (settings->cluster),
+                                       .node_name = bytes_text (settings->name)};
     }
     buffer_t buffer;
     buffer_init (&buffer, FILE_BYTES_MOST);
     int result = -1;
-    if (codec_encode (&recall_reply_schema, &former, &buffer) == 0)
+    if (codec_encode (&load_rows_reply_schema, &former, &buffer) == 0)
         result = s_write (folder, buffer_view (&buffer));
     else
         errno = EFBIG;
     int error = errno;
     buffer_clear (&buffer);
-    codec_clear (&recall_reply_schema, &former);
+    codec_clear (&load_rows_reply_schema, &former);
     errno = error;
     return result;
 }
 
-void legacy_read (const char *folder, recall_reply_t *former)
+void legacy_read (const char *folder, load_rows_reply_t *former)
 {
     char path[PATH_MAX];
-    *former = (recall_reply_t){.charter = {.cluster = 0}};
+    *former = (load_rows_reply_t){.identity = {.cluster = 0}};
     snprintf (path, sizeof path, "%s/" FOLDER_LEGACY, folder);
     FILE *file = fopen (path, "re");
     if (!file)
@@ -107,10 +107,10 @@ void legacy_read (const char *folder, recall_reply_t *former)
     uint8_t *data = memory_new (FILE_BYTES_MOST, 1);
     size_t size = fread (data, 1, FILE_BYTES_MOST, file);
     fclose (file);
-    recall_reply_t read;
-    if (codec_decode (&recall_reply_schema, bytes_view (data, size), &read, NULL) == 0) {
-        codec_copy (&recall_reply_schema, &read, former);
-        codec_clear (&recall_reply_schema, &read);
+    load_rows_reply_t read;
+    if (codec_decode (&load_rows_reply_schema, bytes_view (data, size), &read, NULL) == 0) {
+        codec_copy (&load_rows_reply_schema, &read, former);
+        codec_clear (&load_rows_reply_schema, &read);
     }
     free (data);
 }

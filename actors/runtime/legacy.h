@@ -15,7 +15,8 @@
  *  nothing is readable, the file records a cluster with unknown members. 0, or -1 with errno. */
 int legacy_leave (const char *folder, const settings_t *settings);
 
-/*  Reads the file; `former` stays empty without one. The caller clears it (recall_reply_schema). */
-void legacy_read (const char *folder, recall_reply_t *former);
+/*  Reads the file; `former` stays empty without one. The caller clears it
+ *  (load_rows_reply_schema). */
+void legacy_read (const char *folder, load_rows_reply_t *former);
 
 #endif

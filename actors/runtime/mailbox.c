@@ -50,7 +50,7 @@ static void s_load_leave (load_t *load)
         free (load);
 }
 
-static uint64_t s_copies_bytes (const copy_list_t *copies)
+static uint64_t s_copies_bytes (const key_state_list_t *copies)
 {
     uint64_t bytes = 0;
     for (size_t i = 0; i < copies->count; i++)
@@ -77,7 +77,7 @@ static uint64_t s_values_bytes (const message_t *message)
     case MESSAGE_mint:            return message->mint.value.size;
     case MESSAGE_mint_reply:      return message->mint_reply.state.size;
     case MESSAGE_replicate:       return message->replicate.state.size;
-    case MESSAGE_scan_reply:      return message->scan_reply.keys.count * 2 * sizeof (name_t);
+    case MESSAGE_scan_reply:      return message->scan_reply.keys.count * 2 * sizeof (key_name_t);
     case MESSAGE_leaves_reply:
         return message->leaves_reply.entries.count * sizeof (leaf_entry_t);
     case MESSAGE_fetch_reply:     return s_copies_bytes (&message->fetch_reply.copies);
@@ -287,10 +287,10 @@ void outbox_log (outbox_t *self, const log_t *log, const char *who, level_t leve
     bytes_t event = log_event (log, level, text);
     if (event.size == 0)
         return;
-    message_t *message = message_new (MESSAGE_notice);
+    message_t *message = message_new (MESSAGE_publish);
     message->from.role = ROLE_MONITOR; /* the thread is no role; a notice has no reply */
-    message->notice.topic = bytes_text ("log");
-    message->notice.event = event;
+    message->publish.topic = bytes_text ("log");
+    message->publish.event = event;
     outbox_add (self, &message);
     outbox_flush (self);
 }

@@ -117,7 +117,7 @@ static void s_trim (monitor_t *self, uint64_t now_us)
 
 /* ---- events ---- */
 
-static void s_keep (monitor_t *self, const notice_t *notice, uint64_t now_us, effects_t *effects)
+static void s_keep (monitor_t *self, const publish_t *notice, uint64_t now_us, effects_t *effects)
 {
     if (bytes_equal (notice->topic, bytes_text ("stats"))) {
         if (now_us < self->stats_us)
@@ -133,7 +133,7 @@ static void s_keep (monitor_t *self, const notice_t *notice, uint64_t now_us, ef
                  self->folder, strerror (errno));
 }
 
-static void s_publish (const monitor_t *self, const notice_t *notice)
+static void s_publish (const monitor_t *self, const publish_t *notice)
 {
     if (!self->socket)
         return;
@@ -155,17 +155,18 @@ static void s_tell_systemd (bytes_t event)
     codec_clear (&stats_schema, &stats);
 }
 
-static void s_send_events (const monitor_t *self, const errand_t *errand, effects_t *effects)
+static void s_send_events (const monitor_t *self, const delegated_t *delegated, effects_t *effects)
 {
-    message_t *message = message_new (MESSAGE_errand_reply);
-    message->errand_reply.request = errand->request;
-    message->errand_reply.status = STATUS_OK;
-    message->errand_reply.events = event_log_read (self->event_log, errand->since, errand->limit);
+    message_t *message = message_new (MESSAGE_delegated_reply);
+    message->delegated_reply.request = delegated->request;
+    message->delegated_reply.status = STATUS_OK;
+    message->delegated_reply.events =
+        event_log_read (self->event_log, delegated->since, delegated->limit);
     effects_send_here (effects, ROLE_COORDINATOR, &message);
 }
 
 /*  This node has all its data again, and needs the room. */
-static void s_tidy (monitor_t *self, effects_t *effects)
+static void s_delete_aside (monitor_t *self, effects_t *effects)
 {
     uint64_t before = folder_aside_bytes (self->folder, false);
     self->aside = folder_aside_bytes (self->folder, true);
@@ -179,32 +180,32 @@ static void s_tidy (monitor_t *self, effects_t *effects)
 static void s_message (monitor_t *self, const event_t *event, effects_t *effects)
 {
     const message_t *message = event->message;
-    if (message->type == MESSAGE_notice) {
-        s_publish (self, &message->notice);
-        s_keep (self, &message->notice, event->now_us, effects);
-        if (bytes_equal (message->notice.topic, bytes_text ("stats"))) {
+    if (message->type == MESSAGE_publish) {
+        s_publish (self, &message->publish);
+        s_keep (self, &message->publish, event->now_us, effects);
+        if (bytes_equal (message->publish.topic, bytes_text ("stats"))) {
             self->last_stats_us = event->now_us;
-            s_tell_systemd (message->notice.event);
+            s_tell_systemd (message->publish.event);
         }
-    } else if (message->type == MESSAGE_errand)
-        s_send_events (self, &message->errand, effects);
-    else if (message->type == MESSAGE_tidy)
-        s_tidy (self, effects);
+    } else if (message->type == MESSAGE_delegated)
+        s_send_events (self, &message->delegated, effects);
+    else if (message->type == MESSAGE_delete_aside)
+        s_delete_aside (self, effects);
 }
 
 /* ---- the machine ---- */
 
-static void s_tell (role_id_t role, const host_t *host, effects_t *effects)
+static void s_tell (role_id_t role, const host_stats_t *host, effects_t *effects)
 {
-    message_t *message = message_new (MESSAGE_host);
-    message->host = *host;
+    message_t *message = message_new (MESSAGE_host_stats);
+    message->host_stats = *host;
     effects_send_here (effects, role, &message);
 }
 
 /*  Sends the machine's measurements to coordinator and replica. */
 static void s_measure (monitor_t *self, effects_t *effects)
 {
-    const host_t host = {
+    const host_stats_t host = {
         .rss = host_rss (),
         .disk = host_disk (self->folder),
         .disk_free = folder_free_bytes (self->folder),
@@ -219,7 +220,7 @@ static void s_measure (monitor_t *self, effects_t *effects)
 /*  Between two measurements: tells the replica if the free space has changed. */
 static void s_check_disk (monitor_t *self, effects_t *effects)
 {
-    const host_t host = {.disk_free = folder_free_bytes (self->folder), .aside = self->aside};
+    const host_stats_t host = {.disk_free = folder_free_bytes (self->folder), .aside = self->aside};
     if (host.disk_free != self->free_bytes)
         s_tell (ROLE_REPLICA, &host, effects);
     self->free_bytes = host.disk_free;

@@ -35,8 +35,8 @@ struct node {
     bool aside;   /* a role asked for a restart with an empty store */
     bool damaged; /* the store could not be opened because it is damaged */
     store_t *store;
-    recall_reply_t former; /* the members known to a store that was moved aside */
-    bool data_aside;       /* the files of such a store are still in the folder */
+    load_rows_reply_t former; /* the members known to a store that was moved aside */
+    bool data_aside;          /* the files of such a store are still in the folder */
     uint64_t recovery_us;
     bool port_used;              /* by this process, which may not have freed it yet */
     actor_t *actors[ROLES_MOST]; /* as roles_rows */
@@ -128,7 +128,7 @@ static int s_replace_store (node_t *self, char *why)
 
 /*  Whether the role gets the accepted certificates. Gossip needs them to connect to unknown nodes,
  *  and the coordinator to recognise operators. */
-static bool s_needs_roster (role_id_t role)
+static bool s_needs_allowed_keys (role_id_t role)
 {
     return role == ROLE_GOSSIP || role == ROLE_COORDINATOR;
 }
@@ -161,7 +161,8 @@ static actor_t *s_start (node_t *self, const roles_row_t *row, char *why)
         .peers = s_listen (self, row->peers),
         .curve = curve,
         .resolver = self->resolver,
-        .roster = s_needs_roster (row->role->id) ? security_roster (self->security) : NULL,
+        .allowed_keys =
+            s_needs_allowed_keys (row->role->id) ? security_allowed_keys (self->security) : NULL,
         .eager = row->eager,
         .stop_timeout_ms = row->stop_timeout_ms,
         .scheduling = self->config->scheduling,
@@ -191,7 +192,7 @@ static int s_begin (node_t *self, char *why)
     inproc_t main = inproc_name (&self->prefix, ACTOR_MAIN);
     zmq_bind (zsock_resolve (self->failures), main.text);
     self->failed = self->aside = self->damaged = false;
-    codec_clear (&recall_reply_schema, &self->former);
+    codec_clear (&load_rows_reply_schema, &self->former);
     legacy_read (self->config->data, &self->former);
     self->data_aside = folder_aside_bytes (self->config->data, false) > 0;
     if (security_begin (self->security, &self->prefix, why) == 0 && s_open_store (self, why) == 0 &&
@@ -294,20 +295,20 @@ void node_reload (node_t *self)
     }
     if (*why)
         node_log (self, LEVEL_WARNING, "%s", why);
-    const message_t *roster = security_roster (self->security);
+    const message_t *allowed_keys = security_allowed_keys (self->security);
     for (role_id_t role = 0; role < ROLE_COUNT; role++) {
-        if (!s_needs_roster (role))
+        if (!s_needs_allowed_keys (role))
             continue;
         outbox_t *outbox = outbox_new (&self->prefix, role);
-        message_t *copy = message_copy (roster);
+        message_t *copy = message_copy (allowed_keys);
         outbox_add (outbox, &copy);
         outbox_flush (outbox);
         outbox_destroy (&outbox);
     }
     node_log (self, LEVEL_NOTICE,
               "certificates were read again: %zu of nodes, %zu of clients, %zu of operators",
-              roster->roster.nodes.count, roster->roster.clients.count,
-              roster->roster.operators.count);
+              allowed_keys->allowed_keys.nodes.count, allowed_keys->allowed_keys.clients.count,
+              allowed_keys->allowed_keys.operators.count);
 }
 
 /* ---- end ---- */
@@ -381,7 +382,7 @@ int node_destroy (node_t **self_p, char *why)
             unclean_stop_end (self->config->data);
         close (self->lock);
     }
-    codec_clear (&recall_reply_schema, &self->former);
+    codec_clear (&load_rows_reply_schema, &self->former);
     free (self);
     *self_p = NULL;
     return result;

@@ -65,9 +65,9 @@ struct peer_sockets {
     size_t queue_frames;  /* that may wait for one connection */
     size_t waiting_bytes; /* for all connections */
     bool changed;
-    badge_list_t keys; /* of all nodes */
-    uint64_t look_us;  /* the next look-up of names without an address */
-    uint64_t pause_us; /* between two such look-ups */
+    public_key_list_t keys; /* of all nodes */
+    uint64_t look_us;       /* the next look-up of names without an address */
+    uint64_t pause_us;      /* between two such look-ups */
 };
 
 /* ---- life ---- */
@@ -133,7 +133,7 @@ static void s_clear_keys (peer_sockets_t *self)
     for (size_t i = 0; i < self->keys.count; i++)
         bytes_clear (&self->keys.items[i].key);
     free (self->keys.items);
-    self->keys = (badge_list_t){.count = 0};
+    self->keys = (public_key_list_t){.count = 0};
 }
 
 void peer_sockets_destroy (peer_sockets_t **self_p)
@@ -212,7 +212,7 @@ static void s_connect (peer_socket_t *self, bytes_t key)
 /*  The key to try next; empty when all were. */
 static bytes_t s_candidate (const peer_socket_t *self)
 {
-    const badge_list_t *keys = &self->dealers->keys;
+    const public_key_list_t *keys = &self->dealers->keys;
     size_t known = self->key.size > 0;
     if (self->tried < known)
         return bytes_lend (self->key);
@@ -312,7 +312,7 @@ void peer_sockets_notice (peer_sockets_t *self, size_t i)
     }
 }
 
-void peer_sockets_trust (peer_sockets_t *self, const badge_list_t *keys)
+void peer_sockets_trust (peer_sockets_t *self, const public_key_list_t *keys)
 {
     s_clear_keys (self);
     self->keys.items = memory_new (keys->count, sizeof *self->keys.items);

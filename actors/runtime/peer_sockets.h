@@ -37,7 +37,7 @@ peer_sockets_t *peer_sockets_new (peer_sockets_options_t options);
 void peer_sockets_destroy (peer_sockets_t **self_p);
 
 /*  With CURVE: replaces the keys to try. */
-void peer_sockets_trust (peer_sockets_t *self, const badge_list_t *keys);
+void peer_sockets_trust (peer_sockets_t *self, const public_key_list_t *keys);
 
 /*  So many frames may wait for a first connection; 1 at the start. One more replaces the oldest.
  *  A queue of 1 takes no frame above 1 MB. All queues together hold LIMIT_PEER_BYTES at most. */

@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "actors/gossip/charter.h"
+#include "actors/gossip/identity.h"
 #include "messages/memory.h"
 #include "store/cache.h"
 #include "store/control_file.h"
@@ -94,11 +94,11 @@ static int s_check_folder (const config_t *config, char *why)
 
 /*  Checks that the configuration matches the node in the folder. An unreadable store passes,
  *  because the start may repair it. */
-static int s_check_charter (const config_t *config, char *why)
+static int s_check_identity (const config_t *config, char *why)
 {
     overlay_t overlay;
     bytes_t value = {0};
-    charter_t charter;
+    identity_t identity;
     char error[LIMIT_SENTENCE_BYTES];
     int result = 0;
     if (config->engine == ENGINE_MEMORY || !control_file_exists (config->data) ||
@@ -109,10 +109,10 @@ static int s_check_charter (const config_t *config, char *why)
             .folder = overlay.shadow, .cache_bytes = LOOK_CACHE_BYTES, .overlay = true};
         store_t *store = bdb_open (&options, error);
         if (store && store_get (store, STORE_MEMBERS, bytes_text ("charter"), &value) == STORE_OK &&
-            codec_decode (&charter_schema, value, &charter, NULL) == 0) {
-            if (charter.cluster != 0 && !charter_agrees (&charter, &config->settings, why))
+            codec_decode (&identity_schema, value, &identity, NULL) == 0) {
+            if (identity.cluster != 0 && !identity_agrees (&identity, &config->settings, why))
                 result = -1;
-            codec_clear (&charter_schema, &charter);
+            codec_clear (&identity_schema, &identity);
         }
         if (store)
             store_destroy (&store);
@@ -183,15 +183,15 @@ bool preflight (const config_t *config, const char *file, buffer_t *faults)
         if (ports[i].error == EADDRINUSE && !runs)
             buffer_print (faults, "%s: %s\n", file, ports[i].why);
     free (ports);
-    if (s_check_folder (config, why) != 0 || s_check_charter (config, why) != 0)
+    if (s_check_folder (config, why) != 0 || s_check_identity (config, why) != 0)
         buffer_print (faults, "%s: %s\n", file, why);
     if (!config->curve)
         return faults->size == before;
     if (certificates_own (config, &own, why) != 0)
         buffer_print (faults, "%s: %s\n", file, why);
-    message_t *roster = certificates_roster (config, NULL, why);
-    if (!roster)
+    message_t *allowed_keys = certificates_allowed_keys (config, NULL, why);
+    if (!allowed_keys)
         buffer_print (faults, "%s: %s\n", file, why);
-    message_destroy (&roster);
+    message_destroy (&allowed_keys);
     return faults->size == before;
 }

@@ -148,15 +148,15 @@ static int s_plan (salvage_work_t *self)
 {
     const salvage_report_t *report = &self->report;
     const settings_t *settings = &self->config->settings;
-    recall_reply_t rows = {.mark = 0};
-    int rc = metadata_store_recall (self->copy.from, &rows);
+    load_rows_reply_t rows = {.mark = 0};
+    int rc = metadata_store_load (self->copy.from, &rows);
     self->listed = report->gaps[STORE_MEMBERS] == 0 && !report->log_lost;
     for (size_t i = 0; i < settings->seeds_count && !self->listed; i++)
         self->others = self->others || strcmp (settings->seeds[i], settings->gossip) != 0;
     for (size_t i = 0; i < rows.members.count; i++)
-        self->others = self->others || (rows.members.items[i].node != rows.charter.node &&
+        self->others = self->others || (rows.members.items[i].node != rows.identity.node &&
                                         rows.members.items[i].state <= MEMBER_LEAVING);
-    codec_clear (&recall_reply_schema, &rows);
+    codec_clear (&load_rows_reply_schema, &rows);
     self->shared = self->others && settings->n > 1;
     bool outdated = self->shared && report->log_lost;
     self->copy.rows = !salvage_lost_rows (report) && !outdated;

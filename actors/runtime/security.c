@@ -7,7 +7,7 @@ struct security {
     const config_t *config;
     const log_t *log;
     curve_t curve;
-    message_t *roster;
+    message_t *allowed_keys;
     zap_t *zap; /* NULL: not begun */
 };
 
@@ -22,8 +22,8 @@ security_t *security_new (const config_t *config, const log_t *log, char *why)
             why, LIMIT_SENTENCE_BYTES,
             "security/curve: ZeroMQ was built without CURVE here; install one with libsodium");
     else if (certificates_own (config, &own, why) == 0)
-        self->roster = certificates_roster (config, NULL, why);
-    if (!self->roster) {
+        self->allowed_keys = certificates_allowed_keys (config, NULL, why);
+    if (!self->allowed_keys) {
         security_destroy (&self);
         return NULL;
     }
@@ -40,7 +40,7 @@ void security_destroy (security_t **self_p)
     if (!self)
         return;
     assert (!self->zap);
-    message_destroy (&self->roster);
+    message_destroy (&self->allowed_keys);
     free (self);
     *self_p = NULL;
 }
@@ -51,7 +51,7 @@ int security_begin (security_t *self, const prefix_t *prefix, char *why)
         return 0;
     self->curve.context = zmq_ctx_new ();
     zmq_ctx_set (self->curve.context, ZMQ_MAX_SOCKETS, LIMIT_SOCKETS_COUNT);
-    self->zap = zap_new (&self->curve, prefix, self->log, self->roster);
+    self->zap = zap_new (&self->curve, prefix, self->log, self->allowed_keys);
     if (self->zap)
         return 0;
     snprintf (why, LIMIT_SENTENCE_BYTES, "cannot start a thread; see the limits of the user");
@@ -73,18 +73,18 @@ const curve_t *security_curve (const security_t *self)
     return self ? &self->curve : NULL;
 }
 
-const message_t *security_roster (const security_t *self)
+const message_t *security_allowed_keys (const security_t *self)
 {
-    return self ? self->roster : NULL;
+    return self ? self->allowed_keys : NULL;
 }
 
 int security_reload (security_t *self, char *why)
 {
-    message_t *roster = certificates_roster (self->config, self->roster, why);
-    if (!roster)
+    message_t *allowed_keys = certificates_allowed_keys (self->config, self->allowed_keys, why);
+    if (!allowed_keys)
         return -1;
-    message_destroy (&self->roster);
-    self->roster = roster;
-    zap_learn (self->zap, roster);
+    message_destroy (&self->allowed_keys);
+    self->allowed_keys = allowed_keys;
+    zap_learn (self->zap, allowed_keys);
     return 0;
 }

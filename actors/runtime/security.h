@@ -1,7 +1,7 @@
 /*  security.h - a node's CURVE: its own certificate, the accepted ones, and the ZAP handler.
  *
  *  This module has all that security/curve = yes adds to a node. Without CURVE there is no
- *  security_t, and the functions from security_destroy to security_roster accept NULL.
+ *  security_t, and the functions from security_destroy to security_allowed_keys accept NULL.
  */
 #ifndef CARTWHEEL_SECURITY_H
 #define CARTWHEEL_SECURITY_H
@@ -26,7 +26,7 @@ void security_end (security_t *self);
 /*  Between those two calls. */
 const curve_t *security_curve (const security_t *self);
 /*  The accepted certificates. */
-const message_t *security_roster (const security_t *self);
+const message_t *security_allowed_keys (const security_t *self);
 
 /*  Reads the folders again, and tells the ZAP handler. `why` has a warning, or is empty. If they
  *  cannot be read, the result is -1 with a sentence in `why`, and the old certificates stay. */

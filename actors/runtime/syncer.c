@@ -90,10 +90,10 @@ typedef struct {
     store_t *store;
     char node[LIMIT_NAME_BYTES + 1];
     uint64_t recovery_us;
-    bytes_t folder;       /* of the last backup; empty: there was none */
-    errand_reply_t reply; /* its result */
-    uint64_t ended_us;    /* its end */
-    uint64_t took_us;     /* its duration */
+    bytes_t folder;          /* of the last backup; empty: there was none */
+    delegated_reply_t reply; /* its result */
+    uint64_t ended_us;       /* its end */
+    uint64_t took_us;        /* its duration */
 } checkpointer_t;
 
 static void *checkpointer_create (const setup_t *setup)
@@ -122,7 +122,7 @@ static void checkpointer_destroy (void **core_p)
 {
     checkpointer_t *self = *core_p;
     bytes_clear (&self->folder);
-    codec_clear (&errand_reply_schema, &self->reply);
+    codec_clear (&delegated_reply_schema, &self->reply);
     s_destroy (core_p);
 }
 
@@ -156,7 +156,7 @@ static void s_checkpoint (const checkpointer_t *self, const event_t *event, effe
 static void s_back_up (checkpointer_t *self, const event_t *event, effects_t *effects)
 {
     char folder[LIMIT_PATH_BYTES + 1], why[LIMIT_SENTENCE_BYTES] = "", text[LIMIT_SENTENCE_BYTES];
-    bytes_t name = event->message->errand.folder;
+    bytes_t name = event->message->delegated.folder;
     uint64_t bytes = 0, began_us = host_now_us ();
     snprintf (folder, sizeof folder, "%.*s", (int) name.size, (const char *) name.data);
     status_t status = store_backup (self->store, folder, &bytes, why);
@@ -164,8 +164,8 @@ static void s_back_up (checkpointer_t *self, const event_t *event, effects_t *ef
     uint64_t took_us = self->took_us = self->ended_us - began_us;
     bytes_clear (&self->folder);
     self->folder = bytes_copy (name.data, name.size);
-    codec_clear (&errand_reply_schema, &self->reply);
-    self->reply = (errand_reply_t){
+    codec_clear (&delegated_reply_schema, &self->reply);
+    self->reply = (delegated_reply_t){
         .status = (uint8_t) status, .message = bytes_copy (why, strlen (why)), .bytes = bytes};
     if (status == STATUS_OK)
         snprintf (text, sizeof text,
@@ -180,9 +180,10 @@ static void s_back_up (checkpointer_t *self, const event_t *event, effects_t *ef
 /*  Whether the request repeats the last backup, whose result was not delivered. It does not if the
  *  copy was removed. A failure is kept only for as long as the backup took: a prompt refusal was
  *  delivered, and its cause may be gone. */
-static bool s_is_asked_again (const checkpointer_t *self, const errand_t *errand, uint64_t now_us)
+static bool s_is_asked_again (const checkpointer_t *self, const delegated_t *delegated,
+                              uint64_t now_us)
 {
-    if (!bytes_equal (errand->folder, self->folder) || now_us > self->ended_us + REMEMBERED_US)
+    if (!bytes_equal (delegated->folder, self->folder) || now_us > self->ended_us + REMEMBERED_US)
         return false;
     char note[LIMIT_PATH_BYTES + sizeof CONTROL_FILE_NAME + 1]; /* the last file of a copy */
     snprintf (note, sizeof note, "%.*s/" CONTROL_FILE_NAME, (int) self->folder.size,
@@ -193,24 +194,25 @@ static bool s_is_asked_again (const checkpointer_t *self, const errand_t *errand
 
 /*  A backup may outlast its request. A repeated request waits in the mailbox, and gets the
  *  result. */
-static void s_errand (checkpointer_t *self, const event_t *event, effects_t *effects)
+static void s_delegated (checkpointer_t *self, const event_t *event, effects_t *effects)
 {
-    const errand_t *errand = &event->message->errand;
-    if (!s_is_asked_again (self, errand, event->now_us))
+    const delegated_t *delegated = &event->message->delegated;
+    if (!s_is_asked_again (self, delegated, event->now_us))
         s_back_up (self, event, effects);
-    message_t *message = message_new (MESSAGE_errand_reply);
-    codec_copy (&errand_reply_schema, &self->reply, &message->errand_reply);
-    message->errand_reply.request = errand->request;
+    message_t *message = message_new (MESSAGE_delegated_reply);
+    codec_copy (&delegated_reply_schema, &self->reply, &message->delegated_reply);
+    message->delegated_reply.request = delegated->request;
     effects_send_here (effects, ROLE_COORDINATOR, &message);
-    if (host_now_us () < errand->deadline_us) /* delivered: the next request starts a new backup */
+    if (host_now_us () <
+        delegated->deadline_us) /* delivered: the next request starts a new backup */
         bytes_clear (&self->folder);
 }
 
 static void checkpointer_step (void *core, const event_t *event, effects_t *effects)
 {
     checkpointer_t *self = core;
-    if (event->kind == EVENT_MESSAGE && event->message->type == MESSAGE_errand)
-        s_errand (self, event, effects);
+    if (event->kind == EVENT_MESSAGE && event->message->type == MESSAGE_delegated)
+        s_delegated (self, event, effects);
     if (event->kind == EVENT_START)
         s_tell_recovery (self, event, effects);
     if (event->kind == EVENT_TICK)

@@ -164,8 +164,8 @@ void transport_learn (transport_t *self, const snapshot_t *snapshot)
     contacts_learn (&self->contacts, snapshot);
     contact_t *peers = self->contacts.items;
     size_t count = self->contacts.count;
-    self->node = snapshot->charter.node;
-    self->cluster = snapshot->charter.cluster;
+    self->node = snapshot->identity.node;
+    self->cluster = snapshot->identity.cluster;
     peer_sockets_renew (self->dealers);
     for (size_t i = 0; i < count; i++)
         for (int role = 0; role < ROLE_COUNT; role++)
@@ -181,19 +181,19 @@ void transport_learn (transport_t *self, const snapshot_t *snapshot)
 void transport_note_peers (transport_t *self, const peers_t *peers)
 {
     for (size_t i = 0; i < peers->peers.count; i++) {
-        const sight_t *sight = &peers->peers.items[i];
-        contact_t *peer = contacts_find (&self->contacts, sight->node);
+        const peer_status_t *peer_status = &peers->peers.items[i];
+        contact_t *peer = contacts_find (&self->contacts, peer_status->node);
         if (peer)
-            peer->takes_bundles = (sight->capabilities & CAPABILITY_BUNDLES) != 0;
+            peer->takes_bundles = (peer_status->capabilities & CAPABILITY_BUNDLES) != 0;
     }
     bool requests = self->options.role == ROLE_COORDINATOR;
     if (s_is_lazy (self))
         peer_sockets_suspend (self->dealers, requests ? LIMIT_IDLE_REQUESTS_US : LIMIT_IDLE_US);
 }
 
-void transport_trust (transport_t *self, const roster_t *roster)
+void transport_trust (transport_t *self, const allowed_keys_t *allowed_keys)
 {
-    peer_sockets_trust (self->dealers, &roster->nodes);
+    peer_sockets_trust (self->dealers, &allowed_keys->nodes);
 }
 
 /* ---- out ---- */

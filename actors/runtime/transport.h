@@ -49,7 +49,7 @@ void transport_learn (transport_t *self, const snapshot_t *snapshot);
 void transport_note_peers (transport_t *self, const peers_t *peers);
 
 /*  Takes the keys of all nodes that have certificates. An unknown endpoint has one of these. */
-void transport_trust (transport_t *self, const roster_t *roster);
+void transport_trust (transport_t *self, const allowed_keys_t *allowed_keys);
 
 /*  Takes the message, and makes this actor its sender. It leaves with the next transport_flush at
  *  the latest. Messages to one address keep their order. */

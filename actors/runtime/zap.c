@@ -36,7 +36,7 @@ struct zap {
     zactor_t *thread;
     const log_t *log;
     outbox_t *monitor;
-    message_t *roster;
+    message_t *allowed_keys;
     void *zap;     /* REP */
     void *refused; /* PULL, of zap_refused_t */
     refusals_t counters[KINDS];
@@ -124,10 +124,10 @@ static void s_keyless (zap_t *self)
 
 static bool s_may_enter (const zap_t *self, zap_kind_t kind, bytes_t key)
 {
-    const roster_t *roster = &self->roster->roster;
+    const allowed_keys_t *allowed_keys = &self->allowed_keys->allowed_keys;
     if (kind == ZAP_NODES)
-        return badges_have (&roster->nodes, key);
-    return badges_have (&roster->clients, key) || badges_have (&roster->operators, key);
+        return badges_have (&allowed_keys->nodes, key);
+    return badges_have (&allowed_keys->clients, key) || badges_have (&allowed_keys->operators, key);
 }
 
 static void s_text (zframe_t *frame, char *text, size_t size)
@@ -181,19 +181,19 @@ static void s_answer (zap_t *self)
 
 /* ---- the thread ---- */
 
-/*  Takes a new roster from the pipe. False: the handler must end. */
+/*  Takes new allowed_keys from the pipe. False: the handler must end. */
 static bool s_command (zap_t *self, zsock_t *pipe)
 {
-    message_t *roster = NULL;
+    message_t *allowed_keys = NULL;
     zmq_msg_t frame;
     zmq_msg_init (&frame);
     int size = socket_receive (zsock_resolve (pipe), &frame);
-    bool ends = size >= 0 && size != sizeof roster; /* $TERM */
-    if (size == sizeof roster) {
-        memcpy (&roster, zmq_msg_data (&frame), sizeof roster);
-        TSAN_TAKE (roster);
-        message_destroy (&self->roster);
-        self->roster = roster;
+    bool ends = size >= 0 && size != sizeof allowed_keys; /* $TERM */
+    if (size == sizeof allowed_keys) {
+        memcpy (&allowed_keys, zmq_msg_data (&frame), sizeof allowed_keys);
+        TSAN_TAKE (allowed_keys);
+        message_destroy (&self->allowed_keys);
+        self->allowed_keys = allowed_keys;
     }
     zmq_msg_close (&frame);
     return !ends;
@@ -227,12 +227,12 @@ static void s_run (zsock_t *pipe, void *argument)
 /* ---- life ---- */
 
 zap_t *zap_new (const curve_t *curve, const prefix_t *prefix, const log_t *log,
-                const message_t *roster)
+                const message_t *allowed_keys)
 {
     zap_t *self = memory_new (1, sizeof *self);
     self->log = log;
     self->monitor = outbox_new (prefix, ROLE_MONITOR);
-    self->roster = message_copy (roster);
+    self->allowed_keys = message_copy (allowed_keys);
     self->zap = socket_open (curve, ZMQ_REP);
     self->refused = socket_open (curve, ZMQ_PULL);
     int bound = zmq_bind (self->zap, ZAP) + zmq_bind (self->refused, ZAP_REFUSED);
@@ -245,9 +245,9 @@ zap_t *zap_new (const curve_t *curve, const prefix_t *prefix, const log_t *log,
     return self;
 }
 
-void zap_learn (zap_t *self, const message_t *roster)
+void zap_learn (zap_t *self, const message_t *allowed_keys)
 {
-    message_t *copy = message_copy (roster);
+    message_t *copy = message_copy (allowed_keys);
     TSAN_GIVE (copy);
     zmq_send (zsock_resolve (self->thread), &copy, sizeof copy, 0);
 }
@@ -262,7 +262,7 @@ void zap_destroy (zap_t **self_p)
     socket_close (&self->zap);
     socket_close (&self->refused);
     outbox_destroy (&self->monitor);
-    message_destroy (&self->roster);
+    message_destroy (&self->allowed_keys);
     free (self);
     *self_p = NULL;
 }

@@ -18,15 +18,15 @@
 
 typedef struct zap zap_t;
 
-/*  To be called before a socket is bound in the context of `curve`. `roster` is copied. `log` must
- *  outlive the handler. NULL if no thread can be started. */
+/*  To be called before a socket is bound in the context of `curve`. `allowed_keys` is copied. `log`
+ *  must outlive the handler. NULL if no thread can be started. */
 zap_t *zap_new (const curve_t *curve, const prefix_t *prefix, const log_t *log,
-                const message_t *roster);
+                const message_t *allowed_keys);
 /*  To be called after the last socket is closed. */
 void zap_destroy (zap_t **self_p);
 
 /*  Replaces the certificates. Existing connections stay. */
-void zap_learn (zap_t *self, const message_t *roster);
+void zap_learn (zap_t *self, const message_t *allowed_keys);
 
 /*  Whose certificates a socket takes, by its name in the configuration. */
 typedef enum { ZAP_NODES, ZAP_CLIENTS } zap_kind_t;

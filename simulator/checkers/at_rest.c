@@ -69,21 +69,21 @@ static void s_read_all (sim_t *sim, size_t *live)
         request_spec_t spec = {
             .op = OP_GET, .key = key, .fields = sim->plan.fields, .strict = true};
         spec.r = settings->n < nodes ? settings->n : (uint8_t) nodes;
-        got_t got;
+        get_reply_t got;
         live[key] = 1;
         if (!settle_ask (sim, &spec) && !sim->failed)
             continue; /* the damaged record exists, and is listed */
-        if (sim->failed || codec_decode (&got_schema, sim->answer, &got, NULL) != 0)
+        if (sim->failed || codec_decode (&get_reply_schema, sim->answer, &got, NULL) != 0)
             return;
         uint64_t *values = replies_values (sim, key, 0, &got);
         if (sim->history.latest)
             last_write_wins_check (sim, key, values);
         else
             s_check_values (sim, key, values);
-        live[key] = got.values.count + got.fields.count + HAS (got, &got, count);
-        counts_check (sim, key, HAS (got, &got, count) ? got.count : 0, COUNTS_AT_REST);
+        live[key] = got.values.count + got.fields.count + HAS (get_reply, &got, count);
+        counts_check (sim, key, HAS (get_reply, &got, count) ? got.count : 0, COUNTS_AT_REST);
         free (values);
-        codec_clear (&got_schema, &got);
+        codec_clear (&get_reply_schema, &got);
     }
 }
 
@@ -92,9 +92,10 @@ static void s_read_all (sim_t *sim, size_t *live)
 static bytes_t s_list_page (sim_t *sim, uint32_t partition, bytes_t after, uint32_t *listed)
 {
     request_spec_t spec = {.op = OP_KEYS, .partition = partition, .after = after, .limit = 2};
-    listed_t page;
+    keys_reply_t page;
     bytes_t next = {0};
-    if (!settle_ask (sim, &spec) || codec_decode (&listed_schema, sim->answer, &page, NULL) != 0)
+    if (!settle_ask (sim, &spec) ||
+        codec_decode (&keys_reply_schema, sim->answer, &page, NULL) != 0)
         return next;
     for (size_t i = 0; i < page.keys.count; i++)
         for (uint32_t key = 0; key < sim->plan.keys_count; key++) {
@@ -105,7 +106,7 @@ static bytes_t s_list_page (sim_t *sim, uint32_t partition, bytes_t after, uint3
     /* A bin of up to 1024 bytes, or nil: two bytes of header, or three. */
     if (page.next.size > 2 && page.next.data[0] == 0xc4)
         next = bytes_copy (page.next.data + 2, page.next.size - 2);
-    codec_clear (&listed_schema, &page);
+    codec_clear (&keys_reply_schema, &page);
     return next;
 }
 

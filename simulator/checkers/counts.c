@@ -11,7 +11,7 @@ static uint32_t s_adds (const sim_t *sim)
 void counts_answer (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
 {
     const call_t *attempt = &sim->history.attempts[index];
-    added_t added;
+    add_reply_t added;
     const char *why = "";
     bool counted = attempt->add > 0;
     added_once_t *add = counted ? &sim->counter_clients->adds[attempt->add - 1] : NULL;
@@ -19,12 +19,12 @@ void counts_answer (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
         add->refused++;
     if (status != STATUS_OK)
         return;
-    if (codec_decode (&added_schema, frame, &added, &why) != 0) {
+    if (codec_decode (&add_reply_schema, frame, &added, &why) != 0) {
         sim_fail (sim, "contract", "the reply to attempt %u, an add, is malformed: %s", index + 1,
                   why);
         return;
     }
-    if (!HAS (added, &added, count) || added.ticket.size == 0)
+    if (!HAS (add_reply, &added, count) || added.ticket.size == 0)
         sim_fail (sim, "contract", "attempt %u, an add, was answered ok without count or ticket",
                   index + 1);
     if (counted && added.acks < sim->plan.settings.w)
@@ -34,7 +34,7 @@ void counts_answer (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
         add->acked_us = sim->now_us;
     if (counted && attempt->strict && add->strict_us == 0)
         add->strict_us = sim->now_us;
-    codec_clear (&added_schema, &added);
+    codec_clear (&add_reply_schema, &added);
 }
 
 void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us)

@@ -14,7 +14,7 @@ static bool s_is_behind (const sim_t *sim, const node_t *self, const message_t *
 {
     const node_view_t *view = &self->view;
     const settings_t *settings = &sim->plan.settings;
-    const revision_list_t *versions;
+    const slot_version_list_t *versions;
     bytes_t key;
     switch ((int) message->type) {
     case MESSAGE_read: versions = &message->read.versions, key = message->read.key; break;

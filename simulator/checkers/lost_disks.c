@@ -56,12 +56,12 @@ static bool s_took (const sim_t *sim, uint32_t index, const inventory_t *before,
 static void s_ask_renewal (sim_t *sim, const node_t *node)
 {
     uint8_t n = sim->plan.settings.n;
-    recall_reply_t left = {0};
+    load_rows_reply_t left = {0};
     for (uint32_t p = 0; p < sim->plan.settings.partitions; p++)
         for (uint8_t s = 0; s < n; s++)
             if (slot_table_owner (sim, p, s) == node)
                 sim->renewed[(size_t) p * n + s] = slot_rows_newest (sim, node, p, s) + 1;
-    metadata_store_recall (node->store, &left);
+    metadata_store_load (node->store, &left);
     for (size_t i = 0; i < left.slots.count; i++) {
         const slot_t *row = &left.slots.items[i];
         uint64_t *renewed = &sim->renewed[slot_table_place (sim, row)];
@@ -69,7 +69,7 @@ static void s_ask_renewal (sim_t *sim, const node_t *node)
             slot_table_node (sim, row->owner) == node && *renewed <= row->version)
             *renewed = row->version + 1;
     }
-    codec_clear (&recall_reply_schema, &left);
+    codec_clear (&load_rows_reply_schema, &left);
 }
 
 void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigned how)

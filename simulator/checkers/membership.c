@@ -137,10 +137,10 @@ static uint64_t *s_claim (const sim_t *sim)
 {
     const settings_t *settings = &sim->plan.settings;
     uint64_t *target = memory_new (slot_table_places (sim), sizeof *target);
-    recall_reply_t table = {0};
-    metadata_store_recall (membership_first (sim)->store, &table);
+    load_rows_reply_t table = {0};
+    metadata_store_load (membership_first (sim)->store, &table);
     claim_target (settings->partitions, settings->n, &table.members, target);
-    codec_clear (&recall_reply_schema, &table);
+    codec_clear (&load_rows_reply_schema, &table);
     return target;
 }
 

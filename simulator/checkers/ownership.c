@@ -31,7 +31,7 @@ void ownership_clear (sim_t *sim)
         node_view_t *view = &sim->nodes[i].view;
         free (view->slots);
         free (view->kept);
-        message_destroy (&view->enacting);
+        message_destroy (&view->persisting);
     }
 }
 
@@ -135,9 +135,10 @@ static void s_take_snapshot (sim_t *sim, node_t *self, const snapshot_t *snapsho
         sim_fail (sim, "identity", "a second process of %s serves", self->settings.name);
         return;
     }
-    bool same = view->cluster == snapshot->charter.cluster && view->node == snapshot->charter.node;
-    view->cluster = snapshot->charter.cluster;
-    view->node = snapshot->charter.node;
+    bool same =
+        view->cluster == snapshot->identity.cluster && view->node == snapshot->identity.node;
+    view->cluster = snapshot->identity.cluster;
+    view->node = snapshot->identity.node;
     view->settled = snapshot->settled;
     sim->score.apart += !same && sim->observed.founded && s_is_apart (sim, view);
     if (sim->observed.founded && !sim->plan.lone && !sim->plan.own &&
@@ -223,7 +224,7 @@ static void s_keep_member (node_view_t *view, const member_t *row)
 
 static void s_forget (sim_t *sim, node_view_t *view)
 {
-    view->charter = (charter_t){0};
+    view->identity = (identity_t){0};
     view->members_count = 0;
     memset (view->kept, 0, slot_table_places (sim) * sizeof *view->kept);
 }
@@ -238,52 +239,52 @@ static void s_is_member (sim_t *sim, const node_t *self, uint64_t cluster, uint6
 }
 
 /*  Whether the rows replace those of another cluster, which this node gives up. */
-static bool s_replaces (const node_view_t *view, const enact_t *enact)
+static bool s_replaces (const node_view_t *view, const persist_rows_t *persist)
 {
-    return !enact->dissolve && enact->charter.node != 0 && view->charter.cluster != 0 &&
-           view->charter.cluster != enact->charter.cluster;
+    return !persist->dissolve && persist->identity.node != 0 && view->identity.cluster != 0 &&
+           view->identity.cluster != persist->identity.cluster;
 }
 
 /*  Records the rows that the node has on its disk. */
-static void s_keep (sim_t *sim, node_view_t *view, const enact_t *enact)
+static void s_keep (sim_t *sim, node_view_t *view, const persist_rows_t *persist)
 {
-    if (s_replaces (view, enact))
+    if (s_replaces (view, persist))
         s_forget (sim, view);
-    if (enact->charter.node != 0)
-        view->charter = (charter_t){.cluster = enact->charter.cluster,
-                                    .node = enact->charter.node,
-                                    .boots = enact->charter.boots};
-    for (size_t i = 0; i < enact->members.count; i++)
-        s_keep_member (view, &enact->members.items[i]);
-    s_keep_slots (sim, view, &enact->slots);
+    if (persist->identity.node != 0)
+        view->identity = (identity_t){.cluster = persist->identity.cluster,
+                                      .node = persist->identity.node,
+                                      .boots = persist->identity.boots};
+    for (size_t i = 0; i < persist->members.count; i++)
+        s_keep_member (view, &persist->members.items[i]);
+    s_keep_slots (sim, view, &persist->slots);
 }
 
 /*  The replica confirms that the rows are on its disk. */
-static void s_confirmed (sim_t *sim, node_t *self, const enact_reply_t *reply)
+static void s_confirmed (sim_t *sim, node_t *self, const persist_rows_reply_t *reply)
 {
     node_view_t *view = &self->view;
-    if (!view->enacting || view->enacting->enact.request != reply->request)
+    if (!view->persisting || view->persisting->persist_rows.request != reply->request)
         return;
-    const enact_t *enact = &view->enacting->enact;
+    const persist_rows_t *persist = &view->persisting->persist_rows;
     if (reply->dissolved) {
         s_forget (sim, view);
         view->cluster = 0;
-    } else if (!enact->dissolve) {
-        s_keep (sim, view, enact);
-        for (size_t i = 0; i < enact->members.count; i++)
-            sim->observers->member_persisted (sim, &enact->members.items[i]);
-        s_keep_slots (sim, view, &reply->gifts);
-        s_is_member (sim, self, view->charter.cluster, view->charter.node);
+    } else if (!persist->dissolve) {
+        s_keep (sim, view, persist);
+        for (size_t i = 0; i < persist->members.count; i++)
+            sim->observers->member_persisted (sim, &persist->members.items[i]);
+        s_keep_slots (sim, view, &reply->empty_moves);
+        s_is_member (sim, self, view->identity.cluster, view->identity.node);
         slot_rows_flushed (sim, self);
-        slot_rows_kept (sim, view->charter.cluster, &enact->slots);
-        slot_rows_told (sim, self, view->charter.cluster, &reply->gifts);
-        slot_rows_kept (sim, view->charter.cluster, &reply->gifts);
-        s_obey (sim, self, &reply->gifts);
+        slot_rows_kept (sim, view->identity.cluster, &persist->slots);
+        slot_rows_told (sim, self, view->identity.cluster, &reply->empty_moves);
+        slot_rows_kept (sim, view->identity.cluster, &reply->empty_moves);
+        s_obey (sim, self, &reply->empty_moves);
     }
-    message_destroy (&view->enacting);
+    message_destroy (&view->persisting);
 }
 
-static bool s_recalls_members (const node_view_t *view, const recall_reply_t *reply)
+static bool s_loads_members (const node_view_t *view, const load_rows_reply_t *reply)
 {
     for (size_t i = 0; i < view->members_count; i++) {
         bool found = false;
@@ -297,7 +298,8 @@ static bool s_recalls_members (const node_view_t *view, const recall_reply_t *re
     return true;
 }
 
-static bool s_recalls_slots (const sim_t *sim, const node_view_t *view, const recall_reply_t *reply)
+static bool s_loads_slots (const sim_t *sim, const node_view_t *view,
+                           const load_rows_reply_t *reply)
 {
     size_t count = 0, found = 0;
     for (size_t i = 0; i < slot_table_places (sim); i++)
@@ -316,56 +318,56 @@ static bool s_recalls_slots (const sim_t *sim, const node_view_t *view, const re
 void ownership_forget (sim_t *sim, node_t *self)
 {
     s_forget (sim, &self->view);
-    message_destroy (&self->view.enacting);
+    message_destroy (&self->view.persisting);
     memset (self->view.slots, 0, slot_table_places (sim) * sizeof *self->view.slots);
     self->view.unsure = true;
     slot_rows_lost (sim, self);
 }
 
 /*  After a folder was replaced, its rows count as the persisted ones. */
-static void s_learn (sim_t *sim, node_view_t *view, const recall_reply_t *reply)
+static void s_learn (sim_t *sim, node_view_t *view, const load_rows_reply_t *reply)
 {
     view->unsure = false;
-    view->charter = (charter_t){.cluster = reply->charter.cluster,
-                                .node = reply->charter.node,
-                                .boots = reply->charter.boots};
+    view->identity = (identity_t){.cluster = reply->identity.cluster,
+                                  .node = reply->identity.node,
+                                  .boots = reply->identity.boots};
     for (size_t i = 0; i < reply->members.count; i++)
         s_keep_member (view, &reply->members.items[i]);
     s_keep_slots (sim, view, &reply->slots);
-    message_destroy (&view->enacting);
+    message_destroy (&view->persisting);
 }
 
-/*  The replica must recall the rows that it had confirmed, or those it was persisting when it
+/*  The replica must load the rows that it had confirmed, or those it was persisting when it
  *  ended. */
-static void s_recalled (sim_t *sim, node_t *self, const recall_reply_t *reply)
+static void s_loaded (sim_t *sim, node_t *self, const load_rows_reply_t *reply)
 {
     node_view_t *view = &self->view;
-    const message_t *enacting = view->enacting;
-    slot_rows_recalled (sim, self, reply->charter.cluster, &reply->slots);
+    const message_t *persisting = view->persisting;
+    slot_rows_loaded (sim, self, reply->identity.cluster, &reply->slots);
     if (view->unsure) {
         s_learn (sim, view, reply);
         return;
     }
     /* It ended before it could confirm. */
-    if (enacting && s_replaces (view, &enacting->enact) &&
-        reply->charter.cluster == enacting->enact.charter.cluster)
-        s_keep (sim, view, &enacting->enact);
-    bool dissolved = enacting && enacting->enact.dissolve && reply->charter.node == 0;
-    bool whole = reply->charter.node == view->charter.node &&
-                 reply->charter.cluster == view->charter.cluster;
-    bool fresh = enacting && enacting->enact.charter.node == reply->charter.node;
-    if (!dissolved && !((whole || fresh) && reply->charter.boots >= view->charter.boots &&
-                        s_recalls_members (view, reply) && s_recalls_slots (sim, view, reply)))
+    if (persisting && s_replaces (view, &persisting->persist_rows) &&
+        reply->identity.cluster == persisting->persist_rows.identity.cluster)
+        s_keep (sim, view, &persisting->persist_rows);
+    bool dissolved = persisting && persisting->persist_rows.dissolve && reply->identity.node == 0;
+    bool whole = reply->identity.node == view->identity.node &&
+                 reply->identity.cluster == view->identity.cluster;
+    bool fresh = persisting && persisting->persist_rows.identity.node == reply->identity.node;
+    if (!dissolved && !((whole || fresh) && reply->identity.boots >= view->identity.boots &&
+                        s_loads_members (view, reply) && s_loads_slots (sim, view, reply)))
         sim_fail (sim, "kept-ring",
                   "node%zu does not recall the ring that it had persisted: %zu members, %zu "
                   "slots, %d boots",
                   self->index + 1, reply->members.count, reply->slots.count,
-                  (int) reply->charter.boots);
+                  (int) reply->identity.boots);
     if (dissolved)
         s_forget (sim, view);
-    /* Unconfirmed rows may be recalled again, until the next `enact`. */
-    if (enacting && enacting->enact.dissolve)
-        message_destroy (&view->enacting);
+    /* Unconfirmed rows may be loaded again, until the next `persist_rows`. */
+    if (persisting && persisting->persist_rows.dissolve)
+        message_destroy (&view->persisting);
 }
 
 /* ---- minting ---- */
@@ -390,9 +392,9 @@ static void s_minting (sim_t *sim, const node_t *at, const mint_t *mint)
 /*  ---- observed messages ---- */
 
 /*  The cluster to which the rows belong. */
-static uint64_t s_cluster (const node_t *self, const enact_t *enact)
+static uint64_t s_cluster (const node_t *self, const persist_rows_t *persist)
 {
-    return enact->charter.node != 0 ? enact->charter.cluster : self->view.charter.cluster;
+    return persist->identity.node != 0 ? persist->identity.cluster : self->view.identity.cluster;
 }
 
 void ownership_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *message)
@@ -402,12 +404,13 @@ void ownership_taken (sim_t *sim, node_t *self, role_id_t role, const message_t 
         return;
     if (message->type == MESSAGE_snapshot)
         s_take_snapshot (sim, self, &message->snapshot);
-    else if (message->type == MESSAGE_enact) {
-        message_destroy (&self->view.enacting);
-        self->view.enacting = message_copy (message);
-        if (!message->enact.dissolve) {
-            slot_rows_told (sim, self, s_cluster (self, &message->enact), &message->enact.slots);
-            s_obey (sim, self, &message->enact.slots);
+    else if (message->type == MESSAGE_persist_rows) {
+        message_destroy (&self->view.persisting);
+        self->view.persisting = message_copy (message);
+        if (!message->persist_rows.dissolve) {
+            slot_rows_told (sim, self, s_cluster (self, &message->persist_rows),
+                            &message->persist_rows.slots);
+            s_obey (sim, self, &message->persist_rows.slots);
         }
     }
 }
@@ -428,10 +431,10 @@ void ownership_said (sim_t *sim, node_t *self, role_id_t role, const node_t *to,
         slot_rows_sent (sim, self, message);
     if (message->type == MESSAGE_mint)
         s_minting (sim, to, &message->mint);
-    else if (role == ROLE_REPLICA && message->type == MESSAGE_enact_reply)
-        s_confirmed (sim, self, &message->enact_reply);
-    else if (role == ROLE_REPLICA && message->type == MESSAGE_recall_reply)
-        s_recalled (sim, self, &message->recall_reply);
+    else if (role == ROLE_REPLICA && message->type == MESSAGE_persist_rows_reply)
+        s_confirmed (sim, self, &message->persist_rows_reply);
+    else if (role == ROLE_REPLICA && message->type == MESSAGE_load_rows_reply)
+        s_loaded (sim, self, &message->load_rows_reply);
     else if (role == ROLE_GOSSIP && message->type == MESSAGE_peers) {
         s_take_peers (self, &message->peers);
         stamps_check (sim, self, &message->peers);

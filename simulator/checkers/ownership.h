@@ -3,7 +3,7 @@
  *  - `one-owner`: no two nodes act as owner of one slot. In a complete cluster each node has its
  *    share, and at most one slot of a partition.
  *  - `unmoved`: no fault moves a slot.
- *  - `kept-ring`: a replica recalls the rows that it has persisted.
+ *  - `kept-ring`: a replica loads the rows that it has persisted.
  *  - `two-clusters`: once there is a cluster, no node is in another one of its name.
  */
 #ifndef CARTWHEEL_SIM_OWNERSHIP_H

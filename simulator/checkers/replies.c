@@ -21,13 +21,13 @@
 
 status_t replies_status (bytes_t frame)
 {
-    failure_t head;
-    if (codec_decode (&failure_schema, frame, &head, NULL) != 0)
+    error_reply_t head;
+    if (codec_decode (&error_reply_schema, frame, &head, NULL) != 0)
         return STATUS_COUNT;
     char *text = memory_text (head.status.data, head.status.size);
-    status_t status = HAS (failure, &head, status) ? status_find (text) : STATUS_COUNT;
+    status_t status = HAS (error_reply, &head, status) ? status_find (text) : STATUS_COUNT;
     free (text);
-    codec_clear (&failure_schema, &head);
+    codec_clear (&error_reply_schema, &head);
     return status;
 }
 
@@ -74,9 +74,9 @@ static void s_judge_start (sim_t *sim, uint32_t index, bytes_t message)
 static void s_judge_head (sim_t *sim, uint32_t index, bytes_t frame, status_t status)
 {
     const call_t *attempt = &sim->history.attempts[index];
-    failure_t head;
+    error_reply_t head;
     const char *why = "";
-    if (codec_decode (&failure_schema, frame, &head, &why) != 0) {
+    if (codec_decode (&error_reply_schema, frame, &head, &why) != 0) {
         sim_fail (sim, "contract", "the reply to attempt %u is no map: %s", index + 1, why);
         return;
     }
@@ -91,7 +91,7 @@ static void s_judge_head (sim_t *sim, uint32_t index, bytes_t frame, status_t st
                   status_name (status));
     if (status == STATUS_UNAVAILABLE)
         s_judge_start (sim, index, head.message);
-    codec_clear (&failure_schema, &head);
+    codec_clear (&error_reply_schema, &head);
 }
 
 bool replies_quiet (const sim_t *sim, uint64_t since_us)
@@ -180,7 +180,7 @@ static void s_judge_field (sim_t *sim, uint32_t key, bytes_t field, const value_
     }
 }
 
-uint64_t *replies_values (sim_t *sim, uint32_t key, uint8_t field, const got_t *got)
+uint64_t *replies_values (sim_t *sim, uint32_t key, uint8_t field, const get_reply_t *got)
 {
     uint64_t *set = set_new (&sim->history);
     s_judge_field (sim, key, names_field (field), &got->values, set);
@@ -222,11 +222,12 @@ static void s_judge_fresh (sim_t *sim, uint32_t index, const uint64_t *values)
     }
 }
 
-static void s_judge_floor (sim_t *sim, uint32_t index, const got_t *got, const uint64_t *values)
+static void s_judge_floor (sim_t *sim, uint32_t index, const get_reply_t *got,
+                           const uint64_t *values)
 {
     const history_t *history = &sim->history;
     const call_t *attempt = &history->attempts[index];
-    if (!attempt->floor || (HAS (got, got, stale) && got->stale))
+    if (!attempt->floor || (HAS (get_reply, got, stale) && got->stale))
         return;
     for (uint32_t e = 0; e < history->changes_count; e++)
         if (set_has (attempt->floor, e) && history_reads (attempt, &history->changes[e]) &&
@@ -270,12 +271,12 @@ static uint32_t s_explained (const sim_t *sim, const attempt_list_t *attempts, c
 }
 
 /*  Checks the `explain` of a reply, if the request asked for it. */
-static void s_judge_explained (sim_t *sim, uint32_t index, status_t status, const got_t *got)
+static void s_judge_explained (sim_t *sim, uint32_t index, status_t status, const get_reply_t *got)
 {
     const call_t *attempt = &sim->history.attempts[index];
     if (!attempt->explain)
         return;
-    if (!HAS (got, got, explain)) {
+    if (!HAS (get_reply, got, explain)) {
         sim_fail (sim, "contract", "the reply to attempt %u, a get, does not explain", index + 1);
         return;
     }
@@ -294,17 +295,18 @@ static void s_judge_explained (sim_t *sim, uint32_t index, status_t status, cons
 static void s_judge_get (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
 {
     const call_t *attempt = &sim->history.attempts[index];
-    got_t got;
+    get_reply_t got;
     const char *why = "";
     if (status != STATUS_OK && status != STATUS_NOT_FOUND)
         return;
-    if (codec_decode (&got_schema, frame, &got, &why) != 0) {
+    if (codec_decode (&get_reply_schema, frame, &got, &why) != 0) {
         sim_fail (sim, "contract", "the reply to attempt %u, a get, is malformed: %s", index + 1,
                   why);
         return;
     }
-    bool found = got.values.count + got.fields.count > 0 || HAS (got, &got, count);
-    if ((status == STATUS_OK) != found || !HAS (got, &got, context) || !HAS (got, &got, values))
+    bool found = got.values.count + got.fields.count > 0 || HAS (get_reply, &got, count);
+    if ((status == STATUS_OK) != found || !HAS (get_reply, &got, context) ||
+        !HAS (get_reply, &got, values))
         sim_fail (sim, "contract", "the reply to attempt %u, a get, has status %s and %zu values",
                   index + 1, status_name (status), got.values.count);
     if (sim->history.latest && got.values.count > 1)
@@ -325,10 +327,10 @@ static void s_judge_get (sim_t *sim, uint32_t index, status_t status, bytes_t fr
     s_judge_explained (sim, index, status, &got);
     /* A node may answer before it notices its lost disk, so such runs require all adds only at
      * rest. */
-    counts_check (sim, attempt->key, HAS (got, &got, count) ? got.count : 0,
+    counts_check (sim, attempt->key, HAS (get_reply, &got, count) ? got.count : 0,
                   scenario_loses (&sim->plan) ? 0 : attempt->sent_us);
     free (values);
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
 }
 
 /* ---- writes ---- */
@@ -337,18 +339,18 @@ static void s_judge_write (sim_t *sim, uint32_t index, status_t status, bytes_t 
 {
     const call_t *attempt = &sim->history.attempts[index];
     change_t *change = &sim->history.changes[attempt->change];
-    written_t written;
+    write_reply_t written;
     const char *why = "";
     if (NOT_STORED >> status & 1)
         change->refused++;
     if (status != STATUS_OK && status != STATUS_UNKNOWN)
         return;
-    if (codec_decode (&written_schema, frame, &written, &why) != 0) {
+    if (codec_decode (&write_reply_schema, frame, &written, &why) != 0) {
         sim_fail (sim, "contract", "the reply to attempt %u, a write, is malformed: %s", index + 1,
                   why);
         return;
     }
-    uint32_t acks = HAS (written, &written, acks) ? written.acks : 0;
+    uint32_t acks = HAS (write_reply, &written, acks) ? written.acks : 0;
     if (status == STATUS_OK && (acks < change->w || acks > sim->plan.nodes_count))
         sim_fail (sim, "contract", "attempt %u, a write with w=%u, was answered ok with %u acks",
                   index + 1, change->w, acks);
@@ -356,7 +358,7 @@ static void s_judge_write (sim_t *sim, uint32_t index, status_t status, bytes_t 
         sim_fail (sim, "contract",
                   "attempt %u, a write with w=%u, was answered unknown with %u acks", index + 1,
                   change->w, acks);
-    if (status == STATUS_OK && !HAS (written, &written, context))
+    if (status == STATUS_OK && !HAS (write_reply, &written, context))
         sim_fail (sim, "contract", "attempt %u, a write, was answered ok without a context",
                   index + 1);
     if (status == STATUS_OK && attempt->explain &&
@@ -370,7 +372,7 @@ static void s_judge_write (sim_t *sim, uint32_t index, status_t status, bytes_t 
         change->acked_us = sim->now_us;
         change->acked_w = change->w;
     }
-    codec_clear (&written_schema, &written);
+    codec_clear (&write_reply_schema, &written);
 }
 
 /* ---- the rest ---- */
@@ -378,22 +380,22 @@ static void s_judge_write (sim_t *sim, uint32_t index, status_t status, bytes_t 
 /*  Checks only the form of the replies to other ops. */
 static void s_judge_form (sim_t *sim, uint32_t index, bytes_t frame)
 {
-    const schema_t *schema = &pong_schema;
+    const schema_t *schema = &ping_reply_schema;
     union {
-        pong_t pong;
-        listed_t listed;
-        inspected_t inspected;
-        rings_t rings;
-        condition_t condition;
-        tally_t tally;
+        ping_reply_t pong;
+        keys_reply_t listed;
+        inspect_reply_t inspected;
+        ring_reply_t ring;
+        status_reply_t status;
+        stats_reply_t stats;
     } reply;
     const char *why = "";
     switch ((int) sim->history.attempts[index].op) {
-    case OP_KEYS: schema = &listed_schema; break;
-    case OP_INSPECT: schema = &inspected_schema; break;
-    case OP_RING: schema = &rings_schema; break;
-    case OP_STATUS: schema = &condition_schema; break;
-    case OP_STATS: schema = &tally_schema; break;
+    case OP_KEYS: schema = &keys_reply_schema; break;
+    case OP_INSPECT: schema = &inspect_reply_schema; break;
+    case OP_RING: schema = &ring_reply_schema; break;
+    case OP_STATUS: schema = &status_reply_schema; break;
+    case OP_STATS: schema = &stats_reply_schema; break;
     default: break;
     }
     if (codec_decode (schema, frame, &reply, &why) == 0)
@@ -437,25 +439,25 @@ status_t replies_learn (sim_t *sim, uint32_t index, bytes_t frame)
     if (sim->failed || attempt->expects != STATUS_OK)
         return status;
     if (attempt->op == OP_GET && (status == STATUS_OK || status == STATUS_NOT_FOUND)) {
-        got_t got;
-        codec_decode (&got_schema, frame, &got, NULL);
+        get_reply_t got;
+        codec_decode (&get_reply_schema, frame, &got, NULL);
         uint64_t *values = replies_values (sim, attempt->key, attempt->field, &got);
         if (got.context.size > 0)
             history_learn (&sim->history, rng, attempt->key, attempt->client, got.context, values,
                            NO_CHANGE, attempt->elapsed);
         free (values);
-        codec_clear (&got_schema, &got);
+        codec_clear (&get_reply_schema, &got);
     } else if ((attempt->op == OP_PUT || attempt->op == OP_DELETE) &&
                (status == STATUS_OK || status == STATUS_UNKNOWN)) {
         const change_t *change = &sim->history.changes[attempt->change];
-        written_t written;
-        codec_decode (&written_schema, frame, &written, NULL);
-        if (HAS (written, &written, context) && written.context.size > 0)
+        write_reply_t written;
+        codec_decode (&write_reply_schema, frame, &written, NULL);
+        if (HAS (write_reply, &written, context) && written.context.size > 0)
             history_learn (&sim->history, rng, attempt->key, attempt->client, written.context,
                            change->known,
                            change->remove && !sim->history.latest ? NO_CHANGE : attempt->change,
                            change->elapsed);
-        codec_clear (&written_schema, &written);
+        codec_clear (&write_reply_schema, &written);
     }
     return status;
 }

@@ -23,7 +23,7 @@ void replies_check (sim_t *sim, uint32_t attempt, bytes_t frame);
 status_t replies_learn (sim_t *sim, uint32_t attempt, bytes_t frame);
 
 /*  The events of the values, as a set that the caller frees. Reports invented values. */
-uint64_t *replies_values (sim_t *sim, uint32_t key, uint8_t field, const got_t *got);
+uint64_t *replies_values (sim_t *sim, uint32_t key, uint8_t field, const get_reply_t *got);
 
 /*  Whether nodes and links have not changed since well before `since_us`, so that all failures are
  *  detected. True only in runs with lasting faults. */

@@ -226,17 +226,17 @@ void slot_acks_said (sim_t *sim, const node_t *self, address_t to, const message
 
 void slot_acks_purged (sim_t *sim, const node_t *self, const purge_t *purge)
 {
-    for (size_t i = 0; i < purge->tombs.count; i++) {
-        const tomb_t *tomb = &purge->tombs.items[i];
-        uint32_t key = names_key_number (sim, tomb->key);
+    for (size_t i = 0; i < purge->entries.count; i++) {
+        const purge_entry_t *entry = &purge->entries.items[i];
+        uint32_t key = names_key_number (sim, entry->key);
         object_t object;
         if (key == UINT32_MAX)
             continue;
-        if (tomb->idle.count > 0) {
-            s_add (&sim->promises.purged[key], &(context_t){.vv = tomb->idle});
+        if (entry->idle.count > 0) {
+            s_add (&sim->promises.purged[key], &(context_t){.vv = entry->idle});
             continue;
         }
-        s_load (self->store, sim, tomb->key, &object);
+        s_load (self->store, sim, entry->key, &object);
         s_add (&sim->promises.purged[key], &object.context);
         object_clear (&object);
     }

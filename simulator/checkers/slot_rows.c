@@ -243,30 +243,31 @@ void slot_rows_kept (sim_t *sim, uint64_t cluster, const slot_list_t *rows)
     }
 }
 
-void slot_rows_recalled (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows)
+void slot_rows_loaded (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows)
 {
     unsigned by = 1u << self->index;
     for (size_t place = 0; place < slot_table_places (sim); place++)
         for (size_t i = 0; i < sim->observed.slots[place].count; i++)
-            sim->observed.slots[place].items[i].recalled &= ~by;
+            sim->observed.slots[place].items[i].loaded &= ~by;
     for (size_t i = 0; i < rows->count && !sim->failed; i++) {
         const slot_t *row = &rows->items[i];
         row_version_t *entry = slot_table_fit (sim, row) ? s_find (sim, cluster, row) : NULL;
-        /* A gift whose replica died before it could confirm it, unless the folder was replaced. */
+        /* An empty move whose replica died before it confirmed it, unless the folder was
+         * replaced. */
         if (!entry && slot_table_fit (sim, row) && !self->view.unsure) {
             s_check_writer (sim, self, cluster, row);
             entry = s_add (sim, cluster, row, self->index);
             entry->taken = by;
         }
         if (entry && !entry->kept)
-            entry->recalled |= by;
+            entry->loaded |= by;
     }
     for (size_t place = 0; place < slot_table_places (sim); place++) {
         row_history_t *versions = &sim->observed.slots[place];
         size_t left = 0;
         for (size_t i = 0; i < versions->count; i++)
             if (versions->items[i].kept || versions->items[i].lost ||
-                versions->items[i].recalled != 0 || versions->items[i].taken != by)
+                versions->items[i].loaded != 0 || versions->items[i].taken != by)
                 versions->items[left++] = versions->items[i];
         versions->count = left; /* the others were never on disk */
     }
@@ -279,11 +280,11 @@ void slot_rows_flushed (sim_t *sim, const node_t *self)
         bool any = false;
         for (size_t i = 0; i < versions->count; i++) {
             row_version_t *entry = &versions->items[i];
-            if (!(entry->recalled >> self->index & 1))
+            if (!(entry->loaded >> self->index & 1))
                 continue;
             any |= !entry->kept;
             entry->kept = true;
-            entry->recalled = 0;
+            entry->loaded = 0;
         }
         if (any)
             s_settle (sim, place);

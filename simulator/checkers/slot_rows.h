@@ -23,7 +23,7 @@ void slot_rows_told (sim_t *sim, const node_t *self, uint64_t cluster, const slo
 void slot_rows_kept (sim_t *sim, uint64_t cluster, const slot_list_t *rows);
 /*  A replica reports the rows that it finds at its start. After a kill they may include unflushed
  *  rows, which a power cut can still take. */
-void slot_rows_recalled (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows);
+void slot_rows_loaded (sim_t *sim, const node_t *self, uint64_t cluster, const slot_list_t *rows);
 /*  The replica has flushed, so those rows are safe. */
 void slot_rows_flushed (sim_t *sim, const node_t *self);
 /*  The node's folder was replaced. */

@@ -3,14 +3,16 @@
 
 #include <inttypes.h>
 
-static void s_check (sim_t *sim, const node_t *self, const node_t *peer, const sight_t *sight)
+static void s_check (sim_t *sim, const node_t *self, const node_t *peer,
+                     const peer_status_t *peer_status)
 {
-    uint64_t clock_ms = (sim->now_us + peer->ahead_us) / 1000, stamp_ms = sight->stamp.clock_ms;
+    uint64_t clock_ms = (sim->now_us + peer->ahead_us) / 1000,
+             stamp_ms = peer_status->stamp.clock_ms;
     if (stamp_ms > clock_ms)
         sim_fail (sim, "stamps", "node%zu has a stamp that is %" PRIu64 " ms ahead of node%zu",
                   self->index + 1, stamp_ms - clock_ms, peer->index + 1);
-    else if (sight->reachable && clock_ms - stamp_ms > LIMIT_MESSAGE_AGE_MS / 2 && !sim->plan.own &&
-             scenario_calm (&sim->plan))
+    else if (peer_status->reachable && clock_ms - stamp_ms > LIMIT_MESSAGE_AGE_MS / 2 &&
+             !sim->plan.own && scenario_calm (&sim->plan))
         sim_fail (sim, "stamps", "node%zu reaches node%zu, and its stamp is %" PRIu64 " ms old",
                   self->index + 1, peer->index + 1, clock_ms - stamp_ms);
 }

@@ -23,7 +23,7 @@
 typedef struct {
     observers_t observers; /* first, so that sim->observers points to the whole */
     const observers_t *usual;
-    recall_reply_t rows; /* views, but for the items of the lists */
+    load_rows_reply_t rows; /* views, but for the items of the lists */
 } harness_t;
 
 static void s_require (bool holds, const char *otherwise)
@@ -128,17 +128,17 @@ static void s_act (sim_t *sim, action_t *action)
 {
     const harness_t *harness = (const harness_t *) sim->observers;
     message_t *message = action->letter ? action->letter->message : NULL;
-    if (message && message->type == MESSAGE_recall_reply) {
+    if (message && message->type == MESSAGE_load_rows_reply) {
         const settings_t *settings = &sim->nodes[action->who].settings;
-        recall_reply_t rows = harness->rows;
-        rows.charter = (charter_t){.cluster = 1,
-                                   .cluster_name = bytes_text (settings->cluster),
-                                   .node = action->who + 1,
-                                   .node_name = bytes_text (settings->name),
-                                   .partitions = settings->partitions,
-                                   .n = settings->n,
-                                   .boots = 1};
-        codec_copy (&recall_reply_schema, &rows, &message->recall_reply);
+        load_rows_reply_t rows = harness->rows;
+        rows.identity = (identity_t){.cluster = 1,
+                                     .cluster_name = bytes_text (settings->cluster),
+                                     .node = action->who + 1,
+                                     .node_name = bytes_text (settings->name),
+                                     .partitions = settings->partitions,
+                                     .n = settings->n,
+                                     .boots = 1};
+        codec_copy (&load_rows_reply_schema, &rows, &message->load_rows_reply);
     }
     harness->usual->act (sim, action);
 }

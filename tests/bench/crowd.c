@@ -170,8 +170,8 @@ static const member_t *s_row (const member_list_t *members, uint64_t node)
 
 static void s_look (crowd_t *self, face_t *node, const snapshot_t *snapshot)
 {
-    node->id = snapshot->charter.node;
-    node->cluster = snapshot->charter.cluster;
+    node->id = snapshot->identity.node;
+    node->cluster = snapshot->identity.cluster;
     node->version = snapshot->version;
     node->settled = snapshot->settled;
     const member_t *row =
@@ -190,12 +190,14 @@ static void s_keep (message_t **place, effect_t *effect)
     effect->message = NULL;
 }
 
-static void s_enact (crowd_t *self, face_t *node, const enact_t *enact)
+static void s_persist (crowd_t *self, face_t *node, const persist_rows_t *persist)
 {
-    message_t *reply = message_new (MESSAGE_enact_reply);
-    reply->enact_reply.request = enact->request;
-    codec_copy (&enact_reply_schema, &(enact_reply_t){.gifts = enact->gifts}, &reply->enact_reply);
-    reply->enact_reply.request = enact->request;
+    message_t *reply = message_new (MESSAGE_persist_rows_reply);
+    reply->persist_rows_reply.request = persist->request;
+    codec_copy (&persist_rows_reply_schema,
+                &(persist_rows_reply_t){.empty_moves = persist->empty_moves},
+                &reply->persist_rows_reply);
+    reply->persist_rows_reply.request = persist->request;
     s_post_here (self, node, ROLE_REPLICA, FLUSH_US, reply);
 }
 
@@ -203,17 +205,17 @@ static void s_enact (crowd_t *self, face_t *node, const enact_t *enact)
 static void s_take_here (crowd_t *self, face_t *node, effect_t *effect)
 {
     const message_t *message = effect->message;
-    if (message->type == MESSAGE_enact)
-        s_enact (self, node, &message->enact);
-    else if (message->type == MESSAGE_survey) {
-        message_t *reply = message_new (MESSAGE_survey_reply);
-        reply->survey_reply.request = message->survey.request;
+    if (message->type == MESSAGE_persist_rows)
+        s_persist (self, node, &message->persist_rows);
+    else if (message->type == MESSAGE_store_stats) {
+        message_t *reply = message_new (MESSAGE_store_stats_reply);
+        reply->store_stats_reply.request = message->store_stats.request;
         s_post_here (self, node, ROLE_REPLICA, LOCAL_US, reply);
-    } else if (message->type == MESSAGE_recall && node->index >= self->first)
-        s_post_here (self, node, ROLE_REPLICA, LOCAL_US, message_new (MESSAGE_recall_reply));
+    } else if (message->type == MESSAGE_load_rows && node->index >= self->first)
+        s_post_here (self, node, ROLE_REPLICA, LOCAL_US, message_new (MESSAGE_load_rows_reply));
     else if (message->type == MESSAGE_snapshot) {
-        message_t *seen = message_new (MESSAGE_seen);
-        seen->seen.sequence = message->snapshot.sequence;
+        message_t *seen = message_new (MESSAGE_snapshot_ack);
+        seen->snapshot_ack.sequence = message->snapshot.sequence;
         s_post_here (self, node, effect->to.role, LOCAL_US, seen);
         s_look (self, node, &message->snapshot);
         if (node->index == self->kept && effect->to.role == ROLE_REPLICA)
@@ -350,20 +352,20 @@ void crowd_calm (crowd_t *self)
 /* ---- life ---- */
 
 /*  Gives a node what its folder has, as its replica would. */
-static void s_recall (crowd_t *self, face_t *node, const member_list_t *members,
-                      const slot_list_t *slots, uint64_t boots)
+static void s_load (crowd_t *self, face_t *node, const member_list_t *members,
+                    const slot_list_t *slots, uint64_t boots)
 {
-    message_t *message = message_new (MESSAGE_recall_reply);
-    const recall_reply_t recalled = {.charter = {.cluster = CLUSTER,
-                                                 .cluster_name = bytes_text ("crowd"),
-                                                 .node = (uint64_t) (node->index + 1) << ID_SHIFT,
-                                                 .node_name = bytes_text (node->settings.name),
-                                                 .partitions = node->settings.partitions,
-                                                 .n = N,
-                                                 .boots = boots},
-                                     .members = *members,
-                                     .slots = *slots};
-    codec_copy (&recall_reply_schema, &recalled, &message->recall_reply);
+    message_t *message = message_new (MESSAGE_load_rows_reply);
+    const load_rows_reply_t loaded = {.identity = {.cluster = CLUSTER,
+                                                   .cluster_name = bytes_text ("crowd"),
+                                                   .node = (uint64_t) (node->index + 1) << ID_SHIFT,
+                                                   .node_name = bytes_text (node->settings.name),
+                                                   .partitions = node->settings.partitions,
+                                                   .n = N,
+                                                   .boots = boots},
+                                      .members = *members,
+                                      .slots = *slots};
+    codec_copy (&load_rows_reply_schema, &loaded, &message->load_rows_reply);
     message->from = (address_t){.role = ROLE_REPLICA};
     s_step (self, node, (event_t){.kind = EVENT_MESSAGE, .message = message});
     message_destroy (&message);
@@ -400,7 +402,7 @@ crowd_t *crowd_new (size_t count, uint32_t partitions)
     for (size_t i = 0; i < count; i++) {
         crowd_pass (self, START_US / count);
         s_start (self, &self->nodes[i]);
-        s_recall (self, &self->nodes[i], &members, &slots, 1);
+        s_load (self, &self->nodes[i], &members, &slots, 1);
     }
     free (members.items);
     free (slots.items);
@@ -440,8 +442,8 @@ void crowd_restart (crowd_t *self)
     gossip_role.destroy (&node->core);
     node->nonce += 1000000;
     s_start (self, node);
-    s_recall (self, node, &ring->snapshot.members, &ring->snapshot.slots,
-              s_row (&ring->snapshot.members, node->id)->boots);
+    s_load (self, node, &ring->snapshot.members, &ring->snapshot.slots,
+            s_row (&ring->snapshot.members, node->id)->boots);
     message_destroy (&ring);
 }
 

@@ -2,7 +2,8 @@
  *  virtual. Frames are encoded, counted and decoded, take one to two ms, and are never lost.
  *
  *  simulator/ checks promises on a few whole nodes. This measures what membership costs with a
- *  thousand, on the same event queue. A stub answers for the replica, two ms after each `enact`.
+ *  thousand, on the same event queue. A stub answers for the replica, two ms after each
+ *  `persist_rows`.
  *
  *  The first nodes resume from folders that name each other. Later nodes join by the protocol.
  *

@@ -78,11 +78,11 @@ static bool s_take (line_t *self, bool wait)
 static bool s_hear (void *line, bool wait, answer_t *answer)
 {
     line_t *self = line;
-    written_t reply;
+    write_reply_t reply;
     if (!s_take (self, wait))
         return false;
     bytes_t bytes = bytes_view (zmq_msg_data (&self->frame), zmq_msg_size (&self->frame));
-    bool whole = codec_decode (&written_schema, bytes, &reply, NULL) == 0 && reply.id.size == 6;
+    bool whole = codec_decode (&write_reply_schema, bytes, &reply, NULL) == 0 && reply.id.size == 6;
     answer->good = whole && (bytes_equal (reply.status, bytes_text ("ok")) ||
                              bytes_equal (reply.status, bytes_text ("not_found")));
     answer->flight = whole ? (uint32_t) bytes_read_number (reply.id.data + 2, 4) : 0;
@@ -91,7 +91,7 @@ static bool s_hear (void *line, bool wait, answer_t *answer)
         snprintf (answer->why, sizeof answer->why, "%.*s: %.*s", (int) reply.status.size,
                   (const char *) reply.status.data, (int) reply.message.size,
                   (const char *) reply.message.data);
-    codec_clear (&written_schema, &reply);
+    codec_clear (&write_reply_schema, &reply);
     return true;
 }
 

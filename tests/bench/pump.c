@@ -175,9 +175,9 @@ static uint64_t s_flight (bytes_t id)
 
 static void s_answer (pump_t *self, bytes_t frame)
 {
-    written_t reply; /* for a get, only the fields common to all replies */
+    write_reply_t reply; /* for a get, only the fields common to all replies */
     uint64_t now_us = s_now_us ();
-    if (codec_decode (&written_schema, frame, &reply, NULL) != 0)
+    if (codec_decode (&write_reply_schema, frame, &reply, NULL) != 0)
         return;
     uint64_t flight = s_flight (reply.id);
     uint64_t *due_us = &self->due_us[flight % FLIGHTS_MOST];
@@ -202,7 +202,7 @@ static void s_answer (pump_t *self, bytes_t frame)
         *due_us = 0;
     }
     self->heard_us = now_us;
-    codec_clear (&written_schema, &reply);
+    codec_clear (&write_reply_schema, &reply);
 }
 
 /*  Waits for replies until then, and takes all that are there. */

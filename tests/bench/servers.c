@@ -216,11 +216,11 @@ static bool s_ready (const servers_t *self, size_t index)
     zmq_msg_t frame;
     bool ready = false;
     if (servers_ask (self, index, "status", &frame) == 0) {
-        condition_t condition;
+        status_reply_t status;
         bytes_t bytes = bytes_view (zmq_msg_data (&frame), zmq_msg_size (&frame));
-        ready = codec_decode (&condition_schema, bytes, &condition, NULL) == 0 && condition.ready &&
-                condition.members.count == self->count;
-        codec_clear (&condition_schema, &condition);
+        ready = codec_decode (&status_reply_schema, bytes, &status, NULL) == 0 && status.ready &&
+                status.members.count == self->count;
+        codec_clear (&status_reply_schema, &status);
     }
     zmq_msg_close (&frame);
     return ready;

@@ -44,49 +44,49 @@ static bytes_t s_reply_get (step_t step, const request_t *request, size_t number
     char text[24];
     snprintf (text, sizeof text, "v%zu", number);
     value_t values[] = {{bytes_text (text)}, {bytes_view ("", 0)}, {bytes_view ("\0\xff", 2)}};
-    got_t got = {0};
-    GIVE (got, &got, status, bytes_text (s_status (step)));
-    GIVE (got, &got, id, request->id);
-    GIVE (got, &got, context, bytes_text ("context of a get"));
+    get_reply_t got = {0};
+    GIVE (get_reply, &got, status, bytes_text (s_status (step)));
+    GIVE (get_reply, &got, id, request->id);
+    GIVE (get_reply, &got, context, bytes_text ("context of a get"));
     size_t count = step == STEP_SIBLINGS ? 3 : step == STEP_NOT_FOUND ? 0 : 1;
     got.values = (value_list_t){.items = values, .count = count};
-    got.has |= CODEC_BIT (got, values);
-    return s_encode (&got_schema, &got);
+    got.has |= CODEC_BIT (get_reply, values);
+    return s_encode (&get_reply_schema, &got);
 }
 
 static bytes_t s_reply_written (const request_t *request)
 {
-    written_t written = {0};
-    GIVE (written, &written, status, bytes_text ("ok"));
-    GIVE (written, &written, id, request->id);
-    GIVE (written, &written, context, bytes_text ("context of a put"));
-    GIVE (written, &written, acks, 2);
-    return s_encode (&written_schema, &written);
+    write_reply_t written = {0};
+    GIVE (write_reply, &written, status, bytes_text ("ok"));
+    GIVE (write_reply, &written, id, request->id);
+    GIVE (write_reply, &written, context, bytes_text ("context of a put"));
+    GIVE (write_reply, &written, acks, 2);
+    return s_encode (&write_reply_schema, &written);
 }
 
 /*  Two keys and a `next`; without a `next` when one was asked for. */
 static bytes_t s_reply_listed (const request_t *request)
 {
-    name_t names[] = {{bytes_text ("k1")}, {bytes_view ("k\0", 2)}};
+    key_name_t names[] = {{bytes_text ("k1")}, {bytes_view ("k\0", 2)}};
     bool last = HAS (request, request, after);
-    listed_t listed = {0};
-    GIVE (listed, &listed, status, bytes_text ("ok"));
-    GIVE (listed, &listed, id, request->id);
-    GIVE (listed, &listed, next, last ? bytes_view ("\xc0", 1) : bytes_view ("\xc4\x02k\0", 4));
-    listed.keys = (name_list_t){.items = names, .count = last ? 0 : 2};
-    listed.has |= CODEC_BIT (listed, keys);
-    return s_encode (&listed_schema, &listed);
+    keys_reply_t listed = {0};
+    GIVE (keys_reply, &listed, status, bytes_text ("ok"));
+    GIVE (keys_reply, &listed, id, request->id);
+    GIVE (keys_reply, &listed, next, last ? bytes_view ("\xc0", 1) : bytes_view ("\xc4\x02k\0", 4));
+    listed.keys = (key_name_list_t){.items = names, .count = last ? 0 : 2};
+    listed.has |= CODEC_BIT (keys_reply, keys);
+    return s_encode (&keys_reply_schema, &listed);
 }
 
 static bytes_t s_reply_failure (step_t step, const request_t *request)
 {
-    failure_t failure = {0};
+    error_reply_t failure = {0};
     if (step != STEP_NO_STATUS)
-        GIVE (failure, &failure, status, bytes_text (s_status (step)));
-    GIVE (failure, &failure, id, request->id);
+        GIVE (error_reply, &failure, status, bytes_text (s_status (step)));
+    GIVE (error_reply, &failure, id, request->id);
     if (step >= STEP_BAD_REQUEST)
-        GIVE (failure, &failure, message, bytes_text ("do\x1b[31m this\ninstead"));
-    return s_encode (&failure_schema, &failure);
+        GIVE (error_reply, &failure, message, bytes_text ("do\x1b[31m this\ninstead"));
+    return s_encode (&error_reply_schema, &failure);
 }
 
 static bytes_t s_reply (step_t step, const request_t *request, size_t number)
@@ -106,12 +106,12 @@ static bytes_t s_reply (step_t step, const request_t *request, size_t number)
 /*  Whether it was asked for its ring, and has one. */
 static bool s_tell_ring (server_t *self, bytes_t client, const request_t *request)
 {
-    const rings_t *shown = atomic_load (&self->ring);
+    const ring_reply_t *shown = atomic_load (&self->ring);
     if (!shown || !bytes_equal (request->op, bytes_text ("ring")))
         return false;
-    rings_t rings = *shown;
-    GIVE (rings, &rings, id, request->id);
-    bytes_t reply = s_encode (&rings_schema, &rings);
+    ring_reply_t ring = *shown;
+    GIVE (ring_reply, &ring, id, request->id);
+    bytes_t reply = s_encode (&ring_reply_schema, &ring);
     s_send (self, client, reply);
     bytes_clear (&reply);
     atomic_fetch_add (&self->rings_told, 1);
@@ -124,11 +124,11 @@ static bool s_tell_limit (server_t *self, bytes_t client, const request_t *reque
     unsigned limit = atomic_load (&self->value_limit);
     if (limit == 0 || !bytes_equal (request->op, bytes_text ("ping")))
         return false;
-    pong_t pong = {0};
-    GIVE (pong, &pong, status, bytes_text ("ok"));
-    GIVE (pong, &pong, id, request->id);
-    GIVE (pong, &pong, value_limit, limit);
-    bytes_t reply = s_encode (&pong_schema, &pong);
+    ping_reply_t pong = {0};
+    GIVE (ping_reply, &pong, status, bytes_text ("ok"));
+    GIVE (ping_reply, &pong, id, request->id);
+    GIVE (ping_reply, &pong, value_limit, limit);
+    bytes_t reply = s_encode (&ping_reply_schema, &pong);
     s_send (self, client, reply);
     bytes_clear (&reply);
     return true;
@@ -174,13 +174,13 @@ static void s_flood (server_t *self, bytes_t client)
 {
     value_list_t values = {.items = memory_new (SERVER_FLOOD_VALUES, sizeof (value_t)),
                            .count = SERVER_FLOOD_VALUES};
-    got_t got = {0};
-    GIVE (got, &got, status, bytes_text ("ok"));
-    GIVE (got, &got, id,
+    get_reply_t got = {0};
+    GIVE (get_reply, &got, status, bytes_text ("ok"));
+    GIVE (get_reply, &got, id,
           bytes_text ("\xa5"
                       "other"));
-    GIVE (got, &got, values, values);
-    bytes_t reply = s_encode (&got_schema, &got);
+    GIVE (get_reply, &got, values, values);
+    bytes_t reply = s_encode (&get_reply_schema, &got);
     free (values.items);
     while (!s_told_to_stop (self, 0))
         s_send (self, client, reply);

@@ -48,7 +48,7 @@ typedef struct {
     void *stop; /* PAIR: a message on it ends the thread */
     pthread_t thread;
     bool running;
-    _Atomic (const rings_t *) ring; /* the test's; NULL: `ring` is a request like others */
+    _Atomic (const ring_reply_t *) ring; /* the test's; NULL: `ring` is a request like others */
     atomic_uint rings_told;
     atomic_uint
         value_limit; /* in the reply to `ping`, which takes no step; 0: `ping` takes a step */

@@ -216,12 +216,12 @@ Test (client, hands_other_replies_over_whole)
     server_t *server = server_new (STEPS (STEP_OK));
     cw_client_t *client = cw_new (server->endpoint, PATIENCE_MS);
     cw_reply_t reply = {0};
-    failure_t head;
+    error_reply_t head;
     cr_assert_eq (cw_ping (client, &reply), CW_OK);
-    cr_assert_eq (codec_decode (&failure_schema, bytes_view (reply.data, reply.size), &head, NULL),
-                  0);
+    cr_assert_eq (
+        codec_decode (&error_reply_schema, bytes_view (reply.data, reply.size), &head, NULL), 0);
     cr_expect (bytes_equal (head.status, bytes_text ("ok")));
-    codec_clear (&failure_schema, &head);
+    codec_clear (&error_reply_schema, &head);
     cr_expect_eq (cw_status (client, &reply), CW_OK);
     cr_expect_eq (cw_ring (client, &reply), CW_OK);
     cr_expect_eq (cw_stats (client, &reply), CW_OK);

@@ -23,9 +23,9 @@ typedef struct {
 
 /*  A ring of one partition. It outlives the servers in it. */
 typedef struct {
-    rings_t rings;
+    ring_reply_t ring_reply;
     char endpoints[HOMES][64];
-    peer_t peers[HOMES];
+    ring_node_t peers[HOMES];
     buffer_t owners;
 } shown_t;
 
@@ -37,26 +37,26 @@ static void s_show_init (shown_t *self, uint64_t version, server_t *const *homes
     pack_array (&self->owners, count);
     for (size_t i = 0; i < count; i++) {
         memcpy (self->endpoints[i], homes[i]->endpoint, sizeof self->endpoints[i]);
-        GIVE (peer, &self->peers[i], client, bytes_text (self->endpoints[i]));
+        GIVE (ring_node, &self->peers[i], client, bytes_text (self->endpoints[i]));
         pack_uint (&self->owners, i);
     }
-    rings_t *rings = &self->rings;
-    GIVE (rings, rings, status, bytes_text ("ok"));
-    GIVE (rings, rings, cluster, bytes_text ("test"));
-    GIVE (rings, rings, version, version);
-    GIVE (rings, rings, partitions, 1);
-    GIVE (rings, rings, n, HOMES);
-    GIVE (rings, rings, hash, bytes_text ("xxh3-64"));
-    GIVE (rings, rings, nodes, (peer_list_t){.items = self->peers, .count = count});
-    GIVE (rings, rings, owners, buffer_view (&self->owners));
+    ring_reply_t *ring = &self->ring_reply;
+    GIVE (ring_reply, ring, status, bytes_text ("ok"));
+    GIVE (ring_reply, ring, cluster, bytes_text ("test"));
+    GIVE (ring_reply, ring, version, version);
+    GIVE (ring_reply, ring, partitions, 1);
+    GIVE (ring_reply, ring, n, HOMES);
+    GIVE (ring_reply, ring, hash, bytes_text ("xxh3-64"));
+    GIVE (ring_reply, ring, nodes, (ring_node_list_t){.items = self->peers, .count = count});
+    GIVE (ring_reply, ring, owners, buffer_view (&self->owners));
 }
 
 static void s_tell (fixture_t *self, const shown_t *shown)
 {
-    atomic_store (&self->any->ring, &shown->rings);
+    atomic_store (&self->any->ring, &shown->ring_reply);
     for (size_t i = 0; i < HOMES; i++)
         if (self->homes[i])
-            atomic_store (&self->homes[i]->ring, &shown->rings);
+            atomic_store (&self->homes[i]->ring, &shown->ring_reply);
 }
 
 static void s_begin (fixture_t *self, const step_t *steps, size_t steps_count)
@@ -114,11 +114,11 @@ static void s_get_until_direct (fixture_t *self)
 }
 
 /*  Repeats a get, with longer pauses, until the client has taken `rings` rings. */
-static void s_get_until_rings (fixture_t *self, uint64_t rings)
+static void s_get_until_rings (fixture_t *self, uint64_t ring)
 {
     const struct timespec pause = {.tv_nsec = 200000000};
     time_t began = time (NULL);
-    while (s_traffic (self).rings < rings) {
+    while (s_traffic (self).rings < ring) {
         cr_expect_eq (s_get (self->client), CW_OK);
         cr_assert_lt (time (NULL), began + PATIENCE_S);
         nanosleep (&pause, NULL);
@@ -282,7 +282,7 @@ Test (homes, what_is_no_ring_changes_nothing)
     s_begin (&self, STEPS (STEP_OK));
     shown_t shown;
     s_show_init (&shown, 1, self.homes, HOMES);
-    GIVE (rings, &shown.rings, hash, bytes_text ("md5"));
+    GIVE (ring_reply, &shown.ring_reply, hash, bytes_text ("md5"));
     s_tell (&self, &shown);
     time_t began = time (NULL);
     while (s_traffic (&self).refused == 0 && time (NULL) < began + PATIENCE_S) {

@@ -11,8 +11,8 @@
 #define NODES 3
 
 typedef struct {
-    rings_t rings;
-    peer_t peers[NODES];
+    ring_reply_t ring_reply;
+    ring_node_t peers[NODES];
     buffer_t owners;
     buffer_t reply;
 } fixture_t;
@@ -25,8 +25,8 @@ static void s_begin (fixture_t *self)
                                                "tcp://node-c.example:7101"};
     *self = (fixture_t){0};
     for (size_t i = 0; i < NODES; i++) {
-        GIVE (peer, &self->peers[i], name, bytes_text (names[i]));
-        GIVE (peer, &self->peers[i], client, bytes_text (clients[i]));
+        GIVE (ring_node, &self->peers[i], name, bytes_text (names[i]));
+        GIVE (ring_node, &self->peers[i], client, bytes_text (clients[i]));
     }
     buffer_init (&self->owners, 1u << 20);
     buffer_init (&self->reply, 1u << 20);
@@ -36,21 +36,21 @@ static void s_begin (fixture_t *self)
         for (size_t j = 0; j < 3; j++)
             pack_uint (&self->owners, (i + j) % NODES);
     }
-    rings_t *rings = &self->rings;
-    GIVE (rings, rings, status, bytes_text ("ok"));
-    GIVE (rings, rings, cluster, bytes_text ("test"));
-    GIVE (rings, rings, version, 7);
-    GIVE (rings, rings, partitions, 16);
-    GIVE (rings, rings, n, 3);
-    GIVE (rings, rings, hash, bytes_text ("xxh3-64"));
-    GIVE (rings, rings, nodes, (peer_list_t){.items = self->peers, .count = NODES});
-    GIVE (rings, rings, owners, buffer_view (&self->owners));
+    ring_reply_t *ring = &self->ring_reply;
+    GIVE (ring_reply, ring, status, bytes_text ("ok"));
+    GIVE (ring_reply, ring, cluster, bytes_text ("test"));
+    GIVE (ring_reply, ring, version, 7);
+    GIVE (ring_reply, ring, partitions, 16);
+    GIVE (ring_reply, ring, n, 3);
+    GIVE (ring_reply, ring, hash, bytes_text ("xxh3-64"));
+    GIVE (ring_reply, ring, nodes, (ring_node_list_t){.items = self->peers, .count = NODES});
+    GIVE (ring_reply, ring, owners, buffer_view (&self->owners));
 }
 
 static bytes_t s_reply (fixture_t *self)
 {
     self->reply.size = 0;
-    cr_assert_eq (codec_encode (&rings_schema, &self->rings, &self->reply), 0);
+    cr_assert_eq (codec_encode (&ring_reply_schema, &self->ring_reply, &self->reply), 0);
     return buffer_view (&self->reply);
 }
 
@@ -80,7 +80,7 @@ static void s_give_owners (fixture_t *self, const char *bytes, size_t size)
 {
     self->owners.size = 0;
     buffer_append (&self->owners, bytes, size);
-    GIVE (rings, &self->rings, owners, buffer_view (&self->owners));
+    GIVE (ring_reply, &self->ring_reply, owners, buffer_view (&self->owners));
 }
 
 Test (route, knows_the_homes_of_a_key)
@@ -110,7 +110,7 @@ Test (route, one_partition_holds_all_keys)
 {
     fixture_t self;
     s_begin (&self);
-    GIVE (rings, &self.rings, partitions, 1);
+    GIVE (ring_reply, &self.ring_reply, partitions, 1);
     s_give_owners (&self, "\x91\x92\x02\xcd\x00\x01", 6);
     route_t route;
     const char *why;
@@ -133,9 +133,9 @@ Test (route, a_node_is_one_home_and_one_without_an_endpoint_none)
 {
     fixture_t self;
     s_begin (&self);
-    GIVE (rings, &self.rings, partitions, 2);
+    GIVE (ring_reply, &self.ring_reply, partitions, 2);
     s_give_owners (&self, "\x92\x93\x01\x01\x02\x90", 6);
-    GIVE (peer, &self.peers[2], client, bytes_text ("ipc:///tmp/c"));
+    GIVE (ring_node, &self.peers[2], client, bytes_text ("ipc:///tmp/c"));
     route_t route;
     const char *why;
     cr_assert_eq (route_read (&route, s_reply (&self), &why), 0, "%s", why);
@@ -163,7 +163,7 @@ Test (route, connects_to_nothing_but_tcp)
     for (size_t i = 0; i < sizeof odd / sizeof *odd; i++) {
         fixture_t self;
         s_begin (&self);
-        GIVE (peer, &self.peers[0], client, bytes_text (odd[i]));
+        GIVE (ring_node, &self.peers[0], client, bytes_text (odd[i]));
         route_t route;
         const char *why;
         cr_assert_eq (route_read (&route, s_reply (&self), &why), 0, "%s", why);
@@ -178,37 +178,37 @@ Test (route, refuses_what_the_contract_does_not_allow)
 {
     fixture_t self;
     s_begin (&self);
-    GIVE (rings, &self.rings, status, bytes_text ("unavailable"));
+    GIVE (ring_reply, &self.ring_reply, status, bytes_text ("unavailable"));
     s_refused (&self, "a failure");
-    GIVE (rings, &self.rings, hash, bytes_text ("sha256"));
+    GIVE (ring_reply, &self.ring_reply, hash, bytes_text ("sha256"));
     s_refused (&self, "another hash");
-    GIVE (rings, &self.rings, partitions, 0);
+    GIVE (ring_reply, &self.ring_reply, partitions, 0);
     s_refused (&self, "no partitions");
-    GIVE (rings, &self.rings, partitions, 15);
+    GIVE (ring_reply, &self.ring_reply, partitions, 15);
     s_refused (&self, "15 partitions");
-    GIVE (rings, &self.rings, partitions, 32);
+    GIVE (ring_reply, &self.ring_reply, partitions, 32);
     s_refused (&self, "owners of 16 partitions and not of 32");
-    GIVE (rings, &self.rings, n, 0);
+    GIVE (ring_reply, &self.ring_reply, n, 0);
     s_refused (&self, "n is 0");
-    GIVE (rings, &self.rings, n, 2);
+    GIVE (ring_reply, &self.ring_reply, n, 2);
     s_refused (&self, "three owners where n is 2");
-    self.rings.has &= ~CODEC_BIT (rings, owners);
+    self.ring_reply.has &= ~CODEC_BIT (ring_reply, owners);
     s_refused (&self, "no owners");
-    self.rings.nodes.count = 2;
+    self.ring_reply.nodes.count = 2;
     s_refused (&self, "the index of a node that is not there");
-    GIVE (rings, &self.rings, partitions, 1);
+    GIVE (ring_reply, &self.ring_reply, partitions, 1);
     s_give_owners (&self, "\x91\x91\xff", 3);
     s_refused (&self, "a negative index");
-    GIVE (rings, &self.rings, partitions, 1);
+    GIVE (ring_reply, &self.ring_reply, partitions, 1);
     s_give_owners (&self, "\x91\x91\xcf\0\0\0\1\0\0\0\0", 11);
     s_refused (&self, "an index of more than 32 bits");
-    GIVE (rings, &self.rings, partitions, 1);
+    GIVE (ring_reply, &self.ring_reply, partitions, 1);
     s_give_owners (&self, "\x91\x02", 2);
     s_refused (&self, "a number for an array");
-    GIVE (rings, &self.rings, partitions, 1);
+    GIVE (ring_reply, &self.ring_reply, partitions, 1);
     s_give_owners (&self, "\x02", 1);
     s_refused (&self, "a number for all of it");
-    GIVE (rings, &self.rings, partitions, 2);
+    GIVE (ring_reply, &self.ring_reply, partitions, 2);
     s_give_owners (&self, "\x91\x91\x02", 3);
     s_refused (&self, "a partition too few");
     s_end (&self);

@@ -19,14 +19,14 @@ STEPS = (  # the step, who dies, and when: the message, which of that name, sinc
     ("offer", TAKER, "take offer 2 offer"),
     ("offer", TAKER, "send offer_reply 2 offer"),
     ("offer", GIVER, "take offer_reply 2 offer"),
-    ("dual", GIVER, "send enact 1 offer_reply"),
-    ("dual", GIVER, "take enact_reply 1 offer_reply"),
+    ("dual", GIVER, "send persist_rows 1 offer_reply"),
+    ("dual", GIVER, "take persist_rows_reply 1 offer_reply"),
     ("stream", GIVER, "take fetch 2 offer_reply"),
     ("stream", TAKER, "take fetch_reply 2 offer"),
-    ("verify", TAKER, "send streamed 2 offer"),
-    ("verify", GIVER, "take streamed 2 offer"),
-    ("retire", GIVER, "send enact 1 streamed"),
-    ("drop", GIVER, "take discard 1 streamed"),
+    ("verify", TAKER, "send transfer_done 2 offer"),
+    ("verify", GIVER, "take transfer_done 2 offer"),
+    ("retire", GIVER, "send persist_rows 1 transfer_done"),
+    ("drop", GIVER, "take discard 1 transfer_done"),
 )
 
 

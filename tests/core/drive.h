@@ -155,12 +155,12 @@ static inline message_t *drive_snapshot (const settings_t *settings, size_t coun
     message_t *message = message_new (MESSAGE_snapshot);
     snapshot_t *snapshot = &message->snapshot;
     size_t filled = count < settings->n ? count : settings->n;
-    snapshot->charter = (charter_t){.cluster = 99,
-                                    .cluster_name = bytes_copy ("demo", 4),
-                                    .node = 1,
-                                    .node_name = bytes_copy ("node1", 5),
-                                    .partitions = settings->partitions,
-                                    .n = settings->n};
+    snapshot->identity = (identity_t){.cluster = 99,
+                                      .cluster_name = bytes_copy ("demo", 4),
+                                      .node = 1,
+                                      .node_name = bytes_copy ("node1", 5),
+                                      .partitions = settings->partitions,
+                                      .n = settings->n};
     snapshot->members.items = memory_new (count, sizeof (member_t));
     snapshot->members.count = count;
     for (size_t i = 0; i < count; i++) {
@@ -188,10 +188,10 @@ static inline message_t *drive_snapshot (const settings_t *settings, size_t coun
 /*  Slots that a node owns, over all partitions; of node 0: vacant ones. */
 static inline uint64_t drive_load (const ring_t *ring, uint64_t node)
 {
-    const charter_t *charter = ring_charter (ring);
+    const identity_t *identity = ring_identity (ring);
     uint64_t load = 0;
-    for (uint32_t partition = 0; partition < charter->partitions; partition++)
-        for (uint8_t slot = 0; slot < charter->n; slot++)
+    for (uint32_t partition = 0; partition < identity->partitions; partition++)
+        for (uint8_t slot = 0; slot < identity->n; slot++)
             load += ring_slot (ring, partition, slot)->owner == node;
     return load;
 }

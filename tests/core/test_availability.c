@@ -23,12 +23,12 @@ static availability_t s_look (scene_t *scene)
 {
     const member_list_t *members = &scene->snapshot->snapshot.members;
     ring_t *ring = ring_new (&scene->snapshot->snapshot);
-    sight_t sights[LIMIT_N];
-    peers_t peers = {.peers = {.items = sights}};
+    peer_status_t items[LIMIT_N];
+    peers_t peers = {.peers = {.items = items}};
     for (size_t i = 1; i < members->count; i++)
-        sights[peers.peers.count++] = (sight_t){.node = members->items[i].node,
-                                                .reachable = members->items[i].reachable,
-                                                .refuses = scene->refuses[i + 1]};
+        items[peers.peers.count++] = (peer_status_t){.node = members->items[i].node,
+                                                     .reachable = members->items[i].reachable,
+                                                     .refuses = scene->refuses[i + 1]};
     ring_apply_peers (ring, &peers, 1);
     availability_t availability = availability_compute (ring, 4, 2, 2, scene->refuses[1]);
     ring_destroy (&ring);

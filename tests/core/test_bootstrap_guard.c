@@ -31,7 +31,7 @@ static void s_check_one (const mesh_t *mesh, uint64_t cluster)
 {
     for (size_t i = 0; i < mesh->count; i++) {
         cr_assert_not_null (mesh_ring (mesh, i), "node%zu: %s", i + 1, mesh->nodes[i].log);
-        cr_assert_eq (mesh_ring (mesh, i)->charter.cluster, cluster, "node%zu: %s", i + 1,
+        cr_assert_eq (mesh_ring (mesh, i)->identity.cluster, cluster, "node%zu: %s", i + 1,
                       mesh->nodes[i].log);
     }
 }
@@ -43,7 +43,7 @@ Test (bootstrap_guard, a_seed_that_looks_at_its_folder_is_waited_for)
         for (uint64_t later_us = 0; later_us < 3 * SECOND; later_us += 400 * MS) {
             mesh_t mesh;
             s_open (&mesh, count);
-            uint64_t cluster = mesh_ring (&mesh, 0)->charter.cluster;
+            uint64_t cluster = mesh_ring (&mesh, 0)->identity.cluster;
             for (size_t i = 0; i + 1 < count; i++)
                 s_lose (&mesh, i);
             mesh_stop (&mesh, count - 1);
@@ -65,7 +65,7 @@ Test (bootstrap_guard, who_was_told_of_a_cluster_founds_none)
     for (int gone = 0; gone < 2; gone++) {
         mesh_t mesh;
         s_open (&mesh, 3);
-        uint64_t cluster = mesh_ring (&mesh, 0)->charter.cluster;
+        uint64_t cluster = mesh_ring (&mesh, 0)->identity.cluster;
         s_lose (&mesh, 0);
         mesh_run (&mesh, 10 * SECOND);
         memcpy (mesh.nodes[0].settings.gossip, "tcp://n1:9", sizeof "tcp://n1:9");
@@ -76,7 +76,7 @@ Test (bootstrap_guard, who_was_told_of_a_cluster_founds_none)
         for (size_t i = 1; i < 3 && gone; i++)
             mesh_stop (&mesh, i);
         mesh_run (&mesh, 60 * SECOND);
-        cr_assert_eq (mesh.nodes[0].folder.charter.cluster, 0, "%s", mesh.nodes[0].log);
+        cr_assert_eq (mesh.nodes[0].folder.identity.cluster, 0, "%s", mesh.nodes[0].log);
         cr_assert_eq (mesh_said (&mesh, 0, "cluster demo exists, and nobody who knows it answers"),
                       gone, "%s", mesh.nodes[0].log);
         mesh.lost[MESSAGE_welcome] = false;
@@ -112,12 +112,12 @@ Test (bootstrap_guard, a_cluster_of_other_settings_is_one)
     /* The first seed lost its disk, and its new configuration has a mistake. */
     mesh_t mesh;
     s_open (&mesh, 3);
-    uint64_t cluster = mesh_ring (&mesh, 0)->charter.cluster;
+    uint64_t cluster = mesh_ring (&mesh, 0)->identity.cluster;
     s_lose (&mesh, 0);
     mesh.nodes[0].settings.n = 2;
     mesh_start (&mesh, 0);
     mesh_run (&mesh, 30 * SECOND);
-    cr_assert_eq (mesh.nodes[0].folder.charter.cluster, 0, "%s", mesh.nodes[0].log);
+    cr_assert_eq (mesh.nodes[0].folder.identity.cluster, 0, "%s", mesh.nodes[0].log);
     mesh_stop (&mesh, 0);
     mesh.nodes[0].settings.n = 3;
     mesh_start (&mesh, 0);
@@ -147,7 +147,7 @@ Test (bootstrap_guard, a_folder_that_was_moved_aside_leaves_its_cluster)
             for (size_t i = 0; i < 3; i++)
                 mesh_start (&mesh, i);
             cr_assert (mesh_settle (&mesh, 0, 3, 15 * SECOND));
-            uint64_t cluster = mesh_ring (&mesh, 0)->charter.cluster;
+            uint64_t cluster = mesh_ring (&mesh, 0)->identity.cluster;
             mesh.nodes[2].settings.join_manual = true;
             for (size_t i = 0; i < 3; i++)
                 mesh_fill (&mesh, i, 0);
@@ -172,7 +172,7 @@ Test (bootstrap_guard, nodes_whose_old_data_was_taken_away_found_one_cluster)
     for (size_t missing = 0; missing < 2; missing++) {
         mesh_t mesh;
         s_open (&mesh, 3);
-        uint64_t cluster = mesh_ring (&mesh, 0)->charter.cluster;
+        uint64_t cluster = mesh_ring (&mesh, 0)->identity.cluster;
         for (size_t i = 0; i < 3; i++)
             s_set_aside (&mesh, i);
         for (size_t i = 0; i < 3 - missing; i++)
@@ -183,7 +183,7 @@ Test (bootstrap_guard, nodes_whose_old_data_was_taken_away_found_one_cluster)
         for (size_t i = 3 - missing; i < 3; i++)
             mesh_start (&mesh, i);
         cr_assert (mesh_settle (&mesh, 0, 3, 30 * SECOND), "%s", mesh.nodes[0].log);
-        cr_assert_neq (mesh_ring (&mesh, 0)->charter.cluster, cluster);
+        cr_assert_neq (mesh_ring (&mesh, 0)->identity.cluster, cluster);
         mesh_close (&mesh);
     }
 }
@@ -219,11 +219,11 @@ Test (bootstrap_guard, who_was_no_member_any_more_inherits_nothing)
         rows[i].weight = 1;
         rows[i].version = 1;
     }
-    recall_reply_t former = {.charter = {.cluster = 7,
-                                         .cluster_name = bytes_text (settings.cluster),
-                                         .node = 1,
-                                         .node_name = bytes_text (settings.name)},
-                             .members = {.items = rows, .count = 2}};
+    load_rows_reply_t former = {.identity = {.cluster = 7,
+                                             .cluster_name = bytes_text (settings.cluster),
+                                             .node = 1,
+                                             .node_name = bytes_text (settings.name)},
+                                .members = {.items = rows, .count = 2}};
     bootstrap_guard_t guard = {.count = 0};
     cr_assert (bootstrap_guard_inherit (&guard, &settings, &former));
     cr_assert_eq (guard.count, 1);
@@ -231,7 +231,7 @@ Test (bootstrap_guard, who_was_no_member_any_more_inherits_nothing)
     rows[0].state = MEMBER_LEFT;
     cr_assert_not (bootstrap_guard_inherit (&guard, &settings, &former));
     rows[0].state = MEMBER_UP;
-    former.charter.node_name = bytes_text ("another");
+    former.identity.node_name = bytes_text ("another");
     cr_assert_not (bootstrap_guard_inherit (&guard, &settings, &former), "its operator renamed it");
     cr_assert_eq (guard.count, 0);
 }

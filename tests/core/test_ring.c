@@ -42,7 +42,7 @@ Test (ring, a_table_is_read_back)
     cr_assert_not_null (ring);
     cr_assert_eq (ring_version (ring), 2 + 16);
     cr_assert_eq (ring_self (ring), 1);
-    cr_assert_eq (ring_charter (ring)->partitions, 8);
+    cr_assert_eq (ring_identity (ring)->partitions, 8);
     size_t count;
     cr_assert_not_null (ring_members (ring, &count));
     cr_assert_eq (count, 2);
@@ -76,7 +76,7 @@ Test (ring, a_table_is_read_back)
     ring_destroy (&ring);
 }
 
-/*  Changes to one row or the charter of a valid table with 4 partitions and 2 slots. */
+/*  Changes to one row or the identity of a valid table with 4 partitions and 2 slots. */
 typedef enum {
     AS_IT_IS,
     NO_PARTITIONS,
@@ -95,14 +95,14 @@ static bool s_taken (change_t change)
 {
     settings_t settings = drive_settings (4, 2, 1, 1);
     message_t *message = drive_snapshot (&settings, 2);
-    charter_t *charter = &message->snapshot.charter;
+    identity_t *identity = &message->snapshot.identity;
     slot_t *row = &message->snapshot.slots.items[5]; /* slot 1 of partition 2 */
     switch (change) {
-    case NO_PARTITIONS: charter->partitions = 0; break;
-    case THREE_PARTITIONS: charter->partitions = 6; break;
-    case TOO_MANY_PARTITIONS: charter->partitions = 2 * LIMIT_PARTITIONS_COUNT; break;
-    case NO_SLOTS: charter->n = 0; break;
-    case TOO_MANY_SLOTS: charter->n = LIMIT_N + 1; break;
+    case NO_PARTITIONS: identity->partitions = 0; break;
+    case THREE_PARTITIONS: identity->partitions = 6; break;
+    case TOO_MANY_PARTITIONS: identity->partitions = 2 * LIMIT_PARTITIONS_COUNT; break;
+    case NO_SLOTS: identity->n = 0; break;
+    case TOO_MANY_SLOTS: identity->n = LIMIT_N + 1; break;
     case PARTITION_OUTSIDE: row->partition = 4; break;
     case SLOT_OUTSIDE: row->slot = 2; break;
     case SLOT_TWICE: row->slot = 0; break;
@@ -169,7 +169,7 @@ static ring_t *s_follower (message_t *original)
     return ring;
 }
 
-Test (ring, actors_share_the_slots_until_one_enacts_a_row)
+Test (ring, actors_share_the_slots_until_one_persists_a_row)
 {
     for (uint32_t partitions = 4; partitions <= 4096; partitions *= 32) {
         settings_t settings = drive_settings (partitions, 3, 2, 2);
@@ -178,10 +178,10 @@ Test (ring, actors_share_the_slots_until_one_enacts_a_row)
         message_destroy (&message);
         cr_assert_eq (ring_slot (one, 0, 0), ring_slot (other, 0, 0));
         slot_t row = {.partition = 1, .slot = 2, .version = 1, .owner = 9};
-        ring_enact (one, &(slot_list_t){.items = &row, .count = 1});
+        ring_apply_rows (one, &(slot_list_t){.items = &row, .count = 1});
         cr_assert_eq (ring_slot (one, 0, 0), ring_slot (other, 0, 0), "the row is not newer");
         row.version = 2;
-        ring_enact (one, &(slot_list_t){.items = &row, .count = 1});
+        ring_apply_rows (one, &(slot_list_t){.items = &row, .count = 1});
         cr_assert_eq (ring_slot (one, 1, 2)->owner, 9);
         cr_assert_eq (ring_slot (other, 1, 2)->owner, 1);
         ring_destroy (&other);
@@ -206,7 +206,7 @@ Test (ring, a_table_that_is_used_again_has_the_new_rows_and_names_gone_owners)
         message_destroy (&message);
         message_destroy (&original);
         slot_t row = {.partition = round % 3, .slot = 2, .version = 2, .owner = 4};
-        ring_enact (ring, &(slot_list_t){.items = &row, .count = 1});
+        ring_apply_rows (ring, &(slot_list_t){.items = &row, .count = 1});
         for (uint32_t p = 0; p < 4; p++) {
             slot_list_t rows = {0};
             ring_rows (ring, p, &rows);
@@ -256,8 +256,8 @@ Test (ring, following_takes_the_new_and_says_so)
     cr_assert_not_null (ring);
     cr_assert_eq (effects.count, 1);
     cr_assert_eq (effects.items[0].to.role, ROLE_GOSSIP);
-    cr_assert_eq (effects.items[0].message->type, MESSAGE_seen);
-    cr_assert_eq (effects.items[0].message->seen.sequence, 41);
+    cr_assert_eq (effects.items[0].message->type, MESSAGE_snapshot_ack);
+    cr_assert_eq (effects.items[0].message->snapshot_ack.sequence, 41);
     message_destroy (&message);
     effects_reset (&effects);
 
@@ -302,10 +302,10 @@ Test (ring, what_is_heard_of_peers_outlives_a_snapshot)
     ring_t *ring = s_ring (4, 2, 3);
     uint32_t age_ms;
     cr_assert_eq (ring_stamp (ring, 2, 5000000, &age_ms).nonce, 0, "never heard of");
-    sight_t sights[] = {{.node = 2, .reachable = true, .stamp = {.nonce = 7, .clock_ms = 90}},
-                        {.node = 3, .reachable = false},
-                        {.node = 9, .reachable = true}};
-    peers_t peers = {.peers = {.items = sights, .count = 3}};
+    peer_status_t items[] = {{.node = 2, .reachable = true, .stamp = {.nonce = 7, .clock_ms = 90}},
+                             {.node = 3, .reachable = false},
+                             {.node = 9, .reachable = true}};
+    peers_t peers = {.peers = {.items = items, .count = 3}};
     ring_apply_peers (ring, &peers, 5000000);
     cr_assert (ring_reachable (ring, 1), "itself");
     cr_assert (ring_reachable (ring, 2));
@@ -338,7 +338,7 @@ Test (ring, only_a_higher_version_is_put_in_place)
                      {.partition = 4, .slot = 0, .version = 9, .owner = 1},
                      {.partition = 0, .slot = 2, .version = 9, .owner = 1}};
     slot_list_t list = {.items = rows, .count = 4};
-    ring_enact (ring, &list);
+    ring_apply_rows (ring, &list);
     cr_assert_eq (ring_slot (ring, 1, 0)->owner, 3);
     cr_assert_eq (ring_slot (ring, 1, 1)->owner, 3, "version 1 was there before");
     ring_destroy (&ring);

@@ -10,10 +10,10 @@ static ring_t *s_ring (uint64_t second, uint64_t third, uint64_t fourth, bool aw
     message_t *message = drive_snapshot (&settings, 4);
     ring_t *ring = ring_new (&message->snapshot);
     message_destroy (&message);
-    sight_t sights[] = {{.node = 2, .reachable = true, .wall_ms = second},
-                        {.node = 3, .reachable = true, .wall_ms = third},
-                        {.node = 4, .reachable = !away, .wall_ms = fourth}};
-    ring_apply_peers (ring, &(peers_t){.peers = {sights, 3}}, 0);
+    peer_status_t peers[] = {{.node = 2, .reachable = true, .wall_ms = second},
+                             {.node = 3, .reachable = true, .wall_ms = third},
+                             {.node = 4, .reachable = !away, .wall_ms = fourth}};
+    ring_apply_peers (ring, &(peers_t){.peers = {peers, 3}}, 0);
     return ring;
 }
 

@@ -38,14 +38,14 @@ static slot_t s_slot (feed_t *feed, size_t members, bool wild, uint32_t partitio
 void rings_fill (feed_t *feed, const settings_t *settings, size_t members, bool wild,
                  snapshot_t *snapshot)
 {
-    snapshot->charter = (charter_t){.cluster = 99,
-                                    .cluster_name = bytes_copy ("demo", 4),
-                                    .node = 1,
-                                    .node_name = bytes_copy ("node1", 5),
-                                    .partitions = settings->partitions,
-                                    .n = settings->n,
-                                    .policy = (uint8_t) settings->policy,
-                                    .boots = 1};
+    snapshot->identity = (identity_t){.cluster = 99,
+                                      .cluster_name = bytes_copy ("demo", 4),
+                                      .node = 1,
+                                      .node_name = bytes_copy ("node1", 5),
+                                      .partitions = settings->partitions,
+                                      .n = settings->n,
+                                      .policy = (uint8_t) settings->policy,
+                                      .boots = 1};
     snapshot->settled = snapshot->heard = !wild || feed_byte (feed) % 2;
     snapshot->members.items = memory_new (members, sizeof (member_t));
     snapshot->members.count = members;

@@ -76,7 +76,7 @@ static void s_post (stage_t *self, size_t to, message_t **message_p)
 /* ---- effects of the role under test and of the replicas ---- */
 
 /*  The event on the monitor stream is MessagePack. */
-static void s_check_notice (const notice_t *notice)
+static void s_check_notice (const publish_t *notice)
 {
     s_must (notice->event.size > 0 &&
                 skim_check (notice->event, LIMIT_NESTING_DEPTH, LIMIT_REQUEST_ITEMS) == NULL,
@@ -108,9 +108,9 @@ static void s_send (stage_t *self, size_t node, role_id_t from, effect_t *effect
         message_destroy (&message);
         message = frame;
     }
-    if (message->type == MESSAGE_notice)
-        s_check_notice (&message->notice);
-    if (node == 1 && message->type != MESSAGE_notice)
+    if (message->type == MESSAGE_publish)
+        s_check_notice (&message->publish);
+    if (node == 1 && message->type != MESSAGE_publish)
         feed_learn (&self->feed, message_schema (message->type), message_record (message));
     if (message->type == MESSAGE_sync && to == node)
         s_synced (self, node, message->sync.sequence);
@@ -123,18 +123,18 @@ static void s_send (stage_t *self, size_t node, role_id_t from, effect_t *effect
 
 static void s_replied (stage_t *self, const effect_t *effect)
 {
-    failure_t head;
-    s_must (codec_decode (&failure_schema, effect->frame, &head, NULL) == 0, "no reply");
-    s_must (HAS (failure, &head, status), "a reply without a status");
-    codec_clear (&failure_schema, &head);
+    error_reply_t head;
+    s_must (codec_decode (&error_reply_schema, effect->frame, &head, NULL) == 0, "no reply");
+    s_must (HAS (error_reply, &head, status), "a reply without a status");
+    codec_clear (&error_reply_schema, &head);
     s_must (effect->instead.size == 0 ||
-                codec_decode (&failure_schema, effect->instead, &head, NULL) == 0,
+                codec_decode (&error_reply_schema, effect->instead, &head, NULL) == 0,
             "no reply for one that reads too little");
-    codec_clear (&failure_schema, &head);
-    got_t got;
-    if (codec_decode (&got_schema, effect->frame, &got, NULL) == 0) {
+    codec_clear (&error_reply_schema, &head);
+    get_reply_t got;
+    if (codec_decode (&get_reply_schema, effect->frame, &got, NULL) == 0) {
         feed_learn_blob (&self->feed, got.context);
-        codec_clear (&got_schema, &got);
+        codec_clear (&get_reply_schema, &got);
     }
     uint32_t number;
     s_must (effect->client.size == sizeof number, "a client that is none");
@@ -237,7 +237,7 @@ static void s_tell_ring (stage_t *self, bool wild)
         if (self->replicas[node] == NULL)
             continue;
         message_t *copy = message_copy (message);
-        copy->snapshot.charter.node = node;
+        copy->snapshot.identity.node = node;
         s_step_replica (self, node, copy);
         message_destroy (&copy);
     }
@@ -250,13 +250,13 @@ static void s_tell_peers (stage_t *self, bool wild)
 {
     message_t *message = message_new (MESSAGE_peers);
     message->from.role = ROLE_GOSSIP;
-    sight_list_t *peers = &message->peers.peers;
-    peers->items = memory_new (self->members, sizeof (sight_t));
+    peer_status_list_t *peers = &message->peers.peers;
+    peers->items = memory_new (self->members, sizeof (peer_status_t));
     for (size_t node = 2; node <= self->members; node++)
         peers->items[peers->count++] =
-            (sight_t){.node = node,
-                      .reachable = !wild || feed_byte (&self->feed) % 2,
-                      .stamp = {.nonce = 1000 + node, .clock_ms = self->now_us / 1000}};
+            (peer_status_t){.node = node,
+                            .reachable = !wild || feed_byte (&self->feed) % 2,
+                            .stamp = {.nonce = 1000 + node, .clock_ms = self->now_us / 1000}};
     for (size_t node = 1; node <= REPLICAS; node++)
         if (self->replicas[node] != NULL)
             s_step_replica (self, node, message);
@@ -290,15 +290,15 @@ static void s_foreign (stage_t *self)
 static void s_local (stage_t *self)
 {
     message_type_t type = (message_type_t) (feed_byte (&self->feed) % MESSAGE_COUNT);
-    if (type == MESSAGE_snapshot || type == MESSAGE_recall_reply || type == MESSAGE_enact ||
-        type == MESSAGE_enact_reply)
+    if (type == MESSAGE_snapshot || type == MESSAGE_load_rows_reply ||
+        type == MESSAGE_persist_rows || type == MESSAGE_persist_rows_reply)
         return;
     message_t *message = message_new (type);
     message->from.role = (role_id_t) (feed_byte (&self->feed) % ROLE_COUNT);
     feed_fill (&self->feed, message_schema (type), message_record (message));
-    if (type == MESSAGE_errand_reply) { /* the timeline has looked at them: they are MessagePack */
-        bytes_clear (&message->errand_reply.events);
-        message->errand_reply.events = bytes_text ("\x90");
+    if (type == MESSAGE_delegated_reply) { /* the timeline has checked that they are MessagePack */
+        bytes_clear (&message->delegated_reply.events);
+        message->delegated_reply.events = bytes_text ("\x90");
     }
     s_step (self, (event_t){.kind = EVENT_MESSAGE, .message = message});
     message_destroy (&message);
@@ -503,14 +503,14 @@ static void s_furnish (stage_t *self)
 {
     if (feed_byte (&self->feed) % 2 == 0)
         return;
-    message_t *message = message_new (MESSAGE_enact);
+    message_t *message = message_new (MESSAGE_persist_rows);
     message_t *snapshot = message_new (MESSAGE_snapshot);
     snapshot_t *ring = &snapshot->snapshot;
     rings_fill (&self->feed, &self->settings, self->members, true, ring);
     message->from.role = ROLE_GOSSIP;
-    codec_copy (&charter_schema, &ring->charter, &message->enact.charter);
-    message->enact.members = ring->members;
-    message->enact.slots = ring->slots;
+    codec_copy (&identity_schema, &ring->identity, &message->persist_rows.identity);
+    message->persist_rows.members = ring->members;
+    message->persist_rows.slots = ring->slots;
     ring->members = (member_list_t){0};
     ring->slots = (slot_list_t){0};
     if (self->replicas[1] != NULL)

@@ -115,8 +115,8 @@ Test (codec, runs_have_the_type_of_their_kind)
     REFUSED (read, "[1 0 false nil []]", "a run of bytes of another type is needed");
     REFUSED (read, "[1 0 false 7 []]", "a run of bytes of another type is needed");
     REFUSED (read, "[1 0 false h'd4016b' []]", "a run of bytes of another type is needed");
-    ACCEPTED (notice, "['topic' b'x']");
-    REFUSED (notice, "[b'topic' b'x']", "a run of bytes of another type is needed");
+    ACCEPTED (publish, "['topic' b'x']");
+    REFUSED (publish, "[b'topic' b'x']", "a run of bytes of another type is needed");
     ACCEPTED (request, "{'key' 'k' 'value' b'v'}");
     ACCEPTED (request, "{'key' b'k' 'value' 'v'}");
     REFUSED (request, "{'key' ['k']}", "a run of bytes of another type is needed");
@@ -140,8 +140,8 @@ Test (codec, data_is_written_as_bin)
     request_t request = {0};
     GIVE (request, &request, key, bytes_text ("k"));
     s_expect (&request_schema, &request, "{'key' b'k'}");
-    name_t name = {.bytes = bytes_text ("n")};
-    s_expect (&name_schema, &name, "b'n'");
+    key_name_t name = {.bytes = bytes_text ("n")};
+    s_expect (&key_name_schema, &name, "b'n'");
 }
 
 Test (codec, an_older_peer_does_not_know_the_last_fields)
@@ -180,45 +180,46 @@ Test (codec, an_array_has_each_field_that_it_needs_and_may_have_more)
 
 Test (codec, a_bare_record_is_its_value)
 {
-    ACCEPTED (name, "b'k'");
-    ACCEPTED (name, "'k'");
-    REFUSED (name, "[b'k']", "a run of bytes of another type is needed");
+    ACCEPTED (key_name, "b'k'");
+    ACCEPTED (key_name, "'k'");
+    REFUSED (key_name, "[b'k']", "a run of bytes of another type is needed");
     ACCEPTED (scan_reply, "[1 0 2 0 [b'a' 'b'] b'' 0 []]");
     REFUSED (scan_reply, "[1 0 2 0 [b'a' 7] b'' 0 []]", "a run of bytes of another type is needed");
 }
 
 Test (codec, a_map_has_any_of_its_fields)
 {
-    pong_t pong;
-    cr_assert_null (s_decode (&pong_schema, "{'later' [1 2] 'protocol' 1 'more' nil}", &pong));
-    cr_assert (HAS (pong, &pong, protocol));
-    cr_assert_not (HAS (pong, &pong, node));
+    ping_reply_t pong;
+    cr_assert_null (
+        s_decode (&ping_reply_schema, "{'later' [1 2] 'protocol' 1 'more' nil}", &pong));
+    cr_assert (HAS (ping_reply, &pong, protocol));
+    cr_assert_not (HAS (ping_reply, &pong, node));
     cr_assert_eq (pong.protocol, 1);
-    s_expect (&pong_schema, &pong, "{'protocol' 1}");
-    ACCEPTED (pong, "{}");
-    REFUSED (pong, "{'protocol' 1 'protocol' 1}", "a field is given twice");
-    ACCEPTED (pong, "{'later' 1 'later' 2}");
-    REFUSED (pong, "{1 2}", "a field's name is no str");
-    REFUSED (pong, "{b'protocol' 1}", "a field's name is no str");
-    REFUSED (pong, "{nil 1}", "a field's name is no str");
-    REFUSED (pong, "['protocol' 1]", "a record is no map");
-    REFUSED (pong, "{'protocol' nil}", "an integer of 0 or more is needed");
-    ACCEPTED (pong, "{'protoco' nil 'protocols' nil '' nil}");
+    s_expect (&ping_reply_schema, &pong, "{'protocol' 1}");
+    ACCEPTED (ping_reply, "{}");
+    REFUSED (ping_reply, "{'protocol' 1 'protocol' 1}", "a field is given twice");
+    ACCEPTED (ping_reply, "{'later' 1 'later' 2}");
+    REFUSED (ping_reply, "{1 2}", "a field's name is no str");
+    REFUSED (ping_reply, "{b'protocol' 1}", "a field's name is no str");
+    REFUSED (ping_reply, "{nil 1}", "a field's name is no str");
+    REFUSED (ping_reply, "['protocol' 1]", "a record is no map");
+    REFUSED (ping_reply, "{'protocol' nil}", "an integer of 0 or more is needed");
+    ACCEPTED (ping_reply, "{'protoco' nil 'protocols' nil '' nil}");
 }
 
 Test (codec, maps_are_written_in_the_order_of_their_rows)
 {
-    pong_t pong;
+    ping_reply_t pong;
     bytes_t input = notation ("{'protocol' 1 'node' 'n' 'status' 'ok' 'id' -7}");
-    cr_assert_eq (codec_decode (&pong_schema, input, &pong, NULL), 0);
-    s_expect (&pong_schema, &pong, "{'status' 'ok' 'id' -7 'node' 'n' 'protocol' 1}");
-    pong_t other = pong;
-    cr_assert (codec_equal (&pong_schema, &pong, &other));
-    other.has &= ~CODEC_BIT (pong, protocol);
-    cr_assert_not (codec_equal (&pong_schema, &pong, &other));
+    cr_assert_eq (codec_decode (&ping_reply_schema, input, &pong, NULL), 0);
+    s_expect (&ping_reply_schema, &pong, "{'status' 'ok' 'id' -7 'node' 'n' 'protocol' 1}");
+    ping_reply_t other = pong;
+    cr_assert (codec_equal (&ping_reply_schema, &pong, &other));
+    other.has &= ~CODEC_BIT (ping_reply, protocol);
+    cr_assert_not (codec_equal (&ping_reply_schema, &pong, &other));
     other.protocol = 2;
     pong.has = other.has;
-    cr_assert (codec_equal (&pong_schema, &pong, &other), "what is not there does not count");
+    cr_assert (codec_equal (&ping_reply_schema, &pong, &other), "what is not there does not count");
     bytes_clear (&input);
 }
 
@@ -232,31 +233,31 @@ Test (codec, a_raw_value_keeps_its_bytes)
         snprintf (text, sizeof text, "{'other' [1 {2 3}] 'id' %s 'acks' 2}", values[i]);
         bytes_t input = notation (text);
         bytes_t value = notation (values[i]);
-        failure_t failure;
+        error_reply_t failure;
         const char *why;
-        cr_assert_eq (codec_decode (&failure_schema, input, &failure, &why), 0, "%s", why);
+        cr_assert_eq (codec_decode (&error_reply_schema, input, &failure, &why), 0, "%s", why);
         cr_assert (bytes_equal (failure.id, value), "%s", text);
         cr_assert (failure.id.data > input.data && failure.id.data < input.data + input.size);
         cr_assert_eq (failure.acks, 2);
         snprintf (text, sizeof text, "{'id' %s 'acks' 2}", values[i]);
-        s_expect (&failure_schema, &failure, text);
+        s_expect (&error_reply_schema, &failure, text);
         bytes_clear (&input);
         bytes_clear (&value);
     }
-    REFUSED (failure, "{'id' 'x'*68}", "a value is too short or too long");
-    failure_t empty = {.has = CODEC_BIT (failure, id)};
-    s_expect (&failure_schema, &empty, "{'id' nil}");
-    failure_t nil = {.has = empty.has, .id = bytes_view ("\xc0", 1)};
-    cr_assert (codec_equal (&failure_schema, &empty, &nil));
+    REFUSED (error_reply, "{'id' 'x'*68}", "a value is too short or too long");
+    error_reply_t empty = {.has = CODEC_BIT (error_reply, id)};
+    s_expect (&error_reply_schema, &empty, "{'id' nil}");
+    error_reply_t nil = {.has = empty.has, .id = bytes_view ("\xc0", 1)};
+    cr_assert (codec_equal (&error_reply_schema, &empty, &nil));
 }
 
 Test (codec, raw_values_are_found_inside_lists)
 {
-    inspected_t inspected;
+    inspect_reply_t inspected;
     bytes_t input = notation ("{'replicas' [{'slot' 0 'digest' b'12345678' 'new' {1 2}}"
                               " {'tombstone' nil 'slot' 1 'values' 3}] 'partition' 9 'id' 'me'}");
     const char *why;
-    cr_assert_eq (codec_decode (&inspected_schema, input, &inspected, &why), 0, "%s", why);
+    cr_assert_eq (codec_decode (&inspect_reply_schema, input, &inspected, &why), 0, "%s", why);
     cr_assert_eq (inspected.replicas.count, 2);
     cr_assert_eq (inspected.replicas.items[0].digest.size, 10);
     cr_assert_eq (memcmp (inspected.replicas.items[0].digest.data,
@@ -267,7 +268,7 @@ Test (codec, raw_values_are_found_inside_lists)
     cr_assert_eq (inspected.replicas.items[1].values.data[0], 3);
     cr_assert_eq (inspected.replicas.items[1].tombstone.data[0], 0xc0);
     cr_assert (bytes_equal (inspected.id, bytes_text ("\xa2me")));
-    codec_clear (&inspected_schema, &inspected);
+    codec_clear (&inspect_reply_schema, &inspected);
     bytes_clear (&input);
 }
 
@@ -276,7 +277,7 @@ Test (codec, lists_have_their_bounds)
     REFUSED (context, "[{} []]", "an array is needed");
     REFUSED (context, "[nil []]", "an array is needed");
     REFUSED (context, "[[[1 2] 3] []]", "a record is no array");
-    REFUSED (got,
+    REFUSED (get_reply,
              "{'explain' [{} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {}"
              " {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {}"
              " {} {} {} {} {} {} {} {} {} {} {} {} {}]}",
@@ -289,10 +290,10 @@ Test (codec, lists_have_their_bounds)
 
 Test (codec, nesting_is_bounded)
 {
-    ACCEPTED (pong, "{'later' [[[[[[[]]]]]]]}");
-    REFUSED (pong, "{'later' [[[[[[[[]]]]]]]]}", "it is nested too deep");
-    REFUSED (pong, "{} {}", "bytes follow the value");
-    REFUSED (pong, "", "it is empty");
+    ACCEPTED (ping_reply, "{'later' [[[[[[[]]]]]]]}");
+    REFUSED (ping_reply, "{'later' [[[[[[[[]]]]]]]]}", "it is nested too deep");
+    REFUSED (ping_reply, "{} {}", "bytes follow the value");
+    REFUSED (ping_reply, "", "it is empty");
 }
 
 Test (codec, runs_are_views_into_the_input)
@@ -342,17 +343,18 @@ Test (codec, a_full_buffer_keeps_nothing_of_the_record)
 Test (codec, prints_a_line_for_a_person)
 {
     bytes_t input = notation ("{'status' 'o\nk' 'values' [b'\"'] 'context' b'x'*40 'stale' true}");
-    got_t got;
-    cr_assert_eq (codec_decode (&got_schema, input, &got, NULL), 0);
+    get_reply_t got;
+    cr_assert_eq (codec_decode (&get_reply_schema, input, &got, NULL), 0);
     buffer_t line;
     buffer_init (&line, BUFFER_BYTES);
-    codec_print (&got_schema, &got, &line);
+    codec_print (&get_reply_schema, &got, &line);
     buffer_append (&line, "", 1);
-    cr_assert_str_eq ((char *) line.data,
-                      "got {status: \"o\\x0ak\", values: [value {bytes: \"\\x22\"}], context: "
-                      "\"xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx\"... (40 bytes), stale: true}");
+    cr_assert_str_eq (
+        (char *) line.data,
+        "get_reply {status: \"o\\x0ak\", values: [value {bytes: \"\\x22\"}], context: "
+        "\"xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx\"... (40 bytes), stale: true}");
     buffer_clear (&line);
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     bytes_clear (&input);
 }
 
@@ -417,9 +419,9 @@ Test (codec, a_sibling_names_its_field_only_where_it_has_one)
     cr_assert_null (s_again (&sibling_schema, "[[1 2] b'' 3 8 b'' 0 b'cart']"));
     REFUSED (sibling, "[[1 2] b'' 3 0 b'' 0 'cart']", "a run of bytes of another type is needed");
     REFUSED (sibling, "[[1 2] b'' 3 0 b'' 0 b'x'*256]", "a run of bytes is too short or too long");
-    cr_assert_null (s_again (&blob_schema, "[1 2 [[] []] 3]"));
-    cr_assert_null (s_again (&blob_schema, "[1 2 [[] []] 3 0 true]"));
-    REFUSED (blob, "[1 2 [[] []] 3 0 1]", "a bool is needed");
+    cr_assert_null (s_again (&context_token_schema, "[1 2 [[] []] 3]"));
+    cr_assert_null (s_again (&context_token_schema, "[1 2 [[] []] 3 0 true]"));
+    REFUSED (context_token, "[1 2 [[] []] 3 0 1]", "a bool is needed");
 }
 
 /*  The bounds of an I64 hold either way. */
@@ -439,8 +441,8 @@ Test (codec, a_signed_integer_has_one_bound_for_both_signs)
     REFUSED (request, "{'amount' h'd38000000000000000'}", "a number is out of range");
     REFUSED (request, "{'amount' 1.0}", "an integer is needed");
     REFUSED (request, "{'amount' '1'}", "an integer is needed");
-    REFUSED (added, "{'count' 9223372036854775808}", "a number is out of range");
-    cr_assert_null (s_again (&added_schema, "{'count' -9223372036854775807}"));
+    REFUSED (add_reply, "{'count' 9223372036854775808}", "a number is out of range");
+    cr_assert_null (s_again (&add_reply_schema, "{'count' -9223372036854775807}"));
     request_t request = {0};
     buffer_t buffer;
     buffer_init (&buffer, BUFFER_BYTES);

@@ -79,7 +79,7 @@ Test (message, each_type_comes_back)
 Test (message, schemas_stand_at_their_types)
 {
     cr_assert_eq (message_schema (MESSAGE_read), &read_schema);
-    cr_assert_eq (message_schema (MESSAGE_notice), &notice_schema);
+    cr_assert_eq (message_schema (MESSAGE_publish), &publish_schema);
     cr_assert_str_eq (role_name (ROLE_COORDINATOR), "coordinator");
     cr_assert_str_eq (role_name (ROLE_MONITOR), "monitor");
     cr_assert_str_eq (role_name (ROLE_COUNT), "unknown");

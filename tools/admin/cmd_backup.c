@@ -37,8 +37,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         command_say ("the node is copying; this ends when it is done");
     while (status == CW_TIMEOUT && s_lives (client))
         status = cw_backup (client, folder, &reply);
-    copied_t copied;
-    command_exit_t result = command_decode (client, status, &reply, &copied_schema, &copied);
+    backup_reply_t copied;
+    command_exit_t result = command_decode (client, status, &reply, &backup_reply_schema, &copied);
     if (result == COMMAND_DONE) {
         char *size = print_bytes (copied.bytes);
         fprintf (options->json ? stderr : stdout,
@@ -46,7 +46,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
                  "they are whole\n",
                  size, folder, folder);
         free (size);
-        codec_clear (&copied_schema, &copied);
+        codec_clear (&backup_reply_schema, &copied);
     }
     cw_reply_clear (&reply);
     free (folder);

@@ -13,7 +13,7 @@
 #define PAUSE_NS 100000000L
 #define ALL_PERCENT 100u
 
-static void s_print (const compacted_t *compacted, bool json)
+static void s_print (const compact_reply_t *compacted, bool json)
 {
     char *before = print_bytes (compacted->before), *after = print_bytes (compacted->bytes);
     fprintf (json ? stderr : stdout, "the node's databases take %s; before, they took %s\n", after,
@@ -27,16 +27,16 @@ static cw_status_t s_watch (cw_client_t *client, cw_reply_t *reply)
 {
     cw_status_t status = CW_OK;
     progress_bar_t bar = {0};
-    compacted_t compacted;
+    compact_reply_t compacted;
     while (status == CW_OK &&
-           codec_decode (&compacted_schema, bytes_view (reply->data, reply->size), &compacted,
+           codec_decode (&compact_reply_schema, bytes_view (reply->data, reply->size), &compacted,
                          NULL) == 0) {
         unsigned percent = compacted.percent;
         if (bar.total == 0) {
             progress_bar_begin (&bar, "compacted MB", (size_t) (compacted.before >> 20) + 1);
             command_say ("the node is compacting; this ends when it is done");
         }
-        codec_clear (&compacted_schema, &compacted);
+        codec_clear (&compact_reply_schema, &compacted);
         progress_bar_show (&bar, bar.total * percent / ALL_PERCENT);
         if (percent == ALL_PERCENT)
             break;
@@ -54,11 +54,12 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     bool begun = status == CW_OK;
     if (begun)
         status = s_watch (client, &reply);
-    compacted_t compacted;
-    command_exit_t result = command_decode (client, status, &reply, &compacted_schema, &compacted);
+    compact_reply_t compacted;
+    command_exit_t result =
+        command_decode (client, status, &reply, &compact_reply_schema, &compacted);
     if (result == COMMAND_DONE) {
         s_print (&compacted, options->json);
-        codec_clear (&compacted_schema, &compacted);
+        codec_clear (&compact_reply_schema, &compacted);
     } else if (!begun && status == CW_BAD_REQUEST)
         command_say ("a node needs release 0.5.0 or later for this; upgrade it");
     else if (status == CW_BAD_REQUEST)

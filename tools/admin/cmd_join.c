@@ -7,7 +7,7 @@
 #include "transfer_wait.h"
 #include "tools/common/print.h"
 
-static void s_print_json (const condition_t *condition, const transfer_wait_result_t *followed)
+static void s_print_json (const status_reply_t *condition, const transfer_wait_result_t *followed)
 {
     char *node = print_text (condition->node, true);
     char *cluster = print_text (condition->cluster, true);
@@ -25,8 +25,9 @@ static command_exit_t s_print (const options_t *options, cw_client_t *client,
 {
     cw_reply_t reply = {0};
     cw_status_t status = cw_status (client, &reply);
-    condition_t condition;
-    command_exit_t result = command_decode (client, status, &reply, &condition_schema, &condition);
+    status_reply_t condition;
+    command_exit_t result =
+        command_decode (client, status, &reply, &status_reply_schema, &condition);
     if (result == COMMAND_DONE && options->json)
         s_print_json (&condition, followed);
     else if (result == COMMAND_DONE) {
@@ -37,7 +38,7 @@ static command_exit_t s_print (const options_t *options, cw_client_t *client,
                 followed->slots, followed->seconds);
     }
     if (result == COMMAND_DONE)
-        codec_clear (&condition_schema, &condition);
+        codec_clear (&status_reply_schema, &condition);
     cw_reply_clear (&reply);
     return result;
 }

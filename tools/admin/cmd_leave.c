@@ -19,7 +19,7 @@ typedef struct {
 } leaving_t;
 
 /*  The node's own entry among the members; NULL if it has none. */
-static const fellow_t *s_own (const condition_t *condition)
+static const member_status_t *s_own (const status_reply_t *condition)
 {
     for (size_t i = 0; i < condition->members.count; i++)
         if (bytes_equal (condition->members.items[i].name, condition->node))
@@ -28,7 +28,7 @@ static const fellow_t *s_own (const condition_t *condition)
 }
 
 /*  Prints why nothing moves: unreachable members, or data that remains on the node. */
-static void s_complain (leaving_t *leaving, const condition_t *condition)
+static void s_complain (leaving_t *leaving, const status_reply_t *condition)
 {
     size_t away = 0;
     for (size_t i = 0; i < condition->members.count; i++)
@@ -52,10 +52,11 @@ static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
 {
     cw_reply_t reply = {0};
     cw_status_t status = cw_status (client, &reply);
-    condition_t condition;
-    command_exit_t result = command_decode (client, status, &reply, &condition_schema, &condition);
+    status_reply_t condition;
+    command_exit_t result =
+        command_decode (client, status, &reply, &status_reply_schema, &condition);
     if (result == COMMAND_DONE) {
-        const fellow_t *own = s_own (&condition);
+        const member_status_t *own = s_own (&condition);
         bool listed = own != NULL; /* it stays listed for a while after leaving */
         leaving->left = !listed || bytes_equal (own->state, bytes_text ("left"));
         leaving->stays = listed && bytes_equal (own->state, bytes_text ("up"));
@@ -67,7 +68,7 @@ static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
                                                 .keys = condition.keys,
                                                 .version = condition.version}))
             s_complain (leaving, &condition);
-        codec_clear (&condition_schema, &condition);
+        codec_clear (&status_reply_schema, &condition);
     }
     cw_reply_clear (&reply);
     return result;

@@ -35,10 +35,10 @@ static load_t *s_load (loads_t *self, bytes_t name)
 }
 
 /*  Reads the members' current slots. */
-static void s_read_now (loads_t *self, const condition_t *condition)
+static void s_read_now (loads_t *self, const status_reply_t *condition)
 {
     for (size_t i = 0; i < condition->members.count; i++) {
-        const fellow_t *fellow = &condition->members.items[i];
+        const member_status_t *fellow = &condition->members.items[i];
         if (bytes_equal (fellow->state, bytes_text ("left")) ||
             bytes_equal (fellow->state, bytes_text ("removed")))
             continue;
@@ -98,7 +98,7 @@ static void s_print_loads (const loads_t *loads)
                 (double) most * (double) nodes / (double) total);
 }
 
-static void s_print_parts (const planned_t *planned, const loads_t *loads)
+static void s_print_parts (const plan_reply_t *planned, const loads_t *loads)
 {
     char *bytes = print_bytes (planned->bytes);
     printf ("%" PRIu64 " slots would move, about %s\n", planned->moves, bytes);
@@ -120,7 +120,7 @@ static void s_print_parts (const planned_t *planned, const loads_t *loads)
     }
 }
 
-static command_exit_t s_print (const planned_t *planned, const condition_t *condition)
+static command_exit_t s_print (const plan_reply_t *planned, const status_reply_t *condition)
 {
     loads_t loads = {0};
     msgpack_unpacked unpacked;
@@ -158,15 +158,16 @@ static cw_status_t s_join (const options_t *options, cw_client_t *client, size_t
 }
 
 /*  Prints the plan beside the members' current slots. */
-static command_exit_t s_show_beside (const planned_t *planned, cw_client_t *client)
+static command_exit_t s_show_beside (const plan_reply_t *planned, cw_client_t *client)
 {
     cw_reply_t reply = {0};
     cw_status_t status = cw_status (client, &reply);
-    condition_t condition;
-    command_exit_t result = command_decode (client, status, &reply, &condition_schema, &condition);
+    status_reply_t condition;
+    command_exit_t result =
+        command_decode (client, status, &reply, &status_reply_schema, &condition);
     if (result == COMMAND_DONE) {
         result = s_print (planned, &condition);
-        codec_clear (&condition_schema, &condition);
+        codec_clear (&status_reply_schema, &condition);
     }
     cw_reply_clear (&reply);
     return result;
@@ -175,15 +176,15 @@ static command_exit_t s_show_beside (const planned_t *planned, cw_client_t *clie
 static command_exit_t s_show (const options_t *options, cw_client_t *client, cw_status_t status,
                               const cw_reply_t *reply)
 {
-    planned_t planned;
-    command_exit_t result = command_decode (client, status, reply, &planned_schema, &planned);
+    plan_reply_t planned;
+    command_exit_t result = command_decode (client, status, reply, &plan_reply_schema, &planned);
     if (result != COMMAND_DONE)
         return result;
     if (options->json)
         print_json_reply (bytes_view (reply->data, reply->size), NULL);
     else
         result = s_show_beside (&planned, client);
-    codec_clear (&planned_schema, &planned);
+    codec_clear (&plan_reply_schema, &planned);
     return result;
 }
 

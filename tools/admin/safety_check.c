@@ -43,7 +43,7 @@ static void s_clear (safety_check_t *self)
 
 /* ---- the forecast ---- */
 
-static void s_note (safety_check_t *self, const fellow_t *fellow)
+static void s_note (safety_check_t *self, const member_status_t *fellow)
 {
     char *name = print_text (fellow->name, false);
     bool it = !strcmp (name, self->name);
@@ -71,10 +71,10 @@ static cw_status_t s_ask (safety_check_t *self, cw_client_t *client)
     if (self->leaves)
         plan = (cw_plan_t){.leave = names, .leave_count = 1};
     cw_reply_t reply = {0};
-    planned_t planned;
+    plan_reply_t planned;
     cw_status_t status = cw_plan (client, &plan, &reply);
-    if (status == CW_OK &&
-        codec_decode (&planned_schema, bytes_view (reply.data, reply.size), &planned, NULL) == 0) {
+    if (status == CW_OK && codec_decode (&plan_reply_schema, bytes_view (reply.data, reply.size),
+                                         &planned, NULL) == 0) {
         if (!self->forecast.size || planned.lost > self->lost ||
             (planned.lost == self->lost && planned.below_r > self->below_r)) {
             cw_reply_clear (&self->forecast);
@@ -83,16 +83,16 @@ static cw_status_t s_ask (safety_check_t *self, cw_client_t *client)
             self->lost = planned.lost;
             self->below_r = planned.below_r;
         }
-        codec_clear (&planned_schema, &planned);
+        codec_clear (&plan_reply_schema, &planned);
     }
     cw_reply_clear (&reply);
     return status;
 }
 
-static void s_ask_others (safety_check_t *self, const condition_t *condition)
+static void s_ask_others (safety_check_t *self, const status_reply_t *condition)
 {
     for (size_t i = 0; i < condition->members.count; i++) {
-        const fellow_t *fellow = &condition->members.items[i];
+        const member_status_t *fellow = &condition->members.items[i];
         if (!fellow->reachable || bytes_equal (fellow->name, condition->node))
             continue;
         char *endpoint = print_text (fellow->client, false);
@@ -107,11 +107,11 @@ static void s_ask_others (safety_check_t *self, const condition_t *condition)
 static void s_read_w (safety_check_t *self, cw_client_t *client)
 {
     cw_reply_t reply = {0};
-    rings_t rings;
+    ring_reply_t rings;
     if (cw_ring (client, &reply) == CW_OK &&
-        codec_decode (&rings_schema, bytes_view (reply.data, reply.size), &rings, NULL) == 0) {
+        codec_decode (&ring_reply_schema, bytes_view (reply.data, reply.size), &rings, NULL) == 0) {
         self->w = rings.w;
-        codec_clear (&rings_schema, &rings);
+        codec_clear (&ring_reply_schema, &rings);
     }
     cw_reply_clear (&reply);
 }
@@ -122,12 +122,12 @@ static void s_read_w (safety_check_t *self, cw_client_t *client)
 static cw_status_t s_look (safety_check_t *self, cw_client_t *client, const char *name)
 {
     cw_reply_t reply = {0};
-    condition_t condition;
+    status_reply_t condition;
     s_clear (self);
     cw_status_t status = cw_status (client, &reply);
     const char *why = NULL;
     if (status == CW_OK &&
-        codec_decode (&condition_schema, bytes_view (reply.data, reply.size), &condition, &why))
+        codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &condition, &why))
         status = call_fail (
             client, CW_INTERNAL,
             "the node's reply is malformed (%s); is its version much older or newer?", why);
@@ -143,7 +143,7 @@ static cw_status_t s_look (safety_check_t *self, cw_client_t *client, const char
             s_read_w (self, client);
         } else if (status == CW_BAD_REQUEST || self->leaves)
             status = CW_OK;
-        codec_clear (&condition_schema, &condition);
+        codec_clear (&status_reply_schema, &condition);
     }
     cw_reply_clear (&reply);
     return status;
@@ -181,9 +181,9 @@ static bool s_is_refused (const safety_check_t *self)
 
 static void s_foretell (const safety_check_t *self)
 {
-    planned_t planned;
+    plan_reply_t planned;
     if (s_is_refused (self) || !self->forecast.size ||
-        codec_decode (&planned_schema, bytes_view (self->forecast.data, self->forecast.size),
+        codec_decode (&plan_reply_schema, bytes_view (self->forecast.data, self->forecast.size),
                       &planned, NULL) != 0)
         return;
     char *bytes = print_bytes (planned.bytes);
@@ -196,7 +196,7 @@ static void s_foretell (const safety_check_t *self)
         free (text);
     }
     free (bytes);
-    codec_clear (&planned_schema, &planned);
+    codec_clear (&plan_reply_schema, &planned);
 }
 
 static char *s_danger (const safety_check_t *self, harm_t harm)

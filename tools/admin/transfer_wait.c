@@ -39,7 +39,7 @@ typedef struct {
 } transfer_wait_t;
 
 /*  The client of a member; NULL if its endpoint is invalid. */
-static cw_client_t *s_contact (transfer_wait_t *self, const fellow_t *fellow)
+static cw_client_t *s_contact (transfer_wait_t *self, const member_status_t *fellow)
 {
     char *text = print_text (fellow->client, false);
     for (size_t i = 0; i < self->contacts_count; i++)
@@ -64,7 +64,7 @@ static void s_close (transfer_wait_t *self)
     free (self->contacts);
 }
 
-static void s_add (transfer_wait_t *self, outlook_t *outlook, const condition_t *condition)
+static void s_add (transfer_wait_t *self, outlook_t *outlook, const status_reply_t *condition)
 {
     outlook->reading.moving += condition->transfers.count;
     outlook->reading.keys += self->own ? 0 : condition->keys;
@@ -73,18 +73,18 @@ static void s_add (transfer_wait_t *self, outlook_t *outlook, const condition_t 
 }
 
 /*  Asks a member for its own transfers. */
-static void s_ask (transfer_wait_t *self, const fellow_t *fellow, outlook_t *outlook)
+static void s_ask (transfer_wait_t *self, const member_status_t *fellow, outlook_t *outlook)
 {
     const char *why;
-    condition_t condition;
+    status_reply_t condition;
     cw_reply_t reply = {0};
     cw_client_t *client = s_contact (self, fellow);
     bool told = client != NULL && cw_status (client, &reply) == CW_OK &&
-                codec_decode (&condition_schema, bytes_view (reply.data, reply.size), &condition,
+                codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &condition,
                               &why) == 0;
     if (told) {
         s_add (self, outlook, &condition);
-        codec_clear (&condition_schema, &condition);
+        codec_clear (&status_reply_schema, &condition);
     } else
         outlook->over = false;
     cw_reply_clear (&reply);
@@ -101,11 +101,11 @@ static void s_miss (outlook_t *outlook, bytes_t name)
 }
 
 /*  The slots that the node still lacks according to its weight. Zones may give it fewer. */
-static uint64_t s_lacking (const condition_t *condition, uint64_t slots)
+static uint64_t s_lacking (const status_reply_t *condition, uint64_t slots)
 {
     double all = 0, weights = 0, own = 0;
     for (size_t i = 0; i < condition->members.count; i++) {
-        const fellow_t *fellow = &condition->members.items[i];
+        const member_status_t *fellow = &condition->members.items[i];
         all += (double) fellow->slots;
         weights += fellow->weight;
         if (bytes_equal (fellow->name, condition->node))
@@ -117,17 +117,18 @@ static uint64_t s_lacking (const condition_t *condition, uint64_t slots)
 
 static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outlook_t *outlook)
 {
-    condition_t condition;
+    status_reply_t condition;
     cw_reply_t reply = {0};
     cw_status_t status = cw_status (client, &reply);
-    command_exit_t result = command_decode (client, status, &reply, &condition_schema, &condition);
+    command_exit_t result =
+        command_decode (client, status, &reply, &status_reply_schema, &condition);
     if (result == COMMAND_DONE) {
         outlook->reading.version = condition.version;
         outlook->members = condition.members.count;
         outlook->over = true;
         s_add (self, outlook, &condition);
         for (size_t i = 0; i < condition.members.count; i++) {
-            const fellow_t *fellow = &condition.members.items[i];
+            const member_status_t *fellow = &condition.members.items[i];
             if (bytes_equal (fellow->name, condition.node))
                 outlook->slots = fellow->slots;
             if (!fellow->reachable)
@@ -139,7 +140,7 @@ static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outloo
             outlook->reading.slots = s_lacking (&condition, outlook->slots);
             outlook->reading.keys = condition.keys;
         }
-        codec_clear (&condition_schema, &condition);
+        codec_clear (&status_reply_schema, &condition);
     }
     cw_reply_clear (&reply);
     return result;

@@ -159,12 +159,12 @@ static bool s_take (bench_load_t *self, const completion_t *completion)
 /*  Whether the reply to a get has exactly one value, of the wanted size. */
 static bool s_filled (const bench_load_t *self, bytes_t reply)
 {
-    got_t got;
-    if (codec_decode (&got_schema, reply, &got, NULL) != 0)
+    get_reply_t got;
+    if (codec_decode (&get_reply_schema, reply, &got, NULL) != 0)
         return false;
     bool filled =
         got.values.count == 1 && got.values.items[0].bytes.size == self->options->bench.size;
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     return filled;
 }
 

@@ -98,14 +98,14 @@ bool key_begins (bytes_t key, const char *prefix)
     return begins;
 }
 
-int key_read_page (bytes_t reply, listed_t *page, bytes_t *next)
+int key_read_page (bytes_t reply, keys_reply_t *page, bytes_t *next)
 {
-    name_t name = {0};
-    if (codec_decode (&listed_schema, reply, page, NULL) != 0)
+    key_name_t name = {0};
+    if (codec_decode (&keys_reply_schema, reply, page, NULL) != 0)
         return -1;
     bool end = page->next.size == 0 || page->next.data[0] == 0xc0; /* nil */
-    if (!end && codec_decode (&name_schema, page->next, &name, NULL) != 0) {
-        codec_clear (&listed_schema, page);
+    if (!end && codec_decode (&key_name_schema, page->next, &name, NULL) != 0) {
+        codec_clear (&keys_reply_schema, page);
         return -1;
     }
     *next = name.bytes;
@@ -116,12 +116,12 @@ cw_status_t key_count_partitions (cw_client_t *client, uint32_t *partitions)
 {
     cw_reply_t reply = {0};
     cw_status_t status = cw_ring (client, &reply);
-    rings_t rings;
+    ring_reply_t rings;
     *partitions = 0;
     if (status == CW_OK &&
-        codec_decode (&rings_schema, bytes_view (reply.data, reply.size), &rings, NULL) == 0) {
+        codec_decode (&ring_reply_schema, bytes_view (reply.data, reply.size), &rings, NULL) == 0) {
         *partitions = rings.partitions;
-        codec_clear (&rings_schema, &rings);
+        codec_clear (&ring_reply_schema, &rings);
     }
     cw_reply_clear (&reply);
     return status;

@@ -353,9 +353,9 @@ static bool s_receive (pipeline_t *self, connection_t *connection, completion_t 
 {
     *completion = (completion_t){0};
     bytes_t body;
-    written_t head; /* has all fields that replies share */
+    write_reply_t head; /* has all fields that replies share */
     int got = zmtp_receive (connection->link.zmtp, &body);
-    if (got <= 0 || codec_decode (&written_schema, body, &head, NULL) != 0)
+    if (got <= 0 || codec_decode (&write_reply_schema, body, &head, NULL) != 0)
         return got != 0;
     place_t *place = s_find (self, head.id);
     if (!place && greeting_take (&connection->link, body))
@@ -370,7 +370,7 @@ static bool s_receive (pipeline_t *self, connection_t *connection, completion_t 
         completion->status = STATUS_INTERNAL;
     completion->message = head.message;
     completion->context = head.context;
-    codec_clear (&written_schema, &head);
+    codec_clear (&write_reply_schema, &head);
     completion->reply = body;
     if (!place || !s_complete (self, place, completion))
         completion->reply = bytes_view (NULL, 0);

@@ -18,9 +18,9 @@
 static void s_forget_erased (archive_t *self)
 {
     for (size_t i = 0; i < self->erased.count; i++)
-        codec_clear (&erased_schema, &self->erased.items[i]);
+        codec_clear (&exported_tombstone_schema, &self->erased.items[i]);
     free (self->erased.items);
-    self->erased = (erased_list_t){0};
+    self->erased = (exported_tombstone_list_t){0};
     self->handed = 0;
 }
 
@@ -33,17 +33,17 @@ void archive_clear (archive_t *self)
 
 void archived_clear (archived_t *archived)
 {
-    codec_clear (&exported_schema, &archived->record);
+    codec_clear (&export_record_schema, &archived->record);
     bytes_clear (&archived->bytes);
     bytes_clear (&archived->state);
 }
 
 /* ---- writing ---- */
 
-static int s_write (archive_t *self, const exported_t *record)
+static int s_write (archive_t *self, const export_record_t *record)
 {
     buffer_trim (&self->buffer);
-    if (codec_encode (&exported_schema, record, &self->buffer) != 0)
+    if (codec_encode (&export_record_schema, record, &self->buffer) != 0)
         return -1;
     bytes_t body = buffer_view (&self->buffer);
     uint8_t head[HEAD_BYTES] = {HEAD_CODE};
@@ -68,12 +68,12 @@ int archive_create (archive_t *self, FILE *file, bytes_t cluster, bytes_t node)
 {
     *self = (archive_t){.file = file};
     buffer_init (&self->buffer, LIMIT_STATE_BYTES);
-    exported_t record = {0};
-    GIVE (exported, &record, version, VERSION);
-    GIVE (exported, &record, cluster, cluster);
+    export_record_t record = {0};
+    GIVE (export_record, &record, version, VERSION);
+    GIVE (export_record, &record, cluster, cluster);
     if (node.size > 0)
-        GIVE (exported, &record, node, node);
-    GIVE (exported, &record, time, s_wall_ms ());
+        GIVE (export_record, &record, node, node);
+    GIVE (export_record, &record, time, s_wall_ms ());
     return s_write (self, &record);
 }
 
@@ -93,11 +93,12 @@ static uint32_t s_place (value_list_t *values, uint32_t *before, uint32_t *last,
 
 /*  Splits the siblings into values and version data. The caller frees both lists, which point into
  *  the object. */
-static void s_take_apart (const object_t *object, value_list_t *values, descent_list_t *versions)
+static void s_take_apart (const object_t *object, value_list_t *values,
+                          exported_version_list_t *versions)
 {
     size_t count = object->siblings.count;
     *values = (value_list_t){.items = memory_new (count, sizeof *values->items)};
-    *versions = (descent_list_t){.items = memory_new (count, sizeof *versions->items)};
+    *versions = (exported_version_list_t){.items = memory_new (count, sizeof *versions->items)};
     uint32_t *before = memory_new (count, sizeof *before);
     bytes_map_t fields;
     bytes_map_init (&fields, count);
@@ -108,23 +109,24 @@ static void s_take_apart (const object_t *object, value_list_t *values, descent_
         bool deleted = sibling->flags & SIBLING_DELETED;
         uint32_t *last = bytes_map_add (&fields, sibling->field, 0);
         uint32_t place = deleted ? 0 : s_place (values, before, last, sibling->value);
-        versions->items[versions->count++] = (descent_t){.dot = sibling->dot,
-                                                         .put_id = bytes_lend (sibling->put_id),
-                                                         .hlc = sibling->hlc,
-                                                         .flags = sibling->flags,
-                                                         .value = place,
-                                                         .ends = sibling->ends,
-                                                         .field = bytes_lend (sibling->field)};
+        versions->items[versions->count++] =
+            (exported_version_t){.dot = sibling->dot,
+                                 .put_id = bytes_lend (sibling->put_id),
+                                 .hlc = sibling->hlc,
+                                 .flags = sibling->flags,
+                                 .value = place,
+                                 .ends = sibling->ends,
+                                 .field = bytes_lend (sibling->field)};
     }
     bytes_map_clear (&fields);
     free (before);
 }
 
 /*  Writes a key's record, together with the pending deleted keys. */
-static int s_write_key (archive_t *self, exported_t *record)
+static int s_write_key (archive_t *self, export_record_t *record)
 {
     if (self->erased.count > 0)
-        GIVE (exported, record, erased, self->erased);
+        GIVE (export_record, record, erased, self->erased);
     self->records++;
     int rc = s_write (self, record);
     s_forget_erased (self);
@@ -132,38 +134,39 @@ static int s_write_key (archive_t *self, exported_t *record)
 }
 
 /*  Queues a deleted key for the next record. A long queue is written as a record of its own. */
-static int s_erase (archive_t *self, bytes_t key, const context_t *context, descent_list_t versions)
+static int s_erase (archive_t *self, bytes_t key, const context_t *context,
+                    exported_version_list_t versions)
 {
-    erased_t erased = {0};
-    GIVE (erased, &erased, key, key);
-    GIVE (erased, &erased, context, *context);
-    GIVE (erased, &erased, versions, versions);
+    exported_tombstone_t erased = {0};
+    GIVE (exported_tombstone, &erased, key, key);
+    GIVE (exported_tombstone, &erased, context, *context);
+    GIVE (exported_tombstone, &erased, versions, versions);
     if (self->erased.count == LIMIT_ERASED_COUNT) {
-        exported_t record = {0};
-        GIVE (exported, &record, key, key);
-        GIVE (exported, &record, values, (value_list_t){0});
-        GIVE (exported, &record, context, *context);
-        GIVE (exported, &record, versions, versions);
+        export_record_t record = {0};
+        GIVE (export_record, &record, key, key);
+        GIVE (export_record, &record, values, (value_list_t){0});
+        GIVE (export_record, &record, context, *context);
+        GIVE (export_record, &record, versions, versions);
         return s_write_key (self, &record);
     }
-    erased_list_t *list = &self->erased;
+    exported_tombstone_list_t *list = &self->erased;
     list->items = memory_grow (list->items, list->count, sizeof *list->items);
-    codec_copy (&erased_schema, &erased, &list->items[list->count++]);
+    codec_copy (&exported_tombstone_schema, &erased, &list->items[list->count++]);
     return 0;
 }
 
 int archive_add (archive_t *self, bytes_t key, const object_t *object)
 {
     value_list_t values;
-    descent_list_t versions;
+    exported_version_list_t versions;
     int rc;
     s_take_apart (object, &values, &versions);
     if (values.count > 0) {
-        exported_t record = {0};
-        GIVE (exported, &record, key, key);
-        GIVE (exported, &record, values, values);
-        GIVE (exported, &record, context, object->context);
-        GIVE (exported, &record, versions, versions);
+        export_record_t record = {0};
+        GIVE (export_record, &record, key, key);
+        GIVE (export_record, &record, values, values);
+        GIVE (export_record, &record, context, object->context);
+        GIVE (export_record, &record, versions, versions);
         self->keys++;
         rc = s_write_key (self, &record);
     } else
@@ -175,19 +178,19 @@ int archive_add (archive_t *self, bytes_t key, const object_t *object)
 
 int archive_add_values (archive_t *self, bytes_t key, value_list_t values)
 {
-    exported_t record = {0};
-    GIVE (exported, &record, key, key);
-    GIVE (exported, &record, values, values);
+    export_record_t record = {0};
+    GIVE (export_record, &record, key, key);
+    GIVE (export_record, &record, values, values);
     self->keys++;
     return s_write_key (self, &record);
 }
 
 int archive_finish (archive_t *self)
 {
-    exported_t record = {0};
-    GIVE (exported, &record, keys, self->records);
+    export_record_t record = {0};
+    GIVE (export_record, &record, keys, self->records);
     if (self->erased.count > 0)
-        GIVE (exported, &record, erased, self->erased);
+        GIVE (export_record, &record, erased, self->erased);
     int rc = s_write (self, &record);
     s_forget_erased (self);
     return rc != 0 || fflush (self->file) != 0 ? -1 : 0;
@@ -229,7 +232,7 @@ static const char *s_read (archive_t *self, archived_t *archived)
     if (check[0] != CHECK_CODE || bytes_read_number (check + 1, 8) != self->checksum)
         return s_damaged;
     archived->bytes = bytes_copy (self->buffer.data, size);
-    if (codec_decode (&exported_schema, archived->bytes, &archived->record, NULL) == 0)
+    if (codec_decode (&export_record_schema, archived->bytes, &archived->record, NULL) == 0)
         return NULL;
     bytes_clear (&archived->bytes);
     return s_damaged;
@@ -241,25 +244,25 @@ int archive_open (archive_t *self, FILE *file, const char **why)
     buffer_init (&self->buffer, LIMIT_STATE_BYTES);
     archived_t first;
     *why = s_read (self, &first);
-    if (*why || !HAS (exported, &first.record, version))
+    if (*why || !HAS (export_record, &first.record, version))
         *why = "is no export of `cartwheel export`, or its beginning is damaged; a text file needs "
                "--json-lines or --csv";
     else if (first.record.version != VERSION)
         *why = "was written by a newer version of cartwheel; use that one";
-    self->partial = HAS (exported, &first.record, node);
+    self->partial = HAS (export_record, &first.record, node);
     archived_clear (&first);
     return *why ? -1 : 0;
 }
 
 /*  Rebuilds a key's encoded state from its parts. Returns -1 if they are inconsistent. */
-static int s_put_together (const context_t *context, const descent_list_t *versions,
+static int s_put_together (const context_t *context, const exported_version_list_t *versions,
                            const value_list_t *values, bytes_t *state)
 {
     object_t object = {.context = *context}, whole;
     object.siblings.items = memory_new (versions->count, sizeof *object.siblings.items);
     bool sound = true;
     for (size_t i = 0; i < versions->count && sound; i++) {
-        const descent_t *descent = &versions->items[i];
+        const exported_version_t *descent = &versions->items[i];
         bool deleted = descent->flags & SIBLING_DELETED;
         sound = deleted || descent->value < values->count;
         object.siblings.items[object.siblings.count++] = (sibling_t){
@@ -289,24 +292,24 @@ static int s_put_together (const context_t *context, const descent_list_t *versi
 static archive_found_t s_next_erased (archive_t *self, archived_t *archived, const char **why)
 {
     const value_list_t none = {0};
-    const erased_t *erased = &self->erased.items[self->handed++];
+    const exported_tombstone_t *erased = &self->erased.items[self->handed++];
     *archived = (archived_t){0};
     *why = s_damaged;
-    if (!HAS (erased, erased, key) ||
+    if (!HAS (exported_tombstone, erased, key) ||
         s_put_together (&erased->context, &erased->versions, &none, &archived->state) != 0)
         return ARCHIVE_DAMAGED;
     *why = NULL;
-    GIVE (exported, &archived->record, key, bytes_copy (erased->key.data, erased->key.size));
+    GIVE (export_record, &archived->record, key, bytes_copy (erased->key.data, erased->key.size));
     return ARCHIVE_KEY;
 }
 
 /*  Copies a record's deleted keys, which are returned after the record is freed. */
-static void s_keep_erased (archive_t *self, const exported_t *record)
+static void s_keep_erased (archive_t *self, const export_record_t *record)
 {
     s_forget_erased (self);
     self->erased.items = memory_new (record->erased.count, sizeof *self->erased.items);
     for (; self->erased.count < record->erased.count; self->erased.count++)
-        codec_copy (&erased_schema, &record->erased.items[self->erased.count],
+        codec_copy (&exported_tombstone_schema, &record->erased.items[self->erased.count],
                     &self->erased.items[self->erased.count]);
 }
 
@@ -319,12 +322,12 @@ archive_found_t archive_next (archive_t *self, archived_t *archived, const char 
     *why = s_read (self, archived);
     if (*why)
         return ARCHIVE_DAMAGED;
-    const exported_t *record = &archived->record;
+    const export_record_t *record = &archived->record;
     s_keep_erased (self, record);
-    if (HAS (exported, record, key) && HAS (exported, record, values)) {
+    if (HAS (export_record, record, key) && HAS (export_record, record, values)) {
         self->records++;
-        archived->unknown_field = codec_stranger (&exported_schema, archived->bytes);
-        if (!HAS (exported, record, versions) ||
+        archived->unknown_field = codec_stranger (&export_record_schema, archived->bytes);
+        if (!HAS (export_record, record, versions) ||
             s_put_together (&record->context, &record->versions, &record->values,
                             &archived->state) == 0)
             return ARCHIVE_KEY;
@@ -332,7 +335,7 @@ archive_found_t archive_next (archive_t *self, archived_t *archived, const char 
         *why = s_damaged;
         return ARCHIVE_DAMAGED;
     }
-    bool whole = HAS (exported, record, keys) && record->keys == self->records;
+    bool whole = HAS (export_record, record, keys) && record->keys == self->records;
     archived_clear (archived);
     self->ended = whole && fgetc (self->file) == EOF;
     if (self->ended)

@@ -15,22 +15,22 @@
 
 typedef struct {
     FILE *file;
-    uint64_t checksum;    /* of the last record */
-    uint64_t records;     /* of keys, so far */
-    uint64_t keys;        /* that have values */
-    buffer_t buffer;      /* one record */
-    erased_list_t erased; /* deleted keys to write or to return; owned */
-    size_t handed;        /* how many of them were returned */
-    bool ended;           /* its last record was read */
-    bool partial;         /* exported from one node's folder, not from a cluster */
+    uint64_t checksum;                /* of the last record */
+    uint64_t records;                 /* of keys, so far */
+    uint64_t keys;                    /* that have values */
+    buffer_t buffer;                  /* one record */
+    exported_tombstone_list_t erased; /* deleted keys to write or to return; owned */
+    size_t handed;                    /* how many of them were returned */
+    bool ended;                       /* its last record was read */
+    bool partial;                     /* exported from one node's folder, not from a cluster */
 } archive_t;
 
 /*  A key as it was read. */
 typedef struct {
-    bytes_t bytes;         /* `record` points into these */
-    exported_t record;     /* the key and its values, if any */
-    bytes_t state;         /* encoded, for object_decode; owned. Empty: the file has no versions */
-    bytes_t unknown_field; /* name of an unknown field, which an import would lose */
+    bytes_t bytes;          /* `record` points into these */
+    export_record_t record; /* the key and its values, if any */
+    bytes_t state;          /* encoded, for object_decode; owned. Empty: the file has no versions */
+    bytes_t unknown_field;  /* name of an unknown field, which an import would lose */
 } archived_t;
 
 typedef enum { ARCHIVE_KEY, ARCHIVE_END, ARCHIVE_DAMAGED } archive_found_t;

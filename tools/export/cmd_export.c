@@ -110,7 +110,7 @@ static uint64_t s_written_keys (const export_t *self)
 static command_exit_t s_take_page (export_t *self, const completion_t *completion)
 {
     lister_t *lister = &self->listers[completion->place / DEPTH];
-    listed_t listed;
+    keys_reply_t listed;
     bytes_t next;
     if (key_read_page (completion->reply, &listed, &next) != 0)
         return command_fail_reply ("a list of keys that is none");
@@ -124,16 +124,16 @@ static command_exit_t s_take_page (export_t *self, const completion_t *completio
     lister->open = next.size > 0;
     lister->listing = false;
     self->listing--;
-    codec_clear (&listed_schema, &listed);
+    codec_clear (&keys_reply_schema, &listed);
     return COMMAND_DONE;
 }
 
 /*  Writes a key with its versions, or only its values if the node is older. Skips a key that was
  *  deleted after the listing. Returns -1 for a write error, and -2 for a malformed state. */
-static int s_write (export_t *self, bytes_t key, const got_t *got)
+static int s_write (export_t *self, bytes_t key, const get_reply_t *got)
 {
     object_t object;
-    if (!HAS (got, got, object)) {
+    if (!HAS (get_reply, got, object)) {
         if (self->text.file)
             return text_export_add_values (&self->text, key, got->values);
         self->values += got->values.count;
@@ -153,12 +153,12 @@ static int s_write (export_t *self, bytes_t key, const got_t *got)
 
 static command_exit_t s_take_values (export_t *self, const completion_t *completion)
 {
-    got_t got;
+    get_reply_t got;
     bytes_t *key = &self->reading[completion->place];
-    if (codec_decode (&got_schema, completion->reply, &got, NULL) != 0)
+    if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
         return command_fail_reply ("values that are none");
     int rc = s_write (self, bytes_lend (*key), &got);
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     bytes_clear (key);
     self->idle[self->idle_count++] = completion->place;
     progress_bar_show (&self->progress, s_written_keys (self));
@@ -235,17 +235,17 @@ static command_exit_t s_export (export_t *self)
 static size_t s_estimate (const export_t *self, cw_client_t *client)
 {
     cw_reply_t reply = {0};
-    condition_t condition;
+    status_reply_t condition;
     size_t keys = 0;
     if (cw_status (client, &reply) == CW_OK &&
-        codec_decode (&condition_schema, bytes_view (reply.data, reply.size), &condition, NULL) ==
-            0) {
+        codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &condition,
+                      NULL) == 0) {
         for (size_t i = 0; i < condition.members.count; i++) {
-            const fellow_t *fellow = &condition.members.items[i];
+            const member_status_t *fellow = &condition.members.items[i];
             if (bytes_equal (fellow->name, condition.node) && fellow->slots)
                 keys = (size_t) (condition.keys * self->partitions / fellow->slots);
         }
-        codec_clear (&condition_schema, &condition);
+        codec_clear (&status_reply_schema, &condition);
     }
     cw_reply_clear (&reply);
     return keys;
@@ -254,9 +254,9 @@ static size_t s_estimate (const export_t *self, cw_client_t *client)
 static command_exit_t s_begin (export_t *self, cw_client_t *client, FILE *file)
 {
     cw_reply_t reply = {0};
-    rings_t rings;
+    ring_reply_t rings;
     command_exit_t result =
-        command_decode (client, cw_ring (client, &reply), &reply, &rings_schema, &rings);
+        command_decode (client, cw_ring (client, &reply), &reply, &ring_reply_schema, &rings);
     if (result == COMMAND_DONE) {
         self->partitions = rings.partitions;
         int rc = options_text_format (self->options)
@@ -266,7 +266,7 @@ static command_exit_t s_begin (export_t *self, cw_client_t *client, FILE *file)
             command_say ("the export cannot be written: %s", strerror (errno));
             result = COMMAND_REFUSED;
         }
-        codec_clear (&rings_schema, &rings);
+        codec_clear (&ring_reply_schema, &rings);
     }
     cw_reply_clear (&reply);
     if (result != COMMAND_DONE)

@@ -147,9 +147,9 @@ static void s_go_on (import_t *self, size_t place)
 /*  Finds out what the cluster lacks. A key that it cannot read lacks everything. */
 static command_exit_t s_compare (import_t *self, job_t *job, const completion_t *completion)
 {
-    got_t got = {0};
+    get_reply_t got = {0};
     bool damaged = completion->status == STATUS_INTERNAL;
-    if (!damaged && codec_decode (&got_schema, completion->reply, &got, NULL) != 0)
+    if (!damaged && codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
         return command_fail_reply ("values that are none");
     import_plan_clear (&job->plan);
     job->read = true;
@@ -159,10 +159,10 @@ static command_exit_t s_compare (import_t *self, job_t *job, const completion_t 
     import_rules_t rules = self->rules;
     rules.wall_ms = timestamp_now_ms ();
     rules.revive = rules.revive || job->damaged;
-    int rc = damaged || HAS (got, &got, object)
+    int rc = damaged || HAS (get_reply, &got, object)
                  ? import_plan_make (&job->archived, got.object, rules, &job->plan)
                  : -1;
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state that is none");
 }
 
@@ -290,12 +290,12 @@ static command_exit_t s_import (import_t *self)
 static command_exit_t s_ask_limits (import_t *self, cw_client_t *client)
 {
     cw_reply_t reply = {0};
-    pong_t pong;
+    ping_reply_t pong;
     command_exit_t result =
-        command_decode (client, cw_ping (client, &reply), &reply, &pong_schema, &pong);
+        command_decode (client, cw_ping (client, &reply), &reply, &ping_reply_schema, &pong);
     if (result == COMMAND_DONE) {
         self->rules.limits = draft_limits (&pong);
-        codec_clear (&pong_schema, &pong);
+        codec_clear (&ping_reply_schema, &pong);
     }
     cw_reply_clear (&reply);
     return result;

@@ -12,7 +12,7 @@
 #define SIBLINGS_SPARE_BYTES (512u * 1024)
 #define SIBLING_BYTES 80u /* at most, beside its value and its field */
 
-draft_limits_t draft_limits (const pong_t *pong)
+draft_limits_t draft_limits (const ping_reply_t *pong)
 {
     return (draft_limits_t){.value_bytes =
                                 pong->value_limit ? pong->value_limit : LIMIT_VALUE_BYTES,

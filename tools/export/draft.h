@@ -20,7 +20,7 @@ typedef struct {
 } draft_limits_t;
 
 /*  The limits that a reply to `ping` reports. */
-draft_limits_t draft_limits (const pong_t *pong);
+draft_limits_t draft_limits (const ping_reply_t *pong);
 /*  Lowers `siblings_count` to the limit that a node's refusal of a `restore` names. A draft that
  *  was made for a higher one is then to be made again. */
 void draft_limits_learn (draft_limits_t *self, status_t status, bytes_t message);

@@ -209,24 +209,24 @@ static bool s_continue (loader_t *self, job_t *job)
 
 static command_exit_t s_take_get (job_t *job, const completion_t *completion)
 {
-    got_t got;
-    if (codec_decode (&got_schema, completion->reply, &got, NULL) != 0)
+    get_reply_t got;
+    if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
         return command_fail_reply ("values that are none");
     job->target = (target_t){.read = true,
                              .context = bytes_share (got.context),
-                             .counted = HAS (got, &got, count),
+                             .counted = HAS (get_reply, &got, count),
                              .count = got.count};
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     return COMMAND_DONE;
 }
 
 static command_exit_t s_take_add (job_t *job, const completion_t *completion)
 {
-    added_t added;
+    add_reply_t added;
     bytes_clear (&job->ticket);
-    if (codec_decode (&added_schema, completion->reply, &added, NULL) == 0) {
+    if (codec_decode (&add_reply_schema, completion->reply, &added, NULL) == 0) {
         job->ticket = bytes_share (added.ticket);
-        codec_clear (&added_schema, &added);
+        codec_clear (&add_reply_schema, &added);
     }
     job->target.count += job->amount;
     job->target.counted |= job->amount != 0;
@@ -253,12 +253,12 @@ static command_exit_t s_take_refusal (loader_t *self, job_t *job, const completi
 
 static command_exit_t s_take_whole (loader_t *self, job_t *job, const completion_t *completion)
 {
-    got_t got;
-    if (codec_decode (&got_schema, completion->reply, &got, NULL) != 0)
+    get_reply_t got;
+    if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
         return command_fail_reply ("values that are none");
     job->siblings_limit = self->limits.siblings_count;
     int rc = batch_make (&job->entries, got.object, self->limits, &job->parts);
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state that is none");
 }
 

@@ -44,7 +44,7 @@ static void s_set_bytes (json_t *json, const char *name, const char *coded, byte
 }
 
 /*  Adds the members of a field, or of the key's own value. `object` is NULL if nothing expires. */
-static void s_describe (json_t *json, const got_field_t *field, const object_t *object)
+static void s_describe (json_t *json, const field_values_t *field, const object_t *object)
 {
     if (field->name.size > 0)
         s_set_bytes (json, "field", "field_base64", field->name, true);
@@ -63,12 +63,13 @@ static void s_describe (json_t *json, const got_field_t *field, const object_t *
         if (sibling != json)
             json_array_append_new (json_object_get (json, "siblings"), sibling);
     }
-    if (HAS (got_field, field, count))
+    if (HAS (field_values, field, count))
         json_object_set_new (json, "count", json_integer (field->count));
 }
 
 /*  One row, for a field with one value or only a count. */
-static void s_write_row (FILE *file, json_t *key, const got_field_t *field, const object_t *object)
+static void s_write_row (FILE *file, json_t *key, const field_values_t *field,
+                         const object_t *object)
 {
     json_t *row = json_copy (key);
     s_describe (row, field, object);
@@ -83,20 +84,20 @@ static void s_write_row (FILE *file, json_t *key, const got_field_t *field, cons
     json_decref (row);
 }
 
-static void s_write_rows (FILE *file, json_t *key, got_field_t field, const object_t *object)
+static void s_write_rows (FILE *file, json_t *key, field_values_t field, const object_t *object)
 {
     for (size_t i = 0; i < field.values.count; i++) {
-        const got_field_t one = {.name = field.name,
-                                 .values = {.items = &field.values.items[i], .count = 1}};
+        const field_values_t one = {.name = field.name,
+                                    .values = {.items = &field.values.items[i], .count = 1}};
         s_write_row (file, key, &one, object);
     }
     field.values.count = 0;
-    if (HAS (got_field, &field, count))
+    if (HAS (field_values, &field, count))
         s_write_row (file, key, &field, NULL);
 }
 
-static void s_write_line (FILE *file, json_t *line, const got_field_t *own, got_field_list_t fields,
-                          const object_t *object)
+static void s_write_line (FILE *file, json_t *line, const field_values_t *own,
+                          field_values_list_t fields, const object_t *object)
 {
     s_describe (line, own, object);
     if (fields.count > 0)
@@ -110,13 +111,13 @@ static void s_write_line (FILE *file, json_t *line, const got_field_t *own, got_
     fputc ('\n', file);
 }
 
-static size_t s_count_values (const got_field_t *field)
+static size_t s_count_values (const field_values_t *field)
 {
-    return field->values.count + (HAS (got_field, field, count) ? 1 : 0);
+    return field->values.count + (HAS (field_values, field, count) ? 1 : 0);
 }
 
-static int s_write (text_export_t *self, bytes_t key, const got_field_t *own,
-                    got_field_list_t fields, const object_t *object)
+static int s_write (text_export_t *self, bytes_t key, const field_values_t *own,
+                    field_values_list_t fields, const object_t *object)
 {
     size_t values = s_count_values (own);
     for (size_t i = 0; i < fields.count; i++)
@@ -149,21 +150,21 @@ int text_export_begin (text_export_t *self, FILE *file, bool csv)
 int text_export_add (text_export_t *self, bytes_t key, const object_t *object)
 {
     uint64_t now_ms = timestamp_now_ms ();
-    got_field_t own = {0};
-    got_t got = {0};
+    field_values_t own = {0};
+    get_reply_t got = {0};
     int64_t count;
     values_show (object, own.name, now_ms, &own.values);
     if (share_sum (object, own.name, &count))
-        GIVE (got_field, &own, count, count);
+        GIVE (field_values, &own, count, count);
     values_show_fields (object, now_ms, &got.fields);
     int rc =
         s_write (self, key, &own, got.fields, object_ends (object) < UINT64_MAX ? object : NULL);
-    codec_clear (&got_field_schema, &own);
-    codec_clear (&got_schema, &got);
+    codec_clear (&field_values_schema, &own);
+    codec_clear (&get_reply_schema, &got);
     return rc;
 }
 
 int text_export_add_values (text_export_t *self, bytes_t key, value_list_t values)
 {
-    return s_write (self, key, &(got_field_t){.values = values}, (got_field_list_t){0}, NULL);
+    return s_write (self, key, &(field_values_t){.values = values}, (field_values_list_t){0}, NULL);
 }

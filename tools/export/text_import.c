@@ -36,20 +36,21 @@ static void s_note_version (text_import_t *self, bytes_t node, bytes_t version)
 static command_exit_t s_ask_limits (text_import_t *self, cw_client_t *client)
 {
     cw_reply_t reply = {0};
-    pong_t pong;
-    rings_t ring;
+    ping_reply_t pong;
+    ring_reply_t ring;
     command_exit_t result =
-        command_decode (client, cw_ping (client, &reply), &reply, &pong_schema, &pong);
+        command_decode (client, cw_ping (client, &reply), &reply, &ping_reply_schema, &pong);
     if (result == COMMAND_DONE) {
         self->limits = draft_limits (&pong);
         s_note_version (self, pong.node, pong.version);
-        codec_clear (&pong_schema, &pong);
-        result = command_decode (client, cw_ring (client, &reply), &reply, &rings_schema, &ring);
+        codec_clear (&ping_reply_schema, &pong);
+        result =
+            command_decode (client, cw_ring (client, &reply), &reply, &ring_reply_schema, &ring);
     }
     if (result == COMMAND_DONE) {
         for (size_t i = 0; i < ring.nodes.count; i++)
             s_note_version (self, ring.nodes.items[i].name, ring.nodes.items[i].version);
-        codec_clear (&rings_schema, &ring);
+        codec_clear (&ring_reply_schema, &ring);
     }
     cw_reply_clear (&reply);
     return result;

@@ -195,8 +195,8 @@ static order_t *s_land (multiplexer_t *self, place_t *place)
 /*  The place whose current order this reply belongs to, or NULL. */
 static place_t *s_find (multiplexer_t *self, bytes_t frame)
 {
-    failure_t head;
-    if (codec_decode (&failure_schema, frame, &head, NULL))
+    error_reply_t head;
+    if (codec_decode (&error_reply_schema, frame, &head, NULL))
         return NULL;
     place_t *place = NULL;
     if (head.id.size == LINK_ID_BYTES && head.id.data[0] == 0xc4) {
@@ -205,7 +205,7 @@ static place_t *s_find (multiplexer_t *self, bytes_t frame)
             self->places[number].turn == bytes_read_number (head.id.data + 2, 4))
             place = &self->places[number];
     }
-    codec_clear (&failure_schema, &head);
+    codec_clear (&error_reply_schema, &head);
     return place;
 }
 

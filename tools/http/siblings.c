@@ -56,14 +56,14 @@ static json_t *s_json_values (const value_list_t *list)
     return values;
 }
 
-static json_t *s_json_fields (const got_field_list_t *list)
+static json_t *s_json_fields (const field_values_list_t *list)
 {
     json_t *fields = json_array ();
     for (size_t i = 0; i < list->count; i++) {
-        const got_field_t *field = &list->items[i];
+        const field_values_t *field = &list->items[i];
         json_t *json = json_pack ("{s:o, s:o}", "name", print_json_bytes (field->name), "values",
                                   s_json_values (&field->values));
-        if (HAS (got_field, field, count))
+        if (HAS (field_values, field, count))
             json_object_set_new (json, "count", json_integer (field->count));
         json_array_append_new (fields, json);
     }
@@ -72,13 +72,14 @@ static json_t *s_json_fields (const got_field_list_t *list)
 
 json_t *siblings_json (const cw_result_t *result)
 {
-    got_t got; /* the client has decoded the same bytes before */
-    codec_decode (&got_schema, bytes_view (result->reply.data, result->reply.size), &got, NULL);
+    get_reply_t got; /* the client has decoded the same bytes before */
+    codec_decode (&get_reply_schema, bytes_view (result->reply.data, result->reply.size), &got,
+                  NULL);
     json_t *json = json_pack ("{s:o}", "values", s_json_values (&got.values));
-    if (HAS (got, &got, fields))
+    if (HAS (get_reply, &got, fields))
         json_object_set_new (json, "fields", s_json_fields (&got.fields));
-    if (HAS (got, &got, count))
+    if (HAS (get_reply, &got, count))
         json_object_set_new (json, "count", json_integer (got.count));
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     return json;
 }

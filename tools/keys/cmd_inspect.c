@@ -36,12 +36,12 @@ typedef struct {
     bool differ;
 } summary_t;
 
-static summary_t s_sum_up (const inspected_t *inspected)
+static summary_t s_sum_up (const inspect_reply_t *inspected)
 {
     summary_t sum = {0};
     bytes_t first = bytes_view (NULL, 0);
     for (size_t i = 0; i < inspected->replicas.count; i++) {
-        const holding_t *holding = &inspected->replicas.items[i];
+        const replica_status_t *holding = &inspected->replicas.items[i];
         bytes_t digest = holding->digest;
         if (!bytes_equal (holding->role, bytes_text ("owner"))) {
             sum.hints++;
@@ -58,7 +58,7 @@ static summary_t s_sum_up (const inspected_t *inspected)
     return sum;
 }
 
-static void s_print_summary (const inspected_t *inspected)
+static void s_print_summary (const inspect_reply_t *inspected)
 {
     summary_t sum = s_sum_up (inspected);
     printf ("partition %" PRIu32 ", %zu owner%s", inspected->partition, sum.owners,
@@ -86,7 +86,7 @@ static char *s_time (uint64_t wall_ms)
 }
 
 /*  Whether any replica has the field with this bit. */
-static bool s_any (const inspected_t *inspected, uint64_t figure)
+static bool s_any (const inspect_reply_t *inspected, uint64_t figure)
 {
     for (size_t i = 0; i < inspected->replicas.count; i++)
         if (inspected->replicas.items[i].has & figure)
@@ -94,11 +94,11 @@ static bool s_any (const inspected_t *inspected, uint64_t figure)
     return false;
 }
 
-static void s_print (const inspected_t *inspected)
+static void s_print (const inspect_reply_t *inspected)
 {
-    bool ends = s_any (inspected, CODEC_BIT (holding, ends));
-    bool counts = s_any (inspected, CODEC_BIT (holding, count));
-    bool fields = s_any (inspected, CODEC_BIT (holding, fields));
+    bool ends = s_any (inspected, CODEC_BIT (replica_status, ends));
+    bool counts = s_any (inspected, CODEC_BIT (replica_status, count));
+    bool fields = s_any (inspected, CODEC_BIT (replica_status, fields));
     const char *titles[12] = {">SLOT",  "NODE",    "ROLE",   "REACHABLE",
                               "DIGEST", ">VALUES", ">BYTES", "TOMBSTONE"};
     size_t columns = 8;
@@ -111,7 +111,7 @@ static void s_print (const inspected_t *inspected)
     table_t table;
     table_begin (&table, titles);
     for (size_t i = 0; i < inspected->replicas.count; i++) {
-        const holding_t *holding = &inspected->replicas.items[i];
+        const replica_status_t *holding = &inspected->replicas.items[i];
         table_add (&table, print_format ("%" PRIu32, holding->slot));
         table_add (&table, print_text (holding->node, false));
         table_add (&table, print_text (holding->role, false));
@@ -121,10 +121,10 @@ static void s_print (const inspected_t *inspected)
         table_add (&table, s_said (holding->bytes));
         table_add (&table, s_said (holding->tombstone));
         if (ends)
-            table_add (&table, HAS (holding, holding, ends) ? s_time (holding->ends)
-                                                            : memory_string ("never"));
+            table_add (&table, HAS (replica_status, holding, ends) ? s_time (holding->ends)
+                                                                   : memory_string ("never"));
         if (counts)
-            table_add (&table, HAS (holding, holding, count)
+            table_add (&table, HAS (replica_status, holding, count)
                                    ? print_format ("%" PRId64, holding->count)
                                    : memory_string ("?"));
         if (fields)
@@ -141,14 +141,15 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     cw_reply_t reply = {0};
     cw_status_t status = cw_inspect (client, key.data, key.size, &reply);
     bytes_clear (&key);
-    inspected_t inspected;
-    command_exit_t result = command_decode (client, status, &reply, &inspected_schema, &inspected);
+    inspect_reply_t inspected;
+    command_exit_t result =
+        command_decode (client, status, &reply, &inspect_reply_schema, &inspected);
     if (result == COMMAND_DONE) {
         if (options->json)
             print_json_reply (bytes_view (reply.data, reply.size), NULL);
         else
             s_print (&inspected);
-        codec_clear (&inspected_schema, &inspected);
+        codec_clear (&inspect_reply_schema, &inspected);
     }
     cw_reply_clear (&reply);
     return result;

@@ -82,7 +82,7 @@ static void s_again (key_scan_t *self, part_t part, uint64_t due_us)
 
 static void s_take_page (key_scan_t *self, part_t part, const completion_t *completion)
 {
-    listed_t page;
+    keys_reply_t page;
     bytes_t next;
     if (key_read_page (completion->reply, &page, &next) != 0) {
         self->status = STATUS_INTERNAL;
@@ -100,7 +100,7 @@ static void s_take_page (key_scan_t *self, part_t part, const completion_t *comp
     }
     bytes_clear (&part.after);
     part.after = bytes_copy (next.data, next.size);
-    codec_clear (&listed_schema, &page);
+    codec_clear (&keys_reply_schema, &page);
     self->until_us = pipeline_now_us () + self->patience_us;
     if (!part.after.size)
         self->done++;

@@ -69,13 +69,13 @@ static char *s_find (listener_t *self, const char *node, size_t i)
     int timeout_ms = options->timeout_ms < MONITOR_ASK_MS ? options->timeout_ms : MONITOR_ASK_MS;
     cw_client_t *client = connect_node (options, node, i, timeout_ms);
     cw_reply_t reply = {0};
-    condition_t condition = {0};
+    status_reply_t condition = {0};
     if (client && cw_status (client, &reply) == CW_OK)
-        codec_decode (&condition_schema, bytes_view (reply.data, reply.size), &condition, NULL);
+        codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &condition, NULL);
     else if (client && !self->why)
         self->why = memory_string (cw_error (client));
     char *endpoint = stream_endpoint (node, condition.monitor);
-    codec_clear (&condition_schema, &condition);
+    codec_clear (&status_reply_schema, &condition);
     cw_reply_clear (&reply);
     cw_destroy (&client);
     return endpoint;
@@ -235,9 +235,9 @@ static command_exit_t s_widen (const options_t *options, options_t *wide)
 {
     cw_client_t *client = connect_cluster (options);
     cw_reply_t reply = {0};
-    condition_t condition;
+    status_reply_t condition;
     command_exit_t result = client ? command_decode (client, cw_status (client, &reply), &reply,
-                                                     &condition_schema, &condition)
+                                                     &status_reply_schema, &condition)
                                    : COMMAND_USAGE;
     *wide = *options;
     if (result == COMMAND_DONE) {
@@ -245,7 +245,7 @@ static command_exit_t s_widen (const options_t *options, options_t *wide)
         wide->server_keys = memory_new (condition.members.count + 1, sizeof *wide->server_keys);
         wide->server_keys_count = 0;
         for (size_t i = 0; i < condition.members.count; i++) {
-            const fellow_t *fellow = &condition.members.items[i];
+            const member_status_t *fellow = &condition.members.items[i];
             char *endpoint = print_text (fellow->client, false);
             char *longer = print_format ("%s %s", wide->endpoints, endpoint);
             free (endpoint);
@@ -255,7 +255,7 @@ static command_exit_t s_widen (const options_t *options, options_t *wide)
                 certificate_decode (fellow->key,
                                     wide->server_keys[wide->server_keys_count++].public_key);
         }
-        codec_clear (&condition_schema, &condition);
+        codec_clear (&status_reply_schema, &condition);
     }
     cw_reply_clear (&reply);
     cw_destroy (&client);

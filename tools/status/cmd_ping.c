@@ -19,11 +19,11 @@ typedef struct {
 static void s_ask (answers_t *self, cw_client_t *client, bytes_t name, bytes_t endpoint)
 {
     cw_reply_t reply = {0};
-    pong_t pong = {0};
+    ping_reply_t pong = {0};
     uint64_t began_us = clock_now_us ();
     bool answers =
         client && cw_ping (client, &reply) == CW_OK &&
-        codec_decode (&pong_schema, bytes_view (reply.data, reply.size), &pong, NULL) == 0;
+        codec_decode (&ping_reply_schema, bytes_view (reply.data, reply.size), &pong, NULL) == 0;
     double ms = (double) (clock_now_us () - began_us) / 1000;
     char *node = print_text (answers && pong.node.size ? pong.node : name, false);
     char *version = answers ? print_text (pong.version, false) : memory_string ("no answer");
@@ -39,7 +39,7 @@ static void s_ask (answers_t *self, cw_client_t *client, bytes_t name, bytes_t e
     table_add (&self->table, answers ? print_format ("%.1f", ms) : memory_string ("-"));
     table_add (&self->table, place);
     if (answers)
-        codec_clear (&pong_schema, &pong);
+        codec_clear (&ping_reply_schema, &pong);
     cw_reply_clear (&reply);
 }
 
@@ -52,12 +52,12 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     answers_t answers = {.list = json_array ()};
     table_begin (&answers.table, titles);
     cw_reply_t reply = {0};
-    condition_t condition = {0};
+    status_reply_t condition = {0};
     bool known = cw_status (client, &reply) == CW_OK &&
-                 codec_decode (&condition_schema, bytes_view (reply.data, reply.size), &condition,
-                               NULL) == 0;
+                 codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size),
+                               &condition, NULL) == 0;
     for (size_t i = 0; i < condition.members.count; i++) {
-        const fellow_t *fellow = &condition.members.items[i];
+        const member_status_t *fellow = &condition.members.items[i];
         char *endpoint = print_text (fellow->client, false);
         cw_client_t *member = connect_member (options, endpoint, fellow->key, MEMBER_MS);
         s_ask (&answers, member, fellow->name, fellow->client);
@@ -73,7 +73,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     table_end (&answers.table);
     json_decref (answers.list);
     if (known)
-        codec_clear (&condition_schema, &condition);
+        codec_clear (&status_reply_schema, &condition);
     cw_reply_clear (&reply);
     return COMMAND_DONE;
 }

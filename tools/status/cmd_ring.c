@@ -10,7 +10,7 @@
 #include "tools/common/print.h"
 
 typedef struct {
-    const rings_t *rings;
+    const ring_reply_t *rings;
     uint64_t *slots;  /* of each node */
     uint64_t total;   /* slots that have an owner */
     uint64_t vacant;  /* slots without an owner */
@@ -19,12 +19,12 @@ typedef struct {
 } tally_ring_t;
 
 /*  Whether the node should hold slots. A leaving node hands them over. */
-static bool s_stays (const peer_t *node)
+static bool s_stays (const ring_node_t *node)
 {
     return !bytes_equal (node->state, bytes_text ("leaving"));
 }
 
-static bool s_same_zone (const rings_t *rings, uint64_t a, uint64_t b)
+static bool s_same_zone (const ring_reply_t *rings, uint64_t a, uint64_t b)
 {
     bytes_t zone = rings->nodes.items[a].zone;
     return zone.size && bytes_equal (zone, rings->nodes.items[b].zone);
@@ -56,7 +56,7 @@ static int s_count_partition (tally_ring_t *tally, const msgpack_object *owners)
  *  so it is safe for msgpack-c. */
 static int s_count (tally_ring_t *tally)
 {
-    const rings_t *rings = tally->rings;
+    const ring_reply_t *rings = tally->rings;
     tally->slots = memory_new (rings->nodes.count, sizeof *tally->slots);
     for (size_t i = 0; i < rings->nodes.count; i++)
         if (s_stays (&rings->nodes.items[i]))
@@ -84,15 +84,15 @@ static double s_fair (const tally_ring_t *tally, size_t node)
 
 static int s_by_name (const void *left, const void *right)
 {
-    return bytes_compare ((*(const peer_t *const *) left)->name,
-                          (*(const peer_t *const *) right)->name);
+    return bytes_compare ((*(const ring_node_t *const *) left)->name,
+                          (*(const ring_node_t *const *) right)->name);
 }
 
 /*  Sorts the nodes by name. The caller frees the list. Counts stay at each node's original
  *  index. */
-static const peer_t **s_sort (const rings_t *rings)
+static const ring_node_t **s_sort (const ring_reply_t *rings)
 {
-    const peer_t **sorted = memory_new (rings->nodes.count + 1, sizeof *sorted);
+    const ring_node_t **sorted = memory_new (rings->nodes.count + 1, sizeof *sorted);
     for (size_t i = 0; i < rings->nodes.count; i++)
         sorted[i] = &rings->nodes.items[i];
     qsort (sorted, rings->nodes.count, sizeof *sorted, s_by_name);
@@ -108,9 +108,9 @@ static void s_print_nodes (const tally_ring_t *tally)
     double fullest = 0;
     uint64_t most = 0;
     size_t holders = 0;
-    const peer_t **sorted = s_sort (tally->rings);
+    const ring_node_t **sorted = s_sort (tally->rings);
     for (size_t at = 0; at < tally->rings->nodes.count; at++) {
-        const peer_t *node = sorted[at];
+        const ring_node_t *node = sorted[at];
         size_t i = (size_t) (node - tally->rings->nodes.items);
         double fair = s_fair (tally, i);
         if (fair > 0 && (double) tally->slots[i] / fair > fullest)
@@ -138,8 +138,8 @@ static void s_print_nodes (const tally_ring_t *tally)
 /*  Each zone once, with its nodes and slots, in the order of the table above. */
 static void s_print_zones (const tally_ring_t *tally)
 {
-    const rings_t *rings = tally->rings;
-    const peer_t **sorted = s_sort (rings);
+    const ring_reply_t *rings = tally->rings;
+    const ring_node_t **sorted = s_sort (rings);
     for (size_t i = 0; i < rings->nodes.count; i++) {
         bytes_t zone = sorted[i]->zone;
         size_t first = 0;
@@ -164,7 +164,7 @@ static void s_print_zones (const tally_ring_t *tally)
         printf ("%" PRIu64 " partitions have two replicas in one zone\n", tally->crowded);
 }
 
-static command_exit_t s_print (const rings_t *rings)
+static command_exit_t s_print (const ring_reply_t *rings)
 {
     tally_ring_t tally = {.rings = rings};
     if (s_count (&tally)) {
@@ -187,14 +187,14 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     cw_reply_t reply = {0};
     cw_status_t status = cw_ring (client, &reply);
-    rings_t rings;
-    command_exit_t result = command_decode (client, status, &reply, &rings_schema, &rings);
+    ring_reply_t rings;
+    command_exit_t result = command_decode (client, status, &reply, &ring_reply_schema, &rings);
     if (result == COMMAND_DONE) {
         if (options->json)
             print_json_reply (bytes_view (reply.data, reply.size), NULL);
         else
             result = s_print (&rings);
-        codec_clear (&rings_schema, &rings);
+        codec_clear (&ring_reply_schema, &rings);
     }
     cw_reply_clear (&reply);
     return result;

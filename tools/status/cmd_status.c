@@ -17,17 +17,18 @@
 
 static int s_by_name (const void *left, const void *right)
 {
-    return bytes_compare (((const fellow_t *) left)->name, ((const fellow_t *) right)->name);
+    return bytes_compare (((const member_status_t *) left)->name,
+                          ((const member_status_t *) right)->name);
 }
 
-static void s_print_members (const condition_t *condition)
+static void s_print_members (const status_reply_t *condition)
 {
     static const char *const titles[] = {"NODE",   "STATE",  "REACHABLE", "ZONE", ">WEIGHT",
                                          ">SLOTS", "CLIENT", "VERSION",   NULL};
     table_t table;
     table_begin (&table, titles);
     for (size_t i = 0; i < condition->members.count; i++) {
-        const fellow_t *fellow = &condition->members.items[i];
+        const member_status_t *fellow = &condition->members.items[i];
         table_add (&table, print_text (fellow->name, false));
         table_add (&table, print_text (fellow->state, false));
         table_add (&table, memory_string (fellow->reachable ? "yes" : "no"));
@@ -43,7 +44,7 @@ static void s_print_members (const condition_t *condition)
     table_end (&table);
 }
 
-static void s_print_transfers (const condition_t *condition)
+static void s_print_transfers (const status_reply_t *condition)
 {
     static const char *const titles[] = {">PARTITION", ">SLOT", "FROM",   "TO",
                                          "PHASE",      ">DONE", ">TOTAL", NULL};
@@ -67,10 +68,11 @@ static void s_print_transfers (const condition_t *condition)
     table_end (&table);
 }
 
-static void s_print (condition_t *condition, const char *health)
+static void s_print (status_reply_t *condition, const char *health)
 {
     if (condition->members.count)
-        qsort (condition->members.items, condition->members.count, sizeof (fellow_t), s_by_name);
+        qsort (condition->members.items, condition->members.count, sizeof (member_status_t),
+               s_by_name);
     printf ("%s\n", health);
     fputs ("as ", stdout);
     print_escaped (stdout, condition->node, false);
@@ -90,31 +92,32 @@ static void s_print (condition_t *condition, const char *health)
 
 /*  If slots move or are rebuilt, prints the time that is left: that of a plan without a change.
  *  The line avoids the word "left", by which scripts see that a node may be stopped. */
-static void s_print_time (const condition_t *condition, cw_client_t *client)
+static void s_print_time (const status_reply_t *condition, cw_client_t *client)
 {
     bool moves = condition->transfers.count > 0;
     for (size_t i = 0; i < condition->members.count; i++) {
-        const fellow_t *fellow = &condition->members.items[i];
+        const member_status_t *fellow = &condition->members.items[i];
         moves = moves || fellow->rebuilding > 0 ||
                 bytes_equal (fellow->state, bytes_text ("joining")) ||
                 bytes_equal (fellow->state, bytes_text ("leaving"));
     }
     cw_reply_t reply = {0};
-    planned_t planned;
+    plan_reply_t planned;
     if (moves && condition->rate > 0 && cw_plan (client, &(cw_plan_t){0}, &reply) == CW_OK &&
-        codec_decode (&planned_schema, bytes_view (reply.data, reply.size), &planned, NULL) == 0) {
+        codec_decode (&plan_reply_schema, bytes_view (reply.data, reply.size), &planned, NULL) ==
+            0) {
         char *time = print_duration (planned.seconds), *rate = print_bytes (condition->rate);
         if (planned.seconds > 0)
             printf ("\ntime remaining: about %s at repair/rate, %s a second\n", time, rate);
         free (time);
         free (rate);
-        codec_clear (&planned_schema, &planned);
+        codec_clear (&plan_reply_schema, &planned);
     }
     cw_reply_clear (&reply);
 }
 
 /*  Prints a node's status. Returns whether all keys can be read and written. */
-static bool s_show (const options_t *options, cw_client_t *client, condition_t *condition,
+static bool s_show (const options_t *options, cw_client_t *client, status_reply_t *condition,
                     const cw_reply_t *reply)
 {
     char *health;
@@ -130,7 +133,7 @@ static bool s_show (const options_t *options, cw_client_t *client, condition_t *
 }
 
 /*  Prints the reason for waiting: at once, and then every few seconds. */
-static void s_explain (const condition_t *condition, const cw_client_t *client, uint64_t *due_ms)
+static void s_explain (const status_reply_t *condition, const cw_client_t *client, uint64_t *due_ms)
 {
     uint64_t now_ms = clock_now_ms ();
     if (now_ms < *due_ms)
@@ -149,9 +152,9 @@ static command_exit_t s_wait (const options_t *options, cw_client_t *client)
     uint64_t said_ms = 0, end_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
     for (;;) {
         cw_reply_t reply = {0};
-        condition_t condition;
+        status_reply_t condition;
         bool told = cw_status (client, &reply) == CW_OK &&
-                    codec_decode (&condition_schema, bytes_view (reply.data, reply.size),
+                    codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size),
                                   &condition, NULL) == 0;
         bool served = false;
         if (told) {
@@ -166,7 +169,7 @@ static command_exit_t s_wait (const options_t *options, cw_client_t *client)
         else
             command_say ("%s", cw_error (client));
         if (told)
-            codec_clear (&condition_schema, &condition);
+            codec_clear (&status_reply_schema, &condition);
         cw_reply_clear (&reply);
         if (served || over)
             return served ? COMMAND_DONE : COMMAND_LATE;
@@ -180,13 +183,14 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         return s_wait (options, client);
     cw_reply_t reply = {0};
     cw_status_t status = cw_status (client, &reply);
-    condition_t condition;
-    command_exit_t result = command_decode (client, status, &reply, &condition_schema, &condition);
+    status_reply_t condition;
+    command_exit_t result =
+        command_decode (client, status, &reply, &status_reply_schema, &condition);
     if (result == COMMAND_DONE) {
         legacy_availability_fetch (&condition, client);
         if (!s_show (options, client, &condition, &reply) && options->check)
             result = COMMAND_REFUSED;
-        codec_clear (&condition_schema, &condition);
+        codec_clear (&status_reply_schema, &condition);
     }
     cw_reply_clear (&reply);
     return result;

@@ -65,19 +65,19 @@ static void s_miss (timeline_t *self, const char *name, const char *why)
     json_array_append_new (self->missing, json_string (name));
 }
 
-static void s_ask (timeline_t *self, const fellow_t *fellow)
+static void s_ask (timeline_t *self, const member_status_t *fellow)
 {
     char *endpoint = print_text (fellow->client, false), *name = print_text (fellow->name, true);
     cw_client_t *client =
         connect_member (self->options, endpoint, fellow->key,
                         fellow->reachable ? self->options->timeout_ms : ABSENT_MS);
     cw_reply_t reply = {0};
-    recorded_t recorded;
+    events_reply_t recorded;
     if (!client)
         s_miss (self, name, "its client endpoint is none");
     else if (cw_events (client, self->since_ms, LIMIT_KEYS_COUNT, &reply) != CW_OK)
         s_miss (self, name, cw_error (client));
-    else if (codec_decode (&recorded_schema, bytes_view (reply.data, reply.size), &recorded,
+    else if (codec_decode (&events_reply_schema, bytes_view (reply.data, reply.size), &recorded,
                            NULL) != 0)
         s_miss (self, name, "its reply is malformed");
     else {
@@ -87,7 +87,7 @@ static void s_ask (timeline_t *self, const fellow_t *fellow)
             command_say ("%s has more events than %u since then; its oldest are left out", name,
                          LIMIT_KEYS_COUNT);
         json_decref (events);
-        codec_clear (&recorded_schema, &recorded);
+        codec_clear (&events_reply_schema, &recorded);
     }
     cw_reply_clear (&reply);
     cw_destroy (&client);
@@ -231,9 +231,10 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         return COMMAND_USAGE;
     }
     cw_reply_t reply = {0};
-    condition_t condition;
+    status_reply_t condition;
     cw_status_t status = cw_status (client, &reply);
-    command_exit_t result = command_decode (client, status, &reply, &condition_schema, &condition);
+    command_exit_t result =
+        command_decode (client, status, &reply, &status_reply_schema, &condition);
     if (result == COMMAND_DONE) {
         self.missing = json_array ();
         for (size_t i = 0; i < condition.members.count; i++)
@@ -245,7 +246,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         }
         free (self.entries);
         json_decref (self.missing);
-        codec_clear (&condition_schema, &condition);
+        codec_clear (&status_reply_schema, &condition);
     }
     cw_reply_clear (&reply);
     return result;

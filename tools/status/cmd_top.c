@@ -28,9 +28,9 @@ typedef struct {
     char *endpoint;
     cw_certificate_t key; /* with CURVE, its public key */
     cw_client_t *client;
-    bool told;    /* it replied */
-    tally_t last; /* only the numbers are valid; the texts are freed */
-    double gets;  /* per second */
+    bool told;          /* it replied */
+    stats_reply_t last; /* only the numbers are valid; the texts are freed */
+    double gets;        /* per second */
     double puts;
     double waits;       /* for the disk; NAN: not known, as from a node of 0.4.0 */
     double hit_percent; /* of the cache; NAN also if no page was needed */
@@ -60,7 +60,7 @@ static void s_clear_nodes (node_t *nodes, size_t count)
 }
 
 /*  Returns the member's node from the last poll, with its connection, or a new one. */
-static node_t s_recall (top_t *self, const fellow_t *fellow)
+static node_t s_recall (top_t *self, const member_status_t *fellow)
 {
     node_t node = {.name = print_text (fellow->name, false),
                    .endpoint = print_text (fellow->client, false),
@@ -81,10 +81,10 @@ static node_t s_recall (top_t *self, const fellow_t *fellow)
     return node;
 }
 
-static void s_note_reads (node_t *node, const tally_t *tally, double seconds)
+static void s_note_reads (node_t *node, const stats_reply_t *tally, double seconds)
 {
-    const tally_t *last = &node->last;
-    if (!HAS (tally, tally, disk_waits) || tally->disk_waits < last->disk_waits ||
+    const stats_reply_t *last = &node->last;
+    if (!HAS (stats_reply, tally, disk_waits) || tally->disk_waits < last->disk_waits ||
         tally->cache_hits < last->cache_hits || tally->cache_misses < last->cache_misses)
         return;
     double hits = (double) (tally->cache_hits - last->cache_hits);
@@ -95,12 +95,12 @@ static void s_note_reads (node_t *node, const tally_t *tally, double seconds)
 
 static void s_ask (node_t *node)
 {
-    tally_t tally;
+    stats_reply_t tally;
     cw_reply_t reply = {0};
     bool before = node->told;
     node->told =
         node->client && cw_stats (node->client, &reply) == CW_OK &&
-        codec_decode (&tally_schema, bytes_view (reply.data, reply.size), &tally, NULL) == 0;
+        codec_decode (&stats_reply_schema, bytes_view (reply.data, reply.size), &tally, NULL) == 0;
     if (node->told) {
         double seconds = ((double) tally.time - (double) node->last.time) / 1e3;
         /* A restarted process counts from 0. */
@@ -111,17 +111,17 @@ static void s_ask (node_t *node)
             s_note_reads (node, &tally, seconds);
         }
         node->last = tally;
-        codec_clear (&tally_schema, &tally);
+        codec_clear (&stats_reply_schema, &tally);
     }
     cw_reply_clear (&reply);
 }
 
-static void s_take (top_t *self, const condition_t *condition)
+static void s_take (top_t *self, const status_reply_t *condition)
 {
     node_t *nodes = memory_new (condition->members.count, sizeof *nodes);
     size_t count = 0;
     for (size_t i = 0; i < condition->members.count; i++) {
-        const fellow_t *fellow = &condition->members.items[i];
+        const member_status_t *fellow = &condition->members.items[i];
         if (bytes_equal (fellow->state, bytes_text ("left")) ||
             bytes_equal (fellow->state, bytes_text ("removed")))
             continue;
@@ -168,18 +168,18 @@ static command_exit_t s_look (top_t *self, cw_client_t *client)
 {
     cw_client_t *asked = self->client ? self->client : client;
     cw_reply_t reply = {0};
-    condition_t condition;
+    status_reply_t condition;
     cw_status_t status = cw_status (asked, &reply);
     command_exit_t result = COMMAND_REFUSED;
     if (status != CW_OK && self->client) { /* the screen has no room for a separate error message */
         free (self->health);
         self->health = print_format ("no node answers: %s", cw_error (asked));
     } else
-        result = command_decode (asked, status, &reply, &condition_schema, &condition);
+        result = command_decode (asked, status, &reply, &status_reply_schema, &condition);
     if (result == COMMAND_DONE) {
         legacy_availability_fetch (&condition, asked);
         s_take (self, &condition);
-        codec_clear (&condition_schema, &condition);
+        codec_clear (&status_reply_schema, &condition);
         if (!self->client)
             s_widen (self);
     }
@@ -208,10 +208,10 @@ RATE (gets)
 RATE (puts)
 RATE (waits)
 RATE (hit_percent)
-#define FIGURE(field)                                                             \
-    static double s_##field (const node_t *node)                                  \
-    {                                                                             \
-        return HAS (tally, &node->last, field) ? (double) node->last.field : NAN; \
+#define FIGURE(field)                                                                   \
+    static double s_##field (const node_t *node)                                        \
+    {                                                                                   \
+        return HAS (stats_reply, &node->last, field) ? (double) node->last.field : NAN; \
     }
 FIGURE (hints)
 FIGURE (disk)

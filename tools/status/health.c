@@ -12,8 +12,8 @@
 
 /*  A summary of a reply to `status`. */
 typedef struct {
-    const condition_t *condition;
-    const fellow_t **fellows; /* the current members, sorted by name; owned */
+    const status_reply_t *condition;
+    const member_status_t **fellows; /* the current members, sorted by name; owned */
     size_t members;
     size_t reached;
     size_t joining;
@@ -27,33 +27,33 @@ typedef struct {
 
 /* ---- members ---- */
 
-static bool s_is (const fellow_t *fellow, const char *state)
+static bool s_is (const member_status_t *fellow, const char *state)
 {
     return bytes_equal (fellow->state, bytes_text (state));
 }
 
-static bool s_counts (const fellow_t *fellow)
+static bool s_counts (const member_status_t *fellow)
 {
     return !s_is (fellow, "left") && !s_is (fellow, "removed");
 }
 
-static bool s_is_skewed (const fellow_t *fellow)
+static bool s_is_skewed (const member_status_t *fellow)
 {
     return llabs (fellow->clock_offset) > LIMIT_CLOCK_MS;
 }
 
 static int s_by_name (const void *left, const void *right)
 {
-    const fellow_t *const *one = left, *const *other = right;
+    const member_status_t *const *one = left, *const *other = right;
     return bytes_compare ((*one)->name, (*other)->name);
 }
 
-static view_t s_view (const condition_t *condition)
+static view_t s_view (const status_reply_t *condition)
 {
     view_t view = {.condition = condition,
                    .fellows = memory_new (condition->members.count + 1, sizeof *view.fellows)};
     for (size_t i = 0; i < condition->members.count; i++) {
-        const fellow_t *fellow = &condition->members.items[i];
+        const member_status_t *fellow = &condition->members.items[i];
         if (!s_counts (fellow))
             continue;
         view.fellows[view.members++] = fellow;
@@ -71,7 +71,7 @@ static view_t s_view (const condition_t *condition)
 }
 
 /*  The member of that name, or NULL. */
-static const fellow_t *s_member (const condition_t *condition, bytes_t name)
+static const member_status_t *s_member (const status_reply_t *condition, bytes_t name)
 {
     for (size_t i = 0; i < condition->members.count; i++)
         if (bytes_equal (condition->members.items[i].name, name))
@@ -79,27 +79,27 @@ static const fellow_t *s_member (const condition_t *condition, bytes_t name)
     return NULL;
 }
 
-static bool s_is_missing (const fellow_t *fellow)
+static bool s_is_missing (const member_status_t *fellow)
 {
     return !fellow->reachable;
 }
-static bool s_is_rebuilding (const fellow_t *fellow)
+static bool s_is_rebuilding (const member_status_t *fellow)
 {
     return fellow->reachable && fellow->rebuilding > 0 && s_is (fellow, "up");
 }
-static bool s_has_full_disk (const fellow_t *fellow)
+static bool s_has_full_disk (const member_status_t *fellow)
 {
     return fellow->reachable && fellow->disk_full;
 }
-static bool s_is_contested (const fellow_t *fellow)
+static bool s_is_contested (const member_status_t *fellow)
 {
     return fellow->contested;
 }
-static bool s_is_counting (const fellow_t *fellow)
+static bool s_is_counting (const member_status_t *fellow)
 {
     return fellow->reachable && fellow->counting;
 }
-static bool s_has_full_hints (const fellow_t *fellow)
+static bool s_has_full_hints (const member_status_t *fellow)
 {
     return fellow->reachable && fellow->hints_full;
 }
@@ -107,7 +107,7 @@ static bool s_has_full_hints (const fellow_t *fellow)
 /*  Writes `before` and the names of the matching members, "node2, node3", if there are any. Returns
  *  their number. */
 static size_t s_name (FILE *out, const view_t *view, const char *before,
-                      bool (*belongs) (const fellow_t *))
+                      bool (*belongs) (const member_status_t *))
 {
     size_t count = 0;
     for (size_t i = 0; i < view->members; i++) {
@@ -134,7 +134,7 @@ static void s_lack (FILE *out, uint64_t lacking, uint64_t partitions, const char
 }
 
 /*  Writes the effect on clients, if any, followed by "; ". */
-static void s_suffer (FILE *out, const condition_t *condition)
+static void s_suffer (FILE *out, const status_reply_t *condition)
 {
     uint64_t reads = condition->unreadable, writes = condition->unwritable;
     if (reads > 0 && reads == writes)
@@ -150,7 +150,7 @@ static void s_suffer (FILE *out, const condition_t *condition)
 }
 
 /*  A member that the rebuild of a slot waits for; empty if there is none. */
-static bytes_t s_awaited (const condition_t *condition)
+static bytes_t s_awaited (const status_reply_t *condition)
 {
     for (size_t i = 0; i < condition->transfers.count; i++)
         if (condition->transfers.items[i].waits.size > 0)
@@ -163,7 +163,7 @@ static void s_note_clocks (FILE *out, const view_t *view)
 {
     size_t count = 0;
     for (size_t i = 0; i < view->members && count < NAMES_COUNT; i++) {
-        const fellow_t *fellow = view->fellows[i];
+        const member_status_t *fellow = view->fellows[i];
         if (!s_is_skewed (fellow))
             continue;
         uint64_t minutes = ((uint64_t) llabs (fellow->clock_offset) + 30000) / 60000;
@@ -184,7 +184,7 @@ static void s_note_clocks (FILE *out, const view_t *view)
 /*  Writes the problems other than unreachable members, each after "; ". */
 static void s_note (FILE *out, const view_t *view)
 {
-    const condition_t *condition = view->condition;
+    const status_reply_t *condition = view->condition;
     if (s_name (out, view, "; the disk is full, and no writes are taken, at ", s_has_full_disk) > 0)
         fputs (": make room there", out);
     if (s_name (out, view, "; one advertise/peer is given for ", s_is_contested) > 0)
@@ -197,14 +197,14 @@ static void s_note (FILE *out, const view_t *view)
     }
     if (s_name (out, view, "; keys are being counted at ", s_is_counting) > 0)
         fputs (": repairs from there wait for that", out);
-    if (HAS (condition, condition, counted))
+    if (HAS (status_reply, condition, counted))
         fprintf (out, "; %" PRIu32 " %% of the keys here are counted", condition->counted);
     s_name (out, view, "; slots are being rebuilt at ", s_is_rebuilding);
     bytes_t awaited = s_awaited (condition);
     if (awaited.size > 0) {
         fputs ("; a rebuild here waits for ", out);
         print_escaped (out, awaited, false);
-        const fellow_t *fellow = s_member (condition, awaited);
+        const member_status_t *fellow = s_member (condition, awaited);
         fputs (", which may hold what no other node has", out);
         fputs (fellow && fellow->reachable ? "" : ": start it", out);
     }
@@ -221,8 +221,8 @@ static void s_note (FILE *out, const view_t *view)
 /*  Writes how many more nodes may fail, and what is missing for full replication. */
 static void s_spare (FILE *out, const view_t *view)
 {
-    const condition_t *condition = view->condition;
-    if (!HAS (condition, condition, spare_reads))
+    const status_reply_t *condition = view->condition;
+    if (!HAS (status_reply, condition, spare_reads))
         return;
     bool reads = condition->unreadable == 0, writes = condition->unwritable == 0;
     if (reads && writes)
@@ -242,8 +242,8 @@ static void s_spare (FILE *out, const view_t *view)
 /*  Describes a node that is not ready. */
 static health_t s_unready (FILE *out, const view_t *view, const char *node, const char *cluster)
 {
-    const condition_t *condition = view->condition;
-    const fellow_t *self = s_member (condition, condition->node);
+    const status_reply_t *condition = view->condition;
+    const member_status_t *self = s_member (condition, condition->node);
     fputs ("not ready: ", out);
     if (!view->members) {
         fprintf (
@@ -266,7 +266,7 @@ static health_t s_unready (FILE *out, const view_t *view, const char *node, cons
 /*  Whether the only problem is that the cluster never had enough members for a quorum. */
 static bool s_is_young (const view_t *view)
 {
-    const condition_t *condition = view->condition;
+    const status_reply_t *condition = view->condition;
     return view->reached == view->members &&
            (view->members < condition->r || view->members < condition->w);
 }
@@ -274,7 +274,7 @@ static bool s_is_young (const view_t *view)
 /*  Writes "degraded: " and the cause; or the effect on clients, and then the cause. */
 static void s_degraded (FILE *out, const view_t *view, const char *node, const char *cluster)
 {
-    const condition_t *condition = view->condition;
+    const status_reply_t *condition = view->condition;
     fputs ("degraded: ", out);
     if (view->reached < view->members) {
         fprintf (out, "%s reaches %zu of %zu nodes of cluster %s", node, view->reached,
@@ -311,9 +311,9 @@ static void s_moving (FILE *out, const view_t *view, const char *cluster)
 /*  Describes the cluster of a ready node. */
 static health_t s_ready (FILE *out, const view_t *view, const char *node, const char *cluster)
 {
-    const condition_t *condition = view->condition;
+    const status_reply_t *condition = view->condition;
     health_t health = HEALTH_FINE;
-    if (HAS (condition, condition, unreadable) && !health_serves (condition) &&
+    if (HAS (status_reply, condition, unreadable) && !health_serves (condition) &&
         !s_is_young (view)) {
         health = HEALTH_UNAVAILABLE;
         fputs ("unavailable: ", out);
@@ -340,13 +340,13 @@ static health_t s_ready (FILE *out, const view_t *view, const char *node, const 
     return health;
 }
 
-bool health_serves (const condition_t *condition)
+bool health_serves (const status_reply_t *condition)
 {
-    return HAS (condition, condition, unreadable) && condition->unreadable == 0 &&
+    return HAS (status_reply, condition, unreadable) && condition->unreadable == 0 &&
            condition->unwritable == 0;
 }
 
-health_t health_judge (const condition_t *condition, char **sentence)
+health_t health_judge (const status_reply_t *condition, char **sentence)
 {
     size_t size;
     *sentence = NULL;
@@ -356,7 +356,7 @@ health_t health_judge (const condition_t *condition, char **sentence)
         return HEALTH_NOT_READY;
     }
     view_t view = s_view (condition);
-    const fellow_t *self = s_member (condition, condition->node);
+    const member_status_t *self = s_member (condition, condition->node);
     char *cluster = print_text (condition->cluster, false);
     char *node = print_text (condition->node, false);
     health_t health = HEALTH_LEFT;

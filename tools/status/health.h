@@ -23,9 +23,9 @@ typedef enum {
 } health_t;
 
 /*  Judges a reply to `status`; the caller frees the sentence. */
-health_t health_judge (const condition_t *condition, char **sentence);
+health_t health_judge (const status_reply_t *condition, char **sentence);
 
 /*  Whether every key can be read and written, in that node's view. */
-bool health_serves (const condition_t *condition);
+bool health_serves (const status_reply_t *condition);
 
 #endif

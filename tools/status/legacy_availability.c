@@ -6,7 +6,7 @@
 
 #include "messages/memory.h"
 
-static bool s_reached (const condition_t *condition, bytes_t name)
+static bool s_reached (const status_reply_t *condition, bytes_t name)
 {
     for (size_t i = 0; i < condition->members.count; i++)
         if (bytes_equal (condition->members.items[i].name, name))
@@ -30,7 +30,7 @@ static size_t s_owners_up (const msgpack_object *owners, const bool *up, size_t 
 
 /*  Counts the partitions with fewer than r reachable owners, and finds the minimum. Returns whether
  *  there is any partition. */
-static bool s_count (const rings_t *ring, const bool *up, uint64_t *unreadable, size_t *fewest)
+static bool s_count (const ring_reply_t *ring, const bool *up, uint64_t *unreadable, size_t *fewest)
 {
     *unreadable = 0;
     *fewest = SIZE_MAX;
@@ -48,9 +48,9 @@ static bool s_count (const rings_t *ring, const bool *up, uint64_t *unreadable, 
     return *fewest != SIZE_MAX;
 }
 
-void legacy_availability_fill (condition_t *condition, const rings_t *ring)
+void legacy_availability_fill (status_reply_t *condition, const ring_reply_t *ring)
 {
-    if (HAS (condition, condition, unreadable))
+    if (HAS (status_reply, condition, unreadable))
         return;
     bool *up = memory_new (ring->nodes.count + 1, sizeof *up);
     size_t nodes = 0, owners;
@@ -60,28 +60,28 @@ void legacy_availability_fill (condition_t *condition, const rings_t *ring)
         nodes += up[i];
     }
     if (s_count (ring, up, &unreadable, &owners)) {
-        GIVE (condition, condition, partitions, ring->partitions);
-        GIVE (condition, condition, n, ring->n);
-        GIVE (condition, condition, r, ring->r);
-        GIVE (condition, condition, w, ring->w);
-        GIVE (condition, condition, unreadable, unreadable);
-        GIVE (condition, condition, unwritable, nodes < ring->w ? ring->partitions : 0);
-        GIVE (condition, condition, spare_reads, owners < ring->r ? 0 : owners - ring->r);
-        GIVE (condition, condition, spare_writes, nodes < ring->w ? 0 : nodes - ring->w);
+        GIVE (status_reply, condition, partitions, ring->partitions);
+        GIVE (status_reply, condition, n, ring->n);
+        GIVE (status_reply, condition, r, ring->r);
+        GIVE (status_reply, condition, w, ring->w);
+        GIVE (status_reply, condition, unreadable, unreadable);
+        GIVE (status_reply, condition, unwritable, nodes < ring->w ? ring->partitions : 0);
+        GIVE (status_reply, condition, spare_reads, owners < ring->r ? 0 : owners - ring->r);
+        GIVE (status_reply, condition, spare_writes, nodes < ring->w ? 0 : nodes - ring->w);
     }
     free (up);
 }
 
-void legacy_availability_fetch (condition_t *condition, cw_client_t *client)
+void legacy_availability_fetch (status_reply_t *condition, cw_client_t *client)
 {
     cw_reply_t reply = {0};
-    rings_t ring;
-    if (HAS (condition, condition, unreadable) || cw_ring (client, &reply) != CW_OK ||
-        codec_decode (&rings_schema, bytes_view (reply.data, reply.size), &ring, NULL) != 0) {
+    ring_reply_t ring;
+    if (HAS (status_reply, condition, unreadable) || cw_ring (client, &reply) != CW_OK ||
+        codec_decode (&ring_reply_schema, bytes_view (reply.data, reply.size), &ring, NULL) != 0) {
         cw_reply_clear (&reply);
         return;
     }
     legacy_availability_fill (condition, &ring);
-    codec_clear (&rings_schema, &ring);
+    codec_clear (&ring_reply_schema, &ring);
     cw_reply_clear (&reply);
 }

@@ -9,12 +9,12 @@
 #include "client/cartwheel.h"
 #include "messages/codec.h"
 
-/*  Fills in the fields from `partitions` to `spare_writes`. Does nothing if `condition` has them,
- *  or if the ring is invalid. */
-void legacy_availability_fill (condition_t *condition, const rings_t *ring);
+/*  Fills in the fields from `partitions` to `spare_writes`. Does nothing if `status_reply` has
+ *  them, or if the ring is invalid. */
+void legacy_availability_fill (status_reply_t *condition, const ring_reply_t *ring);
 
 /*  Like legacy_availability_fill, but fetches the ring from the client's node, and only if it is
  *  needed. */
-void legacy_availability_fetch (condition_t *condition, cw_client_t *client);
+void legacy_availability_fetch (status_reply_t *condition, cw_client_t *client);
 
 #endif

@@ -125,16 +125,16 @@ bool node_view (const node_t *self, node_view_t *view)
     *view = (node_view_t){0};
     cw_client_t *client = cw_new (self->client, NODE_ANSWER_MS);
     cw_reply_t reply = {0};
-    condition_t condition;
+    status_reply_t condition;
     bool answered =
         client && cw_status (client, &reply) == CW_OK &&
-        !codec_decode (&condition_schema, bytes_view (reply.data, reply.size), &condition, NULL);
+        !codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &condition, NULL);
     if (answered) {
         view->ready = condition.ready;
         view->hints = condition.hints;
         for (size_t i = 0; i < condition.members.count; i++)
             view->reached += condition.members.items[i].reachable;
-        codec_clear (&condition_schema, &condition);
+        codec_clear (&status_reply_schema, &condition);
     }
     cw_reply_clear (&reply);
     cw_destroy (&client);

@@ -51,7 +51,7 @@ bool tasks_read (worker_t *self, const record_t *record)
 /* ---- comparing replicas ---- */
 
 /*  Whether exactly the three owners hold the key, in equal states. */
-static bool s_equal (const inspected_t *inspected)
+static bool s_equal (const inspect_reply_t *inspected)
 {
     if (inspected->replicas.count != CLUSTER_NODES)
         return false;
@@ -59,7 +59,7 @@ static bool s_equal (const inspected_t *inspected)
     if (first.size == 0 || first.data[0] == 0xc0) /* nil: the replica did not reply */
         return false;
     for (size_t i = 0; i < inspected->replicas.count; i++) {
-        const holding_t *holding = &inspected->replicas.items[i];
+        const replica_status_t *holding = &inspected->replicas.items[i];
         if (!bytes_equal (holding->role, bytes_text ("owner")) ||
             !bytes_equal (holding->digest, first))
             return false;
@@ -71,13 +71,13 @@ static bool s_equal (const inspected_t *inspected)
 static cw_status_t s_inspect (worker_t *self, const record_t *record, bool *agree)
 {
     cw_reply_t reply = {0};
-    inspected_t inspected;
+    inspect_reply_t inspected;
     cw_status_t status = cw_inspect (self->client, record->key, strlen (record->key), &reply);
     *agree = false;
-    if (status == CW_OK &&
-        !codec_decode (&inspected_schema, bytes_view (reply.data, reply.size), &inspected, NULL)) {
+    if (status == CW_OK && !codec_decode (&inspect_reply_schema,
+                                          bytes_view (reply.data, reply.size), &inspected, NULL)) {
         *agree = s_equal (&inspected);
-        codec_clear (&inspected_schema, &inspected);
+        codec_clear (&inspect_reply_schema, &inspected);
     }
     cw_reply_clear (&reply);
     return status;

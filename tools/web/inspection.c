@@ -65,7 +65,7 @@ static json_t *s_digest (bytes_t raw)
     return json_string (text);
 }
 
-static json_t *s_replica (const holding_t *holding)
+static json_t *s_replica (const replica_status_t *holding)
 {
     char *node = print_text (holding->node, true);
     char *role = print_text (holding->role, true);
@@ -78,7 +78,7 @@ static json_t *s_replica (const holding_t *holding)
     json_object_set_new (replica, "values", s_said (holding->values));
     json_object_set_new (replica, "bytes", s_said (holding->bytes));
     json_object_set_new (replica, "tombstone", s_said (holding->tombstone));
-    if (HAS (holding, holding, fields))
+    if (HAS (replica_status, holding, fields))
         json_object_set_new (replica, "fields", json_integer (holding->fields));
     free (node);
     free (role);
@@ -95,8 +95,8 @@ static void s_finish (inspection_t *inspection, unsigned code, char *text)
 
 static void s_take (inspection_t *inspection, bytes_t frame)
 {
-    inspected_t inspected;
-    if (codec_decode (&inspected_schema, frame, &inspected, NULL)) {
+    inspect_reply_t inspected;
+    if (codec_decode (&inspect_reply_schema, frame, &inspected, NULL)) {
         s_finish (inspection, MHD_HTTP_BAD_GATEWAY,
                   memory_string ("The node's reply is malformed; is its version another?\n"));
         return;
@@ -115,7 +115,7 @@ static void s_take (inspection_t *inspection, bytes_t frame)
         s_finish (inspection, MHD_HTTP_OK, json_dumps (json, JSON_COMPACT));
         json_decref (json);
     }
-    codec_clear (&inspected_schema, &inspected);
+    codec_clear (&inspect_reply_schema, &inspected);
 }
 
 static void s_work (inspections_t *self, inspection_t *inspection)

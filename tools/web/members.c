@@ -49,15 +49,15 @@ static bool s_went (change_t *self, const cw_client_t *client, cw_status_t statu
 static bool s_is_meant (change_t *self, cw_client_t *node)
 {
     cw_reply_t reply = {0};
-    pong_t pong = {0};
+    ping_reply_t pong = {0};
     cw_status_t status = cw_ping (node, &reply);
     if (status == CW_OK &&
-        (codec_decode (&pong_schema, bytes_view (reply.data, reply.size), &pong, NULL) ||
+        (codec_decode (&ping_reply_schema, bytes_view (reply.data, reply.size), &pong, NULL) ||
          !bytes_equal (pong.node, bytes_text (self->node.name))))
         status =
             call_fail (node, CW_BAD_REQUEST,
                        "the node at that endpoint is not %s; see its node/name", self->node.name);
-    codec_clear (&pong_schema, &pong);
+    codec_clear (&ping_reply_schema, &pong);
     cw_reply_clear (&reply);
     return s_went (self, node, status);
 }
@@ -82,13 +82,13 @@ static cw_client_t *s_reach (change_t *self, const char *endpoint, bytes_t key)
 static cw_client_t *s_reach_member (change_t *self, cw_client_t *client)
 {
     cw_reply_t reply = {0};
-    condition_t condition = {0};
-    const fellow_t *found = NULL;
+    status_reply_t condition = {0};
+    const member_status_t *found = NULL;
     cw_client_t *node = NULL;
     if (s_went (self, client, cw_status (client, &reply)) &&
-        !codec_decode (&condition_schema, bytes_view (reply.data, reply.size), &condition, NULL))
+        !codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &condition, NULL))
         for (size_t i = 0; i < condition.members.count; i++) {
-            const fellow_t *fellow = &condition.members.items[i];
+            const member_status_t *fellow = &condition.members.items[i];
             if (fellow->reachable && bytes_equal (fellow->name, bytes_text (self->node.name)))
                 found = fellow;
         }
@@ -102,7 +102,7 @@ static cw_client_t *s_reach_member (change_t *self, cw_client_t *client)
                     client, CW_BAD_REQUEST,
                     "%s does not answer, so it cannot hand its slots over: start it, or remove it",
                     self->node.name));
-    codec_clear (&condition_schema, &condition);
+    codec_clear (&status_reply_schema, &condition);
     cw_reply_clear (&reply);
     return node;
 }

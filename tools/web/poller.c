@@ -251,20 +251,20 @@ static void s_meet_members (poller_t *self, const json_t *status)
 }
 
 /*  Computes the availability for a node of 0.3.0, from the last ring. */
-static void s_complete (const poller_t *self, condition_t *condition)
+static void s_complete (const poller_t *self, status_reply_t *condition)
 {
-    rings_t ring;
-    if (HAS (condition, condition, unreadable) || self->ring_frame.size == 0 ||
-        codec_decode (&rings_schema, self->ring_frame, &ring, NULL) != 0)
+    ring_reply_t ring;
+    if (HAS (status_reply, condition, unreadable) || self->ring_frame.size == 0 ||
+        codec_decode (&ring_reply_schema, self->ring_frame, &ring, NULL) != 0)
         return;
     legacy_availability_fill (condition, &ring);
-    codec_clear (&rings_schema, &ring);
+    codec_clear (&ring_reply_schema, &ring);
 }
 
 static void s_take_status (poller_t *self, target_t *target, bytes_t frame)
 {
-    condition_t condition;
-    if (codec_decode (&condition_schema, frame, &condition, NULL))
+    status_reply_t condition;
+    if (codec_decode (&status_reply_schema, frame, &condition, NULL))
         return;
     if (bytes_equal (condition.status, bytes_text ("ok"))) {
         uint64_t now_ms = clock_now_ms ();
@@ -283,7 +283,7 @@ static void s_take_status (poller_t *self, target_t *target, bytes_t frame)
             s_rename (target, name);
         s_meet_members (self, status);
     }
-    codec_clear (&condition_schema, &condition);
+    codec_clear (&status_reply_schema, &condition);
 }
 
 /*  A latency of 0 means an interval without requests. */

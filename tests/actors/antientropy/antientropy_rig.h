@@ -30,16 +30,16 @@ typedef struct {
     size_t held_most;
     uint64_t reachable; /* a bit for each node */
     uint64_t nonces[RIG_NODES];
-    message_t *ring;        /* the snapshot as it now is */
-    size_t posted;          /* in all */
-    uint64_t bytes;         /* of frames to and from others */
-    rebuilt_list_t rebuilt; /* owned */
-    message_t *progress;    /* the newest */
-    size_t repairs;         /* `repair` events, */
-    uint64_t repaired;      /* and their keys */
-    char transfers[4096];   /* the first `transfer` events, as text */
-    uint64_t stamp_ms;      /* of the newest news of peers */
-    bool leaves;            /* our replica has leftovers, of which `others` tells */
+    message_t *ring;             /* the snapshot as it now is */
+    size_t posted;               /* in all */
+    uint64_t bytes;              /* of frames to and from others */
+    slot_rebuilt_list_t rebuilt; /* owned */
+    message_t *progress;         /* the newest */
+    size_t repairs;              /* `repair` events, */
+    uint64_t repaired;           /* and their keys */
+    char transfers[4096];        /* the first `transfer` events, as text */
+    uint64_t stamp_ms;           /* of the newest news of peers */
+    bool leaves;                 /* our replica has leftovers, of which `others` tells */
     message_t *(*others) (void *rig, uint64_t node,
                           const message_t *message); /* answers the rest */
     uint64_t stamps_least_ms; /* the oldest stamp of a replicate to another node */
@@ -170,8 +170,8 @@ static inline message_t *rig_fetch (rig_t *rig, uint64_t node, const fetch_t *fe
              i++) {
             const item_t *item = &fake->items[i];
             reply->copies.items[reply->copies.count++] =
-                (copy_t){.key = bytes_copy (item->key.data, item->key.size),
-                         .state = bytes_copy (item->state.data, item->state.size)};
+                (key_state_t){.key = bytes_copy (item->key.data, item->key.size),
+                              .state = bytes_copy (item->state.data, item->state.size)};
             bytes += item->state.size;
         }
     }
@@ -225,7 +225,7 @@ static inline void rig_count (rig_t *rig, uint64_t node, const message_t *messag
     buffer_clear (&frame);
 }
 
-static inline void rig_event (rig_t *rig, const notice_t *notice)
+static inline void rig_event (rig_t *rig, const publish_t *notice)
 {
     if (bytes_equal (notice->topic, bytes_text ("repair"))) {
         repair_event_t event;
@@ -250,8 +250,8 @@ static inline void rig_event (rig_t *rig, const notice_t *notice)
 static inline void rig_post (rig_t *rig, effect_t *effect)
 {
     const message_t *message = effect->message;
-    if ((message->type == MESSAGE_survey_left && !rig->leaves) ||
-        (message->type == MESSAGE_aged && (!rig->others || rig->leaves)))
+    if ((message->type == MESSAGE_list_orphans && !rig->leaves) ||
+        (message->type == MESSAGE_list_tombstones && (!rig->others || rig->leaves)))
         return; /* the replica here has none, and is asked again */
     if (effect->to.role == ROLE_REPLICA) {
         uint64_t node = effect->to.node == 0 ? 1 : effect->to.node;
@@ -267,18 +267,18 @@ static inline void rig_post (rig_t *rig, effect_t *effect)
         cr_assert_lt (rig->tail, RIG_QUEUE);
         rig->queue[rig->tail++] = (posted_t){.to = node, .message = effect->message};
         effect->message = NULL;
-    } else if (message->type == MESSAGE_rebuilt) {
+    } else if (message->type == MESSAGE_slot_rebuilt) {
         rig->rebuilt.items =
-            memory_resize (rig->rebuilt.items, rig->rebuilt.count + 1, sizeof (rebuilt_t));
-        rig->rebuilt.items[rig->rebuilt.count++] = message->rebuilt;
-    } else if (message->type == MESSAGE_progress) {
+            memory_resize (rig->rebuilt.items, rig->rebuilt.count + 1, sizeof (slot_rebuilt_t));
+        rig->rebuilt.items[rig->rebuilt.count++] = message->slot_rebuilt;
+    } else if (message->type == MESSAGE_repair_progress) {
         message_destroy (&rig->progress);
         rig->progress = effect->message;
         effect->message = NULL;
-    } else if (message->type == MESSAGE_notice)
-        rig_event (rig, &message->notice);
+    } else if (message->type == MESSAGE_publish)
+        rig_event (rig, &message->publish);
     else
-        cr_assert_eq (message->type, MESSAGE_seen);
+        cr_assert_eq (message->type, MESSAGE_snapshot_ack);
 }
 
 static inline void rig_collect (rig_t *rig)
@@ -376,14 +376,14 @@ static inline void rig_snapshot (rig_t *rig)
 static inline void rig_peers (rig_t *rig)
 {
     message_t *message = message_new (MESSAGE_peers);
-    sight_list_t *peers = &message->peers.peers;
+    peer_status_list_t *peers = &message->peers.peers;
     peers->items = memory_new (RIG_NODES, sizeof *peers->items);
     rig->stamp_ms = rig->drive.now_us / 1000;
     for (uint64_t node = 2; node < RIG_NODES; node++)
         peers->items[peers->count++] =
-            (sight_t){.node = node,
-                      .reachable = rig->reachable >> node & 1,
-                      .stamp = {.nonce = rig->nonces[node], .clock_ms = rig->stamp_ms}};
+            (peer_status_t){.node = node,
+                            .reachable = rig->reachable >> node & 1,
+                            .stamp = {.nonce = rig->nonces[node], .clock_ms = rig->stamp_ms}};
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
     rig_collect (rig);
     rig_settle (rig);

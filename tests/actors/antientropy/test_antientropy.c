@@ -37,8 +37,8 @@ Test (antientropy, equal_trees_cost_one_question_to_each_side)
     cr_assert_eq (rig.nodes[1].asked[MESSAGE_roots], 1, "all partitions at once");
     cr_assert_eq (rig.nodes[2].asked[MESSAGE_roots], 1);
     cr_assert_eq (rig.posted, 2, "and nothing else");
-    cr_assert_eq (rig.progress->progress.exchanges, 16);
-    cr_assert_eq (rig.progress->progress.repairs, 0);
+    cr_assert_eq (rig.progress->repair_progress.exchanges, 16);
+    cr_assert_eq (rig.progress->repair_progress.repairs, 0);
     cr_assert_eq (rig.repairs, 0);
     rig_close (&rig);
 }
@@ -61,8 +61,8 @@ Test (antientropy, the_cost_goes_with_the_differences)
     }
     rig_run (&rig, 1 * SECOND);
     cr_assert_lt (rig.bytes, data / 100, "%u of %u bytes", (unsigned) rig.bytes, (unsigned) data);
-    cr_assert_eq (rig.progress->progress.repairs, 10);
-    cr_assert_eq (rig.progress->progress.exchanges, 1);
+    cr_assert_eq (rig.progress->repair_progress.repairs, 10);
+    cr_assert_eq (rig.progress->repair_progress.exchanges, 1);
     cr_assert_eq (rig.repairs, 1);
     cr_assert_eq (rig.repaired, 10);
     rig_close (&rig);
@@ -74,13 +74,13 @@ Test (antientropy, many_partitions_take_no_slow_steps)
     rig_open (&rig, 65536, 3, 3);
     rig_start (&rig);
     rig_run (&rig, 10 * SECOND);
-    cr_assert_eq (rig.progress->progress.exchanges, 2 * 65536);
+    cr_assert_eq (rig.progress->repair_progress.exchanges, 2 * 65536);
     cr_assert_eq (rig.posted, 2 * 2 * 65536 / LIMIT_ROOTS_COUNT, "full messages");
     size_t posted = rig.posted;
     rig_run (&rig, 500 * SECOND);
     cr_assert_eq (rig.posted, posted, "nothing before the interval is over");
     rig_run (&rig, 200 * SECOND);
-    cr_assert_eq (rig.progress->progress.exchanges / (2 * 65536), 2);
+    cr_assert_eq (rig.progress->repair_progress.exchanges / (2 * 65536), 2);
     rig_close (&rig);
 }
 
@@ -152,7 +152,8 @@ Test (antientropy, replicas_that_differ_end_equal)
         s_open_scattered (&rig, partitions[i], 2000);
         rig_start (&rig);
         s_check_mended (&rig, 2000, 200);
-        cr_assert_eq (rig.progress->progress.repairs, s_scattered (2000), "%u", partitions[i]);
+        cr_assert_eq (rig.progress->repair_progress.repairs, s_scattered (2000), "%u",
+                      partitions[i]);
         cr_assert_eq (rig.repaired, s_scattered (2000));
         rig_close (&rig);
     }
@@ -177,7 +178,7 @@ Test (antientropy, answers_that_cover_little_are_asked_on_from)
     rig.nodes[2].covers = 3;
     rig_start (&rig);
     s_check_mended (&rig, 400, 20);
-    cr_assert_eq (rig.progress->progress.repairs, s_scattered (400));
+    cr_assert_eq (rig.progress->repair_progress.repairs, s_scattered (400));
     rig_close (&rig);
 }
 
@@ -194,8 +195,8 @@ Test (antientropy, a_write_on_its_way_is_not_taken_for_a_difference)
     rig_write (&rig, 1, 8, 3); /* and another has begun elsewhere */
     rig_run (&rig, 3 * SECOND);
     cr_assert_eq (s_asked (&rig, MESSAGE_leaves), 0);
-    cr_assert_eq (rig.progress->progress.exchanges, 1);
-    cr_assert_eq (rig.progress->progress.repairs, 0);
+    cr_assert_eq (rig.progress->repair_progress.exchanges, 1);
+    cr_assert_eq (rig.progress->repair_progress.repairs, 0);
     rig_close (&rig);
 }
 
@@ -376,7 +377,7 @@ Test (antientropy, the_lower_id_begins)
     s_open_scattered (&rig, 4, 100);
     snapshot_t *snapshot = &rig.ring->snapshot;
     snapshot->members.items[1].node = 3;
-    snapshot->charter.node = 3;
+    snapshot->identity.node = 3;
     for (size_t i = 0; i < snapshot->slots.count; i++)
         snapshot->slots.items[i].owner = snapshot->slots.items[i].owner == 1 ? 3 : 1;
     snapshot->members.items[0].node = 1;
@@ -388,9 +389,9 @@ Test (antientropy, the_lower_id_begins)
     for (size_t i = 0; i < 3; i++) {
         cr_assert_eq (rig.posted, 0);
         message_t *peers = message_new (MESSAGE_peers);
-        peers->peers.peers.items = memory_new (1, sizeof (sight_t));
-        peers->peers.peers.items[peers->peers.peers.count++] =
-            (sight_t){.node = 1, .reachable = reachable[i], .stamp = {.nonce = 1, .clock_ms = 1}};
+        peers->peers.peers.items = memory_new (1, sizeof (peer_status_t));
+        peers->peers.peers.items[peers->peers.peers.count++] = (peer_status_t){
+            .node = 1, .reachable = reachable[i], .stamp = {.nonce = 1, .clock_ms = 1}};
         drive_message (&rig.drive, 0, ROLE_GOSSIP, peers);
         rig_run (&rig, i < 2 ? 10 * SECOND : 2 * SECOND);
     }
@@ -458,10 +459,10 @@ Test (antientropy, each_pair_is_compared_every_interval)
     rig_open (&rig, 8, 2, 2);
     rig_start (&rig);
     rig_run (&rig, 530 * SECOND);
-    cr_assert_eq (rig.progress->progress.exchanges, 8);
+    cr_assert_eq (rig.progress->repair_progress.exchanges, 8);
     rig_write (&rig, 2, 1, 1);
     rig_run (&rig, 140 * SECOND);
-    cr_assert_eq (rig.progress->progress.exchanges, 16);
+    cr_assert_eq (rig.progress->repair_progress.exchanges, 16);
     cr_assert (rig_equal (&rig, 1, 2));
     rig_close (&rig);
 }

@@ -30,13 +30,13 @@ static size_t s_records (const rig_t *rig, uint32_t partition, size_t *first)
     return count;
 }
 
-static message_t *s_list (const rig_t *rig, const survey_left_t *survey)
+static message_t *s_list (const rig_t *rig, const list_orphans_t *stats)
 {
-    message_t *reply = message_new (MESSAGE_survey_left_reply);
-    number_list_t *list = &reply->survey_left_reply.partitions;
-    reply->survey_left_reply.request = survey->request;
+    message_t *reply = message_new (MESSAGE_list_orphans_reply);
+    number_list_t *list = &reply->list_orphans_reply.partitions;
+    reply->list_orphans_reply.request = stats->request;
     list->items = memory_new (2, sizeof *list->items);
-    for (uint32_t p = survey->partition; p < 2; p++) {
+    for (uint32_t p = stats->partition; p < 2; p++) {
         size_t first;
         if (!s_concerns (rig, p) && s_records (rig, p, &first) > 0)
             list->items[list->count++].number = p;
@@ -71,8 +71,8 @@ static message_t *s_discard (rig_t *rig, const discard_t *discard)
 static message_t *s_answer (void *rig, uint64_t node, const message_t *message)
 {
     cr_assert_eq (node, 1);
-    if (message->type == MESSAGE_survey_left)
-        return s_list (rig, &message->survey_left);
+    if (message->type == MESSAGE_list_orphans)
+        return s_list (rig, &message->list_orphans);
     cr_assert_eq (message->type, MESSAGE_discard);
     return s_discard (rig, &message->discard);
 }
@@ -210,7 +210,7 @@ Test (cleanup, partitions_are_handed_over_side_by_side_unless_clients_wait)
         rig.nodes[2].holds = rig.nodes[3].holds = true;
         rig_start (&rig);
         rig_allow (&rig, slices, false, false);
-        s_run (&rig, 3); /* the first survey knows no owner's stamp */
+        s_run (&rig, 3); /* the first scan knows no owner's stamp */
         cr_assert_eq (rig.held_count, slices == 1 ? one : 20);
         rig.nodes[2].holds = rig.nodes[3].holds = false;
         rig_release (&rig);
@@ -227,21 +227,21 @@ Test (cleanup, they_are_looked_for_at_any_time)
     s_prepare (&rig);
     rig_start (&rig);
     s_run (&rig, 10);
-    cr_assert_gt (rig.nodes[1].asked[MESSAGE_survey_left], 2);
-    cr_assert_lt (rig.nodes[1].asked[MESSAGE_survey_left], 10);
+    cr_assert_gt (rig.nodes[1].asked[MESSAGE_list_orphans], 2);
+    cr_assert_lt (rig.nodes[1].asked[MESSAGE_list_orphans], 10);
     cr_assert_eq (rig.nodes[1].asked[MESSAGE_discard], 0);
     rig_close (&rig);
 }
 
-Test (cleanup, surveys_are_rare_until_the_ring_changes)
+Test (cleanup, scans_are_rare_until_the_ring_changes)
 {
     rig_t rig;
     s_prepare (&rig);
     rig_start (&rig);
     s_run (&rig, 200);
-    size_t before = rig.nodes[1].asked[MESSAGE_survey_left];
+    size_t before = rig.nodes[1].asked[MESSAGE_list_orphans];
     s_run (&rig, 130);
-    cr_assert_eq (rig.nodes[1].asked[MESSAGE_survey_left], before + 2);
+    cr_assert_eq (rig.nodes[1].asked[MESSAGE_list_orphans], before + 2);
     for (unsigned i = 0; i < COUNT; i++)
         rig_write (&rig, 1, i, 1);
     cr_assert_gt (s_left (&rig), 0);

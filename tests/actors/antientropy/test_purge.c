@@ -7,7 +7,7 @@
 
 typedef struct {
     rig_t rig;                          /* the first, so that a pointer to it is one to all */
-    bool aged;                          /* there is a tombstone of partition 0 that is old enough */
+    bool list_tombstones;               /* there is a tombstone of partition 0 that is old enough */
     unsigned refuses_step;              /* steps that node 2 refuses: a bit for each */
     char steps[1024];                   /* the requests and their receivers, as text */
     uint64_t step_us[PURGE_STEP_COUNT]; /* when, the last time */
@@ -16,20 +16,21 @@ typedef struct {
     bool endless;                       /* the search never leaves partition 1 */
 } purging_t;
 
-static message_t *s_search (purging_t *self, const aged_t *aged)
+static message_t *s_search (purging_t *self, const list_tombstones_t *query)
 {
-    message_t *message = message_new (MESSAGE_aged_reply);
-    message->aged_reply.request = aged->request;
-    message->aged_reply.ended = !self->endless;
-    message->aged_reply.next = self->endless;
-    message->aged_reply.looked = self->endless ? 10000 : 0;
-    self->searched = aged->partition;
-    self->busy = aged->busy.data[0];
-    if (!self->aged)
+    message_t *message = message_new (MESSAGE_list_tombstones_reply);
+    message->list_tombstones_reply.request = query->request;
+    message->list_tombstones_reply.ended = !self->endless;
+    message->list_tombstones_reply.next = self->endless;
+    message->list_tombstones_reply.looked = self->endless ? 10000 : 0;
+    self->searched = query->partition;
+    self->busy = query->busy.data[0];
+    if (!self->list_tombstones)
         return message;
-    message->aged_reply.tombs.items = memory_new (1, sizeof (tomb_t));
-    message->aged_reply.tombs.items[0] = (tomb_t){.key = bytes_copy ("cart", 4), .hash = 5};
-    message->aged_reply.tombs.count = 1;
+    message->list_tombstones_reply.entries.items = memory_new (1, sizeof (purge_entry_t));
+    message->list_tombstones_reply.entries.items[0] =
+        (purge_entry_t){.key = bytes_copy ("cart", 4), .hash = 5};
+    message->list_tombstones_reply.entries.count = 1;
     return message;
 }
 
@@ -38,8 +39,8 @@ static message_t *s_answer (void *rig, uint64_t node, const message_t *asked)
     static const char names[] = "LPCR";
     purging_t *self = rig;
     const purge_t *purge = &asked->purge;
-    if (asked->type == MESSAGE_aged)
-        return s_search (self, &asked->aged);
+    if (asked->type == MESSAGE_list_tombstones)
+        return s_search (self, &asked->list_tombstones);
     size_t used = strlen (self->steps);
     snprintf (self->steps + used, sizeof self->steps - used, "%c%u ", names[purge->step],
               (unsigned) node);
@@ -50,7 +51,7 @@ static message_t *s_answer (void *rig, uint64_t node, const message_t *asked)
     uint8_t *held = memory_new (1, 1);
     *held = node != 2 || (self->refuses_step >> purge->step & 1) == 0;
     if (purge->step == PURGE_REMOVE && node == 1)
-        self->aged = false;
+        self->list_tombstones = false;
     message->purge_reply.held = bytes_own (held, 1);
     return message;
 }
@@ -62,7 +63,7 @@ static void s_open (purging_t *self, unsigned refuses_step)
     rig_open (&self->rig, 1, 3, 3);
     self->rig.others = s_answer;
     self->refuses_step = refuses_step;
-    self->aged = true;
+    self->list_tombstones = true;
     rig_start (&self->rig);
 }
 

@@ -290,7 +290,7 @@ Test (rebuild, gossip_is_told_each_second_until_the_ring_shows_it)
     rig_snapshot (&rig);
     rig_run (&rig, 5 * SECOND);
     cr_assert_eq (rig.rebuilt.count, 6);
-    cr_assert_eq (rig.progress->progress.slots.count, 0);
+    cr_assert_eq (rig.progress->repair_progress.slots.count, 0);
     rig_close (&rig);
 }
 
@@ -432,7 +432,8 @@ Test (rebuild, a_finished_slot_is_reported_while_too_many_others_run)
     rig_close (&rig);
 }
 
-/*  Of 64 slots in this phase, the first `large` lack 500 keys each, and the last one lacks three. */
+/*  Of 64 slots in this phase, the first `large` lack 500 keys each, and the last one lacks
+ *  three. */
 static void s_check_overtaking (slot_phase_t phase, uint32_t large)
 {
     rig_t rig;
@@ -534,7 +535,7 @@ Test (rebuild, many_slots_are_rebuilt_soon)
     rig_run (&rig, 1 * SECOND);
     cr_assert_eq (rig.nodes[1].count, 3000);
     cr_assert_geq (rig.rebuilt.count, 8192, "%zu", rig.rebuilt.count);
-    cr_assert_eq (rig.progress->progress.slots.count, 8192);
+    cr_assert_eq (rig.progress->repair_progress.slots.count, 8192);
     rig_close (&rig);
 }
 
@@ -558,7 +559,7 @@ Test (rebuild, it_says_how_far_it_has_come)
     rig.nodes[1].holds = true;
     rig_start (&rig);
     rig_run (&rig, 1500 * MS);
-    const rebuilding_list_t *slots = &rig.progress->progress.slots;
+    const rebuilding_list_t *slots = &rig.progress->repair_progress.slots;
     cr_assert_eq (slots->count, 1);
     cr_assert (slots->items[0].from == 2 || slots->items[0].from == 3);
     cr_assert_eq (slots->items[0].done, 0);
@@ -566,7 +567,7 @@ Test (rebuild, it_says_how_far_it_has_come)
     rig.nodes[1].holds = false;
     rig_release (&rig);
     rig_run (&rig, 2 * SECOND);
-    slots = &rig.progress->progress.slots;
+    slots = &rig.progress->repair_progress.slots;
     cr_assert_eq (slots->items[0].done, 400, "two thirds of them from each");
     cr_assert_eq (slots->items[0].total, 400);
     rig_phase (&rig, 0, 0, SLOT_READY);

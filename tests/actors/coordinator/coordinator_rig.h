@@ -33,8 +33,8 @@ static inline void rig_note (rig_t *rig)
             rig->request = message->mint.request;
         else if (message->type == MESSAGE_scan)
             rig->request = message->scan.request;
-        else if (message->type == MESSAGE_survey)
-            rig->request = message->survey.request;
+        else if (message->type == MESSAGE_store_stats)
+            rig->request = message->store_stats.request;
         else if (message->type == MESSAGE_admin)
             rig->request = message->admin.request;
     }
@@ -48,7 +48,7 @@ static inline void rig_ring (rig_t *rig, size_t members, unsigned unreachable)
         snapshot->snapshot.members.items[i].reachable = !(unreachable >> (i + 1) & 1);
     snapshot->snapshot.settled = true;
     drive_message (&rig->drive, 0, ROLE_GOSSIP, snapshot);
-    cr_assert_eq (drive_sent_count (&rig->drive, MESSAGE_seen), 1);
+    cr_assert_eq (drive_sent_count (&rig->drive, MESSAGE_snapshot_ack), 1);
 }
 
 /*  Changes a slot's row. Only the slot's owner knows the new row. */
@@ -68,28 +68,28 @@ static inline void rig_learn (rig_t *rig, size_t members)
         rows->items[i] = rig->slots[rows->items[i].slot];
     message->snapshot.settled = true;
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
-    cr_assert_eq (drive_sent_count (&rig->drive, MESSAGE_seen), 1);
+    cr_assert_eq (drive_sent_count (&rig->drive, MESSAGE_snapshot_ack), 1);
 }
 
 /*  Delivers gossip's view of `members` nodes at its time `clock_ms`. No node has restarted. */
 static inline void rig_peers (rig_t *rig, size_t members, unsigned unreachable, uint64_t clock_ms)
 {
     message_t *message = message_new (MESSAGE_peers);
-    sight_list_t *peers = &message->peers.peers;
-    peers->items = memory_new (members, sizeof (sight_t));
+    peer_status_list_t *peers = &message->peers.peers;
+    peers->items = memory_new (members, sizeof (peer_status_t));
     for (uint64_t node = 2; node <= members; node++)
         peers->items[peers->count++] =
-            (sight_t){.node = node,
-                      .reachable = !(unreachable >> node & 1),
-                      .stamp = {.nonce = 1000 + node, .clock_ms = clock_ms}};
+            (peer_status_t){.node = node,
+                            .reachable = !(unreachable >> node & 1),
+                            .stamp = {.nonce = 1000 + node, .clock_ms = clock_ms}};
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
 }
 
 /*  Delivers gossip's word that the node is in no cluster. */
 static inline void rig_outside (rig_t *rig, bool enters)
 {
-    message_t *message = message_new (MESSAGE_outside);
-    message->outside.enters = enters;
+    message_t *message = message_new (MESSAGE_no_cluster);
+    message->no_cluster.enters = enters;
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
 }
 
@@ -181,21 +181,21 @@ static inline void rig_reply (rig_t *rig, const schema_t *schema, void *reply, c
     cr_assert (rig_answered (rig), "no reply");
     const effect_t *effect = drive_effect (&rig->drive, EFFECT_REPLY);
     cr_assert (bytes_equal (effect->client, bytes_text (CLIENT)));
-    failure_t head;
-    cr_assert_eq (codec_decode (&failure_schema, effect->frame, &head, NULL), 0);
+    error_reply_t head;
+    cr_assert_eq (codec_decode (&error_reply_schema, effect->frame, &head, NULL), 0);
     cr_assert (bytes_equal (head.status, bytes_text (status)), "%.*s (%.*s), not %s",
                (int) head.status.size, (const char *) head.status.data, (int) head.message.size,
                (const char *) head.message.data, status);
-    codec_clear (&failure_schema, &head);
+    codec_clear (&error_reply_schema, &head);
     cr_assert_eq (codec_decode (schema, effect->frame, reply, NULL), 0);
 }
 
 /*  A reply that is a failure: it has a sentence. */
-static inline failure_t rig_failure (rig_t *rig, const char *status)
+static inline error_reply_t rig_failure (rig_t *rig, const char *status)
 {
-    failure_t failure;
-    rig_reply (rig, &failure_schema, &failure, status);
-    cr_assert (HAS (failure, &failure, message));
+    error_reply_t failure;
+    rig_reply (rig, &error_reply_schema, &failure, status);
+    cr_assert (HAS (error_reply, &failure, message));
     cr_assert_gt (failure.message.size, 10);
     return failure;
 }
@@ -323,13 +323,13 @@ static inline void rig_decided (rig_t *rig, status_t status, const char *sentenc
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
 }
 
-/*  Answers the last survey with `keys` keys and three tombstones. */
-static inline void rig_surveyed (rig_t *rig, uint64_t keys)
+/*  Answers the last store_stats with `keys` keys and three tombstones. */
+static inline void rig_store_stats (rig_t *rig, uint64_t keys)
 {
-    message_t *message = message_new (MESSAGE_survey_reply);
-    message->survey_reply.request = rig->request;
-    message->survey_reply.keys = keys;
-    message->survey_reply.tombstones = 3;
+    message_t *message = message_new (MESSAGE_store_stats_reply);
+    message->store_stats_reply.request = rig->request;
+    message->store_stats_reply.keys = keys;
+    message->store_stats_reply.tombstones = 3;
     rig_from (rig, 1, message);
 }
 

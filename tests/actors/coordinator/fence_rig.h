@@ -57,10 +57,10 @@ static inline void fence_shown (rig_t *rig, message_type_t type)
         const message_t *message = drive_sent (&rig->drive, type, i)->message;
         uint8_t slot;
         bool hint = rig_about_hint (message, &slot);
-        const revision_list_t *versions = type == MESSAGE_read   ? &message->read.versions
-                                          : type == MESSAGE_mint ? &message->mint.versions
-                                          : type == MESSAGE_scan ? &message->scan.versions
-                                                                 : &message->replicate.versions;
+        const slot_version_list_t *versions = type == MESSAGE_read   ? &message->read.versions
+                                              : type == MESSAGE_mint ? &message->mint.versions
+                                              : type == MESSAGE_scan ? &message->scan.versions
+                                                                     : &message->replicate.versions;
         cr_assert_eq (versions->count, hint ? 0 : rig->settings.n);
         for (size_t k = 0; k < versions->count; k++)
             cr_assert_eq (versions->items[k].version, rig->slots[k].version);
@@ -88,9 +88,9 @@ static inline void fence_get (rig_t *rig, uint32_t r, unsigned owners)
 
 static inline void fence_got (rig_t *rig, const char *status)
 {
-    got_t got;
-    rig_reply (rig, &got_schema, &got, status);
-    codec_clear (&got_schema, &got);
+    get_reply_t got;
+    rig_reply (rig, &get_reply_schema, &got, status);
+    codec_clear (&get_reply_schema, &got);
 }
 
 #endif

@@ -80,14 +80,14 @@ static inline unsigned put_spread (rig_t *rig)
 
 static inline void put_written (rig_t *rig, uint32_t acks)
 {
-    written_t written;
-    rig_reply (rig, &written_schema, &written, "ok");
-    cr_assert (HAS (written, &written, acks));
+    write_reply_t written;
+    rig_reply (rig, &write_reply_schema, &written, "ok");
+    cr_assert (HAS (write_reply, &written, acks));
     cr_assert_eq (written.acks, acks);
     context_t context = rig_context (written.context);
     cr_assert (context_covers (&context, (dot_t){.actor = 10, .counter = 1}));
     context_clear (&context);
-    codec_clear (&written_schema, &written);
+    codec_clear (&write_reply_schema, &written);
 }
 
 /*  Five nodes, and a put with w = 3 that nodes 1 and 2 have stored. Slot 2 (node 3) is missing. */

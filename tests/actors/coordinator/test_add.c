@@ -10,7 +10,7 @@ static void s_open (rig_t *rig)
 {
     rig_open (rig, 3, 2, 2);
     message_t *snapshot = drive_snapshot (&rig->settings, 3);
-    snapshot->snapshot.charter.used = CAPABILITY_TYPES;
+    snapshot->snapshot.identity.used = CAPABILITY_TYPES;
     snapshot->snapshot.settled = true;
     drive_message (&rig->drive, 0, ROLE_GOSSIP, snapshot);
     rig_peers (rig, 3, 0, 1);
@@ -61,13 +61,13 @@ Test (add, goes_to_who_gave_the_ticket_and_to_nobody_else)
         cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_mint), 0);
         rig_tick (&rig);
     }
-    failure_t failure = rig_failure (&rig, "unknown");
-    cr_assert_not (HAS (failure, &failure, ticket));
-    codec_clear (&failure_schema, &failure);
+    error_reply_t failure = rig_failure (&rig, "unknown");
+    cr_assert_not (HAS (error_reply, &failure, ticket));
+    codec_clear (&error_reply_schema, &failure);
     s_add (&rig, 5, ticket);
     failure = rig_failure (&rig, "unavailable");
-    cr_assert_not (HAS (failure, &failure, ticket), "the home may come back");
-    codec_clear (&failure_schema, &failure);
+    cr_assert_not (HAS (error_reply, &failure, ticket), "the home may come back");
+    codec_clear (&error_reply_schema, &failure);
     bytes_clear (&ticket);
     rig_close (&rig);
 }
@@ -82,13 +82,13 @@ Test (add, with_a_void_ticket_gets_another_one)
     cr_assert (mint->add);
     cr_assert_eq (mint->ticket.size, 0, "nothing is counted");
     s_give (&rig, 1, bytes_copy (new.data, new.size));
-    failure_t failure = rig_failure (&rig, "unavailable");
+    error_reply_t failure = rig_failure (&rig, "unavailable");
     cr_assert (bytes_equal (failure.ticket, new));
-    codec_clear (&failure_schema, &failure);
+    codec_clear (&error_reply_schema, &failure);
     old.data[3] ^= 1;
     s_add (&rig, 1, old);
     failure = rig_failure (&rig, "bad_context");
-    codec_clear (&failure_schema, &failure);
+    codec_clear (&error_reply_schema, &failure);
     bytes_clear (&old);
     bytes_clear (&new);
     rig_close (&rig);
@@ -107,11 +107,11 @@ Test (add, without_a_ticket_gets_one_first)
     cr_assert_neq (rig.request, asked, "a second ticket is no answer to the add");
     s_add (&rig, 0, bytes_view (NULL, 0));
     s_give (&rig, 1, bytes_copy (ticket.data, ticket.size));
-    added_t added;
-    rig_reply (&rig, &added_schema, &added, "ok");
+    add_reply_t added;
+    rig_reply (&rig, &add_reply_schema, &added, "ok");
     cr_assert_eq (added.count, 41);
     cr_assert (bytes_equal (added.ticket, ticket));
-    codec_clear (&added_schema, &added);
+    codec_clear (&add_reply_schema, &added);
     bytes_clear (&ticket);
     rig_close (&rig);
 }

@@ -33,8 +33,8 @@ static allowance_t s_allowed (rig_t *rig)
 
 static void s_progress (rig_t *rig, uint64_t repairs, size_t slots)
 {
-    message_t *message = message_new (MESSAGE_progress);
-    progress_t *progress = &message->progress;
+    message_t *message = message_new (MESSAGE_repair_progress);
+    repair_progress_t *progress = &message->repair_progress;
     progress->exchanges = repairs + 1;
     progress->repairs = repairs;
     progress->slots.items = memory_new (slots, sizeof (rebuilding_t));
@@ -49,11 +49,11 @@ static void s_progress (rig_t *rig, uint64_t repairs, size_t slots)
 }
 
 /*  Delivers the local replica's counters. */
-static void s_surveyed (rig_t *rig, uint64_t served, uint64_t hints, uint64_t delivered)
+static void s_take_stats (rig_t *rig, uint64_t served, uint64_t hints, uint64_t delivered)
 {
-    message_t *message = message_new (MESSAGE_survey_reply);
-    message->survey_reply =
-        (survey_reply_t){.served = served, .hints = hints, .hints_delivered = delivered};
+    message_t *message = message_new (MESSAGE_store_stats_reply);
+    message->store_stats_reply =
+        (store_stats_reply_t){.served = served, .hints = hints, .hints_delivered = delivered};
     rig_from (rig, 1, message);
 }
 
@@ -86,16 +86,16 @@ Test (background, with_no_client_in_front_of_any_node_there_is_all)
 {
     rig_t rig;
     rig_open (&rig, 2, 1, 1);
-    s_surveyed (&rig, 5, 10, 0);
+    s_take_stats (&rig, 5, 10, 0);
     s_second (&rig);
     for (uint64_t delivered = 1; delivered < 4; delivered++) {
-        cr_assert_geq (drive_sent_count (&rig.drive, MESSAGE_survey), 1, "there are hints");
-        s_surveyed (&rig, 5, 10, delivered);
+        cr_assert_geq (drive_sent_count (&rig.drive, MESSAGE_store_stats), 1, "there are hints");
+        s_take_stats (&rig, 5, 10, delivered);
         cr_assert_eq (s_second (&rig), LIMIT_SLICES_COUNT);
     }
-    s_surveyed (&rig, 6, 10, 4);
+    s_take_stats (&rig, 6, 10, 4);
     cr_assert_lt (s_second (&rig), LIMIT_SLICES_COUNT / 4, "the client of another node");
-    s_surveyed (&rig, 6, 10, 5);
+    s_take_stats (&rig, 6, 10, 5);
     cr_assert_eq (s_second (&rig), LIMIT_SLICES_COUNT);
     s_progress (&rig, 1, 1);
     cr_assert_lt (s_second (&rig), LIMIT_SLICES_COUNT / 4, "nobody knows");
@@ -122,10 +122,10 @@ Test (background, other_nodes_learn_what_a_load_here_needs)
     s_serve (&rig, 20);
     s_second (&rig);
     cr_assert_eq (s_allowed (&rig).withheld, 1);
-    cr_assert_geq (drive_sent_count (&rig.drive, MESSAGE_survey), 1);
-    message_t *survey = message_new (MESSAGE_survey_reply);
-    survey->survey_reply.background = 5; /* another node copies from this one */
-    rig_from (&rig, 1, survey);
+    cr_assert_geq (drive_sent_count (&rig.drive, MESSAGE_store_stats), 1);
+    message_t *stats = message_new (MESSAGE_store_stats_reply);
+    stats->store_stats_reply.background = 5; /* another node copies from this one */
+    rig_from (&rig, 1, stats);
     s_serve (&rig, 20);
     uint32_t slices = s_second (&rig);
     cr_assert_eq (s_allowed (&rig).withheld, LIMIT_SLICES_COUNT - slices);
@@ -143,7 +143,7 @@ Test (background, it_gives_way_to_the_clients_of_other_nodes)
         message_t *message = message_new (MESSAGE_peers);
         message->peers.withheld = clients ? LIMIT_SLICES_COUNT - 1 : 0;
         drive_message (&rig.drive, 0, ROLE_GOSSIP, message);
-        s_surveyed (&rig, 0, 0, 0);
+        s_take_stats (&rig, 0, 0, 0);
         cr_assert_eq (s_second (&rig), clients ? 1 : LIMIT_SLICES_COUNT);
         cr_assert_eq (s_allowed (&rig).withheld, 0, "no echo");
     }
@@ -159,7 +159,7 @@ Test (background, a_new_member_waits_for_news_of_the_others_clients)
     for (int second = 0; second < 3; second++) {
         if (second == 1)
             rig_ring (&rig, 2, 0);
-        s_surveyed (&rig, 0, 0, 0);
+        s_take_stats (&rig, 0, 0, 0);
         cr_assert_eq (s_second (&rig) == LIMIT_SLICES_COUNT, second == 2);
     }
     rig_close (&rig);
@@ -175,7 +175,7 @@ Test (background, while_clients_wait_anti_entropy_waits_for_a_large_delivery)
     rig_t rig;
     rig_open (&rig, 2, 1, 1);
     for (size_t i = 0; i < sizeof seconds / sizeof *seconds; i++) {
-        s_surveyed (&rig, seconds[i].served, 10, seconds[i].delivered);
+        s_take_stats (&rig, seconds[i].served, 10, seconds[i].delivered);
         s_second (&rig);
         cr_assert_eq (s_allowed (&rig).anti_entropy_paused, seconds[i].waits, "second %zu", i);
     }
@@ -188,7 +188,7 @@ Test (background, hints_that_nobody_takes_are_no_work)
     rig_open (&rig, 2, 1, 1);
     uint32_t first = s_second (&rig);
     for (uint64_t served = 1; served < 10; served++) {
-        s_surveyed (&rig, served, 10, 0);
+        s_take_stats (&rig, served, 10, 0);
         cr_assert_eq (s_second (&rig), first);
     }
     rig_close (&rig);
@@ -249,9 +249,9 @@ Test (background, work_is_paused_and_resumed_at_once)
         rig_open (&rig, 2, 1, 1);
         for (int pause = 1; pause >= 0; pause--) {
             s_set (&rig, cases[i].work, pause ? "pause" : "run");
-            failure_t done;
-            rig_reply (&rig, &failure_schema, &done, "ok");
-            cr_assert_not (HAS (failure, &done, message));
+            error_reply_t done;
+            rig_reply (&rig, &error_reply_schema, &done, "ok");
+            cr_assert_not (HAS (error_reply, &done, message));
             allowance_t allowed = s_allowed (&rig);
             cr_assert_eq (allowed.hints_paused, pause && cases[i].hints);
             cr_assert_eq (allowed.anti_entropy_paused, pause && cases[i].anti_entropy);
@@ -282,8 +282,8 @@ Test (background, it_needs_no_ring)
     settings_t settings = drive_settings (1, 1, 1, 1);
     rig_open_with (&rig, &settings, 0, 0);
     s_set (&rig, "all", "pause");
-    failure_t done;
-    rig_reply (&rig, &failure_schema, &done, "ok");
+    error_reply_t done;
+    rig_reply (&rig, &error_reply_schema, &done, "ok");
     rig_close (&rig);
 }
 
@@ -297,7 +297,7 @@ Test (background, words_that_it_does_not_know_name_their_field)
                                            {"all", "paused", "state: "}};
     for (size_t i = 0; i < 4; i++) {
         s_set (&rig, words[i][0], words[i][1]);
-        failure_t failure = rig_failure (&rig, "bad_request");
+        error_reply_t failure = rig_failure (&rig, "bad_request");
         cr_assert_eq (memcmp (failure.message.data, words[i][2], strlen (words[i][2])), 0);
         cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_allowance), 0);
     }
@@ -346,11 +346,11 @@ Test (background, status_and_stats_tell_of_what_is_rebuilt_and_mended)
     s_progress (&rig, 7, 3); /* also of partitions that there are not */
     request_t status = rig_request ("status"), stats = rig_request ("stats");
     rig_ask (&rig, &status);
-    rig_surveyed (&rig, 0);
-    condition_t condition;
-    rig_reply (&rig, &condition_schema, &condition, "ok");
-    cr_assert_eq (condition.transfers.count, 1);
-    const transfer_t *transfer = &condition.transfers.items[0];
+    rig_store_stats (&rig, 0);
+    status_reply_t status_reply;
+    rig_reply (&rig, &status_reply_schema, &status_reply, "ok");
+    cr_assert_eq (status_reply.transfers.count, 1);
+    const transfer_t *transfer = &status_reply.transfers.items[0];
     cr_assert_eq (transfer->partition, 0);
     cr_assert_eq (transfer->slot, 0);
     cr_assert (bytes_equal (transfer->from, bytes_text ("node2")));
@@ -358,28 +358,28 @@ Test (background, status_and_stats_tell_of_what_is_rebuilt_and_mended)
     cr_assert (bytes_equal (transfer->phase, bytes_text ("rebuild")));
     cr_assert_eq (transfer->done, 10);
     cr_assert_eq (transfer->total, 100);
-    codec_clear (&condition_schema, &condition);
+    codec_clear (&status_reply_schema, &status_reply);
     rig_ask (&rig, &stats);
-    rig_surveyed (&rig, 0);
-    tally_t tally;
-    rig_reply (&rig, &tally_schema, &tally, "ok");
-    cr_assert_eq (tally.transfers, 1);
-    cr_assert_eq (tally.anti_entropy_repairs, 7);
-    cr_assert_eq (tally.anti_entropy_exchanges, 8);
-    codec_clear (&tally_schema, &tally);
+    rig_store_stats (&rig, 0);
+    stats_reply_t stats_reply;
+    rig_reply (&rig, &stats_reply_schema, &stats_reply, "ok");
+    cr_assert_eq (stats_reply.transfers, 1);
+    cr_assert_eq (stats_reply.anti_entropy_repairs, 7);
+    cr_assert_eq (stats_reply.anti_entropy_exchanges, 8);
+    codec_clear (&stats_reply_schema, &stats_reply);
     rig_change (&rig, 0, 1, SLOT_READY); /* before anti-entropy reports it */
     rig_learn (&rig, 2);
     rig_ask (&rig, &status);
-    rig_surveyed (&rig, 0);
-    rig_reply (&rig, &condition_schema, &condition, "ok");
-    cr_assert_eq (condition.transfers.count, 0);
-    codec_clear (&condition_schema, &condition);
+    rig_store_stats (&rig, 0);
+    rig_reply (&rig, &status_reply_schema, &status_reply, "ok");
+    cr_assert_eq (status_reply.transfers.count, 0);
+    codec_clear (&status_reply_schema, &status_reply);
     s_progress (&rig, 9, 0); /* in place of the former */
     rig_ask (&rig, &status);
-    rig_surveyed (&rig, 0);
-    rig_reply (&rig, &condition_schema, &condition, "ok");
-    cr_assert_eq (condition.transfers.count, 0);
-    codec_clear (&condition_schema, &condition);
+    rig_store_stats (&rig, 0);
+    rig_reply (&rig, &status_reply_schema, &status_reply, "ok");
+    cr_assert_eq (status_reply.transfers.count, 0);
+    codec_clear (&status_reply_schema, &status_reply);
     rig_close (&rig);
 }
 

@@ -23,11 +23,11 @@ static const struct {
 
 static void s_check_id (rig_t *rig, bytes_t id)
 {
-    failure_t head;
+    error_reply_t head;
     cr_assert (rig_answered (rig));
     bytes_t frame = drive_effect (&rig->drive, EFFECT_REPLY)->frame;
-    cr_assert_eq (codec_decode (&failure_schema, frame, &head, NULL), 0);
-    cr_assert_eq (HAS (failure, &head, id), id.size > 0);
+    cr_assert_eq (codec_decode (&error_reply_schema, frame, &head, NULL), 0);
+    cr_assert_eq (HAS (error_reply, &head, id), id.size > 0);
     cr_assert (bytes_equal (head.id, id));
 }
 
@@ -70,7 +70,7 @@ Test (coordinator, each_reply_repeats_its_requests_id)
         s_check_id (&rig, id);
         s_give_id (&stats, id);
         rig_ask (&rig, &stats);
-        rig_surveyed (&rig, 1);
+        rig_store_stats (&rig, 1);
         s_check_id (&rig, id);
     }
     rig_close (&rig);
@@ -115,7 +115,7 @@ Test (coordinator, what_is_no_request_is_told_so)
     drive_step (&rig.drive, (event_t){.kind = EVENT_GARBAGE,
                                       .client = bytes_text (CLIENT),
                                       .text = "two body frames are one too many"});
-    failure_t failure = rig_failure (&rig, "bad_request");
+    error_reply_t failure = rig_failure (&rig, "bad_request");
     cr_assert (bytes_equal (failure.message, bytes_text ("two body frames are one too many")));
     drive_step (&rig.drive, (event_t){.kind = EVENT_GARBAGE, .text = "from nobody"});
     rig_silent (&rig);
@@ -179,8 +179,8 @@ Test (coordinator, a_node_without_a_ring_is_unavailable)
     }
     request_t ping = rig_request ("ping");
     rig_ask (&rig, &ping);
-    pong_t pong;
-    rig_reply (&rig, &pong_schema, &pong, "ok");
+    ping_reply_t pong;
+    rig_reply (&rig, &ping_reply_schema, &pong, "ok");
     rig_close (&rig);
 }
 
@@ -239,13 +239,13 @@ Test (coordinator, operators_wishes_are_gossips_to_decide)
                 cr_assert (bytes_equal (admin->seed, i == 0 ? join.seed : bytes_view (NULL, 0)));
                 cr_assert (bytes_equal (admin->node, i == 2 ? remove.node : bytes_view (NULL, 0)));
                 if (well) {
-                    failure_t done;
+                    error_reply_t done;
                     rig_decided (&rig, STATUS_OK, "");
-                    rig_reply (&rig, &failure_schema, &done, "ok");
-                    cr_assert_not (HAS (failure, &done, message));
+                    rig_reply (&rig, &error_reply_schema, &done, "ok");
+                    cr_assert_not (HAS (error_reply, &done, message));
                 } else {
                     rig_decided (&rig, STATUS_BAD_REQUEST, "node: no member has this name");
-                    failure_t failure = rig_failure (&rig, "bad_request");
+                    error_reply_t failure = rig_failure (&rig, "bad_request");
                     cr_assert (bytes_equal (failure.message,
                                             bytes_text ("node: no member has this name")));
                 }
@@ -405,7 +405,7 @@ Test (coordinator, a_full_table_still_publishes_stats)
     settings_t settings = drive_settings (1, 2, 1, 1);
     settings.in_flight_count = 4;
     rig_open_with (&rig, &settings, 2, 0);
-    rig_surveyed (&rig, 0);
+    rig_store_stats (&rig, 0);
     drive_tick (&rig.drive, 950 * MS); /* the next request is still open at the next interval */
     request_t request = rig_put ("milk");
     for (int i = 0; i < 20; i++) { /* answered at once, the other owner silent */
@@ -423,7 +423,7 @@ Test (coordinator, a_full_table_still_publishes_stats)
     rig_ask (&rig, &request);
     rig_failure (&rig, "overloaded");
     drive_tick (&rig.drive, 50 * MS);
-    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_survey), 2, "one is the throttle's");
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_store_stats), 2, "one is the throttle's");
     rig_close (&rig);
 }
 
@@ -460,19 +460,19 @@ Test (coordinator, a_write_that_comes_after_its_time_is_refused)
     request_t get = rig_about ("get"), put = rig_put ("milk");
     rig_ask (&rig, &get);
     rig_absent (&rig, 1);
-    got_t got;
+    get_reply_t got;
     bytes_t frame = drive_effect (&rig.drive, EFFECT_REPLY)->frame;
-    cr_assert_eq (codec_decode (&got_schema, frame, &got, NULL), 0);
-    cr_assert (HAS (got, &got, clock));
+    cr_assert_eq (codec_decode (&get_reply_schema, frame, &got, NULL), 0);
+    cr_assert (HAS (get_reply, &got, clock));
     GIVE (request, &put, until, got.clock + 100);
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     rig.drive.now_us += 100 * MS;
     rig_ask (&rig, &put);
     cr_expect_eq (drive_sent_count (&rig.drive, MESSAGE_mint), 1, "it is in time");
     rig.drive.now_us += MS;
     rig_ask (&rig, &put);
     cr_expect_eq (drive_sent_count (&rig.drive, MESSAGE_mint), 0);
-    failure_t failure = rig_failure (&rig, "overloaded");
+    error_reply_t failure = rig_failure (&rig, "overloaded");
     cr_expect_eq (failure.clock, put.until + 1, "so that its client can do better");
     rig_close (&rig);
 }
@@ -490,7 +490,7 @@ Test (coordinator, a_stop_lets_requests_end)
     cr_assert (rig_answered (&rig));
     cr_assert_not (drive_busy (&rig.drive));
     drive_tick (&rig.drive, 5000 * MS);
-    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_survey), 0, "nothing new is begun");
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_store_stats), 0, "nothing new is begun");
     rig_close (&rig);
 }
 

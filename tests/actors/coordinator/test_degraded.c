@@ -23,9 +23,9 @@ static unsigned s_get (rig_t *rig, uint32_t r, bool strict)
 /*  Checks that this step replied to a get with `status`. */
 static void s_got (rig_t *rig, const char *status)
 {
-    got_t got;
-    rig_reply (rig, &got_schema, &got, status);
-    codec_clear (&got_schema, &got);
+    get_reply_t got;
+    rig_reply (rig, &get_reply_schema, &got, status);
+    codec_clear (&get_reply_schema, &got);
 }
 
 /* ---- just started ---- */
@@ -264,7 +264,7 @@ Test (degraded, a_silent_owner_is_hedged_soon_and_later_asked_last)
     settings_t settings = drive_settings (1, 3, 2, 2);
     rig_open_with (&rig, &settings, 3, 0);
     s_warm (&rig, 3);
-    size_t accused = 0;
+    size_t suspected = 0;
     unsigned waited = 0;
     for (int i = 0; i < 60; i++) { /* node 2 stays silent */
         uint64_t began_us = rig.drive.now_us;
@@ -282,13 +282,13 @@ Test (degraded, a_silent_owner_is_hedged_soon_and_later_asked_last)
         cr_assert (rig_answered (&rig));
         rig.drive.now_us += 50 * MS; /* while late answers are waited for */
         drive_kind (&rig.drive, EVENT_TICK);
-        accused += drive_sent_count (&rig.drive, MESSAGE_accuse);
+        suspected += drive_sent_count (&rig.drive, MESSAGE_suspect);
         rig.drive.now_us += 250 * MS;
         drive_kind (&rig.drive, EVENT_TICK);
     }
     cr_assert_leq (waited, 4, "%u of 60 waited", waited);
     cr_assert_geq (waited, 1);
-    cr_assert_geq (accused, 1, "gossip was told");
+    cr_assert_geq (suspected, 1, "gossip was told");
     rig_close (&rig);
 }
 
@@ -369,10 +369,10 @@ Test (degraded, a_floor_asks_stand_ins_as_well_and_ends_with_the_down)
     cr_assert_eq (rig_hinted (&rig, MESSAGE_read, 2), fallbacks[0]);
     rig_absent (&rig, 2);
     rig_found_hint (&rig, fallbacks[0], 2, s_milk ());
-    got_t got;
-    rig_reply (&rig, &got_schema, &got, "ok");
-    cr_assert_not (HAS (got, &got, stale) && got.stale);
-    codec_clear (&got_schema, &got);
+    get_reply_t got;
+    rig_reply (&rig, &get_reply_schema, &got, "ok");
+    cr_assert_not (HAS (get_reply, &got, stale) && got.stale);
+    codec_clear (&get_reply_schema, &got);
     bytes_clear (&floor);
     rig_close (&rig);
 }
@@ -383,8 +383,8 @@ Test (degraded, a_floor_asks_stand_ins_as_well_and_ends_with_the_down)
 static uint64_t s_repaired (rig_t *rig, char peer)
 {
     uint64_t keys = 0;
-    for (size_t i = 0; i < drive_sent_count (&rig->drive, MESSAGE_notice); i++) {
-        const notice_t *notice = &drive_sent (&rig->drive, MESSAGE_notice, i)->message->notice;
+    for (size_t i = 0; i < drive_sent_count (&rig->drive, MESSAGE_publish); i++) {
+        const publish_t *notice = &drive_sent (&rig->drive, MESSAGE_publish, i)->message->publish;
         if (!bytes_equal (notice->topic, bytes_text ("repair")))
             continue;
         repair_event_t event;

@@ -17,12 +17,12 @@ static void s_put (rig_t *rig)
 static void s_hear (rig_t *rig, uint64_t capabilities)
 {
     message_t *message = message_new (MESSAGE_peers);
-    sight_list_t *peers = &message->peers.peers;
-    peers->items = memory_new (1, sizeof (sight_t));
-    peers->items[peers->count++] = (sight_t){.node = 2,
-                                             .reachable = true,
-                                             .stamp = {.nonce = 7, .clock_ms = 7},
-                                             .capabilities = capabilities};
+    peer_status_list_t *peers = &message->peers.peers;
+    peers->items = memory_new (1, sizeof (peer_status_t));
+    peers->items[peers->count++] = (peer_status_t){.node = 2,
+                                                   .reachable = true,
+                                                   .stamp = {.nonce = 7, .clock_ms = 7},
+                                                   .capabilities = capabilities};
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
 }
 
@@ -32,12 +32,12 @@ Test (expiry, an_older_member_is_named)
     rig_open (&rig, 2, 1, 1);
     s_hear (&rig, 0);
     s_put (&rig);
-    failure_t failure;
-    rig_reply (&rig, &failure_schema, &failure, "unavailable");
+    error_reply_t failure;
+    rig_reply (&rig, &error_reply_schema, &failure, "unavailable");
     char *why = memory_text (failure.message.data, failure.message.size);
     cr_assert_not_null (strstr (why, "node2"), "%s", why);
     free (why);
-    codec_clear (&failure_schema, &failure);
+    codec_clear (&error_reply_schema, &failure);
     cr_assert_eq (rig_asked (&rig, MESSAGE_mint), 0);
     request_t plain = rig_put ("milk");
     rig_ask (&rig, &plain);
@@ -52,10 +52,10 @@ Test (expiry, the_first_one_waits_until_it_is_written_down)
     s_hear (&rig, CAPABILITIES_KNOWN);
     s_put (&rig);
     cr_assert_eq (rig_asked (&rig, MESSAGE_mint), 0);
-    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_adopt), 1);
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_use_capabilities), 1);
     uint64_t ends_ms = rig.drive.wall_ms + TTL_S * 1000;
     message_t *snapshot = drive_snapshot (&rig.settings, 2);
-    snapshot->snapshot.charter.used = CAPABILITY_TYPES;
+    snapshot->snapshot.identity.used = CAPABILITY_TYPES;
     snapshot->snapshot.settled = true;
     drive_message (&rig.drive, 0, ROLE_GOSSIP, snapshot);
     rig.drive.now_us += 20 * MS;
@@ -77,13 +77,13 @@ static bytes_t s_get (rig_t *rig, uint64_t ends_ms, bytes_t floor, const char *s
         GIVE (request, &request, floor, floor);
     rig_ask (rig, &request);
     rig_found (rig, 1, object_encode (&object));
-    got_t got;
-    rig_reply (rig, &got_schema, &got, status);
+    get_reply_t got;
+    rig_reply (rig, &get_reply_schema, &got, status);
     context_t context = rig_context (got.context);
     cr_expect (context_covers (&context, made), "the next put replaces also what was not shown");
     context_clear (&context);
     bytes_t copy = bytes_copy (got.context.data, got.context.size);
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     return copy;
 }
 

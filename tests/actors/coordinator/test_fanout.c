@@ -194,15 +194,15 @@ Test (fanout, after_three_time_outs_it_is_suspected_accused_and_not_waited_for)
     uint64_t fallbacks[2];
     rig_open_five (&rig, 0, fallbacks);
     s_warm (&rig);
-    size_t accused = 0;
+    size_t suspected = 0;
     for (int i = 0; i < 3; i++) { /* node 3 stays silent */
         put_begun (&rig, 3);
         cr_assert_eq (rig_hinted (&rig, STATES, 2), 0, "put %d", i);
         rig_stored (&rig, 1, STATUS_OK);
         rig_stored (&rig, 2, STATUS_OK);
         put_until (&rig, STATES);
-        accused += drive_sent_count (&rig.drive, MESSAGE_accuse);
-        cr_assert_eq (accused, i == 2);
+        suspected += drive_sent_count (&rig.drive, MESSAGE_suspect);
+        cr_assert_eq (suspected, i == 2);
         rig_stored_for (&rig, fallbacks[0], 2, STATUS_OK);
         put_written (&rig, 3);
     }
@@ -225,7 +225,7 @@ Test (fanout, requests_that_wait_together_miss_together)
         put_begun (&rig, 2);
     }
     put_until (&rig, STATES);
-    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_accuse), 0, "it was one pause");
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_suspect), 0, "it was one pause");
     rig_close (&rig);
 }
 
@@ -406,8 +406,8 @@ Test (fanout, explain_names_fallbacks_and_hints)
     rig_stored (&rig, 1, STATUS_OK);
     rig_stored (&rig, 2, STATUS_OK);
     rig_stored_for (&rig, fallbacks[0], 2, STATUS_OK);
-    written_t written;
-    rig_reply (&rig, &written_schema, &written, "ok");
+    write_reply_t written;
+    rig_reply (&rig, &write_reply_schema, &written, "ok");
     cr_assert_eq (written.explain.count, 4);
     static const char *const results[] = {"stored", "stored", "down", "hinted"};
     for (size_t i = 0; i < 4; i++) {
@@ -417,6 +417,6 @@ Test (fanout, explain_names_fallbacks_and_hints)
     }
     cr_assert_eq (written.explain.items[3].slot, 2);
     cr_assert_eq (written.explain.items[3].node.data[4], '0' + (int) fallbacks[0]);
-    codec_clear (&written_schema, &written);
+    codec_clear (&write_reply_schema, &written);
     rig_close (&rig);
 }

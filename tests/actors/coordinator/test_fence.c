@@ -151,7 +151,7 @@ Test (fence, without_a_snapshot_it_is_asked_again_more_and_more_rarely)
         fence_passed_on (&rig);
         cr_assert_eq (put_until (&rig, MESSAGE_read), waits[i]);
         cr_assert_eq (rig_asked (&rig, MESSAGE_read), NODE (2));
-        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_accuse), 0);
+        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_suspect), 0);
         cr_assert_gt (rig.drive.now_us, last_us);
         last_us = rig.drive.now_us;
     }
@@ -190,9 +190,9 @@ Test (fence, a_scan_is_asked_again_likewise)
         page->scan_reply.result = RESULT_FOUND;
         rig_from (&rig, node, page);
     }
-    listed_t listed;
-    rig_reply (&rig, &listed_schema, &listed, "ok");
-    codec_clear (&listed_schema, &listed);
+    keys_reply_t listed;
+    rig_reply (&rig, &keys_reply_schema, &listed, "ok");
+    codec_clear (&keys_reply_schema, &listed);
     rig_close (&rig);
 }
 

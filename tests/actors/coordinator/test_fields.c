@@ -5,7 +5,7 @@
 static const dot_t s_dots[] = {{.actor = 1, .counter = 1}, {1, 2}, {1, 3}, {1, 4}};
 
 /*  Asks, and node 1 answers with a key that has an own value, milk, and two of eggs. */
-static void s_get (rig_t *rig, const char *field, bool fields, got_t *got, const char *status)
+static void s_get (rig_t *rig, const char *field, bool fields, get_reply_t *got, const char *status)
 {
     dot_t reach = {.actor = 1, .counter = 4};
     sibling_t siblings[] = {
@@ -21,11 +21,11 @@ static void s_get (rig_t *rig, const char *field, bool fields, got_t *got, const
         GIVE (request, &request, fields, true);
     rig_ask (rig, &request);
     rig_found (rig, 1, object_encode (&object));
-    rig_reply (rig, &got_schema, got, status);
+    rig_reply (rig, &get_reply_schema, got, status);
 }
 
 /*  Which of the dots a reply's context covers, as bits. */
-static unsigned s_covered (const got_t *got)
+static unsigned s_covered (const get_reply_t *got)
 {
     static const char *const fields[] = {"", "eggs", "milk", "eggs"};
     context_t context = rig_context (got->context);
@@ -39,20 +39,20 @@ static unsigned s_covered (const got_t *got)
 Test (fields, a_context_covers_what_its_reply_shows)
 {
     rig_t rig;
-    got_t got;
+    get_reply_t got;
     rig_open (&rig, 1, 1, 1);
     s_get (&rig, NULL, false, &got, "ok");
     cr_assert_eq (got.values.count, 1);
-    cr_assert_not (HAS (got, &got, fields));
+    cr_assert_not (HAS (get_reply, &got, fields));
     cr_assert_eq (s_covered (&got), 1);
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     s_get (&rig, "eggs", false, &got, "ok");
     cr_assert_eq (got.values.count, 2);
     cr_assert_eq (s_covered (&got), 2 | 8);
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     s_get (&rig, "tea", false, &got, "not_found");
     cr_assert_eq (s_covered (&got), 0);
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     s_get (&rig, NULL, true, &got, "ok");
     cr_assert_eq (got.values.count, 1);
     cr_assert_eq (got.fields.count, 2);
@@ -60,7 +60,7 @@ Test (fields, a_context_covers_what_its_reply_shows)
     cr_assert_eq (got.fields.items[0].values.count, 2);
     cr_assert (bytes_equal (got.fields.items[1].values.items[0].bytes, bytes_text ("2")));
     cr_assert_eq (s_covered (&got), 15);
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     rig_close (&rig);
 }
 
@@ -68,7 +68,7 @@ Test (fields, a_context_covers_what_its_reply_shows)
 static void s_adopt (rig_t *rig)
 {
     message_t *snapshot = drive_snapshot (&rig->settings, 2);
-    snapshot->snapshot.charter.used = CAPABILITY_TYPES;
+    snapshot->snapshot.identity.used = CAPABILITY_TYPES;
     snapshot->snapshot.settled = true;
     drive_message (&rig->drive, 0, ROLE_GOSSIP, snapshot);
 }
@@ -103,7 +103,7 @@ Test (fields, a_long_name_is_too_large)
     request_t request = rig_put ("2");
     GIVE (request, &request, field, bytes_text (name));
     rig_ask (&rig, &request);
-    failure_t failure = rig_failure (&rig, "too_large");
-    codec_clear (&failure_schema, &failure);
+    error_reply_t failure = rig_failure (&rig, "too_large");
+    codec_clear (&error_reply_schema, &failure);
     rig_close (&rig);
 }

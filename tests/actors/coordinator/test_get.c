@@ -34,16 +34,16 @@ Test (get, a_value_is_answered)
                             bytes_text (KEY)));
     cr_assert (drive_busy (&rig.drive));
     rig_found (&rig, 1, s_state (ONE, 1, "milk"));
-    got_t got;
-    rig_reply (&rig, &got_schema, &got, "ok");
+    get_reply_t got;
+    rig_reply (&rig, &get_reply_schema, &got, "ok");
     cr_assert_eq (got.values.count, 1);
     cr_assert (bytes_equal (got.values.items[0].bytes, bytes_text ("milk")));
-    cr_assert_not (HAS (got, &got, stale));
-    cr_assert_not (HAS (got, &got, explain));
+    cr_assert_not (HAS (get_reply, &got, stale));
+    cr_assert_not (HAS (get_reply, &got, explain));
     context_t context = rig_context (got.context);
     cr_assert (context_covers (&context, (dot_t){.actor = 10, .counter = 1}));
     context_clear (&context);
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     cr_assert_eq (rig.drive.effects.count, 1);
     cr_assert_not (drive_busy (&rig.drive));
     rig_close (&rig);
@@ -62,15 +62,15 @@ Test (get, a_key_without_a_value_has_a_context_all_the_same)
             state = object_encode (&object);
         }
         rig_found (&rig, 1, state);
-        got_t got;
-        rig_reply (&rig, &got_schema, &got, "not_found");
-        cr_assert (HAS (got, &got, values));
+        get_reply_t got;
+        rig_reply (&rig, &get_reply_schema, &got, "not_found");
+        cr_assert (HAS (get_reply, &got, values));
         cr_assert_eq (got.values.count, 0);
-        cr_assert_not (HAS (got, &got, message));
+        cr_assert_not (HAS (get_reply, &got, message));
         context_t context = rig_context (got.context);
         cr_assert_eq (context_covers (&context, (dot_t){.actor = 10, .counter = 3}), tombstone);
         context_clear (&context);
-        codec_clear (&got_schema, &got);
+        codec_clear (&get_reply_schema, &got);
     }
     rig_close (&rig);
 }
@@ -84,15 +84,15 @@ Test (get, equal_values_are_shown_once)
     rig_found (&rig, 1, s_state (three, 3, "milk"));
     cr_assert_not (rig_answered (&rig));
     rig_found (&rig, 2, s_state ((uint64_t[]){13}, 1, "eggs"));
-    got_t got;
-    rig_reply (&rig, &got_schema, &got, "ok");
+    get_reply_t got;
+    rig_reply (&rig, &get_reply_schema, &got, "ok");
     cr_assert_eq (got.values.count, 2);
     cr_assert_not (bytes_equal (got.values.items[0].bytes, got.values.items[1].bytes));
     context_t context = rig_context (got.context);
     for (uint64_t actor = 10; actor <= 13; actor++)
         cr_assert (context_covers (&context, (dot_t){.actor = actor, .counter = 1}));
     context_clear (&context);
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     rig_close (&rig);
 }
 
@@ -119,8 +119,8 @@ Test (get, a_put_that_was_sent_again_is_one_value_whatever_it_says)
     }
     object_t object = {.context = {.vv = {dots, 4}}, .siblings = {siblings, 4}};
     rig_found (&rig, 1, object_encode (&object));
-    got_t got;
-    rig_reply (&rig, &got_schema, &got, "ok");
+    get_reply_t got;
+    rig_reply (&rig, &get_reply_schema, &got, "ok");
     cr_assert_eq (got.values.count, 2, "%zu", got.values.count);
     cr_assert (bytes_equal (got.values.items[0].bytes, bytes_text ("first")));
     cr_assert (bytes_equal (got.values.items[1].bytes, bytes_text ("again")), "another put's");
@@ -128,7 +128,7 @@ Test (get, a_put_that_was_sent_again_is_one_value_whatever_it_says)
     for (size_t i = 0; i < 4; i++)
         cr_assert (context_covers (&context, dots[i]), "the next put replaces it");
     context_clear (&context);
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     rig_close (&rig);
 }
 
@@ -194,9 +194,9 @@ Test (get, an_owner_that_refuses_is_replaced)
     cr_assert_not (rig_answered (&rig));
     cr_assert_eq (rig_asked (&rig, MESSAGE_read), NODE (3));
     rig_found (&rig, 3, s_state (ONE, 1, "milk"));
-    got_t got;
-    rig_reply (&rig, &got_schema, &got, "ok");
-    codec_clear (&got_schema, &got);
+    get_reply_t got;
+    rig_reply (&rig, &get_reply_schema, &got, "ok");
+    codec_clear (&get_reply_schema, &got);
     rig_close (&rig);
 }
 
@@ -216,16 +216,16 @@ Test (get, too_few_reachable_owners_are_told_at_once)
     settings_t settings = drive_settings (1, 3, 2, 2);
     rig_open_with (&rig, &settings, 3, NODE (2) | NODE (3));
     cr_assert_eq (rig_get (&rig), 0, "nobody is asked");
-    failure_t failure = rig_failure (&rig, "unavailable");
-    cr_assert_not (HAS (failure, &failure, acks));
+    error_reply_t failure = rig_failure (&rig, "unavailable");
+    cr_assert_not (HAS (error_reply, &failure, acks));
     request_t request = rig_about ("get");
     GIVE (request, &request, r, 1);
     rig_ask (&rig, &request);
     cr_assert_eq (rig_asked (&rig, MESSAGE_read), NODE (1));
     rig_absent (&rig, 1);
-    got_t got;
-    rig_reply (&rig, &got_schema, &got, "not_found");
-    codec_clear (&got_schema, &got);
+    get_reply_t got;
+    rig_reply (&rig, &get_reply_schema, &got, "not_found");
+    codec_clear (&get_reply_schema, &got);
     rig_close (&rig);
 }
 
@@ -257,8 +257,8 @@ Test (get, too_few_answers_in_time_are_a_timeout_with_acks)
             drive_tick (&rig.drive, rig.drive.effects.wake_us - rig.drive.now_us);
         }
         cr_assert_eq (rig.drive.now_us, began_us + 250 * MS);
-        failure_t failure = rig_failure (&rig, "timeout");
-        cr_assert (HAS (failure, &failure, acks));
+        error_reply_t failure = rig_failure (&rig, "timeout");
+        cr_assert (HAS (error_reply, &failure, acks));
         cr_assert_eq (failure.acks, acks);
         rig_absent (&rig, 3);
         cr_assert_not (rig_answered (&rig), "late");
@@ -309,8 +309,8 @@ Test (get, explain_tells_what_each_said)
     rig_found (&rig, 1, s_state (ONE, 1, "milk"));
     rig.drive.now_us += 200;
     rig_absent (&rig, 2);
-    got_t got;
-    rig_reply (&rig, &got_schema, &got, "ok");
+    get_reply_t got;
+    rig_reply (&rig, &get_reply_schema, &got, "ok");
     cr_assert_eq (got.explain.count, 3);
     static const char *const results[] = {"found", "absent", "down"};
     static const char *const names[] = {"node1", "node2", "node3"};
@@ -323,7 +323,7 @@ Test (get, explain_tells_what_each_said)
         cr_assert (bytes_equal (attempt->role, bytes_text ("owner")));
         cr_assert_eq (attempt->took, took[i]);
     }
-    codec_clear (&got_schema, &got);
+    codec_clear (&get_reply_schema, &got);
     rig_close (&rig);
 }
 
@@ -351,10 +351,10 @@ Test (get, a_floor_waits_for_an_owner_that_covers_it)
     asked |= rig_asked (&rig, MESSAGE_read);
     cr_assert_eq (asked, NODE (1) | NODE (2) | NODE (3), "all are asked then");
     rig_found (&rig, 2, s_state (BOTH, 2, "milk"));
-    got_t got;
-    rig_reply (&rig, &got_schema, &got, "ok");
-    cr_assert_not (HAS (got, &got, stale) && got.stale);
-    codec_clear (&got_schema, &got);
+    get_reply_t got;
+    rig_reply (&rig, &get_reply_schema, &got, "ok");
+    cr_assert_not (HAS (get_reply, &got, stale) && got.stale);
+    codec_clear (&get_reply_schema, &got);
     rig_close (&rig);
 }
 
@@ -368,10 +368,10 @@ Test (get, a_floor_that_nobody_covers_is_stale)
             cr_assert_not (rig_answered (&rig));
             rig_found (&rig, node, found ? s_state (ONE, 1, "milk") : bytes_view (NULL, 0));
         }
-        got_t got;
-        rig_reply (&rig, &got_schema, &got, found ? "ok" : "not_found");
-        cr_assert (HAS (got, &got, stale) && got.stale);
-        codec_clear (&got_schema, &got);
+        get_reply_t got;
+        rig_reply (&rig, &get_reply_schema, &got, found ? "ok" : "not_found");
+        cr_assert (HAS (get_reply, &got, stale) && got.stale);
+        codec_clear (&get_reply_schema, &got);
         rig_close (&rig);
     }
 }
@@ -388,10 +388,10 @@ Test (get, a_floor_is_never_the_cause_of_a_timeout)
         drive_tick (&rig.drive, rig.drive.effects.wake_us - rig.drive.now_us);
     }
     cr_assert_gt (rig.drive.now_us, deadline_us - 100 * MS, "the time was nearly over");
-    got_t got;
-    rig_reply (&rig, &got_schema, &got, "ok");
-    cr_assert (HAS (got, &got, stale) && got.stale);
-    codec_clear (&got_schema, &got);
+    get_reply_t got;
+    rig_reply (&rig, &get_reply_schema, &got, "ok");
+    cr_assert (HAS (get_reply, &got, stale) && got.stale);
+    codec_clear (&get_reply_schema, &got);
     rig_close (&rig);
 }
 
@@ -411,10 +411,10 @@ Test (get, a_floor_of_a_hasty_client_leaves_it_time_to_hear_the_answer)
         rig_found (&rig, 1, s_state (ONE, 1, "milk"));
         cr_assert_not (rig_answered (&rig), "others may know more");
         cr_assert_lt (rig_wait (&rig, began_us), timeout_ms * MS);
-        got_t got;
-        rig_reply (&rig, &got_schema, &got, "ok");
-        cr_assert (HAS (got, &got, stale) && got.stale);
-        codec_clear (&got_schema, &got);
+        get_reply_t got;
+        rig_reply (&rig, &get_reply_schema, &got, "ok");
+        cr_assert (HAS (get_reply, &got, stale) && got.stale);
+        codec_clear (&get_reply_schema, &got);
     }
     bytes_clear (&floor);
     rig_close (&rig);

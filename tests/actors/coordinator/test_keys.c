@@ -48,7 +48,7 @@ static void s_page (rig_t *rig, uint64_t node, const names_t *names, unsigned wh
     reply->slot = (uint8_t) (node - 1);
     reply->version = rig->slots[node - 1].version;
     reply->result = RESULT_FOUND;
-    reply->keys.items = memory_new (COUNT, sizeof (name_t));
+    reply->keys.items = memory_new (COUNT, sizeof (key_name_t));
     for (unsigned i = 0; i < COUNT; i++)
         if (which >> i & 1)
             reply->keys.items[reply->keys.count++].bytes =
@@ -61,8 +61,8 @@ static void s_page (rig_t *rig, uint64_t node, const names_t *names, unsigned wh
 /*  The reply has the keys in `which`, and its `next` is key number `end`, or nil (-1). */
 static void s_listed (rig_t *rig, const names_t *names, unsigned which, int end)
 {
-    listed_t listed;
-    rig_reply (rig, &listed_schema, &listed, "ok");
+    keys_reply_t listed;
+    rig_reply (rig, &keys_reply_schema, &listed, "ok");
     size_t at = 0;
     for (unsigned i = 0; i < COUNT; i++)
         if (which >> i & 1) {
@@ -71,7 +71,7 @@ static void s_listed (rig_t *rig, const names_t *names, unsigned which, int end)
             at++;
         }
     cr_assert_eq (at, listed.keys.count);
-    cr_assert (HAS (listed, &listed, next));
+    cr_assert (HAS (keys_reply, &listed, next));
     if (end < 0)
         cr_assert (listed.next.size == 0 || listed.next.data[0] == 0xc0, "nil at the end");
     else {
@@ -79,7 +79,7 @@ static void s_listed (rig_t *rig, const names_t *names, unsigned which, int end)
         bytes_t next = bytes_view (listed.next.data + 2, listed.next.size - 2);
         cr_assert (bytes_equal (next, names->keys[end]));
     }
-    codec_clear (&listed_schema, &listed);
+    codec_clear (&keys_reply_schema, &listed);
 }
 
 static void s_refuse (rig_t *rig, uint64_t node)
@@ -222,7 +222,7 @@ Test (keys, fields_that_do_not_fit_are_refused)
     request_t request = rig_request ("keys");
     GIVE (request, &request, partition, 4);
     rig_ask (&rig, &request);
-    failure_t failure = rig_failure (&rig, "bad_request");
+    error_reply_t failure = rig_failure (&rig, "bad_request");
     cr_assert_eq (memcmp (failure.message.data, "partition", 9), 0);
     uint32_t other = (ring_partition (4, hash_bytes (bytes_text (KEY))) + 1) % 4;
     GIVE (request, &request, partition, other);
@@ -310,7 +310,7 @@ static bool s_nil (bytes_t raw)
     return raw.size == 0 || (raw.size == 1 && raw.data[0] == 0xc0);
 }
 
-static const holding_t *s_holding (const inspected_t *inspected, uint32_t slot)
+static const replica_status_t *s_holding (const inspect_reply_t *inspected, uint32_t slot)
 {
     for (size_t i = 0; i < inspected->replicas.count; i++)
         if (inspected->replicas.items[i].slot == slot)
@@ -363,11 +363,11 @@ Test (keys, states_stand_side_by_side)
     rig_found (&rig, 3, object_encode (&tombstone));
     cr_assert_not (rig_answered (&rig), "it waits for all");
     rig_absent (&rig, 4);
-    inspected_t inspected;
-    rig_reply (&rig, &inspected_schema, &inspected, "ok");
+    inspect_reply_t inspected;
+    rig_reply (&rig, &inspect_reply_schema, &inspected, "ok");
     cr_assert_eq (inspected.partition, 0);
     cr_assert_eq (inspected.replicas.count, 4);
-    const holding_t *holdings[4];
+    const replica_status_t *holdings[4];
     for (uint32_t slot = 0; slot < 4; slot++) {
         holdings[slot] = s_holding (&inspected, slot);
         cr_assert (holdings[slot]->reachable);
@@ -385,7 +385,7 @@ Test (keys, states_stand_side_by_side)
         cr_assert_eq (holdings[slot]->bytes.data[0], bytes[slot]);
         cr_assert_eq (holdings[slot]->tombstone.data[0], tombstones[slot]);
     }
-    codec_clear (&inspected_schema, &inspected);
+    codec_clear (&inspect_reply_schema, &inspected);
     rig_close (&rig);
 }
 
@@ -403,17 +403,17 @@ Test (keys, what_nobody_told_is_nil)
     while (!rig_answered (&rig))
         drive_tick (&rig.drive, 10 * MS);
     cr_assert_eq (rig.drive.now_us, deadline_us);
-    inspected_t inspected;
-    rig_reply (&rig, &inspected_schema, &inspected, "ok");
+    inspect_reply_t inspected;
+    rig_reply (&rig, &inspect_reply_schema, &inspected, "ok");
     for (uint32_t slot = 0; slot < 3; slot++) {
-        const holding_t *holding = s_holding (&inspected, slot);
-        cr_assert_eq (holding->reachable, slot != 1);
-        cr_assert_eq (s_nil (holding->digest), slot != 0);
-        cr_assert_eq (s_nil (holding->values), slot != 0);
-        cr_assert_eq (s_nil (holding->bytes), slot != 0);
-        cr_assert_eq (s_nil (holding->tombstone), slot != 0);
+        const replica_status_t *replica = s_holding (&inspected, slot);
+        cr_assert_eq (replica->reachable, slot != 1);
+        cr_assert_eq (s_nil (replica->digest), slot != 0);
+        cr_assert_eq (s_nil (replica->values), slot != 0);
+        cr_assert_eq (s_nil (replica->bytes), slot != 0);
+        cr_assert_eq (s_nil (replica->tombstone), slot != 0);
     }
-    codec_clear (&inspected_schema, &inspected);
+    codec_clear (&inspect_reply_schema, &inspected);
     rig_absent (&rig, 3);
     cr_assert_not (rig_answered (&rig), "late");
     rig_close (&rig);
@@ -428,13 +428,13 @@ Test (keys, it_is_always_ok)
     rig_refused (&rig, 1, STATUS_INTERNAL);
     rig_refused (&rig, 2, STATUS_UNAVAILABLE);
     s_no_hints (&rig, ALL);
-    inspected_t inspected;
-    rig_reply (&rig, &inspected_schema, &inspected, "ok");
+    inspect_reply_t inspected;
+    rig_reply (&rig, &inspect_reply_schema, &inspected, "ok");
     for (uint32_t slot = 0; slot < 2; slot++) {
         cr_assert (s_nil (s_holding (&inspected, slot)->digest));
         cr_assert (s_holding (&inspected, slot)->reachable);
     }
-    codec_clear (&inspected_schema, &inspected);
+    codec_clear (&inspect_reply_schema, &inspected);
     rig_close (&rig);
 }
 
@@ -456,17 +456,17 @@ Test (keys, holders_of_hints_are_listed)
     rig_found_hint (&rig, 3, 1, bytes_copy ("nonsense", 8));
     cr_assert_not (rig_answered (&rig));
     rig_found_hint (&rig, 4, 1, drive_state (actors, 1, bytes_text ("milk")));
-    inspected_t inspected;
-    rig_reply (&rig, &inspected_schema, &inspected, "ok");
+    inspect_reply_t inspected;
+    rig_reply (&rig, &inspect_reply_schema, &inspected, "ok");
     cr_assert_eq (inspected.replicas.count, 3);
-    const holding_t *owner = s_holding (&inspected, 0), *hint = &inspected.replicas.items[2];
+    const replica_status_t *owner = s_holding (&inspected, 0), *hint = &inspected.replicas.items[2];
     cr_assert_eq (s_holding (&inspected, 1)->reachable, false);
     cr_assert (bytes_equal (hint->role, bytes_text ("fallback")));
     cr_assert_eq (hint->slot, 1);
     cr_assert_eq (hint->node.data[4], '4');
     cr_assert (hint->reachable);
     cr_assert (bytes_equal (hint->digest, owner->digest));
-    codec_clear (&inspected_schema, &inspected);
+    codec_clear (&inspect_reply_schema, &inspected);
     rig_close (&rig);
 }
 
@@ -480,9 +480,9 @@ Test (keys, who_is_lost_on_the_way_is_not_waited_for)
     rig_found_hint (&rig, 1, 1, bytes_view (NULL, 0));
     rig_peers (&rig, 2, NODE (2), 100);
     drive_tick (&rig.drive, 0);
-    inspected_t inspected;
-    rig_reply (&rig, &inspected_schema, &inspected, "ok");
+    inspect_reply_t inspected;
+    rig_reply (&rig, &inspect_reply_schema, &inspected, "ok");
     cr_assert_not (s_holding (&inspected, 1)->reachable);
-    codec_clear (&inspected_schema, &inspected);
+    codec_clear (&inspect_reply_schema, &inspected);
     rig_close (&rig);
 }

@@ -197,8 +197,8 @@ Test (memory_budget, a_large_reply_has_a_small_one_beside_it)
     cr_assert (s_begin (&rig, &number));
     rig_found (&rig, 1, s_state (ONE, MB));
     bytes_t instead = drive_effect (&rig.drive, EFFECT_REPLY)->instead;
-    failure_t failure;
-    cr_assert_eq (codec_decode (&failure_schema, instead, &failure, NULL), 0);
+    error_reply_t failure;
+    cr_assert_eq (codec_decode (&error_reply_schema, instead, &failure, NULL), 0);
     cr_assert (bytes_equal (failure.status, bytes_text ("overloaded")));
     rig_close (&rig);
 }

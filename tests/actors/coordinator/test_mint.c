@@ -93,13 +93,13 @@ Test (mint, what_two_homes_minted_goes_everywhere)
             bytes_equal (drive_sent (&rig.drive, STATES, i)->message->replicate.state, both));
     bytes_clear (&both);
     rig_stored (&rig, 1, STATUS_OK);
-    written_t written;
-    rig_reply (&rig, &written_schema, &written, "ok");
+    write_reply_t written;
+    rig_reply (&rig, &write_reply_schema, &written, "ok");
     context_t context = rig_context (written.context);
     cr_assert (context_covers (&context, (dot_t){.actor = 10, .counter = 1}));
     cr_assert (context_covers (&context, (dot_t){.actor = 11, .counter = 1}), "both are its own");
     context_clear (&context);
-    codec_clear (&written_schema, &written);
+    codec_clear (&write_reply_schema, &written);
     rig_close (&rig);
 }
 
@@ -157,9 +157,9 @@ Test (mint, the_later_of_two_versions_of_one_put_is_taken_out)
             s_minted_as (&rig, 2, quicker, id);
             rig_stored (&rig, 2, STATUS_OK);
             rig_stored (&rig, 3, STATUS_OK);
-            written_t written;
-            rig_reply (&rig, &written_schema, &written, "ok");
-            codec_clear (&written_schema, &written);
+            write_reply_t written;
+            rig_reply (&rig, &write_reply_schema, &written, "ok");
+            codec_clear (&write_reply_schema, &written);
             s_minted_as (&rig, 1, 21 - quicker, id);
             /* With a client's id, another node may hold the later version, so both are kept. */
             if (own && quicker == 11)
@@ -288,8 +288,8 @@ Test (mint, when_nobody_ever_answers_it_is_unknown_in_time)
     uint64_t began_us = rig.drive.now_us;
     put_ask (&rig, 2);
     cr_assert_eq (rig_wait (&rig, began_us), rig.settings.timeout_ms * MS);
-    failure_t failure = rig_failure (&rig, "unknown");
-    cr_assert (HAS (failure, &failure, acks));
+    error_reply_t failure = rig_failure (&rig, "unknown");
+    cr_assert (HAS (error_reply, &failure, acks));
     cr_assert_eq (failure.acks, 0);
     cr_assert_eq (drive_sent_count (&rig.drive, STATES), 0, "there is nothing to keep");
     put_minted (&rig, 1, true);

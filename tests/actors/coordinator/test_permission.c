@@ -12,18 +12,18 @@ static bytes_t s_key (const char *name)
     return bytes_view (name, 40);
 }
 
-static badge_list_t s_badges (const char *name)
+static public_key_list_t s_key_list (const char *name)
 {
-    badge_list_t badges = {.items = memory_new (1, sizeof (badge_t)), .count = 1};
-    badges.items[0].key = bytes_copy (name, 40);
-    return badges;
+    public_key_list_t keys = {.items = memory_new (1, sizeof (public_key_t)), .count = 1};
+    keys.items[0].key = bytes_copy (name, 40);
+    return keys;
 }
 
 static void s_tell (rig_t *rig, const char *client)
 {
-    message_t *message = message_new (MESSAGE_roster);
-    message->roster.clients = s_badges (client);
-    message->roster.operators = s_badges (CHIEF);
+    message_t *message = message_new (MESSAGE_allowed_keys);
+    message->allowed_keys.clients = s_key_list (client);
+    message->allowed_keys.operators = s_key_list (CHIEF);
     drive_message (&rig->drive, 0, ROLE_MONITOR, message);
     rig_silent (rig);
 }
@@ -78,7 +78,7 @@ Test (permission, operators_alone_change_the_cluster)
     for (size_t i = 0; i < WISHES; i++) {
         request_t wish = s_wish (s_wishes[i]);
         s_ask (&rig, &wish, s_key (SHOP));
-        failure_t failure = rig_failure (&rig, "forbidden");
+        error_reply_t failure = rig_failure (&rig, "forbidden");
         cr_expect_eq (memcmp (failure.message.data, s_wishes[i], strlen (s_wishes[i])), 0);
         cr_expect_eq (drive_sent_count (&rig.drive, MESSAGE_admin), 0);
     }

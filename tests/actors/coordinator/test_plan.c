@@ -17,7 +17,7 @@ typedef struct {
     message_t *snapshot;
     request_t request;
     plan_disk_t disk;
-    planned_t planned;
+    plan_reply_t planned;
     char why[WHY_BYTES];
 } desk_t;
 
@@ -73,7 +73,7 @@ static bool s_try (desk_t *self)
 {
     ring_t *ring = ring_new (&self->snapshot->snapshot);
     cr_assert_not_null (ring);
-    codec_clear (&planned_schema, &self->planned);
+    codec_clear (&plan_reply_schema, &self->planned);
     bool fits = plan_make (ring, &self->request, &self->settings, self->disk, &self->planned,
                            self->why, sizeof self->why);
     ring_destroy (&ring);
@@ -85,17 +85,18 @@ static void s_plan (desk_t *self)
     cr_assert (s_try (self), "%s", self->why);
     buffer_t buffer; /* it can be sent, and all its fields are there */
     buffer_init (&buffer, SIZE_MAX);
-    cr_assert_eq (codec_encode (&planned_schema, &self->planned, &buffer), 0);
+    cr_assert_eq (codec_encode (&plan_reply_schema, &self->planned, &buffer), 0);
     buffer_clear (&buffer);
-    cr_assert (HAS (planned, &self->planned, moves) && HAS (planned, &self->planned, bytes) &&
-               HAS (planned, &self->planned, load) && HAS (planned, &self->planned, below_r) &&
-               HAS (planned, &self->planned, below_w) && HAS (planned, &self->planned, lost) &&
-               HAS (planned, &self->planned, warnings));
+    cr_assert (
+        HAS (plan_reply, &self->planned, moves) && HAS (plan_reply, &self->planned, bytes) &&
+        HAS (plan_reply, &self->planned, load) && HAS (plan_reply, &self->planned, below_r) &&
+        HAS (plan_reply, &self->planned, below_w) && HAS (plan_reply, &self->planned, lost) &&
+        HAS (plan_reply, &self->planned, warnings));
 }
 
 static void s_close (desk_t *self)
 {
-    codec_clear (&planned_schema, &self->planned);
+    codec_clear (&plan_reply_schema, &self->planned);
     request_clear (&self->request);
     message_destroy (&self->snapshot);
 }

@@ -141,8 +141,8 @@ Test (put, too_few_reachable_owners_are_told_at_once)
     settings_t settings = drive_settings (1, 3, 2, 2);
     rig_open_with (&rig, &settings, 3, NODE (2) | NODE (3));
     put_ask (&rig, 2);
-    failure_t failure = rig_failure (&rig, "unavailable");
-    cr_assert_not (HAS (failure, &failure, acks));
+    error_reply_t failure = rig_failure (&rig, "unavailable");
+    cr_assert_not (HAS (error_reply, &failure, acks));
     cr_assert_eq (rig.drive.effects.count, 1, "nothing is begun");
     put_ask (&rig, 1);
     cr_assert (put_mint (&rig, 1)->state_wanted, "hints are made of it");
@@ -342,10 +342,10 @@ Test (put, explain_tells_who_was_silent)
     GIVE (request, &request, timeout, 100);
     rig_ask (&rig, &request);
     drive_tick (&rig.drive, 100 * MS);
-    failure_t failure = rig_failure (&rig, "unknown");
+    error_reply_t failure = rig_failure (&rig, "unknown");
     cr_assert_gt (failure.explain.count, 0);
     cr_assert (bytes_equal (failure.explain.items[0].result, bytes_text ("pending")));
-    codec_clear (&failure_schema, &failure);
+    codec_clear (&error_reply_schema, &failure);
     rig_close (&rig);
 }
 
@@ -361,14 +361,14 @@ Test (put, explain_tells_what_each_did)
     rig.drive.now_us += 300;
     rig_stored (&rig, 2, STATUS_OK);
     rig_stored (&rig, 3, STATUS_OK);
-    written_t written;
-    rig_reply (&rig, &written_schema, &written, "ok");
+    write_reply_t written;
+    rig_reply (&rig, &write_reply_schema, &written, "ok");
     cr_assert_eq (written.explain.count, 3);
     static const char *const results[] = {"refused", "stored", "stored"};
     for (size_t i = 0; i < 3; i++)
         cr_assert (bytes_equal (written.explain.items[i].result, bytes_text (results[i])));
     cr_assert_eq (written.explain.items[1].took, 300);
-    codec_clear (&written_schema, &written);
+    codec_clear (&write_reply_schema, &written);
     rig_close (&rig);
 }
 

@@ -7,8 +7,8 @@ Test (report, ping_names_node_program_and_protocol)
     rig_open (&rig, 1, 1, 1);
     request_t request = rig_request ("ping");
     rig_ask (&rig, &request);
-    pong_t pong;
-    rig_reply (&rig, &pong_schema, &pong, "ok");
+    ping_reply_t pong;
+    rig_reply (&rig, &ping_reply_schema, &pong, "ok");
     cr_assert (bytes_equal (pong.node, bytes_text ("node1")));
     cr_assert (bytes_equal (pong.version, bytes_text ("0.1-test")));
     cr_assert_eq (pong.protocol, 1);
@@ -22,22 +22,22 @@ Test (report, ring_is_the_table)
     rig_open_with (&rig, &settings, 2, 0);
     request_t request = rig_request ("ring");
     rig_ask (&rig, &request);
-    rings_t rings;
-    rig_reply (&rig, &rings_schema, &rings, "ok");
-    cr_assert (bytes_equal (rings.cluster, bytes_text ("demo")));
-    cr_assert (bytes_equal (rings.hash, bytes_text ("xxh3-64")));
-    cr_assert_eq (rings.partitions, 2);
-    cr_assert_eq (rings.n, 3);
-    cr_assert_eq (rings.r, 2);
-    cr_assert_eq (rings.w, 2);
-    cr_assert_eq (rings.version, 2 + 4);
-    cr_assert_eq (rings.nodes.count, 2);
-    cr_assert (bytes_equal (rings.nodes.items[1].name, bytes_text ("node2")));
-    cr_assert (bytes_equal (rings.nodes.items[1].state, bytes_text ("up")));
+    ring_reply_t ring;
+    rig_reply (&rig, &ring_reply_schema, &ring, "ok");
+    cr_assert (bytes_equal (ring.cluster, bytes_text ("demo")));
+    cr_assert (bytes_equal (ring.hash, bytes_text ("xxh3-64")));
+    cr_assert_eq (ring.partitions, 2);
+    cr_assert_eq (ring.n, 3);
+    cr_assert_eq (ring.r, 2);
+    cr_assert_eq (ring.w, 2);
+    cr_assert_eq (ring.version, 2 + 4);
+    cr_assert_eq (ring.nodes.count, 2);
+    cr_assert (bytes_equal (ring.nodes.items[1].name, bytes_text ("node2")));
+    cr_assert (bytes_equal (ring.nodes.items[1].state, bytes_text ("up")));
     /* [[0, 1], [1, 0]]: vacant slots are left out. */
     static const uint8_t owners[] = {0x92, 0x92, 0, 1, 0x92, 1, 0};
-    cr_assert (bytes_equal (rings.owners, bytes_view (owners, sizeof owners)));
-    codec_clear (&rings_schema, &rings);
+    cr_assert (bytes_equal (ring.owners, bytes_view (owners, sizeof owners)));
+    codec_clear (&ring_reply_schema, &ring);
     rig_close (&rig);
 }
 
@@ -55,20 +55,20 @@ Test (report, members_in_any_order_have_their_own_slots)
     drive_message (&rig.drive, 0, ROLE_GOSSIP, snapshot);
     request_t request = rig_request ("ring");
     rig_ask (&rig, &request);
-    rings_t rings;
-    rig_reply (&rig, &rings_schema, &rings, "ok");
+    ring_reply_t ring;
+    rig_reply (&rig, &ring_reply_schema, &ring, "ok");
     static const uint8_t owners[] = {0x92, 0x92, 1, 2, 0x92, 2, 0}; /* nodes 3, 1, 2 */
-    cr_assert (bytes_equal (rings.owners, bytes_view (owners, sizeof owners)));
-    codec_clear (&rings_schema, &rings);
+    cr_assert (bytes_equal (ring.owners, bytes_view (owners, sizeof owners)));
+    codec_clear (&ring_reply_schema, &ring);
     request = rig_request ("status");
     rig_ask (&rig, &request);
-    rig_surveyed (&rig, 5);
-    condition_t condition;
-    rig_reply (&rig, &condition_schema, &condition, "ok");
-    cr_assert_eq (condition.members.items[0].slots, 1);
-    cr_assert_eq (condition.members.items[1].slots, 1);
-    cr_assert_eq (condition.members.items[2].slots, 2);
-    codec_clear (&condition_schema, &condition);
+    rig_store_stats (&rig, 5);
+    status_reply_t status;
+    rig_reply (&rig, &status_reply_schema, &status, "ok");
+    cr_assert_eq (status.members.items[0].slots, 1);
+    cr_assert_eq (status.members.items[1].slots, 1);
+    cr_assert_eq (status.members.items[2].slots, 2);
+    codec_clear (&status_reply_schema, &status);
     rig_close (&rig);
 }
 
@@ -84,15 +84,15 @@ Test (report, a_plan_is_made_of_the_ring_and_of_what_is_here)
     rig_ask (&rig, &plan);
     rig_failure (&rig, "unavailable"); /* no member */
     rig_ring (&rig, 3, 0);
-    message_t *survey = message_new (MESSAGE_survey_reply);
-    survey->survey_reply = (survey_reply_t){.request = rig.request, .bytes = 4000};
-    rig_from (&rig, 1, survey);
+    message_t *stats = message_new (MESSAGE_store_stats_reply);
+    stats->store_stats_reply = (store_stats_reply_t){.request = rig.request, .bytes = 4000};
+    rig_from (&rig, 1, stats);
     rig_ask (&rig, &plan);
-    planned_t planned;
-    rig_reply (&rig, &planned_schema, &planned, "ok");
+    plan_reply_t planned;
+    rig_reply (&rig, &plan_reply_schema, &planned, "ok");
     cr_assert_eq (planned.moves, 0, "the others have all");
     cr_assert_eq (planned.warnings.count, 1);
-    codec_clear (&planned_schema, &planned);
+    codec_clear (&plan_reply_schema, &planned);
 
     candidate_t node = {0};
     GIVE (candidate, &node, name, bytes_text ("node4"));
@@ -100,14 +100,14 @@ Test (report, a_plan_is_made_of_the_ring_and_of_what_is_here)
     GIVE (request, &replace, lose, (label_list_t){.items = &name, .count = 1});
     GIVE (request, &replace, join, (candidate_list_t){.items = &node, .count = 1});
     rig_ask (&rig, &replace);
-    rig_reply (&rig, &planned_schema, &planned, "ok");
+    rig_reply (&rig, &plan_reply_schema, &planned, "ok");
     cr_assert_eq (planned.moves, 4);
     cr_assert_eq (planned.bytes, 4000);
-    codec_clear (&planned_schema, &planned);
+    codec_clear (&plan_reply_schema, &planned);
 
     name.name = bytes_text ("node9");
     rig_ask (&rig, &plan);
-    failure_t failure = rig_failure (&rig, "bad_request");
+    error_reply_t failure = rig_failure (&rig, "bad_request");
     cr_assert_eq (memcmp (failure.message.data, "lose: ", 6), 0);
     rig_close (&rig);
 }
@@ -117,15 +117,15 @@ static bool s_ready (rig_t *rig, size_t members)
 {
     request_t request = rig_request ("status");
     rig_ask (rig, &request);
-    rig_surveyed (rig, 5);
-    condition_t condition;
-    rig_reply (rig, &condition_schema, &condition, "ok");
-    cr_assert (bytes_equal (condition.node, bytes_text ("node1")));
-    cr_assert_eq (condition.members.count, members);
-    cr_assert_eq (condition.keys, 5);
-    cr_assert (HAS (condition, &condition, transfers));
-    bool ready = condition.ready;
-    codec_clear (&condition_schema, &condition);
+    rig_store_stats (rig, 5);
+    status_reply_t status;
+    rig_reply (rig, &status_reply_schema, &status, "ok");
+    cr_assert (bytes_equal (status.node, bytes_text ("node1")));
+    cr_assert_eq (status.members.count, members);
+    cr_assert_eq (status.keys, 5);
+    cr_assert (HAS (status_reply, &status, transfers));
+    bool ready = status.ready;
+    codec_clear (&status_reply_schema, &status);
     return ready;
 }
 
@@ -205,27 +205,27 @@ Test (report, hints_are_the_replicas_to_count)
     rig_open (&rig, 1, 1, 1);
     request_t request = rig_request ("stats");
     rig_ask (&rig, &request);
-    message_t *message = message_new (MESSAGE_survey_reply);
-    message->survey_reply = (survey_reply_t){.request = rig.request,
-                                             .hints = 4,
-                                             .hint_oldest = 9,
-                                             .hints_stored = 7,
-                                             .hints_delivered = 3};
+    message_t *message = message_new (MESSAGE_store_stats_reply);
+    message->store_stats_reply = (store_stats_reply_t){.request = rig.request,
+                                                       .hints = 4,
+                                                       .hint_oldest = 9,
+                                                       .hints_stored = 7,
+                                                       .hints_delivered = 3};
     rig_from (&rig, 1, message);
-    tally_t tally;
-    rig_reply (&rig, &tally_schema, &tally, "ok");
-    cr_assert_eq (tally.hints, 4);
-    cr_assert_eq (tally.hint_oldest, 9);
-    cr_assert_eq (tally.hints_stored, 7);
-    cr_assert_eq (tally.hints_delivered, 3);
-    codec_clear (&tally_schema, &tally);
+    stats_reply_t stats;
+    rig_reply (&rig, &stats_reply_schema, &stats, "ok");
+    cr_assert_eq (stats.hints, 4);
+    cr_assert_eq (stats.hint_oldest, 9);
+    cr_assert_eq (stats.hints_stored, 7);
+    cr_assert_eq (stats.hints_delivered, 3);
+    codec_clear (&stats_reply_schema, &stats);
     request = rig_request ("status");
     rig_ask (&rig, &request);
-    rig_surveyed (&rig, 1);
-    condition_t condition;
-    rig_reply (&rig, &condition_schema, &condition, "ok");
-    cr_assert_eq (condition.hints, 0);
-    codec_clear (&condition_schema, &condition);
+    rig_store_stats (&rig, 1);
+    status_reply_t status;
+    rig_reply (&rig, &status_reply_schema, &status, "ok");
+    cr_assert_eq (status.hints, 0);
+    codec_clear (&status_reply_schema, &status);
     rig_close (&rig);
 }
 
@@ -237,21 +237,21 @@ Test (report, status_lists_members)
     rig.drive.now_us += (90000 - LATER_MS) * MS;
     request_t request = rig_request ("status");
     rig_ask (&rig, &request);
-    rig_surveyed (&rig, 0);
-    condition_t condition;
-    rig_reply (&rig, &condition_schema, &condition, "ok");
-    cr_assert_eq (condition.uptime, 90);
-    cr_assert_eq (condition.version, 3 + 8);
+    rig_store_stats (&rig, 0);
+    status_reply_t status;
+    rig_reply (&rig, &status_reply_schema, &status, "ok");
+    cr_assert_eq (status.uptime, 90);
+    cr_assert_eq (status.version, 3 + 8);
     uint64_t slots = 0;
     for (size_t i = 0; i < 3; i++) {
-        const fellow_t *fellow = &condition.members.items[i];
-        cr_assert_eq (fellow->name.data[4], '1' + i);
-        cr_assert (bytes_equal (fellow->state, bytes_text ("up")));
-        cr_assert_eq (fellow->reachable, i != 2, "one always reaches oneself");
-        slots += fellow->slots;
+        const member_status_t *member = &status.members.items[i];
+        cr_assert_eq (member->name.data[4], '1' + i);
+        cr_assert (bytes_equal (member->state, bytes_text ("up")));
+        cr_assert_eq (member->reachable, i != 2, "one always reaches oneself");
+        slots += member->slots;
     }
     cr_assert_eq (slots, 8);
-    codec_clear (&condition_schema, &condition);
+    codec_clear (&status_reply_schema, &status);
     rig_close (&rig);
 }
 
@@ -262,12 +262,12 @@ static bool s_tells_stream (const settings_t *settings)
     rig_open_with (&rig, settings, 1, 0);
     request_t request = rig_request ("status");
     rig_ask (&rig, &request);
-    rig_surveyed (&rig, 0);
-    condition_t condition;
-    rig_reply (&rig, &condition_schema, &condition, "ok");
-    bool told = HAS (condition, &condition, monitor);
-    cr_assert (bytes_equal (condition.monitor, bytes_text (settings->monitor)));
-    codec_clear (&condition_schema, &condition);
+    rig_store_stats (&rig, 0);
+    status_reply_t status;
+    rig_reply (&rig, &status_reply_schema, &status, "ok");
+    bool told = HAS (status_reply, &status, monitor);
+    cr_assert (bytes_equal (status.monitor, bytes_text (settings->monitor)));
+    codec_clear (&status_reply_schema, &status);
     rig_close (&rig);
     return told;
 }
@@ -286,18 +286,18 @@ Test (report, stats_is_the_event_field_by_field_and_whole)
     rig_open (&rig, 1, 1, 1);
     request_t request = rig_request ("stats");
     rig_ask (&rig, &request);
-    rig_surveyed (&rig, 9);
-    tally_t tally;
-    rig_reply (&rig, &tally_schema, &tally, "ok");
+    rig_store_stats (&rig, 9);
+    stats_reply_t stats_reply;
+    rig_reply (&rig, &stats_reply_schema, &stats_reply, "ok");
     stats_t stats;
-    cr_assert_eq (codec_decode (&stats_schema, tally.stats, &stats, NULL), 0);
-    cr_assert_eq (tally.keys, 9);
+    cr_assert_eq (codec_decode (&stats_schema, stats_reply.stats, &stats, NULL), 0);
+    cr_assert_eq (stats_reply.keys, 9);
     cr_assert_eq (stats.keys, 9);
-    cr_assert_eq (tally.in_flight, 1);
-    cr_assert_eq (stats.in_flight, tally.in_flight);
-    cr_assert_eq (stats.bytes_in, tally.bytes_in);
+    cr_assert_eq (stats_reply.in_flight, 1);
+    cr_assert_eq (stats.in_flight, stats_reply.in_flight);
+    cr_assert_eq (stats.bytes_in, stats_reply.bytes_in);
     codec_clear (&stats_schema, &stats);
-    codec_clear (&tally_schema, &tally);
+    codec_clear (&stats_reply_schema, &stats_reply);
     rig_close (&rig);
 }
 
@@ -311,11 +311,11 @@ Test (report, a_replica_that_is_slow_is_quoted)
     drive_tick (&rig.drive, 499 * MS);
     cr_assert_not (rig_answered (&rig));
     drive_tick (&rig.drive, 1 * MS);
-    condition_t condition;
-    rig_reply (&rig, &condition_schema, &condition, "ok");
-    cr_assert_eq (condition.keys, 5, "as it said last");
-    codec_clear (&condition_schema, &condition);
-    rig_surveyed (&rig, 6);
+    status_reply_t status;
+    rig_reply (&rig, &status_reply_schema, &status, "ok");
+    cr_assert_eq (status.keys, 5, "as it said last");
+    codec_clear (&status_reply_schema, &status);
+    rig_store_stats (&rig, 6);
     rig_silent (&rig);
     rig.drive.now_us += 30000 * MS;
     rig_ask (&rig, &request);
@@ -341,13 +341,13 @@ Test (report, a_replica_that_never_spoke_is_a_timeout)
 /*  Decodes the event that this step published. */
 static stats_t s_published (rig_t *rig)
 {
-    effect_t *effect = drive_sent (&rig->drive, MESSAGE_notice, 0);
+    effect_t *effect = drive_sent (&rig->drive, MESSAGE_publish, 0);
     cr_assert_not_null (effect);
     cr_assert_eq (effect->to.node, 0);
     cr_assert_eq (effect->to.role, ROLE_MONITOR);
-    cr_assert (bytes_equal (effect->message->notice.topic, bytes_text ("stats")));
+    cr_assert (bytes_equal (effect->message->publish.topic, bytes_text ("stats")));
     stats_t stats;
-    cr_assert_eq (codec_decode (&stats_schema, effect->message->notice.event, &stats, NULL), 0);
+    cr_assert_eq (codec_decode (&stats_schema, effect->message->publish.event, &stats, NULL), 0);
     cr_assert_eq (stats.has, ((uint64_t) 1 << stats_schema.count) - 1, "all fields are there");
     return stats;
 }
@@ -358,21 +358,21 @@ Test (report, stats_are_published_each_interval)
     settings_t settings = drive_settings (1, 1, 1, 1);
     settings.monitor_ms = 500;
     rig_open_with (&rig, &settings, 0, 0);
-    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_survey), 1, "at the start");
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_store_stats), 1, "at the start");
     for (uint64_t round = 0; round < 5; round++) {
         cr_assert_eq (rig.drive.effects.wake_us, rig.drive.now_us + 500 * MS);
-        rig_surveyed (&rig, round);
+        rig_store_stats (&rig, round);
         stats_t stats = s_published (&rig);
         cr_assert_eq (stats.keys, round);
         cr_assert_eq (stats.tombstones, 3);
         cr_assert_eq (stats.time, rig.drive.wall_ms);
         cr_assert (bytes_equal (stats.node, bytes_text ("node1")));
-        rig_surveyed (&rig, round);
+        rig_store_stats (&rig, round);
         rig_silent (&rig);
         drive_tick (&rig.drive, 499 * MS);
-        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_survey), 0);
+        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_store_stats), 0);
         drive_tick (&rig.drive, 1 * MS);
-        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_survey), 1);
+        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_store_stats), 1);
         rig_note (&rig);
     }
     rig_close (&rig);
@@ -384,17 +384,17 @@ Test (report, a_slow_replica_delays_no_event_and_makes_none_twice)
     rig_open (&rig, 1, 1, 1);
     drive_tick (&rig.drive, 1000 * MS);
     rig_note (&rig);
-    rig_surveyed (&rig, 7);
+    rig_store_stats (&rig, 7);
     cr_assert_eq (s_published (&rig).keys, 7);
     drive_tick (&rig.drive, 1000 * MS);
     drive_tick (&rig.drive, 1000 * MS);
     rig_note (&rig);
     cr_assert_eq (s_published (&rig).keys, 7, "as it said last");
-    rig_surveyed (&rig, 8);
-    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_notice), 0, "this second has its event");
+    rig_store_stats (&rig, 8);
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_publish), 0, "this second has its event");
     drive_tick (&rig.drive, 1000 * MS);
     rig_note (&rig);
-    rig_surveyed (&rig, 9);
+    rig_store_stats (&rig, 9);
     cr_assert_eq (s_published (&rig).keys, 9);
     rig_close (&rig);
 }
@@ -407,11 +407,11 @@ Test (report, a_survey_that_is_lost_stops_nothing)
     rig_open_with (&rig, &settings, 1, 0);
     for (int i = 0; i < 50; i++) {
         drive_tick (&rig.drive, 1000 * MS);
-        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_survey), 1, "interval %d", i);
+        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_store_stats), 1, "interval %d", i);
         cr_assert_not (rig_answered (&rig), "nobody asked");
     }
     drive_tick (&rig.drive, 100000 * MS); /* the machine slept */
-    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_survey), 1, "one for all of that");
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_store_stats), 1, "one for all of that");
     cr_assert_eq (rig.drive.effects.wake_us, rig.drive.now_us + 1000 * MS);
     rig_close (&rig);
 }
@@ -420,16 +420,16 @@ Test (report, the_event_ends_the_replicas_interval_and_has_its_figures)
 {
     rig_t rig;
     rig_open (&rig, 2, 2, 2);
-    rig_surveyed (&rig, 0);
+    rig_store_stats (&rig, 0);
     request_t request = rig_request ("stats");
     rig_ask (&rig, &request);
-    cr_assert_not (drive_sent (&rig.drive, MESSAGE_survey, 0)->message->survey.turn);
-    rig_surveyed (&rig, 0);
+    cr_assert_not (drive_sent (&rig.drive, MESSAGE_store_stats, 0)->message->store_stats.turn);
+    rig_store_stats (&rig, 0);
     drive_tick (&rig.drive, 1000 * MS);
-    cr_assert (drive_sent (&rig.drive, MESSAGE_survey, 0)->message->survey.turn);
+    cr_assert (drive_sent (&rig.drive, MESSAGE_store_stats, 0)->message->store_stats.turn);
     rig_note (&rig);
-    message_t *message = message_new (MESSAGE_survey_reply);
-    message->survey_reply = (survey_reply_t){
+    message_t *message = message_new (MESSAGE_store_stats_reply);
+    message->store_stats_reply = (store_stats_reply_t){
         .request = rig.request, .cache_hits = 1, .disk_waiting = 2, .disk_p999 = 3};
     rig_from (&rig, 1, message);
     stats_t stats = s_published (&rig);
@@ -441,10 +441,10 @@ Test (report, counters_count_and_latencies_are_the_last_intervals)
 {
     rig_t rig;
     rig_open (&rig, 2, 2, 2);
-    rig_surveyed (&rig, 0);
+    rig_store_stats (&rig, 0);
     rig_ring (&rig, 2, 0);
-    message_t *host = message_new (MESSAGE_host);
-    host->host = (host_t){.rss = 111, .disk = 222, .disk_free = 333};
+    message_t *host = message_new (MESSAGE_host_stats);
+    host->host_stats = (host_stats_t){.rss = 111, .disk = 222, .disk_free = 333};
     drive_message (&rig.drive, 0, ROLE_MONITOR, host);
     static const uint64_t ten[] = {10}, eleven[] = {11};
     request_t get = rig_about ("get"), wrong = rig_request ("dance"), put = rig_put ("milk");
@@ -461,7 +461,7 @@ Test (report, counters_count_and_latencies_are_the_last_intervals)
     rig_ask (&rig, &put); /* goes on */
     drive_tick (&rig.drive, 1000 * MS);
     rig_note (&rig);
-    rig_surveyed (&rig, 12);
+    rig_store_stats (&rig, 12);
     stats_t stats = s_published (&rig);
     cr_assert_eq (stats.gets, 2);
     cr_assert_eq (stats.puts, 1);
@@ -489,7 +489,7 @@ Test (report, counters_count_and_latencies_are_the_last_intervals)
     rig_ring (&rig, 2, NODE (2));
     drive_tick (&rig.drive, 1000 * MS);
     rig_note (&rig);
-    rig_surveyed (&rig, 12);
+    rig_store_stats (&rig, 12);
     stats = s_published (&rig);
     cr_assert_eq (stats.gets, 2, "counters stay");
     cr_assert_eq (stats.get_max, 0, "latencies are of an interval in which there was none");

@@ -23,8 +23,8 @@ static bytes_t s_sent (rig_t *rig, unsigned nodes)
 
 static void s_refused (rig_t *rig, const char *status)
 {
-    failure_t failure = rig_failure (rig, status);
-    codec_clear (&failure_schema, &failure);
+    error_reply_t failure = rig_failure (rig, status);
+    codec_clear (&error_reply_schema, &failure);
 }
 
 static void s_open_latest (rig_t *rig)
@@ -43,11 +43,11 @@ Test (restore, a_get_answers_the_whole_state)
     GIVE (request, &request, whole, true);
     rig_ask (&rig, &request);
     rig_found (&rig, 1, bytes_copy (state.data, state.size));
-    got_t got;
-    rig_reply (&rig, &got_schema, &got, "ok");
+    get_reply_t got;
+    rig_reply (&rig, &get_reply_schema, &got, "ok");
     cr_assert (bytes_equal (got.object, state));
-    cr_assert_not (HAS (got, &got, values));
-    codec_clear (&got_schema, &got);
+    cr_assert_not (HAS (get_reply, &got, values));
+    codec_clear (&get_reply_schema, &got);
     bytes_clear (&state);
     rig_close (&rig);
 }
@@ -62,13 +62,13 @@ Test (restore, the_state_goes_to_all_owners_as_it_is)
     rig_stored (&rig, 1, STATUS_OK);
     cr_assert_not (rig_answered (&rig));
     rig_stored (&rig, 2, STATUS_OK);
-    written_t written;
-    rig_reply (&rig, &written_schema, &written, "ok");
+    write_reply_t written;
+    rig_reply (&rig, &write_reply_schema, &written, "ok");
     cr_assert_eq (written.acks, 2);
     context_t context = rig_context (written.context);
     cr_assert (context_covers (&context, (dot_t){.actor = 11, .counter = 1}));
     context_clear (&context);
-    codec_clear (&written_schema, &written);
+    codec_clear (&write_reply_schema, &written);
     rig_stored (&rig, 3, STATUS_OK);
     cr_assert_not (drive_busy (&rig.drive));
     bytes_clear (&state);

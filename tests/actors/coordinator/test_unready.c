@@ -14,19 +14,19 @@ Test (unready, reads_do_not_go_to_slots_that_are_not_ready)
         cr_assert_eq (rig_asked (&rig, MESSAGE_read), NODE (2) | NODE (3));
         rig_found (&rig, 2, fence_milk ());
         rig_found (&rig, 3, fence_milk ());
-        got_t got;
-        rig_reply (&rig, &got_schema, &got, "ok");
+        get_reply_t got;
+        rig_reply (&rig, &get_reply_schema, &got, "ok");
         cr_assert_eq (got.explain.count, 3);
         for (size_t i = 0; i < 3; i++)
             cr_assert (
                 bytes_equal (got.explain.items[i].result,
                              bytes_text (got.explain.items[i].slot == 0 ? "refused" : "found")));
-        codec_clear (&got_schema, &got);
+        codec_clear (&get_reply_schema, &got);
         GIVE (request, &request, r, 3);
         GIVE (request, &request, strict, true);
         rig_ask (&rig, &request);
-        failure_t failure = rig_failure (&rig, "unavailable"); /* at once */
-        codec_clear (&failure_schema, &failure);
+        error_reply_t failure = rig_failure (&rig, "unavailable"); /* at once */
+        codec_clear (&error_reply_schema, &failure);
         GIVE (request, &keys, partition, 0);
         rig_ask (&rig, &keys);
         cr_assert_eq (rig_asked (&rig, MESSAGE_scan), NODE (2) | NODE (3));
@@ -102,15 +102,15 @@ Test (unready, inspect_lists_the_owner_of_a_slot_that_does_not_say)
     rig_found_hint (&rig, 2, 0, bytes_view (NULL, 0));
     fence_behind (&rig, 1, MESSAGE_read_reply); /* doubled from before: nothing is known by it */
     rig_found (&rig, 1, fence_milk ());
-    inspected_t inspected;
-    rig_reply (&rig, &inspected_schema, &inspected, "ok");
+    inspect_reply_t inspected;
+    rig_reply (&rig, &inspect_reply_schema, &inspected, "ok");
     cr_assert_eq (inspected.replicas.count, 2);
-    const holding_t *holding = &inspected.replicas.items[1];
-    cr_assert_eq (holding->slot, 1);
-    cr_assert (holding->reachable);
-    cr_assert_eq (holding->digest.data[0], 0xc0, "nil");
+    const replica_status_t *replica = &inspected.replicas.items[1];
+    cr_assert_eq (replica->slot, 1);
+    cr_assert (replica->reachable);
+    cr_assert_eq (replica->digest.data[0], 0xc0, "nil");
     cr_assert_eq (inspected.replicas.items[0].digest.data[0], 0xc4);
-    codec_clear (&inspected_schema, &inspected);
+    codec_clear (&inspect_reply_schema, &inspected);
     rig_close (&rig);
 }
 
@@ -127,8 +127,8 @@ Test (unready, inspect_asks_again_where_it_is_behind)
     rig_tick (&rig);
     cr_assert_eq (rig_asked (&rig, MESSAGE_read), NODE (1));
     rig_found (&rig, 1, fence_milk ());
-    inspected_t inspected;
-    rig_reply (&rig, &inspected_schema, &inspected, "ok");
-    codec_clear (&inspected_schema, &inspected);
+    inspect_reply_t inspected;
+    rig_reply (&rig, &inspect_reply_schema, &inspected, "ok");
+    codec_clear (&inspect_reply_schema, &inspected);
     rig_close (&rig);
 }

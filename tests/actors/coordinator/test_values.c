@@ -125,7 +125,7 @@ Test (values, a_damaged_share_is_in_no_count)
     siblings[1].flags = SIBLING_SHARE;
     siblings[0].field = siblings[1].field = bytes_text ("sold");
     object_t object = {.siblings = {siblings, 2}};
-    got_field_list_t fields = {0};
+    field_values_list_t fields = {0};
     values_show_fields (&object, 0, &fields);
     int64_t count;
     cr_assert (share_sum (&object, bytes_text ("sold"), &count));

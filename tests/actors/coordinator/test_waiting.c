@@ -30,11 +30,11 @@ static void s_ask_in_vain (rig_t *rig, request_t request)
 
 static void s_check_refused (rig_t *rig, const char *words)
 {
-    failure_t failure = rig_failure (rig, "unavailable");
+    error_reply_t failure = rig_failure (rig, "unavailable");
     char *why = memory_text (failure.message.data, failure.message.size);
     cr_assert_not_null (strstr (why, words), "%s", why);
     free (why);
-    codec_clear (&failure_schema, &failure);
+    codec_clear (&error_reply_schema, &failure);
 }
 
 Test (waiting, each_op_begins_when_the_ring_has_come)
@@ -54,9 +54,9 @@ Test (waiting, each_op_begins_when_the_ring_has_come)
         s_ask_in_vain (&rig, ops[i].request);
         rig_ring (&rig, 3, 0);
         s_pass (&rig, 10);
-        failure_t head;
+        error_reply_t head;
         if (ops[i].sends == MESSAGE_COUNT)
-            rig_reply (&rig, &failure_schema, &head, "ok");
+            rig_reply (&rig, &error_reply_schema, &head, "ok");
         else
             cr_assert_gt (drive_sent_count (&rig.drive, ops[i].sends), 0, "op %zu", i);
         rig_close (&rig);
@@ -83,12 +83,12 @@ Test (waiting, status_waits_only_briefly)
 {
     rig_t rig;
     s_open (&rig);
-    rig_surveyed (&rig, 0);
+    rig_store_stats (&rig, 0);
     uint64_t began_us = rig.drive.now_us;
     s_ask_in_vain (&rig, rig_request ("status"));
     cr_assert_leq (rig_wait (&rig, began_us), 500 * MS);
-    failure_t head;
-    rig_reply (&rig, &failure_schema, &head, "ok");
+    error_reply_t head;
+    rig_reply (&rig, &error_reply_schema, &head, "ok");
     rig_close (&rig);
 }
 
@@ -202,7 +202,7 @@ Test (waiting, a_first_ttl_counts_on_the_row_of_a_silent_member)
         s_ask_in_vain (&rig, request);
         s_pass (&rig, 5000);
         if (known)
-            cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_adopt), 1);
+            cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_use_capabilities), 1);
         else
             s_check_refused (&rig, "node3 has not said so");
         rig_close (&rig);

@@ -63,18 +63,18 @@ static inline slot_t rig_same_slot (const mesh_t *mesh, size_t viewer, slot_t wa
 
 static inline void rig_rebuilt (mesh_t *mesh, size_t node, slot_t slot, uint64_t version)
 {
-    message_t *rebuilt = message_new (MESSAGE_rebuilt);
-    rebuilt->rebuilt.id = (slot_id_t){.partition = slot.partition, .slot = slot.slot};
-    rebuilt->rebuilt.version = version;
+    message_t *rebuilt = message_new (MESSAGE_slot_rebuilt);
+    rebuilt->slot_rebuilt.id = (slot_id_t){.partition = slot.partition, .slot = slot.slot};
+    rebuilt->slot_rebuilt.version = version;
     mesh_tell (mesh, node, ROLE_ANTIENTROPY, rebuilt);
     mesh_run (mesh, 50 * MS);
 }
 
 static inline void rig_doubt (mesh_t *mesh, size_t node, slot_t slot, uint64_t version)
 {
-    message_t *doubt = message_new (MESSAGE_doubt);
-    doubt->doubt.id = (slot_id_t){.partition = slot.partition, .slot = slot.slot};
-    doubt->doubt.version = version;
+    message_t *doubt = message_new (MESSAGE_slot_damaged);
+    doubt->slot_damaged.id = (slot_id_t){.partition = slot.partition, .slot = slot.slot};
+    doubt->slot_damaged.version = version;
     mesh_tell (mesh, node, ROLE_REPLICA, doubt);
     mesh_run (mesh, 50 * MS);
 }
@@ -101,17 +101,17 @@ static inline void rig_restart (mesh_t *mesh, size_t node)
 }
 
 /*  The folder of a node that is stopped, to be put back. */
-static inline recall_reply_t rig_backup (const mesh_t *mesh, size_t node)
+static inline load_rows_reply_t rig_backup (const mesh_t *mesh, size_t node)
 {
-    recall_reply_t backup;
-    codec_copy (&recall_reply_schema, &mesh->nodes[node].folder, &backup);
+    load_rows_reply_t backup;
+    codec_copy (&load_rows_reply_schema, &mesh->nodes[node].folder, &backup);
     return backup;
 }
 
 /*  Takes the backup. */
-static inline void rig_restore (mesh_t *mesh, size_t node, recall_reply_t *backup)
+static inline void rig_restore (mesh_t *mesh, size_t node, load_rows_reply_t *backup)
 {
-    codec_clear (&recall_reply_schema, &mesh->nodes[node].folder);
+    codec_clear (&load_rows_reply_schema, &mesh->nodes[node].folder);
     mesh->nodes[node].folder = *backup;
 }
 

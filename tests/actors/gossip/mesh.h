@@ -35,9 +35,9 @@ typedef struct {
     unsigned life;
     uint64_t nonce;
     uint64_t wake_us;
-    recall_reply_t folder; /* the rows of the toy replica */
-    recall_reply_t former; /* the rows of a folder that was put aside */
-    bool full[256];        /* partitions that hold a record here */
+    load_rows_reply_t folder; /* the rows of the toy replica */
+    load_rows_reply_t former; /* the rows of a folder that was put aside */
+    bool full[256];           /* partitions that hold a record here */
     uint64_t keys;
     uint64_t bytes;  /* of their records */
     message_t *ring; /* the newest snapshot, or NULL */
@@ -49,7 +49,7 @@ typedef struct {
     unsigned asides;    /* times it put its folder aside, and began anew */
     char aside[2048];   /* why, the last time */
     unsigned unsettled; /* snapshots that said so */
-    int enters;         /* by its last MESSAGE_outside; -1: this process sent none */
+    int enters;         /* by its last MESSAGE_no_cluster; -1: this process sent none */
     unsigned member_events;
     unsigned peer_events;
     bool read_only;                     /* as its replica says */
@@ -133,7 +133,7 @@ static inline void mesh_stop (mesh_t *self, size_t index)
 
 static inline void mesh_empty (mesh_node_t *node)
 {
-    codec_clear (&recall_reply_schema, &node->folder);
+    codec_clear (&load_rows_reply_schema, &node->folder);
     memset (node->full, 0, sizeof node->full);
     node->keys = 0;
 }
@@ -142,14 +142,14 @@ static inline void mesh_empty (mesh_node_t *node)
 static inline void mesh_wipe (mesh_node_t *node)
 {
     mesh_empty (node);
-    codec_clear (&recall_reply_schema, &node->former);
+    codec_clear (&load_rows_reply_schema, &node->former);
 }
 
 /*  Moves the node's folder aside. */
 static inline void mesh_set_aside (mesh_node_t *node)
 {
-    codec_clear (&recall_reply_schema, &node->former);
-    codec_copy (&recall_reply_schema, &node->folder, &node->former);
+    codec_clear (&load_rows_reply_schema, &node->former);
+    codec_copy (&load_rows_reply_schema, &node->folder, &node->former);
     mesh_empty (node);
 }
 
@@ -229,10 +229,10 @@ static inline void mesh_send (mesh_t *self, mesh_node_t *from, effect_t *effect)
     cr_assert_eq (effect->to.role, ROLE_GOSSIP);
     if (to == NULL || self->cut[from->index][to->index] || self->lost[effect->message->type])
         return;
-    const charter_t *charter = from->ring != NULL ? &from->ring->snapshot.charter : NULL;
+    const identity_t *identity = from->ring != NULL ? &from->ring->snapshot.identity : NULL;
     effect->message->from =
-        (address_t){.node = charter != NULL ? charter->node : 0, .role = ROLE_GOSSIP};
-    effect->message->origin = (origin_t){.cluster = charter != NULL ? charter->cluster : 0,
+        (address_t){.node = identity != NULL ? identity->node : 0, .role = ROLE_GOSSIP};
+    effect->message->origin = (origin_t){.cluster = identity != NULL ? identity->cluster : 0,
                                          .nonce = from->nonce,
                                          .clock_ms = self->now_us / 1000};
     buffer_t buffer;
@@ -276,35 +276,35 @@ static inline void mesh_keep_slot (mesh_node_t *node, const slot_t *row)
     list->items[i] = *row;
 }
 
-static inline void mesh_enact (mesh_t *self, mesh_node_t *node, const enact_t *enact)
+static inline void mesh_persist (mesh_t *self, mesh_node_t *node, const persist_rows_t *persist)
 {
-    message_t *reply = message_new (MESSAGE_enact_reply);
-    reply->enact_reply.request = enact->request;
-    if (enact->dissolve) {
-        reply->enact_reply.dissolved = node->keys == 0;
+    message_t *reply = message_new (MESSAGE_persist_rows_reply);
+    reply->persist_rows_reply.request = persist->request;
+    if (persist->dissolve) {
+        reply->persist_rows_reply.dissolved = node->keys == 0;
         if (node->keys == 0)
             mesh_empty (node);
     }
-    uint64_t former = node->folder.charter.cluster;
-    if (enact->charter.cluster != 0 && former != 0 && former != enact->charter.cluster) {
-        codec_clear (&recall_reply_schema, &node->folder); /* its keys stay */
-        node->folder = (recall_reply_t){0};
+    uint64_t former = node->folder.identity.cluster;
+    if (persist->identity.cluster != 0 && former != 0 && former != persist->identity.cluster) {
+        codec_clear (&load_rows_reply_schema, &node->folder); /* its keys stay */
+        node->folder = (load_rows_reply_t){0};
     }
-    if (!enact->dissolve && enact->charter.node != 0) {
-        codec_clear (&charter_schema, &node->folder.charter);
-        codec_copy (&charter_schema, &enact->charter, &node->folder.charter);
+    if (!persist->dissolve && persist->identity.node != 0) {
+        codec_clear (&identity_schema, &node->folder.identity);
+        codec_copy (&identity_schema, &persist->identity, &node->folder.identity);
     }
-    for (size_t i = 0; i < enact->members.count; i++)
-        mesh_keep_member (node, &enact->members.items[i]);
-    for (size_t i = 0; i < enact->slots.count; i++)
-        mesh_keep_slot (node, &enact->slots.items[i]);
-    slot_list_t *given = &reply->enact_reply.gifts;
-    given->items = memory_new (enact->gifts.count, sizeof *given->items);
-    for (size_t i = 0; i < enact->gifts.count; i++) {
-        if (node->full[enact->gifts.items[i].partition])
+    for (size_t i = 0; i < persist->members.count; i++)
+        mesh_keep_member (node, &persist->members.items[i]);
+    for (size_t i = 0; i < persist->slots.count; i++)
+        mesh_keep_slot (node, &persist->slots.items[i]);
+    slot_list_t *given = &reply->persist_rows_reply.empty_moves;
+    given->items = memory_new (persist->empty_moves.count, sizeof *given->items);
+    for (size_t i = 0; i < persist->empty_moves.count; i++) {
+        if (node->full[persist->empty_moves.items[i].partition])
             continue;
-        mesh_keep_slot (node, &enact->gifts.items[i]);
-        given->items[given->count++] = enact->gifts.items[i];
+        mesh_keep_slot (node, &persist->empty_moves.items[i]);
+        given->items[given->count++] = persist->empty_moves.items[i];
     }
     mesh_post_here (self, node, ROLE_REPLICA, reply);
     self->letters[self->letters_count - 1].at_us += node->flush_us;
@@ -313,23 +313,23 @@ static inline void mesh_enact (mesh_t *self, mesh_node_t *node, const enact_t *e
 static inline void mesh_replica (mesh_t *self, mesh_node_t *node, const message_t *message)
 {
     message_t *reply = NULL;
-    if (message->type == MESSAGE_recall) {
-        reply = message_new (MESSAGE_recall_reply);
-        codec_copy (&recall_reply_schema, &node->folder, &reply->recall_reply);
-    } else if (message->type == MESSAGE_survey) {
-        reply = message_new (MESSAGE_survey_reply);
-        reply->survey_reply.request = message->survey.request;
-        reply->survey_reply.keys = node->keys;
-        reply->survey_reply.bytes = node->bytes;
-        reply->survey_reply.mark = node->folder.mark;
-        reply->survey_reply.read_only = node->read_only;
-    } else if (message->type == MESSAGE_enact)
-        mesh_enact (self, node, &message->enact);
+    if (message->type == MESSAGE_load_rows) {
+        reply = message_new (MESSAGE_load_rows_reply);
+        codec_copy (&load_rows_reply_schema, &node->folder, &reply->load_rows_reply);
+    } else if (message->type == MESSAGE_store_stats) {
+        reply = message_new (MESSAGE_store_stats_reply);
+        reply->store_stats_reply.request = message->store_stats.request;
+        reply->store_stats_reply.keys = node->keys;
+        reply->store_stats_reply.bytes = node->bytes;
+        reply->store_stats_reply.mark = node->folder.mark;
+        reply->store_stats_reply.read_only = node->read_only;
+    } else if (message->type == MESSAGE_persist_rows)
+        mesh_persist (self, node, &message->persist_rows);
     if (reply != NULL)
         mesh_post_here (self, node, ROLE_REPLICA, reply);
 }
 
-static inline void mesh_note_event (mesh_node_t *node, const notice_t *notice)
+static inline void mesh_note_event (mesh_node_t *node, const publish_t *notice)
 {
     node->member_events += bytes_equal (notice->topic, bytes_text ("member"));
     node->peer_events += bytes_equal (notice->topic, bytes_text ("peer"));
@@ -350,8 +350,8 @@ static inline void mesh_take_here (mesh_t *self, mesh_node_t *node, effect_t *ef
 {
     const message_t *message = effect->message;
     if (message->type == MESSAGE_snapshot) {
-        message_t *seen = message_new (MESSAGE_seen);
-        seen->seen.sequence = message->snapshot.sequence;
+        message_t *seen = message_new (MESSAGE_snapshot_ack);
+        seen->snapshot_ack.sequence = message->snapshot.sequence;
         mesh_post_here (self, node, effect->to.role, seen);
         ring_t *ring = ring_new (&message->snapshot);
         cr_assert_not_null (ring, "a snapshot contradicts itself");
@@ -365,10 +365,10 @@ static inline void mesh_take_here (mesh_t *self, mesh_node_t *node, effect_t *ef
     } else if (message->type == MESSAGE_admin_reply) {
         message_destroy (&node->answer);
         node->answer = message_copy (message);
-    } else if (message->type == MESSAGE_outside)
-        node->enters = message->outside.enters;
-    else if (message->type == MESSAGE_notice)
-        mesh_note_event (node, &message->notice);
+    } else if (message->type == MESSAGE_no_cluster)
+        node->enters = message->no_cluster.enters;
+    else if (message->type == MESSAGE_publish)
+        mesh_note_event (node, &message->publish);
     else if (effect->to.role == ROLE_REPLICA)
         mesh_replica (self, node, message);
 }
@@ -511,7 +511,7 @@ static inline const snapshot_t *mesh_ring (const mesh_t *self, size_t node)
 
 static inline uint64_t mesh_id (const mesh_t *self, size_t node)
 {
-    return mesh_ring (self, node) != NULL ? mesh_ring (self, node)->charter.node : 0;
+    return mesh_ring (self, node) != NULL ? mesh_ring (self, node)->identity.node : 0;
 }
 
 /*  Whether the nodes from `first` to before `end` form a settled cluster of their own: all are up,
@@ -522,7 +522,7 @@ static inline bool mesh_settled (const mesh_t *self, size_t first, size_t end)
     for (size_t i = first; i < end; i++) {
         const snapshot_t *ring = mesh_ring (self, i);
         if (!self->nodes[i].up || ring == NULL || !ring->settled ||
-            ring->members.count != end - first || ring->charter.cluster != one->charter.cluster ||
+            ring->members.count != end - first || ring->identity.cluster != one->identity.cluster ||
             ring->version != one->version || ring->slots.count != one->slots.count)
             return false;
         for (size_t k = 0; k < ring->members.count; k++)
@@ -558,8 +558,8 @@ static inline void mesh_open_cluster (mesh_t *self, size_t nodes, size_t count)
 static inline void mesh_clone (mesh_t *self, size_t from, size_t to)
 {
     mesh_node_t *copy = &self->nodes[to];
-    codec_clear (&recall_reply_schema, &copy->folder);
-    codec_copy (&recall_reply_schema, &self->nodes[from].folder, &copy->folder);
+    codec_clear (&load_rows_reply_schema, &copy->folder);
+    codec_copy (&load_rows_reply_schema, &self->nodes[from].folder, &copy->folder);
     memcpy (copy->settings.name, self->nodes[from].settings.name, sizeof "node1");
 }
 
@@ -569,7 +569,7 @@ static inline bool mesh_reaches (const mesh_t *self, size_t from, size_t to)
     for (size_t i = 0; peers != NULL && i < peers->peers.peers.count; i++)
         if (peers->peers.peers.items[i].node == mesh_id (self, to) ||
             (mesh_id (self, to) == 0 &&
-             peers->peers.peers.items[i].node == self->nodes[to].folder.charter.node))
+             peers->peers.peers.items[i].node == self->nodes[to].folder.identity.node))
             return peers->peers.peers.items[i].reachable;
     return false;
 }

@@ -153,7 +153,7 @@ static void s_two (mesh_t *mesh, bool data_first, bool data_second)
     mesh_start (mesh, 0);
     mesh_start (mesh, 1);
     mesh_run (mesh, 5 * SECOND);
-    cr_assert_neq (mesh_ring (mesh, 0)->charter.cluster, mesh_ring (mesh, 1)->charter.cluster);
+    cr_assert_neq (mesh_ring (mesh, 0)->identity.cluster, mesh_ring (mesh, 1)->identity.cluster);
     if (data_first)
         mesh_fill (mesh, 0, 1);
     if (data_second)
@@ -166,10 +166,10 @@ Test (bootstrap, two_empty_clusters_become_one)
 {
     mesh_t mesh;
     s_two (&mesh, false, false);
-    uint64_t one = mesh_ring (&mesh, 0)->charter.cluster,
-             two = mesh_ring (&mesh, 1)->charter.cluster;
+    uint64_t one = mesh_ring (&mesh, 0)->identity.cluster,
+             two = mesh_ring (&mesh, 1)->identity.cluster;
     cr_assert (mesh_settle (&mesh, 0, 2, 120 * SECOND));
-    cr_assert_eq (mesh_ring (&mesh, 0)->charter.cluster, one < two ? one : two);
+    cr_assert_eq (mesh_ring (&mesh, 0)->identity.cluster, one < two ? one : two);
     mesh_close (&mesh);
 }
 
@@ -178,7 +178,7 @@ Test (bootstrap, two_clusters_with_data_refuse_each_other)
     mesh_t mesh;
     s_two (&mesh, true, true);
     mesh_run (&mesh, 120 * SECOND);
-    cr_assert_neq (mesh_ring (&mesh, 0)->charter.cluster, mesh_ring (&mesh, 1)->charter.cluster);
+    cr_assert_neq (mesh_ring (&mesh, 0)->identity.cluster, mesh_ring (&mesh, 1)->identity.cluster);
     for (size_t i = 0; i < 2; i++)
         cr_assert (mesh_said (&mesh, i, "both hold data"), "%s", mesh.nodes[i].log);
     mesh_close (&mesh);
@@ -213,14 +213,14 @@ Test (bootstrap, a_lost_founder_that_wrote_nothing_comes_back)
     s_alone (&mesh);
     cr_assert (mesh_said (&mesh, 0, "asked: tcp"), "%s", mesh.nodes[0].log);
     cr_assert (mesh_said (&mesh, 0, "folder is empty now"), "%s", mesh.nodes[0].log);
-    uint64_t cluster = mesh_ring (&mesh, 1)->charter.cluster, id = 0;
+    uint64_t cluster = mesh_ring (&mesh, 1)->identity.cluster, id = 0;
     for (size_t i = 0; i < 3; i++)
         if (mesh_ring (&mesh, 1)->members.items[i].node != mesh_id (&mesh, 1) &&
             mesh_ring (&mesh, 1)->members.items[i].node != mesh_id (&mesh, 2))
             id = mesh_ring (&mesh, 1)->members.items[i].node;
     s_reunite (&mesh);
     mesh_run (&mesh, 30 * SECOND);
-    cr_assert_eq (mesh_ring (&mesh, 0)->charter.cluster, cluster, "%s", mesh.nodes[0].log);
+    cr_assert_eq (mesh_ring (&mesh, 0)->identity.cluster, cluster, "%s", mesh.nodes[0].log);
     cr_assert_eq (mesh_id (&mesh, 0), id, "it is who it was");
     cr_assert_eq (mesh_ring (&mesh, 1)->members.count, 3);
     mesh_close (&mesh);
@@ -232,10 +232,10 @@ Test (bootstrap, a_lost_founder_that_was_written_to_is_told_what_to_do)
     s_alone (&mesh);
     mesh_fill (&mesh, 0, 1);
     mesh_run (&mesh, 2 * SECOND);
-    uint64_t cluster = mesh_ring (&mesh, 0)->charter.cluster;
+    uint64_t cluster = mesh_ring (&mesh, 0)->identity.cluster;
     s_reunite (&mesh);
     mesh_run (&mesh, 60 * SECOND);
-    cr_assert_eq (mesh_ring (&mesh, 0)->charter.cluster, cluster, "what it took stays there");
+    cr_assert_eq (mesh_ring (&mesh, 0)->identity.cluster, cluster, "what it took stays there");
     cr_assert (mesh_said (&mesh, 0, "both hold data"), "%s", mesh.nodes[0].log);
     cr_assert (mesh_said (&mesh, 1, "node1 is a member of this one") ||
                    mesh_said (&mesh, 2, "node1 is a member of this one"),
@@ -244,7 +244,7 @@ Test (bootstrap, a_lost_founder_that_was_written_to_is_told_what_to_do)
     mesh_wipe (&mesh.nodes[0]);
     mesh_start (&mesh, 0);
     mesh_run (&mesh, 20 * SECOND);
-    cr_assert_eq (mesh_ring (&mesh, 0)->charter.cluster, mesh_ring (&mesh, 1)->charter.cluster);
+    cr_assert_eq (mesh_ring (&mesh, 0)->identity.cluster, mesh_ring (&mesh, 1)->identity.cluster);
     mesh_close (&mesh);
 }
 
@@ -260,7 +260,7 @@ Test (bootstrap, a_lost_node_that_is_not_first_among_its_seeds_founds_nothing)
     mesh.cut[0][1] = mesh.cut[1][0] = true;
     mesh_start (&mesh, 0);
     mesh_run (&mesh, 30 * SECOND);
-    cr_assert_eq (mesh.nodes[0].folder.charter.cluster, 0);
+    cr_assert_eq (mesh.nodes[0].folder.identity.cluster, 0);
     mesh.cut[0][1] = mesh.cut[1][0] = false;
     cr_assert (mesh_settle (&mesh, 0, 2, 20 * SECOND), "%s", mesh.nodes[0].log);
     mesh_close (&mesh);
@@ -271,10 +271,10 @@ Test (bootstrap, the_empty_cluster_gives_way)
     for (size_t full = 0; full < 2; full++) {
         mesh_t mesh;
         s_two (&mesh, full == 0, full == 1);
-        uint64_t cluster = mesh_ring (&mesh, full)->charter.cluster;
+        uint64_t cluster = mesh_ring (&mesh, full)->identity.cluster;
         mesh_run (&mesh, 120 * SECOND);
-        cr_assert_eq (mesh_ring (&mesh, full)->charter.cluster, cluster);
-        cr_assert_eq (mesh.nodes[1 - full].folder.charter.cluster, cluster,
+        cr_assert_eq (mesh_ring (&mesh, full)->identity.cluster, cluster);
+        cr_assert_eq (mesh.nodes[1 - full].folder.identity.cluster, cluster,
                       "it has dissolved, and joined the other: %s", mesh.nodes[1 - full].log);
         mesh_close (&mesh);
     }
@@ -290,7 +290,7 @@ Test (bootstrap, a_name_is_taken)
     cr_assert_not_null (strstr (mesh.nodes[2].halted, "a member named node2 answers"), "%s",
                         mesh.nodes[2].halted);
     mesh_stop (&mesh, 1);
-    uint64_t id = mesh.nodes[1].folder.charter.node;
+    uint64_t id = mesh.nodes[1].folder.identity.node;
     mesh_start (&mesh, 2);
     mesh_run (&mesh, 20 * SECOND);
     cr_assert_str_empty (mesh.nodes[2].halted);
@@ -481,7 +481,7 @@ Test (bootstrap, a_joiner_may_move_before_it_is_welcomed)
     while (mesh_ring (&mesh, 0)->members.count < 2)
         mesh_run (&mesh, 100);
     mesh_stop (&mesh, 1); /* it is a member, and does not know it */
-    cr_assert_eq (mesh.nodes[1].folder.charter.cluster, 0);
+    cr_assert_eq (mesh.nodes[1].folder.identity.cluster, 0);
     memcpy (mesh.nodes[1].settings.gossip, "tcp://elsewhere:3", 18);
     mesh_run (&mesh, SECOND);
     mesh_start (&mesh, 1);
@@ -556,12 +556,12 @@ Test (bootstrap, the_first_seed_founds_under_another_name)
     mesh_start (&mesh, 0);
     cr_assert (mesh_settle (&mesh, 0, 3, 6 * SECOND));
     cr_assert (mesh_said (&mesh, 0, "the seed tcp://alias1:3 is this node"));
-    uint64_t cluster = mesh_ring (&mesh, 0)->charter.cluster;
+    uint64_t cluster = mesh_ring (&mesh, 0)->identity.cluster;
     mesh_stop (&mesh, 0);
     mesh_wipe (&mesh.nodes[0]);
     mesh_start (&mesh, 0);
     cr_assert (mesh_settle (&mesh, 0, 3, 15 * SECOND));
-    cr_assert_eq (mesh_ring (&mesh, 0)->charter.cluster, cluster, "it asks the others first");
+    cr_assert_eq (mesh_ring (&mesh, 0)->identity.cluster, cluster, "it asks the others first");
     mesh_close (&mesh);
 }
 

@@ -37,15 +37,15 @@ static void s_age (message_t *message)
 
 static void s_adopt (mesh_t *mesh, size_t node)
 {
-    message_t *message = message_new (MESSAGE_adopt);
-    message->adopt.capabilities = CAPABILITY_TYPES;
+    message_t *message = message_new (MESSAGE_use_capabilities);
+    message->use_capabilities.capabilities = CAPABILITY_TYPES;
     mesh_tell (mesh, node, ROLE_COORDINATOR, message);
     mesh_run (mesh, 3 * SECOND);
 }
 
 static uint32_t s_used (const mesh_t *mesh, size_t node)
 {
-    return mesh_ring (mesh, node)->charter.used;
+    return mesh_ring (mesh, node)->identity.used;
 }
 
 Test (capabilities, all_members_follow_and_keep_it)
@@ -58,7 +58,7 @@ Test (capabilities, all_members_follow_and_keep_it)
     cr_assert_eq (s_used (&mesh, 0), CAPABILITY_TYPES);
     cr_assert_eq (s_used (&mesh, 1), CAPABILITY_TYPES);
     for (size_t i = 0; i < 2; i++)
-        cr_assert_eq (mesh.nodes[i].folder.charter.used, CAPABILITY_TYPES);
+        cr_assert_eq (mesh.nodes[i].folder.identity.used, CAPABILITY_TYPES);
     mesh_close (&mesh);
 }
 

@@ -5,7 +5,7 @@
 
 #include "actors/gossip/cluster_state.h"
 
-static const charter_t s_charter = {.cluster = 9, .node = 1, .partitions = 128, .n = 3};
+static const identity_t s_identity = {.cluster = 9, .node = 1, .partitions = 128, .n = 3};
 
 #define REVISION_OF_0_3_0 0x9d2b3c8778092c51u
 
@@ -21,17 +21,17 @@ static member_t s_member (uint64_t node, uint64_t version)
 /*  The queued rows are written and take effect. */
 static void s_persist (cluster_state_t *table)
 {
-    enact_t enact = {0};
-    cluster_state_flush (table, &enact);
-    cluster_state_enacted (table, &enact.members, &enact.slots);
-    codec_clear (&enact_schema, &enact);
+    persist_rows_t persist = {0};
+    cluster_state_flush (table, &persist);
+    cluster_state_persisted (table, &persist.members, &persist.slots);
+    codec_clear (&persist_rows_schema, &persist);
 }
 
 Test (cluster_state, rows_take_effect_when_they_are_on_disk)
 {
     cluster_state_t table;
-    cluster_state_init (&table, &s_charter);
-    cr_assert (cluster_state_waits (&table), "the charter does");
+    cluster_state_init (&table, &s_identity);
+    cr_assert (cluster_state_waits (&table), "the identity does");
     member_t row = s_member (5, 1);
     slot_t slot = {.partition = 7, .slot = 2, .version = 1, .owner = 5};
     cr_assert (cluster_state_offer_member (&table, &row));
@@ -42,35 +42,35 @@ Test (cluster_state, rows_take_effect_when_they_are_on_disk)
     cr_assert_not_null (cluster_state_find (&table, 5));
     cr_assert_eq (cluster_state_slot (&table, 7, 2)->version, 0);
 
-    enact_t enact = {0};
-    cluster_state_flush (&table, &enact);
+    persist_rows_t persist = {0};
+    cluster_state_flush (&table, &persist);
     cr_assert_not (cluster_state_waits (&table));
-    cr_assert_eq (enact.charter.cluster, 9);
-    cr_assert_eq (enact.members.count, 1);
-    cr_assert_eq (enact.slots.count, 1);
+    cr_assert_eq (persist.identity.cluster, 9);
+    cr_assert_eq (persist.members.count, 1);
+    cr_assert_eq (persist.slots.count, 1);
     cr_assert_null (cluster_state_member (&table, 5), "on its way is not there yet");
     row.version = 2; /* meanwhile something newer comes */
     cr_assert (cluster_state_offer_member (&table, &row));
-    cluster_state_enacted (&table, &enact.members, &enact.slots);
+    cluster_state_persisted (&table, &persist.members, &persist.slots);
     cr_assert_eq (cluster_state_member (&table, 5)->version, 1);
     cr_assert_eq (cluster_state_slot (&table, 7, 2)->owner, 5);
     cr_assert (cluster_state_active (&table, 5));
-    codec_clear (&enact_schema, &enact);
+    codec_clear (&persist_rows_schema, &persist);
 
-    cluster_state_flush (&table, &enact);
-    cr_assert_eq (enact.charter.node, 0, "the charter is written once");
-    cr_assert_eq (enact.members.count, 1);
-    cr_assert_eq (enact.slots.count, 0);
-    cluster_state_enacted (&table, &enact.members, &enact.slots);
+    cluster_state_flush (&table, &persist);
+    cr_assert_eq (persist.identity.node, 0, "the identity is written once");
+    cr_assert_eq (persist.members.count, 1);
+    cr_assert_eq (persist.slots.count, 0);
+    cluster_state_persisted (&table, &persist.members, &persist.slots);
     cr_assert_eq (cluster_state_member (&table, 5)->version, 2);
-    codec_clear (&enact_schema, &enact);
+    codec_clear (&persist_rows_schema, &persist);
     cluster_state_clear (&table);
 }
 
 Test (cluster_state, of_many_rows_the_newest_waits)
 {
     cluster_state_t table;
-    cluster_state_init (&table, &s_charter);
+    cluster_state_init (&table, &s_identity);
     s_persist (&table);
     for (uint64_t version = 1; version < 10; version++) {
         member_t row = s_member (5, version);
@@ -78,13 +78,13 @@ Test (cluster_state, of_many_rows_the_newest_waits)
         cluster_state_offer_member (&table, &row);
         cluster_state_offer_slot (&table, &slot);
     }
-    enact_t enact = {0};
-    cluster_state_flush (&table, &enact);
-    cr_assert_eq (enact.members.count, 1);
-    cr_assert_eq (enact.members.items[0].version, 9);
-    cr_assert_eq (enact.slots.count, 1);
-    cr_assert_eq (enact.slots.items[0].version, 9);
-    codec_clear (&enact_schema, &enact);
+    persist_rows_t persist = {0};
+    cluster_state_flush (&table, &persist);
+    cr_assert_eq (persist.members.count, 1);
+    cr_assert_eq (persist.members.items[0].version, 9);
+    cr_assert_eq (persist.slots.count, 1);
+    cr_assert_eq (persist.slots.items[0].version, 9);
+    codec_clear (&persist_rows_schema, &persist);
     cluster_state_clear (&table);
 }
 
@@ -104,7 +104,7 @@ Test (cluster_state, merging_is_the_same_in_any_order)
     rng_seed (&rng, 1);
     for (int round = 0; round < 500; round++) {
         cluster_state_t table;
-        cluster_state_init (&table, &s_charter);
+        cluster_state_init (&table, &s_identity);
         bool given[6] = {false};
         size_t most = round % 2 ? 6 : 4; /* with and without the two that end it */
         for (size_t left = most; left > 0;) {
@@ -136,7 +136,7 @@ Test (cluster_state, two_processes_of_one_node_are_told_apart_everywhere)
     rows[2].nonce = 8;
     for (size_t first = 0; first < 3; first++) {
         cluster_state_t table;
-        cluster_state_init (&table, &s_charter);
+        cluster_state_init (&table, &s_identity);
         for (size_t i = 0; i < 3; i++)
             cluster_state_offer_member (&table, &rows[(first + i) % 3]);
         s_persist (&table);
@@ -145,47 +145,47 @@ Test (cluster_state, two_processes_of_one_node_are_told_apart_everywhere)
     }
 }
 
-Test (cluster_state, the_charter_is_written_anew)
+Test (cluster_state, the_identity_is_written_anew)
 {
     cluster_state_t table;
-    cluster_state_init (&table, &s_charter);
+    cluster_state_init (&table, &s_identity);
     s_persist (&table);
     cr_assert_not (cluster_state_waits (&table));
-    cluster_state_recharter (&table, 17, true);
+    cluster_state_set_identity (&table, 17, true);
     cr_assert (cluster_state_waits (&table));
-    enact_t enact = {0};
-    cluster_state_flush (&table, &enact);
-    cr_assert_eq (enact.charter.boots, 17);
-    cr_assert (enact.charter.adopted);
-    cr_assert_eq (enact.charter.cluster, 9);
-    codec_clear (&enact_schema, &enact);
+    persist_rows_t persist = {0};
+    cluster_state_flush (&table, &persist);
+    cr_assert_eq (persist.identity.boots, 17);
+    cr_assert (persist.identity.adopted);
+    cr_assert_eq (persist.identity.cluster, 9);
+    codec_clear (&persist_rows_schema, &persist);
     cluster_state_clear (&table);
 }
 
 Test (cluster_state, what_is_known_may_be_newer_than_what_is_in_effect)
 {
     cluster_state_t table;
-    cluster_state_init (&table, &s_charter);
+    cluster_state_init (&table, &s_identity);
     slot_t row = {.partition = 1, .version = 3, .owner = 5, .phase = SLOT_DOUBT};
-    cr_assert (row_slot_valid (&table.charter, &row));
+    cr_assert (row_slot_valid (&table.identity, &row));
     cr_assert (cluster_state_takes_slot (&table, &row));
     cluster_state_offer_slot (&table, &row);
     cr_assert_not (cluster_state_takes_slot (&table, &row));
     cr_assert_eq (cluster_state_newest_slot (&table, 1, 0)->version, 3);
     cr_assert_eq (cluster_state_slot (&table, 1, 0)->version, 0);
     row.phase = SLOT_DOUBT + 1;
-    cr_assert_not (row_slot_valid (&table.charter, &row));
+    cr_assert_not (row_slot_valid (&table.identity, &row));
     row = (slot_t){.partition = 1, .version = 4};
-    cr_assert (row_slot_valid (&table.charter, &row), "it may become vacant again");
+    cr_assert (row_slot_valid (&table.identity, &row), "it may become vacant again");
     row.pending = 5;
-    cr_assert_not (row_slot_valid (&table.charter, &row), "who could give it?");
+    cr_assert_not (row_slot_valid (&table.identity, &row), "who could give it?");
     cluster_state_clear (&table);
 }
 
 Test (cluster_state, members_are_sorted_and_bounded)
 {
     cluster_state_t table;
-    cluster_state_init (&table, &s_charter);
+    cluster_state_init (&table, &s_identity);
     for (uint64_t i = 0; i < LIMIT_MEMBERS_COUNT + 10; i++) {
         member_t row = s_member (1 + i * 7919 % 4099 * 5, 1);
         cr_assert_eq (cluster_state_offer_member (&table, &row), i < LIMIT_MEMBERS_COUNT);
@@ -200,8 +200,8 @@ Test (cluster_state, members_are_sorted_and_bounded)
 Test (cluster_state, equal_slots_have_equal_hashes)
 {
     cluster_state_t one, other;
-    cluster_state_init (&one, &s_charter);
-    cluster_state_init (&other, &s_charter);
+    cluster_state_init (&one, &s_identity);
+    cluster_state_init (&other, &s_identity);
     cr_assert_eq (cluster_state_groups (&one), 64);
     for (uint32_t p = 0; p < 128; p++)
         cr_assert_eq (cluster_state_group (&one, p), p / 2);
@@ -241,11 +241,11 @@ Test (cluster_state, equal_slots_have_equal_hashes)
 Test (cluster_state, a_snapshot_is_what_is_in_effect)
 {
     cluster_state_t table;
-    cluster_state_init (&table, &s_charter);
+    cluster_state_init (&table, &s_identity);
     member_t row = s_member (5, 4);
     slot_t slot = {.partition = 1, .version = 3, .owner = 5};
-    cluster_state_recall_member (&table, &row);
-    cluster_state_recall_slot (&table, &slot);
+    cluster_state_load_member (&table, &row);
+    cluster_state_load_slot (&table, &slot);
     row.node = 6;
     slot.partition = 2;
     cluster_state_offer_member (&table, &row);
@@ -255,7 +255,7 @@ Test (cluster_state, a_snapshot_is_what_is_in_effect)
     cr_assert_eq (snapshot.members.count, 1);
     cr_assert_eq (snapshot.slots.count, 1);
     cr_assert_eq (snapshot.version, 7);
-    cr_assert_eq (snapshot.charter.cluster, 9);
+    cr_assert_eq (snapshot.identity.cluster, 9);
     codec_clear (&snapshot_schema, &snapshot);
     cluster_state_clear (&table);
 }
@@ -286,7 +286,7 @@ Test (cluster_state, a_removal_by_one_who_was_removed_does_not_stand_whatever_co
     rng_seed (&rng, 2);
     for (int round = 0; round < 500; round++) {
         cluster_state_t table;
-        cluster_state_init (&table, &s_charter);
+        cluster_state_init (&table, &s_identity);
         bool given[3] = {false};
         for (size_t left = 3; left > 0;) {
             size_t i = (size_t) rng_below (&rng, 3);
@@ -312,7 +312,7 @@ Test (cluster_state, two_removals_of_one_member_become_one)
 {
     for (unsigned order = 0; order < 2; order++) {
         cluster_state_t table;
-        cluster_state_init (&table, &s_charter);
+        cluster_state_init (&table, &s_identity);
         member_t rows[2];
         for (uint64_t i = 0; i < 2; i++) {
             rows[i] = s_member (5, 4);

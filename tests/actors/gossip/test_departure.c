@@ -79,11 +79,11 @@ Test (departure, a_slot_given_to_a_member_that_left_is_assigned_within_seconds)
     rig_t rig;
     s_open (&rig);
     s_catch_up (&rig);
-    slot_t gift = *cluster_state_slot (rig_table (&rig, LAGGARD), 0, 1);
-    size_t giver = rig_index (&rig, gift.owner);
-    gift.version++;
-    gift.owner = rig_id (&rig, LEAVER);
-    cluster_state_offer_slot (&((gossip_t *) rig.mesh.nodes[giver].drive.core)->table, &gift);
+    slot_t empty_move = *cluster_state_slot (rig_table (&rig, LAGGARD), 0, 1);
+    size_t giver = rig_index (&rig, empty_move.owner);
+    empty_move.version++;
+    empty_move.owner = rig_id (&rig, LEAVER);
+    cluster_state_offer_slot (&((gossip_t *) rig.mesh.nodes[giver].drive.core)->table, &empty_move);
     mesh_run (&rig.mesh, 6 * SECOND);
     cr_assert_eq (s_abandoned (&rig, LAGGARD), 0);
     cr_assert_eq (s_forced (&rig, LAGGARD), 1);

@@ -17,7 +17,7 @@ typedef struct {
     rng_t rng;
     ruling_t rulings[MOST];
     exclusion_t items[MOST];
-    ally_t allies[MOST][EACH];
+    node_id_t sides[MOST][EACH];
     size_t count;
     bool gone[SIDES][1 + SIDES * EACH + DEAD]; /* as each side has it */
     exclusion_t last[SIDES];                   /* that the side knows */
@@ -33,16 +33,16 @@ static void s_exclude (history_t *self, size_t side, uint64_t author, uint64_t v
 {
     exclusion_t *item = &self->items[self->count];
     exclusion_t *last = &self->last[side];
-    ally_t *allies = self->allies[self->count];
+    node_id_t *sides = self->sides[self->count];
     cr_assert_lt (self->count, MOST);
     *item = (exclusion_t){.time = last->time + 1 + rng_below (&self->rng, 3),
                           .author = author,
                           .after_time = last->time,
                           .after_author = last->author};
-    item->side.items = allies;
+    item->side.items = sides;
     for (uint64_t node = side * EACH + 1; node <= (side + 1) * EACH; node++)
         if (node != author && !self->gone[side][node])
-            allies[item->side.count++].node = node;
+            sides[item->side.count++].node = node;
     *last = *item;
     self->gone[side][victim] = true;
     self->rulings[self->count++] = (ruling_t){.victim = victim, .item = item};

@@ -32,7 +32,7 @@ static void s_age (mesh_t *mesh, unsigned former)
 static bool s_joined (const mesh_t *mesh)
 {
     const snapshot_t *ring = mesh_ring (mesh, 3);
-    return ring != NULL && ring->charter.cluster != 0;
+    return ring != NULL && ring->identity.cluster != 0;
 }
 
 Test (horizon, who_went_long_ago_makes_room)
@@ -71,7 +71,7 @@ Test (horizon, who_is_forgotten_does_not_come_back)
     mesh_run (&mesh, 8 * SECOND);
     for (size_t node = 0; node < 3; node++) {
         cluster_state_t *table = &((gossip_t *) mesh.nodes[node].drive.core)->table;
-        const ally_list_t nobody = {0};
+        const node_id_list_t nobody = {0};
         cluster_state_exclude (table, gone, mesh_id (&mesh, 0), &nobody);
     }
     mesh_run (&mesh, 3 * SECOND);

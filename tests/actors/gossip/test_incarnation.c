@@ -16,7 +16,7 @@ static uint64_t s_open_filled (mesh_t *mesh, size_t nodes, size_t count)
 static void s_put_back (mesh_t *mesh, size_t starts)
 {
     mesh_stop (mesh, 1);
-    recall_reply_t backup = rig_backup (mesh, 1);
+    load_rows_reply_t backup = rig_backup (mesh, 1);
     mesh_start (mesh, 1);
     mesh_run (mesh, SECOND);
     for (size_t i = 1; i < starts; i++)
@@ -124,7 +124,7 @@ Test (incarnation, an_older_folder_that_served_unasked_is_rebuilt_in_place)
         mesh_start (&mesh, 1);
         mesh_run (&mesh, 6 * SECOND);
         cr_assert_eq (rig_count (&mesh, 1, id, SLOT_READY), 16, "it cannot know");
-        cr_assert_eq (mesh_ring (&mesh, 1)->charter.boots, 2);
+        cr_assert_eq (mesh_ring (&mesh, 1)->identity.boots, 2);
         rig_cut (&mesh, 1, false);
         mesh_run (&mesh, 5 * SECOND);
         cr_assert_eq (mesh.nodes[1].asides, 0, "what it took meanwhile stays");
@@ -134,7 +134,7 @@ Test (incarnation, an_older_folder_that_served_unasked_is_rebuilt_in_place)
             cr_assert_eq (mesh_row (&mesh.nodes[i], id)->nonce, mesh.nodes[1].nonce);
             cr_assert_eq (mesh_row (&mesh.nodes[i], id)->boots, starts + 2, "above the other's");
         }
-        cr_assert_eq (mesh.nodes[1].folder.charter.boots, starts + 2);
+        cr_assert_eq (mesh.nodes[1].folder.identity.boots, starts + 2);
         cr_assert (mesh_said (&mesh, 1, "error: a later process of this node"));
         rig_rebuild (&mesh, 1);
         rig_restart (&mesh, 1);
@@ -246,8 +246,8 @@ Test (incarnation, a_wiped_folder_takes_up_its_id)
         mesh_start (&mesh, 1);
         mesh_run (&mesh, 10 * SECOND);
         cr_assert_eq (mesh_id (&mesh, 1), id, "%s", mesh.nodes[1].log);
-        cr_assert (mesh.nodes[1].folder.charter.adopted);
-        cr_assert_gt (mesh.nodes[1].folder.charter.boots, 2, "nobody may know the last ones");
+        cr_assert (mesh.nodes[1].folder.identity.adopted);
+        cr_assert_gt (mesh.nodes[1].folder.identity.boots, 2, "nobody may know the last ones");
         cr_assert_eq (mesh_row (&mesh.nodes[4], id)->state, MEMBER_UP);
         for (size_t i = 0; i < 5; i += 4) {
             cr_assert_eq (rig_count (&mesh, i, id, SLOT_REBUILD), slots);
@@ -277,7 +277,7 @@ Test (incarnation, a_wiped_folder_at_the_same_endpoint_does_not_wait)
     mesh_start (&mesh, 2);
     mesh_run (&mesh, 100 * MS);
     cr_assert_eq (mesh_id (&mesh, 2), id);
-    cr_assert_gt (mesh_ring (&mesh, 2)->charter.boots, 2);
+    cr_assert_gt (mesh_ring (&mesh, 2)->identity.boots, 2);
     mesh_run (&mesh, 2 * SECOND);
     cr_assert_eq (rig_count (&mesh, 0, id, SLOT_REBUILD), 16);
     mesh_close (&mesh);
@@ -346,7 +346,7 @@ Test (incarnation, the_founder_may_be_wiped)
     mesh_t mesh;
     s_open_filled (&mesh, 3, 3);
     mesh_run (&mesh, 2 * SECOND);
-    uint64_t id = mesh_id (&mesh, 0), cluster = mesh_ring (&mesh, 0)->charter.cluster;
+    uint64_t id = mesh_id (&mesh, 0), cluster = mesh_ring (&mesh, 0)->identity.cluster;
     for (size_t alone = 0; alone < 2; alone++) {
         mesh_stop (&mesh, 0);
         mesh_wipe (&mesh.nodes[0]);
@@ -355,7 +355,7 @@ Test (incarnation, the_founder_may_be_wiped)
         mesh_run (&mesh, 6 * SECOND);
         mesh_start (&mesh, 0);
         mesh_run (&mesh, 90 * SECOND);
-        cr_assert_eq (mesh_ring (&mesh, 0)->charter.cluster, cluster, "%s", mesh.nodes[0].log);
+        cr_assert_eq (mesh_ring (&mesh, 0)->identity.cluster, cluster, "%s", mesh.nodes[0].log);
         cr_assert_eq (mesh_id (&mesh, 0), id);
         cr_assert_eq (rig_count (&mesh, 1, id, SLOT_REBUILD), 16);
     }

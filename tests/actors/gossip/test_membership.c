@@ -20,7 +20,7 @@ Test (membership, a_restart_keeps_the_table)
     mesh_t mesh;
     s_cluster (&mesh, 3);
     uint64_t version = mesh_ring (&mesh, 0)->version,
-             cluster = mesh_ring (&mesh, 0)->charter.cluster;
+             cluster = mesh_ring (&mesh, 0)->identity.cluster;
     for (size_t i = 0; i < 3; i++)
         mesh_stop (&mesh, i);
     for (size_t i = 0; i < 3; i++)
@@ -28,8 +28,8 @@ Test (membership, a_restart_keeps_the_table)
     mesh_run (&mesh, SECOND);
     cr_assert (mesh_settled (&mesh, 0, 3));
     cr_assert_eq (mesh_ring (&mesh, 2)->version, version + 3, "but for each process's own row");
-    cr_assert_eq (mesh_ring (&mesh, 2)->charter.cluster, cluster);
-    cr_assert_eq (mesh_ring (&mesh, 2)->charter.boots, 2);
+    cr_assert_eq (mesh_ring (&mesh, 2)->identity.cluster, cluster);
+    cr_assert_eq (mesh_ring (&mesh, 2)->identity.boots, 2);
     for (size_t i = 0; i < 3; i++)
         for (size_t k = 0; k < 3; k++)
             cr_assert (i == k || mesh_reaches (&mesh, i, k));
@@ -72,11 +72,11 @@ Test (membership, a_silent_peer_is_down_after_five_seconds)
     mesh_close (&mesh);
 }
 
-static void s_accuse (mesh_t *mesh, size_t node, uint64_t whom)
+static void s_report_suspect (mesh_t *mesh, size_t node, uint64_t whom)
 {
-    message_t *accuse = message_new (MESSAGE_accuse);
-    accuse->accuse.node = whom;
-    mesh_tell (mesh, node, ROLE_COORDINATOR, accuse);
+    message_t *suspect = message_new (MESSAGE_suspect);
+    suspect->suspect.node = whom;
+    mesh_tell (mesh, node, ROLE_COORDINATOR, suspect);
 }
 
 Test (membership, an_accused_peer_is_down_sooner)
@@ -84,12 +84,12 @@ Test (membership, an_accused_peer_is_down_sooner)
     mesh_t mesh;
     s_cluster (&mesh, 3);
     uint64_t whom = mesh_id (&mesh, 2);
-    s_accuse (&mesh, 0, whom);
+    s_report_suspect (&mesh, 0, whom);
     mesh_run (&mesh, SECOND);
-    cr_assert (mesh_reaches (&mesh, 0, 2), "it answers, so the accusation falls");
+    cr_assert (mesh_reaches (&mesh, 0, 2), "it answers, so the suspicion falls");
     mesh_stop (&mesh, 2);
     mesh_run (&mesh, 100 * MS);
-    s_accuse (&mesh, 0, whom);
+    s_report_suspect (&mesh, 0, whom);
     mesh_run (&mesh, 250 * MS);
     cr_assert (mesh_reaches (&mesh, 0, 2), "not before three probes");
     mesh_run (&mesh, 200 * MS);
@@ -156,7 +156,7 @@ static void s_reply (mesh_t *mesh, uint64_t nonce, uint64_t sent_us)
 {
     message_t *late = message_new (MESSAGE_probe_reply);
     late->from = (address_t){.node = mesh_id (mesh, 1), .role = ROLE_GOSSIP};
-    late->origin = (origin_t){.cluster = mesh_ring (mesh, 0)->charter.cluster,
+    late->origin = (origin_t){.cluster = mesh_ring (mesh, 0)->identity.cluster,
                               .nonce = nonce,
                               .clock_ms = mesh->now_us / 1000};
     late->probe_reply.sent_us = sent_us;
@@ -325,7 +325,7 @@ Test (membership, of_two_times_of_joining_all_take_the_later_one)
     codec_clear (&member_schema, row);
     codec_copy (&member_schema, mesh_row (&mesh.nodes[0], own), row);
     uint64_t later = row->joined += 3;
-    s_throw (&mesh, mesh_id (&mesh, 1), mesh_ring (&mesh, 0)->charter.cluster, mesh.nodes[1].nonce,
+    s_throw (&mesh, mesh_id (&mesh, 1), mesh_ring (&mesh, 0)->identity.cluster, mesh.nodes[1].nonce,
              rows);
     mesh_run (&mesh, 5 * SECOND);
     for (size_t i = 0; i < 3; i++)
@@ -338,14 +338,14 @@ Test (membership, strangers_write_no_rows)
     mesh_t mesh;
     s_cluster (&mesh, 3);
     uint64_t version = mesh_ring (&mesh, 0)->version,
-             cluster = mesh_ring (&mesh, 0)->charter.cluster;
-    uint64_t fellow = mesh_id (&mesh, 1), nonce = mesh.nodes[1].nonce;
+             cluster = mesh_ring (&mesh, 0)->identity.cluster;
+    uint64_t member = mesh_id (&mesh, 1), nonce = mesh.nodes[1].nonce;
     s_throw (&mesh, 12345, cluster, 9, s_forgery (&mesh, 1));          /* no member */
-    s_throw (&mesh, fellow, cluster + 1, nonce, s_forgery (&mesh, 1)); /* another cluster's */
-    s_throw (&mesh, fellow, 0, nonce, s_forgery (&mesh, 1));
+    s_throw (&mesh, member, cluster + 1, nonce, s_forgery (&mesh, 1)); /* another cluster's */
+    s_throw (&mesh, member, 0, nonce, s_forgery (&mesh, 1));
     cr_assert_eq (mesh_ring (&mesh, 0)->version, version);
     cr_assert (mesh_settled (&mesh, 0, 3));
-    s_throw (&mesh, fellow, cluster, nonce, s_forgery (&mesh, 1));
+    s_throw (&mesh, member, cluster, nonce, s_forgery (&mesh, 1));
     cr_assert_gt (mesh_ring (&mesh, 0)->version, version + 4, "a member's row does come in");
     mesh_close (&mesh);
 }
@@ -355,8 +355,8 @@ Test (membership, malformed_rows_are_refused_whole)
     mesh_t mesh;
     s_cluster (&mesh, 3);
     uint64_t version = mesh_ring (&mesh, 0)->version,
-             cluster = mesh_ring (&mesh, 0)->charter.cluster;
-    uint64_t fellow = mesh_id (&mesh, 1), nonce = mesh.nodes[1].nonce;
+             cluster = mesh_ring (&mesh, 0)->identity.cluster;
+    uint64_t member = mesh_id (&mesh, 1), nonce = mesh.nodes[1].nonce;
     for (int which = 0; which < 10; which++) {
         message_t *message = s_forgery (&mesh, 2);
         member_t *row = message->rows.members.items;
@@ -375,19 +375,19 @@ Test (membership, malformed_rows_are_refused_whole)
             row->name = bytes_copy ("a\nb", 3);
             break;
         }
-        s_throw (&mesh, fellow, cluster, nonce, message);
+        s_throw (&mesh, member, cluster, nonce, message);
     }
     const slot_t bad[] = {
-        {.partition = 16, .version = 9, .owner = fellow},
-        {.partition = 1, .slot = 3, .version = 9, .owner = fellow},
-        {.partition = 1, .version = 0, .owner = fellow},
-        {.partition = 1, .version = UINT64_MAX, .owner = fellow},
+        {.partition = 16, .version = 9, .owner = member},
+        {.partition = 1, .slot = 3, .version = 9, .owner = member},
+        {.partition = 1, .version = 0, .owner = member},
+        {.partition = 1, .version = UINT64_MAX, .owner = member},
         {.partition = 1, .version = 9, .owner = 0, .pending = 5},
         {.partition = 1, .version = 9, .owner = 4711}, /* an unknown node */
-        {.partition = 1, .version = 9, .owner = fellow, .phase = 9},
+        {.partition = 1, .version = 9, .owner = member, .phase = 9},
     };
     for (size_t i = 0; i < sizeof bad / sizeof *bad; i++)
-        s_throw (&mesh, fellow, cluster, nonce, s_slot (bad[i]));
+        s_throw (&mesh, member, cluster, nonce, s_slot (bad[i]));
     cr_assert_eq (mesh_ring (&mesh, 0)->version, version);
     cr_assert (mesh_settled (&mesh, 0, 3));
     mesh_close (&mesh);
@@ -397,7 +397,7 @@ Test (membership, a_row_about_us_that_we_did_not_write_does_not_stand)
 {
     mesh_t mesh;
     s_cluster (&mesh, 3);
-    uint64_t own = mesh_id (&mesh, 0), cluster = mesh_ring (&mesh, 0)->charter.cluster;
+    uint64_t own = mesh_id (&mesh, 0), cluster = mesh_ring (&mesh, 0)->identity.cluster;
     uint64_t before = mesh_row (&mesh.nodes[0], own)->version;
     s_throw (&mesh, mesh_id (&mesh, 1), cluster, mesh.nodes[1].nonce, s_forgery (&mesh, 0));
     mesh_run (&mesh, SECOND);
@@ -419,7 +419,7 @@ Test (membership, our_own_row_never_gets_a_version_that_nobody_takes)
 {
     mesh_t mesh;
     s_cluster (&mesh, 3);
-    uint64_t cluster = mesh_ring (&mesh, 0)->charter.cluster;
+    uint64_t cluster = mesh_ring (&mesh, 0)->identity.cluster;
     message_t *message = s_forgery (&mesh, 0);
     message->rows.members.items[0].version = ((uint64_t) 1 << 62) - 1;
     s_throw (&mesh, mesh_id (&mesh, 1), cluster, mesh.nodes[1].nonce, message);
@@ -436,7 +436,7 @@ Test (membership, who_is_refused_again_and_again_asks_once_a_second)
     size_t letters = mesh.letters_count;
     for (unsigned i = 0; i < 50; i++) {
         message_t *refusal = message_new (MESSAGE_refusal);
-        refusal->refusal.hello = (hello_t){.cluster = mesh_ring (&mesh, 0)->charter.cluster,
+        refusal->refusal.hello = (hello_t){.cluster = mesh_ring (&mesh, 0)->identity.cluster,
                                            .node = mesh_id (&mesh, 1),
                                            .name = bytes_copy ("node2", 5),
                                            .gossip = bytes_copy ("tcp://n2:3", 10)};
@@ -454,7 +454,7 @@ Test (membership, digests_that_do_not_fit_are_passed_over)
     for (int which = 0; which < 3; which++) {
         message_t *message = message_new (MESSAGE_digest);
         digest_t *digest = &message->digest;
-        digest->hello = (hello_t){.cluster = mesh_ring (&mesh, 0)->charter.cluster,
+        digest->hello = (hello_t){.cluster = mesh_ring (&mesh, 0)->identity.cluster,
                                   .node = mesh_id (&mesh, 1),
                                   .name = bytes_copy ("node2", 5),
                                   .gossip = bytes_copy ("tcp://n2:3", 10)};
@@ -464,7 +464,7 @@ Test (membership, digests_that_do_not_fit_are_passed_over)
         digest->hello.cluster += which == 2;
         size_t letters = mesh.letters_count;
         message->from = (address_t){.node = mesh_id (&mesh, 1), .role = ROLE_GOSSIP};
-        message->origin = (origin_t){.cluster = mesh_ring (&mesh, 0)->charter.cluster,
+        message->origin = (origin_t){.cluster = mesh_ring (&mesh, 0)->identity.cluster,
                                      .nonce = mesh.nodes[1].nonce};
         mesh_step (&mesh, &mesh.nodes[0], (event_t){.kind = EVENT_MESSAGE, .message = message});
         cr_assert_eq (mesh.letters_count, letters, "digest %d is answered", which);

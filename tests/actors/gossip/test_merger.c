@@ -19,7 +19,7 @@ static void s_open_with (mesh_t *mesh, bool theirs, bool own)
         if (i < 2 ? theirs : own)
             mesh_fill (mesh, i, 1);
     mesh_run (mesh, 2 * SECOND);
-    cr_assert_neq (mesh_ring (mesh, 0)->charter.cluster, mesh_ring (mesh, 2)->charter.cluster);
+    cr_assert_neq (mesh_ring (mesh, 0)->identity.cluster, mesh_ring (mesh, 2)->identity.cluster);
 }
 
 static void s_open (mesh_t *mesh)
@@ -48,9 +48,9 @@ static int s_status (const mesh_t *mesh, size_t node)
  *  gone. */
 static bool s_is_over (const mesh_t *mesh)
 {
-    uint64_t cluster = mesh_ring (mesh, 0)->charter.cluster;
-    return mesh_ring (mesh, 2) != NULL && mesh_ring (mesh, 2)->charter.cluster == cluster &&
-           mesh->nodes[2].folder.charter.cluster == cluster && mesh->nodes[2].keys == 1;
+    uint64_t cluster = mesh_ring (mesh, 0)->identity.cluster;
+    return mesh_ring (mesh, 2) != NULL && mesh_ring (mesh, 2)->identity.cluster == cluster &&
+           mesh->nodes[2].folder.identity.cluster == cluster && mesh->nodes[2].keys == 1;
 }
 
 Test (merger, a_node_goes_over_with_what_it_holds)
@@ -76,11 +76,11 @@ Test (merger, it_goes_over_whoever_holds_data)
     for (int who = 0; who < 3; who++) {
         mesh_t mesh;
         s_open_with (&mesh, who == 0, who == 1);
-        uint64_t cluster = mesh_ring (&mesh, 0)->charter.cluster;
+        uint64_t cluster = mesh_ring (&mesh, 0)->identity.cluster;
         s_wish (&mesh, 2, mesh.nodes[0].settings.gossip, true);
         mesh_run (&mesh, 5 * SECOND);
         cr_assert_eq (s_status (&mesh, 2), STATUS_OK, "%d: %s", who, mesh.nodes[2].log);
-        cr_assert_eq (mesh_ring (&mesh, 2)->charter.cluster, cluster);
+        cr_assert_eq (mesh_ring (&mesh, 2)->identity.cluster, cluster);
         cr_assert_eq (mesh_ring (&mesh, 0)->members.count, 3);
         cr_assert_eq (mesh.nodes[2].keys, who == 1);
         mesh_close (&mesh);
@@ -113,7 +113,7 @@ Test (merger, who_is_not_taken_in_stays_where_it_is)
     for (int why = 0; why < 4; why++) {
         mesh_t mesh;
         s_open (&mesh);
-        uint64_t cluster = mesh_ring (&mesh, 2)->charter.cluster;
+        uint64_t cluster = mesh_ring (&mesh, 2)->identity.cluster;
         gossip_t *mover = mesh.nodes[2].drive.core;
         if (why == 0)
             mesh_stop (&mesh, 0);
@@ -127,8 +127,8 @@ Test (merger, who_is_not_taken_in_stays_where_it_is)
         mesh_run (&mesh, 20 * SECOND);
         cr_assert_eq (s_status (&mesh, 2), STATUS_BAD_REQUEST, "%d", why);
         cr_assert (mesh_said (&mesh, 2, "stays in its own cluster"), "%s", mesh.nodes[2].log);
-        cr_assert_eq (mesh_ring (&mesh, 2)->charter.cluster, cluster);
-        cr_assert_eq (mesh.nodes[2].folder.charter.cluster, cluster);
+        cr_assert_eq (mesh_ring (&mesh, 2)->identity.cluster, cluster);
+        cr_assert_eq (mesh.nodes[2].folder.identity.cluster, cluster);
         if (why == 3) { /* it is a member there already, and is known when it asks again */
             mesh.lost[MESSAGE_welcome] = false;
             s_wish (&mesh, 2, mesh.nodes[0].settings.gossip, true);
@@ -146,13 +146,13 @@ Test (merger, a_kill_at_any_moment_leaves_it_in_one_of_the_two)
     for (uint64_t after_us = 0; after_us < 60 * MS; after_us += 500, rounds++) {
         mesh_t mesh;
         s_open (&mesh);
-        uint64_t own = mesh_ring (&mesh, 2)->charter.cluster;
-        uint64_t other = mesh_ring (&mesh, 0)->charter.cluster;
+        uint64_t own = mesh_ring (&mesh, 2)->identity.cluster;
+        uint64_t other = mesh_ring (&mesh, 0)->identity.cluster;
         mesh.nodes[2].flush_us = 5 * MS;
         s_wish (&mesh, 2, mesh.nodes[0].settings.gossip, true);
         mesh_run (&mesh, after_us);
         mesh_stop (&mesh, 2);
-        uint64_t now = mesh.nodes[2].folder.charter.cluster;
+        uint64_t now = mesh.nodes[2].folder.identity.cluster;
         cr_assert (now == own || now == other, "after %u us", (unsigned) after_us);
         over += now == other;
         mesh_start (&mesh, 2);
@@ -180,7 +180,7 @@ Test (merger, a_member_that_was_alone_comes_back)
         mesh.cut[0][i] = mesh.cut[i][0] = true;
     mesh_start (&mesh, 0);
     mesh_run (&mesh, 5 * SECOND);
-    cr_assert_neq (mesh_ring (&mesh, 0)->charter.cluster, mesh_ring (&mesh, 1)->charter.cluster);
+    cr_assert_neq (mesh_ring (&mesh, 0)->identity.cluster, mesh_ring (&mesh, 1)->identity.cluster);
     mesh_fill (&mesh, 0, 1);
     mesh_run (&mesh, 2 * SECOND);
     for (size_t i = 1; i < 3; i++)
@@ -188,7 +188,7 @@ Test (merger, a_member_that_was_alone_comes_back)
     s_wish (&mesh, 0, mesh.nodes[1].settings.gossip, true);
     mesh_run (&mesh, 5 * SECOND);
     cr_assert_eq (s_status (&mesh, 0), STATUS_OK, "%s", mesh.nodes[0].log);
-    cr_assert_eq (mesh_ring (&mesh, 0)->charter.cluster, mesh_ring (&mesh, 1)->charter.cluster);
+    cr_assert_eq (mesh_ring (&mesh, 0)->identity.cluster, mesh_ring (&mesh, 1)->identity.cluster);
     cr_assert_eq (mesh_id (&mesh, 0), id, "it is who it was");
     cr_assert_eq (mesh_ring (&mesh, 1)->members.count, 3);
     cr_assert_eq (mesh.nodes[0].keys, 1);

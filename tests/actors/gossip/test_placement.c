@@ -11,16 +11,16 @@
 
 static cluster_state_t s_table (uint32_t partitions)
 {
-    const charter_t charter = {.cluster = 1, .node = 1, .partitions = partitions, .n = N};
+    const identity_t identity = {.cluster = 1, .node = 1, .partitions = partitions, .n = N};
     cluster_state_t table;
-    cluster_state_init (&table, &charter);
+    cluster_state_init (&table, &identity);
     return table;
 }
 
 static void s_own (cluster_state_t *table, uint32_t partition, uint8_t slot, uint64_t owner)
 {
     slot_t row = {.partition = partition, .slot = slot, .version = 1, .owner = owner};
-    cluster_state_recall_slot (table, &row);
+    cluster_state_load_slot (table, &row);
 }
 
 static void s_apply (cluster_state_t *table, const slot_list_t *rows)
@@ -29,7 +29,7 @@ static void s_apply (cluster_state_t *table, const slot_list_t *rows)
         const slot_t *before =
             cluster_state_slot (table, rows->items[i].partition, rows->items[i].slot);
         cr_assert_eq (rows->items[i].version, before->version + 1);
-        cluster_state_recall_slot (table, &rows->items[i]);
+        cluster_state_load_slot (table, &rows->items[i]);
     }
 }
 
@@ -42,7 +42,7 @@ Test (placement, a_founder_gives_away_what_is_vacant)
     placement_t plan;
     placement_make (&plan, &table, target, 1, true, false, SLOT_READY);
     cr_assert_eq (plan.assigned.count, 2);
-    cr_assert_eq (plan.gifts.count, 0, "which of the two has which slot does not matter");
+    cr_assert_eq (plan.empty_moves.count, 0, "which of the two has which slot does not matter");
     cr_assert_eq (plan.vacant, 2);
     cr_assert_eq (plan.coming, 0);
     cr_assert_eq (plan.assigned.items[0].owner, 2);
@@ -71,13 +71,13 @@ Test (placement, what_is_filled_moves_only_if_it_may)
     for (uint64_t node = 1; node < 5; node++) {
         placement_t plan;
         placement_make (&plan, &table, target, node, true, false, SLOT_READY);
-        cr_assert_eq (plan.gifts.count, node == 3);
+        cr_assert_eq (plan.empty_moves.count, node == 3);
         cr_assert_eq (plan.coming, node == 4);
         cr_assert_eq (plan.misplaced, 1);
         cr_assert (plan.whole);
         placement_clear (&plan);
         placement_make (&plan, &table, target, node, false, false, SLOT_READY);
-        cr_assert_eq (plan.gifts.count + plan.misplaced, 0);
+        cr_assert_eq (plan.empty_moves.count + plan.misplaced, 0);
         cr_assert_eq (plan.moves.count, node == 3);
         placement_clear (&plan);
     }
@@ -95,13 +95,14 @@ Test (placement, what_is_about_to_change_is_not_given_away)
     cluster_state_offer_slot (&table, &row);
     placement_t plan;
     placement_make (&plan, &table, target, 1, true, false, SLOT_READY);
-    cr_assert_eq (plan.gifts.count + plan.moves.count, 0, "one version would have two owners");
+    cr_assert_eq (plan.empty_moves.count + plan.moves.count, 0,
+                  "one version would have two owners");
     cr_assert_eq (plan.misplaced, 1);
     placement_clear (&plan);
-    cluster_state_recall_slot (&table, &row);
+    cluster_state_load_slot (&table, &row);
     placement_make (&plan, &table, target, 1, true, false, SLOT_READY);
-    cr_assert_eq (plan.gifts.count, 1);
-    cr_assert_eq (plan.gifts.items[0].version, 3);
+    cr_assert_eq (plan.empty_moves.count, 1);
+    cr_assert_eq (plan.empty_moves.items[0].version, 3);
     placement_clear (&plan);
     cluster_state_clear (&table);
 }
@@ -115,10 +116,10 @@ Test (placement, a_slot_that_moves_does_not_become_ready)
         s_own (&table, 0, 1, 2);
         s_own (&table, 0, 2, 3);
         slot_t row = {.version = 1, .owner = 1, .phase = phases[i % 3]};
-        cluster_state_recall_slot (&table, &row);
+        cluster_state_load_slot (&table, &row);
         placement_t plan;
         placement_make (&plan, &table, target, 1, true, false, i < 3 ? SLOT_READY : SLOT_REBUILD);
-        cr_assert_eq (plan.gifts.items[0].phase, i == 0 ? SLOT_READY : SLOT_REBUILD);
+        cr_assert_eq (plan.empty_moves.items[0].phase, i == 0 ? SLOT_READY : SLOT_REBUILD);
         placement_clear (&plan);
         cluster_state_clear (&table);
     }
@@ -133,9 +134,9 @@ Test (placement, who_holds_two_slots_gives_one_away)
     s_own (&table, 0, 2, 2);
     placement_t plan;
     placement_make (&plan, &table, target, 2, true, false, SLOT_READY);
-    cr_assert_eq (plan.gifts.count, 1);
-    cr_assert_eq (plan.gifts.items[0].slot, 2);
-    cr_assert_eq (plan.gifts.items[0].owner, 3);
+    cr_assert_eq (plan.empty_moves.count, 1);
+    cr_assert_eq (plan.empty_moves.items[0].slot, 2);
+    cr_assert_eq (plan.empty_moves.items[0].owner, 3);
     placement_clear (&plan);
     cluster_state_clear (&table);
 }
@@ -148,29 +149,29 @@ Test (placement, who_holds_two_slots_gives_up_the_one_that_is_to_be_rebuilt)
     for (unsigned i = 0; i < 16; i++) {
         cluster_state_t table = s_table (1);
         uint8_t spare = i & 1 ? 1 : 2;
-        bool both = i & 2, gifts = i & 4;
+        bool both = i & 2, empty_moves = i & 4;
         const uint64_t *target = targets[i >> 3];
         s_own (&table, 0, 0, 1);
         for (uint8_t slot = 1; slot < N; slot++) {
             slot_t row = {.slot = slot, .version = 1, .owner = 2};
             row.phase = both || slot == spare ? SLOT_REBUILD : SLOT_READY;
-            cluster_state_recall_slot (&table, &row);
+            cluster_state_load_slot (&table, &row);
         }
         placement_t plan;
-        placement_make (&plan, &table, target, 1, gifts, false, SLOT_REBUILD);
+        placement_make (&plan, &table, target, 1, empty_moves, false, SLOT_REBUILD);
         cr_assert_eq (plan.vacated.count, 0, "it is not ours");
         placement_clear (&plan);
-        placement_make (&plan, &table, target, 2, gifts, false, SLOT_REBUILD);
+        placement_make (&plan, &table, target, 2, empty_moves, false, SLOT_REBUILD);
         cr_assert_eq (plan.moves.count, 0);
-        if (gifts && target[2] != 0)
-            cr_assert_eq (plan.gifts.count, 1, "nothing is in it");
+        if (empty_moves && target[2] != 0)
+            cr_assert_eq (plan.empty_moves.count, 1, "nothing is in it");
         else {
             cr_assert_eq (plan.vacated.count, 1);
             cr_assert_eq (plan.vacated.items[0].slot, both ? 2 : spare);
             cr_assert_eq (plan.vacated.items[0].owner, 0);
             s_apply (&table, &plan.vacated);
             placement_clear (&plan);
-            placement_make (&plan, &table, target, 1, gifts, false, SLOT_REBUILD);
+            placement_make (&plan, &table, target, 1, empty_moves, false, SLOT_REBUILD);
             cr_assert_eq (plan.assigned.count, target[2] != 0, "who should have it gets it");
         }
         placement_clear (&plan);
@@ -220,9 +221,9 @@ static void s_converge (uint64_t seed)
         for (uint64_t node = 1; node <= NODES; node++) {
             placement_t plan;
             placement_make (&plan, &table, target, node, true, false, SLOT_READY);
-            moved |= plan.assigned.count + plan.gifts.count > 0;
+            moved |= plan.assigned.count + plan.empty_moves.count > 0;
             s_apply (&table, &plan.assigned);
-            s_apply (&table, &plan.gifts);
+            s_apply (&table, &plan.empty_moves);
             placement_clear (&plan);
         }
     }
@@ -258,7 +259,7 @@ static void s_member (cluster_state_t *table, uint64_t node, member_state_t stat
                           .weight = 1,
                           .version = 1,
                           .state = (uint8_t) state};
-    cluster_state_recall_member (table, &row);
+    cluster_state_load_member (table, &row);
 }
 
 Test (placement, what_a_removed_one_owned_goes_by_force_to_who_should_have_it)
@@ -322,7 +323,7 @@ Test (placement, nothing_is_rebuilt_without_what_those_have_who_leave)
     cr_assert_eq (row.owner, 4);
     placement_clear (&plan);
     row.phase = SLOT_READY;
-    cluster_state_recall_slot (&table, &row);
+    cluster_state_load_slot (&table, &row);
     placement_make (&plan, &table, target, 1, false, true, SLOT_REBUILD);
     cr_assert_eq (plan.vacated.count, 1);
     placement_clear (&plan);

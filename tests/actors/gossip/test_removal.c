@@ -169,8 +169,8 @@ Test (removal, of_two_of_one_name_the_dead_one_goes)
             }
         for (size_t i = 0; i < 4; i++) {
             mesh_stop (&mesh, i);
-            bytes_clear (&mesh.nodes[i].folder.charter.node_name);
-            mesh.nodes[i].folder.charter.node_name =
+            bytes_clear (&mesh.nodes[i].folder.identity.node_name);
+            mesh.nodes[i].folder.identity.node_name =
                 bytes_copy (mesh.nodes[i].settings.name, strlen (mesh.nodes[i].settings.name));
             if (i != dead)
                 mesh_start (&mesh, i);
@@ -473,7 +473,7 @@ static void s_tell_of (mesh_t *mesh, uint64_t id, uint64_t version, const char *
     bytes_clear (&list->items[0].gossip);
     list->items[0].gossip = bytes_copy (endpoint, strlen (endpoint));
     message->from = (address_t){.node = mesh_id (mesh, 1), .role = ROLE_GOSSIP};
-    message->origin = (origin_t){.cluster = mesh_ring (mesh, 0)->charter.cluster,
+    message->origin = (origin_t){.cluster = mesh_ring (mesh, 0)->identity.cluster,
                                  .nonce = mesh->nodes[1].nonce,
                                  .clock_ms = mesh->now_us / 1000};
     mesh_step (mesh, &mesh->nodes[0], (event_t){.kind = EVENT_MESSAGE, .message = message});

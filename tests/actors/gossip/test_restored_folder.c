@@ -11,7 +11,7 @@ static void s_write (mesh_t *mesh, size_t node, uint64_t more)
 }
 
 /*  A cluster whose second node has written; `backup` is its folder from before the last of that. */
-static void s_open (mesh_t *mesh, uint8_t n, recall_reply_t *backup)
+static void s_open (mesh_t *mesh, uint8_t n, load_rows_reply_t *backup)
 {
     rig_cluster (mesh, 3, 3, n);
     for (size_t i = 0; i < 3; i++)
@@ -21,7 +21,7 @@ static void s_open (mesh_t *mesh, uint8_t n, recall_reply_t *backup)
     s_write (mesh, 1, 1);
 }
 
-static void s_restore (mesh_t *mesh, recall_reply_t *backup)
+static void s_restore (mesh_t *mesh, load_rows_reply_t *backup)
 {
     mesh_stop (mesh, 1);
     rig_restore (mesh, 1, backup);
@@ -39,7 +39,7 @@ static void s_expect_sound (mesh_t *mesh, const char *when)
 Test (restored_folder, a_copy_of_the_same_life_is_put_aside)
 {
     mesh_t mesh;
-    recall_reply_t backup;
+    load_rows_reply_t backup;
     s_open (&mesh, 3, &backup);
     uint64_t id = mesh_id (&mesh, 1);
     s_restore (&mesh, &backup);
@@ -63,9 +63,9 @@ Test (restored_folder, a_copy_of_the_same_life_is_put_aside)
 Test (restored_folder, what_was_told_is_there_after_any_end)
 {
     mesh_t mesh;
-    recall_reply_t backup;
+    load_rows_reply_t backup;
     s_open (&mesh, 3, &backup);
-    codec_clear (&recall_reply_schema, &backup);
+    codec_clear (&load_rows_reply_schema, &backup);
     rig_restart (&mesh, 1);
     s_expect_sound (&mesh, "as far as was told");
     mesh.nodes[1].folder.mark += 7;
@@ -86,7 +86,7 @@ Test (restored_folder, an_equal_copy_is_no_older_one)
     mesh_t mesh;
     rig_cluster (&mesh, 3, 3, 3);
     s_write (&mesh, 1, 100);
-    recall_reply_t backup = rig_backup (&mesh, 1);
+    load_rows_reply_t backup = rig_backup (&mesh, 1);
     s_restore (&mesh, &backup);
     mesh_start (&mesh, 1);
     mesh_run (&mesh, 5 * SECOND);
@@ -97,7 +97,7 @@ Test (restored_folder, an_equal_copy_is_no_older_one)
 Test (restored_folder, who_heard_nothing_tells_nothing)
 {
     mesh_t mesh;
-    recall_reply_t backup;
+    load_rows_reply_t backup;
     s_open (&mesh, 3, &backup);
     mesh_stop (&mesh, 1);
     rig_restart (&mesh, 0);
@@ -114,9 +114,9 @@ Test (restored_folder, only_the_last_process_of_the_folder_counts)
 {
     for (unsigned ours = 0; ours < 2; ours++) {
         mesh_t mesh;
-        recall_reply_t backup;
+        load_rows_reply_t backup;
         s_open (&mesh, 3, &backup);
-        codec_clear (&recall_reply_schema, &backup);
+        codec_clear (&load_rows_reply_schema, &backup);
         member_t row;
         codec_copy (&member_schema, mesh_row (&mesh.nodes[0], mesh_id (&mesh, 1)), &row);
         mesh_stop (&mesh, 1);
@@ -132,10 +132,10 @@ Test (restored_folder, only_the_last_process_of_the_folder_counts)
         greeting->you.items[0].nonce += !ours;
         greeting->mark = 1000;
         message->from = (address_t){.node = mesh_id (&mesh, 0), .role = ROLE_GOSSIP};
-        message->origin = (origin_t){.cluster = mesh_ring (&mesh, 0)->charter.cluster,
+        message->origin = (origin_t){.cluster = mesh_ring (&mesh, 0)->identity.cluster,
                                      .nonce = mesh.nodes[0].nonce,
                                      .clock_ms = mesh.now_us / 1000};
-        mesh_run (&mesh, MS); /* it has recalled */
+        mesh_run (&mesh, MS); /* it has loaded */
         mesh_step (&mesh, &mesh.nodes[1], (event_t){.kind = EVENT_MESSAGE, .message = message});
         message_destroy (&message);
         cr_assert_eq (mesh.nodes[1].asides, ours);
@@ -146,17 +146,17 @@ Test (restored_folder, only_the_last_process_of_the_folder_counts)
 Test (restored_folder, where_nobody_else_has_a_copy_an_older_one_is_used)
 {
     mesh_t mesh;
-    recall_reply_t backup;
+    load_rows_reply_t backup;
     s_open (&mesh, 1, &backup);
     uint64_t id = mesh_id (&mesh, 1);
     size_t slots = rig_count (&mesh, 0, id, SLOT_READY);
-    uint64_t boots = backup.charter.boots;
+    uint64_t boots = backup.identity.boots;
     s_restore (&mesh, &backup);
     mesh_start (&mesh, 1);
     mesh_run (&mesh, 3 * SECOND);
     cr_assert_eq (mesh.nodes[1].asides, 0);
     cr_assert_eq (rig_count (&mesh, 0, id, SLOT_REBUILD), slots);
-    cr_assert_eq (mesh_ring (&mesh, 1)->charter.boots, boots + 1);
+    cr_assert_eq (mesh_ring (&mesh, 1)->identity.boots, boots + 1);
     cr_assert (mesh_said (&mesh, 1, "error: the data folder is an older copy"));
     mesh_close (&mesh);
 }

@@ -46,7 +46,7 @@ static unsigned s_reunite (mesh_t *mesh)
         cr_assert_eq (ring->members.count, 6);
         cr_assert_eq (ring->slots.count, 48);
         for (size_t k = 0; k < 6; k++) {
-            uint64_t id = mesh->nodes[k].folder.charter.node;
+            uint64_t id = mesh->nodes[k].folder.identity.node;
             cr_assert_eq (removal_row (mesh, i, id)->state,
                           mesh->nodes[k].up ? MEMBER_UP : MEMBER_REMOVED);
         }

@@ -16,7 +16,7 @@ static void s_start (drive_t *drive, const settings_t *settings, uint64_t seed)
     drive_open (drive, &gossip_role, settings, NULL, seed);
     drive_kind (drive, EVENT_START);
     cr_assert_eq (drive->effects.count, 1);
-    effect_t *effect = drive_sent (drive, MESSAGE_recall, 0);
+    effect_t *effect = drive_sent (drive, MESSAGE_load_rows, 0);
     cr_assert_not_null (effect);
     cr_assert_eq (effect->to.node, 0);
     cr_assert_eq (effect->to.role, ROLE_REPLICA);
@@ -24,9 +24,9 @@ static void s_start (drive_t *drive, const settings_t *settings, uint64_t seed)
 }
 
 /*  The table that is to be persisted; its message is the caller's. */
-static message_t *s_enacted (drive_t *drive)
+static message_t *s_persisted_rows (drive_t *drive)
 {
-    effect_t *effect = drive_sent (drive, MESSAGE_enact, 0);
+    effect_t *effect = drive_sent (drive, MESSAGE_persist_rows, 0);
     cr_assert_not_null (effect);
     cr_assert_eq (effect->to.role, ROLE_REPLICA);
     cr_assert_eq (drive_sent_count (drive, MESSAGE_snapshot), 0, "rows are on disk before");
@@ -35,15 +35,15 @@ static message_t *s_enacted (drive_t *drive)
 
 static void s_persisted (drive_t *drive, uint64_t request)
 {
-    message_t *reply = message_new (MESSAGE_enact_reply);
-    reply->enact_reply.request = request;
+    message_t *reply = message_new (MESSAGE_persist_rows_reply);
+    reply->persist_rows_reply.request = request;
     drive_message (drive, 0, ROLE_REPLICA, reply);
 }
 
 static void s_seen (drive_t *drive, role_id_t role, uint64_t version)
 {
-    message_t *seen = message_new (MESSAGE_seen);
-    seen->seen.sequence = version;
+    message_t *seen = message_new (MESSAGE_snapshot_ack);
+    seen->snapshot_ack.sequence = version;
     drive_message (drive, 0, role, seen);
 }
 
@@ -68,20 +68,21 @@ static unsigned s_all (void)
     return who;
 }
 
-/*  The recall_reply of a folder that was founded with these settings. */
+/*  The load_rows_reply of a folder that was founded with these settings. */
 static message_t *s_folder (const settings_t *settings)
 {
     drive_t drive;
     s_start (&drive, settings, 7);
-    drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_recall_reply));
-    message_t *enact = s_enacted (&drive);
-    message_t *reply = message_new (MESSAGE_recall_reply);
-    codec_copy (&charter_schema, &enact->enact.charter, &reply->recall_reply.charter);
-    reply->recall_reply.members = enact->enact.members;
-    reply->recall_reply.slots = enact->enact.slots;
-    enact->enact.members = (member_list_t){0};
-    enact->enact.slots = (slot_list_t){0};
-    message_destroy (&enact);
+    drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_load_rows_reply));
+    message_t *persist = s_persisted_rows (&drive);
+    message_t *reply = message_new (MESSAGE_load_rows_reply);
+    codec_copy (&identity_schema, &persist->persist_rows.identity,
+                &reply->load_rows_reply.identity);
+    reply->load_rows_reply.members = persist->persist_rows.members;
+    reply->load_rows_reply.slots = persist->persist_rows.slots;
+    persist->persist_rows.members = (member_list_t){0};
+    persist->persist_rows.slots = (slot_list_t){0};
+    message_destroy (&persist);
     drive_close (&drive);
     return reply;
 }
@@ -91,50 +92,50 @@ Test (single_node, an_empty_folder_founds_once)
     settings_t settings = drive_settings (16, 3, 2, 2);
     drive_t drive;
     s_start (&drive, &settings, 1);
-    drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_recall_reply));
+    drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_load_rows_reply));
     cr_assert_eq (drive_count (&drive, EFFECT_LOG), 1);
     cr_assert_not_null (strstr (drive_effect (&drive, EFFECT_LOG)->text, "founding"));
-    message_t *enact = s_enacted (&drive);
-    const charter_t *charter = &enact->enact.charter;
-    cr_assert_neq (charter->cluster, 0);
-    cr_assert_neq (charter->node, 0);
-    cr_assert (bytes_equal (charter->cluster_name, bytes_text ("demo")));
-    cr_assert (bytes_equal (charter->node_name, bytes_text ("node1")));
-    cr_assert_eq (charter->partitions, 16);
-    cr_assert_eq (charter->n, 3);
-    cr_assert_eq (charter->boots, 1);
-    cr_assert_not (charter->adopted);
-    cr_assert_eq (enact->enact.members.count, 1);
-    const member_t *own = &enact->enact.members.items[0];
+    message_t *persist = s_persisted_rows (&drive);
+    const identity_t *identity = &persist->persist_rows.identity;
+    cr_assert_neq (identity->cluster, 0);
+    cr_assert_neq (identity->node, 0);
+    cr_assert (bytes_equal (identity->cluster_name, bytes_text ("demo")));
+    cr_assert (bytes_equal (identity->node_name, bytes_text ("node1")));
+    cr_assert_eq (identity->partitions, 16);
+    cr_assert_eq (identity->n, 3);
+    cr_assert_eq (identity->boots, 1);
+    cr_assert_not (identity->adopted);
+    cr_assert_eq (persist->persist_rows.members.count, 1);
+    const member_t *own = &persist->persist_rows.members.items[0];
     cr_assert_eq (own->boots, 1);
     cr_assert_eq (own->nonce, DRIVE_NONCE);
-    cr_assert_eq (own->node, charter->node);
+    cr_assert_eq (own->node, identity->node);
     cr_assert_eq (own->state, MEMBER_UP);
     cr_assert (bytes_equal (own->name, bytes_text ("node1")));
     cr_assert (bytes_equal (own->peer, bytes_text (settings.peer)));
-    cr_assert_eq (enact->enact.slots.count, 16);
+    cr_assert_eq (persist->persist_rows.slots.count, 16);
 
     /* A second answer of the replica founds nothing again. */
-    drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_recall_reply));
+    drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_load_rows_reply));
     cr_assert_eq (drive.effects.count, 0);
-    s_persisted (&drive, enact->enact.request + 1);
+    s_persisted (&drive, persist->persist_rows.request + 1);
     cr_assert_eq (drive.effects.count, 0, "an answer to something else");
-    s_persisted (&drive, enact->enact.request);
+    s_persisted (&drive, persist->persist_rows.request);
     s_told (&drive, s_all ());
     const snapshot_t *snapshot = &drive_sent (&drive, MESSAGE_snapshot, 0)->message->snapshot;
-    cr_assert (codec_equal (&charter_schema, &snapshot->charter, charter));
+    cr_assert (codec_equal (&identity_schema, &snapshot->identity, identity));
     cr_assert_eq (snapshot->version, ring_sum (snapshot));
     cr_assert_eq (snapshot->version, 16 + 1);
     ring_t *ring = ring_new (snapshot);
     cr_assert_not_null (ring);
-    cr_assert_eq (drive_load (ring, charter->node), 16);
+    cr_assert_eq (drive_load (ring, identity->node), 16);
     cr_assert_eq (drive_load (ring, 0), 2 * 16, "the rest is vacant");
     for (uint32_t partition = 0; partition < 16; partition++) {
-        cr_assert_eq (ring_slot_of (ring, partition, charter->node), 0);
+        cr_assert_eq (ring_slot_of (ring, partition, identity->node), 0);
         cr_assert_eq (ring_slot (ring, partition, 0)->phase, SLOT_READY);
     }
     ring_destroy (&ring);
-    message_destroy (&enact);
+    message_destroy (&persist);
     drive_close (&drive);
 }
 
@@ -145,12 +146,12 @@ Test (single_node, ids_are_the_seeds)
     for (unsigned i = 0; i < 2; i++) {
         drive_t drive;
         s_start (&drive, &settings, 100 + i);
-        drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_recall_reply));
-        message_t *enact = s_enacted (&drive);
-        nodes[i] = enact->enact.charter.node;
-        clusters[i] = enact->enact.charter.cluster;
+        drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_load_rows_reply));
+        message_t *persist = s_persisted_rows (&drive);
+        nodes[i] = persist->persist_rows.identity.node;
+        clusters[i] = persist->persist_rows.identity.cluster;
         cr_assert_neq (nodes[i], clusters[i]);
-        message_destroy (&enact);
+        message_destroy (&persist);
         drive_close (&drive);
     }
     cr_assert_neq (nodes[0], nodes[1]);
@@ -161,25 +162,25 @@ Test (single_node, a_folder_of_its_own_is_resumed)
 {
     settings_t settings = drive_settings (16, 3, 2, 2);
     message_t *folder = s_folder (&settings);
-    const recall_reply_t *stored = &folder->recall_reply;
+    const load_rows_reply_t *stored = &folder->load_rows_reply;
     uint64_t version = stored->members.items[0].version;
     drive_t drive;
     s_start (&drive, &settings, 2);
     drive_message (&drive, 0, ROLE_REPLICA, message_copy (folder));
-    message_t *enact = s_enacted (&drive);
-    cr_assert_eq (enact->enact.charter.node, stored->charter.node);
-    cr_assert_eq (enact->enact.charter.cluster, stored->charter.cluster);
-    cr_assert_eq (enact->enact.charter.boots, 2, "each start counts");
-    cr_assert_eq (enact->enact.members.items[0].version, version + 1, "of this process");
-    cr_assert_eq (enact->enact.members.items[0].boots, 2);
-    cr_assert_eq (enact->enact.members.items[0].nonce, DRIVE_NONCE);
-    s_persisted (&drive, enact->enact.request);
+    message_t *persist = s_persisted_rows (&drive);
+    cr_assert_eq (persist->persist_rows.identity.node, stored->identity.node);
+    cr_assert_eq (persist->persist_rows.identity.cluster, stored->identity.cluster);
+    cr_assert_eq (persist->persist_rows.identity.boots, 2, "each start counts");
+    cr_assert_eq (persist->persist_rows.members.items[0].version, version + 1, "of this process");
+    cr_assert_eq (persist->persist_rows.members.items[0].boots, 2);
+    cr_assert_eq (persist->persist_rows.members.items[0].nonce, DRIVE_NONCE);
+    s_persisted (&drive, persist->persist_rows.request);
     s_told (&drive, s_all ());
     const snapshot_t *snapshot = &drive_sent (&drive, MESSAGE_snapshot, 0)->message->snapshot;
     cr_assert_eq (snapshot->slots.count, 16);
     cr_assert (codec_equal (&slot_schema, &snapshot->slots.items[15], &stored->slots.items[15]));
     cr_assert (snapshot->members.items[0].reachable);
-    message_destroy (&enact);
+    message_destroy (&persist);
     drive_close (&drive);
     message_destroy (&folder);
 }
@@ -189,7 +190,7 @@ Test (single_node, what_the_configuration_changed_about_us_is_a_new_version)
     for (int change = 0; change < 5; change++) {
         settings_t settings = drive_settings (4, 1, 1, 1);
         message_t *folder = s_folder (&settings);
-        uint64_t version = folder->recall_reply.members.items[0].version;
+        uint64_t version = folder->load_rows_reply.members.items[0].version;
         char *const texts[] = {settings.client, settings.peer, settings.gossip, settings.zone};
         if (change < 4)
             memcpy (texts[change], "elsewhere", sizeof "elsewhere");
@@ -202,19 +203,19 @@ Test (single_node, what_the_configuration_changed_about_us_is_a_new_version)
             effect_t *greet = drive_sent (&drive, MESSAGE_greet, 0);
             cr_assert (bytes_equal (greet->endpoint, bytes_text ("tcp://127.0.0.1:3")));
             for (int i = 0; i < 4; i++) {
-                cr_assert_eq (drive_sent_count (&drive, MESSAGE_enact), 0);
+                cr_assert_eq (drive_sent_count (&drive, MESSAGE_persist_rows), 0);
                 drive_tick (&drive, RETRY_US / 4);
             }
         }
-        message_t *enact = s_enacted (&drive);
-        const member_t *own = &enact->enact.members.items[0];
+        message_t *persist = s_persisted_rows (&drive);
+        const member_t *own = &persist->persist_rows.members.items[0];
         cr_assert_eq (own->version, version + 1, "change %d", change);
         const bytes_t fields[] = {own->client, own->peer, own->gossip, own->zone};
         if (change < 4)
             cr_assert (bytes_equal (fields[change], bytes_text ("elsewhere")));
         else
             cr_assert (own->weight > 1.5);
-        message_destroy (&enact);
+        message_destroy (&persist);
         drive_close (&drive);
     }
 }
@@ -269,13 +270,13 @@ Test (single_node, a_snapshot_is_repeated_and_a_recall_is_not)
         drive_tick (&drive, RETRY_US);
         cr_assert_eq (drive.effects.count, 0);
     }
-    drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_recall_reply));
-    message_t *enact = s_enacted (&drive);
-    s_persisted (&drive, enact->enact.request);
+    drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_load_rows_reply));
+    message_t *persist = s_persisted_rows (&drive);
+    s_persisted (&drive, persist->persist_rows.request);
     s_told (&drive, s_all ());
     drive_tick (&drive, RETRY_US);
     s_told (&drive, s_all ());
-    message_destroy (&enact);
+    message_destroy (&persist);
     drive_close (&drive);
 }
 
@@ -284,9 +285,9 @@ Test (single_node, the_ring_is_told_until_all_have_seen_it)
     settings_t settings = drive_settings (4, 1, 1, 1);
     drive_t drive;
     s_start (&drive, &settings, 1);
-    drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_recall_reply));
-    message_t *enact = s_enacted (&drive);
-    s_persisted (&drive, enact->enact.request);
+    drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_load_rows_reply));
+    message_t *persist = s_persisted_rows (&drive);
+    s_persisted (&drive, persist->persist_rows.request);
     uint64_t sequence = drive_sent (&drive, MESSAGE_snapshot, 0)->message->snapshot.sequence;
     unsigned left = s_all ();
     for (size_t i = 0; i < 4; i++) {
@@ -300,7 +301,7 @@ Test (single_node, the_ring_is_told_until_all_have_seen_it)
         s_told (&drive, left);
     }
     cr_assert_eq (drive.effects.wake_us, drive.now_us + RETRY_US, "then it looks once a second");
-    message_destroy (&enact);
+    message_destroy (&persist);
     drive_close (&drive);
 }
 
@@ -316,10 +317,10 @@ Test (single_node, a_member_that_follows_says_so)
         message_t *snapshot = drive_snapshot (&settings, 1);
         snapshot->snapshot.sequence = round;
         drive_message (&drive, 0, ROLE_GOSSIP, snapshot);
-        cr_assert_eq (drive_sent_count (&drive, MESSAGE_seen), 1);
-        effect_t *seen = drive_sent (&drive, MESSAGE_seen, 0);
+        cr_assert_eq (drive_sent_count (&drive, MESSAGE_snapshot_ack), 1);
+        effect_t *seen = drive_sent (&drive, MESSAGE_snapshot_ack, 0);
         cr_assert_eq (seen->to.role, ROLE_GOSSIP);
-        cr_assert_eq (seen->message->seen.sequence, round);
+        cr_assert_eq (seen->message->snapshot_ack.sequence, round);
     }
     drive_close (&drive);
 }
@@ -354,14 +355,14 @@ Test (single_node, wishes_that_do_not_fit_are_told_why)
     s_start (&drive, &settings, 1);
     cr_assert (s_says (s_wish (&drive, OP_LEAVE, ""), "not a member"));
     cr_assert (s_says (s_wish (&drive, OP_REMOVE, "node1"), "not a member"));
-    drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_recall_reply));
-    message_t *enact = s_enacted (&drive);
-    s_persisted (&drive, enact->enact.request);
+    drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_load_rows_reply));
+    message_t *persist = s_persisted_rows (&drive);
+    s_persisted (&drive, persist->persist_rows.request);
     cr_assert (s_says (s_wish (&drive, OP_JOIN, ""), "already"));
     cr_assert (s_says (s_wish (&drive, OP_LEAVE, ""), "last member"));
     cr_assert (s_says (s_wish (&drive, OP_REMOVE, "node1"), "itself"));
     cr_assert (s_says (s_wish (&drive, OP_REMOVE, "nobody"), "no member named nobody"));
-    message_destroy (&enact);
+    message_destroy (&persist);
     drive_close (&drive);
 }
 
@@ -370,14 +371,14 @@ Test (single_node, rows_are_sent_once_to_a_slow_disk)
     settings_t settings = drive_settings (16, 3, 2, 2);
     drive_t drive;
     s_start (&drive, &settings, 1);
-    drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_recall_reply));
-    message_t *enact = s_enacted (&drive);
+    drive_message (&drive, 0, ROLE_REPLICA, message_new (MESSAGE_load_rows_reply));
+    message_t *persist = s_persisted_rows (&drive);
     for (int second = 0; second < 60; second++) {
         drive_tick (&drive, 1000 * MS);
-        cr_assert_eq (drive_sent_count (&drive, MESSAGE_enact), 0);
+        cr_assert_eq (drive_sent_count (&drive, MESSAGE_persist_rows), 0);
     }
-    s_persisted (&drive, enact->enact.request);
+    s_persisted (&drive, persist->persist_rows.request);
     s_told (&drive, s_all ());
-    message_destroy (&enact);
+    message_destroy (&persist);
     drive_close (&drive);
 }

@@ -95,19 +95,19 @@ Test (slot_phase, an_unclean_stop_is_in_doubt_before_it_serves)
     mesh_close (&mesh);
 }
 
-/*  Gives the node a slot's row as if member `fellow` had sent it `ago_us` ago, or as if it came
- *  from the coordinator here. */
-static void s_throw_late (mesh_t *mesh, size_t node, size_t fellow, slot_t row, uint64_t ago_us)
+/*  Gives the node a slot's row as if member `member_status` had sent it `ago_us` ago, or as if it
+ *  came from the coordinator here. */
+static void s_throw_late (mesh_t *mesh, size_t node, size_t member, slot_t row, uint64_t ago_us)
 {
     message_t *rows = message_new (MESSAGE_rows);
     rows->rows.slots.items = memory_new (1, sizeof (slot_t));
     rows->rows.slots.items[rows->rows.slots.count++] = row;
-    if (fellow == node)
+    if (member == node)
         rows->from = (address_t){.role = ROLE_COORDINATOR};
     else {
-        rows->from = (address_t){.node = mesh_id (mesh, fellow), .role = ROLE_GOSSIP};
-        rows->origin = (origin_t){.cluster = mesh_ring (mesh, node)->charter.cluster,
-                                  .nonce = mesh->nodes[fellow].nonce,
+        rows->from = (address_t){.node = mesh_id (mesh, member), .role = ROLE_GOSSIP};
+        rows->origin = (origin_t){.cluster = mesh_ring (mesh, node)->identity.cluster,
+                                  .nonce = mesh->nodes[member].nonce,
                                   .clock_ms = (mesh->now_us - ago_us) / 1000};
     }
     mesh_step (mesh, &mesh->nodes[node], (event_t){.kind = EVENT_MESSAGE, .message = rows});
@@ -115,9 +115,9 @@ static void s_throw_late (mesh_t *mesh, size_t node, size_t fellow, slot_t row, 
     mesh_run (mesh, 50 * MS);
 }
 
-static void s_throw (mesh_t *mesh, size_t node, size_t fellow, slot_t row)
+static void s_throw (mesh_t *mesh, size_t node, size_t member, slot_t row)
 {
-    s_throw_late (mesh, node, fellow, row, 0);
+    s_throw_late (mesh, node, member, row, 0);
 }
 
 /*  The last process may have owned the slot for a moment, and acknowledged writes that are lost. */

@@ -185,9 +185,9 @@ Test (transfers, what_is_being_rebuilt_stays)
     rig_open (&rig, 4, 3);
     rig.mends = false;
     slot_t row = *cluster_state_slot (rig_table (&rig, GIVER), 3, 0);
-    message_t *doubt = message_new (MESSAGE_doubt);
-    doubt->doubt.id = (slot_id_t){.partition = row.partition, .slot = row.slot};
-    doubt->doubt.version = row.version;
+    message_t *doubt = message_new (MESSAGE_slot_damaged);
+    doubt->slot_damaged.id = (slot_id_t){.partition = row.partition, .slot = row.slot};
+    doubt->slot_damaged.version = row.version;
     mesh_tell (&rig.mesh, rig_index (&rig, row.owner), ROLE_REPLICA, doubt);
     mesh_start (&rig.mesh, JOINER);
     rig_run (&rig, 30 * SECOND);
@@ -203,7 +203,7 @@ Test (transfers, what_is_being_rebuilt_stays)
 }
 
 /*  An empty slot is given away. During the owner's flush another node stores the first record, so
- *  slots are offered. This slot is not: the gift and the move would have the same version. */
+ *  slots are offered. This slot is not: the empty move and the move would have the same version. */
 Test (transfers, what_is_being_given_away_is_not_offered)
 {
     mesh_t mesh;
@@ -211,17 +211,19 @@ Test (transfers, what_is_being_given_away_is_not_offered)
     mesh_start (&mesh, JOINER);
     const gossip_t *giver = mesh.nodes[GIVER].drive.core;
     mesh.nodes[GIVER].flush_us = 8 * SECOND;
-    while (giver->flight == NULL || giver->flight->enact.gifts.count == 0)
+    while (giver->flight == NULL || giver->flight->persist_rows.empty_moves.count == 0)
         mesh_run (&mesh, 10 * MS);
-    const slot_t gift = giver->flight->enact.gifts.items[0];
+    const slot_t empty_move = giver->flight->persist_rows.empty_moves.items[0];
     mesh_fill (&mesh, 1, 0);
     mesh_run (&mesh, 7 * SECOND);
     cr_assert (gossip_data (giver));
     cr_assert_not_null (giver->flight);
-    cr_assert_eq (cluster_state_newest_slot (&giver->table, gift.partition, gift.slot)->version,
-                  gift.version - 1, "the next version is the gift's");
+    cr_assert_eq (
+        cluster_state_newest_slot (&giver->table, empty_move.partition, empty_move.slot)->version,
+        empty_move.version - 1, "the next version is the empty move's");
     mesh_run (&mesh, 2 * SECOND);
-    cr_assert_eq (cluster_state_slot (&giver->table, gift.partition, gift.slot)->owner, gift.owner);
+    cr_assert_eq (cluster_state_slot (&giver->table, empty_move.partition, empty_move.slot)->owner,
+                  empty_move.owner);
     mesh_close (&mesh);
 }
 
@@ -236,15 +238,16 @@ Test (transfers, what_is_being_given_away_is_to_be_rebuilt_only_where_it_stays)
         gossip_t *giver = mesh.nodes[GIVER].drive.core;
         mesh.nodes[GIVER].flush_us = SECOND / 2;
         for (uint32_t p = 0; p < RIG_PARTITIONS; p++)
-            mesh.nodes[GIVER].full[p] = stays; /* since the last survey */
-        while (giver->flight == NULL || giver->flight->enact.gifts.count == 0)
+            mesh.nodes[GIVER].full[p] = stays; /* since the last store_stats */
+        while (giver->flight == NULL || giver->flight->persist_rows.empty_moves.count == 0)
             mesh_run (&mesh, 10 * MS);
-        const slot_t gift = giver->flight->enact.gifts.items[0];
-        const slot_t *newest = cluster_state_newest_slot (&giver->table, gift.partition, gift.slot);
+        const slot_t empty_move = giver->flight->persist_rows.empty_moves.items[0];
+        const slot_t *newest =
+            cluster_state_newest_slot (&giver->table, empty_move.partition, empty_move.slot);
         slot_phase_turn (giver, SLOT_REBUILD);
-        cr_assert_eq (newest->version, gift.version - 1, "one version would have two owners");
+        cr_assert_eq (newest->version, empty_move.version - 1, "one version would have two owners");
         mesh_run (&mesh, SECOND);
-        cr_assert_eq (newest->owner, stays ? giver->node : gift.owner);
+        cr_assert_eq (newest->owner, stays ? giver->node : empty_move.owner);
         cr_assert (!stays || newest->phase == SLOT_REBUILD);
         mesh_close (&mesh);
     }
@@ -347,7 +350,7 @@ static bool s_ask (rig_t *rig, size_t owner, size_t taker, const slot_t *row, ui
     unsigned accepted = to->accepted, declined = to->declined;
     message_t *offer = message_new (MESSAGE_offer);
     offer->from = (address_t){.node = rig_id (rig, owner), .role = ROLE_GOSSIP};
-    offer->origin = (origin_t){.cluster = rig_table (rig, owner)->charter.cluster,
+    offer->origin = (origin_t){.cluster = rig_table (rig, owner)->identity.cluster,
                                .nonce = rig->mesh.nodes[owner].nonce,
                                .clock_ms = rig->mesh.now_us / 1000};
     offer->offer.id = (slot_id_t){.partition = row->partition, .slot = row->slot};
@@ -413,7 +416,7 @@ static const stage_t STAGES[] = {
     {"promised", s_promised, MESSAGE_offer_reply, true},
     {"dual at the giver", s_dual_at_giver, MESSAGE_COUNT, false},
     {"dual at both", s_dual_at_taker, MESSAGE_COUNT, false},
-    {"streamed", s_dual_at_taker, MESSAGE_streamed, true},
+    {"transfer_done", s_dual_at_taker, MESSAGE_transfer_done, true},
     {"retired", s_retired, MESSAGE_COUNT, true},
     {"taken", s_owns_one, MESSAGE_COUNT, true},
 };
@@ -519,25 +522,25 @@ Test (transfers, what_was_said_of_a_former_row_does_not_count)
 {
     rig_t rig;
     rig_open (&rig, 4, 3);
-    rig.mesh.lost[MESSAGE_streamed] = true;
+    rig.mesh.lost[MESSAGE_transfer_done] = true;
     mesh_start (&rig.mesh, JOINER);
     cr_assert (rig_until (&rig, s_dual_at_taker, 20 * SECOND));
     const slot_t row = *s_pending (&rig, JOINER);
     rig_run (&rig, SECOND);
     rig.silent = true;
     memset (rig.mesh.lost, 0, sizeof rig.mesh.lost);
-    message_t *streamed = message_new (MESSAGE_streamed);
+    message_t *streamed = message_new (MESSAGE_transfer_done);
     streamed->from = (address_t){.node = rig_id (&rig, JOINER), .role = ROLE_GOSSIP};
-    streamed->origin = (origin_t){.cluster = rig_table (&rig, GIVER)->charter.cluster,
+    streamed->origin = (origin_t){.cluster = rig_table (&rig, GIVER)->identity.cluster,
                                   .nonce = rig.mesh.nodes[JOINER].nonce,
                                   .clock_ms = rig.mesh.now_us / 1000};
-    streamed->streamed.id = (slot_id_t){.partition = row.partition, .slot = row.slot};
+    streamed->transfer_done.id = (slot_id_t){.partition = row.partition, .slot = row.slot};
     for (int off = -1; off <= 1; off += 2) {
-        streamed->streamed.version = row.version + (uint64_t) (int64_t) off;
+        streamed->transfer_done.version = row.version + (uint64_t) (int64_t) off;
         mesh_step (&rig.mesh, &rig.mesh.nodes[GIVER],
                    (event_t){.kind = EVENT_MESSAGE, .message = streamed});
     }
-    streamed->streamed.version = row.version;
+    streamed->transfer_done.version = row.version;
     streamed->from.node = rig_id (&rig, 1);
     streamed->origin.nonce = rig.mesh.nodes[1].nonce;
     mesh_step (&rig.mesh, &rig.mesh.nodes[GIVER],

@@ -20,7 +20,7 @@ typedef struct {
      * streamed; 0: incomplete. */
     uint64_t has[MESH_NODES][RIG_PARTITIONS];
     bool streams;     /* slots that come are copied */
-    bool silent;      /* ... but gossip gets no `rebuilt` */
+    bool silent;      /* ... but gossip gets no `slot_rebuilt` */
     bool mends;       /* slots in REBUILD are rebuilt */
     bool discards;    /* leftovers are deleted */
     unsigned rebuilt; /* slots that were rebuilt */
@@ -39,7 +39,7 @@ static inline const cluster_state_t *rig_table (const rig_t *rig, size_t node)
 
 static inline uint64_t rig_id (const rig_t *rig, size_t node)
 {
-    return rig->mesh.nodes[node].folder.charter.node;
+    return rig->mesh.nodes[node].folder.identity.node;
 }
 
 /*  The index of the node with that id; MESH_NODES: there is none. */
@@ -55,7 +55,7 @@ static inline size_t rig_index (const rig_t *rig, uint64_t id)
 static inline bool rig_concerns (const rig_t *rig, size_t node, uint32_t partition)
 {
     const cluster_state_t *table = rig_table (rig, node);
-    for (uint8_t slot = 0; table != NULL && slot < table->charter.n; slot++) {
+    for (uint8_t slot = 0; table != NULL && slot < table->identity.n; slot++) {
         const slot_t *row = cluster_state_slot (table, partition, slot);
         if (row->owner == rig_id (rig, node) ||
             (row->pending == rig_id (rig, node) && !cluster_state_gone (table, row->owner)))
@@ -69,8 +69,8 @@ static inline size_t rig_load (const rig_t *rig, size_t node)
 {
     const cluster_state_t *table = rig_table (rig, node);
     size_t load = 0;
-    for (uint32_t p = 0; table != NULL && p < table->charter.partitions; p++)
-        for (uint8_t slot = 0; slot < table->charter.n; slot++)
+    for (uint32_t p = 0; table != NULL && p < table->identity.partitions; p++)
+        for (uint8_t slot = 0; slot < table->identity.n; slot++)
             load += cluster_state_slot (table, p, slot)->owner == rig_id (rig, node);
     return load;
 }
@@ -86,9 +86,9 @@ static inline member_state_t rig_state (const rig_t *rig, size_t viewer, size_t 
 
 static inline void rig_tell (rig_t *rig, size_t node, const slot_t *row)
 {
-    message_t *rebuilt = message_new (MESSAGE_rebuilt);
-    rebuilt->rebuilt.id = (slot_id_t){.partition = row->partition, .slot = row->slot};
-    rebuilt->rebuilt.version = row->version;
+    message_t *rebuilt = message_new (MESSAGE_slot_rebuilt);
+    rebuilt->slot_rebuilt.id = (slot_id_t){.partition = row->partition, .slot = row->slot};
+    rebuilt->slot_rebuilt.version = row->version;
     mesh_tell (&rig->mesh, node, ROLE_ANTIENTROPY, rebuilt);
 }
 
@@ -140,7 +140,7 @@ static inline void rig_work (rig_t *rig, size_t node, uint32_t partition)
         }
         return;
     }
-    for (uint8_t slot = 0; slot < table->charter.n && rig_table (rig, node) != NULL; slot++) {
+    for (uint8_t slot = 0; slot < table->identity.n && rig_table (rig, node) != NULL; slot++) {
         const slot_t row = *cluster_state_slot (table, partition, slot);
         if (row.pending == rig_id (rig, node))
             rig_stream (rig, node, &row);
@@ -174,9 +174,9 @@ static inline void rig_check (rig_t *rig)
 {
     for (size_t node = 0; node < rig->mesh.count; node++) {
         const cluster_state_t *table = rig_table (rig, node);
-        for (uint32_t p = 0; table != NULL && p < table->charter.partitions; p++) {
+        for (uint32_t p = 0; table != NULL && p < table->identity.partitions; p++) {
             unsigned held = 0;
-            for (uint8_t slot = 0; slot < table->charter.n; slot++) {
+            for (uint8_t slot = 0; slot < table->identity.n; slot++) {
                 const slot_t *row = cluster_state_slot (table, p, slot);
                 held += row->owner == rig_id (rig, node) || row->pending == rig_id (rig, node);
                 if (row->owner == rig_id (rig, node))

@@ -86,7 +86,7 @@ static inline kept_t *rig_kept (rig_t *rig, bytes_t key)
     return NULL;
 }
 
-static inline void rig_event (rig_t *rig, const notice_t *notice)
+static inline void rig_event (rig_t *rig, const publish_t *notice)
 {
     cr_assert (bytes_equal (notice->topic, bytes_text ("handoff")));
     handoff_event_t event;
@@ -129,10 +129,10 @@ static inline void rig_react (rig_t *rig)
             rig->sent[rig->sent_count++] = message_copy (effect->message);
         } else if (effect->message->type == MESSAGE_hint_drop)
             rig_dropped (rig, &effect->message->hint_drop);
-        else if (effect->message->type == MESSAGE_notice)
-            rig_event (rig, &effect->message->notice);
+        else if (effect->message->type == MESSAGE_publish)
+            rig_event (rig, &effect->message->publish);
         else
-            cr_assert_eq (effect->message->type, MESSAGE_seen);
+            cr_assert_eq (effect->message->type, MESSAGE_snapshot_ack);
     }
     for (size_t i = 0; i < count; i++) {
         drive_message (&rig->drive, 0, ROLE_REPLICA, pages[i]);
@@ -206,10 +206,10 @@ static inline size_t rig_held (const rig_t *rig)
 static inline void rig_peers (rig_t *rig)
 {
     message_t *message = message_new (MESSAGE_peers);
-    sight_list_t *peers = &message->peers.peers;
+    peer_status_list_t *peers = &message->peers.peers;
     peers->items = memory_new (2, sizeof *peers->items);
     for (uint64_t node = 2; node <= 3; node++)
-        peers->items[peers->count++] = (sight_t){
+        peers->items[peers->count++] = (peer_status_t){
             .node = node,
             .reachable = rig->reachable >> node & 1,
             .stamp = {.nonce = rig->nonce + node, .clock_ms = rig->drive.now_us / 1000 + node}};

@@ -29,7 +29,7 @@ static inline void rig_restart (rig_t *rig, uint64_t seed)
     while (rig->drive.effects.wake_us <= rig->drive.now_us)
         drive_tick (&rig->drive, 0);
     drive_message (&rig->drive, 0, ROLE_GOSSIP, drive_snapshot (&rig->settings, 3));
-    cr_assert_eq (drive_sent_count (&rig->drive, MESSAGE_seen), 1);
+    cr_assert_eq (drive_sent_count (&rig->drive, MESSAGE_snapshot_ack), 1);
 }
 
 /*  Node 1 of 3 with partitions of 3 slots, of each of which it owns one: of partition 0, slot 0. */
@@ -119,22 +119,22 @@ static inline void rig_synced (rig_t *rig, uint64_t sequence)
     drive_message (&rig->drive, 0, ROLE_SYNCER, message);
 }
 
-/*  Enacts a row as gossip here does, and lets it come to the disk. */
-static inline void rig_enact (rig_t *rig, slot_t row)
+/*  Persists a row as gossip here does, and lets it come to the disk. */
+static inline void rig_persist (rig_t *rig, slot_t row)
 {
-    message_t *enact = message_new (MESSAGE_enact);
-    enact->enact.slots.items = memory_new (1, sizeof (slot_t));
-    enact->enact.slots.items[0] = row;
-    enact->enact.slots.count = 1;
-    drive_message (&rig->drive, 0, ROLE_GOSSIP, enact);
+    message_t *persist = message_new (MESSAGE_persist_rows);
+    persist->persist_rows.slots.items = memory_new (1, sizeof (slot_t));
+    persist->persist_rows.slots.items[0] = row;
+    persist->persist_rows.slots.count = 1;
+    drive_message (&rig->drive, 0, ROLE_GOSSIP, persist);
     drive_kind (&rig->drive, EVENT_DRAINED);
     rig_synced (rig, store_sequence (rig->store));
 }
 
 /*  The slot versions that a request carries for its partition. */
-static inline revision_list_t rig_versions (uint64_t first, uint64_t second, uint64_t third)
+static inline slot_version_list_t rig_versions (uint64_t first, uint64_t second, uint64_t third)
 {
-    revision_list_t versions = {.items = memory_new (3, sizeof (revision_t)), .count = 3};
+    slot_version_list_t versions = {.items = memory_new (3, sizeof (slot_version_t)), .count = 3};
     versions.items[0].version = first;
     versions.items[1].version = second;
     versions.items[2].version = third;

@@ -177,24 +177,24 @@ Test (backlog, background_writes_wait_and_those_of_clients_do_not)
     rig_close (&rig);
 }
 
-static survey_reply_t s_survey (rig_t *rig)
+static store_stats_reply_t s_store_stats (rig_t *rig)
 {
-    drive_message (&rig->drive, PEER, ROLE_COORDINATOR, message_new (MESSAGE_survey));
-    return rig_only (rig, MESSAGE_survey_reply)->survey_reply;
+    drive_message (&rig->drive, PEER, ROLE_COORDINATOR, message_new (MESSAGE_store_stats));
+    return rig_only (rig, MESSAGE_store_stats_reply)->store_stats_reply;
 }
 
-/*  The throttle reads both counters. If its survey counted, it would always see a client. */
+/*  The throttle reads both counters. If its store_stats counted, it would always see a client. */
 Test (backlog, a_survey_counts_clients_and_background_work_and_not_itself)
 {
     rig_t rig;
     rig_open (&rig, DURABILITY_NONE);
-    survey_reply_t before = s_survey (&rig);
-    cr_assert_eq (s_survey (&rig).served, before.served);
+    store_stats_reply_t before = s_store_stats (&rig);
+    cr_assert_eq (s_store_stats (&rig).served, before.served);
     drive_message (&rig.drive, PEER, ROLE_COORDINATOR, rig_read (&rig, KEY));
     drive_message (&rig.drive, PEER, ROLE_ANTIENTROPY, message_new (MESSAGE_fetch));
     drive_tick (&rig.drive, 0);
-    cr_assert_eq (s_survey (&rig).served, before.served + 1);
-    cr_assert_eq (s_survey (&rig).background, before.background + 1);
+    cr_assert_eq (s_store_stats (&rig).served, before.served + 1);
+    cr_assert_eq (s_store_stats (&rig).background, before.background + 1);
     rig_close (&rig);
 }
 

@@ -55,23 +55,23 @@ static void s_open (rig_t *rig)
 }
 
 /*  Runs the search. The caller clears the result. */
-static tomb_t s_found (rig_t *rig)
+static purge_entry_t s_found (rig_t *rig)
 {
-    message_t *message = message_new (MESSAGE_aged);
-    message->aged.request = ++rig->request;
+    message_t *message = message_new (MESSAGE_list_tombstones);
+    message->list_tombstones.request = ++rig->request;
     rig_message (rig, 0, ROLE_ANTIENTROPY, message);
-    effect_t *effect = drive_sent (&rig->drive, MESSAGE_aged_reply, 0);
+    effect_t *effect = drive_sent (&rig->drive, MESSAGE_list_tombstones_reply, 0);
     cr_assert_not_null (effect);
-    const tomb_list_t *tombs = &effect->message->aged_reply.tombs;
-    tomb_t found = {.hash = 0};
-    cr_assert_leq (tombs->count, 1);
-    if (tombs->count == 1)
-        codec_copy (&tomb_schema, &tombs->items[0], &found);
+    const purge_entry_list_t *entries = &effect->message->list_tombstones_reply.entries;
+    purge_entry_t found = {.hash = 0};
+    cr_assert_leq (entries->count, 1);
+    if (entries->count == 1)
+        codec_copy (&purge_entry_schema, &entries->items[0], &found);
     return found;
 }
 
 /*  One step, answered when it is on disk: 1 or 0 for the key, -1 when it is refused. */
-static int s_step (rig_t *rig, purge_step_t step, const tomb_t *tomb)
+static int s_step (rig_t *rig, purge_step_t step, const purge_entry_t *entry)
 {
     const ring_t *ring = s_replica (rig)->ring;
     message_t *message = message_new (MESSAGE_purge);
@@ -79,9 +79,9 @@ static int s_step (rig_t *rig, purge_step_t step, const tomb_t *tomb)
     purge->request = ++rig->request;
     purge->step = (uint8_t) step;
     purge->members = ring_members_hash (ring);
-    purge->tombs.items = memory_new (1, sizeof *purge->tombs.items);
-    purge->tombs.count = 1;
-    codec_copy (&tomb_schema, tomb, &purge->tombs.items[0]);
+    purge->entries.items = memory_new (1, sizeof *purge->entries.items);
+    purge->entries.count = 1;
+    codec_copy (&purge_entry_schema, entry, &purge->entries.items[0]);
     purge->versions =
         rig_versions (ring_slot (ring, 0, 0)->version, ring_slot (ring, 0, 1)->version,
                       ring_slot (ring, 0, 2)->version);
@@ -118,10 +118,10 @@ static context_t s_write_on (rig_t *rig, context_t seen, unsigned seconds)
 }
 
 /*  Up to the last step, while the key is written on and on. */
-static tomb_t s_prepare (rig_t *rig, context_t *seen)
+static purge_entry_t s_prepare (rig_t *rig, context_t *seen)
 {
     *seen = s_write (rig, NOTHING);
-    tomb_t found = s_found (rig);
+    purge_entry_t found = s_found (rig);
     cr_assert_eq (found.key.size, 0, "how old they are is not known");
     *seen = s_write_on (rig, *seen, GRACE_S - 1);
     found = s_found (rig);
@@ -143,7 +143,7 @@ Test (compaction, a_key_that_always_changes_loses_what_no_value_needs)
     rig_t rig;
     context_t seen;
     s_open (&rig);
-    tomb_t found = s_prepare (&rig, &seen);
+    purge_entry_t found = s_prepare (&rig, &seen);
     cr_assert_eq (s_step (&rig, PURGE_REMOVE, &found), 1);
     cr_assert_eq (s_entries (&rig), 1);
     cr_assert_eq (s_replica (&rig)->records.wide, 0);
@@ -151,7 +151,7 @@ Test (compaction, a_key_that_always_changes_loses_what_no_value_needs)
     cr_assert_eq (s_entries (&rig), 1, "a client has them still");
     cr_assert_eq (seen.vv.count, 1, "and gets rid of them");
     context_clear (&seen);
-    codec_clear (&tomb_schema, &found);
+    codec_clear (&purge_entry_schema, &found);
     rig_close (&rig);
 }
 
@@ -178,7 +178,7 @@ Test (compaction, whoever_has_not_dropped_them_yet_does_not_bring_them_back)
     rig_t rig;
     context_t seen;
     s_open (&rig);
-    tomb_t found = s_prepare (&rig, &seen);
+    purge_entry_t found = s_prepare (&rig, &seen);
     cr_assert_eq (s_step (&rig, PURGE_REMOVE, &found), 1);
     seen = s_write (&rig, seen);
     s_merge (&rig, &seen);
@@ -187,7 +187,7 @@ Test (compaction, whoever_has_not_dropped_them_yet_does_not_bring_them_back)
     s_merge (&rig, &seen);
     cr_assert_eq (s_entries (&rig), IDLE + 1, "who keeps them so long never will: be equal");
     context_clear (&seen);
-    codec_clear (&tomb_schema, &found);
+    codec_clear (&purge_entry_schema, &found);
     rig_close (&rig);
 }
 
@@ -197,14 +197,14 @@ Test (compaction, what_may_come_back_stays)
     s_open (&rig);
     context_t seen = s_write (&rig, NOTHING);
     dot_t dots[] = {{.actor = 70, .counter = 5}, {.actor = 71, .counter = 5}};
-    tomb_t tomb = {.key = bytes_text (KEY), .idle = {dots, 2}};
-    cr_assert_eq (s_step (&rig, PURGE_PREPARE, &tomb), 1);
+    purge_entry_t entry = {.key = bytes_text (KEY), .idle = {dots, 2}};
+    cr_assert_eq (s_step (&rig, PURGE_PREPARE, &entry), 1);
     dots[1].counter = 6;
-    cr_assert_eq (s_step (&rig, PURGE_PREPARE, &tomb), 0, "one event was not seen here");
+    cr_assert_eq (s_step (&rig, PURGE_PREPARE, &entry), 0, "one event was not seen here");
     dots[1] = seen.vv.items[seen.vv.count - 1];
     cr_assert_gt (dots[1].actor, dots[0].actor);
-    cr_assert_eq (s_step (&rig, PURGE_PREPARE, &tomb), 0, "the value is its");
-    cr_assert_eq (s_step (&rig, PURGE_REMOVE, &tomb), 1);
+    cr_assert_eq (s_step (&rig, PURGE_PREPARE, &entry), 0, "the value is its");
+    cr_assert_eq (s_step (&rig, PURGE_REMOVE, &entry), 1);
     cr_assert_eq (s_entries (&rig), IDLE, "nor does it go");
     context_clear (&seen);
     rig_close (&rig);

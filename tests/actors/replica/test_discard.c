@@ -30,8 +30,8 @@ static void s_ring (rig_t *rig)
 /*  Slot 0 of the partition that is left has this row. */
 static void s_row (rig_t *rig, uint64_t version, uint64_t owner, uint64_t pending)
 {
-    rig_enact (rig,
-               (slot_t){.partition = LEFT, .version = version, .owner = owner, .pending = pending});
+    rig_persist (
+        rig, (slot_t){.partition = LEFT, .version = version, .owner = owner, .pending = pending});
 }
 
 static void s_store (rig_t *rig, uint32_t partition, uint8_t slot, unsigned index, bool removed)
@@ -71,10 +71,10 @@ static void s_open (rig_t *rig, unsigned count)
     s_row (rig, 3, 2, 0);
 }
 
-static survey_reply_t s_survey (rig_t *rig)
+static store_stats_reply_t s_store_stats (rig_t *rig)
 {
-    drive_message (&rig->drive, 0, ROLE_COORDINATOR, message_new (MESSAGE_survey));
-    return drive_sent (&rig->drive, MESSAGE_survey_reply, 0)->message->survey_reply;
+    drive_message (&rig->drive, 0, ROLE_COORDINATOR, message_new (MESSAGE_store_stats));
+    return drive_sent (&rig->drive, MESSAGE_store_stats_reply, 0)->message->store_stats_reply;
 }
 
 static uint64_t s_tree (const rig_t *rig, uint32_t partition)
@@ -86,12 +86,12 @@ static uint64_t s_tree (const rig_t *rig, uint32_t partition)
 /*  The partitions that the replica lists, in a bit each. */
 static uint64_t s_list (rig_t *rig, uint32_t from)
 {
-    message_t *message = message_new (MESSAGE_survey_left);
-    message->survey_left.request = 8;
-    message->survey_left.partition = from;
+    message_t *message = message_new (MESSAGE_list_orphans);
+    message->list_orphans.request = 8;
+    message->list_orphans.partition = from;
     rig_message (rig, 0, ROLE_ANTIENTROPY, message);
-    const survey_left_reply_t *reply =
-        &drive_sent (&rig->drive, MESSAGE_survey_left_reply, 0)->message->survey_left_reply;
+    const list_orphans_reply_t *reply =
+        &drive_sent (&rig->drive, MESSAGE_list_orphans_reply, 0)->message->list_orphans_reply;
     cr_assert_eq (reply->request, 8);
     cr_assert_eq (reply->next, 0);
     uint64_t partitions = 0;
@@ -119,7 +119,7 @@ static bool s_discard (rig_t *rig, uint32_t partition)
 /*  The replica of a new process over the same store counts as this one does. */
 static void s_check_counts (rig_t *rig)
 {
-    survey_reply_t before = s_survey (rig);
+    store_stats_reply_t before = s_store_stats (rig);
     uint64_t trees[PARTITIONS];
     for (uint32_t p = 0; p < PARTITIONS; p++)
         trees[p] = s_tree (rig, p);
@@ -127,7 +127,7 @@ static void s_check_counts (rig_t *rig)
     rig_restart (rig, 2);
     while (!((const replica_t *) rig->drive.core)->records.counted)
         drive_tick (&rig->drive, 0);
-    survey_reply_t after = s_survey (rig);
+    store_stats_reply_t after = s_store_stats (rig);
     cr_assert_eq (after.keys, before.keys);
     cr_assert_eq (after.tombstones, before.tombstones);
     for (uint32_t p = 0; p < PARTITIONS; p++)
@@ -140,20 +140,20 @@ Test (discard, what_is_left_is_deleted_in_slices)
     s_open (&rig, LEFT_COUNT);
     uint64_t ours = s_tree (&rig, OURS);
     cr_assert_neq (s_tree (&rig, LEFT), 0);
-    cr_assert_eq (s_survey (&rig).keys, 180 + 27);
-    cr_assert_eq (s_survey (&rig).tombstones, 20 + 3);
+    cr_assert_eq (s_store_stats (&rig).keys, 180 + 27);
+    cr_assert_eq (s_store_stats (&rig).tombstones, 20 + 3);
     unsigned slices = 0;
     bool done = false;
     for (; !done; slices++) {
-        survey_reply_t before = s_survey (&rig);
+        store_stats_reply_t before = s_store_stats (&rig);
         done = s_discard (&rig, LEFT);
-        survey_reply_t after = s_survey (&rig);
+        store_stats_reply_t after = s_store_stats (&rig);
         cr_assert_leq (before.keys + before.tombstones - after.keys - after.tombstones,
                        LIMIT_DISCARD_RECORDS);
     }
     cr_assert_eq (slices, (LEFT_COUNT + LIMIT_DISCARD_RECORDS - 1) / LIMIT_DISCARD_RECORDS);
-    cr_assert_eq (s_survey (&rig).keys, 27);
-    cr_assert_eq (s_survey (&rig).tombstones, 3);
+    cr_assert_eq (s_store_stats (&rig).keys, 27);
+    cr_assert_eq (s_store_stats (&rig).tombstones, 3);
     cr_assert_eq (s_tree (&rig, LEFT), 0);
     cr_assert_eq (s_tree (&rig, OURS), ours);
     s_check_counts (&rig);
@@ -165,7 +165,7 @@ Test (discard, as_many_as_a_slice_are_one)
     rig_t rig;
     s_open (&rig, LIMIT_DISCARD_RECORDS);
     cr_assert (s_discard (&rig, LEFT));
-    cr_assert_eq (s_survey (&rig).keys, 27);
+    cr_assert_eq (s_store_stats (&rig).keys, 27);
     cr_assert (s_discard (&rig, LEFT), "nothing is as good as done");
     rig_close (&rig);
 }
@@ -174,10 +174,10 @@ Test (discard, never_what_is_ours)
 {
     rig_t rig;
     s_open (&rig, 100);
-    survey_reply_t before = s_survey (&rig);
+    store_stats_reply_t before = s_store_stats (&rig);
     cr_assert (s_discard (&rig, OURS));
     cr_assert (s_discard (&rig, PARTITIONS), "there is no such partition");
-    cr_assert_eq (s_survey (&rig).keys, before.keys);
+    cr_assert_eq (s_store_stats (&rig).keys, before.keys);
     rig_close (&rig);
 }
 
@@ -188,10 +188,10 @@ Test (discard, never_what_has_become_ours_meanwhile)
         rig_t rig;
         s_open (&rig, LEFT_COUNT);
         cr_assert_not (s_discard (&rig, LEFT));
-        uint64_t keys = s_survey (&rig).keys;
+        uint64_t keys = s_store_stats (&rig).keys;
         s_row (&rig, 4, pending ? 2 : 1, pending ? 1 : 0);
         cr_assert (s_discard (&rig, LEFT), "it is over");
-        cr_assert_eq (s_survey (&rig).keys, keys);
+        cr_assert_eq (s_store_stats (&rig).keys, keys);
         cr_assert_eq (s_list (&rig, 0), 0);
         s_check_counts (&rig);
         rig_close (&rig);
@@ -234,22 +234,23 @@ Test (discard, a_long_list_is_told_in_parts)
         const slot_t *row = ring_slot (((const replica_t *) rig.drive.core)->ring, partition, 0);
         if (row->version > 1)
             continue;
-        rig_enact (&rig, (slot_t){.partition = partition, .version = 2, .owner = 2, .pending = 1});
+        rig_persist (&rig,
+                     (slot_t){.partition = partition, .version = 2, .owner = 2, .pending = 1});
         message_t *message = rig_replicate (&actor, 1, "v");
         bytes_clear (&message->replicate.key);
         message->replicate.key = bytes_copy (text, strlen (text));
         rig_ask (&rig, message);
-        rig_enact (&rig, (slot_t){.partition = partition, .version = 3, .owner = 2});
+        rig_persist (&rig, (slot_t){.partition = partition, .version = 3, .owner = 2});
         left++;
     }
     cr_assert_eq (left, 3 * LIMIT_LEFTOVERS_COUNT / 2);
     uint32_t from = 0;
     for (unsigned part = 0; part == 0 || from != 0; part++) {
-        message_t *message = message_new (MESSAGE_survey_left);
-        message->survey_left.partition = from;
+        message_t *message = message_new (MESSAGE_list_orphans);
+        message->list_orphans.partition = from;
         rig_message (&rig, 0, ROLE_ANTIENTROPY, message);
-        const survey_left_reply_t *reply =
-            &drive_sent (&rig.drive, MESSAGE_survey_left_reply, 0)->message->survey_left_reply;
+        const list_orphans_reply_t *reply =
+            &drive_sent (&rig.drive, MESSAGE_list_orphans_reply, 0)->message->list_orphans_reply;
         cr_assert_leq (reply->partitions.count, LIMIT_LEFTOVERS_COUNT);
         left -= (unsigned) reply->partitions.count;
         cr_assert (reply->next == 0 || reply->next > from);
@@ -269,10 +270,10 @@ Test (discard, nothing_without_a_ring)
     drive_kind (&rig.drive, EVENT_START);
     while (!((const replica_t *) rig.drive.core)->records.counted)
         drive_tick (&rig.drive, 0);
-    uint64_t keys = s_survey (&rig).keys;
+    uint64_t keys = s_store_stats (&rig).keys;
     cr_assert_eq (s_list (&rig, 0), 0);
     cr_assert (s_discard (&rig, LEFT));
-    cr_assert_eq (s_survey (&rig).keys, keys);
+    cr_assert_eq (s_store_stats (&rig).keys, keys);
     rig_close (&rig);
 }
 

@@ -3,8 +3,8 @@
 
 static void s_disk_free (rig_t *rig, uint64_t mb)
 {
-    message_t *host = message_new (MESSAGE_host);
-    host->host.disk_free = mb << 20;
+    message_t *host = message_new (MESSAGE_host_stats);
+    host->host_stats.disk_free = mb << 20;
     drive_message (&rig->drive, 0, ROLE_MONITOR, host);
 }
 
@@ -24,11 +24,11 @@ static void s_table (rig_t *rig, slot_phase_t phase, bool heard, bool alone)
 
 static bool s_tidies (rig_t *rig, uint64_t free_mb, uint64_t aside)
 {
-    message_t *host = message_new (MESSAGE_host);
-    host->host.disk_free = free_mb << 20;
-    host->host.aside = aside;
+    message_t *host = message_new (MESSAGE_host_stats);
+    host->host_stats.disk_free = free_mb << 20;
+    host->host_stats.aside = aside;
     drive_message (&rig->drive, 0, ROLE_MONITOR, host);
-    return drive_sent_count (&rig->drive, MESSAGE_tidy) > 0;
+    return drive_sent_count (&rig->drive, MESSAGE_delete_aside) > 0;
 }
 
 Test (disk_space, what_was_moved_aside_goes_when_it_is_in_the_way_and_of_no_use)
@@ -62,9 +62,9 @@ Test (disk_space, a_full_disk_takes_no_writes_and_gives_reads)
     cr_assert_gt (mb, 50, "before the store breaks");
     uint64_t full_mb = mb;
     cr_assert_eq (drive_count (&rig.drive, EFFECT_LOG), 1);
-    effect_t *event = drive_sent (&rig.drive, MESSAGE_notice, 0);
+    effect_t *event = drive_sent (&rig.drive, MESSAGE_publish, 0);
     cr_assert_not_null (event);
-    cr_assert (bytes_equal (event->message->notice.topic, bytes_text ("store")));
+    cr_assert (bytes_equal (event->message->publish.topic, bytes_text ("store")));
     s_disk_free (&rig, mb - 1);
     rig_silent (&rig); /* reported only once */
     rig_refused (&rig, rig_mint (&rig, "eggs", &NOTHING), STATUS_READ_ONLY);
@@ -76,9 +76,9 @@ Test (disk_space, a_full_disk_takes_no_writes_and_gives_reads)
     cr_assert_eq (rig_only (&rig, MESSAGE_replicate_reply)->replicate_reply.status,
                   STATUS_READ_ONLY);
     cr_assert_eq (rig_siblings (&rig), 1);
-    message_t *survey = message_new (MESSAGE_survey);
-    rig_ask (&rig, survey);
-    cr_assert (rig_only (&rig, MESSAGE_survey_reply)->survey_reply.read_only);
+    message_t *stats = message_new (MESSAGE_store_stats);
+    rig_ask (&rig, stats);
+    cr_assert (rig_only (&rig, MESSAGE_store_stats_reply)->store_stats_reply.read_only);
     for (s_disk_free (&rig, mb); rig.drive.effects.count == 0 && mb < 1000;)
         s_disk_free (&rig, ++mb);
     cr_assert_gt (mb, full_mb + 8, "at the same mark it would flicker");

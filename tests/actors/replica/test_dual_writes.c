@@ -25,10 +25,10 @@ static bytes_t s_key (uint32_t partition, char text[32])
 static void s_peers (rig_t *rig, bool reachable, uint64_t nonce)
 {
     message_t *message = message_new (MESSAGE_peers);
-    sight_list_t *peers = &message->peers.peers;
+    peer_status_list_t *peers = &message->peers.peers;
     peers->items = memory_new (3, sizeof *peers->items);
     for (uint64_t node = 2; node <= 4; node++)
-        peers->items[peers->count++] = (sight_t){
+        peers->items[peers->count++] = (peer_status_t){
             .node = node,
             .reachable = node != TAKER || reachable,
             .stamp = {.nonce = node == TAKER ? nonce : node, .clock_ms = rig->drive.now_us / 1000}};
@@ -46,7 +46,7 @@ static void s_open (rig_t *rig)
 static void s_open_dual (rig_t *rig)
 {
     s_open (rig);
-    rig_enact (rig, (slot_t){.partition = OURS, .version = 2, .owner = 1, .pending = TAKER});
+    rig_persist (rig, (slot_t){.partition = OURS, .version = 2, .owner = 1, .pending = TAKER});
 }
 
 static message_t *s_replicate (uint32_t partition, uint64_t actor, uint64_t request)
@@ -216,7 +216,7 @@ Test (dual_writes, what_changes_nothing_here_is_forwarded_too)
     drive_kind (&rig.drive, EVENT_DRAINED);
     s_flush (&rig);
     cr_assert_eq (s_acks (&rig), 1);
-    rig_enact (&rig, (slot_t){.partition = OURS, .version = 2, .owner = 1, .pending = TAKER});
+    rig_persist (&rig, (slot_t){.partition = OURS, .version = 2, .owner = 1, .pending = TAKER});
     uint64_t request = s_write (&rig, s_replicate (OURS, 7, 6));
     s_flush (&rig);
     cr_assert_eq (s_acks (&rig), 0);
@@ -350,7 +350,7 @@ Test (dual_writes, a_change_of_the_row_drops_what_waits)
                 snapshot->snapshot.version = ring_sum (&snapshot->snapshot);
                 drive_message (&rig.drive, 0, ROLE_GOSSIP, snapshot);
             } else
-                rig_enact (&rig, rows[i]);
+                rig_persist (&rig, rows[i]);
             cr_assert_eq (s_waiting (&rig), 0);
             s_answer (&rig, request, RESULT_STORED);
             cr_assert_eq (s_silent_for (&rig, 1000 * MS), 0);
@@ -362,7 +362,7 @@ Test (dual_writes, who_has_given_a_slot_away_refuses)
 {
     rig_t rig;
     s_open_dual (&rig);
-    rig_enact (&rig, (slot_t){.partition = OURS, .version = 3, .owner = TAKER});
+    rig_persist (&rig, (slot_t){.partition = OURS, .version = 3, .owner = TAKER});
     message_t *late = s_replicate (OURS, 7, 5);
     late->replicate.versions = rig_versions (2, 1, 1);
     rig_ask (&rig, late);
@@ -398,7 +398,7 @@ Test (dual_writes, so_many_wait_and_no_more)
 
 static void s_await (rig_t *rig, uint64_t version, uint64_t owner, uint64_t pending)
 {
-    rig_enact (
+    rig_persist (
         rig, (slot_t){.partition = THEIRS, .version = version, .owner = owner, .pending = pending});
 }
 

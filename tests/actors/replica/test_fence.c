@@ -21,14 +21,14 @@ static const replicate_reply_t *s_replicated (rig_t *rig, message_t *replicate)
     return &effect->message->replicate_reply;
 }
 
-static message_t *s_state (uint64_t actor, revision_list_t versions)
+static message_t *s_state (uint64_t actor, slot_version_list_t versions)
 {
     message_t *replicate = rig_replicate (&actor, 1, "v");
     replicate->replicate.versions = versions;
     return replicate;
 }
 
-static message_t *s_scan (revision_list_t versions)
+static message_t *s_scan (slot_version_list_t versions)
 {
     message_t *scan = message_new (MESSAGE_scan);
     scan->scan.limit = 10;
@@ -49,7 +49,7 @@ Test (fence, a_request_by_an_older_version_is_refused_with_the_newer_rows)
 {
     rig_t rig;
     rig_open (&rig, DURABILITY_BATCH);
-    rig_enact (&rig, (slot_t){.slot = 1, .version = 5, .owner = 2, .phase = SLOT_REBUILD});
+    rig_persist (&rig, (slot_t){.slot = 1, .version = 5, .owner = 2, .phase = SLOT_REBUILD});
     message_t *read = rig_read (&rig, KEY);
     read->read.versions = rig_versions (1, 4, 1);
     rig_ask (&rig, read);
@@ -78,15 +78,16 @@ Test (fence, a_request_by_an_older_version_is_refused_with_the_newer_rows)
 
 Test (fence, a_request_by_the_same_or_a_newer_version_or_none_is_carried_out)
 {
-    const revision_list_t goes_by[] = {rig_versions (1, 5, 1), rig_versions (2, 6, 1), {0}};
+    const slot_version_list_t goes_by[] = {rig_versions (1, 5, 1), rig_versions (2, 6, 1), {0}};
     rig_t rig;
     rig_open (&rig, DURABILITY_BATCH);
-    rig_enact (&rig, (slot_t){.slot = 1, .version = 5, .owner = 2});
-    rig_enact (&rig, (slot_t){.slot = 0, .version = 2, .owner = 1});
-    rig_enact (&rig, (slot_t){.slot = 0, .version = 1, .owner = 1}); /* it is older: passed over */
+    rig_persist (&rig, (slot_t){.slot = 1, .version = 5, .owner = 2});
+    rig_persist (&rig, (slot_t){.slot = 0, .version = 2, .owner = 1});
+    rig_persist (&rig,
+                 (slot_t){.slot = 0, .version = 1, .owner = 1}); /* it is older: passed over */
     goes_by[0].items[0].version = 2;
     for (size_t i = 0; i < 3; i++) {
-        revision_list_t copies[4] = {{0}};
+        slot_version_list_t copies[4] = {{0}};
         for (size_t k = 0; k < 4 && goes_by[i].count > 0; k++)
             copies[k] = rig_versions (goes_by[i].items[0].version, goes_by[i].items[1].version, 1);
         cr_assert_eq (s_replicated (&rig, s_state (5 + i, copies[0]))->version, 2);
@@ -123,7 +124,7 @@ Test (fence, a_mint_that_was_fenced_off_is_carried_out_when_it_comes_by_the_new_
 {
     rig_t rig;
     rig_open (&rig, DURABILITY_BATCH);
-    rig_enact (&rig, (slot_t){.slot = 1, .version = 5, .owner = 2});
+    rig_persist (&rig, (slot_t){.slot = 1, .version = 5, .owner = 2});
     message_t *mint = rig_mint (&rig, "milk", &NOTHING), *again = message_copy (mint);
     mint->mint.versions = rig_versions (1, 4, 1);
     again->mint.versions = rig_versions (1, 5, 1);
@@ -144,13 +145,14 @@ Test (fence, an_acknowledgement_tells_the_version_that_the_write_was_made_under)
         rig_t rig;
         rig_open (&rig, DURABILITY_BATCH);
         rig_ask (&rig,
-                 kind ? s_state (5, (revision_list_t){0}) : rig_mint (&rig, "milk", &NOTHING));
+                 kind ? s_state (5, (slot_version_list_t){0}) : rig_mint (&rig, "milk", &NOTHING));
         rig_silent (&rig);
-        message_t *enact = message_new (MESSAGE_enact);
-        enact->enact.slots.items = memory_new (1, sizeof (slot_t));
-        enact->enact.slots.items[0] = (slot_t){.version = 2, .owner = 1, .phase = SLOT_REBUILD};
-        enact->enact.slots.count = 1;
-        rig_message (&rig, 0, ROLE_GOSSIP, enact);
+        message_t *persist = message_new (MESSAGE_persist_rows);
+        persist->persist_rows.slots.items = memory_new (1, sizeof (slot_t));
+        persist->persist_rows.slots.items[0] =
+            (slot_t){.version = 2, .owner = 1, .phase = SLOT_REBUILD};
+        persist->persist_rows.slots.count = 1;
+        rig_message (&rig, 0, ROLE_GOSSIP, persist);
         drive_kind (&rig.drive, EVENT_DRAINED);
         if (kind == 0)
             cr_assert_eq (
@@ -159,7 +161,7 @@ Test (fence, an_acknowledgement_tells_the_version_that_the_write_was_made_under)
         cr_assert_eq (
             drive_sent (&rig.drive, MESSAGE_replicate_reply, 0)->message->replicate_reply.version,
             1);
-        cr_assert_eq (s_replicated (&rig, s_state (6, (revision_list_t){0}))->version, 2);
+        cr_assert_eq (s_replicated (&rig, s_state (6, (slot_version_list_t){0}))->version, 2);
         rig_close (&rig);
     }
 }
@@ -168,7 +170,7 @@ Test (fence, a_hint_is_kept_under_no_version)
 {
     rig_t rig;
     rig_open (&rig, DURABILITY_BATCH);
-    message_t *replicate = s_state (5, (revision_list_t){0});
+    message_t *replicate = s_state (5, (slot_version_list_t){0});
     replicate->replicate.slot = 1;
     replicate->replicate.hint = true;
     const replicate_reply_t *reply = s_replicated (&rig, replicate);
@@ -216,15 +218,15 @@ static uint64_t s_version (rig_t *rig, uint8_t slot)
 }
 
 /*  The version of a slot that is persisted; 0: none. */
-static uint64_t s_recalled (rig_t *rig, uint8_t slot)
+static uint64_t s_loaded (rig_t *rig, uint8_t slot)
 {
-    recall_reply_t recalled = {0};
+    load_rows_reply_t loaded = {0};
     uint64_t version = 0;
-    cr_assert_eq (metadata_store_recall (rig->store, &recalled), STORE_OK);
-    for (size_t i = 0; i < recalled.slots.count; i++)
-        if (recalled.slots.items[i].slot == slot)
-            version = recalled.slots.items[i].version;
-    codec_clear (&recall_reply_schema, &recalled);
+    cr_assert_eq (metadata_store_load (rig->store, &loaded), STORE_OK);
+    for (size_t i = 0; i < loaded.slots.count; i++)
+        if (loaded.slots.items[i].slot == slot)
+            version = loaded.slots.items[i].version;
+    codec_clear (&load_rows_reply_schema, &loaded);
     return version;
 }
 
@@ -257,7 +259,7 @@ Test (fence, a_fence_is_on_disk_before_the_hashes_leave_in_each_durability)
         cr_assert_eq (reply->hashes.count, LIMIT_TREE_WIDTH);
         drive_close (&rig.drive);
         memory_store_cut (rig.store);
-        cr_assert_eq (s_recalled (&rig, 1), 7, "it survives whatever comes after the answer");
+        cr_assert_eq (s_loaded (&rig, 1), 7, "it survives whatever comes after the answer");
         rig_restart (&rig, 2);
         rig_close (&rig);
     }
@@ -282,27 +284,27 @@ Test (fence, nothing_older_takes_a_fence_back)
     rig_synced (&rig, store_sequence (rig.store));
     rig_message (&rig, 0, ROLE_GOSSIP, drive_snapshot (&rig.settings, 3));
     cr_assert_eq (s_version (&rig, 1), 7);
-    rig_enact (&rig, (slot_t){.slot = 1, .version = 3, .owner = 2}); /* a late row from gossip */
-    rig_enact (&rig, (slot_t){.slot = 2, .version = 3, .owner = 3});
+    rig_persist (&rig, (slot_t){.slot = 1, .version = 3, .owner = 2}); /* a late row from gossip */
+    rig_persist (&rig, (slot_t){.slot = 2, .version = 3, .owner = 3});
     cr_assert_eq (s_version (&rig, 1), 7);
     cr_assert_eq (s_version (&rig, 2), 3);
-    cr_assert_eq (s_recalled (&rig, 1), 7);
-    cr_assert_eq (s_recalled (&rig, 2), 3);
+    cr_assert_eq (s_loaded (&rig, 1), 7);
+    cr_assert_eq (s_loaded (&rig, 2), 3);
     rig_ask (&rig, s_branches (&(slot_t){.slot = 1, .version = 6, .owner = 2}, 1));
     drive_kind (&rig.drive, EVENT_DRAINED);
     cr_assert_eq (s_version (&rig, 1), 7);
     rig_ask (&rig, s_branches (&(slot_t){.slot = 1, .version = 8, .owner = 3}, 1));
     rig_message (&rig, 0, ROLE_GOSSIP, drive_snapshot (&rig.settings, 3));
     cr_assert_eq (s_version (&rig, 1), 8);
-    cr_assert_eq (s_recalled (&rig, 1), 8);
-    size_t noted = ((replica_t *) rig.drive.core)->enacted.count;
+    cr_assert_eq (s_loaded (&rig, 1), 8);
+    size_t noted = ((replica_t *) rig.drive.core)->persisted.count;
     rig_ask (&rig, s_branches (&(slot_t){.slot = 1, .version = 9, .owner = 3}, 1));
-    cr_assert_eq (((replica_t *) rig.drive.core)->enacted.count, noted, "in place of the older");
+    cr_assert_eq (((replica_t *) rig.drive.core)->persisted.count, noted, "in place of the older");
     message_t *shown = drive_snapshot (&rig.settings, 3);
     shown->snapshot.slots.items[1].version = 9;
     shown->snapshot.slots.items[2].version = 3;
     rig_message (&rig, 0, ROLE_GOSSIP, shown);
-    cr_assert_eq (((replica_t *) rig.drive.core)->enacted.count, 0);
+    cr_assert_eq (((replica_t *) rig.drive.core)->persisted.count, 0);
     rig_close (&rig);
 }
 
@@ -329,7 +331,7 @@ Test (fence, a_fence_takes_no_slot_of_ours_and_no_row_that_is_none)
         for (uint8_t slot = 0; slot < 3; slot++)
             cr_assert_eq (ring_slot (ring, 0, slot)->version, 1, "row %zu", i);
         cr_assert_eq (store_sequence (rig.store), before, "row %zu", i);
-        cr_assert_eq (((replica_t *) rig.drive.core)->enacted.count, 0);
+        cr_assert_eq (((replica_t *) rig.drive.core)->persisted.count, 0);
         rig_close (&rig);
     }
 }
@@ -357,8 +359,8 @@ Test (fence, a_slot_that_rebuilds_takes_writes_and_answers_no_read)
     for (int phase = SLOT_REBUILD; phase <= SLOT_DOUBT; phase++) {
         rig_t rig;
         rig_open (&rig, DURABILITY_BATCH);
-        cr_assert_eq (s_replicated (&rig, s_state (4, (revision_list_t){0}))->version, 1);
-        rig_enact (&rig, (slot_t){.version = 2, .owner = 1, .phase = (uint8_t) phase});
+        cr_assert_eq (s_replicated (&rig, s_state (4, (slot_version_list_t){0}))->version, 1);
+        rig_persist (&rig, (slot_t){.version = 2, .owner = 1, .phase = (uint8_t) phase});
         const replicate_reply_t *stored = s_replicated (&rig, s_state (5, rig_versions (2, 1, 1)));
         cr_assert_eq (stored->result, RESULT_STORED);
         cr_assert_eq (stored->version, 2);
@@ -371,7 +373,7 @@ Test (fence, a_slot_that_rebuilds_takes_writes_and_answers_no_read)
         cr_assert_eq (told->status, STATUS_UNAVAILABLE);
         cr_assert_eq (told->version, 2);
         cr_assert_eq (told->rows.count + told->state.size, 0);
-        rig_ask (&rig, s_scan ((revision_list_t){0}));
+        rig_ask (&rig, s_scan ((slot_version_list_t){0}));
         const scan_reply_t *page = &rig_only (&rig, MESSAGE_scan_reply)->scan_reply;
         cr_assert_eq (page->result, RESULT_REFUSED);
         cr_assert_eq (page->status, STATUS_UNAVAILABLE);
@@ -390,7 +392,7 @@ Test (fence, a_slot_that_rebuilds_takes_writes_and_answers_no_read)
         fetch->fetch.keys.count = 1;
         rig_ask (&rig, fetch);
         cr_assert_eq (rig_only (&rig, MESSAGE_fetch_reply)->fetch_reply.copies.count, 1);
-        rig_enact (&rig, (slot_t){.version = 3, .owner = 1});
+        rig_persist (&rig, (slot_t){.version = 3, .owner = 1});
         cr_assert_eq (rig_siblings (&rig), 3);
         rig_close (&rig);
     }
@@ -406,12 +408,12 @@ static uint64_t s_root (const rig_t *rig)
 static size_t s_doubts (rig_t *rig, message_t *message)
 {
     rig_ask (rig, message);
-    effect_t *effect = drive_sent (&rig->drive, MESSAGE_doubt, 0);
+    effect_t *effect = drive_sent (&rig->drive, MESSAGE_slot_damaged, 0);
     if (effect != NULL) {
         cr_assert_eq (effect->to.node, 0);
         cr_assert_eq (effect->to.role, ROLE_GOSSIP);
-        cr_assert_eq (effect->message->doubt.id.slot, 0);
-        cr_assert_eq (effect->message->doubt.version, 1);
+        cr_assert_eq (effect->message->slot_damaged.id.slot, 0);
+        cr_assert_eq (effect->message->slot_damaged.version, 1);
     }
     size_t refused = 0;
     for (size_t i = 0; i < rig->drive.effects.count; i++) {
@@ -428,7 +430,7 @@ static size_t s_doubts (rig_t *rig, message_t *message)
                    sent->message->fetch_reply.status == STATUS_INTERNAL;
     }
     cr_assert_eq (refused, 1);
-    return drive_sent_count (&rig->drive, MESSAGE_doubt);
+    return drive_sent_count (&rig->drive, MESSAGE_slot_damaged);
 }
 
 static message_t *s_fetch (void)
@@ -445,11 +447,11 @@ Test (fence, damage_in_a_ready_slot_is_told_to_gossip_at_most_once_a_second)
     for (int header = 0; header < 2; header++) {
         rig_t rig;
         rig_open (&rig, DURABILITY_BATCH);
-        s_replicated (&rig, s_state (4, (revision_list_t){0}));
+        s_replicated (&rig, s_state (4, (slot_version_list_t){0}));
         damage_record (rig.store, place_of (1, bytes_text (KEY)), header);
         cr_assert_eq (s_doubts (&rig, rig_read (&rig, KEY)), 1);
         cr_assert_eq (s_doubts (&rig, rig_mint (&rig, "milk", &NOTHING)), 0);
-        cr_assert_eq (s_doubts (&rig, s_state (5, (revision_list_t){0})), 0);
+        cr_assert_eq (s_doubts (&rig, s_state (5, (slot_version_list_t){0})), 0);
         drive_tick (&rig.drive, 999999);
         cr_assert_eq (s_doubts (&rig, s_fetch ()), 0);
         drive_tick (&rig.drive, 1);
@@ -466,20 +468,21 @@ Test (fence, damage_counts_as_absent_once_the_slot_rebuilds)
         bool header = kind & 1, noticed = kind & 2, write = kind & 4;
         rig_t rig;
         rig_open (&rig, DURABILITY_BATCH);
-        s_replicated (&rig, s_state (4, (revision_list_t){0}));
+        s_replicated (&rig, s_state (4, (slot_version_list_t){0}));
         damage_record (rig.store, place_of (1, bytes_text (KEY)), header);
         if (noticed)
             s_doubts (&rig, rig_read (&rig, KEY));
-        rig_enact (&rig, (slot_t){.version = 2, .owner = 1, .phase = SLOT_REBUILD});
+        rig_persist (&rig, (slot_t){.version = 2, .owner = 1, .phase = SLOT_REBUILD});
         if (!noticed) { /* else it might have been merged already, and be missing for good */
             rig_ask (&rig, s_fetch ());
-            cr_assert_eq (drive_sent (&rig.drive, MESSAGE_doubt, 0)->message->doubt.version, 2);
+            cr_assert_eq (
+                drive_sent (&rig.drive, MESSAGE_slot_damaged, 0)->message->slot_damaged.version, 2);
             cr_assert_neq (s_root (&rig), 0);
-            rig_enact (&rig, (slot_t){.version = 3, .owner = 1, .phase = SLOT_REBUILD});
+            rig_persist (&rig, (slot_t){.version = 3, .owner = 1, .phase = SLOT_REBUILD});
         }
         cr_assert_eq (s_root (&rig), 0, "at once, or its hash would say that all is well");
         if (write)
-            cr_assert_eq (s_replicated (&rig, s_state (5, (revision_list_t){0}))->result,
+            cr_assert_eq (s_replicated (&rig, s_state (5, (slot_version_list_t){0}))->result,
                           RESULT_STORED);
         else {
             rig_ask (&rig, s_fetch ());
@@ -489,7 +492,7 @@ Test (fence, damage_counts_as_absent_once_the_slot_rebuilds)
             cr_assert_eq (reply->copies.count, 0);
             cr_assert_eq (s_root (&rig), 0);
         }
-        rig_enact (&rig, (slot_t){.version = 4, .owner = 1});
+        rig_persist (&rig, (slot_t){.version = 4, .owner = 1});
         cr_assert_eq (rig_siblings (&rig), write, "kind %d", kind);
         const records_t *records = &((replica_t *) rig.drive.core)->records;
         cr_assert_eq (records->keys, write);
@@ -506,7 +509,7 @@ Test (fence, damage_beside_slots_that_are_rebuilt_stays_damage_and_has_the_slot_
         bool header = kind & 1, again = kind & 2;
         rig_t rig;
         rig_open (&rig, DURABILITY_BATCH);
-        s_replicated (&rig, s_state (4, (revision_list_t){0}));
+        s_replicated (&rig, s_state (4, (slot_version_list_t){0}));
         message_t *snapshot = drive_snapshot (&rig.settings, 3);
         for (size_t i = 1; i < 3; i++) {
             snapshot->snapshot.slots.items[i].version = 2;
@@ -516,10 +519,10 @@ Test (fence, damage_beside_slots_that_are_rebuilt_stays_damage_and_has_the_slot_
         drive_message (&rig.drive, 0, ROLE_GOSSIP, snapshot);
         damage_record (rig.store, place_of (1, bytes_text (KEY)), header);
         cr_assert_eq (s_doubts (&rig, rig_mint (&rig, "milk", &NOTHING)), 1);
-        rig_enact (&rig, (slot_t){.version = 2, .owner = 1, .phase = SLOT_REBUILD});
+        rig_persist (&rig, (slot_t){.version = 2, .owner = 1, .phase = SLOT_REBUILD});
         cr_assert_neq (s_root (&rig), 0, "others hear of it");
         if (again)
-            s_replicated (&rig, s_state (5, (revision_list_t){0}));
+            s_replicated (&rig, s_state (5, (slot_version_list_t){0}));
         rig_ask (&rig, s_fetch ());
         const fetch_reply_t *reply = &rig_only (&rig, MESSAGE_fetch_reply)->fetch_reply;
         object_t object;
@@ -535,18 +538,19 @@ Test (fence, what_was_written_over_damage_is_not_deleted_with_it)
 {
     rig_t rig;
     rig_open (&rig, DURABILITY_BATCH);
-    s_replicated (&rig, s_state (4, (revision_list_t){0}));
+    s_replicated (&rig, s_state (4, (slot_version_list_t){0}));
     damage_record (rig.store, place_of (1, bytes_text (KEY)), false);
     s_doubts (&rig, rig_read (&rig, KEY));
-    message_t *enact = message_new (MESSAGE_enact);
-    enact->enact.slots.items = memory_new (1, sizeof (slot_t));
-    enact->enact.slots.items[0] = (slot_t){.version = 2, .owner = 1, .phase = SLOT_REBUILD};
-    enact->enact.slots.count = 1;
-    rig_message (&rig, 0, ROLE_GOSSIP, enact);
-    rig_ask (&rig, s_state (5, (revision_list_t){0})); /* in the same batch */
+    message_t *persist = message_new (MESSAGE_persist_rows);
+    persist->persist_rows.slots.items = memory_new (1, sizeof (slot_t));
+    persist->persist_rows.slots.items[0] =
+        (slot_t){.version = 2, .owner = 1, .phase = SLOT_REBUILD};
+    persist->persist_rows.slots.count = 1;
+    rig_message (&rig, 0, ROLE_GOSSIP, persist);
+    rig_ask (&rig, s_state (5, (slot_version_list_t){0})); /* in the same batch */
     drive_kind (&rig.drive, EVENT_DRAINED);
     rig_synced (&rig, store_sequence (rig.store));
-    rig_enact (&rig, (slot_t){.version = 3, .owner = 1});
+    rig_persist (&rig, (slot_t){.version = 3, .owner = 1});
     cr_assert_eq (rig_siblings (&rig), 1);
     rig_close (&rig);
 }
@@ -555,7 +559,7 @@ Test (fence, a_leaf_shows_no_record_whose_header_is_damaged_and_gossip_hears_of_
 {
     rig_t rig;
     rig_open (&rig, DURABILITY_BATCH);
-    s_replicated (&rig, s_state (4, (revision_list_t){0}));
+    s_replicated (&rig, s_state (4, (slot_version_list_t){0}));
     damage_record (rig.store, place_of (1, bytes_text (KEY)), true);
     message_t *leaves = message_new (MESSAGE_leaves);
     leaves->leaves.leaves.items = memory_new (1, sizeof (number_t));
@@ -566,6 +570,6 @@ Test (fence, a_leaf_shows_no_record_whose_header_is_damaged_and_gossip_hears_of_
         &drive_sent (&rig.drive, MESSAGE_leaves_reply, 0)->message->leaves_reply;
     cr_assert_eq (reply->result, RESULT_FOUND);
     cr_assert_eq (reply->entries.count, 0);
-    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_doubt), 1);
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_slot_damaged), 1);
     rig_close (&rig);
 }

@@ -53,10 +53,10 @@ static size_t s_hint_siblings (rig_t *rig, uint8_t slot)
     return count;
 }
 
-static survey_reply_t s_survey (rig_t *rig)
+static store_stats_reply_t s_store_stats (rig_t *rig)
 {
-    rig_ask (rig, message_new (MESSAGE_survey));
-    return rig_only (rig, MESSAGE_survey_reply)->survey_reply;
+    rig_ask (rig, message_new (MESSAGE_store_stats));
+    return rig_only (rig, MESSAGE_store_stats_reply)->store_stats_reply;
 }
 
 /*  The only hint, as the handoff gets it; to be destroyed. */
@@ -103,17 +103,17 @@ Test (hint_writes, states_for_another_slot_are_kept_apart)
     bytes_clear (&frame);
     cr_assert_eq (s_hint_siblings (&rig, 2), 1);
     cr_assert_eq (rig_siblings (&rig), 0, "never in its own slot");
-    survey_reply_t survey = s_survey (&rig);
-    cr_assert_eq (survey.keys + survey.tombstones, 0);
-    cr_assert_eq (survey.hints, 2);
-    cr_assert_eq (survey.hints_stored, 2);
+    store_stats_reply_t stats = s_store_stats (&rig);
+    cr_assert_eq (stats.keys + stats.tombstones, 0);
+    cr_assert_eq (stats.hints, 2);
+    cr_assert_eq (stats.hints_stored, 2);
     rig.drive.wall_ms += 90000;
-    cr_assert_eq (s_survey (&rig).hint_oldest, 90);
+    cr_assert_eq (s_store_stats (&rig).hint_oldest, 90);
     store_flush (rig.store);
     memory_store_kill (rig.store);
     drive_close (&rig.drive);
     rig_restart (&rig, 2);
-    cr_assert_eq (s_survey (&rig).hints, 2);
+    cr_assert_eq (s_store_stats (&rig).hints, 2);
     cr_assert_eq (s_hint_siblings (&rig, 1), 2, "an acknowledged hint survives a kill");
     rig_close (&rig);
 }
@@ -133,7 +133,7 @@ Test (hint_writes, one_for_its_own_slot_is_refused)
     cr_assert_eq (s_read_hint (&rig, 0, &object, &frame), RESULT_REFUSED);
     reply = s_hinted (&rig, LIMIT_N - 1, 5);
     cr_assert_eq (reply->result, RESULT_REFUSED, "there is no such slot");
-    cr_assert_eq (s_survey (&rig).hints, 0);
+    cr_assert_eq (s_store_stats (&rig).hints, 0);
     rig_close (&rig);
 }
 
@@ -160,7 +160,7 @@ Test (hint_writes, what_passes_the_limit_is_refused_and_none_is_evicted)
     cr_assert_eq (reply->result, RESULT_REFUSED);
     cr_assert_eq (reply->status, STATUS_OVERLOADED);
     cr_assert_geq (s_hint_siblings (&rig, 1), 1);
-    cr_assert_eq (s_survey (&rig).hints, 1);
+    cr_assert_eq (s_store_stats (&rig).hints, 1);
     mint = rig_mint (&rig, "milk", &NOTHING);
     context_t context = rig_minted (&rig, mint);
     context_clear (&context);
@@ -173,10 +173,10 @@ Test (hint_writes, a_full_disk_takes_none_and_lets_go)
     rig_open (&rig, DURABILITY_BATCH);
     s_hinted (&rig, 1, 5);
     message_t *page = s_page (&rig);
-    rig_message (&rig, 0, ROLE_MONITOR, message_new (MESSAGE_host));
+    rig_message (&rig, 0, ROLE_MONITOR, message_new (MESSAGE_host_stats));
     cr_assert_eq (s_hinted (&rig, 2, 5)->status, STATUS_READ_ONLY);
     s_delivered (&rig, page);
-    cr_assert_eq (s_survey (&rig).hints, 0);
+    cr_assert_eq (s_store_stats (&rig).hints, 0);
     message_destroy (&page);
     rig_close (&rig);
 }
@@ -226,7 +226,7 @@ Test (hint_writes, a_fallback_mints_under_an_actor_that_its_hint_takes_along)
     /* After delivery, the hint is gone, and so is all record of its dots. */
     message_t *page = s_page (&rig);
     s_delivered (&rig, page);
-    cr_assert_eq (s_survey (&rig).hints_delivered, 1);
+    cr_assert_eq (s_store_stats (&rig).hints_delivered, 1);
     dot_t fresh = s_mint_hint (&rig, "flour", &NOTHING, NULL);
     cr_assert_neq (fresh.actor, first.actor, "mistake 3: its dots would come twice");
     cr_assert_eq (s_hint_siblings (&rig, 1), 2);
@@ -301,16 +301,16 @@ Test (hint_writes, an_overwrite_during_the_delivery_keeps_the_hint)
     s_hinted (&rig, 1, 6);
     s_delivered (&rig, page);
     cr_assert_eq (s_hint_siblings (&rig, 1), 2);
-    cr_assert_eq (s_survey (&rig).hints_delivered, 0);
+    cr_assert_eq (s_store_stats (&rig).hints_delivered, 0);
     message_destroy (&page);
     page = s_page (&rig);
     s_delivered (&rig, page);
     cr_assert_eq (s_hint_siblings (&rig, 1), 0);
-    survey_reply_t survey = s_survey (&rig);
-    cr_assert_eq (survey.hints, 0);
-    cr_assert_eq (survey.hints_delivered, 1);
+    store_stats_reply_t stats = s_store_stats (&rig);
+    cr_assert_eq (stats.hints, 0);
+    cr_assert_eq (stats.hints_delivered, 1);
     s_delivered (&rig, page); /* a duplicate */
-    cr_assert_eq (s_survey (&rig).hints_delivered, 1);
+    cr_assert_eq (s_store_stats (&rig).hints_delivered, 1);
     message_destroy (&page);
     rig_close (&rig);
 }
@@ -370,7 +370,7 @@ Test (hint_writes, damaged_ones_go_where_others_have_the_key)
         cr_assert_eq (page->hint_page_reply.hints.count, 0);
         cr_assert_eq (drive_count (&rig.drive, EFFECT_LOG), 1);
         message_destroy (&page);
-        cr_assert_eq (s_survey (&rig).hints, 0);
+        cr_assert_eq (s_store_stats (&rig).hints, 0);
         rig_close (&rig);
     }
 }
@@ -384,7 +384,7 @@ Test (hint_writes, a_damaged_one_gives_way_to_the_next)
     rig_ask (&rig, s_hint (1, 6));
     drive_kind (&rig.drive, EVENT_DRAINED);
     cr_assert_eq (s_hint_siblings (&rig, 1), 1);
-    cr_assert_eq (s_survey (&rig).hints, 1);
+    cr_assert_eq (s_store_stats (&rig).hints, 1);
     rig_close (&rig);
 }
 
@@ -410,7 +410,7 @@ Test (hint_writes, where_nobody_has_the_key_word_of_the_loss_is_delivered)
     object_clear (&object);
     s_delivered (&rig, page);
     message_destroy (&page);
-    cr_assert_eq (s_survey (&rig).hints, 0);
+    cr_assert_eq (s_store_stats (&rig).hints, 0);
     rig_close (&rig);
 }
 
@@ -437,7 +437,7 @@ Test (hint_writes, who_leaves_takes_no_more)
         mint->mint.hint = true;
         rig_refused (&rig, mint, STATUS_UNAVAILABLE);
         cr_assert_eq (s_hint_siblings (&rig, 1), 1, "what it has can be read");
-        cr_assert_eq (s_survey (&rig).hints, 1);
+        cr_assert_eq (s_store_stats (&rig).hints, 1);
         uint64_t actor = 9;
         rig_ask (&rig, rig_replicate (&actor, 1, "v"));
         drive_kind (&rig.drive, EVENT_DRAINED);

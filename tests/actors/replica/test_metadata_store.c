@@ -4,19 +4,20 @@
 #include "actors/replica/metadata_store.h"
 #include "store/memory_store.h"
 
-static void s_enact (store_t *store, const snapshot_t *table)
+static void s_persist (store_t *store, const snapshot_t *table)
 {
-    enact_t rows = {.charter = table->charter, .members = table->members, .slots = table->slots};
-    cr_assert_eq (metadata_store_enact (store, &rows), STORE_OK);
+    persist_rows_t rows = {
+        .identity = table->identity, .members = table->members, .slots = table->slots};
+    cr_assert_eq (metadata_store_persist (store, &rows), STORE_OK);
     cr_assert_eq (store_commit (store), STORE_OK);
 }
 
 /*  Checks that the store returns this table, in any order, and frees the result. */
 static void s_check (store_t *store, const snapshot_t *table)
 {
-    recall_reply_t reply = {0};
-    cr_assert_eq (metadata_store_recall (store, &reply), STORE_OK);
-    cr_assert (codec_equal (&charter_schema, &reply.charter, &table->charter));
+    load_rows_reply_t reply = {0};
+    cr_assert_eq (metadata_store_load (store, &reply), STORE_OK);
+    cr_assert (codec_equal (&identity_schema, &reply.identity, &table->identity));
     cr_assert_eq (reply.members.count, table->members.count);
     cr_assert_eq (reply.slots.count, table->slots.count);
     for (size_t i = 0; i < table->members.count; i++) {
@@ -31,16 +32,16 @@ static void s_check (store_t *store, const snapshot_t *table)
             found = codec_equal (&slot_schema, &table->slots.items[i], &reply.slots.items[j]);
         cr_assert (found, "slot %zu", i);
     }
-    codec_clear (&recall_reply_schema, &reply);
+    codec_clear (&load_rows_reply_schema, &reply);
 }
 
 Test (metadata_store, an_empty_store_remembers_nothing)
 {
     store_t *store = memory_store_new (DURABILITY_BATCH);
-    recall_reply_t reply = {0};
-    cr_assert_eq (metadata_store_recall (store, &reply), STORE_OK);
-    cr_assert_eq (reply.charter.node + reply.members.count + reply.slots.count, 0);
-    codec_clear (&recall_reply_schema, &reply);
+    load_rows_reply_t reply = {0};
+    cr_assert_eq (metadata_store_load (store, &reply), STORE_OK);
+    cr_assert_eq (reply.identity.node + reply.members.count + reply.slots.count, 0);
+    codec_clear (&load_rows_reply_schema, &reply);
     store_destroy (&store);
 }
 
@@ -51,28 +52,28 @@ Test (metadata_store, rows_are_read_back_and_replaced)
     message_t *message = drive_snapshot (&settings, 5);
     snapshot_t *table = &message->snapshot;
     table->members.items[3].node = 0xff00ff00ff00ff00u;
-    s_enact (store, table);
+    s_persist (store, table);
     s_check (store, table);
-    table->charter.boots = 7;
+    table->identity.boots = 7;
     table->members.items[3].version = 9;
     table->members.items[3].state = MEMBER_LEAVING;
     table->slots.items[1000].version = 4;
     table->slots.items[1000].owner = 5;
-    s_enact (store, table);
+    s_persist (store, table);
     s_check (store, table);
     message_destroy (&message);
     store_destroy (&store);
 }
 
-Test (metadata_store, rows_alone_leave_the_charter)
+Test (metadata_store, rows_alone_leave_the_identity)
 {
     settings_t settings = drive_settings (4, 1, 1, 1);
     store_t *store = memory_store_new (DURABILITY_BATCH);
     message_t *message = drive_snapshot (&settings, 1);
-    s_enact (store, &message->snapshot);
+    s_persist (store, &message->snapshot);
     slot_t slot = {.partition = 3, .slot = 0, .version = 8, .owner = 1};
-    enact_t rows = {.slots = {&slot, 1}};
-    cr_assert_eq (metadata_store_enact (store, &rows), STORE_OK);
+    persist_rows_t rows = {.slots = {&slot, 1}};
+    cr_assert_eq (metadata_store_persist (store, &rows), STORE_OK);
     message->snapshot.slots.items[3].version = 8;
     s_check (store, &message->snapshot);
     message_destroy (&message);
@@ -89,14 +90,14 @@ Test (metadata_store, a_row_that_is_none_is_damage)
         settings_t settings = drive_settings (4, 1, 1, 1);
         store_t *store = memory_store_new (DURABILITY_BATCH);
         message_t *message = drive_snapshot (&settings, 1);
-        s_enact (store, &message->snapshot);
+        s_persist (store, &message->snapshot);
         cr_assert_eq (store_put (store, places[i].database, bytes_text (places[i].key),
                                  bytes_text ("what is this")),
                       STORE_OK);
-        recall_reply_t reply = {0};
-        cr_assert_eq (metadata_store_recall (store, &reply), METADATA_STORE_DAMAGED, "%s",
+        load_rows_reply_t reply = {0};
+        cr_assert_eq (metadata_store_load (store, &reply), METADATA_STORE_DAMAGED, "%s",
                       places[i].key);
-        codec_clear (&recall_reply_schema, &reply);
+        codec_clear (&load_rows_reply_schema, &reply);
         message_destroy (&message);
         store_destroy (&store);
     }
@@ -104,18 +105,18 @@ Test (metadata_store, a_row_that_is_none_is_damage)
 
 Test (metadata_store, a_folder_of_version_0_2_is_known_as_such)
 {
-    static const char charter[] = "\x98\x63\xa4"
-                                  "demo"
-                                  "\x01\xa5"
-                                  "node1"
-                                  "\x10\x03\x00\x02";
+    static const char identity[] = "\x98\x63\xa4"
+                                   "demo"
+                                   "\x01\xa5"
+                                   "node1"
+                                   "\x10\x03\x00\x02";
     store_t *store = memory_store_new (DURABILITY_BATCH);
     cr_assert_eq (store_put (store, STORE_MEMBERS, bytes_text ("charter"),
-                             bytes_view (charter, sizeof charter - 1)),
+                             bytes_view (identity, sizeof identity - 1)),
                   STORE_OK);
-    recall_reply_t reply = {0};
-    cr_assert_eq (metadata_store_recall (store, &reply), METADATA_STORE_FORMER);
-    codec_clear (&recall_reply_schema, &reply);
+    load_rows_reply_t reply = {0};
+    cr_assert_eq (metadata_store_load (store, &reply), METADATA_STORE_FORMER);
+    codec_clear (&load_rows_reply_schema, &reply);
     store_destroy (&store);
 }
 
@@ -124,13 +125,13 @@ Test (metadata_store, what_is_dissolved_is_forgotten)
     settings_t settings = drive_settings (512, 3, 2, 2);
     store_t *store = memory_store_new (DURABILITY_BATCH);
     message_t *message = drive_snapshot (&settings, 5);
-    s_enact (store, &message->snapshot);
+    s_persist (store, &message->snapshot);
     cr_assert_eq (store_put (store, STORE_DATA, bytes_text ("k"), bytes_text ("v")), STORE_OK);
     cr_assert_eq (metadata_store_dissolve (store), STORE_OK);
-    recall_reply_t reply = {0};
-    cr_assert_eq (metadata_store_recall (store, &reply), STORE_OK);
-    cr_assert_eq (reply.charter.node + reply.members.count + reply.slots.count, 0);
-    codec_clear (&recall_reply_schema, &reply);
+    load_rows_reply_t reply = {0};
+    cr_assert_eq (metadata_store_load (store, &reply), STORE_OK);
+    cr_assert_eq (reply.identity.node + reply.members.count + reply.slots.count, 0);
+    codec_clear (&load_rows_reply_schema, &reply);
     bytes_t value;
     cr_assert_eq (store_get (store, STORE_DATA, bytes_text ("k"), &value), STORE_OK, "rows alone");
     message_destroy (&message);
@@ -144,11 +145,11 @@ Test (metadata_store, a_store_that_fails_is_no_absence)
     message_t *message = drive_snapshot (&settings, 1);
     memory_store_fail_commit (store);
     cr_assert_eq (store_commit (store), STORE_FAILED);
-    recall_reply_t reply = {0};
-    cr_assert_eq (metadata_store_recall (store, &reply), STORE_FAILED);
-    codec_clear (&recall_reply_schema, &reply);
-    enact_t rows = {.charter = message->snapshot.charter};
-    cr_assert_eq (metadata_store_enact (store, &rows), STORE_FAILED);
+    load_rows_reply_t reply = {0};
+    cr_assert_eq (metadata_store_load (store, &reply), STORE_FAILED);
+    codec_clear (&load_rows_reply_schema, &reply);
+    persist_rows_t rows = {.identity = message->snapshot.identity};
+    cr_assert_eq (metadata_store_persist (store, &rows), STORE_FAILED);
     message_destroy (&message);
     store_destroy (&store);
 }

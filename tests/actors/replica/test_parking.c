@@ -49,12 +49,12 @@ static uint64_t s_next (void)
     return request;
 }
 
-static survey_reply_t s_survey (bool turn)
+static store_stats_reply_t s_store_stats (bool turn)
 {
-    message_t *message = message_new (MESSAGE_survey);
-    message->survey.turn = turn;
+    message_t *message = message_new (MESSAGE_store_stats);
+    message->store_stats.turn = turn;
     drive_message (&s_rig.drive, 0, ROLE_COORDINATOR, message);
-    return drive_sent (&s_rig.drive, MESSAGE_survey_reply, 0)->message->survey_reply;
+    return drive_sent (&s_rig.drive, MESSAGE_store_stats_reply, 0)->message->store_stats_reply;
 }
 
 Test (parking, only_the_messages_of_a_cold_key_wait_and_in_their_order)
@@ -63,7 +63,7 @@ Test (parking, only_the_messages_of_a_cold_key_wait_and_in_their_order)
     uint64_t first = s_rig.request;
     cr_assert (s_parks (rig_read (&s_rig, KEY), false));
     cr_assert_not (s_parks (rig_read (&s_rig, "another"), false));
-    cr_assert_not (s_parks (message_new (MESSAGE_survey), true));
+    cr_assert_not (s_parks (message_new (MESSAGE_store_stats), true));
     cr_assert (drive_busy (&s_rig.drive), "a stop waits for them");
     cr_assert_eq (memory_store_reads (s_rig.store), 1);
     cr_assert_eq (s_next (), 0);
@@ -85,7 +85,7 @@ Test (parking, pages_that_never_stay_in_memory_are_waited_for)
         memory_store_end_read (s_rig.store, 0);
         cr_assert_eq (s_next (), i < PARKING_TRIES ? 0 : s_rig.request);
     }
-    cr_assert_eq (s_survey (false).disk_stalls, 1);
+    cr_assert_eq (s_store_stats (false).disk_stalls, 1);
 }
 
 Test (parking, a_survey_has_the_waits_of_the_last_interval)
@@ -93,17 +93,17 @@ Test (parking, a_survey_has_the_waits_of_the_last_interval)
     cr_assert (s_parks (rig_read (&s_rig, KEY), true));
     s_rig.drive.now_us += 30;
     cr_assert (s_parks (rig_read (&s_rig, KEY), true));
-    cr_assert_eq (s_survey (false).disk_waiting, 2);
+    cr_assert_eq (s_store_stats (false).disk_waiting, 2);
     s_rig.drive.now_us += 20;
     memory_store_end_read (s_rig.store, 0);
     while (s_next () != 0)
         continue;
-    survey_reply_t reply = s_survey (false);
+    store_stats_reply_t reply = s_store_stats (false);
     cr_assert (reply.disk_waits == 2 && reply.disk_waiting == 0 && reply.disk_p50 == 0);
-    s_survey (true);
-    reply = s_survey (false);
+    s_store_stats (true);
+    reply = s_store_stats (false);
     cr_assert (reply.disk_p50 == 20 && reply.disk_p99 == 50 && reply.disk_p999 == 50);
-    reply = s_survey (true);
+    reply = s_store_stats (true);
     cr_assert (reply.disk_waits == 2 && reply.disk_p999 == 0);
 }
 

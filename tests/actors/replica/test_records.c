@@ -67,11 +67,11 @@ static uint64_t s_save (rig_t *rig, bytes_t key, unsigned live, uint64_t wall_ms
 
 /*  One page in one slice. */
 static int s_list (records_t *records, uint32_t partition, bytes_t after, bytes_t prefix,
-                   uint32_t limit, name_list_t *keys, bytes_t *next)
+                   uint32_t limit, key_name_list_t *keys, bytes_t *next)
 {
     listing_t listing = {
         .after = after, .prefix = prefix, .limit = limit, .most = LIMIT_SCAN_RECORDS, .keys = keys};
-    *keys = (name_list_t){0};
+    *keys = (key_name_list_t){0};
     int rc = records_list (records, partition, &listing);
     *next = listing.next;
     return rc;
@@ -137,7 +137,7 @@ Test (records, a_damaged_record_is_never_absent)
                       size);
     }
     /* It is listed and counted as a key: nothing that is there goes unseen. */
-    name_list_t keys;
+    key_name_list_t keys;
     bytes_t next;
     cr_assert_eq (s_list (&rig.records, place.partition, NONE, NONE, 10, &keys, &next), STORE_OK);
     cr_assert_eq (keys.count, 1);
@@ -160,7 +160,7 @@ Test (records, a_store_that_fails_is_no_absence)
     stored_t record;
     place_t place = place_of (PARTITIONS, bytes_text ("k"));
     cr_assert_eq (records_load (&rig.records, place, &record), STORE_FAILED);
-    name_list_t keys;
+    key_name_list_t keys;
     bytes_t next;
     cr_assert_eq (s_list (&rig.records, 0, NONE, NONE, 10, &keys, &next), STORE_FAILED);
     free (keys.items);
@@ -213,7 +213,7 @@ static void s_walk (rig_t *rig, uint32_t partition, uint32_t limit, const entry_
     bytes_t after = NONE;
     size_t at = 0;
     for (;;) {
-        name_list_t keys;
+        key_name_list_t keys;
         bytes_t next;
         cr_assert_eq (s_list (&rig->records, partition, after, NONE, limit, &keys, &next), 0);
         cr_assert_leq (keys.count, limit);
@@ -287,7 +287,7 @@ Test (records, after_a_key_that_is_gone)
                 cr_assert_eq (store_delete (rig.store, STORE_DATA, key), STORE_OK);
             else
                 s_save (&rig, entries[at].key, 0, WALL_MS);
-            name_list_t keys;
+            key_name_list_t keys;
             bytes_t next;
             cr_assert_eq (s_list (&rig.records, 0, entries[at].key, NONE, 100, &keys, &next), 0);
             cr_assert_eq (next.size, 0);
@@ -317,7 +317,7 @@ Test (records, a_page_of_tombstones_ends_and_says_where)
         char text[24];
         s_save (&rig, s_key (text, i), 0, WALL_MS);
     }
-    name_list_t keys;
+    key_name_list_t keys;
     bytes_t next, last;
     cr_assert_eq (s_list (&rig.records, 0, NONE, NONE, 10, &keys, &next), STORE_OK);
     cr_assert_eq (keys.count, 0);
@@ -341,7 +341,7 @@ Test (records, a_page_may_be_of_keys_with_a_prefix)
     bytes_t after = NONE;
     size_t found = 0;
     do {
-        name_list_t keys;
+        key_name_list_t keys;
         bytes_t next;
         cr_assert_eq (s_list (&rig.records, 0, after, s_key (text, 12), 4, &keys, &next), 0);
         for (found += keys.count; keys.count > 0; bytes_clear (&keys.items[keys.count].bytes))

@@ -261,7 +261,7 @@ Test (repair_source, leaves_and_states_cover_each_key_exactly)
             cr_assert_eq (fetched->covered, count);
             cr_assert_eq (fetched->copies.count, count);
             for (size_t i = 0; i < count; i++) {
-                const copy_t *copy = &fetched->copies.items[i];
+                const key_state_t *copy = &fetched->copies.items[i];
                 cr_assert_eq (hash_bytes (copy->key), hashes[i]);
                 char text[24];
                 unsigned number;

@@ -93,10 +93,11 @@ Test (replica, a_scan_and_a_survey_tell_what_is_held)
     cr_assert_eq (page->keys.count, 1);
     cr_assert (bytes_equal (page->keys.items[0].bytes, bytes_text (KEY)));
     cr_assert_eq (page->next.size, 0);
-    message_t *survey = message_new (MESSAGE_survey);
-    survey->survey.request = 8;
-    rig_ask (&rig, survey);
-    const survey_reply_t *held = &rig_only (&rig, MESSAGE_survey_reply)->survey_reply;
+    message_t *stats = message_new (MESSAGE_store_stats);
+    stats->store_stats.request = 8;
+    rig_ask (&rig, stats);
+    const store_stats_reply_t *held =
+        &rig_only (&rig, MESSAGE_store_stats_reply)->store_stats_reply;
     cr_assert_eq (held->request, 8);
     cr_assert_eq (held->keys, 1);
     cr_assert_eq (held->tombstones, 0);
@@ -319,24 +320,24 @@ Test (replica, rows_are_answered_when_they_are_on_disk_in_each_durability)
         rig_t rig;
         rig_open (&rig, durabilities[i]);
         message_t *table = drive_snapshot (&rig.settings, 3);
-        message_t *enact = message_new (MESSAGE_enact);
-        enact->enact.request = 42;
-        codec_copy (&charter_schema, &table->snapshot.charter, &enact->enact.charter);
-        drive_message (&rig.drive, 0, ROLE_GOSSIP, enact);
+        message_t *persist = message_new (MESSAGE_persist_rows);
+        persist->persist_rows.request = 42;
+        codec_copy (&identity_schema, &table->snapshot.identity, &persist->persist_rows.identity);
+        drive_message (&rig.drive, 0, ROLE_GOSSIP, persist);
         rig_silent (&rig);
         drive_kind (&rig.drive, EVENT_DRAINED);
-        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_enact_reply), 0);
+        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_persist_rows_reply), 0);
         cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_sync), 1);
         rig_synced (&rig, store_sequence (rig.store));
-        effect_t *effect = drive_sent (&rig.drive, MESSAGE_enact_reply, 0);
+        effect_t *effect = drive_sent (&rig.drive, MESSAGE_persist_rows_reply, 0);
         cr_assert_not_null (effect);
         cr_assert_eq (effect->to.role, ROLE_GOSSIP);
-        cr_assert_eq (effect->message->enact_reply.request, 42);
-        drive_message (&rig.drive, 0, ROLE_GOSSIP, message_new (MESSAGE_recall));
-        effect = drive_sent (&rig.drive, MESSAGE_recall_reply, 0);
+        cr_assert_eq (effect->message->persist_rows_reply.request, 42);
+        drive_message (&rig.drive, 0, ROLE_GOSSIP, message_new (MESSAGE_load_rows));
+        effect = drive_sent (&rig.drive, MESSAGE_load_rows_reply, 0);
         cr_assert_not_null (effect);
-        cr_assert (codec_equal (&charter_schema, &effect->message->recall_reply.charter,
-                                &table->snapshot.charter));
+        cr_assert (codec_equal (&identity_schema, &effect->message->load_rows_reply.identity,
+                                &table->snapshot.identity));
         message_destroy (&table);
         rig_close (&rig);
     }
@@ -349,7 +350,7 @@ Test (replica, damaged_rows_halt_the_node)
     cr_assert_eq (
         store_put (rig.store, STORE_MEMBERS, bytes_text ("charter"), bytes_text ("damage")),
         STORE_OK);
-    drive_message (&rig.drive, 0, ROLE_GOSSIP, message_new (MESSAGE_recall));
+    drive_message (&rig.drive, 0, ROLE_GOSSIP, message_new (MESSAGE_load_rows));
     cr_assert_eq (rig.drive.effects.count, 1);
     effect_t *halt = drive_effect (&rig.drive, EFFECT_HALT);
     cr_assert_not_null (halt);
@@ -361,29 +362,29 @@ Test (replica, damaged_rows_halt_the_node)
  *  flush. */
 static bool s_give (rig_t *rig, uint32_t partition, uint64_t version)
 {
-    message_t *enact = message_new (MESSAGE_enact);
-    enact->enact.gifts.items = memory_new (1, sizeof (slot_t));
-    enact->enact.gifts.items[0] =
+    message_t *persist = message_new (MESSAGE_persist_rows);
+    persist->persist_rows.empty_moves.items = memory_new (1, sizeof (slot_t));
+    persist->persist_rows.empty_moves.items[0] =
         (slot_t){.partition = partition, .slot = 0, .version = version, .owner = PEER};
-    enact->enact.gifts.count = 1;
-    drive_message (&rig->drive, 0, ROLE_GOSSIP, enact);
+    persist->persist_rows.empty_moves.count = 1;
+    drive_message (&rig->drive, 0, ROLE_GOSSIP, persist);
     rig_silent (rig);
     drive_kind (&rig->drive, EVENT_DRAINED);
-    if (drive_sent_count (&rig->drive, MESSAGE_enact_reply) == 0)
+    if (drive_sent_count (&rig->drive, MESSAGE_persist_rows_reply) == 0)
         rig_synced (rig, store_sequence (rig->store));
-    effect_t *effect = drive_sent (&rig->drive, MESSAGE_enact_reply, 0);
+    effect_t *effect = drive_sent (&rig->drive, MESSAGE_persist_rows_reply, 0);
     cr_assert_not_null (effect);
-    const slot_list_t *gifts = &effect->message->enact_reply.gifts;
-    cr_assert (gifts->count == 0 || gifts->items[0].owner == PEER);
-    return gifts->count == 1;
+    const slot_list_t *empty_moves = &effect->message->persist_rows_reply.empty_moves;
+    cr_assert (empty_moves->count == 0 || empty_moves->items[0].owner == PEER);
+    return empty_moves->count == 1;
 }
 
 /*  The rows of the slot that are persisted. */
-static uint64_t s_recalled_owner (rig_t *rig, uint32_t partition)
+static uint64_t s_loaded_owner (rig_t *rig, uint32_t partition)
 {
-    drive_message (&rig->drive, 0, ROLE_GOSSIP, message_new (MESSAGE_recall));
-    effect_t *effect = drive_sent (&rig->drive, MESSAGE_recall_reply, 0);
-    const slot_list_t *slots = &effect->message->recall_reply.slots;
+    drive_message (&rig->drive, 0, ROLE_GOSSIP, message_new (MESSAGE_load_rows));
+    effect_t *effect = drive_sent (&rig->drive, MESSAGE_load_rows_reply, 0);
+    const slot_list_t *slots = &effect->message->load_rows_reply.slots;
     for (size_t i = 0; i < slots->count; i++)
         if (slots->items[i].partition == partition && slots->items[i].slot == 0)
             return slots->items[i].owner;
@@ -401,11 +402,11 @@ Test (replica, an_empty_slot_that_was_given_away_is_refused_in_the_same_step)
     rig_t rig;
     rig_open (&rig, DURABILITY_BATCH);
     cr_assert_eq (s_read_result (&rig), RESULT_ABSENT);
-    message_t *enact = message_new (MESSAGE_enact);
-    enact->enact.gifts.items = memory_new (1, sizeof (slot_t));
-    enact->enact.gifts.items[0] = (slot_t){.version = 2, .owner = PEER};
-    enact->enact.gifts.count = 1;
-    drive_message (&rig.drive, 0, ROLE_GOSSIP, enact);
+    message_t *persist = message_new (MESSAGE_persist_rows);
+    persist->persist_rows.empty_moves.items = memory_new (1, sizeof (slot_t));
+    persist->persist_rows.empty_moves.items[0] = (slot_t){.version = 2, .owner = PEER};
+    persist->persist_rows.empty_moves.count = 1;
+    drive_message (&rig.drive, 0, ROLE_GOSSIP, persist);
     rig_silent (&rig);
     cr_assert_eq (s_read_result (&rig), RESULT_REFUSED, "before anything is on disk");
     rig_refused (&rig, rig_mint (&rig, "milk", &NOTHING), STATUS_UNAVAILABLE);
@@ -413,11 +414,11 @@ Test (replica, an_empty_slot_that_was_given_away_is_refused_in_the_same_step)
     rig_ask (&rig, rig_replicate (actors, 1, "v"));
     cr_assert_eq (rig_only (&rig, MESSAGE_replicate_reply)->replicate_reply.result, RESULT_REFUSED);
     rig_synced (&rig, store_sequence (rig.store));
-    const enact_reply_t *reply =
-        &drive_sent (&rig.drive, MESSAGE_enact_reply, 0)->message->enact_reply;
-    cr_assert_eq (reply->gifts.count, 1);
-    cr_assert_eq (s_recalled_owner (&rig, 0), PEER);
-    /* An older snapshot does not undo the gift. A later row does. */
+    const persist_rows_reply_t *reply =
+        &drive_sent (&rig.drive, MESSAGE_persist_rows_reply, 0)->message->persist_rows_reply;
+    cr_assert_eq (reply->empty_moves.count, 1);
+    cr_assert_eq (s_loaded_owner (&rig, 0), PEER);
+    /* An older snapshot does not undo the empty move. A later row does. */
     drive_message (&rig.drive, 0, ROLE_GOSSIP, drive_snapshot (&rig.settings, 3));
     cr_assert_eq (s_read_result (&rig), RESULT_REFUSED);
     message_t *newer = drive_snapshot (&rig.settings, 3);
@@ -433,7 +434,7 @@ Test (replica, a_slot_with_a_record_is_not_given_away)
     rig_open (&rig, DURABILITY_BATCH);
     context_t context = rig_minted (&rig, rig_mint (&rig, "milk", &NOTHING));
     cr_assert_not (s_give (&rig, 0, 2));
-    cr_assert_eq (s_recalled_owner (&rig, 0), 0);
+    cr_assert_eq (s_loaded_owner (&rig, 0), 0);
     message_t *removal = rig_mint (&rig, "", &context);
     removal->mint.remove = true;
     context_t gone = rig_minted (&rig, removal);
@@ -474,7 +475,7 @@ Test (replica, each_partition_is_asked_for_itself)
     rig_close (&rig);
 }
 
-Test (replica, a_row_that_is_enacted_counts_at_once)
+Test (replica, a_row_that_is_persisted_counts_at_once)
 {
     rig_t rig;
     rig_open (&rig, DURABILITY_BATCH);
@@ -482,31 +483,32 @@ Test (replica, a_row_that_is_enacted_counts_at_once)
     read->read.slot = again->read.slot = 1;
     rig_ask (&rig, read);
     cr_assert_eq (rig_only (&rig, MESSAGE_read_reply)->read_reply.result, RESULT_REFUSED);
-    message_t *enact = message_new (MESSAGE_enact);
-    enact->enact.slots.items = memory_new (2, sizeof (slot_t));
-    enact->enact.slots.items[0] = (slot_t){.slot = 1, .version = 2, .owner = 1};
-    enact->enact.slots.items[1] = (slot_t){.partition = 999, .version = 2, .owner = 1};
-    enact->enact.slots.count = 2;
-    drive_message (&rig.drive, 0, ROLE_GOSSIP, enact);
+    message_t *persist = message_new (MESSAGE_persist_rows);
+    persist->persist_rows.slots.items = memory_new (2, sizeof (slot_t));
+    persist->persist_rows.slots.items[0] = (slot_t){.slot = 1, .version = 2, .owner = 1};
+    persist->persist_rows.slots.items[1] = (slot_t){.partition = 999, .version = 2, .owner = 1};
+    persist->persist_rows.slots.count = 2;
+    drive_message (&rig.drive, 0, ROLE_GOSSIP, persist);
     rig_ask (&rig, again);
     cr_assert_eq (rig_only (&rig, MESSAGE_read_reply)->read_reply.result, RESULT_ABSENT);
     drive_message (&rig.drive, 0, ROLE_GOSSIP, drive_snapshot (&rig.settings, 3));
-    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_seen), 1, "a row without a place is none");
+    cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_snapshot_ack), 1,
+                  "a row without a place is none");
     rig_close (&rig);
 }
 
 /*  Whether the cluster was forgotten. */
 static bool s_dissolve (rig_t *rig)
 {
-    message_t *enact = message_new (MESSAGE_enact);
-    enact->enact.dissolve = true;
-    drive_message (&rig->drive, 0, ROLE_GOSSIP, enact);
+    message_t *persist = message_new (MESSAGE_persist_rows);
+    persist->persist_rows.dissolve = true;
+    drive_message (&rig->drive, 0, ROLE_GOSSIP, persist);
     drive_kind (&rig->drive, EVENT_DRAINED);
-    if (drive_sent_count (&rig->drive, MESSAGE_enact_reply) == 0)
+    if (drive_sent_count (&rig->drive, MESSAGE_persist_rows_reply) == 0)
         rig_synced (rig, store_sequence (rig->store));
-    effect_t *effect = drive_sent (&rig->drive, MESSAGE_enact_reply, 0);
+    effect_t *effect = drive_sent (&rig->drive, MESSAGE_persist_rows_reply, 0);
     cr_assert_not_null (effect);
-    return effect->message->enact_reply.dissolved;
+    return effect->message->persist_rows_reply.dissolved;
 }
 
 Test (replica, a_cluster_is_forgotten_only_by_who_holds_nothing_of_it)
@@ -514,9 +516,10 @@ Test (replica, a_cluster_is_forgotten_only_by_who_holds_nothing_of_it)
     for (int kind = 0; kind < 3; kind++) {
         rig_t rig;
         rig_open (&rig, DURABILITY_BATCH);
-        message_t *table = drive_snapshot (&rig.settings, 3), *enact = message_new (MESSAGE_enact);
-        codec_copy (&charter_schema, &table->snapshot.charter, &enact->enact.charter);
-        drive_message (&rig.drive, 0, ROLE_GOSSIP, message_copy (enact));
+        message_t *table = drive_snapshot (&rig.settings, 3),
+                  *persist = message_new (MESSAGE_persist_rows);
+        codec_copy (&identity_schema, &table->snapshot.identity, &persist->persist_rows.identity);
+        drive_message (&rig.drive, 0, ROLE_GOSSIP, message_copy (persist));
         cr_assert_not (s_give (&rig, 999, 2));
         const uint64_t actors[] = {5};
         message_t *replicate = rig_replicate (actors, 1, "v");
@@ -527,27 +530,27 @@ Test (replica, a_cluster_is_forgotten_only_by_who_holds_nothing_of_it)
         else
             message_destroy (&replicate);
         cr_assert_eq (s_dissolve (&rig), kind == 0, "%d", kind);
-        drive_message (&rig.drive, 0, ROLE_GOSSIP, message_new (MESSAGE_recall));
-        effect_t *effect = drive_sent (&rig.drive, MESSAGE_recall_reply, 0);
-        cr_assert_eq (effect->message->recall_reply.charter.cluster, kind == 0 ? 0 : 99);
+        drive_message (&rig.drive, 0, ROLE_GOSSIP, message_new (MESSAGE_load_rows));
+        effect_t *effect = drive_sent (&rig.drive, MESSAGE_load_rows_reply, 0);
+        cr_assert_eq (effect->message->load_rows_reply.identity.cluster, kind == 0 ? 0 : 99);
         /* Its snapshot, on its way when that happened, does not bring it back. */
         drive_message (&rig.drive, 0, ROLE_GOSSIP, message_copy (table));
         cr_assert_eq (s_read_result (&rig) == RESULT_REFUSED, kind == 0);
         if (kind == 0) {
             /* Unless it came back to that cluster, because the other one did not take it. */
-            drive_message (&rig.drive, 0, ROLE_GOSSIP, message_copy (enact));
+            drive_message (&rig.drive, 0, ROLE_GOSSIP, message_copy (persist));
             drive_kind (&rig.drive, EVENT_DRAINED);
             rig_synced (&rig, store_sequence (rig.store));
             drive_message (&rig.drive, 0, ROLE_GOSSIP, message_copy (table));
             cr_assert_eq (s_read_result (&rig), RESULT_ABSENT);
             cr_assert (s_dissolve (&rig));
             message_t *other = message_copy (table);
-            other->snapshot.charter.cluster = 100;
+            other->snapshot.identity.cluster = 100;
             drive_message (&rig.drive, 0, ROLE_GOSSIP, other);
             cr_assert_eq (s_read_result (&rig), RESULT_ABSENT);
         }
         message_destroy (&table);
-        message_destroy (&enact);
+        message_destroy (&persist);
         rig_close (&rig);
     }
 }
@@ -579,7 +582,7 @@ Test (replica, the_census_is_not_forgotten_between_messages)
     for (; rig.drive.effects.wake_us <= rig.drive.now_us && ticks < 20; ticks++)
         drive_tick (&rig.drive, 0);
     cr_assert_eq (ticks, 12);
-    rig_ask (&rig, message_new (MESSAGE_survey));
-    cr_assert_eq (rig_only (&rig, MESSAGE_survey_reply)->survey_reply.keys, 2500);
+    rig_ask (&rig, message_new (MESSAGE_store_stats));
+    cr_assert_eq (rig_only (&rig, MESSAGE_store_stats_reply)->store_stats_reply.keys, 2500);
     rig_close (&rig);
 }

@@ -56,11 +56,11 @@ static void s_pass (rig_t *rig, uint64_t ms)
 {
     rig->drive.wall_ms += ms;
     message_t *message = message_new (MESSAGE_peers);
-    sight_list_t *peers = &message->peers.peers;
-    *peers = (sight_list_t){.items = memory_new (2, sizeof (sight_t)), .count = 2};
+    peer_status_list_t *peers = &message->peers.peers;
+    *peers = (peer_status_list_t){.items = memory_new (2, sizeof (peer_status_t)), .count = 2};
     for (unsigned i = 0; i < 2; i++)
         peers->items[i] =
-            (sight_t){.node = 2 + i, .reachable = true, .wall_ms = rig->drive.wall_ms};
+            (peer_status_t){.node = 2 + i, .reachable = true, .wall_ms = rig->drive.wall_ms};
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);
 }
 
@@ -76,15 +76,16 @@ static void s_walk (rig_t *rig)
 static size_t s_search (rig_t *rig, uint8_t busy)
 {
     size_t found = 0;
-    const aged_reply_t *reply = &(aged_reply_t){.next = 0};
+    const list_tombstones_reply_t *reply = &(list_tombstones_reply_t){.next = 0};
     while (!reply->ended) {
-        message_t *message = message_new (MESSAGE_aged);
-        message->aged.partition = reply->next;
-        message->aged.after = bytes_copy (reply->after.data, reply->after.size);
-        message->aged.busy = bytes_copy (&busy, 1);
+        message_t *message = message_new (MESSAGE_list_tombstones);
+        message->list_tombstones.partition = reply->next;
+        message->list_tombstones.after = bytes_copy (reply->after.data, reply->after.size);
+        message->list_tombstones.busy = bytes_copy (&busy, 1);
         rig_message (rig, 0, ROLE_ANTIENTROPY, message);
-        reply = &drive_sent (&rig->drive, MESSAGE_aged_reply, 0)->message->aged_reply;
-        found += reply->tombs.count;
+        reply = &drive_sent (&rig->drive, MESSAGE_list_tombstones_reply, 0)
+                     ->message->list_tombstones_reply;
+        found += reply->entries.count;
     }
     return found;
 }
@@ -283,14 +284,15 @@ Test (sweep, a_step_of_a_purge_changes_nothing_until_all_its_keys_are_in_memory)
     purge_t *purge = &message->purge;
     purge->step = PURGE_PREPARE;
     purge->versions = rig_versions (9, 9, 9);
-    purge->tombs = (tomb_list_t){.items = memory_new (50, sizeof (tomb_t)), .count = 50};
+    purge->entries =
+        (purge_entry_list_t){.items = memory_new (50, sizeof (purge_entry_t)), .count = 50};
     for (unsigned i = 0; i < 50; i++) {
         stored_t record;
         place_t place = s_place (&rig, i);
         s_write (&rig, place, UINT64_MAX);
         cr_assert_eq (records_load (&replica->records, place, &record), STORE_OK);
-        purge->tombs.items[i] =
-            (tomb_t){.key = bytes_copy (place.key.data, place.key.size), .hash = record.hash};
+        purge->entries.items[i] = (purge_entry_t){
+            .key = bytes_copy (place.key.data, place.key.size), .hash = record.hash};
     }
     memory_store_chill (rig.store, 512, 1);
     cr_assert_eq (tombstones_purge (replica, message, &rig.drive.effects), STORE_COLD);

@@ -49,9 +49,9 @@ static message_t *s_purge (rig_t *rig, purge_step_t step, uint64_t hash)
     purge->request = ++rig->request;
     purge->step = (uint8_t) step;
     purge->members = ring_members_hash (ring);
-    purge->tombs.items = memory_new (1, sizeof *purge->tombs.items);
-    purge->tombs.items[0] = (tomb_t){.key = bytes_copy (KEY, strlen (KEY)), .hash = hash};
-    purge->tombs.count = 1;
+    purge->entries.items = memory_new (1, sizeof *purge->entries.items);
+    purge->entries.items[0] = (purge_entry_t){.key = bytes_copy (KEY, strlen (KEY)), .hash = hash};
+    purge->entries.count = 1;
     purge->versions =
         rig_versions (ring_slot (ring, 0, 0)->version, ring_slot (ring, 0, 1)->version,
                       ring_slot (ring, 0, 2)->version);
@@ -229,7 +229,7 @@ Test (tombstones, a_slot_that_moves_or_is_rebuilt_stops_it)
     slot_t row = *ring_slot (s_replica (&rig)->ring, 0, 1);
     row.version++;
     row.phase = SLOT_REBUILD;
-    rig_enact (&rig, row);
+    rig_persist (&rig, row);
     cr_assert (tombstones_hidden (s_replica (&rig), 0));
     cr_assert_eq (s_step (&rig, PURGE_REMOVE, hash), -1);
     for (int i = 0; i < 3; i++) {
@@ -358,15 +358,15 @@ Test (tombstones, of_a_wide_context_what_no_sibling_needs_is_dropped)
 }
 
 /*  Asks for tombstones that are old enough: how many there are. */
-static size_t s_aged (rig_t *rig)
+static size_t s_list_tombstones (rig_t *rig)
 {
-    message_t *message = message_new (MESSAGE_aged);
-    message->aged.request = ++rig->request;
+    message_t *message = message_new (MESSAGE_list_tombstones);
+    message->list_tombstones.request = ++rig->request;
     rig_message (rig, 0, ROLE_ANTIENTROPY, message);
-    effect_t *effect = drive_sent (&rig->drive, MESSAGE_aged_reply, 0);
+    effect_t *effect = drive_sent (&rig->drive, MESSAGE_list_tombstones_reply, 0);
     cr_assert_not_null (effect);
-    cr_assert (effect->message->aged_reply.ended);
-    return effect->message->aged_reply.tombs.count;
+    cr_assert (effect->message->list_tombstones_reply.ended);
+    return effect->message->list_tombstones_reply.entries.count;
 }
 
 Test (tombstones, those_are_found_that_are_old_enough)
@@ -375,26 +375,26 @@ Test (tombstones, those_are_found_that_are_old_enough)
     rig_open (&rig, DURABILITY_BATCH);
     rig.settings.grace_s = s_replica (&rig)->settings.grace_s = 60;
     uint64_t grace_ms = 60000;
-    cr_assert_eq (s_aged (&rig), 0);
+    cr_assert_eq (s_list_tombstones (&rig), 0);
     s_store (&rig, 1, false);
-    cr_assert_eq (s_aged (&rig), 0);
+    cr_assert_eq (s_list_tombstones (&rig), 0);
     rig.drive.wall_ms += grace_ms - 1;
-    cr_assert_eq (s_aged (&rig), 0);
+    cr_assert_eq (s_list_tombstones (&rig), 0);
     rig.drive.wall_ms++;
-    cr_assert_eq (s_aged (&rig), 1);
-    cr_assert_eq (s_aged (&rig), 1, "until it is gone");
+    cr_assert_eq (s_list_tombstones (&rig), 1);
+    cr_assert_eq (s_list_tombstones (&rig), 1, "until it is gone");
     s_store (&rig, 2, false);
-    cr_assert_eq (s_aged (&rig), 0, "what covers more is younger");
+    cr_assert_eq (s_list_tombstones (&rig), 0, "what covers more is younger");
     rig.drive.wall_ms += grace_ms;
     drive_close (&rig.drive);
     uint64_t wall_ms = rig.drive.wall_ms;
     rig_restart (&rig, 2);
     rig.drive.wall_ms = wall_ms;
-    cr_assert_eq (s_aged (&rig), 1, "a restart does not begin the time anew");
+    cr_assert_eq (s_list_tombstones (&rig), 1, "a restart does not begin the time anew");
     s_store_wide (&rig, LIMIT_IDLE_COUNT + 1);
-    cr_assert_eq (s_aged (&rig), 0);
+    cr_assert_eq (s_list_tombstones (&rig), 0);
     rig.drive.wall_ms += grace_ms;
-    cr_assert_eq (s_aged (&rig), 1, "of what is wide the time counts, too");
+    cr_assert_eq (s_list_tombstones (&rig), 1, "of what is wide the time counts, too");
     rig_close (&rig);
 }
 
@@ -410,14 +410,14 @@ static void s_wrong_clock (int64_t off_ms)
     rig.drive.wall_ms = (uint64_t) ((int64_t) right_ms + off_ms);
     s_store (&rig, 1, false);
     if (off_ms > 0)
-        cr_assert_eq (s_aged (&rig), 0);
+        cr_assert_eq (s_list_tombstones (&rig), 0);
     rig.drive.wall_ms = right_ms;
-    cr_assert_eq (s_aged (&rig), 0, "it is as young as can be");
+    cr_assert_eq (s_list_tombstones (&rig), 0, "it is as young as can be");
     s_flush (&rig);
     rig.drive.wall_ms += grace_ms - 1;
-    cr_assert_eq (s_aged (&rig), 0);
+    cr_assert_eq (s_list_tombstones (&rig), 0);
     rig.drive.wall_ms++;
-    cr_assert_eq (s_aged (&rig), 1);
+    cr_assert_eq (s_list_tombstones (&rig), 1);
     cr_assert_eq (s_replica (&rig)->records.tombstones, 1);
     rig_close (&rig);
 }

@@ -156,11 +156,11 @@ Test (writes, a_refused_mint_that_comes_again_is_not_carried_out_after_all)
     rig_open (&rig, DURABILITY_BATCH);
     message_t *mint = rig_mint (&rig, "milk", &NOTHING);
     message_t *again = message_copy (mint);
-    message_t *host = message_new (MESSAGE_host);
+    message_t *host = message_new (MESSAGE_host_stats);
     drive_message (&rig.drive, 0, ROLE_MONITOR, host);
     rig_refused (&rig, mint, STATUS_READ_ONLY);
-    host = message_new (MESSAGE_host);
-    host->host.disk_free = UINT64_MAX;
+    host = message_new (MESSAGE_host_stats);
+    host->host_stats.disk_free = UINT64_MAX;
     drive_message (&rig.drive, 0, ROLE_MONITOR, host);
     /* The coordinator has moved on to another home, or has reported that nothing was stored. */
     rig_refused (&rig, again, STATUS_READ_ONLY);

@@ -35,8 +35,8 @@ static void *toy_create (const setup_t *setup)
 static void toy_introduce (toy_t *toy, effects_t *effects)
 {
     message_t *snapshot = message_new (MESSAGE_snapshot);
-    snapshot->snapshot.charter.cluster = TOYS_CLUSTER;
-    snapshot->snapshot.charter.node = 1;
+    snapshot->snapshot.identity.cluster = TOYS_CLUSTER;
+    snapshot->snapshot.identity.node = 1;
     snapshot->snapshot.members.items = memory_new (1, sizeof (member_t));
     snapshot->snapshot.members.count = 1;
     snapshot->snapshot.members.items[0] =

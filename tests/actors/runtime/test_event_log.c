@@ -30,24 +30,24 @@ static size_t s_times (const event_log_t *event_log, uint64_t since_ms, uint32_t
     bytes_t events = event_log_read (event_log, since_ms, limit);
     cr_assert_leq (events.size, LIMIT_TIMELINE_BYTES);
     /* A client can decode a reply with these events. */
-    recorded_t recorded = {0}, read;
-    GIVE (recorded, &recorded, events, bytes_lend (events));
+    events_reply_t reply = {0}, read;
+    GIVE (events_reply, &reply, events, bytes_lend (events));
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
-    cr_assert_eq (codec_encode (&recorded_schema, &recorded, &buffer), 0);
+    cr_assert_eq (codec_encode (&events_reply_schema, &reply, &buffer), 0);
     const char *why = NULL;
-    cr_assert_eq (codec_decode (&recorded_schema, buffer_view (&buffer), &read, &why), 0, "%s",
+    cr_assert_eq (codec_decode (&events_reply_schema, buffer_view (&buffer), &read, &why), 0, "%s",
                   why);
-    codec_clear (&recorded_schema, &read);
+    codec_clear (&events_reply_schema, &read);
     buffer_clear (&buffer);
     uint8_t head = events.data[0];
     size_t count = head >> 4 == 9 ? head & 15u : bytes_read_number (events.data + 1, 2);
     size_t at = head >> 4 == 9 ? 1 : 3;
     for (size_t i = 0; i < count && i < 64; i++) {
-        moment_t moment;
+        event_time_t moment;
         size_t size = skim_value (events, at);
         bytes_t event = bytes_view (events.data + at, size);
-        cr_assert_eq (codec_decode (&moment_schema, event, &moment, NULL), 0);
+        cr_assert_eq (codec_decode (&event_time_schema, event, &moment, NULL), 0);
         cr_assert_not_null (memmem (event.data, event.size, "\xa5topic\xa3log", 10));
         times[i] = moment.time;
         at += size;

@@ -30,15 +30,15 @@ static void s_fill (const char *folder)
                              .weight = 1,
                              .state = MEMBER_UP,
                              .version = 1};
-    const enact_t enact = {.charter = {.cluster = 7,
-                                       .cluster_name = bytes_text ("shop"),
-                                       .node = 1,
-                                       .node_name = bytes_text ("node1"),
-                                       .partitions = 16,
-                                       .n = 3},
-                           .members = {.items = rows, .count = 2}};
+    const persist_rows_t persist = {.identity = {.cluster = 7,
+                                                 .cluster_name = bytes_text ("shop"),
+                                                 .node = 1,
+                                                 .node_name = bytes_text ("node1"),
+                                                 .partitions = 16,
+                                                 .n = 3},
+                                    .members = {.items = rows, .count = 2}};
     store_t *store = bdb_rig_open (folder);
-    cr_assert_eq (metadata_store_enact (store, &enact), STORE_OK);
+    cr_assert_eq (metadata_store_persist (store, &persist), STORE_OK);
     cr_assert_eq (store_commit (store), STORE_OK);
     store_destroy (&store);
 }
@@ -48,18 +48,18 @@ Test (legacy, the_next_folder_knows_the_members)
     char folder[FOLDER_PATH_BYTES], name[64];
     folder_make (folder);
     settings_t settings = s_settings ();
-    recall_reply_t former;
+    load_rows_reply_t former;
     legacy_read (folder, &former);
-    cr_assert_eq (former.charter.cluster, 0);
+    cr_assert_eq (former.identity.cluster, 0);
     for (int round = 0; round < 2; round++) {
         s_fill (folder);
         cr_assert_eq (legacy_leave (folder, &settings), 0);
         cr_assert_eq (folder_aside (folder, name, sizeof name), 0);
         legacy_read (folder, &former);
-        cr_assert_eq (former.charter.cluster, 7);
+        cr_assert_eq (former.identity.cluster, 7);
         cr_assert_eq (former.members.count, 2);
         cr_assert (bytes_equal (former.members.items[1].gossip, bytes_text ("tcp://n2:3")));
-        codec_clear (&recall_reply_schema, &former);
+        codec_clear (&load_rows_reply_schema, &former);
     }
     folder_remove (folder);
 }
@@ -69,14 +69,14 @@ Test (legacy, that_there_was_a_cluster_is_known_at_least)
     char folder[FOLDER_PATH_BYTES], path[FOLDER_PATH_BYTES + 16];
     folder_make (folder);
     settings_t settings = s_settings ();
-    recall_reply_t former;
+    load_rows_reply_t former;
     s_fill (folder);
     snprintf (path, sizeof path, "%s/members.db", folder);
     cr_assert_eq (truncate (path, 100), 0);
     cr_assert_eq (legacy_leave (folder, &settings), 0);
     legacy_read (folder, &former);
-    cr_assert_neq (former.charter.cluster, 0);
+    cr_assert_neq (former.identity.cluster, 0);
     cr_assert_eq (former.members.count, 0);
-    codec_clear (&recall_reply_schema, &former);
+    codec_clear (&load_rows_reply_schema, &former);
     folder_remove (folder);
 }

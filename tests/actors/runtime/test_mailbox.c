@@ -13,7 +13,7 @@ static void s_add (outbox_t *outbox, uint64_t sequence)
 
 static void s_add_control (outbox_t *outbox)
 {
-    message_t *message = message_new (MESSAGE_recall);
+    message_t *message = message_new (MESSAGE_load_rows);
     cr_assert_eq (outbox_add (outbox, &message), 0);
 }
 
@@ -76,7 +76,7 @@ Test (mailbox, a_full_one_drops_all_but_control_messages)
         cr_assert_eq (outbox_flush (outbox), 0);
     }
     for (size_t i = 0; i < 100; i++) {
-        message_t *control = message_new (MESSAGE_enact), *other = toys_sync (i);
+        message_t *control = message_new (MESSAGE_persist_rows), *other = toys_sync (i);
         cr_assert_eq (outbox_add (outbox, &control), 0);
         cr_assert_eq (outbox_add (outbox, &other), 1);
         cr_assert_eq (outbox_flush (outbox), 0);
@@ -87,7 +87,7 @@ Test (mailbox, a_full_one_drops_all_but_control_messages)
     }
     for (size_t i = 0; i < 100; i++) {
         message_t *control = s_next (inbox);
-        cr_assert_eq (control->type, MESSAGE_enact);
+        cr_assert_eq (control->type, MESSAGE_persist_rows);
         message_destroy (&control);
     }
     cr_assert_null (s_next (inbox));
@@ -106,11 +106,11 @@ Test (mailbox, a_full_list_of_effects_keeps_control_messages_too)
         bytes_t none = bytes_view (NULL, 0);
         effects_reply (&effects, none, &none, &none);
     }
-    message_t *control = message_new (MESSAGE_enact_reply), *other = toys_sync (1);
+    message_t *control = message_new (MESSAGE_persist_rows_reply), *other = toys_sync (1);
     effects_send_here (&effects, ROLE_GOSSIP, &control);
     effects_send_here (&effects, ROLE_SYNCER, &other);
     cr_assert_eq (effects.lost, 1);
-    cr_assert_eq (effects.items[effects.count - 1].message->type, MESSAGE_enact_reply);
+    cr_assert_eq (effects.items[effects.count - 1].message->type, MESSAGE_persist_rows_reply);
     effects_clear (&effects);
 }
 

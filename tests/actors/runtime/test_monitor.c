@@ -48,9 +48,9 @@ static void s_step (rig_t *rig, event_kind_t kind)
 static void s_notice (rig_t *rig, const char *topic, const char *text)
 {
     effects_reset (&rig->effects);
-    message_t *message = message_new (MESSAGE_notice);
-    message->notice.topic = bytes_text (topic);
-    message->notice.event = bytes_text (text);
+    message_t *message = message_new (MESSAGE_publish);
+    message->publish.topic = bytes_text (topic);
+    message->publish.event = bytes_text (text);
     event_t event = {.kind = EVENT_MESSAGE, .now_us = rig->now_us, .message = message};
     monitor_role.step (rig->core, &event, &rig->effects);
     message_destroy (&message);
@@ -89,9 +89,9 @@ Test (monitor, the_machine_is_told_at_once_and_each_interval)
         for (size_t j = 0; j < 2; j++) {
             const effect_t *effect = &rig.effects.items[j];
             takers |= 1u << effect->to.role;
-            cr_assert_eq (effect->message->type, MESSAGE_host);
-            cr_assert_gt (effect->message->host.rss, 0);
-            cr_assert_gt (effect->message->host.disk_free, 0);
+            cr_assert_eq (effect->message->type, MESSAGE_host_stats);
+            cr_assert_gt (effect->message->host_stats.rss, 0);
+            cr_assert_gt (effect->message->host_stats.disk_free, 0);
         }
         cr_assert_eq (takers, 1u << ROLE_COORDINATOR | 1u << ROLE_REPLICA);
         s_notice (&rig, "log", "\x80"); /* without a stream, nothing is published */
@@ -109,15 +109,15 @@ Test (monitor, what_was_moved_aside_is_told_and_deleted_when_it_may_go)
     cr_assert_eq (mkdir (path, 0700), 0);
     folder_write (path, "data.db", (const uint8_t *) rig.folder, sizeof rig.folder);
     s_step (&rig, EVENT_START);
-    cr_assert_gt (rig.effects.items[0].message->host.aside, 0);
+    cr_assert_gt (rig.effects.items[0].message->host_stats.aside, 0);
     effects_reset (&rig.effects);
-    message_t *message = message_new (MESSAGE_tidy);
+    message_t *message = message_new (MESSAGE_delete_aside);
     event_t event = {.kind = EVENT_MESSAGE, .now_us = rig.now_us, .message = message};
     monitor_role.step (rig.core, &event, &rig.effects);
     message_destroy (&message);
     rig.now_us += 1000000;
     s_step (&rig, EVENT_TICK);
-    cr_assert_eq (rig.effects.items[0].message->host.aside, 0);
+    cr_assert_eq (rig.effects.items[0].message->host_stats.aside, 0);
     rmdir (path);
     s_clear (&rig);
 }

@@ -98,13 +98,13 @@ static const char *s_status (zsock_t *client)
     zmq_msg_init (&frame);
     zmq_msg_recv (&frame, zsock_resolve (client), 0);
     zmq_msg_recv (&frame, zsock_resolve (client), 0);
-    failure_t reply; /* the head, which all replies share */
+    error_reply_t reply; /* the head, which all replies share */
     bytes_t bytes = bytes_view (zmq_msg_data (&frame), zmq_msg_size (&frame));
-    cr_assert_eq (codec_decode (&failure_schema, bytes, &reply, NULL), 0);
+    cr_assert_eq (codec_decode (&error_reply_schema, bytes, &reply, NULL), 0);
     char *text = memory_text (reply.status.data, reply.status.size);
     const char *name = status_name (status_find (text));
     free (text);
-    codec_clear (&failure_schema, &reply);
+    codec_clear (&error_reply_schema, &reply);
     zmq_msg_close (&frame);
     return name;
 }

@@ -156,28 +156,28 @@ Test (security, folders_hold_public_certificates)
     s_certificate (rig.config.clients, "a", &pairs[1], true); /* its secret key is ignored */
     s_certificate (rig.config.clients, "a_secret", &pairs[2], true);
     s_certificate (rig.config.clients, ".hidden", &pairs[2], false);
-    message_t *roster = certificates_roster (&rig.config, NULL, rig.why);
-    cr_assert_not_null (roster);
-    cr_assert_eq (roster->roster.clients.count, 2);
-    cr_assert_lt (
-        bytes_compare (roster->roster.clients.items[0].key, roster->roster.clients.items[1].key),
-        0);
+    message_t *allowed_keys = certificates_allowed_keys (&rig.config, NULL, rig.why);
+    cr_assert_not_null (allowed_keys);
+    cr_assert_eq (allowed_keys->allowed_keys.clients.count, 2);
+    cr_assert_lt (bytes_compare (allowed_keys->allowed_keys.clients.items[0].key,
+                                 allowed_keys->allowed_keys.clients.items[1].key),
+                  0);
     cr_assert_not_null (strstr (rig.why, "security/operators"), "%s", rig.why);
-    message_destroy (&roster);
+    message_destroy (&allowed_keys);
     folder_write (rig.config.nodes, "README", "what is this\n", 13);
-    roster = certificates_roster (&rig.config, NULL, rig.why);
-    cr_assert_not_null (roster);
+    allowed_keys = certificates_allowed_keys (&rig.config, NULL, rig.why);
+    cr_assert_not_null (allowed_keys);
     cr_assert_not_null (strstr (rig.why, "README"), "%s", rig.why);
     /* A missing folder revokes no certificate. A folder that never existed changes nothing. */
     char moved[LIMIT_PATH_BYTES + 1];
     s_path (&rig, moved, "moved");
     cr_assert_eq (rename (rig.config.clients, moved), 0);
-    cr_assert_null (certificates_roster (&rig.config, roster, rig.why));
+    cr_assert_null (certificates_allowed_keys (&rig.config, allowed_keys, rig.why));
     cr_assert_not_null (strstr (rig.why, "security/clients"), "%s", rig.why);
     cr_assert_eq (rename (moved, rig.config.clients), 0);
-    message_destroy (&roster);
+    message_destroy (&allowed_keys);
     folder_write (rig.folder, "operators", "", 0); /* which is no folder */
-    cr_assert_null (certificates_roster (&rig.config, NULL, rig.why));
+    cr_assert_null (certificates_allowed_keys (&rig.config, NULL, rig.why));
     folder_remove (rig.folder);
 }
 

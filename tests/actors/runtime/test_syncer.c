@@ -174,9 +174,9 @@ Test (syncer, recovery_is_published)
     cr_assert_eq (rig.effects.wake_us, rig.now_us + 250000);
     const effect_t *effect = &rig.effects.items[rig.effects.count - 1];
     cr_assert_eq (effect->to.role, ROLE_MONITOR);
-    cr_assert (bytes_equal (effect->message->notice.topic, bytes_text ("store")));
+    cr_assert (bytes_equal (effect->message->publish.topic, bytes_text ("store")));
     store_event_t event;
-    cr_assert_eq (codec_decode (&store_event_schema, effect->message->notice.event, &event, NULL),
+    cr_assert_eq (codec_decode (&store_event_schema, effect->message->publish.event, &event, NULL),
                   0);
     cr_assert (bytes_equal (event.node, bytes_text ("node1")));
     cr_assert (bytes_equal (event.event, bytes_text ("recovery")));

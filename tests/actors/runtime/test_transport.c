@@ -18,7 +18,7 @@ static void s_learn (rig_t *rig, size_t count)
     member_t members[2];
     snapshot_t snapshot = toys_snapshot (1, members, count, rig->endpoints);
     transport_learn (rig->coordinator, &snapshot);
-    snapshot.charter.node = 2;
+    snapshot.identity.node = 2;
     if (count == 1) /* as node 2 sees it when node 1 is gone */
         members[0].node = 2;
     transport_learn (rig->replica, &snapshot);
@@ -438,11 +438,16 @@ Test (transport, what_is_not_for_outside_is_refused)
     zsock_t *hand = s_hand (&rig);
     const address_t from = {1, ROLE_COORDINATOR};
     static const message_type_t local[] = {
-        MESSAGE_survey,    MESSAGE_survey_reply,    MESSAGE_recall,    MESSAGE_recall_reply,
-        MESSAGE_enact,     MESSAGE_enact_reply,     MESSAGE_snapshot,  MESSAGE_seen,
-        MESSAGE_peers,     MESSAGE_accuse,          MESSAGE_admin,     MESSAGE_admin_reply,
-        MESSAGE_hint_page, MESSAGE_hint_page_reply, MESSAGE_hint_drop, MESSAGE_host,
-        MESSAGE_sync,      MESSAGE_synced,          MESSAGE_notice,
+        MESSAGE_store_stats,  MESSAGE_store_stats_reply,
+        MESSAGE_load_rows,    MESSAGE_load_rows_reply,
+        MESSAGE_persist_rows, MESSAGE_persist_rows_reply,
+        MESSAGE_snapshot,     MESSAGE_snapshot_ack,
+        MESSAGE_peers,        MESSAGE_suspect,
+        MESSAGE_admin,        MESSAGE_admin_reply,
+        MESSAGE_hint_page,    MESSAGE_hint_page_reply,
+        MESSAGE_hint_drop,    MESSAGE_host_stats,
+        MESSAGE_sync,         MESSAGE_synced,
+        MESSAGE_publish,
     };
     size_t count = sizeof local / sizeof *local;
     for (size_t i = 0; i < count; i++)
@@ -562,9 +567,9 @@ Test (transport, bundles_keep_the_order_and_the_way_back)
     rig_t rig;
     s_init (&rig);
     s_connect (&rig);
-    sight_t sights[] = {{.node = 1, .capabilities = CAPABILITY_BUNDLES},
-                        {.node = 2, .capabilities = CAPABILITY_BUNDLES}};
-    const peers_t peers = {.peers = {.items = sights, .count = 2}};
+    peer_status_t items[] = {{.node = 1, .capabilities = CAPABILITY_BUNDLES},
+                             {.node = 2, .capabilities = CAPABILITY_BUNDLES}};
+    const peers_t peers = {.peers = {.items = items, .count = 2}};
     transport_note_peers (rig.coordinator, &peers);
     transport_note_peers (rig.replica, &peers);
     s_ask (&rig, 0);

@@ -25,13 +25,13 @@ static void s_make_keys (rig_t *rig)
     zmq_z85_decode (rig->curve.secret_key, secret_key);
     rig->curve.context = zmq_ctx_new ();
     log_init (&rig->log, "node1", LEVEL_ERROR);
-    message_t *roster = message_new (MESSAGE_roster);
-    badge_t badge = {.key = bytes_text (public_key)};
-    roster->roster.nodes = (badge_list_t){.items = &badge, .count = 1};
-    rig->zap = zap_new (&rig->curve, &rig->prefixes[0], &rig->log, roster);
+    message_t *allowed_keys = message_new (MESSAGE_allowed_keys);
+    public_key_t key = {.key = bytes_text (public_key)};
+    allowed_keys->allowed_keys.nodes = (public_key_list_t){.items = &key, .count = 1};
+    rig->zap = zap_new (&rig->curve, &rig->prefixes[0], &rig->log, allowed_keys);
     cr_assert_not_null (rig->zap);
-    roster->roster.nodes = (badge_list_t){.count = 0};
-    message_destroy (&roster);
+    allowed_keys->allowed_keys.nodes = (public_key_list_t){.count = 0};
+    message_destroy (&allowed_keys);
 }
 
 static void s_learn (const rig_t *rig, transport_t *transport, uint64_t node)

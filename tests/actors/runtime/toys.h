@@ -44,7 +44,7 @@ static inline snapshot_t toys_snapshot (uint64_t self, member_t *members, size_t
             .peer = bytes_text (endpoints[i].text),
             .state = MEMBER_UP,
         };
-    snapshot_t snapshot = {.charter = {.cluster = TOYS_CLUSTER, .node = self}};
+    snapshot_t snapshot = {.identity = {.cluster = TOYS_CLUSTER, .node = self}};
     snapshot.members.items = members;
     snapshot.members.count = count;
     return snapshot;

@@ -1,5 +1,5 @@
-/*  charter.c - see charter.h. */
-#include "charter.h"
+/*  identity.c - see identity.h. */
+#include "identity.h"
 
 #include <stdio.h>
 
@@ -35,21 +35,21 @@ static bool s_disagree_number (char *why, const char *what, uint64_t stored, uin
     return s_disagree_for_good (why, what, stored_text, configured_text);
 }
 
-bool charter_agrees (const charter_t *charter, const settings_t *settings, char *why)
+bool identity_agrees (const identity_t *identity, const settings_t *settings, char *why)
 {
     char text[LIMIT_SENTENCE_BYTES];
-    if (!bytes_equal (charter->node_name, bytes_text (settings->name)))
-        return s_disagree (why, "node", hello_clean (charter->node_name, text), settings->name);
-    if (!bytes_equal (charter->cluster_name, bytes_text (settings->cluster)))
-        return s_disagree (why, "cluster", hello_clean (charter->cluster_name, text),
+    if (!bytes_equal (identity->node_name, bytes_text (settings->name)))
+        return s_disagree (why, "node", hello_clean (identity->node_name, text), settings->name);
+    if (!bytes_equal (identity->cluster_name, bytes_text (settings->cluster)))
+        return s_disagree (why, "cluster", hello_clean (identity->cluster_name, text),
                            settings->cluster);
-    if (charter->partitions != settings->partitions)
-        return s_disagree_number (why, "cluster/partitions", charter->partitions,
+    if (identity->partitions != settings->partitions)
+        return s_disagree_number (why, "cluster/partitions", identity->partitions,
                                   settings->partitions);
-    if (charter->n != settings->n)
-        return s_disagree_number (why, "cluster/n", charter->n, settings->n);
-    if (charter->policy != settings->policy)
-        return s_disagree_for_good (why, "conflict/policy", hello_policy (charter->policy),
+    if (identity->n != settings->n)
+        return s_disagree_number (why, "cluster/n", identity->n, settings->n);
+    if (identity->policy != settings->policy)
+        return s_disagree_for_good (why, "conflict/policy", hello_policy (identity->policy),
                                     hello_policy (settings->policy));
     return true;
 }

@@ -1,0 +1,14 @@
+/*  identity.h - whether a data folder and a configuration belong together. A node checks that at
+ *  its start, and so does `cartwheeld --check`.
+ */
+#ifndef CARTWHEEL_GOSSIP_IDENTITY_H
+#define CARTWHEEL_GOSSIP_IDENTITY_H
+
+#include "messages/codec.h"
+#include "core/settings.h"
+
+/*  Whether the settings match the permanent ones of the folder's node and cluster. If not, `why`
+ *  (LIMIT_SENTENCE_BYTES) says which setting differs, and what to do. */
+bool identity_agrees (const identity_t *identity, const settings_t *settings, char *why);
+
+#endif
