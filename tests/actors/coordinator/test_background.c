@@ -324,15 +324,15 @@ Test (background, status_names_this_nodes_part_in_a_move)
         rig_learn (&rig, 3);
         request_t status = rig_request ("status");
         rig_ask (&rig, &status);
-        rig_surveyed (&rig, 0);
-        condition_t reply;
-        rig_reply (&rig, &condition_schema, &reply, "ok");
+        rig_store_stats (&rig, 0);
+        status_reply_t reply;
+        rig_reply (&rig, &status_reply_schema, &reply, "ok");
         cr_assert_eq (reply.transfers.count, 1);
         const transfer_t *transfer = &reply.transfers.items[0];
         cr_assert (bytes_equal (transfer->phase, bytes_text (cases[i].phase)));
         cr_assert (bytes_equal (transfer->from, bytes_text (cases[i].from)));
         cr_assert (bytes_equal (transfer->to, bytes_text (cases[i].to)));
-        codec_clear (&condition_schema, &reply);
+        codec_clear (&status_reply_schema, &reply);
         rig_close (&rig);
     }
 }
