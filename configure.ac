@@ -60,6 +60,27 @@ AC_COMPILE_IFELSE([AC_LANG_SOURCE([[#ifdef NDEBUG
 #error asserts are compiled out
 #endif]])], [], [AC_MSG_ERROR([NDEBUG is set; asserts are part of the program and stay in: take -DNDEBUG out of CFLAGS])])
 
+dnl ---- the shim ----
+
+AC_ARG_ENABLE([syscall-shim],
+    [AS_HELP_STRING([--disable-syscall-shim], [pass all system calls of libzmq to the kernel])],
+    [], [enable_syscall_shim=yes])
+AS_IF([test "$enable_asan" = yes || test "$enable_tsan" = yes], [enable_syscall_shim=no])
+dnl The shim finds the C library's functions with dlsym, which finds none in a static program.
+AS_IF([test "$enable_syscall_shim" = yes], [
+    AC_SEARCH_LIBS([dlsym], [dl])
+    AC_MSG_CHECKING([whether programs link the C library dynamically])
+    AC_RUN_IFELSE([AC_LANG_PROGRAM([[#define _GNU_SOURCE
+#include <dlfcn.h>]], [[return !dlsym (RTLD_NEXT, "poll");]])],
+        [cartwheel_dynamic=yes], [cartwheel_dynamic=no],
+        [AS_CASE([" $CC $CFLAGS $LDFLAGS "], [*"-static "* | *"-static-pie "*],
+            [cartwheel_dynamic=no], [cartwheel_dynamic=yes])])
+    AC_MSG_RESULT([$cartwheel_dynamic])
+    AS_IF([test "$cartwheel_dynamic" = no],
+        [AC_MSG_ERROR([the syscall shim does not work in a static program: link dynamically, or add --disable-syscall-shim])])
+])
+AM_CONDITIONAL([SYSCALL_SHIM], [test "$enable_syscall_shim" = yes])
+
 dnl ---- libraries ----
 
 m4_define([cartwheel_library],
@@ -90,13 +111,6 @@ AC_COMPILE_IFELSE([AC_LANG_SOURCE([[#include <db.h>
 
 dnl Edits the lines of `cartwheel shell`, which goes without it too. BSD licence.
 PKG_CHECK_MODULES([EDIT], [libedit >= 3.1], [EDIT_CFLAGS="$EDIT_CFLAGS -DHAVE_LIBEDIT"], [:])
-
-AC_ARG_ENABLE([syscall-shim],
-    [AS_HELP_STRING([--disable-syscall-shim], [pass all system calls of libzmq to the kernel])],
-    [], [enable_syscall_shim=yes])
-AS_IF([test "$enable_asan" = yes || test "$enable_tsan" = yes], [enable_syscall_shim=no])
-AS_IF([test "$enable_syscall_shim" = yes], [AC_SEARCH_LIBS([dlsym], [dl])])
-AM_CONDITIONAL([SYSCALL_SHIM], [test "$enable_syscall_shim" = yes])
 
 dnl Link-time optimisation saves 5 % of a request's CPU time. Only the node gets it: each program
 dnl would take 20 s to link.

@@ -97,6 +97,15 @@ BENCH_OPERATIONS = 1000000
 bench-budgets: all %D%/bench$(EXEEXT) %D%/copies.so
 	$(bench) --only '$(BENCH_BUDGETS)' --keys $(BENCH_KEYS) --many $(BENCH_OPERATIONS) $(abs_builddir)/cartwheeld budgets
 
+# What the shim gains. The rows "before" are this build with CARTWHEEL_SHIM=off.
+CLEANFILES += %D%/without_shim
+bench-shim: all %D%/bench$(EXEEXT)
+	printf '#!/bin/sh\nCARTWHEEL_SHIM=off exec "%s" "$$@"\n' '$(abs_builddir)/cartwheeld' >%D%/without_shim
+	chmod +x %D%/without_shim
+	%D%/bench$(EXEEXT) --rounds $(BENCH_ROUNDS) --seconds $(BENCH_SECONDS) --before %D%/without_shim \
+		--only '^(one|three): (get|put), (1 client|64 clients)$$' $(abs_builddir)/cartwheeld loads
+.PHONY: bench-shim
+
 # System calls for each request. Takes a few seconds.
 bench-calls: all %D%/bench$(EXEEXT)
 	%D%/bench$(EXEEXT) --rounds 1 --seconds 0.3 --only '^(one|three): (get|put), (1|64) client' $(abs_builddir)/cartwheeld loads

@@ -58,6 +58,7 @@ cluster_tests = \
 	%D%/test_script.py \
 	%D%/test_service.py \
 	%D%/test_setup.py \
+	%D%/test_shim.py \
 	%D%/test_simulate.py \
 	%D%/test_standins.py \
 	%D%/test_start.py \

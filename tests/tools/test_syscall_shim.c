@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <poll.h>
 #include <pthread.h>
+#include <signal.h>
 #include <stdint.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
@@ -13,7 +14,13 @@
 #define WAIT_S 60 /* only a lost signal takes so long */
 #define ROUNDS 5000
 
-typedef enum { BY_PPOLL, BY_POLL, BY_EPOLL, BY_COUNT } wait_t;
+typedef enum { BY_PPOLL, BY_POLL, BY_EPOLL, BY_POLL_CHK, BY_PPOLL_CHK, BY_COUNT } wait_t;
+
+/*  What _FORTIFY_SOURCE makes of poll and ppoll. */
+int checked_poll (struct pollfd *items, nfds_t count, int timeout_ms,
+                  size_t size) __asm__("__poll_chk");
+int checked_ppoll (struct pollfd *items, nfds_t count, const struct timespec *timeout,
+                   const sigset_t *mask, size_t size) __asm__("__ppoll_chk");
 
 /*  An eventfd as libzmq makes and first asks it. */
 static int s_eventfd (void)
@@ -53,8 +60,13 @@ static int s_epoll (int file)
 
 static int s_wait (int file, wait_t way)
 {
+    struct pollfd item = {.fd = file, .events = POLLIN};
     if (way == BY_POLL)
-        return poll (&(struct pollfd){.fd = file, .events = POLLIN}, 1, WAIT_S * 1000);
+        return poll (&item, 1, WAIT_S * 1000);
+    if (way == BY_POLL_CHK)
+        return checked_poll (&item, 1, WAIT_S * 1000, sizeof item);
+    if (way == BY_PPOLL_CHK)
+        return checked_ppoll (&item, 1, &(struct timespec){.tv_sec = WAIT_S}, NULL, sizeof item);
     return way == BY_EPOLL ? s_epoll (file) : s_ppoll (file, WAIT_S);
 }
 
@@ -90,6 +102,17 @@ Test (syscall_shim, a_signal_passes_between_all_ways_to_wait)
             cr_assert_eq (s_take (file), 1);
             close (file);
         }
+}
+
+Test (syscall_shim, a_checked_poll_refuses_too_many_items, .signal = SIGABRT)
+{
+    checked_poll (&(struct pollfd){.fd = -1}, 2, 0, sizeof (struct pollfd));
+}
+
+Test (syscall_shim, a_checked_ppoll_refuses_too_many_items, .signal = SIGABRT)
+{
+    checked_ppoll (&(struct pollfd){.fd = -1}, 2, &(struct timespec){0}, NULL,
+                   sizeof (struct pollfd));
 }
 
 Test (syscall_shim, a_ppoll_with_another_descriptor_sees_held_signals)
@@ -143,7 +166,7 @@ static void *s_play (void *argument)
 /*  Once the second thread has used epoll, it defers its wakes as an I/O thread does. */
 Test (syscall_shim, two_threads_lose_no_wake)
 {
-    for (wait_t ways = 1; ways <= BY_COUNT; ways++) {
+    for (wait_t ways = 1; ways <= BY_EPOLL + 1; ways++) {
         player_t first = {.own = s_eventfd (), .other = s_eventfd (), .ways = BY_POLL + 1};
         player_t second = {.own = first.other, .other = first.own, .ways = ways};
         pthread_t threads[2];

@@ -9,11 +9,12 @@
  *    nearly always has room, so EPOLLOUT is reported at once. If the connection still has data
  *    after ROOM_GUESSES such reports, the kernel watches it.
  *
- *  Sanitizers replace the same functions, so their builds lack this file, as does one with
- *  `configure --disable-syscall-shim`. A node behaves the same, and takes more CPU time.
+ *  CARTWHEEL_SHIM=off passes each call on: the node behaves the same, and takes more CPU time.
+ *  Sanitizers replace the same functions, so their builds lack this file.
  */
 #undef _FORTIFY_SOURCE /* it defines some of these functions inline */
 
+#include <assert.h>
 #include <dlfcn.h>
 #include <limits.h>
 #include <linux/futex.h>
@@ -22,6 +23,7 @@
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
@@ -56,10 +58,11 @@ typedef struct {
 } descriptor_t;
 
 static descriptor_t s_descriptors[DESCRIPTORS_COUNT];
+static bool s_is_on; /* set before main */
 
 static bool s_is_known (int file)
 {
-    return (unsigned) file < DESCRIPTORS_COUNT;
+    return s_is_on && (unsigned) file < DESCRIPTORS_COUNT;
 }
 
 /* ---- getpid ---- */
@@ -71,14 +74,16 @@ static void s_forget_pid (void)
     s_pid = 0;
 }
 
-__attribute__ ((constructor)) static void s_watch_forks (void)
+__attribute__ ((constructor)) static void s_start (void)
 {
+    const char *wanted = getenv ("CARTWHEEL_SHIM");
+    s_is_on = !wanted || strcmp (wanted, "off") != 0;
     pthread_atfork (NULL, NULL, s_forget_pid);
 }
 
 pid_t getpid (void)
 {
-    if (s_pid == 0)
+    if (s_pid == 0 || !s_is_on)
         s_pid = (int) syscall (SYS_getpid);
     return s_pid;
 }
@@ -224,7 +229,7 @@ static bool s_are_events (const struct pollfd *items, nfds_t count)
     for (nfds_t i = 0; i < count; i++)
         if (items[i].fd >= 0 && (items[i].events != POLLIN || !s_event (items[i].fd)))
             return false;
-    return true;
+    return s_is_on;
 }
 
 static void s_leave_to_kernel (const struct pollfd *items, nfds_t count)
@@ -273,6 +278,26 @@ int syscall_shim_ppoll (struct pollfd *items, nfds_t count, const struct timespe
     if (s_look (items, count) == 0)
         syscall (SYS_futex, &own->word, FUTEX_WAIT_PRIVATE, word, timeout);
     return s_look (items, count);
+}
+
+/*  A library that was built with _FORTIFY_SOURCE calls these. Those of glibc go straight to the
+ *  kernel, and would miss held signals. `size` is that of the array. */
+int syscall_shim_poll_chk (struct pollfd *items, nfds_t count, int timeout_ms,
+                           size_t size) __asm__("__poll_chk");
+int syscall_shim_ppoll_chk (struct pollfd *items, nfds_t count, const struct timespec *timeout,
+                            const sigset_t *mask, size_t size) __asm__("__ppoll_chk");
+
+int syscall_shim_poll_chk (struct pollfd *items, nfds_t count, int timeout_ms, size_t size)
+{
+    assert (count <= size / sizeof *items);
+    return syscall_shim_poll (items, count, timeout_ms);
+}
+
+int syscall_shim_ppoll_chk (struct pollfd *items, nfds_t count, const struct timespec *timeout,
+                            const sigset_t *mask, size_t size)
+{
+    assert (count <= size / sizeof *items);
+    return syscall_shim_ppoll (items, count, timeout, mask);
 }
 
 /* ---- epoll ---- */

@@ -1,0 +1,67 @@
+#!/usr/bin/python3
+"""test_shim.py - the shim of libzmq's system calls: its symbols, its switch, and a static link.
+
+tests/tools/test_syscall_shim.c tests its functions.
+"""
+import glob
+import os
+import subprocess
+import sys
+import tempfile
+
+import harness
+from test_guides import SOURCE
+
+# Waits for an eventfd as the node does, signals it, and prints the kernel's view of it.
+SIGNAL = """
+import ctypes, os, struct
+libc, file = ctypes.CDLL(None), os.eventfd(0, os.EFD_NONBLOCK)
+item = ctypes.create_string_buffer(struct.pack("ihh", file, 1, 0))
+libc.poll(item, 1, 0)
+libc.ppoll(item, 1, bytes(16), None)
+os.write(file, struct.pack("Q", 7))
+print(open("/proc/self/fdinfo/%d" % file).read())
+"""
+
+
+class Shim(harness.Case):
+    options = None
+
+    def setUp(self):
+        self.folder = self.enterContext(tempfile.TemporaryDirectory(prefix="cartwheel-"))
+
+    def run_in(self, *command, **more):
+        return subprocess.run(command, cwd=self.folder, env={**os.environ, **more}, stdin=subprocess.DEVNULL, text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=300)
+
+    def test_libraries_find_the_checked_polls(self):
+        symbols = self.run_in("nm", "--dynamic", "--defined-only", harness.program()).stdout.split()
+        if "epoll_ctl" not in symbols or any("san_" in symbol for symbol in symbols):
+            self.skipTest("this build has no shim")
+        self.assertLessEqual({"poll", "ppoll", "__poll_chk", "__ppoll_chk"}, set(symbols))
+
+    def test_switch_passes_signals_to_the_kernel(self):
+        source, = glob.glob(os.path.join(os.path.abspath(SOURCE), "tools/**/syscall_shim.c"), recursive=True)
+        library = os.path.join(self.folder, "shim.so")
+        built = self.run_in("cc", "-D_GNU_SOURCE", "-shared", "-fPIC", "-o", library, source, "-ldl")
+        self.assertEqual(built.returncode, 0, built.stdout)
+        for switch, in_kernel in (("", 0), ("on", 0), ("off", 7)):
+            said = self.run_in(sys.executable, "-c", SIGNAL, LD_PRELOAD=library, CARTWHEEL_SHIM=switch).stdout
+            self.assertRegex(said, r"eventfd-count: +%d\n" % in_kernel, switch)
+
+    def test_node_serves_without_it(self):
+        with harness.Node(environment={"CARTWHEEL_SHIM": "off"}) as node:
+            self.assertEqual(node.client.request({"op": "put", "key": b"cart", "value": b"milk"})["status"], "ok")
+            self.assertEqual(node.client.request({"op": "get", "key": b"cart"})["values"], [b"milk"])
+
+    def test_static_link_is_refused(self):
+        # Without any library, `configure` ends right after the check of the shim.
+        configure = os.path.join(os.path.abspath(SOURCE), "configure"), "--quiet", "LDFLAGS=-static", "PKG_CONFIG=false"
+        refused = self.run_in(*configure)
+        self.assertEqual(refused.returncode, 1)
+        self.assertRegex(refused.stdout, "static program.*--disable-syscall-shim")
+        self.assertIn("libzmq is missing", self.run_in(*configure, "--disable-syscall-shim").stdout)
+
+
+if __name__ == "__main__":
+    harness.main()
