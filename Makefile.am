@@ -71,7 +71,7 @@ check-all: check
 	$(MAKE) $(AM_MAKEFLAGS) broken broken-import
 	$(MAKE) $(AM_MAKEFLAGS) check-cluster
 	$(MAKE) $(AM_MAKEFLAGS) check-store ROUNDS=10
-	$(MAKE) $(AM_MAKEFLAGS) tidy
+	$(MAKE) $(AM_MAKEFLAGS) tidy lint
 	$(MAKE) $(AM_MAKEFLAGS) fuzz
 
 .PHONY: format coverage check-all

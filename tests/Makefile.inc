@@ -5,6 +5,8 @@ EXTRA_DIST += %D%/plain \
 	%D%/fake_names.h \
 	%D%/loopback.h \
 	%D%/lsan.supp \
+	%D%/one \
+	%D%/quick \
 	%D%/run \
 	%D%/tsan.supp \
 	%D%/watch
@@ -43,10 +45,19 @@ environment = CARTWHEEL_BUILD='$(abs_builddir)' CARTWHEEL_SOURCE='$(abs_srcdir)'
 	POWERCUT_LIB='$(POWERCUT_LIB)' FAILDISK_LIB='$(FAILDISK_LIB)' PYTHON3='$(PYTHON3)'
 watch = $(environment) WATCH_SECONDS=86400 $(SHELL_FOR_TESTS) $(srcdir)/%D%/watch
 
-# The tests of one file: `make test OF=core/ring` runs those of tests/core/test_ring.c.
-test:
-	@unit=%D%/$$(dirname '$(OF)')/unit; $(MAKE) $(AM_MAKEFLAGS) "$$unit" CFLAGS='-g -O0' && \
-	    CRITERION_TEST_PATTERN="$$(basename '$(OF)')/*" $(watch) "$$unit"
+# With optimisation, Criterion's macros take six times as long to compile. All other files have the
+# flags of `configure`, whichever target builds them.
+unit_objects = $(unit_tests:unit=test_%.o)
+$(unit_objects): override CFLAGS += -O0
+
+# `make test OF=core/ring` runs the tests of tests/core/test_ring.c.
+test: need-criterion
+	@$(environment) MAKE='$(MAKE)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/one $(OF)
+
+# The checks of what has changed: since the commit SINCE, or in FILES.
+quick:
+	@MAKE='$(MAKE)' CLANG_FORMAT='$(CLANG_FORMAT)' FILES='$(FILES)' SINCE='$(SINCE)' \
+	    $(SHELL_FOR_TESTS) $(srcdir)/%D%/quick
 
 need-criterion:
 if !HAVE_CRITERION
@@ -55,7 +66,7 @@ if !HAVE_CRITERION
 	@exit 1
 endif
 check-am: need-criterion
-.PHONY: need-criterion test test-programs
+.PHONY: need-criterion quick test test-programs
 
 include %D%/actors/antientropy/Makefile.inc
 include %D%/actors/coordinator/Makefile.inc
@@ -71,6 +82,7 @@ include %D%/durability/Makefile.inc
 include %D%/formats/Makefile.inc
 include %D%/fuzz/Makefile.inc
 include %D%/install/Makefile.inc
+include %D%/lint/Makefile.inc
 include %D%/messages/Makefile.inc
 include %D%/sim/Makefile.inc
 include %D%/store/Makefile.inc

@@ -5,6 +5,7 @@ cluster_tests = \
 	%D%/test_backup.py \
 	%D%/test_bench.py \
 	%D%/test_check.py \
+	%D%/test_checkers.py \
 	%D%/test_cli.py \
 	%D%/test_cli_cluster.py \
 	%D%/test_cli_load.py \
@@ -92,6 +93,11 @@ check-cluster: all test-programs
 	@set -e; for test in $(cluster_tests); do \
 	    echo "== $$test"; $(watch) $(PYTHON3) $(srcdir)/$$test; \
 	done
+
+# The recorded help texts and messages. WRITE=1 records them anew.
+check-words: all
+	@$(watch) $(PYTHON3) -B $(srcdir)/%D%/test_words.py
+.PHONY: check-words
 
 # Three nodes for as long under few keys that have most requests and values of up to a megabyte,
 # started again in turn: nothing grows.

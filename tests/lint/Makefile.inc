@@ -1,0 +1,12 @@
+##  Makefile.inc - ShellCheck and ESLint
+
+EXTRA_DIST += \
+	%D%/eslint.config.js \
+	%D%/exempt \
+	%D%/package-lock.json \
+	%D%/package.json \
+	%D%/run
+
+lint:
+	@$(SHELL_FOR_TESTS) $(srcdir)/%D%/run
+.PHONY: lint

@@ -1,0 +1,13 @@
+//  eslint.config.js - ESLint's recommended rules. The page runs in a browser, all else in Node.js.
+import js from '@eslint/js';
+import globals from 'globals';
+
+const page = 'tools/web/page/**';
+
+/** @type {import('eslint').Linter.Config[]} */
+export default [
+    js.configs.recommended,
+    { ignores: [page], languageOptions: { globals: globals.node } },
+    // Tests of the page hand functions to the browser.
+    { files: [`${page}/*.js`, 'tests/web/**/*.js'], languageOptions: { globals: globals.browser } },
+];
