@@ -8,6 +8,15 @@ Environment: KEYS (1500000), SIZE of a value (1000), LATENCY of the disk in us (
 node in MiB (160), CACHE (`store/cache`; by default the node's own choice), SECONDS of one load (4).
 PHASES selects from "start gets hot scans updates inserts join expiry". BENCH_BEFORE is another
 cartwheeld, with its `cartwheel` beside it, or their folder.
+
+- The disk is ext4 on a loop device over slow_disk.c, so its delay lies below the page cache. Pages
+  read are the device's own count, and include background work.
+- Cold gets ask for random keys. fio reads random blocks of 4 KB at the same depth.
+- RocksDB has a thread for each request under way, and syncs its writes. "failed": out of memory.
+- Hot keys are 500 keys that get 3,000 gets a second, or 1,000 beside a scan, sent on schedule.
+- A join is an empty second node that copies all keys, beside no gets or 200 a second.
+- A start begins with an empty page cache, and ends when the node is ready and has counted its keys.
+- Expiry: 2,000 values lie among all others, and the node's clock jumps past their end.
 """
 import contextlib
 import math

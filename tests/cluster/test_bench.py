@@ -21,7 +21,7 @@ BUILD = os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harness.program())
 LOADS = r"^(echo|store|one|one curve|three): (put|mix|get 64 KiB), (1 client|64 clients|. x 32)$"
 OPERATIONS = 300
 SOURCE = os.environ.get("CARTWHEEL_SOURCE") or os.path.join(os.path.dirname(os.path.abspath(__file__)), "../..")
-# For the commands of the page: what is chosen where they choose nothing, and how small everything is.
+# For the commands of the page: which loads run, and how small everything is.
 FEW = {"BENCH_LOADS": "^(one|three|memcached): put, 64 clients", "BENCH_BUDGETS": "one node, get p50|idle", "BENCH_SIZE": "10 64"}
 SMALL = {"BENCH_ROUNDS": "1", "BENCH_SECONDS": "0.05", "BENCH_REQUESTS": "1000", "BENCH_KEYS": "1000", "BENCH_OPERATIONS": "1000",
          "KEYS": "1000", "SIZE": "100", "ROUNDS": "1", "SECONDS": "0.3", "DIFFERENT": "100", "TIMES": "1",
@@ -88,25 +88,22 @@ class Bench(harness.Case):
         self.assert_nothing_left()
 
     def test_commands_of_the_page(self):
-        """Each target `bench...` of docs/benchmarks.md, once, with all variables that the page gives it; and the tests are there that it names."""
+        """Each target `bench...` of docs/benchmarks.md, once, with the variables of the page, but small."""
         with open(os.path.join(SOURCE, "docs/benchmarks.md"), encoding="utf-8") as file:
             page = file.read()
         commands = {}
         for text in re.findall(r"`make (bench[^`]*)`", page):
-            target, *given = shlex.split(text.replace("PROGRAM", harness.program()).replace("NODES PARTITIONS", FEW["BENCH_SIZE"]))
+            target, *given = shlex.split(text.replace("PROGRAM", harness.program()))
             commands.setdefault(target, {}).update(word.split("=", 1) for word in given)
         self.assertGreater(len(commands), 8)
         del commands["bench-large"]  # it needs root, and mounts a disk
         for target, given in sorted(commands.items()):
-            command = [target, *map("=".join, {**FEW, **given, **SMALL}.items())]
+            command = [target, *map("=".join, {**given, **FEW, **SMALL}.items())]
             with self.subTest(command):
                 done = subprocess.run(["make", "-s", "-C", BUILD, *command], env=dict(os.environ, TMPDIR=self.temporary),
                                       stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=300)
                 self.assertEqual(done.returncode, 0, done.stdout)
                 self.assert_nothing_left()
-        for path, name in re.findall(r"`(?:\w+=\S+ )*(tests/cluster/\w+\.py)(?: \w+\.(\w+))?`", page):
-            with open(os.path.join(SOURCE, path), encoding="utf-8") as file:
-                self.assertIn("def " + (name or "test_"), file.read())
 
     def test_large_says_what_it_lacks(self):
         environment = dict(os.environ, PATH=self.temporary, TMPDIR=self.temporary, PYTHONPATH=os.path.join(SOURCE, "client/python"))

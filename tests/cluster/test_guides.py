@@ -51,14 +51,15 @@ class Reader(unittest.TestCase):
         return text.replace("127.0.0.1", harness.address())
 
     def follow(self, page, end="cartwheel-cluster stop ~/shop", seconds=SECONDS):
-        """Each command does what the page says; `end` ends the nodes that it started."""
+        """Each command does what the page says; `end` ends the nodes that it started. Returns all output."""
         steps = list(blocks(page))
         self.assertGreater(sum(len(text.splitlines()) for text, _ in steps), 5)
         marks = "".join("echo '==== %d'\n%s" % pair for pair in enumerate(self.moved(text) for text, _ in steps))
         script = "set -eu\ntrap '%s' EXIT\n" % end + marks
         done = subprocess.run(["bash", "-c", script], cwd=self.clone, stdin=subprocess.DEVNULL, text=True, timeout=seconds,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
-                              env={**os.environ, "HOME": self.folder, "CARTWHEEL_NODE": self.moved("tcp://127.0.0.1:7101")})
+                              env={**os.environ, "HOME": self.folder, "XDG_DATA_HOME": self.folder, "PYTHONDONTWRITEBYTECODE": "1",
+                                   "CARTWHEEL_NODE": self.moved("tcp://127.0.0.1:7101")})
         self.assertEqual(done.returncode, 0, done.stdout)
         if os.environ.get("SHOW"):
             print(done.stdout)
@@ -69,6 +70,7 @@ class Reader(unittest.TestCase):
                 harness.count["checks"] += 1
                 self.assertTrue(any(re.search(pattern(line), one) for one in lines),
                                 "%r is not printed by\n%s\nbut\n%s" % (line, text, output))
+        return done.stdout
 
 
 class Guides(Reader):
@@ -90,7 +92,22 @@ class Guides(Reader):
         self.follow("docs/operations.md")
 
     def test_readme(self):
-        self.follow("README.md", "cartwheel-cluster stop config/three")
+        """Also its program, and a node without a configuration: that gets the file which its first start would write."""
+        with open(os.path.join(SOURCE, "README.md"), encoding="utf-8") as file:
+            page = file.read()
+        program, output = re.search(r"^```python\n(.*?)^```\n```text\n(.*?)^```$", page, re.MULTILINE | re.DOTALL).groups()
+        with open(os.path.join(self.clone, "cart.py"), "w", encoding="utf-8") as file:
+            file.write(program)
+        os.symlink(os.path.join(os.path.abspath(SOURCE), "client"), os.path.join(self.clone, "client"))
+        os.makedirs(os.path.join(self.folder, "cartwheel"))
+        shutil.copy(os.path.join(self.clone, "config/node.cfg"), os.path.join(self.folder, "cartwheel/node1.cfg"))
+        said = self.follow("README.md", "kill $(jobs -p) 2>/dev/null || true; cartwheel-cluster stop config/three")
+        self.assertIn("\n" + output, said)
+        with open(os.path.join(self.clone, "build/Makefile"), encoding="utf-8") as file:
+            rules = file.read()
+        for words in re.findall(r"`(?:sudo )?make ([^`]*)`", page):
+            self.assertRegex(words, r"^-C build \S+$")
+            self.assertTrue("\n%s:" % words.split()[-1] in rules, words)
 
     def test_security(self):
         self.follow("docs/security.md")
