@@ -510,6 +510,38 @@ class Usage(harness.Case):
         self.refused("get", "k", "--server-key=/nowhere/node1.cert", word="keygen")
         self.refused("keygen", "a/b", word="a/b")
 
+    def test_options_before_the_command(self):
+        """The command decides whether an option has a value. Each line has one mistake, which shows how it was parsed."""
+        self.refused("--prefix", "get", "keys", "more", word="cartwheel [OPTION ...] keys")
+        self.refused("--csv", "export", "get", "more", word='"more"')
+        self.refused("--csv", "export", "bench", "more", word="cartwheel [OPTION ...] bench")
+        self.refused("--csv", "import", "bench.csv", "--merge", word="--merge")
+        self.refused("--csv", "bench", word="--csv requires a value")
+        self.refused("--ttl=1h", "--", "set", "--json", word="VALUE")
+        self.refused("--raw", "put", "a", "b", word="command get")
+        for value in ("0", "", "m", "-1", "1x", "1mm", "3651d", "99999999999999999999"):
+            self.refused("--ttl", value, "put", "a", "b", word="--ttl")
+
+    def test_the_manual_page_has_each_option(self):
+        """--help prints the rows. The page has the same options, with the same values and defaults, under each command."""
+        def rows(text):
+            found = re.findall(r"^  (--\S+(?: [A-Z]\S*)?) (.*(?:\n   .*)*)", text, re.M)
+            return {name: re.findall(r"\(default:\s+([\d.:]+)\)", said) for name, said in found}
+
+        def entries(text):
+            found = re.findall(r"^\.It Fl (-\S+)(?: Ar (\S+))?\n((?:(?!\.It |\.El).*\n)*)", text, re.M)
+            return {("-%s %s" % (name, value)).strip(): re.findall(r"\(default: ([\d.:]+)\)", said) for name, value, said in found}
+
+        with open(os.path.join(os.environ["CARTWHEEL_SOURCE"], "docs/man/cartwheel.1"), encoding="utf-8") as file:
+            commands, common = file.read().split(".Sh OPTIONS\n")
+        pages = {page.split()[0]: page for page in commands.split("\n.It Cm ")[1:]}
+        self.assertEqual(sorted(pages), sorted(COMMANDS))
+        self.assertIn("--timeout MS", entries(common))
+        for command, page in pages.items():
+            own, shared = Ran(command, "--help").out.decode().split("Options of all commands:")
+            self.assertEqual(entries(page), rows(own), command)
+            self.assertEqual(entries(common), rows(shared))
+
     def test_help(self):
         ran = Ran("--help")
         self.assertEqual(ran.status, DONE)
@@ -517,6 +549,7 @@ class Usage(harness.Case):
             self.assertRegex(ran.out.decode(), r"\n  %s\b" % command)
             own = Ran(command, "--help")
             self.assertEqual(own.status, DONE)
+            self.assertLessEqual(max(map(len, (ran.out + own.out).splitlines())), 80, command)
             self.assertRegex(own.out.decode(), r"(?s)\AUsage: .* %s\b.*\nExample:\n  cartwheel .*%s" % (command, command))
         self.assertIn("Exit status", ran.out.decode())
         ran = Ran("--version")

@@ -310,7 +310,9 @@ class Completion(harness.Case):
     def complete(self, line):
         script = '. "$0"; COMP_LINE=$1 COMP_POINT=${#1}; _cartwheel; printf "%s\\n" "${COMPREPLY[@]}"'
         path = os.path.join(os.environ["CARTWHEEL_SOURCE"], "tools/completion.bash")
-        return subprocess.run(["bash", "-c", script, path, line], capture_output=True, check=True).stdout.decode().split()
+        variables = {**os.environ, "PATH": os.path.dirname(os.path.abspath(PROGRAM)) + ":" + os.environ["PATH"]}
+        return subprocess.run(["bash", "-c", script, path, line], capture_output=True, check=True, env=variables,
+                              cwd=os.path.dirname(path)).stdout.decode().split()
 
     def test_all_commands_and_options(self):
         text = Ran("--help").out.decode()
@@ -325,6 +327,14 @@ class Completion(harness.Case):
         self.assertEqual(self.complete("cartwheel --node tcp://127.0.0.1:7101 st"), ["status"])
         self.assertEqual(self.complete("cartwheel --json pause h"), ["hints"])
         self.assertEqual(self.complete("cartwheel --timeout "), [])
+        self.assertEqual(self.complete("cartwheel --prefix a import --sk"), ["--skip-bad"])
+        self.assertEqual(self.complete("cartwheel plan l"), ["leave", "lose"])
+        self.assertEqual(self.complete("cartwheel plan lose l"), [])
+        self.assertEqual(self.complete("cartwheel monitor log p"), ["peer"])
+        self.assertEqual(self.complete("cartwheel simulate c")[0][0], "c")
+        self.assertNotIn("completion.bash", self.complete("cartwheel simulate c"))
+        for line in ("bench --csv", "export --csv", "--certificate", "--certificate missing.cert import"):
+            self.assertEqual(self.complete("cartwheel %s completion.b" % line), ["completion.bash"])
 
 
 if __name__ == "__main__":

@@ -55,7 +55,7 @@ class Words(harness.Case):
                 self.assertEqual(differs, "", "other words than in %s; WRITE=1 takes them up" % path)
 
     def test_each_command_has_its_help_in_the_file(self):
-        listed = re.findall(r"^  ([a-z]+) .*", self.run_line("cartwheel --help").split("Commands:")[1].split("\n\n")[0], re.MULTILINE)
+        listed = re.findall(r"^  ([a-z]+) .*", self.run_line("cartwheel --help").split("Commands:")[1].split("Options")[0], re.MULTILINE)
         self.assertGreater(len(listed), 20)
         with open(os.path.join(FOLDER, "help.txt"), encoding="utf-8") as file:
             text = file.read()

@@ -56,19 +56,14 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 const command_t command_backup = {
     .name = "backup",
     .synopsis = "FOLDER",
-    .summary = "Has a node write a copy of its data folder while it serves",
-    .help =
-        "FOLDER is on the node's machine, and is empty or not there yet; the one above it must "
-        "be there, and the\n"
-        "node's user may write in it. It acts on the one node that it reaches, so it takes one "
-        "--node. To restore,\n"
-        "stop the node, put the copy in the place of its data folder, and start it again. Where "
-        "other members\n"
-        "know that the node has written more since, it begins with an empty folder instead, "
-        "which they fill.\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel --node tcp://127.0.0.1:7201 backup /var/backups/node2-monday\n",
+    .summary = "Copy a running node's data folder",
+    .help = "FOLDER is on the node's machine. It must be empty or not exist, and the node's user "
+            "must be able to create it. Give exactly one --node.\n\n"
+            "To restore, stop the node, replace its data folder with the copy, and start it. If "
+            "other members know of newer writes by the node, it starts empty instead, and they "
+            "send it its data.",
+    .example = "  cartwheel --node tcp://127.0.0.1:7201 backup /var/backups/node2-monday\n",
+    .words = COMMAND_FILES,
     .least = 1,
     .most = 1,
     .single = true,

@@ -70,17 +70,12 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 const command_t command_compact = {
     .name = "compact",
-    .synopsis = "",
-    .summary = "Gives the space of deleted keys back to the file system",
-    .help = "The node rewrites its databases while it serves. It acts on the one node that it "
-            "reaches, so it takes one\n"
-            "--node. If you interrupt the command, the node goes on. A node also compacts by "
-            "itself when half of its\n"
-            "data is deleted. A deleted key takes about 100 bytes until it is purged, after "
-            "delete/grace.\n"
-            "\n"
-            "Example:\n"
-            "  cartwheel --node tcp://127.0.0.1:7201 compact\n",
+    .summary = "Free the disk space of deleted keys",
+    .help = "The node rewrites its databases while it serves requests, and continues if you "
+            "interrupt the command. Give exactly one --node.\n\n"
+            "A node also compacts automatically when half of its data is deleted. A deleted key "
+            "takes about 100 bytes until delete/grace has passed.",
+    .example = "  cartwheel --node tcp://127.0.0.1:7201 compact\n",
     .single = true,
     .run = s_run,
 };

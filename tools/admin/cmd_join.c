@@ -47,8 +47,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     cw_reply_t reply = {0};
     const char *seed = options->count ? options->arguments[0] : NULL;
-    cw_status_t status =
-        options->merge ? cw_merge (client, seed, &reply) : cw_join (client, seed, &reply);
+    cw_status_t status = options_given (options, "--merge") ? cw_merge (client, seed, &reply)
+                                                            : cw_join (client, seed, &reply);
     cw_reply_clear (&reply);
     if (status != CW_OK)
         return command_fail (client, status);
@@ -60,29 +60,25 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return result;
 }
 
+static const option_t s_options[] = {
+    {"--merge", .help = "move the node here from another cluster, with its data"},
+    {0},
+};
+
 const command_t command_join = {
     .name = "join",
-    .synopsis = "[--merge] [SEED]",
-    .summary = "Has a node become a member of a cluster",
-    .help =
-        "For a node that was started with cluster/join = manual. It asks the member whose "
-        "gossip endpoint is SEED, or\n"
-        "else its own cluster/seeds; then this follows it until it is up and has its slots, "
-        "and all members are ready.\n"
-        "`cartwheel plan join` at a member tells before what would move. It acts on the one "
-        "node that it reaches, so\n"
-        "it takes one --node. Asked again it is fine too.\n"
-        "\n"
-        "  --merge  where there are two clusters of one name that both hold data: the node gives "
-        "its own one up, and takes\n"
-        "           all that it holds along; where both have a key, both values are siblings, or "
-        "with last-write-wins the\n"
-        "           newest stays. Tell each node of the cluster that is to go, one after the "
-        "other\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel --node tcp://127.0.0.1:7401 join tcp://127.0.0.1:7103\n",
-    .least = 0,
+    .synopsis = "[SEED]",
+    .summary = "Add a node to the cluster",
+    .help = "Give the new node as the only --node. It must have been started with cluster/join = "
+            "manual. SEED is the gossip endpoint of any member; the default is the node's "
+            "cluster/seeds. The command waits until the node has its data and all members are "
+            "ready. It is safe to repeat. `cartwheel plan join` shows beforehand what would "
+            "move.\n\n"
+            "To merge two clusters of the same name, run it with --merge for each node of one of "
+            "them, one at a time. If both have a key, both values are kept; with last-write-wins, "
+            "only the newest is.",
+    .example = "  cartwheel --node tcp://127.0.0.1:7401 join tcp://127.0.0.1:7103\n",
+    .options = s_options,
     .most = 1,
     .json = true,
     .single = true,

@@ -49,7 +49,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     char open_path[LIMIT_PATH_BYTES + 1], secret_path[LIMIT_PATH_BYTES + 1];
     char public_key[CERTIFICATE_KEY_CHARS + 1], secret_key[CERTIFICATE_KEY_CHARS + 1];
     if (!*name || strchr (name, '/') || name[0] == '.' || strlen (name) > LIMIT_NAME_BYTES - 16) {
-        command_say ("\"%s\" is no name for a file in this folder; write for example node1", name);
+        command_say ("invalid name \"%s\"; use a file name without a folder, such as node1", name);
         return COMMAND_USAGE;
     }
     if (zmq_curve_keypair (public_key, secret_key) != 0) {
@@ -83,14 +83,11 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 const command_t command_keygen = {
     .name = "keygen",
     .synopsis = "NAME",
-    .summary = "Makes a certificate for a node, a client or an operator",
-    .help =
-        "Writes NAME.cert (public) and NAME.cert_secret (mode 0600) into the current folder, in "
-        "CZMQ's format,\n"
-        "and overwrites nothing. The guide security.md says what goes where.\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel keygen node1\n",
+    .summary = "Create a certificate for a node or a client",
+    .help = "The command writes NAME.cert (public) and NAME.cert_secret (mode 0600) to the "
+            "current folder. It never overwrites a file. The guide security.md explains where to "
+            "install them.",
+    .example = "  cartwheel keygen node1\n",
     .least = 1,
     .most = 1,
     .json = true,

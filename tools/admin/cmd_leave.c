@@ -76,7 +76,7 @@ static command_exit_t s_look (leaving_t *leaving, cw_client_t *client)
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    bool loses;
+    bool loses = false;
     command_exit_t result = safety_check_confirm (options, client, NULL, &loses);
     if (result != COMMAND_DONE)
         return result;
@@ -112,21 +112,13 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 const command_t command_leave = {
     .name = "leave",
-    .synopsis = "",
-    .summary = "Has a node hand its slots over and leave the cluster",
-    .help =
-        "The node that it reaches gives all its slots to the other members while it serves, "
-        "hands on the hints that it\n"
-        "keeps, and then is no member any more: stop it. This follows that to its end. It takes "
-        "one --node. Asked again\n"
-        "it is fine too. The node may join again with an empty data folder. Where reads or writes "
-        "would be refused\n"
-        "without it, that is said first, and asked at a terminal.\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel --node tcp://127.0.0.1:7401 leave\n",
-    .least = 0,
-    .most = 0,
+    .summary = "Move a node's data away and take it out of the cluster",
+    .help = "Give the leaving node as the only --node. It keeps serving requests while it hands "
+            "over its data. When the command ends, stop the node. The command is safe to repeat. "
+            "The node may join again with an empty data folder.\n\n"
+            "If reads or writes would fail without the node, the command warns, and at a terminal "
+            "asks for confirmation.",
+    .example = "  cartwheel --node tcp://127.0.0.1:7401 leave\n",
     .json = true,
     .single = true,
     .run = s_run,

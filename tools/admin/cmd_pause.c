@@ -12,8 +12,7 @@ static command_exit_t s_set (const options_t *options, cw_client_t *client, bool
     while (word < sizeof words / sizeof *words && strcmp (words[word], work) != 0)
         word++;
     if (word == sizeof words / sizeof *words) {
-        command_say ("%s wants transfers, hints, anti_entropy or all, not \"%s\"", options->command,
-                     work);
+        command_say ("WORK must be transfers, hints, anti_entropy or all, not \"%s\"", work);
         return COMMAND_USAGE;
     }
     cw_reply_t reply = {0};
@@ -48,7 +47,7 @@ static command_exit_t s_rate (const options_t *options, cw_client_t *client)
 {
     uint64_t rate = s_parse_rate (options->arguments[0]);
     if (rate == 0) {
-        command_say ("rate wants bytes a second from 1 to 1024GB, such as 32MB, not \"%s\"",
+        command_say ("the rate must be from 1 to 1024GB per second, such as 32MB, not \"%s\"",
                      options->arguments[0]);
         return COMMAND_USAGE;
     }
@@ -58,23 +57,18 @@ static command_exit_t s_rate (const options_t *options, cw_client_t *client)
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
 }
 
-#define WORKS                                                                             \
-    "WORK is `transfers` (slots that are rebuilt, or move to or from the node), `hints` " \
-    "(their delivery),\n"                                                                 \
-    "`anti_entropy` or `all`. It acts on the one node that it reaches, so it takes one "  \
-    "--node.\n"
-
 const command_t command_pause = {
     .name = "pause",
     .synopsis = "WORK",
-    .summary = "Has a node pause work in the background",
-    .help = WORKS "What is paused stays so until `resume`, or\n"
-                  "until the node restarts. Nothing is lost meanwhile, but replicas stay apart for "
-                  "longer, and a slot\n"
-                  "that is being rebuilt answers no reads.\n"
-                  "\n"
-                  "Example:\n"
-                  "  cartwheel --node tcp://127.0.0.1:7401 pause anti_entropy\n",
+    .summary = "Pause background work on a node",
+    .help = "WORK is `transfers` (moving data between nodes), `hints` (delivering writes that a "
+            "node missed), `anti_entropy` (comparing and repairing replicas) or `all`. Give "
+            "exactly one --node.\n\n"
+            "The work stays paused until `cartwheel resume` or a restart of the node. No data is "
+            "lost, but replicas stay out of date for longer. A replica that is being rebuilt "
+            "serves no reads.",
+    .example = "  cartwheel --node tcp://127.0.0.1:7401 pause anti_entropy\n",
+    .words = "transfers hints anti_entropy all",
     .least = 1,
     .most = 1,
     .single = true,
@@ -84,11 +78,11 @@ const command_t command_pause = {
 const command_t command_resume = {
     .name = "resume",
     .synopsis = "WORK",
-    .summary = "Has a node go on with work in the background",
-    .help = WORKS "Work that is not paused may be resumed.\n"
-                  "\n"
-                  "Example:\n"
-                  "  cartwheel --node tcp://127.0.0.1:7401 resume all\n",
+    .summary = "Resume background work on a node",
+    .help = "WORK is `transfers`, `hints`, `anti_entropy` or `all`, as for `cartwheel pause`. It "
+            "is not an error if the work is not paused. Give exactly one --node.",
+    .example = "  cartwheel --node tcp://127.0.0.1:7401 resume all\n",
+    .words = "transfers hints anti_entropy all",
     .least = 1,
     .most = 1,
     .single = true,
@@ -98,16 +92,11 @@ const command_t command_resume = {
 const command_t command_rate = {
     .name = "rate",
     .synopsis = "SIZE",
-    .summary = "Sets how fast a node may copy data while clients wait",
-    .help =
-        "SIZE is bytes a second, or a number with KB, MB or GB. It replaces the setting "
-        "repair/rate until\n"
-        "the node restarts. Set it at the node that receives slots or delivers hints. It acts on "
-        "the one\n"
-        "node that it reaches, so it takes one --node. `status --json` shows the present `rate`.\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel --node tcp://127.0.0.1:7401 rate 32MB\n",
+    .summary = "Limit how fast a busy node copies data",
+    .help = "SIZE is in bytes per second, and may end in KB, MB or GB. It overrides the setting "
+            "repair/rate until the node restarts. Give the node that receives data or delivers "
+            "hints as the only --node. `cartwheel status --json` shows the current `rate`.",
+    .example = "  cartwheel --node tcp://127.0.0.1:7401 rate 32MB\n",
     .least = 1,
     .most = 1,
     .single = true,

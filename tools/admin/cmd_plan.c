@@ -134,10 +134,19 @@ static command_exit_t s_print (const plan_reply_t *planned, const status_reply_t
     return good ? COMMAND_DONE : command_fail_reply ("a load that is not slots by name");
 }
 
-/*  Which value of a repeated option applies to node `index`: its own, or the only one. */
-static size_t s_turn (size_t count, size_t index)
+/*  The value of a repeated option for node `index`: its own, the only one, or NULL. */
+static const char *s_value_for (const options_t *options, const char *name, size_t index)
 {
-    return count == 1 ? 0 : index;
+    return options_nth (options, name, options_given (options, name) == 1 ? 0 : index);
+}
+
+/*  Parses digits, and perhaps a point and more digits, as in a node's configuration. Returns 0 for
+ *  anything else, and for NULL. */
+static double s_weight (const char *text)
+{
+    size_t whole = text ? strspn (text, "0123456789") : 0;
+    size_t part = whole && text[whole] == '.' ? 1 + strspn (text + whole + 1, "0123456789") : 0;
+    return whole && part != 1 && !text[whole + part] ? strtod (text, NULL) : 0;
 }
 
 static cw_status_t s_join (const options_t *options, cw_client_t *client, size_t names,
@@ -146,10 +155,8 @@ static cw_status_t s_join (const options_t *options, cw_client_t *client, size_t
     cw_candidate_t *nodes = memory_new (names, sizeof *nodes);
     for (size_t i = 0; i < names; i++) {
         nodes[i].name = options->arguments[i + 1];
-        if (options->zones_count)
-            nodes[i].zone = options->zones[s_turn (options->zones_count, i)];
-        if (options->weights_count)
-            nodes[i].weight = options->weights[s_turn (options->weights_count, i)];
+        nodes[i].zone = s_value_for (options, "--zone", i);
+        nodes[i].weight = s_weight (s_value_for (options, "--weight", i));
     }
     cw_plan_t plan = {.join = nodes, .join_count = names};
     cw_status_t status = cw_plan (client, &plan, reply);
@@ -188,25 +195,30 @@ static command_exit_t s_show (const options_t *options, cw_client_t *client, cw_
     return result;
 }
 
+static const char *s_check (const options_t *options)
+{
+    const char *change = options->arguments[0], *weight;
+    size_t names = options->count - 1;
+    size_t zones = options_given (options, "--zone"), weights = options_given (options, "--weight");
+    bool join = !strcmp (change, "join");
+    if (!join && strcmp (change, "leave") != 0 && strcmp (change, "lose") != 0)
+        return "the change must be join, leave or lose";
+    if (!join && (zones || weights))
+        return "--zone and --weight apply only to plan join";
+    if ((zones > 1 && zones != names) || (weights > 1 && weights != names))
+        return "give --zone and --weight once for all nodes, or once for each NAME";
+    for (size_t i = 0; (weight = options_nth (options, "--weight", i)); i++)
+        if (s_weight (weight) < 0.01 || s_weight (weight) > 100)
+            return "--weight must be a number from 0.01 to 100";
+    return NULL;
+}
+
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     const char *change = options->arguments[0];
     size_t names = options->count - 1;
     bool join = !strcmp (change, "join");
     bool leave = !strcmp (change, "leave");
-    if (!join && !leave && strcmp (change, "lose") != 0) {
-        command_say ("plan wants join, leave or lose, not \"%s\"", change);
-        return COMMAND_USAGE;
-    }
-    if (!join && (options->zones_count || options->weights_count)) {
-        command_say ("--zone and --weight belong to plan join; members have theirs");
-        return COMMAND_USAGE;
-    }
-    if ((options->zones_count > 1 && options->zones_count != names) ||
-        (options->weights_count > 1 && options->weights_count != names)) {
-        command_say ("give one --zone and --weight for all nodes, or one for each NAME, in order");
-        return COMMAND_USAGE;
-    }
     cw_reply_t reply = {0};
     cw_plan_t plan = {0};
     if (leave)
@@ -220,28 +232,28 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return result;
 }
 
+static const option_t s_options[] = {
+    {"--zone", "ZONE", .help = "zone of a new node"},
+    {"--weight", "WEIGHT", .help = "a new node's relative share of the data, 0.01 to 100"},
+    {0},
+};
+
 const command_t command_plan = {
     .name = "plan",
     .synopsis = "join|leave|lose NAME ...",
-    .summary = "Says what a change of the members would move and put at risk",
-    .help = "Nothing is changed. `join` is for nodes that are not there yet: --zone and --weight "
-            "say how\n"
-            "they will be configured, once for all or once for each NAME in order. `leave` is for "
-            "members\n"
-            "that hand their slots over, `lose` for members that are gone without doing so; their "
-            "slots\n"
-            "are then rebuilt from other owners. Partitions below r or w have fewer owners than "
-            "that which\n"
-            "answer, after a loss or when all is done. The bytes are an estimate from what the "
-            "node holds.\n"
-            "The time assumes this node's repair/rate: an idle cluster may be faster, a slow disk "
-            "slower.\n"
-            "\n"
-            "Example:\n"
-            "  cartwheel plan join node4 --zone rack-b --weight 2\n"
-            "  cartwheel plan lose node1 node2\n",
+    .summary = "Preview the effect of adding or losing nodes",
+    .help = "The plan shows how much data would move, and whether reads or writes would fail. "
+            "Nothing is changed. Use `join` for new nodes, `leave` for members that hand over "
+            "their data, and `lose` for members that fail permanently.\n\n"
+            "Sizes and times are estimates, based on the data and the repair/rate of the node "
+            "that answers. Give --zone and --weight once for all nodes, or once for each NAME.",
+    .example = "  cartwheel plan join node4 --zone rack-b --weight 2\n"
+               "  cartwheel plan lose node1 node2\n",
+    .options = s_options,
+    .words = "join leave lose",
     .least = 2,
     .most = LIMIT_MEMBERS_COUNT + 1,
     .json = true,
+    .check = s_check,
     .run = s_run,
 };

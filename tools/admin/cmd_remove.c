@@ -27,7 +27,7 @@ static void s_print (const options_t *options, const transfer_wait_result_t *fol
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    bool loses;
+    bool loses = options_given (options, "--lose-data");
     command_exit_t result = safety_check_confirm (options, client, options->arguments[0], &loses);
     if (result != COMMAND_DONE)
         return result;
@@ -46,29 +46,25 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return result;
 }
 
+static const option_t s_options[] = {
+    {"--lose-data", .help = "remove the node even if it has the only copy of some data"},
+    {0},
+};
+
 const command_t command_remove = {
     .name = "remove",
-    .synopsis = "[--lose-data] NODE",
-    .summary = "Takes a dead node out of the cluster for good",
-    .help = "NODE is the name of a member that does not answer and will not come back: its slots "
-            "are rebuilt from the\n"
-            "other owners by other members, and this follows that to its end. A node that is only "
-            "away should be started\n"
-            "again instead. What NODE alone had acknowledged (writes with w = 1) is lost with it. "
-            "There is no way back:\n"
-            "with its folder it is refused, and its name may join again only with an empty one. "
-            "That is also how a\n"
-            "machine is replaced: remove the old node, then start a new one. Asked again it is "
-            "fine too.\n"
-            "\n"
-            "What that would put at risk is said first. Where data would be lost, or reads or "
-            "writes refused, it asks at a\n"
-            "terminal. Elsewhere it removes no member whose data nobody else has, without:\n"
-            "\n"
-            "  --lose-data  remove it although that loses data: its disk is gone for good\n"
-            "\n"
-            "Example:\n"
-            "  cartwheel --node tcp://127.0.0.1:7101 remove node3\n",
+    .synopsis = "NODE",
+    .summary = "Remove a dead node from the cluster permanently",
+    .help = "Remove a member only if it will never return; otherwise restart it. The other "
+            "members rebuild its data from their replicas, and the command waits for that. Writes "
+            "that only NODE stored (w = 1) are lost. The command is safe to repeat, but cannot be "
+            "undone: NODE may join again only with an empty data folder. To replace a machine, "
+            "remove the old node, then start a new one.\n\n"
+            "If data would be lost, or reads or writes would fail, the command warns, and at a "
+            "terminal asks for confirmation. In a script, a removal that loses data requires "
+            "--lose-data.",
+    .example = "  cartwheel --node tcp://127.0.0.1:7101 remove node3\n",
+    .options = s_options,
     .least = 1,
     .most = 1,
     .json = true,

@@ -262,7 +262,7 @@ command_exit_t safety_check_confirm (const options_t *options, cw_client_t *clie
                                      const char *name, bool *loses)
 {
     safety_check_t self = {.options = options, .leaves = !name};
-    harm_t agreed = options->lose_data ? HARM_LOSES : HARM_NONE;
+    harm_t agreed = *loses ? HARM_LOSES : HARM_NONE;
     bool foretold = false;
     command_exit_t result = COMMAND_DONE;
     cw_status_t status;

@@ -35,6 +35,7 @@ typedef struct {
 
 struct load {
     const options_t *options;
+    bench_t bench;
     pipeline_t *pipeline;
     int signals;
     target_t *keys;
@@ -47,15 +48,15 @@ struct load {
     uint64_t sent; /* requests of this run */
 };
 
-bench_load_t *bench_load_new (const options_t *options)
+bench_load_t *bench_load_new (const options_t *options, const bench_t *bench)
 {
-    const bench_t *bench = &options->bench;
     pipeline_t *pipeline =
         pipeline_new (options, bench->clients, bench->depth, (unsigned) options->timeout_ms);
     if (!pipeline)
         return NULL;
     bench_load_t *self = memory_new (1, sizeof *self);
     self->options = options;
+    self->bench = *bench;
     self->pipeline = pipeline;
     self->signals = interrupt_open (0);
     self->keys = memory_new (bench->keys, sizeof *self->keys);
@@ -81,7 +82,7 @@ void bench_load_destroy (bench_load_t **self_p)
         return;
     pipeline_destroy (&self->pipeline);
     close (self->signals);
-    for (unsigned i = 0; i < self->options->bench.keys; i++)
+    for (unsigned i = 0; i < self->bench.keys; i++)
         free (self->keys[i].context);
     free (self->keys);
     free (self->tasks);
@@ -124,7 +125,7 @@ static void s_send (bench_load_t *self, size_t place)
         put_id[0] = rng_next (&self->rng);
         put_id[1] = rng_next (&self->rng);
         GIVE (request, &request, put_id, bytes_view (put_id, sizeof put_id));
-        size_t size = options->bench.size;
+        size_t size = self->bench.size;
         memcpy (self->value, put_id, size < sizeof put_id ? size : sizeof put_id);
         GIVE (request, &request, value, bytes_view (self->value, size));
         key->writing = true;
@@ -162,8 +163,7 @@ static bool s_filled (const bench_load_t *self, bytes_t reply)
     get_reply_t got;
     if (codec_decode (&get_reply_schema, reply, &got, NULL) != 0)
         return false;
-    bool filled =
-        got.values.count == 1 && got.values.items[0].bytes.size == self->options->bench.size;
+    bool filled = got.values.count == 1 && got.values.items[0].bytes.size == self->bench.size;
     codec_clear (&get_reply_schema, &got);
     return filled;
 }
@@ -188,7 +188,7 @@ static int s_fill_key (bench_load_t *self, const completion_t *completion)
 
 int bench_load_fill (bench_load_t *self)
 {
-    unsigned keys = self->options->bench.keys;
+    unsigned keys = self->bench.keys;
     unsigned begun = 0, done = 0;
     progress_bar_t progress;
     progress_bar_begin (&progress, "filling", keys);
@@ -230,13 +230,13 @@ typedef struct {
 /*  When the next request is due. Without a rate, it is due now. */
 static uint64_t s_due_us (const run_t *run, uint64_t now_us)
 {
-    unsigned rate = run->load->options->bench.rate;
+    unsigned rate = run->load->bench.rate;
     return rate ? run->began_us + run->load->sent * SECOND_US / rate : now_us;
 }
 
 static void s_begin (bench_load_t *self, uint64_t due_us)
 {
-    const bench_t *bench = &self->options->bench;
+    const bench_t *bench = &self->bench;
     size_t place = self->free[--self->free_count];
     task_t *task = &self->tasks[place];
     task->kind = rng_below (&self->rng, 100) < bench->reads ? BENCH_LOAD_GET : BENCH_LOAD_PUT;
@@ -358,7 +358,7 @@ static void s_loop (run_t *run)
 
 void bench_load_run (bench_load_t *self, bench_load_result_t *result)
 {
-    const bench_t *bench = &self->options->bench;
+    const bench_t *bench = &self->bench;
     *result = (bench_load_result_t){0};
     uint64_t cpu_us = s_cpu_us (), now_us = pipeline_now_us ();
     run_t *run = memory_new (1, sizeof *run);

@@ -14,6 +14,17 @@
 #include "messages/status.h"
 #include "tools/cli/options.h"
 
+typedef struct {
+    unsigned clients; /* connections */
+    unsigned depth;   /* requests that each has in flight */
+    unsigned seconds;
+    unsigned size;  /* of a value, in bytes */
+    unsigned reads; /* per cent */
+    unsigned keys;
+    unsigned rate; /* requests a second, for an open loop; 0: closed loop */
+    bool zipfian;  /* keys follow a Zipf distribution */
+} bench_t;
+
 typedef enum { BENCH_LOAD_GET, BENCH_LOAD_PUT, BENCH_LOAD_KINDS } bench_load_kind_t;
 
 /*  One second of the run. The last may be shorter, and includes the requests still in flight. */
@@ -41,7 +52,7 @@ typedef struct {
 typedef struct load bench_load_t;
 
 /*  If no node is reachable, prints the error and returns NULL. */
-bench_load_t *bench_load_new (const options_t *options);
+bench_load_t *bench_load_new (const options_t *options, const bench_t *bench);
 void bench_load_destroy (bench_load_t **self_p);
 /*  Gives each key one value of the wanted size, unless it has one. Returns 0, or prints the error
  *  and returns -1. */

@@ -30,10 +30,9 @@ static int s_keep (atomic_file_t *output)
 }
 
 /*  `failures`: how many requests failed. */
-static command_exit_t s_measure (const options_t *options, bench_load_t *load, FILE *csv, FILE *svg,
-                                 uint64_t *failures)
+static command_exit_t s_measure (const options_t *options, const bench_t *bench, bench_load_t *load,
+                                 FILE *csv, FILE *svg, uint64_t *failures)
 {
-    const bench_t *bench = &options->bench;
     if (bench_load_fill (load) != 0)
         return COMMAND_REFUSED;
     bench_load_result_t result;
@@ -52,9 +51,8 @@ static command_exit_t s_measure (const options_t *options, bench_load_t *load, F
     return any ? COMMAND_DONE : COMMAND_REFUSED;
 }
 
-static command_exit_t s_clean (const options_t *options)
+static command_exit_t s_clean (const options_t *options, unsigned count)
 {
-    unsigned count = options->bench.keys;
     bytes_t *keys = memory_new (count, sizeof *keys);
     for (unsigned i = 0; i < count; i++) {
         char name[32];
@@ -70,11 +68,17 @@ static command_exit_t s_clean (const options_t *options)
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    const bench_t *bench = &options->bench;
-    if (bench->keys < bench->clients * bench->depth) {
-        command_say ("--keys must be at least --clients times --depth (%u), so that no two puts of "
-                     "one key are under way at a time",
-                     bench->clients * bench->depth);
+    const bench_t bench = {.clients = options_number (options, "--clients"),
+                           .depth = options_number (options, "--depth"),
+                           .seconds = options_number (options, "--seconds"),
+                           .size = options_number (options, "--size"),
+                           .reads = options_number (options, "--reads"),
+                           .keys = options_number (options, "--keys"),
+                           .rate = options_number (options, "--rate"),
+                           .zipfian = options_given (options, "--zipfian")};
+    if (bench.keys < bench.clients * bench.depth) {
+        command_say ("--keys must be at least --clients times --depth (%u)",
+                     bench.clients * bench.depth);
         return COMMAND_USAGE;
     }
     command_exit_t result = command_reach (client);
@@ -83,13 +87,14 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     atomic_file_t csv = {0}, svg = {0};
     uint64_t failures = 0;
     result = COMMAND_REFUSED;
-    if (s_open (bench->csv, &csv) == 0 && s_open (bench->svg, &svg) == 0) {
-        bench_load_t *load = bench_load_new (options);
-        bool bench_load_was = load != NULL;
+    if (s_open (options_text (options, "--csv"), &csv) == 0 &&
+        s_open (options_text (options, "--svg"), &svg) == 0) {
+        bench_load_t *load = bench_load_new (options, &bench);
+        bool cleans = load && options_given (options, "--clean");
         if (load)
-            result = s_measure (options, load, csv.file, svg.file, &failures);
+            result = s_measure (options, &bench, load, csv.file, svg.file, &failures);
         bench_load_destroy (&load);
-        if (bench_load_was && bench->clean && s_clean (options) != COMMAND_DONE)
+        if (cleans && s_clean (options, bench.keys) != COMMAND_DONE)
             result = COMMAND_REFUSED;
     }
     if (result == COMMAND_DONE && (s_keep (&csv) != 0 || s_keep (&svg) != 0))
@@ -99,32 +104,32 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return result == COMMAND_DONE && failures > 0 ? COMMAND_REFUSED : result;
 }
 
+static const option_t s_options[] = {
+    {"--clients", "N", "number of connections", "4", .least = 1, .most = 500},
+    {"--depth", "N", "requests in flight per connection", "16", .least = 1, .most = 250},
+    {"--seconds", "N", "duration of the run", "10", .least = 1, .most = 86400},
+    {"--size", "BYTES", "size of each value", "1000", .most = LIMIT_VALUE_BYTES},
+    {"--reads", "PERCENT", "share of requests that are gets", "90", .most = 100},
+    {"--keys", "N", "number of keys", "10000", .least = 1, .most = 10000000},
+    {"--rate", "N",
+     "send N requests per second, and count time in the queue as latency (default: as fast as "
+     "replies arrive)",
+     .least = 1, .most = 1000000},
+    {"--zipfian", .help = "send most requests to a few keys"},
+    {"--clean", .help = "delete the keys afterwards"},
+    {"--csv", "FILE", .help = "write the results of each second to FILE"},
+    {"--svg", "FILE", .help = "write a chart to FILE"},
+    {0},
+};
+
 const command_t command_bench = {
     .name = "bench",
-    .synopsis = "[--clients N ...]",
-    .summary = "Puts a load on the cluster and prints rates and percentiles",
-    .help =
-        "  --clients N      connections, dealt out to each --node in turn (4)\n"
-        "  --depth N        requests that each has in flight (16)\n"
-        "  --seconds S      how long it runs; Ctrl-C ends it earlier (10)\n"
-        "  --size BYTES     of a value (1000)\n"
-        "  --reads PERCENT  of the requests; the others are puts (90)\n"
-        "  --keys N         the keys bench/0, bench/1 ..., which stay in the store (10000)\n"
-        "  --rate N         so many requests a second, due by the clock: one that has to wait\n"
-        "                   for its turn has taken so much longer. Else the next request follows\n"
-        "                   an answer, and a slow cluster is asked less\n"
-        "  --clean          deletes these keys afterwards\n"
-        "  --zipfian        few keys have most of the requests, as in real life\n"
-        "  --csv FILE       the figures of each second\n"
-        "  --svg FILE       a plot\n"
-        "\n"
-        "Each key gets a value first. Latencies are in milliseconds, with --json in microseconds.\n"
-        "The exit status is 3 when requests failed.\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel bench --seconds 30 --reads 50 --rate 2000 --svg load.svg\n",
-    .least = 0,
-    .most = 0,
+    .summary = "Measure throughput and latency",
+    .help = "The benchmark writes the keys bench/0, bench/1 and so on, then sends gets and puts "
+            "for them. Latencies are in milliseconds, or in microseconds with --json. Ctrl-C ends "
+            "the run early. The exit status is 3 if any request failed.",
+    .example = "  cartwheel bench --seconds 30 --reads 50 --rate 2000 --svg load.svg\n",
+    .options = s_options,
     .json = true,
     .run = s_run,
 };

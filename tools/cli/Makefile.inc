@@ -2,8 +2,9 @@
 
 cartwheel_SOURCES += \
 	%D%/cmd_shell.c \
-	%D%/command.h \
+	%D%/command.c %D%/command.h \
 	%D%/connect.c %D%/connect.h \
+	%D%/help.c %D%/help.h \
 	%D%/interrupt.c %D%/interrupt.h \
 	%D%/key.c %D%/key.h \
 	%D%/line_editor.c %D%/line_editor.h \

@@ -167,9 +167,9 @@ static void s_add_keys (words_t *found, const char *prefix)
 static char **s_complete (const char *prefix, bool first)
 {
     words_t found = {0};
-    for (size_t i = 0; first && command_name (i); i++)
-        if (!strncasecmp (command_name (i), prefix, strlen (prefix)))
-            s_add (&found, memory_string (command_name (i)));
+    for (size_t i = 0; first && command_at (i); i++)
+        if (!strncasecmp (command_at (i)->name, prefix, strlen (prefix)))
+            s_add (&found, memory_string (command_at (i)->name));
     if (!first)
         s_add_keys (&found, prefix);
     return found.items;
@@ -181,8 +181,8 @@ static const char *s_hint (const char *line)
     words_t words = {0};
     const command_t *command = NULL;
     if (s_split (&words, line) == 0 && words.count > 0 && line[strlen (line) - 1] == ' ')
-        command = command_find (strcmp (words.items[0], "set") ? words.items[0] : "put");
-    const char *hint = command ? command->synopsis : "";
+        command = command_find (words.items[0]);
+    const char *hint = command && command->synopsis ? command->synopsis : "";
     for (size_t i = 1; i < words.count; i++) {
         const char *next = strchr (hint, ' ');
         hint = next && isupper ((unsigned char) *hint) && *words.items[i] != '-' ? next + 1 : "";
@@ -238,19 +238,13 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 const command_t command_shell = {
     .name = "shell",
-    .synopsis = "",
-    .summary = "Takes commands line by line, with history and completion",
-    .help =
-        "Each line is a command as it stands after `cartwheel`. The options that the shell gets "
-        "hold for all of them.\n"
-        "Tab completes commands and keys. Quotes hold a text with blanks together; `#` begins "
-        "a comment. Lines may\n"
-        "come from a file; the exit status is that of the last one.\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel --node localhost:7101 shell\n",
-    .least = 0,
-    .most = 0,
+    .summary = "Run commands interactively",
+    .help = "Type one command per line, without the word `cartwheel`. Options of the shell apply "
+            "to every command. Tab completes commands and keys. Put quotes around text with "
+            "spaces. Lines that begin with `#` are ignored.\n\n"
+            "Commands may also come from standard input. The exit status is that of the last "
+            "command.",
+    .example = "  cartwheel --node localhost:7101 shell\n",
     .json = true,
     .offline = true,
     .local = true,

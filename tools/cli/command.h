@@ -1,6 +1,6 @@
-/*  command.h - a command of `cartwheel`: its help texts and its function.
+/*  command.h - a command of `cartwheel`: its options, its help and its function.
  *
- *  Each command is defined in a file cmd_NAME.c; main.c has the table of commands.
+ *  Each command is defined in a file cmd_NAME.c; command.c has the table of commands.
  */
 #ifndef CARTWHEEL_COMMAND_H
 #define CARTWHEEL_COMMAND_H
@@ -18,50 +18,43 @@ typedef enum {
     COMMAND_LATE = 4     /* timed out, or the outcome of a write is unknown */
 } command_exit_t;
 
-typedef struct {
+/*  Values of `words`. */
+#define COMMAND_FILES ":files"
+#define COMMAND_FOLDERS ":folders"
+
+typedef struct command {
     const char *name;
-    const char *synopsis; /* what follows the name: "KEY VALUE" */
-    const char *summary;  /* one line */
-    const char *help;     /* description with an example; ends with a newline */
-    size_t least;         /* minimum and maximum number of arguments */
+    const char *synopsis;    /* what follows the name: "KEY VALUE"; or NULL */
+    const char *summary;     /* one line, in the imperative */
+    const char *help;        /* paragraphs, which --help wraps */
+    const char *example;     /* lines that are indented by two spaces */
+    const option_t *options; /* its own, or NULL */
+    const char *words;       /* completions of the first argument, separated by blanks; or NULL */
+    bool repeats;            /* `words` complete further arguments too */
+    size_t least;            /* minimum and maximum number of arguments */
     size_t most;
     bool json;    /* has a form for --json */
     bool single;  /* acts on one node, so only one --node is allowed */
     bool offline; /* does not use the client, and gets NULL for it */
     bool local;   /* contacts no node at all */
+    /* Returns a usage error, or NULL. Optional; runs if there are `least` arguments. */
+    const char *(*check) (const options_t *options);
     command_exit_t (*run) (const options_t *options, cw_client_t *client);
 } command_t;
 
-extern const command_t command_get;
-extern const command_t command_put;
-extern const command_t command_add;
-extern const command_t command_delete;
-extern const command_t command_keys;
-extern const command_t command_inspect;
-extern const command_t command_join;
-extern const command_t command_keygen;
-extern const command_t command_leave;
-extern const command_t command_ping;
-extern const command_t command_plan;
-extern const command_t command_remove;
-extern const command_t command_pause;
-extern const command_t command_resume;
-extern const command_t command_rate;
-extern const command_t command_status;
-extern const command_t command_ring;
-extern const command_t command_monitor;
-extern const command_t command_web;
-extern const command_t command_http;
-extern const command_t command_backup;
-extern const command_t command_compact;
-extern const command_t command_timeline;
-extern const command_t command_top;
-extern const command_t command_tour;
-extern const command_t command_bench;
-extern const command_t command_export;
-extern const command_t command_import;
-extern const command_t command_shell;
-extern const command_t command_simulate;
+extern const command_t command_get, command_put, command_add, command_delete, command_keys,
+    command_inspect, command_shell, command_status, command_top, command_ping, command_ring,
+    command_monitor, command_timeline, command_web, command_plan, command_join, command_leave,
+    command_remove, command_pause, command_resume, command_rate, command_compact, command_keygen,
+    command_backup, command_export, command_import, command_http, command_tour, command_bench,
+    command_simulate;
+
+/*  The commands by task. NULL ends the commands of a group, and a NULL title the groups. */
+typedef struct {
+    const char *title;
+    const command_t *commands[12];
+} command_group_t;
+extern const command_group_t command_groups[];
 
 /*  Prints the client's last error on standard error, and returns the matching exit status. */
 command_exit_t command_fail (const cw_client_t *client, cw_status_t status);
@@ -69,8 +62,8 @@ command_exit_t command_fail (const cw_client_t *client, cw_status_t status);
 command_exit_t command_reach (cw_client_t *client);
 /*  Prints `cartwheel: ...` on standard error, and escapes all bytes outside printable ASCII. */
 void command_say (const char *format, ...) __attribute__ ((format (printf, 1, 2)));
-/*  The name of the i-th command; NULL: there are no more. */
-const char *command_name (size_t i);
+/*  The i-th command; NULL: there are no more. */
+const command_t *command_at (size_t i);
 /*  The command of that name, or NULL. */
 const command_t *command_find (const char *name);
 /*  Asks a yes-or-no question. Returns false if there is no terminal. */

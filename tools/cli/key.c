@@ -127,9 +127,15 @@ cw_status_t key_count_partitions (cw_client_t *client, uint32_t *partitions)
     return status;
 }
 
-key_selection_t key_selection_new (const options_t *options)
+cw_bytes_t key_field (const options_t *options)
 {
-    return (key_selection_t){options, memory_new (options->count + 1, sizeof (bool))};
+    const char *field = options_text (options, "--field");
+    return (cw_bytes_t){.data = field, .size = field ? strlen (field) : 0};
+}
+
+key_selection_t key_selection_new (const options_t *options, const char *prefix)
+{
+    return (key_selection_t){options, prefix, memory_new (options->count + 1, sizeof (bool))};
 }
 
 void key_selection_clear (key_selection_t *self)
@@ -141,9 +147,9 @@ void key_selection_clear (key_selection_t *self)
 bool key_selection_take (key_selection_t *self, bytes_t key)
 {
     const options_t *options = self->options;
-    if (options->prefix && !key_begins (key, options->prefix))
+    if (self->prefix && !key_begins (key, self->prefix))
         return false;
-    bool wanted = options->count == 1;
+    bool wanted = options->count <= 1;
     for (size_t i = 1; i < options->count; i++)
         if (key_is (key, options->arguments[i]))
             wanted = self->found[i] = true;
@@ -154,7 +160,7 @@ bool key_selection_take (key_selection_t *self, bytes_t key)
 bool key_selection_check (const key_selection_t *self, const char *name)
 {
     const options_t *options = self->options;
-    bool all = self->found[0] || !options->prefix || options->count > 1;
+    bool all = self->found[0] || !self->prefix || options->count > 1;
     if (!all)
         command_say ("not_found: %s has no such key", name);
     for (size_t i = 1; i < options->count; i++)

@@ -34,13 +34,17 @@ bytes_t key_read_prefix (const char *text);
 bool key_is (bytes_t key, const char *text);
 bool key_begins (bytes_t key, const char *prefix);
 
+/*  The field that --field names; empty: none. */
+cw_bytes_t key_field (const options_t *options);
+
 /*  The keys of a file that an import takes, by --prefix and the keys after the file's name. */
 typedef struct {
     const options_t *options;
+    const char *prefix; /* or NULL */
     bool *found; /* by argument: the file has that key; [0]: it has any selected key. Owned */
 } key_selection_t;
 
-key_selection_t key_selection_new (const options_t *options);
+key_selection_t key_selection_new (const options_t *options, const char *prefix);
 void key_selection_clear (key_selection_t *self);
 /*  Whether the key is selected. If so, it counts as found. */
 bool key_selection_take (key_selection_t *self, bytes_t key);

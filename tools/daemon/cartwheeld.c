@@ -41,38 +41,33 @@ typedef struct {
 
 static void s_help (void)
 {
-    fputs (
-        "Usage: cartwheeld [--config FILE] [--check] [--set SECTION/NAME=VALUE ...]\n"
-        "       cartwheeld --export ARCHIVE --config FILE\n"
-        "       cartwheeld --salvage [--config FILE]\n"
-        "       cartwheeld --verify FOLDER\n"
-        "\n"
-        "Runs one node of Cartwheel in the foreground, until SIGTERM or SIGINT. SIGHUP has it\n"
-        "read the folders of certificates again. Without a configuration it is a node for\n"
-        "this machine alone, and says where its data and settings are.\n"
-        "\n"
-        "  -c, --config FILE               the node's configuration\n"
-        "  -s, --set SECTION/NAME=VALUE    overrides a line of it; any number of times\n"
-        "      --check                     only prints what would end the start; 1 if there is "
-        "anything\n"
-        "      --export ARCHIVE            only writes what the data folder holds, of a node "
-        "that is\n"
-        "                                  stopped or was removed, for `cartwheel import`;\n"
-        "                                  3 if the folder is damaged\n"
-        "      --salvage                   only replaces the damaged store of a stopped node by "
-        "its\n"
-        "                                  whole keys; the keys that are lost become `not_found`\n"
-        "      --verify FOLDER             only reads a backup, or the data folder of a stopped "
-        "node,\n"
-        "                                  and says whether it is whole; 1 if it is not\n"
-        "  -h, --help                      this page\n"
-        "  -V, --version                   the program's version\n"
-        "\n"
-        "The manual page cartwheel.cfg(5) explains each setting.\n"
-        "\n"
-        "Example:\n"
-        "  cartwheeld --config node.cfg --set log/level=info\n",
-        stdout);
+    fputs ("Usage: cartwheeld [--config FILE] [--check] [--set SECTION/NAME=VALUE ...]\n"
+           "       cartwheeld --export ARCHIVE --config FILE\n"
+           "       cartwheeld --salvage [--config FILE]\n"
+           "       cartwheeld --verify FOLDER\n"
+           "\n"
+           "Run one Cartwheel node in the foreground, until SIGTERM or SIGINT. SIGHUP\n"
+           "reloads the certificates. Without --config, it runs a single local node and\n"
+           "prints where its data and settings are.\n"
+           "\n"
+           "  -c, --config FILE       read the configuration from FILE\n"
+           "  -s, --set SECTION/NAME=VALUE\n"
+           "                          override a setting; may be repeated\n"
+           "      --check             check the configuration; exit with 1 on errors\n"
+           "      --export ARCHIVE    write a stopped node's keys to a file for\n"
+           "                          `cartwheel import`; exit with 3 if some are damaged\n"
+           "      --salvage           rebuild a stopped node's damaged store from its\n"
+           "                          intact keys; the other keys become `not_found`\n"
+           "      --verify FOLDER     check a backup, or a stopped node's data folder;\n"
+           "                          exit with 1 if it is damaged\n"
+           "  -h, --help              show this help\n"
+           "  -V, --version           show the version\n"
+           "\n"
+           "See cartwheel.cfg(5) for all settings.\n"
+           "\n"
+           "Example:\n"
+           "  cartwheeld --config node.cfg --set log/level=info\n",
+           stdout);
 }
 
 static int s_verify (const char *folder)
@@ -89,8 +84,7 @@ static int s_begin_alone (arguments_t *arguments)
     /* The data folder would remember these, and the next plain `cartwheeld` could not start. */
     for (char **override = arguments->overrides; *override; override++)
         if (strncmp (*override, "cluster/", strlen ("cluster/")) == 0) {
-            fputs ("cartwheeld: settings of a cluster need its configuration: give --config FILE\n",
-                   stderr);
+            fputs ("cartwheeld: --set cluster/... requires --config FILE\n", stderr);
             return EXIT_USAGE;
         }
     char why[LIMIT_SENTENCE_BYTES];
@@ -146,12 +140,11 @@ static int s_arguments (int argc, char **argv, arguments_t *arguments)
         return -1;
     if (optind < argc)
         fprintf (stderr,
-                 "cartwheeld: what is \"%s\"? A configuration comes after --config; see "
-                 "`cartwheeld --help`\n",
+                 "cartwheeld: unexpected argument \"%s\"; name the configuration with --config\n",
                  argv[optind]);
     else
-        fputs (arguments->verify ? "cartwheeld: --verify needs no configuration; give it alone\n"
-                                 : "cartwheeld: which node? Give its configuration with --config "
+        fputs (arguments->verify ? "cartwheeld: --verify cannot be combined with --config\n"
+                                 : "cartwheeld: no configuration given; use --config "
                                    "FILE; see `cartwheeld --help`\n",
                stderr);
     return EXIT_USAGE;
@@ -312,7 +305,7 @@ int main (int argc, char **argv)
         config_t *config = s_configure (&arguments, arguments.check ? stdout : stderr);
         status = config ? EXIT_DONE : EXIT_FAILED;
         if (!config && !arguments.check)
-            fprintf (stderr, "cartwheeld: correct what is listed above in %s, then start again\n",
+            fprintf (stderr, "cartwheeld: fix the errors above in %s, then start again\n",
                      arguments.file);
         if (config && !arguments.check && arguments.save)
             status = s_save (config, arguments.save);

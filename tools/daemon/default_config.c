@@ -62,7 +62,7 @@ char *default_config_file (char *why)
     char folder[LIMIT_PATH_BYTES];
     if (!s_find_folder (folder)) {
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "which node? Give its configuration with --config FILE; see `cartwheeld --help`");
+                  "no configuration given; use --config FILE; see `cartwheeld --help`");
         return NULL;
     }
     if (host_make_folder (folder) != 0) {

@@ -55,6 +55,11 @@ typedef struct {
 
 /* ---- requests ---- */
 
+static bool s_is_text (const options_t *options)
+{
+    return options_given (options, "--json-lines") || options_given (options, "--csv");
+}
+
 static void s_list (export_t *self, size_t number)
 {
     lister_t *lister = &self->listers[number];
@@ -259,8 +264,8 @@ static command_exit_t s_begin (export_t *self, cw_client_t *client, FILE *file)
         command_decode (client, cw_ring (client, &reply), &reply, &ring_reply_schema, &rings);
     if (result == COMMAND_DONE) {
         self->partitions = rings.partitions;
-        int rc = options_text_format (self->options)
-                     ? text_export_begin (&self->text, file, self->options->csv)
+        int rc = s_is_text (self->options)
+                     ? text_export_begin (&self->text, file, options_given (self->options, "--csv"))
                      : archive_create (&self->archive, file, rings.cluster, bytes_view (NULL, 0));
         if (rc != 0) {
             command_say ("the export cannot be written: %s", strerror (errno));
@@ -344,12 +349,13 @@ static command_exit_t s_tell_missing (uint64_t missing, const char *path, bool b
  *  unreadable today. */
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    const char *path = options->arguments[0];
+    const char *path = options->count ? options->arguments[0] : "-";
     char why[LIMIT_SENTENCE_BYTES];
     atomic_file_t output;
     uint64_t missing = 0;
-    if (strcmp (path, "-") == 0 && isatty (STDOUT_FILENO) && !options_text_format (options)) {
-        command_say ("an export is no text for a terminal; name a file, or send it on with | or >");
+    if (strcmp (path, "-") == 0 && isatty (STDOUT_FILENO) && !s_is_text (options)) {
+        command_say (
+            "refusing to write binary data to a terminal; name a file, or redirect the output");
         return COMMAND_USAGE;
     }
     if (atomic_file_open (&output, path, ATOMIC_FILE_SECRET, why) != 0) {
@@ -357,7 +363,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         return COMMAND_REFUSED;
     }
     const char *suffix = strrchr (path, '.');
-    if (!options_text_format (options) && suffix &&
+    if (!s_is_text (options) && suffix &&
         (!strcmp (suffix, ".csv") || !strncmp (suffix, ".json", 5)))
         command_say ("%s will be binary; --json-lines or --csv writes text", path);
     bool beside = output.path != NULL;
@@ -371,26 +377,35 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return result == COMMAND_DONE && missing ? s_tell_missing (missing, path, beside) : result;
 }
 
+static const char *s_check_usage (const options_t *options)
+{
+    if (options_given (options, "--json-lines") && options_given (options, "--csv"))
+        return "--json-lines and --csv cannot be used together";
+    if (options->json && (!options->count || !strcmp (options->arguments[0], "-")))
+        return "--json requires a FILE; to export as JSON, use --json-lines";
+    return options->count || s_is_text (options) ? NULL : "missing FILE";
+}
+
+static const option_t s_options[] = {
+    {"--json-lines", .help = "write one JSON object per key"},
+    {"--csv", .help = "write a header, then one row per value"},
+    {0},
+};
+
 const command_t command_export = {
     .name = "export",
     .synopsis = "FILE",
-    .summary = "Writes every key with its siblings into a file",
-    .help =
-        "`-` is standard output. The cluster goes on meanwhile: each key is written as it is when "
-        "its turn comes, and\n"
-        "one that is new since then may be missing. FILE appears when it is whole. What fails is "
-        "tried again for ten\n"
-        "times --timeout. Keys that are damaged on all disks are named and left out: then the exit "
-        "status is 3, and the\n"
-        "others are in FILE.part.\n"
-        "\n"
-        "For other programs, without versions; FILE may be left out:\n"
-        "  --json-lines   one object a key: {\"key\":\"cart\",\"value\":\"milk\"}\n"
-        "  --csv          a header, then one row a value\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel export - | gzip > monday.export.gz\n",
-    .least = 1,
+    .summary = "Write all keys and values to a file",
+    .help = "FILE may be `-` for standard output, which is the default for --json-lines and "
+            "--csv. Those two formats are for other programs, and omit the versions of values.\n\n"
+            "The cluster keeps serving, so an export is not a snapshot: keys written meanwhile "
+            "may be missing. FILE appears only when it is complete. Failed requests are retried "
+            "for ten times --timeout. If keys are damaged on all replicas, they are reported, the "
+            "rest goes to FILE.part, and the exit status is 3.",
+    .example = "  cartwheel export - | gzip > monday.export.gz\n",
+    .options = s_options,
+    .words = COMMAND_FILES,
     .most = 1,
+    .check = s_check_usage,
     .run = s_run,
 };

@@ -57,6 +57,11 @@ typedef struct {
 
 /* ---- requests ---- */
 
+static bool s_is_text (const options_t *options)
+{
+    return options_given (options, "--json-lines") || options_given (options, "--csv");
+}
+
 static void s_get (import_t *self, size_t place)
 {
     request_t request = {0};
@@ -317,7 +322,8 @@ static command_exit_t s_begin (import_t *self, FILE *file)
         self->idle[self->idle_count++] = i;
     /* A cluster's export restores old values. Exports of single nodes are merged, so that the
      * newest version wins. */
-    self->rules.revive = self->options->revive || !(self->archive.partial || self->options->merge);
+    self->rules.revive = options_given (self->options, "--revive") ||
+                         !(self->archive.partial || options_given (self->options, "--merge"));
     progress_bar_begin (&self->progress, "importing", (size_t) keys);
     return COMMAND_DONE;
 }
@@ -351,12 +357,17 @@ static void s_tell (const import_t *self)
 static command_exit_t s_import_from (const options_t *options, cw_client_t *client,
                                      const char *name, FILE *file)
 {
-    if (options_text_format (options))
-        return text_import (options, client, name, file);
+    const char *prefix = options_text (options, "--prefix");
+    const text_import_options_t text = {.prefix = prefix,
+                                        .encoding = options_text (options, "--encoding"),
+                                        .csv = options_given (options, "--csv"),
+                                        .skip_bad = options_given (options, "--skip-bad")};
+    if (s_is_text (options))
+        return text_import (options, &text, client, name, file);
     import_t *self = memory_new (1, sizeof *self);
     self->options = options;
     self->name = name;
-    self->selection = key_selection_new (options);
+    self->selection = key_selection_new (options, prefix);
     command_exit_t result = s_ask_limits (self, client);
     if (result == COMMAND_DONE)
         result = s_begin (self, file);
@@ -380,7 +391,7 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    const char *path = options->arguments[0];
+    const char *path = options->count ? options->arguments[0] : "-";
     command_exit_t result = command_reach (client);
     if (result != COMMAND_DONE)
         return result;
@@ -396,41 +407,55 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return result;
 }
 
+static const char *s_check_usage (const options_t *options)
+{
+    if (options_given (options, "--json-lines") && options_given (options, "--csv"))
+        return "--json-lines and --csv cannot be used together";
+    if (s_is_text (options) &&
+        (options_given (options, "--merge") || options_given (options, "--revive")))
+        return "--merge and --revive cannot be used with --json-lines or --csv";
+    if (!s_is_text (options) &&
+        (options_given (options, "--skip-bad") || options_given (options, "--encoding")))
+        return "--skip-bad and --encoding require --json-lines or --csv";
+    return options->count || s_is_text (options) ? NULL : "missing FILE";
+}
+
+static const option_t s_options[] = {
+    {"--prefix", "PREFIX", .help = "load only keys that begin with PREFIX"},
+    {"--merge", .help = "do not restore values that were deleted or replaced"},
+    {"--revive", .help = "restore such values from a single node's export too"},
+    {"--json-lines", .help = "read one JSON object per line"},
+    {"--csv", .help = "read a header, then one row per value"},
+    {"--skip-bad",
+     .help = "skip invalid lines; by default, one invalid line cancels the whole import"},
+    {"--encoding", "NAME",
+     .help = "encoding of a file that is not UTF-8 or UTF-16, such as windows-1252"},
+    {0},
+};
+
 const command_t command_import = {
     .name = "import",
     .synopsis = "FILE [KEY ...]",
-    .summary = "Puts every key of an export beside what there is",
-    .help =
-        "`-` is standard input. With a KEY, or --prefix, only such keys are taken from the file. "
-        "Nothing newer is\n"
-        "replaced. What was deleted or replaced since a cluster was exported comes back, replaced "
-        "values as siblings;\n"
-        "where the last write wins, only to keys that have no value. With --merge it stays as it "
-        "is. So it does with\n"
-        "the file of one node's folder, unless --revive is given: those of several nodes, in any "
-        "order, make what was\n"
-        "last. An import can be repeated. A file that is damaged or cut short is refused before "
-        "anything is written;\n"
-        "from a pipe that is only seen when it comes. What fails is tried again for ten times "
-        "--timeout.\n"
-        "Fields and counts come back too, each once. What cannot be restored is named: then the "
-        "exit status is 3.\n"
-        "\n"
-        "JSON Lines and CSV replace the values and counts that they name. FILE may be left out.\n"
-        "  --json-lines     one object a line: {\"key\":\"cart\",\"value\":\"milk\"}. Other "
-        "members:\n"
-        "                   ttl, expires, field, count, siblings, fields; and for bytes\n"
-        "                   base64, key_base64, field_base64\n"
-        "  --csv            a header with those names, then one row a value\n"
-        "  --skip-bad       imports the good lines; without it, one bad line imports nothing\n"
-        "  --encoding NAME  of a file that is neither UTF-8 nor UTF-16, such as windows-1252\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel import monday.export\n"
-        "  cartwheel import monday.export cart\n"
-        "  cartwheel import --csv prices.csv\n"
-        "  gunzip < monday.export.gz | cartwheel import -\n",
-    .least = 1,
+    .summary = "Load an export, JSON Lines or CSV",
+    .help = "FILE may be `-` for standard input, which is the default for --json-lines and --csv. "
+            "If KEY or --prefix is given, only those keys are loaded. An import is safe to "
+            "repeat. Failed requests are retried for ten times --timeout. Keys that cannot be "
+            "restored are reported, and the exit status is 3.\n\n"
+            "Newer values are never overwritten by an export. Values that were deleted or replaced "
+            "since come back beside them, unless --merge is given. With last-write-wins they come "
+            "back only if the key has no value. From a single node's export they come back only "
+            "with --revive. A damaged file is rejected before anything is written, unless it comes "
+            "from a pipe.\n\n"
+            "JSON Lines and CSV overwrite values. A line looks like "
+            "{\"key\":\"cart\",\"value\":\"milk\"}. Other members or columns are ttl, expires, "
+            "field, count, siblings, fields, base64, key_base64 and field_base64.",
+    .example = "  cartwheel import monday.export\n"
+               "  cartwheel import monday.export cart\n"
+               "  cartwheel import --csv prices.csv\n"
+               "  gunzip < monday.export.gz | cartwheel import -\n",
+    .options = s_options,
+    .words = COMMAND_FILES,
     .most = SIZE_MAX,
+    .check = s_check_usage,
     .run = s_run,
 };

@@ -17,6 +17,7 @@
 
 typedef struct {
     const options_t *options;
+    const text_import_options_t *how;
     const char *name;
     key_selection_t selection;
     line_reader_t lines;
@@ -72,7 +73,7 @@ static char *s_check_limits (const text_import_t *self, const entry_t *entry)
 /*  Names a bad record, which begins on line `first` and ends on the current one. */
 static void s_reject (text_import_t *self, uint64_t first, const char *error)
 {
-    if (++self->bad_lines > BAD_LINES_SHOWN && !self->options->skip_bad)
+    if (++self->bad_lines > BAD_LINES_SHOWN && !self->how->skip_bad)
         return;
     if (first < self->lines.number)
         command_say ("%s, lines %" PRIu64 " to %" PRIu64 ": %s", self->name, first,
@@ -139,11 +140,11 @@ static bool s_read_csv (text_import_t *self)
 /*  Spools the whole input. If it is unreadable, prints the error and returns false. */
 static bool s_read (text_import_t *self, FILE *file)
 {
-    const char *why = line_reader_open (&self->lines, file, self->options->encoding);
+    const char *why = line_reader_open (&self->lines, file, self->how->encoding);
     bool read = why == NULL;
     if (why)
         command_say ("%s %s", self->name, why);
-    else if (self->options->csv)
+    else if (self->how->csv)
         read = s_read_csv (self);
     else
         s_read_json_lines (self);
@@ -157,15 +158,14 @@ static bool s_read (text_import_t *self, FILE *file)
 
 static command_exit_t s_write (text_import_t *self)
 {
-    const options_t *options = self->options;
     command_exit_t result = COMMAND_REFUSED;
     char *bad = print_count (self->bad_lines, "bad line");
     size_t keys = spool_sort (self->spool);
-    if (self->bad_lines && (!options->skip_bad || keys == 0))
+    if (self->bad_lines && (!self->how->skip_bad || keys == 0))
         command_say ("%s; nothing was imported%s", bad,
                      keys ? "; --skip-bad imports the others" : "");
     else if (!spool_error (self->spool)) {
-        result = loader_run (options, self->name, self->spool, keys, self->limits);
+        result = loader_run (self->options, self->name, self->spool, keys, self->limits);
         if (self->bad_lines)
             command_say ("%s skipped", bad);
     }
@@ -181,12 +181,13 @@ static command_exit_t s_write (text_import_t *self)
     return result;
 }
 
-command_exit_t text_import (const options_t *options, cw_client_t *client, const char *name,
-                            FILE *file)
+command_exit_t text_import (const options_t *options, const text_import_options_t *how,
+                            cw_client_t *client, const char *name, FILE *file)
 {
     text_import_t self = {.options = options,
+                          .how = how,
                           .name = name,
-                          .selection = key_selection_new (options),
+                          .selection = key_selection_new (options, how->prefix),
                           .spool = spool_new ()};
     command_exit_t result = s_ask_limits (&self, client);
     if (result == COMMAND_DONE)

@@ -6,8 +6,15 @@
 
 #include "tools/cli/command.h"
 
+typedef struct {
+    const char *prefix;   /* of the keys to take, or NULL */
+    const char *encoding; /* NULL: UTF-8 or UTF-16 */
+    bool csv;             /* else JSON Lines */
+    bool skip_bad;        /* bad lines do not stop the good ones */
+} text_import_options_t;
+
 /*  `name` is the file's, for messages. The file stays the caller's. */
-command_exit_t text_import (const options_t *options, cw_client_t *client, const char *name,
-                            FILE *file);
+command_exit_t text_import (const options_t *options, const text_import_options_t *how,
+                            cw_client_t *client, const char *name, FILE *file);
 
 #endif

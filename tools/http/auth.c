@@ -55,9 +55,9 @@ int auth_read_token (const char *file, char **token)
     }
     fclose (stream);
     if (S_ISREG (status.st_mode) && (status.st_mode & (S_IROTH | S_IWOTH | S_IWGRP))) {
-        command_say ("%s is a secret that others may read or change: chmod 600 it, and make a new "
-                     "one if somebody has",
-                     file);
+        command_say (
+            "other users can read or change the token in %s; create a new one, with mode 600",
+            file);
         return -1;
     }
     return s_take (file, text, token);

@@ -6,16 +6,15 @@
 #include "gateway.h"
 #include "tools/cli/interrupt.h"
 
-#define HTTP_LISTEN "127.0.0.1:7190"
-
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     (void) client;
-    const char *listen = options->listen ? options->listen : HTTP_LISTEN;
+    const char *listen = options_text (options, "--listen");
     signal (SIGPIPE, SIG_IGN);
     int signals = interrupt_open (0); /* before there are other threads */
     gateway_t gateway;
-    command_exit_t result = gateway_begin (&gateway, listen, options);
+    command_exit_t result =
+        gateway_begin (&gateway, listen, options_text (options, "--token"), options);
     if (result == COMMAND_DONE) {
         command_say ("http://%s/keys/KEY has the keys of %s until Ctrl-C%s", listen,
                      options->endpoints, gateway.token ? ", for who knows the token" : "");
@@ -26,28 +25,24 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return result;
 }
 
+static const option_t s_options[] = {
+    {"--listen", "ADDRESS:PORT", "address to serve on", .preset = "127.0.0.1:7190"},
+    {"--token", "FILE",
+     .help = "file with the token that clients must send as `Authorization: Bearer TOKEN` "
+             "(default: the token in $CARTWHEEL_HTTP_TOKEN)"},
+    {0},
+};
+
 const command_t command_http = {
     .name = "http",
-    .synopsis = "",
-    .summary = "Serves keys over HTTP, to programs in any language",
-    .help =
-        "GET, PUT and DELETE /keys/KEY, the keys by prefix at /keys, and many calls at once by "
-        "POST "
-        "there;\n"
-        "/openapi.json describes it all. It keeps nothing, so any number of them may run. SIGTERM "
-        "finishes what has\n"
-        "begun.\n"
-        "  --listen ADDRESS:PORT   where to serve (" HTTP_LISTEN ")\n"
-        "  --token FILE            what others have to send as `Authorization: Bearer TOKEN`, for "
-        "addresses that\n"
-        "                          other machines can reach ($CARTWHEEL_HTTP_TOKEN, which is the "
-        "token itself)\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel http --node tcp://127.0.0.1:7101\n"
-        "  curl -T photo.jpg http://127.0.0.1:7190/keys/photo\n",
-    .least = 0,
-    .most = 0,
+    .summary = "Serve keys over HTTP",
+    .help = "Use GET, PUT and DELETE on /keys/KEY. GET /keys lists keys, and POST /keys takes "
+            "many requests at once. /openapi.json describes the whole API.\n\n"
+            "The server keeps no state, so you can run several. On SIGTERM it finishes open "
+            "requests and exits. If other machines can reach the address, a token is required.",
+    .example = "  cartwheel http --node tcp://127.0.0.1:7101\n"
+               "  curl -T photo.jpg http://127.0.0.1:7190/keys/photo\n",
+    .options = s_options,
     .offline = true,
     .run = s_run,
 };

@@ -304,17 +304,18 @@ static void s_raise_files (void)
     setrlimit (RLIMIT_NOFILE, &limit); /* a failure only allows fewer connections */
 }
 
-command_exit_t gateway_begin (gateway_t *self, const char *listen, const options_t *options)
+command_exit_t gateway_begin (gateway_t *self, const char *listen, const char *token_file,
+                              const options_t *options)
 {
     *self = (gateway_t){.options = options, .routes = s_routes};
     command_exit_t result = http_server_resolve (&self->http, listen, "127.0.0.1:7190");
     if (result != COMMAND_DONE)
         return result;
-    if (auth_read_token (options->token, &self->token))
+    if (auth_read_token (token_file, &self->token))
         return COMMAND_USAGE;
     if (!self->http.local && !self->token) {
-        command_say ("others can reach %s, so they need a token: openssl rand -hex 32 >token; "
-                     "chmod 600 token; then give --token token",
+        command_say ("a token is required, because other machines can reach %s: run `openssl rand "
+                     "-hex 32 >token; chmod 600 token`, then add --token token",
                      listen);
         return COMMAND_USAGE;
     }

@@ -58,8 +58,8 @@ command_exit_t http_server_resolve (http_server_t *self, const char *listen, con
     const char *wrong = endpoint_parse (text, &self->listen);
     free (text);
     if (wrong) {
-        command_say ("--listen wants ADDRESS:PORT, as in %s, and \"%s\" %s", example, listen,
-                     strstr (wrong, "tcp://") ? "is something else" : wrong);
+        command_say ("--listen must be ADDRESS:PORT, such as %s; \"%s\" %s", example, listen,
+                     strstr (wrong, "tcp://") ? "is not" : wrong);
         return COMMAND_USAGE;
     }
     struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};

@@ -30,7 +30,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         return COMMAND_USAGE;
     bytes_t key = key_find (client, options->arguments[0]);
     cw_options_t with = {.w = options->w, .strict = options->strict};
-    const cw_add_options_t more = {.size = sizeof more, .field = options_field (options)};
+    const cw_add_options_t more = {.size = sizeof more, .field = key_field (options)};
     cw_status_t status = cw_add_with (client, key.data, key.size, amount, &with, &more, &count);
     bytes_clear (&key);
     if (status != CW_OK)
@@ -42,22 +42,22 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return COMMAND_DONE;
 }
 
+static const option_t s_options[] = {
+    {"--field", "NAME", "add to the counter in this field of the key", .filled = true},
+    {0},
+};
+
 const command_t command_add = {
     .name = "add",
     .synopsis = "KEY [AMOUNT]",
-    .summary = "Adds to the count of a key, and prints the count",
-    .help =
-        "Adds 1, or AMOUNT, which may be negative. Each add is counted once, also where a node "
-        "fails "
-        "and it is sent\n"
-        "again. `get` shows the count. Exit status 4 if it is not known whether it was counted: do "
-        "not add it again then.\n"
-        "With --field F it is the count of a field of the key.\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel add sold\n"
-        "  cartwheel add sold -2\n"
-        "  cartwheel add sold --field 'book 4'\n",
+    .summary = "Add to a counter and print the new count",
+    .help = "AMOUNT is 1 by default, and may be negative. Each add counts once, even if a node "
+            "fails and the request is sent again. If the exit status is 4, the add may have been "
+            "counted: do not repeat it.",
+    .example = "  cartwheel add sold\n"
+               "  cartwheel add sold -2\n"
+               "  cartwheel add sold --field 'book 4'\n",
+    .options = s_options,
     .least = 1,
     .most = 2,
     .json = true,

@@ -29,7 +29,7 @@ static bool s_may (const options_t *options, size_t count)
 {
     char *keys = print_count (count, "key");
     char *question = print_format ("delete %s?", keys);
-    bool may = options->yes || command_agrees (question);
+    bool may = options_given (options, "--yes") || command_agrees (question);
     if (!may)
         command_say ("nothing was deleted of %s; --yes deletes without a question", keys);
     free (question);
@@ -37,17 +37,18 @@ static bool s_may (const options_t *options, size_t count)
     return may;
 }
 
-static command_exit_t s_delete_prefix (const options_t *options, cw_client_t *client)
+static command_exit_t s_delete_prefix (const options_t *options, cw_client_t *client,
+                                       const char *prefix)
 {
     found_t found = {0};
     uint32_t missing, partitions;
     command_exit_t result =
-        key_scan_run (options, client, options->prefix, s_note, &found, &missing, &partitions);
+        key_scan_run (options, client, prefix, s_note, &found, &missing, &partitions);
     if (result != COMMAND_DONE && found.count)
         command_say ("nothing was deleted: %u of %u partitions cannot be listed", missing,
                      partitions);
     else if (result == COMMAND_DONE && !found.count) {
-        command_say ("not_found: no key begins with %s", options->prefix);
+        command_say ("not_found: no key begins with %s", prefix);
         result = COMMAND_ABSENT;
     } else if (result == COMMAND_DONE && !s_may (options, found.count))
         result = COMMAND_REFUSED;
@@ -72,7 +73,7 @@ static command_exit_t s_delete (const options_t *options, cw_client_t *client, c
     cw_options_t with = {.r = options->r, .w = options->w, .strict = options->strict};
     cw_result_t result = {0};
     cw_fields_t fields = {0};
-    cw_bytes_t field = options_field (options);
+    cw_bytes_t field = key_field (options);
     /* Without --field the whole key is deleted, so all its fields are read. */
     const cw_get_options_t what = {
         .size = sizeof what, .field = field, .fields = field.size > 0 ? NULL : &fields};
@@ -85,7 +86,7 @@ static command_exit_t s_delete (const options_t *options, cw_client_t *client, c
         status = cw_delete_with (client, key.data, key.size, &with, &more, &result);
     } else if (status == CW_NOT_FOUND)
         command_say ("not_found: %s has no %s, so there is nothing to delete", name,
-                     options->field ? "such field" : "value");
+                     options_given (options, "--field") ? "such field" : "value");
     cw_fields_clear (&fields);
     cw_result_clear (&result);
     bytes_clear (&key);
@@ -94,15 +95,17 @@ static command_exit_t s_delete (const options_t *options, cw_client_t *client, c
     return status == CW_NOT_FOUND ? COMMAND_ABSENT : command_fail (client, status);
 }
 
+static const char *s_check (const options_t *options)
+{
+    bool prefix = options_given (options, "--prefix");
+    return prefix == (options->count > 0) ? "delete requires either KEY or --prefix" : NULL;
+}
+
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    if (options->prefix && !options->count)
-        return s_delete_prefix (options, client);
-    if (options->prefix || !options->count) {
-        command_say ("%s: cartwheel delete KEY ..., or cartwheel delete --prefix P",
-                     options->prefix ? "keys or a prefix, not both" : "something is missing");
-        return COMMAND_USAGE;
-    }
+    const char *prefix = options_text (options, "--prefix");
+    if (prefix)
+        return s_delete_prefix (options, client, prefix);
     command_exit_t worst = COMMAND_DONE;
     for (size_t i = 0; i < options->count && worst <= COMMAND_ABSENT; i++) {
         command_exit_t exit = s_delete (options, client, options->arguments[i]);
@@ -111,23 +114,24 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return worst;
 }
 
+static const option_t s_options[] = {
+    {"--field", "NAME", "delete only this field of the key", .filled = true},
+    {"--prefix", "PREFIX", .help = "delete all keys that begin with PREFIX; asks first"},
+    {"--yes", .help = "do not ask for confirmation"},
+    {0},
+};
+
 const command_t command_delete = {
     .name = "delete",
-    .synopsis = "KEY ...",
-    .summary = "Deletes what is under a key, or all keys with a --prefix",
-    .help = "Reads the key, then deletes exactly what it read: a value that somebody else writes "
-            "in between stays.\n"
-            "Exit status 1 if there was nothing to delete. With --field only that field goes.\n"
-            "\n"
-            "With --prefix P it counts the keys that begin with P, asks, and deletes them; with "
-            "--yes it does not ask, as\n"
-            "a script wants it.\n"
-            "\n"
-            "Example:\n"
-            "  cartwheel delete cart\n"
-            "  cartwheel delete cart --field milk\n"
-            "  cartwheel delete --prefix cart/ --yes\n",
-    .least = 0,
+    .synopsis = "KEY ... | --prefix PREFIX",
+    .summary = "Delete keys",
+    .help = "A value that another client writes at the same time is kept. The exit status is 1 if "
+            "there was nothing to delete.",
+    .example = "  cartwheel delete cart\n"
+               "  cartwheel delete cart --field milk\n"
+               "  cartwheel delete --prefix cart/ --yes\n",
+    .options = s_options,
     .most = 1000,
+    .check = s_check,
     .run = s_run,
 };

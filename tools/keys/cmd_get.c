@@ -70,7 +70,7 @@ static json_t *s_json (const cw_result_t *result, bool ascii)
 
 static command_exit_t s_print (const options_t *options, const char *key, const cw_result_t *result)
 {
-    if (options->raw && result->count > 1) {
+    if (options_given (options, "--raw") && result->count > 1) {
         command_say ("%s has %zu siblings, written concurrently, and nothing would tell where one "
                      "ends: take them with --json, merge them, and put the result",
                      key, result->count);
@@ -83,13 +83,13 @@ static command_exit_t s_print (const options_t *options, const char *key, const 
                      key, result->count);
     for (size_t i = 0; i < result->count; i++) {
         fwrite (result->values[i].data, 1, result->values[i].size, stdout);
-        if (!options->raw)
+        if (!options_given (options, "--raw"))
             putchar ('\n');
     }
     int64_t count;
     bool counted = cw_count (result, &count);
     if (counted && result->count == 0)
-        printf ("%" PRId64 "%s", count, options->raw ? "" : "\n");
+        printf ("%" PRId64 "%s", count, options_given (options, "--raw") ? "" : "\n");
     else if (counted)
         command_say ("%s has a count beside its value: %" PRId64, key, count);
     return COMMAND_DONE;
@@ -104,24 +104,26 @@ static command_exit_t s_get (const options_t *options, cw_client_t *client, cons
     cw_result_t result = {0};
     cw_fields_t fields = {0};
     const cw_get_options_t more = {.size = sizeof more,
-                                   .field = options_field (options),
-                                   .fields = options->fields ? &fields : NULL};
+                                   .field = key_field (options),
+                                   .fields = options_given (options, "--fields") ? &fields : NULL};
     cw_status_t status = cw_get_with (client, key.data, key.size, &with, &more, &result);
     bytes_clear (&key);
     command_exit_t exit = COMMAND_ABSENT;
-    if (status == CW_OK && (options->json || options->fields))
+    if (status == CW_OK && (options->json || options_given (options, "--fields")))
         exit = COMMAND_DONE;
     else if (status == CW_OK)
         exit = s_print (options, name, &result);
     else if (status != CW_NOT_FOUND)
         exit = command_fail (client, status);
     else
-        command_say ("not_found: %s has no %s", name, options->field ? "such field" : "value");
+        command_say ("not_found: %s has no %s", name,
+                     options_given (options, "--field") ? "such field" : "value");
     if (options->json && (status == CW_OK || status == CW_NOT_FOUND))
-        *json = s_json (&result, options->ascii);
-    if (*json && options->fields)
-        json_object_set_new (*json, "fields", s_json_fields (&fields, options->ascii));
-    else if (options->fields)
+        *json = s_json (&result, options_given (options, "--ascii"));
+    if (*json && options_given (options, "--fields"))
+        json_object_set_new (*json, "fields",
+                             s_json_fields (&fields, options_given (options, "--ascii")));
+    else if (options_given (options, "--fields"))
         s_print_fields (&fields);
     cw_fields_clear (&fields);
     cw_result_clear (&result);
@@ -130,8 +132,8 @@ static command_exit_t s_get (const options_t *options, cw_client_t *client, cons
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    if (options->raw && options->count > 1) {
-        command_say ("--raw is for one key: nothing would tell where a value ends");
+    if (options_given (options, "--raw") && options->count > 1) {
+        command_say ("--raw requires exactly one KEY");
         return COMMAND_USAGE;
     }
     command_exit_t worst = COMMAND_DONE;
@@ -154,29 +156,26 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return worst;
 }
 
+static const option_t s_options[] = {
+    {"--field", "NAME", "print the value of this field", .filled = true},
+    {"--fields", .help = "print all fields, each as its name, a tab and its value"},
+    {"--raw", .help = "print the value without a newline"},
+    {"--ascii", .help = "with --json, escape non-ASCII bytes as \\xNN, as 0.3.0 did"},
+    {0},
+};
+
 const command_t command_get = {
     .name = "get",
     .synopsis = "KEY ...",
-    .summary = "Prints the value of a key, or of several",
-    .help =
-        "Prints the value's bytes and one newline; with --raw the bytes and nothing else. A key "
-        "that was written\n"
-        "concurrently has siblings: they are printed in turn, with a note on standard error, or "
-        "with --json as a list.\n"
-        "There a value that is no text is an object, {\"base64\": ...}; with --ascii it is a "
-        "string with \\xNN for each\n"
-        "byte outside printable ASCII, as before version 0.4. Exit status 1 if there is no "
-        "value.\n"
-        "Of a key that has a count (`add`) the count is printed. Values of several keys come in "
-        "their order; with --json\n"
-        "as a list, each with its `key`.\n"
-        "With --field it is the value of that field, with --fields a line for each field: its "
-        "name, a tab, its value.\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel get cart\n"
-        "  cartwheel get cart --fields\n"
-        "  cartwheel get --raw photo > photo.jpg\n",
+    .summary = "Print the value of a key",
+    .help = "Each value is followed by a newline. After concurrent writes a key has several "
+            "values, called siblings, and all are printed. If the key is a counter, its count is "
+            "printed. The exit status is 1 if a key has no value.\n\n"
+            "With --json, a value that is not text is printed as {\"base64\": ...}.",
+    .example = "  cartwheel get cart\n"
+               "  cartwheel get cart --fields\n"
+               "  cartwheel get --raw photo > photo.jpg\n",
+    .options = s_options,
     .least = 1,
     .most = 1000,
     .json = true,

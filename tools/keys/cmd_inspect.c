@@ -158,18 +158,12 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 const command_t command_inspect = {
     .name = "inspect",
     .synopsis = "KEY",
-    .summary = "Shows a key's replicas side by side",
-    .help =
-        "Its partition, its owners and whoever holds a hint for one of them, with the digest of "
-        "each replica's state:\n"
-        "equal digests mean equal states. What a replica that cannot be reached would say is `?`. "
-        "A hint is not meant\n"
-        "to equal the owners: it is what its owner has missed. ENDS is there where a value has a "
-        "ttl: when the first\n"
-        "one does.\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel inspect cart\n",
+    .summary = "Compare the replicas of a key",
+    .help = "Each node that stores the key is listed with a digest of its copy. Equal digests "
+            "mean equal copies, and `?` means that the node is unreachable. A hint is a write "
+            "that one node keeps for another that was down, so its digest may differ. ENDS shows "
+            "when the first value expires.",
+    .example = "  cartwheel inspect cart\n",
     .least = 1,
     .most = 1,
     .json = true,

@@ -16,9 +16,10 @@ static bool s_print (void *argument, bytes_t key)
 {
     listing_t *listing = argument;
     const options_t *options = listing->options;
-    char *text = options->ascii ? print_ascii (key, options->json) : key_print (key);
+    bool ascii = options_given (options, "--ascii");
+    char *text = ascii ? print_ascii (key, options->json) : key_print (key);
     if (options->json) {
-        json_t *string = options->ascii ? json_string (text) : print_json_bytes (key);
+        json_t *string = ascii ? json_string (text) : print_json_bytes (key);
         fputs (listing->begun ? ",\n" : "[\n", stdout);
         print_json_value (string, stdout, 0);
         json_decref (string);
@@ -33,8 +34,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     listing_t listing = {.options = options};
     uint32_t missing, partitions;
-    command_exit_t result =
-        key_scan_run (options, client, options->prefix, s_print, &listing, &missing, &partitions);
+    command_exit_t result = key_scan_run (options, client, options_text (options, "--prefix"),
+                                          s_print, &listing, &missing, &partitions);
     if (result != COMMAND_DONE) { /* the JSON list stays open, to show that it is incomplete */
         if (listing.begun)
             command_say ("the list is not complete: %u of %u partitions are missing", missing,
@@ -46,24 +47,20 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return COMMAND_DONE;
 }
 
+static const option_t s_options[] = {
+    {"--prefix", "PREFIX", .help = "list only keys that begin with PREFIX"},
+    {"--ascii", .help = "escape all non-ASCII bytes as \\xNN, as 0.3.0 did"},
+    {0},
+};
+
 const command_t command_keys = {
     .name = "keys",
-    .synopsis = "[--prefix P]",
-    .summary = "Lists every key of the cluster once",
-    .help =
-        "One key a line, in no order; with --prefix only those that begin with P. Text is as "
-        "it is, in UTF-8; other\n"
-        "bytes stand as \\xNN, and so does a backslash that would be read as one. `get`, `put`, "
-        "`delete` and `inspect`\n"
-        "take a key as it is printed. With --json a key that is no text is an object, "
-        "{\"base64\": ...}. With --ascii\n"
-        "each byte outside printable ASCII stands as \\xNN, as before version 0.4, and with "
-        "--json a backslash as \\x5c.\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel keys --prefix cart/ | wc -l\n",
-    .least = 0,
-    .most = 0,
+    .summary = "List keys",
+    .help = "Keys are printed one per line, unsorted. Bytes that are not UTF-8 text are escaped "
+            "as \\xNN, and the other commands accept keys in that form. With --json, a key that "
+            "is not text is printed as {\"base64\": ...}.",
+    .example = "  cartwheel keys --prefix cart/ | wc -l\n",
+    .options = s_options,
     .json = true,
     .run = s_run,
 };

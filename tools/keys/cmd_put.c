@@ -1,12 +1,29 @@
 /*  cmd_put.c - `cartwheel put`: writes a value or a field, from an argument or standard input. */
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "tools/cli/command.h"
 #include "tools/cli/key.h"
 #include "messages/bytes.h"
 #include "messages/limits.h"
+
+/*  --ttl in seconds; 0 if it is missing or invalid. */
+static uint32_t s_ttl (const options_t *options)
+{
+    static const char units[] = "smhd";
+    static const uint32_t seconds[] = {1, 60, 3600, 86400};
+    const char *text = options_text (options, "--ttl");
+    if (!text || *text < '0' || *text > '9')
+        return 0;
+    char *end;
+    unsigned long long number = strtoull (text, &end, 10);
+    const char *unit = *end ? strchr (units, *end) : units;
+    if (!unit || (*end && end[1]) || number > LIMIT_TTL_S / seconds[unit - units])
+        return 0;
+    return (uint32_t) number * seconds[unit - units];
+}
 
 /*  Standard input to its end. -1 after a sentence. */
 static int s_read_input (buffer_t *buffer)
@@ -32,7 +49,7 @@ static cw_status_t s_read (const options_t *options, cw_client_t *client, bytes_
                            cw_result_t *result, bool *blind)
 {
     cw_options_t with = {.r = options->r, .strict = options->strict};
-    const cw_get_options_t more = {.size = sizeof more, .field = options_field (options)};
+    const cw_get_options_t more = {.size = sizeof more, .field = key_field (options)};
     cw_status_t status = cw_get_with (client, key.data, key.size, &with, &more, result);
     bool few = status == CW_UNAVAILABLE || status == CW_TIMEOUT;
     if (!few || options->strict || options->r != 0)
@@ -58,7 +75,7 @@ static cw_status_t s_replace (const options_t *options, cw_client_t *client, byt
     if (status == CW_OK || status == CW_NOT_FOUND || status == CW_INTERNAL) {
         cw_options_t with = {.w = options->w, .strict = options->strict, .context = result.context};
         const cw_put_options_t more = {
-            .size = sizeof more, .ttl = options->ttl, .field = options_field (options)};
+            .size = sizeof more, .ttl = s_ttl (options), .field = key_field (options)};
         status =
             cw_put_with (client, key.data, key.size, value.data ? (const void *) value.data : "",
                          value.size, &with, &more, &result);
@@ -74,14 +91,19 @@ static cw_status_t s_replace (const options_t *options, cw_client_t *client, byt
     return status;
 }
 
+static const char *s_check (const options_t *options)
+{
+    if (options_given (options, "--ttl") && !s_ttl (options))
+        return "--ttl must be a time from 1 second to ten years, such as 1800, 30m, 12h or 7d";
+    if (options->count == 1 && !options_given (options, "--field"))
+        return "missing VALUE; only a --field may have none";
+    return NULL;
+}
+
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     buffer_t input;
     buffer_init (&input, LIMIT_VALUE_BYTES);
-    if (options->count == 1 && !options->field) {
-        command_say ("put wants KEY VALUE; only a field needs no value: --field NAME");
-        return COMMAND_USAGE;
-    }
     const char *given = options->count > 1 ? options->arguments[1] : "";
     bytes_t value = bytes_text (given);
     if (!strcmp (given, "-")) {
@@ -96,28 +118,28 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
 }
 
+static const option_t s_options[] = {
+    {"--field", "NAME", "set only this field of the key; VALUE is then optional", .filled = true},
+    {"--ttl", "TIME", .help = "expire the value after TIME: seconds, or 30m, 12h, 7d"},
+    {0},
+};
+
 const command_t command_put = {
     .name = "put",
     .synopsis = "KEY [VALUE]",
-    .summary = "Writes a value (`-`: from standard input)",
-    .help = "Reads the key first, so that the value replaces what is there, siblings too; what "
-            "somebody else writes\n"
-            "in between stays beside it as a sibling. Where fewer than r owners can be read, one "
-            "is asked, and where\n"
-            "none can, the value is written all the same. Exit status 4 if it is not known whether "
-            "it was stored.\n"
-            "\n"
-            "`set` is another name of this command. With --ttl the value is gone after so many "
-            "seconds (1800), or 30m, 12h, 7d.\n"
-            "With --field the value is one of several under the key, each with a name; without a "
-            "value it is a name alone.\n"
-            "\n"
-            "Example:\n"
-            "  cartwheel put cart 'milk, bread'\n"
-            "  cartwheel put cart 2 --field milk\n"
-            "  cartwheel put session7 anna --ttl 30m\n"
-            "  cartwheel put photo - < photo.jpg\n",
+    .summary = "Set the value of a key",
+    .help = "The value replaces all current values of the key. A concurrent write is kept as a "
+            "second value, called a sibling. If too few replicas can be read, old values may stay "
+            "as siblings too. If VALUE is `-`, it is read from standard input. `set` is an "
+            "alias.\n\n"
+            "The exit status is 4 if it is unknown whether the value was stored.",
+    .example = "  cartwheel put cart 'milk, bread'\n"
+               "  cartwheel put cart 2 --field milk\n"
+               "  cartwheel put session7 anna --ttl 30m\n"
+               "  cartwheel put photo - < photo.jpg\n",
+    .options = s_options,
     .least = 1,
     .most = 2,
+    .check = s_check,
     .run = s_run,
 };

@@ -14,8 +14,8 @@
 #define TROUBLED COMMAND_ABSENT /* exit status if the simulation finds a problem */
 
 /*  Adds a fault that lasts from a quarter of the run to half of it. */
-static int s_add (const config_folder_t *folder, const simulate_t *options, trial_order_t *order,
-                  trouble_t *trouble, const char *one, const char *other)
+static int s_add (const config_folder_t *folder, trial_order_t *order, trouble_t *trouble,
+                  const char *one, const char *other)
 {
     const char *names[] = {one, other};
     size_t found[2] = {0, 0};
@@ -23,46 +23,45 @@ static int s_add (const config_folder_t *folder, const simulate_t *options, tria
         size_t size = strcspn (names[i], ",");
         found[i] = config_folder_find (folder, names[i], size);
         if (found[i] == folder->count) {
-            command_say ("no file here has node/name = %.*s", (int) size, names[i]);
+            command_say ("unknown node \"%.*s\": no file has this node/name", (int) size, names[i]);
             return -1;
         }
     }
     *trouble = (trouble_t){.kind = other ? TROUBLE_CUT : TROUBLE_LOST,
                            .node = found[0],
                            .other = found[1],
-                           .from_ms = options->minutes * 15000u,
-                           .until_ms = options->minutes * 30000u};
+                           .from_ms = order->minutes * 15000u,
+                           .until_ms = order->minutes * 30000u};
     order->troubles_count++;
     if (!other || found[0] != found[1])
         return 0;
-    command_say ("--cut wants two nodes, not one twice");
+    command_say ("--cut takes two nodes, not the same one twice");
     return -1;
 }
 
 /*  Parses --lose and --cut. */
-static int s_read_troubles (const config_folder_t *folder, const simulate_t *options,
+static int s_read_troubles (const config_folder_t *folder, const options_t *options,
                             trial_order_t *order, trouble_t *troubles)
 {
-    if (options->lose_count + options->cut_count > TRIAL_TROUBLES) {
-        command_say ("--lose and --cut may be given %u times in all", TRIAL_TROUBLES);
+    if (options_given (options, "--lose") + options_given (options, "--cut") > TRIAL_TROUBLES) {
+        command_say ("--lose and --cut may be given at most %u times", TRIAL_TROUBLES);
         return -1;
     }
     order->troubles = troubles;
-    for (size_t i = 0; i < options->lose_count; i++)
-        if (strchr (options->lose[i], ',')) {
-            command_say ("--lose wants one node; give it once for each");
+    const char *value;
+    for (size_t i = 0; (value = options_nth (options, "--lose", i)); i++)
+        if (strchr (value, ',')) {
+            command_say ("--lose takes one node; give it once for each");
             return -1;
-        } else if (s_add (folder, options, order, &troubles[order->troubles_count],
-                          options->lose[i], NULL) != 0)
+        } else if (s_add (folder, order, &troubles[order->troubles_count], value, NULL) != 0)
             return -1;
-    for (size_t i = 0; i < options->cut_count; i++) {
-        const char *comma = strchr (options->cut[i], ',');
+    for (size_t i = 0; (value = options_nth (options, "--cut", i)); i++) {
+        const char *comma = strchr (value, ',');
         if (!comma || strchr (comma + 1, ',')) {
-            command_say ("--cut wants two nodes that do not reach each other, like node1,node2");
+            command_say ("--cut takes two nodes, such as node1,node2");
             return -1;
         }
-        if (s_add (folder, options, order, &troubles[order->troubles_count], options->cut[i],
-                   comma + 1) != 0)
+        if (s_add (folder, order, &troubles[order->troubles_count], value, comma + 1) != 0)
             return -1;
     }
     return 0;
@@ -91,14 +90,14 @@ static settings_t *s_prepare (const config_folder_t *folder, trial_order_t *orde
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    const simulate_t *simulate = &options->simulate;
-    trial_order_t order = {.seed = simulate->seed, .minutes = simulate->minutes};
+    trial_order_t order = {.seed = options_number (options, "--seed"),
+                           .minutes = options_number (options, "--minutes")};
     trouble_t troubles[TRIAL_TROUBLES];
     config_folder_t folder;
     command_exit_t result = COMMAND_USAGE;
     (void) client;
     if (config_folder_load (&folder, options->arguments[0], TRIAL_NODES) == 0 &&
-        s_read_troubles (&folder, simulate, &order, troubles) == 0) {
+        s_read_troubles (&folder, options, &order, troubles) == 0) {
         settings_t *nodes = s_prepare (&folder, &order);
         trial_t *trial = trial_new (&order);
         trial_run (trial);
@@ -114,28 +113,27 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return result;
 }
 
+static const option_t s_options[] = {
+    {"--lose", "NODE", .help = "cut the power of this node"},
+    {"--cut", "A,B", .help = "cut the network between these two nodes"},
+    {"--minutes", "N", "simulated time", "10", .least = 1, .most = 60},
+    {"--seed", "N", "random seed; the same seed repeats a run", "1", .most = 1000000000},
+    {0},
+};
+
 const command_t command_simulate = {
     .name = "simulate",
-    .synopsis = "DIR [--lose NODE]",
-    .summary = "Tries the configurations of a folder on virtual nodes",
-    .help =
-        "Runs each DIR/NODE.cfg as a virtual node, with clients that read and write, while\n"
-        "something goes wrong, and says what the clients would have seen. Nothing is started,\n"
-        "opened or written, and ten minutes take a few seconds. What the files say of replicas,\n"
-        "quorums, zones, weights, time-outs, durability, repair and limits counts.\n"
-        "  --lose NODE    its machine loses power at a quarter of the time, and is back at half;\n"
-        "                 give it once for each node\n"
-        "  --cut A,B      so long these two do not reach each other; likewise\n"
-        "  --minutes M    how long clients read and write (10)\n"
-        "  --seed N       what is left to chance; the same seed is the same run (1)\n"
-        "Without --lose and --cut the seed says what goes wrong, one thing after the other.\n"
-        "\n"
-        "Exit status: 0 when clients were served all the time and nothing was lost, else 1; 2 "
-        "when\n"
-        "the files have mistakes.\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel simulate ~/shop --lose node3 --cut node1,node2\n",
+    .synopsis = "DIR",
+    .summary = "Test configuration files against simulated failures",
+    .help = "Each DIR/NODE.cfg runs as a simulated node while clients read and write. The report "
+            "shows which requests would fail. No real node is started, and ten simulated minutes "
+            "take a few seconds. --lose and --cut last for the second quarter of the run, and may "
+            "be repeated. Without them, failures are chosen at random.\n\n"
+            "The exit status is 0 if all requests were served and no data was lost, 1 if not, and "
+            "2 if a file has errors.",
+    .example = "  cartwheel simulate ~/shop --lose node3 --cut node1,node2\n",
+    .options = s_options,
+    .words = COMMAND_FOLDERS,
     .least = 1,
     .most = 1,
     .json = true,

@@ -39,7 +39,7 @@ static int s_list (config_folder_t *self, const char *path, size_t most)
     if (count == 0)
         command_say ("%s has no file NODE.cfg; config/three is an example of such a folder", path);
     else if ((size_t) count > most)
-        command_say ("%s has %d nodes, and %zu is the most here", path, count, most);
+        command_say ("%s has %d nodes, but at most %zu can be simulated", path, count, most);
     return count > 0 && (size_t) count <= most ? 0 : -1;
 }
 
@@ -60,7 +60,7 @@ static int s_read (config_folder_t *self, const char *path)
         free (file);
     }
     if (rc != 0)
-        command_say ("mend these mistakes first");
+        command_say ("fix the errors above first");
     return rc;
 }
 

@@ -85,7 +85,8 @@ static char *s_find (listener_t *self, const char *node, size_t i)
 static int s_add_all (listener_t *self)
 {
     const options_t *options = self->options;
-    const char *given = options->monitor ? options->monitor : getenv ("CARTWHEEL_MONITOR");
+    const char *given = options_text (options, "--monitor");
+    given = given ? given : getenv ("CARTWHEEL_MONITOR");
     bool derive = !given || !*given;
     char *list = memory_string (derive ? options->endpoints : given);
     char *state = NULL;
@@ -125,7 +126,7 @@ static void s_print (const options_t *options, bytes_t topic, bytes_t body)
     if (options->json)
         print_json_line (event, stdout, 0);
     else {
-        if (options->brief)
+        if (options_given (options, "--short"))
             event_print_short (event);
         else
             event_print (event);
@@ -267,7 +268,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     (void) client;
     if (!event_topics (options))
         return COMMAND_USAGE;
-    if (!options->all)
+    if (!options_given (options, "--all"))
         return s_monitor (options);
     options_t wide;
     command_exit_t result = s_widen (options, &wide);
@@ -279,21 +280,26 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return result;
 }
 
+static const option_t s_options[] = {
+    {"--all", .help = "follow all members, not only each --node"},
+    {"--short", .help = "print short lines: the time of day, and values only"},
+    {"--monitor", "ENDPOINT",
+     .help = "monitor endpoint to connect to (default: $CARTWHEEL_MONITOR, or the one that the "
+             "node reports)"},
+    {0},
+};
+
 const command_t command_monitor = {
     .name = "monitor",
     .synopsis = "[TOPIC ...]",
-    .summary = "Follows the monitor stream, a line an event",
-    .help = "Topics: stats, member, peer, transfer, handoff, repair, store, log; none means all. "
-            "Ends with Ctrl-C. With\n"
-            "--json each line is a JSON document.\n"
-            "  --monitor ENDPOINT   the node's listen/monitor ($CARTWHEEL_MONITOR, else what each "
-            "--node says)\n"
-            "  --all                follows every member, and not only each --node\n"
-            "  --short              the time of day, and values without their names\n"
-            "\n"
-            "Example:\n"
-            "  cartwheel monitor log store --monitor tcp://127.0.0.1:7104\n",
-    .least = 0,
+    .summary = "Print events as they happen",
+    .help = "The topics are stats, member, peer, transfer, handoff, repair, store and log. By "
+            "default all are shown. With --json, each line is one JSON object. Press Ctrl-C to "
+            "stop.",
+    .example = "  cartwheel monitor --all member log\n",
+    .options = s_options,
+    .words = "stats member peer transfer handoff repair store log",
+    .repeats = true,
     .most = 64,
     .json = true,
     .offline = true,

@@ -80,16 +80,10 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 const command_t command_ping = {
     .name = "ping",
-    .synopsis = "",
-    .summary = "Asks each node whether it is there, and for its version",
-    .help = "One line for each member of the cluster, with the time that its answer took. Exit "
-            "status 3 if not even\n"
-            "the node answers that is asked first.\n"
-            "\n"
-            "Example:\n"
-            "  cartwheel ping --node node1.example.org:7101\n",
-    .least = 0,
-    .most = 0,
+    .summary = "Check which members answer",
+    .help = "Each member is listed with its version and response time. The list of members comes "
+            "from the first --node that answers. If none does, the exit status is 3.",
+    .example = "  cartwheel ping --node node1.example.org:7101\n",
     .json = true,
     .run = s_run,
 };

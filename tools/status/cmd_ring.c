@@ -202,16 +202,11 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 const command_t command_ring = {
     .name = "ring",
-    .synopsis = "",
-    .summary = "Shows slots a node, balance and zones",
-    .help = "Each partition has n slots, and each slot an owner. FAIR is what a node's weight "
-            "entitles it to. The JSON\n"
-            "form has the owners of each partition.\n"
-            "\n"
-            "Example:\n"
-            "  cartwheel ring --json\n",
-    .least = 0,
-    .most = 0,
+    .summary = "Show how the data is spread over nodes and zones",
+    .help = "Keys are divided into partitions. Each replica of a partition is called a slot, and "
+            "is stored on one node. FAIR is the number of slots that a node should have for its "
+            "weight. With --json, the nodes of each partition are listed too.",
+    .example = "  cartwheel ring --json\n",
     .json = true,
     .run = s_run,
 };

@@ -161,7 +161,7 @@ static command_exit_t s_wait (const options_t *options, cw_client_t *client)
             legacy_availability_fetch (&condition, client);
             served = health_serves (&condition);
         }
-        bool over = options->timed && clock_now_ms () >= end_ms;
+        bool over = options_given (options, "--timeout") && clock_now_ms () >= end_ms;
         if (!served && !over)
             s_explain (told ? &condition : NULL, client, &said_ms);
         else if (told)
@@ -179,7 +179,7 @@ static command_exit_t s_wait (const options_t *options, cw_client_t *client)
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
-    if (options->wait)
+    if (options_given (options, "--wait"))
         return s_wait (options, client);
     cw_reply_t reply = {0};
     cw_status_t status = cw_status (client, &reply);
@@ -188,7 +188,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         command_decode (client, status, &reply, &status_reply_schema, &condition);
     if (result == COMMAND_DONE) {
         legacy_availability_fetch (&condition, client);
-        if (!s_show (options, client, &condition, &reply) && options->check)
+        if (!s_show (options, client, &condition, &reply) && options_given (options, "--check"))
             result = COMMAND_REFUSED;
         codec_clear (&status_reply_schema, &condition);
     }
@@ -196,25 +196,21 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return result;
 }
 
+static const option_t s_options[] = {
+    {"--check", .help = "exit with 3 unless all keys can be read and written"},
+    {"--wait", .help = "wait until all keys can be read and written; with --timeout, exit with 4 "
+                       "after that time"},
+    {0},
+};
+
 const command_t command_status = {
     .name = "status",
-    .synopsis = "[--check | --wait]",
-    .summary = "Says how the cluster is, as one node sees it",
-    .help =
-        "One sentence of health first, which begins with what clients suffer; then the members: "
-        "who is reachable, slots,\n"
-        "hints and transfers. The JSON form is the node's reply with the sentence as `health`.\n"
-        "VERSION is `-` if the node that answers has not heard from the member, or runs 0.3.0:\n"
-        "`cartwheel ping` asks each member itself.\n"
-        "\n"
-        "  --check   exit status 3 unless every key can be read and written\n"
-        "  --wait    waits until every key can be; at most so long as --timeout says, where it is "
-        "given: then 4\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel status --wait --timeout 60000 && echo 'it serves'\n",
-    .least = 0,
-    .most = 0,
+    .summary = "Show the health of the cluster and its members",
+    .help = "The first line says whether reads and writes work. A table of the members and their "
+            "data transfers follows. All of it is the view of the node that answers. VERSION is "
+            "`-` if that node does not know it; `cartwheel ping` asks each member directly.",
+    .example = "  cartwheel status --wait --timeout 60000 && echo ready\n",
+    .options = s_options,
     .json = true,
     .run = s_run,
 };

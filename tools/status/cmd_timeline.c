@@ -224,10 +224,11 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     timeline_t self = {.options = options};
     if (!event_topics (options))
         return COMMAND_USAGE;
-    if (options->since && event_time (options->since, &self.since_ms) != 0) {
-        command_say ("--since wants how long ago, like 90s, 10m, 2h or 3d, or a time in UTC like "
+    const char *since = options_text (options, "--since");
+    if (since && event_time (since, &self.since_ms) != 0) {
+        command_say ("--since must be an age such as 90s, 10m, 2h or 3d, or a time in UTC such as "
                      "2026-01-31T08:15, not \"%s\"",
-                     options->since);
+                     since);
         return COMMAND_USAGE;
     }
     cw_reply_t reply = {0};
@@ -252,26 +253,26 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return result;
 }
 
+static const option_t s_options[] = {
+    {"--since", "TIME",
+     .help = "show only events since TIME: an age such as 90s, 10m, 2h or 3d, or a time in UTC "
+             "such as 2026-01-31T08:15"},
+    {0},
+};
+
 const command_t command_timeline = {
     .name = "timeline",
-    .synopsis = "[--since TIME]",
-    .summary = "Shows the last events of all nodes, merged by time",
-    .help =
-        "Each node keeps the last events of its monitor stream on disk, a few thousand, over "
-        "restarts too; this is\n"
-        "for reading an incident afterwards. Nodes that do not answer are named on standard "
-        "error. Times are each\n"
-        "node's own clock. Topics may follow, those of `monitor`; none means all but stats, "
-        "with each thing\n"
-        "once: what the log says of another event is left out, and slots that moved together are "
-        "one line.\n"
-        "  --since TIME   only what is not older: 90s, 10m, 2h, 3d, or a time in UTC as it is "
-        "printed, or its\n"
-        "                 beginning: 2026-01-31T08:15\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel timeline --since 10m member peer log\n",
-    .least = 0,
+    .synopsis = "[TOPIC ...]",
+    .summary = "Show recent events of all nodes in time order",
+    .help = "Each node keeps its last few thousand events on disk, so you can review an incident "
+            "afterwards. Times come from each node's own clock. Nodes that do not answer are "
+            "reported on standard error.\n\n"
+            "The topics are those of `cartwheel monitor`. By default all but stats are shown, and "
+            "related events are folded into one line.",
+    .example = "  cartwheel timeline --since 10m member peer log\n",
+    .options = s_options,
+    .words = "stats member peer transfer handoff repair store log",
+    .repeats = true,
     .most = 64,
     .json = true,
     .run = s_run,

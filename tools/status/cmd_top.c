@@ -426,22 +426,13 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 const command_t command_top = {
     .name = "top",
-    .synopsis = "",
-    .summary = "Shows what each node does, again each second",
-    .help =
-        "Requests a second, hints held for others, disk, and latencies in milliseconds over the "
-        "node's last monitor/interval (a\n"
-        "second unless it is set), as each node counts them for the\n"
-        "requests that it coordinates. Keys sort the table, and q quits. c shows the cache, and "
-        "the "
-        "reads and writes that\n"
-        "wait for the disk. Without a terminal, or with --json, it looks\n"
-        "for one second and prints all columns; latencies are in microseconds in JSON.\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel top --json\n",
-    .least = 0,
-    .most = 0,
+    .summary = "Show the load of each node, updated every second",
+    .help = "The table has each node's requests per second, hints, disk use, and latencies in "
+            "milliseconds. The second line names the keys that sort it. Press c to show the cache "
+            "and disk waits, and q to quit.\n\n"
+            "Without a terminal, or with --json, it measures for one second and prints all "
+            "columns. In JSON, latencies are in microseconds.",
+    .example = "  cartwheel top --json\n",
     .json = true,
     .run = s_run,
 };

@@ -25,7 +25,7 @@ bool event_topics (const options_t *options)
     for (size_t i = 0; i < options->count; i++) {
         if (s_is_topic (options->arguments[i]))
             continue;
-        command_say ("there is no topic %s; there are stats, member, peer, transfer, handoff, "
+        command_say ("unknown topic \"%s\"; the topics are stats, member, peer, transfer, handoff, "
                      "repair, store and log",
                      options->arguments[i]);
         return false;

@@ -16,23 +16,22 @@
 #define TOUR_WAIT_S 120
 
 static const char s_help[] =
-    "Usage: tour [--records N] [--clients N] [--wait S] [--file FILE] [--data FOLDER]\n"
-    "            [--program CARTWHEELD]\n"
+    "Usage: cartwheel tour [-- OPTION ...]\n"
     "\n"
-    "Loads the machine's Debian package index into three nodes (n = 3, r = w = 2), kills one of\n"
-    "them with SIGKILL in the middle of that, goes on without it, reads every record back byte\n"
-    "for byte, starts the node again, waits until all replicas are equal, and ends with Dynamo's\n"
-    "shopping cart on two nodes. Exit status: 0 all as it should be, 1 not, 2 wrong usage,\n"
-    "3 interrupted.\n"
+    "Load Debian's package index into three nodes (n = 3, r = w = 2), and kill one\n"
+    "of them during the load. Read every record back, restart the node, and wait\n"
+    "until all replicas are equal. Finally, merge two versions of a shopping cart.\n"
     "\n"
-    "  --records N           only the first N records\n"
-    "  --clients N           that many clients at once (16)\n"
-    "  --file FILE           records from FILE, separated by blank lines, instead of what\n"
-    "                        `apt-cache dumpavail` prints\n"
-    "  --wait S              how long hints may take to be delivered, and replicas to agree (120)\n"
-    "  --data FOLDER         keeps the nodes' data in this empty folder (a temporary one that is\n"
-    "                        removed, in $TMPDIR or /var/tmp)\n"
-    "  --program CARTWHEELD  the nodes' program (the one beside this program)\n"
+    "  --records N           load only the first N records\n"
+    "  --clients N           number of concurrent clients (default: 16)\n"
+    "  --file FILE           read records from FILE, separated by blank lines\n"
+    "                        (default: the output of `apt-cache dumpavail`)\n"
+    "  --wait SECONDS        time limit for the replicas to agree (default: 120)\n"
+    "  --data FOLDER         keep the nodes' data in this empty folder\n"
+    "                        (default: a temporary one in $TMPDIR or /var/tmp)\n"
+    "  --program CARTWHEELD  the node's program (default: the one beside this one)\n"
+    "\n"
+    "Exit status: 0 success, 1 a check failed, 2 usage error, 3 interrupted.\n"
     "\n"
     "Example:\n"
     "  cartwheel tour -- --records 3000\n";
@@ -45,7 +44,7 @@ static int s_number (const char *name, const char *text, size_t most, size_t *nu
         *number = (size_t) value;
         return 0;
     }
-    tour_complain ("%s wants a whole number from 1 to %zu, not \"%s\"", name, most, text);
+    tour_complain ("%s must be a whole number from 1 to %zu, not \"%s\"", name, most, text);
     return -1;
 }
 
@@ -64,7 +63,7 @@ static int s_take (tour_t *tour, const char *name, const char *value)
     else if (!strcmp (name, "--program"))
         tour->program = value;
     else {
-        tour_complain ("there is no option %s; see `tour --help`", name);
+        tour_complain ("unknown option %s; see `cartwheel tour -- --help`", name);
         return -1;
     }
     return 0;
@@ -109,7 +108,7 @@ int main (int argc, char *argv[])
             return TOUR_FINE;
         }
         if (i + 1 == argc) {
-            tour_complain ("%s is no option with a value; see `tour --help`", argv[i]);
+            tour_complain ("expected an option and its value, not \"%s\"", argv[i]);
             return TOUR_USAGE;
         }
         if (s_take (&tour, argv[i], argv[i + 1]))

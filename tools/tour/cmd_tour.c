@@ -62,19 +62,12 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 const command_t command_tour = {
     .name = "tour",
     .synopsis = "[-- OPTION ...]",
-    .summary = "Shows what a cluster of three does when a node dies",
-    .help =
-        "Starts three nodes of its own in a temporary folder, loads the machine's Debian package "
-        "index into them,\n"
-        "kills one meanwhile, reads every record back, starts the node again and compares all "
-        "replicas. Nothing is\n"
-        "left behind. `cartwheel tour -- --help` lists its options. The exit status is 1 if "
-        "anything was not as it\n"
-        "should be.\n"
-        "\n"
-        "Example:\n"
-        "  cartwheel tour\n",
-    .least = 0,
+    .summary = "Watch a demo cluster survive the loss of a node",
+    .help = "The tour starts three nodes in a temporary folder and loads Debian's package index "
+            "into them. It kills one node, reads every record back, restarts the node, and "
+            "compares all replicas. Then it cleans up. The exit status is 1 if a check fails. "
+            "`cartwheel tour -- --help` lists the options.",
+    .example = "  cartwheel tour\n",
     .most = 12,
     .offline = true,
     .local = true,

@@ -13,7 +13,6 @@
 #include "tools/cli/command.h"
 #include "server.h"
 
-#define WEB_LISTEN "127.0.0.1:7180"
 #define WEB_TICK_MS 200 /* for changes that no socket signals, such as a new connection */
 
 static int s_catch_signals (void)
@@ -54,23 +53,27 @@ static void s_serve (server_t *server, poller_t *poller, events_t *events, int s
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     (void) client;
-    const char *listen = options->listen ? options->listen : WEB_LISTEN;
-    const char *monitor = options->monitor ? options->monitor : getenv ("CARTWHEEL_MONITOR");
+    const char *listen = options_text (options, "--listen");
+    const char *monitor = options_text (options, "--monitor");
+    monitor = monitor ? monitor : getenv ("CARTWHEEL_MONITOR");
+    proxy_access_t access = {options_text (options, "--token"),
+                             options_given (options, "--operate")};
     poller_t poller;
     events_t events = {0};
     server_t server = {0};
     command_exit_t result = COMMAND_USAGE;
     if (poller_begin (&poller, options))
-        command_say ("\"%s\" is no endpoint; one looks like " OPTIONS_NODE, options->endpoints);
+        command_say ("invalid endpoint \"%s\"; expected one like " OPTIONS_NODE,
+                     options->endpoints);
     else if (!events_begin (&events, monitor && *monitor ? monitor : NULL, options)) {
         int signals = s_catch_signals ();
-        result = server_begin (&server, listen, options, &poller, &events);
+        result = server_begin (&server, listen, options, access, &poller, &events);
         if (result == COMMAND_DONE) {
             command_say ("http://%s/ shows the cluster until Ctrl-C%s%s", listen,
                          server.proxy.gateway.http.local
                              ? ""
                              : "; whoever reaches that address can look, without a password",
-                         options->operate ? "; the token allows changes of keys and members" : "");
+                         access.operate ? "; the token allows changes of keys and members" : "");
             s_serve (&server, &poller, &events, signals);
         }
         close (signals);
@@ -81,31 +84,26 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     return result;
 }
 
+static const option_t s_options[] = {
+    {"--listen", "ADDRESS:PORT", "address to serve on", .preset = "127.0.0.1:7180"},
+    {"--token", "FILE", .help = "file with the token that the page asks for"},
+    {"--operate", .help = "let the page write keys and change the members; requires --token or "
+                          "$CARTWHEEL_HTTP_TOKEN"},
+    {"--monitor", "ENDPOINT",
+     .help =
+         "take events only from this monitor endpoint (default: $CARTWHEEL_MONITOR, or all nodes)"},
+    {0},
+};
+
 const command_t command_web = {
     .name = "web",
-    .synopsis = "",
-    .summary = "Serves a page that shows the cluster, and metrics for Prometheus",
-    .help = "Finds all members from the --node that it is given, and asks them every second. Ends "
-            "with Ctrl-C.\n"
-            "The page shows keys and values too: with the token, or without one on a loopback "
-            "address and\n"
-            "without --certificate. It changes nothing without --operate.\n"
-            "  --token FILE            the secret that the page asks for before it shows keys and "
-            "values\n"
-            "  --operate               with the token the page may write keys, and have nodes "
-            "join, leave or be\n"
-            "                          removed; needs --token or $CARTWHEEL_HTTP_TOKEN\n"
-            "  --listen ADDRESS:PORT   where to serve (" WEB_LISTEN ")\n"
-            "  --monitor ENDPOINT      the monitor stream to take events from ($CARTWHEEL_MONITOR, "
-            "else those of all\n"
-            "                          nodes)\n"
-            "\n"
-            "/ is the page, /metrics is for Prometheus, /api/status is the same as JSON.\n"
-            "\n"
-            "Example:\n"
-            "  cartwheel web --listen 127.0.0.1:8080 --node tcp://127.0.0.1:7101\n",
-    .least = 0,
-    .most = 0,
+    .summary = "Serve a status page and Prometheus metrics",
+    .help = "The page is at /, the metrics are at /metrics, and the status as JSON is at "
+            "/api/status. All members are found from --node. Press Ctrl-C to stop.\n\n"
+            "Showing keys and values requires a token, except on a loopback address without "
+            "--certificate. The page is read-only without --operate.",
+    .example = "  cartwheel web --listen 127.0.0.1:8080 --node tcp://127.0.0.1:7101\n",
+    .options = s_options,
     .offline = true,
     .run = s_run,
 };

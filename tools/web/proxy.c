@@ -83,7 +83,7 @@ static bool s_may_read (exchange_t *exchange)
 
 static bool s_admits (exchange_t *exchange, bool changes)
 {
-    if (changes && !exchange->gateway->options->operate)
+    if (changes && !((const proxy_t *) exchange->gateway)->operate)
         exchange_refuse (
             exchange, MHD_HTTP_FORBIDDEN, "not_operating",
             "this server changes nothing: start cartwheel web with --operate --token FILE");
@@ -109,7 +109,7 @@ static void s_access (exchange_t *exchange)
     if (s_may_read (exchange))
         exchange_answer_json (exchange, MHD_HTTP_OK,
                               json_pack ("{s:b,s:b}", "operate",
-                                         exchange->gateway->options->operate, "curve",
+                                         ((const proxy_t *) exchange->gateway)->operate, "curve",
                                          exchange->gateway->options->certificate != NULL));
 }
 
@@ -172,22 +172,24 @@ bool proxy_serves (const char *path)
 
 /* ---- start and stop ---- */
 
-int proxy_begin (proxy_t *self, const options_t *options, const poller_t *poller)
+int proxy_begin (proxy_t *self, const options_t *options, proxy_access_t access,
+                 const poller_t *poller)
 {
     self->poller = poller;
+    self->operate = access.operate;
     self->options = *options;
     self->options.endpoints = NULL;
     self->options.server_keys = self->keys;
     self->gateway.options = &self->options;
     self->gateway.routes = s_routes;
     /* The variable alone may be meant for `cartwheel http`. */
-    if ((options->token || options->operate) &&
-        auth_read_token (options->token, &self->gateway.token))
+    if ((access.token_file || access.operate) &&
+        auth_read_token (access.token_file, &self->gateway.token))
         return -1;
-    if (!options->operate || self->gateway.token)
+    if (!access.operate || self->gateway.token)
         return 0;
-    command_say ("--operate needs a token: openssl rand -hex 32 >token; chmod 600 token; then give "
-                 "--token token");
+    command_say ("--operate needs a token: run `openssl rand -hex 32 >token; chmod 600 token`, "
+                 "then add --token token");
     return -1;
 }
 

@@ -11,14 +11,21 @@
 #include "poller.h"
 
 typedef struct {
+    const char *token_file; /* or NULL */
+    bool operate;           /* the page may change keys and members */
+} proxy_access_t;
+
+typedef struct {
     gateway_t gateway; /* must be the first member */
     const poller_t *poller;
+    bool operate;
     options_t options; /* the command line's, except `endpoints` (owned) and `server_keys` */
     cw_certificate_t keys[LIMIT_WEB_NODES_COUNT];
 } proxy_t;
 
 /*  Reads the token. On failure, prints the error and returns -1. Always call proxy_end. */
-int proxy_begin (proxy_t *self, const options_t *options, const poller_t *poller);
+int proxy_begin (proxy_t *self, const options_t *options, proxy_access_t access,
+                 const poller_t *poller);
 /*  Waits for the store's pending replies, and stops the HTTP server. */
 void proxy_end (proxy_t *self);
 

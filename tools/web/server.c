@@ -229,14 +229,14 @@ static void s_completed (void *argument, struct MHD_Connection *connection, void
 /* ---- start and stop ---- */
 
 command_exit_t server_begin (server_t *self, const char *listen, const options_t *options,
-                             const poller_t *poller, const events_t *events)
+                             proxy_access_t access, const poller_t *poller, const events_t *events)
 {
     *self = (server_t){.poller = poller, .feed = {.events = events}};
     command_exit_t result =
         http_server_resolve (&self->proxy.gateway.http, listen, "127.0.0.1:7180");
     if (result != COMMAND_DONE)
         return result;
-    if (proxy_begin (&self->proxy, options, poller))
+    if (proxy_begin (&self->proxy, options, access, poller))
         return COMMAND_USAGE;
     const http_server_options_t serving = {.handle = s_handle,
                                            .completed = s_completed,

@@ -1,0 +1,122 @@
+/*  command.c - see command.h. */
+#include "command.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+#include <unistd.h>
+
+#include "messages/limits.h"
+#include "tools/common/print.h"
+
+const command_group_t command_groups[] = {
+    {"Read and write keys",
+     {&command_get, &command_put, &command_add, &command_delete, &command_keys, &command_inspect,
+      &command_shell, &command_http}},
+    {"Change the members", {&command_plan, &command_join, &command_leave, &command_remove}},
+    {"Watch a cluster",
+     {&command_status, &command_top, &command_ping, &command_ring, &command_monitor,
+      &command_timeline, &command_web}},
+    {"Maintain a node",
+     {&command_pause, &command_resume, &command_rate, &command_compact, &command_keygen}},
+    {"Back up and load data", {&command_backup, &command_export, &command_import}},
+    {"Try it out", {&command_tour, &command_bench, &command_simulate}},
+    {0},
+};
+
+const command_t *command_at (size_t i)
+{
+    for (const command_group_t *group = command_groups; group->title; group++)
+        for (const command_t *const *command = group->commands; *command; command++)
+            if (i-- == 0)
+                return *command;
+    return NULL;
+}
+
+const command_t *command_find (const char *name)
+{
+    const command_t *command;
+    for (size_t i = 0; (command = command_at (i)); i++)
+        if (!strcmp (command->name, name))
+            return command;
+    return strcmp (name, "set") ? NULL : &command_put; /* as many stores call it */
+}
+
+void command_say (const char *format, ...)
+{
+    char text[2 * LIMIT_SENTENCE_BYTES];
+    va_list arguments;
+    va_start (arguments, format);
+    vsnprintf (text, sizeof text, format, arguments);
+    va_end (arguments);
+    fputs ("cartwheel: ", stderr);
+    print_escaped (stderr, bytes_text (text), false);
+    fputc ('\n', stderr);
+}
+
+bool command_agrees (const char *question)
+{
+    char answer[16] = "";
+    if (!isatty (STDIN_FILENO) || !isatty (STDERR_FILENO))
+        return false;
+    fprintf (stderr, "cartwheel: %s [y/N] ", question);
+    if (!fgets (answer, sizeof answer, stdin))
+        fputc ('\n', stderr);
+    answer[strcspn (answer, "\n")] = 0;
+    return !strcasecmp (answer, "y") || !strcasecmp (answer, "yes");
+}
+
+static command_exit_t s_exit (cw_status_t status)
+{
+    switch (status) {
+    case CW_OK: return COMMAND_DONE;
+    case CW_NOT_FOUND: return COMMAND_ABSENT;
+    case CW_TIMEOUT:
+    case CW_UNKNOWN: return COMMAND_LATE;
+    case CW_BAD_REQUEST:
+    case CW_BAD_CONTEXT:
+    case CW_TOO_LARGE:
+    case CW_TOO_MANY_SIBLINGS:
+    case CW_UNAVAILABLE:
+    case CW_OVERLOADED:
+    case CW_READ_ONLY:
+    case CW_FORBIDDEN:
+    case CW_INTERNAL:
+    case CW_NO_NODE: return COMMAND_REFUSED;
+    }
+    return COMMAND_REFUSED;
+}
+
+command_exit_t command_fail (const cw_client_t *client, cw_status_t status)
+{
+    command_say ("%s: %s", cw_status_name (status), cw_error (client));
+    if (status == CW_NO_NODE && strstr (cw_error (client), "at " OPTIONS_NODE " within"))
+        command_say ("`cartwheeld` starts a node there; --node HOST:PORT names another one");
+    return s_exit (status);
+}
+
+command_exit_t command_reach (cw_client_t *client)
+{
+    cw_reply_t reply = {0};
+    cw_status_t status = cw_ping (client, &reply);
+    cw_reply_clear (&reply);
+    return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
+}
+
+command_exit_t command_fail_reply (const char *why)
+{
+    command_say ("the node's reply is malformed (%s); is its version much older or newer?", why);
+    return COMMAND_REFUSED;
+}
+
+command_exit_t command_decode (const cw_client_t *client, cw_status_t status,
+                               const cw_reply_t *reply, const schema_t *schema, void *record)
+{
+    const char *why = NULL;
+    if (status != CW_OK)
+        return command_fail (client, status);
+    if (codec_decode (schema, bytes_view (reply->data, reply->size), record, &why) != 0)
+        return command_fail_reply (why);
+    return COMMAND_DONE;
+}
