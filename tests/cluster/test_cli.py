@@ -3,6 +3,7 @@
 
 Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that holds `cartwheel` (that of the node).
 """
+import glob
 import json
 import os
 import re
@@ -541,6 +542,17 @@ class Usage(harness.Case):
             own, shared = Ran(command, "--help").out.decode().split("Options of all commands:")
             self.assertEqual(entries(page), rows(own), command)
             self.assertEqual(entries(common), rows(shared))
+
+    def test_each_command_reads_its_own_rows(self):
+        """Options are read by name, so the compiler finds neither a mistyped name nor an unused row."""
+        common = set(re.findall(r"^  (--\S+)", Ran("--help").out.decode(), re.M))
+        paths = glob.glob(os.path.join(os.environ["CARTWHEEL_SOURCE"], "tools/*/cmd_*.c"))
+        self.assertGreater(len(paths), 20)
+        for path in paths:
+            with open(path, encoding="utf-8") as file:
+                source = file.read().replace("key_field (", '(options, "--field"')
+            read = set(re.findall(r'options,\s+"(--[a-z-]+)"', source))
+            self.assertEqual(read - common, set(re.findall(r'^    \{"(--[a-z-]+)"', source, re.M)), path)
 
     def test_help(self):
         ran = Ran("--help")
