@@ -194,7 +194,7 @@ static int s_delete_stale (shopper_t *phone, shopper_t *laptop)
     return 0;
 }
 
-int cart_run (const char *phone_endpoint, const char *laptop_endpoint)
+int cart_demo_run (const char *phone_endpoint, const char *laptop_endpoint)
 {
     shopper_t phone = {.name = "the phone", .client = cw_new (phone_endpoint, CART_CALL_MS)};
     shopper_t laptop = {.name = "the laptop", .client = cw_new (laptop_endpoint, CART_CALL_MS)};

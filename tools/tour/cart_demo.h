@@ -5,6 +5,6 @@
 /*  A phone and a laptop add to one cart concurrently, through different nodes. Both additions
  *  survive, and the merge unites them. A delete of an older version leaves the newer one. Returns 0
  *  if all that holds, or prints the error and returns -1. */
-int cart_run (const char *phone_endpoint, const char *laptop_endpoint);
+int cart_demo_run (const char *phone_endpoint, const char *laptop_endpoint);
 
 #endif

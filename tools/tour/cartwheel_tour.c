@@ -71,21 +71,21 @@ static int s_take (tour_t *tour, const char *name, const char *value)
 
 static tour_exit_t s_run (tour_t *tour)
 {
-    records_t records;
-    cluster_t cluster = {0};
+    package_index_t records;
+    local_cluster_t cluster = {0};
     tour_tell ("Reading %s.", tour->file ? tour->file : "the package index (apt-cache dumpavail)");
-    int rc = records_read (&records, tour);
+    int rc = package_index_read (&records, tour);
     /* From here on there is something to clean up. Threads inherit the mask. */
     sigprocmask (SIG_BLOCK, &tour->signals, NULL);
     signal (SIGPIPE, SIG_IGN);
     if (!rc) {
         tour_tell ("  %zu records, %.1f MB", records.count, (double) records.bytes / 1e6);
-        rc = cluster_create (&cluster, tour);
+        rc = local_cluster_create (&cluster, tour);
     }
     if (!rc)
         rc = steps_run (tour, &cluster, &records);
-    cluster_clear (&cluster);
-    records_clear (&records);
+    local_cluster_clear (&cluster);
+    package_index_clear (&records);
     if (tour_wait (tour, 0)) {
         tour_complain ("interrupted; everything was cleaned up");
         return TOUR_INTERRUPTED;

@@ -12,9 +12,9 @@
 #include "store/folder.h"
 #include "tools/common/print.h"
 
-int folder_make (folder_t *self, const tour_t *tour)
+int data_folder_make (data_folder_t *self, const tour_t *tour)
 {
-    *self = (folder_t){0};
+    *self = (data_folder_t){0};
     if (tour->data) {
         self->path = memory_string (tour->data);
         if (mkdir (self->path, 0755) && errno != EEXIST) {
@@ -57,18 +57,18 @@ static int s_walk (char *folder, bool removing, uint64_t *bytes)
     return rc;
 }
 
-uint64_t folder_disk (const folder_t *self)
+uint64_t data_folder_disk (const data_folder_t *self)
 {
     uint64_t bytes = 0;
     s_walk (self->path, false, &bytes);
     return bytes;
 }
 
-void folder_clear (folder_t *self)
+void data_folder_clear (data_folder_t *self)
 {
     uint64_t bytes;
     if (self->temporary && s_walk (self->path, true, &bytes))
         tour_complain ("%s cannot be removed: %s", self->path, strerror (errno));
     free (self->path);
-    *self = (folder_t){0};
+    *self = (data_folder_t){0};
 }

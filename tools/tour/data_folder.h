@@ -7,14 +7,14 @@
 typedef struct {
     char *path; /* owned */
     bool temporary;
-} folder_t;
+} data_folder_t;
 
 /*  Creates tour->data, which must be empty if it exists, or a temporary folder. On failure, prints
- *  the error and returns -1. Always call folder_clear afterwards. */
-int folder_make (folder_t *self, const tour_t *tour);
+ *  the error and returns -1. Always call data_folder_clear afterwards. */
+int data_folder_make (data_folder_t *self, const tour_t *tour);
 /*  Bytes that its files take on the disk. */
-uint64_t folder_disk (const folder_t *self);
+uint64_t data_folder_disk (const data_folder_t *self);
 /*  Removes it if it is temporary. */
-void folder_clear (folder_t *self);
+void data_folder_clear (data_folder_t *self);
 
 #endif

@@ -56,8 +56,8 @@ static void *s_work (void *argument)
     return NULL;
 }
 
-int load_begin (load_t *self, const tour_t *tour, const cluster_t *cluster,
-                const records_t *records, load_task_t *task)
+int load_begin (load_t *self, const tour_t *tour, const local_cluster_t *cluster,
+                const package_index_t *records, load_task_t *task)
 {
     size_t clients = tour->clients;
     *self = (load_t){.tour = tour,

@@ -39,7 +39,7 @@ typedef bool (load_task_t) (worker_t *self, const record_t *record);
 
 struct load {
     const tour_t *tour;
-    const records_t *records;
+    const package_index_t *records;
     load_task_t *task;
     void *context; /* ZeroMQ's */
     worker_t *workers;
@@ -54,8 +54,8 @@ struct load {
 
 /*  Starts tour->clients workers. On failure, prints the error and returns -1. Always call
  *  load_end. */
-int load_begin (load_t *self, const tour_t *tour, const cluster_t *cluster,
-                const records_t *records, load_task_t *task);
+int load_begin (load_t *self, const tour_t *tour, const local_cluster_t *cluster,
+                const package_index_t *records, load_task_t *task);
 /*  Whether all workers have ended. */
 bool load_over (load_t *self);
 

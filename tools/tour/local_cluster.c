@@ -65,7 +65,7 @@ static int s_find_places (places_t *places)
     return rc;
 }
 
-static int s_write_config (const node_t *node, const places_t *places, size_t at)
+static int s_write_config (const node_process_t *node, const places_t *places, size_t at)
 {
     const unsigned *ports = places->ports[at];
     FILE *file = fopen (node->config, "w");
@@ -88,16 +88,16 @@ static int s_write_config (const node_t *node, const places_t *places, size_t at
 }
 
 /*  All endpoints, beginning with that of the node `first`. */
-static char *s_list (const cluster_t *self, size_t first)
+static char *s_list (const local_cluster_t *self, size_t first)
 {
-    const node_t *nodes = self->nodes;
+    const node_process_t *nodes = self->nodes;
     return print_format ("%s %s %s", nodes[first].client, nodes[(first + 1) % 3].client,
                          nodes[(first + 2) % 3].client);
 }
 
-int cluster_create (cluster_t *self, const tour_t *tour)
+int local_cluster_create (local_cluster_t *self, const tour_t *tour)
 {
-    *self = (cluster_t){0};
+    *self = (local_cluster_t){0};
     self->program = tour->program ? memory_string (tour->program) : s_find_program ();
     if (access (self->program, X_OK)) {
         tour_complain ("%s cannot be run: %s; name the node's program with --program",
@@ -105,10 +105,10 @@ int cluster_create (cluster_t *self, const tour_t *tour)
         return -1;
     }
     places_t places;
-    if (folder_make (&self->folder, tour) || s_find_places (&places))
+    if (data_folder_make (&self->folder, tour) || s_find_places (&places))
         return -1;
     for (size_t i = 0; i < CLUSTER_NODES; i++) {
-        node_t *node = &self->nodes[i];
+        node_process_t *node = &self->nodes[i];
         node->name = print_format ("node%zu", i + 1);
         node->config = print_format ("%s/%s.cfg", self->folder.path, node->name);
         node->log = print_format ("%s/%s.log", self->folder.path, node->name);
@@ -121,35 +121,36 @@ int cluster_create (cluster_t *self, const tour_t *tour)
     return 0;
 }
 
-bool cluster_runs (cluster_t *self)
+bool local_cluster_runs (local_cluster_t *self)
 {
     bool all = true;
     for (size_t i = 0; i < CLUSTER_NODES; i++)
-        if (node_ended (&self->nodes[i]))
+        if (node_process_ended (&self->nodes[i]))
             all = false;
     return all;
 }
 
 /*  The first node that is not ready or does not reach all members, or NULL. */
-static const node_t *s_unready (const cluster_t *self)
+static const node_process_t *s_unready (const local_cluster_t *self)
 {
     for (size_t i = 0; i < CLUSTER_NODES; i++) {
         node_view_t view;
-        if (!node_view (&self->nodes[i], &view) || !view.ready || view.reached < CLUSTER_NODES)
+        if (!node_process_view (&self->nodes[i], &view) || !view.ready ||
+            view.reached < CLUSTER_NODES)
             return &self->nodes[i];
     }
     return NULL;
 }
 
-int cluster_start (cluster_t *self, const tour_t *tour)
+int local_cluster_start (local_cluster_t *self, const tour_t *tour)
 {
     for (size_t i = 0; i < CLUSTER_NODES; i++)
-        if (!self->nodes[i].pid && node_start (&self->nodes[i], self->program))
+        if (!self->nodes[i].pid && node_process_start (&self->nodes[i], self->program))
             return -1;
     uint64_t limit_us = tour_now_us () + (uint64_t) CLUSTER_READY_MS * 1000;
-    const node_t *node = s_unready (self);
+    const node_process_t *node = s_unready (self);
     while (node && tour_now_us () < limit_us) {
-        if (!cluster_runs (self) || tour_wait (tour, CLUSTER_LOOK_MS))
+        if (!local_cluster_runs (self) || tour_wait (tour, CLUSTER_LOOK_MS))
             return -1;
         node = s_unready (self);
     }
@@ -157,40 +158,40 @@ int cluster_start (cluster_t *self, const tour_t *tour)
         return 0;
     tour_complain ("%s was not ready within %u s, or did not reach the others", node->name,
                    CLUSTER_READY_MS / 1000);
-    node_show_log (node);
+    node_process_show_log (node);
     return -1;
 }
 
-bool cluster_hints (const cluster_t *self, uint64_t *hints)
+bool local_cluster_hints (const local_cluster_t *self, uint64_t *hints)
 {
     *hints = 0;
     for (size_t i = 0; i < CLUSTER_NODES; i++) {
         node_view_t view;
         if (!self->nodes[i].pid)
             continue;
-        if (!node_view (&self->nodes[i], &view))
+        if (!node_process_view (&self->nodes[i], &view))
             return false;
         *hints += view.hints;
     }
     return true;
 }
 
-int cluster_stop (cluster_t *self, const tour_t *tour)
+int local_cluster_stop (local_cluster_t *self, const tour_t *tour)
 {
     int rc = 0;
     for (size_t i = 0; i < CLUSTER_NODES; i++)
-        if (node_stop (&self->nodes[i], tour))
+        if (node_process_stop (&self->nodes[i], tour))
             rc = -1;
     return rc;
 }
 
-void cluster_clear (cluster_t *self)
+void local_cluster_clear (local_cluster_t *self)
 {
     for (size_t i = 0; i < CLUSTER_NODES; i++) {
-        node_clear (&self->nodes[i]);
+        node_process_clear (&self->nodes[i]);
         free (self->endpoints[i]);
     }
-    folder_clear (&self->folder);
+    data_folder_clear (&self->folder);
     free (self->program);
-    *self = (cluster_t){0};
+    *self = (local_cluster_t){0};
 }

@@ -15,24 +15,24 @@
 
 typedef struct {
     char *program;
-    folder_t folder;
-    node_t nodes[CLUSTER_NODES];
+    data_folder_t folder;
+    node_process_t nodes[CLUSTER_NODES];
     char *endpoints[CLUSTER_NODES]; /* lists of all client endpoints, each in another order */
-} cluster_t;
+} local_cluster_t;
 
 /*  Finds cartwheeld, and creates the folder and the configurations. Returns 0 or -1. Always call
- *  cluster_clear afterwards. */
-int cluster_create (cluster_t *self, const tour_t *tour);
+ *  local_cluster_clear afterwards. */
+int local_cluster_create (local_cluster_t *self, const tour_t *tour);
 /*  Starts the stopped nodes, and waits until each is ready and reaches all. Returns -1 on failure
  *  or after a signal. */
-int cluster_start (cluster_t *self, const tour_t *tour);
+int local_cluster_start (local_cluster_t *self, const tour_t *tour);
 /*  Returns false if a node has exited unexpectedly. */
-bool cluster_runs (cluster_t *self);
+bool local_cluster_runs (local_cluster_t *self);
 /*  Counts the hints on the running nodes. Returns false, silently, if a node did not reply. */
-bool cluster_hints (const cluster_t *self, uint64_t *hints);
+bool local_cluster_hints (const local_cluster_t *self, uint64_t *hints);
 /*  Sends SIGTERM to all nodes. Returns 0 if each exits with status 0, else -1. */
-int cluster_stop (cluster_t *self, const tour_t *tour);
+int local_cluster_stop (local_cluster_t *self, const tour_t *tour);
 /*  Kills the running nodes, and removes the folder if it is temporary. */
-void cluster_clear (cluster_t *self);
+void local_cluster_clear (local_cluster_t *self);
 
 #endif

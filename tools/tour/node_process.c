@@ -18,7 +18,7 @@
 #define NODE_ANSWER_MS 500
 
 /*  In the child: executes cartwheeld. */
-static void s_become (const node_t *self, const char *program, pid_t parent)
+static void s_become (const node_process_t *self, const char *program, pid_t parent)
 {
     sigset_t none;
     sigemptyset (&none);
@@ -34,7 +34,7 @@ static void s_become (const node_t *self, const char *program, pid_t parent)
     _exit (127);
 }
 
-int node_start (node_t *self, const char *program)
+int node_process_start (node_process_t *self, const char *program)
 {
     pid_t parent = getpid ();
     self->pid = fork ();
@@ -47,7 +47,7 @@ int node_start (node_t *self, const char *program)
     return -1;
 }
 
-void node_show_log (const node_t *self)
+void node_process_show_log (const node_process_t *self)
 {
     FILE *file = fopen (self->log, "r");
     if (!file)
@@ -61,7 +61,7 @@ void node_show_log (const node_t *self)
 }
 
 /*  Whether the process has exited. If so, reaps it. */
-static bool s_ended (node_t *self, int *status)
+static bool s_ended (node_process_t *self, int *status)
 {
     if (!self->pid || waitpid (self->pid, status, WNOHANG) != self->pid)
         return false;
@@ -75,17 +75,17 @@ static int s_status (int status)
     return WIFEXITED (status) ? WEXITSTATUS (status) : 128 + WTERMSIG (status);
 }
 
-bool node_ended (node_t *self)
+bool node_process_ended (node_process_t *self)
 {
     int status;
     if (!s_ended (self, &status))
         return false;
     tour_complain ("%s ended by itself, with status %d", self->name, s_status (status));
-    node_show_log (self);
+    node_process_show_log (self);
     return true;
 }
 
-void node_kill (node_t *self)
+void node_process_kill (node_process_t *self)
 {
     if (!self->pid)
         return;
@@ -95,7 +95,7 @@ void node_kill (node_t *self)
     self->pid = 0;
 }
 
-int node_stop (node_t *self, const tour_t *tour)
+int node_process_stop (node_process_t *self, const tour_t *tour)
 {
     if (!self->pid)
         return 0;
@@ -106,7 +106,7 @@ int node_stop (node_t *self, const tour_t *tour)
         if (tour_now_us () > limit_us) {
             tour_complain ("%s did not end within %u s of SIGTERM", self->name,
                            NODE_STOP_MS / 1000);
-            node_show_log (self);
+            node_process_show_log (self);
             return -1;
         }
         if (tour_wait (tour, NODE_LOOK_MS))
@@ -116,11 +116,11 @@ int node_stop (node_t *self, const tour_t *tour)
         return 0;
     tour_complain ("%s ended with status %d after SIGTERM, and not with 0", self->name,
                    s_status (status));
-    node_show_log (self);
+    node_process_show_log (self);
     return -1;
 }
 
-bool node_view (const node_t *self, node_view_t *view)
+bool node_process_view (const node_process_t *self, node_view_t *view)
 {
     *view = (node_view_t){0};
     cw_client_t *client = cw_new (self->client, NODE_ANSWER_MS);
@@ -141,12 +141,12 @@ bool node_view (const node_t *self, node_view_t *view)
     return answered;
 }
 
-void node_clear (node_t *self)
+void node_process_clear (node_process_t *self)
 {
-    node_kill (self);
+    node_process_kill (self);
     free (self->name);
     free (self->config);
     free (self->log);
     free (self->client);
-    *self = (node_t){0};
+    *self = (node_process_t){0};
 }

@@ -16,7 +16,7 @@ typedef struct {
     char *log;    /* path of its standard error */
     char *client; /* its client endpoint */
     pid_t pid;    /* 0: it does not run */
-} node_t;
+} node_process_t;
 
 /*  A node's view of itself and of the cluster. */
 typedef struct {
@@ -26,17 +26,17 @@ typedef struct {
 } node_view_t;
 
 /*  Starts the process; returns 0 or -1. Only for the main thread, whose exit kills the node. */
-int node_start (node_t *self, const char *program);
+int node_process_start (node_process_t *self, const char *program);
 /*  Whether it has exited unexpectedly. If so, prints an error and the end of its log. */
-bool node_ended (node_t *self);
+bool node_process_ended (node_process_t *self);
 /*  Sends SIGKILL, and waits for the exit. */
-void node_kill (node_t *self);
+void node_process_kill (node_process_t *self);
 /*  Sends SIGTERM, and waits. Returns 0 if it exits in time with status 0, else -1. */
-int node_stop (node_t *self, const tour_t *tour);
+int node_process_stop (node_process_t *self, const tour_t *tour);
 /*  Asks for its view. Returns false, without a message, if it does not reply soon. */
-bool node_view (const node_t *self, node_view_t *view);
-void node_show_log (const node_t *self);
+bool node_process_view (const node_process_t *self, node_view_t *view);
+void node_process_show_log (const node_process_t *self);
 /*  Kills it if it runs, and frees its memory. */
-void node_clear (node_t *self);
+void node_process_clear (node_process_t *self);
 
 #endif

@@ -154,7 +154,7 @@ static int s_by_key (const void *left, const void *right)
 }
 
 /*  Gives the second record of a key the key KEY#2, and so on. */
-static void s_make_unique (records_t *self)
+static void s_make_unique (package_index_t *self)
 {
     record_t **sorted = memory_new (self->count, sizeof *sorted);
     for (size_t i = 0; i < self->count; i++)
@@ -178,9 +178,9 @@ static void s_make_unique (records_t *self)
     free (sorted);
 }
 
-int records_read (records_t *self, const tour_t *tour)
+int package_index_read (package_index_t *self, const tour_t *tour)
 {
-    *self = (records_t){0};
+    *self = (package_index_t){0};
     size_t size = 0;
     if (tour->file ? s_read_file (tour->file, &self->text, &size) : s_read_apt (&self->text, &size))
         return -1;
@@ -210,11 +210,11 @@ int records_read (records_t *self, const tour_t *tour)
     return 0;
 }
 
-void records_clear (records_t *self)
+void package_index_clear (package_index_t *self)
 {
     for (size_t i = 0; i < self->count; i++)
         free (self->items[i].key);
     free (self->items);
     free (self->text);
-    *self = (records_t){0};
+    *self = (package_index_t){0};
 }

@@ -19,12 +19,12 @@ typedef struct {
     size_t count;
     uint8_t *text;  /* the whole input, which the values point into; owned */
     uint64_t bytes; /* of all values */
-} records_t;
+} package_index_t;
 
 /*  Reads at most tour->limit records from tour->file or `apt-cache dumpavail`. A record's key is
  *  its Package/Version/Architecture, with #2, #3 ... for duplicates. On failure, prints the error
- *  and returns -1. Always call records_clear afterwards. */
-int records_read (records_t *self, const tour_t *tour);
-void records_clear (records_t *self);
+ *  and returns -1. Always call package_index_clear afterwards. */
+int package_index_read (package_index_t *self, const tour_t *tour);
+void package_index_clear (package_index_t *self);
 
 #endif

@@ -16,8 +16,8 @@
 
 typedef struct {
     const tour_t *tour;
-    cluster_t *cluster;
-    const records_t *records;
+    local_cluster_t *cluster;
+    const package_index_t *records;
 } steps_t;
 
 /*  Waits for a load to end. With `crash`, kills a node halfway. */
@@ -29,16 +29,16 @@ static int s_follow (const steps_t *self, load_t *load, const char *title, bool 
         size_t done = atomic_load (&load->done);
         progress_bar_show (&progress, done);
         if (crash && done >= load->records->count / 2) {
-            node_t *victim = &self->cluster->nodes[STEPS_VICTIM];
+            node_process_t *victim = &self->cluster->nodes[STEPS_VICTIM];
             crash = false;
-            node_kill (victim);
+            node_process_kill (victim);
             atomic_store (&load->crash_us, tour_now_us ());
             progress_bar_break (&progress);
             tour_tell ("  SIGKILL of %s with %zu records acknowledged and writes on their way",
                        victim->name, done);
         }
         if (tour_wait (self->tour, crash ? STEPS_AIM_MS : STEPS_TICK_MS) ||
-            !cluster_runs (self->cluster)) {
+            !local_cluster_runs (self->cluster)) {
             progress_bar_break (&progress);
             return -1;
         }
@@ -111,7 +111,7 @@ static int s_wait_hints (const steps_t *self, uint64_t hints)
     uint64_t total = hints;
     uint64_t limit_us = tour_now_us () + (uint64_t) self->tour->wait_s * 1000000;
     progress_bar_begin (&progress, "delivering", total);
-    while (!cluster_hints (self->cluster, &hints) || hints) {
+    while (!local_cluster_hints (self->cluster, &hints) || hints) {
         total = hints > total ? hints : total;
         progress.total = total;
         progress_bar_show (&progress, total - hints);
@@ -121,7 +121,7 @@ static int s_wait_hints (const steps_t *self, uint64_t hints)
                            self->tour->wait_s);
             return -1;
         }
-        if (tour_wait (self->tour, STEPS_TICK_MS) || !cluster_runs (self->cluster)) {
+        if (tour_wait (self->tour, STEPS_TICK_MS) || !local_cluster_runs (self->cluster)) {
             progress_bar_break (&progress);
             return -1;
         }
@@ -136,13 +136,13 @@ static int s_return (const steps_t *self)
 {
     uint64_t hints = 0;
     const char *name = self->cluster->nodes[STEPS_VICTIM].name;
-    if (!cluster_hints (self->cluster, &hints)) {
+    if (!local_cluster_hints (self->cluster, &hints)) {
         tour_complain ("a node does not say how many hints it holds");
         return -1;
     }
     tour_tell ("Starting %s again; %" PRIu64 " hints wait for it.", name, hints);
     uint64_t began_us = tour_now_us ();
-    if (cluster_start (self->cluster, self->tour))
+    if (local_cluster_start (self->cluster, self->tour))
         return -1;
     tour_tell ("  ready after %.2f s", (double) (tour_now_us () - began_us) / 1e6);
     if (s_wait_hints (self, hints))
@@ -168,17 +168,17 @@ static int s_compare_all (const steps_t *self)
 static int s_stop (const steps_t *self)
 {
     tour_tell ("Stopping the nodes with SIGTERM.");
-    if (cluster_stop (self->cluster, self->tour))
+    if (local_cluster_stop (self->cluster, self->tour))
         return -1;
     tour_tell ("  each ended with status 0; their folder takes %.0f MB",
-               (double) folder_disk (&self->cluster->folder) / 1e6);
+               (double) data_folder_disk (&self->cluster->folder) / 1e6);
     return 0;
 }
 
-int steps_run (const tour_t *tour, cluster_t *cluster, const records_t *records)
+int steps_run (const tour_t *tour, local_cluster_t *cluster, const package_index_t *records)
 {
     const steps_t self = {.tour = tour, .cluster = cluster, .records = records};
-    if (cluster_start (cluster, tour))
+    if (local_cluster_start (cluster, tour))
         return -1;
     tour_tell ("Three nodes are one cluster, n = 3 and r = w = 2; data in %s.",
                cluster->folder.path);
@@ -188,7 +188,7 @@ int steps_run (const tour_t *tour, cluster_t *cluster, const records_t *records)
         return -1;
     tour_tell ("A shopping cart: a phone talks to %s, a laptop to %s.", cluster->nodes[0].name,
                cluster->nodes[STEPS_VICTIM].name);
-    if (cart_run (cluster->nodes[0].client, cluster->nodes[STEPS_VICTIM].client))
+    if (cart_demo_run (cluster->nodes[0].client, cluster->nodes[STEPS_VICTIM].client))
         return -1;
     return s_stop (&self);
 }

@@ -7,6 +7,6 @@
 
 /*  Runs all steps. Returns 0 if all results were right. Returns -1 after printing an error, or
  *  after a signal. */
-int steps_run (const tour_t *tour, cluster_t *cluster, const records_t *records);
+int steps_run (const tour_t *tour, local_cluster_t *cluster, const package_index_t *records);
 
 #endif
