@@ -15,6 +15,7 @@ EXTRA_DIST += \
 	%D%/metrics.md \
 	%D%/node.md \
 	%D%/operations.md \
+	%D%/page.png \
 	%D%/protocol.md \
 	%D%/python.md \
 	%D%/security.md \

@@ -107,7 +107,7 @@ class Commands(ClusterCase):
         cluster.wait_ready()
         self.run_on(second, "put", "k", "v", "--w", "2", "--strict")
         self.assertEqual(self.run_on(first, "get", "k").out, b"v\n")
-        self.assertIn(b"; 0 more may fail before reads stop, 0 before writes do; a key has 2 of 3 replicas until more nodes join\n",
+        self.assertIn(b"; each key has 2 of 3 replicas until more nodes join\nAll nodes are up. One failure stops reads and writes.\n",
                       self.run_on(first, "status").out)
 
         ran = self.run_on(second, "leave")
@@ -118,7 +118,7 @@ class Commands(ClusterCase):
         self.assertIn("empty data folder", self.run_on(second, "join", first.gossip, status=REFUSED).err)
         cluster.wait_ready([first], members=["node1"])
         self.assertEqual(self.run_on(first, "get", "k", "--r", "1").out, b"v\n")
-        self.assertRegex(self.run_on(first, "status").out, rb"\Adegraded: cluster test has 1 member, and a read wants 2, a write 2: ")
+        self.assertRegex(self.run_on(first, "status").out, rb"\Adegraded: cluster test has 1 member, but a read needs 2 and a write 2: ")
         cluster.stop()
 
     def test_one_node_dies(self):
@@ -147,7 +147,7 @@ class Commands(ClusterCase):
         self.assertEqual(ran.status, DONE, ran)
         events.wait('peer="node2" reachable=false')
         self.assertRegex(self.run_on(alive, "status").out.decode(), r"\Adegraded: node1 reaches 3 of 4 nodes of cluster "
-                                                                    r"test, not node2")
+                                                                    r"test, not node2.*\nnode2 is down. One more failure can stop reads.\n")
         self.hints(alive, cluster, keys[21:], events)
 
     def hints(self, alive, cluster, keys, events):

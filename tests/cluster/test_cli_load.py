@@ -19,6 +19,7 @@ import time
 import xml.etree.ElementTree
 
 import msgpack
+import zmq
 
 import harness
 from cluster import ClusterCase
@@ -264,8 +265,8 @@ class Commands(ClusterCase):
             self.assertTrue(0 < node["cache_used"] <= node["cache_size"] and node["waits"] >= 0, node)
         self.assertGreater(max(node["hit_percent"] or 0 for node in document["nodes"]), 0)
         text = self.run_on("top").out.decode()
-        self.assertRegex(text, r"IN FLIGHT +CACHE +OF +HIT % +DISK WAITS/S +NOW +WAIT P50 +P99 +P99.9\n")
-        self.assertRegex(text, r"\A\w.*\n\nNODE +STATE +GETS/S .*\nnode1 +up .*\nnode2 .*\nnode3 .*\n\Z")
+        rows = r"\nnode1 .*\nnode2 .*\nnode3 .*\n"
+        self.assertRegex(text, r"\A(.+\n)+\nNODE +STATE +GETS/S .*%s\nNODE +GET MS.*%s\nNODE +CACHE .*%s\Z" % (rows, rows, rows))
 
     def test_top_on_a_terminal(self):
         master, slave = os.openpty()
@@ -274,7 +275,7 @@ class Commands(ClusterCase):
 
         def size(rows, columns):
             fcntl.ioctl(slave, termios.TIOCSWINSZ, struct.pack("HHHH", rows, columns, 0, 0))
-        size(10, 120)
+        size(24, 120)
         process = start(*self.nodes, "top", stdin=slave, stdout=slave, env=environment(NO_COLOR="1"))
         self.addCleanup(process.communicate)
         self.addCleanup(process.kill)
@@ -288,20 +289,47 @@ class Commands(ClusterCase):
                                 "no %r in %r" % (pattern, seen))
                 seen += os.read(master, 65536)
             seen = b""
-        wait(rb"NODE\* [^\n]*\n\S*node1 [^\n]*\n\S*node2 [^\n]*\n\S*node3 ")
+        wait(rb"quit[^\n]*\n[^\n]*\n\S*NODE +STATE [^\n]*\n\S*node1 [^\n]*\n\S*node2 [^\n]*\n\S*node3 ")
         os.write(master, b"h")
         wait(rb"HINTS\* ")
         os.write(master, b"c")
-        wait(rb"STATE +CACHE [^\n]* DISK WAITS/S\* [^\n]*\n\S*node\d +\w+ ")
+        wait(rb"quit[^\n]*\n[^\n]*\n\S*NODE +CACHE [^\n]* WAITS/S\* [^\n]*\n\S*node\d ")
         os.write(master, b"nr")
-        wait(rb"NODE\* [^\n]*\n\S*node3 [^\n]*\n\S*node2 ")
+        wait(rb"NODE +STATE [^\n]*\n\S*node3 [^\n]*\n\S*node2 ")
         size(4, 20)
         process.send_signal(28)  # SIGWINCH, which only a controlling terminal would send
-        wait(rb"\x1b\[H[^\n]{10,40}\n[^\n]{10,40}\n[^\n]{10,40}\n[^\n]{10,40}\x1b\[J")
+        wait(rb"\x1b\[H[^\n]{7,40}\n[^\n]{7,40}\n[^\n]{7,40}\n[^\n]{7,40}\x1b\[J")
         os.write(master, b"q")
         self.assertEqual(process.wait(RUN_SECONDS), DONE)
         self.assertEqual(termios.tcgetattr(slave), before, "the terminal is as it was")
         os.close(slave)
+
+
+class NarrowTop(harness.Case):
+    def test_long_names_and_large_figures(self):
+        """A stand-in repeats the replies of a real node, with other names and figures."""
+        status, stats = self.ok("status"), self.ok("stats")
+        [endpoint] = harness.free_endpoints(1)
+        socket = self.enterContext(zmq.Context.instance().socket(zmq.ROUTER))
+        socket.linger = 0
+        socket.bind(endpoint)
+        names = ["cartwheel-%s-\u00e9%d" % ("x" * 90, number) for number in (1, 2)]
+        status["node"] = names[0]
+        status["members"] = [{**status["members"][0], "name": name, "client": endpoint, "reachable": name == names[0]} for name in names]
+        for figure in (99999, 1023 * 2 ** 30, 10 ** 15):
+            process = start("--node", endpoint, "--timeout", "30000", "top")
+            self.addCleanup(process.kill)
+            large = {name: figure for name, value in stats.items() if type(value) is int}
+            while process.poll() is None:
+                if socket.poll(20):
+                    *route, body = socket.recv_multipart()
+                    request = harness.unpack(body)
+                    large.update({name: large[name] + figure for name in ("gets", "puts", "disk_waits")}, time=large["time"] + 1000)
+                    reply = {**stats, **large} if request["op"] == "stats" else status
+                    socket.send_multipart((*route, harness.pack({**reply, "id": request["id"]})))
+            text = process.communicate()[0].decode()
+            self.assertLessEqual(max(map(len, text.splitlines())), 80, text)
+            self.assertEqual(re.findall(r"^cartw\S*~\S*(\d) ", text, re.M), ["1", "2"] * 3, text)
 
 
 class Completion(harness.Case):

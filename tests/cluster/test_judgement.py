@@ -24,10 +24,10 @@ class Judgement(ClusterCase):
         return cluster
 
     def said(self, node, *options, status=DONE):
-        """The sentence of `status`."""
+        """The first two lines of `status`."""
         ran = Ran("--node", node.client_endpoint, "status", *options)
         self.assertEqual(ran.status, status, ran)
-        return ran.out.decode().split("\n")[0]
+        return "\n".join(ran.out.decode().split("\n")[:2])
 
     def wait_said(self, node, *words):
         def found():
@@ -51,10 +51,10 @@ class Judgement(ClusterCase):
         self.fill(first, b"key")
         cluster.wait_equal(b"key%d" % number for number in range(KEYS))
         cluster.wait_drained()  # an owner that was slow gets a hint
-        self.assertRegex(self.said(first, "--check"), "^healthy: .*3 of 3.*; 1 more may fail before reads stop, 1 before writes do$")
+        self.assertRegex(self.said(first, "--check"), "^healthy: .*3 of 3.*\nAll nodes are up. Reads and writes continue if 1 node fails.$")
         cluster.kill([second, third])
         text = self.wait_said(first, "unavailable: no key can be read or written; degraded: node1 reaches 1 of 3")
-        self.assertIn("not node2, node3", text)
+        self.assertIn("not node2, node3\n2 nodes are down. Reads and writes fail.", text)
         self.said(first, "--check", status=REFUSED)
         wipe(second)
         second.launch()
@@ -77,9 +77,9 @@ class Judgement(ClusterCase):
         third.launch()
         self.assertEqual(waiting.wait(harness.STOP_SECONDS), DONE)
         cluster.wait_ready()
-        self.wait_said(first, "1 more may fail before reads stop")
+        self.wait_said(first, "continue if 1 node fails")
         third.restart(settings={"advertise/peer": second.peer})
-        self.wait_said(first, "degraded: ", "one advertise/peer is given for node2, node3")
+        self.wait_said(first, "degraded: ", "the same advertise/peer is set on node2, node3")
         third.restart(settings={"advertise/peer": third.peer})
         self.wait_said(first, "healthy: ")
         cluster.stop()

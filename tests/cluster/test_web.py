@@ -335,6 +335,7 @@ class Cluster3(ClusterCase):
             self.cluster[2].kill()
             status = self.web.wait_state("degraded")
             self.assertIn("not node3", status["health"])
+            self.assertEqual(status["summary"], "node3 is down. One more failure stops reads and writes.")
             gone = status["nodes"][2]
             self.assertTrue(gone["missed_by"] and set(gone["missed_by"]) <= {"node1", "node2"}, gone)
             wait_for(lambda: not self.web.status()["nodes"][2]["answers"], "the page to miss it")
@@ -411,7 +412,7 @@ class Starting(harness.Case):
     def test_too_few_members(self):
         """A node without trouble of its own is not all that a cluster needs."""
         with Cluster(1, interval=200, n=2, r=2, w=2) as cluster, Web(cluster[0]) as web:
-            self.assertIn("has 1 member, and a read wants 2", web.wait_state("degraded")["health"])
+            self.assertIn("has 1 member, but a read needs 2", web.wait_state("degraded")["health"])
 
 
 if __name__ == "__main__":

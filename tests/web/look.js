@@ -36,8 +36,9 @@ async function tab (page, selector)
     throw new Error(`no Tab leads to ${selector}`);
 }
 
-/*  Saves the pictures, and returns whether the page was too wide in any of them. */
-async function photograph (page, path)
+/*  Saves the pictures, and returns whether the page was too wide in any of them. Adds to `tops`
+ *  the header's height in each. */
+async function photograph (page, path, tops)
 {
     let wide = false;
     await page.evaluate(() => { // its requests wait, so that all pictures show one moment
@@ -51,6 +52,7 @@ async function photograph (page, path)
             await page.emulateMedia({colorScheme});
             await page.screenshot({path: `${path}-${device}-${colorScheme}.png`, fullPage: true});
             wide ||= await page.evaluate(() => document.documentElement.scrollWidth > innerWidth);
+            tops.push(await page.evaluate(() => document.querySelector('header').offsetHeight));
         }
     await page.evaluate(() => window.thaw());
     return wide;
@@ -85,15 +87,16 @@ async function look (browser, pages, wish)
     const texts = {}; // before the picture, which takes longer than some things stay
     for (const selector of wish.texts || [])
         texts[selector] = await page.locator(selector).allInnerTexts();
+    const tops = [];
     return {
-        texts, errors: page.errors, title: await page.title(),
-        wide: Boolean(wish.picture) && await photograph(page, wish.picture),
+        tops, texts, errors: page.errors, title: await page.title(),
+        wide: Boolean(wish.picture) && await photograph(page, wish.picture, tops),
         ground: await page.evaluate(() => getComputedStyle(document.body).backgroundColor),
     };
 }
 
 (async () => {
-    const browser = await chromium.launch({executablePath: process.env.CHROMIUM});
+    const browser = await chromium.launch({executablePath: process.env.CHROMIUM, args: ['--disable-lcd-text']});
     const pages = [];
     for await (const line of readline.createInterface({input: process.stdin})) {
         const answer = await look(browser, pages, JSON.parse(line)).catch(error => ({failed: error.message}));

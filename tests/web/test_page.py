@@ -26,6 +26,7 @@ BULK = 6000
 class Browser:
     def __init__(self, url):
         self.url = url
+        self.tops = set()
         self.process = subprocess.Popen([os.environ.get("NODE", "node"), os.path.join(os.path.dirname(__file__), "look.js")],
                                         stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True,
                                         preexec_fn=harness._follow_parent)
@@ -34,7 +35,7 @@ class Browser:
         self.process.communicate()
 
     def look(self, picture=None, **wish):
-        """Returns the page's content. Checks for errors, foreign requests and excess width."""
+        """Returns the page's content. Checks for errors, foreign requests, excess width, and a header that moves the rest."""
         wish = {"url": self.url, **wish}
         if picture:
             wish["picture"] = os.path.join(PICTURES, picture)
@@ -43,6 +44,8 @@ class Browser:
         answer = json.loads(self.process.stdout.readline())
         assert "failed" not in answer, answer["failed"]
         assert not answer["errors"] and not answer["wide"], answer
+        self.tops.add(tuple(answer["tops"]))
+        assert len(self.tops - {()}) <= 1, "the header has changed its height: %s" % self.tops
         return answer
 
     def do(self, *steps, picture=None, **wish):
@@ -75,20 +78,20 @@ class Page(harness.Case):
         self.growing(browser, cluster)
         self.losing(browser, cluster)
         cluster.kill()
-        seen = browser.look("all-gone", until={"#health": "Unreachable", "#node-rows tr:last-child .state": "no answer"},
+        seen = browser.look("all-gone", until={"#health": "Unreachable No node answers.", "#node-rows tr:last-child .state": "no answer"},
                             texts=["#node-rows .state"])
         self.assertTrue(all(state.startswith("no answer") for state in seen["texts"]["#node-rows .state"]), seen)
         web.process.kill()
-        seen = browser.look("page-alone", again=True, until={"#lost": "The server of this page"})
+        seen = browser.look("page-alone", again=True, until={"#health": "No answer This page cannot reach"})
         self.assertIn("no answer", seen["title"])
 
     def healthy(self, browser):
-        ready = {"#health": "Healthy", "#plots figure": "Reads a second", "#wheel": "", "#node-rows tr:nth-child(3)": "node3"}
+        ready = {"#health": "Healthy", "#plots figure": "Reads per second", "#wheel": "", "#node-rows tr:nth-child(3)": "node3"}
         ready["#cache-rows tr:nth-child(3) [data-label='Waiting now']"] = "0"
         seen = browser.look(until=ready, texts=["#node-rows th", "#legend button", "#plots figcaption"])
         self.assertEqual(seen["texts"]["#node-rows th"], ["node1", "node2", "node3"])
         self.assertEqual(seen["texts"]["#legend button"], ["node1", "node2", "node3"])
-        self.assertEqual(len(seen["texts"]["#plots figcaption"]), 4)
+        self.assertEqual(len(seen["texts"]["#plots figcaption"]), 6)
         light = seen["ground"]
         # Uses only the keyboard. Typed input must appear as plain text everywhere.
         browser.look(again=True, tab="#key", type="key7", then={"#key-note": "Partition"}, texts=["#key-rows tr"])
@@ -108,9 +111,10 @@ class Page(harness.Case):
         self.assertNotEqual(seen["texts"][".tip time"][0], middle)
         self.assertEqual(len(seen["texts"][".tip b"]), 4)
         self.assertRegex(seen["texts"][".release"][0], r"^\d+\.\d+")
-        seen = browser.look(again=True, steps=[["click", "#keys-tab"], ["click", "#key-list button"]],
+        seen = browser.look(again=True, steps=[["click", "#keys-tab"], ["click", "#key-list a"]],
                             then={"#entry pre": "0000 "}, texts=[".operator:visible"])
         self.assertEqual(seen["texts"][".operator:visible"], [])
+        browser.do(["goBack"], then={"#entry-title": "No key is open"})
 
     def growing(self, browser, cluster):
         """Two nodes join while the page is open."""
@@ -123,19 +127,51 @@ class Page(harness.Case):
         seen = browser.look("rebalancing", again=True, until={"#health": "Moving", "#progress-left": "about",
                                                               "#transfer-rows progress:not([value='0'])": ""},
                             texts=["#transfer-rows tr", "#transfers-note", "#marks"])
-        self.assertRegex(seen["texts"]["#transfers-note"][0], r"[1-9][0-9,]* keys a second in all")
-        self.assertIn("on the move", seen["texts"]["#marks"][0])
-        browser.look(again=True, until={"#health": "Healthy", "#transfers-note": "Nothing"})
+        self.assertRegex(seen["texts"]["#transfers-note"][0], r"[1-9][0-9,]* keys per second")
+        self.assertIn("being moved", seen["texts"]["#marks"][0])
+        browser.look(again=True, until={"#health": "Healthy", "#transfers-note": "No data"})
 
     def losing(self, browser, cluster):
         cluster[1].kill()
-        seen = browser.look("one-dead", until={"#health": "Degraded", "#marks .warn": "", "#node-rows .bad": "no answer for"},
-                            texts=["#health", "#facts", "#events li", "#node-rows .bad", "#plots strong"])
-        self.assertTrue(all(re.search("[1-9]", now) for now in seen["texts"]["#plots strong"]), seen)
-        self.assertIn("0 more may fail before reads stop, 2 before writes do", seen["texts"]["#health"][0])
-        self.assertRegex(seen["texts"]["#node-rows .bad"][0], r"^no answer for \d+ s$")
-        self.assertIn("not node2", seen["texts"]["#health"][0])
+        seen = browser.look("one-dead", until={"#health": "Degraded node2 is down. One more failure can stop reads.",
+                                               "#marks .warn": "", "#node-rows .silent .state": "down", "#legend .silent": "node2"},
+                            texts=["#detail", "#events li", "#node-rows .silent .whole"])
+        self.assertRegex(seen["texts"]["#node-rows .silent .whole"][0], r"^No answer at tcp://\S+ for \d+ s$")
+        self.assertIn("not node2", seen["texts"]["#detail"][0])
         self.assertTrue(any("node2 does not answer" in event for event in seen["texts"]["#events li"]), seen)
+        ask(cluster[0], 30, op="get", key=b"key1", r=99)
+        browser.do(["waitForSelector", "figure:has-text('Errors') strong.bad"])
+        browser.do(["setViewportSize", {"width": 360, "height": 640}],
+                   ["waitForFunction", "document.querySelector('#node-rows .silent').getBoundingClientRect().bottom < 400"])
+        seen = browser.do("#members-tab", picture="members", then={"#member-rows .silent": "node2down"}, texts=["#member-rows th"])
+        self.assertEqual(sorted(seen["#member-rows th"]), ["node%d" % number for number in range(1, 6)])
+
+
+class Picture(harness.Case):
+    """Takes page.png, the picture for docs/: four nodes under load, of which one has been killed."""
+    options = None
+
+    def test_picture(self):
+        cluster = Cluster(4, interval=1000, settings={"cluster/name": "shop", "cluster/partitions": 64})
+        self.addCleanup(cluster.close)
+        for node, rate in zip(cluster.nodes, ("400", "300", "200", "100")):
+            load = start("bench", "--node", node.client_endpoint, "--clients", "2", "--keys", "500", "--rate", rate,
+                         "--seconds", "3600", stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+            self.addCleanup(load.wait)
+            self.addCleanup(load.kill)
+        harness.wait_for(lambda: all(ask(node, 30, op="stats")["gets"] for node in cluster.nodes), "the keys to be written", 120)
+        web = self.enterContext(Web(*cluster.nodes))
+        browser = Browser("http://%s:%d/" % (web.host, web.port))
+        self.addCleanup(browser.close)
+
+        def wait_steps(count):
+            harness.wait_for(lambda: web.json("/api/history")["nodes"].get("node1", {}).get("hints", [None] * count)[-count] is not None,
+                             "the charts to fill", 120)
+        wait_steps(6)
+        cluster[1].kill()
+        wait_steps(11)
+        browser.look(until={"#health": "Degraded node2 is down. One more failure", "#plots strong": ""})
+        browser.do(["setViewportSize", {"width": 1280, "height": 916}], ["screenshot", {"path": os.path.join(PICTURES, "page.png")}])
 
 
 class Operating(ClusterCase):
@@ -168,16 +204,16 @@ class Operating(ClusterCase):
                     for one in self.ok("get", key=b"cart", fields=True)["fields"]}
         do(("fill", "#prefix", "cart/"), "#prefix-form .primary", then={"#keys-note": "Page 1: 50"})
         do("#keys-next", then={"#keys-note": "Page 2: 10 keys"})
-        do("#keys-back", "#key-list button", then={"#entry pre": "<b>milk</b>"})
+        do("#keys-back", "#key-list a", then={"#entry pre": "<b>milk</b>"})
         seen = do(("fill", "#prefix", "cart"), "#keys-open", picture="siblings", texts=["mark"],
-                  then={".count": "9,007,199,254,740,992", ".badge.busy": "expires in 2 h",
+                  then={".count": "9,007,199,254,740,992", "#entry .badge.busy": "expires in 2 h",
                         "#entry pre": '{\n  "id": 12345678901234567891,'})
         self.assertCountEqual([line.strip() for line in seen["mark"]], ['"eggs"', '"tea"'])
         before = fields()
         do("#entry .primary", "#edit-siblings figure:last-child button", picture="merge")
         do(("selectOption", "#edit-form", "json"), ("fill", "#edit-value", "["), "#edit-save",
            then={"#edit-note.bad": ""})
-        do(("fill", "#edit-value", '["all"]'), "#edit-save", closed, then={".badge": "expires"})
+        do(("fill", "#edit-value", '["all"]'), "#edit-save", closed, then={"#entry .badge": "expires"})
         do("article:has-text('icon') >> text=Edit", "#edit-save", closed)
         self.assertEqual((self.get(b"cart")["values"], fields()), ([b'["all"]'], before))
         do("article >> text=Add", ("fill", "#edit-amount", "-2"), "#edit-save", closed,
@@ -188,6 +224,10 @@ class Operating(ClusterCase):
            "#edit-save", then={"#edit-note": "the key has a value already"})
         do(("fill", "#edit-key", r"\xff?"), "#edit-save", closed)
         self.assertEqual(self.get(b"\xff?")["values"], [b"new"])
+        self.put(b"a/b #1 50% \xc3\xbc", b"linked")
+        do(("fill", "#prefix", "a/"), "#prefix-form .primary", "#key-list a:has-text('50%')", then={"#entry pre": "linked"})
+        do(("reload",), ("fill", "#token", TOKEN), "#token-form button",
+           then={"#entry-title": "a/b #1 50% \u00fc", "#entry pre": "linked"})
 
     def test_members(self):
         cluster = self.new_cluster(2, n=1, r=1, w=1)
@@ -205,7 +245,7 @@ class Operating(ClusterCase):
         ask(new, 30, op="background", work="transfers", state="run")
         cluster.wait_ready()
         do(("selectOption", "#change", "leave"), ("selectOption", "#member", "node2"), "#plan-send",
-           then={"#order-send": "Let node2 leave"})
+           then={"#order-send": "Retire node2"})
         cluster.kill([new])
         cluster.wait_down(new)
         do(("selectOption", "#change", "remove"), "#plan-send", "#order-send", picture="plan-loss",

@@ -18,6 +18,7 @@
 #define BAR_MOST_COLUMNS 30
 #define BAR_LEAST_COLUMNS 5
 
+#define NAME_LEAST_COLUMNS 7u
 #define PRINT_GAP 2u
 
 char *print_ascii (bytes_t run, bool exact)
@@ -105,15 +106,16 @@ char *print_duration (uint64_t seconds)
 
 /* ---- a bar ---- */
 
-static size_t s_terminal_columns (void)
+size_t print_columns (int descriptor)
 {
     struct winsize size;
-    return ioctl (STDERR_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
+    return ioctl (descriptor, TIOCGWINSZ, &size) == 0 && size.ws_col > 0 ? size.ws_col : 80;
 }
 
 void print_bar (const char *title, double share, const char *rest)
 {
-    size_t columns = s_terminal_columns () - 1; /* writing the last column would wrap the line */
+    size_t columns =
+        print_columns (STDERR_FILENO) - 1; /* writing the last column would wrap the line */
     size_t words = strlen (title) + strlen (rest) + strlen (" [] ");
     size_t bar = columns > words ? columns - words : 0;
     bar = bar < BAR_LEAST_COLUMNS ? BAR_LEAST_COLUMNS : bar;
@@ -170,15 +172,24 @@ void table_print (const table_t *self, FILE *file)
     if (self->columns == 0)
         return;
     size_t *widths = memory_new (self->columns, sizeof *widths);
+    size_t total = (self->columns - 1) * PRINT_GAP;
     for (size_t i = 0; i < self->columns; i++)
-        widths[i] = s_width (self, i);
+        total += widths[i] = s_width (self, i);
+    for (; self->most_width && total > self->most_width && widths[0] > NAME_LEAST_COLUMNS; total--)
+        widths[0]--;
     for (size_t i = 0; i < self->count; i++) {
         size_t column = i % self->columns;
         bool right = *self->cells[column] == '>';
         bool last = column + 1 == self->columns || i + 1 == self->count;
         const char *cell = self->cells[i] + (i < self->columns && right);
+        size_t length = utf8_length (cell), head = widths[column] / 2;
+        if (length > widths[column]) { /* names tend to differ at their ends */
+            fprintf (file, "%.*s~%s%*s", (int) (utf8_skip (cell, head) - cell), cell,
+                     utf8_skip (cell, length - widths[column] + head + 1), (int) PRINT_GAP, "");
+            continue;
+        }
         /* printf counts bytes. */
-        int width = (int) (widths[column] + strlen (cell) - utf8_length (cell));
+        int width = (int) (widths[column] + strlen (cell) - length);
         if (right)
             fprintf (file, "%*s", width, cell);
         else

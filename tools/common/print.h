@@ -29,14 +29,18 @@ char *print_bytes (uint64_t bytes);
 /*  "45 s", "12 min" or "3.5 h". */
 char *print_duration (uint64_t seconds);
 
+/*  The width of the terminal at a file descriptor; 80 if there is none. */
+size_t print_columns (int descriptor);
+
 /*  Redraws the terminal's line on standard error as "TITLE [###...] REST". `share` is 0 to 1. A
  *  narrow terminal shortens the bar and then the rest, because a wrapped line cannot be redrawn. */
 void print_bar (const char *title, double share, const char *rest);
 
 typedef struct {
     size_t columns;
-    size_t count; /* of cells */
-    char **cells; /* owned */
+    size_t count;      /* of cells */
+    char **cells;      /* owned */
+    size_t most_width; /* cells of the first column lose their middle to keep it; 0: any */
 } table_t;
 
 /*  Begins a table. `titles` ends with NULL. A title that begins with '>' marks a right-aligned

@@ -60,3 +60,10 @@ size_t utf8_length (const char *text)
         count += ((uint8_t) *text & 0xc0) != 0x80;
     return count;
 }
+
+const char *utf8_skip (const char *text, size_t count)
+{
+    while (*text && ((*text & 0xc0) == 0x80 || count-- > 0))
+        text++;
+    return text;
+}

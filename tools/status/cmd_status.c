@@ -1,4 +1,4 @@
-/*  cmd_status.c - `cartwheel status`: one sentence of health, then the members. */
+/*  cmd_status.c - `cartwheel status`: the health, then the members. */
 #include <inttypes.h>
 #include <poll.h>
 #include <stdio.h>
@@ -73,15 +73,15 @@ static void s_print (status_reply_t *condition, const char *health)
     if (condition->members.count)
         qsort (condition->members.items, condition->members.count, sizeof (member_status_t),
                s_by_name);
-    printf ("%s\n", health);
-    fputs ("as ", stdout);
-    print_escaped (stdout, condition->node, false);
+    char *summary = health_summary (condition), *node = print_text (condition->node, false);
     char *keys = print_count (condition->keys, "key");
     char *hints = print_count (condition->hints, "hint");
     char *transfers = print_count (condition->transfers.count, "transfer");
-    printf (" sees it: up for %" PRIu64 " s, ring version %" PRIu64
+    printf ("%s\n%s\nas %s sees it: up for %" PRIu64 " s, ring version %" PRIu64
             ", about %s here, %s for others, %s\n\n",
-            condition->uptime, condition->version, keys, hints, transfers);
+            health, summary, node, condition->uptime, condition->version, keys, hints, transfers);
+    free (summary);
+    free (node);
     free (keys);
     free (hints);
     free (transfers);
@@ -108,7 +108,7 @@ static void s_print_time (const status_reply_t *condition, cw_client_t *client)
             0) {
         char *time = print_duration (planned.seconds), *rate = print_bytes (condition->rate);
         if (planned.seconds > 0)
-            printf ("\ntime remaining: about %s at repair/rate, %s a second\n", time, rate);
+            printf ("\ntime remaining: about %s at %s per second (repair/rate)\n", time, rate);
         free (time);
         free (rate);
         codec_clear (&plan_reply_schema, &planned);
@@ -206,9 +206,10 @@ static const option_t s_options[] = {
 const command_t command_status = {
     .name = "status",
     .summary = "Show the health of the cluster and its members",
-    .help = "The first line says whether reads and writes work. A table of the members and their "
-            "data transfers follows. All of it is the view of the node that answers. VERSION is "
-            "`-` if that node does not know it; `cartwheel ping` asks each member directly.",
+    .help = "The first line lists each fault. The second says what another failure would do. A "
+            "table of the members and their data transfers follows. All of it is the view of the "
+            "node that answers. VERSION is `-` if that node does not know it; `cartwheel ping` "
+            "asks each member directly.",
     .example = "  cartwheel status --wait --timeout 60000 && echo ready\n",
     .options = s_options,
     .json = true,

@@ -8,8 +8,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
+#include <unistd.h>
 
+#include "client/link.h"
 #include "tools/cli/command.h"
 #include "tools/cli/connect.h"
 #include "health.h"
@@ -17,6 +18,7 @@
 #include "messages/certificate.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
+#include "tools/common/utf8.h"
 #include "screen.h"
 
 #define LOOK_MS 1000
@@ -41,7 +43,8 @@ typedef struct {
     cw_client_t *client; /* of all members known at the first poll */
     node_t *nodes;
     size_t count;
-    char *health;
+    char *health; /* the line and the summary of health.h */
+    char *summary;
     char sort; /* the key that selected the sort order */
     bool reversed;
 } top_t;
@@ -140,6 +143,8 @@ static void s_take (top_t *self, const status_reply_t *condition)
     self->count = count;
     free (self->health);
     health_judge (condition, &self->health);
+    free (self->summary);
+    self->summary = health_summary (condition);
 }
 
 /*  Makes a client of all members, so that the display survives a failure of the given node. */
@@ -174,6 +179,7 @@ static command_exit_t s_look (top_t *self, cw_client_t *client)
     if (status != CW_OK && self->client) { /* the screen has no room for a separate error message */
         free (self->health);
         self->health = print_format ("no node answers: %s", cw_error (asked));
+        self->summary[0] = '\0';
     } else
         result = command_decode (asked, status, &reply, &status_reply_schema, &condition);
     if (result == COMMAND_DONE) {
@@ -192,6 +198,7 @@ static command_exit_t s_look (top_t *self, cw_client_t *client)
 typedef enum { UNIT_COUNT, UNIT_RATE, UNIT_PERCENT, UNIT_BYTES, UNIT_US } unit_t;
 
 typedef struct {
+    unsigned char table;
     char key; /* sorts by this column; 0: none */
     const char *title;
     const char *name;                      /* in JSON; NULL: JSON has the figure elsewhere */
@@ -231,34 +238,33 @@ FIGURE (disk_p50)
 FIGURE (disk_p99)
 FIGURE (disk_p999)
 
-/*  The most important columns come first, since a narrow terminal cuts off the rest. Latencies are
- *  in us, and shown in ms. */
+/*  Three tables, each of which fits 80 columns with the widest figures and a name of 10 characters.
+ *  Latencies are in us, and shown in ms. */
 static const column_t s_columns[] = {
-    {'g', "GETS/S", "gets", s_gets, UNIT_RATE},
-    {'p', "PUTS/S", "puts", s_puts, UNIT_RATE},
-    {'h', "HINTS", "hints", s_hints, UNIT_COUNT},
-    {'d', "DISK", "disk", s_disk, UNIT_BYTES},
-    {0, "GET P50", "get_p50", s_get_p50, UNIT_US},
-    {'l', "P99", "get_p99", s_get_p99, UNIT_US},
-    {0, "P99.9", "get_p999", s_get_p999, UNIT_US},
-    {0, "PUT P50", "put_p50", s_put_p50, UNIT_US},
-    {'w', "P99", "put_p99", s_put_p99, UNIT_US},
-    {0, "P99.9", "put_p999", s_put_p999, UNIT_US},
-    {'k', "KEYS", "keys", s_keys, UNIT_COUNT},
-    {0, "FREE", "disk_free", s_disk_free, UNIT_BYTES},
-    {0, "IN FLIGHT", "in_flight", s_in_flight, UNIT_COUNT},
-    {0, "CACHE", "cache_used", s_cache_used, UNIT_BYTES},
-    {0, "OF", "cache_size", s_cache_size, UNIT_BYTES},
-    {0, "HIT %", "hit_percent", s_hit_percent, UNIT_PERCENT},
-    {'c', "DISK WAITS/S", "waits", s_waits, UNIT_RATE},
-    {0, "NOW", "disk_waiting", s_disk_waiting, UNIT_COUNT},
-    {0, "WAIT P50", "disk_p50", s_disk_p50, UNIT_US},
-    {0, "P99", "disk_p99", s_disk_p99, UNIT_US},
-    {0, "P99.9", "disk_p999", s_disk_p999, UNIT_US},
+    {0, 'g', "GETS/S", "gets", s_gets, UNIT_RATE},
+    {0, 'p', "PUTS/S", "puts", s_puts, UNIT_RATE},
+    {0, 'h', "HINTS", "hints", s_hints, UNIT_COUNT},
+    {0, 'd', "DISK", "disk", s_disk, UNIT_BYTES},
+    {0, 0, "FREE", "disk_free", s_disk_free, UNIT_BYTES},
+    {0, 'k', "KEYS", "keys", s_keys, UNIT_COUNT},
+    {1, 0, "GET MS: P50", "get_p50", s_get_p50, UNIT_US},
+    {1, 'l', "P99", "get_p99", s_get_p99, UNIT_US},
+    {1, 0, "P99.9", "get_p999", s_get_p999, UNIT_US},
+    {1, 0, "PUT MS: P50", "put_p50", s_put_p50, UNIT_US},
+    {1, 'w', "P99", "put_p99", s_put_p99, UNIT_US},
+    {1, 0, "P99.9", "put_p999", s_put_p999, UNIT_US},
+    {1, 0, "IN FLIGHT", "in_flight", s_in_flight, UNIT_COUNT},
+    {2, 0, "CACHE", "cache_used", s_cache_used, UNIT_BYTES},
+    {2, 0, "OF", "cache_size", s_cache_size, UNIT_BYTES},
+    {2, 0, "HIT %", "hit_percent", s_hit_percent, UNIT_PERCENT},
+    {2, 'c', "WAITS/S", "waits", s_waits, UNIT_RATE},
+    {2, 0, "NOW", "disk_waiting", s_disk_waiting, UNIT_COUNT},
+    {2, 0, "MS: P50", "disk_p50", s_disk_p50, UNIT_US},
+    {2, 0, "P99", "disk_p99", s_disk_p99, UNIT_US},
+    {2, 0, "P99.9", "disk_p999", s_disk_p999, UNIT_US},
 };
 #define COLUMNS_COUNT (sizeof s_columns / sizeof s_columns[0])
-#define CACHE_FIRST \
-    13u /* a terminal shows the columns from here on while `c` sorts, and no others */
+#define TABLES_COUNT 3u
 
 static double s_figure (const column_t *column, const node_t *node)
 {
@@ -272,9 +278,15 @@ static char *s_cell (const column_t *column, const node_t *node)
         return memory_string ("-");
     if (column->unit == UNIT_BYTES)
         return print_bytes ((uint64_t) figure);
-    if (column->unit == UNIT_US)
-        return print_format ("%.2f", figure / 1e3);
-    return print_format ("%.*f", column->unit == UNIT_PERCENT, figure);
+    int decimals = column->unit == UNIT_PERCENT;
+    if (column->unit == UNIT_US) {
+        figure /= 1e3;
+        decimals = figure < 99 ? 2 : 0;
+    }
+    size_t unit = 0; /* five characters at most: 99999, 100k, 9999k, 10M */
+    for (; figure >= (unit ? 9999.5 : 99999.5); unit++)
+        figure /= 1e3;
+    return print_format ("%.*f%.*s", decimals, figure, unit > 0, &" kMGTPE"[unit]);
 }
 
 static const column_t *s_sorted_by (char key)
@@ -302,29 +314,61 @@ static int s_compare (const void *left, const void *right, void *argument)
     return order ? order : self->reversed && !column ? -names : names;
 }
 
-/*  `keys` is the help line below the first line; empty without a terminal. */
-static void s_print (top_t *self, const char *keys, FILE *file)
+static void s_print_table (const top_t *self, unsigned which, const column_t *sorted, FILE *file)
 {
-    size_t first = self->sort == 'c' ? CACHE_FIRST : 0;
-    size_t end = *keys && first == 0 ? CACHE_FIRST : COLUMNS_COUNT;
-    table_t table = {.columns = 2 + end - first};
+    table_t table = {.columns = which == 0 ? 2 : 1, .most_width = print_columns (STDOUT_FILENO)};
+    table_add (&table, memory_string ("NODE"));
+    if (which == 0)
+        table_add (&table, memory_string ("STATE"));
+    for (const column_t *column = s_columns; column < s_columns + COLUMNS_COUNT; column++)
+        if (column->table == which) {
+            table_add (&table, print_format (">%s%s", column->title, sorted == column ? "*" : ""));
+            table.columns++;
+        }
+    for (const node_t *node = self->nodes; node < self->nodes + self->count; node++) {
+        table_add (&table, memory_string (node->name));
+        if (which == 0)
+            table_add (&table, memory_string (node->state));
+        for (const column_t *column = s_columns; column < s_columns + COLUMNS_COUNT; column++)
+            if (column->table == which)
+                table_add (&table, s_cell (column, node));
+    }
+    fputc ('\n', file);
+    table_print (&table, file);
+    table_end (&table);
+}
+
+/*  Breaks a text into lines at its spaces. Returns the number of lines. */
+static unsigned s_wrap (const char *text, FILE *file)
+{
+    size_t most = print_columns (STDOUT_FILENO);
+    unsigned lines = 0;
+    for (; *text; lines++) {
+        size_t size = (size_t) (utf8_skip (text, most) - text);
+        const char *space = text[size] ? memrchr (text, ' ', size + 1) : NULL;
+        size = space ? (size_t) (space - text) : size;
+        fprintf (file, "%.*s\n", (int) size, text);
+        text += size + (space != NULL);
+    }
+    return lines;
+}
+
+/*  The table with the sorted column comes first, since a screen may have room for only one. Returns
+ *  the number of lines above it. */
+static unsigned s_print (top_t *self, bool keys, FILE *file)
+{
     const column_t *sorted = s_sorted_by (self->sort);
     if (self->count)
         qsort_r (self->nodes, self->count, sizeof *self->nodes, s_compare, self);
-    table_add (&table, memory_string (sorted || !*keys ? "NODE" : "NODE*"));
-    table_add (&table, memory_string ("STATE"));
-    for (size_t i = first; i < end; i++)
-        table_add (&table,
-                   print_format (">%s%s", s_columns[i].title, sorted == &s_columns[i] ? "*" : ""));
-    for (size_t i = 0; i < self->count; i++) {
-        table_add (&table, memory_string (self->nodes[i].name));
-        table_add (&table, memory_string (self->nodes[i].state));
-        for (size_t j = first; j < end; j++)
-            table_add (&table, s_cell (&s_columns[j], &self->nodes[i]));
-    }
-    fprintf (file, "%s\n%s\n", self->health, keys);
-    table_print (&table, file);
-    table_end (&table);
+    unsigned lines = s_wrap (self->health, file);
+    lines += s_wrap (self->summary, file);
+    if (keys)
+        lines += s_wrap ("Sort by: n name, g gets, p puts, h hints, d disk, k keys, l get p99, "
+                         "w put p99, c disk waits. Press r to reverse, q to quit.",
+                         file);
+    for (unsigned i = 0; i < TABLES_COUNT; i++)
+        s_print_table (self, (i + (sorted ? sorted->table : 0)) % TABLES_COUNT, sorted, file);
+    return lines + 1;
 }
 
 static json_t *s_json_cell (const column_t *column, const node_t *node)
@@ -358,14 +402,12 @@ static void s_draw (top_t *self, const screen_t *screen)
     FILE *file = open_memstream (&text, &size);
     if (!file)
         return;
-    static const char keys[] = "sort: n name, g gets, p puts, h hints, d disk, l w p99, k keys; "
-                               "c cache; r turns, q quits";
-    s_print (self, keys, file);
+    unsigned title = s_print (self, true, file);
     fclose (file);
     uint64_t bad = 0;
     for (size_t i = 0; i < self->count && i < 63; i++)
         bad |= (uint64_t) !self->nodes[i].told << (i + 1);
-    screen_draw (screen, text, 2, bad);
+    screen_draw (screen, text, title, (unsigned) self->count + 2, bad);
     free (text);
 }
 
@@ -377,22 +419,15 @@ static void s_press (top_t *self, int key)
         self->sort = (char) key;
 }
 
-static uint64_t s_now_ms (void)
-{
-    struct timespec now;
-    clock_gettime (CLOCK_MONOTONIC, &now);
-    return (uint64_t) now.tv_sec * 1000 + (uint64_t) now.tv_nsec / 1000000;
-}
-
 static void s_follow (top_t *self, screen_t *screen)
 {
     int key = SCREEN_NOTHING;
     while (key != 'q' && key != SCREEN_ENDED) {
-        uint64_t due_ms = s_now_ms () + LOOK_MS;
+        uint64_t due_ms = clock_now_ms () + LOOK_MS;
         do {
             s_press (self, key);
             s_draw (self, screen);
-            uint64_t now_ms = s_now_ms ();
+            uint64_t now_ms = clock_now_ms ();
             key = screen_wait (screen, now_ms < due_ms ? (int) (due_ms - now_ms) : 0);
         } while (key != SCREEN_NOTHING && key != 'q' && key != SCREEN_ENDED);
         if (key == SCREEN_NOTHING)
@@ -416,22 +451,22 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         else if (options->json)
             s_print_json (&self);
         else
-            s_print (&self, "", stdout);
+            s_print (&self, false, stdout);
     }
     cw_destroy (&self.client);
     s_clear_nodes (self.nodes, self.count);
     free (self.health);
+    free (self.summary);
     return result;
 }
 
 const command_t command_top = {
     .name = "top",
     .summary = "Show the load of each node, updated every second",
-    .help = "The table has each node's requests per second, hints, disk use, and latencies in "
-            "milliseconds. The second line names the keys that sort it. Press c to show the cache "
-            "and disk waits, and q to quit.\n\n"
-            "Without a terminal, or with --json, it measures for one second and prints all "
-            "columns. In JSON, latencies are in microseconds.",
+    .help = "Three tables show requests and disk use, latencies in milliseconds, and the cache and "
+            "disk waits. The screen names the keys that sort them. Press q to quit.\n\n"
+            "Without a terminal, or with --json, it measures for one second and prints once. In "
+            "JSON, latencies are in microseconds.",
     .example = "  cartwheel top --json\n",
     .json = true,
     .run = s_run,

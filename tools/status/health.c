@@ -18,11 +18,6 @@ typedef struct {
     size_t reached;
     size_t joining;
     size_t leaving;
-    uint64_t rebuilding; /* slots under rebuild, on members that are not leaving */
-    bool full;           /* a member's disk or hint store is full */
-    bool contested;      /* two members have the same advertise/peer */
-    bool counting;       /* a member counts its keys */
-    bool skewed;         /* a member's clock is far off */
 } view_t;
 
 /* ---- members ---- */
@@ -30,11 +25,6 @@ typedef struct {
 static bool s_is (const member_status_t *fellow, const char *state)
 {
     return bytes_equal (fellow->state, bytes_text (state));
-}
-
-static bool s_counts (const member_status_t *fellow)
-{
-    return !s_is (fellow, "left") && !s_is (fellow, "removed");
 }
 
 static bool s_is_skewed (const member_status_t *fellow)
@@ -54,17 +44,12 @@ static view_t s_view (const status_reply_t *condition)
                    .fellows = memory_new (condition->members.count + 1, sizeof *view.fellows)};
     for (size_t i = 0; i < condition->members.count; i++) {
         const member_status_t *fellow = &condition->members.items[i];
-        if (!s_counts (fellow))
+        if (s_is (fellow, "left") || s_is (fellow, "removed"))
             continue;
         view.fellows[view.members++] = fellow;
         view.reached += fellow->reachable;
         view.joining += s_is (fellow, "joining");
         view.leaving += s_is (fellow, "leaving");
-        view.rebuilding += s_is (fellow, "up") ? fellow->rebuilding : 0;
-        view.full = view.full || fellow->disk_full || fellow->hints_full;
-        view.contested = view.contested || fellow->contested;
-        view.counting = view.counting || fellow->counting;
-        view.skewed = view.skewed || s_is_skewed (fellow);
     }
     qsort (view.fellows, view.members, sizeof *view.fellows, s_by_name);
     return view;
@@ -104,6 +89,53 @@ static bool s_has_full_hints (const member_status_t *fellow)
     return fellow->reachable && fellow->hints_full;
 }
 
+static bool s_is_joining (const member_status_t *fellow)
+{
+    return s_is (fellow, "joining");
+}
+static bool s_is_leaving (const member_status_t *fellow)
+{
+    return s_is (fellow, "leaving");
+}
+
+/*  What may be the matter with a member, the worst first. */
+static const struct {
+    bool (*belongs) (const member_status_t *);
+    health_t health;
+    const char *one, *many; /* follows a name, or "2 nodes" */
+} s_troubles[] = {
+    {s_is_missing, HEALTH_DEGRADED, "is down", "are down"},
+    {s_has_full_disk, HEALTH_DEGRADED, "has a full disk", "have a full disk"},
+    {s_is_contested, HEALTH_DEGRADED, "shares its address", "have the same address"},
+    {s_is_skewed, HEALTH_DEGRADED, "has a wrong clock", "have a wrong clock"},
+    {s_is_rebuilding, HEALTH_DEGRADED, "is rebuilding its data", "are rebuilding their data"},
+    {s_has_full_hints, HEALTH_DEGRADED, "has no room for hints", "have no room for hints"},
+    {s_is_counting, HEALTH_DEGRADED, "is counting its keys", "are counting their keys"},
+    {s_is_joining, HEALTH_MOVING, "is joining", "are joining"},
+    {s_is_leaving, HEALTH_MOVING, "is leaving", "are leaving"},
+};
+
+/*  The health that the members' worst trouble means. Sets `words` to a sentence about it, or to
+ *  NULL; the caller frees it. */
+static health_t s_trouble (const view_t *view, char **words)
+{
+    *words = NULL;
+    for (size_t i = 0; i < sizeof s_troubles / sizeof *s_troubles; i++) {
+        size_t count = 0, last = 0;
+        for (size_t j = 0; j < view->members; j++)
+            if (s_troubles[i].belongs (view->fellows[j]))
+                count++, last = j;
+        if (count == 0)
+            continue;
+        char *name = print_text (view->fellows[last]->name, false);
+        *words = count == 1 ? print_format ("%s %s. ", name, s_troubles[i].one)
+                            : print_format ("%zu nodes %s. ", count, s_troubles[i].many);
+        free (name);
+        return s_troubles[i].health;
+    }
+    return HEALTH_FINE;
+}
+
 /*  Writes `before` and the names of the matching members, "node2, node3", if there are any. Returns
  *  their number. */
 static size_t s_name (FILE *out, const view_t *view, const char *before,
@@ -121,7 +153,7 @@ static size_t s_name (FILE *out, const view_t *view, const char *before,
     return count;
 }
 
-/* ---- parts of the sentence ---- */
+/* ---- parts of the line ---- */
 
 /*  "no key can be read", "some keys cannot be written (12 of 256 partitions)". */
 static void s_lack (FILE *out, uint64_t lacking, uint64_t partitions, const char *done)
@@ -147,15 +179,6 @@ static void s_suffer (FILE *out, const status_reply_t *condition)
         s_lack (out, writes, condition->partitions, "written");
     if (reads > 0 || writes > 0)
         fputs ("; ", out);
-}
-
-/*  A member that the rebuild of a slot waits for; empty if there is none. */
-static bytes_t s_awaited (const status_reply_t *condition)
-{
-    for (size_t i = 0; i < condition->transfers.count; i++)
-        if (condition->transfers.items[i].waits.size > 0)
-            return condition->transfers.items[i].waits;
-    return bytes_view (NULL, 0);
 }
 
 /*  Writes "; the clock of node3 is 2 hours ahead of the others", for each such member. */
@@ -185,55 +208,40 @@ static void s_note_clocks (FILE *out, const view_t *view)
 static void s_note (FILE *out, const view_t *view)
 {
     const status_reply_t *condition = view->condition;
-    if (s_name (out, view, "; the disk is full, and no writes are taken, at ", s_has_full_disk) > 0)
-        fputs (": make room there", out);
-    if (s_name (out, view, "; one advertise/peer is given for ", s_is_contested) > 0)
-        fputs (", so one of them gets no data: correct it there, and start that node again", out);
+    if (s_name (out, view, "; the disk is full on ", s_has_full_disk) > 0)
+        fputs (", so writes are refused there: free some space", out);
+    if (s_name (out, view, "; the same advertise/peer is set on ", s_is_contested) > 0)
+        fputs (", so one of them gets no data: correct the setting and restart that node", out);
     s_note_clocks (out, view);
     if (condition->expiry_waits.size > 0) {
         fputs ("; expired values stay on disk while ", out);
         print_escaped (out, condition->expiry_waits, false);
-        fputs (" is away: start it, or remove it if it is gone for good", out);
+        fputs (" is away: start it, or remove it if it will never return", out);
     }
     if (s_name (out, view, "; keys are being counted at ", s_is_counting) > 0)
-        fputs (": repairs from there wait for that", out);
+        fputs (", which delays repairs", out);
     if (HAS (status_reply, condition, counted))
         fprintf (out, "; %" PRIu32 " %% of the keys here are counted", condition->counted);
     s_name (out, view, "; slots are being rebuilt at ", s_is_rebuilding);
-    bytes_t awaited = s_awaited (condition);
-    if (awaited.size > 0) {
+    for (size_t i = 0; i < condition->transfers.count; i++) {
+        bytes_t awaited = condition->transfers.items[i].waits;
+        if (awaited.size == 0)
+            continue;
+        const member_status_t *fellow = s_member (condition, awaited);
         fputs ("; a rebuild here waits for ", out);
         print_escaped (out, awaited, false);
-        const member_status_t *fellow = s_member (condition, awaited);
-        fputs (", which may hold what no other node has", out);
+        fputs (", which may have the only copy of some writes", out);
         fputs (fellow && fellow->reachable ? "" : ": start it", out);
+        break;
     }
-    if (s_name (out, view,
-                "; limits/hints is reached, and writes for absent nodes are not kept, at ",
-                s_has_full_hints) > 0)
-        fputs (": they catch up more slowly", out);
+    if (s_name (out, view, "; limits/hints is reached on ", s_has_full_hints) > 0)
+        fputs (", so nodes that are down will take longer to catch up", out);
     for (size_t i = 0; i < condition->paused.count; i++) {
         fputs (i == 0 ? "; paused here until `cartwheel resume`: " : ", ", out);
         print_escaped (out, condition->paused.items[i].name, false);
     }
-}
-
-/*  Writes how many more nodes may fail, and what is missing for full replication. */
-static void s_spare (FILE *out, const view_t *view)
-{
-    const status_reply_t *condition = view->condition;
-    if (!HAS (status_reply, condition, spare_reads))
-        return;
-    bool reads = condition->unreadable == 0, writes = condition->unwritable == 0;
-    if (reads && writes)
-        fprintf (out, "; %" PRIu64 " more may fail before reads stop, %" PRIu64 " before writes do",
-                 condition->spare_reads, condition->spare_writes);
-    else if (reads || writes)
-        fprintf (out, "; %" PRIu64 " more may fail before %s stop too",
-                 reads ? condition->spare_reads : condition->spare_writes,
-                 reads ? "reads" : "writes");
     if (view->members < condition->n)
-        fprintf (out, "; a key has %zu of %" PRIu32 " replicas until more nodes join",
+        fprintf (out, "; each key has %zu of %" PRIu32 " replicas until more nodes join",
                  view->members, condition->n);
 }
 
@@ -246,17 +254,16 @@ static health_t s_unready (FILE *out, const view_t *view, const char *node, cons
     const member_status_t *self = s_member (condition, condition->node);
     fputs ("not ready: ", out);
     if (!view->members) {
-        fprintf (
-            out,
-            "%s is no member of cluster %s yet: it waits for an answer of its cluster/seeds, or "
-            "for `cartwheel join`; its log says why there is none",
-            node, cluster);
+        fprintf (out,
+                 "%s has not joined cluster %s yet: it waits for one of its cluster/seeds to "
+                 "answer, or for `cartwheel join`; see its log",
+                 node, cluster);
         return HEALTH_NOT_READY;
     }
     s_suffer (out, condition);
     fprintf (out,
-             "%s of cluster %s does not serve all its slots yet, or has not heard from each member "
-             "(%zu of %zu nodes reachable)",
+             "%s of cluster %s is still waiting for its data or for other members (%zu of %zu "
+             "nodes reachable)",
              node, cluster, view->reached, view->members);
     s_note (out, view);
     return self && (s_is (self, "joining") || s_is (self, "leaving")) ? HEALTH_PASSING
@@ -281,13 +288,13 @@ static void s_degraded (FILE *out, const view_t *view, const char *node, const c
                  view->members, cluster);
         s_name (out, view, ", not ", s_is_missing);
         if (condition->hints > 0)
-            fprintf (out, "; %" PRIu64 " hint%s here for others", condition->hints,
-                     condition->hints == 1 ? " waits" : "s wait");
+            fprintf (out, "; it keeps %" PRIu64 " hint%s (writes for other nodes)",
+                     condition->hints, condition->hints == 1 ? "" : "s");
     } else if (s_is_young (view)) {
         char *count = print_count (view->members, "member");
         fprintf (out,
-                 "cluster %s has %s, and a read wants %" PRIu32 ", a write %" PRIu32
-                 ": have more nodes join",
+                 "cluster %s has %s, but a read needs %" PRIu32 " and a write %" PRIu32
+                 ": add more nodes",
                  cluster, count, condition->r, condition->w);
         free (count);
     } else
@@ -305,25 +312,27 @@ static void s_moving (FILE *out, const view_t *view, const char *cluster)
     if (view->leaving > 0)
         fprintf (out, ", %zu leaving", view->leaving);
     if (slots > 0)
-        fprintf (out, ", %zu slot%s on the move here", slots, slots == 1 ? "" : "s");
+        fprintf (out, ", %zu slot%s being moved to or from this node", slots,
+                 slots == 1 ? "" : "s");
 }
 
 /*  Describes the cluster of a ready node. */
 static health_t s_ready (FILE *out, const view_t *view, const char *node, const char *cluster)
 {
     const status_reply_t *condition = view->condition;
-    health_t health = HEALTH_FINE;
+    char *words;
+    health_t health = s_trouble (view, &words);
+    free (words);
     if (HAS (status_reply, condition, unreadable) && !health_serves (condition) &&
         !s_is_young (view)) {
         health = HEALTH_UNAVAILABLE;
         fputs ("unavailable: ", out);
         s_suffer (out, condition);
         s_degraded (out, view, node, cluster);
-    } else if (view->reached < view->members || view->full || view->contested || view->skewed ||
-               view->counting || view->rebuilding > 0 || s_is_young (view)) {
+    } else if (health == HEALTH_DEGRADED || s_is_young (view)) {
         health = HEALTH_DEGRADED;
         s_degraded (out, view, node, cluster);
-    } else if (condition->transfers.count || view->joining > 0 || view->leaving > 0) {
+    } else if (health == HEALTH_MOVING || condition->transfers.count) {
         health = HEALTH_MOVING;
         s_moving (out, view, cluster);
     } else if (condition->hints) {
@@ -333,10 +342,9 @@ static health_t s_ready (FILE *out, const view_t *view, const char *node, const 
                  cluster, view->members, hints);
         free (hints);
     } else
-        fprintf (out, "healthy: cluster %s, %zu of %zu nodes reachable, nothing waits", cluster,
-                 view->reached, view->members);
+        fprintf (out, "healthy: cluster %s, %zu of %zu nodes reachable", cluster, view->reached,
+                 view->members);
     s_note (out, view);
-    s_spare (out, view);
     return health;
 }
 
@@ -346,13 +354,12 @@ bool health_serves (const status_reply_t *condition)
            condition->unwritable == 0;
 }
 
-health_t health_judge (const status_reply_t *condition, char **sentence)
+health_t health_judge (const status_reply_t *condition, char **line)
 {
     size_t size;
-    *sentence = NULL;
-    FILE *out = open_memstream (sentence, &size);
+    FILE *out = open_memstream (line, &size);
     if (!out) {
-        *sentence = memory_string ("");
+        *line = memory_string ("");
         return HEALTH_NOT_READY;
     }
     view_t view = s_view (condition);
@@ -373,4 +380,53 @@ health_t health_judge (const status_reply_t *condition, char **sentence)
     free (cluster);
     free (node);
     return health;
+}
+
+/* ---- the summary ---- */
+
+/*  What clients cannot do now, or else what another failure would do. The caller frees it. */
+static char *s_outlook (const view_t *view)
+{
+    const status_reply_t *condition = view->condition;
+    uint64_t reads = condition->unreadable, writes = condition->unwritable;
+    if (reads > 0 || writes > 0) {
+        bool all = reads % condition->partitions == 0 && writes % condition->partitions == 0;
+        return print_format ("%s fail%s.",
+                             !writes  ? "Reads"
+                             : !reads ? "Writes"
+                                      : "Reads and writes",
+                             all ? "" : " for some keys");
+    }
+    if (!HAS (status_reply, condition, spare_reads))
+        return memory_string ("");
+    reads = condition->spare_reads, writes = condition->spare_writes;
+    uint64_t spare = reads < writes ? reads : writes;
+    const char *more = view->reached < view->members ? "more " : "";
+    if (spare > 0)
+        return print_format ("Reads and writes continue if %" PRIu64 " %s%s.", spare, more,
+                             spare == 1 ? "node fails" : "nodes fail");
+    return print_format ("One %sfailure %s %s.", more,
+                         view->members > condition->n ? "can stop" : "stops",
+                         writes  ? "reads"
+                         : reads ? "writes"
+                                 : "reads and writes");
+}
+
+char *health_summary (const status_reply_t *condition)
+{
+    const member_status_t *self = s_member (condition, condition->node);
+    if (!self || s_is (self, "left") || condition->partitions == 0)
+        return memory_string ("This node is not a member of a cluster.");
+    view_t view = s_view (condition);
+    char *trouble, *outlook = s_outlook (&view);
+    s_trouble (&view, &trouble);
+    const char *calm = s_is_young (&view)  ? "The cluster has too few nodes. "
+                       : !condition->ready ? "This node is starting. "
+                       : view.members == 1 ? "The only node is up. "
+                                           : "All nodes are up. ";
+    char *summary = print_format ("%s%s", trouble ? trouble : calm, outlook);
+    free (view.fellows);
+    free (trouble);
+    free (outlook);
+    return summary;
 }

@@ -1,9 +1,10 @@
-/*  health.h - a cluster's health in one sentence, from one node's status.
+/*  health.h - a cluster's health in words, from one node's status.
  *
- *  `status`, `top` and `cartwheel web` share this judgement. The sentence begins with the state and
- *  a colon. It continues with the effect on clients, the cause, and how many more nodes may fail
- *  before reads or writes stop. The node computes the availability of the partitions
- *  (core/availability.h); for a node of 0.3.0, legacy_availability.h does.
+ *  `status`, `top` and `cartwheel web` share this judgement. It has two texts. Scripts parse the
+ *  line: the state and a colon, the effect on clients, the reachable nodes, and each fault. People
+ *  read the summary: the main fault, and what another failure would do. The node computes the
+ *  availability of the partitions (core/availability.h); for a node of 0.3.0,
+ *  legacy_availability.h does.
  */
 #ifndef CARTWHEEL_HEALTH_H
 #define CARTWHEEL_HEALTH_H
@@ -22,8 +23,11 @@ typedef enum {
     HEALTH_UNAVAILABLE /* some keys cannot be read or written */
 } health_t;
 
-/*  Judges a reply to `status`; the caller frees the sentence. */
-health_t health_judge (const status_reply_t *condition, char **sentence);
+/*  Judges a reply to `status`; the caller frees the line. */
+health_t health_judge (const status_reply_t *condition, char **line);
+
+/*  "node2 is down. One more failure stops reads and writes." The caller frees it. */
+char *health_summary (const status_reply_t *condition);
 
 /*  Whether every key can be read and written, in that node's view. */
 bool health_serves (const status_reply_t *condition);

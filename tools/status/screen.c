@@ -1,6 +1,7 @@
 /*  screen.c - see screen.h. It uses only escape sequences that all common terminals support. */
 #include "screen.h"
 
+#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
@@ -10,6 +11,7 @@
 #include <unistd.h>
 
 #include "tools/cli/interrupt.h"
+#include "tools/common/utf8.h"
 
 #define BEGIN "\x1b[?1049h\x1b[?25l" /* alternate screen, hidden cursor */
 #define END "\x1b[?25h\x1b[?1049l"
@@ -43,7 +45,8 @@ void screen_close (screen_t *self)
     close (self->signals);
 }
 
-void screen_draw (const screen_t *self, const char *text, unsigned marked, uint64_t bad)
+void screen_draw (const screen_t *self, const char *text, unsigned title, unsigned period,
+                  uint64_t bad)
 {
     struct winsize size;
     if (ioctl (STDOUT_FILENO, TIOCGWINSZ, &size) != 0 || !size.ws_row || !size.ws_col)
@@ -51,11 +54,14 @@ void screen_draw (const screen_t *self, const char *text, unsigned marked, uint6
     fputs (HOME, stdout);
     for (unsigned line = 0; *text && line < size.ws_row; line++) {
         int length = (int) strcspn (text, "\n");
-        bool red = line >= marked && line - marked < 64 && (bad >> (line - marked) & 1) != 0;
-        const char *style = line == marked ? REVERSE : red && self->coloured ? RED : "";
-        /* No newline on the last row, which would scroll the page. */
-        printf ("%s%s%.*s" PLAIN REST_OF_LINE, line ? "\r\n" : "", style,
-                length < size.ws_col ? length : size.ws_col, text);
+        int most = (int) (utf8_skip (text, size.ws_col) - text);
+        unsigned row = line < title ? UINT_MAX : (line - title) % period;
+        bool red = row < 64 && (bad >> row & 1) != 0;
+        const char *style = row == 0 ? REVERSE : red && self->coloured ? RED : "";
+        /* No newline on the last row, which would scroll the page. Erasing after a full line would
+         * take its last character. */
+        printf ("%s" REST_OF_LINE "%s%.*s" PLAIN, line ? "\r\n" : "", style,
+                length < most ? length : most, text);
         text += length + (text[length] == '\n');
     }
     fputs (REST_OF_PAGE, stdout);

@@ -21,9 +21,10 @@ typedef struct {
 int screen_open (screen_t *self);
 void screen_close (screen_t *self);
 
-/*  Draws as much of the text as fits. Line `marked` is the table's title. `bad` is a bit mask of
- *  lines to highlight, for the 64 lines from the title on. */
-void screen_draw (const screen_t *self, const char *text, unsigned marked, uint64_t bad);
+/*  Draws as much of the text as fits. Line `title` is a table's title, and so is each `period`th
+ *  after it. `bad` is a bit mask of lines to highlight, for the 64 lines from each title on. */
+void screen_draw (const screen_t *self, const char *text, unsigned title, unsigned period,
+                  uint64_t bad);
 /*  Waits for a key. Returns its byte, or one of the SCREEN_ constants. */
 int screen_wait (const screen_t *self, int wait_ms);
 

@@ -54,7 +54,7 @@ static target_t *s_meet (poller_t *self, const char *endpoint, const uint8_t *ke
         free (target);
         return NULL;
     }
-    target->reads = target->writes = target->waits = target->hit_percent = -1;
+    target->reads = target->writes = target->errors = target->waits = target->hit_percent = -1;
     self->targets = memory_grow (self->targets, self->count, sizeof *self->targets);
     self->targets[self->count++] = target;
     return target;
@@ -75,6 +75,7 @@ static void s_destroy (target_t *target)
     json_decref (target->stats);
     json_decref (target->pong);
     free (target->sentence);
+    free (target->summary);
     free (target->stream);
     free (target->name);
     free (target);
@@ -273,7 +274,9 @@ static void s_take_status (poller_t *self, target_t *target, bytes_t frame)
         json_decref (target->status);
         target->status = status;
         free (target->sentence);
+        free (target->summary);
         s_complete (self, &condition);
+        target->summary = health_summary (&condition);
         target->health = health_judge (&condition, &target->sentence);
         target->answered_ms = now_ms;
         free (target->stream);
@@ -294,9 +297,20 @@ static void s_note_latency (target_t *target, history_series_t series, const cha
         history_add (&target->history, clock_now_ms (), series, (double) latency_us);
 }
 
-/*  Takes ownership of the reply. */
+/*  Takes ownership of the reply, and adds the sum of its errors as `failed`. */
 static void s_take_stats (target_t *target, json_t *stats)
 {
+    json_t *errors = json_object_get (stats, "errors");
+    json_int_t failed = 0;
+    for (void *at = json_object_iter (errors); at; at = json_object_iter_next (errors, at))
+        failed += json_integer_value (json_object_iter_value (at));
+    json_object_set_new (stats, "failed", json_integer (failed));
+    target->errors = s_rate (target->stats, stats, "failed");
+    if (target->errors >= 0)
+        history_add (&target->history, clock_now_ms (), HISTORY_ERRORS,
+                     (double) (failed - s_number (target->stats, "failed")));
+    history_add (&target->history, clock_now_ms (), HISTORY_HINTS,
+                 (double) s_number (stats, "hints"));
     double puts = s_rate (target->stats, stats, "puts");
     double deletes = s_rate (target->stats, stats, "deletes");
     double adds = s_rate (target->stats, stats, "adds"); /* 0.3.0 has none */

@@ -31,12 +31,14 @@ typedef struct {
     uint64_t heard_ms;    /* time of its last monitor event; 0: never */
     health_t health;
     char *sentence; /* of health.h */
+    char *summary;
     json_t *status; /* its last replies; NULL: none */
     json_t *stats;
     json_t *pong;
     uint64_t pinged; /* the link_number of that reply: a new process has a new connection */
     double reads;    /* per second; negative: unknown */
     double writes;
+    double errors;
     double waits;       /* for the disk */
     double hit_percent; /* of the cache; negative also if no page was needed */
     history_t history;

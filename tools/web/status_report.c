@@ -109,9 +109,11 @@ static json_t *s_node (const poller_t *poller, const target_t *target, const jso
                          json_boolean (target->heard_ms && now_ms < target->heard_ms + 10000));
     json_object_set_new (node, "reads", s_rate (target->reads));
     json_object_set_new (node, "writes", s_rate (target->writes));
+    json_object_set_new (node, "errors", s_rate (target->errors));
     json_object_set_new (node, "waits", s_rate (target->waits));
     json_object_set_new (node, "hit_percent", s_rate (target->hit_percent));
     json_t *stats = json_copy (target->stats);
+    json_object_del (stats, "failed");
     json_object_del (stats, "id");
     json_object_del (stats, "status");
     json_object_set_new (node, "stats", stats ? stats : json_null ());
@@ -142,23 +144,21 @@ static target_t **s_shown (const poller_t *poller, size_t *count)
 static json_t *s_silence (const poller_t *poller)
 {
     const char *cluster = json_string_value (json_object_get (poller->ring, "cluster"));
-    char *sentence =
-        cluster ? print_format ("unreachable: no node of cluster %s answers", cluster)
-                : print_format ("unreachable: no node answers at %s; does it run, and is that its "
-                                "listen/client?",
-                                poller->targets[0]->link.endpoint);
-    json_t *json = json_string (sentence);
-    free (sentence);
-    return json;
+    return cluster ? json_sprintf ("unreachable: no node of cluster %s answers", cluster)
+                   : json_sprintf ("unreachable: no node answers at %s; check that one runs with "
+                                   "that listen/client",
+                                   poller->targets[0]->link.endpoint);
 }
 
-/*  Adds `state` and `health`, as the node in the worst state reports them. */
+/*  Adds `state`, `health` and `summary`, as the node in the worst state reports them. */
 static void s_add_health (const poller_t *poller, json_t *json)
 {
     const target_t *worst = poller_worst (poller);
     json_t *health = worst ? json_string (worst->sentence) : s_silence (poller);
     const char *state = worst ? s_health_name (worst->health) : "unreachable";
     json_object_set_new (json, "health", health);
+    json_object_set_new (json, "summary",
+                         json_string (worst ? worst->summary : "No node answers."));
     json_object_set_new (json, "state", json_string (state));
 }
 

@@ -9,18 +9,17 @@ void history_add (history_t *self, uint64_t now_ms, history_series_t series, dou
     while (self->step < step)
         self->points[++self->step % HISTORY_STEPS_COUNT] = (history_point_t){0};
     history_point_t *point = &self->points[step % HISTORY_STEPS_COUNT];
-    if (series < HISTORY_READ) {
+    if (series < HISTORY_READ)
         point->sum[series] += value;
-        point->count[series]++;
-    } else {
-        point->sum[series] = value > point->sum[series] ? value : point->sum[series];
-        point->count[series] = 1;
-    }
+    else if (value > point->sum[series])
+        point->sum[series] = value;
+    point->count[series] = series < HISTORY_ERRORS ? point->count[series] + 1 : 1;
 }
 
 json_t *history_json (const history_t *self, uint64_t now_ms)
 {
-    static const char *const names[HISTORY_COUNT] = {"reads", "writes", "read_p99", "write_p99"};
+    static const char *const names[HISTORY_COUNT] = {"reads",    "writes",    "errors",
+                                                     "read_p99", "write_p99", "hints"};
     uint64_t end = now_ms / HISTORY_STEP_MS; /* this step is incomplete */
     json_t *json = json_object ();
     for (size_t series = 0; series < HISTORY_COUNT; series++) {

@@ -1,4 +1,4 @@
-/*  time_series.h - a node's last ten minutes in steps of 5 s: mean rates, worst latencies. */
+/*  time_series.h - a node's last ten minutes in steps of five seconds. */
 #ifndef CARTWHEEL_TIME_SERIES_H
 #define CARTWHEEL_TIME_SERIES_H
 
@@ -11,10 +11,12 @@
 #define HISTORY_STEPS_COUNT 120u
 
 typedef enum {
-    HISTORY_READS,  /* per second */
-    HISTORY_WRITES, /* per second */
-    HISTORY_READ,   /* us, 99th percentile */
-    HISTORY_WRITE,  /* us, 99th percentile */
+    HISTORY_READS,  /* per second; a step has the mean */
+    HISTORY_WRITES, /* likewise */
+    HISTORY_ERRORS, /* replies; a step has the sum, so that a single one shows */
+    HISTORY_READ,   /* us, 99th percentile; from here on a step has the largest */
+    HISTORY_WRITE,  /* likewise */
+    HISTORY_HINTS,
     HISTORY_COUNT
 } history_series_t;
 

@@ -31,7 +31,7 @@ export function beginAccess (entered)
         const locked = refused(error, 401);
         $('access').hidden = false;
         $('token-form').hidden = !locked;
-        say('access-note', locked ? 'It is in the file that --token names.' : error.message);
+        say('access-note', locked ? 'Enter the token from the --token file.' : error.message);
         if (!locked && !refused(error, 403))
             setTimeout(attempt, RETRY_MS);
     });

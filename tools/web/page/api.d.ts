@@ -7,10 +7,13 @@ interface NodeStatus {
     silent: number | null;
     missed_by: string[];
     state?: string;
+    zone?: string;
+    weight?: number;
     slots?: number;
     rebuilding?: number;
     release?: string;
     ready?: boolean;
+    uptime?: number;
     stream?: boolean;
     paused?: string[];
     clock_offset?: number;
@@ -19,6 +22,7 @@ interface NodeStatus {
     keys?: number;
     reads?: number | null;
     writes?: number | null;
+    errors?: number | null;
     waits?: number | null;
     hit_percent?: number | null;
     stats?: Record<string, number | undefined> | null;
@@ -38,6 +42,7 @@ interface Transfer {
 interface Status {
     state: string;
     health: string;
+    summary: string;
     view: string | null;
     cluster: string | null;
     version: number | null;
@@ -56,7 +61,7 @@ interface Ring {
     owners?: number[][];
 }
 
-type Series = 'reads' | 'writes' | 'read_p99' | 'write_p99';
+type Series = 'reads' | 'writes' | 'errors' | 'read_p99' | 'write_p99' | 'hints';
 
 interface Samples {
     step: number;

@@ -1,5 +1,5 @@
-/*  charts.js - rates and latencies of the last minutes. A pointer, a finger or the arrow keys
- *  show each node's figure at one time. */
+/*  charts.js - rates, errors, latencies and hints of the last minutes. A pointer, a finger or the
+ *  arrow keys show each node's figure at one time. */
 import {$, assign, draw, make, paint, tag} from './dom.js';
 import {clock, known, latency, whole} from './format.js';
 import {ask} from './request.js';
@@ -11,7 +11,7 @@ import {ask} from './request.js';
  * @property {string} word for that figure
  */
 /** @type {Measure} */
-const RATE = {unit: whole, all: values => values.reduce((sum, one) => sum + one), word: 'all'};
+const SUM = {unit: whole, all: values => values.reduce((sum, one) => sum + one), word: 'all'};
 /** @type {Measure} */
 const TIME = {unit: us => `${latency(us)} ms`, all: values => Math.max(...values), word: 'worst'};
 
@@ -108,6 +108,7 @@ class Chart {
         const values = this.rows.flatMap(row => row.values).filter(known);
         const most = ceiling(Math.max(0, ...values)), now = this.figure(this.last);
         this.now.textContent = now;
+        this.now.classList.toggle('bad', this.series === 'errors' && /[1-9]/.test(now));
         this.most.textContent = values.length ? this.measure.unit(most) : '\u00a0';
         this.ago.textContent = `${minutes} min ago`;
         assign(this.svg, {viewBox: `0 0 ${this.last} 100`,
@@ -119,10 +120,12 @@ class Chart {
 }
 
 const charts = [
-    new Chart('reads', 'Reads a second', RATE),
-    new Chart('writes', 'Writes a second', RATE),
-    new Chart('read_p99', 'Read p99, worst in 5 s', TIME),
-    new Chart('write_p99', 'Write p99, worst in 5 s', TIME),
+    new Chart('reads', 'Reads per second', SUM),
+    new Chart('writes', 'Writes per second', SUM),
+    new Chart('errors', 'Errors in 5 s', SUM),
+    new Chart('read_p99', 'Read p99', TIME),
+    new Chart('write_p99', 'Write p99', TIME),
+    new Chart('hints', 'Hints to deliver', SUM),
 ];
 
 /** Limits the time axis to the known history, so that new charts are not empty. */

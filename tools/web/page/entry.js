@@ -1,4 +1,5 @@
-/*  entry.js - the key that is open: its own value, its fields and their counts. */
+/*  entry.js - the key that is open: its own value, its fields and their counts.
+ *  The page's address names it, as #keys/KEY, so that a link to it can be shared. */
 import {$, button, make, say} from './dom.js';
 import {edit} from './editor.js';
 import {count} from './format.js';
@@ -9,11 +10,45 @@ import {showValues} from './value.js';
 
 let turn = 0; // of the last read: an earlier one may be answered later
 
+const invitation = $('entry-note').textContent;
+
+/** @param {string} key */
+export const keyLink = key => `#keys/${encodeURIComponent(key).replaceAll('%2F', '/')}`;
+
+/** The key in the page's address; empty if there is none. */
+export function linkedKey ()
+{
+    const text = location.hash.slice('#keys/'.length);
+    try {
+        return decodeURIComponent(text);
+    } catch {
+        return text; // typed by hand, with a % that stands for itself
+    }
+}
+
+/** Opens a key by way of the address, so that the browser's Back works. @param {string} key */
+export function goToKey (key)
+{
+    if (key === linkedKey())
+        openKey(key);
+    else
+        location.hash = keyLink(key);
+}
+
+export function closeKey ()
+{
+    turn++;
+    $('entry-title').textContent = 'No key is open';
+    $('entry-actions').replaceChildren();
+    $('entry-fields').replaceChildren();
+    say('entry-note', invitation);
+}
+
 /** Shows a key after a write, and tells the list of keys. @param {string} key */
 export function changed (key)
 {
     $('entry').dispatchEvent(new Event('written'));
-    return openKey(key);
+    goToKey(key);
 }
 
 /** @param {Entry} entry @param {string} field none: the whole key */
@@ -57,7 +92,7 @@ function show (entry)
     const conflict = entry.fields.some(field => field.values.length > 1);
     say('entry-note', !found ? 'This key has no value.'
         : (fields ? `${count(fields, 'field')}. ` : '') +
-            (conflict ? 'Siblings were written concurrently; their differences are marked.' : ''));
+            (conflict ? 'Concurrent writes left siblings. Their differences are marked.' : ''));
     $('entry-actions').append(button(found ? 'New field' : 'Create',
         () => edit(entry, null, changed), {class: 'operator'}),
     found ? deleteButton(entry, '') : '');

@@ -8,10 +8,11 @@ const MOST_EVENTS = 200;
 const SENTENCES = {
     member: ({member, state}) => `${member} ${state === 'left' ? 'has' : 'is'} ${state}`,
     peer: ({peer, reachable}) => `${peer} ${reachable ? 'answers' : 'does not answer'}`,
-    transfer: ({from, to, phase}) => `a slot from ${from || 'nobody'} to ${to}: ${phase}`,
+    transfer: ({from, to, phase}) =>
+        `transfer ${from ? `from ${from} ` : ''}to ${to}: ${phase}`,
     handoff: ({delivered, peer, left}) =>
         `delivered ${count(Number(delivered), 'hint')} to ${peer}, ${whole(Number(left))} left`,
-    repair: ({keys, peer, kind}) => `mended ${count(Number(keys), 'key')} with ${peer} after a ` +
+    repair: ({keys, peer, kind}) => `repaired ${count(Number(keys), 'key')} with ${peer} after a ` +
         (kind === 'read' ? 'read' : 'comparison'),
     store: ({event, message}) => `${event}: ${message}`,
     log: ({level, message}) => level === 'notice' ? `${message}` : `${level}: ${message}`,
@@ -72,7 +73,7 @@ export function showStreams (nodes)
 {
     const mute = nodes.filter(node => node.stream === false).map(node => node.name).join(', ');
     $('events-note').textContent =
-        mute && `None from ${mute}: listen/monitor is not set, or cannot be reached from here.`;
+        mute && `No events from ${mute}: listen/monitor is not set, or is not reachable.`;
 }
 
 // A browser's tabs share a few connections to one server, so a hidden tab closes its own.

@@ -1,4 +1,5 @@
-/*  health.js - the page's header: the cluster's health, and whether the server responds. */
+/*  health.js - the page's header: the cluster's health, and whether the server responds.
+ *  Its height is fixed, so that trouble does not move the page under the reader's pointer. */
 import {$, make} from './dom.js';
 import {clock, count} from './format.js';
 
@@ -10,23 +11,36 @@ let lastAnswer = 0;
 /** @param {Status} status @param {Ring} ring */
 function facts (status, ring)
 {
-    const replicas = ring.nodes.length < ring.n
-        ? `${ring.nodes.length} of ${ring.n} replicas each until more nodes join`
-        : `${count(ring.n, 'replica')} each`;
-    const view = status.view ? `${status.view} sees them` : 'they were last seen';
-    return `${count(ring.partitions, 'partition')}, ${replicas}; ` +
-        `a read wants ${ring.r}, a write ${ring.w}. Members and ring as ${view}.`;
+    const source = status.view ? `${status.view} reports` : 'This is the last known state of';
+    return `The cluster has ${count(ring.partitions, 'partition')}, and keeps ` +
+        `${count(Math.min(ring.n, ring.nodes.length), 'replica')} of each. A read needs ` +
+        `${count(ring.r, 'node')}, a write ${ring.w}. ${source} the members and the ring.`;
+}
+
+/**
+ * An unchanged text is not set again: a screen reader would repeat it, and a selection would end.
+ * @param {string} tone @param {string} word @param {string} summary @param {string} detail
+ */
+function show (tone, word, summary, detail)
+{
+    const title = word.charAt(0).toUpperCase() + word.slice(1);
+    $('summary').className = tone;
+    if ($('health').textContent !== `${title} ${summary}`)
+        $('health').replaceChildren(make('strong', {}, title), ' ', make('span', {}, summary));
+    if ($('detail').textContent !== detail)
+        $('detail').textContent = detail;
 }
 
 /** @param {Status} status @param {Ring | null} ring */
 export function showHealth (status, ring)
 {
-    const colon = status.health.indexOf(':');
-    const word = status.health.slice(0, colon), rest = status.health.slice(colon);
-    const title = word.charAt(0).toUpperCase() + word.slice(1);
-    $('summary').className = TONES[status.state] || 'bad';
-    if ($('health').textContent !== title + rest)
-        $('health').replaceChildren(make('strong', {}, title), make('span', {}, rest));
+    const word = status.state.replace('_', ' ');
+    const detail = status.health.replace(`${word}: `, '');
+    const silent = status.nodes.find(node => node.name && !node.answers);
+    if (silent && status.state === 'healthy') // the other nodes may not have noticed yet
+        show('warn', 'no answer', `${silent.name} does not answer this page.`, detail);
+    else
+        show(TONES[status.state] || 'bad', word, status.summary, detail);
     document.title = `${word} · ${status.cluster || 'Cartwheel'}`;
     $('facts').textContent = ring ? facts(status, ring) : '';
 }
@@ -35,12 +49,12 @@ export function showHealth (status, ring)
 export function showLoss (lost)
 {
     document.body.classList.toggle('stale', lost);
-    $('lost').hidden = !lost;
     if (!lost) {
         lastAnswer = Date.now();
         return;
     }
     document.title = 'no answer · Cartwheel';
-    $('lost').textContent = `The server of this page, cartwheel web at ${location.host}, does ` +
-        `not answer. ${lastAnswer ? `The figures below are from ${clock(lastAnswer)}.` : ''}`;
+    show('bad', 'no answer', 'This page cannot reach its server.' +
+        (lastAnswer ? ` The figures are from ${clock(lastAnswer)}.` : ''),
+    `Check that cartwheel web runs at ${location.host}.`);
 }

@@ -1,7 +1,7 @@
 /*  keys.js - the list of keys with a prefix, page by page. */
-import {$, button, find, input, make, say} from './dom.js';
+import {$, find, input, make, say} from './dom.js';
 import {edit} from './editor.js';
-import {changed, openKey} from './entry.js';
+import {changed, closeKey, goToKey, keyLink, linkedKey, openKey} from './entry.js';
 import {count} from './format.js';
 import {list} from './store.js';
 
@@ -17,16 +17,8 @@ let turn = 0; // of the last search: a new one ends the one before
 
 function mark ()
 {
-    const open = $('entry-title').querySelector('code')?.textContent;
-    for (const one of $('key-list').querySelectorAll('button'))
-        one.setAttribute('aria-current', String(one.textContent === open));
-}
-
-/** @param {string} key */
-function choose (key)
-{
-    openKey(key);
-    mark();
+    for (const one of $('key-list').querySelectorAll('a'))
+        one.setAttribute('aria-current', String(one.textContent === linkedKey()));
 }
 
 /** The server ends a page after a second, so a rare prefix takes several. @param {number} mine */
@@ -42,7 +34,7 @@ async function search (mine)
         keys.push(...page.keys);
         keys.sort(new Intl.Collator('en', {numeric: true}).compare);
         $('key-list').replaceChildren(...keys.map(key =>
-            make('li', {}, button(key, () => choose(key)))));
+            make('li', {}, make('a', {href: keyLink(key)}, key))));
         mark();
     }
     forth.disabled = next === null;
@@ -62,11 +54,17 @@ function show (starts)
     search(mine).catch(error => mine === turn && say('keys-note', error));
 }
 
-/** Shows the first page, unless one is shown. */
-export function beginKeys ()
+/** Shows the key that the address names, and the first page unless one is shown. */
+export function showKeys ()
 {
     if (!turn)
         show(['']);
+    const key = linkedKey();
+    if (key)
+        openKey(key);
+    else
+        closeKey();
+    mark();
 }
 
 $('prefix-form').addEventListener('submit', event => {
@@ -75,7 +73,7 @@ $('prefix-form').addEventListener('submit', event => {
     show(['']);
 });
 $('keys-open').addEventListener('click', () =>
-    input('prefix').value ? choose(input('prefix').value) : input('prefix').focus());
+    input('prefix').value ? goToKey(input('prefix').value) : input('prefix').focus());
 $('keys-new').addEventListener('click', () => edit(null, null, changed));
 $('entry').addEventListener('written', () => show(cursors));
 back.addEventListener('click', () => show(cursors.slice(0, -1)));

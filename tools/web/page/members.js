@@ -8,21 +8,21 @@ import {refused, send} from './request.js';
 /** @type {Record<string, {help: string, order: string, done: string}>} */
 const WORDS = {
     join: {
-        help: 'A new node takes its share of the slots. Zone and weight are for the plan: ' +
-            'give those of its configuration.',
-        order: 'Let % join',
-        done: '% is admitted, and gets its slots.',
+        help: 'The new node takes over its share of the data. Enter the zone and the weight ' +
+            'from its configuration file.',
+        order: 'Add %',
+        done: '% has joined, and is receiving its data.',
     },
     leave: {
-        help: 'A running node hands its slots over while it serves, and then is no member.',
-        order: 'Let % leave',
-        done: '% hands its slots over. Stop it when it has left.',
+        help: 'The node moves its data to the other nodes, and then leaves the cluster.',
+        order: 'Retire %',
+        done: '% is moving its data to the other nodes. Stop it when it has left.',
     },
     remove: {
-        help: 'Only for a dead node that will not come back. Writes that it alone has ' +
-            'acknowledged are lost. There is no way back: its data folder is refused afterwards.',
-        order: 'Remove % for good',
-        done: '% is removed. The other members rebuild its slots.',
+        help: 'Remove a node only if it will never return. Writes that no other node has are ' +
+            'lost. This cannot be undone: the cluster refuses its data folder afterwards.',
+        order: 'Remove % permanently',
+        done: '% is removed. The other members rebuild its data.',
     },
 };
 
@@ -87,8 +87,8 @@ async function showPlan ()
     shown = {change, harm: plan.harm};
     $('plan-figures').replaceChildren(figure('Slots to move', whole(plan.moves)),
         figure('Data, about', size(plan.bytes)),
-        figure('Partitions below r', whole(plan.below_r), 'warn'),
-        figure('Partitions below w', whole(plan.below_w), 'warn'),
+        figure('Partitions below read quorum', whole(plan.below_r), 'warn'),
+        figure('Partitions below write quorum', whole(plan.below_w), 'warn'),
         figure('Partitions lost', whole(plan.lost), 'bad'));
     $('plan-rows').replaceChildren(...loadRows(plan));
     $('plan-warnings').replaceChildren(...plan.warnings.map(text => make('li', {}, text)));
@@ -97,7 +97,7 @@ async function showPlan ()
     enable('order-consent', plan.harm !== 'none');
     input('consent').value = '';
     $('consent-words').textContent = `Type ${change.node} to accept ` +
-        (plan.harm === 'data_loss' ? 'that this data is lost for good' : 'this outage');
+        (plan.harm === 'data_loss' ? 'that this data is lost permanently' : 'this outage');
     $('order-send').textContent = words(change, 'order');
     $('order-send').classList.toggle('danger', plan.harm !== 'none' || change.change === 'remove');
     say('order-note', '');

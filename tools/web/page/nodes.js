@@ -5,10 +5,10 @@ import {known, latency, size, span, whole} from './format.js';
 /** Its tone and its words. @param {NodeStatus} node */
 function stateOf (node)
 {
-    if (!node.answers)
-        return ['bad', known(node.silent) ? `no answer for ${span(node.silent)}` : 'no answer'];
+    if (!node.answers) // if the other nodes reach it, only this page's server does not
+        return ['bad', node.missed_by.length ? 'down' : 'no answer'];
     if (node.missed_by.length)
-        return ['warn', `not reached by ${node.missed_by.join(', ')}`];
+        return ['warn', `unreachable from ${node.missed_by.join(', ')}`];
     if (node.clock_offset)
         return ['warn', `clock ${span(Math.round(Math.abs(node.clock_offset) / 1000))} ` +
             (node.clock_offset > 0 ? 'ahead' : 'behind')];
@@ -16,48 +16,75 @@ function stateOf (node)
         return ['warn', `expiry waits for ${node.expiry_waits}`];
     if (node.state && node.state !== 'up')
         return ['busy', node.state];
+    if (node.rebuilding)
+        return ['warn', 'rebuilding'];
     return node.ready ? ['good', 'up'] : ['warn', 'not ready'];
 }
 
-/** @param {string} label @param {string} text */
-const cell = (label, text) => make('td', {class: 'number', 'data-label': label}, text);
+/** A phone leaves out the class `wide`. @param {string} label @param {string} text */
+const cell = (label, text, classes = 'number') =>
+    make('td', {class: classes, 'data-label': label}, text);
 
 /** @param {NodeStatus} node */
-function row (node)
+const nameOf = node => node.name || node.client;
+
+/** @param {NodeStatus} node @param {HTMLElement[]} cells */
+const row = (node, ...cells) => make('tr', {class: node.answers ? '' : 'silent'},
+    make('th', {scope: 'row', title: node.client}, tag(nameOf(node))), ...cells);
+
+/** @param {NodeStatus} node */
+function stateCell (node)
 {
-    const stats = node.stats || {};
     const [tone, state] = stateOf(node);
-    const latencies = [['Read', 'get'], ['Write', 'put']].flatMap(([title, op]) => [
-        cell(`${title} p50, ms`, latency(stats[`${op}_p50`])),
-        cell(`${title} p99`, latency(stats[`${op}_p99`])),
-        cell(`${title} p99.9`, latency(stats[`${op}_p999`]))]);
-    return make('tr', {class: node.answers ? '' : 'silent'},
-        make('th', {scope: 'row', title: node.client}, tag(node.name || node.client)),
-        make('td', {class: `state ${tone}`}, state),
-        make('td', {class: 'release note'}, node.release ?? '–'),
-        cell('Reads/s', whole(node.reads)), cell('Writes/s', whole(node.writes)), ...latencies,
-        cell('Hints', whole(node.hints)), cell('Keys', whole(node.keys)),
-        cell('Disk used', size(stats.disk)), cell('Disk free', size(stats.disk_free)));
+    return make('td', {class: `state ${tone}`}, make('span', {class: 'badge'}, state));
 }
 
 /** @param {NodeStatus} node */
-function cacheRow (node)
-{
-    const stats = node.stats || {};
-    return make('tr', {class: node.answers ? '' : 'silent'},
-        make('th', {scope: 'row'}, tag(node.name || node.client)),
-        cell('Cache used', size(stats.cache_used)), cell('Cache size', size(stats.cache_size)),
+const releaseCell = node => make('td', {class: 'release note'}, node.release ?? '');
+
+/** Stands in place of a node's figures. @param {NodeStatus} node @param {number} colspan */
+const silence = (node, colspan) => make('td', {class: 'whole', colspan},
+    `No answer at ${node.client}${known(node.silent) ? ` for ${span(node.silent)}` : ''}`);
+
+/** @param {NodeStatus} node @param {string} title @param {string} prefix in `stats` */
+const latencies = ({stats}, title, prefix) => [
+    cell(`${title} p50, ms`, latency(stats?.[`${prefix}_p50`]), 'number wide'),
+    cell(`${title} p99, ms`, latency(stats?.[`${prefix}_p99`])),
+    cell(`${title} p99.9, ms`, latency(stats?.[`${prefix}_p999`]), 'number wide')];
+
+/** @param {NodeStatus} node */
+const nodeRow = node => !node.answers ? row(node, stateCell(node), silence(node, 14))
+    : row(node, stateCell(node), releaseCell(node),
+        cell('Reads/s', whole(node.reads)), cell('Writes/s', whole(node.writes)),
+        cell('Errors/s', whole(node.errors && Math.ceil(node.errors)),
+            node.errors ? 'number bad' : 'number'),
+        ...latencies(node, 'Read', 'get'), ...latencies(node, 'Write', 'put'),
+        cell('Hints', whole(node.hints)), cell('Keys', whole(node.keys)),
+        cell('Disk used', size(node.stats?.disk), 'number wide'),
+        cell('Disk free', size(node.stats?.disk_free)));
+
+/** @param {NodeStatus} node */
+const cacheRow = node => !node.answers ? row(node, silence(node, 8))
+    : row(node, cell('Cache used', size(node.stats?.cache_used)),
+        cell('Cache size', size(node.stats?.cache_size)),
         cell('Hits, %', node.hit_percent?.toFixed(1) ?? '–'),
-        cell('Disk waits/s', whole(node.waits)), cell('Waiting now', whole(stats.disk_waiting)),
-        cell('Wait p50, ms', latency(stats.disk_p50)), cell('Wait p99', latency(stats.disk_p99)),
-        cell('Wait p99.9', latency(stats.disk_p999)));
-}
+        cell('Disk waits/s', whole(node.waits)),
+        cell('Waiting now', whole(node.stats?.disk_waiting)), ...latencies(node, 'Wait', 'disk'));
+
+/** @param {NodeStatus} node */
+const memberRow = node => row(node, stateCell(node), releaseCell(node),
+    make('td', {class: 'whole'}, node.client), cell('Zone', node.zone || '–', ''),
+    cell('Weight', String(node.weight ?? '–')), cell('Slots', whole(node.slots)),
+    cell('Uptime', known(node.uptime) ? span(node.uptime) : '–'));
 
 /** @param {NodeStatus[]} nodes */
 export function showNodes (nodes)
 {
+    $('node-rows').replaceChildren(...nodes.map(nodeRow));
     $('cache-rows').replaceChildren(...nodes.map(cacheRow));
-    $('node-rows').replaceChildren(...nodes.map(row));
+    $('member-rows').replaceChildren(...nodes.map(memberRow));
+    [...$('legend').children].forEach((one, index) =>
+        one.classList.toggle('silent', !nodes[index].answers));
     // Nodes may differ in their monitor/interval, of which the latencies are.
     const all = nodes.map(node => node.stats?.interval).filter(known);
     const [least, most] = [Math.min(...all) / 1000, Math.max(...all) / 1000];

@@ -4,7 +4,7 @@ import {followHistory, singleInCharts} from './charts.js';
 import {$, place} from './dom.js';
 import {followEvents, showStreams} from './events.js';
 import {showHealth, showLoss} from './health.js';
-import {beginKeys} from './keys.js';
+import {showKeys} from './keys.js';
 import {showMembers} from './members.js';
 import {showLegend, showNodes} from './nodes.js';
 import './replicas.js';
@@ -20,14 +20,15 @@ let begun = false;
 
 function showView ()
 {
-    const view = VIEWS.find(name => location.hash === `#${name}`) ?? 'cluster';
+    const view = VIEWS.find(name => location.hash.split('/')[0] === `#${name}`) ?? 'cluster';
     document.body.dataset.view = view;
     for (const name of VIEWS) {
         $(`${name}-view`).hidden = name !== view;
         $(`${name}-tab`).setAttribute('aria-current', name === view ? 'page' : 'false');
     }
+    $(view === 'members' ? 'members' : 'nodes').after($('progress'));
     if (view === 'keys' && document.body.classList.contains('reads'))
-        beginKeys();
+        showKeys();
 }
 
 /** @param {Status} status */

@@ -13,11 +13,11 @@ function verdict ({partition, replicas})
     const hints = replicas.length - owners.length;
     const all = count(owners.length, 'owner');
     const some = told.length < owners.length ? `${told.length} of ${all} answer` : all;
-    const what = told.every(one => !one.values && !one.tombstone) ? 'nobody holds this key'
-        : new Set(told.map(one => one.digest)).size > 1 ? 'they differ: a read mends that'
+    const what = told.every(one => !one.values && !one.tombstone) ? 'the key does not exist'
+        : new Set(told.map(one => one.digest)).size > 1 ? 'they differ; a read repairs that'
             : told.length > 1 ? 'they agree' : 'it holds the key';
     return `Partition ${partition}: ${told.length ? `${some}, ${what}` : 'no owner answers'}.` +
-        (hints ? ` ${count(hints, 'hint')} on the way to an owner.` : '');
+        (hints ? ` ${count(hints, 'hint')} for an owner, not yet delivered.` : '');
 }
 
 /** @param {Replica} replica */

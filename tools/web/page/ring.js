@@ -6,9 +6,9 @@ import {count, known} from './format.js';
 const OUTER = 92;
 const MOST_SECTORS = 1024; // a ring with more partitions is sampled
 const MARKS = {
-    bad: 'with too few owners for a quorum: stand-ins help, where there are any',
-    warn: 'without all replicas',
-    busy: 'on the move',
+    bad: 'with too few replicas for a quorum',
+    warn: 'with a replica missing',
+    busy: 'being moved',
 };
 
 const wheel = find('wheel', SVGSVGElement);
@@ -105,7 +105,7 @@ export function point (index)
     if (index === null || !owners[index]) {
         pointer.removeAttribute('d');
         $('partition').textContent =
-            'A sector is a partition; from the outside in, its owners in order of preference.';
+            'Each sector is a partition. Its colours are the nodes that store it.';
         return;
     }
     assign(wheel, {'aria-valuemax': owners.length - 1, 'aria-valuenow': index,

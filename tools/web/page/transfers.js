@@ -22,9 +22,9 @@ export function showTransfers ({transfers})
         .slice(0, MOST_ROWS);
     const rate = transfers.reduce((sum, transfer) => sum + (transfer.rate || 0), 0);
     $('transfers-note').textContent = transfers.length
-        ? count(transfers.length, 'slot') + (rate ? `, ${whole(rate)} keys a second in all` : '') +
-            (transfers.length > busy.length ? `; the ${busy.length} that are furthest:` : '.')
-        : 'Nothing now.';
+        ? count(transfers.length, 'slot') + (rate ? `, ${whole(rate)} keys per second` : '') +
+            (transfers.length > busy.length ? `. These ${busy.length} are nearest to done:` : '.')
+        : 'No data is being moved.';
     $('transfer-rows').replaceChildren(...busy.map(row));
     $('transfer-table').hidden = !transfers.length;
 }
@@ -43,7 +43,7 @@ export function showProgress ({progress, nodes, transfers})
         ...naming('Rebuilding:', node => node.rebuilding)];
     const obstacles = [
         ...naming('transfers are paused on', node => node.paused?.includes('transfers')),
-        ...naming('waits for', node => transfers.some(one => one.waits === node.name))];
+        ...naming('waiting for', node => transfers.some(one => one.waits === node.name))];
     const {total, left, seconds, seconds_left: rest} = progress;
     $('progress-title').textContent = titles.join(' · ') || 'Moving slots';
     assign($('progress-bar'), {max: total, value: total - left});
@@ -52,5 +52,5 @@ export function showProgress ({progress, nodes, transfers})
     $('progress-left').className = obstacles.length ? 'warn' : '';
     $('progress-left').textContent = obstacles.join('; ') ||
         (rest !== null ? `about ${span(Math.max(rest, 1))} left`
-            : seconds < 60 ? 'measuring the pace …' : 'no progress at present');
+            : seconds < 60 ? 'estimating the time …' : 'no progress at present');
 }
