@@ -2,14 +2,14 @@
 
 include_HEADERS = %D%/cartwheel.h
 libclient_a_SOURCES = \
-	%D%/add.c \
 	%D%/admin.c \
 	%D%/call.c %D%/call.h \
-	%D%/certificate.c \
+	%D%/certificate_file.c \
 	%D%/channel.c %D%/channel.h \
 	%D%/client.c \
 	%D%/clock.c %D%/clock.h \
 	%D%/cluster.c \
+	%D%/counter.c \
 	%D%/curve.c %D%/curve.h \
 	%D%/data.c %D%/data.h \
 	%D%/envelope.c %D%/envelope.h \
@@ -21,7 +21,7 @@ libclient_a_SOURCES = \
 	%D%/process.c %D%/process.h \
 	%D%/route.c %D%/route.h \
 	%D%/short.c \
-	%D%/tickets.c %D%/tickets.h \
+	%D%/ticket_cache.c %D%/ticket_cache.h \
 	%D%/update.c \
 	%D%/value_limit.c %D%/value_limit.h \
 	%D%/zmtp.c %D%/zmtp.h

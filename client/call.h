@@ -29,7 +29,7 @@ struct cw_client {
     link_t *links;           /* to the nodes of cw_new, then to those that only the ring names */
     size_t count;            /* of all links */
     size_t given;            /* the first links, those of cw_new */
-    struct tickets *tickets; /* for adds, from earlier replies (tickets.h); NULL: none */
+    struct tickets *tickets; /* for adds, from earlier replies (ticket_cache.h); NULL: none */
     size_t reach;            /* the current call may use this many links */
     size_t current;          /* the node of cw_new that replied last */
     struct homes *homes;     /* state of direct routing; NULL: it is off */

@@ -9,7 +9,7 @@
 #include <sys/random.h>
 
 #include "homes.h"
-#include "tickets.h"
+#include "ticket_cache.h"
 #include "messages/memory.h"
 #include "process.h"
 
@@ -125,7 +125,7 @@ void cw_destroy (cw_client_t **self_p)
     if (!self)
         return;
     homes_destroy (&self->homes);
-    tickets_free (self);
+    ticket_cache_free (self);
     for (size_t i = 0; i < self->count; i++)
         link_clear (&self->links[i]);
     free (self->links);

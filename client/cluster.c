@@ -12,7 +12,7 @@
 #include "cartwheel.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
-#include "messages/saved.h"
+#include "messages/text_file.h"
 
 #define LOOPBACK "tcp://127.0.0.1:7101"
 #define FILE_BYTES (1u << 16) /* enough for 256 nodes */
@@ -183,7 +183,7 @@ static int s_read (cw_cluster_t *cluster, const char *path, char *why, size_t si
     FILE *file = fopen (path, "re");
     uint8_t *data = memory_new (FILE_BYTES + 1, 1);
     size_t count = file ? fread (data, 1, FILE_BYTES + 1, file) : 0;
-    bytes_t saved = saved_text (bytes_view (data, count));
+    bytes_t saved = text_file_normalize (bytes_view (data, count));
     char *text = memory_text (saved.data, saved.size);
     int rc = -1;
     if (!file || ferror (file))

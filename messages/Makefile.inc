@@ -1,7 +1,6 @@
 ##  Makefile.inc - the files of messages/
 
 libmessages_a_SOURCES = \
-	%D%/badges.c %D%/badges.h \
 	%D%/bytes.c %D%/bytes.h \
 	%D%/catalogue.h \
 	%D%/catalogue_client.h \
@@ -11,19 +10,20 @@ libmessages_a_SOURCES = \
 	%D%/catalogue_versions.h \
 	%D%/certificate.c %D%/certificate.h \
 	%D%/codec.c %D%/codec.h \
-	%D%/control.h \
 	%D%/codec_decode.c \
 	%D%/codec_encode.c \
 	%D%/codec_parts.h \
+	%D%/control.h \
 	%D%/endpoint.c %D%/endpoint.h \
+	%D%/key_list.c %D%/key_list.h \
 	%D%/limits.h \
 	%D%/memory.c %D%/memory.h \
 	%D%/message.c %D%/message.h \
 	%D%/pack.c %D%/pack.h \
 	%D%/request.c %D%/request.h \
-	%D%/saved.c %D%/saved.h \
 	%D%/skim.c %D%/skim.h \
 	%D%/status.c %D%/status.h \
+	%D%/text_file.c %D%/text_file.h \
 	%D%/token.c %D%/token.h
 EXTRA_DIST += \
 	%D%/README.md

@@ -33,7 +33,7 @@
 
 #define FIELDS_node_id(F, L, R) F (U64, node, 0, UINT64_MAX)
 
-/*  A member's removal, and its witnesses (actors/gossip/exclusion.h). */
+/*  A member's removal, and its witnesses (actors/gossip/removal_conflicts.h). */
 #define FIELDS_exclusion(F, L, R)                                                                \
     F (U64, time, 0, UINT64_MAX)         /* Lamport time; with the author, the exclusion's id */ \
     F (U64, author, 0, UINT64_MAX)       /* the node that wrote it; 0: unknown */                \
@@ -60,7 +60,7 @@
     L (exclusion, exclusions, LIMIT_EXCLUSIONS_COUNT) /* its removals, in order */             \
     /* Members that left by then are forgotten (actors/gossip/horizon.h); 0: unknown. */       \
     F (U64, forgets, 0, UINT64_MAX)                                                            \
-    /* Those that the process of `nonce` knows (actors/gossip/capabilities.h); 0: not said. */ \
+    /* Those that the process of `nonce` knows (actors/gossip/upgrade.h); 0: not said. */      \
     F (U32, capabilities, 0, UINT32_MAX)
 
 #define FIELDS_slot(F, L, R)                                                          \
@@ -411,7 +411,7 @@
     /* 1 + the age of the last probe that it answered; 0: unknown. */ \
     F (U32, answered_ms, 0, UINT32_MAX)                               \
     F (U64, series, 0, UINT64_MAX)      /* 0: unknown */              \
-    F (U32, lost, 0, UINT32_MAX) /* partitions that would be lost with it (actors/gossip/stake.h) */
+    F (U32, lost, 0, UINT32_MAX) /* partitions that would be lost with it */
 
 #define FIELDS_row_id(F, L, R)      \
     F (U64, node, 0, UINT64_MAX)    \

@@ -15,7 +15,6 @@ libsimulator_a_SOURCES += \
 	%D%/history.c %D%/history.h \
 	%D%/names.c %D%/names.h \
 	%D%/network.c %D%/network.h \
-	%D%/node.c %D%/node.h \
 	%D%/node_settings.c %D%/node_settings.h \
 	%D%/operator.c %D%/operator.h \
 	%D%/queue.c %D%/queue.h \
@@ -23,6 +22,8 @@ libsimulator_a_SOURCES += \
 	%D%/run.c %D%/run.h \
 	%D%/scenario.c %D%/scenario.h \
 	%D%/settle.c %D%/settle.h \
+	%D%/sim_node.c %D%/sim_node.h \
+	%D%/sim_state.h \
 	%D%/split_brain.c %D%/split_brain.h \
 	%D%/stub_roles.c %D%/stub_roles.h \
 	%D%/trace.c %D%/trace.h \

@@ -2,7 +2,7 @@
 #ifndef CARTWHEEL_SIM_CLOCKS_H
 #define CARTWHEEL_SIM_CLOCKS_H
 
-#include "run.h"
+#include "sim_state.h"
 
 /*  The time on the node's clock, in ms since 1970. */
 uint64_t clocks_now_ms (const sim_t *sim, const node_t *node);

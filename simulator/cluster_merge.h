@@ -1,5 +1,5 @@
 /*  cluster_merge.h - a second cluster of one node has acknowledged writes, and its operator merges
- *  it into the first cluster (actors/gossip/merger.h).
+ *  it into the first cluster (actors/gossip/join_merge.h).
  *
  *  The writes are put into its store before it starts, and into the history as acknowledged with w
  *  = 1. After the merge, the checker `lost-write` requires them. Clients of such a run use no
@@ -8,7 +8,7 @@
 #ifndef CARTWHEEL_SIM_CLUSTER_MERGE_H
 #define CARTWHEEL_SIM_CLUSTER_MERGE_H
 
-#include "run.h"
+#include "sim_state.h"
 
 /*  Call before the node's first start: it will found its own cluster, with data. */
 void cluster_merge_prepare (sim_t *sim, node_t *node);

@@ -4,7 +4,7 @@
 #ifndef CARTWHEEL_SIM_COLD_READS_H
 #define CARTWHEEL_SIM_COLD_READS_H
 
-#include "run.h"
+#include "sim_state.h"
 
 /*  Call before a process starts. Forgets the reads of the one before. */
 void cold_reads_start (sim_t *sim, node_t *self);

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
-#include "node.h"
+#include "sim_node.h"
 
 #define TRIES_MOST 6u
 
@@ -69,7 +69,7 @@ static void s_begin (sim_t *sim, uint32_t client)
     self->add = sim->counter_clients->adds_count++;
     for (size_t i = 0; sim->plan.blackout && self->add == 0 && i < sim->plan.nodes_count; i++)
         if (sim->nodes[i].up)
-            node_kill (sim, &sim->nodes[i], FAULT_KILL);
+            sim_node_kill (sim, &sim->nodes[i], FAULT_KILL);
     sim->counter_clients->adds[self->add] =
         (added_once_t){.key = key, .place = sim->counter_clients->places[key]++};
     self->doubtful = false;

@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_SIM_DISK_DAMAGE_H
 #define CARTWHEEL_SIM_DISK_DAMAGE_H
 
-#include "run.h"
+#include "sim_state.h"
 
 /*  Changes a byte of a record or a hint, if the guarantees cover that loss. */
 void disk_damage_strike (sim_t *sim, node_t *self);

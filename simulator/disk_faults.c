@@ -6,13 +6,13 @@
 #include <string.h>
 
 #include "simulator/checkers/membership.h"
-#include "actors/gossip/state.h"
+#include "actors/gossip/gossip_state.h"
 #include "actors/replica/metadata_store.h"
 #include "core/ring.h"
 #include "disk_damage.h"
 #include "simulator/checkers/lost_disks.h"
 #include "network.h"
-#include "node.h"
+#include "sim_node.h"
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/inventory.h"
 #include "simulator/checkers/read_quorum.h"
@@ -124,7 +124,7 @@ static void s_wipe (sim_t *sim, node_t *self)
 
 void disk_faults_lose_node (sim_t *sim, node_t *self)
 {
-    node_end (sim, self);
+    sim_node_end (sim, self);
     memory_store_kill (self->store);
     s_wipe (sim, self);
 }
@@ -162,7 +162,7 @@ static void s_come_home (sim_t *sim, node_t *self)
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         node_t *node = &sim->nodes[i];
         if (node->up)
-            node_fall (sim, node, node == self ? FAULT_WIPE : FAULT_POWER);
+            sim_node_fall (sim, node, node == self ? FAULT_WIPE : FAULT_POWER);
         uint64_t at_us =
             node == self ? base_us : base_us - HOME_US + rng_below (&sim->rng_faults, 2 * HOME_US);
         sim_after (sim, at_us,
@@ -253,7 +253,7 @@ static void s_strike_wipe (sim_t *sim, node_t *self)
         s_come_home (sim, self);
         return;
     }
-    node_kill (sim, self, FAULT_WIPE);
+    sim_node_kill (sim, self, FAULT_WIPE);
     if (sim->plan.salvages) {
         s_salvage (sim, self);
         return;
@@ -270,7 +270,7 @@ void disk_faults_put_aside (sim_t *sim, node_t *self, const char *why)
     if (!self->restored && !self->clone)
         sim_fail (sim, "identity", "node%zu puts a sound folder aside: %s", self->index + 1, why);
     bool restored = self->restored;
-    node_end (sim, self);
+    sim_node_end (sim, self);
     memory_store_kill (self->store);
     if (self->clone)
         return;
@@ -301,7 +301,7 @@ static bool s_is_known (const sim_t *sim, const node_t *self)
 static void s_take_copy (sim_t *sim, node_t *self, bool stopped)
 {
     if (stopped)
-        node_kill (sim, self, FAULT_KILL);
+        sim_node_kill (sim, self, FAULT_KILL);
     trace_say (&sim->trace, sim->now_us, "node%zu: its folder is copied", self->index + 1);
     self->copy = memory_store_backup (self->store);
     self->copy_life = self->life;
@@ -346,12 +346,12 @@ static void s_strike_restore (sim_t *sim, node_t *self)
     bool same = self->copy_life == self->life;
     if (same &&
         (!heard || !self->up || !s_is_ahead (sim, self) || rng_below (&sim->rng_faults, 4) == 0)) {
-        node_kill (sim, self, FAULT_KILL);
+        sim_node_kill (sim, self, FAULT_KILL);
         return;
     }
     if (self->unclean || !disk_faults_may_lose (sim, self) || !s_is_known (sim, self))
         return;
-    node_kill (sim, self, FAULT_RESTORE);
+    sim_node_kill (sim, self, FAULT_RESTORE);
     inventory_t *before = inventory_new (sim, self);
     memory_store_restore (self->store, self->copy);
     store_destroy (&self->copy);
@@ -371,7 +371,7 @@ static void s_strike_clone (sim_t *sim, node_t *self)
         return;
     trace_say (&sim->trace, sim->now_us, "node%zu: a second process starts on a copy of its folder",
                self->index + 1);
-    node_clone (sim, twin, self);
+    sim_node_clone (sim, twin, self);
     ownership_forget (sim, twin);
     sim->score.faults[FAULT_CLONE]++;
     sim_after (

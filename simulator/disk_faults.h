@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_SIM_DISK_FAULTS_H
 #define CARTWHEEL_SIM_DISK_FAULTS_H
 
-#include "run.h"
+#include "sim_state.h"
 
 /*  Injects WIPE, RESTORE, CLONE or DAMAGE, if enough data remains for the guarantees to apply. */
 void disk_faults_strike (sim_t *sim, node_t *node, fault_t fault);

@@ -4,7 +4,7 @@
 #include "simulator/checkers/membership.h"
 #include "random_clients.h"
 #include "disk_faults.h"
-#include "node.h"
+#include "sim_node.h"
 #include "simulator/checkers/slot_table.h"
 
 #define ROUNDS 20u /* in which one of the two has to be removed */
@@ -20,7 +20,7 @@ bool double_removal_begin (sim_t *sim)
             return false;
     }
     for (size_t i = 0; i < DOUBLE_REMOVAL_COUNT; i++) {
-        node_fall (sim, state->victims[i], FAULT_KILL);
+        sim_node_fall (sim, state->victims[i], FAULT_KILL);
         state->victims[i]->standing = STANDING_DEAD;
     }
     return true;

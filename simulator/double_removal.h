@@ -8,7 +8,7 @@
 #ifndef CARTWHEEL_SIM_DOUBLE_REMOVAL_H
 #define CARTWHEEL_SIM_DOUBLE_REMOVAL_H
 
-#include "run.h"
+#include "sim_state.h"
 
 /*  Kills both owners of a random partition. Returns false if they are not both running members. */
 bool double_removal_begin (sim_t *sim);

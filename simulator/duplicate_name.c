@@ -110,12 +110,12 @@ bool duplicate_name_is_over (sim_t *sim)
         state->ended_us = sim->now_us;
     }
     if (s_count (sim, living) > 0)
-        sim_fail (sim, "namesakes", "node%zu lives, and was removed for the dead one of its name",
-                  living->index + 1);
+        sim_fail (sim, "duplicate-name",
+                  "node%zu lives, and was removed for the dead one of its name", living->index + 1);
     if (s_count (sim, dead) == membership_count (sim))
         return true;
     if (sim->now_us - state->ended_us > REMOVED_US)
-        sim_fail (sim, "namesakes",
+        sim_fail (sim, "duplicate-name",
                   "node%zu has been dead for %u s, and cannot be removed beside the living one of "
                   "its name",
                   dead->index + 1, REMOVED_US / 1000000);

@@ -2,12 +2,12 @@
  *  sides meet, the later one halts. It remains as a dead member that may own slots, beside a
  *  running member of its name.
  *
- *  Checker `namesakes`: `remove` takes out the dead member, and the running one stays.
+ *  Checker `duplicate-name`: `remove` takes out the dead member, and the running one stays.
  */
 #ifndef CARTWHEEL_SIM_DUPLICATE_NAME_H
 #define CARTWHEEL_SIM_DUPLICATE_NAME_H
 
-#include "run.h"
+#include "sim_state.h"
 
 /*  Splits the nodes into two sides, and starts one of the two machines on each. */
 void duplicate_name_begin (sim_t *sim);

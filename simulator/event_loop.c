@@ -1,9 +1,9 @@
-/*  event_loop.c - advances virtual time until a checker fails: see run.h. */
+/*  event_loop.c - advances virtual time until a checker fails: see sim_state.h. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
-#include "run.h"
+#include "sim_state.h"
 
 void sim_fail (sim_t *self, const char *checker, const char *format, ...)
 {

@@ -4,7 +4,7 @@
 #include "clocks.h"
 #include "disk_faults.h"
 #include "simulator/checkers/lost_disks.h"
-#include "node.h"
+#include "sim_node.h"
 #include "stub_roles.h"
 
 static void s_schedule (sim_t *sim, fault_t fault)
@@ -56,7 +56,7 @@ static void s_end_all (sim_t *sim, fault_t fault)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         if (sim->nodes[i].up)
-            node_kill (sim, &sim->nodes[i], fault);
+            sim_node_kill (sim, &sim->nodes[i], fault);
 }
 
 /*  Kills one node, at once or between two steps or effects. Or kills all nodes, at once or right
@@ -65,7 +65,7 @@ static void s_end (sim_t *sim, node_t *node, fault_t fault)
 {
     uint64_t kind = rng_below (&sim->rng_faults, 8);
     if (sim->plan.lasting)
-        node_kill (sim, node, fault);
+        sim_node_kill (sim, node, fault);
     else if (kind == 0)
         s_end_all (sim, fault);
     else if (kind <= 3)
@@ -74,7 +74,7 @@ static void s_end (sim_t *sim, node_t *node, fault_t fault)
         node->kill_countdown = (uint32_t) scenario_between (&sim->rng_faults, 1, 40);
         node->kill_by = FAULT_KILL;
     } else
-        node_kill (sim, node, fault);
+        sim_node_kill (sim, node, fault);
 }
 
 void faults_acknowledged (sim_t *sim)

@@ -4,7 +4,7 @@
 #ifndef CARTWHEEL_SIM_FAULTS_H
 #define CARTWHEEL_SIM_FAULTS_H
 
-#include "run.h"
+#include "sim_state.h"
 
 /*  Schedules the first occurrence of each timed fault of the seed. */
 void faults_start (sim_t *sim);

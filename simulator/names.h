@@ -2,7 +2,7 @@
 #ifndef CARTWHEEL_SIM_NAMES_H
 #define CARTWHEEL_SIM_NAMES_H
 
-#include "run.h"
+#include "sim_state.h"
 
 /*  The name of a field, by a number below NAMES_FIELDS. Field 0 has the empty name. */
 #define NAMES_FIELDS 4u

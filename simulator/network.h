@@ -5,7 +5,7 @@
 #ifndef CARTWHEEL_SIM_NETWORK_H
 #define CARTWHEEL_SIM_NETWORK_H
 
-#include "run.h"
+#include "sim_state.h"
 
 /*  Takes the node's id and the members from a snapshot, as an actor's transport does. */
 void network_learn (sim_t *sim, actor_t *actor, const snapshot_t *snapshot);

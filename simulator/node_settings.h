@@ -2,7 +2,7 @@
 #ifndef CARTWHEEL_SIM_NODE_SETTINGS_H
 #define CARTWHEEL_SIM_NODE_SETTINGS_H
 
-#include "run.h"
+#include "sim_state.h"
 
 /*  Both need the node's `index` and `standing`. A clone differs from its original in its endpoints
  *  and seeds alone. */

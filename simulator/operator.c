@@ -10,7 +10,7 @@
 #include "split_brain.h"
 #include "cluster_merge.h"
 #include "duplicate_name.h"
-#include "node.h"
+#include "sim_node.h"
 #include "double_removal.h"
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/slot_table.h"
@@ -338,7 +338,7 @@ void operator_return (sim_t *sim)
         ownership_forget (sim, node);
         sim->score.reconfigs[RECONFIG_RETURN]++;
         started++;
-        node_start (sim, node);
+        sim_node_start (sim, node);
     }
     if (started > 0)
         sim_pass (sim, sim->now_us + RETURN_US, false);

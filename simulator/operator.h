@@ -10,7 +10,7 @@
 #ifndef CARTWHEEL_SIM_OPERATOR_H
 #define CARTWHEEL_SIM_OPERATOR_H
 
-#include "run.h"
+#include "sim_state.h"
 
 void operator_init (sim_t *sim);
 void operator_clear (sim_t *sim);

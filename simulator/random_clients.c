@@ -10,7 +10,7 @@
 #include "faults.h"
 #include "simulator/checkers/replies.h"
 #include "messages/memory.h"
-#include "node.h"
+#include "sim_node.h"
 #include "simulator/checkers/read_quorum.h"
 #include "simulator/checkers/stores.h"
 #include "trial_clients.h"
@@ -58,7 +58,7 @@ static uint64_t s_until (const sim_t *sim, const request_spec_t *spec, const nod
 {
     uint32_t timeout_ms = spec->timeout_ms ? spec->timeout_ms : node->settings.timeout_ms;
     bool write = spec->op == OP_PUT || spec->op == OP_DELETE || spec->op == OP_ADD;
-    return write && !spec->mistake ? node_now_us (sim, node) / 1000 + timeout_ms : 0;
+    return write && !spec->mistake ? sim_node_now_us (sim, node) / 1000 + timeout_ms : 0;
 }
 
 static void s_describe_write (const sim_t *sim, const request_spec_t *spec, const node_t *node,
@@ -467,7 +467,7 @@ void random_clients_taken (sim_t *sim, const node_t *node, bytes_t connection)
     attempt->life = node->life;
     if (attempt->change != NO_CHANGE)
         ttl_sent (sim, node, &sim->history.changes[attempt->change]);
-    attempt->late = attempt->until_ms > 0 && node_now_us (sim, node) / 1000 > attempt->until_ms;
+    attempt->late = attempt->until_ms > 0 && sim_node_now_us (sim, node) / 1000 > attempt->until_ms;
     uint64_t wait = attempt->due_us;
     attempt->due_us = sim->now_us + wait;
     sim_after (sim, wait, (action_t){.kind = ACTION_DEADLINE, .life = index});

@@ -5,7 +5,7 @@
 #ifndef CARTWHEEL_SIM_RANDOM_CLIENTS_H
 #define CARTWHEEL_SIM_RANDOM_CLIENTS_H
 
-#include "run.h"
+#include "sim_state.h"
 
 /*  The description of a request, before it is encoded. */
 typedef struct {

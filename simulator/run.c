@@ -17,7 +17,7 @@
 #include "messages/memory.h"
 #include "duplicate_name.h"
 #include "network.h"
-#include "node.h"
+#include "sim_node.h"
 #include "operator.h"
 #include "simulator/checkers/slot_acks.h"
 #include "stub_roles.h"
@@ -30,9 +30,9 @@
 static void s_on_node (sim_t *self, action_t *action)
 {
     node_t *node = &self->nodes[action->who];
-    if (action->kind == ACTION_RESTART && !node->up && node_may_start (node)) {
+    if (action->kind == ACTION_RESTART && !node->up && sim_node_may_start (node)) {
         self->score.restarts += node->life > 0;
-        node_start (self, node);
+        sim_node_start (self, node);
     }
     if (action->kind == ACTION_ARRIVE && !node->up && action->life == 0)
         network_keep (self, node, &action->letter);
@@ -40,11 +40,11 @@ static void s_on_node (sim_t *self, action_t *action)
     if (!node->up || (action->life != 0 && action->life != node->life))
         return;
     switch ((int) action->kind) {
-    case ACTION_ARRIVE: node_arrive (self, node, &action->letter); break;
-    case ACTION_WAKE: node_wake (self, node, (role_id_t) action->what); break;
-    case ACTION_TICK: node_tick (self, node, (role_id_t) action->what); break;
+    case ACTION_ARRIVE: sim_node_arrive (self, node, &action->letter); break;
+    case ACTION_WAKE: sim_node_wake (self, node, (role_id_t) action->what); break;
+    case ACTION_TICK: sim_node_tick (self, node, (role_id_t) action->what); break;
     case ACTION_FLUSHED: stub_roles_flushed (self, node); break;
-    case ACTION_READ: node_read (self, node); break;
+    case ACTION_READ: sim_node_read (self, node); break;
     case ACTION_BEAT: stub_roles_beat (self, node); break;
     default: break;
     }
@@ -114,7 +114,7 @@ static void s_make_nodes (sim_t *self)
         self->links[i] = memory_new (count, sizeof (link_t));
     self->hosts_count = self->plan.nodes_count + self->plan.on[FAULT_CLONE];
     for (size_t i = 0; i < self->plan.nodes_count; i++)
-        node_init (self, i);
+        sim_node_init (self, i);
 }
 
 sim_t *sim_new_planned (const scenario_t *plan, bool verbose)
@@ -157,7 +157,7 @@ void sim_destroy (sim_t **self_p)
     slot_acks_clear (self);
     operator_clear (self);
     for (size_t i = 0; i < self->hosts_count; i++)
-        node_clear (&self->nodes[i]);
+        sim_node_clear (&self->nodes[i]);
     for (size_t i = 0; i <= self->plan.nodes_count; i++)
         free (self->links[i]);
     free (self->links);
@@ -200,7 +200,7 @@ void sim_conclude (sim_t *self)
     if (!self->failed)
         at_rest_check (self);
     for (size_t i = 0; i < self->plan.nodes_count && !self->failed; i++)
-        node_stop (self, &self->nodes[i]);
+        sim_node_stop (self, &self->nodes[i]);
     self->score.us = self->now_us - START_US;
 }
 

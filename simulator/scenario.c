@@ -567,9 +567,9 @@ void scenario_print (const scenario_t *self)
         self->salvages ? ", salvages" : "", self->cold_share > 0 ? ", cold" : "",
         self->lone              ? ", lone"
         : self->homecoming      ? ", homecoming"
-        : self->split_brain     ? ", feud"
-        : self->duplicate_name  ? ", namesakes"
-        : self->double_removal  ? ", rivals"
+        : self->split_brain     ? ", split-brain"
+        : self->duplicate_name  ? ", duplicate-name"
+        : self->double_removal  ? ", double-removal"
         : self->sluggish_us > 0 ? ", sluggish disks"
                                 : "",
         self->split_us / 1e6, self->early_us / 1e6);

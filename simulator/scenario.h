@@ -99,9 +99,9 @@ typedef struct {
     bool blackout;       /* with `counts`: all nodes are killed just before the first add */
     bool aliases;        /* seeds name the first nodes otherwise than these name themselves */
     bool salvages;       /* WIPE loses only some records, and the node salvages the others */
-    bool split_brain;    /* split_brain.h; "feud" in the output */
-    bool duplicate_name; /* duplicate_name.h; "namesakes" in the output */
-    bool double_removal; /* double_removal.h; "rivals" in the output */
+    bool split_brain;    /* split_brain.h */
+    bool duplicate_name; /* duplicate_name.h */
+    bool double_removal; /* double_removal.h */
     /* The longest commit or flush on disks that are always slow; 0: they are not. */
     uint32_t sluggish_us;
     bool reads_off;     /* clients do not read, so only anti-entropy repairs */

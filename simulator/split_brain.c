@@ -137,8 +137,8 @@ void split_brain_halted (sim_t *sim, node_t *node)
 bool split_brain_silences (const sim_t *sim, const char *checker)
 {
     /* While there are two sides, the rows and counts that these checkers use are ambiguous. */
-    static const char *const contested[] = {"one-owner", "deed",    "left",      "retired",
-                                            "fence",     "unmoved", "hint-kept", "identity"};
+    static const char *const contested[] = {"one-owner", "row-writer", "left",      "retired",
+                                            "fence",     "unmoved",    "hint-kept", "identity"};
     static const char *const counted[] = {"slot-forgets", "dual",      "rebuilt-too-early",
                                           "stale-read",   "not-found", "no-double-count",
                                           "durable"};

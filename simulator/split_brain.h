@@ -1,5 +1,5 @@
 /*  split_brain.h - during a partition, an operator on each side removes running members of the
- *  other side. Then the sides meet (actors/gossip/exclusion.h has the rule).
+ *  other side. Then the sides meet (actors/gossip/removal_conflicts.h has the rule).
  *
  *  No other fault occurs. Until the sides agree, checkers that require one owner are off. Writes
  *  that either side acknowledged must remain.
@@ -9,7 +9,7 @@
 #ifndef CARTWHEEL_SIM_SPLIT_BRAIN_H
 #define CARTWHEEL_SIM_SPLIT_BRAIN_H
 
-#include "run.h"
+#include "sim_state.h"
 
 /*  Splits the nodes into two sides. */
 void split_brain_begin (sim_t *sim);

@@ -2,7 +2,7 @@
 #include "stub_roles.h"
 
 #include "messages/skim.h"
-#include "node.h"
+#include "sim_node.h"
 #include "simulator/checkers/merkle_trees.h"
 
 #define BEAT_US 1000000
@@ -11,7 +11,7 @@
 static void s_send (sim_t *sim, node_t *self, role_id_t from, role_id_t to, message_t **message_p)
 {
     (*message_p)->from = (address_t){.node = 0, .role = from};
-    node_post (sim, self, from, to, message_p);
+    sim_node_post (sim, self, from, to, message_p);
 }
 
 /* ---- the syncer ---- */
@@ -40,7 +40,7 @@ void stub_roles_flushed (sim_t *sim, node_t *self)
     bool done;
     self->flushing = false;
     if (memory_store_end_flush (self->store) != STORE_OK) {
-        node_kill (sim, self, FAULT_BROKEN_DISK);
+        sim_node_kill (sim, self, FAULT_BROKEN_DISK);
         return;
     }
     if (rng_below (&sim->rng_nodes, 16) == 0)

@@ -2,7 +2,7 @@
 #ifndef CARTWHEEL_SIM_STUB_ROLES_H
 #define CARTWHEEL_SIM_STUB_ROLES_H
 
-#include "run.h"
+#include "sim_state.h"
 
 /*  Calls stub_roles_host, and schedules the next call. */
 void stub_roles_beat (sim_t *sim, node_t *self);

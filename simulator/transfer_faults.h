@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_SIM_TRANSFER_FAULTS_H
 #define CARTWHEEL_SIM_TRANSFER_FAULTS_H
 
-#include "run.h"
+#include "sim_state.h"
 
 const char *step_name (step_t step);
 

@@ -6,11 +6,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "run.h"
 #include "simulator/checkers/membership.h"
 #include "disk_faults.h"
 #include "simulator/checkers/lost_disks.h"
 #include "messages/memory.h"
-#include "node.h"
+#include "sim_node.h"
 #include "simulator/checkers/inventory.h"
 
 #define LOOK_US 100000u
@@ -197,7 +198,7 @@ static void s_begin (trial_t *self, const trouble_t *trouble)
         if (node->up && (self->forgetful >> trouble->node & 1))
             disk_faults_lose_node (sim, node);
         else if (node->up)
-            node_fall (sim, node, FAULT_POWER);
+            sim_node_fall (sim, node, FAULT_POWER);
         s_say (self, "%s is lost: its machine has no power", name);
         break;
     case TROUBLE_CUT:
@@ -264,7 +265,7 @@ static void s_trouble (trial_t *self)
 
 static bool s_runs (const sim_t *sim, const node_t *node)
 {
-    return node->up && !node_paused (sim, node);
+    return node->up && !sim_node_paused (sim, node);
 }
 
 /*  Whether each node that runs knows how many others it reaches. */

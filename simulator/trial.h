@@ -8,7 +8,7 @@
 #ifndef CARTWHEEL_SIM_TRIAL_H
 #define CARTWHEEL_SIM_TRIAL_H
 
-#include "run.h"
+#include "sim_state.h"
 #include "trial_clients.h"
 
 #define TRIAL_CLIENTS 8u

@@ -8,7 +8,6 @@ libstore_a_SOURCES = \
 	%D%/cache_meter.c %D%/cache_meter.h \
 	%D%/checkpoint.c %D%/checkpoint.h \
 	%D%/checksum.c %D%/checksum.h \
-	%D%/clock.h \
 	%D%/control_file.c %D%/control_file.h \
 	%D%/diagnosis.c %D%/diagnosis.h \
 	%D%/environment.c %D%/environment.h \
@@ -36,6 +35,7 @@ libstore_a_SOURCES = \
 	%D%/salvage.c %D%/salvage.h \
 	%D%/slabs.c %D%/slabs.h \
 	%D%/space.c %D%/space.h \
+	%D%/steady_clock.h \
 	%D%/store.c %D%/store.h \
 	%D%/stub.c %D%/stub.h \
 	%D%/verify.c %D%/verify.h \

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "clock.h"
+#include "steady_clock.h"
 #include "machine.h"
 #include "messages/memory.h"
 
@@ -248,9 +248,9 @@ static uint64_t s_look (cache_t *self, unsigned left_share)
 
 void cache_recovering (cache_t *self)
 {
-    if (self->automatic && clock_us () >= self->due_us) {
+    if (self->automatic && steady_clock_us () >= self->due_us) {
         s_look (self, RECOVERY_SHARE);
-        self->due_us = clock_us () + PAUSE_US_LEAST;
+        self->due_us = steady_clock_us () + PAUSE_US_LEAST;
     }
 }
 
@@ -260,7 +260,7 @@ static void *s_run (void *argument)
     io_error_bind (self->io_error); /* ballast can evict a dirty page */
     pthread_mutex_lock (&self->lock);
     while (!self->stopped) {
-        uint64_t due_us = s_look (self, LIMIT_SHARE) + clock_us ();
+        uint64_t due_us = s_look (self, LIMIT_SHARE) + steady_clock_us ();
         struct timespec due = {(time_t) (due_us / 1000000), (long) (due_us % 1000000) * 1000};
         pthread_cond_timedwait (&self->stop, &self->lock, &due);
     }
@@ -279,7 +279,7 @@ int cache_new (cache_t **self_p, DB_ENV *env, const store_options_t *options, io
     self->machine = options->machine ? memory_string (options->machine) : NULL;
     self->automatic = options->cache_bytes == STORE_CACHE_AUTO;
     self->bytes = s_plan (options, &self->buckets);
-    self->due_us = clock_us () + PAUSE_US_LEAST;
+    self->due_us = steady_clock_us () + PAUSE_US_LEAST;
     uint64_t bytes = self->bytes;
     if (self->automatic && bytes < PADDED_BYTES)
         bytes = bytes / 5 * 4;

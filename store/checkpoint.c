@@ -10,7 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "clock.h"
+#include "steady_clock.h"
 #include "io_error.h"
 #include "log_files.h"
 
@@ -59,9 +59,9 @@ static int s_flush_log (DB_ENV *env, unsigned most)
     int error = 0;
     uint64_t took_us = QUICK_US + 1;
     for (unsigned i = 0; i < most && took_us > QUICK_US && !error; i++) {
-        uint64_t began_us = clock_us ();
+        uint64_t began_us = steady_clock_us ();
         error = env->log_flush (env, NULL);
-        took_us = clock_us () - began_us;
+        took_us = steady_clock_us () - began_us;
     }
     return error;
 }
@@ -86,13 +86,13 @@ int checkpoint_open (checkpoint_t *self)
 {
     int error = s_logged_since (self, 0, &self->began_at);
     self->recovery_at = self->began_at;
-    self->began_us = clock_us ();
+    self->began_us = steady_clock_us ();
     return error;
 }
 
 void checkpoint_attend (checkpoint_t *self)
 {
-    self->attended_us = clock_us () + ATTENDED_US;
+    self->attended_us = steady_clock_us () + ATTENDED_US;
 }
 
 bool checkpoint_claim (checkpoint_t *self, bool wait)
@@ -119,13 +119,13 @@ int checkpoint_stall (checkpoint_t *self, uint64_t written)
         return 0;
     self->paced = written;
     uint64_t place = self->recovery_at, most = STALL_LOGS * self->log_bytes;
-    int error = clock_us () < self->attended_us ? s_logged_since (self, place, &logged) : 0;
+    int error = steady_clock_us () < self->attended_us ? s_logged_since (self, place, &logged) : 0;
     if (logged <= most)
         return error;
     uint64_t stall_us = steps * STALL_STEP_US * (logged - most) / self->log_bytes;
-    uint64_t until_us = clock_us () + (stall_us < STALL_US_MOST ? stall_us : STALL_US_MOST);
+    uint64_t until_us = steady_clock_us () + (stall_us < STALL_US_MOST ? stall_us : STALL_US_MOST);
     const struct timespec pause = {.tv_nsec = PAUSE_US_LEAST * 1000L};
-    while (self->recovery_at == place && clock_us () < until_us)
+    while (self->recovery_at == place && steady_clock_us () < until_us)
         nanosleep (&pause, NULL);
     return 0;
 }
@@ -214,7 +214,7 @@ static void s_end (void)
 
 int checkpoint_make (checkpoint_t *self, bool hurry)
 {
-    uint64_t now_us = clock_us ();
+    uint64_t now_us = steady_clock_us ();
     db_timeout_t pause_us = s_pause_us (self, now_us);
     uint64_t logged;
     int error = checkpoint_logged (self, &logged);

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "clock.h"
+#include "steady_clock.h"
 #include "log_files.h"
 
 #define LOG_BUFFER_BYTES (256u * 1024)
@@ -68,12 +68,12 @@ int environment_open (DB_ENV *env, store_options_t *options)
     int error = s_set (env);
     if (error)
         return error;
-    uint64_t start_us = clock_us ();
+    uint64_t start_us = steady_clock_us ();
     error = env->open (env, options->folder,
                        DB_CREATE | DB_RECOVER | DB_PRIVATE | DB_THREAD | DB_INIT_TXN | DB_INIT_LOG |
                            DB_INIT_MPOOL,
                        FILE_MODE);
-    options->recovery_us = clock_us () - start_us;
+    options->recovery_us = steady_clock_us () - start_us;
     return error ? error : s_log_trim (env, options->folder);
 }
 

@@ -12,9 +12,9 @@
 
 /*  The prefix of a subfolder with a store that was moved aside. */
 #define FOLDER_ASIDE "aside-"
-/*  These files are not moved aside; actors/runtime/legacy.h describes the second. */
+/*  These files are not moved aside; actors/runtime/former_members.h describes the second. */
 #define FOLDER_LOCK "lock"
-#define FOLDER_LEGACY "legacy"
+#define FOLDER_FORMER_MEMBERS "legacy"
 
 /*  Locks the folder against other processes while the returned descriptor is open. On failure,
  *  returns -1 with cause and remedy in `why` (LIMIT_SENTENCE_BYTES). */

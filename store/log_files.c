@@ -10,7 +10,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "clock.h"
+#include "steady_clock.h"
 #include "file_limit.h"
 #include "io_error.h"
 
@@ -59,9 +59,9 @@ static int s_fill (DB_ENV *env, uint32_t file, uint32_t least)
 /*  Flushes the log without blocking writers. `idle`: the flush was quick. Returns 0 or an error. */
 static int s_flush (DB_ENV *env, bool *idle)
 {
-    uint64_t began_us = clock_us ();
+    uint64_t began_us = steady_clock_us ();
     int error = env->log_flush (env, NULL);
-    *idle = clock_us () - began_us < IDLE_US;
+    *idle = steady_clock_us () - began_us < IDLE_US;
     return error;
 }
 

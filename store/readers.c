@@ -12,7 +12,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#include "clock.h"
+#include "steady_clock.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "page.h"
@@ -145,7 +145,7 @@ static void s_read_job (readers_t *self, const job_t *job)
 {
     for (size_t first = 0, end; first < job->count && !self->ended; first = end) {
         unsigned window = self->window;
-        uint64_t began_us = clock_us ();
+        uint64_t began_us = steady_clock_us ();
         if (began_us - job->noted_us > LIMIT_PARKED_MS * 1000ull)
             return;
         end = first + window < job->count ? first + window : job->count;
@@ -154,7 +154,7 @@ static void s_read_job (readers_t *self, const job_t *job)
                            POSIX_FADV_WILLNEED);
         for (size_t i = first; i < end; i++)
             s_read_page (self, job->pages[i]);
-        if (s_is_wide (job) && clock_us () - began_us > WINDOW_US)
+        if (s_is_wide (job) && steady_clock_us () - began_us > WINDOW_US)
             self->window = window / 2 > NARROW_PAGES ? window / 2 : NARROW_PAGES;
         else if (end - first == window && window < READERS_WINDOW_PAGES)
             self->window = window + 1;
@@ -273,7 +273,7 @@ ssize_t readers_pread (int file, void *page, size_t size, off_t offset)
     uint32_t number = (uint32_t) (offset / (off_t) size);
     uint64_t id = s_page_id (file, number);
     const mark_t *mark = s_mark (self, id);
-    if (mark->page == id && clock_us () < mark->until_us) {
+    if (mark->page == id && steady_clock_us () < mark->until_us) {
         ssize_t got = pread (file, page, size, offset);
         self->trusting = got == (ssize_t) size && self->asking == ASK_READERS &&
                          self->sequel.value && page_header (page).type == PAGE_OVERFLOW;
@@ -308,7 +308,7 @@ void readers_start (readers_t *self, uint64_t ticket)
     *job = self->noted;
     self->noted = (job_t){0};
     job->ticket = ticket;
-    job->noted_us = clock_us ();
+    job->noted_us = steady_clock_us ();
     self->under_way += !s_is_wide (job);
     pthread_mutex_lock (&self->lock);
     unsigned wanted = self->busy + self->narrow.count + 1;
@@ -338,7 +338,7 @@ bool readers_next (readers_t *self, uint64_t *ticket)
     job_t *job = s_pop (&self->collected);
     if (!job)
         return false;
-    uint64_t now_us = clock_us ();
+    uint64_t now_us = steady_clock_us ();
     for (size_t i = 0; i < job->count && now_us - job->noted_us <= LIMIT_PARKED_MS * 1000ull; i++) {
         uint64_t id = s_page_id (job->pages[i].file, job->pages[i].number);
         *s_mark (self, id) = (mark_t){id, now_us + MARK_US};

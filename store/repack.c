@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "clock.h"
+#include "steady_clock.h"
 #include "diagnosis.h"
 #include "folder.h"
 #include "io_error.h"
@@ -344,11 +344,11 @@ static int s_in_place_slice (repack_t *self, store_compaction_t *job)
         bytes_clear (&end);
         return rc == STORE_FAILED && !error ? DB_RUNRECOVERY : error;
     }
-    uint64_t began_us = clock_us ();
+    uint64_t began_us = steady_clock_us ();
     error = s_compact_range (self, end);
     checkpoint_release (source->pages);
     if (self->step == STEP_MOVE)
-        job->pause_us = MOVE_SHARE * (clock_us () - began_us);
+        job->pause_us = MOVE_SHARE * (steady_clock_us () - began_us);
     job->done_bytes += s_may_move (self) ? bytes / 2 : bytes;
     bytes_clear (&self->from);
     self->from = end;

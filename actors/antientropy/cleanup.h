@@ -1,10 +1,10 @@
 /*  cleanup.h - deletes records of partitions of which this node has no slot.
  *
  *  They are left by a slot that moved away, by a move that was given up, or by a merger of two
- *  clusters (merger.h). Before they are deleted, they are compared with each owner in reach, and
- *  the owner stores all that it lacks. If one owner alone stored them, they could be lost until the
- *  owners compare their replicas. If a slot was vacated, owners out of reach are awaited for 20 s,
- *  once in a process.
+ *  clusters (join_merge.h). Before they are deleted, they are compared with each owner in reach,
+ *  and the owner stores all that it lacks. If one owner alone stored them, they could be lost until
+ *  the owners compare their replicas. If a slot was vacated, owners out of reach are awaited for 20
+ *  s, once in a process.
  *
  *  A scan costs a search in the store for each partition of other nodes. Only a change of the
  *  ring leaves records behind, so scans become rare while the ring stays and they find nothing.

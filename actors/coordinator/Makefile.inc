@@ -7,6 +7,7 @@ libcore_a_SOURCES += \
 	%D%/attempts.c %D%/attempts.h \
 	%D%/background.c %D%/background.h \
 	%D%/coordinator.c \
+	%D%/coordinator_state.h \
 	%D%/counters.c %D%/counters.h \
 	%D%/delegate.c %D%/delegate.h \
 	%D%/fanout.c %D%/fanout.h \
@@ -25,7 +26,6 @@ libcore_a_SOURCES += \
 	%D%/reply.c %D%/reply.h \
 	%D%/report.c %D%/report.h \
 	%D%/restore.c %D%/restore.h \
-	%D%/state.h \
 	%D%/throttle.c %D%/throttle.h \
 	%D%/values.c %D%/values.h \
 	%D%/waiting.c %D%/waiting.h

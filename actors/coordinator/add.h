@@ -12,7 +12,7 @@
 #ifndef CARTWHEEL_COORDINATOR_ADD_H
 #define CARTWHEEL_COORDINATOR_ADD_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 /*  Takes the amount and the ticket. Returns false if the ticket is damaged; the client then has its
  *  answer. */

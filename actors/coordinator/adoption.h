@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_COORDINATOR_ADOPTION_H
 #define CARTWHEEL_COORDINATOR_ADOPTION_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 /*  Whether the operation needs a capability that a member lacks. The client then has its reply,
  *  which names that member. A `patient` operation waits for a member that may yet answer. */

@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_ATTEMPTS_H
 #define CARTWHEEL_ATTEMPTS_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 /*  Whether this process has had no message from the member yet, nor the time to find it down. */
 bool attempts_is_awaited (const coordinator_t *self, uint64_t node, uint64_t now_us);

@@ -5,7 +5,7 @@
 #ifndef CARTWHEEL_BACKGROUND_H
 #define CARTWHEEL_BACKGROUND_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 void background_init (coordinator_t *self, uint64_t now_us);
 

@@ -1,5 +1,5 @@
-/*  coordinator.c - see state.h. Requests are checked in the protocol's order: the map, op, fields
- *  (request_decode), then sizes, context, permission, quorum.
+/*  coordinator.c - see coordinator_state.h. Requests are checked in the protocol's order: the map,
+ *  op, fields (request_decode), then sizes, context, permission, quorum.
  */
 #include "add.h"
 #include "attempts.h"

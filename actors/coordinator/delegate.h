@@ -9,7 +9,7 @@
 #ifndef CARTWHEEL_DELEGATE_H
 #define CARTWHEEL_DELEGATE_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 /*  A change of the membership: begins, gets its admin_reply, and may be overdue. */
 bool delegate_change (operation_t *operation, const request_t *request, uint64_t now_us,

@@ -12,7 +12,7 @@
 #ifndef CARTWHEEL_FANOUT_H
 #define CARTWHEEL_FANOUT_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 /*  Sends the state to the owners that need it for the first time or again, and to fallbacks. Does
  *  nothing if there is no state to send. */

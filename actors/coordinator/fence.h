@@ -13,7 +13,7 @@
 #ifndef CARTWHEEL_FENCE_H
 #define CARTWHEEL_FENCE_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 /*  A new quorum uses the present ring. For an operation that reads, slots that are not READY count
  *  as refused. */

@@ -14,7 +14,7 @@
 #ifndef CARTWHEEL_GET_H
 #define CARTWHEEL_GET_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 bool get_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
 bool get_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,

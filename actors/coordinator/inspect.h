@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_INSPECT_H
 #define CARTWHEEL_INSPECT_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 bool inspect_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
                     effects_t *effects);

@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_KEYS_H
 #define CARTWHEEL_KEYS_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 bool keys_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
 bool keys_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,

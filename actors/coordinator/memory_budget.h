@@ -12,7 +12,7 @@
 #ifndef CARTWHEEL_MEMORY_BUDGET_H
 #define CARTWHEEL_MEMORY_BUDGET_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 /*  Whether there is space for the operation of this request. Its charge is noted, and counts from
  *  memory_budget_open on. A client with many requests in progress has less space than others. */

@@ -1,7 +1,7 @@
 /*  permission.c - see permission.h. */
 #include "permission.h"
 
-#include "messages/badges.h"
+#include "messages/key_list.h"
 #include "reply.h"
 
 void permission_learn (coordinator_t *self, allowed_keys_t *allowed_keys)
@@ -15,9 +15,9 @@ void permission_learn (coordinator_t *self, allowed_keys_t *allowed_keys)
 bool permission_given (coordinator_t *self, op_t op, const request_t *request, const event_t *event,
                        effects_t *effects)
 {
-    if (!self->guarded || badges_have (&self->allowed_keys.operators, event->key))
+    if (!self->guarded || key_list_has (&self->allowed_keys.operators, event->key))
         return true;
-    if (!badges_have (&self->allowed_keys.clients, event->key))
+    if (!key_list_has (&self->allowed_keys.clients, event->key))
         reply_refusal (self, event->client, request->id, effects, STATUS_FORBIDDEN,
                        "this client's certificate is not in security/clients any more");
     else if (op_guarded (op))

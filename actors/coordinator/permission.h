@@ -8,7 +8,7 @@
 #define CARTWHEEL_PERMISSION_H
 
 #include "messages/request.h"
-#include "state.h"
+#include "coordinator_state.h"
 
 /*  Moves the keys out of the message. */
 void permission_learn (coordinator_t *self, allowed_keys_t *allowed_keys);

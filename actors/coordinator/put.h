@@ -15,7 +15,7 @@
 #ifndef CARTWHEEL_PUT_H
 #define CARTWHEEL_PUT_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 bool put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
 /*  Of a mint_reply or a replicate_reply. */

@@ -4,7 +4,7 @@
 #ifndef CARTWHEEL_REPLY_H
 #define CARTWHEEL_REPLY_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 /*  Sends the operation's client a status other than `ok` and `not_found`, with a sentence for
  *  people. For a time-out and for `unknown`, the reply has `acks`. */

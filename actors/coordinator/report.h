@@ -2,7 +2,7 @@
 #ifndef CARTWHEEL_REPORT_H
 #define CARTWHEEL_REPORT_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 /*  Answered at once from the coordinator's own state. */
 void report_ping (coordinator_t *self, operation_t *operation, effects_t *effects);

@@ -8,7 +8,7 @@
 #ifndef CARTWHEEL_RESTORE_H
 #define CARTWHEEL_RESTORE_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 /*  Takes the request's state into the operation. False: the client has its refusal. */
 bool restore_take (coordinator_t *self, operation_t *operation, const request_t *request,

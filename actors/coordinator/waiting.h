@@ -10,7 +10,7 @@
 #ifndef CARTWHEEL_COORDINATOR_WAITING_H
 #define CARTWHEEL_COORDINATOR_WAITING_H
 
-#include "state.h"
+#include "coordinator_state.h"
 
 /*  Starts the op's own state machine, refuses the operation, or marks it `early`. An early one is
  *  passed here again when it is due. Returns whether the operation is over. */

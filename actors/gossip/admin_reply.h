@@ -3,7 +3,7 @@
 #ifndef CARTWHEEL_GOSSIP_ADMIN_REPLY_H
 #define CARTWHEEL_GOSSIP_ADMIN_REPLY_H
 
-#include "state.h"
+#include "gossip_state.h"
 
 /*  Replies to the request of that number. */
 void admin_reply (uint64_t request, status_t status, const char *sentence, effects_t *effects);

@@ -3,7 +3,7 @@
 #ifndef CARTWHEEL_ANNOUNCE_H
 #define CARTWHEEL_ANNOUNCE_H
 
-#include "state.h"
+#include "gossip_state.h"
 
 /*  Sends each actor a snapshot with a new sequence number. */
 void announce_ring (gossip_t *self, effects_t *effects);

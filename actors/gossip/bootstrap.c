@@ -7,7 +7,7 @@
 
 #include "messages/memory.h"
 #include "slot_phase.h"
-#include "consent.h"
+#include "removal_vote.h"
 #include "announce.h"
 #include "identity.h"
 #include "hello.h"
@@ -53,7 +53,7 @@ void bootstrap_forget (gossip_t *self)
     self->applicants_count = self->guests_count = 0;
     self->plan_us = UINT64_MAX;
     incarnation_clear (self);
-    consent_clear (self);
+    removal_vote_clear (self);
     self->in_effect = self->resumed = self->settled = self->heard = self->told_late =
         self->peers_late = self->lost = self->turns_again = false;
 }

@@ -13,7 +13,7 @@
 #ifndef CARTWHEEL_BOOTSTRAP_H
 #define CARTWHEEL_BOOTSTRAP_H
 
-#include "state.h"
+#include "gossip_state.h"
 #include "hello.h"
 
 /*  The replica has sent what the folder holds. */

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
-#include "exclusion.h"
+#include "removal_conflicts.h"
 #include "core/hash.h"
 #include "core/ring.h"
 
@@ -199,7 +199,7 @@ static bool s_hear (cluster_state_t *self, entry_t *entry, const member_t *row)
         told.items++;
         told.count--;
     }
-    if (!exclusion_unite (&entry->newest.exclusions, &told))
+    if (!removal_conflicts_unite (&entry->newest.exclusions, &told))
         return false;
     s_queue (self, &entry->queued);
     return self->unjudged = true;
@@ -233,12 +233,12 @@ static void s_rule (cluster_state_t *self, const exclusion_t **first)
         for (size_t k = 0; k < row->exclusions.count; k++)
             rulings[count++] = (ruling_t){.victim = row->node, .item = &row->exclusions.items[k]};
     }
-    exclusion_judge (rulings, count);
+    removal_conflicts_judge (rulings, count);
     self->last = (exclusion_t){0};
     for (size_t i = 0; i < count; i++) {
         size_t place = s_index (self, rulings[i].victim);
         /* Of two removals of one member on the same base, only the first shows that both are known
-         * (exclusion.h). */
+         * (removal_conflicts.h). */
         if (!rulings[i].stands ||
             (first[place] != NULL && first[place]->after_time == rulings[i].item->after_time &&
              first[place]->after_author == rulings[i].item->after_author))
@@ -287,7 +287,7 @@ void cluster_state_exclude (cluster_state_t *self, uint64_t node, uint64_t autho
         return;
     entry_t *entry = s_entry (self, node);
     if (entry->newest.version + 1 < ROW_VERSION_MOST)
-        self->unjudged |= exclusion_unite (&entry->newest.exclusions, &one);
+        self->unjudged |= removal_conflicts_unite (&entry->newest.exclusions, &one);
     cluster_state_judge (self);
 }
 
@@ -348,7 +348,7 @@ void cluster_state_forget (cluster_state_t *self, uint64_t horizon)
     for (size_t i = 0; i < self->members_count; i++) {
         entry_t *entry = &self->members[i];
         if (entry->newest.state < MEMBER_LEFT || cluster_state_went (&entry->newest) > horizon) {
-            exclusion_settle (&entry->newest.exclusions, horizon);
+            removal_conflicts_settle (&entry->newest.exclusions, horizon);
             self->members[left++] = *entry;
             continue;
         }

@@ -56,7 +56,8 @@ void cluster_state_load_slot (cluster_state_t *self, const slot_t *row);
 /*  Copies and queues a row if it is newer than the newest known. Returns whether it is. */
 bool cluster_state_offer_member (cluster_state_t *self, const member_t *row);
 bool cluster_state_offer_slot (cluster_state_t *self, const slot_t *row);
-/*  Takes only the exclusions out of rows of members (exclusion.h), so that each verdict considers
+/*  Takes only the exclusions out of rows of members (removal_conflicts.h), so that each verdict
+ *        considers
  *  all of them. */
 void cluster_state_hear (cluster_state_t *self, const member_list_t *rows);
 /*  Decides which exclusions stand, and so which members are REMOVED. The others are members as

@@ -16,7 +16,7 @@
 #ifndef CARTWHEEL_GOSSIP_DEPARTURE_H
 #define CARTWHEEL_GOSSIP_DEPARTURE_H
 
-#include "state.h"
+#include "gossip_state.h"
 
 /*  These rows have taken effect; `first`: with them the whole table of this process. Begins the
  *  waits that they call for. */

@@ -1,5 +1,5 @@
-/*  gossip.c - see state.h. */
-#include "state.h"
+/*  gossip.c - see gossip_state.h. */
+#include "gossip_state.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -8,19 +8,19 @@
 #include "messages/memory.h"
 #include "slot_phase.h"
 #include "probe.h"
-#include "merger.h"
+#include "join_merge.h"
 #include "merge.h"
 #include "join_reply.h"
 #include "admin_reply.h"
-#include "admin.h"
+#include "admin_request.h"
 #include "announce.h"
-#include "consent.h"
-#include "assignment.h"
-#include "capabilities.h"
+#include "removal_vote.h"
+#include "placement_apply.h"
+#include "upgrade.h"
 #include "core/release.h"
 #include "departure.h"
 #include "push.h"
-#include "farewell.h"
+#include "removal_drain.h"
 #include "bootstrap.h"
 #include "horizon.h"
 #include "incarnation.h"
@@ -62,7 +62,7 @@ static void gossip_destroy (void **core_p)
     if (self == NULL)
         return;
     bootstrap_forget (self);
-    merger_clear (self);
+    join_merge_clear (self);
     bootstrap_clear (self);
     bytes_clear (&self->public_key);
     free (self);
@@ -135,7 +135,7 @@ static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const 
                                          persist->slots.items[i].slot);
     cluster_state_persisted (&self->table, &persist->members, &persist->slots);
     cluster_state_persisted (&self->table, &nobody, given);
-    if (farewell_begin (self, effects) || removal_ends (self, effects)) {
+    if (removal_drain_begin (self, effects) || removal_ends (self, effects)) {
         free (before);
         return;
     }
@@ -150,15 +150,15 @@ static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const 
     if (persist->empty_moves.count > 0)
         slot_phase_given (self, given->count == persist->empty_moves.count);
     self->replan = true;
-    assignment_make (self, effects);
+    placement_apply (self, effects);
     announce_ring (self, effects); /* the actors need the new members before any message to them */
     transfers_persisted (self, &persist->slots, before, effects);
     free (before);
     push_changes (self, &persist->members, &persist->slots, given, effects);
     join_welcome (self, effects);
-    if (assignment_leaves (self))
+    if (placement_apply_leaves (self))
         admin_reply_leave (self, STATUS_OK, "", effects);
-    consent_tell (self, effects);
+    removal_vote_tell (self, effects);
     if (!first)
         return;
     self->beat_us = self->now_us;
@@ -196,7 +196,7 @@ static bool s_from_here (const message_t *message)
     return message->from.node == 0 && message->origin.nonce == 0;
 }
 
-static void s_from_fellow (gossip_t *self, const message_t *message, effects_t *effects)
+static void s_from_peer (gossip_t *self, const message_t *message, effects_t *effects)
 {
     uint64_t node = message->from.node;
     bool stale = failure_detector_stale (&self->detector, node, self->now_us);
@@ -209,9 +209,9 @@ static void s_from_fellow (gossip_t *self, const message_t *message, effects_t *
     else if (known && message->type == MESSAGE_probe_reply)
         probe_answered (self, message, effects);
     else if (known && message->type == MESSAGE_confirm_down)
-        consent_answer (self, message, effects);
+        removal_vote_answer (self, message, effects);
     else if (known && message->type == MESSAGE_confirm_down_reply)
-        consent_take_answer (self, message, effects);
+        removal_vote_take_answer (self, message, effects);
     else if (known && message->type == MESSAGE_rows)
         merge_rows (self, message, effects);
     else if (known && message->type == MESSAGE_offer)
@@ -224,22 +224,28 @@ static void s_from_fellow (gossip_t *self, const message_t *message, effects_t *
 
 static void s_message (gossip_t *self, const message_t *message, effects_t *effects)
 {
-    /* clang-format off */
     switch ((int) message->type) {
     case MESSAGE_load_rows_reply:
         if (self->phase == GOSSIP_LOADING)
             bootstrap_loaded (self, &message->load_rows_reply, effects);
         break;
-    case MESSAGE_persist_rows_reply:  s_persisted (self, &message->persist_rows_reply, effects); break;
-    case MESSAGE_store_stats_reply: s_take_stats (self, &message->store_stats_reply, effects); break;
+    case MESSAGE_persist_rows_reply:
+        s_persisted (self, &message->persist_rows_reply, effects);
+        break;
+    case MESSAGE_store_stats_reply:
+        s_take_stats (self, &message->store_stats_reply, effects);
+        break;
     case MESSAGE_snapshot_ack:
         announce_seen (self, message->from.role, message->snapshot_ack.sequence);
         break;
-    case MESSAGE_suspect:       probe_suspect (self, message->suspect.node, effects); break;
-    case MESSAGE_use_capabilities:        capabilities_adopt (self, message->use_capabilities.capabilities); break;
-    case MESSAGE_admin:        admin_take (self, message, effects); break;
+    case MESSAGE_suspect: probe_suspect (self, message->suspect.node, effects); break;
+    case MESSAGE_use_capabilities:
+        upgrade_adopt (self, message->use_capabilities.capabilities);
+        break;
+    case MESSAGE_admin: admin_request_take (self, message, effects); break;
     case MESSAGE_allowance:
-        self->backpressure.slices = rate_limit_floor (message->allowance.slices, message->allowance.rate);
+        self->backpressure.slices =
+            rate_limit_floor (message->allowance.slices, message->allowance.rate);
         self->backpressure.own = message->allowance.withheld;
         transfers_pause (self, message->allowance.transfers_paused, effects);
         break;
@@ -249,20 +255,20 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
         else
             join_greet (self, &message->greet.hello, message->origin.nonce, effects);
         break;
-    case MESSAGE_greeting:     join_greeting (self, message, effects); break;
-    case MESSAGE_ask_join:     join_ask (self, message, effects); break;
-    case MESSAGE_refusal:      join_reply_refusal (self, message, effects); break;
-    case MESSAGE_welcome:      join_reply_welcome (self, message, effects); break;
+    case MESSAGE_greeting: join_greeting (self, message, effects); break;
+    case MESSAGE_ask_join: join_ask (self, message, effects); break;
+    case MESSAGE_refusal: join_reply_refusal (self, message, effects); break;
+    case MESSAGE_welcome: join_reply_welcome (self, message, effects); break;
     case MESSAGE_slot_rebuilt:
         slot_phase_rebuilt (self, &message->slot_rebuilt);
         transfers_merged (self, &message->slot_rebuilt, effects);
         break;
-    case MESSAGE_slot_damaged:        slot_phase_doubt (self, &message->slot_damaged, effects); break;
+    case MESSAGE_slot_damaged: slot_phase_doubt (self, &message->slot_damaged, effects); break;
     case MESSAGE_rows:
         if (s_from_here (message))
             merge_rows_here (self, &message->rows);
         else
-            s_from_fellow (self, message, effects);
+            s_from_peer (self, message, effects);
         break;
     case MESSAGE_offer:
     case MESSAGE_offer_reply:
@@ -271,10 +277,9 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
     case MESSAGE_probe_reply:
     case MESSAGE_confirm_down:
     case MESSAGE_confirm_down_reply:
-    case MESSAGE_digest:       s_from_fellow (self, message, effects); break;
+    case MESSAGE_digest: s_from_peer (self, message, effects); break;
     default: break; /* no message for gossip: harmless */
     }
-    /* clang-format on */
 }
 
 /* ---- the step ---- */
@@ -306,7 +311,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
     self->beat_us = self->now_us + GOSSIP_SECOND_US;
     if (self->now_us - self->late_us >= GOSSIP_SECOND_US)
         failure_detector_punctual (&self->detector);
-    farewell_beat (self, effects);
+    removal_drain_beat (self, effects);
     bootstrap_announce (self, effects);
     if (gossip_cluster (self) == 0)
         return;
@@ -322,7 +327,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
     self->replan |= self->lost; /* until all members are in reach */
     s_check_name (self, effects);
     removal_succeed (self, effects);
-    admin_stay (self, effects);
+    admin_request_stay (self, effects);
     horizon_tick (self);
 }
 
@@ -330,12 +335,12 @@ static void s_beat (gossip_t *self, effects_t *effects)
 static void s_work (gossip_t *self, effects_t *effects)
 {
     bootstrap_tick (self, effects);
-    merger_tick (self, effects);
+    join_merge_tick (self, effects);
     incarnation_tick (self, effects);
-    consent_tick (self, effects);
+    removal_vote_tick (self, effects);
     if (self->phase == GOSSIP_HALTED)
         return;
-    assignment_make (self, effects);
+    placement_apply (self, effects);
     s_flush (self, effects);
     if (gossip_cluster (self) != 0 &&
         (self->told_late || failure_detector_heard (&self->detector) != self->heard))
@@ -351,9 +356,9 @@ static uint64_t s_wake (const gossip_t *self)
 {
     const uint64_t timers[] = {self->beat_us,
                                bootstrap_wake (self),
-                               merger_wake (self),
+                               join_merge_wake (self),
                                incarnation_wake (self),
-                               consent_wake (self),
+                               removal_vote_wake (self),
                                transfers_wake (self),
                                self->flight == NULL ? self->plan_us : UINT64_MAX,
                                s_laden (self) ? self->calm_us : UINT64_MAX,

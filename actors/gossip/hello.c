@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
-#include "state.h"
+#include "gossip_state.h"
 
 bool hello_valid (const hello_t *hello)
 {

@@ -13,7 +13,7 @@
 #ifndef CARTWHEEL_HORIZON_H
 #define CARTWHEEL_HORIZON_H
 
-#include "state.h"
+#include "gossip_state.h"
 
 #define HORIZON_NONE 1u /* the node supports horizons, and has dropped no row yet */
 

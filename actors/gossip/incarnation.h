@@ -14,7 +14,7 @@
 #ifndef CARTWHEEL_INCARNATION_H
 #define CARTWHEEL_INCARNATION_H
 
-#include "state.h"
+#include "gossip_state.h"
 #include "core/ring.h"
 
 void incarnation_clear (gossip_t *self);

@@ -8,11 +8,11 @@
 #include "messages/memory.h"
 #include "push.h"
 #include "bootstrap.h"
-#include "capabilities.h"
+#include "upgrade.h"
 #include "hello.h"
 #include "horizon.h"
 #include "incarnation.h"
-#include "merger.h"
+#include "join_merge.h"
 #include "removal.h"
 #include "core/ring.h"
 
@@ -113,7 +113,7 @@ static bool s_hears (const gossip_t *self, const hello_t *hello)
 void join_greet (gossip_t *self, const hello_t *hello, uint64_t nonce, effects_t *effects)
 {
     char why[LIMIT_SENTENCE_BYTES];
-    if (!s_hears (self, hello) || merger_greeted (self, hello, effects))
+    if (!s_hears (self, hello) || join_merge_greeted (self, hello, effects))
         return;
     bootstrap_listen (self, hello);
     if (hello->node == self->node)
@@ -125,8 +125,7 @@ void join_greet (gossip_t *self, const hello_t *hello, uint64_t nonce, effects_t
         hello_refuse (self, hello, false, why, effects);
     } else if (s_meet (self, hello) == MEET_YIELD)
         bootstrap_dissolve (self, hello, effects);
-    else if (!removal_refuse (self, hello, effects) &&
-             !capabilities_refuse (self, hello, effects)) {
+    else if (!removal_refuse (self, hello, effects) && !upgrade_refuse (self, hello, effects)) {
         bootstrap_hear (self, hello, effects);
         s_check_gossip (self, hello, effects);
         hello_answer (self, hello, effects);
@@ -170,7 +169,7 @@ void join_greeting (gossip_t *self, const message_t *message, effects_t *effects
 {
     const hello_t *hello = &message->greeting.hello;
     char why[LIMIT_SENTENCE_BYTES];
-    if (!s_hears (self, hello) || merger_greeting (self, hello, effects))
+    if (!s_hears (self, hello) || join_merge_greeting (self, hello, effects))
         return;
     bootstrap_listen (self, hello);
     if (hello->node == self->node)
@@ -328,7 +327,7 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
         hello_refuse (self, &ask->hello, false, why, effects);
         return;
     }
-    if (capabilities_refuse (self, &ask->hello, effects))
+    if (upgrade_refuse (self, &ask->hello, effects))
         return;
     const member_t *row = cluster_state_member (&self->table, ask->hello.node);
     if (row == NULL && cluster_state_find (&self->table, ask->hello.node) != NULL)

@@ -4,7 +4,7 @@
 #ifndef CARTWHEEL_JOIN_H
 #define CARTWHEEL_JOIN_H
 
-#include "state.h"
+#include "gossip_state.h"
 
 /*  Another node asks whether there is a cluster, or answers that there is one. `nonce` is of the
  *  sender's process. */
@@ -15,7 +15,8 @@ void join_greeting (gossip_t *self, const message_t *message, effects_t *effects
  *
  *  The decision waits for fresh store_stats of the replica. The periodic ones may be a second old,
  *  and miss the cluster's first writes. The new node would then get its slots as READY without
- *  their data (assignment.c). The test bootstrap/a_cluster_with_data_takes_who_asks shows it. */
+ *  their data (placement_apply.c). The test bootstrap/a_cluster_with_data_takes_who_asks shows
+ *  it. */
 void join_ask (gossip_t *self, const message_t *message, effects_t *effects);
 void join_decide (gossip_t *self, effects_t *effects);
 /*  Welcomes the admitted nodes whose rows are in effect. */

@@ -5,10 +5,10 @@
 
 #include "admin_reply.h"
 #include "bootstrap.h"
-#include "farewell.h"
+#include "removal_drain.h"
 #include "hello.h"
 #include "incarnation.h"
-#include "merger.h"
+#include "join_merge.h"
 
 #define REFUSED_US 5000000u
 /*  Added to the number of starts, to exceed that of the lost folder's processes. */
@@ -20,7 +20,7 @@ void join_reply_refusal (gossip_t *self, const message_t *message, effects_t *ef
     const refusal_t *refusal = &message->refusal;
     const hello_t *hello = &refusal->hello;
     char text[LIMIT_SENTENCE_BYTES];
-    if (!hello_valid (hello) || merger_refused (self, refusal, effects))
+    if (!hello_valid (hello) || join_merge_refused (self, refusal, effects))
         return;
     bootstrap_listen (self, hello);
     if (hello->node == self->node) {
@@ -48,7 +48,7 @@ void join_reply_refusal (gossip_t *self, const message_t *message, effects_t *ef
     admin_reply_join (self, STATUS_UNAVAILABLE, text, effects);
     if (bootstrap->target.size == 0 || hello->cluster != bootstrap->cluster)
         return;
-    if (refusal->final && farewell_refused (self, effects))
+    if (refusal->final && removal_drain_refused (self, effects))
         return;
     if (refusal->final)
         gossip_halt (self, effects, text);
@@ -97,13 +97,13 @@ static void s_adopt (gossip_t *self, const welcome_t *welcome, effects_t *effect
 void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *effects)
 {
     const welcome_t *welcome = &message->welcome;
-    bool merges = merger_waits (self);
+    bool merges = join_merge_waits (self);
     if ((self->phase != GOSSIP_JOINING && !merges) || self->bootstrap.target.size == 0 ||
         self->flight != NULL || !s_welcome_valid (self, welcome) ||
-        farewell_declines (self, welcome))
+        removal_drain_declines (self, welcome))
         return;
     if (merges)
-        merger_turn (self, effects);
+        join_merge_turn (self, effects);
     identity_t identity = welcome->identity;
     identity.adopted = identity.node != self->node;
     identity.node_name = bytes_text (self->settings.name);
@@ -115,7 +115,7 @@ void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *ef
     cluster_state_init (&self->table, &identity);
     for (size_t i = 0; i < welcome->members.count; i++)
         cluster_state_offer_member (&self->table, &welcome->members.items[i]);
-    farewell_enter (self);
+    removal_drain_enter (self);
     /* This node's endpoints may have changed since its row was written. The former are unused. */
     incarnation_renew (self);
     incarnation_clear (self);

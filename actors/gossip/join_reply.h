@@ -3,7 +3,7 @@
 #ifndef CARTWHEEL_GOSSIP_JOIN_REPLY_H
 #define CARTWHEEL_GOSSIP_JOIN_REPLY_H
 
-#include "state.h"
+#include "gossip_state.h"
 
 /*  A member admits this node. If a member has this node's name and a lost folder, this node gets
  *  that member's id. */

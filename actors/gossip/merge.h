@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_GOSSIP_MERGE_H
 #define CARTWHEEL_GOSSIP_MERGE_H
 
-#include "state.h"
+#include "gossip_state.h"
 
 /*  A member's digest came: sends the rows that the member lacks, and asks for those that this node
  *  lacks. */

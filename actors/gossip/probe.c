@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "capabilities.h"
+#include "upgrade.h"
 #include "core/capabilities.h"
 #include "core/release.h"
 #include "messages/memory.h"
@@ -111,7 +111,7 @@ void probe_beat (gossip_t *self, effects_t *effects)
 /*  Notes what a member reports about itself. False: it lacks a capability that is used. */
 static bool s_note (gossip_t *self, const heartbeat_t *beat)
 {
-    if (!capabilities_hear (self, beat))
+    if (!upgrade_hear (self, beat))
         return false;
     self->replan |= failure_detector_set_data (&self->detector, beat->node, beat->data);
     self->peers_late |= failure_detector_refuse (&self->detector, beat->node, beat->refuses);

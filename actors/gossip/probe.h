@@ -11,7 +11,7 @@
 #ifndef CARTWHEEL_GOSSIP_PROBE_H
 #define CARTWHEEL_GOSSIP_PROBE_H
 
-#include "state.h"
+#include "gossip_state.h"
 
 /*  Sends the probes that are due. */
 void probe_tick (gossip_t *self, effects_t *effects);

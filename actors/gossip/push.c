@@ -4,7 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
-#include "exclusion.h"
+#include "removal_conflicts.h"
 #include "hello.h"
 #include "neighbours.h"
 #include "probe_budget.h"
@@ -121,7 +121,7 @@ void push_digest (gossip_t *self, uint64_t node, bytes_t endpoint, bool answer, 
             digest->members.items[digest->members.count++] =
                 (row_id_t){.node = row->node,
                            .version = cluster_state_revision (row),
-                           .exclusions = exclusion_hash (&row->exclusions)};
+                           .exclusions = removal_conflicts_hash (&row->exclusions)};
     }
     digest->groups.count = cluster_state_groups (&self->table);
     digest->groups.items = memory_new (digest->groups.count, sizeof (hash_t));
@@ -241,7 +241,7 @@ static row_id_t s_told (const row_id_list_t *list, uint64_t node)
 /*  Whether the sender of the digest has other exclusions in this row. Nodes of 0.3.0 have none. */
 static bool s_excludes_others (const digest_t *digest, const row_id_t *told, const member_t *row)
 {
-    return digest->excludes && told->exclusions != exclusion_hash (&row->exclusions);
+    return digest->excludes && told->exclusions != removal_conflicts_hash (&row->exclusions);
 }
 
 /*  Whether the digest has a row that this node lacks, or has an older version of. */

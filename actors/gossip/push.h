@@ -11,7 +11,7 @@
 #ifndef CARTWHEEL_PUSH_H
 #define CARTWHEEL_PUSH_H
 
-#include "state.h"
+#include "gossip_state.h"
 
 /*  Each second: sends a digest to a random member, and to some that have not shown their tables. At
  *  times it also greets members that are down or removed, and a seed. */

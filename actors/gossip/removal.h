@@ -1,18 +1,18 @@
 /*  removal.h - takes a dead member out of the cluster for good, because an operator says so (Dynamo
- *  4.8.1). consent.h finds out whether it is dead.
+ *  4.8.1). removal_vote.h finds out whether it is dead.
  *
  *  The member's row becomes REMOVED. Only an earlier removal by another side of a partition undoes
- *  that (exclusion.h). Its slots are vacant: placement.h assigns them, and the next owners rebuild
- *  them from the remaining ones. Hints belong to slots, so they go to the next owners.
+ *  that (removal_conflicts.h). Its slots are vacant: placement.h assigns them, and the next owners
+ *  rebuild them from the remaining ones. Hints belong to slots, so they go to the next owners.
  *
- *  If the removed node runs, it hands over its data if it can (farewell.h), and ends. Started again
- *  with that folder, it ends at once. Writes that it alone had acknowledged remain in the
+ *  If the removed node runs, it hands over its data if it can (removal_drain.h), and ends. Started
+ *  again with that folder, it ends at once. Writes that it alone had acknowledged remain in the
  *  folder.
  */
 #ifndef CARTWHEEL_REMOVAL_H
 #define CARTWHEEL_REMOVAL_H
 
-#include "state.h"
+#include "gossip_state.h"
 #include "placement.h"
 
 /*  Enters the removal, with the members that this node reaches. The caller knows that the member is
@@ -26,7 +26,7 @@ void removal_succeed (gossip_t *self, effects_t *effects);
 /*  Whether this node's row in effect says that it was removed. The node ends then. */
 bool removal_ends (gossip_t *self, effects_t *effects);
 /*  A greeting has the removed members. Returns whether this node is one of them, and that removal
- *  does not stand (exclusion.h). The sender is told why. */
+ *  does not stand (removal_conflicts.h). The sender is told why. */
 bool removal_outlived (gossip_t *self, const greeting_t *greeting, effects_t *effects);
 /*  Answers a node that was removed or has left with its row. Returns whether it was. */
 bool removal_refuse (gossip_t *self, const hello_t *hello, effects_t *effects);

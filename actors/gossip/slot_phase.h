@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_GOSSIP_SLOT_PHASE_H
 #define CARTWHEEL_GOSSIP_SLOT_PHASE_H
 
-#include "state.h"
+#include "gossip_state.h"
 
 /*  The row to enter in place of a slot's row that came. If that row names this node as owner, and
  *  this node has not written it, the result is a slot to be rebuilt. */

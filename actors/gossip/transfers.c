@@ -7,7 +7,7 @@
 
 #include "messages/memory.h"
 #include "push.h"
-#include "state.h"
+#include "gossip_state.h"
 #include "core/ring.h"
 
 #define CALM_US 1000000u     /* after a change of the membership, before slots with data move */

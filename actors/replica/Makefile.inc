@@ -27,7 +27,7 @@ libcore_a_SOURCES += \
 	%D%/records.c %D%/records.h \
 	%D%/repair_source.c %D%/repair_source.h \
 	%D%/replica.c \
-	%D%/state.c %D%/state.h \
+	%D%/replica_state.c %D%/replica_state.h \
 	%D%/summary.c %D%/summary.h \
 	%D%/sweep.c %D%/sweep.h \
 	%D%/tickets.c %D%/tickets.h \

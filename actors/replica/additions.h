@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_ADDITIONS_H
 #define CARTWHEEL_ADDITIONS_H
 
-#include "state.h"
+#include "replica_state.h"
 
 /*  An add that comes with a ticket. */
 typedef struct {

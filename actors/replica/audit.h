@@ -8,7 +8,7 @@
 #ifndef CARTWHEEL_REPLICA_AUDIT_H
 #define CARTWHEEL_REPLICA_AUDIT_H
 
-#include "state.h"
+#include "replica_state.h"
 
 /*  Reads the summary, before all other work. STORE_OK or STORE_FAILED. */
 int audit_begin (replica_t *self, effects_t *effects);

@@ -5,7 +5,7 @@
 #ifndef CARTWHEEL_DISCARD_H
 #define CARTWHEEL_DISCARD_H
 
-#include "state.h"
+#include "replica_state.h"
 
 /*  These answer list_orphans and discard from this node's anti-entropy. They return STORE_OK, or
  *  STORE_COLD or STORE_FAILED without an answer. */

@@ -8,7 +8,7 @@
 #ifndef CARTWHEEL_DISK_SPACE_H
 #define CARTWHEEL_DISK_SPACE_H
 
-#include "state.h"
+#include "replica_state.h"
 
 /*  The monitor has measured the disk. */
 void disk_space_measured (replica_t *self, const host_stats_t *host, uint64_t wall_ms,

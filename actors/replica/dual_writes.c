@@ -6,7 +6,7 @@
 
 #include "messages/memory.h"
 #include "reads.h"
-#include "state.h"
+#include "replica_state.h"
 
 #define AGAIN_US 500000u   /* a forward without an answer is sent again */
 #define REFUSED_US 100000u /* likewise after a refusal: the next owner lacks the row */

@@ -13,7 +13,7 @@
 #ifndef CARTWHEEL_DUAL_WRITES_H
 #define CARTWHEEL_DUAL_WRITES_H
 
-#include "state.h"
+#include "replica_state.h"
 
 void dual_writes_clear (forwards_t *self);
 

@@ -11,7 +11,7 @@
 #ifndef CARTWHEEL_REPLICA_EXPIRY_H
 #define CARTWHEEL_REPLICA_EXPIRY_H
 
-#include "state.h"
+#include "replica_state.h"
 
 #define EXPIRY_PERIOD_MS 600000u
 

@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_GATHERING_H
 #define CARTWHEEL_GATHERING_H
 
-#include "state.h"
+#include "replica_state.h"
 
 /*  Whether this node may hold more of a key than the requested record or hint. */
 bool gathering_is_due (const replica_t *self, bool hint);

@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_LISTING_H
 #define CARTWHEEL_LISTING_H
 
-#include "state.h"
+#include "replica_state.h"
 
 /*  The next slice. STORE_OK once it has answered; else BACKLOG_AGAIN, STORE_COLD or
  *  STORE_FAILED. */

@@ -9,7 +9,7 @@
 #ifndef CARTWHEEL_METADATA_H
 #define CARTWHEEL_METADATA_H
 
-#include "state.h"
+#include "replica_state.h"
 
 /*  Each handles the message of that name from this node's gossip. */
 void metadata_load (replica_t *self, const message_t *message, effects_t *effects);

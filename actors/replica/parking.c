@@ -5,7 +5,7 @@
 
 #include "gathering.h"
 #include "messages/memory.h"
-#include "state.h"
+#include "replica_state.h"
 
 #define BUCKETS_COUNT 1024u
 #define SWEEP_US 1000000u

@@ -14,7 +14,7 @@
 #ifndef CARTWHEEL_REPLICA_READS_H
 #define CARTWHEEL_REPLICA_READS_H
 
-#include "state.h"
+#include "replica_state.h"
 
 /*  Reads the record of a key in slot `slot`, or its hint. Returns as records_load does; for a
  *  damaged record, as reads_damaged does. */

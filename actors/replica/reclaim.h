@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_RECLAIM_H
 #define CARTWHEEL_RECLAIM_H
 
-#include "state.h"
+#include "replica_state.h"
 
 /*  A delegated `compact`: begins a compaction unless it only watches, and tells the progress. */
 void reclaim_delegated (replica_t *self, const message_t *message, effects_t *effects);

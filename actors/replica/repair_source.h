@@ -9,7 +9,7 @@
 #ifndef CARTWHEEL_REPAIR_SOURCE_H
 #define CARTWHEEL_REPAIR_SOURCE_H
 
-#include "state.h"
+#include "replica_state.h"
 
 void repair_source_roots (replica_t *self, const message_t *message, effects_t *effects);
 void repair_source_branches (replica_t *self, const message_t *message, effects_t *effects);

@@ -1,5 +1,5 @@
-/*  replica.c - see state.h. */
-#include "state.h"
+/*  replica.c - see replica_state.h. */
+#include "replica_state.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -14,7 +14,7 @@
 #ifndef CARTWHEEL_TOMBSTONES_H
 #define CARTWHEEL_TOMBSTONES_H
 
-#include "state.h"
+#include "replica_state.h"
 
 /*  Answer a purge, and aged. STORE_OK; or, without an answer, STORE_FAILED or STORE_COLD. After
  *  STORE_COLD no record has changed. */

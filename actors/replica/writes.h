@@ -8,7 +8,7 @@
 #ifndef CARTWHEEL_WRITES_H
 #define CARTWHEEL_WRITES_H
 
-#include "state.h"
+#include "replica_state.h"
 
 void writes_mint (replica_t *self, const event_t *event, effects_t *effects);
 void writes_replicate (replica_t *self, const event_t *event, effects_t *effects);

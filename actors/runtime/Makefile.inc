@@ -15,10 +15,10 @@ libactors_a_SOURCES = \
 	%D%/drop_counters.c %D%/drop_counters.h \
 	%D%/event_log.c %D%/event_log.h \
 	%D%/failed_handshakes.c %D%/failed_handshakes.h \
+	%D%/former_members.c %D%/former_members.h \
 	%D%/fragments.c %D%/fragments.h \
 	%D%/helpers.h \
 	%D%/host.c %D%/host.h \
-	%D%/legacy.c %D%/legacy.h \
 	%D%/log.c %D%/log.h \
 	%D%/mailbox.c %D%/mailbox.h \
 	%D%/monitor.c \

@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "messages/badges.h"
+#include "messages/key_list.h"
 #include "messages/memory.h"
 
 #define SECRET "_secret" /* CZMQ's suffix for the file with the secret key */
@@ -116,7 +116,7 @@ static int s_folder (const char *folder, const char *setting, const public_key_l
             s_add (folder, entry->d_name, setting, keys, why);
     closedir (listing);
     if (keys->count > 0)
-        qsort (keys->items, keys->count, sizeof *keys->items, badges_order);
+        qsort (keys->items, keys->count, sizeof *keys->items, key_list_order);
     return 0;
 }
 

@@ -11,7 +11,7 @@
 #include "zpl.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
-#include "messages/saved.h"
+#include "messages/text_file.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -285,7 +285,7 @@ static bool s_read_file (loader_t *self, const char *file, bytes_t *text)
     if (descriptor >= 0)
         close (descriptor);
     bool whole = size >= 0 && size <= LIMIT_CONFIG_BYTES;
-    *text = saved_text (bytes_view (data, whole ? (size_t) size : 0));
+    *text = text_file_normalize (bytes_view (data, whole ? (size_t) size : 0));
     free (data);
     return whole;
 }

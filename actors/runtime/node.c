@@ -9,7 +9,7 @@
 #include "helpers.h"
 #include "connection_limit.h"
 #include "host.h"
-#include "legacy.h"
+#include "former_members.h"
 #include "recovery_report.h"
 #include "renewal.h"
 #include "roles.h"
@@ -193,7 +193,7 @@ static int s_begin (node_t *self, char *why)
     zmq_bind (zsock_resolve (self->failures), main.text);
     self->failed = self->aside = self->damaged = false;
     codec_clear (&load_rows_reply_schema, &self->former);
-    legacy_read (self->config->data, &self->former);
+    former_members_read (self->config->data, &self->former);
     self->data_aside = folder_aside_bytes (self->config->data, false) > 0;
     if (security_begin (self->security, &self->prefix, why) == 0 && s_open_store (self, why) == 0 &&
         s_start_all (self, why) == 0)

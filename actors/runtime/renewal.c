@@ -13,7 +13,7 @@
 #include "actors/replica/metadata_store.h"
 #include "core/ring.h"
 #include "host.h"
-#include "legacy.h"
+#include "former_members.h"
 #include "salvage_copy.h"
 #include "store/folder.h"
 #include "store/overlay.h"
@@ -135,7 +135,8 @@ int renewal_empty (const config_t *config, const log_t *log, char *why)
     if (s_check_asides (config, why) != 0)
         return -1;
     log_write (log, "main", LEVEL_ERROR, why);
-    if (legacy_leave (config->data, &config->settings) != 0 || s_move_aside (config, log) != 0)
+    if (former_members_write (config->data, &config->settings) != 0 ||
+        s_move_aside (config, log) != 0)
         return s_cannot_move (config, why);
     s_check_aside_space (config, log);
     return 0;
@@ -275,7 +276,7 @@ int renewal_salvage (const config_t *config, const log_t *log, bool accept_loss,
     systemd_set_patient (false);
     if (result != 0)
         return -1;
-    if ((self.others && legacy_leave (config->data, &config->settings) != 0) ||
+    if ((self.others && former_members_write (config->data, &config->settings) != 0) ||
         s_advance (config, STAGE_WRITING, STAGE_WRITTEN) != 0)
         return s_cannot_move (config, why);
     s_tell_result (&self);

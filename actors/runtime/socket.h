@@ -24,7 +24,7 @@ typedef struct {
 } listen_t;
 
 /*  A socket between threads; closing discards its queue. It waits for a file descriptor
- *  (store/file_limit.h). Without one the process aborts, because the roles must reach each other. */
+ *  (store/file_limit.h). Without one the process aborts, because the roles need each other. */
 zsock_t *socket_new (int type);
 
 /*  The same for a socket to other processes. With CURVE it is a plain libzmq socket, because CZMQ

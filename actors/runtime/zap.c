@@ -3,7 +3,7 @@
 
 #include <pthread.h>
 
-#include "messages/badges.h"
+#include "messages/key_list.h"
 #include "messages/certificate.h"
 #include "messages/memory.h"
 #include "tsan.h"
@@ -126,8 +126,9 @@ static bool s_may_enter (const zap_t *self, zap_kind_t kind, bytes_t key)
 {
     const allowed_keys_t *allowed_keys = &self->allowed_keys->allowed_keys;
     if (kind == ZAP_NODES)
-        return badges_have (&allowed_keys->nodes, key);
-    return badges_have (&allowed_keys->clients, key) || badges_have (&allowed_keys->operators, key);
+        return key_list_has (&allowed_keys->nodes, key);
+    return key_list_has (&allowed_keys->clients, key) ||
+           key_list_has (&allowed_keys->operators, key);
 }
 
 static void s_text (zframe_t *frame, char *text, size_t size)

@@ -5,7 +5,7 @@ libsimulator_a_SOURCES += \
 	%D%/counts.c %D%/counts.h \
 	%D%/due_times.c %D%/due_times.h \
 	%D%/fences.c %D%/fences.h \
-	%D%/hints.c %D%/hints.h \
+	%D%/hint_deletion.c %D%/hint_deletion.h \
 	%D%/inventory.c %D%/inventory.h \
 	%D%/last_write_wins.c %D%/last_write_wins.h \
 	%D%/lost_disks.c %D%/lost_disks.h \

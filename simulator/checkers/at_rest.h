@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_SIM_AT_REST_H
 #define CARTWHEEL_SIM_AT_REST_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 void at_rest_check (sim_t *sim);
 

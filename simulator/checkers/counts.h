@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_SIM_COUNTS_H
 #define CARTWHEEL_SIM_COUNTS_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  Checks and records the reply to an add. */
 void counts_answer (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame);

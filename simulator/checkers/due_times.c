@@ -1,7 +1,7 @@
 /*  due_times.c - see due_times.h. */
 #include "due_times.h"
 
-#include "actors/replica/state.h"
+#include "actors/replica/replica_state.h"
 
 #define EVERY_US 1000000u
 

@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_SIM_DUE_TIMES_H
 #define CARTWHEEL_SIM_DUE_TIMES_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  After a step of the node's replica; checks at most once a second. */
 void due_times_check (sim_t *sim, node_t *self);

@@ -2,7 +2,7 @@
 #include "fences.h"
 
 #include "core/hash.h"
-#include "actors/replica/state.h"
+#include "actors/replica/replica_state.h"
 #include "core/ring.h"
 #include "slot_rows.h"
 #include "read_quorum.h"

@@ -10,7 +10,7 @@
 #ifndef CARTWHEEL_SIM_FENCES_H
 #define CARTWHEEL_SIM_FENCES_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  Call before the replica's step. Returns the checker that requires a refusal, or NULL. */
 const char *fences_before (const sim_t *sim, const node_t *self, const message_t *message);

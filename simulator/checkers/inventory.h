@@ -2,7 +2,7 @@
 #ifndef CARTWHEEL_SIM_INVENTORY_H
 #define CARTWHEEL_SIM_INVENTORY_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  The content of a node's store. */
 typedef struct {

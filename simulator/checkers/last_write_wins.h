@@ -10,7 +10,7 @@
 #ifndef CARTWHEEL_SIM_LAST_WRITE_WINS_H
 #define CARTWHEEL_SIM_LAST_WRITE_WINS_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  The change of a mint: a put, or under last-write-wins also a delete. NO_CHANGE if it is
  *  unknown. */

@@ -14,7 +14,7 @@
 #ifndef CARTWHEEL_SIM_LOST_DISKS_H
 #define CARTWHEEL_SIM_LOST_DISKS_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 #include "inventory.h"
 
 #define LOSS_UNNOTICED 1u /* the node may answer reads before it notices the loss */

@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_SIM_MEMBERSHIP_H
 #define CARTWHEEL_SIM_MEMBERSHIP_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  Whether the node is meant to be a member. */
 bool membership_has (const node_t *node);

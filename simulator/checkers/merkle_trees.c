@@ -6,7 +6,7 @@
 #include "core/hash.h"
 #include "core/merkle.h"
 #include "messages/memory.h"
-#include "simulator/node.h"
+#include "simulator/sim_node.h"
 #include "store/record.h"
 #include "slot_table.h"
 
@@ -36,7 +36,7 @@ static void s_ask (sim_t *sim, node_t *self)
     roots->ids.count = s_list (sim, self, roots->ids.items);
     message->from = (address_t){.node = 0, .role = ROLE_MONITOR};
     self->asked = roots->ids.count > 0;
-    node_post (sim, self, ROLE_MONITOR, ROLE_REPLICA, &message);
+    sim_node_post (sim, self, ROLE_MONITOR, ROLE_REPLICA, &message);
 }
 
 typedef struct {

@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_SIM_MERKLE_TREES_H
 #define CARTWHEEL_SIM_MERKLE_TREES_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  At rest: asks all replicas, and waits for their replies. */
 void merkle_trees_check (sim_t *sim);

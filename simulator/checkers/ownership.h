@@ -9,7 +9,7 @@
 #ifndef CARTWHEEL_SIM_OWNERSHIP_H
 #define CARTWHEEL_SIM_OWNERSHIP_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 void ownership_start (sim_t *sim);
 void ownership_clear (sim_t *sim);

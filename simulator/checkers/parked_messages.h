@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_SIM_PARKED_MESSAGES_H
 #define CARTWHEEL_SIM_PARKED_MESSAGES_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  Call when a message reaches the replica, and again before its step. */
 void parked_messages_offered (sim_t *sim, node_t *self, const message_t *message);

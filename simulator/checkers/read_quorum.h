@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_SIM_READ_QUORUM_H
 #define CARTWHEEL_SIM_READ_QUORUM_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  A write is sent. */
 void read_quorum_sent (sim_t *sim, uint32_t index);

@@ -1,7 +1,7 @@
 /*  replica_reads.c - see replica_reads.h. */
 #include "replica_reads.h"
 
-#include "actors/coordinator/state.h"
+#include "actors/coordinator/coordinator_state.h"
 #include "core/hash.h"
 #include "core/object.h"
 #include "core/ring.h"

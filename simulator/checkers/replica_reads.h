@@ -5,7 +5,7 @@
 #ifndef CARTWHEEL_SIM_REPLICA_READS_H
 #define CARTWHEEL_SIM_REPLICA_READS_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  Call after the replica's step with a read, with the effects of that step. */
 void replica_reads_check (sim_t *sim, const node_t *self, const message_t *message,

@@ -14,7 +14,7 @@
 #ifndef CARTWHEEL_SIM_REPLIES_H
 #define CARTWHEEL_SIM_REPLIES_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  Checks a node's reply, and records what it acknowledges. */
 void replies_check (sim_t *sim, uint32_t attempt, bytes_t frame);

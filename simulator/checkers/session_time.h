@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_SIM_SESSION_TIME_H
 #define CARTWHEEL_SIM_SESSION_TIME_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  Checks the reply to a get, which has the values of these puts. Records the expiries that the
  *  reply has certainly hidden. */

@@ -10,7 +10,7 @@
 #ifndef CARTWHEEL_SIM_SLOT_ACKS_H
 #define CARTWHEEL_SIM_SLOT_ACKS_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 void slot_acks_start (sim_t *sim);
 void slot_acks_clear (sim_t *sim);

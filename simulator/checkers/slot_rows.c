@@ -179,7 +179,7 @@ static void s_check_writer (sim_t *sim, const node_t *writer, uint64_t cluster, 
     bool leapt = row->version >= before->version + LEAP && row->phase == SLOT_REBUILD;
     const char *why = leapt && writer->lost_us > 0 ? NULL : s_objection (sim, writer, before, row);
     if (why)
-        sim_fail (sim, "deed",
+        sim_fail (sim, "row-writer",
                   "node%zu writes version %d of slot %u of partition %u, after version %d, and %s",
                   writer->index + 1, (int) row->version, row->slot, row->partition,
                   (int) before->version, why);
@@ -338,7 +338,7 @@ void slot_rows_sent (sim_t *sim, const node_t *self, const message_t *message)
         const slot_t *before = entry && !entry->kept ? s_before (sim, cluster, row) : NULL;
         if (before && entry->writer == self->index &&
             (before->owner != row->owner || before->pending != row->pending))
-            sim_fail (sim, "deed",
+            sim_fail (sim, "row-writer",
                       "node%zu tells another node of version %d of slot %u of partition %u, which "
                       "is not on its disk yet",
                       self->index + 1, (int) row->version, row->slot, row->partition);

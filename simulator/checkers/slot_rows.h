@@ -4,7 +4,7 @@
  *  when the replica confirms that. If the writer dies before, the row may be lost. The newest
  *  kept row names the slot's owner.
  *
- *  Checkers: `one-owner`: a version of a slot has one owner. `deed`: only its owner writes a
+ *  Checkers: `one-owner`: a version of a slot has one owner. `row-writer`: only its owner writes a
  *  slot's row. If the slot is vacant or its owner removed, another owner of the partition does,
  *  with a higher force. A slot changes owners only if it was pending or empty. A change of the
  *  present or next owner is on disk before it is sent.
@@ -12,7 +12,7 @@
 #ifndef CARTWHEEL_SIM_SLOT_ROWS_H
 #define CARTWHEEL_SIM_SLOT_ROWS_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 void slot_rows_start (sim_t *sim);
 void slot_rows_clear (sim_t *sim);

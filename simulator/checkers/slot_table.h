@@ -2,7 +2,7 @@
 #ifndef CARTWHEEL_SIM_SLOT_TABLE_H
 #define CARTWHEEL_SIM_SLOT_TABLE_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  The index of a slot's row in the tables of this run. */
 size_t slot_table_place (const sim_t *sim, const slot_t *row);

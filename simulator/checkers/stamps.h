@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_SIM_STAMPS_H
 #define CARTWHEEL_SIM_STAMPS_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  The node's gossip tells another actor of its peers. */
 void stamps_check (sim_t *sim, const node_t *self, const peers_t *peers);

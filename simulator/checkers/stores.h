@@ -11,7 +11,7 @@
 #ifndef CARTWHEEL_SIM_STORES_H
 #define CARTWHEEL_SIM_STORES_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  At rest, before any read: waits for anti-entropy, and reports replicas that still differ. */
 void stores_await_equal (sim_t *sim);

@@ -5,7 +5,7 @@
 #ifndef CARTWHEEL_SIM_SUMMARIES_H
 #define CARTWHEEL_SIM_SUMMARIES_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  Before a process starts. */
 void summaries_check (sim_t *sim, const node_t *self);

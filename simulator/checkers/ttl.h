@@ -6,7 +6,7 @@
 #ifndef CARTWHEEL_SIM_TTL_H
 #define CARTWHEEL_SIM_TTL_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  Call when the node takes a put. Records when the value expires by that node's clock. */
 void ttl_sent (const sim_t *sim, const node_t *node, change_t *change);

@@ -5,7 +5,7 @@
 #ifndef CARTWHEEL_SIM_TTL_SPACE_H
 #define CARTWHEEL_SIM_TTL_SPACE_H
 
-#include "simulator/run.h"
+#include "simulator/sim_state.h"
 
 /*  At rest, with all clocks right: waits for the near expiries, and then scans all stores. */
 void ttl_space_check (sim_t *sim);

@@ -7,12 +7,13 @@
 #include <time.h>
 
 #include "actors/gossip/horizon.h"
-#include "actors/gossip/state.h"
+#include "actors/gossip/gossip_state.h"
 #include "actors/runtime/config.h"
 #include "messages/memory.h"
+#include "simulator/run.h"
 #include "simulator/checkers/replies.h"
 #include "simulator/names.h"
-#include "simulator/node.h"
+#include "simulator/sim_node.h"
 #include "simulator/trial.h"
 
 #define SECOND_US 1000000ull
@@ -147,7 +148,7 @@ static void s_act (sim_t *sim, action_t *action)
 static void s_start (sim_t *sim, claim_t *claim)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
-        node_start (sim, &sim->nodes[i]);
+        sim_node_start (sim, &sim->nodes[i]);
         s_gossip (sim, i)->claim = claim;
         s_pass (sim, SECOND_US / sim->plan.nodes_count);
     }

@@ -7,7 +7,7 @@
 #include <time.h>
 
 #include "core/claim.h"
-#include "actors/gossip/state.h"
+#include "actors/gossip/gossip_state.h"
 #include "core/ring.h"
 #include "messages/memory.h"
 

@@ -13,7 +13,7 @@
 #include <time.h>
 
 #include "core/claim.h"
-#include "actors/gossip/state.h"
+#include "actors/gossip/gossip_state.h"
 #include "core/ring.h"
 #include "crowd.h"
 #include "messages/memory.h"

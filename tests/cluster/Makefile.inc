@@ -17,32 +17,33 @@ cluster_tests = \
 	%D%/test_counts.py \
 	%D%/test_curve.py \
 	%D%/test_damage.py \
+	%D%/test_damaged_records.py \
 	%D%/test_direct.py \
 	%D%/test_disk.py \
 	%D%/test_doc_client.py \
-	%D%/test_doomed.py \
 	%D%/test_expiry.py \
-	%D%/test_fields.py \
 	%D%/test_exports.py \
 	%D%/test_faildisk.py \
 	%D%/test_failures.py \
+	%D%/test_fields.py \
 	%D%/test_first_hour.py \
 	%D%/test_formats.py \
 	%D%/test_founding.py \
 	%D%/test_guides.py \
+	%D%/test_health.py \
 	%D%/test_hostile.py \
 	%D%/test_http.py \
 	%D%/test_import.py \
 	%D%/test_import_model.py \
 	%D%/test_install.py \
-	%D%/test_judgement.py \
 	%D%/test_kill.py \
 	%D%/test_kill_all.py \
 	%D%/test_large.py \
+	%D%/test_last_write_wins.py \
 	%D%/test_lasting.py \
 	%D%/test_late_writes.py \
-	%D%/test_latest.py \
 	%D%/test_monitor.py \
+	%D%/test_move_crashes.py \
 	%D%/test_moves.py \
 	%D%/test_names.py \
 	%D%/test_node_client.py \
@@ -73,8 +74,7 @@ cluster_tests = \
 	%D%/test_web.py \
 	%D%/test_web_operate.py \
 	%D%/test_wipe.py \
-	%D%/test_words.py \
-	%D%/test_wrecks.py
+	%D%/test_words.py
 EXTRA_DIST += $(cluster_tests) %D%/words \
 	%D%/breaker.py \
 	%D%/callers.py \

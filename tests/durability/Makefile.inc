@@ -1,10 +1,10 @@
 ##  Makefile.inc - acknowledged writes survive each kind of crash
 
-test_programs += %D%/doomed %D%/kill_store %D%/wound
+test_programs += %D%/fail_points %D%/kill_store %D%/wound
 # The node itself, which dies at a message.
-%C%_doomed_SOURCES = %D%/doomed.c $(cartwheeld_SOURCES)
-%C%_doomed_LDADD = $(node_libraries)
-%C%_doomed_LDFLAGS = -Wl,--wrap=transport_send -Wl,--wrap=transport_next
+%C%_fail_points_SOURCES = %D%/fail_points.c $(cartwheeld_SOURCES)
+%C%_fail_points_LDADD = $(node_libraries)
+%C%_fail_points_LDFLAGS = -Wl,--wrap=transport_send -Wl,--wrap=transport_next
 %C%_kill_store_LDADD = $(node_libraries)
 %C%_wound_LDADD = $(node_libraries)
 

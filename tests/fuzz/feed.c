@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "actors/gossip/state.h"
+#include "actors/gossip/gossip_state.h"
 #include "core/hash.h"
 #include "core/object.h"
 #include "core/ring.h"

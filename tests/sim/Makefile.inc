@@ -19,12 +19,12 @@ sim: %D%/sim$(EXEEXT)
 	$(watch) %D%/sim$(EXEEXT) --seeds $(SEEDS) --kept $(KEPT) --twice $(TWICE)
 # Random seeds for an hour, on all cores; then real processes in network namespaces, where those can
 # be made.
-soak: %D%/sim$(EXEEXT) tests/durability/doomed$(EXEEXT) all
+soak: %D%/sim$(EXEEXT) tests/durability/fail_points$(EXEEXT) all
 	$(environment) SOAK_SECONDS='$(SOAK_SECONDS)' $(SHELL_FOR_TESTS) $(srcdir)/%D%/soak.sh %D%/sim$(EXEEXT)
 	@echo "== 20 runs of tests/cluster/test_partitions.py"
 	@RUNS=20 $(watch) $(PYTHON3) $(srcdir)/tests/cluster/test_partitions.py
 	@echo "== each step of a slot's move, with a death of the giver or the taker"
-	@RUNS=0 $(watch) $(PYTHON3) $(srcdir)/tests/cluster/test_doomed.py
+	@RUNS=0 $(watch) $(PYTHON3) $(srcdir)/tests/cluster/test_move_crashes.py
 	@echo "== a million puts and deletes of 10,000 keys"
 	@CHURN=50 $(watch) $(PYTHON3) $(srcdir)/tests/cluster/test_purge.py Purge.test_nothing_grows
 	@echo "== 3, 5, 8 and 4 nodes with 500,000 keys"

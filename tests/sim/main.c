@@ -185,6 +185,14 @@ static int s_usage (void)
     return 2;
 }
 
+/*  Two checkers also go by their names in 0.4.0. */
+static const char *s_checker (const char *name)
+{
+    if (strcmp (name, "deed") == 0)
+        return "row-writer";
+    return strcmp (name, "namesakes") == 0 ? "duplicate-name" : name;
+}
+
 static int s_options (int argc, char **argv, options_t *options)
 {
     for (int i = 1; i < argc; i++) {
@@ -207,7 +215,7 @@ static int s_options (int argc, char **argv, options_t *options)
         if (strcmp (argv[i], "--kept") == 0 && *value)
             options->kept = value;
         else if (strcmp (argv[i], "--checker") == 0 && *value)
-            options->checker = value;
+            options->checker = s_checker (value);
         else if (strcmp (argv[i], "--seeds") == 0 && numeric)
             options->count = number;
         else if (strcmp (argv[i], "--twice") == 0 && numeric)

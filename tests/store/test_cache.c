@@ -4,7 +4,7 @@
 #include <fcntl.h>
 
 #include "store/cache.h"
-#include "store/clock.h"
+#include "store/steady_clock.h"
 
 #define MB (UINT64_C (1) << 20)
 #define PAGE_BYTES 4096u
@@ -94,9 +94,9 @@ static DB_MUTEX_STAT s_mutexes (void)
     return copy;
 }
 
-#define AWAIT(condition)                                                              \
-    for (uint64_t end_us = clock_us () + PATIENCE_US; !(condition); usleep (POLL_US)) \
-    cr_assert_lt (clock_us (), end_us)
+#define AWAIT(condition)                                                                     \
+    for (uint64_t end_us = steady_clock_us () + PATIENCE_US; !(condition); usleep (POLL_US)) \
+    cr_assert_lt (steady_clock_us (), end_us)
 
 Test (cache, the_size_follows_the_limit_and_the_data)
 {

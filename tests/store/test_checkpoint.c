@@ -10,7 +10,7 @@
 #include <unistd.h>
 
 #include "store/checkpoint.h"
-#include "store/clock.h"
+#include "store/steady_clock.h"
 
 #define RECORDS 1200
 
@@ -36,8 +36,8 @@ static bool s_is_log (int file)
 static bool s_change (void)
 {
     s_wanted++;
-    uint64_t until_us = clock_us () + PATIENCE_US;
-    while (s_written != s_wanted && clock_us () < until_us)
+    uint64_t until_us = steady_clock_us () + PATIENCE_US;
+    while (s_written != s_wanted && steady_clock_us () < until_us)
         sched_yield ();
     return s_written == s_wanted;
 }

@@ -10,7 +10,7 @@ unit_tests += %D%/unit
 	%D%/test_background.c \
 	%D%/test_coordinator.c \
 	%D%/test_degraded.c \
-	%D%/test_errand.c \
+	%D%/test_delegate.c \
 	%D%/test_expiry.c \
 	%D%/test_fanout.c \
 	%D%/test_fence.c \

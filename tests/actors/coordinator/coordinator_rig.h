@@ -6,7 +6,7 @@
 
 #include "tests/core/drive.h"
 
-#include "actors/coordinator/state.h"
+#include "actors/coordinator/coordinator_state.h"
 
 #define CLIENT "client"
 #define KEY "cart"

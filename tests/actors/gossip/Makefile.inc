@@ -5,24 +5,22 @@ unit_tests += %D%/unit
 	%D%/incarnation_rig.h \
 	%D%/mesh.h \
 	%D%/removal_rig.h \
-	%D%/transfers_rig.h \
 	%D%/test_backpressure.c \
 	%D%/test_bootstrap.c \
-	%D%/test_capabilities.c \
 	%D%/test_cluster_state.c \
 	%D%/test_departure.c \
-	%D%/test_exclusion.c \
 	%D%/test_failure_detector.c \
-	%D%/test_farewell.c \
 	%D%/test_horizon.c \
 	%D%/test_incarnation.c \
+	%D%/test_join_merge.c \
 	%D%/test_joining.c \
 	%D%/test_leaving.c \
 	%D%/test_membership.c \
-	%D%/test_merger.c \
 	%D%/test_neighbours.c \
 	%D%/test_placement.c \
 	%D%/test_removal.c \
+	%D%/test_removal_conflicts.c \
+	%D%/test_removal_drain.c \
 	%D%/test_restored_folder.c \
 	%D%/test_sides.c \
 	%D%/test_single_node.c \
@@ -30,6 +28,8 @@ unit_tests += %D%/unit
 	%D%/test_timers.c \
 	%D%/test_traffic.c \
 	%D%/test_transfers.c \
+	%D%/test_upgrade.c \
+	%D%/transfers_rig.h \
 	tests/bench/census.c \
 	tests/bench/crowd.c
 %C%_unit_LDADD = libsimulator.a $(LDADD)

@@ -9,7 +9,7 @@
 #include <stdio.h>
 
 #include "actors/gossip/hello.h"
-#include "actors/gossip/state.h"
+#include "actors/gossip/gossip_state.h"
 #include "tests/core/drive.h"
 
 #define MESH_NODES 7

@@ -4,7 +4,7 @@
  */
 #include "tests/core/drive.h"
 
-#include "actors/gossip/state.h"
+#include "actors/gossip/gossip_state.h"
 
 #define RETRY_US 1000000u /* "again each second" */
 

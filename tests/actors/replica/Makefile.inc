@@ -8,6 +8,7 @@ unit_tests += %D%/unit
 	%D%/test_backlog.c \
 	%D%/test_commit_queue.c \
 	%D%/test_compaction.c \
+	%D%/test_damaged_record.c \
 	%D%/test_discard.c \
 	%D%/test_disk_space.c \
 	%D%/test_dual_writes.c \
@@ -19,7 +20,7 @@ unit_tests += %D%/unit
 	%D%/test_hint_writes.c \
 	%D%/test_hints.c \
 	%D%/test_last_write_wins.c \
-	%D%/test_ledger.c \
+	%D%/test_metadata.c \
 	%D%/test_metadata_store.c \
 	%D%/test_minter.c \
 	%D%/test_parking.c \
@@ -31,5 +32,4 @@ unit_tests += %D%/unit
 	%D%/test_sweep.c \
 	%D%/test_tickets.c \
 	%D%/test_tombstones.c \
-	%D%/test_wreck.c \
 	%D%/test_writes.c

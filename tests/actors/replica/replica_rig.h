@@ -7,7 +7,7 @@
 #include "tests/core/drive.h"
 
 #include "actors/replica/records.h"
-#include "actors/replica/state.h"
+#include "actors/replica/replica_state.h"
 #include "store/memory_store.h"
 
 #define PEER 2u /* the node of the requesting coordinator */

@@ -1,0 +1,93 @@
+/*  coordinator_state.h - serves clients. Any node coordinates any request (Dynamo 4.5, 5).
+ *
+ *  Takes   requests and garbage from clients; read_reply, mint_reply, replicate_reply, scan_reply
+ *          (any replica); store_stats_reply (the replica here); snapshot, peers, no_cluster,
+ *          admin_reply (gossip here); repair_progress (antientropy here); host_stats (monitor);
+ *          delegated_reply (monitor, checkpointer); allowed_keys (main).
+ *  Emits   replies to clients; read, mint, replicate, scan to owners and fallbacks; store_stats,
+ *          snapshot_ack, suspect, use_capabilities, rows, admin, delegated, allowance; the `stats`
+ *          and `repair` events.
+ *
+ *  Each request is an operation_t in the table. coordinator.c has the table, the checks and the
+ *  timers. Each op's state machine has a file: get.c, put.c with fanout.c, keys.c, inspect.c,
+ *  report.c, delegate.c. They reach the replicas through attempts.c and fence.c. background.c
+ *  controls background work.
+ */
+#ifndef CARTWHEEL_COORDINATOR_STATE_H
+#define CARTWHEEL_COORDINATOR_STATE_H
+
+#include "admission.h"
+#include "hedge.h"
+#include "operation.h"
+#include "core/role.h"
+#include "throttle.h"
+#include "peer_health.h"
+#include "counters.h"
+
+/*  The rows that were last sent to gossip. */
+typedef struct {
+    uint32_t partition;
+    uint64_t sum; /* of their versions */
+    uint64_t at_us;
+} passed_t;
+
+/*  The reads that have begun since the last answer of a replica. They prefer the same peer, and all
+ *  or none of them go to all owners. Their messages then share one bundle, and the other peers do
+ *  not wake. Zeroed: none. */
+typedef struct {
+    unsigned count;
+    uint64_t peer; /* the last of the r owners that the first read asked */
+    bool ask_all;
+} read_group_t;
+
+typedef struct {
+    settings_t settings;
+    char version[32]; /* of the program */
+    rng_t rng;
+    ring_t *ring;        /* NULL: not a member yet */
+    operation_t **table; /* by the low bits of an operation's id; NULL: free */
+    size_t capacity;
+    operation_spares_t spares;
+    size_t used;    /* operations in the table */
+    uint64_t bytes; /* that the operations in the table hold or are to hold (memory_budget.h) */
+    uint64_t usual_bytes; /* the recent average size of a state */
+    size_t giants;        /* operations that hold far more than others; one at most */
+    size_t unanswered;    /* client requests without a reply */
+    size_t free_hint;     /* where to look for a free place first */
+    uint64_t generation;  /* the high bits of the next id */
+    uint64_t next_due_us; /* the earliest due_us in the table, or earlier */
+    uint64_t write_hlc;   /* of the last write, under last-write-wins */
+    uint64_t lag_us;      /* the delay of the current tick */
+    uint64_t publish_us;  /* when the next `stats` event is due */
+    uint64_t wall_ms;     /* of the present step */
+    uint64_t stepped_us;  /* the same on the steady clock */
+    uint64_t started_us;
+    uint64_t joined_us; /* the time of the first ring: soon after the start, or after joining */
+    counters_t counters;
+    uint64_t turned_us; /* the last counters_turn */
+    host_stats_t host;
+    store_stats_reply_t store_stats; /* the replica's latest */
+    uint64_t stats_came_us;          /* when it came; 0: there is none */
+    store_stats_reply_t last_stats;  /* as they were at the last background tick */
+    bool stats_since;                /* a newer one has arrived since */
+    bool stopping;
+    bool outside;                /* gossip has said that the folder has no cluster, ... */
+    bool enters;                 /* ... and that the node may be in one soon */
+    bool guarded;                /* clients have certificates */
+    allowed_keys_t allowed_keys; /* the accepted ones */
+    peer_health_t peer_health;
+    admission_t admission;
+    hedge_t hedge;
+    read_group_t reads;
+    uint64_t repairs;    /* that the budget of read repair has left */
+    uint64_t repairs_us; /* when that was */
+    passed_t passed;
+    throttle_t throttle;        /* computes the slices of background work from client latency */
+    allowance_t allowance;      /* that, and which work is paused */
+    bool delivers;              /* many hints, while clients wait */
+    uint64_t background_us;     /* the next background tick */
+    repair_progress_t progress; /* the latest report of anti-entropy */
+    uint64_t exchanges;         /* its count at the last background tick */
+} coordinator_t;
+
+#endif

@@ -1,0 +1,163 @@
+/*  admin_request.c - see admin_request.h. */
+#include "admin_request.h"
+
+#include <string.h>
+
+#include "messages/endpoint.h"
+#include "messages/memory.h"
+#include "admin_reply.h"
+#include "messages/request.h"
+#include "removal_vote.h"
+#include "bootstrap.h"
+#include "join_merge.h"
+#include "core/ring.h"
+
+#define STAY_US 10000000u /* for a later member to announce that it stays */
+
+/*  Whether it has the form tcp://HOST:PORT. The host is looked up when the node connects. */
+static bool s_is_endpoint (bytes_t text)
+{
+    bytes_t host;
+    uint16_t port;
+    return endpoint_split (text, &host, &port) == NULL;
+}
+
+static void s_join (gossip_t *self, const admin_t *admin, effects_t *effects)
+{
+    const entry_t *own =
+        self->phase == GOSSIP_SERVING ? cluster_state_find (&self->table, self->node) : NULL;
+    if (own != NULL && own->newest.state > MEMBER_UP) {
+        admin_reply (admin->request, STATUS_BAD_REQUEST,
+                     "this node was told to leave the cluster: once it has left, stop it, and "
+                     "start it with an empty data folder to join again",
+                     effects);
+        return;
+    }
+    bool merges = admin->merge && gossip_cluster (self) != 0;
+    if ((self->phase == GOSSIP_SERVING || self->phase == GOSSIP_DISSOLVING) && !merges) {
+        bool done = self->wished_join && gossip_cluster (self) != 0;
+        admin_reply (admin->request, done ? STATUS_OK : STATUS_BAD_REQUEST,
+                     done ? "" : "this node is a member of the cluster already", effects);
+        return;
+    }
+    if (admin->seed.size == 0 && self->settings.seeds_count == 0) {
+        admin_reply (admin->request, STATUS_BAD_REQUEST,
+                     "cluster/seeds is empty: name the gossip endpoint of a member in `seed`",
+                     effects);
+        return;
+    }
+    if (admin->seed.size > 0 && !s_is_endpoint (admin->seed)) {
+        admin_reply (admin->request, STATUS_BAD_REQUEST,
+                     "`seed` is no endpoint: name the gossip endpoint of a member, written "
+                     "tcp://HOST:PORT",
+                     effects);
+        return;
+    }
+    if (bytes_equal (admin->seed, bytes_text (self->settings.gossip))) {
+        admin_reply (admin->request, STATUS_BAD_REQUEST, "a node cannot join through itself",
+                     effects);
+        return;
+    }
+    if (self->phase == GOSSIP_LOADING || self->phase == GOSSIP_LOOKING) {
+        admin_reply (admin->request, STATUS_UNAVAILABLE, "the node is starting; try again",
+                     effects);
+        return;
+    }
+    admin_reply_join (self, STATUS_UNAVAILABLE, "another `join` took the place of this one",
+                      effects);
+    self->wish = true;
+    self->wish_request = admin->request;
+    if (merges) {
+        join_merge_begin (self, admin->seed, effects);
+        return;
+    }
+    self->wished_join = true;
+    bootstrap_seek (self, admin->seed, effects);
+}
+
+/*  Whether another member stays. */
+static bool s_stays_another (const gossip_t *self)
+{
+    for (size_t i = 0; i < self->table.members_count; i++) {
+        const entry_t *entry = &self->table.members[i];
+        if (entry->now.node != 0 && entry->now.node != self->node &&
+            entry->newest.state <= MEMBER_UP)
+            return true;
+    }
+    return false;
+}
+
+/*  How many members were told to leave after this one. */
+static size_t s_later (const gossip_t *self, const member_t *own)
+{
+    size_t later = 0;
+    for (size_t i = 0; i < self->table.members_count; i++) {
+        const member_t *row = &self->table.members[i].newest;
+        bool after = row->left > own->left || (row->left == own->left && row->node > own->node);
+        later += row->state == MEMBER_LEAVING && after;
+    }
+    return later;
+}
+
+void admin_request_stay (gossip_t *self, effects_t *effects)
+{
+    const entry_t *own = cluster_state_find (&self->table, self->node);
+    if (own->newest.state != MEMBER_LEAVING || s_stays_another (self)) {
+        self->deserted_us = 0;
+        return;
+    }
+    if (self->deserted_us == 0)
+        self->deserted_us = self->now_us;
+    if (self->now_us - self->deserted_us < s_later (self, &own->newest) * STAY_US)
+        return;
+    member_t row;
+    codec_copy (&member_schema, &own->newest, &row);
+    row.state = MEMBER_UP;
+    row.version++;
+    row.left = 0;
+    cluster_state_offer_member (&self->table, &row);
+    codec_clear (&member_schema, &row);
+    effects_log (effects, LEVEL_WARNING,
+                 "every member was told to leave: this one stays, or nobody would have the data; "
+                 "it can leave when another member is up");
+}
+
+static void s_leave (gossip_t *self, const admin_t *admin, effects_t *effects)
+{
+    const entry_t *own =
+        gossip_cluster (self) != 0 ? cluster_state_find (&self->table, self->node) : NULL;
+    if (own == NULL || own->now.node == 0 || own->newest.state > MEMBER_LEFT) {
+        admin_reply (admin->request, STATUS_BAD_REQUEST, "this node is not a member", effects);
+        return;
+    }
+    if (own->newest.state <= MEMBER_UP && !s_stays_another (self)) {
+        admin_reply (admin->request, STATUS_BAD_REQUEST,
+                     "the last member cannot leave: stop the node instead", effects);
+        return;
+    }
+    if (own->newest.state <= MEMBER_UP) {
+        gossip_turn (self, MEMBER_LEAVING);
+        effects_log (effects, LEVEL_NOTICE,
+                     "leaving the cluster: its slots go to the other members; stop this node when "
+                     "status says that it has left");
+    }
+    admin_reply_leave (self, STATUS_UNAVAILABLE, "another `leave` took the place of this one",
+                       effects);
+    self->wish_leave = true;
+    self->leave_request = admin->request;
+    if (own->now.state > MEMBER_UP)
+        admin_reply_leave (self, STATUS_OK, "", effects);
+}
+
+void admin_request_take (gossip_t *self, const message_t *message, effects_t *effects)
+{
+    const admin_t *admin = &message->admin;
+    if (admin->op == OP_JOIN)
+        s_join (self, admin, effects);
+    else if (admin->op == OP_LEAVE)
+        s_leave (self, admin, effects);
+    else if (admin->op == OP_REMOVE)
+        removal_vote_ask (self, admin, effects);
+    else
+        admin_reply (admin->request, STATUS_BAD_REQUEST, "gossip knows no such wish", effects);
+}

@@ -1,0 +1,118 @@
+/*  gossip_state.c - see gossip_state.h. */
+#include "gossip_state.h"
+
+#include <assert.h>
+
+#include "core/capabilities.h"
+#include "core/hash.h"
+#include "messages/memory.h"
+
+#define COMPLAINT_US 10000000u /* between two lines about the same node */
+
+uint64_t gossip_cluster (const gossip_t *self)
+{
+    return self->phase == GOSSIP_SERVING && self->in_effect ? self->table.identity.cluster : 0;
+}
+
+bool gossip_data (const gossip_t *self)
+{
+    return self->data || failure_detector_data (&self->detector);
+}
+
+bool gossip_own_data (const gossip_t *self)
+{
+    return self->data || !self->has_stats;
+}
+
+bool gossip_has_left (const gossip_t *self)
+{
+    const entry_t *own = cluster_state_find (&self->table, self->node);
+    return own != NULL && own->newest.state >= MEMBER_LEFT;
+}
+
+uint64_t gossip_capabilities (const gossip_t *self)
+{
+    return CAPABILITIES_SAY (CAPABILITIES_KNOWN, self->used);
+}
+
+bool gossip_is_own (const gossip_t *self, bytes_t endpoint)
+{
+    return bytes_equal (endpoint, bytes_text (self->settings.gossip));
+}
+
+bool gossip_is_seed (const gossip_t *self, size_t index)
+{
+    return self->bootstrap.own_seeds[index] ||
+           gossip_is_own (self, bytes_text (self->settings.seeds[index]));
+}
+
+bool gossip_seeds_own (const gossip_t *self)
+{
+    for (size_t i = 0; i < self->settings.seeds_count; i++)
+        if (!gossip_is_seed (self, i))
+            return false;
+    return true;
+}
+
+bool gossip_may_complain (gossip_t *self, bytes_t whom)
+{
+    uint64_t *last_us = &self->complained_us[hash_bytes (whom) % GOSSIP_COMPLAINTS];
+    if (*last_us != 0 && self->now_us - *last_us < COMPLAINT_US)
+        return false;
+    *last_us = self->now_us;
+    return true;
+}
+
+void gossip_send (const gossip_t *self, uint64_t node, bytes_t endpoint, message_t **message_p,
+                  effects_t *effects)
+{
+    const member_t *member = cluster_state_member (&self->table, node);
+    if (member != NULL && (endpoint.size == 0 || bytes_equal (endpoint, member->gossip)))
+        effects_send (effects, (address_t){.node = node, .role = ROLE_GOSSIP}, message_p);
+    else
+        effects_send_endpoint (effects, endpoint, message_p);
+}
+
+void gossip_halt (gossip_t *self, effects_t *effects, const char *sentence)
+{
+    self->phase = GOSSIP_HALTED;
+    effects_halt (effects, "%s", sentence);
+}
+
+void gossip_turn (gossip_t *self, member_state_t state)
+{
+    const entry_t *own = cluster_state_find (&self->table, self->node);
+    member_t row;
+    codec_copy (&member_schema, &own->newest, &row);
+    row.state = (uint8_t) state;
+    row.version++;
+    if (state == MEMBER_LEAVING)
+        row.left = cluster_state_time (&self->table) + 1;
+    cluster_state_offer_member (&self->table, &row);
+    codec_clear (&member_schema, &row);
+}
+
+void gossip_serve (gossip_t *self)
+{
+    self->phase = GOSSIP_SERVING;
+    self->replan = true;
+}
+
+/* ---- to the replica ---- */
+
+void gossip_ask_stats (gossip_t *self, effects_t *effects)
+{
+    message_t *stats = message_new (MESSAGE_store_stats);
+    stats->store_stats.request = self->store_stats = ++self->request;
+    effects_send_here (effects, ROLE_REPLICA, &stats);
+}
+
+void gossip_persist (gossip_t *self, message_t **persist_p, effects_t *effects)
+{
+    assert (self->flight == NULL);
+    self->flight = *persist_p;
+    *persist_p = NULL;
+    self->flight->persist_rows.request = ++self->request;
+    message_t *copy = message_copy (self->flight);
+    effects_send_here (effects, ROLE_REPLICA, &copy);
+}

@@ -1,0 +1,101 @@
+/*  placement_apply.c - see placement_apply.h. */
+#include "placement_apply.h"
+
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "departure.h"
+#include "placement.h"
+#include "removal.h"
+
+#define MANY_PARTITIONS 1024u   /* a ring with more is meant for a large cluster */
+#define STATS_US 10000000u      /* for new members to report whether they hold a record */
+#define STATS_MANY_US 60000000u /* likewise, with such a ring */
+
+/*  Whether the cluster is being founded: no member is known to have restarted, lost a folder or
+ *  stored a record. */
+static bool s_founding (const gossip_t *self)
+{
+    return !self->resumed && !self->table.identity.adopted && !gossip_own_data (self) &&
+           failure_detector_empty (&self->detector);
+}
+
+/*  When slots may be given. While a large cluster is founded, some member usually has not answered
+ *  yet. Waiting for it is cheaper than rebuilding thousands of empty slots. */
+static uint64_t s_quiet_us (const gossip_t *self)
+{
+    bool many = self->table.identity.partitions > MANY_PARTITIONS;
+    bool large = failure_detector_large (&self->detector) || many;
+    bool waits = large && !self->resumed && !self->table.identity.adopted && !gossip_data (self) &&
+                 !failure_detector_empty (&self->detector);
+    uint64_t stats_asked_us = many ? STATS_MANY_US : STATS_US;
+    return self->quiet_us + (waits ? stats_asked_us : 0);
+}
+
+bool placement_apply_leaves (const gossip_t *self)
+{
+    const member_t *own = cluster_state_member (&self->table, self->node);
+    return own != NULL && own->state > MEMBER_UP;
+}
+
+/*  Sets this node's row to UP when the node has all its slots. */
+static void s_come_up (gossip_t *self, const placement_t *plan)
+{
+    const entry_t *own = cluster_state_find (&self->table, self->node);
+    if (own == NULL || own->newest.state != MEMBER_JOINING || !plan->whole || plan->coming > 0)
+        return;
+    gossip_turn (self, MEMBER_UP);
+}
+
+/*  Has the plan made again at this time, at the latest. */
+static void s_plan_by (gossip_t *self, uint64_t due_us)
+{
+    if (due_us < self->plan_us)
+        self->plan_us = due_us;
+}
+
+void placement_apply (gossip_t *self, effects_t *effects)
+{
+    bool due = self->now_us >= self->plan_us && self->flight == NULL;
+    if (gossip_cluster (self) == 0 || (!self->replan && !due))
+        return;
+    const identity_t *identity = &self->table.identity;
+    if (self->target == NULL) {
+        member_list_t members = cluster_state_members (&self->table);
+        self->target =
+            memory_new ((size_t) identity->partitions * identity->n, sizeof *self->target);
+        if (self->claim == NULL)
+            self->claim = claim_new (identity->partitions, identity->n);
+        claim_follow (self->claim, &members, self->target);
+        free (members.items);
+    }
+    placement_t plan;
+    placement_make (&plan, &self->table, self->target, self->node, !gossip_data (self),
+                    placement_apply_leaves (self), s_founding (self) ? SLOT_READY : SLOT_REBUILD);
+    bool settled = plan.vacant + plan.misplaced == 0;
+    self->told_late |= settled != self->settled;
+    self->settled = settled;
+    s_come_up (self, &plan);
+    removal_give_up (self, &plan, effects);
+    self->replan = false;
+    self->plan_us = UINT64_MAX;
+    if (departure_withhold (self, &plan.assigned))
+        s_plan_by (self, self->now_us + GOSSIP_SECOND_US);
+    transfers_consider (self, &plan.moves, plan.moving, effects);
+    if (self->transfers.wanted && self->now_us < self->transfers.calm_us)
+        s_plan_by (self, self->transfers.calm_us);
+    if (plan.assigned.count + plan.empty_moves.count + plan.vacated.count > 0) {
+        if (self->now_us < s_quiet_us (self) || self->flight != NULL)
+            s_plan_by (self, s_quiet_us (self));
+        else {
+            for (size_t i = 0; i < plan.assigned.count; i++)
+                cluster_state_offer_slot (&self->table, &plan.assigned.items[i]);
+            for (size_t i = 0; i < plan.vacated.count; i++)
+                cluster_state_offer_slot (&self->table, &plan.vacated.items[i]);
+            free (self->empty_moves.items);
+            self->empty_moves = plan.empty_moves;
+            plan.empty_moves = (slot_list_t){0};
+        }
+    }
+    placement_clear (&plan);
+}

@@ -1,0 +1,145 @@
+/*  removal_drain.c - see removal_drain.h. */
+#include "removal_drain.h"
+
+#include "announce.h"
+#include "bootstrap.h"
+#include "hello.h"
+
+#define PATIENCE_US 30000000u /* for a member to admit the node */
+#define LATE_US 3000000u      /* the longest pause between two checks, which are a second apart */
+#define LEAST_WEIGHT 0.01     /* so that no slot moves because of it */
+#define NEWS_US 3000000u      /* for the other members to learn that it has left */
+
+/*  Notes since when all members are in reach, and when that was long enough to compare each
+ *  replica. */
+static void s_note (gossip_t *self)
+{
+    removal_drain_t *drain = &self->drain;
+    bool late = self->now_us - drain->noted_us > LATE_US; /* the process had stopped */
+    drain->noted_us = self->now_us;
+    bool calm = !late && gossip_cluster (self) != 0 && self->settled && self->detector.count > 0 &&
+                failure_detector_all_reachable (&self->detector);
+    if (!calm)
+        drain->calm_us = 0;
+    else if (drain->calm_us == 0)
+        drain->calm_us = self->now_us;
+    else if (self->now_us - drain->calm_us >= 2000000ull * self->settings.repair_s)
+        drain->whole_us = self->now_us;
+}
+
+/*  A member that this node had removed, and whose removal does not stand. */
+static const member_t *s_restored (const gossip_t *self)
+{
+    for (size_t i = 0; i < self->table.members_count; i++) {
+        const member_t *member = &self->table.members[i].now;
+        if (member->node != 0 && member->node != self->node && member->state <= MEMBER_UP)
+            return member;
+    }
+    return NULL;
+}
+
+/*  A member that stays: one in reach, otherwise the one that answered last. NULL: there is none. */
+static const member_t *s_host (const gossip_t *self)
+{
+    const member_t *host = NULL;
+    const watched_peer_t *best = NULL;
+    for (size_t i = 0; i < self->detector.count; i++) {
+        const watched_peer_t *peer = &self->detector.items[i];
+        const member_t *member = cluster_state_member (&self->table, peer->node);
+        if (member == NULL || member->state > MEMBER_UP)
+            continue;
+        bool better = best == NULL || peer->reachable > best->reachable ||
+                      (peer->reachable == best->reachable && peer->since_us > best->since_us);
+        best = better ? peer : best;
+        host = better ? member : host;
+    }
+    return host != NULL ? host : s_restored (self);
+}
+
+bool removal_drain_begin (gossip_t *self, effects_t *effects)
+{
+    removal_drain_t *drain = &self->drain;
+    const member_t *own = cluster_state_member (&self->table, self->node);
+    if (own == NULL || own->state != MEMBER_REMOVED)
+        return false;
+    const member_t *host = s_host (self);
+    if (drain->on || !self->data || host == NULL)
+        return false;
+    if (drain->whole_us == 0 ||
+        self->now_us - drain->whole_us >= 1000000ull * self->settings.grace_s / 2) {
+        effects_log (effects, LEVEL_WARNING,
+                     "what this node holds is not handed over: it was out of touch for too long, "
+                     "or is with the others for too short a time, to know what was deleted since");
+        return false;
+    }
+    effects_log (effects, LEVEL_WARNING,
+                 "this node was removed from the cluster while it ran: it hands over what it holds "
+                 "through %.*s, and ends then",
+                 HELLO_TEXT (host->name));
+    bytes_t seed = bytes_copy (host->gossip.data, host->gossip.size);
+    bootstrap_forget (self);
+    self->node = rng_id (&self->rng);
+    announce_none (self, effects);
+    drain->on = true;
+    self->settings.weight = LEAST_WEIGHT;
+    drain->until_us = self->now_us + PATIENCE_US;
+    /* the folder says that the node is removed, until a member admits it */
+    self->bootstrap.identified = true;
+    bootstrap_seek (self, seed, effects);
+    bytes_clear (&seed);
+    return true;
+}
+
+bool removal_drain_declines (gossip_t *self, const welcome_t *welcome)
+{
+    if (!self->drain.on || welcome->identity.node == self->node)
+        return false;
+    bytes_clear (&self->bootstrap.target);
+    self->bootstrap.refused_us = self->now_us + GOSSIP_SECOND_US;
+    return true;
+}
+
+void removal_drain_enter (gossip_t *self)
+{
+    const entry_t *own = cluster_state_find (&self->table, self->node);
+    if (!self->drain.on || own == NULL)
+        return;
+    gossip_turn (self, MEMBER_LEAVING);
+    self->drain.until_us = 0;
+}
+
+bool removal_drain_refused (gossip_t *self, effects_t *effects)
+{
+    if (!self->drain.on)
+        return false;
+    gossip_halt (
+        self, effects,
+        "this node was removed from the cluster for good, and no member has taken what it "
+        "holds: what it alone had acknowledged, with w = 1, is in its data folder and "
+        "nowhere else; move that aside (`cartwheeld --export` reads it), and start with an "
+        "empty folder to join again");
+    return true;
+}
+
+void removal_drain_beat (gossip_t *self, effects_t *effects)
+{
+    removal_drain_t *drain = &self->drain;
+    if (!drain->on) {
+        s_note (self);
+        return;
+    }
+    const member_t *own =
+        gossip_cluster (self) != 0 ? cluster_state_member (&self->table, self->node) : NULL;
+    bool left = own != NULL && own->state == MEMBER_LEFT;
+    if (left && drain->until_us == 0)
+        drain->until_us = self->now_us + NEWS_US;
+    if (drain->until_us == 0 || self->now_us < drain->until_us)
+        return;
+    if (left)
+        gossip_halt (self, effects,
+                     "this node was removed from the cluster while it ran, and has handed over all "
+                     "that it held: move its data folder aside, and start it with an empty folder "
+                     "to join again, under this name or another");
+    else if (own == NULL)
+        removal_drain_refused (self, effects);
+}

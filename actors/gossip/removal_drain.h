@@ -1,0 +1,32 @@
+/*  removal_drain.h - if a node is removed while it runs, it hands over its data before it ends:
+ *  writes that it alone had acknowledged are on no other disk.
+ *
+ *  The node joins once more, under a new id, as a member that leaves. So it gets no slot, and its
+ *  records go to their owners (cleanup.h). Then it ends.
+ *
+ *  Purges of tombstones do not wait for removed members (purge.h). If the node was out of reach for
+ *  `delete/grace`, it may hold values that were deleted since. Then it hands nothing over, and the
+ *  folder keeps its records. It counts as in reach when all members were in reach for two
+ *  `repair/interval`, in which each replica was compared.
+ */
+#ifndef CARTWHEEL_REMOVAL_DRAIN_H
+#define CARTWHEEL_REMOVAL_DRAIN_H
+
+#include "gossip_state.h"
+
+/*  If this node's row says that it was removed: begins to hand over the data, if that is possible.
+ *  Returns whether the node goes on for that. */
+bool removal_drain_begin (gossip_t *self, effects_t *effects);
+/*  A member welcomes this node under the removed id, because it does not know of the removal. That
+ *  member may be removed itself, and the data with it. Returns whether the welcome is declined;
+ *  another member is asked a second later. */
+bool removal_drain_declines (gossip_t *self, const welcome_t *welcome);
+/*  The node is admitted again: its row says that it leaves. */
+void removal_drain_enter (gossip_t *self);
+/*  A member refuses the node for good. Returns whether it was handing over data; then the node
+ *  ends. */
+bool removal_drain_refused (gossip_t *self, effects_t *effects);
+/*  The work of each second. */
+void removal_drain_beat (gossip_t *self, effects_t *effects);
+
+#endif

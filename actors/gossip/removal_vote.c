@@ -1,0 +1,376 @@
+/*  removal_vote.c - see removal_vote.h. */
+#include "removal_vote.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "probe.h"
+#include "admin_reply.h"
+#include "hello.h"
+#include "removal.h"
+#include "core/ring.h"
+
+#define PATIENCE_MS 5000u /* the operator's time, if the request does not say it */
+#define ANSWER_US 100000u /* the reply goes so much earlier, to arrive in time */
+#define SOON_US 20000u    /* until the first repeat; the pause doubles ... */
+#define OFTEN_US 500000u  /* ... up to this */
+
+/* ---- of whom he speaks ---- */
+
+/*  Whether a removal by `node` comes before one by `other`. The author of the later one asks all
+ *  members again when it learns of the earlier, so at least one of the two knows of both. */
+static bool s_precedes (uint64_t node, uint64_t other)
+{
+    return node < other;
+}
+
+/*  Whether it is a member, and is so after the removals that count. */
+static bool s_stays (const gossip_t *self, uint64_t node, bool all)
+{
+    const entry_t *entry = cluster_state_find (&self->table, node);
+    if (entry == NULL || entry->newest.state > MEMBER_LEAVING)
+        return false;
+    for (size_t i = 0; i < self->removals_count && all; i++)
+        if (self->removals[i].node == node)
+            return false;
+    return true;
+}
+
+/*  Of how many partitions the member holds the last whole replica, if `asker` removes it. 0 for a
+ *  member that is gone. */
+static uint32_t s_count_lost (const gossip_t *self, uint64_t node, uint64_t asker)
+{
+    const identity_t *identity = &self->table.identity;
+    bool all = s_precedes (self->node, asker);
+    uint32_t lost = 0;
+    for (uint32_t partition = 0; partition < identity->partitions; partition++) {
+        bool held = false, kept = false;
+        for (uint8_t slot = 0; slot < identity->n; slot++) {
+            const slot_t *row = cluster_state_newest_slot (&self->table, partition, slot);
+            if (row->owner == 0 || row->phase == SLOT_REBUILD)
+                continue;
+            held |= row->owner == node;
+            kept |= row->owner != node && s_stays (self, row->owner, all);
+        }
+        lost += held && !kept;
+    }
+    return s_stays (self, node, false) ? lost : 0;
+}
+
+/*  Whether the node answered a probe that is no older than the request. */
+static bool s_lives (const gossip_t *self, uint64_t node, uint64_t since_us)
+{
+    const watched_peer_t *peer = failure_detector_find (&self->detector, node);
+    return node == self->node || (peer != NULL && peer->reachable && peer->newest_us >= since_us);
+}
+
+/*  How well a member fits the request. Two members may have the name, one of which ended when they
+ *  met. */
+static unsigned s_fitness (const gossip_t *self, const member_t *row, uint64_t since_us)
+{
+    if (row->state > MEMBER_LEAVING)
+        return row->state == MEMBER_REMOVED;
+    if (s_lives (self, row->node, since_us))
+        return 2;
+    return failure_detector_reachable (&self->detector, row->node) ? 3 : 4;
+}
+
+/*  The member of that name to be removed. NULL: there never was one. */
+static const member_t *s_named (const gossip_t *self, bytes_t name, uint64_t since_us)
+{
+    const member_t *found = NULL;
+    unsigned best = 0;
+    for (size_t i = 0; i < self->table.members_count; i++) {
+        const member_t *row = &self->table.members[i].newest;
+        unsigned fitness = bytes_equal (row->name, name) ? s_fitness (self, row, since_us) : 0;
+        if (fitness <= best)
+            continue;
+        best = fitness;
+        found = row;
+    }
+    return found;
+}
+
+/* ---- witnesses ---- */
+
+/*  Lists all members in reach, which have to answer. */
+static void s_call (gossip_t *self, removal_t *removal)
+{
+    removal->called = true;
+    removal->series = ++self->series;
+    removal->next_us = self->now_us;
+    removal->asked = memory_new (self->detector.count, sizeof *removal->asked);
+    for (size_t i = 0; i < self->detector.count; i++) {
+        const watched_peer_t *peer = &self->detector.items[i];
+        if (peer->reachable && peer->node != removal->node)
+            removal->asked[removal->asked_count++] = peer->node;
+    }
+}
+
+/*  Asks the members that have not denied yet. */
+static void s_question (gossip_t *self, removal_t *removal, effects_t *effects)
+{
+    uint64_t pause_us = removal->rounds < 5 ? SOON_US << removal->rounds : OFTEN_US;
+    removal->rounds++;
+    removal->next_us = self->now_us + pause_us;
+    if (!removal->called)
+        probe_ask (self, removal->node, effects);
+    for (size_t i = 0; i < removal->asked_count; i++) {
+        message_t *confirm_down = message_new (MESSAGE_confirm_down);
+        confirm_down->confirm_down.node = removal->node;
+        confirm_down->confirm_down.series = removal->series;
+        gossip_send (self, removal->asked[i], bytes_view (NULL, 0), &confirm_down, effects);
+    }
+}
+
+/*  Another member removes a node too, and its removal comes first. The answers so far did not take
+ *  that into account, so all members are asked again. */
+static void s_yield (gossip_t *self, uint64_t node, uint64_t asker)
+{
+    for (size_t i = 0; i < self->removals_count; i++) {
+        removal_t *removal = &self->removals[i];
+        if (!removal->called || removal->entered || removal->node == node ||
+            s_precedes (self->node, asker))
+            continue;
+        free (removal->asked);
+        removal->asked = NULL;
+        removal->asked_count = 0;
+        removal->called = false;
+    }
+}
+
+void removal_vote_answer (gossip_t *self, const message_t *message, effects_t *effects)
+{
+    uint64_t node = message->confirm_down.node;
+    const watched_peer_t *peer = failure_detector_find (&self->detector, node);
+    message_t *reply = message_new (MESSAGE_confirm_down_reply);
+    reply->confirm_down_reply.node = node;
+    reply->confirm_down_reply.reachable = peer != NULL && peer->reachable;
+    reply->confirm_down_reply.series = message->confirm_down.series;
+    reply->confirm_down_reply.lost = s_count_lost (self, node, message->from.node);
+    s_yield (self, node, message->from.node);
+    if (reply->confirm_down_reply.reachable) {
+        uint64_t ago_ms = (self->now_us - peer->newest_us) / 1000;
+        reply->confirm_down_reply.answered_ms =
+            ago_ms < UINT32_MAX ? (uint32_t) ago_ms + 1 : UINT32_MAX;
+        probe_ask (self, node, effects); /* for a newer answer next time */
+    }
+    gossip_send (self, message->from.node, bytes_view (NULL, 0), &reply, effects);
+}
+
+/* ---- verdicts ---- */
+
+static void s_end (gossip_t *self, size_t place, status_t status, const char *why,
+                   effects_t *effects)
+{
+    removal_t *removal = &self->removals[place];
+    admin_reply (removal->request, status, why, effects);
+    free (removal->asked);
+    *removal = self->removals[--self->removals_count];
+}
+
+/*  Whether the removal would lose data, and the request forbids that. */
+static bool s_spares (const gossip_t *self, const removal_t *removal, uint32_t lost, char *why)
+{
+    if (!removal->replicated || lost == 0)
+        return false;
+    snprintf (
+        why, LIMIT_SENTENCE_BYTES,
+        "%.*s has the last replica of %u partition%s, as others are removed too: start what is "
+        "down; `cartwheel plan lose` shows what is at risk",
+        HELLO_TEXT (cluster_state_find (&self->table, removal->node)->newest.name), lost,
+        lost == 1 ? "" : "s");
+    return true;
+}
+
+/*  Takes the answer of a member. Returns whether the request is over. */
+static bool s_heard (gossip_t *self, size_t place, const message_t *message, effects_t *effects)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    removal_t *removal = &self->removals[place];
+    const confirm_down_reply_t *confirm_down = &message->confirm_down_reply;
+    const member_t *witness = cluster_state_member (&self->table, message->from.node);
+    const member_t *member = cluster_state_member (&self->table, confirm_down->node);
+    size_t i = 0;
+    while (i < removal->asked_count && removal->asked[i] != message->from.node)
+        i++;
+    if (i == removal->asked_count || removal->node != confirm_down->node || witness == NULL ||
+        member == NULL || (confirm_down->series != 0 && confirm_down->series != removal->series))
+        return false;
+    if (!confirm_down->reachable) {
+        if (s_spares (self, removal, confirm_down->lost, why)) {
+            s_end (self, place, STATUS_UNAVAILABLE, why, effects);
+            return true;
+        }
+        removal->asked[i] = removal->asked[--removal->asked_count];
+        return false;
+    }
+    removal->doubter = witness->node;
+    uint64_t ago_us = (uint64_t) confirm_down->answered_ms * 1000;
+    if (confirm_down->answered_ms == 0 || ago_us >= self->now_us - removal->since_us)
+        return false;
+    snprintf (why, sizeof why,
+              "%.*s does not answer here, but %.*s reaches it: mend the way between them, or stop "
+              "it first",
+              HELLO_TEXT (member->name), HELLO_TEXT (witness->name));
+    s_end (self, place, STATUS_BAD_REQUEST, why, effects);
+    return true;
+}
+
+void removal_vote_take_answer (gossip_t *self, const message_t *message, effects_t *effects)
+{
+    for (size_t i = self->removals_count; i > 0; i--)
+        if (!self->removals[i - 1].entered)
+            s_heard (self, i - 1, message, effects);
+    removal_vote_tick (self, effects);
+}
+
+/*  Names a member that has not denied yet, and says what to do. */
+static status_t s_blame (const gossip_t *self, const removal_t *removal, bytes_t name, char *why)
+{
+    uint64_t node = removal->asked[0];
+    for (size_t i = 0; i < removal->asked_count; i++)
+        if (removal->asked[i] == removal->doubter)
+            node = removal->doubter;
+    const member_t *witness = cluster_state_member (&self->table, node);
+    bytes_t whose = witness != NULL ? witness->name : bytes_text ("a member");
+    if (node == removal->doubter)
+        snprintf (why, LIMIT_SENTENCE_BYTES,
+                  "%.*s does not answer here, but %.*s reaches it: mend the way between them, or "
+                  "stop it first; if it is dead, that is noticed in a few seconds",
+                  HELLO_TEXT (name), HELLO_TEXT (whose));
+    else
+        snprintf (
+            why, LIMIT_SENTENCE_BYTES,
+            "%.*s did not say whether it reaches %.*s, which may live: see why it is slow, or "
+            "stop it, and try again",
+            HELLO_TEXT (whose), HELLO_TEXT (name));
+    return STATUS_UNAVAILABLE;
+}
+
+/*  Whether the request has to be refused, and why. Enters the removal if all members have
+ *  denied. */
+static status_t s_decide (gossip_t *self, removal_t *removal, char *why)
+{
+    const member_t *row = &cluster_state_find (&self->table, removal->node)->newest;
+    bool late = self->now_us >= removal->until_us;
+    if (!cluster_state_active (&self->table, self->node)) {
+        snprintf (why, LIMIT_SENTENCE_BYTES, "this node is not a member");
+        return STATUS_BAD_REQUEST;
+    }
+    if (row->state < MEMBER_LEFT && s_lives (self, row->node, removal->since_us)) {
+        const member_t *other = s_named (self, row->name, removal->since_us);
+        /* it is the other member of that name */
+        if (s_fitness (self, other, removal->since_us) > 2) {
+            removal->node = other->node;
+            removal->rounds = 0;
+            removal->next_us = self->now_us;
+            return STATUS_OK;
+        }
+        snprintf (why, LIMIT_SENTENCE_BYTES, "%.*s answers: stop it first, or use leave on it",
+                  HELLO_TEXT (row->name));
+        return STATUS_BAD_REQUEST;
+    }
+    const watched_peer_t *peer = failure_detector_find (&self->detector, row->node);
+    bool dead = peer != NULL && peer->settled && !peer->reachable;
+    if (row->state < MEMBER_LEFT && !dead) {
+        snprintf (why, LIMIT_SENTENCE_BYTES,
+                  "it is not known here yet whether %.*s answers: try again in a few seconds",
+                  HELLO_TEXT (row->name));
+        return late ? STATUS_UNAVAILABLE : STATUS_OK;
+    }
+    if (row->state < MEMBER_LEFT && !removal->called)
+        s_call (self, removal);
+    if (row->state < MEMBER_LEFT && removal->asked_count > 0)
+        return late ? s_blame (self, removal, row->name, why) : STATUS_OK;
+    if (s_spares (self, removal, s_count_lost (self, row->node, self->node), why))
+        return STATUS_UNAVAILABLE;
+    removal->entered = true;
+    if (row->state < MEMBER_LEFT)
+        removal_enter (self, row->node);
+    return STATUS_OK;
+}
+
+void removal_vote_tick (gossip_t *self, effects_t *effects)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    for (size_t i = self->removals_count; i > 0; i--) {
+        removal_t *removal = &self->removals[i - 1];
+        status_t status = STATUS_OK;
+        if (!removal->entered)
+            status = s_decide (self, removal, why);
+        else if (self->now_us >= removal->until_us) { /* an earlier removal may have undone it */
+            status = STATUS_TIMEOUT;
+            snprintf (why, sizeof why, "the removal is not recorded yet: ask again");
+        }
+        if (status != STATUS_OK)
+            s_end (self, i - 1, status, why, effects);
+        else if (!removal->entered && self->now_us >= removal->next_us)
+            s_question (self, removal, effects);
+    }
+}
+
+uint64_t removal_vote_wake (const gossip_t *self)
+{
+    uint64_t wake_us = UINT64_MAX;
+    for (size_t i = 0; i < self->removals_count; i++) {
+        const removal_t *removal = &self->removals[i];
+        uint64_t next_us =
+            removal->next_us < removal->until_us ? removal->next_us : removal->until_us;
+        if (!removal->entered && next_us < wake_us)
+            wake_us = next_us;
+    }
+    return wake_us;
+}
+
+void removal_vote_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
+{
+    char why[LIMIT_SENTENCE_BYTES], name[LIMIT_SENTENCE_BYTES];
+    const member_t *member =
+        gossip_cluster (self) != 0 ? s_named (self, admin->node, self->now_us) : NULL;
+    status_t status = STATUS_BAD_REQUEST;
+    if (gossip_cluster (self) == 0 || !cluster_state_active (&self->table, self->node))
+        snprintf (why, sizeof why, "this node is not a member");
+    else if (member == NULL)
+        snprintf (why, sizeof why, "there is no member named %.255s",
+                  hello_clean (admin->node, name));
+    else if (member->node == self->node)
+        snprintf (why, sizeof why, "a node cannot remove itself: use leave");
+    else if (self->removals_count == GOSSIP_APPLICANTS) {
+        status = STATUS_OVERLOADED;
+        snprintf (why, sizeof why, "too many wait for a removal already: try again later");
+    } else
+        status = STATUS_OK;
+    if (status != STATUS_OK) {
+        admin_reply (admin->request, status, why, effects);
+        return;
+    }
+    uint64_t patience_us =
+        (admin->patience_ms > 0 ? admin->patience_ms : PATIENCE_MS) * (uint64_t) 1000;
+    if (patience_us > 2 * ANSWER_US)
+        patience_us -= ANSWER_US;
+    self->removals[self->removals_count++] = (removal_t){.request = admin->request,
+                                                         .node = member->node,
+                                                         .since_us = self->now_us,
+                                                         .until_us = self->now_us + patience_us,
+                                                         .next_us = self->now_us,
+                                                         .replicated = admin->replicated};
+    removal_vote_tick (self, effects);
+    removal_vote_tell (self, effects);
+}
+
+void removal_vote_tell (gossip_t *self, effects_t *effects)
+{
+    for (size_t i = self->removals_count; i > 0; i--) {
+        const member_t *member = cluster_state_member (&self->table, self->removals[i - 1].node);
+        if (member != NULL && member->state == MEMBER_REMOVED)
+            s_end (self, i - 1, STATUS_OK, "", effects);
+    }
+}
+
+void removal_vote_clear (gossip_t *self)
+{
+    while (self->removals_count > 0)
+        free (self->removals[--self->removals_count].asked);
+}

@@ -1,0 +1,30 @@
+/*  removal_vote.h - an operator wants a member removed: each member that could reach it must
+ *  confirm that it does not.
+ *
+ *  This node asks the member itself, which must count as dead. Then it asks all members in reach
+ *  whether they reach it, until all have denied that. If that takes longer than the operator waits,
+ *  the request is refused, and the reply names a member that did not answer. If the member answers
+ *  a probe that is newer than the request, the request is refused too.
+ *
+ *  Two removals, each harmless alone, may take both replicas of a partition. So each member also
+ *  reports what would be lost. It counts the removals that it has recorded or has under way itself.
+ */
+#ifndef CARTWHEEL_REMOVAL_VOTE_H
+#define CARTWHEEL_REMOVAL_VOTE_H
+
+#include "gossip_state.h"
+
+/*  An operator's request. The reply comes when the removal is on disk, or refused. */
+void removal_vote_ask (gossip_t *self, const admin_t *admin, effects_t *effects);
+/*  Does what is due; `removal_vote_wake` is when the next tick is due. */
+void removal_vote_tick (gossip_t *self, effects_t *effects);
+uint64_t removal_vote_wake (const gossip_t *self);
+/*  Another member asks whether this node reaches a member, or answers that question. */
+void removal_vote_answer (gossip_t *self, const message_t *message, effects_t *effects);
+void removal_vote_take_answer (gossip_t *self, const message_t *message, effects_t *effects);
+/*  Rows have taken effect: replies to requests whose removal is among them. */
+void removal_vote_tell (gossip_t *self, effects_t *effects);
+/*  Drops all requests. */
+void removal_vote_clear (gossip_t *self);
+
+#endif

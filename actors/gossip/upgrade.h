@@ -1,0 +1,28 @@
+/*  upgrade.h - which capabilities of newer programs the cluster uses (core/capabilities.h).
+ *
+ *  Each probe and each hello has the capabilities that its sender knows and uses. A capability
+ *  comes into use with the first request that needs it, if all members know it. The identity keeps
+ *  it.
+ *
+ *  A member that this process has not heard knows what its row says. Each process writes that into
+ *  its own row; for a process of 0.4.0 the other members do. A process of 0.3.0 writes a row
+ *  without it. If a member goes back to that release unseen, it is left out when it is heard.
+ */
+#ifndef CARTWHEEL_UPGRADE_H
+#define CARTWHEEL_UPGRADE_H
+
+#include "gossip_state.h"
+
+/*  A member reports its capabilities and its clock. Returns false if it lacks one that is in use:
+ *  an older program has replaced its own, and would lose data of other nodes. It gets no answer
+ *  then, so it counts as down. */
+bool upgrade_hear (gossip_t *self, const heartbeat_t *beat);
+
+/*  A request needs these capabilities. They come into use if all members know them. */
+void upgrade_adopt (gossip_t *self, uint32_t wanted);
+
+/*  Whether the sender's capabilities forbid one cluster, because one program would lose data of the
+ *  other. The sender is told. */
+bool upgrade_refuse (gossip_t *self, const hello_t *hello, effects_t *effects);
+
+#endif

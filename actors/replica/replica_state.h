@@ -1,0 +1,209 @@
+/*  replica_state.h - the replica, the only actor that uses the store (Dynamo 4.5, 4.6, 5).
+ *
+ *  Takes   read, mint, scan (any coordinator); replicate (any actor); roots, branches, leaves,
+ *          fetch, purge (any antientropy); replicate_reply (next owners). From this node:
+ *          list_tombstones, list_orphans, discard (antientropy); store_stats (coordinator, gossip);
+ *          load_rows, persist_rows, snapshot, peers (gossip); hint_page, hint_drop (handoff);
+ *          delegated (coordinator); host_stats (monitor); synced (syncer).
+ *  Emits   the replies; replicate (next owners); sync; snapshot_ack, slot_damaged (gossip).
+ *
+ *  A batch of messages is one transaction, which EVENT_DRAINED commits. A read is answered at once,
+ *  and a minted state at the commit. An acknowledgement waits for the durability of
+ *  `store/durability`. So one flush serves many writes, and no read waits for it. Background
+ *  requests come after those of clients (backlog.h), and no step waits for a read (parking.h). If
+ *  the store fails, the node halts and acknowledges nothing more.
+ */
+#ifndef CARTWHEEL_REPLICA_STATE_H
+#define CARTWHEEL_REPLICA_STATE_H
+
+#include "backlog.h"
+#include "compaction.h"
+#include "damage.h"
+#include "commit_queue.h"
+#include "hints.h"
+#include "parking.h"
+#include "records.h"
+#include "recent_replies.h"
+#include "minter.h"
+#include "metadata_store.h"
+#include "summary.h"
+#include "sweep.h"
+#include "tickets.h"
+#include "core/ring.h"
+#include "core/role.h"
+
+/*  A mint that was carried out or refused lately. */
+typedef struct {
+    uint64_t node;
+    uint64_t request;
+    uint8_t slot;
+    bool hint;
+    uint8_t status; /* its outcome; a refused mint stays refused */
+} taken_t;
+
+/*  The state of purges (tombstones.h). */
+typedef struct {
+    uint64_t *step_us;  /* by partition: the last step of a purge; NULL: none. Owned */
+    uint64_t *moved_us; /* likewise: the last replica_hint_moved */
+    stamp_t *prepared;  /* likewise: the newest PREPARE of another node, by its own clock */
+    sweep_t search;     /* for those that are old enough */
+    uint64_t look_us;   /* the next search for marks to remove */
+    sweep_t marks;      /* their removal */
+} tombstones_t;
+
+/*  An acknowledgement that waits for the other replica. */
+typedef struct {
+    uint64_t request; /* 0: a free place */
+    uint64_t node;    /* the slot's next owner */
+    uint64_t version; /* of the row that says so */
+    uint32_t partition;
+    uint8_t slot;
+    bytes_t key; /* owned */
+    uint64_t due_us;
+    address_t to;     /* the reply's address */
+    message_t *reply; /* owned */
+} forward_t;
+
+/*  Zeroed: none. */
+typedef struct {
+    forward_t *places; /* LIMIT_FORWARDS_COUNT of them; NULL: never needed */
+    uint64_t request;  /* the last that was used */
+    size_t count;
+    uint64_t due_us; /* no forward is overdue before */
+} forwards_t;
+
+/*  The progress of expiry.h. */
+typedef struct {
+    uint64_t until_ms; /* wall clock: values that end by then are removed */
+    uint64_t look_us;  /* the next search for ended values */
+    sweep_t sweep;     /* their removal */
+    uint64_t removed;  /* values, since the process started */
+    uint64_t awaited;  /* a member that is away, and keeps ended values here; 0: none */
+} expiry_t;
+
+/*  The state of reclaim.h. The arrays are for STORE_DATA and STORE_HINTS. */
+typedef struct {
+    uint64_t look_us;       /* the next look at the records; 0: there was none */
+    uint64_t live_bytes[2]; /* of the records, at the last look */
+    uint64_t peak_bytes[2]; /* the most since the last compaction */
+    bool wanted[2];         /* its compaction has yet to begin */
+    bool working;           /* on `job` */
+    bool asked;             /* by an operator, since the process started */
+    store_compaction_t job;
+    uint64_t due_us;       /* of the next slice */
+    uint64_t began_us;     /* of the last compaction */
+    uint64_t before_bytes; /* of the files, then */
+} reclaim_t;
+
+/*  The progress of audit.h. */
+typedef struct {
+    bool begun;
+    bool ended;
+    uint64_t due_us;  /* of the next slice */
+    uint64_t others;  /* `served` and `background` of the replica, at the last slice */
+    uint64_t told_us; /* the last line about the census; 0: there was none */
+} audit_t;
+
+#define REPLICA_TAKEN_BUCKETS 4096u
+#define REPLICA_TAKEN_WAYS 8u
+
+typedef struct replica {
+    settings_t settings;
+    store_t *store;
+    uint64_t found; /* store_mark as the store was opened */
+    taken_t taken[REPLICA_TAKEN_BUCKETS * REPLICA_TAKEN_WAYS]; /* each bucket: the newest first */
+    rng_t rng;
+    uint64_t nonce;        /* of this process */
+    ring_t *ring;          /* NULL until gossip has sent one */
+    slot_list_t persisted; /* rows that are persisted here, and that no snapshot has shown yet */
+    uint64_t dissolved;    /* the cluster that this node has left behind; 0: none */
+    records_t records;
+    summary_t summary;
+    audit_t audit;
+    hints_t hints;
+    damage_t damage;
+    tombstones_t tombstones;
+    expiry_t expiry;
+    reclaim_t reclaim;
+    compaction_t compaction;
+    recent_replies_t recent_replies;
+    parking_t parking;
+    bool walks_wait;     /* for a read */
+    unsigned walk_tries; /* slices that ended with STORE_COLD, in a row */
+    backlog_t backlog;   /* of background requests */
+    uint64_t others;     /* other messages since the last tick, while the backlog waited */
+    uint64_t served;     /* messages of coordinators, which clients wait for */
+    uint64_t served_us;  /* the last of them, without listings and bulk reads */
+    uint64_t background; /* requests of background work that move or delete data */
+    forwards_t forwards; /* of slots that are on their way to another node */
+    minter_t minter;
+    tickets_t tickets;     /* of adds */
+    bool read_only;        /* the disk is nearly full */
+    bool hints_told;       /* the log says that limits/hints is reached */
+    uint64_t disk_free;    /* bytes at the last measurement; UINT64_MAX: none yet */
+    uint64_t disk_written; /* store_written at that time */
+    uint64_t aside;        /* bytes that were moved aside, likewise */
+    uint64_t short_us;     /* the last measurement that found little more than the reserve */
+    uint64_t spare_until;  /* store_written at which the last store_spare is used up */
+    bool volatile_store;   /* as in setup_t */
+    bool halted;
+    uint64_t now_us;        /* of the current event */
+    uint64_t started_us;    /* of the first one */
+    uint64_t complained_us; /* the last line allowed by replica_may_complain */
+    commit_queue_t commits; /* replies that leave at the next commit */
+    commit_queue_t
+        acks; /* that leave once their commit is as durable as promised; sequences rise */
+    commit_queue_t flushes;  /* likewise replies that wait for the flush in every durability */
+    uint64_t flush_asked;    /* the newest sequence that the syncer was asked for */
+    uint64_t flush_asked_us; /* when */
+    uint64_t flushed;        /* the newest sequence that is on disk */
+    uint64_t flush_told_us;  /* the last sync message; 0: it was answered */
+    bool rows_open;          /* rows of slots are in the open batch */
+    uint64_t rows_sequence;  /* of the last commit with such rows */
+} replica_t;
+
+/*  For the replica's other files. */
+
+/*  The store is broken: nothing more is acknowledged, and the node ends. */
+void replica_halt (replica_t *self, effects_t *effects);
+
+/*  Whether another log line is allowed. Limits the rate of lines that peers or clients can
+ *  trigger. */
+bool replica_may_complain (replica_t *self);
+
+/*  Whether clients were served just now, to whom listings and bulk reads should yield. */
+bool replica_has_clients (const replica_t *self);
+
+/*  Whether this node owns the slot; for a hint, whether it does not. */
+bool replica_serves (const replica_t *self, uint32_t partition, uint8_t slot, bool hint);
+
+/*  Whether the slot is on its way to this node: it takes states for it, and answers nothing. */
+bool replica_awaits (const replica_t *self, uint32_t partition, uint8_t slot);
+
+/*  Whether this node neither owns nor awaits a slot of the partition. Its records there are
+ *  leftovers. */
+bool replica_has_left (const replica_t *self, uint32_t partition);
+
+/*  The slot version for a reply; 0 for a hint, or if this node does not own the slot. */
+uint64_t replica_version (const replica_t *self, uint32_t partition, uint8_t slot, bool hint);
+
+/*  Whether the slot has all its data. Only for a slot that replica_serves. */
+bool replica_ready (const replica_t *self, uint32_t partition, uint8_t slot);
+
+/*  Whether a request has older slot versions than this node, and must be refused. `rows`, which
+ *  must be empty, then gets this node's rows. */
+bool replica_fenced (const replica_t *self, uint32_t partition, const slot_version_list_t *versions,
+                     slot_list_t *rows);
+
+/*  Sends an answer, and takes it. An answer with `rows` waits until they are on disk. Otherwise
+ *  other nodes could use rows that this node loses in a crash. */
+void replica_answer (replica_t *self, address_t to, message_t **answer_p, const slot_list_t *rows,
+                     effects_t *effects);
+
+/*  Writes the present time to the partition's entry in `times`, which is created if it is NULL. */
+void replica_note_time (replica_t *self, uint64_t **times, uint32_t partition);
+/*  Notes that a hint of the partition was sent to handoff or deleted, or a leftover record was
+ *  deleted. A copy may be in flight, so purges in the partition must wait. */
+void replica_hint_moved (replica_t *self, uint32_t partition);
+
+#endif

@@ -1,0 +1,117 @@
+/*  former_members.c - see former_members.h. */
+#include "former_members.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "messages/memory.h"
+#include "store/folder.h"
+#include "store/members_file.h"
+
+#define FILE_MODE 0640
+#define FILE_BYTES_MOST (16u << 20) /* of LIMIT_MEMBERS_COUNT rows, and more */
+
+/* ---- from the store ---- */
+
+static bool s_row (void *argument, bytes_t key, bytes_t value)
+{
+    load_rows_reply_t *former = argument;
+    if (bytes_equal (key, bytes_text ("charter"))) {
+        identity_t identity;
+        if (codec_decode (&identity_schema, value, &identity, NULL) != 0)
+            return true;
+        codec_clear (&identity_schema, &former->identity);
+        codec_copy (&identity_schema, &identity, &former->identity);
+        codec_clear (&identity_schema, &identity);
+        return true;
+    }
+    if (bytes_begin (key, bytes_text (STORE_SUMMARY_PREFIX)))
+        return false;
+    member_t member;
+    member_list_t *members = &former->members;
+    if (members->count == LIMIT_MEMBERS_COUNT ||
+        codec_decode (&member_schema, value, &member, NULL) != 0)
+        return true;
+    members->items = memory_grow (members->items, members->count, sizeof *members->items);
+    codec_copy (&member_schema, &member, &members->items[members->count++]);
+    codec_clear (&member_schema, &member);
+    return true;
+}
+
+/*  Identity and members; zeroed where none can be read. The caller clears it. */
+static load_rows_reply_t s_find (const char *folder)
+{
+    load_rows_reply_t former = {.identity = {.cluster = 0}};
+    members_file_scan (folder, s_row, &former);
+    return former;
+}
+
+/* ---- the file ---- */
+
+static int s_write (const char *folder, bytes_t bytes)
+{
+    char path[PATH_MAX], fresh[PATH_MAX];
+    if (snprintf (path, sizeof path, "%s/" FOLDER_FORMER_MEMBERS, folder) >= (int) sizeof path ||
+        snprintf (fresh, sizeof fresh, "%s/" FOLDER_FORMER_MEMBERS ".new", folder) >=
+            (int) sizeof fresh) {
+        errno = ENAMETOOLONG;
+        return -1;
+    }
+    int file = open (fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, FILE_MODE);
+    if (file < 0)
+        return -1;
+    ssize_t written = write (file, bytes.data, bytes.size);
+    if (written >= 0 && (size_t) written != bytes.size)
+        errno = ENOSPC;
+    bool done = written >= 0 && (size_t) written == bytes.size && fsync (file) == 0;
+    int error = errno;
+    close (file);
+    errno = error;
+    return done && rename (fresh, path) == 0 ? folder_sync (folder) : -1;
+}
+
+int former_members_write (const char *folder, const settings_t *settings)
+{
+    load_rows_reply_t former = s_find (folder);
+    if (former.identity.node == 0) { /* nothing can be read */
+        codec_clear (&load_rows_reply_schema, &former);
+        former.identity = (identity_t){.cluster = UINT64_MAX,
+                                       .cluster_name = bytes_text (settings->cluster),
+                                       .node_name = bytes_text (settings->name)};
+    }
+    buffer_t buffer;
+    buffer_init (&buffer, FILE_BYTES_MOST);
+    int result = -1;
+    if (codec_encode (&load_rows_reply_schema, &former, &buffer) == 0)
+        result = s_write (folder, buffer_view (&buffer));
+    else
+        errno = EFBIG;
+    int error = errno;
+    buffer_clear (&buffer);
+    codec_clear (&load_rows_reply_schema, &former);
+    errno = error;
+    return result;
+}
+
+void former_members_read (const char *folder, load_rows_reply_t *former)
+{
+    char path[PATH_MAX];
+    *former = (load_rows_reply_t){.identity = {.cluster = 0}};
+    snprintf (path, sizeof path, "%s/" FOLDER_FORMER_MEMBERS, folder);
+    FILE *file = fopen (path, "re");
+    if (!file)
+        return;
+    uint8_t *data = memory_new (FILE_BYTES_MOST, 1);
+    size_t size = fread (data, 1, FILE_BYTES_MOST, file);
+    fclose (file);
+    load_rows_reply_t read;
+    if (codec_decode (&load_rows_reply_schema, bytes_view (data, size), &read, NULL) == 0) {
+        codec_copy (&load_rows_reply_schema, &read, former);
+        codec_clear (&load_rows_reply_schema, &read);
+    }
+    free (data);
+}

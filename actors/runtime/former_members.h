@@ -1,0 +1,22 @@
+/*  former_members.h - keeps the list of members when a data folder is moved aside.
+ *
+ *  A node that restarts with an empty store is still a member for the others. With their endpoints
+ *  it finds them without an operator or a seed. It also founds no second cluster while they are
+ *  down (core/bootstrap_guard.h). The list is a small file that stays in the data folder when the
+ *  rest is moved. An operator who empties the folder removes it too.
+ */
+#ifndef CARTWHEEL_FORMER_MEMBERS_H
+#define CARTWHEEL_FORMER_MEMBERS_H
+
+#include "core/settings.h"
+#include "messages/message.h"
+
+/*  Writes the file from the readable part of the closed store, and returns when it is on disk. If
+ *  nothing is readable, the file records a cluster with unknown members. 0, or -1 with errno. */
+int former_members_write (const char *folder, const settings_t *settings);
+
+/*  Reads the file; `former` stays empty without one. The caller clears it
+ *  (load_rows_reply_schema). */
+void former_members_read (const char *folder, load_rows_reply_t *former);
+
+#endif

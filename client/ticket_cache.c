@@ -1,0 +1,57 @@
+/*  ticket_cache.c - see ticket_cache.h. */
+#include "ticket_cache.h"
+
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "process.h"
+
+#define KEPT_COUNT 64u
+
+typedef struct {
+    bytes_t key;    /* owned; empty: a free place */
+    bytes_t ticket; /* owned */
+} kept_t;
+
+struct tickets {
+    kept_t items[KEPT_COUNT];
+    size_t next; /* the place for the next ticket */
+};
+
+static void s_clear (kept_t *kept)
+{
+    bytes_clear (&kept->key);
+    bytes_clear (&kept->ticket);
+}
+
+void ticket_cache_free (cw_client_t *client)
+{
+    for (size_t i = 0; client->tickets && i < KEPT_COUNT; i++)
+        s_clear (&client->tickets->items[i]);
+    free (client->tickets);
+    client->tickets = NULL;
+}
+
+bytes_t ticket_cache_take (cw_client_t *client, bytes_t key)
+{
+    bytes_t ticket = {0};
+    if (process_id () != client->process)
+        ticket_cache_free (client);
+    for (size_t i = 0; client->tickets && i < KEPT_COUNT; i++) {
+        kept_t *kept = &client->tickets->items[i];
+        if (kept->key.size == 0 || !bytes_equal (kept->key, key))
+            continue;
+        ticket = bytes_take (&kept->ticket);
+        s_clear (kept);
+    }
+    return ticket;
+}
+
+void ticket_cache_keep (cw_client_t *client, bytes_t key, bytes_t *ticket)
+{
+    if (!client->tickets)
+        client->tickets = memory_new (1, sizeof *client->tickets);
+    kept_t *kept = &client->tickets->items[client->tickets->next++ % KEPT_COUNT];
+    s_clear (kept);
+    *kept = (kept_t){.key = bytes_copy (key.data, key.size), .ticket = bytes_take (ticket)};
+}

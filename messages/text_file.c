@@ -1,0 +1,96 @@
+/*  text_file.c - see text_file.h. */
+#include "text_file.h"
+
+#include <string.h>
+
+#include "memory.h"
+
+#define REPLACEMENT 0xfffdu /* half a pair stands for nothing */
+
+typedef enum { BYTES, LITTLE, BIG } encoding_t; /* UTF-16 has its lower byte first, or last */
+
+/*  Detects UTF-16 by its mark, or by the zero byte of an ASCII first character, which each
+ *  configuration has. */
+static encoding_t s_encoding (bytes_t file)
+{
+    if (file.size < 2 || file.size % 2 != 0)
+        return BYTES;
+    uint8_t first = file.data[0], second = file.data[1];
+    if ((first == 0xff && second == 0xfe) || (first != 0 && first < 0x80 && second == 0))
+        return LITTLE;
+    if ((first == 0xfe && second == 0xff) || (first == 0 && second != 0 && second < 0x80))
+        return BIG;
+    return BYTES;
+}
+
+static uint32_t s_unit (bytes_t file, size_t at, encoding_t encoding)
+{
+    if (at + 2 > file.size)
+        return 0;
+    uint32_t low = file.data[at + (encoding == BIG)], high = file.data[at + (encoding == LITTLE)];
+    return high << 8 | low;
+}
+
+static uint8_t *s_encode (uint8_t *to, uint32_t number)
+{
+    if (number < 0x80)
+        *to++ = (uint8_t) number;
+    else if (number < 0x800)
+        *to++ = (uint8_t) (0xc0 | number >> 6);
+    else {
+        if (number < 0x10000)
+            *to++ = (uint8_t) (0xe0 | number >> 12);
+        else {
+            *to++ = (uint8_t) (0xf0 | number >> 18);
+            *to++ = (uint8_t) (0x80 | (number >> 12 & 0x3f));
+        }
+        *to++ = (uint8_t) (0x80 | (number >> 6 & 0x3f));
+    }
+    if (number >= 0x80)
+        *to++ = (uint8_t) (0x80 | (number & 0x3f));
+    return to;
+}
+
+/*  UTF-16 as UTF-8, which takes three bytes for two at most. */
+static bytes_t s_convert (bytes_t file, encoding_t encoding)
+{
+    uint8_t *data = memory_new (file.size / 2 + 1, 3), *to = data;
+    for (size_t i = 0; i < file.size; i += 2) {
+        uint32_t number = s_unit (file, i, encoding);
+        if (number >= 0xd800 && number < 0xe000) {
+            uint32_t low = s_unit (file, i + 2, encoding);
+            bool pair = number < 0xdc00 && low >= 0xdc00 && low < 0xe000;
+            number = pair ? 0x10000 + ((number & 0x3ff) << 10 | (low & 0x3ff)) : REPLACEMENT;
+            i += pair ? 2 : 0;
+        }
+        to = s_encode (to, number);
+    }
+    return bytes_own (data, (size_t) (to - data));
+}
+
+/*  A carriage return that no newline follows ends a line too. */
+static void s_end_lines (bytes_t text)
+{
+    for (size_t i = 0; i < text.size; i++) {
+        size_t end = i;
+        while (end < text.size && text.data[end] == '\r')
+            end++;
+        bool alone = end > i && (end == text.size || text.data[end] != '\n');
+        for (; i < end; i++)
+            if (alone)
+                text.data[i] = '\n';
+    }
+}
+
+bytes_t text_file_normalize (bytes_t file)
+{
+    encoding_t encoding = s_encoding (file);
+    bytes_t text =
+        encoding == BYTES ? bytes_copy (file.data, file.size) : s_convert (file, encoding);
+    if (text.size >= 3 && memcmp (text.data, "\xef\xbb\xbf", 3) == 0) {
+        text.size -= 3;
+        memmove (text.data, text.data + 3, text.size);
+    }
+    s_end_lines (text);
+    return text;
+}

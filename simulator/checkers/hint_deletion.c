@@ -1,0 +1,128 @@
+/*  hint_deletion.c - see hint_deletion.h. */
+#include "hint_deletion.h"
+
+#include <stdlib.h>
+
+#include "core/hash.h"
+#include "core/object.h"
+#include "core/ring.h"
+#include "messages/memory.h"
+#include "store/record.h"
+#include "slot_table.h"
+
+#define LOST_US 10000000u /* longer than an acknowledgement from a lost disk can be in flight */
+
+/*  A copy of the state that a node has as a hint; empty when it has none. */
+static bytes_t s_hint (const node_t *node, const hint_id_t *id)
+{
+    uint8_t data[RECORD_HINT_KEY_BYTES];
+    bytes_t value;
+    stored_t record;
+    bytes_t key = record_hint_key (data, id->partition, id->slot, hash_bytes (id->key), id->key);
+    if (store_get (node->store, STORE_HINTS, key, &value) != STORE_OK ||
+        record_decode (value, &record, NULL) != 0)
+        return (bytes_t){0};
+    return bytes_copy (record.object.data, record.object.size);
+}
+
+void hint_deletion_before (sim_t *sim, const node_t *self, const hint_drop_t *drop)
+{
+    sim->dropping = memory_new (drop->hints.count, sizeof *sim->dropping);
+    for (size_t i = 0; i < drop->hints.count; i++)
+        sim->dropping[i] = s_hint (self, &drop->hints.items[i]);
+}
+
+/*  Whether merging the state into the record would change nothing. In runs with purges it may add
+ *  entries to the context, because compaction drops idle ones. */
+static bool s_covers (const sim_t *sim, store_t *disk, store_database_t database, bytes_t key,
+                      bytes_t state)
+{
+    bytes_t value;
+    stored_t record;
+    object_t theirs, hint, both;
+    if (store_get (disk, database, key, &value) != STORE_OK ||
+        record_decode (value, &record, NULL) != 0 || object_decode (record.object, &theirs) != 0)
+        return false;
+    bool has = false;
+    if (object_decode (state, &hint) == 0) {
+        object_merge (&theirs, &hint, &both);
+        if (sim->plan.purges) {
+            context_clear (&both.context);
+            codec_copy (&context_schema, &theirs.context, &both.context);
+        }
+        has = codec_equal (&object_schema, &both, &theirs);
+        object_clear (&both);
+        object_clear (&hint);
+    }
+    object_clear (&theirs);
+    return has;
+}
+
+/*  The same for the data that must survive a crash. With `batch` that is the flushed data. Other
+ *  durabilities promise the committed data, which the process sees. */
+static bool s_keeps (const sim_t *sim, const node_t *node, store_database_t database, bytes_t key,
+                     bytes_t state)
+{
+    bool flushed = sim->plan.settings.durability == DURABILITY_BATCH;
+    store_t *disk = flushed ? memory_store_backup (node->store) : NULL;
+    bool has = s_covers (sim, disk ? disk : node->store, database, key, state);
+    store_destroy (&disk);
+    return has;
+}
+
+/*  Whether the key's state at that node has all of this one. */
+static bool s_has (const sim_t *sim, const node_t *node, const hint_id_t *id, bytes_t state)
+{
+    uint8_t data[RECORD_KEY_BYTES];
+    bytes_t key = record_key (data, id->partition, hash_bytes (id->key), id->key);
+    return s_keeps (sim, node, STORE_DATA, key, state);
+}
+
+/*  Whether the slot is being rebuilt from another owner that has the state. That owner got the hint
+ *  while the slot was vacant. */
+static bool s_comes_back (sim_t *sim, const hint_id_t *id, bytes_t state)
+{
+    uint32_t n = sim->plan.settings.n;
+    const slot_t *rows = &sim->observed.now[(size_t) id->partition * n];
+    bool has = false;
+    for (uint32_t slot = 0; slot < n && !has && rows[id->slot].phase == SLOT_REBUILD; slot++) {
+        const node_t *owner = slot_table_owner (sim, id->partition, slot);
+        has = owner && slot != id->slot && rows[slot].phase == SLOT_READY &&
+              s_has (sim, owner, id, state);
+    }
+    return has;
+}
+
+/*  Whether a leaving node has passed the hint on to another node. */
+static bool s_passed_on (const sim_t *sim, const node_t *self, const hint_id_t *id, bytes_t state)
+{
+    uint8_t data[RECORD_HINT_KEY_BYTES];
+    bytes_t key = record_hint_key (data, id->partition, id->slot, hash_bytes (id->key), id->key);
+    for (size_t i = 0; i < sim->plan.nodes_count && self->standing >= STANDING_LEAVING; i++) {
+        if (&sim->nodes[i] != self && s_keeps (sim, &sim->nodes[i], STORE_HINTS, key, state))
+            return true;
+    }
+    return false;
+}
+
+void hint_deletion_after (sim_t *sim, const node_t *self, const hint_drop_t *drop)
+{
+    for (size_t i = 0; i < drop->hints.count; i++) {
+        const hint_id_t *id = &drop->hints.items[i];
+        bytes_t left = s_hint (self, id);
+        const node_t *owner = slot_table_owner (sim, id->partition, id->slot);
+        bool lost = owner && owner->lost_us > 0 && owner->lost_us + LOST_US > sim->now_us;
+        bytes_t state = sim->dropping[i];
+        if (state.size > 0 && left.size == 0 && owner && !lost && !s_has (sim, owner, id, state) &&
+            !s_passed_on (sim, self, id, state) && !s_comes_back (sim, id, state))
+            sim_fail (sim, "hint-kept",
+                      "node%zu has deleted its hint of %.*s, and node%zu does not have all "
+                      "that was in it",
+                      self->index + 1, (int) id->key.size, (const char *) id->key.data,
+                      owner->index + 1);
+        bytes_clear (&left);
+        bytes_clear (&sim->dropping[i]);
+    }
+    free (sim->dropping);
+    sim->dropping = NULL;
+}

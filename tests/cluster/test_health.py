@@ -1,0 +1,121 @@
+#!/usr/bin/python3
+"""test_health.py - one judgement of how a cluster is, in `status`, `top` and `cartwheel web`: it begins with what clients suffer,
+names what is waited for, and `status --check` and `--wait` go by it.
+
+Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that holds `cartwheel` (that of the node).
+"""
+import json
+
+import harness
+from cluster import ClusterCase, seeds_all
+from harness import wait_for
+from test_cli import DONE, LATE, REFUSED, Ran, start
+from test_web import Web, parse_metrics
+from test_wipe import wipe
+
+PARTITIONS = 16
+KEYS = 200
+
+
+class Judgement(ClusterCase):
+    def start(self, number=3, **options):
+        cluster = self.new_cluster(number, seeds=seeds_all, interval=200, partitions=PARTITIONS, **options)
+        cluster.start()
+        return cluster
+
+    def said(self, node, *options, status=DONE):
+        """The first two lines of `status`."""
+        ran = Ran("--node", node.client_endpoint, "status", *options)
+        self.assertEqual(ran.status, status, ran)
+        return "\n".join(ran.out.decode().split("\n")[:2])
+
+    def wait_said(self, node, *words):
+        def found():
+            text = self.said(node)
+            return text if all(word in text for word in words) else None
+        try:
+            return wait_for(found, "status to say %r" % (words,))
+        except AssertionError:
+            raise AssertionError("%r, and not %r" % (self.said(node), words)) from None
+
+    def fill(self, node, prefix, size=100):
+        client = self.client_of(node)
+        for number in range(KEYS):
+            reply = client.op("put", key=b"%s%d" % (prefix, number), value=b"v" * size)
+            self.assertEqual(reply["status"], "ok", reply)
+
+    def test_a_lost_disk_and_a_dead_node(self):
+        """Nothing can be read then: both say so, and the one that is rebuilt says for whom it waits."""
+        cluster = self.start()
+        first, second, third = cluster.nodes
+        self.fill(first, b"key")
+        cluster.wait_equal(b"key%d" % number for number in range(KEYS))
+        cluster.wait_drained()  # an owner that was slow gets a hint
+        self.assertRegex(self.said(first, "--check"), "^healthy: .*3 of 3.*\nAll nodes are up. Reads and writes continue if 1 node fails.$")
+        cluster.kill([second, third])
+        text = self.wait_said(first, "unavailable: no key can be read or written; degraded: node1 reaches 1 of 3")
+        self.assertIn("not node2, node3\n2 nodes are down. Reads and writes fail.", text)
+        self.said(first, "--check", status=REFUSED)
+        wipe(second)
+        second.launch()
+        self.wait_said(first, "unavailable: no key can be read; ", "slots are being rebuilt at node2")
+        self.wait_said(second, "not ready: no key can be read; ", "a rebuild here waits for node3")
+        top = json.loads(Ran("--node", first.client_endpoint, "top", "--json").out)
+        self.assertTrue(top["health"].startswith("unavailable: no key can be read; "), top)
+        with Web(first) as web:
+            status = web.wait_state("unavailable")
+            self.assertTrue(status["health"].startswith("unavailable: no key can be read; "), status)
+            samples, _ = parse_metrics(web.ask("/metrics")[2].decode())
+            self.assertEqual(samples["cartwheel_partitions_unreadable"]['node="node1"'], PARTITIONS)
+            self.assertEqual(samples["cartwheel_partitions_unwritable"]['node="node1"'], 0)
+        ran = Ran("--node", first.client_endpoint, "--timeout", "300", "status", "--wait")
+        self.assertEqual(ran.status, LATE, ran)
+        self.assertIn("waiting: unavailable: no key can be read", ran.err)
+        waiting = start("--node", first.client_endpoint, "status", "--wait")
+        self.addCleanup(waiting.communicate)
+        self.addCleanup(waiting.kill)
+        third.launch()
+        self.assertEqual(waiting.wait(harness.STOP_SECONDS), DONE)
+        cluster.wait_ready()
+        self.wait_said(first, "continue if 1 node fails")
+        third.restart(settings={"advertise/peer": second.peer})
+        self.wait_said(first, "degraded: ", "the same advertise/peer is set on node2, node3")
+        third.restart(settings={"advertise/peer": third.peer})
+        self.wait_said(first, "healthy: ")
+        cluster.stop()
+
+    def test_hints_are_full(self):
+        """Writes that are not kept for who is away are told of, by every node."""
+        cluster = self.start(settings={"limits/hints": "100KB"})
+        first, second, third = cluster.nodes
+        cluster.kill([third])
+        cluster.wait_down(third)
+        self.fill(first, b"key", 2000)
+        full = [node for node in (first, second) if self.client_of(node).op("stats")["hints_refused"]]
+        self.assertTrue(full)
+        for node in (first, second):
+            self.wait_said(node, "degraded: ", "limits/hints is reached", full[0].name)
+        self.assertIn("limits/hints is reached", full[0].story())
+        third.start()
+        cluster.wait_ready()
+        cluster.wait_drained()
+        self.wait_said(first, "healthy: ")
+        cluster.stop()
+
+    def test_paused_work_is_shown(self):
+        cluster = self.start(1)
+        node = cluster[0]
+        self.assertNotIn("paused", self.said(node))
+        Ran("--node", node.client_endpoint, "pause", "hints")
+        self.assertRegex(self.said(node), "^healthy: .*; paused here until `cartwheel resume`: hints")
+        self.assertEqual(json.loads(Ran("--node", node.client_endpoint, "status", "--json").out)["paused"], ["hints"])
+        with Web(node) as web:
+            paused = wait_for(lambda: parse_metrics(web.ask("/metrics")[2].decode())[0].get("cartwheel_background_paused"), "metrics")
+            self.assertEqual(paused, {'node="node1"': 1})
+        Ran("--node", node.client_endpoint, "resume", "all")
+        self.assertNotIn("paused", self.said(node))
+        cluster.stop()
+
+
+if __name__ == "__main__":
+    harness.main()
