@@ -16,14 +16,14 @@ void admin_reply (uint64_t request, status_t status, const char *sentence, effec
 
 void admin_reply_join (gossip_t *self, status_t status, const char *sentence, effects_t *effects)
 {
-    if (self->wish)
-        admin_reply (self->wish_request, status, sentence, effects);
-    self->wish = false;
+    if (self->admin.join_waits)
+        admin_reply (self->admin.join_request, status, sentence, effects);
+    self->admin.join_waits = false;
 }
 
 void admin_reply_leave (gossip_t *self, status_t status, const char *sentence, effects_t *effects)
 {
-    if (self->wish_leave)
-        admin_reply (self->leave_request, status, sentence, effects);
-    self->wish_leave = false;
+    if (self->admin.leave_waits)
+        admin_reply (self->admin.leave_request, status, sentence, effects);
+    self->admin.leave_waits = false;
 }

@@ -3,13 +3,11 @@
 
 #include <string.h>
 
+#include "gossip_state.h"
 #include "messages/endpoint.h"
 #include "messages/memory.h"
 #include "admin_reply.h"
 #include "messages/request.h"
-#include "removal_vote.h"
-#include "bootstrap.h"
-#include "join_merge.h"
 #include "core/ring.h"
 
 #define STAY_US 10000000u /* for a later member to announce that it stays */
@@ -35,7 +33,7 @@ static void s_join (gossip_t *self, const admin_t *admin, effects_t *effects)
     }
     bool merges = admin->merge && gossip_cluster (self) != 0;
     if ((self->phase == GOSSIP_SERVING || self->phase == GOSSIP_DISSOLVING) && !merges) {
-        bool done = self->wished_join && gossip_cluster (self) != 0;
+        bool done = self->admin.joined && gossip_cluster (self) != 0;
         admin_reply (admin->request, done ? STATUS_OK : STATUS_BAD_REQUEST,
                      done ? "" : "this node is a member of the cluster already", effects);
         return;
@@ -65,13 +63,13 @@ static void s_join (gossip_t *self, const admin_t *admin, effects_t *effects)
     }
     admin_reply_join (self, STATUS_UNAVAILABLE, "another `join` took the place of this one",
                       effects);
-    self->wish = true;
-    self->wish_request = admin->request;
+    self->admin.join_waits = true;
+    self->admin.join_request = admin->request;
     if (merges) {
         join_merge_begin (self, admin->seed, effects);
         return;
     }
-    self->wished_join = true;
+    self->admin.joined = true;
     bootstrap_seek (self, admin->seed, effects);
 }
 
@@ -103,12 +101,12 @@ void admin_request_stay (gossip_t *self, effects_t *effects)
 {
     const entry_t *own = cluster_state_find (&self->table, self->node);
     if (own->newest.state != MEMBER_LEAVING || s_stays_another (self)) {
-        self->deserted_us = 0;
+        self->admin.deserted_us = 0;
         return;
     }
-    if (self->deserted_us == 0)
-        self->deserted_us = self->now_us;
-    if (self->now_us - self->deserted_us < s_later (self, &own->newest) * STAY_US)
+    if (self->admin.deserted_us == 0)
+        self->admin.deserted_us = self->now_us;
+    if (self->now_us - self->admin.deserted_us < s_later (self, &own->newest) * STAY_US)
         return;
     member_t row;
     codec_copy (&member_schema, &own->newest, &row);
@@ -143,8 +141,8 @@ static void s_leave (gossip_t *self, const admin_t *admin, effects_t *effects)
     }
     admin_reply_leave (self, STATUS_UNAVAILABLE, "another `leave` took the place of this one",
                        effects);
-    self->wish_leave = true;
-    self->leave_request = admin->request;
+    self->admin.leave_waits = true;
+    self->admin.leave_request = admin->request;
     if (own->now.state > MEMBER_UP)
         admin_reply_leave (self, STATUS_OK, "", effects);
 }

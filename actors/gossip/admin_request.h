@@ -4,7 +4,18 @@
 #ifndef CARTWHEEL_ADMIN_REQUEST_H
 #define CARTWHEEL_ADMIN_REQUEST_H
 
-#include "gossip_state.h"
+#include "core/effects.h"
+
+typedef struct gossip gossip_t;
+
+typedef struct {
+    bool join_waits; /* a `join` waits for its answer */
+    uint64_t join_request;
+    bool joined;      /* this process joined because of a `join` */
+    bool leave_waits; /* a `leave` waits until it is recorded */
+    uint64_t leave_request;
+    uint64_t deserted_us; /* since when all members leave; 0: one stays */
+} admin_request_t;
 
 /*  A request came from the coordinator here. */
 void admin_request_take (gossip_t *self, const message_t *message, effects_t *effects);

@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "gossip_state.h"
 #include "messages/memory.h"
 #include "hello.h"
 #include "core/ring.h"
@@ -15,20 +16,20 @@ static const role_id_t s_listeners[] = {ROLE_COORDINATOR, ROLE_REPLICA, ROLE_HAN
 
 void announce_ring (gossip_t *self, effects_t *effects)
 {
-    self->sequence++;
-    self->told_late = false;
-    self->heard = failure_detector_heard (&self->detector);
-    memset (self->seen, 0, sizeof self->seen);
+    self->announce.sequence++;
+    self->announce.ring_late = false;
+    self->announce.heard = failure_detector_heard (&self->detector);
+    memset (self->announce.seen, 0, sizeof self->announce.seen);
     announce_again (self, effects);
 }
 
 void announce_none (gossip_t *self, effects_t *effects)
 {
-    self->sequence++;
+    self->announce.sequence++;
     for (size_t i = 0; i < LISTENERS; i++) {
         message_t *message = message_new (MESSAGE_snapshot);
         snapshot_t *snapshot = &message->snapshot;
-        snapshot->sequence = self->sequence;
+        snapshot->sequence = self->announce.sequence;
         snapshot->identity.node = self->node;
         snapshot->identity.partitions = self->settings.partitions;
         snapshot->identity.n = self->settings.n;
@@ -41,9 +42,9 @@ static message_t *s_snapshot (const gossip_t *self)
     message_t *message = message_new (MESSAGE_snapshot);
     snapshot_t *snapshot = &message->snapshot;
     cluster_state_snapshot (&self->table, snapshot);
-    snapshot->sequence = self->sequence;
-    snapshot->settled = self->settled;
-    snapshot->heard = self->heard;
+    snapshot->sequence = self->announce.sequence;
+    snapshot->settled = self->placement.settled;
+    snapshot->heard = self->announce.heard;
     for (size_t i = 0; i < snapshot->members.count; i++) {
         member_t *member = &snapshot->members.items[i];
         member->reachable = member->node == self->node ||
@@ -54,10 +55,10 @@ static message_t *s_snapshot (const gossip_t *self)
 
 void announce_again (gossip_t *self, effects_t *effects)
 {
-    self->told_us = self->now_us;
+    self->announce.ring_us = self->now_us;
     message_t *original = NULL;
     for (size_t i = 0; i < LISTENERS; i++) {
-        if (self->seen[s_listeners[i]])
+        if (self->announce.seen[s_listeners[i]])
             continue;
         if (original == NULL)
             original = s_snapshot (self);
@@ -69,8 +70,8 @@ void announce_again (gossip_t *self, effects_t *effects)
 
 void announce_seen (gossip_t *self, role_id_t role, uint64_t sequence)
 {
-    if (sequence == self->sequence && role < ROLE_COUNT)
-        self->seen[role] = true;
+    if (sequence == self->announce.sequence && role < ROLE_COUNT)
+        self->announce.seen[role] = true;
 }
 
 /*  A peer's wall clock at this moment, by the time in its last probe; 0: not known. */
@@ -82,8 +83,8 @@ static uint64_t s_wall_ms (const gossip_t *self, const watched_peer_t *peer)
 void announce_peers (gossip_t *self, effects_t *effects)
 {
     const failure_detector_t *detector = &self->detector;
-    self->peers_late = false;
-    self->peers_us = self->now_us + detector->count / MOMENT_PEERS * 1000;
+    self->announce.peers_late = false;
+    self->announce.peers_us = self->now_us + detector->count / MOMENT_PEERS * 1000;
     for (size_t i = 0; i < LISTENERS && detector->count > 0; i++) {
         message_t *message = message_new (MESSAGE_peers);
         message->peers.withheld = backpressure_most (&self->backpressure);
@@ -106,7 +107,7 @@ void announce_peers (gossip_t *self, effects_t *effects)
 
 void announce_peers_late (gossip_t *self, effects_t *effects)
 {
-    if (self->peers_late && self->now_us >= self->peers_us)
+    if (self->announce.peers_late && self->now_us >= self->announce.peers_us)
         announce_peers (self, effects);
 }
 
@@ -119,7 +120,7 @@ void announce_changes (gossip_t *self, effects_t *effects)
         const member_t *member = cluster_state_member (&self->table, peer->node);
         if (member == NULL)
             continue;
-        self->peers_late = true;
+        self->announce.peers_late = true;
         peer_event_t event = {0};
         GIVE (peer_event, &event, node, bytes_text (self->settings.name));
         GIVE (peer_event, &event, time, self->wall_ms);

@@ -3,7 +3,19 @@
 #ifndef CARTWHEEL_ANNOUNCE_H
 #define CARTWHEEL_ANNOUNCE_H
 
-#include "gossip_state.h"
+#include "core/effects.h"
+
+typedef struct gossip gossip_t;
+
+typedef struct {
+    uint64_t sequence;     /* of the newest snapshot; 0: nothing is in effect yet */
+    bool heard;            /* as in that snapshot */
+    bool seen[ROLE_COUNT]; /* which actors have it */
+    uint64_t ring_us;      /* when it was last sent */
+    bool ring_late;        /* a new one is due */
+    bool peers_late;       /* the actors have to get `peers`, ... */
+    uint64_t peers_us;     /* ... from this time on */
+} announce_t;
 
 /*  Sends each actor a snapshot with a new sequence number. */
 void announce_ring (gossip_t *self, effects_t *effects);

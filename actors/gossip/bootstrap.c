@@ -5,14 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "gossip_state.h"
 #include "messages/memory.h"
-#include "slot_phase.h"
-#include "removal_vote.h"
-#include "announce.h"
 #include "identity.h"
 #include "hello.h"
 #include "horizon.h"
-#include "incarnation.h"
 #include "removal.h"
 #include "core/capabilities.h"
 #include "core/ring.h"
@@ -38,24 +35,25 @@ void bootstrap_clear (gossip_t *self)
 void bootstrap_forget (gossip_t *self)
 {
     cluster_state_clear (&self->table);
-    message_destroy (&self->flight);
-    free (self->empty_moves.items);
-    free (self->target);
-    self->empty_moves = (slot_list_t){0};
-    self->target = NULL;
-    claim_destroy (&self->claim);
+    message_destroy (&self->persist.flight);
+    free (self->persist.empty_moves.items);
+    free (self->placement.target);
+    self->persist.empty_moves = (slot_list_t){0};
+    self->placement.target = NULL;
+    claim_destroy (&self->placement.claim);
     failure_detector_clear (&self->detector);
     transfers_clear (&self->transfers);
-    for (size_t i = 0; i < GOSSIP_APPLICANTS; i++) {
-        message_destroy (&self->applicants[i]);
-        message_destroy (&self->strangers[i]);
+    for (size_t i = 0; i < JOIN_REQUESTS; i++) {
+        message_destroy (&self->join.awaiting_stats[i]);
+        message_destroy (&self->join.awaiting_greeting[i]);
     }
-    self->applicants_count = self->guests_count = 0;
-    self->plan_us = UINT64_MAX;
+    self->join.awaiting_stats_count = self->join.awaiting_welcome_count = 0;
+    self->placement.due_us = UINT64_MAX;
     incarnation_clear (self);
     removal_vote_clear (self);
-    self->in_effect = self->resumed = self->settled = self->heard = self->told_late =
-        self->peers_late = self->lost = self->turns_again = false;
+    self->persist.in_effect = self->persist.resumed = false;
+    self->placement.settled = self->placement.lost = self->doubt.turns_again = false;
+    self->announce.heard = self->announce.ring_late = self->announce.peers_late = false;
 }
 
 /* ---- founding ---- */
@@ -152,7 +150,7 @@ static void s_found (gossip_t *self, effects_t *effects)
 /*  Writes this node's id to disk, before any other node gets it. */
 static void s_identify (gossip_t *self, effects_t *effects)
 {
-    if (self->bootstrap.identified || self->flight != NULL)
+    if (self->bootstrap.identified || self->persist.flight != NULL)
         return;
     const identity_t identity = {
         .node = self->node, .node_name = bytes_text (self->settings.name), .boots = self->boots};
@@ -221,7 +219,7 @@ static void s_resume (gossip_t *self, const load_rows_reply_t *loaded, effects_t
     identity_t identity = loaded->identity;
     identity.boots = self->boots;
     self->used = identity.used;
-    self->resumed = true;
+    self->persist.resumed = true;
     cluster_state_init (&self->table, &identity);
     for (size_t i = 0; i < loaded->members.count; i++)
         if (row_member_valid (&loaded->members.items[i]))
@@ -232,7 +230,7 @@ static void s_resume (gossip_t *self, const load_rows_reply_t *loaded, effects_t
     if (removal_ends (self, effects))
         return;
     incarnation_renew (self);
-    if (self->unclean)
+    if (self->doubt.unclean)
         slot_phase_turn (self, SLOT_DOUBT);
     incarnation_look (self, loaded->mark, effects);
 }
@@ -434,7 +432,7 @@ static void s_pass_on (const gossip_t *self, const hello_t *hello, effects_t *ef
 
 void bootstrap_dissolve (gossip_t *self, const hello_t *hello, effects_t *effects)
 {
-    if (self->flight != NULL || !self->has_stats)
+    if (self->persist.flight != NULL || !self->store.known)
         return;
     effects_log (
         effects, LEVEL_NOTICE,
@@ -455,7 +453,7 @@ void bootstrap_dissolved (gossip_t *self, bool dissolved, effects_t *effects)
 {
     if (!dissolved) {
         self->phase = GOSSIP_SERVING;
-        self->data = true;
+        self->store.data = true;
         bytes_clear (&self->bootstrap.target);
         return;
     }

@@ -13,8 +13,27 @@
 #ifndef CARTWHEEL_BOOTSTRAP_H
 #define CARTWHEEL_BOOTSTRAP_H
 
-#include "gossip_state.h"
+#include "core/bootstrap_guard.h"
+#include "core/ring.h"
 #include "hello.h"
+
+/*  The node's way into a cluster. */
+typedef struct {
+    bool identified;   /* the node's id is on disk */
+    uint64_t since_us; /* when the present attempt began */
+    uint64_t next_us;  /* when to greet or ask again */
+    /* when it last heard of a cluster, or of a founder that stands before it */
+    uint64_t heard_us;
+    uint64_t refused_us;     /* no member of that cluster is asked before */
+    bytes_t target;          /* gossip endpoint of the member that it asks to join; empty: none */
+    uint64_t cluster;        /* of the target, or of the last one */
+    unsigned asked;          /* requests without an answer */
+    bytes_t seed;            /* where an operator's `join` sent it; empty: nowhere */
+    bootstrap_guard_t guard; /* nodes that told it of a cluster */
+    bool refused;            /* a node has refused the present attempt */
+    bool own_seeds[LIMIT_SEEDS_COUNT]; /* a greeting to that seed has come back to this process */
+    bool returns; /* its folder was put aside: to the other nodes it is a member */
+} bootstrap_t;
 
 /*  The replica has sent what the folder holds. */
 void bootstrap_loaded (gossip_t *self, const load_rows_reply_t *loaded, effects_t *effects);

@@ -1,6 +1,8 @@
 /*  departure.c - see departure.h. */
 #include "departure.h"
 
+#include "gossip_state.h"
+
 #define PATIENCE_US 60000000u /* for all members to show their tables */
 #define REMOVAL_US 10000000u  /* likewise, for new ones */
 
@@ -31,7 +33,7 @@ void departure_persisted (gossip_t *self, const persist_rows_t *persist, bool fi
 {
     const cluster_state_t *table = &self->table;
     if (first || persist->members.count > 0)
-        self->removal_us = self->now_us + REMOVAL_US;
+        self->departure.removed_us = self->now_us + REMOVAL_US;
     bool found = false;
     for (uint32_t partition = 0; first && partition < table->identity.partitions; partition++)
         found = found || s_has_owner (table, partition, MEMBER_LEFT);
@@ -44,16 +46,16 @@ void departure_persisted (gossip_t *self, const persist_rows_t *persist, bool fi
     if (!found)
         return;
     failure_detector_unhear (&self->detector);
-    self->departure_us = self->now_us + PATIENCE_US;
+    self->departure.left_us = self->now_us + PATIENCE_US;
 }
 
 bool departure_withhold (gossip_t *self, slot_list_t *assigned)
 {
     if (failure_detector_heard (&self->detector))
-        self->departure_us = 0;
-    bool left = self->now_us < self->departure_us;
-    bool removed =
-        self->now_us < self->removal_us && !failure_detector_heard_living (&self->detector);
+        self->departure.left_us = 0;
+    bool left = self->now_us < self->departure.left_us;
+    bool removed = self->now_us < self->departure.removed_us &&
+                   !failure_detector_heard_living (&self->detector);
     size_t count = assigned->count;
     assigned->count = 0;
     for (size_t i = 0; i < count; i++) {

@@ -16,7 +16,14 @@
 #ifndef CARTWHEEL_GOSSIP_DEPARTURE_H
 #define CARTWHEEL_GOSSIP_DEPARTURE_H
 
-#include "gossip_state.h"
+#include "core/effects.h"
+
+typedef struct gossip gossip_t;
+
+typedef struct {
+    uint64_t left_us;    /* until when the rows of a member that left are awaited */
+    uint64_t removed_us; /* likewise, those of a removed member */
+} departure_t;
 
 /*  These rows have taken effect; `first`: with them the whole table of this process. Begins the
  *  waits that they call for. */

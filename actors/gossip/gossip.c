@@ -6,25 +6,14 @@
 #include <string.h>
 
 #include "messages/memory.h"
-#include "slot_phase.h"
 #include "probe.h"
-#include "join_merge.h"
 #include "merge.h"
 #include "join_reply.h"
 #include "admin_reply.h"
-#include "admin_request.h"
-#include "announce.h"
-#include "removal_vote.h"
-#include "placement_apply.h"
 #include "upgrade.h"
 #include "core/release.h"
-#include "departure.h"
 #include "push.h"
-#include "removal_drain.h"
-#include "bootstrap.h"
 #include "horizon.h"
-#include "incarnation.h"
-#include "join.h"
 #include "placement.h"
 #include "removal.h"
 #include "core/rate_limit.h"
@@ -45,13 +34,13 @@ static void *gossip_create (const setup_t *setup)
     self->rng = setup->rng;
     self->nonce = setup->nonce;
     self->release = release_parse (setup->version);
-    self->unclean = setup->unclean;
+    self->doubt.unclean = setup->unclean;
     if (setup->former != NULL)
         self->bootstrap.returns =
             bootstrap_guard_inherit (&self->bootstrap.guard, &self->settings, setup->former);
     self->bootstrap.guard.data_aside = self->bootstrap.returns && setup->data_aside;
     self->public_key = bytes_copy (setup->public_key.data, setup->public_key.size);
-    self->wake_us = self->plan_us = UINT64_MAX;
+    self->wake_us = self->placement.due_us = UINT64_MAX;
     failure_detector_init (&self->detector);
     return self;
 }
@@ -80,33 +69,33 @@ static void s_ask_for_rows (effects_t *effects)
 /*  Whether rows or empty moves wait, and no `persist_rows` is in flight. */
 static bool s_laden (const gossip_t *self)
 {
-    return self->phase == GOSSIP_SERVING && self->flight == NULL &&
-           (cluster_state_waits (&self->table) || self->empty_moves.count > 0);
+    return self->phase == GOSSIP_SERVING && self->persist.flight == NULL &&
+           (cluster_state_waits (&self->table) || self->persist.empty_moves.count > 0);
 }
 
 /*  Sends what waits to the replica, which writes the rows and makes the empty moves. */
 static void s_flush (gossip_t *self, effects_t *effects)
 {
-    if (!s_laden (self) || self->now_us < self->calm_us)
+    if (!s_laden (self) || self->now_us < self->persist.next_us)
         return;
     message_t *message = message_new (MESSAGE_persist_rows);
     cluster_state_flush (&self->table, &message->persist_rows);
-    message->persist_rows.empty_moves = self->empty_moves;
-    self->empty_moves = (slot_list_t){0};
+    message->persist_rows.empty_moves = self->persist.empty_moves;
+    self->persist.empty_moves = (slot_list_t){0};
     gossip_persist (self, &message, effects);
 }
 
 static void s_take_stats (gossip_t *self, const store_stats_reply_t *reply, effects_t *effects)
 {
     bool data = reply->keys + reply->tombstones + reply->hints > 0;
-    self->replan |= data != self->data;
-    self->data = data;
-    self->mark = reply->mark;
-    self->read_only = reply->read_only;
-    self->refuses = ring_refused (reply);
-    self->has_stats = true;
+    self->placement.replan |= data != self->store.data;
+    self->store.data = data;
+    self->store.mark = reply->mark;
+    self->store.read_only = reply->read_only;
+    self->store.refuses = ring_refused (reply);
+    self->store.known = true;
     transfers_store_stats (self, reply->bytes);
-    if (reply->request == self->store_stats)
+    if (reply->request == self->store.request)
         join_decide (self, effects);
 }
 
@@ -117,8 +106,8 @@ static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const 
                            effects_t *effects)
 {
     const member_list_t nobody = {0};
-    bool first = !self->in_effect;
-    self->in_effect = true;
+    bool first = !self->persist.in_effect;
+    self->persist.in_effect = true;
     /* After each flight the table is copied for the actors. If it is large, a pause gathers more
      * changes for one flight. */
     const identity_t *identity = &self->table.identity;
@@ -126,8 +115,8 @@ static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const 
                        self->table.members_count / CALM_MEMBERS;
     if (failure_detector_large (&self->detector))
         calm_ms *= CALM_LARGE;
-    self->calm_us = self->now_us + calm_ms * 1000;
-    if (!(first && self->resumed))
+    self->persist.next_us = self->now_us + calm_ms * 1000;
+    if (!(first && self->persist.resumed))
         announce_members (self, &persist->members, effects);
     slot_t *before = memory_new (persist->slots.count, sizeof *before);
     for (size_t i = 0; i < persist->slots.count; i++)
@@ -140,16 +129,16 @@ static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const 
         return;
     }
     if (persist->members.count > 0) {
-        free (self->target);
-        self->target = NULL;
-        self->quiet_us = self->now_us + QUIET_US;
+        free (self->placement.target);
+        self->placement.target = NULL;
+        self->placement.quiet_us = self->now_us + QUIET_US;
         transfers_disturb (self);
         failure_detector_follow (&self->detector, &self->table, self->node, self->now_us);
     }
     departure_persisted (self, persist, first);
     if (persist->empty_moves.count > 0)
         slot_phase_given (self, given->count == persist->empty_moves.count);
-    self->replan = true;
+    self->placement.replan = true;
     placement_apply (self, effects);
     announce_ring (self, effects); /* the actors need the new members before any message to them */
     transfers_persisted (self, &persist->slots, before, effects);
@@ -167,10 +156,11 @@ static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const 
 
 static void s_persisted (gossip_t *self, const persist_rows_reply_t *reply, effects_t *effects)
 {
-    if (self->flight == NULL || reply->request != self->flight->persist_rows.request)
+    if (self->persist.flight == NULL ||
+        reply->request != self->persist.flight->persist_rows.request)
         return;
-    message_t *flight = self->flight;
-    self->flight = NULL;
+    message_t *flight = self->persist.flight;
+    self->persist.flight = NULL;
     if (self->phase == GOSSIP_SERVING)
         s_take_effect (self, &flight->persist_rows, &reply->empty_moves, effects);
     else if (self->phase == GOSSIP_DISSOLVING)
@@ -201,7 +191,8 @@ static void s_from_peer (gossip_t *self, const message_t *message, effects_t *ef
     uint64_t node = message->from.node;
     bool stale = failure_detector_stale (&self->detector, node, self->now_us);
     bool known = s_from_member (self, message);
-    self->peers_late |= stale && !failure_detector_stale (&self->detector, node, self->now_us);
+    self->announce.peers_late |=
+        stale && !failure_detector_stale (&self->detector, node, self->now_us);
     if (message->type == MESSAGE_digest)
         merge_digest (self, message, effects);
     else if (known && message->type == MESSAGE_probe)
@@ -315,7 +306,7 @@ static void s_beat (gossip_t *self, effects_t *effects)
     bootstrap_announce (self, effects);
     if (gossip_cluster (self) == 0)
         return;
-    if (self->now_us - self->told_us >= GOSSIP_SECOND_US)
+    if (self->now_us - self->announce.ring_us >= GOSSIP_SECOND_US)
         announce_again (self, effects);
     gossip_ask_stats (self, effects);
     announce_peers (self, effects);
@@ -323,8 +314,8 @@ static void s_beat (gossip_t *self, effects_t *effects)
     probe_beat (self, effects);
     push_beat (self, effects);
     transfers_beat (self, effects);
-    self->replan |= self->transfers.wanted;
-    self->replan |= self->lost; /* until all members are in reach */
+    self->placement.replan |= self->transfers.wanted;
+    self->placement.replan |= self->placement.lost; /* until all members are in reach */
     s_check_name (self, effects);
     removal_succeed (self, effects);
     admin_request_stay (self, effects);
@@ -343,7 +334,8 @@ static void s_work (gossip_t *self, effects_t *effects)
     placement_apply (self, effects);
     s_flush (self, effects);
     if (gossip_cluster (self) != 0 &&
-        (self->told_late || failure_detector_heard (&self->detector) != self->heard))
+        (self->announce.ring_late ||
+         failure_detector_heard (&self->detector) != self->announce.heard))
         announce_ring (self, effects);
     probe_tick (self, effects);
     transfers_tick (self, effects);
@@ -360,9 +352,9 @@ static uint64_t s_wake (const gossip_t *self)
                                incarnation_wake (self),
                                removal_vote_wake (self),
                                transfers_wake (self),
-                               self->flight == NULL ? self->plan_us : UINT64_MAX,
-                               s_laden (self) ? self->calm_us : UINT64_MAX,
-                               self->peers_late ? self->peers_us : UINT64_MAX,
+                               self->persist.flight == NULL ? self->placement.due_us : UINT64_MAX,
+                               s_laden (self) ? self->persist.next_us : UINT64_MAX,
+                               self->announce.peers_late ? self->announce.peers_us : UINT64_MAX,
                                failure_detector_wake (&self->detector)};
     uint64_t wake_us = UINT64_MAX;
     for (size_t i = 0; i < sizeof timers / sizeof *timers; i++)

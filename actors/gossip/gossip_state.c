@@ -11,17 +11,18 @@
 
 uint64_t gossip_cluster (const gossip_t *self)
 {
-    return self->phase == GOSSIP_SERVING && self->in_effect ? self->table.identity.cluster : 0;
+    return self->phase == GOSSIP_SERVING && self->persist.in_effect ? self->table.identity.cluster
+                                                                    : 0;
 }
 
 bool gossip_data (const gossip_t *self)
 {
-    return self->data || failure_detector_data (&self->detector);
+    return self->store.data || failure_detector_data (&self->detector);
 }
 
 bool gossip_own_data (const gossip_t *self)
 {
-    return self->data || !self->has_stats;
+    return self->store.data || !self->store.known;
 }
 
 bool gossip_has_left (const gossip_t *self)
@@ -95,7 +96,7 @@ void gossip_turn (gossip_t *self, member_state_t state)
 void gossip_serve (gossip_t *self)
 {
     self->phase = GOSSIP_SERVING;
-    self->replan = true;
+    self->placement.replan = true;
 }
 
 /* ---- to the replica ---- */
@@ -103,16 +104,16 @@ void gossip_serve (gossip_t *self)
 void gossip_ask_stats (gossip_t *self, effects_t *effects)
 {
     message_t *stats = message_new (MESSAGE_store_stats);
-    stats->store_stats.request = self->store_stats = ++self->request;
+    stats->store_stats.request = self->store.request = ++self->request;
     effects_send_here (effects, ROLE_REPLICA, &stats);
 }
 
 void gossip_persist (gossip_t *self, message_t **persist_p, effects_t *effects)
 {
-    assert (self->flight == NULL);
-    self->flight = *persist_p;
+    assert (self->persist.flight == NULL);
+    self->persist.flight = *persist_p;
     *persist_p = NULL;
-    self->flight->persist_rows.request = ++self->request;
-    message_t *copy = message_copy (self->flight);
+    self->persist.flight->persist_rows.request = ++self->request;
+    message_t *copy = message_copy (self->persist.flight);
     effects_send_here (effects, ROLE_REPLICA, &copy);
 }

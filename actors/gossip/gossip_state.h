@@ -15,17 +15,24 @@
 #ifndef CARTWHEEL_GOSSIP_STATE_H
 #define CARTWHEEL_GOSSIP_STATE_H
 
-#include "core/claim.h"
-#include "core/bootstrap_guard.h"
 #include "core/ring.h"
 #include "core/role.h"
+#include "admin_request.h"
+#include "announce.h"
 #include "backpressure.h"
+#include "bootstrap.h"
+#include "departure.h"
 #include "failure_detector.h"
-#include "cluster_state.h"
+#include "incarnation.h"
+#include "join.h"
+#include "join_merge.h"
+#include "placement_apply.h"
+#include "removal_drain.h"
+#include "removal_vote.h"
+#include "slot_phase.h"
 #include "transfers.h"
 
 #define GOSSIP_PROTOCOL 2u
-#define GOSSIP_APPLICANTS 16
 #define GOSSIP_COMPLAINTS 32
 #define GOSSIP_SECOND_US 1000000u
 
@@ -40,80 +47,24 @@ typedef enum {
     GOSSIP_HALTED
 } gossip_phase_t;
 
-/*  The node's way into a cluster (bootstrap.h). */
+/*  The way of rows to the disk: one `persist_rows` at a time. */
 typedef struct {
-    bool identified;   /* the node's id is on disk */
-    uint64_t since_us; /* when the present attempt began */
-    uint64_t next_us;  /* when to greet or ask again */
-    /* when it last heard of a cluster, or of a founder that stands before it */
-    uint64_t heard_us;
-    uint64_t refused_us;     /* no member of that cluster is asked before */
-    bytes_t target;          /* gossip endpoint of the member that it asks to join; empty: none */
-    uint64_t cluster;        /* of the target, or of the last one */
-    unsigned asked;          /* requests without an answer */
-    bytes_t seed;            /* where an operator's `join` sent it; empty: nowhere */
-    bootstrap_guard_t guard; /* nodes that told it of a cluster */
-    bool refused;            /* a node has refused the present attempt */
-    bool own_seeds[LIMIT_SEEDS_COUNT]; /* a greeting to that seed has come back to this process */
-    bool returns; /* its folder was put aside: to the other nodes it is a member */
-} bootstrap_t;
+    message_t *flight;       /* the one that is not answered yet, or NULL */
+    uint64_t next_us;        /* when the next one may go */
+    slot_list_t empty_moves; /* slots that it gives away */
+    bool resumed;            /* the rows came from the folder, and are no news to others */
+    bool in_effect;          /* the table's first rows are on disk */
+} persist_t;
 
-/*  The node's way from its own cluster into another one (join_merge.h). */
+/*  This node's store, by the newest store_stats_reply. */
 typedef struct {
-    uint64_t node;     /* its id there; 0: none yet */
-    uint64_t since_us; /* when it began to ask */
-    uint64_t next_us;  /* when to ask again */
-    uint64_t until_us; /* when it gives up; 0: no merger is on */
-    bool heard;        /* a node of another cluster has answered */
-    bytes_t seed;      /* the endpoint that the operator named, or empty */
-} join_merge_t;
-
-/*  A node that is removed while it runs (removal_drain.h). */
-typedef struct {
-    uint64_t noted_us; /* when it last checked */
-    uint64_t calm_us;  /* since when it reaches all members; 0: it does not */
-    uint64_t whole_us; /* when it had last reached all members for long enough; 0: never */
-    bool on;           /* it was removed, and hands over its data */
-    uint64_t until_us; /* when it ends; 0: not yet */
-} removal_drain_t;
-
-/*  Other processes of this node (incarnation.h). */
-typedef struct {
-    uint64_t boots;    /* most starts that another process had, by its row; 0: none is known */
-    uint64_t version;  /* of the newest row of this node that another process wrote */
-    bytes_t rival;     /* gossip endpoint of another process; empty: it had this one's */
-    uint64_t rival_us; /* when that process counts as ended */
-    uint64_t until_us; /* LOOKING: when the node stops waiting for members */
-    uint64_t since_us; /* when the questions began */
-    uint64_t next_us;  /* when to ask again */
-    uint64_t former;   /* nonce of the folder's last process; 0: none */
-    uint64_t found;    /* store_mark, when this process opened the store */
-    bool older;        /* a member was told a higher mark by the folder's last process */
-} incarnation_t;
-
-/*  A node that asks to join under the name of a member. */
-typedef struct {
-    uint64_t node;
-    uint64_t since_us; /* when it began to ask */
-    uint64_t asked_us; /* when it asked last */
-} suitor_t;
-
-/*  An operator's request to remove a member (removal_vote.h). */
-typedef struct {
-    uint64_t request;
-    uint64_t node;
-    uint64_t *asked; /* members that have not confirmed yet that they do not reach it; owned */
-    size_t asked_count;
-    uint64_t doubter;  /* a member that reached it a while ago; 0: none */
-    uint64_t since_us; /* when the request came */
-    uint64_t until_us; /* when it is refused */
-    uint64_t next_us;  /* when to ask again */
-    unsigned rounds;   /* rounds of questions so far */
-    uint64_t series;   /* number of the newest round: answers to earlier ones do not count */
-    bool called;       /* `asked` is filled */
-    bool replicated;   /* refuse if it has the last replica of a partition */
-    bool entered;      /* the removal is written, and waits for the disk */
-} removal_t;
+    uint64_t request; /* the newest `store_stats` */
+    bool known;       /* the replica has answered one */
+    bool data;        /* this node holds a record */
+    bool read_only;   /* the disk is nearly full */
+    uint8_t refuses;  /* what it has no room for: REFUSES_ bits of ring.h */
+    uint64_t mark;    /* store_mark */
+} own_store_t;
 
 struct gossip {
     settings_t settings;
@@ -126,76 +77,34 @@ struct gossip {
     gossip_phase_t phase;
     uint64_t node; /* this node's id; 0: not known yet */
     uint64_t boots;
-    uint32_t release; /* of this program (core/release.h) */
-    uint32_t used;    /* capabilities in use, by this node's data or by the cluster */
-    bool unclean;     /* some writes of the folder's last process may be missing */
-    uint64_t beat_us; /* when the work of each second is due */
-    uint64_t late_us; /* when a step last came late */
-    uint64_t wake_us; /* when the last step wanted the next tick; UINT64_MAX: never */
-    uint64_t request; /* the newest number of a request to the replica */
-
-    bootstrap_t bootstrap;
-    join_merge_t merge;
-    removal_drain_t drain;
-    incarnation_t incarnation;
-    cluster_state_t table;   /* LOOKING, SERVING, DISSOLVING */
-    message_t *flight;       /* a `persist_rows` that is not answered yet, or NULL */
-    uint64_t calm_us;        /* when the next one may go */
-    slot_list_t empty_moves; /* slots that the next `persist_rows` gives away */
-    bool turns_again;        /* own slots are in doubt, should their empty move fail */
-    bool resumed;            /* the rows came from the folder, and are no news to others */
-    bool in_effect;          /* the table's first rows are on disk */
-
-    claim_t *claim;        /* NULL: nothing was claimed yet */
-    uint64_t *target;      /* of the claim, at partition * n + slot; NULL: to be made anew */
-    bool replan;           /* the placement has to be compared again */
-    uint64_t quiet_us;     /* when the membership counts as quiet */
-    uint64_t plan_us;      /* when moves are to be made; UINT64_MAX: none are due */
-    uint64_t departure_us; /* until when the rows of a member that left are awaited */
-    uint64_t removal_us;   /* likewise, those of a removed member */
-    bool lost;             /* some partitions have lost all owners for good */
-    bool settled;          /* as in the last snapshot */
-    bool heard;            /* likewise */
-    uint64_t sequence;     /* of the newest snapshot; 0: nothing is in effect yet */
-    bool told_late;        /* a new snapshot is due */
-    uint64_t told_us;      /* when the actors here last got one */
-    bool peers_late;       /* the actors here have to get `peers`, ... */
-    uint64_t peers_us;     /* ... from this time on */
-    bool seen[ROLE_COUNT]; /* which actors have the newest snapshot */
-
-    transfers_t transfers;
-    backpressure_t backpressure;
-
-    failure_detector_t detector;
-    uint64_t digest_us;   /* this node begins no exchange of digests before (push.c) */
-    bool has_stats;       /* `data` is known */
-    bool read_only;       /* the disk is nearly full */
-    uint8_t refuses;      /* what this node's disk has no room for: REFUSES_ bits of ring.h */
-    bool data;            /* this node holds a record */
-    uint64_t mark;        /* store_mark, by the newest store_stats */
-    uint64_t store_stats; /* the newest such request */
-    message_t *applicants[GOSSIP_APPLICANTS]; /* requests to join, until store_stats is answered */
-    size_t applicants_count;
-    /* requests to join, until their sender answers a greeting; a ring */
-    message_t *strangers[GOSSIP_APPLICANTS];
-    size_t strangers_count;
-    /* admitted nodes that get a welcome when their rows are in effect */
-    uint64_t guests[GOSSIP_APPLICANTS];
-    size_t guests_count;
-    suitor_t suitors[GOSSIP_APPLICANTS]; /* the newest ones, in a ring */
-    size_t suitors_count;
-
-    removal_t removals[GOSSIP_APPLICANTS];
-    size_t removals_count;
-    uint64_t series;  /* of the newest questions about a removal */
-    bool wish;        /* an operator's `join` waits for its answer */
-    bool wished_join; /* this process joined because of an operator's `join` */
-    uint64_t wish_request;
-    bool wish_leave; /* an operator's `leave` waits until it is recorded */
-    uint64_t leave_request;
-    uint64_t deserted_us; /* since when all members leave; 0: one stays */
+    uint32_t release;   /* of this program (core/release.h) */
+    uint32_t used;      /* capabilities in use, by this node's data or by the cluster */
+    uint64_t beat_us;   /* when the work of each second is due */
+    uint64_t late_us;   /* when a step last came late */
+    uint64_t wake_us;   /* when the last step wanted the next tick; UINT64_MAX: never */
+    uint64_t digest_us; /* this node begins no exchange of digests before (push.c) */
+    uint64_t request;   /* the newest number of a request to the replica */
     /* When a line about a node whose endpoint has this hash was last logged; 0: never. */
     uint64_t complained_us[GOSSIP_COMPLAINTS];
+    persist_t persist;
+    own_store_t store;
+
+    /* The state of each module, as its header declares it. */
+    cluster_state_t table; /* LOOKING, SERVING, DISSOLVING */
+    failure_detector_t detector;
+    announce_t announce;
+    bootstrap_t bootstrap;
+    incarnation_t incarnation;
+    join_t join;
+    join_merge_t merge;
+    admin_request_t admin;
+    removal_vote_t vote;
+    removal_drain_t drain;
+    placement_apply_t placement;
+    departure_t departure;
+    slot_doubt_t doubt;
+    transfers_t transfers;
+    backpressure_t backpressure;
 };
 
 /*  The cluster that this node is in; 0 before its rows are in effect. */

@@ -81,7 +81,7 @@ void horizon_tick (gossip_t *self)
     cluster_state_t *table = &self->table;
     const entry_t *own = cluster_state_find (table, self->node);
     uint64_t horizon = s_highest (table);
-    bool agreed = horizon != 0 && self->flight == NULL && !cluster_state_waits (table) &&
+    bool agreed = horizon != 0 && self->persist.flight == NULL && !cluster_state_waits (table) &&
                   failure_detector_all_reachable (&self->detector) &&
                   failure_detector_heard (&self->detector);
     if (agreed && table->members_count >= CROWDED) {

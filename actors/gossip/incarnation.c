@@ -4,9 +4,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "gossip_state.h"
 #include "messages/memory.h"
 #include "core/capabilities.h"
-#include "slot_phase.h"
 #include "hello.h"
 #include "horizon.h"
 #include "removal.h"

@@ -14,8 +14,24 @@
 #ifndef CARTWHEEL_INCARNATION_H
 #define CARTWHEEL_INCARNATION_H
 
-#include "gossip_state.h"
+#include "core/effects.h"
 #include "core/ring.h"
+
+typedef struct gossip gossip_t;
+
+/*  Other processes of this node. */
+typedef struct {
+    uint64_t boots;    /* most starts that another process had, by its row; 0: none is known */
+    uint64_t version;  /* of the newest row of this node that another process wrote */
+    bytes_t rival;     /* gossip endpoint of another process; empty: it had this one's */
+    uint64_t rival_us; /* when that process counts as ended */
+    uint64_t until_us; /* LOOKING: when the node stops waiting for members */
+    uint64_t since_us; /* when the questions began */
+    uint64_t next_us;  /* when to ask again */
+    uint64_t former;   /* nonce of the folder's last process; 0: none */
+    uint64_t found;    /* store_mark, when this process opened the store */
+    bool older;        /* a member was told a higher mark by the folder's last process */
+} incarnation_t;
 
 void incarnation_clear (gossip_t *self);
 

@@ -5,18 +5,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "gossip_state.h"
 #include "messages/memory.h"
 #include "push.h"
-#include "bootstrap.h"
 #include "upgrade.h"
 #include "hello.h"
 #include "horizon.h"
-#include "incarnation.h"
-#include "join_merge.h"
 #include "removal.h"
 #include "core/ring.h"
 
-#define SUIT_US 1500000u /* a node that asks again after a longer pause may be another process */
+#define CONFLICT_US \
+    1500000u /* a node that asks again after a longer pause may be another process */
 /*  Rows in a welcome: within LIMIT_GOSSIP_FRAME_BYTES. Digests bring the rest. */
 #define WELCOME_MEMBERS 1024u
 
@@ -141,8 +140,9 @@ static void s_enter (gossip_t *self, const ask_join_t *ask, bool member)
         row.version = 1;
         row.joined = cluster_state_time (&self->table) + 1;
     }
-    if (cluster_state_offer_member (&self->table, &row) && self->guests_count < GOSSIP_APPLICANTS)
-        self->guests[self->guests_count++] = row.node;
+    if (cluster_state_offer_member (&self->table, &row) &&
+        self->join.awaiting_welcome_count < JOIN_REQUESTS)
+        self->join.awaiting_welcome[self->join.awaiting_welcome_count++] = row.node;
 }
 
 /*  A process that is in no cluster answers a greeting. If it asked to join before, it is
@@ -152,16 +152,16 @@ static void s_prove (gossip_t *self, const message_t *greeting)
     uint64_t node = greeting->greeting.hello.node;
     if (greeting->greeting.hello.cluster != 0 || gossip_has_left (self))
         return;
-    for (size_t i = 0; i < GOSSIP_APPLICANTS; i++) {
-        message_t **stranger = &self->strangers[i];
-        if (*stranger == NULL || (*stranger)->ask_join.hello.node != node ||
-            (*stranger)->ask_join.member.nonce != greeting->origin.nonce)
+    for (size_t i = 0; i < JOIN_REQUESTS; i++) {
+        message_t **request = &self->join.awaiting_greeting[i];
+        if (*request == NULL || (*request)->ask_join.hello.node != node ||
+            (*request)->ask_join.member.nonce != greeting->origin.nonce)
             continue;
-        const ask_join_t *ask = &(*stranger)->ask_join;
+        const ask_join_t *ask = &(*request)->ask_join;
         if (cluster_state_find (&self->table, node) == NULL &&
             s_namesake (self, ask->hello.name, node) == NULL)
             s_enter (self, ask, false);
-        message_destroy (stranger);
+        message_destroy (request);
     }
 }
 
@@ -201,27 +201,27 @@ void join_ask (gossip_t *self, const message_t *message, effects_t *effects)
 {
     const ask_join_t *ask = &message->ask_join;
     if (gossip_cluster (self) == 0 || self->phase != GOSSIP_SERVING || !hello_valid (&ask->hello) ||
-        self->applicants_count == GOSSIP_APPLICANTS)
+        self->join.awaiting_stats_count == JOIN_REQUESTS)
         return;
-    self->applicants[self->applicants_count++] = message_copy (message);
+    self->join.awaiting_stats[self->join.awaiting_stats_count++] = message_copy (message);
     gossip_ask_stats (self, effects);
 }
 
 /*  Since when the node has been asking for a name that is taken. */
-static uint64_t s_suitor_since (gossip_t *self, uint64_t node)
+static uint64_t s_conflict_since (gossip_t *self, uint64_t node)
 {
-    suitor_t *suitor = NULL;
-    for (size_t i = 0; i < GOSSIP_APPLICANTS && suitor == NULL; i++)
-        if (self->suitors[i].node == node)
-            suitor = &self->suitors[i];
-    if (suitor == NULL) {
-        suitor = &self->suitors[self->suitors_count++ % GOSSIP_APPLICANTS];
-        *suitor = (suitor_t){.node = node};
+    name_conflict_t *conflict = NULL;
+    for (size_t i = 0; i < JOIN_REQUESTS && conflict == NULL; i++)
+        if (self->join.name_conflicts[i].node == node)
+            conflict = &self->join.name_conflicts[i];
+    if (conflict == NULL) {
+        conflict = &self->join.name_conflicts[self->join.name_conflicts_count++ % JOIN_REQUESTS];
+        *conflict = (name_conflict_t){.node = node};
     }
-    if (self->now_us - suitor->asked_us > SUIT_US)
-        suitor->since_us = self->now_us;
-    suitor->asked_us = self->now_us;
-    return suitor->since_us;
+    if (self->now_us - conflict->asked_us > CONFLICT_US)
+        conflict->since_us = self->now_us;
+    conflict->asked_us = self->now_us;
+    return conflict->since_us;
 }
 
 /*  Whether the request is consistent, and its row may enter a table. */
@@ -258,7 +258,7 @@ static void s_decide_name (gossip_t *self, const hello_t *hello, const member_t 
 {
     char why[LIMIT_SENTENCE_BYTES];
     const watched_peer_t *bearer = failure_detector_find (&self->detector, taken->node);
-    uint64_t since_us = s_suitor_since (self, hello->node);
+    uint64_t since_us = s_conflict_since (self, hello->node);
     bool alive = taken->node == self->node || (bearer != NULL && bearer->reachable);
     bool there = taken->node != self->node && bytes_equal (hello->gossip, taken->gossip);
     if (!there && bearer != NULL && (alive ? bearer->since_us <= since_us : !bearer->settled))
@@ -295,9 +295,10 @@ static void s_known (gossip_t *self, const ask_join_t *ask, const member_t *row,
  *  minute old, and its process may have ended. */
 static void s_ask_back (gossip_t *self, const message_t *message, effects_t *effects)
 {
-    message_t **stranger = &self->strangers[self->strangers_count++ % GOSSIP_APPLICANTS];
-    message_destroy (stranger);
-    *stranger = message_copy (message);
+    message_t **request =
+        &self->join.awaiting_greeting[self->join.awaiting_greeting_count++ % JOIN_REQUESTS];
+    message_destroy (request);
+    *request = message_copy (message);
     hello_greet (self, message->ask_join.hello.gossip, effects);
 }
 
@@ -380,26 +381,26 @@ static void s_pass_on (gossip_t *self, const message_t *ask, effects_t *effects)
 
 void join_decide (gossip_t *self, effects_t *effects)
 {
-    for (size_t i = 0; i < self->applicants_count; i++) {
-        const ask_join_t *ask = &self->applicants[i]->ask_join;
+    for (size_t i = 0; i < self->join.awaiting_stats_count; i++) {
+        const ask_join_t *ask = &self->join.awaiting_stats[i]->ask_join;
         if (gossip_cluster (self) != 0 && ask->hello.cluster == 0 && gossip_has_left (self))
-            s_pass_on (self, self->applicants[i], effects);
+            s_pass_on (self, self->join.awaiting_stats[i], effects);
         else if (gossip_cluster (self) != 0)
-            s_decide (self, self->applicants[i], effects);
-        message_destroy (&self->applicants[i]);
+            s_decide (self, self->join.awaiting_stats[i], effects);
+        message_destroy (&self->join.awaiting_stats[i]);
     }
-    self->applicants_count = 0;
+    self->join.awaiting_stats_count = 0;
 }
 
 void join_welcome (gossip_t *self, effects_t *effects)
 {
     size_t left = 0;
-    for (size_t i = 0; i < self->guests_count; i++) {
-        const member_t *row = cluster_state_member (&self->table, self->guests[i]);
+    for (size_t i = 0; i < self->join.awaiting_welcome_count; i++) {
+        const member_t *row = cluster_state_member (&self->table, self->join.awaiting_welcome[i]);
         if (row == NULL)
-            self->guests[left++] = self->guests[i];
+            self->join.awaiting_welcome[left++] = self->join.awaiting_welcome[i];
         else if (row->state == MEMBER_JOINING)
             s_welcome (self, row, row->gossip, effects);
     }
-    self->guests_count = left;
+    self->join.awaiting_welcome_count = left;
 }

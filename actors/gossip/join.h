@@ -4,7 +4,30 @@
 #ifndef CARTWHEEL_JOIN_H
 #define CARTWHEEL_JOIN_H
 
-#include "gossip_state.h"
+#include "core/effects.h"
+
+typedef struct gossip gossip_t;
+
+#define JOIN_REQUESTS 16 /* in each list of join_t */
+
+/*  A node that asks to join under the name of a member. */
+typedef struct {
+    uint64_t node;
+    uint64_t since_us; /* when it began to ask */
+    uint64_t asked_us; /* when it asked last */
+} name_conflict_t;
+
+/*  Other nodes' requests to join, in the order of their stages. */
+typedef struct {
+    message_t *awaiting_greeting[JOIN_REQUESTS]; /* from an unknown sender; a ring */
+    size_t awaiting_greeting_count;
+    message_t *awaiting_stats[JOIN_REQUESTS]; /* of the replica here */
+    size_t awaiting_stats_count;
+    uint64_t awaiting_welcome[JOIN_REQUESTS]; /* admitted nodes, until their rows are in effect */
+    size_t awaiting_welcome_count;
+    name_conflict_t name_conflicts[JOIN_REQUESTS]; /* the newest ones, in a ring */
+    size_t name_conflicts_count;
+} join_t;
 
 /*  Another node asks whether there is a cluster, or answers that there is one. `nonce` is of the
  *  sender's process. */

@@ -1,12 +1,11 @@
 /*  join_merge.c - see join_merge.h. */
 #include "join_merge.h"
 
+#include "gossip_state.h"
 #include "admin_reply.h"
 
 #include <stdio.h>
 
-#include "announce.h"
-#include "bootstrap.h"
 #include "hello.h"
 
 #define AGAIN_US 250000u    /* between two requests */
@@ -204,6 +203,6 @@ void join_merge_turn (gossip_t *self, effects_t *effects)
     join_merge_clear (self);
     self->node = self->merge.node;
     self->merge.node = 0;
-    self->wished_join = true;
+    self->admin.joined = true;
     announce_none (self, effects);
 }

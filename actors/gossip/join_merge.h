@@ -15,7 +15,19 @@
 #ifndef CARTWHEEL_JOIN_MERGE_H
 #define CARTWHEEL_JOIN_MERGE_H
 
-#include "gossip_state.h"
+#include "core/effects.h"
+
+typedef struct gossip gossip_t;
+
+/*  The node's way from its own cluster into another one. */
+typedef struct {
+    uint64_t node;     /* its id there; 0: none yet */
+    uint64_t since_us; /* when it began to ask */
+    uint64_t next_us;  /* when to ask again */
+    uint64_t until_us; /* when it gives up; 0: no merger is on */
+    bool heard;        /* a node of another cluster has answered */
+    bytes_t seed;      /* the endpoint that the operator named, or empty */
+} join_merge_t;
 
 /*  An operator's request: joins the cluster of `seed`, or of the configured seeds if it is empty.
  *  Replies when it is done, or has failed. */

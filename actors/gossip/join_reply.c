@@ -4,11 +4,7 @@
 #include <stdio.h>
 
 #include "admin_reply.h"
-#include "bootstrap.h"
-#include "removal_drain.h"
 #include "hello.h"
-#include "incarnation.h"
-#include "join_merge.h"
 
 #define REFUSED_US 5000000u
 /*  Added to the number of starts, to exceed that of the lost folder's processes. */
@@ -99,7 +95,7 @@ void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *ef
     const welcome_t *welcome = &message->welcome;
     bool merges = join_merge_waits (self);
     if ((self->phase != GOSSIP_JOINING && !merges) || self->bootstrap.target.size == 0 ||
-        self->flight != NULL || !s_welcome_valid (self, welcome) ||
+        self->persist.flight != NULL || !s_welcome_valid (self, welcome) ||
         removal_drain_declines (self, welcome))
         return;
     if (merges)

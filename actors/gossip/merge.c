@@ -2,11 +2,8 @@
 #include "merge.h"
 
 #include "hello.h"
-#include "incarnation.h"
-#include "join.h"
 #include "push.h"
 #include "removal.h"
-#include "slot_phase.h"
 
 /*  Takes the rows of one partition, from `first` on. It takes none of them if one names a member
  *  that this node does not know yet. Returns the place of the next partition's first row. */

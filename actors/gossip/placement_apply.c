@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 
+#include "gossip_state.h"
 #include "messages/memory.h"
-#include "departure.h"
 #include "placement.h"
 #include "removal.h"
 
@@ -16,7 +16,7 @@
  *  stored a record. */
 static bool s_founding (const gossip_t *self)
 {
-    return !self->resumed && !self->table.identity.adopted && !gossip_own_data (self) &&
+    return !self->persist.resumed && !self->table.identity.adopted && !gossip_own_data (self) &&
            failure_detector_empty (&self->detector);
 }
 
@@ -26,10 +26,10 @@ static uint64_t s_quiet_us (const gossip_t *self)
 {
     bool many = self->table.identity.partitions > MANY_PARTITIONS;
     bool large = failure_detector_large (&self->detector) || many;
-    bool waits = large && !self->resumed && !self->table.identity.adopted && !gossip_data (self) &&
-                 !failure_detector_empty (&self->detector);
+    bool waits = large && !self->persist.resumed && !self->table.identity.adopted &&
+                 !gossip_data (self) && !failure_detector_empty (&self->detector);
     uint64_t stats_asked_us = many ? STATS_MANY_US : STATS_US;
-    return self->quiet_us + (waits ? stats_asked_us : 0);
+    return self->placement.quiet_us + (waits ? stats_asked_us : 0);
 }
 
 bool placement_apply_leaves (const gossip_t *self)
@@ -50,50 +50,50 @@ static void s_come_up (gossip_t *self, const placement_t *plan)
 /*  Has the plan made again at this time, at the latest. */
 static void s_plan_by (gossip_t *self, uint64_t due_us)
 {
-    if (due_us < self->plan_us)
-        self->plan_us = due_us;
+    if (due_us < self->placement.due_us)
+        self->placement.due_us = due_us;
 }
 
 void placement_apply (gossip_t *self, effects_t *effects)
 {
-    bool due = self->now_us >= self->plan_us && self->flight == NULL;
-    if (gossip_cluster (self) == 0 || (!self->replan && !due))
+    bool due = self->now_us >= self->placement.due_us && self->persist.flight == NULL;
+    if (gossip_cluster (self) == 0 || (!self->placement.replan && !due))
         return;
     const identity_t *identity = &self->table.identity;
-    if (self->target == NULL) {
+    if (self->placement.target == NULL) {
         member_list_t members = cluster_state_members (&self->table);
-        self->target =
-            memory_new ((size_t) identity->partitions * identity->n, sizeof *self->target);
-        if (self->claim == NULL)
-            self->claim = claim_new (identity->partitions, identity->n);
-        claim_follow (self->claim, &members, self->target);
+        self->placement.target = memory_new ((size_t) identity->partitions * identity->n,
+                                             sizeof *self->placement.target);
+        if (self->placement.claim == NULL)
+            self->placement.claim = claim_new (identity->partitions, identity->n);
+        claim_follow (self->placement.claim, &members, self->placement.target);
         free (members.items);
     }
     placement_t plan;
-    placement_make (&plan, &self->table, self->target, self->node, !gossip_data (self),
+    placement_make (&plan, &self->table, self->placement.target, self->node, !gossip_data (self),
                     placement_apply_leaves (self), s_founding (self) ? SLOT_READY : SLOT_REBUILD);
     bool settled = plan.vacant + plan.misplaced == 0;
-    self->told_late |= settled != self->settled;
-    self->settled = settled;
+    self->announce.ring_late |= settled != self->placement.settled;
+    self->placement.settled = settled;
     s_come_up (self, &plan);
     removal_give_up (self, &plan, effects);
-    self->replan = false;
-    self->plan_us = UINT64_MAX;
+    self->placement.replan = false;
+    self->placement.due_us = UINT64_MAX;
     if (departure_withhold (self, &plan.assigned))
         s_plan_by (self, self->now_us + GOSSIP_SECOND_US);
     transfers_consider (self, &plan.moves, plan.moving, effects);
-    if (self->transfers.wanted && self->now_us < self->transfers.calm_us)
-        s_plan_by (self, self->transfers.calm_us);
+    if (self->transfers.wanted && self->now_us < self->transfers.offer_us)
+        s_plan_by (self, self->transfers.offer_us);
     if (plan.assigned.count + plan.empty_moves.count + plan.vacated.count > 0) {
-        if (self->now_us < s_quiet_us (self) || self->flight != NULL)
+        if (self->now_us < s_quiet_us (self) || self->persist.flight != NULL)
             s_plan_by (self, s_quiet_us (self));
         else {
             for (size_t i = 0; i < plan.assigned.count; i++)
                 cluster_state_offer_slot (&self->table, &plan.assigned.items[i]);
             for (size_t i = 0; i < plan.vacated.count; i++)
                 cluster_state_offer_slot (&self->table, &plan.vacated.items[i]);
-            free (self->empty_moves.items);
-            self->empty_moves = plan.empty_moves;
+            free (self->persist.empty_moves.items);
+            self->persist.empty_moves = plan.empty_moves;
             plan.empty_moves = (slot_list_t){0};
         }
     }

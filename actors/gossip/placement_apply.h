@@ -4,7 +4,20 @@
 #ifndef CARTWHEEL_PLACEMENT_APPLY_H
 #define CARTWHEEL_PLACEMENT_APPLY_H
 
-#include "gossip_state.h"
+#include "core/claim.h"
+#include "core/effects.h"
+
+typedef struct gossip gossip_t;
+
+typedef struct {
+    claim_t *claim;    /* NULL: nothing was claimed yet */
+    uint64_t *target;  /* of the claim, at partition * n + slot; NULL: to be made anew */
+    bool replan;       /* slots and target have to be compared again */
+    uint64_t quiet_us; /* when the membership counts as quiet */
+    uint64_t due_us;   /* when moves are to be made; UINT64_MAX: none are due */
+    bool lost;         /* some partitions have lost all owners for good */
+    bool settled;      /* no slot is vacant or misplaced */
+} placement_apply_t;
 
 /*  If a change or a timer calls for it, compares slots and target, and begins this node's moves. */
 void placement_apply (gossip_t *self, effects_t *effects);

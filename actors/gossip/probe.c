@@ -18,8 +18,8 @@
 static probe_t s_said (const gossip_t *self)
 {
     return (probe_t){.data = gossip_own_data (self),
-                     .mark = self->mark,
-                     .refuses = self->refuses,
+                     .mark = self->store.mark,
+                     .refuses = self->store.refuses,
                      .capabilities = gossip_capabilities (self),
                      .release = self->release,
                      .wall_ms = self->wall_ms};
@@ -113,8 +113,9 @@ static bool s_note (gossip_t *self, const heartbeat_t *beat)
 {
     if (!upgrade_hear (self, beat))
         return false;
-    self->replan |= failure_detector_set_data (&self->detector, beat->node, beat->data);
-    self->peers_late |= failure_detector_refuse (&self->detector, beat->node, beat->refuses);
+    self->placement.replan |= failure_detector_set_data (&self->detector, beat->node, beat->data);
+    self->announce.peers_late |=
+        failure_detector_refuse (&self->detector, beat->node, beat->refuses);
     failure_detector_raise (&self->detector, beat->node, beat->nonce, beat->mark);
     failure_detector_date (&self->detector, beat->node,
                            (stamp_t){.nonce = beat->nonce, .clock_ms = beat->clock_ms});
@@ -130,7 +131,8 @@ static void s_note_relayed (gossip_t *self, const heartbeat_list_t *list)
         bool stale = failure_detector_stale (detector, beat->node, self->now_us);
         if (failure_detector_relayed (detector, beat->node, said, self->now_us))
             s_note (self, beat);
-        self->peers_late |= stale && !failure_detector_stale (detector, beat->node, self->now_us);
+        self->announce.peers_late |=
+            stale && !failure_detector_stale (detector, beat->node, self->now_us);
     }
 }
 
@@ -185,7 +187,7 @@ void probe_answered (gossip_t *self, const message_t *message, effects_t *effect
     backpressure_hear (&self->backpressure, reply->withheld);
     if (failure_detector_answer (&self->detector, node, &message->origin, reply->sent_us,
                                  self->now_us)) {
-        self->peers_late = true; /* the peer refuses messages with its old stamp */
+        self->announce.peers_late = true; /* the peer refuses messages with its old stamp */
         /* The peer's slot rows count from here on. The first such peers are asked at once. */
         if (self->table.identity.adopted && self->detector.unheard == self->detector.count)
             push_digest (self, node, bytes_view (NULL, 0), false, effects);

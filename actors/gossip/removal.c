@@ -136,11 +136,11 @@ static void s_name (const uint32_t *partitions, size_t count, effects_t *effects
 
 void removal_give_up (gossip_t *self, placement_t *plan, effects_t *effects)
 {
-    if (!self->lost && plan->lost > 0)
+    if (!self->placement.lost && plan->lost > 0)
         /* a slot may just have moved to another member */
         failure_detector_unhear (&self->detector);
-    self->lost = plan->lost > 0;
-    if (!self->lost)
+    self->placement.lost = plan->lost > 0;
+    if (!self->placement.lost)
         return;
     if (!failure_detector_heard (&self->detector) ||
         !failure_detector_all_reachable (&self->detector)) {
@@ -149,8 +149,10 @@ void removal_give_up (gossip_t *self, placement_t *plan, effects_t *effects)
     }
     uint32_t *partitions = memory_new (plan->lost, sizeof *partitions);
     size_t before = plan->assigned.count;
-    size_t count = placement_give_up (plan, &self->table, self->target, self->node, partitions);
-    if (plan->assigned.count > before && self->flight == NULL && self->now_us >= self->quiet_us &&
+    size_t count =
+        placement_give_up (plan, &self->table, self->placement.target, self->node, partitions);
+    if (plan->assigned.count > before && self->persist.flight == NULL &&
+        self->now_us >= self->placement.quiet_us &&
         cluster_state_takes_slot (&self->table, &plan->assigned.items[before]))
         s_name (partitions, count, effects);
     free (partitions);

@@ -1,8 +1,7 @@
 /*  removal_drain.c - see removal_drain.h. */
 #include "removal_drain.h"
 
-#include "announce.h"
-#include "bootstrap.h"
+#include "gossip_state.h"
 #include "hello.h"
 
 #define PATIENCE_US 30000000u /* for a member to admit the node */
@@ -17,13 +16,13 @@ static void s_note (gossip_t *self)
     removal_drain_t *drain = &self->drain;
     bool late = self->now_us - drain->noted_us > LATE_US; /* the process had stopped */
     drain->noted_us = self->now_us;
-    bool calm = !late && gossip_cluster (self) != 0 && self->settled && self->detector.count > 0 &&
-                failure_detector_all_reachable (&self->detector);
+    bool calm = !late && gossip_cluster (self) != 0 && self->placement.settled &&
+                self->detector.count > 0 && failure_detector_all_reachable (&self->detector);
     if (!calm)
-        drain->calm_us = 0;
-    else if (drain->calm_us == 0)
-        drain->calm_us = self->now_us;
-    else if (self->now_us - drain->calm_us >= 2000000ull * self->settings.repair_s)
+        drain->reached_us = 0;
+    else if (drain->reached_us == 0)
+        drain->reached_us = self->now_us;
+    else if (self->now_us - drain->reached_us >= 2000000ull * self->settings.repair_s)
         drain->whole_us = self->now_us;
 }
 
@@ -63,7 +62,7 @@ bool removal_drain_begin (gossip_t *self, effects_t *effects)
     if (own == NULL || own->state != MEMBER_REMOVED)
         return false;
     const member_t *host = s_host (self);
-    if (drain->on || !self->data || host == NULL)
+    if (drain->on || !self->store.data || host == NULL)
         return false;
     if (drain->whole_us == 0 ||
         self->now_us - drain->whole_us >= 1000000ull * self->settings.grace_s / 2) {

@@ -12,7 +12,18 @@
 #ifndef CARTWHEEL_REMOVAL_DRAIN_H
 #define CARTWHEEL_REMOVAL_DRAIN_H
 
-#include "gossip_state.h"
+#include "core/effects.h"
+
+typedef struct gossip gossip_t;
+
+/*  A node that is removed while it runs. */
+typedef struct {
+    uint64_t noted_us;   /* when it last checked */
+    uint64_t reached_us; /* since when it reaches all members; 0: it does not */
+    uint64_t whole_us;   /* when it had last reached all members for long enough; 0: never */
+    bool on;             /* it was removed, and hands over its data */
+    uint64_t until_us;   /* when it ends; 0: not yet */
+} removal_drain_t;
 
 /*  If this node's row says that it was removed: begins to hand over the data, if that is possible.
  *  Returns whether the node goes on for that. */

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "gossip_state.h"
 #include "messages/memory.h"
 #include "probe.h"
 #include "admin_reply.h"
@@ -31,8 +32,8 @@ static bool s_stays (const gossip_t *self, uint64_t node, bool all)
     const entry_t *entry = cluster_state_find (&self->table, node);
     if (entry == NULL || entry->newest.state > MEMBER_LEAVING)
         return false;
-    for (size_t i = 0; i < self->removals_count && all; i++)
-        if (self->removals[i].node == node)
+    for (size_t i = 0; i < self->vote.count && all; i++)
+        if (self->vote.removals[i].node == node)
             return false;
     return true;
 }
@@ -98,7 +99,7 @@ static const member_t *s_named (const gossip_t *self, bytes_t name, uint64_t sin
 static void s_call (gossip_t *self, removal_t *removal)
 {
     removal->called = true;
-    removal->series = ++self->series;
+    removal->series = ++self->vote.series;
     removal->next_us = self->now_us;
     removal->asked = memory_new (self->detector.count, sizeof *removal->asked);
     for (size_t i = 0; i < self->detector.count; i++) {
@@ -128,8 +129,8 @@ static void s_question (gossip_t *self, removal_t *removal, effects_t *effects)
  *  that into account, so all members are asked again. */
 static void s_yield (gossip_t *self, uint64_t node, uint64_t asker)
 {
-    for (size_t i = 0; i < self->removals_count; i++) {
-        removal_t *removal = &self->removals[i];
+    for (size_t i = 0; i < self->vote.count; i++) {
+        removal_t *removal = &self->vote.removals[i];
         if (!removal->called || removal->entered || removal->node == node ||
             s_precedes (self->node, asker))
             continue;
@@ -164,10 +165,10 @@ void removal_vote_answer (gossip_t *self, const message_t *message, effects_t *e
 static void s_end (gossip_t *self, size_t place, status_t status, const char *why,
                    effects_t *effects)
 {
-    removal_t *removal = &self->removals[place];
+    removal_t *removal = &self->vote.removals[place];
     admin_reply (removal->request, status, why, effects);
     free (removal->asked);
-    *removal = self->removals[--self->removals_count];
+    *removal = self->vote.removals[--self->vote.count];
 }
 
 /*  Whether the removal would lose data, and the request forbids that. */
@@ -188,7 +189,7 @@ static bool s_spares (const gossip_t *self, const removal_t *removal, uint32_t l
 static bool s_heard (gossip_t *self, size_t place, const message_t *message, effects_t *effects)
 {
     char why[LIMIT_SENTENCE_BYTES];
-    removal_t *removal = &self->removals[place];
+    removal_t *removal = &self->vote.removals[place];
     const confirm_down_reply_t *confirm_down = &message->confirm_down_reply;
     const member_t *witness = cluster_state_member (&self->table, message->from.node);
     const member_t *member = cluster_state_member (&self->table, confirm_down->node);
@@ -220,8 +221,8 @@ static bool s_heard (gossip_t *self, size_t place, const message_t *message, eff
 
 void removal_vote_take_answer (gossip_t *self, const message_t *message, effects_t *effects)
 {
-    for (size_t i = self->removals_count; i > 0; i--)
-        if (!self->removals[i - 1].entered)
+    for (size_t i = self->vote.count; i > 0; i--)
+        if (!self->vote.removals[i - 1].entered)
             s_heard (self, i - 1, message, effects);
     removal_vote_tick (self, effects);
 }
@@ -295,8 +296,8 @@ static status_t s_decide (gossip_t *self, removal_t *removal, char *why)
 void removal_vote_tick (gossip_t *self, effects_t *effects)
 {
     char why[LIMIT_SENTENCE_BYTES];
-    for (size_t i = self->removals_count; i > 0; i--) {
-        removal_t *removal = &self->removals[i - 1];
+    for (size_t i = self->vote.count; i > 0; i--) {
+        removal_t *removal = &self->vote.removals[i - 1];
         status_t status = STATUS_OK;
         if (!removal->entered)
             status = s_decide (self, removal, why);
@@ -314,8 +315,8 @@ void removal_vote_tick (gossip_t *self, effects_t *effects)
 uint64_t removal_vote_wake (const gossip_t *self)
 {
     uint64_t wake_us = UINT64_MAX;
-    for (size_t i = 0; i < self->removals_count; i++) {
-        const removal_t *removal = &self->removals[i];
+    for (size_t i = 0; i < self->vote.count; i++) {
+        const removal_t *removal = &self->vote.removals[i];
         uint64_t next_us =
             removal->next_us < removal->until_us ? removal->next_us : removal->until_us;
         if (!removal->entered && next_us < wake_us)
@@ -337,7 +338,7 @@ void removal_vote_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
                   hello_clean (admin->node, name));
     else if (member->node == self->node)
         snprintf (why, sizeof why, "a node cannot remove itself: use leave");
-    else if (self->removals_count == GOSSIP_APPLICANTS) {
+    else if (self->vote.count == REMOVAL_VOTE_REQUESTS) {
         status = STATUS_OVERLOADED;
         snprintf (why, sizeof why, "too many wait for a removal already: try again later");
     } else
@@ -350,20 +351,21 @@ void removal_vote_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
         (admin->patience_ms > 0 ? admin->patience_ms : PATIENCE_MS) * (uint64_t) 1000;
     if (patience_us > 2 * ANSWER_US)
         patience_us -= ANSWER_US;
-    self->removals[self->removals_count++] = (removal_t){.request = admin->request,
-                                                         .node = member->node,
-                                                         .since_us = self->now_us,
-                                                         .until_us = self->now_us + patience_us,
-                                                         .next_us = self->now_us,
-                                                         .replicated = admin->replicated};
+    self->vote.removals[self->vote.count++] = (removal_t){.request = admin->request,
+                                                          .node = member->node,
+                                                          .since_us = self->now_us,
+                                                          .until_us = self->now_us + patience_us,
+                                                          .next_us = self->now_us,
+                                                          .replicated = admin->replicated};
     removal_vote_tick (self, effects);
     removal_vote_tell (self, effects);
 }
 
 void removal_vote_tell (gossip_t *self, effects_t *effects)
 {
-    for (size_t i = self->removals_count; i > 0; i--) {
-        const member_t *member = cluster_state_member (&self->table, self->removals[i - 1].node);
+    for (size_t i = self->vote.count; i > 0; i--) {
+        const member_t *member =
+            cluster_state_member (&self->table, self->vote.removals[i - 1].node);
         if (member != NULL && member->state == MEMBER_REMOVED)
             s_end (self, i - 1, STATUS_OK, "", effects);
     }
@@ -371,6 +373,6 @@ void removal_vote_tell (gossip_t *self, effects_t *effects)
 
 void removal_vote_clear (gossip_t *self)
 {
-    while (self->removals_count > 0)
-        free (self->removals[--self->removals_count].asked);
+    while (self->vote.count > 0)
+        free (self->vote.removals[--self->vote.count].asked);
 }

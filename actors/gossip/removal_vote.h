@@ -12,7 +12,34 @@
 #ifndef CARTWHEEL_REMOVAL_VOTE_H
 #define CARTWHEEL_REMOVAL_VOTE_H
 
-#include "gossip_state.h"
+#include "core/effects.h"
+
+typedef struct gossip gossip_t;
+
+#define REMOVAL_VOTE_REQUESTS 16
+
+/*  An operator's request to remove a member. */
+typedef struct {
+    uint64_t request;
+    uint64_t node;
+    uint64_t *asked; /* members that have not confirmed yet that they do not reach it; owned */
+    size_t asked_count;
+    uint64_t doubter;  /* a member that reached it a while ago; 0: none */
+    uint64_t since_us; /* when the request came */
+    uint64_t until_us; /* when it is refused */
+    uint64_t next_us;  /* when to ask again */
+    unsigned rounds;   /* rounds of questions so far */
+    uint64_t series;   /* number of the newest round: answers to earlier ones do not count */
+    bool called;       /* `asked` is filled */
+    bool replicated;   /* refuse if it has the last replica of a partition */
+    bool entered;      /* the removal is written, and waits for the disk */
+} removal_t;
+
+typedef struct {
+    removal_t removals[REMOVAL_VOTE_REQUESTS];
+    size_t count;
+    uint64_t series; /* of the newest questions about a removal */
+} removal_vote_t;
 
 /*  An operator's request. The reply comes when the removal is on disk, or refused. */
 void removal_vote_ask (gossip_t *self, const admin_t *admin, effects_t *effects);

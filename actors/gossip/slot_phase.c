@@ -1,8 +1,8 @@
 /*  slot_phase.c - see slot_phase.h. */
 #include "slot_phase.h"
 
+#include "gossip_state.h"
 #include "placement.h"
-#include "transfers.h"
 
 #define UNHEARD 1000u  /* versions that a process may have written without any reader here */
 #define LEAPS 1000000u /* numbers by which processes leap over them */
@@ -82,7 +82,7 @@ slot_t slot_phase_row (const gossip_t *self, const slot_t *row)
         return *known; /* the writer did not know yet that this node leaves: the slot is vacant */
     /* After an unclean stop, the last process may have owned the slot for a moment, and stored
      * writes. */
-    bool once = self->unclean && row->phase == SLOT_READY && known->pending != self->node;
+    bool once = self->doubt.unclean && row->phase == SLOT_READY && known->pending != self->node;
     bool lost = self->table.identity.adopted || known->owner == self->node || once;
     bool whole = !s_comes_early (self, known, row) && !s_is_second (self, known, row);
     if (!whole && cluster_state_takes_slot (&self->table, row)) {
@@ -113,7 +113,7 @@ void slot_phase_turn (gossip_t *self, slot_phase_t phase)
                 continue;
             if (transfers_gives (self,
                                  id)) { /* the empty move has the next version, and may fail */
-                self->turns_again = true;
+                self->doubt.turns_again = true;
                 continue;
             }
             /* REBUILD is stronger than DOUBT, so it stays. */
@@ -180,8 +180,8 @@ void slot_phase_doubt (gossip_t *self, const slot_damaged_t *doubt, effects_t *e
 
 void slot_phase_given (gossip_t *self, bool all)
 {
-    self->data |= !all; /* the replica keeps slots that are not empty */
-    if (self->turns_again && !all)
+    self->store.data |= !all; /* the replica keeps slots that are not empty */
+    if (self->doubt.turns_again && !all)
         slot_phase_turn (self, SLOT_REBUILD);
-    self->turns_again = false;
+    self->doubt.turns_again = false;
 }

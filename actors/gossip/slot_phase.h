@@ -6,7 +6,15 @@
 #ifndef CARTWHEEL_GOSSIP_SLOT_PHASE_H
 #define CARTWHEEL_GOSSIP_SLOT_PHASE_H
 
-#include "gossip_state.h"
+#include "core/effects.h"
+#include "core/ring.h"
+
+typedef struct gossip gossip_t;
+
+typedef struct {
+    bool unclean;     /* some writes of the folder's last process may be missing */
+    bool turns_again; /* own slots are in doubt, should their empty move fail */
+} slot_doubt_t;
 
 /*  The row to enter in place of a slot's row that came. If that row names this node as owner, and
  *  this node has not written it, the result is a slot to be rebuilt. */

@@ -45,8 +45,9 @@ static bool s_lists (const slot_list_t *slots, slot_id_t id)
 
 bool transfers_gives (const gossip_t *self, slot_id_t id)
 {
-    return s_lists (&self->empty_moves, id) ||
-           (self->flight != NULL && s_lists (&self->flight->persist_rows.empty_moves, id));
+    return s_lists (&self->persist.empty_moves, id) ||
+           (self->persist.flight != NULL &&
+            s_lists (&self->persist.flight->persist_rows.empty_moves, id));
 }
 
 /*  The row in effect of a slot, if it has that version, and neither a newer row nor an empty move
@@ -173,7 +174,7 @@ static void s_offer (gossip_t *self, const slot_t *row, uint64_t to, effects_t *
 
 void transfers_disturb (gossip_t *self)
 {
-    self->transfers.calm_us = self->now_us + CALM_US;
+    self->transfers.offer_us = self->now_us + CALM_US;
 }
 
 void transfers_consider (gossip_t *self, const slot_list_t *moves, size_t moving,
@@ -181,7 +182,7 @@ void transfers_consider (gossip_t *self, const slot_list_t *moves, size_t moving
 {
     transfers_t *transfers = &self->transfers;
     transfers->wanted = moves->count > 0;
-    if (self->now_us < transfers->calm_us || transfers->paused)
+    if (self->now_us < transfers->offer_us || transfers->paused)
         return;
     size_t busy = moving + s_expire (self);
     size_t window = backpressure_window (&self->backpressure, s_window (transfers));
@@ -236,8 +237,8 @@ void transfers_done (gossip_t *self, const message_t *message, effects_t *effect
     s_publish (self, row, row->pending, "retire", effects);
     s_write (self, row, row->pending, 0);
     /* Each row wakes all nodes for a flush. Two such waves delay clients less if apart. */
-    if (backpressure_is_on (&self->backpressure) && self->transfers.calm_us <= self->now_us)
-        self->transfers.calm_us = self->now_us + WAVE_US;
+    if (backpressure_is_on (&self->backpressure) && self->transfers.offer_us <= self->now_us)
+        self->transfers.offer_us = self->now_us + WAVE_US;
 }
 
 /* ---- at whom it goes to ---- */
@@ -308,7 +309,7 @@ static const char *s_objection (const gossip_t *self, slot_id_t id)
 {
     if (!s_may_hold (self, self->node))
         return "it is leaving";
-    if (self->read_only)
+    if (self->store.read_only)
         return "its disk is nearly full";
     if (s_has_another (self, id))
         return "it has another slot of that partition";
@@ -419,9 +420,9 @@ static void s_look_at (gossip_t *self, const slot_t *row, effects_t *effects)
 static void s_look_at_all (gossip_t *self, effects_t *effects)
 {
     const identity_t *identity = &self->table.identity;
-    if (self->transfers.still == self->sequence && self->sequence != 0)
+    if (self->transfers.still == self->announce.sequence && self->announce.sequence != 0)
         return;
-    self->transfers.still = self->sequence;
+    self->transfers.still = self->announce.sequence;
     self->transfers.owned = 0;
     for (uint32_t partition = 0; partition < identity->partitions; partition++)
         for (uint8_t slot = 0; slot < identity->n; slot++) {
@@ -482,7 +483,7 @@ void transfers_store_stats (gossip_t *self, uint64_t bytes)
     const entry_t *own =
         gossip_cluster (self) != 0 ? cluster_state_find (&self->table, self->node) : NULL;
     bool leaves = own != NULL && own->newest.state == MEMBER_LEAVING;
-    if (!leaves || self->data || s_holds_slots (self)) {
+    if (!leaves || self->store.data || s_holds_slots (self)) {
         self->transfers.bare = 0;
         return;
     }

@@ -65,7 +65,7 @@ typedef struct {
     uint64_t haste_us; /* ... and when the next one is due */
     bool wanted;       /* the last plan had moves that did not begin */
     bool paused;       /* by an operator: no own slot moves */
-    uint64_t calm_us;  /* when offers may be made again */
+    uint64_t offer_us; /* when offers may be made again */
 } transfers_t;
 
 void transfers_clear (transfers_t *self);

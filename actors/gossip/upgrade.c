@@ -21,7 +21,7 @@ bool upgrade_hear (gossip_t *self, const heartbeat_t *beat)
     uint64_t capabilities = beat->capabilities;
     if (failure_detector_know (&self->detector, beat->node, capabilities, beat->wall_ms,
                                self->now_us))
-        self->peers_late = true;
+        self->announce.peers_late = true;
     cluster_state_know (&self->table, beat->node, beat->nonce, (uint32_t) capabilities);
     s_use (self, CAPABILITIES_USED (capabilities) & CAPABILITIES_KNOWN);
     return CAPABILITIES_LACKING (capabilities, self->used) == 0;

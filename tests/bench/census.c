@@ -149,7 +149,7 @@ static void s_start (sim_t *sim, claim_t *claim)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         sim_node_start (sim, &sim->nodes[i]);
-        s_gossip (sim, i)->claim = claim;
+        s_gossip (sim, i)->placement.claim = claim;
         s_pass (sim, SECOND_US / sim->plan.nodes_count);
     }
     s_pass (sim, 2 * SECOND_US);
@@ -214,7 +214,8 @@ static void s_rest (sim_t *sim, census_t *census)
     census->cpu_ms =
         (double) (clock () - before) * 1000 / CLOCKS_PER_SEC / (double) count / census->rest_s;
     for (size_t i = 0; i < count; i++) {
-        s_require (s_gossip (sim, i)->settled && s_gossip (sim, i)->detector.count == count - 1 &&
+        s_require (s_gossip (sim, i)->placement.settled &&
+                       s_gossip (sim, i)->detector.count == count - 1 &&
                        failure_detector_all_reachable (&s_gossip (sim, i)->detector),
                    "a node does not reach all others, or slots move");
         double all = 0;
@@ -278,7 +279,7 @@ census_t census_take (uint32_t nodes, uint32_t repair_s)
     s_ask (sim, OP_GET);
     s_rest (sim, &census);
     for (size_t i = 0; i < nodes; i++)
-        s_gossip (sim, i)->claim = NULL;
+        s_gossip (sim, i)->placement.claim = NULL;
     claim_destroy (&claim);
     sim_destroy (&sim);
     free (harness.rows.members.items);

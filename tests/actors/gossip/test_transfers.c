@@ -211,13 +211,14 @@ Test (transfers, what_is_being_given_away_is_not_offered)
     mesh_start (&mesh, JOINER);
     const gossip_t *giver = mesh.nodes[GIVER].drive.core;
     mesh.nodes[GIVER].flush_us = 8 * SECOND;
-    while (giver->flight == NULL || giver->flight->persist_rows.empty_moves.count == 0)
+    while (giver->persist.flight == NULL ||
+           giver->persist.flight->persist_rows.empty_moves.count == 0)
         mesh_run (&mesh, 10 * MS);
-    const slot_t empty_move = giver->flight->persist_rows.empty_moves.items[0];
+    const slot_t empty_move = giver->persist.flight->persist_rows.empty_moves.items[0];
     mesh_fill (&mesh, 1, 0);
     mesh_run (&mesh, 7 * SECOND);
     cr_assert (gossip_data (giver));
-    cr_assert_not_null (giver->flight);
+    cr_assert_not_null (giver->persist.flight);
     cr_assert_eq (
         cluster_state_newest_slot (&giver->table, empty_move.partition, empty_move.slot)->version,
         empty_move.version - 1, "the next version is the empty move's");
@@ -239,9 +240,10 @@ Test (transfers, what_is_being_given_away_is_to_be_rebuilt_only_where_it_stays)
         mesh.nodes[GIVER].flush_us = SECOND / 2;
         for (uint32_t p = 0; p < RIG_PARTITIONS; p++)
             mesh.nodes[GIVER].full[p] = stays; /* since the last store_stats */
-        while (giver->flight == NULL || giver->flight->persist_rows.empty_moves.count == 0)
+        while (giver->persist.flight == NULL ||
+               giver->persist.flight->persist_rows.empty_moves.count == 0)
             mesh_run (&mesh, 10 * MS);
-        const slot_t empty_move = giver->flight->persist_rows.empty_moves.items[0];
+        const slot_t empty_move = giver->persist.flight->persist_rows.empty_moves.items[0];
         const slot_t *newest =
             cluster_state_newest_slot (&giver->table, empty_move.partition, empty_move.slot);
         slot_phase_turn (giver, SLOT_REBUILD);
