@@ -99,11 +99,11 @@ static const char *s_value_run (const field_t *field, const msgpack_object *valu
     bool is_str = value->type == MSGPACK_OBJECT_STR && field->kind != KIND_BIN;
     bool is_bin = value->type == MSGPACK_OBJECT_BIN && field->kind != KIND_TEXT;
     if (!is_str && !is_bin)
-        return "a run of bytes of another type is needed";
+        return "a str or bin has the wrong type";
     bytes_t run = is_str ? bytes_view (value->via.str.ptr, value->via.str.size)
                          : bytes_view (value->via.bin.ptr, value->via.bin.size);
     if (run.size < field->least || run.size > field->most)
-        return "a run of bytes is too short or too long";
+        return "a str or bin is too short or too long";
     *member = run;
     return NULL;
 }
@@ -224,7 +224,7 @@ static const char *s_read_array (reader_t *reader, const schema_t *schema, void 
 {
     const msgpack_object head = s_take (reader);
     if (head.type != MSGPACK_OBJECT_ARRAY)
-        return "a record is no array";
+        return "a record is not an array";
     for (size_t i = 0; i < schema->count; i++) {
         const field_t *field = &schema->fields[i];
         if (i >= head.via.array.size) {
@@ -246,12 +246,12 @@ static const char *s_read_map (reader_t *reader, const schema_t *schema, void *i
 {
     const msgpack_object head = s_take (reader);
     if (head.type != MSGPACK_OBJECT_MAP)
-        return "a record is no map";
+        return "a record is not a map";
     uint64_t *has = item; /* the first member */
     for (size_t i = 0; i < head.via.map.size; i++) {
         const msgpack_object name = s_take (reader);
         if (name.type != MSGPACK_OBJECT_STR)
-            return "a field's name is no str";
+            return "a field's name is not a str";
         size_t index = 0;
         const field_t *field = codec_field (schema, name.via.str.ptr, name.via.str.size, &index);
         if (field == NULL) {

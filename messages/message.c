@@ -165,17 +165,17 @@ static const char *s_read_head (bytes_t frame, head_t *head, size_t *offset)
 {
     uint64_t numbers[FRAME_RECORD];
     if (frame.size == 0 || frame.data[0] != FRAME_ARRAY)
-        return "a frame is no array of 9";
+        return "a frame is not an array of 9 values";
     *offset = 1;
     for (size_t i = 0; i < FRAME_RECORD; i++)
         if (s_read_number (frame, offset, &numbers[i]) != 0)
-            return "a number in a frame's head is none";
+            return "a field of a frame's head is not a number";
     if (numbers[FRAME_FORMAT] != MESSAGE_FORMAT)
         return s_foreign;
     if (numbers[FRAME_TYPE] >= MESSAGE_COUNT)
-        return "a message has a number that is not known here";
+        return "the message type is unknown";
     if (numbers[FRAME_FROM] >= ROLE_COUNT || numbers[FRAME_TO] >= ROLE_COUNT)
-        return "a role has a number that is not known here";
+        return "the role is unknown";
     *head = (head_t){
         .type = (message_type_t) numbers[FRAME_TYPE],
         .from = {.node = numbers[FRAME_NODE], .role = (role_id_t) numbers[FRAME_FROM]},

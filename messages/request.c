@@ -365,7 +365,7 @@ static int s_read_fields (reading_t *self)
     if (HAS (request, self->request, field)) { /* it may have no value, as an element of a set */
         missing &= ~BIT (value);
         if (self->request->fields)
-            return s_wrong (self, "fields: all of them are shown, or the one that `field` names");
+            return s_wrong (self, "fields: it cannot be combined with `field`");
     }
     if (HAS (request, self->request, rate) && missing == (BIT (work) | BIT (state)))
         missing = 0; /* only the rate changes */

@@ -53,8 +53,8 @@ __attribute__ ((format (printf, 3, 4))) static status_t s_refuse (struct backup 
 static int s_fail (struct backup *self, const char *name, int error)
 {
     s_refuse (self, STATUS_READ_ONLY,
-              "folder: cannot write %.512s/%.64s: %s; the copy that was begun is removed",
-              self->folder, name, strerror (error));
+              "folder: cannot write %.512s/%.64s: %s; the partial copy was removed", self->folder,
+              name, strerror (error));
     return error;
 }
 
@@ -265,7 +265,7 @@ static void s_check_room (struct backup *self)
     if (free_bytes >= need)
         return;
     s_refuse (self, STATUS_READ_ONLY,
-              "folder: %.512s has %" PRIu64 " MB free, and the copy and a reserve take %" PRIu64
+              "folder: %.512s has %" PRIu64 " MB free, but the copy and a reserve need %" PRIu64
               " MB; choose another disk",
               self->folder, free_bytes >> 20, need >> 20);
 }
@@ -275,10 +275,9 @@ static void s_make_folder (struct backup *self, bool *made)
 {
     char from[PATH_MAX], to[PATH_MAX];
     if (self->folder[0] != '/') {
-        s_refuse (
-            self, STATUS_BAD_REQUEST,
-            "folder: a path from the root of this node's machine is needed, like /var/backups/"
-            "cartwheel");
+        s_refuse (self, STATUS_BAD_REQUEST,
+                  "folder: an absolute path on this node's machine is needed, like "
+                  "/var/backups/cartwheel");
         return;
     }
     *made = mkdir (self->folder, FOLDER_MODE) == 0;
@@ -286,8 +285,8 @@ static void s_make_folder (struct backup *self, bool *made)
     if ((!*made && errno != EEXIST) || !realpath (self->folder, to) ||
         !realpath (self->source->folder, from)) {
         s_refuse (self, STATUS_BAD_REQUEST,
-                  "folder: %.512s cannot be made: %s; the folder above it must be there, and this "
-                  "node's user may write in it",
+                  "folder: %.512s cannot be made: %s; its parent must exist, and be writable for "
+                  "this node's user",
                   self->folder, strerror (errno));
         return;
     }
@@ -297,8 +296,8 @@ static void s_make_folder (struct backup *self, bool *made)
                   "folder: %.512s is in this node's data folder; choose one outside", self->folder);
     else if (access (self->folder, R_OK) != 0)
         s_refuse (self, STATUS_BAD_REQUEST,
-                  "folder: %.512s cannot be read: %s; give it to this node's user", self->folder,
-                  strerror (errno));
+                  "folder: %.512s cannot be read: %s; make this node's user its owner",
+                  self->folder, strerror (errno));
     else if (!folder_empty (self->folder))
         s_refuse (self, STATUS_BAD_REQUEST,
                   "folder: %.512s is not empty; a backup goes into a new folder", self->folder);

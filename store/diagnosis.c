@@ -23,14 +23,14 @@ typedef struct {
 } diagnosis_t;
 
 static const char s_restore[] =
-    "`cartwheeld --export` saves its whole keys, or restore it from a backup";
+    "save its intact keys with `cartwheeld --export`, or restore it from a backup";
 static const char s_look[] =
-    "look at the disk; if only some blocks are bad, `cartwheeld --salvage` keeps the other keys; "
+    "check the disk; if only some blocks are bad, `cartwheeld --salvage` keeps the other keys; "
     "otherwise restore the folder from a backup, or move it away and start with an empty one, "
     "which the other nodes fill again";
-static const char s_page[] = "is damaged: a page is not as it was written";
-static const char s_log[] = "is damaged: its log is not as it was written";
-static const char s_space[] = "free some and start again: what was acknowledged is kept";
+static const char s_page[] = "is damaged: a page is corrupt";
+static const char s_log[] = "is damaged: its log is corrupt";
+static const char s_space[] = "free some space and start again; no acknowledged write is lost";
 static const char s_rights[] = "give the user that runs this node the right to read and write it";
 
 static const diagnosis_t s_causes[] = {
@@ -39,16 +39,16 @@ static const diagnosis_t s_causes[] = {
     {ENOSPC, "No space left", "is on a disk that has no space left", s_space},
     {EDQUOT, "Disk quota exceeded", "has used up its disk quota", s_space},
     {EROFS, "Read-only file system", "is on a read-only file system",
-     "find out in the system's log why, and mount it for writing"},
+     "find the cause in the system's log, and remount it for writing"},
     {EIO, "Input/output error", "is on a disk that failed to read or write", s_look},
     {EFBIG, "File too large", "has a file that may not grow further",
      "raise the limit on file sizes (ulimit -f), or move the folder to another file system"},
     {EMFILE, "Too many open files", "could not be read: too many files are open",
      "raise the limit on open files (ulimit -n)"},
-    {EACCES, "Permission denied", "is not ours to use", s_rights},
-    {EPERM, "Operation not permitted", "is not ours to use", s_rights},
+    {EACCES, "Permission denied", "is not accessible to this user", s_rights},
+    {EPERM, "Operation not permitted", "is not accessible to this user", s_rights},
     {0, "buffer cache", "needs a larger cache", "make store/cache larger"},
-    {ENOMEM, "Cannot allocate memory", "needs more memory than there is",
+    {ENOMEM, "Cannot allocate memory", "needs more memory than is available",
      "make store/cache smaller"},
     {DB_VERSION_MISMATCH, "nsupported", "was written by another version of Berkeley DB",
      "start the version of cartwheeld that wrote it"},
@@ -61,7 +61,7 @@ static const diagnosis_t s_causes[] = {
 /*  Kinds of damage. They are matched last, because a failing disk causes all of them too. */
 static const diagnosis_t s_damages[] = {
     {0, DIAGNOSIS_MISSING, "is damaged: a file is missing", s_restore},
-    {0, DIAGNOSIS_SHORT, "is damaged: its log ends before what was on disk", s_restore},
+    {0, DIAGNOSIS_SHORT, "is damaged: the end of its log is missing", s_restore},
     {0, "checksum error", s_page, s_restore},
     {0, "Encrypted checksum", s_page, s_restore},
     {0, "illegal page type", s_page, s_restore},
@@ -87,10 +87,9 @@ static const diagnosis_t s_damages[] = {
 static const diagnosis_t s_disk = {0, NULL, "is on a disk that failed to read or write", s_look};
 static const diagnosis_t s_none = {0, NULL, "does not exist", "make it, or correct node/data"};
 static const diagnosis_t s_file = {0, NULL, "is not a folder", "correct node/data"};
-static const diagnosis_t s_other = {
-    0, NULL, "could not be used",
-    "start again, which repairs what can be repaired; if this comes back, run `cartwheeld "
-    "--salvage`, or restore the folder from a backup"};
+static const diagnosis_t s_other = {0, NULL, "could not be used",
+                                    "start again, which runs recovery; if the error returns, run "
+                                    "`cartwheeld --salvage`, or restore the folder from a backup"};
 
 static const diagnosis_t s_unreadable = {0, NULL, "is damaged: it cannot be read", s_restore};
 

@@ -183,11 +183,10 @@ int overlay_open (overlay_t *self, const char *folder, char *why)
     int error = s_create (self, tmp, path);
     if (!error)
         return 0;
-    snprintf (
-        why, LIMIT_SENTENCE_BYTES,
-        "%.300s cannot be looked at: %s; its log is copied to %.300s for that, and $TMPDIR may "
-        "name another folder",
-        folder, strerror (error), path);
+    snprintf (why, LIMIT_SENTENCE_BYTES,
+              "%.300s cannot be examined: %s; its log is copied to %.300s for that, and $TMPDIR "
+              "may name another folder",
+              folder, strerror (error), path);
     return -1;
 }
 

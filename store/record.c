@@ -85,10 +85,10 @@ static int s_header (bytes_t input, stored_t *record, size_t *size, const char *
         return s_refuse (why, "the record has flags that this program does not know");
     uint64_t live = bytes_read_number (header + AT_LIVE, 4);
     if (live > LIMIT_SIBLINGS_COUNT)
-        return s_refuse (why, "the record counts more siblings than there can be");
+        return s_refuse (why, "the record has too many siblings");
     uint64_t bytes = bytes_read_number (header + AT_SIZE, 4);
     if (bytes > LIMIT_STATE_BYTES)
-        return s_refuse (why, "the record is longer than one can be");
+        return s_refuse (why, "the record is too long");
     record->flags = header[AT_FLAGS];
     record->live = (uint32_t) live;
     record->hash = bytes_read_number (header + AT_HASH, 8);

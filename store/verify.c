@@ -114,7 +114,7 @@ static int s_read (store_t *store, verify_t *self, char *sentence)
         return s_compare (store, self, sentence);
     snprintf (sentence, LIMIT_SENTENCE_BYTES,
               "a record in %s.db is damaged: %s; records damaged: %" PRIu64 ", keys whole: %" PRIu64
-              "; `cartwheeld --export` reads those that are whole",
+              "; `cartwheeld --export` reads the intact ones",
               self->where, self->wrong, self->damaged, self->keys);
     return -1;
 }
@@ -143,8 +143,7 @@ int verify_folder (const char *folder, verify_summary_fn *compare, char *sentenc
     if (!control_file_exists (folder)) { /* an empty folder would become an empty store */
         snprintf (sentence, LIMIT_SENTENCE_BYTES,
                   "there is no `" CONTROL_FILE_NAME
-                  "` in %.512s: it is no node's data folder, and no "
-                  "backup that was finished",
+                  "` in %.512s: it is neither a data folder nor a finished backup",
                   folder);
         return -1;
     }

@@ -363,7 +363,7 @@ static void s_ring (antientropy_t *self, const event_t *event, effects_t *effect
     if (before == 0 && now > 0)
         effects_log (effects, LEVEL_NOTICE, "rebuilding %zu slots from their other replicas", now);
     else if (before > 0 && now == 0)
-        effects_log (effects, LEVEL_NOTICE, "no slot is left to be rebuilt");
+        effects_log (effects, LEVEL_NOTICE, "all slots are rebuilt");
 }
 
 static void s_peers (antientropy_t *self, const event_t *event, effects_t *effects)

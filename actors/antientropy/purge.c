@@ -148,8 +148,8 @@ static void s_complain (purges_t *self, means_t *means)
         if (members[i].state <= MEMBER_LEAVING && members[i].node != ring_self (means->ring) &&
             !members[i].reachable) {
             effects_log (means->effects, LEVEL_NOTICE,
-                         "deleted keys keep their tombstones while %.*s is not in reach; if it is "
-                         "gone for good, remove it",
+                         "tombstones of deleted keys cannot be purged while %.*s is down; start "
+                         "it, or remove it if it will never return",
                          (int) members[i].name.size, (const char *) members[i].name.data);
             return;
         }

@@ -52,8 +52,8 @@ bool add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us
     if (home->result == RESULT_PENDING && nonce != 0)
         return true;
     reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                   "%.*s gave this ticket, and is not reachable; it was not asked, so this try has "
-                   "counted nothing; send it again with the same ticket",
+                   "%.*s issued this ticket, and is not reachable; this try has counted nothing; "
+                   "send it again with the same ticket",
                    (int) reply_node_name (self, home->node).size,
                    (const char *) reply_node_name (self, home->node).data);
     return false;
@@ -93,9 +93,9 @@ bool add_take_ticket (coordinator_t *self, operation_t *operation, const attempt
     add_note (operation, reply);
     if (operation->is_void) {
         reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                       "the ticket is void, for its node has restarted or holds the key no more; "
-                       "this try has counted nothing; if the outcome of no other try is unknown, "
-                       "send the add again with the ticket of this reply");
+                       "the ticket is void, because its node has restarted or no longer holds the "
+                       "key; this try has counted nothing; unless an earlier try had an unknown "
+                       "outcome, send the add again with the ticket of this reply");
         return true;
     }
     if (operation->amount == 0) {

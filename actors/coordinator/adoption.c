@@ -21,8 +21,8 @@ bool adoption_refuses (coordinator_t *self, operation_t *operation, bool patient
     if (older == NULL || asked || (patient && attempts_is_awaited (self, older->node, now_us)))
         return false;
     reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                   "a ttl, a field or a count needs members that all know it, and %.*s has not "
-                   "said so: start it, with this release; nothing was stored",
+                   "ttl, fields and counts need support on all members, and %.*s has not confirmed "
+                   "it: start or upgrade that node; nothing was stored",
                    (int) older->name.size, (const char *) older->name.data);
     return true;
 }

@@ -124,8 +124,7 @@ static bool s_in_time (coordinator_t *self, const request_t *request, const even
         return true;
     reply_refusal (
         self, event->client, request->id, effects, STATUS_OVERLOADED,
-        "the write came %llu ms after its time was over, and nothing was stored; send it "
-        "again",
+        "the write arrived %llu ms after its deadline, and nothing was stored; send it again",
         (unsigned long long) (now_ms - request->until));
     return false;
 }
@@ -217,7 +216,7 @@ static bool s_page_fits (coordinator_t *self, const request_t *request, operatio
         return true;
     if (ring_partition (partitions, hash_bytes (request->after)) != request->partition) {
         reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
-                       "after: the `next` of a former reply about this partition is needed");
+                       "after: the `next` of an earlier reply for this partition is needed");
         return false;
     }
     operation->after = bytes_copy (request->after.data, request->after.size);
@@ -329,8 +328,8 @@ static void s_start (coordinator_t *self, op_t op, const request_t *request, con
         !s_enter (self, operation)) {
         reply_refusal (self, event->client, request->id, effects, STATUS_OVERLOADED,
                        event->crowded
-                           ? "replies wait to be read on this connection, and %zu requests of "
-                             "%llu MB are in progress here; read them, and try again"
+                           ? "this connection has unread replies, and %zu requests of %llu MB are "
+                             "in progress here; read the replies, and try again"
                            : "%zu requests of %llu MB are in progress here; try again later, or "
                              "another node",
                        self->unanswered, (unsigned long long) (self->bytes >> 20));

@@ -106,9 +106,8 @@ bool delegate_tick (coordinator_t *self, operation_t *operation, uint64_t now_us
     if (now_us < operation->deadline_us)
         return false;
     reply_failure (self, operation, effects, STATUS_TIMEOUT,
-                   operation->op == OP_BACKUP
-                       ? "the backup is not finished; it goes on, and who asks again with the "
-                         "same `folder` hears how it ends"
-                       : "this node is busy; try again, or give `timeout` more time");
+                   operation->op == OP_BACKUP ? "the backup is not finished; it goes on; ask again "
+                                                "with the same `folder` to get its result"
+                                              : "this node is busy; try again, or raise `timeout`");
     return true;
 }

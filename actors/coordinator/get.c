@@ -144,8 +144,8 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
 {
     if (object_is_damaged (object)) {
         reply_failure (self, operation, effects, STATUS_INTERNAL,
-                       "what the cluster holds of this key is damaged, and there is no other copy: "
-                       "put it anew, or delete it; a backup or an export may have it");
+                       "this key is damaged, and there is no other copy: write it again, or delete "
+                       "it; a backup or an export may have it");
         return;
     }
     get_reply_t got = {0};
@@ -436,8 +436,8 @@ static void s_give_up (coordinator_t *self, operation_t *operation, uint64_t now
     size_t read = quorum_count (&operation->quorum, QUORUM_READ, operation->strict);
     if (read >= operation->need)
         reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                       "fewer than r=%u owners of this key answered, and those who stand in for "
-                       "them hold no value; try again later, or with a smaller r",
+                       "fewer than r=%u owners of this key answered, and their fallbacks have no "
+                       "value; try again later, or with a smaller r",
                        operation->need);
     else
         reply_failure (self, operation, effects, STATUS_TIMEOUT,

@@ -100,7 +100,7 @@ static bool s_depart (plan_t *self, const label_list_t *names, const char *field
         size_t found = s_find (self, names->items[i].name, fate);
         if (found == NOBODY || self->fates[found] == FATE_JOINS)
             return s_wrong (why, size, field, names->items[i].name,
-                            "is not a member; `status` names those that are");
+                            "is not a member; `status` lists the members");
         if (self->fates[found] != FATE_STAYS)
             return s_wrong (why, size, field, names->items[i].name, "is named twice");
         member_t *member = &self->members.items[found];
@@ -187,7 +187,7 @@ static bool s_members (plan_t *self, const request_t *request, char *why, size_t
         return false;
     if (request->leave.count > 0 && s_count_remaining (self) == 0)
         return s_wrong (why, size, "leave", request->leave.items[0].name,
-                        "would have nobody to hand its slots to");
+                        "would have no member to hand its data to");
     return true;
 }
 
@@ -348,7 +348,7 @@ static void s_warn_of_members (plan_t *self)
     const settings_t *settings = self->settings;
     if (self->lost > 0)
         s_warn (self,
-                "partitions that would be lost, as no owner that holds them whole is left: %llu",
+                "partitions that would be lost, because no complete replica would remain: %llu",
                 (unsigned long long) self->lost);
     if (count < settings->r)
         s_warn (self, "fewer members (%zu) than r = %u: reads would be unavailable", count,
@@ -357,7 +357,8 @@ static void s_warn_of_members (plan_t *self)
         s_warn (self, "fewer members (%zu) than w = %u: writes would be unavailable", count,
                 settings->w);
     if (count < n)
-        s_warn (self, "fewer members (%zu) than n = %u, and so many replicas of each partition",
+        s_warn (self,
+                "fewer members (%zu) than n = %u: each partition would have fewer than n replicas",
                 count, n);
 }
 
@@ -384,7 +385,8 @@ static void s_warn_of_zones (plan_t *self)
     size_t zones = s_count_zones (self);
     uint8_t n = ring_identity (self->ring)->n;
     if (zones > 0 && zones < n)
-        s_warn (self, "fewer zones (%zu) than n = %u: a partition's replicas cannot all be apart",
+        s_warn (self,
+                "fewer zones (%zu) than n = %u: some replicas of a partition must share a zone",
                 zones, n);
     if (self->crowded > 0)
         s_warn (self, "partitions whose replicas would share a zone: %llu",
@@ -421,13 +423,11 @@ static void s_warn_of_present (plan_t *self)
             !self->members.items[i].reachable)
             s_name (&names, self->members.items[i].name);
     if (names.count > 0)
-        s_warn (self, "not reached from here now, and counted as down for below_r and below_w: %s",
-                s_names (&names));
+        s_warn (self, "unreachable now, and counted as down in this plan: %s", s_names (&names));
     if (self->unsettled > 0)
-        s_warn (
-            self,
-            "slots that are on the move or being rebuilt now: %llu; plan again when that is over",
-            (unsigned long long) self->unsettled);
+        s_warn (self,
+                "slots that are moving or being rebuilt now: %llu; plan again when they are done",
+                (unsigned long long) self->unsettled);
     else if (!ring_settled (self->ring))
         s_warn (self, "slots are not where they should be yet; plan again when `status` is ready");
 }
@@ -440,7 +440,9 @@ static uint64_t s_estimate_bytes (plan_t *self, plan_disk_t disk)
     for (uint32_t partition = 0; partition < identity->partitions; partition++)
         own += ring_slot_of (self->ring, partition, ring_self (self->ring)) >= 0;
     if (own == 0 && self->moves > 0)
-        s_warn (self, "this node holds no slot, so bytes is not known; ask another one");
+        s_warn (
+            self,
+            "this node holds no data, so it cannot estimate the bytes to move; ask another node");
     double slot_bytes = own > 0 ? (double) disk.bytes / (double) own : 0;
     double room = disk.disk_free > LIMIT_DISK_RESERVE_BYTES
                       ? (double) (disk.disk_free - LIMIT_DISK_RESERVE_BYTES)

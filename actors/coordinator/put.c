@@ -160,7 +160,7 @@ static bytes_t s_random_id (rng_t *rng)
 static void s_answer_refusal (coordinator_t *self, operation_t *operation, status_t status,
                               effects_t *effects)
 {
-    const char *text = "no owner of this key takes the write; try again later";
+    const char *text = "no owner of this key can accept the write; try again later";
     if (status == STATUS_TOO_MANY_SIBLINGS && operation->field.size > 0)
         text = "the field has too many siblings, or the key's values have reached 4 times "
                "limits/value: put with the context of a get of the field, or remove other fields";
@@ -168,7 +168,7 @@ static void s_answer_refusal (coordinator_t *self, operation_t *operation, statu
         text = "the key has too many siblings: get it, merge its values, and put the result with "
                "the context of that get";
     else if (status == STATUS_READ_ONLY)
-        text = "the node's disk is full or failing: reads go on, writes need room on the disk";
+        text = "the node's disk is full or failing: reads still work, but writes need free space";
     else if (status == STATUS_TOO_LARGE && operation->op == OP_ADD)
         text = "the count is at its limit, or the key has no room for it; nothing was counted";
     else if (status == STATUS_TOO_LARGE)
@@ -180,7 +180,7 @@ static void s_answer_refusal (coordinator_t *self, operation_t *operation, statu
     else if (status == STATUS_BAD_CONTEXT)
         text = "context: it is damaged; get the key and use the context of that reply";
     else if (status == STATUS_INTERNAL)
-        text = "the node cannot read what it holds of this key; its log says what to do";
+        text = "the node cannot read its copy of this key; its log says what to do";
     reply_failure (self, operation, effects, status, "%s", text);
 }
 
@@ -257,8 +257,8 @@ static bool s_refused (coordinator_t *self, operation_t *operation, attempt_stat
         return false;
     if (s_is_doubtful (operation))
         reply_failure (self, operation, effects, STATUS_UNKNOWN,
-                       "no node confirmed it, and one may have stored it; it may become visible; "
-                       "send it again with the same %s",
+                       "no node confirmed the write, but one may have stored it; it may become "
+                       "visible; send it again with the same %s",
                        s_retry_fields (operation));
     else
         s_answer_refusal (self, operation, status, effects);
@@ -426,8 +426,8 @@ bool put_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, eff
         throttle_note (&self->throttle, FOREGROUND_WRITE, now_us - operation->began_us);
     if (!operation->answered && s_unminted (operation))
         reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                       "no owner of this key took the write in time, for the ring is changing; "
-                       "nothing was written; try again");
+                       "no owner of this key accepted the write in time, because the ring is "
+                       "changing; nothing was written; try again");
     else if (!operation->answered)
         reply_failure (self, operation, effects, STATUS_UNKNOWN,
                        "only %zu of w=%u nodes confirmed within %llu ms; it may become visible; "

@@ -16,9 +16,8 @@ static bytes_t s_instead (bytes_t id)
     GIVE (error_reply, &failure, status, bytes_text (status_name (STATUS_OVERLOADED)));
     if (id.size > 0)
         GIVE (error_reply, &failure, id, bytes_lend (id));
-    GIVE (
-        error_reply, &failure, message,
-        bytes_text ("other replies wait to be read on this connection: read them, and ask again"));
+    GIVE (error_reply, &failure, message,
+          bytes_text ("this connection has too many unread replies: read them, and try again"));
     buffer_t buffer;
     buffer_init (&buffer, LIMIT_SMALL_REPLY_BYTES);
     codec_encode (&error_reply_schema, &failure, &buffer);
@@ -34,11 +33,12 @@ static void s_send (coordinator_t *self, bytes_t client, const bytes_t *read_id,
     buffer_init (&buffer, SIZE_MAX);
     if (codec_encode (schema, reply, &buffer) != 0) {
         effects_log (effects, LEVEL_ERROR,
-                     "a reply of kind %s is over its limits; please report it", schema->name);
+                     "a reply of kind %s is over its limits; please report this bug", schema->name);
         error_reply_t failure = {0};
         status = STATUS_INTERNAL;
         GIVE (error_reply, &failure, status, bytes_text (status_name (status)));
-        GIVE (error_reply, &failure, message, bytes_text ("the reply is over a limit of the node"));
+        GIVE (error_reply, &failure, message,
+              bytes_text ("the reply is too large for this node to send"));
         codec_encode (&error_reply_schema, &failure, &buffer);
     }
     bytes_t frame = buffer_take (&buffer);
@@ -146,8 +146,7 @@ bool reply_overloaded (coordinator_t *self, operation_t *operation, effects_t *e
     if (!operation->starved || operation->answered)
         return false;
     reply_failure (self, operation, effects, STATUS_OVERLOADED,
-                   "the states of the requests in progress here take %llu MB; try again later, or "
-                   "another node",
+                   "the requests in progress here use %llu MB; try again later, or another node",
                    (unsigned long long) (self->bytes >> 20));
     return true;
 }

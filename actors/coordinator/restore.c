@@ -36,7 +36,7 @@ static bool s_is_allowed (coordinator_t *self, operation_t *operation, const obj
     }
     if (latest && hlc_is_ahead (object_hlc (object), self->wall_ms)) {
         reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
-                       "object: it is dated ahead of this node's clock, and would win over all "
+                       "object: it is dated ahead of this node's clock, and would override all "
                        "writes until then; set the clocks");
         return false;
     }
@@ -49,8 +49,9 @@ bool restore_take (coordinator_t *self, operation_t *operation, const request_t 
     static const object_t empty = {.siblings = {NULL, 0}};
     object_t object, whole;
     if (object_decode (request->object, &object) != 0) {
-        reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
-                       "object: it is damaged; take it as a `get` with `whole` answers it");
+        reply_failure (
+            self, operation, effects, STATUS_BAD_REQUEST,
+            "object: it is damaged; send it unchanged, as `get` with `whole` returned it");
         return false;
     }
     object_adapt (&object, self->settings.policy == POLICY_LAST_WRITE_WINS);

@@ -83,8 +83,8 @@ static const char *s_obstacle (const coordinator_t *self, const operation_t *ope
         return "this node is not a member of a cluster; try again, or ask another";
     bool late = operation->until_ms != 0 && now_us / 1000 > operation->until_ms;
     if (operation->early && (late || now_us >= operation->deadline_us))
-        return "this node started a moment ago and has yet to hear from the key's owners; "
-               "nothing was asked of them; try again";
+        return "this node has just started, and has not reached the key's owners yet; nothing was "
+               "done; try again";
     return NULL;
 }
 

@@ -26,8 +26,8 @@ static void s_join (gossip_t *self, const admin_t *admin, effects_t *effects)
         self->phase == GOSSIP_SERVING ? cluster_state_find (&self->table, self->node) : NULL;
     if (own != NULL && own->newest.state > MEMBER_UP) {
         admin_reply (admin->request, STATUS_BAD_REQUEST,
-                     "this node was told to leave the cluster: once it has left, stop it, and "
-                     "start it with an empty data folder to join again",
+                     "this node is leaving the cluster; to join again, wait until it has left, "
+                     "then restart it with an empty data folder",
                      effects);
         return;
     }
@@ -35,7 +35,7 @@ static void s_join (gossip_t *self, const admin_t *admin, effects_t *effects)
     if ((self->phase == GOSSIP_SERVING || self->phase == GOSSIP_DISSOLVING) && !merges) {
         bool done = self->admin.joined && gossip_cluster (self) != 0;
         admin_reply (admin->request, done ? STATUS_OK : STATUS_BAD_REQUEST,
-                     done ? "" : "this node is a member of the cluster already", effects);
+                     done ? "" : "this node is already a member of the cluster", effects);
         return;
     }
     if (admin->seed.size == 0 && self->settings.seeds_count == 0) {
@@ -45,10 +45,10 @@ static void s_join (gossip_t *self, const admin_t *admin, effects_t *effects)
         return;
     }
     if (admin->seed.size > 0 && !s_is_endpoint (admin->seed)) {
-        admin_reply (admin->request, STATUS_BAD_REQUEST,
-                     "`seed` is no endpoint: name the gossip endpoint of a member, written "
-                     "tcp://HOST:PORT",
-                     effects);
+        admin_reply (
+            admin->request, STATUS_BAD_REQUEST,
+            "`seed` is not an endpoint: give the gossip endpoint of a member, as tcp://HOST:PORT",
+            effects);
         return;
     }
     if (bytes_equal (admin->seed, bytes_text (self->settings.gossip))) {
@@ -61,8 +61,7 @@ static void s_join (gossip_t *self, const admin_t *admin, effects_t *effects)
                      effects);
         return;
     }
-    admin_reply_join (self, STATUS_UNAVAILABLE, "another `join` took the place of this one",
-                      effects);
+    admin_reply_join (self, STATUS_UNAVAILABLE, "a later `join` replaced this request", effects);
     self->admin.join_waits = true;
     self->admin.join_request = admin->request;
     if (merges) {
@@ -116,8 +115,8 @@ void admin_request_stay (gossip_t *self, effects_t *effects)
     cluster_state_offer_member (&self->table, &row);
     codec_clear (&member_schema, &row);
     effects_log (effects, LEVEL_WARNING,
-                 "every member was told to leave: this one stays, or nobody would have the data; "
-                 "it can leave when another member is up");
+                 "every member was told to leave: this one stays, to keep the data; it can leave "
+                 "when another member is up");
 }
 
 static void s_leave (gossip_t *self, const admin_t *admin, effects_t *effects)
@@ -139,8 +138,7 @@ static void s_leave (gossip_t *self, const admin_t *admin, effects_t *effects)
                      "leaving the cluster: its slots go to the other members; stop this node when "
                      "status says that it has left");
     }
-    admin_reply_leave (self, STATUS_UNAVAILABLE, "another `leave` took the place of this one",
-                       effects);
+    admin_reply_leave (self, STATUS_UNAVAILABLE, "a later `leave` replaced this request", effects);
     self->admin.leave_waits = true;
     self->admin.leave_request = admin->request;
     if (own->now.state > MEMBER_UP)
@@ -157,5 +155,5 @@ void admin_request_take (gossip_t *self, const message_t *message, effects_t *ef
     else if (admin->op == OP_REMOVE)
         removal_vote_ask (self, admin, effects);
     else
-        admin_reply (admin->request, STATUS_BAD_REQUEST, "gossip knows no such wish", effects);
+        admin_reply (admin->request, STATUS_BAD_REQUEST, "unknown membership operation", effects);
 }

@@ -113,10 +113,10 @@ static void s_say_alone (const gossip_t *self, effects_t *effects)
     if (used == 0 && left == 0)
         return;
     effects_log (effects, LEVEL_NOTICE,
-                 "no other seed said within %u s that cluster %s exists (asked:%s%s): right at the "
-                 "cluster's first start; but if %s had data before and its folder is empty now, "
-                 "stop it before it takes writes, and start it when another member is up (a node "
-                 "whose own endpoint is not the first of cluster/seeds never founds)",
+                 "no other seed said within %u s that cluster %s exists (asked:%s%s), so this node "
+                 "founds it, as the first of cluster/seeds. That is normal at a cluster's first "
+                 "start. If %s has lost its data instead, stop it before it takes writes, and "
+                 "start it when another member is up",
                  GREET_FOR_US / 1000000u, settings->cluster, others, left > 0 ? " ..." : "",
                  settings->name);
 }
@@ -270,22 +270,22 @@ static void s_say_lonely (gossip_t *self, effects_t *effects)
     if (guard->data_aside)
         effects_log (
             effects, LEVEL_ERROR,
-            "no member that knows cluster %s answers, and this node founds no new one over "
-            "its data in aside-*: start the members that are down; if none has the "
-            "cluster, stop the nodes, run `cartwheeld --export FILE --config CONFIG --set "
-            "node/data=FOLDER` on each aside-* folder, move the data folders elsewhere, "
-            "start the nodes, and run `cartwheel import` on each FILE or FILE.part",
+            "no member of cluster %s answers. This node has old data in aside-*, so it will not "
+            "found a new cluster. Start the members that are down. If all of them have lost their "
+            "data: stop the nodes, run `cartwheeld --export FILE --config CONFIG --set "
+            "node/data=FOLDER` on each aside-* folder, move the data folders elsewhere, start the "
+            "nodes, and run `cartwheel import` on each FILE or FILE.part",
             self->settings.cluster);
     else if (guard->count == 0)
         effects_log (effects, LEVEL_WARNING,
-                     "no seed has answered yet that there is a cluster: are they started, is "
-                     "cluster/seeds right, does advertise/gossip lead to this node, and with "
-                     "security/curve, is this node's certificate in their security/nodes?");
+                     "no seed has reported a cluster yet; check that the seeds are running, that "
+                     "cluster/seeds is right, that advertise/gossip leads to this node, and, with "
+                     "security/curve, that this node's certificate is in their security/nodes");
     else
         effects_log (effects, LEVEL_WARNING,
-                     "cluster %s exists, and nobody who knows it answers (%.*s%s): start its "
-                     "members; only if none of them will ever be back, move this node's data "
-                     "folder elsewhere and start it again, to found the cluster anew",
+                     "cluster %s exists, but none of its members answers (%.*s%s): start them. "
+                     "Only if none will ever return, move this node's data folder elsewhere and "
+                     "restart it, to found a new cluster",
                      self->settings.cluster, HELLO_TEXT (guard->witnesses[0]),
                      guard->count > 1 ? " ..." : "");
 }
@@ -434,10 +434,10 @@ void bootstrap_dissolve (gossip_t *self, const hello_t *hello, effects_t *effect
 {
     if (self->persist.flight != NULL || !self->store.known)
         return;
-    effects_log (
-        effects, LEVEL_NOTICE,
-        "%.*s (%.*s) is in another cluster of this name, and this one is empty: joining it",
-        HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip));
+    effects_log (effects, LEVEL_NOTICE,
+                 "%.*s (%.*s) is in another cluster of the same name; this node's cluster has no "
+                 "data, so it joins that one",
+                 HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip));
     s_pass_on (self, hello, effects);
     bootstrap_guard_take (&self->bootstrap.guard, &self->settings, hello, self->now_us);
     bytes_clear (&self->bootstrap.target);

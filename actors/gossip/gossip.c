@@ -287,8 +287,8 @@ static void s_check_name (gossip_t *self, effects_t *effects)
             bytes_equal (row->name, own->name) &&
             failure_detector_reachable (&self->detector, row->node)) {
             gossip_halt (self, effects,
-                         "another member has this node's name, and was there before: choose "
-                         "another node/name, and start with an empty folder");
+                         "another member has this node's name, and joined earlier: choose another "
+                         "node/name, and start with an empty folder");
             return;
         }
     }

@@ -18,9 +18,9 @@ static void s_sentence (const settings_t *settings, const hello_t *hello, const 
                         const char *ours, const char *theirs, char *why)
 {
     snprintf (why, LIMIT_SENTENCE_BYTES,
-              "%s differs: %s (%s) has %s, %.*s (%.*s) has %s; nodes of one cluster must agree, "
-              "so change the configuration of the one that joins. To change the cluster's, export "
-              "its keys and import them into a new one",
+              "%s differs: %s (%s) has %s, %.*s (%.*s) has %s; nodes of one cluster must agree, so "
+              "change the configuration of the joining node. To change the cluster's setting, "
+              "export its keys and import them into a new one",
               what, settings->name, settings->gossip, ours, HELLO_TEXT (hello->name),
               HELLO_TEXT (hello->gossip), theirs);
 }
@@ -169,6 +169,6 @@ void hello_refuse (gossip_t *self, const hello_t *hello, bool final, const char 
 
 void hello_unknown (const gossip_t *self, const hello_t *hello, effects_t *effects)
 {
-    s_send_refusal (self, hello, false, "this node's table has no such member: introduce yourself",
-                    effects);
+    s_send_refusal (self, hello, false,
+                    "this node does not know the sender as a member: it must join first", effects);
 }

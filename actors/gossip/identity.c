@@ -21,8 +21,8 @@ static bool s_disagree_for_good (char *why, const char *what, const char *stored
 {
     snprintf (why, LIMIT_SENTENCE_BYTES,
               "the data folder belongs to a cluster with %s = %s, and the configuration says %s: "
-              "use the folder's own configuration. To change it, `cartwheel export` all keys with "
-              "that, then start all nodes with empty folders and the new one, and `import` them",
+              "use the folder's own configuration. To change the setting, run `cartwheel export`, "
+              "restart all nodes with empty folders and the new value, and run `cartwheel import`",
               what, stored, configured);
     return false;
 }

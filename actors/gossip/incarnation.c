@@ -74,16 +74,16 @@ static void s_amend (gossip_t *self, effects_t *effects)
 {
     uint64_t boots = self->incarnation.boots;
     if (boots >= self->boots) {
-        effects_log (effects, LEVEL_ERROR,
-                     "a later process of this node was seen (its start number %llu; this is "
-                     "number %llu), so this data folder lacks what that took: all slots are "
-                     "fetched from the other nodes again",
-                     (unsigned long long) boots, (unsigned long long) self->boots);
+        effects_log (
+            effects, LEVEL_ERROR,
+            "a later process of this node was seen (its start number is %llu, this one's is %llu), "
+            "so this data folder lacks its writes; fetching all data from the other nodes again",
+            (unsigned long long) boots, (unsigned long long) self->boots);
         self->boots = boots + 1;
     } else if (self->incarnation.older)
         effects_log (effects, LEVEL_ERROR,
-                     "the data folder is an older copy, and lacks what its last process wrote "
-                     "afterwards: all slots are fetched from the other nodes again");
+                     "the data folder is an older copy, and lacks the node's latest writes; "
+                     "fetching all data from the other nodes again");
     else
         return;
     cluster_state_set_identity (&self->table, self->boots, true);
@@ -158,17 +158,15 @@ static void s_put_aside (gossip_t *self, bool outdated, effects_t *effects)
 {
     self->phase = GOSSIP_HALTED;
     if (outdated)
-        effects_aside (effects,
-                       "the data folder is an older copy (this is its start number %llu, and the "
-                       "cluster has seen number %llu): it is put aside, and the node begins anew "
-                       "and fetches its data from the others",
-                       (unsigned long long) self->boots,
-                       (unsigned long long) self->incarnation.boots);
+        effects_aside (
+            effects,
+            "the data folder is an older copy (this is its start number %llu, and the cluster has "
+            "seen number %llu); the node moves it aside, and fetches all data from the other nodes",
+            (unsigned long long) self->boots, (unsigned long long) self->incarnation.boots);
     else
-        effects_aside (effects,
-                       "the data folder is an older copy (its last process told the cluster that "
-                       "it had written more than is here): it is put aside, and the node begins "
-                       "anew and fetches its data from the others");
+        effects_aside (
+            effects, "the data folder is an older copy (the node has reported more writes than it "
+                     "holds); the node moves it aside, and fetches all data from the other nodes");
 }
 
 /*  All answers have come, or their time is over. */
@@ -287,8 +285,8 @@ static void s_complain (gossip_t *self, const message_t *message, const member_t
     const member_t *sender = cluster_state_member (&self->table, message->from.node);
     if (sender != NULL && gossip_may_complain (self, sender->gossip))
         effects_log (effects, LEVEL_WARNING,
-                     "%.*s has a row about this node that this process did not write, with "
-                     "gossip endpoint %.*s: does another process run from a copy of this folder?",
+                     "%.*s knows another process as this node, with gossip endpoint %.*s: does "
+                     "another process run from a copy of this folder?",
                      HELLO_TEXT (sender->name), HELLO_TEXT (row->gossip));
 }
 
@@ -306,8 +304,8 @@ void incarnation_row (gossip_t *self, const message_t *message, const member_t *
     if (row->state == MEMBER_LEFT) {
         if (cluster_state_offer_member (&self->table, row))
             effects_log (effects, LEVEL_ERROR,
-                         "this node was taken out of the cluster for good: stop it, and start it "
-                         "with an empty folder to join again");
+                         "this node was removed from the cluster; to join again, restart it with "
+                         "an empty folder");
         return;
     }
     if (own == NULL || own->newest.state >= MEMBER_LEFT)
@@ -373,8 +371,8 @@ void incarnation_meet (gossip_t *self, const hello_t *hello, uint64_t nonce, boo
     if (own.uptime_ms < hello->uptime_ms)
         s_yield (self, hello, effects);
     else
-        hello_refuse (self, hello, true, "another process of this node is older than this one",
-                      effects);
+        hello_refuse (self, hello, true,
+                      "another process of this node was started earlier, and still runs", effects);
     codec_clear (&hello_schema, &own);
 }
 

@@ -76,8 +76,8 @@ static void s_check_gossip (gossip_t *self, const hello_t *hello, effects_t *eff
     const member_t *occupant = s_occupant (self, hello, hello->gossip, bytes_view (NULL, 0));
     if (occupant != NULL && gossip_may_complain (self, hello->name))
         effects_log (effects, LEVEL_WARNING,
-                     "%.*s says that it is reached at %.*s, where %.*s answers: correct "
-                     "advertise/gossip of %.*s, which hears nothing until then",
+                     "%.*s advertises %.*s, but that is the address of %.*s: correct "
+                     "advertise/gossip of %.*s, which receives nothing until then",
                      HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip),
                      HELLO_TEXT (occupant->name), HELLO_TEXT (hello->name));
 }
@@ -92,15 +92,14 @@ static void s_advise (const gossip_t *self, const hello_t *hello, char *why)
     if (former)
         snprintf (why, LIMIT_SENTENCE_BYTES,
                   "there are two clusters of this name, and both hold data: %.*s is a member of "
-                  "this one, and has founded another since its folder was emptied: have it come "
-                  "back with what it took there, by `cartwheel join --merge %s` at that node",
+                  "this one, but founded another after it lost its folder. To bring it back with "
+                  "its new data, run `cartwheel join --merge %s` at that node",
                   HELLO_TEXT (hello->name), self->settings.gossip);
     else
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "there are two clusters of this name, and both hold data: choose the one that is "
-                  "to stay, and have each node of the other go over to it with what it holds, by "
-                  "`cartwheel join --merge GOSSIP-ENDPOINT` at that node (%s is in one, %.*s in "
-                  "the other)",
+                  "there are two clusters of this name, and both hold data: choose the one to "
+                  "keep, and run `cartwheel join --merge GOSSIP-ENDPOINT` at each node of the "
+                  "other; no data is lost (%s is in one, %.*s in the other)",
                   self->settings.gossip, HELLO_TEXT (hello->gossip));
 }
 
@@ -271,7 +270,7 @@ static void s_decide_name (gossip_t *self, const hello_t *hello, const member_t 
     }
     if (gossip_may_complain (self, hello->gossip))
         effects_log (effects, LEVEL_WARNING,
-                     "%.*s (%.*s) is back with an empty folder: it takes up its id again",
+                     "%.*s (%.*s) is back with an empty folder; it rejoins as the same member",
                      HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip));
     s_welcome (self, taken, hello->gossip, effects);
 }
@@ -281,12 +280,12 @@ static void s_known (gossip_t *self, const ask_join_t *ask, const member_t *row,
 {
     if (row->state >= MEMBER_LEFT)
         hello_refuse (self, &ask->hello, true,
-                      "this node was taken out of the cluster for good: move its data folder "
-                      "aside, and start it with an empty one",
+                      "this node was removed from the cluster; move its data folder aside, and "
+                      "start with an empty folder to join again",
                       effects);
     else if (!bytes_equal (row->name, ask->hello.name))
-        hello_refuse (self, &ask->hello, true, "this node's id has another name in the cluster",
-                      effects);
+        hello_refuse (self, &ask->hello, true,
+                      "the cluster knows this node's data folder under another node/name", effects);
     else if (ask->hello.cluster == 0)
         s_welcome (self, row, ask->hello.gossip, effects); /* its endpoint may be a new one */
 }
@@ -340,8 +339,7 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
         s_known (self, ask, row, effects);
     else if (occupant != NULL) {
         snprintf (why, sizeof why,
-                  "it says that others reach it at %.*s, where %.*s answers: correct its "
-                  "advertise/peer",
+                  "it advertises %.*s, but that is the address of %.*s: correct its advertise/peer",
                   HELLO_TEXT (ask->member.peer), HELLO_TEXT (occupant->name));
         hello_refuse (self, &ask->hello, false, why, effects);
     } else if (taken != NULL)
@@ -350,9 +348,9 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
         s_turn_away (self, ask, effects);
     else if (self->table.members_count == LIMIT_MEMBERS_COUNT)
         hello_refuse (self, &ask->hello, false,
-                      "the cluster's table of members is full: those who left long ago make "
-                      "room once every member answers, so start those that are down. Remove "
-                      "only who is gone for good",
+                      "the cluster's table of members is full: former members are dropped from it "
+                      "only when all members are up, so start those that are down. Remove a member "
+                      "only if it will never return",
                       effects);
     else if (member)
         s_enter (self, ask, true);

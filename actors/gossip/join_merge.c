@@ -32,7 +32,7 @@ bool join_merge_waits (const gossip_t *self)
 static void s_fail (gossip_t *self, const char *why, effects_t *effects)
 {
     char text[LIMIT_SENTENCE_BYTES];
-    snprintf (text, sizeof text, "%.*s; this node stays in its own cluster, with all that it holds",
+    snprintf (text, sizeof text, "%.*s; this node stays in its own cluster, and keeps its data",
               (int) (sizeof text / 2), why);
     effects_log (effects, LEVEL_WARNING, "not merged: %s", text);
     admin_reply_join (self, STATUS_BAD_REQUEST, text, effects);
@@ -115,12 +115,12 @@ void join_merge_tick (gossip_t *self, effects_t *effects)
     merge->next_us = self->now_us + AGAIN_US;
     if (!merge->heard && self->now_us - merge->since_us >= SILENCE_US)
         s_fail (self,
-                "no member of another cluster answers there: name the gossip endpoint of one that "
-                "runs, tcp://HOST:PORT",
+                "no member of another cluster answers there: give the gossip endpoint of a running "
+                "member, as tcp://HOST:PORT",
                 effects);
     else if (self->now_us >= merge->until_us)
         s_fail (self,
-                "the other cluster answers, and has not taken this node in: see the log of the "
+                "the other cluster answers, but has not admitted this node: see the log of the "
                 "member that was asked, and try again",
                 effects);
     else if (s_has_come (self))
@@ -198,7 +198,7 @@ bool join_merge_refused (gossip_t *self, const refusal_t *refusal, effects_t *ef
 void join_merge_turn (gossip_t *self, effects_t *effects)
 {
     effects_log (effects, LEVEL_NOTICE,
-                 "gives its own cluster up, and takes what it holds along to the other one");
+                 "leaving this cluster for the other one, with this node's data");
     bootstrap_forget (self);
     join_merge_clear (self);
     self->node = self->merge.node;

@@ -64,10 +64,10 @@ void merge_rows (gossip_t *self, const message_t *message, effects_t *effects)
         return;
     if (!s_rows_valid (self, rows)) {
         if (gossip_may_complain (self, sender->gossip))
-            effects_log (effects, LEVEL_WARNING,
-                         "rows from %.*s are malformed and refused; do both nodes run the same "
-                         "version?",
-                         HELLO_TEXT (sender->name));
+            effects_log (
+                effects, LEVEL_WARNING,
+                "refused malformed gossip from %.*s; check that both nodes run the same version",
+                HELLO_TEXT (sender->name));
         return;
     }
     /* If this node has lost its folder, an old row may give it slots that it gave away since. A

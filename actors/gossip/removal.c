@@ -35,8 +35,8 @@ void removal_succeed (gossip_t *self, effects_t *effects)
             continue;
         removal_enter (self, row->node);
         effects_log (effects, LEVEL_NOTICE,
-                     "%s was a member before, with a data folder that is gone: that one is taken "
-                     "out of the cluster for good",
+                     "%s was a member before, with a data folder that is now lost; removing that "
+                     "old member from the cluster",
                      self->settings.name);
     }
 }
@@ -48,9 +48,8 @@ bool removal_ends (gossip_t *self, effects_t *effects)
         return false;
     gossip_halt (
         self, effects,
-        "this node was removed from the cluster for good: move its data folder aside (what "
-        "it alone had acknowledged, with w = 1, is there and nowhere else), and start it "
-        "with an empty folder to join again, under this name or another");
+        "this node was removed from the cluster; move its data folder aside, and keep it: it may "
+        "have the only copy of writes with w = 1. To join again, start with an empty folder");
     return true;
 }
 
@@ -81,8 +80,8 @@ bool removal_outlived (gossip_t *self, const greeting_t *greeting, effects_t *ef
         return false;
     if (gossip_may_complain (self, hello->name)) {
         effects_log (effects, LEVEL_WARNING,
-                     "%.*s (%.*s) was told to remove this node while they were cut off from each "
-                     "other: that does not stand, since another removal was first",
+                     "%.*s (%.*s) was told to remove this node during a network partition; that "
+                     "removal is void, because it conflicts with an earlier one",
                      HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip));
         hello_answer (self, hello, effects);
     }
@@ -96,12 +95,12 @@ bool removal_refuse (gossip_t *self, const hello_t *hello, effects_t *effects)
     bool left = cluster_state_member (&self->table, hello->node)->state == MEMBER_LEFT;
     if (left && gossip_may_complain (self, hello->gossip))
         effects_log (effects, LEVEL_INFO,
-                     "%.*s (%.*s) still runs, and has left the cluster: it can be stopped",
+                     "%.*s (%.*s) has left the cluster, but still runs: it can be stopped",
                      HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip));
     else if (!left && gossip_may_complain (self, hello->gossip))
         effects_log (effects, LEVEL_WARNING,
-                     "refused %.*s (%.*s): it was taken out of the cluster for good; it can join "
-                     "again with an empty folder",
+                     "refused %.*s (%.*s): it was removed from the cluster; it can join again with "
+                     "an empty folder",
                      HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip));
     hello_answer (self, hello, effects); /* its row says that it was removed or has left */
     return true;
@@ -113,9 +112,9 @@ static void s_complain (gossip_t *self, size_t lost, effects_t *effects)
 {
     if (gossip_may_complain (self, bytes_text ("lost")))
         effects_log (effects, LEVEL_ERROR,
-                     "no member that is left holds anything of %zu partitions: they are given up "
-                     "once each member answers; start those that do not, and remove only who is "
-                     "gone for good",
+                     "no remaining member has a copy of %zu partitions; they will be declared lost "
+                     "when all members answer. Start those that are down; remove a member only if "
+                     "it will never return",
                      lost);
 }
 
@@ -129,8 +128,8 @@ static void s_name (const uint32_t *partitions, size_t count, effects_t *effects
     if (named < count)
         snprintf (names + used, sizeof names - used, " and %zu more", count - named);
     effects_log (effects, LEVEL_ERROR,
-                 "all owners of partitions %s were removed: what they held is lost, and these "
-                 "partitions begin anew, empty; restore it from a backup if there is one",
+                 "all owners of partitions %s were removed: their data is lost, and these "
+                 "partitions are now empty; restore it from a backup if there is one",
                  names);
 }
 

@@ -67,13 +67,13 @@ bool removal_drain_begin (gossip_t *self, effects_t *effects)
     if (drain->whole_us == 0 ||
         self->now_us - drain->whole_us >= 1000000ull * self->settings.grace_s / 2) {
         effects_log (effects, LEVEL_WARNING,
-                     "what this node holds is not handed over: it was out of touch for too long, "
-                     "or is with the others for too short a time, to know what was deleted since");
+                     "this node's data is not handed over, because deleted keys might return: the "
+                     "node was cut off for too long, or has not been connected for long enough");
         return false;
     }
     effects_log (effects, LEVEL_WARNING,
-                 "this node was removed from the cluster while it ran: it hands over what it holds "
-                 "through %.*s, and ends then",
+                 "this node was removed from the cluster while it ran: it hands over its data "
+                 "through %.*s, and then stops",
                  HELLO_TEXT (host->name));
     bytes_t seed = bytes_copy (host->gossip.data, host->gossip.size);
     bootstrap_forget (self);
@@ -113,10 +113,9 @@ bool removal_drain_refused (gossip_t *self, effects_t *effects)
         return false;
     gossip_halt (
         self, effects,
-        "this node was removed from the cluster for good, and no member has taken what it "
-        "holds: what it alone had acknowledged, with w = 1, is in its data folder and "
-        "nowhere else; move that aside (`cartwheeld --export` reads it), and start with an "
-        "empty folder to join again");
+        "this node was removed from the cluster, and no member has taken over its data; move its "
+        "data folder aside, and keep it: it may have the only copy of writes with w = 1 "
+        "(`cartwheeld --export` reads it). To join again, start with an empty folder");
     return true;
 }
 
@@ -135,10 +134,10 @@ void removal_drain_beat (gossip_t *self, effects_t *effects)
     if (drain->until_us == 0 || self->now_us < drain->until_us)
         return;
     if (left)
-        gossip_halt (self, effects,
-                     "this node was removed from the cluster while it ran, and has handed over all "
-                     "that it held: move its data folder aside, and start it with an empty folder "
-                     "to join again, under this name or another");
+        gossip_halt (
+            self, effects,
+            "this node was removed from the cluster while it ran, and has handed over all "
+            "its data; move its data folder aside, and start with an empty folder to join again");
     else if (own == NULL)
         removal_drain_refused (self, effects);
 }

@@ -176,12 +176,11 @@ static bool s_spares (const gossip_t *self, const removal_t *removal, uint32_t l
 {
     if (!removal->replicated || lost == 0)
         return false;
-    snprintf (
-        why, LIMIT_SENTENCE_BYTES,
-        "%.*s has the last replica of %u partition%s, as others are removed too: start what is "
-        "down; `cartwheel plan lose` shows what is at risk",
-        HELLO_TEXT (cluster_state_find (&self->table, removal->node)->newest.name), lost,
-        lost == 1 ? "" : "s");
+    snprintf (why, LIMIT_SENTENCE_BYTES,
+              "%.*s has the last replica of %u partition%s, counting the other removals; start the "
+              "nodes that are down; `cartwheel plan lose` shows what is at risk",
+              HELLO_TEXT (cluster_state_find (&self->table, removal->node)->newest.name), lost,
+              lost == 1 ? "" : "s");
     return true;
 }
 
@@ -212,8 +211,8 @@ static bool s_heard (gossip_t *self, size_t place, const message_t *message, eff
     if (confirm_down->answered_ms == 0 || ago_us >= self->now_us - removal->since_us)
         return false;
     snprintf (why, sizeof why,
-              "%.*s does not answer here, but %.*s reaches it: mend the way between them, or stop "
-              "it first",
+              "%.*s does not answer here, but %.*s reaches it: repair the network between them, or "
+              "stop it first",
               HELLO_TEXT (member->name), HELLO_TEXT (witness->name));
     s_end (self, place, STATUS_BAD_REQUEST, why, effects);
     return true;
@@ -238,15 +237,14 @@ static status_t s_blame (const gossip_t *self, const removal_t *removal, bytes_t
     bytes_t whose = witness != NULL ? witness->name : bytes_text ("a member");
     if (node == removal->doubter)
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "%.*s does not answer here, but %.*s reaches it: mend the way between them, or "
-                  "stop it first; if it is dead, that is noticed in a few seconds",
+                  "%.*s does not answer here, but %.*s reaches it: repair the network between "
+                  "them, or stop it first; if it has just died, try again in a few seconds",
                   HELLO_TEXT (name), HELLO_TEXT (whose));
     else
-        snprintf (
-            why, LIMIT_SENTENCE_BYTES,
-            "%.*s did not say whether it reaches %.*s, which may live: see why it is slow, or "
-            "stop it, and try again",
-            HELLO_TEXT (whose), HELLO_TEXT (name));
+        snprintf (why, LIMIT_SENTENCE_BYTES,
+                  "%.*s did not confirm that %.*s is down; find out why it is slow, or stop it, "
+                  "and try again",
+                  HELLO_TEXT (whose), HELLO_TEXT (name));
     return STATUS_UNAVAILABLE;
 }
 
@@ -277,7 +275,7 @@ static status_t s_decide (gossip_t *self, removal_t *removal, char *why)
     bool dead = peer != NULL && peer->settled && !peer->reachable;
     if (row->state < MEMBER_LEFT && !dead) {
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "it is not known here yet whether %.*s answers: try again in a few seconds",
+                  "this node does not know yet whether %.*s is down: try again in a few seconds",
                   HELLO_TEXT (row->name));
         return late ? STATUS_UNAVAILABLE : STATUS_OK;
     }
@@ -340,7 +338,7 @@ void removal_vote_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
         snprintf (why, sizeof why, "a node cannot remove itself: use leave");
     else if (self->vote.count == REMOVAL_VOTE_REQUESTS) {
         status = STATUS_OVERLOADED;
-        snprintf (why, sizeof why, "too many wait for a removal already: try again later");
+        snprintf (why, sizeof why, "too many removals are in progress: try again later");
     } else
         status = STATUS_OK;
     if (status != STATUS_OK) {

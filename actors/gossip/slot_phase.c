@@ -168,13 +168,13 @@ void slot_phase_doubt (gossip_t *self, const slot_damaged_t *doubt, effects_t *e
     if (shared)
         effects_log (effects, LEVEL_ERROR,
                      "a record of partition %u is damaged on this disk: its keys are fetched from "
-                     "the other nodes; look after the disk",
+                     "the other nodes; check the disk",
                      doubt->id.partition);
     else
         effects_log (effects, LEVEL_ERROR,
                      "a record of partition %u is damaged on this disk, and no other node has a "
-                     "copy: `get` of its key fails until it is written anew; restore a backup if "
-                     "there is one, and look after the disk",
+                     "copy: `get` of its key fails until it is written again; restore a backup if "
+                     "there is one, and check the disk",
                      doubt->id.partition);
 }
 

@@ -335,11 +335,11 @@ void transfers_offered (gossip_t *self, const message_t *message, effects_t *eff
     const slot_t *row = s_row (self, offer->id, offer->version);
     const char *objection = NULL;
     if (row == NULL || row->owner != message->from.node)
-        objection = "it does not know that record of the slot";
+        objection = "it has another version of the slot's row";
     else
         objection = s_objection (self, offer->id);
     if (objection == NULL && !s_promise (self, offer->id))
-        objection = "it waits for many slots already";
+        objection = "it is already receiving too many slots";
     s_reply (self, message->from.node, offer->id, offer->version, objection, effects);
 }
 

@@ -55,13 +55,13 @@ bool upgrade_refuse (gossip_t *self, const hello_t *hello, effects_t *effects)
     const member_t *older = used != 0 ? s_lacking (self, used, 0) : NULL;
     if (CAPABILITIES_LACKING (hello->capabilities, self->used) != 0)
         snprintf (why, sizeof why,
-                  "this cluster has values that expire, and %.*s runs a release that does not know "
-                  "them: start it with the release that the others run",
+                  "this cluster has values that expire, but %.*s runs a release that does not "
+                  "support them: upgrade it",
                   HELLO_TEXT (hello->name));
     else if (older != NULL)
         snprintf (why, sizeof why,
-                  "%.*s has values that expire, and %.*s here runs a release that does not know "
-                  "them: upgrade that one first",
+                  "%.*s has values that expire, but the member %.*s runs a release that does not "
+                  "support them: upgrade that member first",
                   HELLO_TEXT (hello->name), HELLO_TEXT (older->name));
     else
         return false;

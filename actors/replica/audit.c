@@ -39,15 +39,15 @@ static int s_count (replica_t *self, effects_t *effects)
     uint64_t *told_us = &self->audit.told_us;
     int rc = census_walk (&self->records);
     if (records->counted && *told_us != 0)
-        effects_log (effects, LEVEL_NOTICE, "%llu keys are counted; it took %llu s",
+        effects_log (effects, LEVEL_NOTICE, "counted %llu keys in %llu s",
                      (unsigned long long) records->keys,
                      (unsigned long long) ((self->now_us - self->started_us) / 1000000));
     if (records->counted || records->keys + records->tombstones == 0 ||
         (*told_us != 0 && self->now_us - *told_us < PROGRESS_US))
         return rc;
     effects_log (effects, LEVEL_NOTICE,
-                 "counting the keys, because the folder has no summary of them: %u %% done; until "
-                 "then this node is no source of repair",
+                 "counting the keys, because the folder has no summary of them: %u %% done; other "
+                 "nodes cannot repair from this one until that is finished",
                  census_percent (records));
     *told_us = self->now_us;
     return rc;

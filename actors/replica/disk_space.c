@@ -58,17 +58,17 @@ static void s_set_read_only (replica_t *self, bool full, uint64_t wall_ms, effec
         snprintf (text, sizeof text,
                   "the disk is nearly full (%llu MB free): writes are refused until %llu MB are "
                   "free; the folders aside-* in the data folder take %llu MB: move them to another "
-                  "disk (this node deletes what is in them only when it has all its data again)",
+                  "disk (this node empties them only after it has fetched all its data again)",
                   (unsigned long long) (self->disk_free >> 20), (unsigned long long) resume >> 20,
                   (unsigned long long) (self->aside >> 20));
     else if (full)
-        snprintf (text, sizeof text,
-                  "the disk is nearly full (%llu MB free): writes are refused until %llu MB are "
-                  "free; delete keys, delete what is not Cartwheel's, or move the folder to a "
-                  "larger disk",
-                  (unsigned long long) (self->disk_free >> 20), (unsigned long long) resume >> 20);
+        snprintf (
+            text, sizeof text,
+            "the disk is nearly full (%llu MB free): writes are refused until %llu MB are free; "
+            "delete keys, delete other files on the disk, or move the folder to a larger disk",
+            (unsigned long long) (self->disk_free >> 20), (unsigned long long) resume >> 20);
     else
-        snprintf (text, sizeof text, "the disk has room again: writes are taken");
+        snprintf (text, sizeof text, "the disk has room again: writes are accepted");
     disk_space_announce (self, full ? LEVEL_ERROR : LEVEL_NOTICE, full ? "disk_full" : "disk_room",
                          text, wall_ms, effects);
 }
@@ -130,14 +130,13 @@ void disk_space_count_hints (replica_t *self, uint64_t wall_ms, effects_t *effec
     self->hints_told = full;
     char text[LIMIT_SENTENCE_BYTES];
     if (full)
-        snprintf (text, sizeof text,
-                  "limits/hints is reached: writes for nodes that are away are not kept here until "
-                  "some are delivered; such a node gets them when replicas are compared. Start it, "
-                  "or remove it, or raise limits/hints");
+        snprintf (
+            text, sizeof text,
+            "limits/hints is reached: this node keeps no more writes for nodes that are down, so "
+            "they must catch up by repair. Start or remove those nodes, or raise limits/hints");
     else
         snprintf (text, sizeof text,
-                  "limits/hints has room again: writes for nodes that are away "
-                  "are kept here");
+                  "limits/hints has room again: this node keeps writes for nodes that are down");
     disk_space_announce (self, full ? LEVEL_WARNING : LEVEL_NOTICE,
                          full ? "hints_full" : "hints_room", text, wall_ms, effects);
 }

@@ -63,8 +63,8 @@ static uint64_t s_until_ms (replica_t *self, uint64_t wall_ms, effects_t *effect
     uint64_t slowest_ms = wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
     if (slowest_ms > 0 && wall_ms - slowest_ms > LIMIT_CLOCK_MS && replica_may_complain (self))
         effects_log (effects, LEVEL_WARNING,
-                     "the clock of %.*s is %llu minutes behind this node's, and values that have "
-                     "expired take room until it has passed their end: set the clocks (NTP)",
+                     "the clock of %.*s is %llu minutes behind this node's, so expired values stay "
+                     "on disk that much longer: set the clocks (NTP)",
                      (int) slow->name.size, (const char *) slow->name.data,
                      (unsigned long long) ((wall_ms - slowest_ms) / 60000));
     return slowest_ms - slowest_ms % period_ms;
@@ -118,8 +118,8 @@ static void s_note_awaited (replica_t *self, uint64_t wall_ms, effects_t *effect
             away = &members[i];
     if (away != NULL && away->node != self->expiry.awaited)
         effects_log (effects, LEVEL_WARNING,
-                     "expired values stay on disk while %.*s is away: start it, or `cartwheel "
-                     "remove` it if it is gone for good",
+                     "expired values stay on disk while %.*s is down: start it, or `cartwheel "
+                     "remove` it if it will never return",
                      (int) away->name.size, (const char *) away->name.data);
     self->expiry.awaited = away != NULL ? away->node : 0;
 }

@@ -22,12 +22,13 @@ void metadata_load (replica_t *self, const message_t *message, effects_t *effect
         self->halted = true;
         effects_halt (effects, "version 0.2 of Cartwheel wrote this data folder, and this version "
                                "cannot read it: start that version again, or start this one with "
-                               "an empty folder and write the keys anew");
+                               "an empty folder and write the keys again");
     } else if (rc == METADATA_STORE_DAMAGED) {
         self->halted = true;
-        effects_halt (effects, "the data folder's own records of the cluster are damaged: restore "
-                               "it from a backup, or move it aside and start empty (`cartwheeld "
-                               "--export` reads the keys in it)");
+        effects_halt (
+            effects,
+            "the cluster metadata in the data folder is damaged: restore it from a backup, or move "
+            "it aside and start empty (`cartwheeld --export` reads the keys in it)");
     } else
         replica_halt (self, effects);
 }

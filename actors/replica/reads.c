@@ -98,20 +98,20 @@ int reads_damaged (replica_t *self, place_t place, uint8_t slot, bool hint, stor
 {
     memset (record, 0, sizeof *record);
     if (hint) {
-        s_complain (self, place, "it was kept for another node, and is given up", effects);
+        s_complain (self, place, "it was a hint for another node, and is dropped", effects);
         int rc = s_lose_hint (self, place, slot);
         return rc == STORE_OK ? hints_load (&self->hints, place, slot, record) : rc;
     }
     if (!s_has_others (self, place.partition, false)) {
         s_complain (self, place,
-                    "no other node has a copy: put its key anew or delete it (`cartwheel export` "
-                    "names it), or restore a backup",
+                    "no other node has a copy: write its key again or delete it (`cartwheel "
+                    "export` names it), or restore a backup",
                     effects);
         s_tell (self, place, slot, effects);
         return s_replace (self, place, record);
     }
     if (!replica_serves (self, place.partition, slot, false)) {
-        s_complain (self, place, "the owner of the slot has it", effects);
+        s_complain (self, place, "the slot's owner has a copy", effects);
         return s_replace (self, place, record);
     }
     size_t noted = damage_find (&self->damage, place);
@@ -124,8 +124,8 @@ int reads_damaged (replica_t *self, place_t place, uint8_t slot, bool hint, stor
                 s_has_others (self, place.partition, true)
                     ? "requests for it are refused; the slot is rebuilt from the other replicas"
                     : "requests for it are refused; the slot is rebuilt from the other replicas, "
-                      "which are being rebuilt too: if `get` of its key fails after that, put it "
-                      "anew or delete it (`cartwheel export` names it)",
+                      "which are being rebuilt too: if `get` of its key fails after that, write it "
+                      "again or delete it (`cartwheel export` names it)",
                 effects);
     uint64_t version = replica_version (self, place.partition, slot, false);
     if (damage_note (&self->damage, place, version, self->now_us))

@@ -99,7 +99,7 @@ void reclaim_delegated (replica_t *self, const message_t *message, effects_t *ef
     reply->percent = s_percent (reclaim);
     if (!reclaim->asked) {
         reply->status = STATUS_BAD_REQUEST;
-        why = "no compaction was asked for since this node started; begin one with `compact`";
+        why = "no compaction was requested since this node started; start one with `compact`";
     } else if (!s_is_running (reclaim)) {
         reply->status = (uint8_t) reclaim->job.status;
         why = reclaim->job.why;

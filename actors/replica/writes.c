@@ -69,8 +69,8 @@ static void s_check_memory (replica_t *self, uint32_t partition, const context_t
 {
     if (!minter_check (&self->minter, partition, seen, &self->rng) && replica_may_complain (self))
         effects_log (effects, LEVEL_WARNING,
-                     "a context names versions of this node that it did not make; it goes on under "
-                     "a new actor; if the machine was reverted to a snapshot, wipe its folder");
+                     "a client has seen writes of this node that are missing from its disk; if the "
+                     "machine was reverted to a snapshot, restart the node with an empty folder");
 }
 
 /* ---- mints ---- */

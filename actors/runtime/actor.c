@@ -486,7 +486,7 @@ actor_t *actor_new (const actor_options_t *options, char *why)
     self->thread = zactor_new (s_thread, self);
     if (!self->thread) {
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "%s: cannot start a thread; see the limits of the user",
+                  "%s: cannot start a thread; check the user's process limit (ulimit -u)",
                   role_name (options->role->id));
         free (self);
         return NULL;

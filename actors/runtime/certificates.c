@@ -47,15 +47,15 @@ int certificates_own (const config_t *config, certificate_t *own, char *why)
     }
     if (rc != 0)
         snprintf (why, LIMIT_SENTENCE_BYTES, "security/certificate: cannot read %.512s: %s; %s",
-                  path, errno == EINVAL ? "it is no certificate" : strerror (errno),
+                  path, errno == EINVAL ? "it is not a certificate" : strerror (errno),
                   errno == EACCES ? "it has to belong to the user that the node runs as"
-                                  : "`cartwheel keygen NAME` makes NAME.cert and NAME.cert_secret, "
-                                    "which belong side by side");
+                                  : "`cartwheel keygen NAME` makes NAME.cert and NAME.cert_secret; "
+                                    "keep them in one folder");
     else if (!own->secret)
         snprintf (why, LIMIT_SENTENCE_BYTES,
                   "security/certificate: %.512s has no secret key, and there is no file of this "
-                  "name with " SECRET " behind it; put the two that `cartwheel keygen` made side "
-                  "by side",
+                  "name with " SECRET
+                  " appended; keep both files of `cartwheel keygen` in one folder",
                   path);
     else if (shared)
         snprintf (why, LIMIT_SENTENCE_BYTES,
@@ -85,9 +85,9 @@ static void s_add (const char *folder, const char *name, const char *setting,
               length > 0 && folder[length - 1] == '/' ? "" : "/", name);
     if (s_read (path, &certificate, &shared) != 0) {
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "%s: %.512s is passed over: %s; the folder is for public certificates, as "
-                  "`cartwheel keygen` makes them",
-                  setting, path, errno == EINVAL ? "it is no certificate" : strerror (errno));
+                  "%s: %.512s is ignored: %s; the folder is for public certificates, as `cartwheel "
+                  "keygen` makes them",
+                  setting, path, errno == EINVAL ? "it is not a certificate" : strerror (errno));
         return;
     }
     certificate_encode (certificate.public_key, key);
@@ -105,8 +105,8 @@ static int s_folder (const char *folder, const char *setting, const public_key_l
     if (!listing) {
         bool empty = errno == ENOENT && known->count == 0;
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "%s: cannot read %.512s: %s; create this folder, and put the public certificate "
-                  "of each who may connect into it",
+                  "%s: cannot read %.512s: %s; create this folder, and put the public certificates "
+                  "that may connect into it",
                   setting, folder, strerror (errno));
         return empty ? 0 : -1;
     }

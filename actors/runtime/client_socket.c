@@ -136,13 +136,15 @@ client_socket_outcome_t client_socket_next (client_socket_t *self, event_t *even
     }
     event->kind = EVENT_GARBAGE;
     if (!zmq_msg_more (&self->body)) {
-        event->text = "a request is one frame after the empty one; this message has none";
+        event->text =
+            "a request must be one frame after the empty delimiter; this message has none";
         return CLIENT_SOCKET_EVENT;
     }
     socket_receive (self->handle, &self->body);
     if (zmq_msg_more (&self->body)) {
         socket_skip (self->handle);
-        event->text = "a request is one frame after the empty one; this message has more";
+        event->text =
+            "a request must be one frame after the empty delimiter; this message has more";
         return CLIENT_SOCKET_EVENT;
     }
     event->kind = EVENT_REQUEST;

@@ -135,8 +135,7 @@ static void s_read_section (loader_t *self, const zpl_line_t *line)
                      "indented by four spaces");
         if (self->section_lines[section])
             s_error (self, place, line->name,
-                     "the section is given twice, on line %u first; "
-                     "write its names there",
+                     "the section is given twice, first on line %u; write its names there",
                      self->section_lines[section]);
         else
             self->section_lines[section] = line->number;
@@ -185,7 +184,7 @@ static void s_read_name (loader_t *self, const zpl_line_t *line)
         snprintf (unknown, sizeof unknown, "%s/%.*s", self->unknown, (int) UNKNOWN_BYTES,
                   line->name);
         s_error (self, s_line (line->number), unknown,
-                 "no such section, so no such name; write it below a section that has it");
+                 "its section does not exist; move it to the right section");
         return;
     }
     const char *section = config_table_section (self->section);
@@ -197,7 +196,7 @@ static void s_read_name (loader_t *self, const zpl_line_t *line)
     given_t *given = &self->given[row];
     if (given->line)
         s_error (self, s_line (line->number), s_subject (row, subject),
-                 "the name is given twice, on line %u first; keep one", given->line);
+                 "the name is given twice, first on line %u; keep one", given->line);
     else
         given->line = line->number;
     if (given->set.override) /* the file's value is then not checked */
@@ -444,15 +443,14 @@ static void s_check_listen (loader_t *self)
             size_t earlier = s_row ("listen", s_sockets[j]);
             if (s_endpoint (self, earlier, &other) && endpoint_clash (&mine, &other))
                 s_error (self, place, subject,
-                         "`%s` takes the place of listen/%s; give each socket "
-                         "a port of its own",
-                         text, s_sockets[j]);
+                         "`%s` conflicts with listen/%s; give each socket a port of its own", text,
+                         s_sockets[j]);
         }
         bool exposed = sheltered_only && !endpoint_sheltered (&mine);
         if (endpoint_wildcard (&mine) && !advertised)
             s_error (self, place, subject,
-                     "`%s` is a wildcard that nobody can connect to; write one "
-                     "address, or what others connect to as advertise/%s%s",
+                     "`%s` is a wildcard that nobody can connect to; write one address, or set the "
+                     "address that others connect to in advertise/%s%s",
                      text, s_sockets[i % 3], exposed ? ", and security/trusted = yes" : "");
         else if (exposed)
             s_error (self, place, subject,
@@ -482,7 +480,7 @@ static void s_check_advertise (loader_t *self)
             if (known[i] && known[j] && s_is_given (self, rows[later]) &&
                 endpoint_same (&endpoints[i], &endpoints[j]))
                 s_error (self, s_place (self, rows[later]), s_subject (rows[later], subject),
-                         "`%s` is also where others would look for %s; write an endpoint for each",
+                         "`%s` is also the advertised endpoint for %s; give each its own",
                          (char *) self->config + config_table_row (rows[i])->offset,
                          s_sockets[later == i ? j : i]);
         }

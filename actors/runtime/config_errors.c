@@ -59,7 +59,7 @@ void config_errors_print (config_errors_t *self, const char *file, buffer_t *buf
             buffer_print (buffer, "%s:%u: %s\n", file, error->place.line, error->text);
     }
     if (self->lost > 0)
-        buffer_print (buffer, "%s:1: file: %zu more mistakes are not listed; mend these first\n",
+        buffer_print (buffer, "%s:1: file: %zu more mistakes are not listed; fix these first\n",
                       file, self->lost);
 }
 

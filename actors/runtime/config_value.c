@@ -61,7 +61,7 @@ static char *s_right (const config_table_row_t *row, char *right)
         break;
     case VALUE_ADVERTISE:
         snprintf (right, LIMIT_SENTENCE_BYTES,
-                  "what other machines can connect to, such as %s, or no such line where that is "
+                  "an endpoint that other machines can connect to, such as %s, or omit it to use "
                   "listen/%s",
                   row->example, row->name);
         break;
@@ -76,8 +76,7 @@ static char *s_right (const config_table_row_t *row, char *right)
         break;
     case VALUE_SIZE:
         snprintf (right, LIMIT_SENTENCE_BYTES,
-                  "%s from %s to %s, in bytes or with KB, MB or GB right "
-                  "behind the number%s",
+                  "%s from %s to %s, in bytes or with KB, MB or GB directly after the number%s",
                   what ? what : "a size", s_print_size (row->least, least),
                   s_print_size (row->most, most), row->automatic ? "; or auto" : "");
         break;
@@ -97,7 +96,7 @@ static wrong_t s_read_text (char *field, const char *value)
         return "is too long";
     for (const char *at = value; *at; at += config_errors_character (at))
         if (config_errors_character (at) == 0 || (unsigned char) *at < ' ' || *at == 0x7f)
-            return "has a byte that is no text";
+            return "is not valid text";
     memcpy (field, value, strlen (value) + 1);
     return NULL;
 }
@@ -163,7 +162,7 @@ static wrong_t s_read_seeds (const config_table_row_t *row, config_t *config, co
         snprintf (bad, LIMIT_CONFIG_LINE_BYTES + 1, "%.*s", (int) size, at);
         at += size;
         if (count == LIMIT_SEEDS_COUNT)
-            return "is more than the 64 seeds that there may be";
+            return "exceeds the limit of 64 seeds";
         wrong_t wrong = s_read_endpoint (row, config->seeds[count], bad);
         if (wrong)
             return wrong;
@@ -171,7 +170,7 @@ static wrong_t s_read_seeds (const config_table_row_t *row, config_t *config, co
         endpoint_parse (bad, &mine);
         for (size_t i = 0; i < count; i++)
             if (!endpoint_parse (config->seeds[i], &other) && endpoint_same (&mine, &other))
-                return "is there twice";
+                return "is listed twice";
         count++;
     }
     return NULL;

@@ -6,6 +6,7 @@
 
 static void s_contact_clear (contact_t *peer)
 {
+    free (peer->name);
     bytes_clear (&peer->key);
     bundle_clear (&peer->bundle);
     for (int role = 0; role < ROLE_COUNT; role++) {
@@ -53,6 +54,7 @@ void contacts_learn (contacts_t *self, const snapshot_t *snapshot)
             continue;
         contact_t *peer = &peers[count++];
         peer->node = member->node;
+        peer->name = memory_text (member->name.data, member->name.size);
         peer->key = bytes_copy (member->public_key.data, member->public_key.size);
         peer->endpoints[ROLE_REPLICA] = bytes_copy (member->peer.data, member->peer.size);
         peer->endpoints[ROLE_GOSSIP] = bytes_copy (member->gossip.data, member->gossip.size);

@@ -9,6 +9,7 @@
 /*  Another member. Only two roles bind a ROUTER, so there are at most two DEALERs to it. */
 typedef struct {
     uint64_t node;
+    char *name;                         /* for the log */
     bytes_t key;                        /* its public one, with CURVE */
     bytes_t endpoints[ROLE_COUNT];      /* where that role's ROUTER listens; empty: it has none */
     peer_socket_t *dealers[ROLE_COUNT]; /* to there, not owned; NULL until needed */

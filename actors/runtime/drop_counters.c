@@ -13,7 +13,7 @@ void drop_counters_add (drop_counters_t *self, drop_t drop, uint64_t count, cons
     if (count == 0)
         return;
     self->count[drop] += count;
-    self->detail[drop] = detail;
+    snprintf (self->detail[drop], sizeof self->detail[drop], "%s", detail ? detail : "");
     self->news = true;
 }
 
@@ -31,8 +31,8 @@ bool drop_counters_line (drop_counters_t *self, uint64_t now_us, char *text, siz
             continue;
         }
         const char *detail = self->detail[i];
-        snprintf (text, size, "%" PRIu64 " %s%s%s%s", fresh, texts[i], detail ? " (" : "",
-                  detail ? detail : "", detail ? ")" : "");
+        snprintf (text, size, "%" PRIu64 " %s%s%s%s", fresh, texts[i], *detail ? " (" : "", detail,
+                  *detail ? ")" : "");
         self->told[i] = self->count[i];
         self->next_us[i] = now_us + DROP_COUNTERS_QUIET_US;
         return true;

@@ -14,22 +14,24 @@
 #define DROP_COUNTERS_QUIET_US 10000000u
 
 /*  DROP (NAME, words that follow the number in the log) */
-#define DROP_COUNTERS(DROP)                                                                     \
-    DROP (MAILBOX, "lost: messages to another role whose mailbox is full or closed")            \
-    DROP (PEER, "lost: messages to a peer that is not connected or does not keep up")           \
-    DROP (ADDRESS, "lost: messages to an address where nobody is known")                        \
-    DROP (SIZE, "lost: messages too large for a frame between nodes")                           \
-    DROP (FRAGMENTS, "lost: parts of large frames between nodes, others of which did not come") \
-    DROP (EFFECTS, "lost: what a step wanted done beyond what its list holds")                  \
-    DROP (REPLIES, "lost: replies to clients that are gone or do not keep up")                  \
-    DROP (FRAMES, "refused: malformed frames at the sockets for peers")                         \
-    DROP (VERSION, "refused: frames of nodes of another version of Cartwheel: all need one")    \
-    DROP (STRANGERS, "refused: frames from a node that is not a member")                        \
-    DROP (FOREIGN, "refused: frames from a node of another cluster")                            \
-    DROP (MISDIRECTED, "refused: frames with a message that this role does not take outside")   \
-    DROP (UNDELIMITED, "dropped: client messages without an empty frame in front")              \
-    DROP (SHUT, "times shut to new connections: nearly no file descriptors left (ulimit -n)")   \
-    DROP (UNREAD, "dropped: requests of clients that do not read their replies")
+#define DROP_COUNTERS(DROP)                                                                        \
+    DROP (MAILBOX, "messages inside this node were dropped, because a queue is full or closed")    \
+    DROP (PEER, "messages to another node were not sent, because it is down or slow")              \
+    DROP (ADDRESS, "messages were not sent, because their receiver is unknown")                    \
+    DROP (SIZE, "messages to another node were too large to send; please report this bug")         \
+    DROP (FRAGMENTS, "parts of large messages were dropped, because the rest did not arrive")      \
+    DROP (EFFECTS, "internal actions were dropped, because this node is overloaded")               \
+    DROP (REPLIES, "replies were not sent, because the client is gone or reads too slowly")        \
+    DROP (FRAMES, "malformed messages were refused at the ports for other nodes")                  \
+    DROP (VERSION, "messages were refused from a node with an incompatible version of Cartwheel; " \
+                   "upgrade the older node")                                                       \
+    DROP (STRANGERS, "messages were refused from a node that is not a member")                     \
+    DROP (FOREIGN, "messages were refused from a node of another cluster")                         \
+    DROP (MISDIRECTED, "messages were refused, because this port does not take their type")        \
+    DROP (UNDELIMITED, "client messages were dropped, because they lack the empty first frame")    \
+    DROP (SHUT, "times new connections were refused, because nearly no file descriptors are "      \
+                "left; raise `ulimit -n`")                                                         \
+    DROP (UNREAD, "requests were dropped, because their client does not read its replies")
 
 #define DROP(name, text) DROP_##name,
 typedef enum { DROP_COUNTERS (DROP) DROP_COUNT } drop_t;
@@ -39,11 +41,11 @@ typedef struct {
     uint64_t count[DROP_COUNT];   /* since the start; only rises */
     uint64_t told[DROP_COUNT];    /* of those, already in a line */
     uint64_t next_us[DROP_COUNT]; /* no line before this time */
-    const char *detail[DROP_COUNT];
+    char detail[DROP_COUNT][128];
     bool news; /* a line may be due, at once or later */
 } drop_counters_t;
 
-/*  Adds `count`. `detail` is a constant text about the last drop, or NULL. */
+/*  Adds `count`. `detail` is a text about the last drop, or NULL. */
 void drop_counters_add (drop_counters_t *self, drop_t drop, uint64_t count, const char *detail);
 
 /*  Writes the next line that is due into `text`. False: none is due. */

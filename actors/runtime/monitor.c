@@ -128,7 +128,7 @@ static void s_keep (monitor_t *self, const publish_t *notice, uint64_t now_us, e
         return;
     self->unkept = true;
     effects_log (effects, LEVEL_WARNING,
-                 "events cannot be kept in %.512s/timeline: %s; see to the disk, or `cartwheel "
+                 "events cannot be kept in %.512s/timeline: %s; check the disk, or `cartwheel "
                  "timeline` will not show them",
                  self->folder, strerror (errno));
 }
@@ -172,8 +172,9 @@ static void s_delete_aside (monitor_t *self, effects_t *effects)
     self->aside = folder_aside_bytes (self->folder, true);
     if (self->aside < before)
         effects_log (effects, LEVEL_NOTICE,
-                     "the disk was nearly full: %" PRIu64 " MB that had been moved aside in %.512s "
-                     "are deleted, for this node and others have all of it",
+                     "the disk was nearly full: %" PRIu64
+                     " MB of old files (aside-*) in %.512s were deleted; this node and others have "
+                     "all their data",
                      (before - self->aside) >> 20, self->folder);
 }
 

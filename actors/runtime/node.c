@@ -286,11 +286,11 @@ void node_reload (node_t *self)
     char why[LIMIT_SENTENCE_BYTES];
     if (!self->security) {
         node_log (self, LEVEL_NOTICE,
-                  "SIGHUP: without CURVE there are no certificates to read again");
+                  "SIGHUP: CURVE is off, so there are no certificates to reload");
         return;
     }
     if (security_reload (self->security, why) != 0) {
-        node_log (self, LEVEL_ERROR, "%s; the certificates that were known stay good", why);
+        node_log (self, LEVEL_ERROR, "%s; the previous certificates stay in use", why);
         return;
     }
     if (*why)
@@ -306,7 +306,7 @@ void node_reload (node_t *self)
         outbox_destroy (&outbox);
     }
     node_log (self, LEVEL_NOTICE,
-              "certificates were read again: %zu of nodes, %zu of clients, %zu of operators",
+              "certificates reloaded: %zu of nodes, %zu of clients, %zu of operators",
               allowed_keys->allowed_keys.nodes.count, allowed_keys->allowed_keys.clients.count,
               allowed_keys->allowed_keys.operators.count);
 }
@@ -345,7 +345,8 @@ int node_salvage (const config_t *config, char *why)
     log_init (&log, config->settings.name, config->level);
     if (stat (config->data, &status) == 0 && status.st_uid != geteuid () && geteuid () == 0) {
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "the node could not use files that root writes; run this as the owner of %.512s",
+                  "the node would be unable to use files that root writes; run this as the owner "
+                  "of %.512s",
                   config->data);
         return -1;
     }

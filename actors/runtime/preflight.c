@@ -85,8 +85,8 @@ static int s_check_folder (const config_t *config, char *why)
     if (!fresh || config->engine == ENGINE_MEMORY || free_bytes >= LIMIT_DISK_RESERVE_BYTES)
         return 0;
     snprintf (why, LIMIT_SENTENCE_BYTES,
-              "node/data: the disk of %.512s has %llu MB free, and a node takes no write with less "
-              "than %u MB; choose a folder on a larger one",
+              "node/data: the disk of %.512s has %llu MB free, and a node refuses writes below %u "
+              "MB; choose a folder on a larger one",
               config->data, (unsigned long long) (free_bytes >> 20),
               LIMIT_DISK_RESERVE_BYTES >> 20);
     return -1;

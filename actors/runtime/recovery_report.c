@@ -56,8 +56,8 @@ void recovery_report_step (const store_options_t *options, unsigned percent)
     self->began_us = first ? now_us : self->began_us;
     char text[LIMIT_SENTENCE_BYTES];
     snprintf (text, sizeof text,
-              "this node replays its log after a crash, and serves afterwards: %u %% of %.1f MB "
-              "are done",
+              "this node is replaying its log after a crash, and serves afterwards: %u %% of %.1f "
+              "MB are done",
               percent, (double) options->recovery_bytes / (1u << 20));
     if (first || now_us - self->told_us >= LINE_US) {
         log_write (self->log, "main", LEVEL_NOTICE, text);

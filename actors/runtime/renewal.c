@@ -23,7 +23,7 @@
 /*  If a store is replaced this often, an operator must check the disk. */
 #define ASIDES_MOST 4
 #define FOLDER_MODE 0750
-#define ADVICE_EXPORT "`cartwheeld --export` saves its whole keys, or restore it from a backup"
+#define ADVICE_EXPORT "save its intact keys with `cartwheeld --export`, or restore it from a backup"
 
 /*  The new store is in a subfolder, whose name shows the next step after a crash. */
 #define STAGE_WRITING "salvage-writing" /* it is incomplete */
@@ -59,8 +59,8 @@ static int s_check_asides (const config_t *config, char *why)
     if (folder_asides (config->data) < ASIDES_MOST)
         return 0;
     return s_refuse (why,
-                     "the store was replaced %d times, and again: %.600s; look at the disk, then "
-                     "move the folders " FOLDER_ASIDE "* out of %.200s and start again",
+                     "the store was already replaced %d times, and failed again: %.600s; check the "
+                     "disk, then move the folders " FOLDER_ASIDE "* out of %.200s and start again",
                      ASIDES_MOST, why, config->data);
 }
 
@@ -76,8 +76,8 @@ static int s_move_aside (const config_t *config, const log_t *log)
     if (folder_aside (config->data, name, sizeof name) != 0)
         return -1;
     snprintf (text, sizeof text,
-              "what was in the data folder is in %.512s/%s now; it may have the only copy of some "
-              "writes, so keep it until you have seen that the cluster has its keys",
+              "the old data was moved to %.512s/%s; it may have the only copy of some writes, so "
+              "keep it until you have checked that the cluster has its keys",
               config->data, name);
     log_write (log, "main", LEVEL_ERROR, text);
     return 0;
@@ -171,20 +171,20 @@ static int s_check_plan (salvage_work_t *self, bool accept_loss, char *why)
     const char *folder = self->config->data;
     if (s_plan (self) != 0)
         return s_refuse (why,
-                         "the folder `%.300s` is damaged, or of another version: its records of "
-                         "the cluster cannot be read; " ADVICE_EXPORT,
+                         "the folder `%.300s` is damaged, or of another version: its cluster "
+                         "metadata cannot be read; " ADVICE_EXPORT,
                          folder);
     if (!self->shared && !accept_loss &&
         (salvage_lost_keys (&self->report) || salvage_lost_rows (&self->report)))
-        return s_refuse (why,
-                         "the folder `%.200s` is damaged, and this node knows of no other copy: "
-                         "%.400s; to go on with the keys that are whole, run `cartwheeld "
-                         "--salvage` with this node's configuration and start again, or restore it "
-                         "from a backup%s",
-                         folder, self->found,
-                         self->others || self->listed
-                             ? ""
-                             : "; if the cluster has other nodes, name one in cluster/seeds first");
+        return s_refuse (
+            why,
+            "the folder `%.200s` is damaged, and this node knows of no other copy: %.400s; to "
+            "continue with the intact keys, run `cartwheeld --salvage` with this node's "
+            "configuration and start again, or restore it from a backup%s",
+            folder, self->found,
+            self->others || self->listed
+                ? ""
+                : "; if the cluster has other nodes, name one in cluster/seeds first");
     uint64_t free_bytes = folder_free_bytes (folder);
     uint64_t needed = (self->copy.records ? self->report.bytes : 0) + LIMIT_DISK_RESERVE_BYTES;
     if (free_bytes < needed)
@@ -247,15 +247,15 @@ static void s_tell_result (const salvage_work_t *self)
     char text[LIMIT_SENTENCE_BYTES];
     const char *rest = "";
     if (self->shared)
-        rest = copy->records ? "; it fetches what is lost from the other nodes, and a key that "
-                               "all its owners have lost needs the import of a backup"
-                             : "; its own may be older than delete/grace, so it fetches all from "
-                               "the other nodes";
+        rest = copy->records ? "; it fetches the lost keys from the other nodes; import a backup "
+                               "for keys that all their owners have lost"
+                             : "; its data may be older than delete/grace, so it fetches "
+                               "everything from the other nodes";
     else if (copy->damaged > 0)
-        rest = "; a get of a damaged key fails until the key is written anew, and `cartwheel "
+        rest = "; a get of a damaged key fails until the key is written again, and `cartwheel "
                "export` names these keys";
     snprintf (text, sizeof text,
-              "the store is salvaged (%s): this node begins anew with %" PRIu64
+              "the store is salvaged (%s): this node restarts with %" PRIu64
               " whole records and %" PRIu64 " damaged%s",
               self->found, copy->whole, copy->damaged, rest);
     log_write (self->log, "main", LEVEL_ERROR, text);

@@ -54,7 +54,8 @@ int security_begin (security_t *self, const prefix_t *prefix, char *why)
     self->zap = zap_new (&self->curve, prefix, self->log, self->allowed_keys);
     if (self->zap)
         return 0;
-    snprintf (why, LIMIT_SENTENCE_BYTES, "cannot start a thread; see the limits of the user");
+    snprintf (why, LIMIT_SENTENCE_BYTES,
+              "cannot start a thread; check the user's process limit (ulimit -u)");
     return -1;
 }
 

@@ -277,8 +277,7 @@ static void s_send_bundle (transport_t *self, contact_t *peer)
     bytes_t message = bundle_message (&peer->bundle);
     drop_t drop = s_send_frame (self, peer, peer->bundled_for, &message);
     if (drop != DROP_COUNT)
-        drop_counters_add (self->options.drops, drop, peer->bundle.count,
-                           role_name (peer->bundled_for));
+        drop_counters_add (self->options.drops, drop, peer->bundle.count, peer->name);
     if (s_is_lazy (self)) /* a buffer for each of many peers would take megabytes */
         bundle_clear (&peer->bundle);
     else
@@ -314,7 +313,7 @@ static void s_send_there (transport_t *self, address_t to, message_t *message)
         s_count_drop (self, DROP_ADDRESS, "no such member");
     else if (s_encode (self, message, to.role) && !s_bundle (self, peer, to.role)) {
         bytes_t frame = s_frame (self);
-        s_count_drop (self, s_send_frame (self, peer, to.role, &frame), role_name (to.role));
+        s_count_drop (self, s_send_frame (self, peer, to.role, &frame), peer->name);
         bytes_clear (&frame);
     }
     buffer_trim (&self->buffer);

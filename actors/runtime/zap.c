@@ -55,19 +55,18 @@ static void s_log (zap_t *self, int kind)
     static const char *const folders[] = {"security/nodes", "security/clients"};
     refusals_t *counter = &self->counters[kind];
     char text[LIMIT_SENTENCE_BYTES];
-    const char *address =
-        *counter->last.address ? counter->last.address : "an address that was gone";
+    const char *address = *counter->last.address ? counter->last.address : "an unknown address";
     int used = snprintf (text, sizeof text, "refused %llu connection%s, the last to %s from %s: ",
                          (unsigned long long) counter->count, counter->count == 1 ? "" : "s",
                          counter->last.setting, address);
     size_t left = sizeof text - (size_t) used;
     if (kind == KEYLESS)
         snprintf (text + used, left,
-                  "it speaks no CURVE, or takes this node for another one; clients need a "
-                  "certificate, and this node's public one");
+                  "it does not use CURVE, or has the wrong public key for this node; a client "
+                  "needs its own certificate and this node's public one");
     else
         snprintf (text + used, left,
-                  "its key %s is in no certificate in %s; if it may connect, put its public "
+                  "its key %s matches no certificate in %s; if it may connect, put its public "
                   "certificate there and send this node SIGHUP",
                   counter->key, folders[kind]);
     outbox_log (self->monitor, self->log, "guard", LEVEL_WARNING, text);

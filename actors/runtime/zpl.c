@@ -11,21 +11,20 @@
 #define MISTAKE_TAB "the line has a tab; write spaces, four for each level"
 #define MISTAKE_CONTROL "the line has a control byte; save the file as plain text"
 #define MISTAKE_INDENT "the indentation is not a multiple of four; indent by four spaces a level"
-#define MISTAKE_DEPTH                                                               \
-    "the line is indented deeper than the one above allows; indent a name by four " \
-    "spaces, below its section"
+#define MISTAKE_DEPTH \
+    "the line is indented too deeply; indent a name by four spaces, below its section"
 #define MISTAKE_NAME                                                               \
     "the line does not begin with a name; write a section, or `name = value`, or " \
     "begin a comment with `#`"
 #define MISTAKE_SLASH "the name begins or ends with `/`; leave the `/` out"
-#define MISTAKE_EQUALS                                                      \
-    "something stands behind the name; write `name = value`, names having " \
-    "letters, digits and $-_@.&+/"
-#define MISTAKE_QUOTE "the quote does not end; close it on the same line"
-#define MISTAKE_BEHIND "something stands behind the closing quote; only a comment may, after `#`"
-#define MISTAKE_COMMENT                                                          \
-    "a comment stands where the value should be; write `name = value  # note`, " \
-    "or quote a value that begins with `#`"
+#define MISTAKE_EQUALS                                                                      \
+    "unexpected text after the name; write `name = value`; a name has letters, digits and " \
+    "$-_@.&+/"
+#define MISTAKE_QUOTE "the quote is not closed; close it on the same line"
+#define MISTAKE_BEHIND "unexpected text after the closing quote; begin a comment with `#`"
+#define MISTAKE_COMMENT                                                                        \
+    "the value is missing before the comment; write `name = value  # note`, or quote a value " \
+    "that begins with `#`"
 
 void zpl_init (zpl_t *self, const void *text, size_t size)
 {

@@ -65,7 +65,7 @@ static void s_judge_start (sim_t *sim, uint32_t index, bytes_t message)
     bool soon = sim->now_us - attempt->sent_us < sim->plan.settings.timeout_ms * 1000ull / 2;
     if (attempt->usual && soon && strstr (why, "is starting") != NULL)
         sim_fail (sim, "first-moment", "attempt %u did not wait: %s", index + 1, why);
-    if (strstr (why, "has not said so") != NULL)
+    if (strstr (why, "has not confirmed it") != NULL)
         sim_fail (sim, "remembered", "attempt %u was refused: %s", index + 1, why);
     free (why);
 }

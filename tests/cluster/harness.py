@@ -78,7 +78,7 @@ def integer_widths(number):
 
 def _unique(pairs):
     fields = dict(pairs)
-    assert len(fields) == len(pairs), "a field of the reply is there twice: %r" % (pairs,)
+    assert len(fields) == len(pairs), "a field of the reply is listed twice: %r" % (pairs,)
     return fields
 
 

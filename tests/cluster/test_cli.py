@@ -289,7 +289,7 @@ class Commands(harness.Case):
 
     def test_join(self):
         ran = self.run_on("join", status=REFUSED)
-        self.assertIn("member of the cluster already", ran.err)
+        self.assertIn("already a member of the cluster", ran.err)
         ran = self.run_on("join", "--node", self.node.client_endpoint, status=USAGE)
         self.assertIn("one --node", ran.err)
         self.run_on("join", "x" * 300, status=REFUSED)

@@ -176,9 +176,9 @@ class Curve(harness.Case):
     def reread(self, nodes=None):
         """SIGHUP; returns once the folders have been read again."""
         for node in nodes or self.cluster.nodes:
-            before = node.errors().count("read again")
+            before = node.errors().count("certificates reloaded")
             node.process.send_signal(signal.SIGHUP)
-            wait_for(lambda: node.errors().count("read again") > before, "certificates to be read again")
+            wait_for(lambda: node.errors().count("certificates reloaded") > before, "certificates to be read again")
 
     # ---- who gets a connection ----
 
@@ -212,7 +212,7 @@ class Curve(harness.Case):
 
         def keyless_is_logged():
             """libzmq can close such a connection before the node has read its address. Then another one knocks."""
-            if any("speaks no CURVE" in line and " from 127." in line for line in refusals()):
+            if any("does not use CURVE" in line and " from 127." in line for line in refusals()):
                 return True
             clients.append(self.client_of(None, node))
             return False

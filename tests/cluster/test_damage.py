@@ -346,7 +346,7 @@ class Three(Damaged):
             self.check_others(cluster, victim)
             self.wait_whole(cluster, damage.name)
             self.assertIs(victim.process, process)
-            self.assertIn("begins anew", victim.errors())
+            self.assertIn("is salvaged", victim.errors())
             self.check_alone(cluster, victim, damage.name)
             print("%s: whole again %.1f s after the start" % (damage.name, time.monotonic() - began), flush=True)
             self.clear_asides(victim)
@@ -378,7 +378,7 @@ class Three(Damaged):
         self.damage(victim, DAMAGES[0])
         victim.launch()
         self.assertEqual(victim.wait_end(END_SECONDS), 1)
-        self.assertIn("look at the disk", victim.errors().splitlines()[-1])
+        self.assertIn("check the disk", victim.errors().splitlines()[-1])
         cluster.stop()
 
 

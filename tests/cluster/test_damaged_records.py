@@ -47,7 +47,7 @@ class Alone(harness.Case):
         for _ in range(2):
             reply = self.one.client.op("get", key=b"b")
             self.assertEqual(reply["status"], "internal", reply)
-            self.assertIn("put it anew, or delete it", reply["message"])
+            self.assertIn("write it again, or delete it", reply["message"])
             self.one.restart()
         self.assertEqual(self.status("put", value=b"anew"), "ok")
         self.assertEqual(self.one.client.op("get", key=b"b")["values"], [b"anew"])

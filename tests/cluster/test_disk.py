@@ -275,7 +275,7 @@ class Three(Full):
             self.assertEqual(reply["status"], "ok", reply)
         for number in range(0, 600, 7):
             reply = ask(victim, seconds=10, op="get", key=b"key-%d" % number)
-            self.assertEqual(reply["values"], [value_of(number, 500)], "reads go on")
+            self.assertEqual(reply["values"], [value_of(number, 500)], "reads still work")
         reply = ask(victim, seconds=10, op="put", key=b"all", value=b"x", w=3, strict=True)
         self.assertIn(reply["status"], ("read_only", "unavailable", "unknown"), reply)
         # Of what the full node coordinates itself nobody may have a hint; that is left to anti-entropy.

@@ -212,7 +212,7 @@ class AnotherN(Founding):
         one.settings["cluster/n"] = 3
         one.launch()
         self.assertGreater(one.wait_end(), 0)
-        self.says(one, "cluster/n = 1", "the configuration says 3", "`cartwheel export` all keys", "empty folders")
+        self.says(one, "cluster/n = 1", "the configuration says 3", "run `cartwheel export`", "empty folders")
 
 
 class Returns(Founding):
@@ -231,7 +231,7 @@ class Returns(Founding):
                     file.write(os.urandom(4096))
                 victim.launch()
                 cluster.wait_ready()
-                self.assertIn("begins anew", victim.errors())
+                self.assertIn("is salvaged", victim.errors())
                 self.client_to(victim).expect_values(key, b"v")
 
 

@@ -142,7 +142,7 @@ class Commands(ClusterCase):
         cluster.wait_down(cluster.nodes[1])
         text = self.run_on(first, "plan", "lose", "node3").out.decode()
         self.assertRegex(text, r"at risk: [1-9]\d* below r, [1-9]\d* below w, 0 lost\n")
-        self.assertIn("not reached from here now", text)
+        self.assertIn("unreachable now", text)
         self.assertIn("node2\n", text)
         ran = self.run_on(first, "plan", "join", "node5", "node6", "--zone", "east", "--weight", "2", "--weight=1")
         self.assertIn(b"\nwarning: fewer zones (2) than n = 3: ", ran.out)

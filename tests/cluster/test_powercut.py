@@ -66,7 +66,7 @@ class PowerCut(test_kill_all.Rounds):
 
         self.rounds(cluster, 1500, lambda rng: choose(cluster.nodes, rng), restart)
         for node in cluster.nodes:
-            self.assertNotIn("begins anew", node.errors(), "what a power cut leaves is no damage")
+            self.assertNotRegex(node.errors(), "is salvaged|moves it aside", "what a power cut leaves is no damage")
         cluster.stop()
 
     def test_one_node(self):

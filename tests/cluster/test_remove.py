@@ -222,7 +222,7 @@ class Remove(ClusterCase):
         self.assertEqual(ran.returncode, 0, ran.stderr)
         cluster.wait_ready([cluster[0], cluster[2]], members=["node1", "node3"])
         said = "".join(node.errors() for node in cluster.live())
-        self.assertIn("begin anew, empty", said)
+        self.assertIn("are now empty", said)
         _, owners = self.owners(cluster[0])
         self.assertTrue(all(len(row) == 1 for row in owners), owners)
         client = self.client_of(cluster[2])

@@ -35,7 +35,7 @@ class Summary(harness.Case):
         node = self.one
         node.kill()
         node.start()
-        self.assertRegex(node.errors(), "replays its log .*: 0 % of")
+        self.assertRegex(node.errors(), "replaying its log .*: 0 % of")
         self.logged(FROM_SUMMARY % KEYS)
         self.assertEqual(node.client.op("status")["keys"], KEYS)
         fill(node, KEYS, 50)
@@ -55,7 +55,7 @@ class Summary(harness.Case):
         node.stop()
         self.assertEqual(harness.run("--salvage", "--config", node.config)[0], 0)
         node.start()
-        self.logged("%d keys are counted" % KEYS)
+        self.logged("counted %d keys" % KEYS)
         self.assertRegex(node.errors(), r"counting the keys, .*: \d+ % done")
         self.assertNotIn("summary has", node.errors())
         fill(node, KEYS, 50)

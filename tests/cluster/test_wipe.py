@@ -114,7 +114,7 @@ class Folders(ClusterCase):
         cluster.wait_ready(seconds=REBUILD_SECONDS)
 
     def identity(self, cluster, asked, node):
-        """What the ring says of a node, by name: nobody is there twice, and nobody new."""
+        """What the ring says of a node, by name: nobody is listed twice, and nobody new."""
         status = ask(asked, op="status")
         names = sorted(member["name"] for member in status["members"])
         self.assertEqual(names, sorted(one.name for one in cluster.nodes))

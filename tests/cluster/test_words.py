@@ -110,8 +110,7 @@ class Manual(harness.Case):
                     sources += file.read()
         with open(os.path.join(SOURCE, "docs/operations.md"), encoding="utf-8") as file:
             table = file.read().split("## What the log says")[1].split("\n## ")[0]
-        phrases = [phrase for cell in re.findall(r"^\| (.*?) \|", table, re.MULTILINE) if cell not in ("it says", "---")
-                   for phrase in re.split(r", (?=lost:|refused:|dropped:)", cell)]
+        phrases = [cell for cell in re.findall(r"^\| (.*?) \|", table, re.MULTILINE) if cell not in ("it says", "---")]
         rows = [re.compile(".*".join(map(re.escape, phrase.strip(". ").split("...")))) for phrase in phrases]
         self.assertGreater(len(rows), 30)
         for function, arguments in LOGGED.findall(sources):

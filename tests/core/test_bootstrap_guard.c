@@ -77,7 +77,7 @@ Test (bootstrap_guard, who_was_told_of_a_cluster_founds_none)
             mesh_stop (&mesh, i);
         mesh_run (&mesh, 60 * SECOND);
         cr_assert_eq (mesh.nodes[0].folder.identity.cluster, 0, "%s", mesh.nodes[0].log);
-        cr_assert_eq (mesh_said (&mesh, 0, "cluster demo exists, and nobody who knows it answers"),
+        cr_assert_eq (mesh_said (&mesh, 0, "cluster demo exists, but none of its members answers"),
                       gone, "%s", mesh.nodes[0].log);
         mesh.lost[MESSAGE_welcome] = false;
         for (size_t i = 1; i < 3 && gone; i++)

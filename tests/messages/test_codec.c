@@ -111,15 +111,15 @@ Test (codec, a_double_takes_any_finite_number)
 Test (codec, runs_have_the_type_of_their_kind)
 {
     ACCEPTED (read, "[1 0 false b'k' []]");
-    REFUSED (read, "[1 0 false 'k' []]", "a run of bytes of another type is needed");
-    REFUSED (read, "[1 0 false nil []]", "a run of bytes of another type is needed");
-    REFUSED (read, "[1 0 false 7 []]", "a run of bytes of another type is needed");
-    REFUSED (read, "[1 0 false h'd4016b' []]", "a run of bytes of another type is needed");
+    REFUSED (read, "[1 0 false 'k' []]", "a str or bin has the wrong type");
+    REFUSED (read, "[1 0 false nil []]", "a str or bin has the wrong type");
+    REFUSED (read, "[1 0 false 7 []]", "a str or bin has the wrong type");
+    REFUSED (read, "[1 0 false h'd4016b' []]", "a str or bin has the wrong type");
     ACCEPTED (publish, "['topic' b'x']");
-    REFUSED (publish, "[b'topic' b'x']", "a run of bytes of another type is needed");
+    REFUSED (publish, "[b'topic' b'x']", "a str or bin has the wrong type");
     ACCEPTED (request, "{'key' 'k' 'value' b'v'}");
     ACCEPTED (request, "{'key' b'k' 'value' 'v'}");
-    REFUSED (request, "{'key' ['k']}", "a run of bytes of another type is needed");
+    REFUSED (request, "{'key' ['k']}", "a str or bin has the wrong type");
     ACCEPTED (request, "{'strict' true}");
     REFUSED (request, "{'strict' 1}", "a bool is needed");
     REFUSED (request, "{'strict' nil}", "a bool is needed");
@@ -128,11 +128,11 @@ Test (codec, runs_have_the_type_of_their_kind)
 Test (codec, runs_have_their_bounds)
 {
     ACCEPTED (read, "[1 0 false b'k'*1024 []]");
-    REFUSED (read, "[1 0 false b'k'*1025 []]", "a run of bytes is too short or too long");
-    REFUSED (read, "[1 0 false b'' []]", "a run of bytes is too short or too long");
+    REFUSED (read, "[1 0 false b'k'*1025 []]", "a str or bin is too short or too long");
+    REFUSED (read, "[1 0 false b'' []]", "a str or bin is too short or too long");
     ACCEPTED (request, "{'put_id' b'x'*16}");
-    REFUSED (request, "{'put_id' b'x'*15}", "a run of bytes is too short or too long");
-    REFUSED (request, "{'put_id' b'x'*17}", "a run of bytes is too short or too long");
+    REFUSED (request, "{'put_id' b'x'*15}", "a str or bin is too short or too long");
+    REFUSED (request, "{'put_id' b'x'*17}", "a str or bin is too short or too long");
 }
 
 Test (codec, data_is_written_as_bin)
@@ -164,8 +164,8 @@ Test (codec, an_array_has_each_field_that_it_needs_and_may_have_more)
 {
     REFUSED (dot, "[5]", "a record lacks fields");
     REFUSED (dot, "[]", "a record lacks fields");
-    REFUSED (dot, "{5 7}", "a record is no array");
-    REFUSED (dot, "5", "a record is no array");
+    REFUSED (dot, "{5 7}", "a record is not an array");
+    REFUSED (dot, "5", "a record is not an array");
     ACCEPTED (dot, "[5 7 'from a newer peer' [1 {2 3}]]");
     context_t context;
     cr_assert_null (
@@ -182,9 +182,9 @@ Test (codec, a_bare_record_is_its_value)
 {
     ACCEPTED (key_name, "b'k'");
     ACCEPTED (key_name, "'k'");
-    REFUSED (key_name, "[b'k']", "a run of bytes of another type is needed");
+    REFUSED (key_name, "[b'k']", "a str or bin has the wrong type");
     ACCEPTED (scan_reply, "[1 0 2 0 [b'a' 'b'] b'' 0 []]");
-    REFUSED (scan_reply, "[1 0 2 0 [b'a' 7] b'' 0 []]", "a run of bytes of another type is needed");
+    REFUSED (scan_reply, "[1 0 2 0 [b'a' 7] b'' 0 []]", "a str or bin has the wrong type");
 }
 
 Test (codec, a_map_has_any_of_its_fields)
@@ -199,10 +199,10 @@ Test (codec, a_map_has_any_of_its_fields)
     ACCEPTED (ping_reply, "{}");
     REFUSED (ping_reply, "{'protocol' 1 'protocol' 1}", "a field is given twice");
     ACCEPTED (ping_reply, "{'later' 1 'later' 2}");
-    REFUSED (ping_reply, "{1 2}", "a field's name is no str");
-    REFUSED (ping_reply, "{b'protocol' 1}", "a field's name is no str");
-    REFUSED (ping_reply, "{nil 1}", "a field's name is no str");
-    REFUSED (ping_reply, "['protocol' 1]", "a record is no map");
+    REFUSED (ping_reply, "{1 2}", "a field's name is not a str");
+    REFUSED (ping_reply, "{b'protocol' 1}", "a field's name is not a str");
+    REFUSED (ping_reply, "{nil 1}", "a field's name is not a str");
+    REFUSED (ping_reply, "['protocol' 1]", "a record is not a map");
     REFUSED (ping_reply, "{'protocol' nil}", "an integer of 0 or more is needed");
     ACCEPTED (ping_reply, "{'protoco' nil 'protocols' nil '' nil}");
 }
@@ -276,7 +276,7 @@ Test (codec, lists_have_their_bounds)
 {
     REFUSED (context, "[{} []]", "an array is needed");
     REFUSED (context, "[nil []]", "an array is needed");
-    REFUSED (context, "[[[1 2] 3] []]", "a record is no array");
+    REFUSED (context, "[[[1 2] 3] []]", "a record is not an array");
     REFUSED (get_reply,
              "{'explain' [{} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {}"
              " {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {} {}"
@@ -406,9 +406,9 @@ Test (codec, a_context_has_scopes_only_where_it_covers_a_field_alone)
 {
     cr_assert_null (s_again (&context_schema, "[[[1 2]] []]"));
     cr_assert_null (s_again (&context_schema, "[[[1 2]] [] [[b'' [[1 3]] []] [b'a' [] []]]]"));
-    REFUSED (context, "[[[1 2]] [] [[b'a'*256 [] []]]]", "a run of bytes is too short or too long");
+    REFUSED (context, "[[[1 2]] [] [[b'a'*256 [] []]]]", "a str or bin is too short or too long");
     REFUSED (context, "[[[1 2]] [] [[b'a' [[1 0]] []]]]", "a number is out of range");
-    REFUSED (context, "[[[1 2]] [] [[7 [] []]]]", "a run of bytes of another type is needed");
+    REFUSED (context, "[[[1 2]] [] [[7 [] []]]]", "a str or bin has the wrong type");
     REFUSED (context, "[[[1 2]] [] {}]", "an array is needed");
 }
 
@@ -417,8 +417,8 @@ Test (codec, a_sibling_names_its_field_only_where_it_has_one)
     cr_assert_null (s_again (&sibling_schema, "[[1 2] b'' 3 0 b'milk']"));
     cr_assert_null (s_again (&sibling_schema, "[[1 2] b'' 3 0 b'' 4]"));
     cr_assert_null (s_again (&sibling_schema, "[[1 2] b'' 3 8 b'' 0 b'cart']"));
-    REFUSED (sibling, "[[1 2] b'' 3 0 b'' 0 'cart']", "a run of bytes of another type is needed");
-    REFUSED (sibling, "[[1 2] b'' 3 0 b'' 0 b'x'*256]", "a run of bytes is too short or too long");
+    REFUSED (sibling, "[[1 2] b'' 3 0 b'' 0 'cart']", "a str or bin has the wrong type");
+    REFUSED (sibling, "[[1 2] b'' 3 0 b'' 0 b'x'*256]", "a str or bin is too short or too long");
     cr_assert_null (s_again (&context_token_schema, "[1 2 [[] []] 3]"));
     cr_assert_null (s_again (&context_token_schema, "[1 2 [[] []] 3 0 true]"));
     REFUSED (context_token, "[1 2 [[] []] 3 0 1]", "a bool is needed");

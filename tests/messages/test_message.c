@@ -180,10 +180,10 @@ static const char *s_peek_wrong (const char *text)
 
 Test (message, damaged_heads_are_refused)
 {
-    static const char *const number = "a number in a frame's head is none";
-    static const char *const shape = "a frame is no array of 9";
-    static const char *const role = "a role has a number that is not known here";
-    static const char *const type = "a message has a number that is not known here";
+    static const char *const number = "a field of a frame's head is not a number";
+    static const char *const shape = "a frame is not an array of 9 values";
+    static const char *const role = "the role is unknown";
+    static const char *const type = "the message type is unknown";
     const struct {
         const char *text;
         const char *wrong;
@@ -238,8 +238,8 @@ Test (message, damaged_records_have_a_head_nevertheless)
         const char *text;
         const char *wrong;
     } cases[] = {
-        {"[2 0 8 5 6 9 0 1 [7 2 false b'' []]]", "a run of bytes is too short or too long"},
-        {"[2 0 8 5 6 9 0 1 nil]", "a record is no array"},
+        {"[2 0 8 5 6 9 0 1 [7 2 false b'' []]]", "a str or bin is too short or too long"},
+        {"[2 0 8 5 6 9 0 1 nil]", "a record is not an array"},
         {"[2 0 8 5 6 9 0 1 " READ "] nil", "bytes follow the value"},
         {"[2 0 8 5 6 9 0 1 h'dd0fffffff']", "it declares more values than it has bytes for"},
     };
@@ -249,7 +249,7 @@ Test (message, damaged_records_have_a_head_nevertheless)
         cr_assert_str_eq (wrong, cases[i].wrong);
         cr_assert_null (s_peek_wrong (cases[i].text));
     }
-    cr_assert_str_eq (s_wrong (""), "a frame is no array of 9");
+    cr_assert_str_eq (s_wrong (""), "a frame is not an array of 9 values");
     cr_assert_not_null (s_peek_wrong (""));
 }
 

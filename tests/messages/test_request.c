@@ -97,7 +97,7 @@ static const bad_t s_bad_fields[] = {
     {"{'op' 'put' 'value' 'k'}", "key: it is missing", NULL},
     {"{'op' 'put' 'key' 'k' 'field' ''}", "field: a bin or str of 1 or more bytes", NULL},
     {"{'op' 'get' 'key' 'k' 'field' 7}", "field: a bin or str of 1 or more bytes", NULL},
-    {"{'op' 'get' 'key' 'k' 'field' 'f' 'fields' true}", "fields: all of them are shown", NULL},
+    {"{'op' 'get' 'key' 'k' 'field' 'f' 'fields' true}", "fields: it cannot be combined", NULL},
     {"{'op' 'get' 'key' 'k' 'fields' 'f'}", "fields: true or false", NULL},
     {"{'op' 'delete' 'key' 'k' 'context' b'' 'fields' true}", "has no such field", NULL},
     {"{'op' 'delete' 'key' 'k'}", "context: it is missing", NULL},

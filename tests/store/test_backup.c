@@ -173,9 +173,9 @@ Test (backup, what_does_not_fit_is_refused_and_leaves_nothing)
     folder_make (folder);
     folder_make (place);
     store_t *store = bdb_rig_open (folder);
-    s_expect_refused (store, "copy", STATUS_BAD_REQUEST, "from the root");
+    s_expect_refused (store, "copy", STATUS_BAD_REQUEST, "absolute path");
     snprintf (path, sizeof path, "%s/no/copy", place);
-    s_expect_refused (store, path, STATUS_BAD_REQUEST, "folder above");
+    s_expect_refused (store, path, STATUS_BAD_REQUEST, "its parent");
     snprintf (path, sizeof path, "%s/copy", folder);
     s_expect_refused (store, path, STATUS_BAD_REQUEST, "outside");
     cr_assert_eq (access (path, F_OK), -1);
@@ -185,7 +185,7 @@ Test (backup, what_does_not_fit_is_refused_and_leaves_nothing)
     store_hurry (store);
     snprintf (path, sizeof path, "%s/copy", place);
     s_expect_refused (store, path, STATUS_UNAVAILABLE, "stopping");
-    cr_assert_eq (access (path, F_OK), -1, "what was begun is removed");
+    cr_assert_eq (access (path, F_OK), -1, "the partial copy was removed");
     cr_assert_str_eq (store_error (store), "", "and the store goes on");
     store_destroy (&store);
     store = memory_store_new (DURABILITY_BATCH);

@@ -154,7 +154,7 @@ Test (bdb, a_folder_without_rights_is_refused_with_a_sentence)
     cr_assert_eq (chmod (folder, 0555), 0);
     if (geteuid () == 0)
         cr_assert_eq (seteuid (65534), 0);
-    s_expect_refused (folder, "is not ours to use", "right to read and write");
+    s_expect_refused (folder, "is not accessible to this user", "right to read and write");
     if (getuid () == 0)
         cr_assert_eq (seteuid (0), 0);
     chmod (folder, 0755);

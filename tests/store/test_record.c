@@ -121,7 +121,7 @@ Test (record, a_header_alone_is_checked_too)
     s_expect_refused (3, 8, "version"); /* and so do fields */
     s_expect_refused (3, 16, "flags");
     s_expect_refused (4, 1, "siblings");
-    s_expect_refused (24, 0xff, "longer than one can be");
+    s_expect_refused (24, 0xff, "is too long");
 }
 
 Test (record, a_full_buffer_refuses)

@@ -215,11 +215,11 @@ static void s_announce (const node_t *node, const config_t *config)
     else if (cache[0])
         node_log (node, LEVEL_NOTICE, "%s", cache);
     if (config->curve)
-        node_log (node, LEVEL_NOTICE, "all connections speak CURVE, and need a certificate");
+        node_log (node, LEVEL_NOTICE, "all connections use CURVE, and need a certificate");
     else if (config->trusted)
         node_log (node, LEVEL_WARNING,
-                  "security/trusted = yes and no CURVE: whoever reaches these addresses may read "
-                  "and write everything");
+                  "security/trusted = yes and no CURVE: anyone who can reach these addresses can "
+                  "read and write all data");
     node_log (node, LEVEL_NOTICE, "serving clients at %s", config->client);
     systemd_tell ("READY=1\nSTATUS=serving clients at %s", config->client);
 }
@@ -286,7 +286,7 @@ static int s_run (const arguments_t *arguments, const config_t *config, int sign
             asked = s_heed (node, signals);
     } while (state == NODE_RUNS && !asked);
     bool failed = state != NODE_RUNS;
-    systemd_tell ("STOPPING=1\nSTATUS=%s", failed ? why : "finishing what was begun");
+    systemd_tell ("STOPPING=1\nSTATUS=%s", failed ? why : "finishing the requests in progress");
     if (!failed)
         node_log (node, LEVEL_NOTICE, "stopping: %s", asked == SIGINT ? "SIGINT" : "SIGTERM");
     if (node_destroy (&node, why) != 0)

@@ -307,7 +307,7 @@ Test (plan, who_is_not_reached_counts_as_down)
     desk.snapshot->snapshot.members.items[1].reachable = false;
     s_plan (&desk);
     cr_assert_eq (desk.planned.below_r, 0);
-    cr_assert (s_warns (&desk, "not reached from here now"));
+    cr_assert (s_warns (&desk, "unreachable now"));
     cr_assert (s_warns (&desk, "node2"));
     s_name (&desk.request.lose, "node3");
     s_plan (&desk);
@@ -448,7 +448,7 @@ Test (plan, names_that_do_not_fit_are_refused)
     s_refused (&desk, "leave: node3 is not a member");
     s_name (&desk.request.leave, "node1");
     s_name (&desk.request.leave, "node2");
-    s_refused (&desk, "leave: node1 would have nobody");
+    s_refused (&desk, "leave: node1 would have no member");
     desk.snapshot->snapshot.members.items[1].state = MEMBER_REMOVED;
     s_name (&desk.request.leave, "node2");
     s_refused (&desk, "leave: node2 is not a member");

@@ -124,7 +124,7 @@ Test (waiting, a_write_does_not_begin_after_its_until)
     s_ask_in_vain (&rig, request);
     rig_ring (&rig, 3, 0);
     s_pass (&rig, 10);
-    s_check_refused (&rig, "nothing was asked");
+    s_check_refused (&rig, "has just started");
     rig_close (&rig);
 }
 
@@ -204,7 +204,7 @@ Test (waiting, a_first_ttl_counts_on_the_row_of_a_silent_member)
         if (known)
             cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_use_capabilities), 1);
         else
-            s_check_refused (&rig, "node3 has not said so");
+            s_check_refused (&rig, "node3 has not confirmed it");
         rig_close (&rig);
     }
 }

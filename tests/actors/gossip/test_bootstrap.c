@@ -212,7 +212,7 @@ Test (bootstrap, a_lost_founder_that_wrote_nothing_comes_back)
     mesh_t mesh;
     s_alone (&mesh);
     cr_assert (mesh_said (&mesh, 0, "asked: tcp"), "%s", mesh.nodes[0].log);
-    cr_assert (mesh_said (&mesh, 0, "folder is empty now"), "%s", mesh.nodes[0].log);
+    cr_assert (mesh_said (&mesh, 0, "has lost its data"), "%s", mesh.nodes[0].log);
     uint64_t cluster = mesh_ring (&mesh, 1)->identity.cluster, id = 0;
     for (size_t i = 0; i < 3; i++)
         if (mesh_ring (&mesh, 1)->members.items[i].node != mesh_id (&mesh, 1) &&
@@ -312,7 +312,7 @@ Test (bootstrap, an_endpoint_of_another_member_is_refused)
     mesh_start (&mesh, 2);
     mesh_run (&mesh, 10 * SECOND);
     cr_assert_eq (mesh_ring (&mesh, 0)->members.count, 2);
-    cr_assert_not_null (strstr (mesh.nodes[2].log, "where node2 answers: correct its"), "%s",
+    cr_assert_not_null (strstr (mesh.nodes[2].log, "the address of node2: correct its"), "%s",
                         mesh.nodes[2].log);
     mesh_stop (&mesh, 1); /* its place may be another's then */
     mesh_run (&mesh, 20 * SECOND);
@@ -406,7 +406,7 @@ Test (bootstrap, a_seed_is_an_endpoint)
         s_join (&mesh, 0, wrong[i]);
         const message_t *answer = mesh.nodes[0].answer;
         cr_assert (answer && answer->admin_reply.status == STATUS_BAD_REQUEST, "%s", wrong[i]);
-        cr_assert_eq (memcmp (answer->admin_reply.message.data, "`seed` is no endpoint", 21), 0);
+        cr_assert_eq (memcmp (answer->admin_reply.message.data, "`seed` is not an", 16), 0);
         message_destroy (&mesh.nodes[0].answer);
     }
     for (size_t i = 0; i < sizeof right / sizeof *right; i++) {
@@ -529,7 +529,7 @@ Test (bootstrap, who_waits_for_a_cluster_says_so)
     mesh_start (&mesh, 1);
     mesh_run (&mesh, 35 * SECOND);
     size_t lines = 0;
-    for (const char *at = mesh.nodes[1].log; (at = strstr (at, "no seed has answered")); at++)
+    for (const char *at = mesh.nodes[1].log; (at = strstr (at, "no seed has reported")); at++)
         lines++;
     cr_assert (lines >= 2 && lines <= 3, "%s", mesh.nodes[1].log);
     mesh_close (&mesh);

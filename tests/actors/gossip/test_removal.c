@@ -116,7 +116,7 @@ Test (removal, not_while_a_witness_is_silent)
         mesh_run (&mesh, 500 * MS);
         cr_assert_eq (removal_status (&mesh, 0), STATUS_UNAVAILABLE, "that is said in time");
         const bytes_t why = mesh.nodes[0].answer->admin_reply.message;
-        cr_assert_not_null (memmem (why.data, why.size, "did not say whether it reaches", 30));
+        cr_assert_not_null (memmem (why.data, why.size, "did not confirm that", 20));
         mesh.cut[1][0] = mesh.cut[3][0] = false;
         mesh_run (&mesh, 3 * SECOND);
         removal_wish (&mesh, 0, "node3");
@@ -375,7 +375,7 @@ Test (removal, what_nobody_holds_any_more_begins_anew_and_is_named)
     cr_assert_eq (removal_answer (&mesh, 0, "node2", ""), STATUS_OK);
     mesh_run (&mesh, 20 * SECOND);
     cr_assert_eq (s_named (&mesh, 0, dead), owned, "who is down might know better");
-    cr_assert (mesh_said (&mesh, 0, "given up once each member answers"));
+    cr_assert (mesh_said (&mesh, 0, "declared lost when all members answer"));
     cr_assert_not (mesh_ring (&mesh, 0)->settled);
     mesh_start (&mesh, 2);
     mesh_run (&mesh, 10 * SECOND);
@@ -389,7 +389,7 @@ Test (removal, what_nobody_holds_any_more_begins_anew_and_is_named)
     cr_assert_eq (owned, 0);
     size_t named = 0;
     for (size_t i = 0; i < 3; i += 2)
-        for (const char *at = mesh.nodes[i].log; (at = strstr (at, "begin anew")); at++)
+        for (const char *at = mesh.nodes[i].log; (at = strstr (at, "are now empty")); at++)
             named++;
     cr_assert (named == 1 || named == 2, "%zu lines: each that gave some up says so, once", named);
     mesh_close (&mesh);
@@ -424,7 +424,7 @@ Test (removal, what_was_given_away_in_time_is_not_lost)
     ring = mesh_ring (&mesh, 0);
     for (size_t i = 0; i < ring->slots.count; i++)
         cr_assert_eq (ring->slots.items[i].force, 0);
-    cr_assert_not (mesh_said (&mesh, 0, "begin anew"));
+    cr_assert_not (mesh_said (&mesh, 0, "are now empty"));
     mesh_close (&mesh);
 }
 

@@ -72,7 +72,7 @@ Test (removal_drain, who_was_out_of_touch_keeps_what_it_holds)
         mesh_t mesh;
         s_open (&mesh, late ? 20 * SECOND : 2 * SECOND, late ? 60 * SECOND : 2 * SECOND);
         mesh_run (&mesh, 20 * SECOND);
-        cr_assert_not_null (strstr (mesh.nodes[2].halted, "removed from the cluster for good"));
+        cr_assert_not_null (strstr (mesh.nodes[2].halted, "removed from the cluster"));
         cr_assert (mesh_said (&mesh, 2, "is not handed over"));
         cr_assert_eq (s_state (&mesh), -1);
         mesh_close (&mesh);
@@ -90,7 +90,7 @@ Test (removal_drain, nobody_takes_it)
     cr_assert_eq (mesh.nodes[2].keys, 1);
     mesh_start (&mesh, 2);
     mesh_run (&mesh, 5 * SECOND);
-    cr_assert_not_null (strstr (mesh.nodes[2].halted, "removed from the cluster for good"),
+    cr_assert_not_null (strstr (mesh.nodes[2].halted, "removed from the cluster"),
                         "its folder remembers");
     mesh_close (&mesh);
 }

@@ -95,9 +95,9 @@ Test (upgrade, a_member_that_goes_back_to_an_older_release_is_named_and_left_out
     mesh_run (&mesh, 20 * SECOND);
     cr_assert_not (mesh_reaches (&mesh, 0, 1));
     cr_assert_eq (mesh_ring (&mesh, 0)->members.count, 2);
-    cr_assert (mesh_said (&mesh, 0, "node2 runs a release that does not know them"), "%s",
+    cr_assert (mesh_said (&mesh, 0, "node2 runs a release that does not support them"), "%s",
                mesh.nodes[0].log);
-    cr_assert (mesh_said (&mesh, 0, "node3 runs a release that does not know them"), "%s",
+    cr_assert (mesh_said (&mesh, 0, "node3 runs a release that does not support them"), "%s",
                mesh.nodes[0].log);
     mesh_close (&mesh);
 }
@@ -170,6 +170,6 @@ Test (upgrade, a_member_that_went_back_unseen_is_left_out)
     s_replace_third (&mesh, s_age);
     mesh_run (&mesh, 10 * SECOND);
     cr_assert_not (mesh_reaches (&mesh, 0, 2) || mesh_reaches (&mesh, 2, 0));
-    cr_assert (mesh_said (&mesh, 0, "node3 runs a release that does not know them"));
+    cr_assert (mesh_said (&mesh, 0, "node3 runs a release that does not support them"));
     mesh_close (&mesh);
 }

@@ -589,7 +589,7 @@ Test (config, lists_a_thousand_mistakes_and_counts_the_rest)
     cr_assert_null (s_load_text (text, LIMIT_CONFIG_BYTES, said));
     char expected[400];
     snprintf (expected, sizeof expected,
-              "%s:1: file: %zu more mistakes are not listed; mend these first\n", s_path,
+              "%s:1: file: %zu more mistakes are not listed; fix these first\n", s_path,
               (size_t) LIMIT_CONFIG_BYTES / 2 + 6 - LIMIT_MISTAKES_COUNT);
     cr_assert_str_eq (said + strlen (said) - strlen (expected), expected);
     free (text);

@@ -12,17 +12,17 @@ Test (drop_counters, one_line_a_kind_and_quiet_time)
     drop_counters_add (&drops, DROP_MAILBOX, 3, "replica");
     drop_counters_add (&drops, DROP_FRAMES, 1, NULL);
     cr_assert (drop_counters_line (&drops, 5, line, sizeof line));
-    cr_assert_eq (strncmp (line, "3 lost", 6), 0, "%s", line);
+    cr_assert_eq (strncmp (line, "3 messages", 10), 0, "%s", line);
     cr_assert_not_null (strstr (line, "(replica)"), "%s", line);
     cr_assert (drop_counters_line (&drops, 5, line, sizeof line));
-    cr_assert_eq (strncmp (line, "1 refused", 9), 0, "%s", line);
+    cr_assert_eq (strncmp (line, "1 malformed", 11), 0, "%s", line);
     cr_assert_not (drop_counters_line (&drops, 5, line, sizeof line));
 
     for (int i = 0; i < 1000; i++)
         drop_counters_add (&drops, DROP_MAILBOX, 1, "gossip");
     cr_assert_not (drop_counters_line (&drops, 4 + DROP_COUNTERS_QUIET_US, line, sizeof line));
     cr_assert (drop_counters_line (&drops, 5 + DROP_COUNTERS_QUIET_US, line, sizeof line));
-    cr_assert_eq (strncmp (line, "1000 lost", 9), 0, "%s", line);
+    cr_assert_eq (strncmp (line, "1000 messages", 13), 0, "%s", line);
     cr_assert_not (drop_counters_line (&drops, 5 + DROP_COUNTERS_QUIET_US, line, sizeof line));
     cr_assert_eq (drops.count[DROP_MAILBOX], 1003);
 }

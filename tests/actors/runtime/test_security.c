@@ -204,6 +204,6 @@ Test (security, a_secret_key_is_its_owners_alone)
     s_certificate (rig.folder, "node.cert", &rig.own, false);
     s_refuse (&rig, "has no secret key");
     folder_write (rig.folder, "node.cert", "nothing", 7);
-    s_refuse (&rig, "no certificate");
+    s_refuse (&rig, "not a certificate");
     folder_remove (rig.folder);
 }
