@@ -116,12 +116,12 @@ cw_status_t key_count_partitions (cw_client_t *client, uint32_t *partitions)
 {
     cw_reply_t reply = {0};
     cw_status_t status = cw_ring (client, &reply);
-    ring_reply_t rings;
+    ring_reply_t ring;
     *partitions = 0;
     if (status == CW_OK &&
-        codec_decode (&ring_reply_schema, bytes_view (reply.data, reply.size), &rings, NULL) == 0) {
-        *partitions = rings.partitions;
-        codec_clear (&ring_reply_schema, &rings);
+        codec_decode (&ring_reply_schema, bytes_view (reply.data, reply.size), &ring, NULL) == 0) {
+        *partitions = ring.partitions;
+        codec_clear (&ring_reply_schema, &ring);
     }
     cw_reply_clear (&reply);
     return status;

@@ -41,9 +41,9 @@ static summary_t s_sum_up (const inspect_reply_t *inspected)
     summary_t sum = {0};
     bytes_t first = bytes_view (NULL, 0);
     for (size_t i = 0; i < inspected->replicas.count; i++) {
-        const replica_status_t *holding = &inspected->replicas.items[i];
-        bytes_t digest = holding->digest;
-        if (!bytes_equal (holding->role, bytes_text ("owner"))) {
+        const replica_status_t *replica = &inspected->replicas.items[i];
+        bytes_t digest = replica->digest;
+        if (!bytes_equal (replica->role, bytes_text ("owner"))) {
             sum.hints++;
             continue;
         }
@@ -111,24 +111,24 @@ static void s_print (const inspect_reply_t *inspected)
     table_t table;
     table_begin (&table, titles);
     for (size_t i = 0; i < inspected->replicas.count; i++) {
-        const replica_status_t *holding = &inspected->replicas.items[i];
-        table_add (&table, print_format ("%" PRIu32, holding->slot));
-        table_add (&table, print_text (holding->node, false));
-        table_add (&table, print_text (holding->role, false));
-        table_add (&table, memory_string (holding->reachable ? "yes" : "no"));
-        table_add (&table, s_said (holding->digest));
-        table_add (&table, s_said (holding->values));
-        table_add (&table, s_said (holding->bytes));
-        table_add (&table, s_said (holding->tombstone));
+        const replica_status_t *replica = &inspected->replicas.items[i];
+        table_add (&table, print_format ("%" PRIu32, replica->slot));
+        table_add (&table, print_text (replica->node, false));
+        table_add (&table, print_text (replica->role, false));
+        table_add (&table, memory_string (replica->reachable ? "yes" : "no"));
+        table_add (&table, s_said (replica->digest));
+        table_add (&table, s_said (replica->values));
+        table_add (&table, s_said (replica->bytes));
+        table_add (&table, s_said (replica->tombstone));
         if (ends)
-            table_add (&table, HAS (replica_status, holding, ends) ? s_time (holding->ends)
+            table_add (&table, HAS (replica_status, replica, ends) ? s_time (replica->ends)
                                                                    : memory_string ("never"));
         if (counts)
-            table_add (&table, HAS (replica_status, holding, count)
-                                   ? print_format ("%" PRId64, holding->count)
+            table_add (&table, HAS (replica_status, replica, count)
+                                   ? print_format ("%" PRId64, replica->count)
                                    : memory_string ("?"));
         if (fields)
-            table_add (&table, print_format ("%" PRIu32, holding->fields));
+            table_add (&table, print_format ("%" PRIu32, replica->fields));
     }
     s_print_summary (inspected);
     table_print (&table, stdout);

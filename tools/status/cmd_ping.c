@@ -52,19 +52,19 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     answers_t answers = {.list = json_array ()};
     table_begin (&answers.table, titles);
     cw_reply_t reply = {0};
-    status_reply_t condition = {0};
+    status_reply_t status = {0};
     bool known = cw_status (client, &reply) == CW_OK &&
-                 codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size),
-                               &condition, NULL) == 0;
-    for (size_t i = 0; i < condition.members.count; i++) {
-        const member_status_t *fellow = &condition.members.items[i];
-        char *endpoint = print_text (fellow->client, false);
-        cw_client_t *member = connect_member (options, endpoint, fellow->key, MEMBER_MS);
-        s_ask (&answers, member, fellow->name, fellow->client);
+                 codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &status,
+                               NULL) == 0;
+    for (size_t i = 0; i < status.members.count; i++) {
+        const member_status_t *member_status = &status.members.items[i];
+        char *endpoint = print_text (member_status->client, false);
+        cw_client_t *member = connect_member (options, endpoint, member_status->key, MEMBER_MS);
+        s_ask (&answers, member, member_status->name, member_status->client);
         cw_destroy (&member);
         free (endpoint);
     }
-    if (condition.members.count == 0) /* it has no cluster yet */
+    if (status.members.count == 0) /* it has no cluster yet */
         s_ask (&answers, client, bytes_text ("-"), bytes_text (options->endpoints));
     if (options->json)
         print_json_line (json_incref (answers.list), stdout, 2);
@@ -73,7 +73,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     table_end (&answers.table);
     json_decref (answers.list);
     if (known)
-        codec_clear (&status_reply_schema, &condition);
+        codec_clear (&status_reply_schema, &status);
     cw_reply_clear (&reply);
     return COMMAND_DONE;
 }

@@ -21,37 +21,37 @@ static int s_by_name (const void *left, const void *right)
                           ((const member_status_t *) right)->name);
 }
 
-static void s_print_members (const status_reply_t *condition)
+static void s_print_members (const status_reply_t *status)
 {
     static const char *const titles[] = {"NODE",   "STATE",  "REACHABLE", "ZONE", ">WEIGHT",
                                          ">SLOTS", "CLIENT", "VERSION",   NULL};
     table_t table;
     table_begin (&table, titles);
-    for (size_t i = 0; i < condition->members.count; i++) {
-        const member_status_t *fellow = &condition->members.items[i];
-        table_add (&table, print_text (fellow->name, false));
-        table_add (&table, print_text (fellow->state, false));
-        table_add (&table, memory_string (fellow->reachable ? "yes" : "no"));
+    for (size_t i = 0; i < status->members.count; i++) {
+        const member_status_t *member = &status->members.items[i];
+        table_add (&table, print_text (member->name, false));
+        table_add (&table, print_text (member->state, false));
+        table_add (&table, memory_string (member->reachable ? "yes" : "no"));
         table_add (&table,
-                   fellow->zone.size ? print_text (fellow->zone, false) : memory_string ("-"));
-        table_add (&table, print_format ("%.4g", fellow->weight));
-        table_add (&table, print_format ("%" PRIu64, fellow->slots));
-        table_add (&table, print_text (fellow->client, false));
-        table_add (&table, fellow->version.size ? print_text (fellow->version, false)
+                   member->zone.size ? print_text (member->zone, false) : memory_string ("-"));
+        table_add (&table, print_format ("%.4g", member->weight));
+        table_add (&table, print_format ("%" PRIu64, member->slots));
+        table_add (&table, print_text (member->client, false));
+        table_add (&table, member->version.size ? print_text (member->version, false)
                                                 : memory_string ("-"));
     }
     table_print (&table, stdout);
     table_end (&table);
 }
 
-static void s_print_transfers (const status_reply_t *condition)
+static void s_print_transfers (const status_reply_t *status)
 {
     static const char *const titles[] = {">PARTITION", ">SLOT", "FROM",   "TO",
                                          "PHASE",      ">DONE", ">TOTAL", NULL};
     table_t table;
     table_begin (&table, titles);
-    for (size_t i = 0; i < condition->transfers.count; i++) {
-        const transfer_t *transfer = &condition->transfers.items[i];
+    for (size_t i = 0; i < status->transfers.count; i++) {
+        const transfer_t *transfer = &status->transfers.items[i];
         table_add (&table, print_format ("%" PRIu32, transfer->partition));
         table_add (&table, print_format ("%" PRIu32, transfer->slot));
         char *waits = print_text (transfer->waits, false);
@@ -68,45 +68,44 @@ static void s_print_transfers (const status_reply_t *condition)
     table_end (&table);
 }
 
-static void s_print (status_reply_t *condition, const char *health)
+static void s_print (status_reply_t *status, const char *health)
 {
-    if (condition->members.count)
-        qsort (condition->members.items, condition->members.count, sizeof (member_status_t),
-               s_by_name);
-    char *summary = health_summary (condition), *node = print_text (condition->node, false);
-    char *keys = print_count (condition->keys, "key");
-    char *hints = print_count (condition->hints, "hint");
-    char *transfers = print_count (condition->transfers.count, "transfer");
+    if (status->members.count)
+        qsort (status->members.items, status->members.count, sizeof (member_status_t), s_by_name);
+    char *summary = health_summary (status), *node = print_text (status->node, false);
+    char *keys = print_count (status->keys, "key");
+    char *hints = print_count (status->hints, "hint");
+    char *transfers = print_count (status->transfers.count, "transfer");
     printf ("%s\n%s\nas %s sees it: up for %" PRIu64 " s, ring version %" PRIu64
             ", about %s here, %s for others, %s\n\n",
-            health, summary, node, condition->uptime, condition->version, keys, hints, transfers);
+            health, summary, node, status->uptime, status->version, keys, hints, transfers);
     free (summary);
     free (node);
     free (keys);
     free (hints);
     free (transfers);
-    s_print_members (condition);
-    if (condition->transfers.count)
-        s_print_transfers (condition);
+    s_print_members (status);
+    if (status->transfers.count)
+        s_print_transfers (status);
 }
 
 /*  If slots move or are rebuilt, prints the time that is left: that of a plan without a change.
  *  The line avoids the word "left", by which scripts see that a node may be stopped. */
-static void s_print_time (const status_reply_t *condition, cw_client_t *client)
+static void s_print_time (const status_reply_t *status, cw_client_t *client)
 {
-    bool moves = condition->transfers.count > 0;
-    for (size_t i = 0; i < condition->members.count; i++) {
-        const member_status_t *fellow = &condition->members.items[i];
-        moves = moves || fellow->rebuilding > 0 ||
-                bytes_equal (fellow->state, bytes_text ("joining")) ||
-                bytes_equal (fellow->state, bytes_text ("leaving"));
+    bool moves = status->transfers.count > 0;
+    for (size_t i = 0; i < status->members.count; i++) {
+        const member_status_t *member = &status->members.items[i];
+        moves = moves || member->rebuilding > 0 ||
+                bytes_equal (member->state, bytes_text ("joining")) ||
+                bytes_equal (member->state, bytes_text ("leaving"));
     }
     cw_reply_t reply = {0};
     plan_reply_t planned;
-    if (moves && condition->rate > 0 && cw_plan (client, &(cw_plan_t){0}, &reply) == CW_OK &&
+    if (moves && status->rate > 0 && cw_plan (client, &(cw_plan_t){0}, &reply) == CW_OK &&
         codec_decode (&plan_reply_schema, bytes_view (reply.data, reply.size), &planned, NULL) ==
             0) {
-        char *time = print_duration (planned.seconds), *rate = print_bytes (condition->rate);
+        char *time = print_duration (planned.seconds), *rate = print_bytes (status->rate);
         if (planned.seconds > 0)
             printf ("\ntime remaining: about %s at %s per second (repair/rate)\n", time, rate);
         free (time);
@@ -117,31 +116,31 @@ static void s_print_time (const status_reply_t *condition, cw_client_t *client)
 }
 
 /*  Prints a node's status. Returns whether all keys can be read and written. */
-static bool s_show (const options_t *options, cw_client_t *client, status_reply_t *condition,
+static bool s_show (const options_t *options, cw_client_t *client, status_reply_t *status,
                     const cw_reply_t *reply)
 {
     char *health;
-    health_judge (condition, &health);
+    health_judge (status, &health);
     if (options->json)
         print_json_reply (bytes_view (reply->data, reply->size), health);
     else
-        s_print (condition, health);
+        s_print (status, health);
     if (!options->json)
-        s_print_time (condition, client);
+        s_print_time (status, client);
     free (health);
-    return health_serves (condition);
+    return health_serves (status);
 }
 
 /*  Prints the reason for waiting: at once, and then every few seconds. */
-static void s_explain (const status_reply_t *condition, const cw_client_t *client, uint64_t *due_ms)
+static void s_explain (const status_reply_t *status, const cw_client_t *client, uint64_t *due_ms)
 {
     uint64_t now_ms = clock_now_ms ();
     if (now_ms < *due_ms)
         return;
     *due_ms = now_ms + SAY_MS;
     char *health = NULL;
-    if (condition)
-        health_judge (condition, &health);
+    if (status)
+        health_judge (status, &health);
     command_say ("waiting: %s", health ? health : cw_error (client));
     free (health);
 }
@@ -152,24 +151,24 @@ static command_exit_t s_wait (const options_t *options, cw_client_t *client)
     uint64_t said_ms = 0, end_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
     for (;;) {
         cw_reply_t reply = {0};
-        status_reply_t condition;
+        status_reply_t status;
         bool told = cw_status (client, &reply) == CW_OK &&
                     codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size),
-                                  &condition, NULL) == 0;
+                                  &status, NULL) == 0;
         bool served = false;
         if (told) {
-            legacy_availability_fetch (&condition, client);
-            served = health_serves (&condition);
+            legacy_availability_fetch (&status, client);
+            served = health_serves (&status);
         }
         bool over = options_given (options, "--timeout") && clock_now_ms () >= end_ms;
         if (!served && !over)
-            s_explain (told ? &condition : NULL, client, &said_ms);
+            s_explain (told ? &status : NULL, client, &said_ms);
         else if (told)
-            s_show (options, client, &condition, &reply);
+            s_show (options, client, &status, &reply);
         else
             command_say ("%s", cw_error (client));
         if (told)
-            codec_clear (&status_reply_schema, &condition);
+            codec_clear (&status_reply_schema, &status);
         cw_reply_clear (&reply);
         if (served || over)
             return served ? COMMAND_DONE : COMMAND_LATE;
@@ -183,14 +182,14 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         return s_wait (options, client);
     cw_reply_t reply = {0};
     cw_status_t status = cw_status (client, &reply);
-    status_reply_t condition;
+    status_reply_t status_reply;
     command_exit_t result =
-        command_decode (client, status, &reply, &status_reply_schema, &condition);
+        command_decode (client, status, &reply, &status_reply_schema, &status_reply);
     if (result == COMMAND_DONE) {
-        legacy_availability_fetch (&condition, client);
-        if (!s_show (options, client, &condition, &reply) && options_given (options, "--check"))
+        legacy_availability_fetch (&status_reply, client);
+        if (!s_show (options, client, &status_reply, &reply) && options_given (options, "--check"))
             result = COMMAND_REFUSED;
-        codec_clear (&status_reply_schema, &condition);
+        codec_clear (&status_reply_schema, &status_reply);
     }
     cw_reply_clear (&reply);
     return result;

@@ -63,10 +63,10 @@ static void s_clear_nodes (node_t *nodes, size_t count)
 }
 
 /*  Returns the member's node from the last poll, with its connection, or a new one. */
-static node_t s_recall (top_t *self, const member_status_t *fellow)
+static node_t s_recall (top_t *self, const member_status_t *member)
 {
-    node_t node = {.name = print_text (fellow->name, false),
-                   .endpoint = print_text (fellow->client, false),
+    node_t node = {.name = print_text (member->name, false),
+                   .endpoint = print_text (member->client, false),
                    .waits = NAN,
                    .hit_percent = NAN};
     for (size_t i = 0; i < self->count; i++) {
@@ -79,72 +79,72 @@ static node_t s_recall (top_t *self, const member_status_t *fellow)
         old->client = NULL;
     }
     if (!node.client)
-        node.client = connect_member (self->options, node.endpoint, fellow->key, MEMBER_MS);
-    certificate_decode (fellow->key, node.key.public_key);
+        node.client = connect_member (self->options, node.endpoint, member->key, MEMBER_MS);
+    certificate_decode (member->key, node.key.public_key);
     return node;
 }
 
-static void s_note_reads (node_t *node, const stats_reply_t *tally, double seconds)
+static void s_note_reads (node_t *node, const stats_reply_t *stats, double seconds)
 {
     const stats_reply_t *last = &node->last;
-    if (!HAS (stats_reply, tally, disk_waits) || tally->disk_waits < last->disk_waits ||
-        tally->cache_hits < last->cache_hits || tally->cache_misses < last->cache_misses)
+    if (!HAS (stats_reply, stats, disk_waits) || stats->disk_waits < last->disk_waits ||
+        stats->cache_hits < last->cache_hits || stats->cache_misses < last->cache_misses)
         return;
-    double hits = (double) (tally->cache_hits - last->cache_hits);
-    double pages = hits + (double) (tally->cache_misses - last->cache_misses);
-    node->waits = (double) (tally->disk_waits - last->disk_waits) / seconds;
+    double hits = (double) (stats->cache_hits - last->cache_hits);
+    double pages = hits + (double) (stats->cache_misses - last->cache_misses);
+    node->waits = (double) (stats->disk_waits - last->disk_waits) / seconds;
     node->hit_percent = pages > 0 ? 100 * hits / pages : NAN;
 }
 
 static void s_ask (node_t *node)
 {
-    stats_reply_t tally;
+    stats_reply_t stats;
     cw_reply_t reply = {0};
     bool before = node->told;
     node->told =
         node->client && cw_stats (node->client, &reply) == CW_OK &&
-        codec_decode (&stats_reply_schema, bytes_view (reply.data, reply.size), &tally, NULL) == 0;
+        codec_decode (&stats_reply_schema, bytes_view (reply.data, reply.size), &stats, NULL) == 0;
     if (node->told) {
-        double seconds = ((double) tally.time - (double) node->last.time) / 1e3;
+        double seconds = ((double) stats.time - (double) node->last.time) / 1e3;
         /* A restarted process counts from 0. */
-        if (before && seconds > 0 && tally.gets >= node->last.gets &&
-            tally.puts >= node->last.puts) {
-            node->gets = (double) (tally.gets - node->last.gets) / seconds;
-            node->puts = (double) (tally.puts - node->last.puts) / seconds;
-            s_note_reads (node, &tally, seconds);
+        if (before && seconds > 0 && stats.gets >= node->last.gets &&
+            stats.puts >= node->last.puts) {
+            node->gets = (double) (stats.gets - node->last.gets) / seconds;
+            node->puts = (double) (stats.puts - node->last.puts) / seconds;
+            s_note_reads (node, &stats, seconds);
         }
-        node->last = tally;
-        codec_clear (&stats_reply_schema, &tally);
+        node->last = stats;
+        codec_clear (&stats_reply_schema, &stats);
     }
     cw_reply_clear (&reply);
 }
 
-static void s_take (top_t *self, const status_reply_t *condition)
+static void s_take (top_t *self, const status_reply_t *status)
 {
-    node_t *nodes = memory_new (condition->members.count, sizeof *nodes);
+    node_t *nodes = memory_new (status->members.count, sizeof *nodes);
     size_t count = 0;
-    for (size_t i = 0; i < condition->members.count; i++) {
-        const member_status_t *fellow = &condition->members.items[i];
-        if (bytes_equal (fellow->state, bytes_text ("left")) ||
-            bytes_equal (fellow->state, bytes_text ("removed")))
+    for (size_t i = 0; i < status->members.count; i++) {
+        const member_status_t *member = &status->members.items[i];
+        if (bytes_equal (member->state, bytes_text ("left")) ||
+            bytes_equal (member->state, bytes_text ("removed")))
             continue;
         node_t *node = &nodes[count++];
-        *node = s_recall (self, fellow);
-        if (fellow->reachable)
+        *node = s_recall (self, member);
+        if (member->reachable)
             s_ask (node);
         else
             node->told = false;
-        node->state = fellow->reachable && !node->told ? memory_string ("silent")
-                      : fellow->reachable              ? print_text (fellow->state, false)
+        node->state = member->reachable && !node->told ? memory_string ("silent")
+                      : member->reachable              ? print_text (member->state, false)
                                                        : memory_string ("unreachable");
     }
     s_clear_nodes (self->nodes, self->count);
     self->nodes = nodes;
     self->count = count;
     free (self->health);
-    health_judge (condition, &self->health);
+    health_judge (status, &self->health);
     free (self->summary);
-    self->summary = health_summary (condition);
+    self->summary = health_summary (status);
 }
 
 /*  Makes a client of all members, so that the display survives a failure of the given node. */
@@ -173,7 +173,7 @@ static command_exit_t s_look (top_t *self, cw_client_t *client)
 {
     cw_client_t *asked = self->client ? self->client : client;
     cw_reply_t reply = {0};
-    status_reply_t condition;
+    status_reply_t status_reply;
     cw_status_t status = cw_status (asked, &reply);
     command_exit_t result = COMMAND_REFUSED;
     if (status != CW_OK && self->client) { /* the screen has no room for a separate error message */
@@ -181,11 +181,11 @@ static command_exit_t s_look (top_t *self, cw_client_t *client)
         self->health = print_format ("no node answers: %s", cw_error (asked));
         self->summary[0] = '\0';
     } else
-        result = command_decode (asked, status, &reply, &status_reply_schema, &condition);
+        result = command_decode (asked, status, &reply, &status_reply_schema, &status_reply);
     if (result == COMMAND_DONE) {
-        legacy_availability_fetch (&condition, asked);
-        s_take (self, &condition);
-        codec_clear (&status_reply_schema, &condition);
+        legacy_availability_fetch (&status_reply, asked);
+        s_take (self, &status_reply);
+        codec_clear (&status_reply_schema, &status_reply);
         if (!self->client)
             s_widen (self);
     }

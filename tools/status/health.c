@@ -12,8 +12,8 @@
 
 /*  A summary of a reply to `status`. */
 typedef struct {
-    const status_reply_t *condition;
-    const member_status_t **fellows; /* the current members, sorted by name; owned */
+    const status_reply_t *status_reply;
+    const member_status_t **sorted; /* the current members, sorted by name; owned */
     size_t members;
     size_t reached;
     size_t joining;
@@ -22,14 +22,14 @@ typedef struct {
 
 /* ---- members ---- */
 
-static bool s_is (const member_status_t *fellow, const char *state)
+static bool s_is (const member_status_t *member, const char *state)
 {
-    return bytes_equal (fellow->state, bytes_text (state));
+    return bytes_equal (member->state, bytes_text (state));
 }
 
-static bool s_is_skewed (const member_status_t *fellow)
+static bool s_is_skewed (const member_status_t *member)
 {
-    return llabs (fellow->clock_offset) > LIMIT_CLOCK_MS;
+    return llabs (member->clock_offset) > LIMIT_CLOCK_MS;
 }
 
 static int s_by_name (const void *left, const void *right)
@@ -38,64 +38,64 @@ static int s_by_name (const void *left, const void *right)
     return bytes_compare ((*one)->name, (*other)->name);
 }
 
-static view_t s_view (const status_reply_t *condition)
+static view_t s_view (const status_reply_t *status)
 {
-    view_t view = {.condition = condition,
-                   .fellows = memory_new (condition->members.count + 1, sizeof *view.fellows)};
-    for (size_t i = 0; i < condition->members.count; i++) {
-        const member_status_t *fellow = &condition->members.items[i];
-        if (s_is (fellow, "left") || s_is (fellow, "removed"))
+    view_t view = {.status_reply = status,
+                   .sorted = memory_new (status->members.count + 1, sizeof *view.sorted)};
+    for (size_t i = 0; i < status->members.count; i++) {
+        const member_status_t *member = &status->members.items[i];
+        if (s_is (member, "left") || s_is (member, "removed"))
             continue;
-        view.fellows[view.members++] = fellow;
-        view.reached += fellow->reachable;
-        view.joining += s_is (fellow, "joining");
-        view.leaving += s_is (fellow, "leaving");
+        view.sorted[view.members++] = member;
+        view.reached += member->reachable;
+        view.joining += s_is (member, "joining");
+        view.leaving += s_is (member, "leaving");
     }
-    qsort (view.fellows, view.members, sizeof *view.fellows, s_by_name);
+    qsort (view.sorted, view.members, sizeof *view.sorted, s_by_name);
     return view;
 }
 
 /*  The member of that name, or NULL. */
-static const member_status_t *s_member (const status_reply_t *condition, bytes_t name)
+static const member_status_t *s_member (const status_reply_t *status, bytes_t name)
 {
-    for (size_t i = 0; i < condition->members.count; i++)
-        if (bytes_equal (condition->members.items[i].name, name))
-            return &condition->members.items[i];
+    for (size_t i = 0; i < status->members.count; i++)
+        if (bytes_equal (status->members.items[i].name, name))
+            return &status->members.items[i];
     return NULL;
 }
 
-static bool s_is_missing (const member_status_t *fellow)
+static bool s_is_missing (const member_status_t *member)
 {
-    return !fellow->reachable;
+    return !member->reachable;
 }
-static bool s_is_rebuilding (const member_status_t *fellow)
+static bool s_is_rebuilding (const member_status_t *member)
 {
-    return fellow->reachable && fellow->rebuilding > 0 && s_is (fellow, "up");
+    return member->reachable && member->rebuilding > 0 && s_is (member, "up");
 }
-static bool s_has_full_disk (const member_status_t *fellow)
+static bool s_has_full_disk (const member_status_t *member)
 {
-    return fellow->reachable && fellow->disk_full;
+    return member->reachable && member->disk_full;
 }
-static bool s_is_contested (const member_status_t *fellow)
+static bool s_is_contested (const member_status_t *member)
 {
-    return fellow->contested;
+    return member->contested;
 }
-static bool s_is_counting (const member_status_t *fellow)
+static bool s_is_counting (const member_status_t *member)
 {
-    return fellow->reachable && fellow->counting;
+    return member->reachable && member->counting;
 }
-static bool s_has_full_hints (const member_status_t *fellow)
+static bool s_has_full_hints (const member_status_t *member)
 {
-    return fellow->reachable && fellow->hints_full;
+    return member->reachable && member->hints_full;
 }
 
-static bool s_is_joining (const member_status_t *fellow)
+static bool s_is_joining (const member_status_t *member)
 {
-    return s_is (fellow, "joining");
+    return s_is (member, "joining");
 }
-static bool s_is_leaving (const member_status_t *fellow)
+static bool s_is_leaving (const member_status_t *member)
 {
-    return s_is (fellow, "leaving");
+    return s_is (member, "leaving");
 }
 
 /*  What may be the matter with a member, the worst first. */
@@ -123,11 +123,11 @@ static health_t s_trouble (const view_t *view, char **words)
     for (size_t i = 0; i < sizeof s_troubles / sizeof *s_troubles; i++) {
         size_t count = 0, last = 0;
         for (size_t j = 0; j < view->members; j++)
-            if (s_troubles[i].belongs (view->fellows[j]))
+            if (s_troubles[i].belongs (view->sorted[j]))
                 count++, last = j;
         if (count == 0)
             continue;
-        char *name = print_text (view->fellows[last]->name, false);
+        char *name = print_text (view->sorted[last]->name, false);
         *words = count == 1 ? print_format ("%s %s. ", name, s_troubles[i].one)
                             : print_format ("%zu nodes %s. ", count, s_troubles[i].many);
         free (name);
@@ -143,10 +143,10 @@ static size_t s_name (FILE *out, const view_t *view, const char *before,
 {
     size_t count = 0;
     for (size_t i = 0; i < view->members; i++) {
-        if (!belongs (view->fellows[i]) || ++count > NAMES_COUNT)
+        if (!belongs (view->sorted[i]) || ++count > NAMES_COUNT)
             continue;
         fputs (count == 1 ? before : ", ", out);
-        print_escaped (out, view->fellows[i]->name, false);
+        print_escaped (out, view->sorted[i]->name, false);
     }
     if (count > NAMES_COUNT)
         fprintf (out, " and %zu more", count - NAMES_COUNT);
@@ -166,17 +166,17 @@ static void s_lack (FILE *out, uint64_t lacking, uint64_t partitions, const char
 }
 
 /*  Writes the effect on clients, if any, followed by "; ". */
-static void s_suffer (FILE *out, const status_reply_t *condition)
+static void s_suffer (FILE *out, const status_reply_t *status)
 {
-    uint64_t reads = condition->unreadable, writes = condition->unwritable;
+    uint64_t reads = status->unreadable, writes = status->unwritable;
     if (reads > 0 && reads == writes)
-        s_lack (out, reads, condition->partitions, "read or written");
+        s_lack (out, reads, status->partitions, "read or written");
     else if (reads > 0)
-        s_lack (out, reads, condition->partitions, "read");
+        s_lack (out, reads, status->partitions, "read");
     if (reads > 0 && writes > 0 && reads != writes)
         fputs (", ", out);
     if (writes > 0 && reads != writes)
-        s_lack (out, writes, condition->partitions, "written");
+        s_lack (out, writes, status->partitions, "written");
     if (reads > 0 || writes > 0)
         fputs ("; ", out);
 }
@@ -186,18 +186,18 @@ static void s_note_clocks (FILE *out, const view_t *view)
 {
     size_t count = 0;
     for (size_t i = 0; i < view->members && count < NAMES_COUNT; i++) {
-        const member_status_t *fellow = view->fellows[i];
-        if (!s_is_skewed (fellow))
+        const member_status_t *member = view->sorted[i];
+        if (!s_is_skewed (member))
             continue;
-        uint64_t minutes = ((uint64_t) llabs (fellow->clock_offset) + 30000) / 60000;
+        uint64_t minutes = ((uint64_t) llabs (member->clock_offset) + 30000) / 60000;
         uint64_t hours = (minutes + 30) / 60;
         char *span = minutes < 120 ? print_count (minutes, "minute")
                      : hours < 48  ? print_count (hours, "hour")
                                    : print_count ((hours + 12) / 24, "day");
         fputs (count++ == 0 ? "; the clock of " : ", that of ", out);
-        print_escaped (out, fellow->name, false);
+        print_escaped (out, member->name, false);
         fprintf (out, " is %s %s the others", span,
-                 fellow->clock_offset > 0 ? "ahead of" : "behind");
+                 member->clock_offset > 0 ? "ahead of" : "behind");
         free (span);
     }
     if (count > 0)
@@ -207,42 +207,42 @@ static void s_note_clocks (FILE *out, const view_t *view)
 /*  Writes the problems other than unreachable members, each after "; ". */
 static void s_note (FILE *out, const view_t *view)
 {
-    const status_reply_t *condition = view->condition;
+    const status_reply_t *status = view->status_reply;
     if (s_name (out, view, "; the disk is full on ", s_has_full_disk) > 0)
         fputs (", so writes are refused there: free some space", out);
     if (s_name (out, view, "; the same advertise/peer is set on ", s_is_contested) > 0)
         fputs (", so one of them gets no data: correct the setting and restart that node", out);
     s_note_clocks (out, view);
-    if (condition->expiry_waits.size > 0) {
+    if (status->expiry_waits.size > 0) {
         fputs ("; expired values stay on disk while ", out);
-        print_escaped (out, condition->expiry_waits, false);
+        print_escaped (out, status->expiry_waits, false);
         fputs (" is away: start it, or remove it if it will never return", out);
     }
     if (s_name (out, view, "; keys are being counted at ", s_is_counting) > 0)
         fputs (", which delays repairs", out);
-    if (HAS (status_reply, condition, counted))
-        fprintf (out, "; %" PRIu32 " %% of the keys here are counted", condition->counted);
+    if (HAS (status_reply, status, counted))
+        fprintf (out, "; %" PRIu32 " %% of the keys here are counted", status->counted);
     s_name (out, view, "; slots are being rebuilt at ", s_is_rebuilding);
-    for (size_t i = 0; i < condition->transfers.count; i++) {
-        bytes_t awaited = condition->transfers.items[i].waits;
+    for (size_t i = 0; i < status->transfers.count; i++) {
+        bytes_t awaited = status->transfers.items[i].waits;
         if (awaited.size == 0)
             continue;
-        const member_status_t *fellow = s_member (condition, awaited);
+        const member_status_t *member = s_member (status, awaited);
         fputs ("; a rebuild here waits for ", out);
         print_escaped (out, awaited, false);
         fputs (", which may have the only copy of some writes", out);
-        fputs (fellow && fellow->reachable ? "" : ": start it", out);
+        fputs (member && member->reachable ? "" : ": start it", out);
         break;
     }
     if (s_name (out, view, "; limits/hints is reached on ", s_has_full_hints) > 0)
         fputs (", so nodes that are down will take longer to catch up", out);
-    for (size_t i = 0; i < condition->paused.count; i++) {
+    for (size_t i = 0; i < status->paused.count; i++) {
         fputs (i == 0 ? "; paused here until `cartwheel resume`: " : ", ", out);
-        print_escaped (out, condition->paused.items[i].name, false);
+        print_escaped (out, status->paused.items[i].name, false);
     }
-    if (view->members < condition->n)
+    if (view->members < status->n)
         fprintf (out, "; each key has %zu of %" PRIu32 " replicas until more nodes join",
-                 view->members, condition->n);
+                 view->members, status->n);
 }
 
 /* ---- the node's own state ---- */
@@ -250,8 +250,8 @@ static void s_note (FILE *out, const view_t *view)
 /*  Describes a node that is not ready. */
 static health_t s_unready (FILE *out, const view_t *view, const char *node, const char *cluster)
 {
-    const status_reply_t *condition = view->condition;
-    const member_status_t *self = s_member (condition, condition->node);
+    const status_reply_t *status = view->status_reply;
+    const member_status_t *self = s_member (status, status->node);
     fputs ("not ready: ", out);
     if (!view->members) {
         fprintf (out,
@@ -260,7 +260,7 @@ static health_t s_unready (FILE *out, const view_t *view, const char *node, cons
                  node, cluster);
         return HEALTH_NOT_READY;
     }
-    s_suffer (out, condition);
+    s_suffer (out, status);
     fprintf (out,
              "%s of cluster %s is still waiting for its data or for other members (%zu of %zu "
              "nodes reachable)",
@@ -273,29 +273,29 @@ static health_t s_unready (FILE *out, const view_t *view, const char *node, cons
 /*  Whether the only problem is that the cluster never had enough members for a quorum. */
 static bool s_is_young (const view_t *view)
 {
-    const status_reply_t *condition = view->condition;
+    const status_reply_t *status = view->status_reply;
     return view->reached == view->members &&
-           (view->members < condition->r || view->members < condition->w);
+           (view->members < status->r || view->members < status->w);
 }
 
 /*  Writes "degraded: " and the cause; or the effect on clients, and then the cause. */
 static void s_degraded (FILE *out, const view_t *view, const char *node, const char *cluster)
 {
-    const status_reply_t *condition = view->condition;
+    const status_reply_t *status = view->status_reply;
     fputs ("degraded: ", out);
     if (view->reached < view->members) {
         fprintf (out, "%s reaches %zu of %zu nodes of cluster %s", node, view->reached,
                  view->members, cluster);
         s_name (out, view, ", not ", s_is_missing);
-        if (condition->hints > 0)
-            fprintf (out, "; it keeps %" PRIu64 " hint%s (writes for other nodes)",
-                     condition->hints, condition->hints == 1 ? "" : "s");
+        if (status->hints > 0)
+            fprintf (out, "; it keeps %" PRIu64 " hint%s (writes for other nodes)", status->hints,
+                     status->hints == 1 ? "" : "s");
     } else if (s_is_young (view)) {
         char *count = print_count (view->members, "member");
         fprintf (out,
                  "cluster %s has %s, but a read needs %" PRIu32 " and a write %" PRIu32
                  ": add more nodes",
-                 cluster, count, condition->r, condition->w);
+                 cluster, count, status->r, status->w);
         free (count);
     } else
         fprintf (out, "cluster %s, %zu of %zu nodes reachable", cluster, view->reached,
@@ -305,7 +305,7 @@ static void s_degraded (FILE *out, const view_t *view, const char *node, const c
 /*  Describes a healthy cluster in which members join or leave, or slots move. */
 static void s_moving (FILE *out, const view_t *view, const char *cluster)
 {
-    size_t slots = view->condition->transfers.count;
+    size_t slots = view->status_reply->transfers.count;
     fprintf (out, "moving: cluster %s, all %zu nodes reachable", cluster, view->members);
     if (view->joining > 0)
         fprintf (out, ", %zu joining", view->joining);
@@ -319,25 +319,24 @@ static void s_moving (FILE *out, const view_t *view, const char *cluster)
 /*  Describes the cluster of a ready node. */
 static health_t s_ready (FILE *out, const view_t *view, const char *node, const char *cluster)
 {
-    const status_reply_t *condition = view->condition;
+    const status_reply_t *status = view->status_reply;
     char *words;
     health_t health = s_trouble (view, &words);
     free (words);
-    if (HAS (status_reply, condition, unreadable) && !health_serves (condition) &&
-        !s_is_young (view)) {
+    if (HAS (status_reply, status, unreadable) && !health_serves (status) && !s_is_young (view)) {
         health = HEALTH_UNAVAILABLE;
         fputs ("unavailable: ", out);
-        s_suffer (out, condition);
+        s_suffer (out, status);
         s_degraded (out, view, node, cluster);
     } else if (health == HEALTH_DEGRADED || s_is_young (view)) {
         health = HEALTH_DEGRADED;
         s_degraded (out, view, node, cluster);
-    } else if (health == HEALTH_MOVING || condition->transfers.count) {
+    } else if (health == HEALTH_MOVING || status->transfers.count) {
         health = HEALTH_MOVING;
         s_moving (out, view, cluster);
-    } else if (condition->hints) {
+    } else if (status->hints) {
         health = HEALTH_CATCHING_UP;
-        char *hints = print_count (condition->hints, "hint");
+        char *hints = print_count (status->hints, "hint");
         fprintf (out, "catching up: cluster %s, all %zu nodes reachable, %s still to be delivered",
                  cluster, view->members, hints);
         free (hints);
@@ -348,13 +347,13 @@ static health_t s_ready (FILE *out, const view_t *view, const char *node, const 
     return health;
 }
 
-bool health_serves (const status_reply_t *condition)
+bool health_serves (const status_reply_t *status)
 {
-    return HAS (status_reply, condition, unreadable) && condition->unreadable == 0 &&
-           condition->unwritable == 0;
+    return HAS (status_reply, status, unreadable) && status->unreadable == 0 &&
+           status->unwritable == 0;
 }
 
-health_t health_judge (const status_reply_t *condition, char **line)
+health_t health_judge (const status_reply_t *status, char **line)
 {
     size_t size;
     FILE *out = open_memstream (line, &size);
@@ -362,10 +361,10 @@ health_t health_judge (const status_reply_t *condition, char **line)
         *line = memory_string ("");
         return HEALTH_NOT_READY;
     }
-    view_t view = s_view (condition);
-    const member_status_t *self = s_member (condition, condition->node);
-    char *cluster = print_text (condition->cluster, false);
-    char *node = print_text (condition->node, false);
+    view_t view = s_view (status);
+    const member_status_t *self = s_member (status, status->node);
+    char *cluster = print_text (status->cluster, false);
+    char *node = print_text (status->node, false);
     health_t health = HEALTH_LEFT;
     if (self && s_is (self, "left"))
         fprintf (out,
@@ -373,10 +372,10 @@ health_t health_judge (const status_reply_t *condition, char **line)
                  "folder",
                  node, cluster);
     else
-        health = condition->ready ? s_ready (out, &view, node, cluster)
-                                  : s_unready (out, &view, node, cluster);
+        health = status->ready ? s_ready (out, &view, node, cluster)
+                               : s_unready (out, &view, node, cluster);
     fclose (out);
-    free (view.fellows);
+    free (view.sorted);
     free (cluster);
     free (node);
     return health;
@@ -387,45 +386,45 @@ health_t health_judge (const status_reply_t *condition, char **line)
 /*  What clients cannot do now, or else what another failure would do. The caller frees it. */
 static char *s_outlook (const view_t *view)
 {
-    const status_reply_t *condition = view->condition;
-    uint64_t reads = condition->unreadable, writes = condition->unwritable;
+    const status_reply_t *status = view->status_reply;
+    uint64_t reads = status->unreadable, writes = status->unwritable;
     if (reads > 0 || writes > 0) {
-        bool all = reads % condition->partitions == 0 && writes % condition->partitions == 0;
+        bool all = reads % status->partitions == 0 && writes % status->partitions == 0;
         return print_format ("%s fail%s.",
                              !writes  ? "Reads"
                              : !reads ? "Writes"
                                       : "Reads and writes",
                              all ? "" : " for some keys");
     }
-    if (!HAS (status_reply, condition, spare_reads))
+    if (!HAS (status_reply, status, spare_reads))
         return memory_string ("");
-    reads = condition->spare_reads, writes = condition->spare_writes;
+    reads = status->spare_reads, writes = status->spare_writes;
     uint64_t spare = reads < writes ? reads : writes;
     const char *more = view->reached < view->members ? "more " : "";
     if (spare > 0)
         return print_format ("Reads and writes continue if %" PRIu64 " %s%s.", spare, more,
                              spare == 1 ? "node fails" : "nodes fail");
     return print_format ("One %sfailure %s %s.", more,
-                         view->members > condition->n ? "can stop" : "stops",
+                         view->members > status->n ? "can stop" : "stops",
                          writes  ? "reads"
                          : reads ? "writes"
                                  : "reads and writes");
 }
 
-char *health_summary (const status_reply_t *condition)
+char *health_summary (const status_reply_t *status)
 {
-    const member_status_t *self = s_member (condition, condition->node);
-    if (!self || s_is (self, "left") || condition->partitions == 0)
+    const member_status_t *self = s_member (status, status->node);
+    if (!self || s_is (self, "left") || status->partitions == 0)
         return memory_string ("This node is not a member of a cluster.");
-    view_t view = s_view (condition);
+    view_t view = s_view (status);
     char *trouble, *outlook = s_outlook (&view);
     s_trouble (&view, &trouble);
     const char *calm = s_is_young (&view)  ? "The cluster has too few nodes. "
-                       : !condition->ready ? "This node is starting. "
+                       : !status->ready    ? "This node is starting. "
                        : view.members == 1 ? "The only node is up. "
                                            : "All nodes are up. ";
     char *summary = print_format ("%s%s", trouble ? trouble : calm, outlook);
-    free (view.fellows);
+    free (view.sorted);
     free (trouble);
     free (outlook);
     return summary;

@@ -24,12 +24,12 @@ typedef enum {
 } health_t;
 
 /*  Judges a reply to `status`; the caller frees the line. */
-health_t health_judge (const status_reply_t *condition, char **line);
+health_t health_judge (const status_reply_t *status, char **line);
 
 /*  "node2 is down. One more failure stops reads and writes." The caller frees it. */
-char *health_summary (const status_reply_t *condition);
+char *health_summary (const status_reply_t *status);
 
 /*  Whether every key can be read and written, in that node's view. */
-bool health_serves (const status_reply_t *condition);
+bool health_serves (const status_reply_t *status);
 
 #endif

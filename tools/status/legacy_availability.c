@@ -6,11 +6,11 @@
 
 #include "messages/memory.h"
 
-static bool s_reached (const status_reply_t *condition, bytes_t name)
+static bool s_reached (const status_reply_t *status, bytes_t name)
 {
-    for (size_t i = 0; i < condition->members.count; i++)
-        if (bytes_equal (condition->members.items[i].name, name))
-            return condition->members.items[i].reachable;
+    for (size_t i = 0; i < status->members.count; i++)
+        if (bytes_equal (status->members.items[i].name, name))
+            return status->members.items[i].reachable;
     return false;
 }
 
@@ -48,40 +48,40 @@ static bool s_count (const ring_reply_t *ring, const bool *up, uint64_t *unreada
     return *fewest != SIZE_MAX;
 }
 
-void legacy_availability_fill (status_reply_t *condition, const ring_reply_t *ring)
+void legacy_availability_fill (status_reply_t *status, const ring_reply_t *ring)
 {
-    if (HAS (status_reply, condition, unreadable))
+    if (HAS (status_reply, status, unreadable))
         return;
     bool *up = memory_new (ring->nodes.count + 1, sizeof *up);
     size_t nodes = 0, owners;
     uint64_t unreadable;
     for (size_t i = 0; i < ring->nodes.count; i++) {
-        up[i] = s_reached (condition, ring->nodes.items[i].name);
+        up[i] = s_reached (status, ring->nodes.items[i].name);
         nodes += up[i];
     }
     if (s_count (ring, up, &unreadable, &owners)) {
-        GIVE (status_reply, condition, partitions, ring->partitions);
-        GIVE (status_reply, condition, n, ring->n);
-        GIVE (status_reply, condition, r, ring->r);
-        GIVE (status_reply, condition, w, ring->w);
-        GIVE (status_reply, condition, unreadable, unreadable);
-        GIVE (status_reply, condition, unwritable, nodes < ring->w ? ring->partitions : 0);
-        GIVE (status_reply, condition, spare_reads, owners < ring->r ? 0 : owners - ring->r);
-        GIVE (status_reply, condition, spare_writes, nodes < ring->w ? 0 : nodes - ring->w);
+        GIVE (status_reply, status, partitions, ring->partitions);
+        GIVE (status_reply, status, n, ring->n);
+        GIVE (status_reply, status, r, ring->r);
+        GIVE (status_reply, status, w, ring->w);
+        GIVE (status_reply, status, unreadable, unreadable);
+        GIVE (status_reply, status, unwritable, nodes < ring->w ? ring->partitions : 0);
+        GIVE (status_reply, status, spare_reads, owners < ring->r ? 0 : owners - ring->r);
+        GIVE (status_reply, status, spare_writes, nodes < ring->w ? 0 : nodes - ring->w);
     }
     free (up);
 }
 
-void legacy_availability_fetch (status_reply_t *condition, cw_client_t *client)
+void legacy_availability_fetch (status_reply_t *status, cw_client_t *client)
 {
     cw_reply_t reply = {0};
     ring_reply_t ring;
-    if (HAS (status_reply, condition, unreadable) || cw_ring (client, &reply) != CW_OK ||
+    if (HAS (status_reply, status, unreadable) || cw_ring (client, &reply) != CW_OK ||
         codec_decode (&ring_reply_schema, bytes_view (reply.data, reply.size), &ring, NULL) != 0) {
         cw_reply_clear (&reply);
         return;
     }
-    legacy_availability_fill (condition, &ring);
+    legacy_availability_fill (status, &ring);
     codec_clear (&ring_reply_schema, &ring);
     cw_reply_clear (&reply);
 }

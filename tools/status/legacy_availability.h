@@ -11,10 +11,10 @@
 
 /*  Fills in the fields from `partitions` to `spare_writes`. Does nothing if `status_reply` has
  *  them, or if the ring is invalid. */
-void legacy_availability_fill (status_reply_t *condition, const ring_reply_t *ring);
+void legacy_availability_fill (status_reply_t *status, const ring_reply_t *ring);
 
 /*  Like legacy_availability_fill, but fetches the ring from the client's node, and only if it is
  *  needed. */
-void legacy_availability_fetch (status_reply_t *condition, cw_client_t *client);
+void legacy_availability_fetch (status_reply_t *status, cw_client_t *client);
 
 #endif

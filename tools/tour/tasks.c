@@ -59,9 +59,9 @@ static bool s_equal (const inspect_reply_t *inspected)
     if (first.size == 0 || first.data[0] == 0xc0) /* nil: the replica did not reply */
         return false;
     for (size_t i = 0; i < inspected->replicas.count; i++) {
-        const replica_status_t *holding = &inspected->replicas.items[i];
-        if (!bytes_equal (holding->role, bytes_text ("owner")) ||
-            !bytes_equal (holding->digest, first))
+        const replica_status_t *replica = &inspected->replicas.items[i];
+        if (!bytes_equal (replica->role, bytes_text ("owner")) ||
+            !bytes_equal (replica->digest, first))
             return false;
     }
     return true;
