@@ -12,6 +12,7 @@ libclient_a_SOURCES = \
 	%D%/counter.c \
 	%D%/curve.c %D%/curve.h \
 	%D%/data.c %D%/data.h \
+	%D%/dispatcher.c %D%/dispatcher.h \
 	%D%/envelope.c %D%/envelope.h \
 	%D%/greeting.c %D%/greeting.h \
 	%D%/homes.c %D%/homes.h \

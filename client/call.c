@@ -76,6 +76,18 @@ void call_begin (cw_client_t *client)
         }
 }
 
+void call_add_links (cw_client_t *client, size_t count)
+{
+    for (size_t i = 0; client->given < count; i++) {
+        assert (!client->homes);
+        client->links = memory_resize (client->links, client->given + 1, sizeof *client->links);
+        link_t *link = &client->links[client->given];
+        link_init (link, client->links[i].endpoint, client->own, client->links[i].key);
+        link_open (link);
+        client->count = ++client->given;
+    }
+}
+
 /*  One try at plan->node. */
 static link_outcome_t s_try (cw_client_t *client, call_t *call, plan_t *plan)
 {
@@ -133,6 +145,18 @@ static link_outcome_t s_try (cw_client_t *client, call_t *call, plan_t *plan)
     return outcome;
 }
 
+int call_decode (call_t *call, char message[CALL_MESSAGE_CHARS], bool (*check) (const void *reply))
+{
+    const char *why = "a field is missing";
+    if (codec_decode (call->schema, call->frame, call->reply, &why) == 0) {
+        if (!check || check (call->reply))
+            return 0;
+        codec_clear (call->schema, call->reply);
+    }
+    snprintf (message, CALL_MESSAGE_CHARS, "the reply is malformed: %s", why);
+    return -1;
+}
+
 cw_status_t call_read (call_t *call, char message[CALL_MESSAGE_CHARS],
                        bool (*check) (const void *reply))
 {
@@ -144,7 +168,7 @@ cw_status_t call_read (call_t *call, char message[CALL_MESSAGE_CHARS],
     }
     s_keep_message (message, head.message);
     char *name = memory_text (head.status.data, head.status.size);
-    status_t found = status_find (name);
+    status_t found = strlen (name) == head.status.size ? status_find (name) : STATUS_COUNT;
     free (name);
     bool known = found != STATUS_COUNT && HAS (error_reply, &head, status);
     call->clock_ms = HAS (error_reply, &head, clock) ? head.clock : 0;
@@ -156,14 +180,7 @@ cw_status_t call_read (call_t *call, char message[CALL_MESSAGE_CHARS],
     }
     if (found != STATUS_OK && found != STATUS_NOT_FOUND)
         return (cw_status_t) found;
-    why = "a field is missing";
-    if (codec_decode (call->schema, call->frame, call->reply, &why) == 0) {
-        if (!check || check (call->reply))
-            return (cw_status_t) found;
-        codec_clear (call->schema, call->reply);
-    }
-    snprintf (message, CALL_MESSAGE_CHARS, "the reply is malformed: %s", why);
-    return CW_INTERNAL;
+    return call_decode (call, message, check) ? CW_INTERNAL : (cw_status_t) found;
 }
 
 static void s_next_node (cw_client_t *client, plan_t *plan, const char *reason)

@@ -64,6 +64,8 @@ cw_status_t call_run (cw_client_t *client, call_t *call, bool (*check) (const vo
  *  not fit the op, returns CW_INTERNAL with the reason in `message`. */
 cw_status_t call_read (call_t *call, char message[CALL_MESSAGE_CHARS],
                        bool (*check) (const void *reply));
+/*  Its second half, for a reply with `ok` or `not_found`. Returns -1 for CW_INTERNAL. */
+int call_decode (call_t *call, char message[CALL_MESSAGE_CHARS], bool (*check) (const void *reply));
 /*  Whether this status applies only to its own try, so that an earlier try stays in doubt. */
 bool call_leaves_doubt (cw_status_t status);
 /*  Whether this status is final, so that no other node is tried. */
@@ -71,6 +73,9 @@ bool call_settles (cw_status_t status, bool write);
 
 /*  Call this before sending. After a fork, it gives the child its own connections. */
 void call_begin (cw_client_t *client);
+
+/*  Adds links to the nodes of cw_new, in turn, until there are `count`. Not with direct routing. */
+void call_add_links (cw_client_t *client, size_t count);
 
 /*  Sets the client's error and returns the status. */
 cw_status_t call_fail (cw_client_t *client, cw_status_t status, const char *format, ...)

@@ -126,7 +126,7 @@ static cw_bytes_t *s_values (const value_list_t *list)
     return values;
 }
 
-void data_deliver_fields (const data_request_t *self, cw_fields_t *fields)
+static void s_deliver_fields (const data_request_t *self, cw_fields_t *fields)
 {
     const field_values_list_t *list = &self->reply.got.fields;
     fields->items = memory_new (list->count, sizeof *fields->items);
@@ -163,7 +163,7 @@ void data_deliver (data_request_t *self, cw_result_t *result)
         bytes_clear (&self->call.frame);
 }
 
-void data_fail (cw_result_t *result)
+static void s_fail (cw_result_t *result)
 {
     if (!result->context.size) {
         cw_result_clear (result);
@@ -173,6 +173,20 @@ void data_fail (cw_result_t *result)
     result->values = NULL;
     result->count = result->acks = 0;
     result->stale = false;
+}
+
+void data_conclude (data_request_t *self, cw_result_t *result, cw_fields_t *fields)
+{
+    if (fields)
+        cw_fields_clear (fields);
+    if (fields && self)
+        s_deliver_fields (self, fields);
+    if (result && self)
+        cw_result_clear (result);
+    else if (result)
+        s_fail (result);
+    if (self)
+        data_deliver (self, result);
 }
 
 /* ---- a ttl and fields ---- */
@@ -221,16 +235,7 @@ static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t m
         status = call_run (self, &prepared.call, prepared.check);
     }
     /* Cleared this late because the options may point into the result. */
-    if (more.fields)
-        cw_fields_clear (more.fields);
-    if (more.fields && prepared.call.frame.data)
-        data_deliver_fields (&prepared, more.fields);
-    if (result && prepared.call.frame.data)
-        cw_result_clear (result);
-    else if (result)
-        data_fail (result);
-    if (prepared.call.frame.data)
-        data_deliver (&prepared, result);
+    data_conclude (prepared.call.frame.data ? &prepared : NULL, result, more.fields);
     return status;
 }
 

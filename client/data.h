@@ -1,4 +1,4 @@
-/*  data.h - requests and replies of get, put and delete, for data.c and the batches of many.c. */
+/*  data.h - requests and replies of get, put and delete, for data.c and dispatcher.c. */
 #ifndef CARTWHEEL_DATA_H
 #define CARTWHEEL_DATA_H
 
@@ -30,9 +30,9 @@ uint32_t data_ttl (const cw_put_options_t *with);
 cw_bytes_t data_field (const cw_put_options_t *with);
 /*  After CW_OK or CW_NOT_FOUND: moves the reply into `result`, which is empty or NULL. */
 void data_deliver (data_request_t *self, cw_result_t *result);
-/*  Before data_deliver: lists the fields of a get's reply in `fields`, which is empty. */
-void data_deliver_fields (const data_request_t *self, cw_fields_t *fields);
-/*  After a failure: clears the result except for its context, so that the call can be repeated. */
-void data_fail (cw_result_t *result);
+/*  Replaces `result` and `fields`, which may be NULL, at the end of a call. `self` has the reply
+ *  after CW_OK and CW_NOT_FOUND. Otherwise it is NULL, and the result keeps only its context, so
+ *  that the call can be repeated. */
+void data_conclude (data_request_t *self, cw_result_t *result, cw_fields_t *fields);
 
 #endif

@@ -7,7 +7,7 @@
 
 #define AGAIN_MS 1000u /* then a greeting without an answer is repeated */
 
-/*  The id of greeting_send. No place of a pipeline has this number. */
+/*  The id of greeting_send. A client's ids begin at random, so none of its tries has this one. */
 static const uint8_t s_id[LINK_ID_BYTES] = {0xc4, 8, 0, 0, 0, 0, 0xff, 0xff, 0xff, 0xff};
 
 bool greeting_is_answered (const link_t *link)

@@ -7,9 +7,6 @@
 
 #include "messages/memory.h"
 
-/*  A wildcard id, which matches any reply. */
-static const uint8_t s_any[LINK_ID_BYTES];
-
 typedef enum { RECEIVED_REPLY, RECEIVED_OTHER, RECEIVED_NOTHING } received_t;
 
 /*  link_answer reads at most this many messages, so that a flood cannot delay the caller. */
@@ -91,8 +88,7 @@ static received_t s_validate (link_t *self, bytes_t body, const uint8_t *id, uin
         return RECEIVED_OTHER;
     }
     bool answer = self->asked && bytes_equal (head.id, bytes_view (self->asked_id, LINK_ID_BYTES));
-    bool ours =
-        !answer && id && (id == s_any || bytes_equal (head.id, bytes_view (id, LINK_ID_BYTES)));
+    bool ours = !answer && id && bytes_equal (head.id, bytes_view (id, LINK_ID_BYTES));
     codec_clear (&error_reply_schema, &head);
     if (answer) {
         self->asked = false;
@@ -162,11 +158,9 @@ int link_send (link_t *self, bytes_t request)
     return zmtp_send (self->zmtp, request);
 }
 
-link_outcome_t link_next (link_t *self, uint64_t deadline_ms, bytes_t *frame, uint64_t *late,
-                          uint64_t *refused)
+void link_take_other (link_t *self, bytes_t body, uint64_t *late, uint64_t *refused)
 {
-    assert (self->zmtp);
-    return s_await (self, s_any, deadline_ms, frame, late, refused);
+    s_validate (self, body, NULL, late, refused);
 }
 
 /*  The node read its clock after the request was sent. The offset is therefore never too small, and

@@ -84,9 +84,8 @@ link_outcome_t link_exchange (link_t *self, bytes_t request, const uint8_t id[LI
 
 /*  For pipelining: sends a request without waiting. Returns -1 if there is no connection. */
 int link_send (link_t *self, bytes_t request);
-/*  Waits for the next reply to any request, even an abandoned one. */
-link_outcome_t link_next (link_t *self, uint64_t deadline_ms, bytes_t *frame, uint64_t *late,
-                          uint64_t *refused);
+/*  Takes a reply that the caller has read and does not expect. It may answer link_ask. */
+void link_take_other (link_t *self, bytes_t body, uint64_t *late, uint64_t *refused);
 
 /*  Records the node's clock from the reply to a request that was sent at `sent_ms`. */
 void link_set_clock (link_t *self, uint64_t clock_ms, uint64_t sent_ms);

@@ -73,6 +73,15 @@ void node_order_log (const cw_client_t *client, size_t node, const char *reason)
     client->log (client->log_argument, sentence);
 }
 
+void node_order_avoid (cw_client_t *client, size_t node, const char *reason, uint64_t now_ms)
+{
+    if (client->given < 2 || node_order_is_avoided (client, node, now_ms))
+        return;
+    node_order_failed (client, node, now_ms);
+    node_order_log (client, node, reason);
+    client->traffic.failovers++;
+}
+
 void node_order_served (cw_client_t *client, size_t node)
 {
     client->links[node].avoided_until_ms = 0;

@@ -25,6 +25,8 @@ void node_order_tried (cw_client_t *client, size_t node);
 void node_order_failed (cw_client_t *client, size_t node, uint64_t now_ms);
 /*  Reports a node's failure to the program's log callback. */
 void node_order_log (const cw_client_t *client, size_t node, const char *reason);
+/*  Both, for one of many tries in flight. Those that fail together count as one failure. */
+void node_order_avoid (cw_client_t *client, size_t node, const char *reason, uint64_t now_ms);
 void node_order_served (cw_client_t *client, size_t node);
 
 #endif

@@ -59,8 +59,8 @@ cw_status_t cw_set_with (cw_client_t *self, const void *key, size_t key_size, co
     cw_status_t status = s_read_before_write (self, key, key_size, &what, &ours, &seen);
     if (status == CW_OK || status == CW_NOT_FOUND)
         status = cw_put_with (self, key, key_size, value, value_size, &ours, with, result);
-    else if (result)
-        data_fail (result);
+    else
+        data_conclude (NULL, result, NULL);
     cw_result_clear (&seen);
     return status;
 }

@@ -24,3 +24,5 @@ EXTRA_DIST += \
 test_programs += %D%/caller %D%/shop
 %C%_caller_LDADD = $(client_libraries)
 %C%_shop_LDADD = $(client_libraries) -lm
+
+include %D%/dispatcher/Makefile.inc

@@ -65,7 +65,7 @@ bench_load_t *bench_load_new (const options_t *options, const bench_t *bench)
     self->free = memory_new (self->free_count, sizeof *self->free);
     for (size_t i = 0; i < self->free_count; i++)
         self->free[i] = i;
-    rng_seed (&self->rng, pipeline_now_us ());
+    rng_seed (&self->rng, clock_now_us ());
     zipf_init (&self->zipf, bench->keys);
     self->value = memory_new (bench->size + 1u, 1);
     for (unsigned i = 0; i < bench->size; i++)
@@ -200,7 +200,7 @@ int bench_load_fill (bench_load_t *self)
             s_send (self, place);
         }
         completion_t completion;
-        if (!pipeline_next (self->pipeline, &completion, pipeline_now_us () + SECOND_US))
+        if (!pipeline_next (self->pipeline, &completion, clock_now_us () + SECOND_US))
             continue;
         rc = s_fill_key (self, &completion);
         if (rc == 1) {
@@ -346,7 +346,7 @@ static void s_loop (run_t *run)
         completion_t completion;
         if (pipeline_next (self->pipeline, &completion, due_us < tick_us ? due_us : tick_us))
             s_end (run, &completion);
-        now_us = pipeline_now_us ();
+        now_us = clock_now_us ();
         if (now_us < tick_us)
             continue;
         s_tick (run, now_us);
@@ -360,7 +360,7 @@ void bench_load_run (bench_load_t *self, bench_load_result_t *result)
 {
     const bench_t *bench = &self->bench;
     *result = (bench_load_result_t){0};
-    uint64_t cpu_us = s_cpu_us (), now_us = pipeline_now_us ();
+    uint64_t cpu_us = s_cpu_us (), now_us = clock_now_us ();
     run_t *run = memory_new (1, sizeof *run);
     *run = (run_t){.load = self,
                    .result = result,

@@ -215,7 +215,7 @@ static command_exit_t s_export (export_t *self)
     command_exit_t result = COMMAND_DONE;
     completion_t completion;
     while (result == COMMAND_DONE && s_start (self)) {
-        if (!pipeline_next (self->pipeline, &completion, pipeline_now_us () + 1000000))
+        if (!pipeline_next (self->pipeline, &completion, clock_now_us () + 1000000))
             continue;
         if (completion.status == STATUS_INTERNAL && completion.place % DEPTH != 0)
             s_pass_over (self, completion.place);

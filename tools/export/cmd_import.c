@@ -286,7 +286,7 @@ static command_exit_t s_import (import_t *self)
         more = more && s_send (self, &why);
         completion_t completion;
         if (self->idle_count < PLACES &&
-            pipeline_next (self->pipeline, &completion, pipeline_now_us () + 1000000))
+            pipeline_next (self->pipeline, &completion, clock_now_us () + 1000000))
             result = s_take (self, &completion);
     }
     return result == COMMAND_DONE && why ? s_fail_file (self, why) : result;

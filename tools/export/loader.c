@@ -341,7 +341,7 @@ command_exit_t loader_run (const options_t *options, const char *name, spool_t *
     command_exit_t result = COMMAND_DONE;
     while (result == COMMAND_DONE && self.running > 0) {
         completion_t completion;
-        if (!pipeline_next (self.pipeline, &completion, pipeline_now_us () + 1000000))
+        if (!pipeline_next (self.pipeline, &completion, clock_now_us () + 1000000))
             continue;
         result = s_take (&self, &self.jobs[completion.place], &completion);
         if (result == COMMAND_DONE && !s_continue (&self, &self.jobs[completion.place]))

@@ -15,10 +15,9 @@
 #include "tools/cli/interrupt.h"
 #include "tools/common/print.h"
 
-#define GATEWAY_IDLE_S 60u       /* an idle connection is closed after this time */
-#define GATEWAY_LOOK_MS 20       /* for changes that no socket signals, such as a time-out */
-#define GATEWAY_IDLE_LOOK_MS 500 /* while there is no request */
-#define GATEWAY_FINISH_MS 30000  /* time for slow clients to finish at shutdown */
+#define GATEWAY_IDLE_S 60u                /* an idle connection is closed after this time */
+#define GATEWAY_LOOK_MS 500               /* between two checks whether the server may end */
+#define GATEWAY_FINISH_MS 30000           /* time for slow clients to finish at shutdown */
 #define GATEWAY_IGNORED_BYTES (32u << 20) /* of a refused body; then the connection is closed */
 #define GATEWAY_SPARE_FILES 300u          /* descriptors for everything but HTTP connections */
 
@@ -258,7 +257,7 @@ int gateway_connect (gateway_t *self, size_t threads)
     self->slow_workers = self->workers ? workers_new (self->options, LIMIT_HTTP_LONG_COUNT) : NULL;
     if (!self->slow_workers)
         return -1;
-    self->multiplexer = multiplexer_new (self->options, self->workers);
+    self->multiplexer = multiplexer_new (self->options);
     return 0;
 }
 
@@ -285,7 +284,7 @@ void gateway_work (gateway_t *self, const struct pollfd *items)
 {
     if (!self->multiplexer)
         return;
-    multiplexer_work (self->multiplexer);
+    multiplexer_work (self->multiplexer, items + POLL_NODES);
     if (items[POLL_CREW].revents)
         workers_collect (self->workers);
     if (items[POLL_LONG_CREW].revents)
@@ -350,7 +349,7 @@ void gateway_serve (gateway_t *self, int signals)
     while (!self->ends || self->asleep || (self->exchanges && clock_now_ms () < until_ms)) {
         size_t count = STORE + gateway_poll (self, items + STORE);
         items[SIGNALS].revents = 0;
-        long most_ms = self->exchanges ? GATEWAY_LOOK_MS : GATEWAY_IDLE_LOOK_MS;
+        long most_ms = multiplexer_wait_ms (self->multiplexer, GATEWAY_LOOK_MS);
         poll (items, count, (int) http_server_timeout_ms (&self->http, most_ms));
         gateway_work (self, items + STORE);
         MHD_run (self->http.daemon);

@@ -47,7 +47,7 @@ int gateway_connect (gateway_t *self, size_t threads);
 void gateway_disconnect (gateway_t *self);
 
 /*  Writes GATEWAY_POLL_COUNT poll items at most, and returns their number. */
-#define GATEWAY_POLL_COUNT (2 + MULTIPLEXER_NODES_COUNT)
+#define GATEWAY_POLL_COUNT (2 + MULTIPLEXER_POLL_COUNT)
 size_t gateway_poll (const gateway_t *self, struct pollfd *items);
 /*  Handles the store's replies, after a poll of these items. */
 void gateway_work (gateway_t *self, const struct pollfd *items);

@@ -1,20 +1,18 @@
-/*  multiplexer.h - pipelines the gets, puts and deletes of many HTTP requests over one connection.
+/*  multiplexer.h - the gets, puts and deletes of many HTTP requests, on client/dispatcher.h.
  *
- *  Nearly all calls complete at the first try. After a missing connection, a time-out or a refusal,
- *  the call goes to a worker thread. There libcartwheel retries it with the same put_id, so the
- *  retry logic exists only once.
+ *  Puts of large values have a dispatcher and connections of their own, so that they delay no other
+ *  request.
  */
 #ifndef CARTWHEEL_MULTIPLEXER_H
 #define CARTWHEEL_MULTIPLEXER_H
 
-#include <poll.h>
-
+#include "client/dispatcher.h"
 #include "workers.h"
 
 typedef struct multiplexer multiplexer_t;
 
 typedef struct order {
-    task_t task; /* internal; must be the first member */
+    task_t task; /* for a worker thread; must be the first member */
     /* Set by the caller: */
     cw_call_t call;   /* a write needs a put_id; the time-out covers all tries */
     uint32_t ttl;     /* put: seconds until the value expires; 0: never */
@@ -22,27 +20,22 @@ typedef struct order {
     bool fields;      /* get: the reply has all fields */
     void (*done) (struct order *self);
     /* Set before `done` is called: */
-    char why[512]; /* the error message; empty after CW_OK */
-    /* Internal: */
-    uint64_t began_ms;
-    uint64_t sent_ms;
-    uint32_t turn; /* of its place */
-    size_t node;
-    bool silent;   /* a try got no reply */
-    bool doubtful; /* a try of this write has an unknown outcome */
+    char why[512];  /* the error message; empty after CW_OK */
+    dispatch_t job; /* set by multiplexer_start */
 } order_t;
 
-multiplexer_t *multiplexer_new (const options_t *options, workers_t *workers);
+multiplexer_t *multiplexer_new (const options_t *options);
 void multiplexer_destroy (multiplexer_t **self_p);
 
 /*  Starts a call. Its bytes must stay valid until `done`, which is never called from here. */
 void multiplexer_start (multiplexer_t *self, order_t *order);
 
-/*  Writes a poll item for each connection, MULTIPLEXER_NODES_COUNT at most, and returns their
- *  number. */
-#define MULTIPLEXER_NODES_COUNT 256u
+/*  As in dispatcher.h. There are MULTIPLEXER_POLL_COUNT items at most. */
+#define MULTIPLEXER_POLL_COUNT (2 * 256u)
 size_t multiplexer_poll (const multiplexer_t *self, struct pollfd *items);
-/*  Handles the received replies and the time-outs. */
-void multiplexer_work (multiplexer_t *self);
+/*  The time until multiplexer_work is due, `most_ms` at most. `self` may be NULL. */
+long multiplexer_wait_ms (const multiplexer_t *self, long most_ms);
+/*  Calls `done` for the orders that have ended, after a poll of these items. */
+void multiplexer_work (multiplexer_t *self, const struct pollfd *items);
 
 #endif

@@ -98,7 +98,7 @@ command_exit_t bulk_delete_keys (const options_t *options, const bytes_t *keys, 
         while (self.idle_count && begun < count)
             s_read (&self, begun++);
         completion_t completion;
-        if (pipeline_next (self.pipeline, &completion, pipeline_now_us () + LOOK_US))
+        if (pipeline_next (self.pipeline, &completion, clock_now_us () + LOOK_US))
             result = s_take (&self, &completion);
         progress_bar_show (&progress, self.done);
     }

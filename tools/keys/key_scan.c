@@ -58,7 +58,7 @@ static void s_ask (key_scan_t *self, part_t part)
 /*  Starts a request in each idle place, new partitions first. Returns the time of the next call. */
 static uint64_t s_start (key_scan_t *self)
 {
-    uint64_t now_us = pipeline_now_us ();
+    uint64_t now_us = clock_now_us ();
     while (self->idle_count && self->begun < self->partitions)
         s_ask (self, (part_t){.number = self->begun++});
     while (self->idle_count && self->failed_count) {
@@ -101,7 +101,7 @@ static void s_take_page (key_scan_t *self, part_t part, const completion_t *comp
     bytes_clear (&part.after);
     part.after = bytes_copy (next.data, next.size);
     codec_clear (&keys_reply_schema, &page);
-    self->until_us = pipeline_now_us () + self->patience_us;
+    self->until_us = clock_now_us () + self->patience_us;
     if (!part.after.size)
         self->done++;
     else if (!self->over)
@@ -131,7 +131,7 @@ static void s_take (key_scan_t *self, const completion_t *completion)
         s_again (self, part, 0);
         return;
     }
-    uint64_t now_us = pipeline_now_us ();
+    uint64_t now_us = clock_now_us ();
     self->status = completion->status;
     free (self->why);
     self->why = memory_text (completion->message.data, completion->message.size);
@@ -161,15 +161,13 @@ static void s_clear (key_scan_t *self)
 
 static command_exit_t s_sweep (key_scan_t *self, const options_t *options)
 {
-    options_t patient = *options; /* a try gets only a third of the time-out */
-    patient.timeout_ms = 3 * options->timeout_ms;
-    self->pipeline = pipeline_new (&patient, CONNECTIONS, DEPTH, 0);
+    self->pipeline = pipeline_new (options, CONNECTIONS, DEPTH, 0);
     if (!self->pipeline)
         return COMMAND_REFUSED;
     for (size_t i = 0; i < CONNECTIONS * DEPTH; i++)
         self->idle[self->idle_count++] = i;
     self->patience_us = (uint64_t) options->timeout_ms * 1000;
-    self->until_us = pipeline_now_us () + self->patience_us;
+    self->until_us = clock_now_us () + self->patience_us;
     while (!self->over && self->done < self->partitions) {
         uint64_t again_us = s_start (self);
         completion_t completion;

@@ -29,8 +29,7 @@ static int s_catch_signals (void)
 static void s_serve (server_t *server, poller_t *poller, events_t *events, int signals)
 {
     enum { SIGNALS, BROWSERS, OTHERS };
-    struct pollfd items[OTHERS + 2 * LIMIT_WEB_NODES_COUNT + LIMIT_WEB_INSPECTIONS_COUNT +
-                        GATEWAY_POLL_COUNT];
+    struct pollfd items[OTHERS + 2 * LIMIT_WEB_NODES_COUNT + GATEWAY_POLL_COUNT];
     gateway_t *gateway = &server->proxy.gateway;
     items[SIGNALS] = (struct pollfd){.fd = signals, .events = POLLIN};
     items[BROWSERS] =
@@ -41,11 +40,11 @@ static void s_serve (server_t *server, poller_t *poller, events_t *events, int s
         server_work (server);
         size_t count = OTHERS + poller_poll (poller, items + OTHERS);
         count += events_poll (events, items + count);
-        count += inspections_poll (&server->inspections, items + count);
         struct pollfd *store = items + count;
         count += gateway_poll (gateway, store);
         items[SIGNALS].revents = 0;
-        poll (items, count, (int) http_server_timeout_ms (&gateway->http, WEB_TICK_MS));
+        long most_ms = multiplexer_wait_ms (gateway->multiplexer, WEB_TICK_MS);
+        poll (items, count, (int) http_server_timeout_ms (&gateway->http, most_ms));
         gateway_work (gateway, store);
     } while (!items[SIGNALS].revents);
 }

@@ -9,45 +9,6 @@
 
 #define INSPECTION_MS 3000
 
-inspection_t *inspection_begin (inspections_t *self, const link_t *node, bytes_t key,
-                                struct MHD_Connection *connection)
-{
-    for (size_t i = 0; i < LIMIT_WEB_INSPECTIONS_COUNT; i++) {
-        inspection_t *inspection = &self->items[i];
-        if (inspection->connection)
-            continue;
-        *inspection = (inspection_t){.connection = connection,
-                                     .asleep = true,
-                                     .key = bytes_copy (key.data, key.size),
-                                     .deadline_ms = clock_now_ms () + INSPECTION_MS};
-        poller_connect (&inspection->link, node->endpoint, node->own, node->key);
-        MHD_suspend_connection (connection);
-        return inspection;
-    }
-    return NULL;
-}
-
-void inspection_end (inspection_t *inspection)
-{
-    link_clear (&inspection->link);
-    bytes_clear (&inspection->key);
-    free (inspection->text);
-    *inspection = (inspection_t){0};
-}
-
-size_t inspections_poll (const inspections_t *self, struct pollfd *items)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < LIMIT_WEB_INSPECTIONS_COUNT; i++) {
-        const inspection_t *inspection = &self->items[i];
-        if (inspection->asleep)
-            items[count++] = link_pollfd (&inspection->link);
-    }
-    return count;
-}
-
-/* ---- the response ---- */
-
 /*  Converts a field that is nil if the replica did not report it. */
 static json_t *s_said (bytes_t raw)
 {
@@ -85,62 +46,60 @@ static json_t *s_replica (const replica_status_t *holding)
     return replica;
 }
 
-static void s_finish (inspection_t *inspection, unsigned code, char *text)
+/*  Runs in a worker thread. */
+static void s_run (task_t *task, cw_client_t *client)
 {
-    inspection->code = code;
-    inspection->text = text;
-    inspection->asleep = false;
-    MHD_resume_connection (inspection->connection);
-}
-
-static void s_take (inspection_t *inspection, bytes_t frame)
-{
-    inspect_reply_t inspected;
-    if (codec_decode (&inspect_reply_schema, frame, &inspected, NULL)) {
-        s_finish (inspection, MHD_HTTP_BAD_GATEWAY,
-                  memory_string ("The node's reply is malformed; is its version another?\n"));
-        return;
-    }
-    if (!bytes_equal (inspected.status, bytes_text ("ok"))) {
-        char *message = print_text (inspected.message, false);
-        s_finish (inspection, MHD_HTTP_BAD_GATEWAY, print_format ("%s\n", message));
-        free (message);
-    } else {
-        json_t *json = json_object ();
+    exchange_t *exchange = (exchange_t *) task;
+    uint64_t now_ms = clock_now_ms (), until_ms = exchange->order.job.deadline_ms;
+    inspect_reply_t reply;
+    call_t call = {
+        .timeout_ms = (int) (until_ms - now_ms), .schema = &inspect_reply_schema, .reply = &reply};
+    GIVE (request, &call.request, op, bytes_text ("inspect"));
+    GIVE (request, &call.request, key, bytes_lend (exchange->key));
+    cw_status_t status = now_ms < until_ms ? call_run (client, &call, NULL) : CW_TIMEOUT;
+    if (status == CW_OK) {
         json_t *replicas = json_array ();
-        for (size_t i = 0; i < inspected.replicas.count; i++)
-            json_array_append_new (replicas, s_replica (&inspected.replicas.items[i]));
-        json_object_set_new (json, "partition", json_integer (inspected.partition));
-        json_object_set_new (json, "replicas", replicas);
-        s_finish (inspection, MHD_HTTP_OK, json_dumps (json, JSON_COMPACT));
+        for (size_t i = 0; i < reply.replicas.count; i++)
+            json_array_append_new (replicas, s_replica (&reply.replicas.items[i]));
+        json_t *json = json_pack ("{s:I,s:o}", "partition", (json_int_t) reply.partition,
+                                  "replicas", replicas);
+        exchange->code = MHD_HTTP_OK;
+        exchange->text = json_dumps (json, JSON_COMPACT);
         json_decref (json);
+    } else if (status == CW_TIMEOUT || status == CW_NO_NODE) {
+        exchange->code = MHD_HTTP_GATEWAY_TIMEOUT;
+        exchange->text = memory_string ("No node answered in time; try again in a few seconds.\n");
+    } else {
+        char *message = print_text (bytes_text (cw_error (client)), false);
+        exchange->code = MHD_HTTP_BAD_GATEWAY;
+        exchange->text = print_format ("%s\n", message);
+        free (message);
     }
-    codec_clear (&inspect_reply_schema, &inspected);
+    if (call.frame.data)
+        codec_clear (call.schema, &reply);
+    bytes_clear (&call.frame);
 }
 
-static void s_work (inspections_t *self, inspection_t *inspection)
+static void s_done (task_t *task)
 {
-    uint64_t ignored = 0;
-    bytes_t frame;
-    if (!inspection->link.asked) {
-        request_t request = {0};
-        GIVE (request, &request, op, bytes_text ("inspect"));
-        GIVE (request, &request, key, bytes_lend (inspection->key));
-        poller_ask (&inspection->link, &request, ++self->id);
-    } else if (link_answer (&inspection->link, &frame, &ignored, &ignored)) {
-        s_take (inspection, frame);
-        bytes_clear (&frame);
-    }
+    exchange_t *exchange = (exchange_t *) task;
+    ((proxy_t *) exchange->gateway)->inspections--;
+    exchange->gateway->asleep--;
+    MHD_resume_connection (exchange->connection);
 }
 
-void inspections_work (inspections_t *self, bool all)
+exchange_t *inspection_begin (proxy_t *proxy, bytes_t key, struct MHD_Connection *connection)
 {
-    for (size_t i = 0; i < LIMIT_WEB_INSPECTIONS_COUNT; i++) {
-        inspection_t *inspection = &self->items[i];
-        if (inspection->asleep)
-            s_work (self, inspection);
-        if (inspection->asleep && (all || clock_now_ms () > inspection->deadline_ms))
-            s_finish (inspection, MHD_HTTP_GATEWAY_TIMEOUT,
-                      memory_string ("No node answered in time; try again in a few seconds.\n"));
-    }
+    exchange_t *exchange = memory_new (1, sizeof *exchange);
+    *exchange = (exchange_t){.order.task = {.run = s_run, .done = s_done},
+                             .order.job.deadline_ms = clock_now_ms () + INSPECTION_MS,
+                             .gateway = &proxy->gateway,
+                             .connection = connection,
+                             .key = bytes_copy (key.data, key.size)};
+    proxy->inspections++;
+    proxy->gateway.exchanges++;
+    proxy->gateway.asleep++;
+    MHD_suspend_connection (connection);
+    workers_submit (proxy->gateway.workers, &exchange->order.task);
+    return exchange;
 }

@@ -28,8 +28,9 @@ static target_t *s_find (const poller_t *self, const char *endpoint)
     return NULL;
 }
 
-int poller_connect (link_t *link, const char *endpoint, const cw_certificate_t *own,
-                    const uint8_t *key)
+/*  Starts connecting to a node. Returns -1 for an invalid endpoint, and leaves nothing to clear. */
+static int s_connect (link_t *link, const char *endpoint, const cw_certificate_t *own,
+                      const uint8_t *key)
 {
     link_init (link, endpoint, own, key);
     if (link_open (link) == 0)
@@ -50,7 +51,7 @@ static target_t *s_meet (poller_t *self, const char *endpoint, const uint8_t *ke
     if (target || self->count == LIMIT_WEB_NODES_COUNT)
         return target;
     target = memory_new (1, sizeof *target);
-    if (poller_connect (&target->link, endpoint, self->own, key)) {
+    if (s_connect (&target->link, endpoint, self->own, key)) {
         free (target);
         return NULL;
     }
@@ -415,7 +416,8 @@ json_t *poller_transfers (const poller_t *self)
 
 /* ---- requests ---- */
 
-int poller_ask (link_t *link, request_t *request, uint64_t number)
+/*  Sends a request with `number` as its id, over a connected link. */
+static int s_send (link_t *link, request_t *request, uint64_t number)
 {
     uint8_t id[LINK_ID_BYTES] = {0xc4, 8}; /* MessagePack: bin of 8 bytes */
     bytes_write_number (id + 2, number, 8);
@@ -487,7 +489,7 @@ static void s_work (poller_t *self, target_t *target)
         return;
     request_t request = {0};
     GIVE (request, &request, op, bytes_text (ops[target->ask]));
-    if (!poller_ask (&target->link, &request, ++self->id))
+    if (!s_send (&target->link, &request, ++self->id))
         target->asked_ms = now_ms;
 }
 

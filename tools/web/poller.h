@@ -67,13 +67,6 @@ void poller_end (poller_t *self);
 size_t poller_poll (const poller_t *self, struct pollfd *items);
 void poller_work (poller_t *self);
 
-/*  Starts connecting to a node. Returns -1 for an invalid endpoint, and leaves nothing to clear. */
-int poller_connect (link_t *link, const char *endpoint, const cw_certificate_t *own,
-                    const uint8_t *key);
-
-/*  Sends a request with `number` as its id, over a connected link. */
-int poller_ask (link_t *link, request_t *request, uint64_t number);
-
 /*  Whether it has answered within the last seconds. */
 bool poller_answers (const target_t *target);
 /*  Whether to show this entry among those with its name. A node may be given by an endpoint other

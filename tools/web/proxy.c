@@ -33,9 +33,7 @@ static char *s_list_members (const poller_t *poller, cw_certificate_t *keys, siz
     return list;
 }
 
-/*  Recreates the gateway's clients if the responding members have changed and the clients are idle.
- *  Returns whether there are clients. */
-static bool s_connect (proxy_t *self)
+bool proxy_connect (proxy_t *self)
 {
     if (self->gateway.asleep)
         return true;
@@ -87,7 +85,7 @@ static bool s_admits (exchange_t *exchange, bool changes)
         exchange_refuse (
             exchange, MHD_HTTP_FORBIDDEN, "not_operating",
             "this server changes nothing: start cartwheel web with --operate --token FILE");
-    else if (s_may_read (exchange) && !s_connect ((proxy_t *) exchange->gateway))
+    else if (s_may_read (exchange) && !proxy_connect ((proxy_t *) exchange->gateway))
         exchange_fail (exchange, CW_NO_NODE, "no member answers");
     return !exchange->code;
 }

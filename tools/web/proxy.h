@@ -21,6 +21,7 @@ typedef struct {
     bool operate;
     options_t options; /* the command line's, except `endpoints` (owned) and `server_keys` */
     cw_certificate_t keys[LIMIT_WEB_NODES_COUNT];
+    size_t inspections; /* that wait for a worker or a node */
 } proxy_t;
 
 /*  Reads the token. On failure, prints the error and returns -1. Always call proxy_end. */
@@ -28,6 +29,10 @@ int proxy_begin (proxy_t *self, const options_t *options, proxy_access_t access,
                  const poller_t *poller);
 /*  Waits for the store's pending replies, and stops the HTTP server. */
 void proxy_end (proxy_t *self);
+
+/*  Recreates the gateway's clients if the responding members have changed and the clients are idle.
+ *  Returns whether there are clients. */
+bool proxy_connect (proxy_t *self);
 
 /*  Whether gateway_handle is to serve this path. */
 bool proxy_serves (const char *path);

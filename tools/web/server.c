@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "files.h"
+#include "inspection.h"
 #include "messages/memory.h"
 #include "status_report.h"
 #include "tools/cli/command.h"
@@ -134,13 +135,10 @@ static enum MHD_Result s_inspect (server_t *self, struct MHD_Connection *connect
     if (!size || size > LIMIT_KEY_BYTES)
         return s_refuse (connection, MHD_HTTP_BAD_REQUEST,
                          "Give a key of 1 to 1024 bytes: /api/inspect?key=cart");
-    const target_t *source = poller_view_source (self->poller);
-    if (!source)
+    if (!poller_view_source (self->poller) || !proxy_connect (&self->proxy))
         return s_refuse (connection, MHD_HTTP_BAD_GATEWAY, "No node answers.");
-    inspection_t *inspection =
-        inspection_begin (&self->inspections, &source->link, bytes_view (key, size), connection);
-    if (inspection) {
-        *state = inspection;
+    if (self->proxy.inspections < LIMIT_WEB_INSPECTIONS_COUNT) {
+        *state = inspection_begin (&self->proxy, bytes_view (key, size), connection);
         return MHD_YES;
     }
     return s_refuse (connection, MHD_HTTP_SERVICE_UNAVAILABLE,
@@ -169,16 +167,6 @@ static enum MHD_Result s_find (server_t *self, struct MHD_Connection *connection
                      "/api/history, /api/events and /api/inspect?key=KEY.");
 }
 
-/*  Whether a request's state is an `inspect`. Otherwise it is the server, or the proxy's
- *  request. */
-static bool s_is_inspection (const server_t *self, const void *state)
-{
-    for (size_t i = 0; i < LIMIT_WEB_INSPECTIONS_COUNT; i++)
-        if (state == &self->inspections.items[i])
-            return true;
-    return false;
-}
-
 /*  Called when a request's headers arrive, when it is complete, and when its `inspect` has
  *  ended. */
 static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connection,
@@ -190,7 +178,7 @@ static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connecti
         return gateway_handle (&self->proxy.gateway, connection, path, method, version, upload,
                                upload_size, state);
     if (*state && *state != self) {
-        inspection_t *inspection = *state;
+        exchange_t *inspection = *state;
         char *text = inspection->text;
         inspection->text = NULL;
         return s_send_text (connection, inspection->code,
@@ -219,9 +207,7 @@ static void s_completed (void *argument, struct MHD_Connection *connection, void
                          enum MHD_RequestTerminationCode how)
 {
     server_t *self = argument;
-    if (s_is_inspection (self, *state))
-        inspection_end (*state);
-    else if (*state != self)
+    if (*state != self)
         gateway_completed (&self->proxy.gateway, connection, state, how);
     *state = NULL;
 }
@@ -250,14 +236,12 @@ command_exit_t server_begin (server_t *self, const char *listen, const options_t
 void server_end (server_t *self)
 {
     /* Suspended connections must be resumed before the server stops. */
-    inspections_work (&self->inspections, true);
     feed_wake (&self->feed, true);
     proxy_end (&self->proxy);
 }
 
 void server_work (server_t *self)
 {
-    inspections_work (&self->inspections, false);
     feed_wake (&self->feed, false);
     MHD_run (self->proxy.gateway.http.daemon);
 }

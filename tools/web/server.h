@@ -7,14 +7,12 @@
 #define CARTWHEEL_SERVER_H
 
 #include "feed.h"
-#include "inspection.h"
 #include "proxy.h"
 
 typedef struct {
     proxy_t proxy; /* its gateway owns the HTTP server */
     const poller_t *poller;
     feed_t feed;
-    inspections_t inspections;
 } server_t;
 
 /*  Binds `listen`, ADDRESS:PORT. Returns COMMAND_DONE, or prints the error and returns the exit

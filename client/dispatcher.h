@@ -1,0 +1,99 @@
+/*  dispatcher.h - many requests in flight, for cw_many, the bulk commands and the gateways.
+ *
+ *  The dispatcher follows the rules in README.md for each request: it chooses the node, gives each
+ *  try an id and time limits, retries, and decides when a write is `unknown`. Only dispatcher_wait
+ *  blocks, so any event loop can drive it:
+ *
+ *      count = dispatcher_poll (self, items);
+ *      poll (items, count, the time until dispatcher_due_ms (self));
+ *      dispatcher_wake (self, items);
+ *      while ((job = dispatcher_next (self, &outcome)))
+ *          ...
+ *
+ *  dispatcher_start and dispatcher_next may change the descriptors and the due time. A new socket
+ *  can have the number of the old one, so a loop on epoll registers the items anew.
+ */
+#ifndef CARTWHEEL_CLIENT_DISPATCHER_H
+#define CARTWHEEL_CLIENT_DISPATCHER_H
+
+#include <sys/queue.h>
+
+#include "data.h"
+
+typedef struct dispatcher dispatcher_t;
+
+/*  A request from dispatcher_start until dispatcher_next returns it. Embed it in your struct. */
+typedef struct dispatch {
+    /* Set by the caller: */
+    uint64_t deadline_ms; /* for all tries, on the clock of clock.h */
+    uint32_t try_ms;      /* for one try; it doubles once all nodes have been too slow */
+    uint32_t link;        /* with `connections`, the one to prefer; later that of the last try */
+    /* Internal: */
+    TAILQ_ENTRY (dispatch) queue;
+    uint64_t id;        /* of the current try */
+    uint64_t began_ms;  /* when it was sent, or began to wait for its connection */
+    uint64_t until_ms;  /* its time-out */
+    uint64_t asked;     /* a bit for each node that has failed in this round */
+    char *message;      /* of the last refusal; owned */
+    uint32_t bytes;     /* of the request and its expected reply */
+    uint32_t refusals;  /* that came at once */
+    cw_status_t status; /* of the last reply; CW_NO_NODE: no node was reached */
+    bool write;
+    bool sent;
+    bool doubtful; /* a try of this write has an unknown outcome */
+    bool repeats;  /* this try goes to the node of the last one, which knows the put_id */
+} dispatch_t;
+
+/*  Builds a job's request, without `id`, `timeout` and `until`. It is called several times, and
+ *  must give the same put_id each time. `call.schema` is NULL if the reply is not to be decoded. */
+typedef void dispatcher_prepare_fn (void *argument, dispatch_t *job, data_request_t *prepared);
+
+typedef struct {
+    dispatcher_prepare_fn *prepare;
+    void *argument;
+    /* If all nodes refuse a request, it is repeated until its deadline instead of failing. */
+    bool persists;
+    /* A batch has few jobs in flight at a time, and fewer under overload. No deadline passes until
+     * the client's time-out has passed since the last job began or was completed by a node. */
+    bool batch;
+    /* 0: jobs go to the node that replied last. Otherwise the client gets at least so many links,
+     * dealt out to its nodes, and all are kept connected. */
+    size_t connections;
+} dispatcher_options_t;
+
+/*  How a job ended. All of it is valid until the next dispatcher_next or dispatcher_wake. */
+typedef struct {
+    cw_status_t status;
+    const char *message; /* empty after CW_OK and CW_NOT_FOUND */
+    bytes_t reply;       /* the reply that ended the job, a well-formed map; else empty */
+    bytes_t context;     /* of that reply, if it has one */
+    /* With a schema, after CW_OK and CW_NOT_FOUND: pass it to data_conclude before all else. */
+    data_request_t *decoded;
+} dispatch_outcome_t;
+
+/*  Borrows the client, which makes no other calls meanwhile. Only the nodes of cw_new are used. */
+dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *options);
+/*  No job may be pending. */
+void dispatcher_destroy (dispatcher_t **self_p);
+
+/*  A job's `try_ms` by rule 3 of README.md. */
+uint32_t dispatcher_try_ms (size_t nodes, uint32_t timeout_ms);
+/*  Starts a job, and sends it at once if possible. */
+void dispatcher_start (dispatcher_t *self, dispatch_t *job);
+/*  The number of jobs that dispatcher_next has yet to return. */
+size_t dispatcher_pending (const dispatcher_t *self);
+/*  Sends nothing more. Only writes in flight are still awaited, since a node may carry them out. */
+void dispatcher_stop (dispatcher_t *self);
+
+/*  Writes a poll item for each link of the client, and returns their number. */
+size_t dispatcher_poll (const dispatcher_t *self, struct pollfd *items);
+/*  When to call dispatcher_wake even without an event; UINT64_MAX: never. */
+uint64_t dispatcher_due_ms (const dispatcher_t *self);
+/*  Takes the `revents` of those items. */
+void dispatcher_wake (dispatcher_t *self, const struct pollfd *items);
+/*  The three above, for a caller without other descriptors. Waits until `until_us` at most. */
+void dispatcher_wait (dispatcher_t *self, uint64_t until_us);
+/*  Returns a job that has ended, or NULL if there is nothing to do until dispatcher_wake. */
+dispatch_t *dispatcher_next (dispatcher_t *self, dispatch_outcome_t *outcome);
+
+#endif

@@ -1,0 +1,4 @@
+##  Makefile.inc - the unit tests of the dispatcher, which replace the transport and the clock
+
+unit_tests += %D%/unit
+%C%_unit_SOURCES = %D%/test_dispatcher.c
