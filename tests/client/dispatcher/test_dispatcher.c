@@ -61,6 +61,7 @@ static struct {
     uint64_t seed, now_ms, last_id;
     rng_t rng;
     node_t nodes[NODES];
+    const node_t *last; /* that was asked */
     task_t tasks[JOBS];
     cw_client_t *client;
     dispatcher_t *dispatcher;
@@ -182,6 +183,7 @@ static void s_serve (zmtp_t *self, const request_t *request)
                         s.seed);
     s.last_id = id;
     node->asked++;
+    s.last = node;
     act_t act = s_random (100) < node->percent ? (act_t) s_random (ACTS)
                                                : node->acts[s.now_ms >= node->change_ms];
     uint64_t read_ms = s.now_ms + (act == RECEIVES_LATE ? LATE_MS : 1 + s_random (TRAVEL_MS));
@@ -386,7 +388,7 @@ Test (dispatcher, a_write_in_doubt_returns_to_its_node_and_a_refusal_leaves_it_u
     task_t *put = s_start (0, CW_PUT);
     s_run (UINT64_MAX);
     cr_expect_eq (put->call.status, CW_UNKNOWN);
-    cr_expect (s.nodes[0].asked == 2 && s.nodes[1].asked == 1);
+    cr_expect (s.nodes[0].asked == 2 && s.nodes[1].asked == 1 && s.last == &s.nodes[1]);
     put = s_start (1, CW_PUT);
     s_run (UINT64_MAX);
     cr_expect_eq (put->call.status, CW_UNAVAILABLE);
