@@ -55,7 +55,7 @@ int cw_read_certificate (cw_certificate_t *certificate, const char *file, bool o
     bool shared = own && (mode & (S_IRWXG | S_IRWXO));
     if (rc != 0)
         snprintf (why, size, "%s: %s; `cartwheel keygen` makes certificates", file,
-                  errno == EINVAL ? "this is no certificate" : strerror (errno));
+                  errno == EINVAL ? "not a certificate file" : strerror (errno));
     else if (own && !found.secret)
         snprintf (
             why, size,

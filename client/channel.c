@@ -168,10 +168,10 @@ static const char *s_explain (int error)
     case EMFILE:
     case ENFILE: return "this program has no file descriptor left (see `ulimit -n`)";
     case EHOSTUNREACH:
-    case ENETUNREACH: return "there is no way to that address";
+    case ENETUNREACH: return "there is no route to that address";
     case ECONNRESET:
     case EPIPE: return "the connection broke";
-    case ETIMEDOUT: return "that machine does not answer; is it up, and may this one reach it?";
+    case ETIMEDOUT: return "that machine does not answer; check that it is up, and the firewall";
     default: return strerror (error);
     }
 }
@@ -209,8 +209,7 @@ static void s_connect (channel_t *self, uint64_t now_ms)
     struct sockaddr_storage address;
     self->again_ms = now_ms + self->pause_ms;
     if (s_find_address (self, &address) != 0) {
-        self->failure =
-            "its name is not known here; is it written right, and does the name server answer?";
+        self->failure = "its name cannot be resolved; check the spelling and the name server";
         return;
     }
     int fd = socket (address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);

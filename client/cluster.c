@@ -187,9 +187,10 @@ static int s_read (cw_cluster_t *cluster, const char *path, char *why, size_t si
     char *text = memory_text (saved.data, saved.size);
     int rc = -1;
     if (!file || ferror (file))
-        snprintf (why, size, "%s: %s; it is to name the cluster", path, strerror (errno));
+        snprintf (why, size, "%s: %s; this file should list the cluster's nodes", path,
+                  strerror (errno));
     else if (count > FILE_BYTES || strlen (text) < saved.size)
-        snprintf (why, size, "%s: this is no text that names a cluster", path);
+        snprintf (why, size, "%s: not a valid cluster file", path);
     else
         rc = s_take_all (&reading, text);
     if (file)

@@ -50,7 +50,8 @@ cw_status_t data_check (cw_client_t *client, const cw_call_t *what)
     if (what->options.context.size > LIMIT_CONTEXT_BYTES ||
         what->options.floor.size > LIMIT_CONTEXT_BYTES)
         return call_fail (client, CW_BAD_CONTEXT,
-                          "a context of %zu bytes is none; send back the one of a reply", contexts);
+                          "invalid context of %zu bytes; send the context of a reply unchanged",
+                          contexts);
     return CW_OK;
 }
 

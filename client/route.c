@@ -114,7 +114,7 @@ static char *s_endpoint (bytes_t text)
 static const char *s_validate (const ring_reply_t *ring)
 {
     if (!bytes_equal (ring->status, bytes_text ("ok")))
-        return "the node has no ring to tell";
+        return "the node has no ring yet";
     if (!HAS (ring_reply, ring, cluster) || !HAS (ring_reply, ring, version) ||
         !HAS (ring_reply, ring, nodes) || !HAS (ring_reply, ring, owners))
         return "a field is missing";
@@ -148,7 +148,7 @@ int route_read (route_t *self, bytes_t reply, const char **why)
             self->endpoints[i] = sound ? s_endpoint (node->client) : NULL;
         }
         if (s_read_owners (self, ring.owners))
-            *why = "owners that are not indexes into nodes, a list for each partition";
+            *why = "`owners` is not a list of node indexes for each partition";
     }
     codec_clear (&ring_reply_schema, &ring);
     if (*why)

@@ -182,7 +182,7 @@ static bool s_greeted (zmtp_t *self)
     bool zmtp = in.data[0] == 0xff && (in.data[9] & 1) && in.data[10] >= 3;
     const char *wanted = self->own ? "CURVE" : "NULL";
     if (!zmtp)
-        s_hang_up (self, "whoever listens there is no node");
+        s_hang_up (self, "the server there is not a Cartwheel node");
     else if (strcmp (mechanism, wanted) == 0) {
         channel_take (self->channel, GREETING_BYTES);
         self->phase = self->own ? WELCOME : READY;
@@ -228,7 +228,7 @@ static void s_handshake_command (zmtp_t *self, bytes_t command)
         self->phase = READY;
         if (size == 0)
             channel_close (self->channel,
-                           "its certificate is another one than this client was given");
+                           "its certificate differs from the one that this client was given");
         else
             s_send_command (self, bytes_view (initiate, size));
     } else if (self->phase == READY && s_is (command, "READY") &&
@@ -237,7 +237,7 @@ static void s_handshake_command (zmtp_t *self, bytes_t command)
         self->failure[0] = 0;
         channel_reset_backoff (self->channel);
     } else
-        s_hang_up (self, "whoever listens there is no node");
+        s_hang_up (self, "the server there is not a Cartwheel node");
 }
 
 /*  Advances the handshake. */
@@ -255,7 +255,7 @@ static void s_advance_handshake (zmtp_t *self)
         else if (flags == COMMAND)
             s_handshake_command (self, frame);
         else
-            s_hang_up (self, "whoever listens there is no node");
+            s_hang_up (self, "the server there is not a Cartwheel node");
 }
 
 bool zmtp_ready (zmtp_t *self)

@@ -199,7 +199,7 @@ static void s_begin (trial_t *self, const trouble_t *trouble)
             disk_faults_lose_node (sim, node);
         else if (node->up)
             sim_node_fall (sim, node, FAULT_POWER);
-        s_say (self, "%s is lost: its machine has no power", name);
+        s_say (self, "%s is lost: its machine loses power", name);
         break;
     case TROUBLE_CUT:
         s_cut (sim, trouble->node, trouble->other, until_us);
@@ -209,11 +209,11 @@ static void s_begin (trial_t *self, const trouble_t *trouble)
         for (size_t i = 0; i < sim->plan.nodes_count; i++)
             if (i != trouble->node)
                 s_cut (sim, trouble->node, i, until_us);
-        s_say (self, "%s reaches no other node, and its clients reach it", name);
+        s_say (self, "%s reaches no other node, but clients still reach it", name);
         break;
     case TROUBLE_STILL:
         node->paused_until_us = node->resumed_us = until_us;
-        s_say (self, "%s stands still: its process gets no time", name);
+        s_say (self, "%s freezes: its process gets no CPU time", name);
         break;
     }
 }
@@ -226,14 +226,14 @@ static void s_end (trial_t *self, const trouble_t *trouble)
     case TROUBLE_LOST:
         sim_after (sim, 1, (action_t){.kind = ACTION_RESTART, .who = (uint32_t) trouble->node});
         s_say (self, "%s is back, %s", name,
-               self->forgetful >> trouble->node & 1 ? "empty, for its store is in memory"
+               self->forgetful >> trouble->node & 1 ? "empty, because its store is in memory"
                                                     : "with its disk");
         break;
     case TROUBLE_CUT:
         s_say (self, "%s and %s reach each other again", name, s_name (self, trouble->other));
         break;
     case TROUBLE_ALONE: s_say (self, "%s reaches the others again", name); break;
-    case TROUBLE_STILL: s_say (self, "%s goes on", name); break;
+    case TROUBLE_STILL: s_say (self, "%s runs again", name); break;
     }
 }
 
@@ -253,7 +253,7 @@ static void s_trouble (trial_t *self)
         }
     }
     if (self->ended != ended && *s_keepers (self, keepers))
-        s_say (self, "writes that others kept meanwhile, as hints: %s", keepers);
+        s_say (self, "writes that other nodes kept for it, as hints: %s", keepers);
     if (self->ended != ended || self->begun != begun)
         self->noticed = self->well = false;
     self->users.phase = self->begun != self->ended ? PHASE_DURING
@@ -296,12 +296,13 @@ static void s_look (trial_t *self)
     bool over = self->begun == self->ended;
     if (!self->noticed && !over && s_is_noticed (self->sim)) {
         self->noticed = true;
-        s_say (self, "the nodes have noticed, and no request waits for this any more");
+        s_say (self,
+               "the nodes have noticed the failure, so requests no longer wait for a time-out");
     }
     if (!self->well && over && s_is_well (self)) {
         self->well = true;
         if (self->begun)
-            s_say (self, "all is as before: each node has what it missed");
+            s_say (self, "recovered: each node has the writes that it missed");
     }
 }
 
@@ -354,7 +355,7 @@ void trial_run (trial_t *self)
         s_look (self);
     }
     if (!self->well && !sim->failed)
-        s_say (self, "some node still lacks what it missed");
+        s_say (self, "a node still lacks writes that it missed");
     self->users.closing = true;
     while (sim->clients_left > 0 && !sim->failed)
         sim_pass (sim, sim->now_us + LOOK_US, false);

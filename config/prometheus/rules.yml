@@ -81,7 +81,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} has kept hints for over an hour: start the node that they are for; remove it only if it is gone for good"
+          summary: "{{ $labels.node }} has kept hints for over an hour: start the node that they are for; remove it only if it will never return"
 
       - alert: CartwheelClockOff
         expr: abs(cartwheel_clock_offset_seconds) > 300
@@ -95,7 +95,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Expired values stay on the disk of {{ $labels.node }} because a member is away: start it; remove it only if it is gone for good"
+          summary: "Expired values stay on the disk of {{ $labels.node }} because a member is away: start it; remove it only if it will never return"
 
       - alert: CartwheelDiskFull
         expr: cartwheel_disk_full == 1 or cartwheel_disk_free_bytes < 1e9 or predict_linear(cartwheel_disk_free_bytes[6h], 86400) < 64 * 1024 * 1024

@@ -205,7 +205,7 @@ Test (zmtp, who_speaks_something_else_is_named)
         "HTTP/1.1 400 Bad Request\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
     s_say (&self, http, sizeof http - 1);
     cr_expect_not (s_until_ready (&self));
-    cr_expect_not_null (strstr (zmtp_failure (self.zmtp), "no node"));
+    cr_expect_not_null (strstr (zmtp_failure (self.zmtp), "not a Cartwheel node"));
     s_close (&self);
 
     s_open (&self);

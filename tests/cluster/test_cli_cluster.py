@@ -113,7 +113,7 @@ class Commands(ClusterCase):
         ran = self.run_on(second, "leave")
         self.assertRegex(ran.err, r"slots to move 0, about 0 bytes; partitions at risk: 16 below r, 16 below w, 0 lost\n")
         self.assertRegex(ran.err, r"warning: fewer members")
-        self.assertEqual(ran.out, b"it has left; 1 member goes on, and the node can be stopped\n")
+        self.assertEqual(ran.out, b"it has left the cluster, and can be stopped; 1 member remains\n")
         self.assertRegex(self.run_on(second, "status").out, rb"\Anode2 has left cluster test: it can be stopped")
         self.assertIn("empty data folder", self.run_on(second, "join", first.gossip, status=REFUSED).err)
         cluster.wait_ready([first], members=["node1"])

@@ -107,7 +107,7 @@ class Commands(ClusterCase):
         self.assertRegex(text, r"balance: max over mean 1\.\d\d; ")
 
         text = self.run_on(first, "plan", "leave", "node4").out.decode()
-        self.assertRegex(text, r"\A\d+ slots would move, about 0 bytes\npartitions at risk: 0 below r, 0 below w, 0 lost\n")
+        self.assertRegex(text, r"\A\d+ slots would move, about 0 bytes\npartitions at risk: 0 below r, 0 below w, 0 lost\nNo data is at risk")
         self.assertRegex(text, r"\nNODE +SLOTS NOW +AFTER\nnode1 +24 +32\nnode2 +24 +32\nnode3 +24 +32\nnode4 +24 +-\n")
         self.assertIn("\nbalance after: max over mean 1.00\n", text)
         self.assertNotIn("warning", text)
@@ -120,7 +120,7 @@ class Commands(ClusterCase):
         first = cluster.nodes[0]
         for number in range(60):
             self.assertEqual(ask(first, op="put", key=b"%d" % number, value=bytes(100000))["status"], "ok")
-        self.assertIn(b"\ntime: about 1 s at repair/rate\n", self.run_on(first, "plan", "join", "node3").out)
+        self.assertIn(b"\ntime: about 1 s at repair/rate, ", self.run_on(first, "plan", "join", "node3").out)
         self.assertNotIn(b"time remaining", self.run_on(first, "status").out)
         for node in cluster.nodes:
             self.run_on(node, "pause", "transfers")
@@ -128,7 +128,7 @@ class Commands(ClusterCase):
         cluster.add()
         cluster.set_seeds()
         cluster.nodes[2].launch()
-        left = re.compile(rb"\ntime remaining: about [3-9] s at repair/rate, 1.0 MB a second\n")
+        left = re.compile(rb"\ntime remaining: about [3-9] s at 1.0 MB per second \(repair/rate\)\n")
         wait_for(lambda: left.search(self.run_on(first, "status").out), "the time that is left")
         cluster.stop()
 

@@ -255,13 +255,13 @@ class Remove(ClusterCase):
         status, said = answer(one, "n", "remove", "node3")
         self.assertEqual(status, 3, said)
         self.assertRegex(said, r"without node3 reads of \d+ partitions are refused")
-        self.assertRegex(said, r"first start what is down.*: node[34], node[34]")
+        self.assertRegex(said, r"first start the nodes that are down.*: node[34], node[34]")
         self.assertIn("node3", cluster.reach(one), "nothing was changed")
 
         wait_for(lambda: self.order(one, "node3") == "ok", "the first removal")
         ran = remove(one, "node4")  # perhaps the other one has not heard of it yet
         self.assertEqual(ran.returncode, 3, ran.stderr)
-        for words in ("the data of", "first start what is down", "nothing was changed", "--lose-data"):
+        for words in ("the data of", "first start the nodes that are down", "nothing was changed", "--lose-data"):
             self.assertIn(words, ran.stderr)
         status, said = answer(two, "", "remove", "node4")
         self.assertEqual(status, 3, said)
@@ -284,7 +284,7 @@ class Remove(ClusterCase):
         status, said = answer(two, "n", "leave")
         self.assertEqual(status, 3, said)
         self.assertIn("without node2 reads of %d partitions, and all writes, are refused" % PARTITIONS, said)
-        self.assertIn("first have another node join", said)
+        self.assertIn("add another node first", said)
         self.assertEqual([member["state"] for member in ask(one, op="status")["members"]], ["up", "up"])
         ran = subprocess.run([PROGRAM, "--node", two.client_endpoint, "leave"], stdin=subprocess.DEVNULL, capture_output=True,
                              text=True, timeout=RUN_SECONDS, check=False)

@@ -57,7 +57,7 @@ class Simulate(harness.Case):
         events = [(event["at"], event["event"]) for event in three["events"]]
         self.assertEqual([at for at, event in events if event.startswith("node2 ")], [15, 30])
         self.assertTrue(any("hints: node1 " in event and "node3 " in event for _, event in events), events)
-        self.assertIn("all is as before", events[-1][1])
+        self.assertIn("recovered", events[-1][1])
         self.assertLess(events[-1][0], 60)
         five = self.try_it(os.path.join(CONFIG, "five"), "--lose=node1", "--cut", "node3,node5")
         self.assertEqual((five["verdict"], five["nodes"]), (GOOD, 5))
@@ -77,7 +77,7 @@ class Simulate(harness.Case):
         requests, failed = self.seen(told, "during")
         self.assertGreater(failed, requests * 0.9)
         text = Ran("simulate", folder, "--minutes", "1", "--lose", "node3").out.decode()
-        self.assertRegex(text, r"\AClients saw errors: \d+ of \d+ requests failed while something was wrong[.,]")
+        self.assertRegex(text, r"\AClients saw errors: \d+ of \d+ requests failed during the failure[.,]")
         self.assertRegex(text, r"\nwrites +during .* unavailable")
         self.assertIn("w = 3 for a write", text)
 

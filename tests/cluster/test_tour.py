@@ -218,12 +218,12 @@ class Tour(harness.Case):
     def test_honest_nodes(self):
         status, out, err = self.tour_with("none")
         self.assertEqual(status, 0, out + err)
-        self.assertIn("  0 of them differed until a read mended them", out)
+        self.assertIn("  0 of them differed until a read repaired them", out)
 
     def test_a_replica_that_is_behind_is_mended(self):
         status, out, err = self.tour_with("behind")
         self.assertEqual(status, 0, out + err)
-        self.assertIn("  1 of them differed until a read mended them", out)
+        self.assertIn("  1 of them differed until a read repaired them", out)
 
     def test_lies(self):
         for lie, sentence in LIES.items():

@@ -160,8 +160,8 @@ class Keys(WebCase):
         for change, node, more, words in (
                 ("lose", "node1", {}, "join, leave or remove"),
                 ("remove", "node1", {"accept": "all"}, "data_loss"),
-                ("remove", "node1", {"accept": "data_loss"}, "answers: stop it first"),
-                ("remove", "node9", {}, "not a member"), ("leave", "node1", {}, "nobody"),
+                ("remove", "node1", {"accept": "data_loss"}, "is still running"),
+                ("remove", "node9", {}, "not a member"), ("leave", "node1", {}, "no member to hand"),
                 ("join", "node1", {}, "a member already"), ("join", "", {}, "a name has"),
                 ("join", "new", {"weight": 0}, "weight"), ("join", "new", {"zones": ""}, "zones"),
                 ("join", "new", {}, "client endpoint"),

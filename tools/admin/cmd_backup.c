@@ -34,7 +34,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     cw_reply_t reply = {0};
     cw_status_t status = cw_backup (client, folder, &reply);
     if (status == CW_TIMEOUT)
-        command_say ("the node is copying; this ends when it is done");
+        command_say ("waiting for the node to finish the backup");
     while (status == CW_TIMEOUT && s_lives (client))
         status = cw_backup (client, folder, &reply);
     backup_reply_t copied;
@@ -42,8 +42,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     if (result == COMMAND_DONE) {
         char *size = print_bytes (copied.bytes);
         fprintf (options->json ? stderr : stdout,
-                 "%s are in %s on the node's machine; `cartwheeld --verify %s` there says whether "
-                 "they are whole\n",
+                 "%s are in %s on the node's machine; to check the backup, run `cartwheeld "
+                 "--verify %s` there\n",
                  size, folder, folder);
         free (size);
         codec_clear (&backup_reply_schema, &copied);

@@ -34,7 +34,7 @@ static cw_status_t s_watch (cw_client_t *client, cw_reply_t *reply)
         unsigned percent = compacted.percent;
         if (bar.total == 0) {
             progress_bar_begin (&bar, "compacted MB", (size_t) (compacted.before >> 20) + 1);
-            command_say ("the node is compacting; this ends when it is done");
+            command_say ("waiting for the node to finish the compaction");
         }
         codec_clear (&compact_reply_schema, &compacted);
         progress_bar_show (&bar, bar.total * percent / ALL_PERCENT);
@@ -61,9 +61,9 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         s_print (&compacted, options->json);
         codec_clear (&compact_reply_schema, &compacted);
     } else if (!begun && status == CW_BAD_REQUEST)
-        command_say ("a node needs release 0.5.0 or later for this; upgrade it");
+        command_say ("compact requires a node of release 0.5.0 or later; upgrade the node");
     else if (status == CW_BAD_REQUEST)
-        command_say ("the node has restarted during the compaction; its log says why");
+        command_say ("the node restarted during the compaction; see its log");
     cw_reply_clear (&reply);
     return result;
 }

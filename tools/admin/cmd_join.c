@@ -56,7 +56,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     command_exit_t result = transfer_wait_join (options, client, &followed);
     if (result == COMMAND_DONE)
         return s_print (options, client, &followed);
-    command_say ("it goes on joining all the same; `cartwheel status` shows how far it is");
+    command_say ("the join continues in the background; `cartwheel status` shows its progress");
     return result;
 }
 

@@ -34,9 +34,7 @@ static int s_write (const char *path, atomic_file_mode_t mode, const char *about
     if (atomic_file_commit (&output, "", true, why) == 0)
         return 0;
     if (errno == EEXIST)
-        command_say ("%s is there already, and keygen overwrites nothing: choose another name, or "
-                     "move it away",
-                     path);
+        command_say ("%s already exists; choose another name, or move the file away", path);
     else
         command_say ("%s", why);
     return -1;
@@ -53,19 +51,18 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         return COMMAND_USAGE;
     }
     if (zmq_curve_keypair (public_key, secret_key) != 0) {
-        command_say ("no keys could be made: %s; ZeroMQ has to be built with CURVE (libsodium)",
+        command_say ("cannot generate keys: %s; ZeroMQ must be built with CURVE (libsodium)",
                      zmq_strerror (zmq_errno ()));
         return COMMAND_REFUSED;
     }
     snprintf (open_path, sizeof open_path, "%s.cert", name);
     snprintf (secret_path, sizeof secret_path, "%s.cert_secret", name);
-    if (s_write (open_path, ATOMIC_FILE_PUBLIC,
-                 "ZeroMQ CURVE public certificate: for whoever is to know it", public_key,
-                 NULL) != 0)
+    if (s_write (open_path, ATOMIC_FILE_PUBLIC, "ZeroMQ CURVE public certificate: may be shared",
+                 public_key, NULL) != 0)
         return COMMAND_REFUSED;
     if (s_write (secret_path, ATOMIC_FILE_SECRET,
-                 "ZeroMQ CURVE **secret** certificate: for its owner alone, never to be copied out",
-                 public_key, secret_key) != 0) {
+                 "ZeroMQ CURVE **secret** certificate: do not share it", public_key,
+                 secret_key) != 0) {
         unlink (open_path); /* this command just created it, and half a pair is useless */
         return COMMAND_REFUSED;
     }
@@ -75,7 +72,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
                                     print_json_bytes (bytes_text (secret_path))),
                          stdout, 2);
     else
-        printf ("%s is public: copy it to whoever is to know %s\n%s is secret: it stays with %s\n",
+        printf ("%s is public: copy it to the nodes and clients that talk to %s\n%s is secret: "
+                "keep it private to %s\n",
                 open_path, name, secret_path, name);
     return COMMAND_DONE;
 }

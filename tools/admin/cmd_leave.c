@@ -35,14 +35,13 @@ static void s_complain (leaving_t *leaving, const status_reply_t *condition)
         away += !condition->members.items[i].reachable;
     char *line =
         away > 0
-            ? print_format ("nothing has moved for a while: %zu members do not answer, and slots "
-                            "and hints for them wait; start them again. Only one that is gone for "
-                            "good is to be removed",
+            ? print_format ("nothing has moved for a while: data is waiting for members that are "
+                            "down (%zu). Start them, or remove a member if it will never return",
                             away)
-            : print_format ("nothing has moved for a while: %" PRIu64 " hints and %" PRIu64
-                            " keys are still here; `cartwheel status` of the other nodes shows "
-                            "what they wait for",
-                            condition->hints, condition->keys);
+            : print_format (
+                  "nothing has moved for a while: %" PRIu64 " hints and %" PRIu64
+                  " keys are still here; run `cartwheel status` on the other nodes to see why",
+                  condition->hints, condition->keys);
     transfer_progress_say (&leaving->progress, line);
     free (line);
 }
@@ -91,12 +90,13 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         nanosleep (&(struct timespec){.tv_nsec = LEAVE_LOOK_MS * 1000000L}, NULL);
     transfer_progress_end (&leaving.progress);
     if (result != COMMAND_DONE) {
-        command_say ("it goes on leaving all the same; `cartwheel status` shows how far it is");
+        command_say (
+            "the node continues to leave in the background; `cartwheel status` shows its progress");
         return result;
     }
     if (leaving.stays) {
-        command_say ("every member was told to leave, so the last one stays with the data: this "
-                     "node is up again, and can leave when another member is up");
+        command_say ("this node is the last member, so it stays and keeps the data; add another "
+                     "node before it leaves");
         return COMMAND_REFUSED;
     }
     if (options->json) {
@@ -105,8 +105,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         json_object_set_new (document, "members", json_integer ((json_int_t) leaving.members));
         print_json_line (document, stdout, 2);
     } else
-        printf ("it has left; %zu %s on, and the node can be stopped\n", leaving.members,
-                leaving.members == 1 ? "member goes" : "members go");
+        printf ("it has left the cluster, and can be stopped; %zu %s\n", leaving.members,
+                leaving.members == 1 ? "member remains" : "members remain");
     return COMMAND_DONE;
 }
 

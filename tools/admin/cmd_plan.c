@@ -93,9 +93,11 @@ static void s_print_loads (const loads_t *loads)
     }
     table_print (&table, stdout);
     table_end (&table);
+    double fullest = total ? (double) most * (double) nodes / (double) total : 0;
     if (total)
-        printf ("\nbalance after: max over mean %.2f\n",
-                (double) most * (double) nodes / (double) total);
+        printf ("\nbalance after: max over mean %.2f\nThe fullest node would hold %.2f times the "
+                "average.\n",
+                fullest, fullest);
 }
 
 static void s_print_parts (const plan_reply_t *planned, const loads_t *loads)
@@ -103,12 +105,16 @@ static void s_print_parts (const plan_reply_t *planned, const loads_t *loads)
     char *bytes = print_bytes (planned->bytes);
     printf ("%" PRIu64 " slots would move, about %s\n", planned->moves, bytes);
     free (bytes);
-    printf ("partitions at risk: %" PRIu64 " below r, %" PRIu64 " below w, %" PRIu64 " lost\n\n",
+    printf ("partitions at risk: %" PRIu64 " below r, %" PRIu64 " below w, %" PRIu64 " lost\n",
             planned->below_r, planned->below_w, planned->lost);
+    puts (planned->lost      ? "Data would be lost.\n"
+          : planned->below_r ? "Some keys would have too few replicas for a read.\n"
+          : planned->below_w ? "Some keys would have too few replicas for a write.\n"
+                             : "No data is at risk, and reads and writes continue.\n");
     s_print_loads (loads);
     if (planned->seconds > 0) {
         char *time = print_duration (planned->seconds);
-        printf ("time: about %s at repair/rate\n", time);
+        printf ("time: about %s at repair/rate, the speed limit for moving data\n", time);
         free (time);
     }
     if (planned->warnings.count)
@@ -131,7 +137,7 @@ static command_exit_t s_print (const plan_reply_t *planned, const status_reply_t
         s_print_parts (planned, &loads);
     free (loads.items);
     msgpack_unpacked_destroy (&unpacked);
-    return good ? COMMAND_DONE : command_fail_reply ("a load that is not slots by name");
+    return good ? COMMAND_DONE : command_fail_reply ("`load` is not a map of names to slots");
 }
 
 /*  The value of a repeated option for node `index`: its own, the only one, or NULL. */

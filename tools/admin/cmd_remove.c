@@ -41,8 +41,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     if (result == COMMAND_DONE)
         s_print (options, &followed);
     else
-        command_say ("it is removed all the same; `cartwheel status` shows how its slots are "
-                     "rebuilt");
+        command_say ("the node is removed, and its data is being rebuilt in the background; "
+                     "`cartwheel status` shows the progress");
     return result;
 }
 

@@ -130,7 +130,8 @@ static cw_status_t s_look (safety_check_t *self, cw_client_t *client, const char
         codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &condition, &why))
         status = call_fail (
             client, CW_INTERNAL,
-            "the node's reply is malformed (%s); is its version much older or newer?", why);
+            "the node's reply is malformed (%s); check that its version matches this program's",
+            why);
     else if (status == CW_OK) {
         self->name = name ? memory_string (name) : print_text (condition.node, false);
         self->own = bytes_equal (bytes_text (self->name), condition.node);
@@ -218,16 +219,16 @@ static char *s_danger (const safety_check_t *self, harm_t harm)
 static char *s_advice (const safety_check_t *self)
 {
     if (self->down && *self->down)
-        return print_format ("first start what is down, which brings its data along: %s",
-                             self->down);
-    return print_format ("first have another node join");
+        return print_format ("to avoid this, first start the nodes that are down: %s", self->down);
+    return print_format ("to avoid this, add another node first");
 }
 
 static char *s_refusal (const safety_check_t *self)
 {
     if (self->own)
-        return print_format ("a node cannot remove itself: use leave");
-    return print_format ("%s answers: stop it first, or use leave on it", self->name);
+        return print_format ("a node cannot remove itself; use `cartwheel leave`");
+    return print_format ("%s is still running; use `cartwheel leave` on it, or stop it first",
+                         self->name);
 }
 
 /*  Prints the sentence, and frees it. */
@@ -247,14 +248,14 @@ static command_exit_t s_ask_user (const safety_check_t *self, harm_t harm)
     s_say ("", s_danger (self, harm));
     s_say ("", s_advice (self));
     if (isatty (STDIN_FILENO) && isatty (STDERR_FILENO)) {
-        if (command_agrees (self->leaves ? "leave all the same?" : "remove it all the same?"))
+        if (command_agrees (self->leaves ? "leave anyway?" : "remove it anyway?"))
             return COMMAND_DONE;
         command_say ("nothing was changed");
         return COMMAND_REFUSED;
     }
     if (harm == HARM_ENDS)
         return COMMAND_DONE;
-    command_say ("nothing was changed; only if that data is gone for good, say --lose-data");
+    command_say ("nothing was changed; to accept the loss of that data, add --lose-data");
     return COMMAND_REFUSED;
 }
 

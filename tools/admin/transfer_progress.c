@@ -72,7 +72,7 @@ static void s_print (transfer_progress_t *self, double seconds)
         snprintf (left, sizeof left, "about %.0f s left, ",
                   seconds * (double) slots / (double) arrived);
     char *rest =
-        print_format ("%" PRIu64 " of %" PRIu64 " slots to go, %s%zu on the move, %.0f keys/s",
+        print_format ("%" PRIu64 " of %" PRIu64 " slots to go, %s%zu moving now, %.0f keys/s",
                       slots, self->most, left, self->last.moving, s_rate (self, seconds));
     if (self->terminal)
         print_bar (self->what, self->most ? (double) arrived / (double) self->most : 0, rest);

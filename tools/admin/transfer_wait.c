@@ -151,15 +151,15 @@ static void s_explain (transfer_wait_t *self, const outlook_t *outlook)
 {
     char *line;
     if (outlook->missing[0] != 0)
-        line = print_format ("nothing moves: a slot is filled from all members that hold its data, "
-                             "and %s cannot be reached; start what is down. Only a member that is "
-                             "gone for good is to be removed too",
-                             outlook->missing);
+        line = print_format (
+            "nothing moves: the transfer needs data from %s, which cannot be reached. Start each "
+            "node that is down, or remove it if it will never return",
+            outlook->missing);
     else
-        line = print_format ("nothing has moved for a while, with %zu slots on their way: "
-                             "`cartwheel status` of each node, and its log, may say why; is "
-                             "background work paused?",
-                             self->progress.last.moving);
+        line = print_format (
+            "nothing has moved for a while, and %zu slots are waiting; check `cartwheel status` "
+            "and the log of each node, and whether transfers are paused",
+            self->progress.last.moving);
     transfer_progress_say (&self->progress, line);
     free (line);
 }

@@ -74,9 +74,8 @@ void bench_report_print (const bench_t *bench, const bench_load_result_t *result
     table_end (&table);
     s_print_failures (result);
     if (result->unsent)
-        printf ("\n%" PRIu64
-                " requests had no turn even after the end: the cluster does not keep up with "
-                "--rate %u, and latencies grow with the time that it runs\n",
+        printf ("\n%" PRIu64 " requests were never sent: the cluster cannot keep up with --rate "
+                "%u, so latencies grow the longer the run is\n",
                 result->unsent, bench->rate);
     printf ("\nthis program itself took %.1f us of CPU for each request\n", result->cpu_us);
 }
@@ -213,8 +212,7 @@ void bench_report_write_svg (FILE *file, const bench_t *bench, const bench_load_
     const panel_t panels[] = {
         {"Requests a second", "seconds", NULL, false, rates, BENCH_LOAD_KINDS},
         {"Latency in ms", "seconds", NULL, true, times, 2 * BENCH_LOAD_KINDS},
-        {"Latency in ms that so many requests do not exceed", "of all requests", nines, true,
-         shares, BENCH_LOAD_KINDS}};
+        {"Latency in ms, by percentile", "of all requests", nines, true, shares, BENCH_LOAD_KINDS}};
     char *text = s_describe (bench, result);
     chart_write (file, "cartwheel bench", text, panels, sizeof panels / sizeof panels[0]);
     free (text);

@@ -219,7 +219,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     line_editor_t *editor = NULL;
     signal (SIGINT, SIG_IGN);
     if (person) {
-        puts ("One command a line: `help` lists them, `quit` or Ctrl-D ends.");
+        puts ("Type one command per line.  `help` lists them, `quit` or Ctrl-D ends.");
         editor = line_editor_new (s_complete, s_hint);
     }
     while ((line = person ? line_editor_read (editor) : s_read_line ())) {

@@ -92,7 +92,8 @@ command_exit_t command_fail (const cw_client_t *client, cw_status_t status)
 {
     command_say ("%s: %s", cw_status_name (status), cw_error (client));
     if (status == CW_NO_NODE && strstr (cw_error (client), "at " OPTIONS_NODE " within"))
-        command_say ("`cartwheeld` starts a node there; --node HOST:PORT names another one");
+        command_say (
+            "start a node there with `cartwheeld`, or choose another node with --node HOST:PORT");
     return s_exit (status);
 }
 
@@ -106,7 +107,8 @@ command_exit_t command_reach (cw_client_t *client)
 
 command_exit_t command_fail_reply (const char *why)
 {
-    command_say ("the node's reply is malformed (%s); is its version much older or newer?", why);
+    command_say (
+        "the node's reply is malformed (%s); check that its version matches this program's", why);
     return COMMAND_REFUSED;
 }
 

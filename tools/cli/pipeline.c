@@ -61,7 +61,7 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
 {
     cw_client_t *client = connect_cluster (options);
     if (!client) {
-        command_say ("\"%s\" is no list of endpoints: one looks like " OPTIONS_NODE,
+        command_say ("invalid endpoints \"%s\"; expected one like " OPTIONS_NODE,
                      options->endpoints);
         return NULL;
     }

@@ -245,8 +245,8 @@ int archive_open (archive_t *self, FILE *file, const char **why)
     archived_t first;
     *why = s_read (self, &first);
     if (*why || !HAS (export_record, &first.record, version))
-        *why = "is no export of `cartwheel export`, or its beginning is damaged; a text file needs "
-               "--json-lines or --csv";
+        *why = "is not a file from `cartwheel export`, or its beginning is damaged; a text file "
+               "needs --json-lines or --csv";
     else if (first.record.version != VERSION)
         *why = "was written by a newer version of cartwheel; use that one";
     self->partial = HAS (export_record, &first.record, node);
@@ -340,6 +340,6 @@ archive_found_t archive_next (archive_t *self, archived_t *archived, const char 
     self->ended = whole && fgetc (self->file) == EOF;
     if (self->ended)
         return archive_next (self, archived, why);
-    *why = whole ? "goes on after its end: is it two exports in one file?" : s_damaged;
+    *why = whole ? "has extra data after its end; it may be two exports in one file" : s_damaged;
     return ARCHIVE_DAMAGED;
 }

@@ -118,7 +118,7 @@ static command_exit_t s_take_page (export_t *self, const completion_t *completio
     keys_reply_t listed;
     bytes_t next;
     if (key_read_page (completion->reply, &listed, &next) != 0)
-        return command_fail_reply ("a list of keys that is none");
+        return command_fail_reply ("`keys` is not a list of keys");
     for (size_t i = 0; i < listed.keys.count; i++) {
         bytes_t key = listed.keys.items[i].bytes;
         self->keys = memory_grow (self->keys, self->keys_count, sizeof *self->keys);
@@ -161,7 +161,7 @@ static command_exit_t s_take_values (export_t *self, const completion_t *complet
     get_reply_t got;
     bytes_t *key = &self->reading[completion->place];
     if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
-        return command_fail_reply ("values that are none");
+        return command_fail_reply ("`values` is not an array of bin");
     int rc = s_write (self, bytes_lend (*key), &got);
     codec_clear (&get_reply_schema, &got);
     bytes_clear (key);
@@ -170,7 +170,7 @@ static command_exit_t s_take_values (export_t *self, const completion_t *complet
     if (rc == 0)
         return COMMAND_DONE;
     if (rc == -2)
-        return command_fail_reply ("a key's state that is none");
+        return command_fail_reply ("a key's state cannot be decoded");
     command_say ("the export cannot be written: %s", strerror (errno));
     return COMMAND_REFUSED;
 }
@@ -187,8 +187,8 @@ static void s_read_plain (export_t *self, size_t place)
 {
     if (!self->plain && !self->text.file) {
         progress_bar_break (&self->progress);
-        command_say ("a node is older than this program, and the export has no versions: an import "
-                     "of it cannot tell old from new");
+        command_say ("a node runs an older release, so the export has no version information: an "
+                     "import cannot tell old values from new ones");
     }
     self->plain = true;
     self->keys = memory_grow (self->keys, self->keys_count, sizeof *self->keys);
@@ -203,7 +203,7 @@ static void s_pass_over (export_t *self, size_t place)
     bytes_t *key = &self->reading[place];
     char *name = key_print (*key);
     progress_bar_break (&self->progress);
-    command_say ("internal: %s is damaged, and not in the export", name);
+    command_say ("internal: %s is damaged, and was not exported", name);
     free (name);
     bytes_clear (key);
     self->idle[self->idle_count++] = place;
@@ -334,12 +334,12 @@ static command_exit_t s_tell_missing (uint64_t missing, const char *path, bool b
 {
     char *keys = print_count (missing, "key");
     if (beside)
-        command_say ("%s could not be read: put each anew or delete it, and export again; the "
-                     "others are in %s.part, which `cartwheel import` takes; %s is not touched",
+        command_say ("%s could not be read: overwrite or delete each, then export again. The other "
+                     "keys are in %s.part, which can be imported. %s is unchanged",
                      keys, path, path);
     else
-        command_say ("%s could not be read: put each anew or delete it, and export again; the "
-                     "export has all others",
+        command_say ("%s could not be read: overwrite or delete each, then export again. All other "
+                     "keys were exported",
                      keys);
     free (keys);
     return COMMAND_REFUSED;

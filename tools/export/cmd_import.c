@@ -155,7 +155,7 @@ static command_exit_t s_compare (import_t *self, job_t *job, const completion_t 
     get_reply_t got = {0};
     bool damaged = completion->status == STATUS_INTERNAL;
     if (!damaged && codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
-        return command_fail_reply ("values that are none");
+        return command_fail_reply ("`values` is not an array of bin");
     import_plan_clear (&job->plan);
     job->read = true;
     job->damaged = job->damaged || damaged;
@@ -168,7 +168,7 @@ static command_exit_t s_compare (import_t *self, job_t *job, const completion_t 
                  ? import_plan_make (&job->archived, got.object, rules, &job->plan)
                  : -1;
     codec_clear (&get_reply_schema, &got);
-    return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state that is none");
+    return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state cannot be decoded");
 }
 
 /*  Reports an error of one key, or of the import. An error of one key does not stop the others. */
@@ -180,8 +180,8 @@ static command_exit_t s_refuse (import_t *self, const completion_t *completion)
     s_name (self, job->archived.record.key, bytes_view (NULL, 0), status, why);
     free (why);
     if (status == STATUS_BAD_REQUEST && !job->read)
-        command_say ("a node that is older than this program knows no versions; upgrade it, name "
-                     "others with --node, or import with its own `cartwheel`");
+        command_say ("a node is too old for this import; upgrade it, choose other nodes with "
+                     "--node, or use the `cartwheel` of its release");
     bool alone = status == STATUS_TOO_LARGE || status == STATUS_TOO_MANY_SIBLINGS ||
                  status == (job->read ? STATUS_BAD_REQUEST : STATUS_INTERNAL);
     if (!alone)
@@ -243,10 +243,8 @@ static command_exit_t s_check (import_t *self, FILE *file, uint64_t *keys)
 static void s_refuse_unknown_field (import_t *self, const archived_t *archived)
 {
     char *field = print_text (archived->unknown_field, false);
-    char *why =
-        print_format ("the file has its `%.100s`, which this version does not know and would "
-                      "lose; import it with the version that wrote the file",
-                      field);
+    char *why = print_format (
+        "this release cannot import its `%.100s`; use the release that wrote the file", field);
     s_name (self, archived->record.key, bytes_view (NULL, 0), STATUS_OK, why);
     free (why);
     free (field);
@@ -343,8 +341,8 @@ static void s_tell (const import_t *self)
         keys = print_count (self->newer, "key");
         command_say (self->rules.revive
                          ? "%s left alone: the cluster has newer values, and the last write wins"
-                         : "%s left alone: replaced or deleted since; with --revive the file's "
-                           "values come back",
+                         : "%s left alone: replaced or deleted since the export; add --revive to "
+                           "restore the file's values",
                      keys);
     }
     free (keys);
@@ -376,7 +374,7 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
         progress_bar_break (&self->progress);
         s_tell (self);
         if (result != COMMAND_DONE)
-            command_say ("the import stopped early; it can be repeated, and does nothing twice");
+            command_say ("the import stopped early; it is safe to run it again");
         else if (!key_selection_check (&self->selection, name) || self->refused)
             result = self->refused ? COMMAND_REFUSED : COMMAND_ABSENT;
     }

@@ -10,13 +10,13 @@
 
 static const char s_large[] = "a value is larger than limits/value; raise that, and import again";
 static const char s_wide[] = "the key has 1000 fields; remove some, and import again";
-static const char s_crowded[] = "one more value is beyond limits/siblings, or 4 times "
-                                "limits/value; merge or delete some, and import again";
-static const char s_huge[] = "its versions are more than a record may hold; delete the key, and "
-                             "import again";
+static const char s_crowded[] = "another sibling would exceed limits/siblings, or 4 times "
+                                "limits/value in all; merge or delete some, and import again";
+static const char s_huge[] =
+    "its version history is too large to store; delete the key, and import again";
 static const char s_unclear[] =
-    "the count has fallen since the export, and release 0.4.0 has not recorded whether by adds or "
-    "by a delete; to get the file's count, delete this one and import again";
+    "the count is lower than in the export, and release 0.4.0 did not record whether it was "
+    "deleted; to restore the file's count, delete the key's count and import again";
 
 /*  One key. The three states are drafts so that their fields can be looked up. */
 typedef struct {

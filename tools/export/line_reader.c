@@ -43,8 +43,7 @@ const char *line_reader_open (line_reader_t *self, FILE *file, const char *encod
         return NULL;
     self->converter = iconv_open ("UTF-8", encoding);
     self->converts = (intptr_t) self->converter != -1;
-    return self->converts ? NULL
-                          : "has an encoding that is not known here; `iconv -l` lists the names";
+    return self->converts ? NULL : "has an unknown encoding; `iconv -l` lists the names";
 }
 
 /*  Refills `text` from `raw`. */

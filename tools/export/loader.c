@@ -211,7 +211,7 @@ static command_exit_t s_take_get (job_t *job, const completion_t *completion)
 {
     get_reply_t got;
     if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
-        return command_fail_reply ("values that are none");
+        return command_fail_reply ("`values` is not an array of bin");
     job->target = (target_t){.read = true,
                              .context = bytes_share (got.context),
                              .counted = HAS (get_reply, &got, count),
@@ -230,7 +230,8 @@ static command_exit_t s_take_add (job_t *job, const completion_t *completion)
     }
     job->target.count += job->amount;
     job->target.counted |= job->amount != 0;
-    return job->ticket.size > 0 ? COMMAND_DONE : command_fail_reply ("an add without a ticket");
+    return job->ticket.size > 0 ? COMMAND_DONE
+                                : command_fail_reply ("the reply to an add has no ticket");
 }
 
 /*  A limit of one key does not stop the other keys. */
@@ -255,11 +256,11 @@ static command_exit_t s_take_whole (loader_t *self, job_t *job, const completion
 {
     get_reply_t got;
     if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
-        return command_fail_reply ("values that are none");
+        return command_fail_reply ("`values` is not an array of bin");
     job->siblings_limit = self->limits.siblings_count;
     int rc = batch_make (&job->entries, got.object, self->limits, &job->parts);
     codec_clear (&get_reply_schema, &got);
-    return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state that is none");
+    return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state cannot be decoded");
 }
 
 /*  If the cluster refuses a batch, single writes find the lines that are at fault. */
@@ -323,8 +324,8 @@ static void s_print_summary (const loader_t *self)
     fputc ('\n', stderr);
     if (self->siblings)
         command_say (
-            "line %" PRIu64 " repeats a key (%" PRIu64
-            " such in all): different values of one key are siblings, unless the last write wins",
+            "line %" PRIu64 " repeats a key (repeats in all: %" PRIu64
+            "); its different values become siblings, unless the cluster uses last-write-wins",
             self->sibling_line, self->siblings);
 }
 
@@ -350,7 +351,7 @@ command_exit_t loader_run (const options_t *options, const char *name, spool_t *
     progress_bar_break (&self.progress);
     s_print_summary (&self);
     if (result != COMMAND_DONE)
-        command_say ("the import stopped early; it can be repeated, and does nothing twice");
+        command_say ("the import stopped early; it is safe to run it again");
     pipeline_destroy (&self.pipeline);
     for (size_t i = 0; i < PLACES; i++)
         s_clear_job (&self.jobs[i]);

@@ -82,14 +82,15 @@ bool auth_admits (exchange_t *self)
     const char *origin = exchange_header (self, MHD_HTTP_HEADER_ORIGIN);
     if (!gateway->token && !http_server_is_own_host (&gateway->http, host)) {
         exchange_refuse (self, MHD_HTTP_MISDIRECTED_REQUEST, "misdirected",
-                         "ask for this server by its address, by localhost, or by the name that "
-                         "--listen was given; with a token any name will do");
+                         "the Host header must be this server's address, localhost, or the name in "
+                         "--listen; with a token, any name is accepted");
         return false;
     }
     if (http_server_is_cross_site (exchange_header (self, "Sec-Fetch-Site")) ||
         http_server_is_other_origin (origin, host)) {
         exchange_refuse (self, MHD_HTTP_FORBIDDEN, "foreign_page",
-                         "a page of another site may not ask here; let its server ask");
+                         "cross-origin requests from browsers are not allowed; send the request "
+                         "from your server");
         return false;
     }
     if (!gateway->token ||

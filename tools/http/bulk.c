@@ -31,12 +31,12 @@ static const char *s_read_bytes (const json_t *json, bytes_t *run)
     const json_t *coded = json_object_get (json, "base64");
     const json_t *text = coded ? coded : json;
     if (!json_is_string (text))
-        return "a key, a field and a value are a string, or {\"base64\": \"...\"}";
+        return "a key, a field or a value must be a string, or {\"base64\": \"...\"}";
     *run = bytes_copy (json_string_value (text), json_string_length (text));
     if (coded && run->size &&
         sodium_base642bin (run->data, run->size, json_string_value (text), run->size, NULL,
                            &run->size, NULL, sodium_base64_VARIANT_ORIGINAL))
-        return "this is no base64";
+        return "invalid base64";
     return NULL;
 }
 
@@ -46,7 +46,7 @@ static const char *s_read_tag (const json_t *json, tag_t *tag)
         return NULL;
     const char *text = json_string_value (json);
     bool good = text && !tag_read (tag, text) && tag->kind == TAG_CONTEXT;
-    return good ? NULL : "an etag is that of an answer about this key, with its quotes";
+    return good ? NULL : "etag must come from a response for this key, with its quotes";
 }
 
 /*  A member of a call; NULL where it is absent or null. */
@@ -63,13 +63,13 @@ static const char *s_read_more (const json_t *json, item_t *item)
     const json_t *ttl = s_member (json, "ttl");
     json_int_t seconds = json_integer_value (ttl);
     if (ttl && (item->call.op != CW_PUT || seconds < 1 || seconds > LIMIT_TTL_S))
-        return "a ttl belongs to a put, and is 1 to 315360000 seconds";
+        return "ttl is only for a put, and must be 1 to 315360000 seconds";
     if (fields && !json_is_false (fields) &&
         (!json_is_true (fields) || item->call.op != CW_GET || field))
-        return "`fields` is true or false, and belongs to a get without `field`";
+        return "`fields` must be true or false, and is only for a get without `field`";
     const char *wrong = field ? s_read_bytes (field, &item->field) : NULL;
     if (field && !wrong && (!item->field.size || item->field.size > LIMIT_FIELD_BYTES))
-        wrong = "a field has 1 to 255 bytes";
+        wrong = "a field's name must have 1 to 255 bytes";
     item->with = (cw_call_options_t){.size = sizeof item->with,
                                      .ttl = (uint32_t) seconds,
                                      .field = {item->field.data, item->field.size},
@@ -85,7 +85,7 @@ static const char *s_read_item (const json_t *json, item_t *item)
     while (found <= CW_DELETE && (!op || strcmp (op, ops[found])))
         found++;
     if (found > CW_DELETE)
-        return "a call is an object whose op is get, put or delete";
+        return "a call must be an object whose op is get, put or delete";
     item->call.op = (cw_op_t) found;
     const char *wrong = s_read_bytes (json_object_get (json, "key"), &item->key);
     if (!wrong)
@@ -95,7 +95,7 @@ static const char *s_read_item (const json_t *json, item_t *item)
     if (!wrong && item->call.op != CW_GET)
         wrong = s_read_tag (json_object_get (json, "etag"), &item->tag);
     if (!wrong && (!item->key.size || item->key.size > LIMIT_KEY_BYTES))
-        wrong = "a key has 1 to 1024 bytes";
+        wrong = "a key must have 1 to 1024 bytes";
     return wrong;
 }
 
@@ -262,7 +262,7 @@ static void s_run (task_t *task, cw_client_t *client)
     if (!json_is_array (calls) || !count || count > LIMIT_HTTP_BULK_COUNT) {
         self->order.call.status = CW_BAD_REQUEST;
         snprintf (self->order.why, sizeof self->order.why,
-                  "the body is a JSON array of 1 to %u calls%s%s", LIMIT_HTTP_BULK_COUNT,
+                  "the body must be a JSON array of 1 to %u calls%s%s", LIMIT_HTTP_BULK_COUNT,
                   calls ? "" : "; it cannot be read: ", calls ? "" : error.text);
         json_decref (calls);
         return;
@@ -273,8 +273,8 @@ static void s_run (task_t *task, cw_client_t *client)
             bytes += s_do_slice (self, client, calls, i, answers);
         else
             json_array_append_new (
-                answers, s_refusal ("too_large", "the answer has no room for more, so this was not "
-                                                 "done: send it again, with fewer calls"));
+                answers, s_refusal ("too_large", "the response is full, so this call was not run; "
+                                                 "send it again in a smaller batch"));
     json_decref (calls);
     self->order.call.status = CW_OK;
     exchange_write_json (self, answers);

@@ -16,8 +16,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     command_exit_t result =
         gateway_begin (&gateway, listen, options_text (options, "--token"), options);
     if (result == COMMAND_DONE) {
-        command_say ("http://%s/keys/KEY has the keys of %s until Ctrl-C%s", listen,
-                     options->endpoints, gateway.token ? ", for who knows the token" : "");
+        command_say ("http://%s/keys/KEY serves the keys of %s until Ctrl-C%s", listen,
+                     options->endpoints, gateway.token ? "; requests need the token" : "");
         gateway_serve (&gateway, signals);
     }
     gateway_end (&gateway);

@@ -39,7 +39,7 @@ static int s_take_amount (exchange_t *self)
     if (good)
         return 0;
     exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                     "amount wants a whole number from -2^53 to 2^53");
+                     "amount must be a whole number from -2^53 to 2^53");
     return -1;
 }
 

@@ -71,12 +71,12 @@ static outcome_t s_outcome (cw_status_t status)
     case CW_BAD_REQUEST: return (outcome_t){MHD_HTTP_BAD_REQUEST, "correct the request"};
     case CW_BAD_CONTEXT:
         return (outcome_t){MHD_HTTP_PRECONDITION_FAILED,
-                           "send the ETag of an answer about this very key"};
+                           "send an ETag from a response for this key"};
     case CW_TOO_LARGE: return (outcome_t){MHD_HTTP_CONTENT_TOO_LARGE, "store it as several values"};
     case CW_TOO_MANY_SIBLINGS:
-        return (outcome_t){MHD_HTTP_CONFLICT,
-                           "get the key, make one value of its siblings, and put that with the "
-                           "ETag of the get in If-Match"};
+        return (outcome_t){
+            MHD_HTTP_CONFLICT,
+            "get the key, merge its siblings, and put the result with the get's ETag in If-Match"};
     case CW_UNAVAILABLE:
         return (outcome_t){MHD_HTTP_SERVICE_UNAVAILABLE,
                            "nothing was stored; try again in a moment, or with a smaller r or w"};
@@ -91,16 +91,16 @@ static outcome_t s_outcome (cw_status_t status)
                            "nothing was stored; try again after the time in Retry-After"};
     case CW_READ_ONLY:
         return (outcome_t){MHD_HTTP_INSUFFICIENT_STORAGE,
-                           "nothing was stored; its operator has to make room on a disk"};
+                           "nothing was stored; a node's disk is full: free some space"};
     case CW_FORBIDDEN:
         return (outcome_t){MHD_HTTP_FORBIDDEN,
                            "give `cartwheel http` a certificate that may do this"};
     case CW_INTERNAL:
         return (outcome_t){MHD_HTTP_INTERNAL_SERVER_ERROR,
-                           "the node's log has more; a put or a delete replaces what is damaged"};
+                           "see the node's log; a put or a delete replaces a damaged value"};
     case CW_NO_NODE:
         return (outcome_t){MHD_HTTP_SERVICE_UNAVAILABLE,
-                           "nothing was stored; look whether the nodes run: cartwheel status"};
+                           "nothing was stored; check the nodes with `cartwheel status`"};
     }
     return (outcome_t){MHD_HTTP_INTERNAL_SERVER_ERROR, ""};
 }
@@ -185,7 +185,7 @@ int exchange_bytes (exchange_t *self, const char *name, bytes_t *value)
     }
     bytes_clear (value);
     exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                     "a percent sign begins a byte, as in %2F; the sign itself is %25");
+                     "invalid percent-encoding; write a byte as in %2F, and a percent sign as %25");
     return -1;
 }
 
@@ -202,7 +202,7 @@ int exchange_number (exchange_t *self, const char *name, unsigned least, unsigne
         *value = (unsigned) number;
         return 0;
     }
-    char *sentence = print_format ("%s wants a whole number from %u to %u", name, least, most);
+    char *sentence = print_format ("%s must be a whole number from %u to %u", name, least, most);
     exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request", sentence);
     free (sentence);
     return -1;
@@ -220,7 +220,8 @@ int exchange_field (exchange_t *self)
     if (self->field.size > 0 && self->field.size <= LIMIT_FIELD_BYTES)
         return 0;
     /* An empty field is an error, and must not mean the whole key. */
-    exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request", "a field has 1 to 255 bytes");
+    exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
+                     "a field's name must have 1 to 255 bytes");
     return -1;
 }
 

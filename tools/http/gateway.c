@@ -91,11 +91,12 @@ static int s_take_key (exchange_t *self, const char *text)
         return 0;
     }
     if (size < 0)
-        exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                         "a percent sign begins a byte, as in %2F; the sign itself is %25");
+        exchange_refuse (
+            self, MHD_HTTP_BAD_REQUEST, "bad_request",
+            "invalid percent-encoding; write a byte as in %2F, and a percent sign as %25");
     else
         exchange_refuse (self, size ? MHD_HTTP_URI_TOO_LONG : MHD_HTTP_BAD_REQUEST,
-                         size ? "too_large" : "bad_request", "a key has 1 to 1024 bytes");
+                         size ? "too_large" : "bad_request", "a key must have 1 to 1024 bytes");
     return -1;
 }
 
@@ -121,9 +122,8 @@ static void s_route (exchange_t *self, const char *path, const char *method)
         return;
     }
     if (!allowed[0]) {
-        exchange_refuse (
-            self, MHD_HTTP_NOT_FOUND, "no_such_path",
-            "there are /keys/KEY, /keys, /ping, and /openapi.json, which describes them");
+        exchange_refuse (self, MHD_HTTP_NOT_FOUND, "no_such_path",
+                         "unknown path; the paths are /keys/KEY, /keys, /ping and /openapi.json");
         return;
     }
     char *sentence = print_format ("this path takes %s", allowed);
@@ -151,12 +151,12 @@ static exchange_t *s_meet (gateway_t *self, struct MHD_Connection *connection, c
     if (!auth_admits (exchange))
         return exchange;
     if (self->held > LIMIT_HTTP_HELD_BYTES)
-        exchange_fail (exchange, CW_OVERLOADED, "many large values come and go here");
+        exchange_fail (exchange, CW_OVERLOADED, "the gateway is busy with too many large values");
     else
         s_route (exchange, path, method);
     if (!exchange->code && exchange->body.maximum &&
         s_announced (exchange) > exchange->body.maximum)
-        exchange_fail (exchange, CW_TOO_LARGE, "the body is over its limit");
+        exchange_fail (exchange, CW_TOO_LARGE, "the request body is too large");
     return exchange;
 }
 
@@ -171,9 +171,9 @@ static enum MHD_Result s_take_body (exchange_t *self, const char *data, size_t s
     self->held += size;
     gateway->held += size;
     if (gateway->held > LIMIT_HTTP_HELD_BYTES)
-        exchange_fail (self, CW_OVERLOADED, "many large values come and go here");
+        exchange_fail (self, CW_OVERLOADED, "the gateway is busy with too many large values");
     else if (buffer_append (&self->body, data, size))
-        exchange_fail (self, CW_TOO_LARGE, "the body is over its limit");
+        exchange_fail (self, CW_TOO_LARGE, "the request body is too large");
     if (self->code) {
         buffer_clear (&self->body);
         gateway->held -= self->held;

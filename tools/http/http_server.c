@@ -103,7 +103,7 @@ command_exit_t http_server_begin (http_server_t *self, const char *listen,
                           MHD_OPTION_UNESCAPE_CALLBACK, s_keep, NULL, MHD_OPTION_END);
     if (self->daemon)
         return COMMAND_DONE;
-    command_say ("%s cannot be listened on: %s; choose another with --listen ADDRESS:PORT", listen,
+    command_say ("cannot listen on %s: %s; choose another with --listen ADDRESS:PORT", listen,
                  strerror (errno));
     return COMMAND_REFUSED;
 }

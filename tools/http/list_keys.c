@@ -108,7 +108,7 @@ void listing_begin (exchange_t *self)
     bytes_clear (&cursor);
     if (wrong)
         exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                         "after wants the `next` of the page before");
+                         "after must be the `next` of the previous page");
     if (wrong || exchange_number (self, "limit", 1, LIMIT_HTTP_KEYS_COUNT, &listing->limit))
         return;
     self->order.task = (task_t){.run = s_run, .done = exchange_show_text};

@@ -216,13 +216,14 @@ static int s_take_condition (exchange_t *self)
     self->write = none ? WRITE_NEW : WRITE_OVER;
     if (none && (match || self->removes || strcmp (none, "*"))) {
         exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                         "If-None-Match of a write is `*`, of a PUT, and without If-Match");
+                         "in a write, If-None-Match must be `*`; it works only with PUT, and not "
+                         "together with If-Match");
         return -1;
     }
     if (!match)
         return 0;
     if (tag_read (&self->tag, match)) {
-        s_refuse_condition (self, "If-Match wants one ETag of an answer about this key, or `*`");
+        s_refuse_condition (self, "If-Match must be `*`, or one ETag from a response for this key");
         return -1;
     }
     const write_mode_t writes[] = {[TAG_NONE] = WRITE_OVER,
@@ -245,7 +246,7 @@ static int s_take_fields (exchange_t *self)
     if (!fields || !self->field.size)
         return 0;
     exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                     "`field` is for one, and `fields` for all of them: send one of the two");
+                     "`field` and `fields` cannot be used together");
     return -1;
 }
 

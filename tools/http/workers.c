@@ -83,7 +83,7 @@ workers_t *workers_new (const options_t *options, size_t threads)
             worker->client ? pthread_create (&worker->thread, NULL, s_work, worker) : EINVAL;
         if (error) {
             cw_destroy (&worker->client);
-            command_say ("a thread for %s cannot be had: %s", options->endpoints, strerror (error));
+            command_say ("cannot start a thread for %s: %s", options->endpoints, strerror (error));
             workers_destroy (&self);
             return NULL;
         }

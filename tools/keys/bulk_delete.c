@@ -104,7 +104,7 @@ command_exit_t bulk_delete_keys (const options_t *options, const bytes_t *keys, 
     }
     progress_bar_break (&progress);
     if (result != COMMAND_DONE)
-        command_say ("%zu of %zu keys are deleted; the same command goes on with the others",
+        command_say ("%zu of %zu keys are deleted; run the command again to delete the rest",
                      self.done, count);
     pipeline_destroy (&self.pipeline);
     return result;

@@ -31,7 +31,7 @@ static bool s_may (const options_t *options, size_t count)
     char *question = print_format ("delete %s?", keys);
     bool may = options_given (options, "--yes") || command_agrees (question);
     if (!may)
-        command_say ("nothing was deleted of %s; --yes deletes without a question", keys);
+        command_say ("nothing was deleted; to delete %s without confirmation, add --yes", keys);
     free (question);
     free (keys);
     return may;

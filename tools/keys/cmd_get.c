@@ -71,16 +71,15 @@ static json_t *s_json (const cw_result_t *result, bool ascii)
 static command_exit_t s_print (const options_t *options, const char *key, const cw_result_t *result)
 {
     if (options_given (options, "--raw") && result->count > 1) {
-        command_say ("%s has %zu siblings, written concurrently, and nothing would tell where one "
-                     "ends: take them with --json, merge them, and put the result",
+        command_say ("%s has %zu siblings (values written concurrently), and --raw can print only "
+                     "one. Read them with --json, merge them, and put the result",
                      key, result->count);
         return COMMAND_REFUSED;
     }
     if (result->count > 1)
-        command_say ("%s has %zu siblings, written concurrently; they follow one after the other. "
-                     "Merge them "
-                     "and put the result",
-                     key, result->count);
+        command_say (
+            "%s has %zu siblings (values written concurrently). Merge them and put the result", key,
+            result->count);
     for (size_t i = 0; i < result->count; i++) {
         fwrite (result->values[i].data, 1, result->values[i].size, stdout);
         if (!options_given (options, "--raw"))
@@ -91,7 +90,7 @@ static command_exit_t s_print (const options_t *options, const char *key, const 
     if (counted && result->count == 0)
         printf ("%" PRId64 "%s", count, options_given (options, "--raw") ? "" : "\n");
     else if (counted)
-        command_say ("%s has a count beside its value: %" PRId64, key, count);
+        command_say ("%s also has a count: %" PRId64, key, count);
     return COMMAND_DONE;
 }
 

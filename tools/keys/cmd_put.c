@@ -32,9 +32,8 @@ static int s_read_input (buffer_t *buffer)
     size_t size;
     while ((size = fread (chunk, 1, sizeof chunk, stdin)) > 0)
         if (buffer_append (buffer, chunk, size)) {
-            command_say (
-                "too_large: standard input has more than %u bytes, which no value may have",
-                LIMIT_VALUE_BYTES);
+            command_say ("too_large: standard input is over %u bytes, the limit for a value",
+                         LIMIT_VALUE_BYTES);
             return -1;
         }
     if (!ferror (stdin))
@@ -80,7 +79,8 @@ static cw_status_t s_replace (const options_t *options, cw_client_t *client, byt
             cw_put_with (client, key.data, key.size, value.data ? (const void *) value.data : "",
                          value.size, &with, &more, &result);
         if (blind && (status == CW_OK || status == CW_UNKNOWN))
-            command_say ("%s could not be read: the value stands beside whatever is there",
+            command_say ("%s could not be read first, so its old values are not replaced: they "
+                         "stay as siblings",
                          options->arguments[0]);
         if (status == CW_OK && count > 1)
             command_say ("%s had %zu siblings; this value replaces all of them",

@@ -87,8 +87,8 @@ static void s_take_page (key_scan_t *self, part_t part, const completion_t *comp
     if (key_read_page (completion->reply, &page, &next) != 0) {
         self->status = STATUS_INTERNAL;
         free (self->why);
-        self->why = memory_string ("the node's reply is no list of keys; is its version much "
-                                   "older or newer?");
+        self->why = memory_string ("the node's reply is not a list of keys; check that its version "
+                                   "matches this program's");
         self->over = true;
         s_again (self, part, 0);
         return;
@@ -190,7 +190,7 @@ command_exit_t key_scan_run (const options_t *options, cw_client_t *client, cons
     if (status != CW_OK)
         return command_fail (client, status);
     if (!self.partitions)
-        return command_fail_reply ("a ring without partitions");
+        return command_fail_reply ("the ring has no partitions");
     if (prefix)
         self.wanted = key_read_prefix (prefix);
     self.failed = memory_new (self.partitions, sizeof *self.failed);

@@ -76,8 +76,9 @@ static settings_t *s_prepare (const config_folder_t *folder, trial_order_t *orde
         nodes[i].join_manual = false; /* as if the operator had run `join` */
         if (nodes[i].partitions > TRIAL_PARTITIONS) {
             if (i == 0)
-                command_say ("%u partitions stand for the %u here, which clients cannot tell",
-                             TRIAL_PARTITIONS, nodes[i].partitions);
+                command_say (
+                    "simulating %u partitions instead of %u; this makes no difference to clients",
+                    TRIAL_PARTITIONS, nodes[i].partitions);
             nodes[i].partitions = TRIAL_PARTITIONS;
         }
         if (folder->configs[i]->engine == ENGINE_MEMORY)

@@ -9,8 +9,8 @@
 #include "tools/common/print.h"
 
 static const char *const s_phases[PHASE_COUNT] = {"before", "during", "after"};
-static const char *const s_moments[PHASE_COUNT] = {"before anything was wrong",
-                                                   "while something was wrong", "after that"};
+static const char *const s_moments[PHASE_COUNT] = {"before the failure", "during the failure",
+                                                   "after the failure"};
 
 static const experience_t *s_experience (const trial_t *trial, bool read, phase_t phase)
 {
@@ -59,13 +59,13 @@ static void s_write_stranger (const trial_t *trial, FILE *file)
             for (size_t j = 0; j < plan->nodes_count; j++)
                 known = known || !strcmp (plan->own[i].seeds[k], plan->own[j].gossip);
             if (!known) {
-                fprintf (file, "%s has %s in cluster/seeds, which is none of them.",
+                fprintf (file, "%s has %s in cluster/seeds, but no node has that gossip endpoint.",
                          plan->own[i].name, plan->own[i].seeds[k]);
                 return;
             }
         }
-    fputs ("a new node joins those in its cluster/seeds, and founds one if it comes first there "
-           "itself.",
+    fputs ("check cluster/seeds. A new node joins the nodes listed there, or starts a new cluster "
+           "if it is listed first.",
            file);
 }
 
@@ -97,8 +97,8 @@ static char *s_sentence (const trial_t *trial)
         s_write_stranger (trial, file);
     } else if (sim->failed)
         fprintf (file,
-                 "Cartwheel broke a promise (%s): %s. Please report it, with these files and the "
-                 "seed; node1 is the node of the first file.",
+                 "The simulation found a bug in Cartwheel (%s): %s. Please report it, with these "
+                 "files and the seed; node1 is the node of the first file.",
                  sim->checker, sim->what);
     else if (simulate_report_is_good (trial))
         fputs ("Clients saw no error, and nothing that was acknowledged is lost.", file);
@@ -171,12 +171,12 @@ static void s_print_notes (const trial_t *trial)
     putchar ('\n');
     if (unavailable > 0)
         printf (
-            "unavailable: fewer nodes than r = %u for a read, or w = %u for a write, could "
-            "answer for the key;\n             that it has no value, r of its owners must say\n",
+            "unavailable: fewer nodes than r = %u for a read, or w = %u for a write, could answer "
+            "for the key;\n             not_found needs answers from r of the key's own nodes\n",
             settings->r, settings->w);
     if (trial->lost > 0)
-        printf ("lost: a node without power forgets what it had not flushed (store/durability), "
-                "and with w = %u\n      nobody else need have it\n",
+        printf ("lost: a power cut loses writes that are not yet on disk (store/durability), and "
+                "with w = %u\n      there may be no other copy\n",
                 settings->w);
     if (conflicts > 0)
         printf ("%" PRIu64 " read%s showed more than one value, for the application to merge\n",

@@ -54,10 +54,8 @@ static int s_add (listener_t *self, const char *endpoint)
         self->count++;
         return 0;
     }
-    command_say (
-        "\"%s\" is no endpoint of a monitor stream; give one with --monitor, it is the node's "
-        "listen/monitor",
-        endpoint ? endpoint : "");
+    command_say ("invalid monitor endpoint \"%s\"; give the node's listen/monitor with --monitor",
+                 endpoint ? endpoint : "");
     return -1;
 }
 
@@ -116,7 +114,7 @@ static void s_print (const options_t *options, bytes_t topic, bytes_t body)
     if (!skim_check (body, LIMIT_NESTING_DEPTH, LIMIT_REQUEST_ITEMS))
         event = print_json (body);
     if (!json_is_object (event)) {
-        command_say ("an event that is no MessagePack map was dropped");
+        command_say ("ignored a malformed event");
         json_decref (event);
         return;
     }
@@ -157,7 +155,7 @@ static void s_look (source_t *source)
     source->up = up;
     if (!up || source->lost)
         command_say ("the monitor stream of %s %s", source->stream.endpoint,
-                     up ? "is back" : "has ended; this waits until it is back");
+                     up ? "is back" : "has ended; waiting for it to return");
     source->lost = !up;
 }
 
@@ -186,10 +184,9 @@ static command_exit_t s_wait_connected (listener_t *self, struct pollfd *items)
         command_say ("no_node: no monitor stream could be reached within %d ms: %s",
                      self->options->timeout_ms, self->why);
     else
-        command_say (
-            "no_node: no monitor stream could be reached within %d ms; is listen/monitor set, and "
-            "is --monitor that endpoint?",
-            self->options->timeout_ms);
+        command_say ("no_node: no monitor stream could be reached within %d ms; check that the "
+                     "node sets listen/monitor, and that --monitor matches it",
+                     self->options->timeout_ms);
     return COMMAND_REFUSED;
 }
 

@@ -169,7 +169,7 @@ static command_exit_t s_print (const ring_reply_t *rings)
     tally_ring_t tally = {.rings = rings};
     if (s_count (&tally)) {
         free (tally.slots);
-        return command_fail_reply ("owners that are not indexes into nodes");
+        return command_fail_reply ("`owners` has an invalid index");
     }
     char *cluster = print_text (rings->cluster, false);
     printf ("cluster %s, ring version %" PRIu64 ": %" PRIu32 " partitions, n = %" PRIu32

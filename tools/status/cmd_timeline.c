@@ -61,7 +61,7 @@ static void s_add (timeline_t *self, json_t *events)
 
 static void s_miss (timeline_t *self, const char *name, const char *why)
 {
-    command_say ("the events of %s are missing here: %s", name, why);
+    command_say ("cannot get the events of %s: %s", name, why);
     json_array_append_new (self->missing, json_string (name));
 }
 
@@ -74,7 +74,7 @@ static void s_ask (timeline_t *self, const member_status_t *fellow)
     cw_reply_t reply = {0};
     events_reply_t recorded;
     if (!client)
-        s_miss (self, name, "its client endpoint is none");
+        s_miss (self, name, "its client endpoint is invalid");
     else if (cw_events (client, self->since_ms, LIMIT_KEYS_COUNT, &reply) != CW_OK)
         s_miss (self, name, cw_error (client));
     else if (codec_decode (&events_reply_schema, bytes_view (reply.data, reply.size), &recorded,
@@ -84,7 +84,7 @@ static void s_ask (timeline_t *self, const member_status_t *fellow)
         json_t *events = print_json (recorded.events);
         s_add (self, events);
         if (json_array_size (events) == LIMIT_KEYS_COUNT)
-            command_say ("%s has more events than %u since then; its oldest are left out", name,
+            command_say ("%s has more than %u events in that time; only the newest are shown", name,
                          LIMIT_KEYS_COUNT);
         json_decref (events);
         codec_clear (&events_reply_schema, &recorded);

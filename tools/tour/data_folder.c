@@ -23,7 +23,7 @@ int data_folder_make (data_folder_t *self, const tour_t *tour)
         }
         if (folder_empty (self->path))
             return 0;
-        tour_complain ("%s is no empty folder; name one that is, or leave --data out", self->path);
+        tour_complain ("%s is not an empty folder; name an empty one, or omit --data", self->path);
         return -1;
     }
     /* Not /tmp, which is often in memory: the tour should use a disk. */

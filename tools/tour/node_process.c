@@ -43,7 +43,7 @@ int node_process_start (node_process_t *self, const char *program)
     if (self->pid != -1)
         return 0;
     self->pid = 0;
-    tour_complain ("no process can be made: %s", strerror (errno));
+    tour_complain ("cannot start a process: %s", strerror (errno));
     return -1;
 }
 

@@ -34,7 +34,7 @@ static int s_follow (const steps_t *self, load_t *load, const char *title, bool 
             node_process_kill (victim);
             atomic_store (&load->crash_us, tour_now_us ());
             progress_bar_break (&progress);
-            tour_tell ("  SIGKILL of %s with %zu records acknowledged and writes on their way",
+            tour_tell ("  SIGKILL of %s with %zu records acknowledged and more writes in flight",
                        victim->name, done);
         }
         if (tour_wait (self->tour, crash ? STEPS_AIM_MS : STEPS_TICK_MS) ||
@@ -47,8 +47,7 @@ static int s_follow (const steps_t *self, load_t *load, const char *title, bool 
     progress_bar_break (&progress);
     if (!crash || atomic_load (&load->done) < load->records->count)
         return 0;
-    tour_complain (
-        "the load was over before a node could be killed in the middle of it; take more records");
+    tour_complain ("the load ended before a node could be killed; use more records");
     return -1;
 }
 
@@ -64,8 +63,7 @@ static int s_load (const steps_t *self, const char *title, load_task_t *task, bo
     if (rc)
         return -1;
     if (wrong) {
-        tour_complain (
-            "%" PRIu64 " records are not as they should be; the first one is named above", wrong);
+        tour_complain ("%" PRIu64 " records failed the check; the first one is named above", wrong);
         return -1;
     }
     if (summary->done == self->records->count)
@@ -161,7 +159,7 @@ static int s_compare_all (const steps_t *self)
     tour_tell ("  compared in %.1f s: the three replicas of all %zu records are equal",
                (double) summary.took_us / 1e6, self->records->count);
     /* The killed node may have stored writes that it never replicated. No hint covers those. */
-    tour_tell ("  %" PRIu64 " of them differed until a read mended them", summary.repaired);
+    tour_tell ("  %" PRIu64 " of them differed until a read repaired them", summary.repaired);
     return 0;
 }
 

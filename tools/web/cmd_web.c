@@ -71,7 +71,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
             command_say ("http://%s/ shows the cluster until Ctrl-C%s%s", listen,
                          server.proxy.gateway.http.local
                              ? ""
-                             : "; whoever reaches that address can look, without a password",
+                             : "; anyone who can reach that address can view it without a password",
                          access.operate ? "; the token allows changes of keys and members" : "");
             s_serve (&server, &poller, &events, signals);
         }

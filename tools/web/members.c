@@ -100,7 +100,7 @@ static cw_client_t *s_reach_member (change_t *self, cw_client_t *client)
         s_went (self, client,
                 call_fail (
                     client, CW_BAD_REQUEST,
-                    "%s does not answer, so it cannot hand its slots over: start it, or remove it",
+                    "%s does not answer, so it cannot hand over its data: start it, or remove it",
                     self->node.name));
     codec_clear (&status_reply_schema, &condition);
     cw_reply_clear (&reply);
@@ -217,11 +217,11 @@ static char *s_read (change_t *self, bytes_t body)
     }
     int kind = s_index (s_kinds, change), harm = s_index (s_harms, accept);
     if (kind < 0)
-        return memory_string ("change wants join, leave or remove");
+        return memory_string ("change must be join, leave or remove");
     if (harm < 0)
-        return memory_string ("accept wants none, outage or data_loss");
+        return memory_string ("accept must be none, outage or data_loss");
     if (self->node.weight <= 0)
-        return memory_string ("weight wants a number from 0.01 to 100");
+        return memory_string ("weight must be a number from 0.01 to 100");
     self->kind = (change_kind_t) kind;
     self->accepted = (harm_t) harm;
     return NULL;

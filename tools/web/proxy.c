@@ -84,7 +84,7 @@ static bool s_admits (exchange_t *exchange, bool changes)
     if (changes && !((const proxy_t *) exchange->gateway)->operate)
         exchange_refuse (
             exchange, MHD_HTTP_FORBIDDEN, "not_operating",
-            "this server changes nothing: start cartwheel web with --operate --token FILE");
+            "this server is read-only: start cartwheel web with --operate --token FILE");
     else if (s_may_read (exchange) && !proxy_connect ((proxy_t *) exchange->gateway))
         exchange_fail (exchange, CW_NO_NODE, "no member answers");
     return !exchange->code;
@@ -96,7 +96,7 @@ static bool s_has_key (exchange_t *exchange)
     if (!exchange_bytes (exchange, "key", &exchange->key) &&
         (!exchange->key.size || exchange->key.size > LIMIT_KEY_BYTES))
         exchange_refuse (exchange, MHD_HTTP_BAD_REQUEST, "bad_request",
-                         "key wants 1 to 1024 bytes");
+                         "key must have 1 to 1024 bytes");
     return !exchange->code;
 }
 

@@ -123,7 +123,7 @@ static enum MHD_Result s_feed (server_t *self, struct MHD_Connection *connection
     if (response)
         return s_send (connection, MHD_HTTP_OK, "text/event-stream", response);
     return s_refuse (connection, MHD_HTTP_SERVICE_UNAVAILABLE,
-                     "Too many pages follow the events; close some, and this one goes on.");
+                     "Too many browser tabs follow the events; close some.");
 }
 
 static enum MHD_Result s_inspect (server_t *self, struct MHD_Connection *connection, void **state)
@@ -142,7 +142,7 @@ static enum MHD_Result s_inspect (server_t *self, struct MHD_Connection *connect
         return MHD_YES;
     }
     return s_refuse (connection, MHD_HTTP_SERVICE_UNAVAILABLE,
-                     "Too many keys are being looked at; try again in a moment.");
+                     "Too many keys are being inspected; try again in a moment.");
 }
 
 static enum MHD_Result s_find (server_t *self, struct MHD_Connection *connection, const char *path,
@@ -188,18 +188,18 @@ static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connecti
     }
     if (strcmp (method, MHD_HTTP_METHOD_GET) && strcmp (method, MHD_HTTP_METHOD_HEAD))
         return s_refuse (connection, MHD_HTTP_METHOD_NOT_ALLOWED,
-                         "This path only shows; it takes GET and HEAD.");
+                         "This path accepts only GET and HEAD.");
     if (!*state) { /* a response before the request is complete closes the connection */
         *state = self;
         return MHD_YES;
     }
     if (!http_server_is_own_host (&self->proxy.gateway.http, s_header (connection, "Host")))
-        return s_refuse (connection, MHD_HTTP_MISDIRECTED_REQUEST,
-                         "Ask for this server by its address, by localhost, or by the name that "
-                         "--listen was given.");
+        return s_refuse (
+            connection, MHD_HTTP_MISDIRECTED_REQUEST,
+            "The Host header must be this server's address, localhost, or the name in --listen.");
     if (s_foreign (connection, path))
         return s_refuse (connection, MHD_HTTP_FORBIDDEN,
-                         "Another site's page may not read this; open its address yourself.");
+                         "Cross-origin requests are not allowed; open this address directly.");
     return s_find (self, connection, path, state);
 }
 
