@@ -11,6 +11,18 @@
 #include "ring.h"
 
 #define WIDTH_BITS 4u
+#define QUEUE_COUNT 128u
+
+typedef struct {
+    uint32_t partition;
+    uint32_t leaf;
+    uint64_t hash;
+} change_t;
+
+struct merkle_queue {
+    size_t count;
+    change_t changes[QUEUE_COUNT];
+};
 
 unsigned merkle_depth (uint32_t partitions)
 {
@@ -42,6 +54,7 @@ void merkle_init (merkle_t *self, uint32_t partitions)
     self->partitions = partitions;
     self->depth = merkle_depth (partitions);
     self->trees = memory_new (partitions, sizeof *self->trees);
+    self->queue = memory_new (1, sizeof *self->queue);
 }
 
 void merkle_clear (merkle_t *self)
@@ -50,6 +63,8 @@ void merkle_clear (merkle_t *self)
         free (self->trees[i]);
     free (self->trees);
     self->trees = NULL;
+    free (self->queue);
+    self->queue = NULL;
 }
 
 /*  The index of a depth's first node: levels are stored one after another, from the root. */
@@ -64,38 +79,47 @@ uint64_t merkle_key_hash (uint64_t key_hash, uint64_t state_hash)
     return hash_bytes (bytes_view (pair, sizeof pair));
 }
 
+/*  Applies the queue. No reader sees a difference, so the trees count as constant. */
+static void s_apply (const merkle_t *self)
+{
+    struct merkle_queue *queue = self->queue;
+    for (size_t i = 0; i < queue->count; i++)
+        if (self->trees[queue->changes[i].partition] == NULL)
+            self->trees[queue->changes[i].partition] =
+                memory_new (s_begin (self->depth + 1), sizeof (uint64_t));
+    for (unsigned depth = 0; depth <= self->depth && queue->count > 0; depth++) {
+        size_t begin = s_begin (depth);
+        unsigned shift = WIDTH_BITS * (self->depth - depth);
+        for (const change_t *one = queue->changes; one < queue->changes + queue->count; one++)
+            self->trees[one->partition][begin + (one->leaf >> shift)] ^= one->hash;
+    }
+    queue->count = 0;
+}
+
 void merkle_change (merkle_t *self, uint32_t partition, uint32_t leaf, uint64_t change)
 {
     assert (partition < self->partitions);
-    uint64_t **tree = &self->trees[partition];
-    if (*tree == NULL)
-        *tree = memory_new (s_begin (self->depth + 1), sizeof **tree);
-    for (unsigned depth = 0; depth <= self->depth; depth++)
-        (*tree)[s_begin (depth) + (leaf >> WIDTH_BITS * (self->depth - depth))] ^= change;
+    if (self->queue->count == QUEUE_COUNT)
+        s_apply (self);
+    self->queue->changes[self->queue->count++] = (change_t){partition, leaf, change};
 }
 
 void merkle_empty (merkle_t *self, uint32_t partition)
 {
+    s_apply (self);
     free (self->trees[partition]);
     self->trees[partition] = NULL;
 }
 
 const uint64_t *merkle_leaves (const merkle_t *self, uint32_t partition)
 {
+    s_apply (self);
     return self->trees[partition] != NULL ? self->trees[partition] + s_begin (self->depth) : NULL;
 }
 
 unsigned merkle_leaf_bits (const merkle_t *self)
 {
     return WIDTH_BITS * self->depth;
-}
-
-void merkle_prefetch (const merkle_t *self, uint32_t partition, uint64_t key_hash)
-{
-    const uint64_t *tree = partition < self->partitions ? self->trees[partition] : NULL;
-    for (unsigned depth = 0; tree != NULL && depth <= self->depth; depth++)
-        __builtin_prefetch (
-            &tree[s_begin (depth) + merkle_node (self->partitions, depth, key_hash)], 1);
 }
 
 void merkle_toggle (merkle_t *self, uint32_t partition, uint64_t key_hash, uint64_t state_hash)
@@ -106,8 +130,8 @@ void merkle_toggle (merkle_t *self, uint32_t partition, uint64_t key_hash, uint6
 
 uint64_t merkle_hash (const merkle_t *self, uint32_t partition, unsigned depth, uint32_t node)
 {
-    if (partition >= self->partitions || depth > self->depth || node >= merkle_width (depth) ||
-        self->trees[partition] == NULL)
+    if (partition >= self->partitions || depth > self->depth || node >= merkle_width (depth))
         return 0;
-    return self->trees[partition][s_begin (depth) + node];
+    s_apply (self);
+    return self->trees[partition] != NULL ? self->trees[partition][s_begin (depth) + node] : 0;
 }

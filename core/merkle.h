@@ -5,6 +5,9 @@
  *  hash) over its keys, so a write changes a leaf without a look at its other keys (Riak's tictac
  *  trees). The hash of an inner node is the XOR of its children's.
  *
+ *  A change waits in a queue until that is full or a tree is read. Each change misses the
+ *  processor's cache, and the misses of a queue overlap.
+ *
  *  The trees are in memory; a replica keeps their leaves on disk too (actors/replica/summary.h).
  *  Trees of one partition have the same shape on all nodes, because it depends on the number of
  *  partitions only.
@@ -20,6 +23,7 @@ typedef struct {
     uint32_t partitions;
     unsigned depth;   /* of the leaves: 1 .. LIMIT_TREE_DEPTH */
     uint64_t **trees; /* by partition: all levels, from the root on; NULL: no keys */
+    struct merkle_queue *queue;
 } merkle_t;
 
 /*  The depth of the leaves: 3 (4096 leaves) up to 1024 partitions, 2 up to 16384, else 1. So the
@@ -44,8 +48,6 @@ void merkle_toggle (merkle_t *self, uint32_t partition, uint64_t key_hash, uint6
 void merkle_change (merkle_t *self, uint32_t partition, uint32_t leaf, uint64_t change);
 /*  Removes all keys of a partition. */
 void merkle_empty (merkle_t *self, uint32_t partition);
-/*  Begins to load the key's nodes into the processor's cache, for a change that follows soon. */
-void merkle_prefetch (const merkle_t *self, uint32_t partition, uint64_t key_hash);
 /*  The hash of a node; 0 if it has no keys. */
 uint64_t merkle_hash (const merkle_t *self, uint32_t partition, unsigned depth, uint32_t node);
 /*  The hashes of a partition's leaves, as a view; NULL: all are 0. */

@@ -119,7 +119,9 @@
 #define LIMIT_REASSEMBLY_BYTES (LIMIT_PEER_FRAME_BYTES + (128u << 20))
 
 /* Actors. */
-#define LIMIT_DRAIN_MESSAGES 64u    /* taken from one socket before another has its turn */
+#define LIMIT_DRAIN_MESSAGES 64u /* taken from one socket before another has its turn */
+/*  Of a request's number: its place in the coordinator's table. A serial number is above them. */
+#define LIMIT_PLACE_BITS 20u
 #define LIMIT_BATCH_MESSAGES 4096u  /* pointers in one inproc frame */
 #define LIMIT_EFFECTS_COUNT 262144u /* effects of one step */
 #define LIMIT_MAILBOX_FRAMES 4096u  /* high-water mark of an inproc mailbox, in frames */

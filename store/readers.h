@@ -21,7 +21,7 @@
 
 typedef struct readers readers_t;
 
-/*  What a reader reads behind a page. Zeroed: nothing. */
+/*  The further pages that a reader fetches after a missing one. If all is 0, there are none. */
 typedef struct {
     bool value;          /* the rest of a value, behind an overflow page */
     uint32_t free_pages; /* so many, behind a free page */

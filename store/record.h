@@ -10,6 +10,7 @@
 #include "messages/bytes.h"
 
 #define RECORD_HEADER_BYTES 32u
+#define RECORD_VERSIONS_BYTES 91u /* of a record with one sibling, beside the client's value */
 #define RECORD_VERSION 1
 #define RECORD_VERSION_TYPES 2 /* with RECORD_ENDS or RECORD_TYPED; 0.3.0 refuses it */
 /*  Flags. A STABLE record awaits a purge and is in no Merkle tree; any change clears the flag

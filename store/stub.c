@@ -11,12 +11,11 @@
 enum { AT_MAGIC = 0, AT_SHAPE = 1, AT_SIZE = 2, AT_CELLS = 4 };
 
 /* Limits from make bench-space. */
-#define WHOLE_ENOUGH 7u    /* values in a leaf; so many stay whole */
-#define FILL_PERCENT 68u   /* of the whole values that would fit, a leaf holds so many */
-#define DISK_PERCENT 180u  /* of a client's value: the aim for values that fit into a leaf */
-#define VERSIONS_BYTES 91u /* of a record with one sibling, beside the client's value */
-#define HEAD_SHARE 16u     /* a head has at most this part of a page, beside the record's header */
-#define KEEP_SHARE 32u     /* a change of size or cost by this part of a page moves no value */
+#define WHOLE_ENOUGH 7u   /* values in a leaf; so many stay whole */
+#define FILL_PERCENT 68u  /* of the whole values that would fit, a leaf holds so many */
+#define DISK_PERCENT 180u /* of a client's value: the aim for values that fit into a leaf */
+#define HEAD_SHARE 16u    /* a head has at most this part of a page, beside the record's header */
+#define KEEP_SHARE 32u    /* a change of size or cost by this part of a page moves no value */
 
 size_t stub_head_bytes (const stub_t *self, size_t page_bytes)
 {
@@ -64,7 +63,7 @@ static size_t s_whole_bytes (size_t page_bytes, size_t room, size_t entry)
 static bool s_in_share (size_t page_bytes, bytes_t key, size_t value_bytes, size_t entry)
 {
     size_t room = leaf_room (page_bytes);
-    size_t aim = (value_bytes - VERSIONS_BYTES) * DISK_PERCENT / 100;
+    size_t aim = (value_bytes - RECORD_VERSIONS_BYTES) * DISK_PERCENT / 100;
     size_t stub = leaf_item_bytes (key.size) + STUB_TAG_BYTES_MOST + RECORD_HEADER_BYTES;
     if (s_whole_bytes (page_bytes, room, entry) <= aim || 3 * stub >= room)
         return false;
@@ -79,7 +78,7 @@ stub_t stub_plan (size_t page_bytes, bytes_t key, size_t value_bytes, const stub
 {
     size_t entry = leaf_item_bytes (key.size) + leaf_item_bytes (value_bytes);
     if (entry * WHOLE_ENOUGH <= leaf_room (page_bytes) || value_bytes > page_bytes / 2 ||
-        value_bytes < VERSIONS_BYTES + page_bytes / 10)
+        value_bytes < RECORD_VERSIONS_BYTES + page_bytes / 10)
         return (stub_t){0};
     /* Leaves are never joined, so moving a value out of its leaf would make the file grow. */
     bool has_place = !leaf_overflows (page_bytes, former->value_bytes) &&

@@ -27,8 +27,7 @@
 #include "core/context.h"
 
 #define PAUSE_US 2000000u /* a longer gap between steps means that the process was paused */
-#define TABLE_BITS OPERATION_PLACE_BITS
-#define LINGER_SHARE 2u /* answered operations may take as many places again as unanswered ones */
+#define LINGER_SHARE 2u   /* answered operations may take as many places again as unanswered ones */
 
 /* ---- life ---- */
 
@@ -76,7 +75,7 @@ static bool s_enter (coordinator_t *self, operation_t *operation)
 {
     bool own = operation->client.size == 0; /* an internal operation always has a place */
     size_t most = (size_t) self->settings.in_flight_count * LINGER_SHARE + own;
-    if (self->used >= most || self->used >= (1u << TABLE_BITS))
+    if (self->used >= most || self->used >= (1u << LIMIT_PLACE_BITS))
         return false;
     if (self->used == self->capacity) {
         size_t capacity = self->capacity ? self->capacity * 2 : 64;
@@ -89,14 +88,14 @@ static bool s_enter (coordinator_t *self, operation_t *operation)
     while (self->table[self->free_hint] != NULL)
         self->free_hint = (self->free_hint + 1) % self->capacity;
     self->table[self->free_hint] = operation;
-    operation->id = ++self->generation << TABLE_BITS | self->free_hint;
+    operation->id = ++self->generation << LIMIT_PLACE_BITS | self->free_hint;
     self->used++;
     return true;
 }
 
 static operation_t *s_find (const coordinator_t *self, uint64_t id)
 {
-    size_t place = id & ((1u << TABLE_BITS) - 1);
+    size_t place = id & ((1u << LIMIT_PLACE_BITS) - 1);
     if (place >= self->capacity || self->table[place] == NULL || self->table[place]->id != id)
         return NULL;
     return self->table[place];
@@ -104,7 +103,7 @@ static operation_t *s_find (const coordinator_t *self, uint64_t id)
 
 static void s_leave (coordinator_t *self, operation_t *operation)
 {
-    size_t place = operation->id & ((1u << TABLE_BITS) - 1);
+    size_t place = operation->id & ((1u << LIMIT_PLACE_BITS) - 1);
     assert (self->table[place] == operation && operation->answered);
     memory_budget_close (self, operation);
     operation_destroy (&self->spares, &self->table[place]);

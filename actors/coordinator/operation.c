@@ -93,8 +93,8 @@ bool operation_writes (const operation_t *self)
 
 void operation_renumber (operation_t *self, uint64_t generation)
 {
-    uint64_t place = self->id & ((1u << OPERATION_PLACE_BITS) - 1);
-    self->id = generation << OPERATION_PLACE_BITS | place;
+    uint64_t place = self->id & ((1u << LIMIT_PLACE_BITS) - 1);
+    self->id = generation << LIMIT_PLACE_BITS | place;
 }
 
 void operation_wake (operation_t *self, uint64_t at_us)

@@ -8,7 +8,6 @@
 
 #define OPERATION_SPARES_MOST 256u
 #define OPERATION_ROOM_BYTES 128u
-#define OPERATION_PLACE_BITS 20u /* of an id: the place in the table; a generation is above them */
 
 /*  A member that may hold a hint for a slot of the key, for `inspect`. */
 typedef struct {

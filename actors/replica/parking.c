@@ -9,7 +9,6 @@
 
 #define BUCKETS_COUNT 1024u
 #define SWEEP_US 1000000u
-#define VERSIONS_BYTES 96u /* of a record, beside the client's value; about */
 
 typedef struct parked {
     struct parked *next;
@@ -48,8 +47,8 @@ static bool s_need (const message_t *message, need_t *need)
     if (message->type == MESSAGE_read)
         *need = (need_t){read->key, read->slot, read->hint, read->whole, 0};
     else if (message->type == MESSAGE_mint)
-        *need =
-            (need_t){mint->key, mint->slot, mint->hint, true, mint->value.size + VERSIONS_BYTES};
+        *need = (need_t){mint->key, mint->slot, mint->hint, true,
+                         mint->value.size + RECORD_VERSIONS_BYTES};
     else if (message->type == MESSAGE_replicate)
         *need = (need_t){replicate->key, replicate->slot, replicate->hint, false,
                          replicate->state.size + RECORD_HEADER_BYTES};
@@ -76,6 +75,17 @@ static bool s_is_cold (replica_t *self, const need_t *need, place_t place)
                       : record_key (data, place.partition, place.hash, place.key);
     store_database_t database = need->hint ? STORE_HINTS : STORE_DATA;
     return store_probe_put (self->store, database, key, need->put_bytes) == STORE_COLD || cold;
+}
+
+/*  Loads what the step reads of the partition into the processor's cache, while the probe runs. */
+static void s_prefetch (const replica_t *self, const need_t *need, uint32_t partition)
+{
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++)
+        __builtin_prefetch (&ring_slot (self->ring, partition, slot)->version);
+    if (need->put_bytes == 0)
+        return;
+    __builtin_prefetch (&self->records.census[partition].counts[0], 1);
+    __builtin_prefetch (&self->records.census[partition].counts[DELTA_COUNTS - 1], 1);
 }
 
 /* ---- lanes ---- */
@@ -174,8 +184,7 @@ void parking_put (replica_t *replica, message_t **message_p)
     place_t place = place_of (replica->settings.partitions, need.key);
     uint64_t ticket = place.hash | TICKET_LANE;
     lane_t *lane = self->lanes > 0 ? *s_link (self, ticket) : NULL;
-    if (need.put_bytes > 0) /* the probe hides the wait for the memory */
-        merkle_prefetch (&replica->records.merkle, place.partition, place.hash);
+    s_prefetch (replica, &need, place.partition);
     bool bulk = (*message_p)->type == MESSAGE_read && (*message_p)->read.bulk;
     bool queues = bulk && self->bulk_lanes >= PARKING_BULK_LANES && replica_has_clients (replica);
     if (lane == NULL && !queues && !s_is_cold (replica, &need, place))

@@ -457,12 +457,13 @@ static void s_take (replica_t *self, const event_t *event, effects_t *effects)
 {
     message_t *message = event->message;
     bool may_wait = s_may_wait (message);
-    self->served += message->from.role == ROLE_COORDINATOR && message->type != MESSAGE_store_stats;
+    bool serves = message->from.role == ROLE_COORDINATOR && message->type != MESSAGE_store_stats;
+    self->served += serves;
     if (may_wait && backlog_put (&self->backlog, message, self->now_us))
         return;
     self->others += self->backlog.count > 0;
-    if (message->from.role == ROLE_COORDINATOR && message->type != MESSAGE_store_stats &&
-        message->type != MESSAGE_scan && !(message->type == MESSAGE_read && message->read.bulk))
+    if (serves && message->type != MESSAGE_scan &&
+        !(message->type == MESSAGE_read && message->read.bulk))
         self->served_us = self->now_us;
     if (!may_wait) {
         s_message (self, event, effects);

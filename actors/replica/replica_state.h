@@ -104,7 +104,7 @@ typedef struct {
     uint64_t told_us; /* the last line about the census; 0: there was none */
 } audit_t;
 
-#define REPLICA_TAKEN_BUCKETS 4096u
+#define REPLICA_TAKEN_BUCKETS 4093u /* a prime, so that each nth request uses all of them */
 #define REPLICA_TAKEN_WAYS 8u
 
 typedef struct replica {

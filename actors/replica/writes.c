@@ -398,9 +398,10 @@ static status_t s_try_mint (replica_t *self, const event_t *event, place_t place
 
 static taken_t *s_taken_bucket (replica_t *self, const message_t *message)
 {
-    /* Request numbers are sequential, so a multiplication mixes their bits (Knuth 6.4). */
-    uint64_t spread = (message->mint.request ^ message->from.node) * 0x9e3779b97f4a7c15u;
-    return &self->taken[(spread >> 32) % REPLICA_TAKEN_BUCKETS * REPLICA_TAKEN_WAYS];
+    /* A coordinator's mints fill neighbouring buckets, which are in the processor's cache. */
+    uint64_t request = message->mint.request, place = request % (1u << LIMIT_PLACE_BITS);
+    uint64_t bucket = message->from.node * 0x9e3779b1u + (request >> LIMIT_PLACE_BITS) + place;
+    return &self->taken[bucket % REPLICA_TAKEN_BUCKETS * REPLICA_TAKEN_WAYS];
 }
 
 /*  The earlier outcome of this mint, or NULL. A repeated mint must not make a second version of a

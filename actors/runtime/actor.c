@@ -192,15 +192,15 @@ static uint64_t s_step_message (shell_t *self, message_t *message)
 }
 
 /*  The next message that can be stepped without a wait for the disk, or NULL. `taken` is set if any
- *  came, even one that is parked now. */
-static message_t *s_next (shell_t *self, bool *unparks, bool *taken)
+ *  came, even one that is parked now. `now_us` may be one step old. */
+static message_t *s_next (shell_t *self, uint64_t now_us, bool *unparks, bool *taken)
 {
     message_t *message = *unparks ? self->role->unpark (self->core, host_now_us ()) : NULL;
     *unparks = message != NULL;
     while (!message && (message = transport_next (self->transport))) {
         *taken = true;
         if (self->role->park)
-            self->role->park (self->core, &message, host_now_us ());
+            self->role->park (self->core, &message, now_us);
     }
     return message;
 }
@@ -210,9 +210,9 @@ static bool s_drain_transport (shell_t *self, bool has_read)
 {
     bool stepped = false, taken = has_read;
     message_t *message;
-    uint64_t flush_us = 0;
-    while ((message = s_next (self, &has_read, &taken))) {
-        uint64_t now_us = s_step_message (self, message);
+    uint64_t flush_us = 0, now_us = self->role->park ? host_now_us () : 0;
+    while ((message = s_next (self, now_us, &has_read, &taken))) {
+        now_us = s_step_message (self, message);
         if (stepped && now_us >= flush_us)
             transport_flush_peers (self->transport);
         if (now_us >= flush_us)
