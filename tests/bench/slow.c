@@ -11,12 +11,15 @@
 
 #define SLEEP_NS 1000000
 
-typedef int (get_fn) (DB *, DB_TXN *, DBT *, DBT *, u_int32_t);
+typedef int (get_fn) (DBC *, DBT *, DBT *, u_int32_t);
+typedef int (cursor_fn) (DB *, DB_TXN *, DBC **, u_int32_t);
 
-static get_fn *s_real; /* of all databases */
+/*  Those of Berkeley DB, which are the same for all databases. */
+static get_fn *_Atomic s_real_get;
+static cursor_fn *_Atomic s_real_cursor;
 static _Thread_local long s_owed_ns;
 
-static int s_get (DB *self, DB_TXN *txn, DBT *key, DBT *value, u_int32_t flags)
+static int s_get (DBC *self, DBT *key, DBT *value, u_int32_t flags)
 {
     const char *more = getenv ("CARTWHEEL_SLOW");
     s_owed_ns += more ? strtol (more, NULL, 10) * 1000 : 0;
@@ -27,7 +30,18 @@ static int s_get (DB *self, DB_TXN *txn, DBT *key, DBT *value, u_int32_t flags)
         clock_gettime (CLOCK_MONOTONIC, &to);
         s_owed_ns -= (to.tv_sec - from.tv_sec) * 1000000000 + to.tv_nsec - from.tv_nsec;
     }
-    return s_real (self, txn, key, value, flags);
+    return s_real_get (self, key, value, flags);
+}
+
+/*  The store reads with cursors. Berkeley DB reuses them, so one may have s_get already. */
+static int s_cursor (DB *self, DB_TXN *txn, DBC **cursor, u_int32_t flags)
+{
+    int error = s_real_cursor (self, txn, cursor, flags);
+    if (!error && (*cursor)->get != s_get) {
+        s_real_get = (*cursor)->get;
+        (*cursor)->get = s_get;
+    }
+    return error;
 }
 
 int db_create (DB **db, DB_ENV *env, u_int32_t flags)
@@ -36,8 +50,8 @@ int db_create (DB **db, DB_ENV *env, u_int32_t flags)
     *(void **) &real = dlsym (RTLD_NEXT, "db_create");
     int error = real (db, env, flags);
     if (!error) {
-        s_real = (*db)->get;
-        (*db)->get = s_get;
+        s_real_cursor = (*db)->cursor;
+        (*db)->cursor = s_cursor;
     }
     return error;
 }
