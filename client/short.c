@@ -36,7 +36,7 @@ static cw_status_t s_read_before_write (cw_client_t *self, const void *key, size
     uint64_t now_ms = clock_now_ms ();
     if (now_ms >= deadline_ms)
         return call_fail (self, CW_TIMEOUT,
-                          "the time was over when the key had been read; nothing was changed");
+                          "the time limit passed before the write was sent; nothing was changed");
     options->timeout_ms = (int) (deadline_ms - now_ms);
     options->context = seen->context;
     return status;

@@ -33,7 +33,7 @@ static cw_status_t s_set_remaining_time (update_t *self)
     uint64_t now_ms = clock_now_ms ();
     if (now_ms >= self->deadline_ms)
         return call_fail (self->client, CW_TIMEOUT,
-                          "the time was over before the value could be written; nothing was "
+                          "the time limit passed before the write was sent; nothing was "
                           "stored by the last try");
     self->options.timeout_ms = (int) (self->deadline_ms - now_ms);
     return CW_OK;

@@ -234,7 +234,7 @@ export class Client {
     const deadline = now() + this.#checked(timeout);
     const seen = await read(timeout);
     const ms = deadline - now();
-    if (ms < 1) throw new CartwheelError("timeout", "the time was over when the key had been read; nothing was changed");
+    if (ms < 1) throw new CartwheelError("timeout", "the time limit passed before the write was sent; nothing was changed");
     return write(seen, ms);
   }
 
@@ -346,7 +346,7 @@ export class Client {
     const deadline = now() + this.#checked(options.timeout);
     const left = () => {
       const ms = deadline - now();
-      if (ms < 1) throw new CartwheelError("timeout", "the time was over before the value could be written; nothing was stored");
+      if (ms < 1) throw new CartwheelError("timeout", "the time limit passed before the write was sent; nothing was stored");
       return ms;
     };
     let { floor, putId } = options;

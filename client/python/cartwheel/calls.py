@@ -333,7 +333,7 @@ def update(nodes: Nodes, get: Map, put: Map, merge: Merge, timeout: float, began
     def left() -> float:
         seconds = deadline - time.monotonic()
         if seconds <= 0:
-            raise CartwheelError("timeout", "the time was over before the value could be written; nothing was stored")
+            raise CartwheelError("timeout", "the time limit passed before the write was sent; nothing was stored")
         return seconds
     for more in reversed(range(ROUNDS)):
         try:

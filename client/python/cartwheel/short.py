@@ -21,7 +21,7 @@ def countdown(nodes: Nodes, timeout: float, began: float) -> Callable[[], float]
     def left() -> float:
         seconds = deadline - time.monotonic()
         if seconds <= 0:
-            raise CartwheelError("timeout", "the time was over when the key had been read; nothing was changed")
+            raise CartwheelError("timeout", "the time limit passed before the write was sent; nothing was changed")
         return seconds
     return left
 
