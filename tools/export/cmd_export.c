@@ -187,8 +187,8 @@ static void s_read_plain (export_t *self, size_t place)
 {
     if (!self->plain && !self->text.file) {
         progress_bar_break (&self->progress);
-        command_say ("a node runs an older release, so the export has no version information: an "
-                     "import cannot tell old values from new ones");
+        command_say ("a node runs an older release, so this export does not record which values "
+                     "are newer; upgrade all nodes, and export again");
     }
     self->plain = true;
     self->keys = memory_grow (self->keys, self->keys_count, sizeof *self->keys);

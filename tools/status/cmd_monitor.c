@@ -181,11 +181,11 @@ static command_exit_t s_wait_connected (listener_t *self, struct pollfd *items)
         s_wait (self, items, 0, STREAM_TICK_MS);
     }
     if (self->why)
-        command_say ("no_node: no monitor stream could be reached within %d ms: %s",
+        command_say ("no_node: cannot connect to any node for its events within %d ms: %s",
                      self->options->timeout_ms, self->why);
     else
-        command_say ("no_node: no monitor stream could be reached within %d ms; check that the "
-                     "node sets listen/monitor, and that --monitor matches it",
+        command_say ("no_node: cannot connect to any node for its events within %d ms; set "
+                     "listen/monitor in the node's configuration, and give --monitor that address",
                      self->options->timeout_ms);
     return COMMAND_REFUSED;
 }
