@@ -164,7 +164,9 @@ static void s_wait (const listener_t *self, struct pollfd *items, size_t others,
 {
     for (size_t i = 0; i < self->count; i++) {
         items[others + i] = stream_pollfd (&self->sources[i].stream);
-        if (!self->sources[i].up && (most_ms < 0 || most_ms > STREAM_TICK_MS))
+        /* A read may have met the end of a stream that was up at the last look. */
+        bool up = self->sources[i].up && zmtp_ready (self->sources[i].stream.zmtp);
+        if (!up && (most_ms < 0 || most_ms > STREAM_TICK_MS))
             most_ms = STREAM_TICK_MS;
     }
     poll (items, others + self->count, most_ms);
