@@ -147,8 +147,7 @@ static queue_t *s_plan (dispatcher_t *self, dispatch_t *job, bool in_doubt, bool
         job->try_ms *= 2;
     if (job->repeats)
         return &self->ready;
-    /* `internal` from every node means that the key is damaged, which no pause mends. */
-    if (job->refusals >= self->nodes && (!self->options.persists || job->status == CW_INTERNAL))
+    if (job->refusals >= self->nodes)
         return &self->ended;
     if (job->asked != all)
         return &self->ready;
@@ -327,11 +326,15 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     else {
         /* A node that took most of the try is slow or starting, and is asked again. */
         bool slow = 2 * now_ms > job->began_ms + job->until_ms;
-        job->refusals += !slow;
+        bool in_doubt = job->write && job->status == CW_UNKNOWN;
+        job->refusals += !slow && (!in_doubt || job->repeats); /* a repeat counts for both tries */
+        /* Only `internal` from every node ends a job that persists: its key is damaged. */
+        if (self->options.persists && job->status != CW_INTERNAL)
+            job->refusals = 0;
         if (job->status == CW_OVERLOADED && self->options.batch)
             self->window = (self->window + 1) / 2;
         node_order_avoid (self->client, job->link, job->message, now_ms);
-        next = s_plan (self, job, job->write && job->status == CW_UNKNOWN, slow, now_ms);
+        next = s_plan (self, job, in_doubt, slow, now_ms);
     }
     s_end_try (self, &lane->flying, next, job);
     return next == &self->ended;

@@ -396,6 +396,17 @@ Test (dispatcher, a_write_in_doubt_returns_to_its_node_and_a_refusal_leaves_it_u
     s_end ();
 }
 
+Test (dispatcher, a_write_in_doubt_at_one_node_twice_goes_to_the_other)
+{
+    s_begin (0, "a b", s_users[0]);
+    s.nodes[0].acts[1] = DOUBTS;
+    task_t *put = s_start (0, CW_PUT);
+    s_run (UINT64_MAX);
+    cr_expect_eq (put->call.status, CW_OK);
+    cr_expect (s.nodes[0].asked == 2 && s.nodes[1].asked == 1);
+    s_end ();
+}
+
 Test (dispatcher, a_late_reply_is_counted_and_dropped)
 {
     s_begin (0, "a b", s_users[0]);
