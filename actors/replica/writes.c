@@ -399,8 +399,8 @@ static status_t s_try_mint (replica_t *self, const event_t *event, place_t place
 static taken_t *s_taken_bucket (replica_t *self, const message_t *message)
 {
     /* A coordinator's mints fill neighbouring buckets, which are in the processor's cache. */
-    uint64_t request = message->mint.request, place = request % (1u << LIMIT_PLACE_BITS);
-    uint64_t bucket = message->from.node * 0x9e3779b1u + (request >> LIMIT_PLACE_BITS) + place;
+    uint64_t bucket =
+        message->from.node * 0x9e3779b1u + (message->mint.request >> LIMIT_PLACE_BITS);
     return &self->taken[bucket % REPLICA_TAKEN_BUCKETS * REPLICA_TAKEN_WAYS];
 }
 

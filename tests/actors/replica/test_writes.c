@@ -413,6 +413,7 @@ Test (writes, a_mint_sent_again_is_known_behind_all_that_may_be_in_flight)
         message_t *other = rig_mint (&rig, "other", &NOTHING);
         bytes_clear (&other->mint.key);
         other->mint.key = bytes_copy (&i, sizeof i);
+        other->mint.request = (i + 1) << LIMIT_PLACE_BITS; /* as a coordinator numbers them */
         rig_ask (&rig, other);
     }
     rig_ask (&rig, late);
