@@ -71,25 +71,10 @@ static bool s_fits (const command_t *command, const options_t *options)
     return false;
 }
 
-/*  Ends the output, and returns the exit status. */
-static command_exit_t s_conclude (const command_t *command, const options_t *options,
-                                  command_exit_t result)
-{
-    if (options->json && !command->json) /* its output is always JSON */
-        print_json_line (json_pack ("{s:b}", "done", result == COMMAND_DONE), stdout, 2);
-    if ((fflush (stdout) || ferror (stdout)) && result == COMMAND_DONE) {
-        command_say ("standard output cannot be written: %s", strerror (errno));
-        return COMMAND_REFUSED;
-    }
-    return result;
-}
-
 static command_exit_t s_run (const command_t *command, options_t *options)
 {
-    if (options_resolve (options) != 0)
+    if (options_resolve (options) != 0 || !s_fits (command, options))
         return COMMAND_USAGE;
-    if (!s_fits (command, options))
-        return s_conclude (command, options, COMMAND_USAGE);
     cw_client_t *client = NULL;
     if (!command->offline) {
         client = connect_cluster (options);
@@ -103,7 +88,13 @@ static command_exit_t s_run (const command_t *command, options_t *options)
     }
     command_exit_t result = command->run (options, client);
     cw_destroy (&client);
-    return s_conclude (command, options, result);
+    if (options->json && !command->json) /* its output is always JSON */
+        print_json_line (json_pack ("{s:b}", "done", result == COMMAND_DONE), stdout, 2);
+    if ((fflush (stdout) || ferror (stdout)) && result == COMMAND_DONE) {
+        command_say ("standard output cannot be written: %s", strerror (errno));
+        return COMMAND_REFUSED;
+    }
+    return result;
 }
 
 static command_exit_t s_dispatch (options_t *options)
