@@ -79,7 +79,7 @@ class Clocks(ClusterCase):
         """node1 still knows the clock of node3, and node2 has lost it with its restart."""
         cluster = self.new_cluster(3, seeds=seeds_all).start()
         first, second, third = cluster.nodes
-        words = "expired values stay on disk while node3 is away"
+        words = "expired values stay on disk while node3 is down"
         self.assertEqual(ask(first, 10, op="put", key=b"long", value=b"v", ttl=3600, w=3)["status"], "ok")
         cluster.kill([third])
         second.restart()

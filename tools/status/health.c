@@ -216,7 +216,7 @@ static void s_note (FILE *out, const view_t *view)
     if (status->expiry_waits.size > 0) {
         fputs ("; expired values stay on disk while ", out);
         print_escaped (out, status->expiry_waits, false);
-        fputs (" is away: start it, or remove it if it will never return", out);
+        fputs (" is down: start it, or remove it if it will never return", out);
     }
     if (s_name (out, view, "; keys are being counted at ", s_is_counting) > 0)
         fputs (", which delays repairs", out);

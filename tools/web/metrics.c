@@ -39,7 +39,7 @@ static const metric_t s_metrics[] = {
     {"expired_values_total", true, false, "expired", "Values removed here after their ttl."},
     {"expiring_keys", false, false, "expiring", "Keys here that have a value with a ttl."},
     {"expiry_blocked", false, true, "expiry_waits",
-     "Whether expired values stay here because a member is away."},
+     "Whether expired values stay here because a member is down."},
     {"not_found_total", true, false, "not_found", "Gets of keys without a live value."},
     {"conflicts_total", true, false, "conflicts", "Gets that answered more than one value."},
     {"read_repairs_total", true, false, "read_repairs", "Replicas mended after a get."},
