@@ -3,10 +3,10 @@
 
 #define SLICE_RECORDS 128u /* take about as long as a get's round trip */
 #define PAGE_US 100000u
-#define COLD_PAGE_US 80u /* about twice what a page from the disk costs the processors */
-#define SAVED_US 1000u   /* a timer may be so much late */
+#define COLD_PAGE_US 120u /* about three times what a page from the disk costs the processors */
+#define SAVED_US 1000u    /* a timer may be so much late */
 
-/*  Beside clients, listings of cold data leave half of the time to them. */
+/*  Beside clients, listings of cold data leave two thirds of the time to them. */
 static void s_rest (replica_t *self)
 {
     uint64_t *until_us = &self->backlog.listings_us;

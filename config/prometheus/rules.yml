@@ -95,7 +95,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "Expired values stay on the disk of {{ $labels.node }} because a member is away: start it; remove it only if it will never return"
+          summary: "Expired values stay on the disk of {{ $labels.node }} because a member is down: start it; remove it only if it will never return"
 
       - alert: CartwheelDiskFull
         expr: cartwheel_disk_full == 1 or cartwheel_disk_free_bytes < 1e9 or predict_linear(cartwheel_disk_free_bytes[6h], 86400) < 64 * 1024 * 1024
