@@ -165,9 +165,10 @@ static uint64_t s_overdue_us (const replica_t *replica)
 void parking_clear (parking_t *self)
 {
     for (size_t i = 0; i < BUCKETS_COUNT && self->lanes > 0; i++)
-        while (self->buckets[i] != NULL) {
-            s_drop (self, self->buckets[i], UINT64_MAX);
-            s_lane_destroy (self, self->buckets[i]);
+        for (lane_t *lane = self->buckets[i], *next; lane != NULL; lane = next) {
+            next = lane->next;
+            s_drop (self, lane, UINT64_MAX);
+            s_lane_destroy (self, lane);
         }
     free (self->buckets);
     *self = (parking_t){0};
