@@ -4,7 +4,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#define DROP(name, text) text,
+#define DROP(name, text) (text),
 static const char *const texts[] = {DROP_COUNTERS (DROP)};
 #undef DROP
 
