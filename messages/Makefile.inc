@@ -27,5 +27,5 @@ libmessages_a_SOURCES = \
 	%D%/token.c %D%/token.h
 EXTRA_DIST += \
 	%D%/README.md
-# Beside the others of its folder, which are pure: it has threads and a clock.
-libresolver_a_SOURCES = %D%/resolver.c %D%/resolver.h
+# Beside the others of its folder, which are pure: these have files, threads and a clock.
+libresolver_a_SOURCES = %D%/certificate_load.c %D%/resolver.c %D%/resolver.h

@@ -4,8 +4,6 @@
  *      curve
  *          public-key = "40 characters"
  *          secret-key = "40 characters"        only in the secret file
- *
- *  The caller reads the file, and refuses a secret that others may read.
  */
 #ifndef CARTWHEEL_CERTIFICATE_H
 #define CARTWHEEL_CERTIFICATE_H
@@ -24,6 +22,9 @@ typedef struct {
 
 /*  0, or -1 if the text has no public key, or an invalid key. */
 int certificate_parse (bytes_t text, certificate_t *self);
+/*  Likewise from a file; -1 sets errno, to EINVAL if it is no certificate. `shared`: the group or
+ *  others have access to the file, so the caller refuses a secret key in it. */
+int certificate_load (const char *path, certificate_t *self, bool *shared);
 
 /*  The key as text, with a NUL behind it. */
 void certificate_encode (const uint8_t key[LIMIT_PUBLIC_KEY_BYTES],

@@ -3,47 +3,24 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "messages/key_list.h"
 #include "messages/memory.h"
 
 #define SECRET "_secret" /* CZMQ's suffix for the file with the secret key */
-#define OTHERS (S_IRWXG | S_IRWXO)
-
-/*  Reads a certificate. 0, or -1 with errno, which is EINVAL if the file is no certificate.
- *  `shared`: the group or others have access to the file. */
-static int s_read (const char *path, certificate_t *certificate, bool *shared)
-{
-    char text[CERTIFICATE_BYTES];
-    struct stat status;
-    int fd = open (path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    if (fd < 0)
-        return -1;
-    ssize_t size = fstat (fd, &status) == 0 ? read (fd, text, sizeof text) : -1;
-    int error = errno;
-    close (fd);
-    errno = size < 0 ? error : EINVAL;
-    if (size < 0)
-        return -1;
-    *shared = (status.st_mode & OTHERS) != 0;
-    return certificate_parse (bytes_view (text, (size_t) size), certificate);
-}
 
 int certificates_own (const config_t *config, certificate_t *own, char *why)
 {
     char path[LIMIT_PATH_BYTES + sizeof SECRET];
     bool shared = false;
     snprintf (path, sizeof path, "%s" SECRET, config->certificate);
-    int rc = s_read (path, own, &shared);
+    int rc = certificate_load (path, own, &shared);
     if (rc != 0 && errno == ENOENT) {
         snprintf (path, sizeof path, "%s", config->certificate);
-        rc = s_read (path, own, &shared);
+        rc = certificate_load (path, own, &shared);
     }
     if (rc != 0)
         snprintf (why, LIMIT_SENTENCE_BYTES, "security/certificate: cannot read %.512s: %s; %s",
@@ -83,7 +60,7 @@ static void s_add (const char *folder, const char *name, const char *setting,
     size_t length = strlen (folder);
     snprintf (path, sizeof path, "%s%s%s", folder,
               length > 0 && folder[length - 1] == '/' ? "" : "/", name);
-    if (s_read (path, &certificate, &shared) != 0) {
+    if (certificate_load (path, &certificate, &shared) != 0) {
         snprintf (why, LIMIT_SENTENCE_BYTES,
                   "%s: %.512s is ignored: %s; the folder is for public certificates, as `cartwheel "
                   "keygen` makes them",

@@ -1,0 +1,24 @@
+/*  certificate_load.c - the part of certificate.h that opens a file. */
+#include "certificate.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+int certificate_load (const char *path, certificate_t *self, bool *shared)
+{
+    char text[CERTIFICATE_BYTES];
+    struct stat status;
+    int fd = open (path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (fd < 0)
+        return -1;
+    ssize_t size = fstat (fd, &status) == 0 ? read (fd, text, sizeof text) : -1;
+    int error = errno;
+    close (fd);
+    errno = size < 0 ? error : EINVAL;
+    if (size < 0)
+        return -1;
+    *shared = (status.st_mode & (S_IRWXG | S_IRWXO)) != 0;
+    return certificate_parse (bytes_view (text, (size_t) size), self);
+}
