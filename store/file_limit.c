@@ -27,3 +27,8 @@ int file_limit_open (const char *path, int flags, mode_t mode)
     while (file < 0 && file_limit_wait (errno, &tries));
     return file;
 }
+
+int file_limit_take (void)
+{
+    return open ("/", O_PATH | O_DIRECTORY | O_CLOEXEC);
+}

@@ -17,4 +17,7 @@ bool file_limit_wait (int error, unsigned *tries);
 /*  open(2) with O_CLOEXEC, which waits so. */
 int file_limit_open (const char *path, int flags, mode_t mode);
 
+/*  Opens a placeholder descriptor for the reserve, without a wait; -1 if none is left. */
+int file_limit_take (void);
+
 #endif

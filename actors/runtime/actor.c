@@ -49,7 +49,7 @@ typedef struct {
     void *core;
     const log_t *log;
     zsock_t *pipe;
-    zsock_t *main; /* PUSH, to say that the role halted */
+    void *main; /* PUSH, to say that the role halted */
     transport_t *transport;
     resolver_t *resolver;     /* or NULL */
     client_socket_t *clients; /* NULL but for the coordinator */
@@ -452,7 +452,7 @@ static void s_shell_clear (shell_t *self)
     effects_clear (&self->effects);
     client_socket_destroy (&self->clients);
     transport_destroy (&self->transport);
-    zsock_destroy (&self->main);
+    socket_close (&self->main);
     free (self->halted);
 }
 

@@ -9,6 +9,7 @@
 
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "store/file_limit.h"
 #include "failed_handshakes.h"
 
 #define RESERVE 24u        /* for the store's files, and sockets within the node */
@@ -42,17 +43,11 @@ struct connection_limit {
 
 /* ---- descriptors ---- */
 
-/*  Opens a placeholder descriptor; -1 if none is left. */
-static int s_take (void)
-{
-    return open ("/", O_PATH | O_DIRECTORY | O_CLOEXEC);
-}
-
 /*  The number of free descriptors, up to `wanted`; 0 if the machine has none. Searches from the
  *  highest down, where most are free. */
 static rlim_t s_free (const connection_limit_t *self, rlim_t wanted)
 {
-    int next = s_take ();
+    int next = file_limit_take ();
     if (next < 0)
         return 0;
     close (next);
@@ -79,7 +74,7 @@ static size_t s_quota (const connection_limit_t *self)
 static bool s_hold (connection_limit_t *self)
 {
     while (self->held_count < s_quota (self)) {
-        int fd = s_take ();
+        int fd = file_limit_take ();
         if (fd < 0)
             return false;
         self->held[self->held_count++] = fd;

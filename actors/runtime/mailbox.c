@@ -127,7 +127,7 @@ static void s_batch_free (void *data, void *hint)
 /* ---- inbox ---- */
 
 struct inbox {
-    zsock_t *socket;
+    void *socket;
     void *handle;
     zmq_msg_t frame; /* the current batch; empty before the first */
     batch_t *batch;  /* in `frame`, or NULL */
@@ -153,7 +153,7 @@ void inbox_destroy (inbox_t **self_p)
     if (!self)
         return;
     zmq_msg_close (&self->frame);
-    zsock_destroy (&self->socket);
+    socket_close (&self->socket);
     free (self);
     *self_p = NULL;
 }
@@ -191,7 +191,7 @@ bool inbox_receive (inbox_t *self)
 /* ---- outbox ---- */
 
 struct outbox {
-    zsock_t *socket;
+    void *socket;
     void *handle;
     load_t *load;
     batch_t *batch; /* open; NULL when nothing was added */
@@ -219,7 +219,7 @@ void outbox_destroy (outbox_t **self_p)
     if (self->batch)
         s_batch_destroy (self->batch);
     s_load_leave (self->load);
-    zsock_destroy (&self->socket);
+    socket_close (&self->socket);
     free (self);
     *self_p = NULL;
 }

@@ -30,7 +30,7 @@ struct node {
     security_t *security; /* NULL: without CURVE */
     resolver_t *resolver; /* for all roles */
     outbox_t *monitor;    /* for lines of the log */
-    zsock_t *failures;    /* PULL: the sentences of roles that halted */
+    void *failures;       /* PULL: the sentences of roles that halted */
     bool failed;
     bool aside;   /* a role asked for a restart with an empty store */
     bool damaged; /* the store could not be opened because it is damaged */
@@ -325,7 +325,7 @@ static void s_end (node_t *self, char *why)
     security_end (self->security);
     store_destroy (&self->store);
     outbox_destroy (&self->monitor);
-    zsock_destroy (&self->failures);
+    socket_close (&self->failures);
 }
 
 int node_renew (node_t *self, char *why)

@@ -19,22 +19,10 @@ static void s_give_up (void)
     abort ();
 }
 
-/*  CZMQ asserts that it gets a descriptor, so this is asked first. Sets errno. */
-static bool s_has_descriptors (void)
-{
-    int pair[2];
-    if (pipe2 (pair, O_CLOEXEC))
-        return false;
-    close (pair[0]);
-    close (pair[1]);
-    return true;
-}
-
 void *socket_try (const curve_t *curve, int type)
 {
-    if (!s_has_descriptors ())
-        return NULL;
-    void *self = curve ? zmq_socket (curve->context, type) : (void *) zsock_new (type);
+    /* Not zsock_new, which aborts if no descriptor is free. zsys_init gives CZMQ's context. */
+    void *self = zmq_socket (curve ? curve->context : zsys_init (), type);
     if (self)
         zsock_set_linger (self, 0);
     return self;
@@ -49,17 +37,14 @@ void *socket_open (const curve_t *curve, int type)
     return self;
 }
 
-zsock_t *socket_new (int type)
+void *socket_new (int type)
 {
     return socket_open (NULL, type);
 }
 
 void socket_close (void **self_p)
 {
-    zsock_t *own = *self_p && zsock_is (*self_p) ? *self_p : NULL;
-    if (own)
-        zsock_destroy (&own);
-    else if (*self_p)
+    if (*self_p)
         zmq_close (*self_p);
     *self_p = NULL;
 }

@@ -25,10 +25,10 @@ typedef struct {
 
 /*  A socket between threads; closing discards its queue. It waits for a file descriptor
  *  (store/file_limit.h). Without one the process aborts, because the roles need each other. */
-zsock_t *socket_new (int type);
+void *socket_new (int type);
 
-/*  The same for a socket to other processes. With CURVE it is a plain libzmq socket, because CZMQ
- *  has only one context. CZMQ's functions take either kind, and zsock_resolve gives the handle. */
+/*  The same for a socket to other processes. All are plain libzmq sockets, which CZMQ's setters
+ *  take too. Each needs socket_close, or the process waits for it at its exit. */
 void *socket_open (const curve_t *curve, int type);
 /*  Likewise, but NULL at once if no file descriptor is free. */
 void *socket_try (const curve_t *curve, int type);

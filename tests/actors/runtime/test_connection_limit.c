@@ -12,7 +12,7 @@
 #define LAST 100u
 
 typedef struct {
-    zsock_t *socket; /* ROUTER */
+    void *socket; /* ROUTER */
     connection_limit_t *limit;
     connection_limits_t limits;
     int clients[MOST];
@@ -45,7 +45,7 @@ static void s_clear (rig_t *rig)
         close (rig->clients[--rig->count]);
     connection_limit_destroy (&rig->limit);
     connection_limit_destroy (&rig->limit);
-    zsock_destroy (&rig->socket);
+    socket_close (&rig->socket);
 }
 
 /*  Whether a new connection gets ZeroMQ's greeting within `wait_ms`. A successful connect proves
@@ -107,7 +107,7 @@ Test (connection_limit, a_crowd_at_one_socket_shuts_the_other)
 {
     rig_t rig;
     s_init (&rig);
-    zsock_t *socket = socket_new (ZMQ_ROUTER);
+    void *socket = socket_new (ZMQ_ROUTER);
     endpoint_text_t endpoint = loopback_endpoint ();
     const listen_t listen = {"other", endpoint.text, NULL, &rig.limits};
     connection_limit_t *other = connection_limit_new (socket, CONNECTION_LIMIT_CLIENTS, listen);
@@ -117,7 +117,7 @@ Test (connection_limit, a_crowd_at_one_socket_shuts_the_other)
     while (connection_limit_news (other) == 0)
         poll (NULL, 0, 10);
     connection_limit_destroy (&other);
-    zsock_destroy (&socket);
+    socket_close (&socket);
     s_clear (&rig);
 }
 
@@ -125,7 +125,7 @@ Test (connection_limit, those_who_are_connected_go_on)
 {
     rig_t rig;
     s_init (&rig);
-    zsock_t *client = socket_new (ZMQ_DEALER);
+    void *client = socket_new (ZMQ_DEALER);
     char *endpoint = zsock_last_endpoint (rig.socket);
     zmq_connect (zsock_resolve (client), endpoint);
     zstr_send (client, "before");
@@ -142,6 +142,6 @@ Test (connection_limit, those_who_are_connected_go_on)
     zstr_free (&answers[0]);
     zstr_free (&answers[1]);
     zstr_free (&endpoint);
-    zsock_destroy (&client);
+    socket_close (&client);
     s_clear (&rig);
 }

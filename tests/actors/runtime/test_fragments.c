@@ -25,8 +25,8 @@ static cut_t s_cut (bytes_t frame, uint64_t number)
 {
     bytes_t lent = bytes_lend (frame);
     cut_t cut = {.count = 0};
-    zsock_t *to = socket_new (ZMQ_PULL);
-    zsock_t *from = socket_new (ZMQ_PUSH);
+    void *to = socket_new (ZMQ_PULL);
+    void *from = socket_new (ZMQ_PUSH);
     char endpoint[64]; /* that no former socket has, which may not be closed yet */
     snprintf (endpoint, sizeof endpoint, "inproc://parts-%llu",
               (unsigned long long) host_now_us ());
@@ -45,8 +45,8 @@ static cut_t s_cut (bytes_t frame, uint64_t number)
     zmq_msg_close (&message);
     cr_assert_eq (send_window_held (window), 0);
     send_window_destroy (&window);
-    zsock_destroy (&from);
-    zsock_destroy (&to);
+    socket_close (&from);
+    socket_close (&to);
     return cut;
 }
 

@@ -6,8 +6,8 @@
 #include "actors/runtime/poll.h"
 
 typedef struct {
-    zsock_t *givers[2];
-    zsock_t *takers[2];
+    void *givers[2];
+    void *takers[2];
     zmq_pollitem_t items[3]; /* the last has no socket */
 } rig_t;
 
@@ -30,8 +30,8 @@ static void s_open (rig_t *rig)
 static void s_close (rig_t *rig)
 {
     for (int i = 0; i < 2; i++) {
-        zsock_destroy (&rig->givers[i]);
-        zsock_destroy (&rig->takers[i]);
+        socket_close (&rig->givers[i]);
+        socket_close (&rig->takers[i]);
     }
 }
 

@@ -12,8 +12,8 @@
 
 /*  A pair of sockets. Messages from the first are queued until the second reads. */
 typedef struct {
-    zsock_t *from;
-    zsock_t *to;
+    void *from;
+    void *to;
 } pair_t;
 
 static pair_t s_pair (const char *endpoint)
@@ -28,8 +28,8 @@ static pair_t s_pair (const char *endpoint)
 
 static void s_close (pair_t *pair)
 {
-    zsock_destroy (&pair->from);
-    zsock_destroy (&pair->to);
+    socket_close (&pair->from);
+    socket_close (&pair->to);
 }
 
 static void s_read (pair_t *pair, size_t size)
@@ -83,14 +83,14 @@ Test (send_window, frames_outlive_their_window)
 
 Test (send_window, one_that_cannot_be_sent_counts_no_longer)
 {
-    zsock_t *socket = socket_new (ZMQ_PUSH); /* not connected */
+    void *socket = socket_new (ZMQ_PUSH); /* not connected */
     send_window_t *window = send_window_new (NULL, 10 * MB);
     cr_assert_eq (send_window_send (window, zsock_resolve (socket), bytes_text ("frame")), -1);
     bytes_t frame = bytes_copy ("frame", 5);
     cr_assert_eq (send_window_send_own (window, zsock_resolve (socket), &frame), -1);
     cr_assert_eq (send_window_held (window), 0);
     send_window_destroy (&window);
-    zsock_destroy (&socket);
+    socket_close (&socket);
 }
 
 /*  Sends megabytes while there is room. */
