@@ -105,10 +105,11 @@ static bool s_found_one (void *argument, bytes_t key, bytes_t value)
     return false;
 }
 
-int store_empty (store_t *self, store_database_t database, bytes_t first, bytes_t end, bool *empty)
+int store_empty (store_t *self, store_database_t database, bytes_t first, bytes_t end, bool wait,
+                 bool *empty)
 {
     *empty = true;
-    return store_scan (self, database, first, end, 1, s_found_one, empty);
+    return (wait ? store_scan : store_try_scan) (self, database, first, end, 1, s_found_one, empty);
 }
 
 int store_scrub (store_t *self, bool *ended)

@@ -121,8 +121,9 @@ int store_delete (store_t *self, store_database_t database, bytes_t key);
  *  the first `prefix` bytes of a value are read (0: all). `visit` must not call the store. */
 int store_scan (store_t *self, store_database_t database, bytes_t first, bytes_t end, size_t prefix,
                 store_visit_fn *visit, void *argument);
-/*  Whether no record has first <= key < end, as above. */
-int store_empty (store_t *self, store_database_t database, bytes_t first, bytes_t end, bool *empty);
+/*  Whether no record has first <= key < end. Without `wait` it may return STORE_COLD. */
+int store_empty (store_t *self, store_database_t database, bytes_t first, bytes_t end, bool wait,
+                 bool *empty);
 /*  Reads the next slice of the cells, which a scan of headers skips. So a damaged page among them
  *  fails the store before a request needs it. `ended`: all cells were read since the open. It does
  *  not wait for the disk (see below), and returns STORE_COLD if it has made no progress. */

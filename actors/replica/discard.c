@@ -18,9 +18,7 @@ int discard_list (replica_t *self, const message_t *message, effects_t *effects)
         if (!replica_has_left (self, partition))
             continue;
         looks++;
-        int found = records_probe_first (&self->records, partition, 1);
-        if (found == STORE_OK)
-            found = records_empty (&self->records, partition, &empty);
+        int found = records_empty (&self->records, partition, false, &empty);
         rc = rc == STORE_FAILED || found == STORE_OK ? rc : found;
         if (!empty)
             list->items[list->count++].number = partition;

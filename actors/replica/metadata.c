@@ -64,7 +64,7 @@ static int s_may_give (replica_t *self, const slot_t *row)
     if (now->owner != ring_self (self->ring) || row->version <= now->version)
         return 0;
     bool empty;
-    if (records_empty (&self->records, row->partition, &empty) != STORE_OK)
+    if (records_empty (&self->records, row->partition, true, &empty) != STORE_OK)
         return -1;
     return empty;
 }
@@ -114,9 +114,9 @@ static int s_replace (replica_t *self, const identity_t *identity)
 static int s_dissolve (replica_t *self, bool *dissolved)
 {
     bytes_t all = bytes_view (NULL, 0);
-    int rc = store_empty (self->store, STORE_DATA, all, all, dissolved);
+    int rc = store_empty (self->store, STORE_DATA, all, all, true, dissolved);
     if (rc == STORE_OK && *dissolved)
-        rc = store_empty (self->store, STORE_HINTS, all, all, dissolved);
+        rc = store_empty (self->store, STORE_HINTS, all, all, true, dissolved);
     if (rc != STORE_OK || !*dissolved)
         return rc;
     return s_forget (self,

@@ -320,7 +320,7 @@ static void s_range (const records_t *self, uint32_t partition, uint8_t *first_d
     }
 }
 
-int records_empty (records_t *self, uint32_t partition, bool *empty)
+int records_empty (records_t *self, uint32_t partition, bool wait, bool *empty)
 {
     *empty = true;
     if (self->counted && self->keys + self->tombstones == 0)
@@ -328,7 +328,7 @@ int records_empty (records_t *self, uint32_t partition, bool *empty)
     uint8_t first_data[RECORD_KEY_BYTES], end_data[RECORD_KEY_BYTES];
     bytes_t first, end;
     s_range (self, partition, first_data, end_data, &first, &end);
-    return store_empty (self->store, STORE_DATA, first, end, empty);
+    return store_empty (self->store, STORE_DATA, first, end, wait, empty);
 }
 
 int records_probe_first (records_t *self, uint32_t partition, uint32_t count)

@@ -120,7 +120,7 @@ typedef struct {
 /*  STORE_OK, STORE_COLD or STORE_FAILED. */
 int records_list (records_t *self, uint32_t partition, listing_t *listing);
 
-/*  Whether no record of the partition is stored. STORE_OK or STORE_FAILED. */
-int records_empty (records_t *self, uint32_t partition, bool *empty);
+/*  Whether no record of the partition is stored, as store_empty tells it. */
+int records_empty (records_t *self, uint32_t partition, bool wait, bool *empty);
 
 #endif

@@ -590,7 +590,7 @@ Test (records, a_partition_with_a_record_is_not_empty_be_it_a_tombstone)
             for (int counted = 0; counted < 2; counted++) {
                 for (uint32_t partition = 0; partition < PARTITIONS; partition++) {
                     bool empty;
-                    cr_assert_eq (records_empty (&rig.records, partition, &empty), STORE_OK);
+                    cr_assert_eq (records_empty (&rig.records, partition, true, &empty), STORE_OK);
                     cr_assert_eq (empty, partition != place_of (PARTITIONS, key).partition);
                 }
                 cr_assert_eq (census_walk (&rig.records), STORE_OK);
