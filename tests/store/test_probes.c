@@ -9,6 +9,8 @@
 #include <sys/syscall.h>
 
 #include "kernel.h"
+#include "core/hash.h"
+#include "core/rng.h"
 #include "store/page.h"
 #include "store/readers.h"
 
@@ -21,22 +23,10 @@ static char s_folder[FOLDER_PATH_BYTES];
 static store_t *s_store;
 static uint32_t s_sizes[KEYS]; /* 0: absent */
 static uint8_t s_versions[KEYS];
-static uint64_t s_state;
+static rng_t s_rng;
 static atomic_bool s_cached[PAGES_MOST]; /* by page; only data.db has many */
 static unsigned s_waits;                 /* reads of the store's own thread that needed the disk */
 static int s_refusal;                    /* of RWF_NOWAIT, for a page that is not cached */
-
-static uint64_t s_mix (uint64_t number)
-{
-    number = (number ^ number >> 30) * 0xbf58476d1ce4e5b9u;
-    number = (number ^ number >> 27) * 0x94d049bb133111ebu;
-    return number ^ number >> 31;
-}
-
-static uint32_t s_random (uint32_t below)
-{
-    return (uint32_t) (s_mix (++s_state) % below);
-}
 
 static ssize_t s_pread (int file, void *data, size_t size, off_t offset)
 {
@@ -63,7 +53,7 @@ static ssize_t s_pread_nowait (int file, void *data, size_t size, off_t offset)
 
 static bytes_t s_key (uint8_t *data, uint32_t number)
 {
-    bytes_write_number (data, s_mix (number) >> 1, 8);
+    bytes_write_number (data, hash_bytes (bytes_view (&number, sizeof number)) >> 1, 8);
     bytes_write_number (data + 8, number, 4);
     return bytes_view (data, 12);
 }
@@ -102,10 +92,11 @@ static void s_open (int refusal, uint32_t keys, uint32_t size)
     static const uint32_t sizes[] = {60, 200, 700, 1100, 1100, 1800, 5000};
     folder_make (s_folder);
     kernel = (kernel_t){.pread = s_pread, .pwrite = s_pwrite, .pread_nowait = s_pread_nowait};
+    rng_seed (&s_rng, 1);
     s_refusal = refusal;
     s_store = bdb_rig_open (s_folder);
     for (uint32_t i = 0; i < keys; i++)
-        s_put (i, size > 0 ? size : sizes[s_random (7)]);
+        s_put (i, size > 0 ? size : sizes[rng_below (&s_rng, 7)]);
     s_chill ();
 }
 
@@ -120,7 +111,7 @@ TestSuite (probes, .fini = s_close);
 /*  Has the noted pages read, and waits for that as the shell does. */
 static void s_await (void)
 {
-    uint64_t ticket, wanted = s_mix (++s_state);
+    uint64_t ticket, wanted = rng_next (&s_rng);
     struct pollfd signal = {.fd = store_read_signal (s_store), .events = POLLIN};
     cr_assert_gt (store_noted (s_store), 0);
     store_read_ahead (s_store, wanted);
@@ -154,7 +145,7 @@ static void s_gets_never_wait (int refusal)
     unsigned rounds = 0;
     s_open (refusal, KEYS, 0);
     for (uint32_t i = 0; i < 1000; i++)
-        rounds += s_check (s_random (KEYS), 0);
+        rounds += s_check ((uint32_t) rng_below (&s_rng, KEYS), 0);
     cr_assert_gt (rounds, 500);
     cr_assert_eq (s_waits, 0);
 }
@@ -279,18 +270,20 @@ Test (probes, a_miss_changes_nothing)
     s_open (EAGAIN, KEYS, 0);
     for (uint32_t i = 0; i < 6000; i++) {
         uint8_t key[12];
-        uint32_t number = s_random (KEYS), size = s_random (5) ? 40 + s_random (2500) : 0;
+        uint32_t number = (uint32_t) rng_below (&s_rng, KEYS);
+        uint32_t size = rng_below (&s_rng, 5) ? 40 + (uint32_t) rng_below (&s_rng, 2500) : 0;
         for (int k = 0; k < 8; k++)
-            s_cached[s_random (4096)] = false;
-        store_probe (s_store, STORE_DATA, s_key (key, s_random (KEYS))); /* and is given up */
+            s_cached[rng_below (&s_rng, 4096)] = false;
+        uint32_t other = (uint32_t) rng_below (&s_rng, KEYS);
+        store_probe (s_store, STORE_DATA, s_key (key, other)); /* and is given up */
         store_forget_noted (s_store);
-        if (s_random (4) > 0)
+        if (rng_below (&s_rng, 4) > 0)
             s_check (number, size);
-        if (s_random (2) > 0)
+        if (rng_below (&s_rng, 2) > 0)
             s_put (number, size);
-        if (s_random (8) == 0)
+        if (rng_below (&s_rng, 8) == 0)
             s_check (number, 0);
-        if (s_random (16) == 0)
+        if (rng_below (&s_rng, 16) == 0)
             cr_assert_eq (store_commit (s_store), STORE_OK);
         if (i % 2000 == 1000) {
             s_scan ();

@@ -4,6 +4,8 @@
 #include <db.h>
 #include <sys/stat.h>
 
+#include "core/hash.h"
+#include "core/rng.h"
 #include "store/record.h"
 
 #define KEYS 3000u
@@ -15,24 +17,13 @@ static store_t *s_store;
 static uint8_t s_noise[2 * NOISE_BYTES]; /* values are cut from it */
 static bytes_t s_values[2 * KEYS];       /* the content by key number; empty: absent */
 static unsigned s_partition_bits = 8;
-static uint64_t s_state;
-
-static uint64_t s_mix (uint64_t number)
-{
-    number = (number ^ number >> 30) * 0xbf58476d1ce4e5b9u;
-    number = (number ^ number >> 27) * 0x94d049bb133111ebu;
-    return number ^ number >> 31;
-}
-
-static uint32_t s_random (uint32_t below)
-{
-    return (uint32_t) (s_mix (++s_state) % below);
-}
+static rng_t s_rng;
 
 static void s_init (void)
 {
+    rng_seed (&s_rng, 1);
     for (size_t i = 0; i < sizeof s_noise; i++)
-        s_noise[i] = (uint8_t) s_random (128);
+        s_noise[i] = (uint8_t) rng_below (&s_rng, 128);
     memset (s_values, 0, sizeof s_values);
     folder_make (s_folder);
     s_store = bdb_rig_open (s_folder);
@@ -50,7 +41,8 @@ TestSuite (slabs, .init = s_init, .fini = s_fini);
 static bytes_t s_key (uint8_t *data, uint32_t number)
 {
     uint8_t name[10];
-    uint64_t hash = s_mix (number + 1) | (number % 100 ? 0 : UINT64_C (0xffff) << 48);
+    uint64_t hash = hash_bytes (bytes_view (&number, sizeof number)) |
+                    (number % 100 ? 0 : UINT64_C (0xffff) << 48);
     bytes_write_number (name, 0, 6);
     bytes_write_number (name + 6, number, 4);
     return record_key (data, (uint32_t) (hash >> (64 - s_partition_bits)), hash,
@@ -76,7 +68,8 @@ static void s_put (uint32_t number, size_t size)
 {
     uint8_t data[RECORD_KEY_BYTES];
     bytes_t key = s_key (data, number), *value = &s_values[number];
-    *value = bytes_view (s_noise + s_random (NOISE_BYTES), size ? VERSIONS_BYTES + size : 0);
+    *value =
+        bytes_view (s_noise + rng_below (&s_rng, NOISE_BYTES), size ? VERSIONS_BYTES + size : 0);
     s_require ((size ? store_put (s_store, STORE_DATA, key, *value)
                      : store_delete (s_store, STORE_DATA, key)) == STORE_OK,
                number);
@@ -177,7 +170,8 @@ Test (slabs, the_pages_of_empty_slabs_serve_any_size)
     s_fill (0, KEYS, 1, 1500);
     s_fill (0, KEYS, 1, 0);
     bool empty;
-    cr_assert_eq (store_empty (s_store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, &empty), STORE_OK);
+    cr_assert_eq (store_empty (s_store, STORE_DATA, (bytes_t){0}, (bytes_t){0}, true, &empty),
+                  STORE_OK);
     cr_assert (empty);
     s_fill (0, KEYS, 1, 900);
     s_fill (0, KEYS, 1, 0);
@@ -198,7 +192,7 @@ Test (slabs, sizes_that_change_at_random_stay_within_the_bound)
 {
     s_fill (0, KEYS, 1, 1050);
     for (uint32_t i = 0; i < 10 * KEYS; i++)
-        s_put (s_random (KEYS), 500 + s_random (1101));
+        s_put ((uint32_t) rng_below (&s_rng, KEYS), 500 + rng_below (&s_rng, 1101));
     size_t percent = s_percent (1050);
     cr_assert_leq (percent, 185, "%zu %%", percent);
     s_scan ((bytes_t){0});
@@ -221,13 +215,13 @@ static void s_churn (void)
     for (uint32_t round = 0; round < 12; round++) {
         uint32_t deletes = round % 3 == 2 ? 98 : 20, keys = round < 6 ? KEYS : 40;
         for (uint32_t i = 0; i < 3 * KEYS; i++) {
-            uint32_t number = s_random (keys);
-            if (s_random (2) == 0)
+            uint32_t number = (uint32_t) rng_below (&s_rng, keys);
+            if (rng_below (&s_rng, 2) == 0)
                 s_get (number);
-            s_put (number, s_random (100) < deletes ? 0 : 300 + s_random (1800));
-            if (s_random (10) == 0)
+            s_put (number, rng_below (&s_rng, 100) < deletes ? 0 : 300 + rng_below (&s_rng, 1800));
+            if (rng_below (&s_rng, 10) == 0)
                 s_require (store_commit (s_store) == STORE_OK, number);
-            if (s_random (2000) == 0)
+            if (rng_below (&s_rng, 2000) == 0)
                 s_restart ();
         }
         s_scan (bytes_view ("", round % 2));

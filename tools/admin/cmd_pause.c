@@ -1,7 +1,7 @@
 /*  cmd_pause.c - `cartwheel pause`, `resume` and `rate`, for a node's background work. */
-#include <stdlib.h>
 #include <string.h>
 
+#include "actors/runtime/config_value.h"
 #include "tools/cli/command.h"
 
 static command_exit_t s_set (const options_t *options, cw_client_t *client, bool run)
@@ -31,28 +31,18 @@ static command_exit_t s_resume (const options_t *options, cw_client_t *client)
     return s_set (options, client, true);
 }
 
-/*  A size as in a node's configuration; 0: it is none, or too large. */
-static uint64_t s_parse_rate (const char *text)
-{
-    static const char *const units[] = {"", "KB", "MB", "GB"};
-    size_t digits = strspn (text, "0123456789");
-    uint64_t number = digits > 0 ? strtoull (text, NULL, 10) : 0;
-    for (size_t i = 0; i < sizeof units / sizeof *units; i++)
-        if (strcmp (text + digits, units[i]) == 0 && number <= LIMIT_RATE_BYTES >> (10 * i))
-            return number << (10 * i);
-    return 0;
-}
-
 static command_exit_t s_rate (const options_t *options, cw_client_t *client)
 {
-    uint64_t rate = s_parse_rate (options->arguments[0]);
-    if (rate == 0) {
+    const config_table_row_t *row = config_table_row (config_table_find ("repair", "rate"));
+    config_t config;
+    char why[LIMIT_SENTENCE_BYTES];
+    if (!config_value_read (&config, row, options->arguments[0], "", why)) {
         command_say ("the rate must be from 1 to 1024GB per second, such as 32MB, not \"%s\"",
                      options->arguments[0]);
         return COMMAND_USAGE;
     }
     cw_reply_t reply = {0};
-    cw_status_t status = cw_repair_rate (client, rate, &reply);
+    cw_status_t status = cw_repair_rate (client, config.settings.repair_bytes, &reply);
     cw_reply_clear (&reply);
     return status == CW_OK ? COMMAND_DONE : command_fail (client, status);
 }

@@ -76,7 +76,7 @@ static void s_print_names (const option_t *row)
         puts (row->name);
 }
 
-/*  The last word is replaced by a marker. What the parser takes the marker for tells what fits. */
+/*  The last word is replaced by a marker. The marker's role in the parse tells what fits. */
 void help_complete (int count, char *words[])
 {
     char marker[] = "";

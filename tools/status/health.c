@@ -98,7 +98,7 @@ static bool s_is_leaving (const member_status_t *member)
     return s_is (member, "leaving");
 }
 
-/*  What may be the matter with a member, the worst first. */
+/*  The possible faults of a member, the worst first. */
 static const struct {
     bool (*belongs) (const member_status_t *);
     health_t health;
@@ -383,7 +383,7 @@ health_t health_judge (const status_reply_t *status, char **line)
 
 /* ---- the summary ---- */
 
-/*  What clients cannot do now, or else what another failure would do. The caller frees it. */
+/*  The effect on clients now, or else that of another failure. The caller frees it. */
 static char *s_outlook (const view_t *view)
 {
     const status_reply_t *status = view->status_reply;

@@ -14,7 +14,7 @@
 
 enum { NODES = 3, JOBS = 300, TIMEOUT_MS = 3000, TRAVEL_MS = 5, LATE_MS = 3 * TIMEOUT_MS };
 
-/*  What a node does with a request. */
+/*  A node's reaction to a request. */
 typedef enum {
     SERVES,
     REFUSES,
