@@ -21,6 +21,22 @@ from test_web import TOKEN, Web, token_file
 
 PICTURES = os.path.abspath(os.environ.get("PICTURES", "."))
 BULK = 6000
+# A node counts a slot's progress once a second, and an idle cluster moves a slot in much less time; repair/rate is only a floor.
+# So this script puts the figures of a half-moved slot into the status that the page reads.
+HALFWAY = """{
+    const {fetch} = window;
+    window.fetch = async path => {
+        const reply = await fetch(path);
+        if (path !== '/api/status')
+            return reply;
+        const status = await reply.json();
+        Object.assign(status.transfers[0], {done: 40, total: 94, rate: 200});
+        status.progress.seconds_left = 12;
+        status.nodes.forEach(node => node.paused = []);
+        return Response.json(status);
+    };
+    null;
+}"""
 
 
 class Browser:
@@ -117,18 +133,24 @@ class Page(harness.Case):
         browser.do(["goBack"], then={"#entry-title": "No key is open"})
 
     def growing(self, browser, cluster):
-        """Two nodes join while the page is open."""
+        """Two nodes join while the page is open. Their transfers are paused until the page has shown them."""
         browser.look(until={"#health": "Healthy"})
-        for _ in range(2):
-            cluster.add(interval=500, settings={"cluster/partitions": 64})
+        new = [cluster.add(interval=500, settings={"cluster/join": "manual"}) for _ in range(2)]
         cluster.set_seeds()
-        for node in cluster.nodes[3:]:
+        for node in new:
             node.launch()
-        seen = browser.look("rebalancing", again=True, until={"#health": "Moving", "#progress-left": "about",
-                                                              "#transfer-rows progress:not([value='0'])": ""},
-                            texts=["#transfer-rows tr", "#transfers-note", "#marks"])
-        self.assertRegex(seen["texts"]["#transfers-note"][0], r"[1-9][0-9,]* keys per second")
+            ask(node, 30, op="background", work="transfers", state="pause")
+            harness.wait_for(lambda node=node: (ask(node, op="join") or {}).get("status") == "ok", "the node to join", 60)
+        seen = browser.look(again=True, until={"#health": "Moving", "#progress-left": "transfers are paused on node4, node5",
+                                               "#transfer-rows tr": ""}, texts=["#marks"])
         self.assertIn("being moved", seen["texts"]["#marks"][0])
+        seen = browser.do(["evaluate", HALFWAY], picture="rebalancing", texts=["#transfer-rows tr", "#transfers-note"],
+                          then={"#progress-left": "about", "#transfer-rows progress[value='40'][max='94']": ""})
+        self.assertIn("40 of 94", seen["#transfer-rows tr"][0])
+        self.assertIn("200 keys per second", seen["#transfers-note"][0])
+        browser.do(["reload"])
+        for node in new:
+            ask(node, 30, op="background", work="transfers", state="run")
         browser.look(again=True, until={"#health": "Healthy", "#transfers-note": "No data"})
 
     def losing(self, browser, cluster):
