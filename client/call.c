@@ -317,11 +317,10 @@ static cw_status_t s_conclude (cw_client_t *client, const plan_t *plan, int time
     if (failure[0])
         return call_fail (client, CW_NO_NODE, "no node could be reached at %s%s within %d ms: %s",
                           endpoint, others, timeout_ms, failure);
-    return call_fail (
-        client, CW_NO_NODE,
-        "no node could be reached at %s%s within %d ms; is it running, and is this its "
-        "listen/client endpoint?",
-        endpoint, others, timeout_ms);
+    return call_fail (client, CW_NO_NODE,
+                      "no node could be reached at %s%s within %d ms; check that the node is "
+                      "running, and that this is its listen/client endpoint",
+                      endpoint, others, timeout_ms);
 }
 
 cw_status_t call_run (cw_client_t *client, call_t *call, bool (*check) (const void *reply))

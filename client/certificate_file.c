@@ -36,14 +36,12 @@ int cw_read_certificate (cw_certificate_t *certificate, const char *file, bool o
         snprintf (why, size, "%s: %s; `cartwheel keygen` makes certificates", file,
                   errno == EINVAL ? "not a certificate file" : strerror (errno));
     else if (own && !found.secret)
-        snprintf (
-            why, size,
-            "%s: there is no secret key in it, and no %s_secret beside it; keep the two files "
-            "of `cartwheel keygen` side by side",
-            file, file);
+        snprintf (why, size,
+                  "%s has no secret key, and %s_secret is missing; keep both files from `cartwheel "
+                  "keygen` in one folder",
+                  file, file);
     else if (shared)
-        snprintf (why, size, "%s: others may read the secret key; chmod 600 the file that it is in",
-                  file);
+        snprintf (why, size, "%s: others may read the secret key; run chmod 600 on its file", file);
     if (rc != 0 || (own && !found.secret) || shared)
         return -1;
     memcpy (certificate->public_key, found.public_key, CW_KEY_BYTES);

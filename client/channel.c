@@ -164,7 +164,8 @@ static const char *s_explain (int error)
 {
     switch (error) {
     case ECONNREFUSED:
-        return "nobody listens there; is it running, and is this its listen/client endpoint?";
+        return "nothing listens there; check that the node is running, and that this is its "
+               "listen/client endpoint";
     case EMFILE:
     case ENFILE: return "this program has no file descriptor left (see `ulimit -n`)";
     case EHOSTUNREACH:

@@ -15,5 +15,6 @@ uint64_t value_limit_get (cw_client_t *client, size_t node, uint64_t deadline_ms
 void value_limit_explain (char message[CALL_MESSAGE_CHARS], uint64_t size, uint64_t most)
 {
     snprintf (message, CALL_MESSAGE_CHARS,
-              "value: %" PRIu64 " bytes are more than limits/value, %" PRIu64, size, most);
+              "the value has %" PRIu64 " bytes, but the setting limits/value allows only %" PRIu64,
+              size, most);
 }

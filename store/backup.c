@@ -285,8 +285,8 @@ static void s_make_folder (struct backup *self, bool *made)
     if ((!*made && errno != EEXIST) || !realpath (self->folder, to) ||
         !realpath (self->source->folder, from)) {
         s_refuse (self, STATUS_BAD_REQUEST,
-                  "folder: %.512s cannot be made: %s; its parent must exist, and be writable for "
-                  "this node's user",
+                  "folder: %.512s cannot be created: %s; its parent folder must exist, and the "
+                  "node's user must be able to write there",
                   self->folder, strerror (errno));
         return;
     }
@@ -300,7 +300,8 @@ static void s_make_folder (struct backup *self, bool *made)
                   self->folder, strerror (errno));
     else if (!folder_empty (self->folder))
         s_refuse (self, STATUS_BAD_REQUEST,
-                  "folder: %.512s is not empty; a backup goes into a new folder", self->folder);
+                  "folder: %.512s is not empty; name an empty or new folder for the backup",
+                  self->folder);
 }
 
 /*  Removes the incomplete copy. */

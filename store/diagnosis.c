@@ -142,8 +142,9 @@ bool diagnosis_explain (char *sentence, const char *folder, const char *doing, i
     const diagnosis_t *damage = cause ? NULL : s_find_damage (doing, error, said);
     if (!cause)
         cause = damage ? damage : &s_other;
-    snprintf (sentence, LIMIT_SENTENCE_BYTES, "the folder `%.300s` %s (%s: %s%s%.400s); %s", folder,
-              cause->what, doing, db_strerror (error), said[0] ? "; " : "", said, cause->remedy);
+    snprintf (sentence, LIMIT_SENTENCE_BYTES,
+              "the folder `%.300s` %s; %s (error while %s: %s%s%.400s)", folder, cause->what,
+              cause->remedy, doing, db_strerror (error), said[0] ? "; " : "", said);
     return damage != NULL;
 }
 

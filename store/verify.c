@@ -130,7 +130,7 @@ static int s_verify (verify_t *self, const char *folder, char *sentence)
     if (result == 0)
         snprintf (sentence, LIMIT_SENTENCE_BYTES,
                   "node %s of cluster %s, with %" PRIu64 " key%s, %" PRIu64
-                  " tombstones and %" PRIu64 " hints for others",
+                  " tombstones and %" PRIu64 " hints; no damage was found",
                   self->node, self->cluster, self->keys, self->keys == 1 ? "" : "s",
                   self->tombstones, self->hints);
     return result;
@@ -143,7 +143,7 @@ int verify_folder (const char *folder, verify_summary_fn *compare, char *sentenc
     if (!control_file_exists (folder)) { /* an empty folder would become an empty store */
         snprintf (sentence, LIMIT_SENTENCE_BYTES,
                   "there is no `" CONTROL_FILE_NAME
-                  "` in %.512s: it is neither a data folder nor a finished backup",
+                  "` file in %.512s, so it is not a data folder or a finished backup",
                   folder);
         return -1;
     }

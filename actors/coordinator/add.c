@@ -52,7 +52,7 @@ bool add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us
     if (home->result == RESULT_PENDING && nonce != 0)
         return true;
     reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                   "%.*s issued this ticket, and is not reachable; this try has counted nothing; "
+                   "%.*s issued this ticket, and is not reachable; this attempt counted nothing; "
                    "send it again with the same ticket",
                    (int) reply_node_name (self, home->node).size,
                    (const char *) reply_node_name (self, home->node).data);
@@ -94,8 +94,8 @@ bool add_take_ticket (coordinator_t *self, operation_t *operation, const attempt
     if (operation->is_void) {
         reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                        "the ticket is void, because its node has restarted or no longer holds the "
-                       "key; this try has counted nothing; unless an earlier try had an unknown "
-                       "outcome, send the add again with the ticket of this reply");
+                       "key; this attempt counted nothing; unless an earlier attempt had an "
+                       "unknown outcome, send the add again with the ticket of this reply");
         return true;
     }
     if (operation->amount == 0) {

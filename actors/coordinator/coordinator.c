@@ -134,20 +134,20 @@ static bool s_sizes_fit (coordinator_t *self, const request_t *request, bytes_t 
 {
     if (HAS (request, request, key) && request->key.size > LIMIT_KEY_BYTES) {
         reply_refusal (self, client, request->id, effects, STATUS_TOO_LARGE,
-                       "key: %zu bytes are more than the limit of %u", request->key.size,
+                       "the key has %zu bytes, but the limit is %u", request->key.size,
                        LIMIT_KEY_BYTES);
         return false;
     }
     if (HAS (request, request, field) && request->field.size > LIMIT_FIELD_BYTES) {
         reply_refusal (self, client, request->id, effects, STATUS_TOO_LARGE,
-                       "field: %zu bytes are more than the limit of %u", request->field.size,
+                       "the field's name has %zu bytes, but the limit is %u", request->field.size,
                        LIMIT_FIELD_BYTES);
         return false;
     }
     if (HAS (request, request, value) && request->value.size > self->settings.value_bytes) {
         reply_refusal (self, client, request->id, effects, STATUS_TOO_LARGE,
-                       "value: %zu bytes are more than limits/value, %llu", request->value.size,
-                       (unsigned long long) self->settings.value_bytes);
+                       "the value has %zu bytes, but the setting limits/value allows only %llu",
+                       request->value.size, (unsigned long long) self->settings.value_bytes);
         return false;
     }
     return true;
@@ -172,7 +172,7 @@ static bool s_contexts_open (coordinator_t *self, const request_t *request, oper
     if (bad == NULL)
         return true;
     reply_failure (self, operation, effects, STATUS_BAD_CONTEXT,
-                   "%s: it is damaged, or belongs to another key; get the key and use the "
+                   "%s: it is damaged, or belongs to another key; read the key again, and use the "
                    "context of that reply",
                    bad);
     return false;
@@ -190,8 +190,8 @@ static bool s_quorum_fits (coordinator_t *self, const request_t *request, operat
         need = request->w;
     if (need > self->settings.n) {
         reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
-                       "%s: an integer from 1 to n=%u is needed", writes ? "w" : "r",
-                       self->settings.n);
+                       "%s: the quorum cannot be larger than the number of replicas, n=%u",
+                       writes ? "w" : "r", self->settings.n);
         return false;
     }
     operation->need = (uint8_t) need;
@@ -214,8 +214,9 @@ static bool s_page_fits (coordinator_t *self, const request_t *request, operatio
     if (!HAS (request, request, after) || request->after.size == 0)
         return true;
     if (ring_partition (partitions, hash_bytes (request->after)) != request->partition) {
-        reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
-                       "after: the `next` of an earlier reply for this partition is needed");
+        reply_failure (
+            self, operation, effects, STATUS_BAD_REQUEST,
+            "after: it is not from this partition; send the `next` of the previous reply");
         return false;
     }
     operation->after = bytes_copy (request->after.data, request->after.size);
@@ -327,10 +328,10 @@ static void s_start (coordinator_t *self, op_t op, const request_t *request, con
         !s_enter (self, operation)) {
         reply_refusal (self, event->client, request->id, effects, STATUS_OVERLOADED,
                        event->crowded
-                           ? "this connection has unread replies, and %zu requests of %llu MB are "
-                             "in progress here; read the replies, and try again"
-                           : "%zu requests of %llu MB are in progress here; try again later, or "
-                             "another node",
+                           ? "this connection has unread replies, and the node is busy with %zu "
+                             "requests of %llu MB; read the replies, and try again"
+                           : "this node is busy with %zu requests of %llu MB; try again later, or "
+                             "ask another node",
                        self->unanswered, (unsigned long long) (self->bytes >> 20));
         operation_destroy (&self->spares, &operation);
         return;

@@ -45,8 +45,8 @@ bool delegate_change_tick (coordinator_t *self, operation_t *operation, uint64_t
     if (now_us < operation->deadline_us)
         return false;
     reply_failure (self, operation, effects, STATUS_TIMEOUT,
-                   "the change is not recorded yet; it goes on, and `status` shows it once it is; "
-                   "asking again does no harm");
+                   "the change is not recorded yet, but is in progress; `status` shows when it is "
+                   "done, and it is safe to ask again");
     return true;
 }
 
@@ -106,8 +106,8 @@ bool delegate_tick (coordinator_t *self, operation_t *operation, uint64_t now_us
     if (now_us < operation->deadline_us)
         return false;
     reply_failure (self, operation, effects, STATUS_TIMEOUT,
-                   operation->op == OP_BACKUP ? "the backup is not finished; it goes on; ask again "
-                                                "with the same `folder` to get its result"
+                   operation->op == OP_BACKUP ? "the backup is not finished yet, but continues; "
+                                                "ask again with the same `folder` to get its result"
                                               : "this node is busy; try again, or raise `timeout`");
     return true;
 }

@@ -436,8 +436,8 @@ static void s_give_up (coordinator_t *self, operation_t *operation, uint64_t now
     size_t read = quorum_count (&operation->quorum, QUORUM_READ, operation->strict);
     if (read >= operation->need)
         reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                       "fewer than r=%u owners of this key answered, and their fallbacks have no "
-                       "value; try again later, or with a smaller r",
+                       "fewer than r=%u owners of this key answered, and the nodes that stand in "
+                       "for the others have no value; try again later, or with a smaller r",
                        operation->need);
     else
         reply_failure (self, operation, effects, STATUS_TIMEOUT,

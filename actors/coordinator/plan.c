@@ -100,7 +100,7 @@ static bool s_depart (plan_t *self, const label_list_t *names, const char *field
         size_t found = s_find (self, names->items[i].name, fate);
         if (found == NOBODY || self->fates[found] == FATE_JOINS)
             return s_wrong (why, size, field, names->items[i].name,
-                            "is not a member; `status` lists the members");
+                            "is not a member; `cartwheel status` lists the members");
         if (self->fates[found] != FATE_STAYS)
             return s_wrong (why, size, field, names->items[i].name, "is named twice");
         member_t *member = &self->members.items[found];

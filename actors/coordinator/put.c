@@ -137,7 +137,7 @@ static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now
     if (!operation->answered &&
         quorum_count (quorum, QUORUM_STORED | QUORUM_PENDING, operation->strict) <= acks)
         reply_failure (self, operation, effects, STATUS_UNKNOWN,
-                       "only %zu of w=%u nodes stored it and no other can; it may become "
+                       "only %zu of w=%u nodes stored the write, and no other can; it may become "
                        "visible; send it again with the same %s",
                        acks, operation->need, s_retry_fields (operation));
     if (!operation->answered || !fanout_done (operation) || s_awaits_twin (operation))
@@ -163,7 +163,8 @@ static void s_answer_refusal (coordinator_t *self, operation_t *operation, statu
     const char *text = "no owner of this key can accept the write; try again later";
     if (status == STATUS_TOO_MANY_SIBLINGS && operation->field.size > 0)
         text = "the field has too many siblings, or the key's values have reached 4 times "
-               "limits/value: put with the context of a get of the field, or remove other fields";
+               "limits/value: get the field and put a merged value with that context, or remove "
+               "other fields";
     else if (status == STATUS_TOO_MANY_SIBLINGS)
         text = "the key has too many siblings: get it, merge its values, and put the result with "
                "the context of that get";
@@ -173,10 +174,10 @@ static void s_answer_refusal (coordinator_t *self, operation_t *operation, statu
         text = "the count is at its limit, or the key has no room for it; nothing was counted";
     else if (status == STATUS_TOO_LARGE)
         text = operation->field.size > 0
-                   ? "the key has 1000 fields, or all that a record may hold: remove some, or use "
-                     "another key"
-                   : "the key's values or contexts together are more than a record may hold: get "
-                     "it, merge its values, and put the result with the context of that get";
+                   ? "the key has 1000 fields, or has reached its size limit: remove some fields, "
+                     "or use another key"
+                   : "the key's values and contexts together exceed the size limit of a record: "
+                     "get it, merge its values, and put the result with the context of that get";
     else if (status == STATUS_BAD_CONTEXT)
         text = "context: it is damaged; get the key and use the context of that reply";
     else if (status == STATUS_INTERNAL)

@@ -145,8 +145,9 @@ bool reply_overloaded (coordinator_t *self, operation_t *operation, effects_t *e
 {
     if (!operation->starved || operation->answered)
         return false;
-    reply_failure (self, operation, effects, STATUS_OVERLOADED,
-                   "the requests in progress here use %llu MB; try again later, or another node",
-                   (unsigned long long) (self->bytes >> 20));
+    reply_failure (
+        self, operation, effects, STATUS_OVERLOADED,
+        "the requests in progress on this node use %llu MB; try again later, or ask another node",
+        (unsigned long long) (self->bytes >> 20));
     return true;
 }

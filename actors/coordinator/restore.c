@@ -14,9 +14,10 @@ static bool s_is_allowed (coordinator_t *self, operation_t *operation, const obj
     uint64_t most = self->settings.value_bytes;
     for (size_t i = 0; i < object->siblings.count; i++)
         if (object->siblings.items[i].value.size > most) {
-            reply_failure (self, operation, effects, STATUS_TOO_LARGE,
-                           "object: a value of %zu bytes is more than limits/value, %llu",
-                           object->siblings.items[i].value.size, (unsigned long long) most);
+            reply_failure (
+                self, operation, effects, STATUS_TOO_LARGE,
+                "object: a value has %zu bytes, but the setting limits/value allows only %llu",
+                object->siblings.items[i].value.size, (unsigned long long) most);
             return false;
         }
     size_t crowd = 0, fields = 0;
@@ -24,14 +25,15 @@ static bool s_is_allowed (coordinator_t *self, operation_t *operation, const obj
         fields = object_fields (object, &crowd);
     if (fields > LIMIT_FIELDS_COUNT) {
         reply_failure (self, operation, effects, STATUS_TOO_LARGE,
-                       "object: %zu fields are more than the limit of %u", fields,
+                       "object: it has %zu fields, but the limit is %u", fields,
                        LIMIT_FIELDS_COUNT);
         return false;
     }
     if (crowd > self->settings.siblings_count) {
-        reply_failure (self, operation, effects, STATUS_TOO_MANY_SIBLINGS,
-                       "object: %zu siblings are more than limits/siblings, %u", crowd,
-                       self->settings.siblings_count);
+        reply_failure (
+            self, operation, effects, STATUS_TOO_MANY_SIBLINGS,
+            "object: it has %zu siblings, but the setting limits/siblings allows only %u", crowd,
+            self->settings.siblings_count);
         return false;
     }
     if (latest && hlc_is_ahead (object_hlc (object), self->wall_ms)) {

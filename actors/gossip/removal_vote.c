@@ -211,8 +211,8 @@ static bool s_heard (gossip_t *self, size_t place, const message_t *message, eff
     if (confirm_down->answered_ms == 0 || ago_us >= self->now_us - removal->since_us)
         return false;
     snprintf (why, sizeof why,
-              "%.*s does not answer here, but %.*s reaches it: repair the network between them, or "
-              "stop it first",
+              "%.*s does not answer this node, but %.*s reaches it: repair the network between "
+              "them, or stop it first",
               HELLO_TEXT (member->name), HELLO_TEXT (witness->name));
     s_end (self, place, STATUS_BAD_REQUEST, why, effects);
     return true;
@@ -237,7 +237,7 @@ static status_t s_blame (const gossip_t *self, const removal_t *removal, bytes_t
     bytes_t whose = witness != NULL ? witness->name : bytes_text ("a member");
     if (node == removal->doubter)
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "%.*s does not answer here, but %.*s reaches it: repair the network between "
+                  "%.*s does not answer this node, but %.*s reaches it: repair the network between "
                   "them, or stop it first; if it has just died, try again in a few seconds",
                   HELLO_TEXT (name), HELLO_TEXT (whose));
     else

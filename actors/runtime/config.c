@@ -277,7 +277,7 @@ static bool s_read_file (loader_t *self, const char *file, bytes_t *text)
     ssize_t size = s_read_all (descriptor, data);
     if (size < 0)
         s_error (self, s_line (1), "file",
-                 "it cannot be read (%s); name a configuration file that this user may read",
+                 "it cannot be read (%s); give --config a file that exists and is readable",
                  strerror (errno));
     else if (size > LIMIT_CONFIG_BYTES)
         s_error (self, s_line (1), "file", "it has more than 1 MB; name a configuration file");
@@ -304,8 +304,7 @@ static void s_note_overrides (loader_t *self, char *const *overrides, size_t cou
         char *slash = strchr (name, '/');
         if (overrides[i][size] == '\0' || !slash) {
             s_error (self, place, subject,
-                     "not of the form section/name=value; write for example "
-                     "--set cluster/n=1");
+                     "not of the form section/name=value; an example is --set cluster/n=1");
             continue;
         }
         size_t guess = config_table_guess (NULL, name);
@@ -454,8 +453,9 @@ static void s_check_listen (loader_t *self)
                      text, s_sockets[i % 3], exposed ? ", and security/trusted = yes" : "");
         else if (exposed)
             s_error (self, place, subject,
-                     "`%s` is neither a loopback nor a private address, and without CURVE anybody "
-                     "there may read and write; write a private address, or security/trusted = yes",
+                     "`%s` is neither a loopback nor a private address, so without CURVE strangers "
+                     "could read and write all data; use a private address, or accept the risk "
+                     "with security/trusted = yes",
                      text);
     }
 }

@@ -66,9 +66,10 @@ static int s_take_folder (node_t *self, char *why)
 {
     const config_t *config = self->config;
     if (host_make_folder (config->data) != 0) {
-        snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "node/data: cannot create %.512s: %s; choose a folder that this user may write",
-                  config->data, strerror (errno));
+        snprintf (
+            why, LIMIT_SENTENCE_BYTES,
+            "node/data: cannot create %.512s: %s; choose a folder that this user can write to",
+            config->data, strerror (errno));
         return -1;
     }
     if (config->engine == ENGINE_MEMORY)

@@ -194,7 +194,7 @@ export class Link {
       const most = answer.reply.value_limit ?? Infinity;
       this.#hidesLimit = most === Infinity;
       if (size > most) {
-        return { sent: false, reply: { status: "too_large", message: `value: ${size} bytes are more than limits/value, ${most}` } };
+        return { sent: false, reply: { status: "too_large", message: `the value has ${size} bytes, but the setting limits/value allows only ${most}` } };
       }
     }
     return this.#send(request, until);

@@ -67,11 +67,20 @@ TEXT = r'"(?:[^"\\\n]|\\.)*"'
 LOGGED = re.compile(r'\b(effects_log|effects_halt|effects_aside|gossip_halt|node_log|LOSS) \(((?:%s|[^";])*?)\)(?:;| +\\)' % TEXT)
 
 
-COMPLAINTS = re.compile(r'\b(?:command_say|command_fail_reply|tour_complain|print_format) \(((?:%s|[^";])*?)\);' % TEXT)
+COMPLAINTS = re.compile(r'\b(command_say|command_fail_reply|tour_complain|print_format) \(((?:%s|[^";])*?)\);' % TEXT)
 
 
 # health.c writes its one sentence piece by piece.
-PIECES = re.compile(r'\b(?:fprintf|fputs|s_name) \(((?:%s|[^";])*?)\)[;) ]' % TEXT)
+PIECES = re.compile(r'\b(fprintf|fputs|s_name) \(((?:%s|[^";])*?)\)[;) ]' % TEXT)
+
+
+def readable(function, arguments):
+    """The texts of a call, with ` | ` between a format and the texts that may fill it or replace it."""
+    arguments = re.sub(r'"\s*PRIu\d+', 'u"', arguments)
+    runs = re.findall(r"(?:%s\s*)+" % TEXT, arguments)
+    texts = ["".join(text[1:-1] for text in re.findall(TEXT, run)) for run in runs]
+    said = " | ".join(text for text in texts if len(text) > 2)
+    return "the node's reply is malformed; ... (detail: %s)" % said if function == "command_fail_reply" and said else said
 
 
 class Complaints(harness.Case):
@@ -85,7 +94,7 @@ class Complaints(harness.Case):
         for path in sorted(glob.glob(tools + "/*/*.c")):
             pattern = PIECES if os.path.basename(path) == "health.c" else COMPLAINTS
             with open(path, encoding="utf-8") as file:
-                sentences = ["".join(text[1:-1] for text in re.findall(TEXT, arguments)) for arguments in pattern.findall(file.read())]
+                sentences = [readable(function, arguments) for function, arguments in pattern.findall(file.read())]
             sentences = [sentence for sentence in sentences if len(re.findall("[a-z]{3,}", sentence)) > 3]
             if sentences:
                 said += "%s\n%s\n" % (os.path.relpath(path, tools), "".join("    %s\n" % sentence.rstrip() for sentence in sentences))

@@ -60,8 +60,8 @@ const command_t command_backup = {
     .help = "FOLDER is on the node's machine. It must be empty or not exist, and the node's user "
             "must be able to create it. Give exactly one --node.\n\n"
             "To restore, stop the node, replace its data folder with the copy, and start it. If "
-            "other members know of newer writes by the node, it starts empty instead, and they "
-            "send it its data.",
+            "the node took writes after the backup and other members have them, it sets the copy "
+            "aside and fetches its data from those members.",
     .example = "  cartwheel --node tcp://127.0.0.1:7201 backup /var/backups/node2-monday\n",
     .words = COMMAND_FILES,
     .least = 1,

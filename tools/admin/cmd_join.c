@@ -70,10 +70,10 @@ const command_t command_join = {
     .synopsis = "[SEED]",
     .summary = "Add a node to the cluster",
     .help = "Give the new node as the only --node. It must have been started with cluster/join = "
-            "manual. SEED is the gossip endpoint of any member; the default is the node's "
-            "cluster/seeds. The command waits until the node has its data and all members are "
-            "ready. It is safe to repeat. `cartwheel plan join` shows beforehand what would "
-            "move.\n\n"
+            "manual. SEED is the gossip endpoint (listen/gossip) of any member; the default is the "
+            "new node's setting cluster/seeds. The command waits until the node has its data and "
+            "all members are ready. It is safe to repeat. `cartwheel plan join` shows beforehand "
+            "what would move.\n\n"
             "To merge two clusters of the same name, run it with --merge for each node of one of "
             "them, one at a time. If both have a key, both values are kept; with last-write-wins, "
             "only the newest is.",

@@ -33,15 +33,13 @@ static void s_complain (leaving_t *leaving, const status_reply_t *condition)
     size_t away = 0;
     for (size_t i = 0; i < condition->members.count; i++)
         away += !condition->members.items[i].reachable;
-    char *line =
-        away > 0
-            ? print_format ("nothing has moved for a while: data is waiting for members that are "
-                            "down (%zu). Start them, or remove a member if it will never return",
-                            away)
-            : print_format (
-                  "nothing has moved for a while: %" PRIu64 " hints and %" PRIu64
-                  " keys are still here; run `cartwheel status` on the other nodes to see why",
-                  condition->hints, condition->keys);
+    char *line = away > 0 ? print_format ("the leave is stalled, because members are down (%zu). "
+                                          "Start them, or remove those that will never return",
+                                          away)
+                          : print_format ("the leave is stalled: %" PRIu64 " hints and %" PRIu64
+                                          " keys are still on this node; run `cartwheel status` on "
+                                          "the other nodes to see why",
+                                          condition->hints, condition->keys);
     transfer_progress_say (&leaving->progress, line);
     free (line);
 }

@@ -37,7 +37,7 @@ static command_exit_t s_rate (const options_t *options, cw_client_t *client)
     config_t config;
     char why[LIMIT_SENTENCE_BYTES];
     if (!config_value_read (&config, row, options->arguments[0], "", why)) {
-        command_say ("the rate must be from 1 to 1024GB per second, such as 32MB, not \"%s\"",
+        command_say ("the rate must be from 1 byte to 1024GB per second, such as 32MB, not \"%s\"",
                      options->arguments[0]);
         return COMMAND_USAGE;
     }
@@ -55,7 +55,7 @@ const command_t command_pause = {
             "node missed), `anti_entropy` (comparing and repairing replicas) or `all`. Give "
             "exactly one --node.\n\n"
             "The work stays paused until `cartwheel resume` or a restart of the node. No data is "
-            "lost, but replicas stay out of date for longer. A replica that is being rebuilt "
+            "lost, but replicas stay out of date for longer. A replica whose rebuild is paused "
             "serves no reads.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 pause anti_entropy\n",
     .words = "transfers hints anti_entropy all",
@@ -84,8 +84,9 @@ const command_t command_rate = {
     .synopsis = "SIZE",
     .summary = "Limit how fast a busy node copies data",
     .help = "SIZE is in bytes per second, and may end in KB, MB or GB. It overrides the setting "
-            "repair/rate until the node restarts. Give the node that receives data or delivers "
-            "hints as the only --node. `cartwheel status --json` shows the current `rate`.",
+            "repair/rate until the node restarts. It applies to the transfers that the node "
+            "receives, and to the hints that it delivers. Give exactly one --node. `cartwheel "
+            "status --json` shows the current `rate`.",
     .example = "  cartwheel --node tcp://127.0.0.1:7401 rate 32MB\n",
     .least = 1,
     .most = 1,

@@ -248,11 +248,12 @@ const command_t command_plan = {
     .name = "plan",
     .synopsis = "join|leave|lose NAME ...",
     .summary = "Preview the effect of adding or losing nodes",
-    .help = "The plan shows how much data would move, and whether reads or writes would fail. "
-            "Nothing is changed. Use `join` for new nodes, `leave` for members that hand over "
-            "their data, and `lose` for members that fail permanently.\n\n"
-            "Sizes and times are estimates, based on the data and the repair/rate of the node "
-            "that answers. Give --zone and --weight once for all nodes, or once for each NAME.",
+    .help =
+        "The plan shows how much data would move, and whether reads or writes would fail. Nothing "
+        "is changed. Use `join` for new nodes, `leave` for members that hand over their data, and "
+        "`lose` for members that fail permanently.\n\n"
+        "Sizes and times are estimates, based on the data and the setting repair/rate of the node "
+        "that answers. Give --zone and --weight once for all nodes, or once for each NAME.",
     .example = "  cartwheel plan join node4 --zone rack-b --weight 2\n"
                "  cartwheel plan lose node1 node2\n",
     .options = s_options,

@@ -191,6 +191,8 @@ static void s_foretell (const safety_check_t *self)
     command_say ("forecast: slots to move %" PRIu64 ", about %s; partitions at risk: %" PRIu64
                  " below r, %" PRIu64 " below w, %" PRIu64 " lost",
                  planned.moves, bytes, planned.below_r, planned.below_w, planned.lost);
+    if (planned.below_r || planned.below_w)
+        command_say ("a partition below r or w has too few replicas for a read or a write");
     for (size_t i = 0; i < planned.warnings.count; i++) {
         char *text = print_text (planned.warnings.items[i].text, false);
         command_say ("warning: %s", text);

@@ -152,14 +152,14 @@ static void s_explain (transfer_wait_t *self, const outlook_t *outlook)
     char *line;
     if (outlook->missing[0] != 0)
         line = print_format (
-            "nothing moves: the transfer needs data from %s, which cannot be reached. Start each "
+            "the transfer is stalled: it needs data from %s, which cannot be reached. Start each "
             "node that is down, or remove it if it will never return",
             outlook->missing);
     else
-        line = print_format (
-            "nothing has moved for a while, and %zu slots are waiting; check `cartwheel status` "
-            "and the log of each node, and whether transfers are paused",
-            self->progress.last.moving);
+        line =
+            print_format ("the transfers are stalled, and %zu slots are waiting; check `cartwheel "
+                          "status` and the log of each node, and whether transfers are paused",
+                          self->progress.last.moving);
     transfer_progress_say (&self->progress, line);
     free (line);
 }

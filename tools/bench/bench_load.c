@@ -210,7 +210,7 @@ int bench_load_fill (bench_load_t *self)
     }
     progress_bar_break (&progress);
     if (rc != -1 && done < keys)
-        command_say ("interrupted before all keys had a value");
+        command_say ("interrupted while writing the keys for the benchmark; nothing was measured");
     return done == keys ? 0 : -1;
 }
 

@@ -19,13 +19,14 @@ static const double s_percentiles[PERCENTILES] = {50, 90, 99, 99.9, 99.99};
 /*  Describes the benchmark's parameters. The caller frees the string. */
 static char *s_describe (const bench_t *bench, const bench_load_result_t *result)
 {
-    char *pace = bench->rate ? print_format ("open loop, %u requests/s", bench->rate)
-                             : memory_string ("closed loop");
-    char *text = print_format ("%.0f s, %u client%s with %u request%s each, %s; %u %% reads of %u "
-                               "%s keys, values of %u bytes",
-                               result->seconds, bench->clients, bench->clients == 1 ? "" : "s",
-                               bench->depth, bench->depth == 1 ? "" : "s", pace, bench->reads,
-                               bench->keys, bench->zipfian ? "zipfian" : "uniform", bench->size);
+    char *pace = bench->rate ? print_format ("at %u requests/s", bench->rate)
+                             : memory_string ("at full speed");
+    char *text =
+        print_format ("%.0f s, %u client%s with %u open request%s each, %s; %u %% reads, %u %s "
+                      "keys, values of %u bytes",
+                      result->seconds, bench->clients, bench->clients == 1 ? "" : "s", bench->depth,
+                      bench->depth == 1 ? "" : "s", pace, bench->reads, bench->keys,
+                      bench->zipfian ? "unevenly used" : "evenly used", bench->size);
     free (pace);
     return text;
 }

@@ -77,7 +77,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
                            .rate = options_number (options, "--rate"),
                            .zipfian = options_given (options, "--zipfian")};
     if (bench.keys < bench.clients * bench.depth) {
-        command_say ("--keys must be at least --clients times --depth (%u)",
+        command_say ("--keys must be at least %u, which is --clients times --depth",
                      bench.clients * bench.depth);
         return COMMAND_USAGE;
     }
@@ -112,8 +112,8 @@ static const option_t s_options[] = {
     {"--reads", "PERCENT", "share of requests that are gets", "90", .most = 100},
     {"--keys", "N", "number of keys", "10000", .least = 1, .most = 10000000},
     {"--rate", "N",
-     "send N requests per second, and count time in the queue as latency (default: as fast as "
-     "replies arrive)",
+     "send N requests per second; the time that a request waits to be sent counts as latency "
+     "(default: as fast as replies arrive)",
      .least = 1, .most = 1000000},
     {"--zipfian", .help = "send most requests to a few keys"},
     {"--clean", .help = "delete the keys afterwards"},

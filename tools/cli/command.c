@@ -107,8 +107,9 @@ command_exit_t command_reach (cw_client_t *client)
 
 command_exit_t command_fail_reply (const char *why)
 {
-    command_say (
-        "the node's reply is malformed (%s); check that its version matches this program's", why);
+    command_say ("the node's reply is malformed; check that the node and this program have the "
+                 "same version (detail: %s)",
+                 why);
     return COMMAND_REFUSED;
 }
 

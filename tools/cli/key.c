@@ -162,7 +162,7 @@ bool key_selection_check (const key_selection_t *self, const char *name)
     const options_t *options = self->options;
     bool all = self->found[0] || !self->prefix || options->count > 1;
     if (!all)
-        command_say ("not_found: %s has no such key", name);
+        command_say ("not_found: %s has no such key: none begins with the --prefix", name);
     for (size_t i = 1; i < options->count; i++)
         if (!self->found[i]) {
             command_say ("not_found: %s has no such key: %s", name, options->arguments[i]);

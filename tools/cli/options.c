@@ -12,12 +12,17 @@
 
 const option_t options_common[] = {
     {"--node", "ENDPOINT",
-     .help = "node to connect to; repeat it to name nodes to fall back on (default: "
-             "$CARTWHEEL_NODE, the cluster file, or " OPTIONS_NODE ")"},
+     .help =
+         "node to connect to; repeat it to name nodes to fall back on (default: $CARTWHEEL_NODE, "
+         "the nodes in ~/.config/cartwheel/cluster or /etc/cartwheel/cluster, or " OPTIONS_NODE
+         ")"},
     {"--timeout", "MS", "time limit for each request", "3000", .least = 1, .most = 3600000},
-    {"--r", "N", "replicas that must answer a read (default: cluster/r)", .least = 1, .most = 7},
-    {"--w", "N", "replicas that must store a write (default: cluster/w)", .least = 1, .most = 7},
-    {"--strict", .help = "count only a key's own nodes toward --r and --w"},
+    {"--r", "N", "replicas that must answer a read (default: the setting cluster/r)", .least = 1,
+     .most = 7},
+    {"--w", "N", "replicas that must store a write (default: the setting cluster/w)", .least = 1,
+     .most = 7},
+    {"--strict",
+     .help = "count only a key's owners toward --r and --w, not nodes that stand in for them"},
     {"--certificate", "FILE", .help = "your certificate, for nodes with security/curve = yes"},
     {"--server-key", "FILE", .help = "public certificate of each --node, in the same order"},
     {"--json", .help = "print the result as JSON"},

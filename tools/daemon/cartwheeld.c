@@ -44,12 +44,10 @@ static void s_help (void)
     fputs ("Usage: cartwheeld [--config FILE] [--check] [--set SECTION/NAME=VALUE ...]\n"
            "       cartwheeld --export ARCHIVE --config FILE\n"
            "       cartwheeld --salvage [--config FILE]\n"
-           "       cartwheeld --verify FOLDER\n"
-           "\n"
+           "       cartwheeld --verify FOLDER\n\n"
            "Run one Cartwheel node in the foreground, until SIGTERM or SIGINT. SIGHUP\n"
            "reloads the certificates. Without --config, it runs a single local node and\n"
-           "prints where its data and settings are.\n"
-           "\n"
+           "prints where its data and settings are.\n\n"
            "  -c, --config FILE       read the configuration from FILE\n"
            "  -s, --set SECTION/NAME=VALUE\n"
            "                          override a setting; may be repeated\n"
@@ -57,14 +55,12 @@ static void s_help (void)
            "      --export ARCHIVE    write a stopped node's keys to a file for\n"
            "                          `cartwheel import`; exit with 3 if some are damaged\n"
            "      --salvage           rebuild a stopped node's damaged store from its\n"
-           "                          intact keys; the other keys become `not_found`\n"
+           "                          intact keys; damaged keys are dropped\n"
            "      --verify FOLDER     check a backup, or a stopped node's data folder;\n"
            "                          exit with 1 if it is damaged\n"
            "  -h, --help              show this help\n"
-           "  -V, --version           show the version\n"
-           "\n"
-           "See cartwheel.cfg(5) for all settings.\n"
-           "\n"
+           "  -V, --version           show the version\n\n"
+           "See cartwheel.cfg(5) for all settings.\n\n"
            "Example:\n"
            "  cartwheeld --config node.cfg --set log/level=info\n",
            stdout);
@@ -144,8 +140,8 @@ static int s_arguments (int argc, char **argv, arguments_t *arguments)
                  argv[optind]);
     else
         fputs (arguments->verify ? "cartwheeld: --verify cannot be combined with --config\n"
-                                 : "cartwheeld: no configuration given; use --config "
-                                   "FILE; see `cartwheeld --help`\n",
+                                 : "cartwheeld: no configuration given; use --config FILE, or see "
+                                   "`cartwheeld --help`\n",
                stderr);
     return EXIT_USAGE;
 }

@@ -62,13 +62,14 @@ char *default_config_file (char *why)
     char folder[LIMIT_PATH_BYTES];
     if (!s_find_folder (folder)) {
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "no configuration given; use --config FILE; see `cartwheeld --help`");
+                  "no configuration given; use --config FILE, or see `cartwheeld --help`");
         return NULL;
     }
     if (host_make_folder (folder) != 0) {
-        snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "the folder %.300s cannot be made: %s; give a configuration with --config FILE",
-                  folder, strerror (errno));
+        snprintf (
+            why, LIMIT_SENTENCE_BYTES,
+            "the folder %.300s cannot be created: %s; give a configuration with --config FILE",
+            folder, strerror (errno));
         return NULL;
     }
     size_t size = strlen (folder) + sizeof "/node1.cfg";

@@ -91,7 +91,7 @@ static int s_merge (export_t *self, bytes_t *state, bytes_t other)
         bytes_clear (state);
         *state = merged;
     } else
-        self->wrong = "a state is none";
+        self->wrong = "a key's record is damaged";
     bytes_clear (&other);
     return sound ? 0 : -1;
 }
@@ -127,7 +127,7 @@ static int s_write (export_t *self, bytes_t key, bytes_t state)
     if (state.size == 0)
         return 0;
     if (object_decode (state, &object) != 0) {
-        self->wrong = "a state is none";
+        self->wrong = "a key's record is damaged";
         return -1;
     }
     int result = archive_add (&self->archive, key, &object);
@@ -169,7 +169,7 @@ static void s_name (const place_t *place, bool some)
         fprintf (stderr, byte >= 0x20 && byte < 0x7f ? "%c" : "\\x%02x", byte);
     }
     fprintf (stderr, " is damaged: %s\n",
-             some ? "the export has what a hint for another node says of it"
+             some ? "the export has only the copy from a hint, which may be incomplete"
                   : "the key is not in the export");
 }
 
@@ -181,7 +181,7 @@ static int s_key (export_t *self, store_database_t database, bytes_t key)
     bool own;
     bytes_t state;
     if (s_place (database, key, &place, &slot) != 0) {
-        self->wrong = "a record's key is none";
+        self->wrong = "a record has an invalid key";
         return -1;
     }
     int result = s_gather (self, &place, &state, &own, &first);
@@ -224,8 +224,8 @@ static int s_database (export_t *self, store_database_t database)
 static store_t *s_open (export_t *self, const config_t *config, overlay_t *overlay, char *sentence)
 {
     if (config->engine == ENGINE_MEMORY || !salvage_has_store (config->data)) {
-        snprintf (sentence, LIMIT_SENTENCE_BYTES, "node/data: %.512s holds no node's data",
-                  config->data);
+        snprintf (sentence, LIMIT_SENTENCE_BYTES,
+                  "node/data: %.512s is not the data folder of a node", config->data);
         return NULL;
     }
     if (overlay_open (overlay, config->data, sentence) != 0)
@@ -246,7 +246,7 @@ static int s_export (export_t *self, const config_t *config, FILE *file, char *s
         result = archive_finish (&self->archive);
     const char *error = store_error (self->store);
     if (result != 0)
-        snprintf (sentence, LIMIT_SENTENCE_BYTES, "the export is not made: %s",
+        snprintf (sentence, LIMIT_SENTENCE_BYTES, "the export failed: %s",
                   *error        ? error
                   : self->wrong ? self->wrong
                                 : strerror (errno));
@@ -283,10 +283,10 @@ static folder_export_t s_finish (const export_t *self, atomic_file_t *output, co
                          self->archive.keys, self->archive.keys == 1 ? "" : "s",
                          whole ? ""
                          : all ? ", and none is missing"
-                               : ", but not those that are damaged");
+                               : "; damaged keys were skipped");
     if (!whole && beside)
         snprintf (sentence + said, LIMIT_SENTENCE_BYTES - (size_t) said,
-                  ": they are in %.512s.part, which `cartwheel import` takes", path);
+                  ". The export is in %.512s.part; `cartwheel import` can load it", path);
     return whole ? FOLDER_EXPORT_WHOLE : FOLDER_EXPORT_DAMAGED;
 }
 
@@ -297,8 +297,9 @@ folder_export_t folder_export (const config_t *config, const char *path, char *s
     overlay_t overlay = {.lock = -1, .held = -1};
     folder_export_t result = FOLDER_EXPORT_FAILED;
     if (strcmp (path, "-") == 0 && isatty (STDOUT_FILENO))
-        snprintf (sentence, LIMIT_SENTENCE_BYTES,
-                  "an export is no text for a terminal; name a file, or send it on with | or >");
+        snprintf (
+            sentence, LIMIT_SENTENCE_BYTES,
+            "refusing to write binary data to a terminal; name a file, or redirect the output");
     else
         self->store = s_open (self, config, &overlay, sentence);
     if (self->store && atomic_file_open (&output, path, ATOMIC_FILE_SECRET, sentence) == 0 &&

@@ -16,7 +16,7 @@ static int s_read_amount (const char *text, int64_t *amount)
     errno = 0;
     long long number = strtoll (text, &end, 10);
     if (end == text || *end || errno || number > LIMIT_COUNT_MOST || number < -LIMIT_COUNT_MOST) {
-        command_say ("AMOUNT: a whole number from -2^53 to 2^53 is needed, not %s", text);
+        command_say ("AMOUNT must be a whole number from -2^53 to 2^53, not %s", text);
         return -1;
     }
     *amount = number;

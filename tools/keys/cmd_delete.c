@@ -45,8 +45,9 @@ static command_exit_t s_delete_prefix (const options_t *options, cw_client_t *cl
     command_exit_t result =
         key_scan_run (options, client, prefix, s_note, &found, &missing, &partitions);
     if (result != COMMAND_DONE && found.count)
-        command_say ("nothing was deleted: %u of %u partitions cannot be listed", missing,
-                     partitions);
+        command_say ("nothing was deleted: the keys of %u of %u partitions cannot be listed; see "
+                     "`cartwheel status`",
+                     missing, partitions);
     else if (result == COMMAND_DONE && !found.count) {
         command_say ("not_found: no key begins with %s", prefix);
         result = COMMAND_ABSENT;
@@ -85,7 +86,7 @@ static command_exit_t s_delete (const options_t *options, cw_client_t *client, c
         with.context = result.context;
         status = cw_delete_with (client, key.data, key.size, &with, &more, &result);
     } else if (status == CW_NOT_FOUND)
-        command_say ("not_found: %s has no %s, so there is nothing to delete", name,
+        command_say ("not_found: the key \"%s\" has no %s, so there is nothing to delete", name,
                      options_given (options, "--field") ? "such field" : "value");
     cw_fields_clear (&fields);
     cw_result_clear (&result);

@@ -115,7 +115,7 @@ static command_exit_t s_get (const options_t *options, cw_client_t *client, cons
     else if (status != CW_NOT_FOUND)
         exit = command_fail (client, status);
     else
-        command_say ("not_found: %s has no %s", name,
+        command_say ("not_found: the key \"%s\" has no %s", name,
                      options_given (options, "--field") ? "such field" : "value");
     if (options->json && (status == CW_OK || status == CW_NOT_FOUND))
         *json = s_json (&result, options_given (options, "--ascii"));

@@ -159,10 +159,10 @@ const command_t command_inspect = {
     .name = "inspect",
     .synopsis = "KEY",
     .summary = "Compare the replicas of a key",
-    .help = "Each node that stores the key is listed with a digest of its copy. Equal digests "
-            "mean equal copies, and `?` means that the node is unreachable. A hint is a write "
-            "that one node keeps for another that was down, so its digest may differ. ENDS shows "
-            "when the first value expires.",
+    .help = "Each node that stores the key is listed with a digest (a checksum) of its copy. Equal "
+            "digests mean equal copies, and `?` means that the node is unreachable. A hint is a "
+            "write that one node keeps for another that was down, so its digest may differ. The "
+            "column ENDS shows when the first value expires.",
     .example = "  cartwheel inspect cart\n",
     .least = 1,
     .most = 1,

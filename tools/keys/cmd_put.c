@@ -96,7 +96,7 @@ static const char *s_check (const options_t *options)
     if (options_given (options, "--ttl") && !s_ttl (options))
         return "--ttl must be a time from 1 second to ten years, such as 1800, 30m, 12h or 7d";
     if (options->count == 1 && !options_given (options, "--field"))
-        return "missing VALUE; only a --field may have none";
+        return "missing VALUE; it is optional only with --field";
     return NULL;
 }
 

@@ -23,7 +23,9 @@ static int s_add (const config_folder_t *folder, trial_order_t *order, trouble_t
         size_t size = strcspn (names[i], ",");
         found[i] = config_folder_find (folder, names[i], size);
         if (found[i] == folder->count) {
-            command_say ("unknown node \"%.*s\": no file has this node/name", (int) size, names[i]);
+            command_say (
+                "unknown node \"%.*s\": no configuration file in the folder sets node/name to it",
+                (int) size, names[i]);
             return -1;
         }
     }
@@ -51,7 +53,7 @@ static int s_read_troubles (const config_folder_t *folder, const options_t *opti
     const char *value;
     for (size_t i = 0; (value = options_nth (options, "--lose", i)); i++)
         if (strchr (value, ',')) {
-            command_say ("--lose takes one node; give it once for each");
+            command_say ("--lose takes one node; give the option once for each node");
             return -1;
         } else if (s_add (folder, order, &troubles[order->troubles_count], value, NULL) != 0)
             return -1;
@@ -126,12 +128,13 @@ const command_t command_simulate = {
     .name = "simulate",
     .synopsis = "DIR",
     .summary = "Test configuration files against simulated failures",
-    .help = "Each DIR/NODE.cfg runs as a simulated node while clients read and write. The report "
-            "shows which requests would fail. No real node is started, and ten simulated minutes "
-            "take a few seconds. --lose and --cut last for the second quarter of the run, and may "
-            "be repeated. Without them, failures are chosen at random.\n\n"
-            "The exit status is 0 if all requests were served and no data was lost, 1 if not, and "
-            "2 if a file has errors.",
+    .help =
+        "Each DIR/NODE.cfg runs as a simulated node while clients read and write. The report shows "
+        "which requests would fail. No real node is started, and ten simulated minutes take a few "
+        "seconds. The failures from --lose and --cut happen during the second quarter of the run. "
+        "Both options may be repeated. Without them, failures are chosen at random.\n\n"
+        "The exit status is 0 if all requests were served and no data was lost, 1 if not, and 2 if "
+        "a file has errors.",
     .example = "  cartwheel simulate ~/shop --lose node3 --cut node1,node2\n",
     .options = s_options,
     .words = COMMAND_FOLDERS,

@@ -41,7 +41,7 @@ static int s_add (listener_t *self, const char *endpoint)
     const options_t *options = self->options;
     const uint8_t *key = connect_server_key (options, self->count);
     if (options->certificate && !key) {
-        command_say ("%s has no --server-key; give one --node and one --server-key for each",
+        command_say ("%s has no --server-key; give one --node and one --server-key for each node",
                      endpoint);
         return -1;
     }
@@ -54,7 +54,8 @@ static int s_add (listener_t *self, const char *endpoint)
         self->count++;
         return 0;
     }
-    command_say ("invalid monitor endpoint \"%s\"; give the node's listen/monitor with --monitor",
+    command_say ("invalid monitor endpoint \"%s\"; give --monitor the address from the node's "
+                 "setting listen/monitor",
                  endpoint ? endpoint : "");
     return -1;
 }
@@ -154,7 +155,7 @@ static void s_look (source_t *source)
         return;
     source->up = up;
     if (!up || source->lost)
-        command_say ("the monitor stream of %s %s", source->stream.endpoint,
+        command_say ("the stream of events from %s %s", source->stream.endpoint,
                      up ? "is back" : "has ended; waiting for it to return");
     source->lost = !up;
 }
@@ -183,10 +184,10 @@ static command_exit_t s_wait_connected (listener_t *self, struct pollfd *items)
         s_wait (self, items, 0, STREAM_TICK_MS);
     }
     if (self->why)
-        command_say ("no_node: cannot connect to any node for its events within %d ms: %s",
+        command_say ("no_node: cannot receive events from any node within %d ms: %s",
                      self->options->timeout_ms, self->why);
     else
-        command_say ("no_node: cannot connect to any node for its events within %d ms; set "
+        command_say ("no_node: cannot receive events from any node within %d ms; set "
                      "listen/monitor in the node's configuration, and give --monitor that address",
                      self->options->timeout_ms);
     return COMMAND_REFUSED;
@@ -281,10 +282,10 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 
 static const option_t s_options[] = {
     {"--all", .help = "follow all members, not only each --node"},
-    {"--short", .help = "print short lines: the time of day, and values only"},
+    {"--short", .help = "print short lines, without the date and most labels"},
     {"--monitor", "ENDPOINT",
-     .help = "monitor endpoint to connect to (default: $CARTWHEEL_MONITOR, or the one that the "
-             "node reports)"},
+     .help = "endpoint at which a node publishes its events (default: $CARTWHEEL_MONITOR, or the "
+             "one that the node reports)"},
     {0},
 };
 

@@ -204,8 +204,8 @@ const command_t command_ring = {
     .name = "ring",
     .summary = "Show how the data is spread over nodes and zones",
     .help = "Keys are divided into partitions. Each replica of a partition is called a slot, and "
-            "is stored on one node. FAIR is the number of slots that a node should have for its "
-            "weight. With --json, the nodes of each partition are listed too.",
+            "is stored on one node. The column FAIR is the number of slots that a node should have "
+            "for its weight. With --json, the nodes of each partition are listed too.",
     .example = "  cartwheel ring --json\n",
     .json = true,
     .run = s_run,

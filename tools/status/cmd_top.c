@@ -464,7 +464,7 @@ const command_t command_top = {
     .name = "top",
     .summary = "Show the load of each node, updated every second",
     .help = "Three tables show requests and disk use, latencies in milliseconds, and the cache and "
-            "disk waits. The screen names the keys that sort them. Press q to quit.\n\n"
+            "disk waits. The screen shows what to press to sort them. Press q to quit.\n\n"
             "Without a terminal, or with --json, it measures for one second and prints once. In "
             "JSON, latencies are in microseconds.",
     .example = "  cartwheel top --json\n",

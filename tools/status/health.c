@@ -201,7 +201,9 @@ static void s_note_clocks (FILE *out, const view_t *view)
         free (span);
     }
     if (count > 0)
-        fputs (", so ttl and last-write-wins go wrong: set the clocks (NTP)", out);
+        fputs (", so values may expire at the wrong time, and last-write-wins may keep the older "
+               "write: set the clocks (NTP)",
+               out);
 }
 
 /*  Writes the problems other than unreachable members, each after "; ". */
@@ -218,10 +220,11 @@ static void s_note (FILE *out, const view_t *view)
         print_escaped (out, status->expiry_waits, false);
         fputs (" is down: start it, or remove it if it will never return", out);
     }
-    if (s_name (out, view, "; keys are being counted at ", s_is_counting) > 0)
+    if (s_name (out, view, "; the stored keys are still being counted on ", s_is_counting) > 0)
         fputs (", which delays repairs", out);
     if (HAS (status_reply, status, counted))
-        fprintf (out, "; %" PRIu32 " %% of the keys here are counted", status->counted);
+        fprintf (out, "; %" PRIu32 " %% of the keys on this node are counted so far",
+                 status->counted);
     s_name (out, view, "; slots are being rebuilt at ", s_is_rebuilding);
     for (size_t i = 0; i < status->transfers.count; i++) {
         bytes_t awaited = status->transfers.items[i].waits;
@@ -235,7 +238,9 @@ static void s_note (FILE *out, const view_t *view)
         break;
     }
     if (s_name (out, view, "; limits/hints is reached on ", s_has_full_hints) > 0)
-        fputs (", so nodes that are down will take longer to catch up", out);
+        fputs (", so no more hints are kept there, and nodes that are down will take longer to "
+               "catch up",
+               out);
     for (size_t i = 0; i < status->paused.count; i++) {
         fputs (i == 0 ? "; paused here until `cartwheel resume`: " : ", ", out);
         print_escaped (out, status->paused.items[i].name, false);

@@ -28,8 +28,7 @@ typedef struct {
 
 static int s_fail (const shopper_t *shopper, const char *what)
 {
-    tour_complain ("the cart: %s could not %s: %s", shopper->name, what,
-                   cw_error (shopper->client));
+    tour_complain ("%s could not %s the cart: %s", shopper->name, what, cw_error (shopper->client));
     return -1;
 }
 
@@ -68,8 +67,8 @@ static int s_expect (shopper_t *shopper, const char *first, const char *second, 
     if (shopper->seen.count == count && s_holds (&shopper->seen, first) &&
         (!second || s_holds (&shopper->seen, second)))
         return 0;
-    tour_complain ("the cart: %s it has %zu values, or others than the %zu expected", when,
-                   shopper->seen.count, count);
+    tour_complain ("the cart is wrong %s: it has %zu values, which are not the %zu expected ones",
+                   when, shopper->seen.count, count);
     return -1;
 }
 
@@ -186,8 +185,7 @@ static int s_delete_stale (shopper_t *phone, shopper_t *laptop)
     if (s_read (phone))
         return -1;
     if (phone->seen.count) {
-        tour_complain ("the cart: after a delete of what was read it has %zu values",
-                       phone->seen.count);
+        tour_complain ("the cart still has %zu values after it was deleted", phone->seen.count);
         return -1;
     }
     tour_tell ("  the phone reads the cart and deletes what it read: now it is empty");

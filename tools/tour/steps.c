@@ -47,7 +47,7 @@ static int s_follow (const steps_t *self, load_t *load, const char *title, bool 
     progress_bar_break (&progress);
     if (!crash || atomic_load (&load->done) < load->records->count)
         return 0;
-    tour_complain ("the load ended before a node could be killed; use more records");
+    tour_complain ("all records were loaded before the tour could kill a node; use more records");
     return -1;
 }
 
@@ -135,7 +135,7 @@ static int s_return (const steps_t *self)
     uint64_t hints = 0;
     const char *name = self->cluster->nodes[STEPS_VICTIM].name;
     if (!local_cluster_hints (self->cluster, &hints)) {
-        tour_complain ("a node does not say how many hints it holds");
+        tour_complain ("cannot get the number of hints from one of the nodes");
         return -1;
     }
     tour_tell ("Starting %s again; %" PRIu64 " hints wait for it.", name, hints);

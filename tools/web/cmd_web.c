@@ -89,8 +89,8 @@ static const option_t s_options[] = {
     {"--operate", .help = "let the page write keys and change the members; requires --token or "
                           "$CARTWHEEL_HTTP_TOKEN"},
     {"--monitor", "ENDPOINT",
-     .help =
-         "take events only from this monitor endpoint (default: $CARTWHEEL_MONITOR, or all nodes)"},
+     .help = "take events only from this endpoint, a node's listen/monitor (default: "
+             "$CARTWHEEL_MONITOR, or all nodes)"},
     {0},
 };
 
@@ -98,7 +98,7 @@ const command_t command_web = {
     .name = "web",
     .summary = "Serve a status page and Prometheus metrics",
     .help = "The page is at /, the metrics are at /metrics, and the status as JSON is at "
-            "/api/status. All members are found from --node. Press Ctrl-C to stop.\n\n"
+            "/api/status. The other members are found through --node. Press Ctrl-C to stop.\n\n"
             "Showing keys and values requires a token, except on a loopback address without "
             "--certificate. The page is read-only without --operate.",
     .example = "  cartwheel web --listen 127.0.0.1:8080 --node tcp://127.0.0.1:7101\n",

@@ -27,7 +27,9 @@ int events_begin (events_t *self, const char *monitor, const options_t *options)
     *self = (events_t){.monitor = monitor};
     if (!monitor || !s_add (self, monitor, options->certificate, connect_server_key (options, 0)))
         return 0;
-    command_say ("invalid monitor endpoint \"%s\"; give the node's listen/monitor", monitor);
+    command_say (
+        "invalid monitor endpoint \"%s\"; give the address from the node's setting listen/monitor",
+        monitor);
     return -1;
 }
 

@@ -71,8 +71,9 @@ static cw_client_t *s_reach (change_t *self, const char *endpoint, bytes_t key)
             : connect_member (self->options, endpoint, key, self->options->timeout_ms);
     if (!node) {
         self->status = CW_BAD_REQUEST;
-        self->why = print_format ("give the node's client endpoint, like " OPTIONS_NODE "%s",
-                                  self->options->certificate ? ", and its public key" : "");
+        self->why = print_format (
+            "enter the node's client endpoint (listen/client), such as " OPTIONS_NODE "%s",
+            self->options->certificate ? ", and its public key" : "");
     } else if (!s_is_meant (self, node))
         cw_destroy (&node);
     return node;

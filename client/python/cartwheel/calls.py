@@ -199,7 +199,8 @@ class Call:
         return answer.reply is not None
 
     def too_large(self, most: int) -> CartwheelError:
-        return CartwheelError("too_large", "value: %d bytes are more than limits/value, %d" % (self.size, most))
+        return CartwheelError("too_large", "the value has %d bytes, but the setting limits/value allows only %d"
+                              % (self.size, most))
 
     def take(self, reply: Map, link: Link, brief: bool, held: bool = False) -> bool:
         """Returns whether the reply completes the call. Raises if it is a final error."""
