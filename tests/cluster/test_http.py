@@ -165,7 +165,6 @@ class Http(ClusterCase):
             self.expect(404, "HEAD", quoted(key))
             self.expect(404, "DELETE", quoted(key))
         self.expect(201, "PUT", "/keys/a/b", "as it is")
-        self.expect(200, "GET", "/keys/a/b", "a body that nobody asked for")
         self.assertEqual(self.client.op("get", key=b"a/b")["values"], [b"as it is"])
 
     def test_conditions(self):
@@ -286,6 +285,7 @@ class Http(ClusterCase):
             self.expect(403, method, path, Origin="http://evil.example")
             self.expect(403, method, path, Origin="null")
             self.expect(403, method, path, Sec_Fetch_Site="cross-site")
+            self.expect(400, method, path + "?unknown=1")
         self.expect(404, "GET", "/keys/own", Origin=self.http.url, Sec_Fetch_Site="same-origin", Host=self.http.url[7:])
         for method in METHODS["/keys/{key}"]:
             self.expect(414, method.upper(), "/keys/" + "k" * 1025)

@@ -111,7 +111,7 @@ class LateWrites(harness.Case):
                 self.assertEqual(gateway.ask("PUT", "/keys/http", "v", If_Match=tag)[0], 204)
             self.expect_limits(relay, "put")
         with Gateway(relay.client_endpoint) as gateway:
-            gateway.json("POST", "/keys", [{"op": "put", "key": "many", "value": "v", "context": ""}])
+            gateway.json("POST", "/keys", [{"op": "put", "key": "many", "value": "v", "etag": self.tag("many")}])
             self.expect_limits(relay, "put")
 
     def test_first_write_of_the_page(self):

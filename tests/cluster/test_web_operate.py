@@ -82,6 +82,11 @@ class Guards(WebCase):
         self.serve(self.cluster[0], "--token", token_file(self), host=network.HUB)
         self.expect(READS, 200, BEARER)
 
+    def test_unknown_input_is_refused(self):
+        self.operate(self.cluster[0])
+        self.expect([(method, path + "&feild=milk" if "?" in path else path + "?force=1")
+                     for method, path in READS + CHANGES], 400, BEARER)
+
     def test_a_token_alone_changes_nothing(self):
         self.serve(self.cluster[0], "--token", token_file(self))
         self.expect(READS, 401)

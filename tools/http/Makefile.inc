@@ -8,6 +8,7 @@ cartwheel_SOURCES += \
 	%D%/exchange.c %D%/exchange.h \
 	%D%/gateway.c %D%/gateway.h \
 	%D%/http_server.c %D%/http_server.h \
+	%D%/input.c %D%/input.h \
 	%D%/list_keys.c \
 	%D%/multiplexer.c %D%/multiplexer.h \
 	%D%/openapi.h \

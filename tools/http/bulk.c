@@ -3,9 +3,9 @@
  *  The calls go to the store in slices, which bounds a request's memory. Like a PUT, a write
  *  without a tag replaces the current values, so each slice first reads the keys of such writes.
  */
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "gateway.h"
 #include "messages/memory.h"
@@ -18,94 +18,51 @@ typedef struct {
     cw_result_t found; /* the values that a write without a tag replaces */
     cw_call_options_t with;
     cw_fields_t fields; /* of the last read with all fields */
-    bytes_t key, value, field;
+    input_t input;      /* if it is refused, the call is not run */
     tag_t tag;
-    const char *wrong; /* why the call is invalid, or NULL */
 } item_t;
 
 /* ---- the calls ---- */
 
-/*  Reads a string, or an object with the member `base64`. Returns NULL, or an error. */
-static const char *s_read_bytes (const json_t *json, bytes_t *run)
+static cw_bytes_t s_member (const item_t *item, const char *name)
 {
-    const json_t *coded = json_object_get (json, "base64");
-    const json_t *text = coded ? coded : json;
-    if (!json_is_string (text))
-        return "a key, a field or a value must be a string, or {\"base64\": \"...\"}";
-    *run = bytes_copy (json_string_value (text), json_string_length (text));
-    if (coded && run->size &&
-        sodium_base642bin (run->data, run->size, json_string_value (text), run->size, NULL,
-                           &run->size, NULL, sodium_base64_VARIANT_ORIGINAL))
-        return "invalid base64";
-    return NULL;
+    bytes_t run = input_bytes (&item->input, name);
+    return (cw_bytes_t){run.data, run.size};
 }
 
-static const char *s_read_tag (const json_t *json, tag_t *tag)
+static void s_read_item (item_t *item, json_t *json, const cw_options_t *options)
 {
-    if (!json || json_is_null (json))
-        return NULL;
-    const char *text = json_string_value (json);
-    bool good = text && !tag_read (tag, text) && tag->kind == TAG_CONTEXT;
-    return good ? NULL : "etag must come from a response for this key, with its quotes";
-}
-
-/*  A member of a call; NULL where it is absent or null. */
-static const json_t *s_member (const json_t *json, const char *name)
-{
-    const json_t *member = json_object_get (json, name);
-    return json_is_null (member) ? NULL : member;
-}
-
-/*  The members `field`, `fields` and `ttl`. */
-static const char *s_read_more (const json_t *json, item_t *item)
-{
-    const json_t *field = s_member (json, "field"), *fields = s_member (json, "fields");
-    const json_t *ttl = s_member (json, "ttl");
-    json_int_t seconds = json_integer_value (ttl);
-    if (ttl && (item->call.op != CW_PUT || seconds < 1 || seconds > LIMIT_TTL_S))
-        return "ttl is only for a put, and must be 1 to 315360000 seconds";
-    if (fields && !json_is_false (fields) &&
-        (!json_is_true (fields) || item->call.op != CW_GET || field))
-        return "`fields` must be true or false, and is only for a get without `field`";
-    const char *wrong = field ? s_read_bytes (field, &item->field) : NULL;
-    if (field && !wrong && (!item->field.size || item->field.size > LIMIT_FIELD_BYTES))
-        wrong = "a field's name must have 1 to 255 bytes";
+    input_t *input = &item->input;
+    input_take_call (input, json);
+    bool fields = input_number (input, "fields", 0);
+    const char *tag = input_text (input, "etag");
+    if (!input_has (input, "key"))
+        input_refuse (input, "the call has no key");
+    if (input->on == ON_CALL_PUT && !input_has (input, "value") && !input_has (input, "field"))
+        input_refuse (input, "the put has no value");
+    if (fields && input_has (input, "field"))
+        input_refuse (input, "field and fields cannot be used together");
+    if (tag && (strlen (tag) != s_member (item, "etag").size || tag_read (&item->tag, tag) ||
+                item->tag.kind != TAG_CONTEXT))
+        input_refuse (input, "etag must come from a response for this key, with its quotes");
+    item->call = (cw_call_t){.op = input->on == ON_CALL_GET   ? CW_GET
+                                   : input->on == ON_CALL_PUT ? CW_PUT
+                                                              : CW_DELETE,
+                             .key = s_member (item, "key"),
+                             .value = s_member (item, "value"),
+                             .options = *options};
+    item->call.options.context = (cw_bytes_t){item->tag.context.data, item->tag.context.size};
     item->with = (cw_call_options_t){.size = sizeof item->with,
-                                     .ttl = (uint32_t) seconds,
-                                     .field = {item->field.data, item->field.size},
-                                     .fields = json_is_true (fields) ? &item->fields : NULL};
-    return wrong;
-}
-
-static const char *s_read_item (const json_t *json, item_t *item)
-{
-    static const char *const ops[] = {[CW_GET] = "get", [CW_PUT] = "put", [CW_DELETE] = "delete"};
-    const char *op = json_string_value (json_object_get (json, "op"));
-    unsigned found = 0;
-    while (found <= CW_DELETE && (!op || strcmp (op, ops[found])))
-        found++;
-    if (found > CW_DELETE)
-        return "a call must be an object whose op is get, put or delete";
-    item->call.op = (cw_op_t) found;
-    const char *wrong = s_read_bytes (json_object_get (json, "key"), &item->key);
-    if (!wrong)
-        wrong = s_read_more (json, item);
-    if (!wrong && item->call.op == CW_PUT && (!item->field.size || s_member (json, "value")))
-        wrong = s_read_bytes (json_object_get (json, "value"), &item->value);
-    if (!wrong && item->call.op != CW_GET)
-        wrong = s_read_tag (json_object_get (json, "etag"), &item->tag);
-    if (!wrong && (!item->key.size || item->key.size > LIMIT_KEY_BYTES))
-        wrong = "a key must have 1 to 1024 bytes";
-    return wrong;
+                                     .ttl = (uint32_t) input_number (input, "ttl", 0),
+                                     .field = s_member (item, "field"),
+                                     .fields = fields ? &item->fields : NULL};
 }
 
 static void s_clear_item (item_t *item)
 {
     cw_result_clear (&item->call.result);
     cw_result_clear (&item->found);
-    bytes_clear (&item->key);
-    bytes_clear (&item->value);
-    bytes_clear (&item->field);
+    input_clear (&item->input);
     cw_fields_clear (&item->fields);
     tag_clear (&item->tag);
 }
@@ -114,7 +71,7 @@ static void s_clear_item (item_t *item)
 
 static bool s_is_over (const item_t *item)
 {
-    return !item->wrong && item->call.op != CW_GET && item->tag.kind == TAG_NONE;
+    return !item->input.wrong && item->call.op != CW_GET && item->tag.kind == TAG_NONE;
 }
 
 /*  Reads the values that the writes without a tag replace. If a read fails, its write is skipped. A
@@ -128,7 +85,7 @@ static void s_find (cw_client_t *client, item_t *items, size_t count, bool again
     size_t gets_count = 0;
     for (item_t *item = items; item < items + count; item++) {
         const cw_call_t *call = &item->call;
-        bool whole = call->op == CW_DELETE && !item->field.size;
+        bool whole = call->op == CW_DELETE && !item->with.field.size;
         if (!s_is_over (item) || (again && !(whole && call->status == CW_BAD_REQUEST)))
             continue;
         gets[gets_count] =
@@ -155,7 +112,7 @@ static void s_find (cw_client_t *client, item_t *items, size_t count, bool again
 static bool s_is_due (const item_t *item)
 {
     cw_status_t status = item->call.status;
-    if (item->wrong)
+    if (item->input.wrong)
         return false;
     return !s_is_over (item) || status == CW_OK || status == CW_INTERNAL ||
            (status == CW_NOT_FOUND && item->call.op == CW_PUT);
@@ -209,8 +166,8 @@ static json_t *s_describe (const item_t *item)
 {
     const cw_call_t *call = &item->call;
     const cw_result_t *result = &call->result;
-    if (item->wrong)
-        return s_refusal ("bad_request", item->wrong);
+    if (item->input.wrong)
+        return s_refusal ("bad_request", item->input.wrong);
     if (call->status != CW_OK)
         return s_refusal (cw_status_name (call->status), exchange_advice (call->status));
     json_t *answer = json_pack ("{s:s}", "status", "ok");
@@ -234,14 +191,8 @@ static size_t s_do_slice (exchange_t *self, cw_client_t *client, const json_t *c
     size_t count = json_array_size (calls) - first, bytes = 0;
     if (count > BULK_SLICE_COUNT)
         count = BULK_SLICE_COUNT;
-    for (size_t i = 0; i < count; i++) {
-        item_t *item = &items[i];
-        item->wrong = s_read_item (json_array_get (calls, first + i), item);
-        item->call.key = (cw_bytes_t){item->key.data, item->key.size};
-        item->call.value = (cw_bytes_t){item->value.data, item->value.size};
-        item->call.options = self->order.call.options;
-        item->call.options.context = (cw_bytes_t){item->tag.context.data, item->tag.context.size};
-    }
+    for (size_t i = 0; i < count; i++)
+        s_read_item (&items[i], json_array_get (calls, first + i), &self->order.call.options);
     s_carry_out (client, items, count);
     for (size_t i = 0; i < count; i++) {
         bytes += items[i].call.result.reply.size;
@@ -255,8 +206,8 @@ static void s_run (task_t *task, cw_client_t *client)
 {
     exchange_t *self = (exchange_t *) task;
     json_error_t error;
-    json_t *calls =
-        json_loadb ((const char *) self->body.data, self->body.size, JSON_ALLOW_NUL, &error);
+    json_t *calls = json_loadb ((const char *) self->body.data, self->body.size,
+                                JSON_ALLOW_NUL | JSON_REJECT_DUPLICATES, &error);
     size_t count = json_array_size (calls), bytes = 0;
     buffer_clear (&self->body);
     if (!json_is_array (calls) || !count || count > LIMIT_HTTP_BULK_COUNT) {
@@ -283,13 +234,12 @@ static void s_run (task_t *task, cw_client_t *client)
 void bulk_begin (exchange_t *self)
 {
     const char *type = exchange_header (self, MHD_HTTP_HEADER_CONTENT_TYPE);
-    if (!type || strncmp (type, "application/json", 16)) {
+    if (!type || strncasecmp (type, "application/json", 16)) {
         exchange_refuse (self, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE, "bad_request",
                          "send the calls as JSON: Content-Type: application/json");
         return;
     }
-    if (exchange_quorum (self))
-        return;
+    exchange_fill_order (self);
     self->order.task = (task_t){.run = s_run, .done = exchange_show_text};
     workers_submit (self->gateway->slow_workers, &self->order.task);
 }

@@ -1,8 +1,6 @@
 /*  exchange.c - see exchange.h. */
 #include "exchange.h"
 
-#include <ctype.h>
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -136,106 +134,46 @@ void exchange_show_text (task_t *task)
         exchange_fail (self, self->order.call.status, self->order.why);
 }
 
-/* ---- parameters ---- */
+/* ---- the request ---- */
 
 const char *exchange_header (const exchange_t *self, const char *name)
 {
     return MHD_lookup_connection_value (self->connection, MHD_HEADER_KIND, name);
 }
 
-static int s_digit (char digit)
+static enum MHD_Result s_take (void *input, enum MHD_ValueKind kind, const char *name,
+                               size_t name_size, const char *text, size_t size)
 {
-    if (digit >= '0' && digit <= '9')
-        return digit - '0';
-    return isxdigit ((unsigned char) digit) ? (digit | 0x20) - 'a' + 10 : -1;
+    if (kind == MHD_HEADER_KIND)
+        input_take_header (input, name, text ? text : "");
+    else
+        input_take_parameter (input, bytes_view (name, name_size), bytes_view (text, size));
+    return MHD_YES;
 }
 
-ssize_t exchange_unescape (char *text, size_t size)
+void exchange_take_input (exchange_t *self)
 {
-    size_t to = 0;
-    for (size_t from = 0; from < size; from++) {
-        if (text[from] != '%') {
-            text[to++] = text[from];
-            continue;
-        }
-        int high = from + 2 < size ? s_digit (text[from + 1]) : -1;
-        int low = high < 0 ? -1 : s_digit (text[from + 2]);
-        if (low < 0)
-            return -1;
-        text[to++] = (char) (high << 4 | low);
-        from += 2;
-    }
-    return (ssize_t) to;
+    MHD_get_connection_values_n (self->connection, MHD_GET_ARGUMENT_KIND, s_take, &self->input);
+    MHD_get_connection_values_n (self->connection, MHD_HEADER_KIND, s_take, &self->input);
 }
 
-int exchange_bytes (exchange_t *self, const char *name, bytes_t *value)
+bool exchange_is_refused (exchange_t *self)
 {
-    const char *text = NULL;
-    size_t size = 0;
-    *value = (bytes_t){0};
-    MHD_lookup_connection_value_n (self->connection, MHD_GET_ARGUMENT_KIND, name, strlen (name),
-                                   &text, &size);
-    if (!text || !size)
-        return 0;
-    *value = bytes_copy (text, size);
-    ssize_t left = exchange_unescape ((char *) value->data, size);
-    if (left >= 0) {
-        value->size = (size_t) left;
-        return 0;
-    }
-    bytes_clear (value);
-    exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                     "invalid percent-encoding; write a byte as in %2F, and a percent sign as %25");
-    return -1;
+    if (self->input.wrong && !self->code)
+        exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request", self->input.wrong);
+    return self->code;
 }
 
-int exchange_number (exchange_t *self, const char *name, unsigned least, unsigned most,
-                     unsigned *value)
+void exchange_fill_order (exchange_t *self)
 {
-    const char *text = MHD_lookup_connection_value (self->connection, MHD_GET_ARGUMENT_KIND, name);
-    if (!text)
-        return 0;
-    char *end = NULL;
-    errno = 0;
-    unsigned long number = isdigit ((unsigned char) *text) ? strtoul (text, &end, 10) : 0;
-    if (end && !*end && !errno && number >= least && number <= most) {
-        *value = (unsigned) number;
-        return 0;
-    }
-    char *sentence = print_format ("%s must be a whole number from %u to %u", name, least, most);
-    exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request", sentence);
-    free (sentence);
-    return -1;
-}
-
-int exchange_field (exchange_t *self)
-{
-    static const char name[] = "field";
-    if (!MHD_lookup_connection_value_n (self->connection, MHD_GET_ARGUMENT_KIND, name,
-                                        sizeof name - 1, NULL, NULL))
-        return 0;
-    if (exchange_bytes (self, name, &self->field))
-        return -1;
-    self->order.field = (cw_bytes_t){self->field.data, self->field.size};
-    if (self->field.size > 0 && self->field.size <= LIMIT_FIELD_BYTES)
-        return 0;
-    /* An empty field is an error, and must not mean the whole key. */
-    exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                     "a field's name must have 1 to 255 bytes");
-    return -1;
-}
-
-int exchange_quorum (exchange_t *self)
-{
-    const options_t *given = self->gateway->options;
-    cw_options_t *options = &self->order.call.options;
-    unsigned strict = given->strict;
-    options->r = given->r;
-    options->w = given->w;
-    if (exchange_number (self, "r", 1, LIMIT_N, &options->r) ||
-        exchange_number (self, "w", 1, LIMIT_N, &options->w) ||
-        exchange_number (self, "strict", 0, 1, &strict))
-        return -1;
-    options->strict = strict;
-    return 0;
+    const options_t *preset = self->gateway->options;
+    const input_t *input = &self->input;
+    bytes_t field = input_bytes (input, "field");
+    self->order.field = (cw_bytes_t){field.data, field.size};
+    self->order.call.key = (cw_bytes_t){self->key.data, self->key.size};
+    self->order.call.options =
+        (cw_options_t){.r = (unsigned) input_number (input, "r", preset->r),
+                       .w = (unsigned) input_number (input, "w", preset->w),
+                       .strict = input_number (input, "strict", preset->strict),
+                       .timeout_ms = (int) input_number (input, "timeout", preset->timeout_ms)};
 }

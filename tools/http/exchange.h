@@ -9,6 +9,7 @@
 #include <jansson.h>
 #include <microhttpd.h>
 
+#include "input.h"
 #include "multiplexer.h"
 #include "messages/bytes.h"
 #include "tag.h"
@@ -26,7 +27,7 @@ typedef struct exchange exchange_t;
 
 /*  A page of a listing, which a worker thread builds. */
 typedef struct {
-    bytes_t prefix;      /* owned */
+    bytes_t prefix;
     unsigned limit;      /* of keys */
     uint32_t partitions; /* 0: not known yet */
     uint32_t partition;
@@ -41,8 +42,8 @@ struct exchange {
     bool whole;
     bool asleep;
     /* The request. */
-    bytes_t key;   /* owned */
-    bytes_t field; /* owned; empty if the request names none */
+    input_t input;
+    bytes_t key; /* owned */
     buffer_t body;
     uint8_t put_id[CW_PUT_ID_BYTES];
     tag_t tag;
@@ -54,7 +55,6 @@ struct exchange {
     bool absent;      /* the read before a write found nothing */
     unsigned r;       /* as requested; 0: the cluster's default */
     listing_t listing;
-    int64_t amount; /* of an add */
     /* The response. */
     unsigned code; /* 0: there is none yet */
     struct MHD_Response *response;
@@ -86,23 +86,17 @@ const char *exchange_advice (cw_status_t status);
 /*  The HTTP code of a status. */
 unsigned exchange_code (cw_status_t status);
 
-/* ---- parameters; a function that returns -1 has responded with an error ---- */
+/* ---- the request ---- */
 
-/*  A header, or NULL. */
+/*  A header, or NULL. Those that change the request's meaning are in `input`. */
 const char *exchange_header (const exchange_t *self, const char *name);
-/*  Gets a query parameter, percent-decoded; empty if it is absent. The caller frees it. */
-int exchange_bytes (exchange_t *self, const char *name, bytes_t *value);
-/*  Gets a whole number. If the parameter is absent, `value` is unchanged. */
-int exchange_number (exchange_t *self, const char *name, unsigned least, unsigned most,
-                     unsigned *value);
+/*  Checks all parameters and headers into `input`. */
+void exchange_take_input (exchange_t *self);
+/*  If `input` is refused and there is no response yet, responds with the reason. Returns whether
+ *  there is a response. */
+bool exchange_is_refused (exchange_t *self);
 
-/*  Reads the parameter `field` into the request and its order. */
-int exchange_field (exchange_t *self);
-
-/*  Reads r, w and strict into the order's options. */
-int exchange_quorum (exchange_t *self);
-
-/*  Percent-decodes in place. Returns the new size, or -1 for an incomplete escape. */
-ssize_t exchange_unescape (char *text, size_t size);
+/*  Fills the order with the key, the field, the quorum and the time-out. */
+void exchange_fill_order (exchange_t *self);
 
 #endif

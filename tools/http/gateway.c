@@ -21,6 +21,9 @@
 #define GATEWAY_IGNORED_BYTES (32u << 20) /* of a refused body; then the connection is closed */
 #define GATEWAY_SPARE_FILES 300u          /* descriptors for everything but HTTP connections */
 
+/*  Some libraries send this with a POST that has no data. It counts as no body. */
+static const char s_empty_body[] = "{}";
+
 /* ---- paths ---- */
 
 static void s_show_description (exchange_t *self)
@@ -51,15 +54,15 @@ static void s_ping (exchange_t *self)
 }
 
 static const gateway_route_t s_routes[] = {
-    {"/keys/", "GET", object_begin, 0},
-    {"/keys/", "HEAD", object_begin, 0},
-    {"/keys/", "DELETE", object_begin, 0},
-    {"/keys/", "PUT", object_begin, LIMIT_VALUE_BYTES},
-    {"/keys/", "POST", count_begin, 0},
-    {"/keys", "GET", listing_begin, 0},
-    {"/keys", "POST", bulk_begin, LIMIT_HTTP_BULK_BYTES},
-    {"/ping", "GET", s_ping, 0},
-    {"/openapi.json", "GET", s_show_description, 0},
+    {"/keys/", "GET", object_begin, ON_GET},
+    {"/keys/", "HEAD", object_begin, ON_GET},
+    {"/keys/", "DELETE", object_begin, ON_DELETE},
+    {"/keys/", "PUT", object_begin, ON_PUT},
+    {"/keys/", "POST", count_begin, ON_ADD},
+    {"/keys", "GET", listing_begin, ON_LIST},
+    {"/keys", "POST", bulk_begin, ON_BULK},
+    {"/ping", "GET", s_ping, ON_INFO},
+    {"/openapi.json", "GET", s_show_description, ON_INFO},
     {0},
 };
 
@@ -81,23 +84,20 @@ static size_t s_match (const char *route, const char *path)
     return !strncmp (path, route, size) && (more || !path[size]) ? size : 0;
 }
 
-/*  Extracts the key from the path. Returns -1 after responding with an error. */
-static int s_take_key (exchange_t *self, const char *text)
+/*  Extracts the key from the path, or refuses it. */
+static void s_take_key (exchange_t *self, const char *text)
 {
+    static const char bounds[] = "a key must have 1 to 1024 bytes";
     self->key = bytes_copy (text, strlen (text));
-    ssize_t size = exchange_unescape ((char *) self->key.data, self->key.size);
-    if (size > 0 && size <= LIMIT_KEY_BYTES) {
-        self->key.size = (size_t) size;
-        return 0;
-    }
+    ssize_t size = input_unescape (self->key.data, self->key.size);
     if (size < 0)
-        exchange_refuse (
-            self, MHD_HTTP_BAD_REQUEST, "bad_request",
-            "invalid percent-encoding; write a byte as in %2F, and a percent sign as %25");
+        input_refuse (&self->input, "the key has invalid percent-encoding; " INPUT_ESCAPE_ADVICE);
+    else if (size == 0)
+        input_refuse (&self->input, bounds);
+    else if (size > LIMIT_KEY_BYTES)
+        exchange_refuse (self, MHD_HTTP_URI_TOO_LONG, "too_large", bounds);
     else
-        exchange_refuse (self, size ? MHD_HTTP_URI_TOO_LONG : MHD_HTTP_BAD_REQUEST,
-                         size ? "too_large" : "bad_request", "a key must have 1 to 1024 bytes");
-    return -1;
+        self->key.size = (size_t) size;
 }
 
 /*  Finds the request's handler, or responds with an error. */
@@ -116,9 +116,12 @@ static void s_route (exchange_t *self, const char *path, const char *method)
         self->begin = route->begin;
         self->removes = !strcmp (method, MHD_HTTP_METHOD_DELETE);
         self->writes = self->removes || !strcmp (method, MHD_HTTP_METHOD_PUT);
-        buffer_init (&self->body, route->body);
+        self->input.on = route->on;
         if (route->path[size - 1] == '/')
             s_take_key (self, path + size);
+        exchange_take_input (self);
+        size_t most = input_body_most (&self->input);
+        buffer_init (&self->body, most ? most : sizeof s_empty_body - 1);
         return;
     }
     if (!allowed[0]) {
@@ -134,11 +137,24 @@ static void s_route (exchange_t *self, const char *path, const char *method)
 
 /* ---- requests ---- */
 
-/*  The body's announced length; 0 if there is no body or no Content-Length. */
+/*  The body's announced length; 0 if there is none. In an unknown coding, a body has no end. */
 static uint64_t s_announced (const exchange_t *self)
 {
+    const char *coding = exchange_header (self, MHD_HTTP_HEADER_TRANSFER_ENCODING);
     const char *length = exchange_header (self, MHD_HTTP_HEADER_CONTENT_LENGTH);
+    if (coding && strcasecmp (coding, "chunked"))
+        return UINT64_MAX;
     return length ? strtoull (length, NULL, 10) : 0;
+}
+
+static void s_refuse_body (exchange_t *self)
+{
+    if (input_body_most (&self->input))
+        exchange_fail (self, CW_TOO_LARGE, "the request body is too large");
+    else
+        exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
+                         "this request does not take a body; put parameters into the URL, as in "
+                         "?field=milk or ?amount=5");
 }
 
 static exchange_t *s_meet (gateway_t *self, struct MHD_Connection *connection, const char *path,
@@ -154,9 +170,8 @@ static exchange_t *s_meet (gateway_t *self, struct MHD_Connection *connection, c
         exchange_fail (exchange, CW_OVERLOADED, "the gateway is busy with too many large values");
     else
         s_route (exchange, path, method);
-    if (!exchange->code && exchange->body.maximum &&
-        s_announced (exchange) > exchange->body.maximum)
-        exchange_fail (exchange, CW_TOO_LARGE, "the request body is too large");
+    if (!exchange_is_refused (exchange) && s_announced (exchange) > exchange->body.maximum)
+        s_refuse_body (exchange);
     return exchange;
 }
 
@@ -164,7 +179,7 @@ static exchange_t *s_meet (gateway_t *self, struct MHD_Connection *connection, c
 static enum MHD_Result s_take_body (exchange_t *self, const char *data, size_t size)
 {
     gateway_t *gateway = self->gateway;
-    if (self->code || !self->body.maximum) {
+    if (self->code) {
         self->ignored += size;
         return self->ignored > GATEWAY_IGNORED_BYTES ? MHD_NO : MHD_YES;
     }
@@ -173,13 +188,24 @@ static enum MHD_Result s_take_body (exchange_t *self, const char *data, size_t s
     if (gateway->held > LIMIT_HTTP_HELD_BYTES)
         exchange_fail (self, CW_OVERLOADED, "the gateway is busy with too many large values");
     else if (buffer_append (&self->body, data, size))
-        exchange_fail (self, CW_TOO_LARGE, "the request body is too large");
+        s_refuse_body (self);
     if (self->code) {
         buffer_clear (&self->body);
         gateway->held -= self->held;
         self->held = 0;
     }
     return MHD_YES;
+}
+
+/*  Gives a complete request to its handler. */
+static void s_begin (exchange_t *self)
+{
+    self->whole = true;
+    if (self->body.size && !input_body_most (&self->input) &&
+        !bytes_equal (buffer_view (&self->body), bytes_text (s_empty_body)))
+        s_refuse_body (self);
+    else
+        self->begin (self);
 }
 
 static enum MHD_Result s_send (exchange_t *self)
@@ -212,10 +238,8 @@ enum MHD_Result gateway_handle (void *argument, struct MHD_Connection *connectio
         *upload_size = 0;
         return s_take_body (self, upload, size);
     }
-    if (!self->code && !self->whole) {
-        self->whole = true;
-        self->begin (self);
-    }
+    if (!self->code && !self->whole)
+        s_begin (self);
     if (self->code)
         return s_send (self);
     self->asleep = true;
@@ -239,8 +263,7 @@ void gateway_completed (void *argument, struct MHD_Connection *connection, void 
     gateway->held -= self->held;
     cw_result_clear (&self->order.call.result);
     bytes_clear (&self->key);
-    bytes_clear (&self->field);
-    bytes_clear (&self->listing.prefix);
+    input_clear (&self->input);
     bytes_clear (&self->listing.after);
     buffer_clear (&self->body);
     tag_clear (&self->tag);

@@ -14,7 +14,7 @@ typedef struct {
     const char *path; /* NULL: the end of a table */
     const char *method;
     void (*begin) (exchange_t *self);
-    size_t body; /* maximum size of the body */
+    unsigned on; /* the kind of request, which decides what it may carry (input.h) */
 } gateway_route_t;
 
 typedef struct gateway {

@@ -99,17 +99,11 @@ static void s_run (task_t *task, cw_client_t *client)
 void listing_begin (exchange_t *self)
 {
     listing_t *listing = &self->listing;
-    bytes_t cursor;
-    listing->limit = LISTING_KEYS;
-    if (exchange_bytes (self, "prefix", &listing->prefix) ||
-        exchange_bytes (self, "after", &cursor))
-        return;
-    int wrong = s_read_cursor (listing, cursor);
-    bytes_clear (&cursor);
-    if (wrong)
-        exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                         "after must be the `next` of the previous page");
-    if (wrong || exchange_number (self, "limit", 1, LIMIT_HTTP_KEYS_COUNT, &listing->limit))
+    listing->limit = (unsigned) input_number (&self->input, "limit", LISTING_KEYS);
+    listing->prefix = input_bytes (&self->input, "prefix");
+    if (s_read_cursor (listing, input_bytes (&self->input, "after")))
+        input_refuse (&self->input, "after must be the `next` of the previous page");
+    if (exchange_is_refused (self))
         return;
     self->order.task = (task_t){.run = s_run, .done = exchange_show_text};
     workers_submit (self->gateway->slow_workers, &self->order.task);

@@ -18,7 +18,7 @@
 /*  Whether If-None-Match has the tag of the response. */
 static bool s_has_it (const exchange_t *self, const char *tag)
 {
-    const char *known = exchange_header (self, MHD_HTTP_HEADER_IF_NONE_MATCH);
+    const char *known = input_text (&self->input, "If-None-Match");
     return known && (!strcmp (known, "*") || strstr (known, tag));
 }
 
@@ -198,7 +198,7 @@ static void s_start_read (exchange_t *self, unsigned r)
 /*  Derives the put_id from Idempotency-Key, so that a repeated request is one write. */
 static void s_name_write (exchange_t *self)
 {
-    const char *name = exchange_header (self, "Idempotency-Key");
+    const char *name = input_text (&self->input, "Idempotency-Key");
     if (!name) {
         cw_put_id (self->put_id);
         return;
@@ -211,15 +211,14 @@ static void s_name_write (exchange_t *self)
 /*  Reads If-Match and If-None-Match of a write. Returns -1 after responding with an error. */
 static int s_take_condition (exchange_t *self)
 {
-    const char *match = exchange_header (self, MHD_HTTP_HEADER_IF_MATCH);
-    const char *none = exchange_header (self, MHD_HTTP_HEADER_IF_NONE_MATCH);
+    const char *match = input_text (&self->input, "If-Match");
+    const char *none = input_text (&self->input, "If-None-Match");
     self->write = none ? WRITE_NEW : WRITE_OVER;
-    if (none && (match || self->removes || strcmp (none, "*"))) {
-        exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                         "in a write, If-None-Match must be `*`; it works only with PUT, and not "
-                         "together with If-Match");
+    if (none && (match || strcmp (none, "*")))
+        input_refuse (&self->input,
+                      "in a PUT, If-None-Match must be `*`, and cannot be used with If-Match");
+    if (exchange_is_refused (self))
         return -1;
-    }
     if (!match)
         return 0;
     if (tag_read (&self->tag, match)) {
@@ -234,45 +233,33 @@ static int s_take_condition (exchange_t *self)
     return 0;
 }
 
-/*  Reads the parameter `fields` of a GET. Returns -1 after responding with an error. */
-static int s_take_fields (exchange_t *self)
+static void s_begin_get (exchange_t *self)
 {
-    unsigned fields = 0;
-    if (self->writes)
-        return 0;
-    if (exchange_number (self, "fields", 0, 1, &fields))
-        return -1;
-    self->order.fields = fields;
-    if (!fields || !self->field.size)
-        return 0;
-    exchange_refuse (self, MHD_HTTP_BAD_REQUEST, "bad_request",
-                     "`field` and `fields` cannot be used together");
-    return -1;
+    self->order.fields = input_number (&self->input, "fields", 0);
+    if (self->order.fields && self->order.field.size)
+        input_refuse (&self->input, "field and fields cannot be used together");
+    if (exchange_is_refused (self))
+        return;
+    self->order.done = s_got;
+    multiplexer_start (self->gateway->multiplexer, &self->order);
 }
 
 void object_begin (exchange_t *self)
 {
-    cw_call_t *call = &self->order.call;
-    cw_options_t *options = &call->options;
-    unsigned timeout_ms = (unsigned) self->gateway->options->timeout_ms;
-    if (exchange_quorum (self) || exchange_number (self, "timeout", 1, 60000, &timeout_ms) ||
-        exchange_field (self) || s_take_fields (self))
-        return;
+    cw_options_t *options = &self->order.call.options;
+    exchange_fill_order (self);
     self->r = options->r;
-    options->timeout_ms = (int) timeout_ms;
-    call->key = (cw_bytes_t){self->key.data, self->key.size};
     if (!self->writes) {
-        self->order.done = s_got;
-        multiplexer_start (self->gateway->multiplexer, &self->order);
+        s_begin_get (self);
         return;
     }
-    if (s_take_condition (self) ||
-        (!self->removes && exchange_number (self, "ttl", 1, LIMIT_TTL_S, &self->order.ttl)))
+    if (s_take_condition (self))
         return;
+    self->order.ttl = (uint32_t) input_number (&self->input, "ttl", 0);
     s_name_write (self);
     if (self->write != WRITE_BLIND) {
         /* A delete without a field removes all fields too. */
-        self->order.fields = self->removes && !self->field.size && self->write != WRITE_SAME;
+        self->order.fields = self->removes && !self->order.field.size && self->write != WRITE_SAME;
         s_start_read (self, options->r);
         return;
     }

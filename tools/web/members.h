@@ -9,8 +9,6 @@
 
 #include "tools/http/gateway.h"
 
-#define MEMBERS_BODY_BYTES 4096u
-
 /*  Responds with the plan of the change in the request's body. With `acts`, also executes it. */
 void members_begin (exchange_t *exchange, bool acts);
 

@@ -93,11 +93,11 @@ static bool s_admits (exchange_t *exchange, bool changes)
 /*  The key is a parameter, since browsers take the keys `.` and `..` out of a path. */
 static bool s_has_key (exchange_t *exchange)
 {
-    if (!exchange_bytes (exchange, "key", &exchange->key) &&
-        (!exchange->key.size || exchange->key.size > LIMIT_KEY_BYTES))
-        exchange_refuse (exchange, MHD_HTTP_BAD_REQUEST, "bad_request",
-                         "key must have 1 to 1024 bytes");
-    return !exchange->code;
+    bytes_t key = input_bytes (&exchange->input, "key");
+    exchange->key = bytes_copy (key.data, key.size);
+    if (!key.size)
+        input_refuse (&exchange->input, "the parameter key is missing");
+    return !exchange_is_refused (exchange);
 }
 
 /* ---- paths ---- */
@@ -148,15 +148,15 @@ static void s_change (exchange_t *exchange)
 }
 
 static const gateway_route_t s_routes[] = {
-    {"/api/access", "GET", s_access, 0},
-    {"/api/keys", "GET", s_list, 0},
-    {"/api/key", "GET", s_object, 0},
-    {"/api/key", "PUT", s_object, LIMIT_VALUE_BYTES},
-    {"/api/key", "DELETE", s_object, 0},
-    {"/api/key", "POST", s_add, 0},
-    {"/api/expiry", "GET", s_expiry, 0},
-    {"/api/plan", "POST", s_plan, MEMBERS_BODY_BYTES},
-    {"/api/members", "POST", s_change, MEMBERS_BODY_BYTES},
+    {"/api/access", "GET", s_access, ON_INFO},
+    {"/api/keys", "GET", s_list, ON_LIST},
+    {"/api/key", "GET", s_object, ON_GET | ON_NAMED},
+    {"/api/key", "PUT", s_object, ON_PUT | ON_NAMED},
+    {"/api/key", "DELETE", s_object, ON_DELETE | ON_NAMED},
+    {"/api/key", "POST", s_add, ON_ADD | ON_NAMED},
+    {"/api/expiry", "GET", s_expiry, ON_EXPIRY | ON_NAMED},
+    {"/api/plan", "POST", s_plan, ON_MEMBERS},
+    {"/api/members", "POST", s_change, ON_MEMBERS},
     {0},
 };
 

@@ -51,10 +51,8 @@ static void s_run (task_t *task, cw_client_t *client)
 
 void expiry_begin (exchange_t *exchange)
 {
-    if (exchange_quorum (exchange))
-        return;
+    exchange_fill_order (exchange);
     exchange->order.call.op = CW_GET;
-    exchange->order.call.key = (cw_bytes_t){exchange->key.data, exchange->key.size};
     exchange->order.task = (task_t){.run = s_run, .done = exchange_show_text};
     workers_submit (exchange->gateway->workers, &exchange->order.task);
 }

@@ -1,0 +1,356 @@
+/*  input.c - see input.h. */
+#include "input.h"
+
+#include <assert.h>
+#include <ctype.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "messages/limits.h"
+#include "messages/memory.h"
+#include "tools/common/print.h"
+
+#define INPUT_SHOWN_BYTES 64u /* of an unknown name, in a message */
+
+/* ---- the table ---- */
+
+/*  The first three kinds are parameters of a request, or members of a call. Their rows come
+ *  first. */
+typedef enum { NUMBER, FLAG, BYTES, HEADER, BODY } kind_t;
+
+typedef struct {
+    const char *name;
+    kind_t kind;
+    unsigned on;         /* the requests that take it */
+    int64_t least, most; /* of a number, or of the size in bytes */
+    const char *only;    /* the one value that a header may have, or NULL */
+    const char *advice;  /* for a request that does not take the header */
+} row_t;
+
+#define ON_KEY (ON_GET | ON_PUT | ON_DELETE | ON_ADD)
+#define ON_QUORUM (ON_KEY | ON_BULK | ON_EXPIRY)
+#define ON_READ (ON_GET | ON_LIST | ON_INFO | ON_EXPIRY)
+#define ON_CALL (ON_CALL_GET | ON_CALL_PUT | ON_CALL_DELETE)
+#define ON_ALL (~0u)
+
+static const char s_no_dates[] = "keys have no dates; a PUT or DELETE takes If-Match";
+static const char s_no_parts[] = "a value is written whole";
+static const char s_no_sums[] = "the gateway verifies no checksums";
+static const char s_no_override[] = "send the request with the method itself";
+
+static const row_t s_rows[] = {
+    {"op", BYTES, ON_CALL, .most = INT64_MAX},
+    {"key", BYTES, ON_CALL | ON_NAMED, .least = 1, .most = LIMIT_KEY_BYTES},
+    {"value", BYTES, ON_CALL_PUT, .most = INT64_MAX},
+    {"etag", BYTES, ON_CALL_PUT | ON_CALL_DELETE, .most = INT64_MAX},
+    {"field", BYTES, ON_KEY | ON_CALL, .least = 1, .most = LIMIT_FIELD_BYTES},
+    {"fields", FLAG, ON_GET | ON_CALL_GET, .most = 1},
+    {"ttl", NUMBER, ON_PUT | ON_CALL_PUT, .least = 1, .most = LIMIT_TTL_S},
+    {"amount", NUMBER, ON_ADD, .least = -LIMIT_COUNT_MOST, .most = LIMIT_COUNT_MOST},
+    {"r", NUMBER, ON_QUORUM, .least = 1, .most = LIMIT_N},
+    {"w", NUMBER, ON_QUORUM, .least = 1, .most = LIMIT_N},
+    {"strict", FLAG, ON_QUORUM, .most = 1},
+    {"timeout", NUMBER, ON_KEY, .least = 1, .most = 60000},
+    {"prefix", BYTES, ON_LIST, .most = LIMIT_KEY_BYTES},
+    {"after", BYTES, ON_LIST, .most = INT64_MAX},
+    {"limit", NUMBER, ON_LIST, .least = 1, .most = LIMIT_HTTP_KEYS_COUNT},
+
+    {"If-Match", HEADER, ON_PUT | ON_DELETE, .advice = "it is for a PUT or DELETE of one key"},
+    {"If-None-Match", HEADER, ON_READ | ON_PUT, .advice = "it is for a GET or PUT of one key"},
+    {"Idempotency-Key", HEADER, ON_READ | ON_PUT | ON_DELETE,
+     .advice = "the gateway cannot recognize a repeated POST, and would run it again"},
+    /* A read ignores these, as HTTP allows: its status 200 says that the answer is complete. */
+    {"Range", HEADER, ON_READ, .advice = s_no_parts},
+    {"If-Range", HEADER, ON_READ, .advice = s_no_parts},
+    {"If-Modified-Since", HEADER, ON_READ, .advice = s_no_dates},
+    {"Content-Encoding", HEADER, ON_ALL, .only = "identity"},
+    {"Transfer-Encoding", HEADER, ON_ALL, .only = "chunked"},
+    {"If-Unmodified-Since", HEADER, .advice = s_no_dates},
+    {"Content-Range", HEADER, .advice = s_no_parts},
+    {"Content-MD5", HEADER, .advice = s_no_sums},
+    {"Content-Digest", HEADER, .advice = s_no_sums},
+    {"Repr-Digest", HEADER, .advice = s_no_sums},
+    {"Digest", HEADER, .advice = s_no_sums},
+    {"X-HTTP-Method-Override", HEADER, .advice = s_no_override},
+    {"X-HTTP-Method", HEADER, .advice = s_no_override},
+    {"X-Method-Override", HEADER, .advice = s_no_override},
+
+    {"a value", BODY, ON_PUT, .most = LIMIT_VALUE_BYTES},
+    {"calls", BODY, ON_BULK, .most = LIMIT_HTTP_BULK_BYTES},
+    {"a change", BODY, ON_MEMBERS, .most = 4096},
+    {0},
+};
+
+/* ---- values ---- */
+
+typedef struct input_value {
+    const row_t *row;
+    int64_t number;
+    bytes_t bytes; /* owned, with a NUL behind it */
+} input_value_t;
+
+static const input_value_t *s_value (const input_t *self, const char *name)
+{
+    const row_t *row = s_rows;
+    while (row->name && strcmp (row->name, name))
+        row++;
+    assert (row->name);
+    for (size_t i = 0; i < self->count; i++)
+        if (self->values[i].row == row)
+            return &self->values[i];
+    return NULL;
+}
+
+bool input_has (const input_t *self, const char *name)
+{
+    return s_value (self, name);
+}
+
+int64_t input_number (const input_t *self, const char *name, int64_t absent)
+{
+    const input_value_t *value = s_value (self, name);
+    return value ? value->number : absent;
+}
+
+bytes_t input_bytes (const input_t *self, const char *name)
+{
+    const input_value_t *value = s_value (self, name);
+    return value ? bytes_lend (value->bytes) : (bytes_t){0};
+}
+
+const char *input_text (const input_t *self, const char *name)
+{
+    return (const char *) input_bytes (self, name).data;
+}
+
+size_t input_body_most (const input_t *self)
+{
+    for (const row_t *row = s_rows; row->name; row++)
+        if (row->kind == BODY && (row->on & self->on))
+            return (size_t) row->most;
+    return 0;
+}
+
+void input_clear (input_t *self)
+{
+    for (size_t i = 0; i < self->count; i++)
+        bytes_clear (&self->values[i].bytes);
+    free (self->values);
+    free (self->wrong);
+    *self = (input_t){0};
+}
+
+/* ---- checks ---- */
+
+/*  An owned copy with a NUL behind it. */
+static bytes_t s_copy (bytes_t text)
+{
+    return (bytes_t){(uint8_t *) memory_text (text.data, text.size), text.size, BYTES_ALONE};
+}
+
+/*  Takes ownership of the sentence. */
+static void s_refuse (input_t *self, char *sentence)
+{
+    if (self->wrong)
+        free (sentence);
+    else
+        self->wrong = sentence;
+}
+
+void input_refuse (input_t *self, const char *sentence)
+{
+    s_refuse (self, memory_string (sentence));
+}
+
+/*  The row of a parameter or member. If the request does not take it, refuses and returns NULL. */
+static const row_t *s_find (input_t *self, bytes_t name)
+{
+    for (const row_t *row = s_rows; row->kind < HEADER; row++)
+        if ((row->on & self->on) && bytes_equal (name, bytes_text (row->name)))
+            return row;
+    buffer_t known;
+    buffer_init (&known, SIZE_MAX / 2);
+    for (const row_t *row = s_rows; row->kind < HEADER; row++)
+        if (row->on & self->on)
+            buffer_print (&known, "%s%s", known.size ? ", " : "", row->name);
+    char *shown = print_ascii (
+        bytes_view (name.data, name.size < INPUT_SHOWN_BYTES ? name.size : INPUT_SHOWN_BYTES),
+        false);
+    const char *taken = known.size ? (const char *) known.data : "none";
+    if (self->on & ON_CALL)
+        s_refuse (self, print_format ("this call does not take the member \"%s\"; it takes %s",
+                                      shown, taken));
+    else
+        s_refuse (self,
+                  print_format ("this request does not take the parameter \"%s\"; it takes %s",
+                                shown, taken));
+    free (shown);
+    buffer_clear (&known);
+    return NULL;
+}
+
+/*  Keeps a value with a copy of its text. The result is valid until the next call. */
+static input_value_t *s_keep (input_t *self, const row_t *row, bytes_t text)
+{
+    if (input_has (self, row->name))
+        s_refuse (self, print_format ("%s is given twice; give it once", row->name));
+    self->values = memory_grow (self->values, self->count, sizeof *self->values);
+    input_value_t *value = &self->values[self->count++];
+    *value = (input_value_t){.row = row, .bytes = s_copy (text)};
+    return value;
+}
+
+/*  Refuses a value that is out of bounds, or that is not `readable` as its kind. */
+static void s_check (input_t *self, const input_value_t *value, bool readable)
+{
+    const row_t *row = value->row;
+    int64_t measure = row->kind == BYTES ? (int64_t) value->bytes.size : value->number;
+    if (readable && measure >= row->least && measure <= row->most)
+        return;
+    if (row->kind == FLAG)
+        s_refuse (self, print_format ("%s must be %s", row->name,
+                                      self->on & ON_CALL ? "true or false" : "0 or 1"));
+    else if (row->kind == NUMBER)
+        s_refuse (self, print_format ("%s must be a whole number from %" PRId64 " to %" PRId64,
+                                      row->name, row->least, row->most));
+    else if (readable)
+        s_refuse (self, print_format ("%s must have %" PRId64 " to %" PRId64 " bytes", row->name,
+                                      row->least, row->most));
+    else
+        s_refuse (self, print_format ("%s must be a string, or {\"base64\": \"...\"} with valid "
+                                      "base64",
+                                      row->name));
+}
+
+/* ---- parameters ---- */
+
+static int s_digit (uint8_t digit)
+{
+    if (digit >= '0' && digit <= '9')
+        return digit - '0';
+    return isxdigit (digit) ? (digit | 0x20) - 'a' + 10 : -1;
+}
+
+ssize_t input_unescape (uint8_t *text, size_t size)
+{
+    size_t to = 0;
+    for (size_t from = 0; from < size; from++) {
+        if (text[from] != '%') {
+            text[to++] = text[from];
+            continue;
+        }
+        int high = from + 2 < size ? s_digit (text[from + 1]) : -1;
+        int low = high < 0 ? -1 : s_digit (text[from + 2]);
+        if (low < 0)
+            return -1;
+        text[to++] = (uint8_t) (high << 4 | low);
+        from += 2;
+    }
+    return (ssize_t) to;
+}
+
+/*  Percent-decodes a run from s_copy. `what` names it in a refusal. */
+static void s_decode (input_t *self, bytes_t *run, const char *what)
+{
+    ssize_t size = input_unescape (run->data, run->size);
+    if (size < 0)
+        s_refuse (self,
+                  print_format ("%s has invalid percent-encoding; %s", what, INPUT_ESCAPE_ADVICE));
+    run->size = size < 0 ? 0 : (size_t) size;
+    run->data[run->size] = 0;
+}
+
+/*  Reads digits with an optional sign. A `+` in a query arrives as a space. */
+static bool s_read_number (input_value_t *value)
+{
+    const char *text = (const char *) value->bytes.data;
+    bool sign = *text == '-' || *text == '+' || *text == ' ';
+    char *end = NULL;
+    errno = 0;
+    value->number = strtoll (text, &end, 10);
+    return isdigit ((unsigned char) text[sign]) && !errno && end == text + value->bytes.size;
+}
+
+void input_take_parameter (input_t *self, bytes_t name, bytes_t text)
+{
+    if (self->wrong || (!name.size && !text.size)) /* the second is a spare `&` */
+        return;
+    bytes_t decoded = s_copy (name);
+    s_decode (self, &decoded, "the name of a parameter");
+    const row_t *row = s_find (self, decoded);
+    bytes_clear (&decoded);
+    if (!row)
+        return;
+    input_value_t *value = s_keep (self, row, text);
+    s_decode (self, &value->bytes, row->name);
+    s_check (self, value, row->kind == BYTES || s_read_number (value));
+}
+
+/* ---- headers ---- */
+
+void input_take_header (input_t *self, const char *name, const char *text)
+{
+    const row_t *row = s_rows;
+    while (row->name && (row->kind != HEADER || strcasecmp (row->name, name)))
+        row++;
+    if (self->wrong || !row->name)
+        return;
+    if (!(row->on & self->on))
+        s_refuse (self, print_format ("this request does not take the header %s: %s", row->name,
+                                      row->advice));
+    else if (row->only && strcasecmp (text, row->only))
+        s_refuse (self, print_format ("the header %s must be `%s`; send the body uncompressed",
+                                      row->name, row->only));
+    else
+        s_keep (self, row, bytes_text (text));
+}
+
+/* ---- members of a call ---- */
+
+static bytes_t s_string (const json_t *json)
+{
+    return bytes_view (json_string_value (json), json_string_length (json));
+}
+
+static void s_take_member (input_t *self, const row_t *row, const json_t *json)
+{
+    const json_t *coded = json_object_size (json) == 1 ? json_object_get (json, "base64") : NULL;
+    bytes_t text = s_string (coded ? coded : json);
+    input_value_t *value = s_keep (self, row, text);
+    bytes_t *run = &value->bytes;
+    value->number = row->kind == FLAG ? json_is_true (json) : json_integer_value (json);
+    bool readable = row->kind == FLAG     ? json_is_boolean (json)
+                    : row->kind == NUMBER ? json_is_integer (json)
+                                          : json_is_string (coded ? coded : json);
+    if (readable && coded) {
+        readable = !sodium_base642bin (run->data, run->size, (const char *) text.data, text.size,
+                                       NULL, &run->size, NULL, sodium_base64_VARIANT_ORIGINAL);
+        run->data[run->size] = 0;
+    }
+    s_check (self, value, readable);
+}
+
+void input_take_call (input_t *self, json_t *call)
+{
+    static const struct {
+        const char *op;
+        unsigned on;
+    } ops[] = {{"get", ON_CALL_GET}, {"put", ON_CALL_PUT}, {"delete", ON_CALL_DELETE}};
+    for (size_t i = 0; i < sizeof ops / sizeof *ops; i++)
+        if (bytes_equal (s_string (json_object_get (call, "op")), bytes_text (ops[i].op)))
+            self->on = ops[i].on;
+    if (!self->on)
+        input_refuse (self, "a call must be an object whose op is get, put or delete");
+    for (void *at = json_object_iter (call); at && !self->wrong;
+         at = json_object_iter_next (call, at)) {
+        const json_t *json = json_object_iter_value (at);
+        const row_t *row =
+            json_is_null (json) ? NULL : s_find (self, bytes_text (json_object_iter_key (at)));
+        if (row)
+            s_take_member (self, row, json);
+    }
+}

@@ -1,0 +1,72 @@
+/*  input.h - what a request may carry: parameters, headers, a body, and the members of a bulk call.
+ *
+ *  One table in input.c lists them, each with its bounds and the requests that take it. Any other
+ *  parameter or member is refused by its name, and so is one that is given twice. Handlers read the
+ *  checked values by name. So a new parameter is one row, and an entry in openapi.json.
+ *
+ *  Proxies and browsers add headers of their own, so an unknown header passes. The table has those
+ *  that change what a request means.
+ */
+#ifndef CARTWHEEL_INPUT_H
+#define CARTWHEEL_INPUT_H
+
+#include <jansson.h>
+#include <sys/types.h>
+
+#include "messages/bytes.h"
+
+/*  The kinds of request, as bits. */
+enum {
+    ON_GET = 1 << 0, /* of a key */
+    ON_PUT = 1 << 1,
+    ON_DELETE = 1 << 2,
+    ON_ADD = 1 << 3,
+    ON_LIST = 1 << 4,
+    ON_BULK = 1 << 5,
+    ON_INFO = 1 << 6, /* a read without parameters, such as /ping */
+    /* A call in the body of ON_BULK. */
+    ON_CALL_GET = 1 << 7,
+    ON_CALL_PUT = 1 << 8,
+    ON_CALL_DELETE = 1 << 9,
+    /* Of `cartwheel web`. */
+    ON_EXPIRY = 1 << 10,
+    ON_MEMBERS = 1 << 11,
+    ON_NAMED = 1 << 12 /* beside another bit: the key is a parameter */
+};
+
+/*  Set `on`, and leave the rest zero. */
+typedef struct {
+    unsigned on;
+    struct input_value *values; /* owned */
+    size_t count;
+    char *wrong; /* the reason of the first refusal, or NULL; owned */
+} input_t;
+
+/*  These check and keep one part of the request. After a refusal they do nothing. */
+/*  A query parameter; name and text are still percent-encoded. */
+void input_take_parameter (input_t *self, bytes_t name, bytes_t text);
+void input_take_header (input_t *self, const char *name, const char *text);
+/*  All members of a bulk call. It sets `on` by the member `op`. A null counts as absent. */
+void input_take_call (input_t *self, json_t *call);
+
+/*  Refuses the request, unless it is refused already. */
+void input_refuse (input_t *self, const char *sentence);
+void input_clear (input_t *self);
+
+/*  The largest body that the request takes; 0: it takes none. */
+size_t input_body_most (const input_t *self);
+
+/*  These read a value by name. They assert that the table has such a row. */
+bool input_has (const input_t *self, const char *name);
+/*  A number, or a flag as 0 or 1. */
+int64_t input_number (const input_t *self, const char *name, int64_t absent);
+/*  A view that lives until input_clear, with a NUL behind it; empty if the value is absent. */
+bytes_t input_bytes (const input_t *self, const char *name);
+/*  The same as a string; NULL if the value is absent. */
+const char *input_text (const input_t *self, const char *name);
+
+/*  Percent-decodes in place. Returns the new size, or -1 for an invalid escape. */
+ssize_t input_unescape (uint8_t *text, size_t size);
+#define INPUT_ESCAPE_ADVICE "write a byte as in %2F, and a percent sign as %25"
+
+#endif
