@@ -164,7 +164,7 @@
 #define LIMIT_HTTP_HELD_BYTES (256u << 20)
 #define LIMIT_HTTP_THREADS_COUNT 16u /* for adds and pings, which block */
 #define LIMIT_HTTP_LONG_COUNT 4u     /* listings and bulk requests at a time; others wait */
-#define LIMIT_HTTP_TAG_BYTES 4096u   /* of a context that fits into a header */
+#define LIMIT_HTTP_TAG_BYTES 2048u   /* of a context in an ETag; nginx takes 4 KB of headers */
 #define LIMIT_HTTP_BULK_BYTES (32u << 20)
 #define LIMIT_HTTP_BULK_COUNT 10000u /* calls of one bulk request */
 #define LIMIT_HTTP_KEYS_COUNT 10000u /* of one page of a listing */

@@ -217,6 +217,8 @@ class Http(ClusterCase):
         tag = self.expect(201, "PUT", path, "0")[0]["ETag"]
         for _ in range(2):
             self.expect(204, "PUT", path, "1", If_Match=tag, Idempotency_Key="order 7")
+        for method, body in (("PUT", "2"), ("DELETE", None)):
+            self.expect(428, method, path, body, Idempotency_Key="order 8")
         self.assertEqual(self.expect(200, "GET", path)[1], b"1")
 
     def test_listing(self):
@@ -386,10 +388,10 @@ class Http(ClusterCase):
 
     def large_context(self, node, told):
         """One that no header has room for is named by its hash."""
-        for size in (4096, 50000):
+        for size in (2048, 50000):
             node.context = os.urandom(size)
             tag = told.ask("GET", "/keys/k")[1]["ETag"]
-            self.assertEqual(len(tag) < 50, size > 4096)
+            self.assertEqual(len(tag) < 50, size > 2048)
             self.assertEqual(told.ask("PUT", "/keys/k", "v", If_Match=tag)[0], 204)
             self.assertEqual(node.requests[-1]["context"], node.context)
         self.assertEqual(told.ask("DELETE", "/keys/k", If_Match=tag)[0], 204)

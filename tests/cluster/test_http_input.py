@@ -1,6 +1,8 @@
 #!/usr/bin/python3
 """test_http_input.py - `cartwheel http` does what a request says, or refuses it by name.
 
+That includes a write that is sent again, and one with the ETag of the write before it.
+
 Environment as for test_http.py.
 """
 import contextlib
@@ -8,7 +10,8 @@ import json
 import re
 
 import harness
-from test_http import JSON, Gateway
+from fakes import pack
+from test_http import JSON, Gateway, Told
 
 
 class GatewayCase(harness.Case):
@@ -25,6 +28,7 @@ class GatewayCase(harness.Case):
         """The answer's ETag and body."""
         found, headers, text = self.http.ask(method, path, body, **headers)
         self.assertEqual(found, code, (method, path, text[:500]))
+        self.assertLess(len(headers.as_bytes()), 3500)
         return headers["ETag"], text
 
 
@@ -120,6 +124,144 @@ class Input(GatewayCase):
         self.refused("field", "POST", "/keys", '[{"op": "delete", "key": "k", "field": "a", "field": null}]', **JSON)
         nulls = {"op": "get", "key": "k", "field": "eggs", "fields": False, "value": None, "ttl": None}
         self.assertEqual(self.http.json("POST", "/keys", [nulls])[0]["values"], ["6"])
+
+
+class Resends(GatewayCase):
+    def resend(self, code, method, path, body=None, **headers):
+        """Through a gateway that has seen no earlier try."""
+        self.http = self.serve()
+        return self.expect(code, method, path, body, Idempotency_Key="order 17", **headers)
+
+    def values(self, key, **more):
+        return sorted(self.client.op("get", key=key, **more)["values"])
+
+    def test_a_post_refuses_the_header(self):
+        for path, body in (("/keys/sold", None), ("/keys", '[{"op": "put", "key": "sold", "value": ""}]')):
+            self.assertIn(b"Idempotency-Key", self.expect(400, "POST", path, body, Idempotency_Key="1", **JSON)[1])
+        self.expect(400, "PUT", "/keys/sold", "", Idempotency_Key="")
+        self.expect(404, "GET", "/keys/sold", Idempotency_Key="1")
+
+    def test_unknown_advises_no_resend_of_an_add(self):
+        node = Told()
+        self.addCleanup(node.end)
+        node.replies = lambda step, request, replies=node.replies: (
+            replies("unknown", request) if "ticket" in request else
+            [pack({"id": request["id"], "status": "ok", "count": 0, "ticket": b"t"})] if request["op"] == "add" else
+            replies(step, request))
+        with Gateway(node.endpoint) as gateway:
+            harness.wait_for(lambda: "may count twice" in gateway.ask("POST", "/keys/k?timeout=300")[2].decode(), "unknown")
+
+    def test_without_a_tag(self):
+        for path, more in (("/keys/plain", {}), ("/keys/plain?field=f", {"field": b"f"})):
+            self.resend(201, "PUT", path, "first")
+            self.resend(204, "PUT", path, "first")
+            self.assertEqual(self.values(b"plain", **more), [b"first"])
+            self.expect(204, "PUT", path, "second")
+            self.resend(428, "PUT", path, "first")
+            self.expect(428, "PUT", path, "first", If_Match="*", Idempotency_Key="order 17")
+            self.expect(428, "DELETE", path, Idempotency_Key="order 18")
+            self.assertEqual(self.values(b"plain", **more), [b"second"])
+
+    def test_beside_a_sibling(self):
+        self.resend(201, "PUT", "/keys/beside", "first")
+        self.client.op("put", key=b"beside", value=b"second")
+        self.resend(204, "PUT", "/keys/beside", "first")
+        self.assertEqual(self.values(b"beside"), [b"first", b"second"])
+
+    def test_with_a_tag(self):
+        tag = self.expect(201, "PUT", "/keys/tagged", "old")[0]
+        self.resend(204, "PUT", "/keys/tagged", "first", If_Match=tag)
+        self.expect(204, "PUT", "/keys/tagged", "second")
+        self.resend(204, "DELETE", "/keys/tagged", If_Match=tag)
+        self.resend(204, "PUT", "/keys/tagged", "first", If_Match=tag)
+        self.assertEqual(self.values(b"tagged"), [b"first", b"second"])
+
+    def test_the_same_text_for_another_write(self):
+        tag = self.resend(201, "PUT", "/keys/reused", "first")[0]
+        self.resend(428, "PUT", "/keys/reused", "second")
+        self.resend(204, "PUT", "/keys/reused", "second", If_Match=tag)
+        self.assertEqual(self.values(b"reused"), [b"second"])
+
+
+class LastWriteWins(GatewayCase):
+    options = {**GatewayCase.options, "settings": {"conflict/policy": "last-write-wins"}}
+
+    def test_a_late_resend_is_refused(self):
+        headers = {"If_Match": self.expect(201, "PUT", "/keys/k", "old")[0], "Idempotency_Key": "1"}
+        for _ in range(2):
+            self.expect(204, "PUT", "/keys/k", "first", **headers)
+        self.expect(204, "PUT", "/keys/k", "second")
+        self.expect(412, "PUT", "/keys/k", "first", **headers)
+        self.expect(412, "DELETE", "/keys/k", **headers)
+        tag, value = self.expect(200, "GET", "/keys/k")
+        self.assertEqual(value, b"second")
+        for _ in range(2):
+            self.expect(204, "DELETE", "/keys/k", If_Match=tag, Idempotency_Key="2")
+
+
+class Chains(GatewayCase):
+    """One client sends each answer's ETag with its next write. Long names fill an ETag soon."""
+    NAMES = ["%02d" % number + "n" * 200 for number in range(30)]
+
+    def put(self, key, field, value, tag):
+        return self.expect(204, "PUT", "/keys/%s?field=%s" % (key, field), value, If_Match=tag)[0]
+
+    def put_in_bulk(self, key, field, value, tag):
+        answer, = self.http.json("POST", "/keys", [
+            {"op": "put", "key": key, "field": field, "value": value, "etag": tag}])
+        self.assertEqual(answer["status"], "ok", answer)
+        self.assertLess(len(answer["etag"]), 2800)
+        return answer["etag"]
+
+    def fields(self, key):
+        return {one["name"]: sorted(one["values"])
+                for one in self.http.json("GET", "/keys/%s?fields=1" % key)["fields"]}
+
+    def fill(self, key, put, tag, values="12"):
+        for value in values:
+            for name in self.NAMES:
+                tag = put(key, name, value, tag)
+        return tag
+
+    def test_alone(self):
+        for key, put in (("alone", self.put), ("bulk", self.put_in_bulk)):
+            tag = self.fill(key, put, self.expect(201, "PUT", "/keys/" + key, "own")[0])
+            self.assertEqual(self.fields(key), {name: ["2"] for name in self.NAMES})
+            self.expect(204, "DELETE", "/keys/" + key, If_Match=tag)
+            self.expect(404, "GET", "/keys/%s?fields=1" % key)
+
+    def test_values_of_others_stay(self):
+        tag = self.fill("shared", self.put, self.expect(201, "PUT", "/keys/shared", "own")[0], "0")
+        for name in ("theirs", self.NAMES[-1]):
+            self.client.op("put", key=b"shared", field=name.encode(), value=b"unseen")
+        tag = self.fill("shared", self.put, tag)
+        self.expect(204, "DELETE", "/keys/shared", If_Match=tag)
+        self.assertEqual(self.fields("shared"), {"theirs": ["unseen"], self.NAMES[-1]: ["unseen"]})
+
+    def test_among_many_unseen_values(self):
+        unseen = {"%d" % number: ["unseen"] for number in range(250)}
+        self.http.json("POST", "/keys", [{"op": "put", "key": "crowd", "field": name, "value": "unseen"}
+                                         for name in unseen])
+        tag = self.fill("crowd", self.put, self.expect(201, "PUT", "/keys/crowd", "own")[0], "1")
+        self.expect(204, "DELETE", "/keys/crowd", If_Match=tag)
+        self.assertLessEqual(unseen.items(), self.fields("crowd").items())
+
+    def test_with_hashes(self):
+        """Each of 250 processes has written a field, so no context of the key fits a header."""
+        dots = [[2 ** 60 + number, 1] for number in range(250)]
+        state = pack([[dots, []], [[dot, b"", 1, 0, b"old", 0, b"%d" % dot[0]] for dot in dots]])
+        self.assertEqual(self.client.op("restore", key=b"wide", object=state)["status"], "ok")
+        tag = first = self.expect(200, "GET", "/keys/wide?fields=1")[0]
+        self.assertIn("~", tag)
+        for value, put in (("1", self.put), ("2", self.put_in_bulk)):
+            for name in ("a", "b"):
+                tag = put("wide", name, value, tag)
+        tag = self.expect(204, "DELETE", "/keys/wide?field=a", If_Match=tag)[0]
+        self.put("wide", "b", "3", tag)
+        self.expect(412, "DELETE", "/keys/wide", If_Match=first)
+        answer, = self.http.json("POST", "/keys", [{"op": "delete", "key": "wide", "etag": first}])
+        self.assertEqual(answer["status"], "precondition_failed")
+        self.assertEqual(self.fields("wide"), {**{"%d" % dot[0]: ["old"] for dot in dots}, "b": ["3"]})
 
 
 if __name__ == "__main__":

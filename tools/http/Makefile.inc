@@ -12,6 +12,7 @@ cartwheel_SOURCES += \
 	%D%/list_keys.c \
 	%D%/multiplexer.c %D%/multiplexer.h \
 	%D%/openapi.h \
+	%D%/seen.c %D%/seen.h \
 	%D%/siblings.c %D%/siblings.h \
 	%D%/single_key.c \
 	%D%/tag.c %D%/tag.h \

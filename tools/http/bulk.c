@@ -9,6 +9,7 @@
 
 #include "gateway.h"
 #include "messages/memory.h"
+#include "seen.h"
 #include "siblings.h"
 
 #define BULK_SLICE_COUNT 64u
@@ -20,6 +21,7 @@ typedef struct {
     cw_fields_t fields; /* of the last read with all fields */
     input_t input;      /* if it is refused, the call is not run */
     tag_t tag;
+    bool changed; /* the tag has a hash, and the read shows another context */
 } item_t;
 
 /* ---- the calls ---- */
@@ -43,7 +45,7 @@ static void s_read_item (item_t *item, json_t *json, const cw_options_t *options
     if (fields && input_has (input, "field"))
         input_refuse (input, "field and fields cannot be used together");
     if (tag && (strlen (tag) != s_member (item, "etag").size || tag_read (&item->tag, tag) ||
-                item->tag.kind != TAG_CONTEXT))
+                item->tag.kind == TAG_ANY))
         input_refuse (input, "etag must come from a response for this key, with its quotes");
     item->call = (cw_call_t){.op = input->on == ON_CALL_GET   ? CW_GET
                                    : input->on == ON_CALL_PUT ? CW_PUT
@@ -69,14 +71,16 @@ static void s_clear_item (item_t *item)
 
 /* ---- a slice ---- */
 
+/*  Whether the call is a write that has to read its context first. */
 static bool s_is_over (const item_t *item)
 {
-    return !item->input.wrong && item->call.op != CW_GET && item->tag.kind == TAG_NONE;
+    return !item->input.wrong && item->call.op != CW_GET && item->tag.kind != TAG_CONTEXT;
 }
 
 /*  Reads the values that the writes without a tag replace. If a read fails, its write is skipped. A
  *  delete of a key reads its fields too. A node of 0.3.0 refuses that, so `again` repeats those
- *  reads without fields. */
+ *  reads without fields. It also repeats a read with all fields, if its tag's hash has not
+ *  matched. */
 static void s_find (cw_client_t *client, item_t *items, size_t count, bool again)
 {
     cw_call_t gets[BULK_SLICE_COUNT];
@@ -85,25 +89,33 @@ static void s_find (cw_client_t *client, item_t *items, size_t count, bool again
     size_t gets_count = 0;
     for (item_t *item = items; item < items + count; item++) {
         const cw_call_t *call = &item->call;
-        bool whole = call->op == CW_DELETE && !item->with.field.size;
-        if (!s_is_over (item) || (again && !(whole && call->status == CW_BAD_REQUEST)))
+        bool hashed = item->tag.kind == TAG_HASH;
+        bool whole = call->op == CW_DELETE && !item->with.field.size && !hashed;
+        bool repeats = item->changed || (whole && call->status == CW_BAD_REQUEST);
+        if (!s_is_over (item) || (again && !repeats))
             continue;
         gets[gets_count] =
             (cw_call_t){.op = CW_GET,
                         .key = call->key,
                         .options = {.r = call->options.r, .strict = call->options.strict}};
-        with[gets_count] = (cw_call_options_t){.size = sizeof *with,
-                                               .field = item->with.field,
-                                               .fields = whole && !again ? &item->fields : NULL};
+        with[gets_count] = (cw_call_options_t){.size = sizeof *with};
+        if (again ? hashed : whole)
+            with[gets_count].fields = &item->fields;
+        else
+            with[gets_count].field = item->with.field;
         readers[gets_count++] = item;
     }
     if (!gets_count)
         return;
     cw_many_with (client, gets, with, gets_count);
     for (size_t i = 0; i < gets_count; i++) {
-        readers[i]->found = gets[i].result;
-        readers[i]->call.options.context = gets[i].result.context;
-        readers[i]->call.status = gets[i].status;
+        item_t *item = readers[i];
+        cw_result_clear (&item->found);
+        item->found = gets[i].result;
+        item->call.options.context = item->found.context;
+        item->call.status = gets[i].status;
+        item->changed = item->tag.kind == TAG_HASH && item->found.context.size &&
+                        tag_hash (item->found.context) != item->tag.hash;
     }
 }
 
@@ -112,7 +124,7 @@ static void s_find (cw_client_t *client, item_t *items, size_t count, bool again
 static bool s_is_due (const item_t *item)
 {
     cw_status_t status = item->call.status;
-    if (item->input.wrong)
+    if (item->input.wrong || item->changed)
         return false;
     return !s_is_over (item) || status == CW_OK || status == CW_INTERNAL ||
            (status == CW_NOT_FOUND && item->call.op == CW_PUT);
@@ -162,19 +174,25 @@ static uint64_t s_digest (const item_t *item, const json_t *shown)
     return digest;
 }
 
-static json_t *s_describe (const item_t *item)
+static json_t *s_describe (const item_t *item, cw_client_t *client)
 {
     const cw_call_t *call = &item->call;
     const cw_result_t *result = &call->result;
     if (item->input.wrong)
         return s_refusal ("bad_request", item->input.wrong);
+    if (item->changed)
+        return s_refusal ("precondition_failed", TAG_CHANGED);
     if (call->status != CW_OK)
         return s_refusal (cw_status_name (call->status), exchange_advice (call->status));
     json_t *answer = json_pack ("{s:s}", "status", "ok");
     if (call->op == CW_DELETE)
         return answer;
     json_t *shown = call->op == CW_GET ? siblings_json (result) : NULL;
-    char *tag = tag_make (result->context, s_digest (item, shown));
+    bytes_t context = shown || tag_holds (result->context.size)
+                          ? bytes_view (result->context.data, result->context.size)
+                          : seen_shorten (client, call, item->with.field);
+    char *tag = tag_make ((cw_bytes_t){context.data, context.size}, s_digest (item, shown));
+    bytes_clear (&context);
     json_object_set_new (answer, "etag", json_string (tag));
     free (tag);
     if (shown)
@@ -196,7 +214,7 @@ static size_t s_do_slice (exchange_t *self, cw_client_t *client, const json_t *c
     s_carry_out (client, items, count);
     for (size_t i = 0; i < count; i++) {
         bytes += items[i].call.result.reply.size;
-        json_array_append_new (answers, s_describe (&items[i]));
+        json_array_append_new (answers, s_describe (&items[i], client));
         s_clear_item (&items[i]);
     }
     return bytes;

@@ -82,8 +82,8 @@ static outcome_t s_outcome (cw_status_t status)
         return (outcome_t){MHD_HTTP_GATEWAY_TIMEOUT, "try again, or with a longer timeout"};
     case CW_UNKNOWN:
         return (outcome_t){MHD_HTTP_GATEWAY_TIMEOUT,
-                           "the write may or may not have been stored: get the key, or send the "
-                           "same request again; with the same Idempotency-Key both count as one"};
+                           "the write may or may not have been stored; get the key before you "
+                           "write again"};
     case CW_OVERLOADED:
         return (outcome_t){MHD_HTTP_SERVICE_UNAVAILABLE,
                            "nothing was stored; try again after the time in Retry-After"};
@@ -116,7 +116,14 @@ unsigned exchange_code (cw_status_t status)
 void exchange_fail (exchange_t *self, cw_status_t status, const char *why)
 {
     outcome_t outcome = s_outcome (status);
-    char *said = print_text (bytes_text (why), false);
+    if (status == CW_UNKNOWN && (self->input.on & ON_ADD)) {
+        why = "";
+        outcome.advice = "the add was counted once or not at all; if you send it again, it may "
+                         "count twice";
+    }
+    /* After `unknown`, a node adds advice that only a client library can follow. */
+    char *said =
+        print_text (bytes_view (why, strcspn (why, status == CW_UNKNOWN ? ";" : "")), false);
     char *sentence = print_format ("%s%s%s", said, *said ? "; " : "", outcome.advice);
     exchange_refuse (self, outcome.code, cw_status_name (status), sentence);
     free (sentence);

@@ -51,6 +51,7 @@ struct exchange {
     bool http_1_0;
     bool writes;      /* PUT or DELETE */
     bool removes;     /* DELETE */
+    bool named;       /* it has an Idempotency-Key */
     unsigned rereads; /* repeated reads before a write */
     bool absent;      /* the read before a write found nothing */
     unsigned r;       /* as requested; 0: the cluster's default */
@@ -58,9 +59,10 @@ struct exchange {
     /* The response. */
     unsigned code; /* 0: there is none yet */
     struct MHD_Response *response;
-    char *text;     /* owned; NULL: the value's bytes are in the order's result */
-    size_t held;    /* its share of the gateway's `held` */
-    size_t ignored; /* bytes of the body discarded after a refusal */
+    bytes_t shortened; /* the context for its ETag (seen.h); owned */
+    char *text;        /* owned; NULL: the value's bytes are in the order's result */
+    size_t held;       /* its share of the gateway's `held` */
+    size_t ignored;    /* bytes of the body discarded after a refusal */
 };
 
 /* ---- responses; each completes the request, and resumes its connection ---- */

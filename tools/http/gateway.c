@@ -263,6 +263,7 @@ void gateway_completed (void *argument, struct MHD_Connection *connection, void 
     gateway->held -= self->held;
     cw_result_clear (&self->order.call.result);
     bytes_clear (&self->key);
+    bytes_clear (&self->shortened);
     input_clear (&self->input);
     bytes_clear (&self->listing.after);
     buffer_clear (&self->body);

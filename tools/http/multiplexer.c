@@ -28,9 +28,13 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
     const cw_call_options_t more = {.ttl = order->call.op == CW_PUT ? order->ttl : 0,
                                     .field = order->field};
     data_request_init (prepared, &order->call);
-    data_request_add_options (prepared, &more);
-    if (order->call.op == CW_GET && order->fields)
+    if (order->call.op == CW_GET && order->whole) {
+        GIVE (request, &prepared->call.request, whole, true);
+        prepared->check = NULL; /* the reply has no values */
+    } else if (order->call.op == CW_GET && order->fields)
         GIVE (request, &prepared->call.request, fields, true);
+    else
+        data_request_add_options (prepared, &more);
 }
 
 multiplexer_t *multiplexer_new (const options_t *options)

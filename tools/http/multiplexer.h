@@ -17,7 +17,8 @@ typedef struct order {
     cw_call_t call;   /* a write needs a put_id; the time-out covers all tries */
     uint32_t ttl;     /* put: seconds until the value expires; 0: never */
     cw_bytes_t field; /* the field to access; empty: the key's own value */
-    bool fields;      /* get: the reply has all fields */
+    bool fields;      /* get: the reply has all fields, whatever `field` is */
+    bool whole;       /* get: the reply has the key's state instead */
     void (*done) (struct order *self);
     /* Set before `done` is called: */
     char why[512];  /* the error message; empty after CW_OK */

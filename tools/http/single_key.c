@@ -3,6 +3,10 @@
  *  A PUT or DELETE with If-Match goes straight to the store, which keeps versions that the tag does
  *  not cover as siblings. Without If-Match, it reads the key first and replaces the current values.
  *  With a field, all of this applies to that field.
+ *
+ *  A write with an Idempotency-Key may be a late resend. Only the store remembers the first try,
+ *  and only while its version is live. So such a write replaces nothing that its client has not
+ *  seen.
  */
 #include <inttypes.h>
 #include <stdlib.h>
@@ -10,6 +14,7 @@
 #include <xxhash.h>
 
 #include "gateway.h"
+#include "seen.h"
 #include "siblings.h"
 #include "tools/common/print.h"
 
@@ -22,12 +27,15 @@ static bool s_has_it (const exchange_t *self, const char *tag)
     return known && (!strcmp (known, "*") || strstr (known, tag));
 }
 
-/*  Responds with the count in digits, for a key without a value. */
-static void s_show_count (exchange_t *self, int64_t count)
+/*  Responds with `text` and its tag. The tag's digest covers the first `digested` bytes. */
+static void s_show_text (exchange_t *self, const char *type, size_t digested, siblings_form_t form)
 {
-    self->text = print_format ("%" PRId64, count);
-    exchange_answer (self, MHD_HTTP_OK, "application/octet-stream", self->text,
-                     strlen (self->text));
+    char *tag = tag_make (self->order.call.result.context,
+                          tag_digest (&(cw_bytes_t){self->text, digested}, 1, form));
+    exchange_answer (self, s_has_it (self, tag) ? MHD_HTTP_NOT_MODIFIED : MHD_HTTP_OK, type,
+                     self->text, strlen (self->text));
+    exchange_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
+    free (tag);
 }
 
 static void s_show (exchange_t *self)
@@ -35,7 +43,8 @@ static void s_show (exchange_t *self)
     const cw_result_t *result = &self->order.call.result;
     int64_t count;
     if (result->count == 0 && cw_count (result, &count)) {
-        s_show_count (self, count);
+        self->text = print_format ("%" PRId64, count);
+        s_show_text (self, "application/octet-stream", strlen (self->text), SIBLINGS_NONE);
         return;
     }
     bool single = result->count == 1;
@@ -59,16 +68,9 @@ static void s_show (exchange_t *self)
 /*  Responds with the whole key as one document, whose tag covers all of it. */
 static void s_show_fields (exchange_t *self)
 {
-    const cw_result_t *result = &self->order.call.result;
-    json_t *json = siblings_json (result);
-    exchange_write_json (self, json);
-    const cw_bytes_t text = {self->text, strlen (self->text)};
-    const cw_bytes_t line = {text.data, text.size - 1}; /* without its newline, as in bulk.c */
-    char *tag = tag_make (result->context, tag_digest (&line, 1, SIBLINGS_FIELDS));
-    exchange_answer (self, s_has_it (self, tag) ? MHD_HTTP_NOT_MODIFIED : MHD_HTTP_OK,
-                     "application/json", text.data, text.size);
-    exchange_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
-    free (tag);
+    exchange_write_json (self, siblings_json (&self->order.call.result));
+    /* Without its newline, as in bulk.c. */
+    s_show_text (self, "application/json", strlen (self->text) - 1, SIBLINGS_FIELDS);
 }
 
 static void s_got (order_t *order)
@@ -84,20 +86,40 @@ static void s_got (order_t *order)
 
 /* ---- writing ---- */
 
+static void s_confirm (exchange_t *self, cw_bytes_t context)
+{
+    exchange_answer (self, self->absent ? MHD_HTTP_CREATED : MHD_HTTP_NO_CONTENT, NULL, "", 0);
+    char *tag = tag_make (
+        context, tag_digest (&self->order.call.value, self->removes ? 0 : 1, SIBLINGS_NONE));
+    exchange_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
+    free (tag);
+}
+
+/*  Runs in a worker thread. */
+static void s_shorten (task_t *task, cw_client_t *client)
+{
+    exchange_t *self = (exchange_t *) task;
+    self->shortened = seen_shorten (client, &self->order.call, self->order.field);
+}
+
+static void s_shortened (task_t *task)
+{
+    exchange_t *self = (exchange_t *) task;
+    s_confirm (self, (cw_bytes_t){self->shortened.data, self->shortened.size});
+}
+
 static void s_written (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;
     const cw_call_t *call = &order->call;
-    if (call->status != CW_OK) {
+    if (call->status != CW_OK)
         exchange_fail (self, call->status, order->why);
-        return;
+    else if (tag_holds (call->result.context.size))
+        s_confirm (self, call->result.context);
+    else {
+        order->task = (task_t){.run = s_shorten, .done = s_shortened};
+        workers_submit (self->gateway->workers, &order->task);
     }
-    exchange_answer (self, self->absent ? MHD_HTTP_CREATED : MHD_HTTP_NO_CONTENT, NULL, "", 0);
-    if (call->op == CW_DELETE)
-        return;
-    char *tag = tag_make (call->result.context, tag_digest (&call->value, 1, SIBLINGS_NONE));
-    exchange_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
-    free (tag);
 }
 
 static void s_start_write (exchange_t *self)
@@ -107,7 +129,6 @@ static void s_start_write (exchange_t *self)
     call->op = self->removes ? CW_DELETE : CW_PUT;
     if (!self->removes)
         call->value = (cw_bytes_t){body.size ? (const void *) body.data : "", body.size};
-    call->options.put_id = self->put_id;
     self->order.done = s_written;
     multiplexer_start (self->gateway->multiplexer, &self->order);
 }
@@ -128,13 +149,62 @@ static bool s_meets_condition (exchange_t *self)
     else if (self->write == WRITE_EXISTING && !there)
         s_refuse_condition (self, "the key has no value");
     else if (self->write == WRITE_SAME && tag_hash (call->result.context) != self->tag.hash)
-        s_refuse_condition (self, "the key has changed: get it again, and send that ETag");
+        s_refuse_condition (self, TAG_CHANGED);
     else if (self->removes && !there)
         exchange_fail (self, CW_NOT_FOUND, "");
     else
         return true;
     return false;
 }
+
+/* ---- writes with an Idempotency-Key ---- */
+
+static void s_judged (order_t *order)
+{
+    exchange_t *self = (exchange_t *) order;
+    cw_status_t status = order->call.status;
+    seen_verdict_t verdict = seen_judge (&order->call, order->field);
+    if (self->write == WRITE_BLIND && verdict == SEEN_OVERTAKEN)
+        s_refuse_condition (self, TAG_CHANGED);
+    else if (self->write == WRITE_BLIND || verdict == SEEN_STORED)
+        s_start_write (self); /* also after SEEN_STORED: the first try may have too few copies */
+    else if (status == CW_OK || status == CW_NOT_FOUND || status == CW_BAD_REQUEST) /* 0.3.0 */
+        exchange_refuse (self, MHD_HTTP_PRECONDITION_REQUIRED, "precondition_required",
+                         "the key has a value, which a write with an Idempotency-Key replaces only "
+                         "by its ETag; get the key, and send its ETag in If-Match");
+    else
+        exchange_fail (self, status, order->why);
+}
+
+/*  Reads the key's state, and writes unless that would replace an unseen value. */
+static void s_start_judging (exchange_t *self)
+{
+    self->order.call.op = CW_GET;
+    self->order.whole = true;
+    self->order.done = s_judged;
+    multiplexer_start (self->gateway->multiplexer, &self->order);
+}
+
+/*  Derives the put_id from the Idempotency-Key and the request. A resend is then the same write at
+ *  any gateway, and another request with that text is another write. */
+static void s_name_write (exchange_t *self)
+{
+    self->order.call.options.put_id = self->put_id;
+    if (!self->named) {
+        cw_put_id (self->put_id);
+        return;
+    }
+    const bytes_t parts[] = {input_bytes (&self->input, "Idempotency-Key"),
+                             input_bytes (&self->input, "field"), self->tag.context,
+                             buffer_view (&self->body)};
+    XXH128_hash_t hash = {.low64 = (uint64_t) self->order.ttl << 1 | self->removes};
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
+        hash = XXH3_128bits_withSeed (parts[i].data, parts[i].size, hash.low64);
+    bytes_write_number (self->put_id, hash.high64, 8);
+    bytes_write_number (self->put_id + 8, hash.low64, 8);
+}
+
+/* ---- the read before a write ---- */
 
 static void s_start_read (exchange_t *self, unsigned r);
 
@@ -169,6 +239,10 @@ static void s_found (order_t *order)
     if (call->status == CW_OK || call->status == CW_NOT_FOUND ||
         (call->status == CW_INTERNAL && over)) {
         bool absent = call->status == CW_NOT_FOUND;
+        if (self->named && call->status == CW_OK && (over || self->write == WRITE_EXISTING)) {
+            s_start_judging (self);
+            return;
+        }
         if (call->status == CW_INTERNAL)
             call->status = CW_OK;
         if (!s_meets_condition (self))
@@ -195,20 +269,7 @@ static void s_start_read (exchange_t *self, unsigned r)
 
 /* ---- parsing the request ---- */
 
-/*  Derives the put_id from Idempotency-Key, so that a repeated request is one write. */
-static void s_name_write (exchange_t *self)
-{
-    const char *name = input_text (&self->input, "Idempotency-Key");
-    if (!name) {
-        cw_put_id (self->put_id);
-        return;
-    }
-    XXH128_canonical_t canonical;
-    XXH128_canonicalFromHash (&canonical, XXH3_128bits (name, strlen (name)));
-    memcpy (self->put_id, canonical.digest, sizeof self->put_id);
-}
-
-/*  Reads If-Match and If-None-Match of a write. Returns -1 after responding with an error. */
+/*  Reads the headers of a write. Returns -1 after responding with an error. */
 static int s_take_condition (exchange_t *self)
 {
     const char *match = input_text (&self->input, "If-Match");
@@ -217,6 +278,10 @@ static int s_take_condition (exchange_t *self)
     if (none && (match || strcmp (none, "*")))
         input_refuse (&self->input,
                       "in a PUT, If-None-Match must be `*`, and cannot be used with If-Match");
+    const char *name = input_text (&self->input, "Idempotency-Key");
+    self->named = name;
+    if (name && !*name)
+        input_refuse (&self->input, "Idempotency-Key is empty; send a new text for each write");
     if (exchange_is_refused (self))
         return -1;
     if (!match)
@@ -264,5 +329,8 @@ void object_begin (exchange_t *self)
         return;
     }
     options->context = (cw_bytes_t){self->tag.context.data, self->tag.context.size};
-    s_start_write (self);
+    if (self->named && !self->order.field.size) /* last-write-wins does not apply to fields */
+        s_start_judging (self);
+    else
+        s_start_write (self);
 }

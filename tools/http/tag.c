@@ -27,9 +27,14 @@ uint64_t tag_hash (cw_bytes_t context)
     return XXH3_64bits (context.data, context.size);
 }
 
+bool tag_holds (size_t size)
+{
+    return size <= LIMIT_HTTP_TAG_BYTES;
+}
+
 char *tag_make (cw_bytes_t context, uint64_t digest)
 {
-    if (context.size > LIMIT_HTTP_TAG_BYTES)
+    if (!tag_holds (context.size))
         return print_format ("\"~%016" PRIx64 ".%016" PRIx64 "\"", tag_hash (context), digest);
     size_t most = sodium_base64_ENCODED_LEN (context.size, TAG_VARIANT); /* with a NUL */
     char *text = memory_new (most + TAG_DIGEST_CHARS + 3, 1);
@@ -37,6 +42,11 @@ char *tag_make (cw_bytes_t context, uint64_t digest)
     sodium_bin2base64 (text + 1, most, context.data, context.size, TAG_VARIANT);
     snprintf (text + most, TAG_DIGEST_CHARS + 3, ".%016" PRIx64 "\"", digest);
     return text;
+}
+
+static bool s_is_hex (const char *text)
+{
+    return strspn (text, "0123456789abcdef") == TAG_DIGEST_CHARS;
 }
 
 int tag_read (tag_t *self, const char *text)
@@ -48,15 +58,14 @@ int tag_read (tag_t *self, const char *text)
     size_t size = strlen (text);
     const char *point = memchr (text, '.', size);
     if (size < TAG_DIGEST_CHARS + 4 || text[0] != '"' || text[size - 1] != '"' ||
-        point != text + size - TAG_DIGEST_CHARS - 2)
+        point != text + size - TAG_DIGEST_CHARS - 2 || !s_is_hex (point + 1))
         return -1;
     size -= TAG_DIGEST_CHARS + 3; /* the part between the quote and the dot */
     text++;
     if (*text == '~') {
-        char *end = NULL;
         self->kind = TAG_HASH;
-        self->hash = strtoull (text + 1, &end, 16);
-        return end == point && size == TAG_DIGEST_CHARS + 1 ? 0 : -1;
+        self->hash = strtoull (text + 1, NULL, 16);
+        return size == TAG_DIGEST_CHARS + 1 && s_is_hex (text + 1) ? 0 : -1;
     }
     self->kind = TAG_CONTEXT;
     self->context = (bytes_t){memory_new (size, 1), 0, BYTES_ALONE};

@@ -5,7 +5,8 @@
  *  strong.
  *
  *  A context too long for a header is replaced by its hash: "~HASH.DIGEST". A write then reads the
- *  key again, and proceeds if it is unchanged.
+ *  key again, and proceeds if it is unchanged. That works only for the context of a read, so the
+ *  long context of a write is shortened first (seen.h).
  */
 #ifndef CARTWHEEL_TAG_H
 #define CARTWHEEL_TAG_H
@@ -16,8 +17,13 @@
 /*  The digest of values in one of their response forms. */
 uint64_t tag_digest (const cw_bytes_t *values, size_t count, unsigned form);
 
+/*  Whether a tag has room for a context of this size. */
+bool tag_holds (size_t size);
+
 /*  The tag with its quotes; the caller frees it. */
 char *tag_make (cw_bytes_t context, uint64_t digest);
+
+#define TAG_CHANGED "the key has changed since that ETag; get it again, and send the new ETag"
 
 typedef enum { TAG_NONE, TAG_ANY, TAG_CONTEXT, TAG_HASH } tag_kind_t;
 

@@ -1,0 +1,30 @@
+/*  seen.h - compares the versions that a client has seen with the state of its key.
+ *
+ *  Elsewhere the gateway treats a context as opaque bytes. Here it opens one, to keep an ETag short
+ *  and to recognize a resent write. Both need a get with `whole`.
+ */
+#ifndef CARTWHEEL_SEEN_H
+#define CARTWHEEL_SEEN_H
+
+#include "client/cartwheel.h"
+#include "messages/bytes.h"
+
+/*  Reads the key, and returns a context to use in place of the one in a write's result. The caller
+ *  owns it. It blocks, so call it in a worker thread.
+ *
+ *  A context grows with each field that is written with it (core/context.h). The new one covers the
+ *  same live versions without naming their fields. If that is too long for a header, it covers
+ *  fewer: a later write may then leave a sibling, but never replaces an unseen value. */
+bytes_t seen_shorten (cw_client_t *client, const cw_call_t *write, cw_bytes_t field);
+
+typedef enum {
+    SEEN_STORED,    /* the version of an earlier try is live */
+    SEEN_OVERTAKEN, /* under last-write-wins, the write would replace an unseen version */
+    SEEN_NEITHER
+} seen_verdict_t;
+
+/*  Judges a write by its context and put_id. `call` has them, and the result of a get with
+ *  `whole`. */
+seen_verdict_t seen_judge (const cw_call_t *call, cw_bytes_t field);
+
+#endif
