@@ -34,6 +34,7 @@ cluster_tests = \
 	%D%/test_hostile.py \
 	%D%/test_http.py \
 	%D%/test_http_input.py \
+	%D%/test_http_tls.py \
 	%D%/test_import.py \
 	%D%/test_import_model.py \
 	%D%/test_install.py \

@@ -32,7 +32,7 @@ from test_guides import SOURCE, blocks, pattern
 SECONDS = 30
 TOKEN = "0123456789abcdef-a.b"
 JSON = {"Content-Type": "application/json"}
-METHODS = {"/keys/{key}": ("get", "head", "put", "delete", "post"), "/keys": ("get", "post"), "/ping": ("get",), "/openapi.json": ("get",)}
+METHODS = {"/keys/{key}": ("get", "head", "put", "delete", "post"), "/keys": ("get", "post"), "/ping": ("get", "head", "options"), "/openapi.json": ("get",)}
 # An answer that takes a server with hundreds of MB of values under way.
 RARE = {("/keys", "post", 503)}
 seen = collections.defaultdict(set)  # (path, method) of the document: codes
@@ -212,6 +212,13 @@ class Http(ClusterCase):
             line.request("GET", self.http.url + "/ping")
             self.assertEqual(line.getresponse().status, 200)
 
+    def test_health_checks(self):
+        for method in ("GET", "HEAD", "OPTIONS"):
+            self.expect(200, method, "/ping")
+            with contextlib.closing(self.http.connect()) as line:
+                line.send(b"%s /ping HTTP/1.0\r\n\r\n" % method.encode())
+                self.assertIn(b" 200 ", line.sock.makefile("rb").readline())
+
     def test_sent_again(self):
         path = "/keys/again"
         tag = self.expect(201, "PUT", path, "0")[0]["ETag"]
@@ -364,7 +371,8 @@ class Http(ClusterCase):
         with Gateway(node.endpoint) as told:
             for status, code in codes.items():
                 node.script = [status]
-                for method, path in (("GET", "/keys/k"), ("HEAD", "/keys/k"), ("GET", "/keys?after=AAAAAQAAAAA"), ("GET", "/ping")):
+                for method, path in (("GET", "/keys/k"), ("HEAD", "/keys/k"), ("GET", "/keys?after=AAAAAQAAAAA"), ("GET", "/ping"),
+                                     ("HEAD", "/ping"), ("OPTIONS", "/ping")):
                     self.assertEqual(told.ask(method, path)[0], code, (method, path, status))
             tag = '"Yw.0123456789abcdef"'  # of the context "c"
             for status, code in {**codes, **more}.items():

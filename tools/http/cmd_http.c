@@ -16,8 +16,9 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     command_exit_t result =
         gateway_begin (&gateway, listen, options_text (options, "--token"), options);
     if (result == COMMAND_DONE) {
-        command_say ("http://%s/keys/KEY serves the keys of %s until Ctrl-C%s", listen,
-                     options->endpoints, gateway.token ? "; requests need the token" : "");
+        command_say ("%s://%s/keys/KEY serves the keys of %s until Ctrl-C%s",
+                     http_server_scheme (&gateway.http), listen, options->endpoints,
+                     gateway.token ? "; requests need the token" : "");
         gateway_serve (&gateway, signals);
     }
     gateway_end (&gateway);
@@ -30,6 +31,7 @@ static const option_t s_options[] = {
     {"--token", "FILE",
      .help = "file with the token that clients must send as `Authorization: Bearer TOKEN` "
              "(default: the token in $CARTWHEEL_HTTP_TOKEN)"},
+    HTTP_SERVER_OPTIONS,
     {0},
 };
 

@@ -62,6 +62,8 @@ static const gateway_route_t s_routes[] = {
     {"/keys", "GET", listing_begin, ON_LIST},
     {"/keys", "POST", bulk_begin, ON_BULK},
     {"/ping", "GET", s_ping, ON_INFO},
+    {"/ping", "HEAD", s_ping, ON_INFO},
+    {"/ping", "OPTIONS", s_ping, ON_INFO}, /* the default of HAProxy's checks */
     {"/openapi.json", "GET", s_show_description, ON_INFO},
     {0},
 };
@@ -70,9 +72,9 @@ static const gateway_route_t s_routes[] = {
  *  in front (RFC 9112, 3.2.2). */
 static const char *s_path (const char *target)
 {
-    if (strncasecmp (target, "http://", 7))
+    if (strncasecmp (target, "http://", 7) && strncasecmp (target, "https://", 8))
         return target;
-    const char *path = strchr (target + 7, '/');
+    const char *path = strchr (strchr (target, '/') + 2, '/');
     return path ? path : "/";
 }
 
@@ -331,7 +333,7 @@ command_exit_t gateway_begin (gateway_t *self, const char *listen, const char *t
                               const options_t *options)
 {
     *self = (gateway_t){.options = options, .routes = s_routes};
-    command_exit_t result = http_server_resolve (&self->http, listen, "127.0.0.1:7190");
+    command_exit_t result = http_server_resolve (&self->http, listen, "127.0.0.1:7190", options);
     if (result != COMMAND_DONE)
         return result;
     if (auth_read_token (token_file, &self->token))
@@ -387,9 +389,7 @@ void gateway_serve (gateway_t *self, int signals)
 
 void gateway_end (gateway_t *self)
 {
-    if (self->http.daemon)
-        MHD_stop_daemon (self->http.daemon);
-    self->http.daemon = NULL;
+    http_server_end (&self->http);
     gateway_disconnect (self);
     if (self->token)
         memset (self->token, 0, strlen (self->token));

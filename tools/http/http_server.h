@@ -1,7 +1,7 @@
 /*  http_server.h - the shared part of the HTTP servers of `cartwheel web` and `cartwheel http`.
  *
- *  It has the listening address, the event loop's helpers, and the origin checks. A page of another
- *  site must not send requests through an authorised user's browser. So a request must not be
+ *  It has the address, TLS, the event loop's helpers, and the origin checks. A page of another site
+ *  must not send requests through an authorised user's browser. So a request must not be
  *  cross-site, and must name the server by an IP address, `localhost` or the name in --listen. The
  *  second rule defeats DNS rebinding.
  */
@@ -18,8 +18,17 @@ typedef struct {
     struct MHD_Daemon *daemon; /* NULL: it does not run */
     endpoint_t listen;
     struct sockaddr_storage address;
-    bool local; /* only this machine can reach it */
+    bool local;              /* only this machine can reach it */
+    char *certificate, *key; /* of TLS, as PEM; owned; NULL: plain HTTP */
+    unsigned hurried;        /* polls in a row without a wait */
 } http_server_t;
+
+/*  The options of both commands that http_server_resolve reads, beside --listen. */
+/* clang-format off */
+#define HTTP_SERVER_OPTIONS                                                                        \
+    {"--tls-certificate", "FILE", .help = "serve HTTPS with this certificate chain (PEM)"},        \
+    {"--tls-key", "FILE", .help = "private key of that certificate (PEM, without a password)"}
+/* clang-format on */
 
 /*  The request handlers, and the server's limits. */
 typedef struct {
@@ -31,21 +40,27 @@ typedef struct {
     unsigned idle_s;
 } http_server_options_t;
 
-/*  Resolves `listen`, which is ADDRESS:PORT like `example`. Returns COMMAND_DONE, or prints the
- *  error and returns the exit status. */
-command_exit_t http_server_resolve (http_server_t *self, const char *listen, const char *example);
+/*  Resolves `listen`, which is ADDRESS:PORT like `example`, and reads the files for TLS. Returns
+ *  COMMAND_DONE, or prints the error and returns the exit status. Always call http_server_end. */
+command_exit_t http_server_resolve (http_server_t *self, const char *listen, const char *example,
+                                    const options_t *options);
 /*  Starts listening; returns like http_server_resolve. `handle` gets paths and parameters
  *  undecoded. */
 command_exit_t http_server_begin (http_server_t *self, const char *listen,
                                   const http_server_options_t *options);
+void http_server_end (http_server_t *self);
+
+/*  "http" or "https". */
+const char *http_server_scheme (const http_server_t *self);
 
 /*  The descriptor to poll for input, and the poll's time-out, at most `most_ms`. Call MHD_run after
  *  the poll. */
 int http_server_descriptor (const http_server_t *self);
-long http_server_timeout_ms (const http_server_t *self, long most_ms);
+long http_server_timeout_ms (http_server_t *self, long most_ms);
 
 /*  Whether the header Host is an IP address, `localhost` or the name in --listen. A name from a DNS
- *  rebinding attack is none of these. */
+ *  rebinding attack is none of these. No browser omits the header, so `host` may be NULL. With TLS
+ *  any name passes: the browser has compared it with the certificate. */
 bool http_server_is_own_host (const http_server_t *self, const char *host);
 /*  Whether the header Sec-Fetch-Site marks a request from another site's page. */
 bool http_server_is_cross_site (const char *fetch_site);

@@ -68,7 +68,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         int signals = s_catch_signals ();
         result = server_begin (&server, listen, options, access, &poller, &events);
         if (result == COMMAND_DONE) {
-            command_say ("http://%s/ shows the cluster until Ctrl-C%s%s", listen,
+            command_say ("%s://%s/ shows the cluster until Ctrl-C%s%s",
+                         http_server_scheme (&server.proxy.gateway.http), listen,
                          server.proxy.gateway.http.local
                              ? ""
                              : "; anyone who can reach that address can view it without a password",
@@ -88,6 +89,7 @@ static const option_t s_options[] = {
     {"--token", "FILE", .help = "file with the token that the page asks for"},
     {"--operate", .help = "let the page write keys and change the members; requires --token or "
                           "$CARTWHEEL_HTTP_TOKEN"},
+    HTTP_SERVER_OPTIONS,
     {"--monitor", "ENDPOINT",
      .help = "take events only from this endpoint, a node's listen/monitor (default: "
              "$CARTWHEEL_MONITOR, or all nodes)"},

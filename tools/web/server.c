@@ -50,8 +50,8 @@ static enum MHD_Result s_send_text (struct MHD_Connection *connection, unsigned 
                    MHD_create_response_from_buffer (strlen (text), text, MHD_RESPMEM_MUST_FREE));
 }
 
-static enum MHD_Result s_refuse (struct MHD_Connection *connection, unsigned code,
-                                 const char *sentence)
+static enum MHD_Result s_say (struct MHD_Connection *connection, unsigned code,
+                              const char *sentence)
 {
     return s_send_text (connection, code, "text/plain; charset=utf-8",
                         print_format ("%s\n", sentence));
@@ -122,8 +122,8 @@ static enum MHD_Result s_feed (server_t *self, struct MHD_Connection *connection
     struct MHD_Response *response = feed_open (&self->feed, connection);
     if (response)
         return s_send (connection, MHD_HTTP_OK, "text/event-stream", response);
-    return s_refuse (connection, MHD_HTTP_SERVICE_UNAVAILABLE,
-                     "Too many browser tabs follow the events; close some.");
+    return s_say (connection, MHD_HTTP_SERVICE_UNAVAILABLE,
+                  "Too many browser tabs follow the events; close some.");
 }
 
 static enum MHD_Result s_inspect (server_t *self, struct MHD_Connection *connection, void **state)
@@ -133,16 +133,16 @@ static enum MHD_Result s_inspect (server_t *self, struct MHD_Connection *connect
     snprintf (key, sizeof key, "%s", text ? text : "");
     size_t size = MHD_http_unescape (key);
     if (!size || size > LIMIT_KEY_BYTES)
-        return s_refuse (connection, MHD_HTTP_BAD_REQUEST,
-                         "Give a key of 1 to 1024 bytes: /api/inspect?key=cart");
+        return s_say (connection, MHD_HTTP_BAD_REQUEST,
+                      "Give a key of 1 to 1024 bytes: /api/inspect?key=cart");
     if (!poller_view_source (self->poller) || !proxy_connect (&self->proxy))
-        return s_refuse (connection, MHD_HTTP_BAD_GATEWAY, "No node answers.");
+        return s_say (connection, MHD_HTTP_BAD_GATEWAY, "No node answers.");
     if (self->proxy.inspections < LIMIT_WEB_INSPECTIONS_COUNT) {
         *state = inspection_begin (&self->proxy, bytes_view (key, size), connection);
         return MHD_YES;
     }
-    return s_refuse (connection, MHD_HTTP_SERVICE_UNAVAILABLE,
-                     "Too many keys are being inspected; try again in a moment.");
+    return s_say (connection, MHD_HTTP_SERVICE_UNAVAILABLE,
+                  "Too many keys are being inspected; try again in a moment.");
 }
 
 static enum MHD_Result s_find (server_t *self, struct MHD_Connection *connection, const char *path,
@@ -152,6 +152,10 @@ static enum MHD_Result s_find (server_t *self, struct MHD_Connection *connection
         if (!strcmp (path, s_reports[i].path))
             return s_send_text (connection, MHD_HTTP_OK, s_reports[i].type,
                                 s_reports[i].make (self->poller));
+    if (!strcmp (path, "/ping"))
+        return poller_view_source (self->poller)
+                   ? s_say (connection, MHD_HTTP_OK, "A node answers.")
+                   : s_say (connection, MHD_HTTP_SERVICE_UNAVAILABLE, "No node answers.");
     if (!strcmp (path, "/api/events"))
         return s_feed (self, connection);
     if (!strcmp (path, "/api/inspect"))
@@ -162,9 +166,9 @@ static enum MHD_Result s_find (server_t *self, struct MHD_Connection *connection
             return s_send (connection, MHD_HTTP_OK, s_type (name),
                            MHD_create_response_from_buffer (files[i].size, (void *) files[i].data,
                                                             MHD_RESPMEM_PERSISTENT));
-    return s_refuse (connection, MHD_HTTP_NOT_FOUND,
-                     "There is no such page. There are /, /metrics, /api/status, /api/ring, "
-                     "/api/history, /api/events and /api/inspect?key=KEY.");
+    return s_say (connection, MHD_HTTP_NOT_FOUND,
+                  "There is no such page. There are /, /metrics, /ping, /api/status, /api/ring, "
+                  "/api/history, /api/events and /api/inspect?key=KEY.");
 }
 
 /*  Called when a request's headers arrive, when it is complete, and when its `inspect` has
@@ -187,19 +191,19 @@ static enum MHD_Result s_handle (void *argument, struct MHD_Connection *connecti
                             text ? text : memory_string (""));
     }
     if (strcmp (method, MHD_HTTP_METHOD_GET) && strcmp (method, MHD_HTTP_METHOD_HEAD))
-        return s_refuse (connection, MHD_HTTP_METHOD_NOT_ALLOWED,
-                         "This path accepts only GET and HEAD.");
+        return s_say (connection, MHD_HTTP_METHOD_NOT_ALLOWED,
+                      "This path accepts only GET and HEAD.");
     if (!*state) { /* a response before the request is complete closes the connection */
         *state = self;
         return MHD_YES;
     }
     if (!http_server_is_own_host (&self->proxy.gateway.http, s_header (connection, "Host")))
-        return s_refuse (
+        return s_say (
             connection, MHD_HTTP_MISDIRECTED_REQUEST,
             "The Host header must be this server's address, localhost, or the name in --listen.");
     if (s_foreign (connection, path))
-        return s_refuse (connection, MHD_HTTP_FORBIDDEN,
-                         "Cross-origin requests are not allowed; open this address directly.");
+        return s_say (connection, MHD_HTTP_FORBIDDEN,
+                      "Cross-origin requests are not allowed; open this address directly.");
     return s_find (self, connection, path, state);
 }
 
@@ -219,7 +223,7 @@ command_exit_t server_begin (server_t *self, const char *listen, const options_t
 {
     *self = (server_t){.poller = poller, .feed = {.events = events}};
     command_exit_t result =
-        http_server_resolve (&self->proxy.gateway.http, listen, "127.0.0.1:7180");
+        http_server_resolve (&self->proxy.gateway.http, listen, "127.0.0.1:7180", options);
     if (result != COMMAND_DONE)
         return result;
     if (proxy_begin (&self->proxy, options, access, poller))
