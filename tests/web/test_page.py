@@ -243,7 +243,7 @@ class Operating(ClusterCase):
         self.assertEqual(fields(), {b"views": 2 ** 53 - 2})
         do("text=Delete key", then={"#entry-note": "This key has no value"})
         do("#keys-new", ("fill", "#edit-key", "cart/1"), ("fill", "#edit-value", "new"),
-           "#edit-save", then={"#edit-note": "the key has a value already"})
+           "#edit-save", then={"#edit-note": "the key already has a value"})
         do(("fill", "#edit-key", r"\xff?"), "#edit-save", closed)
         self.assertEqual(self.get(b"\xff?")["values"], [b"new"])
         self.put(b"a/b #1 50% \xc3\xbc", b"linked")

@@ -26,9 +26,10 @@ static int s_take (const char *from, char *text, char **token)
         *token = memory_string (text);
         return 0;
     }
-    command_say ("the token in %s has to be %u characters or more, of letters, digits and -._~+/=; "
-                 "make one: openssl rand -hex 32",
-                 from, AUTH_TOKEN_CHARS);
+    command_say (
+        "the token in %s must have at least %u characters, and only letters, digits and -._~+/=; "
+        "create one with `openssl rand -hex 32`",
+        from, AUTH_TOKEN_CHARS);
     return -1;
 }
 
@@ -98,7 +99,7 @@ bool auth_admits (exchange_t *self)
         return true;
     exchange_refuse (
         self, MHD_HTTP_UNAUTHORIZED, "unauthorized",
-        "send the token that this server was started with: Authorization: Bearer TOKEN");
+        "the token is missing or wrong; send it in the header Authorization: Bearer TOKEN");
     exchange_add_header (self, MHD_HTTP_HEADER_WWW_AUTHENTICATE, "Bearer");
     return false;
 }

@@ -232,7 +232,7 @@ static void s_run (task_t *task, cw_client_t *client)
         self->order.call.status = CW_BAD_REQUEST;
         snprintf (self->order.why, sizeof self->order.why,
                   "the body must be a JSON array of 1 to %u calls%s%s", LIMIT_HTTP_BULK_COUNT,
-                  calls ? "" : "; it cannot be read: ", calls ? "" : error.text);
+                  calls ? "" : "; it is not valid: ", calls ? "" : error.text);
         json_decref (calls);
         return;
     }
@@ -254,7 +254,7 @@ void bulk_begin (exchange_t *self)
     const char *type = exchange_header (self, MHD_HTTP_HEADER_CONTENT_TYPE);
     if (!type || strncasecmp (type, "application/json", 16)) {
         exchange_refuse (self, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE, "bad_request",
-                         "send the calls as JSON: Content-Type: application/json");
+                         "send the calls as JSON, with the header Content-Type: application/json");
         return;
     }
     exchange_fill_order (self);

@@ -66,20 +66,23 @@ static outcome_t s_outcome (cw_status_t status)
     switch (status) {
     case CW_OK: return (outcome_t){MHD_HTTP_OK, ""};
     case CW_NOT_FOUND: return (outcome_t){MHD_HTTP_NOT_FOUND, "the key has no value"};
-    case CW_BAD_REQUEST: return (outcome_t){MHD_HTTP_BAD_REQUEST, "correct the request"};
+    case CW_BAD_REQUEST:
+        return (outcome_t){MHD_HTTP_BAD_REQUEST, "correct the request, and send it again"};
     case CW_BAD_CONTEXT:
         return (outcome_t){MHD_HTTP_PRECONDITION_FAILED,
                            "send an ETag from a response for this key"};
-    case CW_TOO_LARGE: return (outcome_t){MHD_HTTP_CONTENT_TOO_LARGE, "store it as several values"};
+    case CW_TOO_LARGE:
+        return (outcome_t){MHD_HTTP_CONTENT_TOO_LARGE,
+                           "send less data, or split it over several keys"};
     case CW_TOO_MANY_SIBLINGS:
         return (outcome_t){
             MHD_HTTP_CONFLICT,
-            "get the key, merge its siblings, and put the result with the get's ETag in If-Match"};
+            "get the key, merge its values, and put the result with that ETag in If-Match"};
     case CW_UNAVAILABLE:
         return (outcome_t){MHD_HTTP_SERVICE_UNAVAILABLE,
-                           "nothing was stored; try again in a moment, or with a smaller r or w"};
+                           "nothing was stored; try again in a moment, or use a smaller r or w"};
     case CW_TIMEOUT:
-        return (outcome_t){MHD_HTTP_GATEWAY_TIMEOUT, "try again, or with a longer timeout"};
+        return (outcome_t){MHD_HTTP_GATEWAY_TIMEOUT, "try again, or use a longer timeout"};
     case CW_UNKNOWN:
         return (outcome_t){MHD_HTTP_GATEWAY_TIMEOUT,
                            "the write may or may not have been stored; get the key before you "
@@ -92,10 +95,10 @@ static outcome_t s_outcome (cw_status_t status)
                            "nothing was stored; a node's disk is full: free some space"};
     case CW_FORBIDDEN:
         return (outcome_t){MHD_HTTP_FORBIDDEN,
-                           "give `cartwheel http` a certificate that may do this"};
+                           "start the gateway with a --certificate that the nodes allow"};
     case CW_INTERNAL:
         return (outcome_t){MHD_HTTP_INTERNAL_SERVER_ERROR,
-                           "see the node's log; a put or a delete replaces a damaged value"};
+                           "see the node's log; if the value is damaged, put or delete the key"};
     case CW_NO_NODE:
         return (outcome_t){MHD_HTTP_SERVICE_UNAVAILABLE,
                            "nothing was stored; check the nodes with `cartwheel status`"};

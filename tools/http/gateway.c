@@ -131,7 +131,7 @@ static void s_route (exchange_t *self, const char *path, const char *method)
                          "unknown path; the paths are /keys/KEY, /keys, /ping and /openapi.json");
         return;
     }
-    char *sentence = print_format ("this path takes %s", allowed);
+    char *sentence = print_format ("this path does not take that method; use %s", allowed);
     exchange_refuse (self, MHD_HTTP_METHOD_NOT_ALLOWED, "bad_method", sentence);
     exchange_add_header (self, MHD_HTTP_HEADER_ALLOW, allowed);
     free (sentence);

@@ -102,7 +102,8 @@ void listing_begin (exchange_t *self)
     listing->limit = (unsigned) input_number (&self->input, "limit", LISTING_KEYS);
     listing->prefix = input_bytes (&self->input, "prefix");
     if (s_read_cursor (listing, input_bytes (&self->input, "after")))
-        input_refuse (&self->input, "after must be the `next` of the previous page");
+        input_refuse (&self->input,
+                      "after is not valid; send the value of `next` from the previous page");
     if (exchange_is_refused (self))
         return;
     self->order.task = (task_t){.run = s_run, .done = exchange_show_text};

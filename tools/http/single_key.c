@@ -145,9 +145,9 @@ static bool s_meets_condition (exchange_t *self)
     cw_call_t *call = &self->order.call;
     bool there = call->status == CW_OK;
     if (self->write == WRITE_NEW && there)
-        s_refuse_condition (self, "the key has a value already");
+        s_refuse_condition (self, "the key already has a value");
     else if (self->write == WRITE_EXISTING && !there)
-        s_refuse_condition (self, "the key has no value");
+        s_refuse_condition (self, "the key has no value, and If-Match: * requires one");
     else if (self->write == WRITE_SAME && tag_hash (call->result.context) != self->tag.hash)
         s_refuse_condition (self, TAG_CHANGED);
     else if (self->removes && !there)
