@@ -9,6 +9,7 @@ EXTRA_DIST += %D%/corpus %D%/run \
 	%D%/fuzz_disk.c \
 	%D%/fuzz_gossip.c \
 	%D%/fuzz_handoff.c \
+	%D%/fuzz_http.c \
 	%D%/fuzz_replica.c \
 	%D%/rings.c %D%/rings.h \
 	%D%/stage.c %D%/stage.h
@@ -23,6 +24,10 @@ fuzz_library = \
 	store/memory_store.c \
 	store/record.c \
 	store/store.c \
+	tools/common/print.c \
+	tools/common/utf8.c \
+	tools/http/input.c \
+	tools/http/tag.c \
 	%D%/feed.c \
 	%D%/rings.c \
 	%D%/stage.c
@@ -32,6 +37,6 @@ FUZZ_SECONDS = 60
 fuzz:
 	@cd $(srcdir) && CLANG='$(CLANG)' FUZZ_SECONDS='$(FUZZ_SECONDS)' FUZZ_BUILD='$(abs_builddir)/fuzz-build' \
 	    FUZZ_FLAGS='$(AM_CPPFLAGS) -DPACKAGE_VERSION="\"$(PACKAGE_VERSION)\""' \
-	    FUZZ_LIBS='$(MSGPACK_LIBS) $(XXHASH_LIBS)' \
+	    FUZZ_LIBS='$(MSGPACK_LIBS) $(XXHASH_LIBS) $(JANSSON_LIBS) $(SODIUM_LIBS) $(CSV_LIBS)' \
 	    $(SHELL_FOR_TESTS) %D%/run $(filter %.c,$(libmessages_a_SOURCES) $(libcore_a_SOURCES) $(fuzz_library))
 .PHONY: fuzz
