@@ -116,7 +116,7 @@ class Input(GatewayCase):
                  ("delete", "etag", self.before[0] + "\0"), ("get", "etag", self.before[0]),
                  ("get", "value", ""), ("put", "EX", 60), ("put", "amount", 5), ("put", "w", 1),
                  ("put", "value", {"a": 1}), ("put", "value", {"base64": "Y"}), ("put", "value", None),
-                 ("get", "key", None), ("get", "op", "get\0")]
+                 ("put", "value", {"base64": "YQ\u00e9"}), ("get", "key", None), ("get", "op", "get\0")]
         answers = self.http.json("POST", "/keys", [{"op": op, "key": "k", name: value} for op, name, value in wrong])
         for (_, name, _), answer in zip(wrong, answers, strict=True):
             self.assertEqual(answer["status"], "bad_request", name)

@@ -24,6 +24,7 @@ fuzz_library = \
 	store/memory_store.c \
 	store/record.c \
 	store/store.c \
+	tools/common/base64.c \
 	tools/common/print.c \
 	tools/common/utf8.c \
 	tools/http/input.c \

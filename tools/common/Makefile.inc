@@ -3,6 +3,7 @@
 cartwheel_SOURCES += \
 	%D%/archive.c %D%/archive.h \
 	%D%/atomic_file.c %D%/atomic_file.h \
+	%D%/base64.c %D%/base64.h \
 	%D%/descriptors.c %D%/descriptors.h \
 	%D%/print.c %D%/print.h \
 	%D%/progress_bar.c %D%/progress_bar.h \

@@ -5,13 +5,13 @@
 #include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "tools/common/base64.h"
 #include "tools/common/print.h"
 
 #define INPUT_SHOWN_BYTES 64u /* of an unknown name, in a message */
@@ -321,15 +321,13 @@ static void s_take_member (input_t *self, const row_t *row, const json_t *json)
     const json_t *coded = json_object_size (json) == 1 ? json_object_get (json, "base64") : NULL;
     bytes_t text = s_string (coded ? coded : json);
     input_value_t *value = s_keep (self, row, text);
-    bytes_t *run = &value->bytes;
     value->number = row->kind == FLAG ? json_is_true (json) : json_integer_value (json);
     bool readable = row->kind == FLAG     ? json_is_boolean (json)
                     : row->kind == NUMBER ? json_is_integer (json)
                                           : json_is_string (coded ? coded : json);
     if (readable && coded) {
-        readable = !sodium_base642bin (run->data, run->size, (const char *) text.data, text.size,
-                                       NULL, &run->size, NULL, sodium_base64_VARIANT_ORIGINAL);
-        run->data[run->size] = 0;
+        bytes_clear (&value->bytes);
+        readable = !base64_decode (text, sodium_base64_VARIANT_ORIGINAL, NULL, &value->bytes);
     }
     s_check (self, value, readable);
 }

@@ -4,7 +4,6 @@
  *  `cartwheel http` can serve the next page. A slow page ends early, with fewer keys and a
  *  cursor.
  */
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,6 +11,7 @@
 #include "gateway.h"
 #include "messages/memory.h"
 #include "tools/cli/key.h"
+#include "tools/common/base64.h"
 #include "tools/common/print.h"
 
 #define LISTING_KEYS 1000u    /* default size of a page */
@@ -40,16 +40,14 @@ static int s_read_cursor (listing_t *listing, bytes_t text)
 {
     if (!text.size)
         return 0;
-    uint8_t *bytes = memory_new (text.size, 1);
-    size_t size = 0;
-    int rc = sodium_base642bin (bytes, text.size, (const char *) text.data, text.size, NULL, &size,
-                                NULL, LISTING_VARIANT);
-    if (rc == 0 && size >= LISTING_HEAD_BYTES) {
-        listing->partitions = (uint32_t) bytes_read_number (bytes, 4);
-        listing->partition = (uint32_t) bytes_read_number (bytes + 4, 4);
-        listing->after = bytes_copy (bytes + LISTING_HEAD_BYTES, size - LISTING_HEAD_BYTES);
+    bytes_t bytes;
+    if (!base64_decode (text, LISTING_VARIANT, NULL, &bytes) && bytes.size >= LISTING_HEAD_BYTES) {
+        listing->partitions = (uint32_t) bytes_read_number (bytes.data, 4);
+        listing->partition = (uint32_t) bytes_read_number (bytes.data + 4, 4);
+        listing->after =
+            bytes_copy (bytes.data + LISTING_HEAD_BYTES, bytes.size - LISTING_HEAD_BYTES);
     }
-    free (bytes);
+    bytes_clear (&bytes);
     return listing->partition < listing->partitions ? 0 : -1;
 }
 

@@ -2,13 +2,13 @@
 #include "tag.h"
 
 #include <inttypes.h>
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 #include <xxhash.h>
 
 #include "messages/limits.h"
 #include "messages/memory.h"
+#include "tools/common/base64.h"
 #include "tools/common/print.h"
 
 #define TAG_VARIANT sodium_base64_VARIANT_URLSAFE_NO_PADDING
@@ -68,9 +68,7 @@ int tag_read (tag_t *self, const char *text)
         return size == TAG_DIGEST_CHARS + 1 && s_is_hex (text + 1) ? 0 : -1;
     }
     self->kind = TAG_CONTEXT;
-    self->context = (bytes_t){memory_new (size, 1), 0, BYTES_ALONE};
-    int rc = sodium_base642bin (self->context.data, size, text, size, NULL, &self->context.size,
-                                NULL, TAG_VARIANT);
+    int rc = base64_decode (bytes_view (text, size), TAG_VARIANT, NULL, &self->context);
     return rc || !self->context.size ? -1 : 0;
 }
 
