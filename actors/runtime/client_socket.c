@@ -40,6 +40,9 @@ client_socket_t *client_socket_new (listen_t listen, uint64_t value_bytes, drop_
     zsock_set_linger (self->socket, LINGER_MS);
     /* Else a reply to a closed connection counts as sent. */
     zsock_set_router_mandatory (self->socket, 1);
+    /* Else a client that returns with its ZMQ_ROUTING_ID is ignored, until the node notices that
+     * the old connection is broken. */
+    zsock_set_router_handover (self->socket, 1);
     zmq_msg_init (&self->identity);
     zmq_msg_init (&self->body);
     self->limit = connection_limit_new (self->socket, CONNECTION_LIMIT_CLIENTS, listen);

@@ -58,6 +58,17 @@ class Transport(Shared):
         self.client.send({"op": "ping", "id": 2})
         self.assertEqual({self.client.receive()["id"], self.client.receive()["id"]}, {1, 2})
 
+    def test_a_client_returns_with_its_routing_id(self):
+        """To the node, the earlier connections look alive."""
+        for _ in range(3):
+            client = self.new_client()
+            client.close()
+            client.socket = zmq.Context.instance().socket(zmq.DEALER)
+            client.socket.routing_id, client.socket.linger = b"till 7", 0
+            client.socket.reconnect_ivl = -1
+            client.socket.connect(client.endpoint)
+            self.assertEqual(client.op("ping")["status"], "ok")
+
     def test_two_body_frames(self):
         for frames in ((pack({"op": "ping"}),) * 2, (pack({"op": "ping"}), b""), (b"", b""), (b"a",) * 20):
             self.client.send_frames(b"", *frames)
