@@ -33,6 +33,7 @@ EXTRA_DIST += \
 	%D%/node/arguments.js \
 	%D%/node/certificate.js \
 	%D%/node/cluster.js \
+	%D%/node/curve.js \
 	%D%/node/error.js \
 	%D%/node/examples/best_seller.js \
 	%D%/node/examples/cart.js \
@@ -48,6 +49,7 @@ EXTRA_DIST += \
 	%D%/node/prepare.js \
 	%D%/node/reply.js \
 	%D%/node/turns.js \
+	%D%/node/zmtp.js \
 	%D%/packages \
 	%D%/python/README.md \
 	%D%/python/backend.py \

@@ -20,6 +20,55 @@ export function refuse (name, wanted, given) {
   throw new CartwheelError("bad_request", `${name}: ${wanted}, not ${shown(given)}`);
 }
 
+const COMMON = ["timeout", "strict", "explain"];
+/*  The options of each call, as in index.d.ts. Those of `ask` are fields, which the node checks. */
+const OPTIONS = {
+  Client: ["timeout", "direct", "certificate", "serverKeys", "logger"],
+  get: ["field", "fields", "floor", "r", ...COMMON],
+  put: ["context", "field", "ttl", "putId", "w", ...COMMON],
+  delete: ["field", "putId", "w", ...COMMON],
+  set: ["field", "ttl", "putId", "r", "w", ...COMMON],
+  remove: ["field", "putId", "r", "w", ...COMMON],
+  exists: ["field", "floor", "r", ...COMMON],
+  update: ["field", "ttl", "floor", "putId", "r", "w", ...COMMON],
+  add: ["field", "w", "timeout", "strict"],
+  getFields: ["floor", "r", ...COMMON],
+  setFields: ["ttl", "r", "w", ...COMMON],
+  members: ["floor", "r", ...COMMON],
+  addMembers: ["ttl", "w", ...COMMON],
+  keys: ["timeout"],
+};
+
+/*  Says what is wrong with a call's options, or with the arguments after them. */
+function faultOf (call, options, surplus) {
+  const known = OPTIONS[call];
+  if (Object.prototype.toString.call(options) !== "[object Object]") {
+    return `options: an object, such as { ${known?.[0] ?? "timeout"} }, not ${shown(options)}`;
+  }
+  for (const name in options) {
+    if (known?.includes(name) === false && options[name] !== undefined) {
+      return `${name}: ${call} has no such option; it has ${known.join(", ")}`;
+    }
+  }
+  const extra = surplus.find((one) => one !== undefined);
+  return extra === undefined ? null : `arguments: ${call} takes none after its options, but got ${shown(extra)}`;
+}
+
+export function checkOptions (call, options, surplus) {
+  const fault = faultOf(call, options, surplus);
+  if (fault) throw new CartwheelError("bad_request", fault);
+}
+
+/*  The same for the constructor, which throws a TypeError. */
+export function checkClientOptions (options, surplus) {
+  const fault = faultOf("Client", options, surplus);
+  if (fault) throw new TypeError(fault);
+  const { direct, serverKeys = [], logger } = options;
+  if (direct && direct !== true && direct !== 1) throw new TypeError(`direct: true or false, not ${shown(direct)}`);
+  if (!Array.isArray(serverKeys)) throw new TypeError(`serverKeys: an array of files, not ${shown(serverKeys)}`);
+  if (logger && typeof logger.warn !== "function") throw new TypeError(`logger: an object with \`warn\`, not ${shown(logger)}`);
+}
+
 /*  Converts numeric text or a BigInt to a number. Returns anything else unchanged. */
 function toNumber (given) {
   const isText = typeof given === "string" && given.trim() !== "";
@@ -33,7 +82,11 @@ export function timeoutOf (given) {
 }
 
 export function bytesOf (name, given) {
-  if (typeof given === "string") return Buffer.from(given);
+  if (typeof given === "string") {
+    // Buffer.from would write U+FFFD for it, so that different keys became one.
+    if (/\p{Surrogate}/u.test(given)) refuse(name, "a string without half of a surrogate pair", given);
+    return Buffer.from(given);
+  }
   if (!ArrayBuffer.isView(given)) refuse(name, "a string or bytes (a Buffer or Uint8Array)", given);
   return Buffer.from(given.buffer, given.byteOffset, given.byteLength);
 }
@@ -82,7 +135,7 @@ function request (op, key, options, named) {
   const found = { op, key: keyOf(key) };
   for (const name of [...named, "strict", "explain"]) {
     const given = options[name];
-    if (given === undefined || given === null || given === false) continue;
+    if (given === undefined || given === null || (given === false && name !== "field")) continue;
     const [field, check] = FIELDS[name];
     found[field] = check(name, given);
   }
@@ -99,8 +152,6 @@ export function deleteRequest (key, context, options) {
 }
 
 export function putRequest (key, value, options) {
-  // A context passed in place of the options would be ignored, and the put would replace nothing.
-  if (ArrayBuffer.isView(options)) refuse("options", "an object, such as { context }", options);
   const found = request("put", key, options, ["context", "putId", "w", "ttl", "field"]);
   found.put_id ??= randomBytes(PUT_ID_BYTES);
   found.value = valueOf(value);
@@ -117,6 +168,7 @@ export function otherRequest (op, fields) {
   const found = { op };
   for (const [name, given] of Object.entries(fields)) {
     if (given === undefined) continue;
+    if (name === "op" || name === "id") throw new CartwheelError("bad_request", `${name}: the client sets this field itself`);
     found[name] = name === "key" ? keyOf(given) : typeof given === "bigint" ? countOf(name, given) : given;
     try {
       encode(found[name]);

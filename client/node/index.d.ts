@@ -122,11 +122,13 @@ export const version: string;
 
 /** `status` is a status of the protocol (docs/protocol.md, Replies), or one of these:
  *  - `no_node`: no node was reachable, and nothing was sent.
+ *  - `no_socket`: the program has no file descriptor left, and nothing was sent.
  *  - `conflict`: the program read the `value` of a reply that has several.
  *
- *  An invalid argument fails before anything is sent, usually as `bad_request`, and `message` names
- *  it. An invalid time-out is a RangeError. After `unknown`, a write may or may not be stored:
- *  either read first, or repeat it with the same `putId` and context. */
+ *  An invalid argument, or an option that the call does not have, fails before anything is sent,
+ *  usually as `bad_request`, and `message` names it. An invalid time-out is a RangeError. After
+ *  `unknown`, a write may or may not be stored: either read first, or repeat it with the same
+ *  `putId` and context. */
 export class CartwheelError extends Error {
   constructor (status: string, message: string);
   status: string;
@@ -138,8 +140,8 @@ export class CartwheelError extends Error {
  *  that served it.
  *
  *  Calls may be concurrent. Up to 256 are in flight, fewer with large values, on one connection to
- *  each node. A failed call rejects with a CartwheelError. The client keeps the process alive until
- *  `close`. */
+ *  each node. A failed call rejects with a CartwheelError. An idle client does not keep the process
+ *  alive. A worker thread may end at any time, also during a call. */
 export class Client {
   /** Without `endpoints`, the client uses $CARTWHEEL_NODE, else the cluster file
    *  (client/README.md), else tcp://127.0.0.1:7101.

@@ -5,7 +5,9 @@
  *  ends as `unknown`.
  */
 import { createRequire } from "node:module";
-import { addRequest, bytesOf, deleteRequest, getRequest, otherRequest, putRequest, timeoutOf } from "./arguments.js";
+import {
+  addRequest, bytesOf, checkClientOptions, checkOptions, deleteRequest, getRequest, otherRequest, putRequest, timeoutOf,
+} from "./arguments.js";
 import { findCluster } from "./cluster.js";
 import { readPublic, readSecret } from "./certificate.js";
 import { CartwheelError } from "./error.js";
@@ -23,7 +25,7 @@ const SHARES = 3; // a call's time-out is divided evenly among this many nodes a
 const LEFT_MS = 500; // the least time for which a call goes on waiting for a node's start
 const TRY_MS = 1000; // limit of a first try if other nodes remain
 const CONNECT_MS = 100; // limit of the wait for a connection; connecting continues afterwards
-const CONNECT_AGAIN_MS = 250; // the same to resend a write: ZeroMQ reconnects after 100 to 200 ms
+const CONNECT_AGAIN_MS = 250; // the same to resend a write
 const SHED_MS = 20; // pause before retrying nodes that shed load; it doubles
 const SHED_MS_MOST = 500;
 const HOPELESS = 2; // time-outs that a queued call waits while no node replies at all
@@ -183,8 +185,13 @@ class Call {
       return new CartwheelError("timeout",
         `${link.endpoint} did not answer within ${this.#timeout} ms; try again, or with a longer timeout`);
     }
+    if (link.failure?.code === "EMFILE" || link.failure?.code === "ENFILE") {
+      return new CartwheelError("no_socket", `this program has no file descriptor left for a socket to ${link.endpoint}; ` +
+        "close unused clients, or raise `ulimit -n`");
+    }
+    const cause = link.failure ? ` (${link.failure.message})` : "";
     const others = this.#nodes.reach > 1 ? " or the other endpoints" : "";
-    return new CartwheelError("no_node", `no node could be reached at ${link.endpoint}${others} within ${this.#timeout} ms; ` +
+    return new CartwheelError("no_node", `no node could be reached at ${link.endpoint}${others} within ${this.#timeout} ms${cause}; ` +
       "is it running, is this its listen/client endpoint, and where security/curve is on, has each the other's certificate?");
   }
 }
@@ -196,10 +203,13 @@ export class Client {
   #filters = true; // nodes filter keys by prefix; false after one has refused to
   #tickets = new Map(); // by key, from the replies to adds
 
-  constructor (endpoints, { timeout = TIMEOUT_MS, direct = false, certificate = null, serverKeys = [], logger = null } = {}) {
+  constructor (endpoints, options = {}, ...surplus) {
+    checkClientOptions(options, surplus);
+    const { timeout = TIMEOUT_MS, direct = false, logger } = options;
+    let { certificate = null, serverKeys = [] } = options;
     const found = endpoints === undefined ? findCluster() : null;
     const given = found?.endpoints ?? [endpoints].flat();
-    if (found && !certificate) ({ certificate, serverKeys } = found);
+    if (found && !certificate && serverKeys.length === 0) ({ certificate, serverKeys } = found);
     if (given.length === 0 || !given.every((one) => typeof one === "string" && one.includes("://"))) {
       throw new TypeError(`a client needs the client endpoints of nodes, such as tcp://127.0.0.1:7101; got ${given}`);
     }
@@ -208,23 +218,26 @@ export class Client {
     }
     const own = certificate && { publicKey: readPublic(certificate), secretKey: readSecret(certificate) };
     this.#timeout = timeoutOf(timeout);
-    this.#nodes = new Nodes(given, own, serverKeys.map(readPublic), direct, logger);
+    this.#nodes = new Nodes(given, own, serverKeys.map(readPublic), direct, logger || null);
   }
 
   get traffic () {
     return { ...this.#nodes.traffic };
   }
 
-  async set (key, value, options = {}) {
+  async set (key, value, options = {}, ...surplus) {
+    checkOptions("set", options, surplus);
     const request = putRequest(key, value, options);
-    return this.#replace(options, (timeout) => this.get(key, { ...seenBy(options), timeout }), async (seen, timeout) =>
+    return this.#replace(options, (timeout) => this.#get(key, { ...seenBy(options), timeout }), async (seen, timeout) =>
       replyOf({ ...await this.#run({ ...request, context: seen.context }, timeout), values: [request.value] }));
   }
 
-  async remove (key, options = {}) {
+  async remove (key, options = {}, ...surplus) {
+    checkOptions("remove", options, surplus);
+    deleteRequest(key, Buffer.alloc(0), options); // validates the arguments before the read
     return this.#replace(options, (timeout) => this.#look(key, { ...seenBy(options), timeout }), async (seen, timeout) => {
       const there = seen.found;
-      if (there) await this.delete(key, seen.context, { ...options, timeout });
+      if (there) await this.#delete(key, seen.context, { ...options, timeout });
       return there;
     });
   }
@@ -242,43 +255,50 @@ export class Client {
   async #look (key, options) {
     const one = options.field !== undefined && options.field !== null;
     try {
-      return await this.get(key, { ...options, fields: !one });
+      return await this.#get(key, { ...options, fields: !one });
     } catch (error) {
       if (one || error.status !== "bad_request") throw error;
-      return this.get(key, { ...options, fields: false }); // a node of 0.3.0 knows no fields
+      return this.#get(key, { ...options, fields: false }); // a node of 0.3.0 knows no fields
     }
   }
 
-  async exists (key, options = {}) {
+  async exists (key, options = {}, ...surplus) {
+    checkOptions("exists", options, surplus);
     return (await this.#look(key, options)).found;
   }
 
-  async getFields (key, options = {}) {
-    return mapOf(await this.get(key, { ...options, fields: true }));
+  async getFields (key, options = {}, ...surplus) {
+    checkOptions("getFields", options, surplus);
+    return mapOf(await this.#get(key, { ...options, fields: true }));
   }
 
-  async setFields (key, fields, options = {}) {
+  async setFields (key, fields, options = {}, ...surplus) {
+    checkOptions("setFields", options, surplus);
     const writes = writesOfMap(fields);
-    const { context } = await this.get(key, { ...options, fields: true });
+    const { context } = await this.#get(key, { ...options, fields: true });
     await this.#putEach(key, writes, options, context);
   }
 
-  async members (key, options = {}) {
-    return new Set((await this.get(key, { ...options, fields: true })).fields.keys());
+  async members (key, options = {}, ...surplus) {
+    checkOptions("members", options, surplus);
+    return new Set((await this.#get(key, { ...options, fields: true })).fields.keys());
   }
 
-  async addMembers (key, members, options = {}) {
+  async addMembers (key, members, options = {}, ...surplus) {
+    checkOptions("addMembers", options, surplus);
     await this.#putEach(key, writesOfSet(members), options);
   }
 
   /*  Sequential, because each put sends the whole key to its owners. */
   async #putEach (key, writes, { ttl, w, strict, timeout }, context) {
     for (const { field, value } of writes) {
-      await this.put(key, value, { ttl, w, strict, timeout, context, field });
+      await this.#put(key, value, { ttl, w, strict, timeout, context, field });
     }
   }
 
-  async * keys (prefix = "", { timeout } = {}) {
+  async * keys (prefix = "", options = {}, ...surplus) {
+    checkOptions("keys", options, surplus);
+    const { timeout } = options;
     const start = bytesOf("prefix", prefix);
     const { partitions } = await this.ask("ring", { timeout });
     for (let partition = 0; partition < partitions; partition++) {
@@ -302,19 +322,28 @@ export class Client {
     }
   }
 
-  async get (key, options = {}) {
-    return this.#run(getRequest(key, options), options.timeout);
+  async get (key, options = {}, ...surplus) {
+    checkOptions("get", options, surplus);
+    return this.#get(key, options);
   }
 
-  async put (key, value, options = {}) {
-    return this.#run(putRequest(key, value, options), options.timeout);
+  async put (key, value, options = {}, ...surplus) {
+    checkOptions("put", options, surplus);
+    return this.#put(key, value, options);
   }
 
-  async delete (key, context, options = {}) {
-    return this.#run(deleteRequest(key, context, options), options.timeout);
+  async delete (key, context, options = {}, ...surplus) {
+    checkOptions("delete", options, surplus);
+    return this.#delete(key, context, options);
   }
 
-  async add (key, amount = 1, options = {}) {
+  // These three pick their options from those of any call.
+  #get (key, options) { return this.#run(getRequest(key, options), options.timeout); }
+  #put (key, value, options) { return this.#run(putRequest(key, value, options), options.timeout); }
+  #delete (key, context, options) { return this.#run(deleteRequest(key, context, options), options.timeout); }
+
+  async add (key, amount = 1, options = {}, ...surplus) {
+    checkOptions("add", options, surplus);
     const request = addRequest(key, amount, options);
     const deadline = now() + this.#checked(options.timeout);
     const left = () => Math.max(deadline - now(), 1);
@@ -340,7 +369,8 @@ export class Client {
     }
   }
 
-  async update (key, merge, options = {}) {
+  async update (key, merge, options = {}, ...surplus) {
+    checkOptions("update", options, surplus);
     if (typeof merge !== "function") throw new CartwheelError("bad_request", `merge: a function of the siblings, not ${typeof merge}`);
     putRequest(key, "", { ...options, context: null }); // validates the arguments before the read
     const deadline = now() + this.#checked(options.timeout);
@@ -354,14 +384,14 @@ export class Client {
     // A put id belongs to one value, so only the first round uses the caller's.
     for (let round = 1; round <= ROUNDS; round++, putId = undefined) {
       try {
-        const seen = await this.get(key, { ...options, floor, timeout: left() });
+        const seen = await this.#get(key, { ...options, floor, timeout: left() });
         if (wrote !== null && seen.values.length <= 1) return seen;
         const made = await merge([...seen.values]) ?? null;
         const merged = made === null ? null : bytesOf("what merge returns", made);
         const same = seen.values.length === 1 && merged !== null && Buffer.compare(merged, seen.values[0]) === 0;
         // With a ttl, an unchanged value is written to extend its life.
         if (merged === null || (same && !options.ttl)) return seen;
-        const done = await this.put(key, merged, { ...options, context: seen.context, putId, timeout: left() });
+        const done = await this.#put(key, merged, { ...options, context: seen.context, putId, timeout: left() });
         wrote = replyOf({ ...done, values: [merged] });
         floor = done.context;
       } catch (error) {
@@ -373,7 +403,9 @@ export class Client {
     return wrote;
   }
 
-  async ask (op, { timeout, ...rest } = {}) {
+  async ask (op, options = {}, ...surplus) {
+    checkOptions("ask", options, surplus);
+    const { timeout, ...rest } = options;
     return this.#send(otherRequest(op, rest), this.#checked(timeout));
   }
 

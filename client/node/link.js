@@ -1,25 +1,26 @@
-/*  link.js - one endpoint, its DEALER socket, and its requests in flight.
+/*  link.js - one endpoint, its connection, and its requests in flight.
  *
- *  With ZMQ_IMMEDIATE a socket queues nothing while it is disconnected, so the client knows whether
- *  a request was sent. The connection's state comes from the socket's events. Reading `writable` or
- *  `readable` during a pending receive makes zeromq.js miss messages.
+ *  Nothing is queued without a connection, so the client knows whether a request was sent. Only a
+ *  call starts to connect, and only a call's timers keep the process alive.
+ *
+ *  A machine that loses its power closes no connection, and TCP retries ever more rarely. Node.js
+ *  has no TCP_USER_TIMEOUT, so the link itself drops a connection that stays quiet after a request.
  */
 import { lookup } from "node:dns/promises";
-import { isIP } from "node:net";
 import { decode, encode } from "@msgpack/msgpack";
-import { Dealer } from "zeromq";
+import { hasCiphers, loadCiphers } from "./curve.js";
+import { Connection } from "./zmtp.js";
 
-const FRAME_BYTES = 2 ** 30; // a larger reply closes the connection
 const MARGIN_MS = 10; // the node's time-out is this much shorter, so that its "timeout" arrives
 const TIMEOUT_MS = 20000; // the longest time-out that a node accepts
-const PATIENCE_MS = 5000; // a socket that does not connect in this time is replaced
+const REDIAL_MS = 50; // pause after all addresses of a host have failed
 const CONNECTING_MS = 5; // polling interval while a request waits for a connection
 const LOOK_MS = 25; // polling interval for expired requests
 const HELD_UP_MS = 50; // a timer that is this late means that the event loop was blocked
 const CATCH_UP_TURNS = 8; // turns of the event loop; each reads a few hundred replies
-const CONNECT_MS = 2000; // the kernel would keep trying a vanished machine for two minutes
-const DEAD_PEER_MS = 20000; // time to detect a vanished machine, the same as in the nodes
-const IDLE_PROBE_S = 60;
+const PING_MS = 1000; // a connection that is quiet for this long after a request gets a ping
+const PONG_MS = 4000; // time for the answer; the sum is DEAD_MS of client/channel.c
+const SLOW_BYTES_PER_MS = 50; // a ping waits behind the requests, on a line that may be this slow
 const LARGE_BYTES = 900 * 1024; // every node replies to a value below this size
 
 let number = Math.floor(Math.random() * 2 ** 48); // id of the last request
@@ -28,7 +29,7 @@ export const now = () => performance.now();
 export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 const turnOfTheLoop = () => new Promise((resolve) => setImmediate(resolve));
 
-/*  Accepts only a single TCP address: ZeroMQ must not interpret other syntax from a node. */
+/*  Accepts only a single TCP address. */
 export const isTcp = (endpoint) => typeof endpoint === "string" && /^tcp:\/\/[!-)+-.0-:<-~]+$/.test(endpoint);
 
 /*  Decodes a frame. Returns null unless it is a map. */
@@ -43,99 +44,89 @@ function read (frame) {
 }
 
 export class Link {
-  #socket = null;
-  #sent = new Map(); // by id: { until, resolve }
+  #connection = null;
+  #resolving = false;
+  #failedDials = 0; // consecutive; it selects the host's address
+  #dialAt = 0; // earliest time of the next attempt to connect
+  #quiet = null; // { arrivals, since, pingedAt } of the first request after the last arrival
+  #sent = new Map(); // by id: { sentAt, until, bytes, resolve }
   #watching = null;
   #closed = false;
-  #taken = 0; // messages received
   // Limit of requests in flight. A broken connection sets it to half of the requests lost, and each
   // reply adds one.
   #window = Infinity;
   #hidesLimit = false; // a node before 0.4.0 does not report its limit on values
-  #ipv6;
-  #hasBoth = false; // the host has both IPv4 and IPv6 addresses
   #aheadMs = null; // upper bound of the node's clock minus ours; null: unknown
   #limit = null; // promise of the node's limit on values, for this connection
 
   /*  With CURVE, `own` has the client's keys, and `key` is the node's public key. */
   constructor (endpoint, own = null, key = null) {
     this.endpoint = endpoint;
-    this.#ipv6 = endpoint.includes("[");
     this.own = own;
     this.key = key;
-    this.openedAt = 0;
-    this.connected = false;
+    this.openedAt = 0; // of the first attempt to connect
+    this.failure = null; // the error that ended the last connection or attempt
     this.silent = false; // the last request timed out
     this.failures = 0; // consecutive
     this.avoidedUntil = 0;
   }
 
-  get isOpen () { return this.#socket !== null; }
+  get isOpen () { return this.openedAt > 0; }
+  get connected () { return this.#connection?.isReady ?? false; }
   get busy () { return this.#sent.size > 0; }
 
   /*  Whether the value's size may be the reason for a missing reply. */
   mayRefuse ({ value }) { return this.#hidesLimit && value?.length >= LARGE_BYTES; }
 
-  /*  Starts connecting. An invalid endpoint gets no socket, and behaves like an absent node. */
-  open () {
-    if (this.#socket !== null || this.#closed) return;
-    const curve = this.own && { curveServerKey: this.key, curvePublicKey: this.own.publicKey, curveSecretKey: this.own.secretKey };
-    const socket = new Dealer({
-      linger: 0, immediate: true, sendHighWaterMark: 0, sendTimeout: 0, maxMessageSize: FRAME_BYTES,
-      ipv6: this.#ipv6,
-      connectTimeout: CONNECT_MS, tcpMaxRetransmitTimeout: DEAD_PEER_MS, tcpKeepalive: 1, tcpKeepaliveIdle: IDLE_PROBE_S, ...curve,
-    });
-    socket.events.on("handshake", () => {
-      if (socket !== this.#socket) return;
-      this.connected = true;
-      this.#limit = this.#aheadMs = null; // the node may have restarted with another limit or clock
-    });
-    socket.events.on("disconnect", async () => {
-      if (socket !== this.#socket) return;
-      this.connected = false;
-      const last = number;
-      await this.#catchUp();
-      if (this.busy) this.#window = Math.ceil(this.#sent.size / 2);
-      this.#end((request, id) => id <= last); // a broken connection delivers no more replies
-    });
+  /*  Starts connecting, unless that is needless or too early. An invalid endpoint behaves like an
+   *  absent node. */
+  async open () {
+    if (this.#connection !== null || this.#resolving || this.#closed || now() < this.#dialAt) return;
+    this.openedAt ||= now();
+    this.#resolving = true;
     try {
-      socket.connect(this.endpoint); // last, so that no event is missed
-    } catch {
-      socket.close();
-      return;
+      const [, host, port] = /^tcp:\/\/\[?(.+?)\]?:(\d+)$/.exec(this.endpoint) ?? [];
+      if (!host) throw new Error("the endpoint is not of the form tcp://HOST:PORT");
+      if (this.own && !hasCiphers()) await loadCiphers();
+      const found = (await lookup(host, { all: true })).sort((a, b) => a.family - b.family);
+      const turn = this.#failedDials++ % found.length;
+      if (!this.#closed) this.#dial(found[turn].address, Number(port), turn === found.length - 1);
+    } catch (error) {
+      this.failure = error;
+      this.#dialAt = now() + REDIAL_MS;
     }
-    this.#socket = socket;
-    this.openedAt = now();
-    this.#receive(socket);
-    this.#choose(socket);
+    this.#resolving = false;
   }
 
-  /*  Chooses the address family. ZeroMQ resolves a name to either IPv4 or IPv6, never to both. */
-  async #choose (socket) {
-    const host = /^tcp:\/\/([^[\]]*):\d+$/.exec(this.endpoint)?.[1];
-    if (!host || isIP(host)) return;
-    const found = await lookup(host, { all: true }).catch(() => []);
-    const kinds = new Set(found.map((one) => one.family));
-    this.#hasBoth = kinds.size > 1;
-    if (this.#ipv6 || !kinds.has(6) || this.#hasBoth || socket !== this.#socket) return;
-    this.#ipv6 = true;
-    this.#drop();
-    this.open();
+  #dial (host, port, isLast) {
+    this.#connection = new Connection({ host, port }, this.own ? { own: this.own, key: this.key } : null, {
+      reply: (body) => this.#receive(body),
+      end: (error) => {
+        this.failure = error;
+        if (isLast && this.#failedDials > 0) this.#dialAt = now() + REDIAL_MS;
+        this.#drop();
+      },
+    });
   }
 
+  /*  Ends the connection, and the requests that wait for its replies. */
   #drop () {
-    this.#socket?.close();
-    this.#socket = null;
-    this.connected = this.silent = false;
+    this.#connection?.close();
+    // The next connection may reach a node with another limit or clock.
+    this.#connection = this.#quiet = this.#limit = this.#aheadMs = null;
+    this.silent = false;
+    if (this.busy) this.#window = Math.ceil(this.#sent.size / 2);
+    this.#end(() => true);
   }
+
+  /*  Whether nothing has arrived since a request was sent. */
+  get #isQuiet () { return this.#quiet !== null && this.#quiet.arrivals === this.#connection.arrivals; }
 
   /*  Whether the link is connected and healthy. Reconnects after a time-out: the old connection to
    *  a vanished machine looks alive for seconds, but a new one succeeds only to a live node. */
   prove () {
-    if (this.silent && !this.busy) {
-      this.#drop();
-      this.open();
-    }
+    if (this.silent && !this.busy) this.#drop();
+    if (this.isOpen) this.open();
     return this.connected && !this.silent;
   }
 
@@ -143,7 +134,6 @@ export class Link {
   close () {
     this.#closed = true;
     this.#drop();
-    this.#end(() => true);
   }
 
   /*  Sends a request if a connection is up by `connectUntil`, and waits for its reply until
@@ -154,8 +144,14 @@ export class Link {
    *    it. */
   async exchange (request, connectUntil, until) {
     let heldUp = 0;
-    this.#renew();
+    if (this.own && !hasCiphers()) {
+      const began = now();
+      await loadCiphers().catch(() => {}); // `open` records the error
+      if (hasCiphers()) heldUp = now() - began;
+    }
+    if (!this.busy && this.#isQuiet && now() > this.#quiet.since + PING_MS + PONG_MS) this.#drop();
     for (;;) {
+      if (!this.connected) this.open();
       const answer = this.connected && this.#sent.size < this.#window ? await this.#try(request, until + heldUp) : null;
       if (answer !== null) return { ...answer, heldUp };
       const time = now();
@@ -168,16 +164,6 @@ export class Link {
       heldUp += late;
       await this.#catchUp();
     }
-  }
-
-  /*  Opens the socket, or replaces one that does not connect. After a peer's protocol violation,
-   *  ZeroMQ never reconnects. */
-  #renew () {
-    if (!this.connected && !this.busy && now() > this.openedAt + PATIENCE_MS) {
-      if (this.#hasBoth) this.#ipv6 = !this.#ipv6;
-      this.#drop();
-    }
-    this.open();
   }
 
   /*  Like #send, but first asks for the node's limit if the value is large. A frame far over the
@@ -202,9 +188,9 @@ export class Link {
 
   /*  Sends a request and waits for its reply. Returns null if there is no connection. */
   async #send (request, until) {
+    if (!this.connected) return null;
     const id = ++number;
     const sentAt = Math.floor(now());
-    const answer = new Promise((resolve) => this.#sent.set(id, { sentAt, until, resolve }));
     const time = Math.floor(until) - sentAt;
     const timeout = Math.max(1, Math.min(Math.max(time - MARGIN_MS, time >> 1), TIMEOUT_MS));
     const message = { ...request, id, timeout };
@@ -212,39 +198,32 @@ export class Link {
       // The node does not execute a write that arrives later.
       message.until = sentAt + this.#aheadMs + timeout;
     }
-    try {
-      await this.#socket.send(["", encode(message)]);
-    } catch {
-      this.#sent.delete(id);
-      return null;
-    }
+    const body = encode(message);
+    if (!this.#isQuiet) this.#quiet = { arrivals: this.#connection.arrivals, since: sentAt, pingedAt: null };
+    this.#connection.send(body);
     this.#watching ??= setTimeout(() => this.#watch(), LOOK_MS);
-    return answer;
+    return new Promise((resolve) => this.#sent.set(id, { sentAt, until, bytes: body.length, resolve }));
   }
 
-  async #receive (socket) {
-    try {
-      for await (const frames of socket) {
-        this.#taken++;
-        const reply = frames.length === 2 && frames[0].length === 0 ? read(frames[1]) : null;
-        const request = this.#sent.get(reply?.id);
-        this.#sent.delete(reply?.id);
-        // The node read its clock after the request was sent, so this is an upper bound.
-        if (request && Number.isInteger(reply.clock)) this.#aheadMs = reply.clock - request.sentAt;
-        if (request) this.silent = false;
-        if (request) this.#window++;
-        request?.resolve({ reply, sent: true });
-      }
-    } catch {
-      // the socket was closed
-    }
+  #receive (body) {
+    const reply = read(body);
+    const request = this.#sent.get(reply?.id);
+    if (!request) return;
+    this.#sent.delete(reply.id);
+    // The node read its clock after the request was sent, so this is an upper bound.
+    if (Number.isInteger(reply.clock)) this.#aheadMs = reply.clock - request.sentAt;
+    this.silent = false;
+    this.failure = null;
+    this.#failedDials = 0;
+    this.#window++;
+    request.resolve({ reply, sent: true });
   }
 
   /*  Lets the sockets deliver pending replies. After a blocked event loop, timers would run
    *  first. */
   async #catchUp () {
-    for (let turn = 0, before = -1; turn < 2 || (turn < CATCH_UP_TURNS && before !== this.#taken); turn++) {
-      before = this.#taken;
+    for (let turn = 0, before = -1; turn < 2 || (turn < CATCH_UP_TURNS && before !== this.#connection?.arrivals); turn++) {
+      before = this.#connection?.arrivals;
       await turnOfTheLoop();
     }
   }
@@ -257,13 +236,29 @@ export class Link {
       await this.#catchUp();
       if ([...this.#sent.values()].some(isOver)) this.silent = true;
       this.#end(isOver);
+      if (!this.busy && this.#connection?.isBackedUp) this.#drop();
     }
+    await this.#checkPulse();
     this.#watching = this.#sent.size > 0 ? setTimeout(() => this.#watch(), LOOK_MS) : null;
+  }
+
+  /*  Pings a quiet connection, and drops it if that gets no answer either. */
+  async #checkPulse () {
+    const quiet = this.#quiet;
+    if (!this.#isQuiet || now() < quiet.since + PING_MS) return;
+    if (quiet.pingedAt === null) {
+      quiet.pingedAt = now();
+      this.#connection.ping();
+    }
+    const bytes = [...this.#sent.values()].reduce((sum, request) => sum + request.bytes, 0);
+    if (now() < quiet.pingedAt + PONG_MS + bytes / SLOW_BYTES_PER_MS) return;
+    await this.#catchUp();
+    if (quiet === this.#quiet && this.#isQuiet) this.#drop();
   }
 
   #end (over) {
     for (const [id, request] of this.#sent) {
-      if (over(request, id)) {
+      if (over(request)) {
         this.#sent.delete(id);
         request.resolve({ sent: true });
       }

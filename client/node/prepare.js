@@ -8,7 +8,7 @@ import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 
 try {
-  createRequire(import.meta.url).resolve("zeromq");
+  createRequire(import.meta.url).resolve("libsodium-wrappers");
 } catch {
   const done = spawnSync("npm", ["install", "--no-save", "--no-global", "--omit=dev", "--ignore-scripts", "--no-audit", "--no-fund"],
     { cwd: fileURLToPath(new URL(".", import.meta.url)), stdio: "inherit", shell: process.platform === "win32" });

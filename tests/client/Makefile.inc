@@ -18,6 +18,7 @@ EXTRA_DIST += \
 	%D%/caller.py \
 	%D%/cases.json \
 	%D%/node_client.mjs \
+	%D%/node_life.mjs \
 	%D%/shop.mjs \
 	%D%/shop.py
 

@@ -48,6 +48,40 @@ const parts = {
     patient.close();
   },
 
+  /*  Each call refuses options that it does not have, and arguments after them. */
+  async options (client) {
+    const calls = {
+      get: [], exists: [], remove: [], getFields: [], members: [], keys: [], add: [1], set: ["x"], put: ["x"],
+      update: [() => "x"], setFields: [{ tea: "x" }], addMembers: [["x"]],
+    };
+    await client.setFields("cart", { milk: "1", tea: "2" }, { timeout: 10000 });
+    const read = () => client.get("cart", { fields: true, timeout: 10000, w: undefined });
+    const before = await read();
+    calls.delete = [before.context];
+    const refused = (name, call, ...rest) => assert.rejects(async () => {
+      const begun = client[call]("cart", ...calls[call], ...rest);
+      await (begun.next?.() ?? begun);
+    }, { status: "bad_request", message: new RegExp(`^${name}: `) }, call);
+    for (const call of Object.keys(calls)) {
+      for (const wrong of ["milk", 1, null, ["milk"], new Map(), () => {}]) await refused("options", call, wrong);
+      for (const name of ["EX", "feild", "put_id"]) await refused(name, call, { [name]: "milk" });
+      await refused("arguments", call, {}, "milk");
+    }
+    await refused("ttl", "add", { ttl: 1 });
+    await refused("fields", "remove", { fields: ["milk"] });
+    await refused("field", "remove", { field: false });
+    await refused("field", "setFields", { field: "milk" });
+    await refused("context", "set", { context: before.context });
+    await assert.rejects(client.ask("ping", "milk"), /options/);
+    await assert.rejects(client.ask("ping", { op: "status" }), /op: /);
+    await assert.rejects(client.put("cart\ud83d", "x"), /key: .*surrogate/);
+    assert.deepEqual(await read(), before);
+    for (const wrong of [{ timeOut: 5 }, { direct: "no" }, { logger: console.log }, { serverKeys: "" }]) {
+      assert.throws(() => new Client(endpoint, wrong), new RegExp(`TypeError: ${Object.keys(wrong)}: `));
+    }
+    assert.throws(() => new Client(endpoint, endpoint), /TypeError: options: /);
+  },
+
   /*  While the program computes no answer is taken, and none is lost. */
   async busy (client) {
     for (const ms of [300, 1300]) {

@@ -17,6 +17,7 @@ from cluster import ClusterCase
 from fakes import FakeNode
 
 PARTS = os.path.join(callers.SOURCE, "tests", "client", "node_client.mjs")
+LIFE = os.path.join(callers.SOURCE, "tests", "client", "node_life.mjs")
 SECONDS = 120
 
 
@@ -28,12 +29,31 @@ def setUpModule():
 class OneNode(ClusterCase):
     shape = {"number": 1}
 
-    def carry_out(self, part):
-        done = subprocess.run(["node", PARTS, part, self.cluster[0].client_endpoint], capture_output=True, text=True, timeout=SECONDS)
+    def carry_out(self, part, program=PARTS, before=()):
+        done = subprocess.run([*before, "node", program, part, self.cluster[0].client_endpoint],
+                              capture_output=True, text=True, timeout=SECONDS)
         self.assertEqual((done.returncode, done.stderr), (0, ""), done.stdout)
 
     def test_a_wrong_argument_is_named(self):
         self.carry_out("arguments")
+
+    def test_an_unknown_option_is_named_and_changes_nothing(self):
+        self.carry_out("options")
+
+    def test_the_end_of_a_worker_thread_spares_the_process(self):
+        self.carry_out("workers", LIFE)
+
+    def test_a_script_ends_without_close(self):
+        self.carry_out("unclosed", LIFE)
+
+    def test_a_silent_connection_is_replaced(self):
+        self.carry_out("silence", LIFE)
+
+    def test_frames_in_pieces(self):
+        self.carry_out("trickle", LIFE)
+
+    def test_no_file_descriptor_is_left(self):
+        self.carry_out("descriptors", LIFE, ["sh", "-c", 'ulimit -n 256 && exec "$@"', "sh"])
 
     def test_adds(self):
         self.carry_out("counts")

@@ -1,0 +1,211 @@
+/*  zmtp.js - one TCP connection of a DEALER, in ZeroMQ's protocol (RFC 37), like client/zmtp.c.
+ *
+ *  zeromq.js is not used: it aborts the process if a worker thread ends during a receive. A
+ *  connection is never reopened, and does not keep the process alive.
+ */
+// @ts-check
+import { connect } from "node:net";
+import { Curve } from "./curve.js";
+
+const MORE = 1;
+const LONG = 2;
+const COMMAND = 4;
+const SEALED_COMMAND = 2; // the flag inside a box of CURVE
+const GREETING_BYTES = 64;
+const MECHANISM_AT = 12;
+const FRAME_BYTES = 2 ** 30; // a larger frame closes the connection
+const CONNECT_MS = 2000; // the kernel would keep trying a vanished machine for two minutes
+const HANDSHAKE_MS = 5000;
+const IDLE_MS = 10000; // before TCP keepalive, as in client/channel.c
+const NOTHING = Buffer.alloc(0);
+const METADATA = Buffer.from("\x0bSocket-Type\0\0\0\x06DEALER");
+const NO_NODE = "the program that listens there is no node";
+
+/** @typedef {object} Listener
+ *  @property {(body: Buffer) => void} reply - gets each message that has the shape of a reply
+ *  @property {(error: NodeJS.ErrnoException) => void} end - is called once, unless after `close` */
+
+/** @type {(flags: number, size: number) => Buffer} */
+function headOf (flags, size) {
+  if (size < 256) return Buffer.from([flags, size]);
+  const head = Buffer.from([flags | LONG, 0, 0, 0, 0, 0, 0, 0, 0]);
+  head.writeUInt32BE(size, 5);
+  return head;
+}
+
+/** What follows a command's name, or null for another command.
+ *  @type {(command: Buffer, name: string) => Buffer | null} */
+function after (command, name) {
+  const fits = command[0] === name.length && command.toString("latin1", 1, 1 + command[0]) === name;
+  return fits ? command.subarray(1 + name.length) : null;
+}
+
+export class Connection {
+  #socket;
+  #curve;
+  #listener;
+  #timer;
+  /** @type {"greeting" | "WELCOME" | "READY" | "open" | "closed"} */
+  #phase = "greeting";
+  /** @type {Buffer[]} */
+  #chunks = []; // received, and not yet parsed
+  #size = 0; // of the chunks
+  #wanted = GREETING_BYTES; // the size at which parsing can go on
+  #frames = 0; // of the current message so far
+  #delimited = false; // its first frame was empty
+  /** Counts the arrivals of bytes. */
+  arrivals = 0;
+
+  /** @param {{ host: string, port: number }} address
+   *  @param {{ own: import("./curve.js").Own, key: string } | null} keys - for CURVE
+   *  @param {Listener} listener */
+  constructor (address, keys, listener) {
+    this.#curve = keys && new Curve(keys.own, keys.key);
+    this.#listener = listener;
+    const hello = this.#curve?.hello() ?? Buffer.concat([Buffer.from("\x05READY"), METADATA]);
+    this.#socket = connect(address).setNoDelay().setKeepAlive(true, IDLE_MS).unref();
+    this.#timer = this.#limit(CONNECT_MS, "the machine does not answer");
+    this.#socket.on("connect", () => this.#greet(hello));
+    this.#socket.on("data", (chunk) => this.#take(chunk));
+    this.#socket.on("error", (error) => this.#fail(error));
+    this.#socket.on("end", () => this.#fail(new Error("the connection was closed")));
+  }
+
+  /** Whether the handshake is complete, and the connection has not ended. */
+  get isReady () { return this.#phase === "open"; }
+
+  /** Whether there are bytes that the kernel has not yet taken. They keep the process alive. */
+  get isBackedUp () { return this.#socket.writableLength > 0; }
+
+  /** Sends a request after an empty delimiter. @param {Uint8Array} body */
+  send (body) {
+    this.#socket.write(Buffer.concat([...this.#frame(MORE, NOTHING), ...this.#frame(0, body)]));
+  }
+
+  /** Asks for a sign of life. ZeroMQ's own thread answers, however busy the node is. */
+  ping () {
+    this.#command(Buffer.from("\x04PING\0\0"));
+  }
+
+  close () {
+    this.#phase = "closed";
+    clearTimeout(this.#timer);
+    this.#socket.destroy();
+  }
+
+  /** @param {Error} error */
+  #fail (error) {
+    if (this.#phase === "closed") return;
+    this.close();
+    this.#listener.end(error);
+  }
+
+  /** @param {number} ms @param {string} why */
+  #limit (ms, why) {
+    return setTimeout(() => this.#fail(new Error(why)), ms).unref();
+  }
+
+  /** @param {number} flags @param {Uint8Array} body */
+  #frame (flags, body) {
+    if (!this.#curve || !this.isReady) return [headOf(flags, body.length), body];
+    const box = this.#curve.seal(flags === COMMAND ? SEALED_COMMAND : flags, body);
+    return [headOf(0, box.length), box];
+  }
+
+  /** @param {Buffer} command */
+  #command (command) {
+    this.#socket.write(Buffer.concat(this.#frame(COMMAND, command)));
+  }
+
+  get #mechanism () { return this.#curve ? "CURVE\0" : "NULL\0\0"; }
+
+  /** Sends the first command with the greeting, which saves a round trip. @param {Buffer} hello */
+  #greet (hello) {
+    clearTimeout(this.#timer);
+    this.#timer = this.#limit(HANDSHAKE_MS, "the handshake got no answer");
+    const greeting = Buffer.alloc(GREETING_BYTES);
+    greeting.write(`\xff\0\0\0\0\0\0\0\x01\x7f\x03\x01${this.#mechanism}`, "latin1");
+    this.#socket.write(Buffer.concat([greeting, ...this.#frame(COMMAND, hello)]));
+  }
+
+  /** @param {Buffer} chunk */
+  #take (chunk) {
+    this.arrivals++;
+    this.#chunks.push(chunk);
+    this.#size += chunk.length;
+    if (this.#size < this.#wanted) return;
+    let bytes = this.#chunks.length > 1 ? Buffer.concat(this.#chunks) : chunk;
+    try {
+      while (this.#phase !== "closed" && bytes.length >= this.#wanted) {
+        bytes = this.#phase === "greeting" ? this.#takeGreeting(bytes) : this.#takeFrame(bytes);
+      }
+    } catch (error) {
+      this.#fail(/** @type {Error} */ (error));
+    }
+    this.#chunks = bytes.length > 0 ? [bytes] : [];
+    this.#size = bytes.length;
+  }
+
+  /** Returns the bytes that follow the greeting. @param {Buffer} bytes */
+  #takeGreeting (bytes) {
+    if (bytes[0] !== 0xff || !(bytes[9] & 1) || bytes[10] < 3) throw new Error(NO_NODE);
+    if (bytes.toString("latin1", MECHANISM_AT, MECHANISM_AT + 6) !== this.#mechanism) {
+      // The node closes the connection. If the client did, the node could not log its address.
+      this.#socket.removeAllListeners("data").removeAllListeners("end");
+      this.#socket.on("end", () => this.#fail(new Error(this.#curve
+        ? "the node takes no certificates" : "the node wants a certificate")));
+      return NOTHING;
+    }
+    this.#phase = this.#curve ? "WELCOME" : "READY";
+    this.#wanted = 2;
+    return bytes.subarray(GREETING_BYTES);
+  }
+
+  /** Handles a frame if it is complete, and returns the remaining bytes. @param {Buffer} bytes */
+  #takeFrame (bytes) {
+    const head = bytes[0] & LONG ? 9 : 2;
+    const size = head === 2 ? bytes[1] : bytes.length < head ? 0 : Number(bytes.readBigUInt64BE(1));
+    if (size > FRAME_BYTES) throw new Error("a frame is too large");
+    this.#wanted = head + size;
+    if (bytes.length < this.#wanted) return bytes;
+    this.#wanted = 2;
+    const frame = bytes.subarray(head, head + size);
+    if (!this.isReady) this.#shakeHands(frame);
+    // A copy, so that a value which the program keeps does not hold the whole chunk.
+    else if (!this.#curve) this.#deliver(bytes[0], Buffer.from(frame));
+    else {
+      const plain = this.#curve.unseal(frame);
+      this.#deliver(plain[0] & SEALED_COMMAND ? COMMAND : plain[0] & MORE, plain.subarray(1));
+    }
+    return bytes.subarray(head + size);
+  }
+
+  /** @param {Buffer} command */
+  #shakeHands (command) {
+    if (after(command, "ERROR")) throw new Error("the node refuses this client");
+    const rest = after(command, this.#phase);
+    if (!rest) throw new Error(NO_NODE);
+    if (this.#curve && this.#phase === "WELCOME") {
+      this.#command(this.#curve.initiate(rest, METADATA));
+      this.#phase = "READY";
+      return;
+    }
+    this.#curve?.confirm(rest);
+    clearTimeout(this.#timer);
+    this.#phase = "open";
+  }
+
+  /** @param {number} flags @param {Buffer} frame */
+  #deliver (flags, frame) {
+    if (flags & COMMAND) {
+      const context = after(frame, "PING")?.subarray(2, 18);
+      if (context) this.#command(Buffer.concat([Buffer.from("\x04PONG"), context]));
+      return;
+    }
+    if (this.#frames++ === 0) this.#delimited = frame.length === 0;
+    if (flags & MORE) return;
+    const isReply = this.#frames === 2 && this.#delimited;
+    this.#frames = 0;
+    if (isReply) this.#listener.reply(frame);
+  }
+}

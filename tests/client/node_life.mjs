@@ -1,0 +1,94 @@
+/*  node_life.mjs - how the Node client's threads, processes and connections end.
+ *  test_node_client.py runs `node_life.mjs PART ENDPOINT` against one real node.
+ */
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { openSync } from "node:fs";
+import { connect, createServer } from "node:net";
+import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
+import { Client } from "../../client/node/index.js";
+
+const [part, endpoint] = isMainThread ? process.argv.slice(2) : workerData;
+const options = { timeout: 60000 };
+
+/*  Passes connections on to the node. `pass` gets both sockets of each. */
+async function proxy (pass) {
+  const { hostname, port } = new URL(endpoint);
+  const server = createServer((near) => {
+    const far = connect(port, hostname);
+    for (const socket of [near, far]) socket.setNoDelay().unref().on("error", () => {});
+    pass(near, far);
+  }).listen(0, "127.0.0.1").unref();
+  await once(server, "listening");
+  return `tcp://127.0.0.1:${server.address().port}`;
+}
+
+const parts = {
+  async workers () {
+    for (const kind of ["resting", "calling", "exiting"]) {
+      const worker = new Worker(new URL(import.meta.url), { workerData: [kind, endpoint] });
+      await once(worker, "message");
+      await worker.terminate();
+    }
+  },
+
+  async resting () {
+    await new Client(endpoint, options).get("job");
+    parentPort.on("message", () => {}).postMessage("ready");
+  },
+
+  async calling () {
+    const client = new Client(endpoint, options);
+    await client.get("job");
+    parentPort.postMessage("ready");
+    for (;;) await Promise.all(Array.from({ length: 50 }, () => client.get("job")));
+  },
+
+  async exiting () {
+    const client = new Client(endpoint, options);
+    await client.get("job");
+    client.get("job");
+    parentPort.postMessage("ready");
+    process.exit();
+  },
+
+  /*  The script ends although no client is closed, and not before the calls have ended. */
+  async unclosed () {
+    await new Client(endpoint, { ...options, direct: true }).set("unclosed", "milk");
+    const mute = new Client(await proxy(() => {}), { timeout: 200 });
+    await assert.rejects(mute.get("unclosed"), { status: "no_node" });
+  },
+
+  /*  A connection falls silent in a long call, like one to a machine without power. */
+  async silence () {
+    const nears = [];
+    const client = new Client(await proxy((near, far) => nears.push(near.pipe(far).pipe(near))),
+      options);
+    await client.set("silence", "milk");
+    for (const near of nears) near.unpipe();
+    assert.equal(`${(await client.get("silence")).value}`, "milk");
+  },
+
+  /*  The node's bytes come one by one. */
+  async trickle () {
+    const client = new Client(await proxy(async (near, far) => {
+      near.pipe(far);
+      for await (const chunk of far) {
+        for (const byte of chunk) {
+          near.write(Uint8Array.of(byte));
+          await new Promise(setImmediate);
+        }
+      }
+    }), options);
+    await client.set("trickle", "m".repeat(300));
+    assert.equal((await client.get("trickle")).value.length, 300);
+  },
+
+  async descriptors () {
+    const client = new Client(endpoint, { timeout: 200 });
+    assert.throws(() => { for (;;) openSync("/dev/null"); }, { code: "EMFILE" });
+    await assert.rejects(client.get("job"), { status: "no_socket", message: /ulimit/ });
+  },
+};
+
+await parts[part]();
