@@ -20,7 +20,8 @@ EXTRA_DIST += \
 	%D%/node_client.mjs \
 	%D%/node_life.mjs \
 	%D%/shop.mjs \
-	%D%/shop.py
+	%D%/shop.py \
+	%D%/web_shop.py
 
 test_programs += %D%/caller %D%/shop
 %C%_caller_LDADD = $(client_libraries)

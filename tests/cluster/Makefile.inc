@@ -60,6 +60,7 @@ cluster_tests = \
 	%D%/test_remove.py \
 	%D%/test_salvage.py \
 	%D%/test_script.py \
+	%D%/test_servers.py \
 	%D%/test_service.py \
 	%D%/test_setup.py \
 	%D%/test_shim.py \

@@ -34,6 +34,22 @@ MANY = 100000
 LARGE = 900000
 TOO_LARGE = 3 << 20  # the transport ends a connection on it
 WRONG = {"key": 5, "context": "text", "put_id": uuid.UUID(int=0), "w": "all"}
+EXHAUSTED = """
+import contextlib, os, resource, sys, cartwheel
+resource.setrlimit(resource.RLIMIT_NOFILE, (64, 64))
+client, files = cartwheel.Client(sys.argv[1]), []
+with contextlib.suppress(OSError):
+    while True:
+        files.append(open(os.devnull))
+for _ in range(7):
+    try:
+        client.get("none", timeout=0.05)
+    except cartwheel.CartwheelError as error:
+        print(error.status)
+    files.pop().close()
+files.clear()
+print(client.exists("none", timeout=20))
+"""
 clients = []  # that worker processes inherit
 
 
@@ -70,6 +86,40 @@ class Python(harness.Case):
         self.assertRaises(ValueError, lambda: client.get("cart", r=1 << 70))
         self.assertEqual(client.get("more").values, [])
         self.assertEqual(client.get("cart").values, [b"milk"])
+
+    def test_an_argument_is_not_taken_for_something_else(self):
+        client = self.connect()
+        for name, value in {"strict": "no", "explain": "no", "ttl": True, "timeout": True}.items():
+            self.assertRaisesRegex(TypeError, name, client.put, "odd", "milk", **{name: value})
+        for name, value in {"direct": "no", "context": b"", "server_keys": "a.cert"}.items():
+            self.assertRaisesRegex(TypeError, name, self.connect, **{name: value})
+        self.assertRaisesRegex(TypeError, "amount", client.add, "odd", None)
+        self.assertRaisesRegex(TypeError, "id", client.ask, "ping", id=1)
+        self.assertFalse(client.get("odd", strict=1, explain=None).found)
+
+    def test_a_context_has_no_socket_left(self):
+        context = zmq.Context()
+        self.addCleanup(context.term)
+        context.set(zmq.MAX_SOCKETS, 1)
+        first, second = self.connect(context=context), self.connect(context=context)
+        first.get("none")
+        with self.assertRaisesRegex(CartwheelError, "^no_socket: .*MAX_SOCKETS"):
+            second.get("none", timeout=0.5)
+        self.assertEqual(second.many([Get("none")], timeout=0.5)[0].status, "no_socket")
+
+    def test_no_file_descriptor_is_left(self):
+        """With few of them, libzmq would abort the process. Once there are enough, calls work."""
+        done = subprocess.run([sys.executable, "-c", EXHAUSTED, self.node.client_endpoint], text=True,
+                              cwd=callers.PYTHON_CLIENT, capture_output=True, timeout=CHILD_SECONDS)
+        self.assertEqual(done.stdout.split(), ["no_socket"] * 7 + ["False"], done.stderr)
+
+    def test_an_async_client_that_is_made_before_its_loop(self):
+        client = AsyncClient(self.node.client_endpoint, timeout=10)
+
+        async def run():
+            async with client:
+                return await client.exists("none")
+        self.assertFalse(asyncio.run(run()))
 
     def test_a_wrong_argument_beside_other_calls_of_asyncio(self):
         async def run():

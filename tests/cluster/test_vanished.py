@@ -12,6 +12,7 @@ import re
 import select
 import struct
 import termios
+import threading
 import time
 import unittest
 from concurrent.futures import ThreadPoolExecutor
@@ -28,6 +29,9 @@ NOTICE_SECONDS = 30
 CALL_MS = 3000
 CALLS_SECONDS = 9  # of calls after the machine has gone: connections to it seem to be up for most of them
 SLOW_MS = 900      # a call that has waited for it
+OUTAGE_SECONDS = 15
+SHORT_MS = 500
+SHORT_CALLS = 8  # of which one must be served after the machine is back: within 4 s
 
 no_network = "it was not tried"  # why no network can be made, or None
 
@@ -127,6 +131,33 @@ class Vanished(ClusterCase):
                 self.assertEqual({answer["status"] for answer in answers}, {"ok", "not_found"}, client)
                 slow = [answer["took"] for answer in answers if answer["took"] >= SLOW_MS]
                 self.assertLessEqual(len(slow), 2, "%s: %s" % (client, slow))
+
+    def test_the_only_node_comes_back(self):
+        """By then TCP resends on the old connection only every 13 s."""
+        self.begin(1)
+        clients = {name: callers.Caller(command) for name, command in callers.commands().items()}
+        back = threading.Event()
+
+        def served(caller):
+            return caller.call("get", key=b"cart")["status"] == "not_found"
+
+        def recovers(caller):
+            while not back.is_set():
+                served(caller)
+            return any(served(caller) for _ in range(SHORT_CALLS))
+        for caller in clients.values():
+            self.addCleanup(caller.close)
+            caller.connect([self.nodes[0].client_endpoint], timeout=SHORT_MS)
+            wait_for(lambda: served(caller), "a first reply", NOTICE_SECONDS)
+        self.vanish(0)
+        with ThreadPoolExecutor(len(clients)) as pool:
+            ends = pool.map(recovers, clients.values())
+            try:
+                time.sleep(OUTAGE_SECONDS)
+                self.come_back(0)
+            finally:
+                back.set()
+            self.assertEqual([name for name, good in zip(clients, ends) if not good], [])
 
 
 if __name__ == "__main__":

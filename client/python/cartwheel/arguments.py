@@ -39,6 +39,8 @@ def _opaque(value: Optional[bytes], name: str) -> Optional[bytes]:
 def _number(value: Optional[int], name: str) -> Optional[int]:
     if value is None:
         return None
+    if isinstance(value, bool) and name != "amount":  # `ttl=True` would be one second
+        raise TypeError("%s: a whole number is wanted, not bool" % name)
     try:
         number = operator.index(value)
     except TypeError:
@@ -53,15 +55,19 @@ def _name(field: Optional[Bytes]) -> Optional[bytes]:
     return None if field is None else to_bytes(field, "field")
 
 
-def _flag(value: bool, name: str) -> Optional[bool]:
-    """Raises TypeError unless the value is a bool: `fields="milk"` is a typo for `field`."""
-    if not isinstance(value, bool):
+def flag(value: object, name: str) -> Optional[bool]:
+    """Accepts a bool, 0, 1 or None: `fields="milk"` is a typo, and `strict="no"` would be true."""
+    if value not in (True, False, None):
         raise TypeError("%s: True or False is wanted, not %s" % (name, type(value).__name__))
-    return value or None
+    return bool(value) or None
 
 
 def checked(fields: Map) -> Map:
     """Checks that MessagePack can encode each field of another op."""
+    if "id" in fields:
+        raise TypeError("id: the client sets this field itself")
+    if not isinstance(fields["op"], str):
+        raise TypeError("op: a str is wanted, not %s" % type(fields["op"]).__name__)
     for name, value in fields.items():
         try:
             msgpack.packb(value)
@@ -71,7 +77,7 @@ def checked(fields: Map) -> Map:
 
 
 def seconds(timeout: Any) -> float:
-    if not isinstance(timeout, (int, float)) and not hasattr(timeout, "__float__"):
+    if isinstance(timeout, bool) or not hasattr(timeout, "__float__"):
         raise TypeError("timeout: seconds are wanted, not %s" % type(timeout).__name__)
     if not 0.001 <= timeout <= 3600:
         raise ValueError("a timeout is 0.001 to 3600 seconds, not %r" % (timeout,))
@@ -91,8 +97,8 @@ class Get:
 
     def request(self) -> Map:
         return {"op": "get", "key": to_bytes(self.key, "key"), "floor": _opaque(self.floor, "floor") or None,
-                "r": _number(self.r, "r"), "strict": bool(self.strict) or None, "explain": bool(self.explain) or None,
-                "field": _name(self.field), "fields": _flag(self.fields, "fields")}
+                "r": _number(self.r, "r"), "strict": flag(self.strict, "strict"), "explain": flag(self.explain, "explain"),
+                "field": _name(self.field), "fields": flag(self.fields, "fields")}
 
 
 @dataclass(frozen=True)
@@ -111,7 +117,7 @@ class Put:
     def request(self) -> Map:
         return {"op": "put", "ttl": _number(self.ttl, "ttl"), "key": to_bytes(self.key, "key"), "value": to_bytes(self.value, "value"),
                 "context": _opaque(self.context, "context") or None, "put_id": _opaque(self.put_id, "put_id"),
-                "w": _number(self.w, "w"), "strict": bool(self.strict) or None, "explain": bool(self.explain) or None,
+                "w": _number(self.w, "w"), "strict": flag(self.strict, "strict"), "explain": flag(self.explain, "explain"),
                 "field": _name(self.field)}
 
 
@@ -128,12 +134,14 @@ class Delete:
 
     def request(self) -> Map:
         return {"op": "delete", "key": to_bytes(self.key, "key"), "context": _opaque(self.context, "context"),
-                "put_id": _opaque(self.put_id, "put_id"), "w": _number(self.w, "w"), "strict": bool(self.strict) or None, "explain": bool(self.explain) or None,
+                "put_id": _opaque(self.put_id, "put_id"), "w": _number(self.w, "w"), "strict": flag(self.strict, "strict"), "explain": flag(self.explain, "explain"),
                 "field": _name(self.field)}
 
 
 def add_request(key: Bytes, amount: int, field: Optional[Bytes], w: Optional[int], strict: bool) -> Map:
-    return {"op": "add", "key": to_bytes(key, "key"), "field": _name(field), "amount": _number(amount, "amount"), "w": _number(w, "w"), "strict": bool(strict) or None}
+    if amount is None:
+        raise TypeError("amount: a whole number is wanted, not None")
+    return {"op": "add", "key": to_bytes(key, "key"), "field": _name(field), "amount": _number(amount, "amount"), "w": _number(w, "w"), "strict": flag(strict, "strict")}
 
 
 Request = Union[Get, Put, Delete]

@@ -6,6 +6,7 @@ later try. The call as a whole then ends as `unknown`.
 """
 from __future__ import annotations
 
+import errno
 import math
 import os
 import random
@@ -14,7 +15,7 @@ from dataclasses import dataclass, field
 from typing import Any, Callable, Dict, Generator, List, Optional, Set, Tuple, TypeVar
 
 from .arguments import Bytes, to_bytes
-from .link import Answer, Link, Map, Try
+from .link import Answer, Link, Map, Try, lacks_descriptors
 from .nodes import Nodes
 
 LEFT = 0.5           # the least time for which a call goes on waiting for a node's start
@@ -43,6 +44,7 @@ class CartwheelError(Exception):
 
     `status` is a status of the protocol (docs/protocol.md, Replies), or one of these:
     - `no_node`: no node was reachable, and nothing was sent.
+    - `no_socket`: the program has run out of sockets or file descriptors, and nothing was sent.
     - `conflict`: the program read `Reply.value`, and there are several values.
 
     After `unknown`, a write may or may not be stored: either read first, or repeat it with the
@@ -248,6 +250,19 @@ class Call:
         if self.sent:
             return CartwheelError("timeout", "%s did not answer within %g s; try again, or with a longer timeout" % (
                 link.endpoint, self.timeout))
+        return self.unreached(link)
+
+    def unreached(self, link: Link) -> CartwheelError:
+        """The error of a call that sent nothing."""
+        if lacks_descriptors():  # libzmq's thread does not report this for its TCP sockets
+            return CartwheelError("no_socket", "this program has no file descriptor left for a "
+                                  "socket; close unused clients, or raise `ulimit -n`")
+        if any(one.error == errno.EMFILE for one in self.nodes.links()):
+            return CartwheelError("no_socket", "this program has too many sockets open; close "
+                                  "unused clients, or raise `ulimit -n` and the ZeroMQ context's "
+                                  "MAX_SOCKETS, which is 1023 by default")
+        if link.error in (errno.EINVAL, errno.EPROTONOSUPPORT):
+            return CartwheelError("no_node", "%s is not of the form tcp://HOST:PORT" % link.endpoint)
         return CartwheelError("no_node", "no node could be reached at %s%s within %g s; is it running, is this its "
                               "listen/client endpoint, and where security/curve is on, has each the other's certificate?" % (link.endpoint, " or the other endpoints" if self.nodes.reach() > 1
                                                            else "", self.timeout))

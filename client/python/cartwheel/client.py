@@ -10,12 +10,12 @@ import threading
 import time
 import weakref
 from dataclasses import replace
-from typing import Any, AsyncIterator, Callable, Dict, Iterable, Iterator, List, Optional, Sequence, Set, Union
+from typing import Any, AsyncIterator, Callable, Dict, Iterable, Iterator, List, Optional, Sequence, Set, Tuple, Union
 
 import zmq
 
 from . import cluster, short
-from .arguments import Bytes, Delete, Get, Put, Request, add_request, checked, seconds, to_bytes
+from .arguments import Bytes, Delete, Get, Put, Request, add_request, checked, flag, seconds, to_bytes
 from .calls import CartwheelError, Merge, Reply, Steps, T, about_key, add, ask, complete, update
 from .certificate import read_public, read_secret
 from .engine import Engine
@@ -35,15 +35,33 @@ def _checked(request: Request) -> Map:
     return request.request()
 
 
+def _wait(descriptors: Iterable[int], seconds: Optional[float]) -> None:
+    """Waits until a descriptor is readable.
+
+    gevent and eventlet may patch `select` at any time, so nothing of it is kept. eventlet removes
+    `poll`. The plain `select` takes no descriptor above 1023, but eventlet's does."""
+    if not hasattr(select, "poll"):
+        select.select(list(descriptors), [], [], seconds)
+        return
+    poll = select.poll()
+    for descriptor in descriptors:
+        poll.register(descriptor, select.POLLIN)
+    poll.poll(None if seconds is None else math.ceil(1000 * seconds))
+
+
 class _Base:
     """The part that both clients share: the nodes, and the start of each call."""
 
     def __init__(self, endpoints: Sequence[str], timeout: float, direct: bool, certificate: Optional[str],
                  server_keys: Sequence[str], context: Optional["zmq.Context[Any]"], watch: Callable[[int], object],
                  unwatch: Callable[[int], object]) -> None:
+        if context is not None and not isinstance(context, zmq.Context):
+            raise TypeError("context: a zmq.Context is wanted, not %s" % type(context).__name__)
+        if server_keys and isinstance(server_keys, (str, bytes)):
+            raise TypeError("server_keys: a list of files is wanted, not one file")
         if not endpoints:
             endpoints, found, keys_found = cluster.find()
-            if not certificate:
+            if not certificate and not server_keys:
                 certificate, server_keys = found, keys_found
         if not all(isinstance(one, str) and "://" in one for one in endpoints):
             raise ValueError("a client needs the client endpoints of nodes, such as tcp://127.0.0.1:7101; got %r" % (endpoints,))
@@ -54,7 +72,7 @@ class _Base:
         given = [Link(endpoint, key) for endpoint, key in dict(zip(endpoints, keys)).items()]
         self._timeout = seconds(timeout)
         self._tickets: Dict[bytes, bytes] = {}
-        self._engine = Engine(given, own, direct, context, watch, unwatch)
+        self._engine = Engine(given, own, bool(flag(direct, "direct")), context, watch, unwatch)
 
     @property
     def _nodes(self) -> Nodes:
@@ -120,11 +138,11 @@ class Client(_Base):
     def __init__(self, *endpoints: str, timeout: float = TIMEOUT, direct: bool = False,
                  certificate: Optional[str] = None, server_keys: Sequence[str] = (),
                  context: Optional["zmq.Context[Any]"] = None) -> None:
-        self._poll = select.poll()
-        self._lock = threading.RLock()
+        self._watched: Set[int] = set()
+        self._pid = os.getpid()
+        self._locks: Dict[Tuple[int, object], threading.RLock] = {}
         super().__init__(endpoints, timeout, direct, certificate, server_keys, context,
-                         lambda fd: self._poll.register(fd, select.POLLIN),
-                         lambda fd: self._poll.unregister(fd))
+                         self._watched.add, self._watched.discard)
         _remember(self)
 
     def set(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None, r: Optional[int] = None, w: Optional[int] = None,
@@ -265,7 +283,8 @@ class Client(_Base):
         return self._run(self._any(op, fields, timeout), timeout)
 
     def close(self) -> None:
-        with self._lock:
+        with self._lock():
+            self._notice_fork()
             self._engine.close()
 
     def __enter__(self) -> "Client":
@@ -289,14 +308,15 @@ class Client(_Base):
     def _turn(self, timeout: Optional[float]) -> Iterator[None]:
         """Admits one thread at a time. Cleans up after an exception such as KeyboardInterrupt."""
         waits = self._seconds(timeout)
-        lock = self._lock
+        lock = self._lock()
         if not lock.acquire(timeout=waits):
             raise CartwheelError("timeout", "another thread has been using this client for %g s, and nothing was sent; give each "
                                  "thread a client of its own" % waits)
         try:
+            self._notice_fork()
             yield
         except BaseException:
-            self._poll = select.poll()
+            self._watched.clear()
             self._engine.renew()
             raise
         finally:
@@ -308,17 +328,30 @@ class Client(_Base):
         due = self._engine.step()
         while not over() and time.monotonic() < until:
             when = until if due is None else min(due, until)
-            self._poll.poll(None if when == math.inf else max(0, int(1000 * (when - time.monotonic())) + 1) if when else 0)
+            _wait(self._watched, None if when == math.inf else max(0, when - time.monotonic()))
             # A fork or an interrupted call, inside a merge or a signal handler, resets the engine.
             if self._engine.renewals != renewals:
                 raise CartwheelError("unknown", "the client lost its connections in the middle of this call; read the key, or send "
                                      "it again with the same put_id")
             due = self._engine.step()
 
+    def _lock(self) -> threading.RLock:
+        """The lock for this process and its kind of threads.
+
+        A parent's lock may be held for ever. A lock from before the patches of gevent or eventlet,
+        which replace `get_ident`, would admit all greenlets at once."""
+        key = os.getpid(), threading.get_ident
+        return self._locks.get(key) or self._locks.setdefault(key, threading.RLock())
+
+    def _notice_fork(self) -> None:
+        """uWSGI forks without running the hooks of `os.register_at_fork`."""
+        if self._pid != os.getpid():
+            self._forked()
+
     def _forked(self) -> None:
-        """Resets a forked child: ZeroMQ's sockets, its threads and the lock are the parent's."""
-        self._lock = threading.RLock()
-        self._poll = select.poll()
+        """Resets a forked child: ZeroMQ's sockets and its threads are the parent's."""
+        self._pid = os.getpid()
+        self._watched.clear()
         self._tickets.clear()  # two adds with the same ticket would count as one
         self._engine.renew(forked=True)
 
@@ -339,6 +372,7 @@ def _forked() -> None:
     for one in list(_clients):
         client = one()
         if client is not None:
+            client._locks.clear()
             client._forked()
 
 
@@ -348,16 +382,19 @@ os.register_at_fork(after_in_child=_forked)
 class AsyncClient(_Base):
     """A client for asyncio. It has the calls of Client, as coroutines that may run concurrently.
 
-    Create it and use it in one running event loop."""
+    It belongs to the event loop in which it is made, or else to that of its first call."""
 
     def __init__(self, *endpoints: str, timeout: float = TIMEOUT, direct: bool = False,
                  certificate: Optional[str] = None, server_keys: Sequence[str] = (),
                  context: Optional["zmq.Context[Any]"] = None) -> None:
-        self._loop = asyncio.get_running_loop()
-        self._timer: Optional[asyncio.TimerHandle] = None
+        self._loop: Optional[asyncio.AbstractEventLoop] = None
+        with contextlib.suppress(RuntimeError):  # a server may import a module before its loop runs
+            self._loop = asyncio.get_running_loop()
+        self._timer: Optional[asyncio.Handle] = None
+        self._timer_due = 0.0  # not every handle of uvloop has `when`
         super().__init__(endpoints, timeout, direct, certificate, server_keys, context,
-                         lambda fd: self._loop.add_reader(fd, self._step),
-                         self._loop.remove_reader)
+                         lambda fd: self._own_loop().add_reader(fd, self._step),
+                         lambda fd: self._own_loop().remove_reader(fd))
         self._nodes.insist = True
 
     async def set(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None, r: Optional[int] = None, w: Optional[int] = None,
@@ -453,10 +490,15 @@ class AsyncClient(_Base):
     async def __aexit__(self, *why: object) -> None:
         await self.close()
 
+    def _own_loop(self) -> asyncio.AbstractEventLoop:
+        self._loop = self._loop or asyncio.get_running_loop()
+        return self._loop
+
     async def _run(self, steps: Steps[T]) -> T:
-        if asyncio.get_running_loop() is not self._loop:
+        loop = self._own_loop()
+        if asyncio.get_running_loop() is not loop:
             raise RuntimeError("an AsyncClient works in the event loop, and the process, that it was made in: make another one here")
-        future: "asyncio.Future[T]" = self._loop.create_future()
+        future: "asyncio.Future[T]" = loop.create_future()
 
         def done(result: Any, error: Optional[BaseException]) -> None:
             if future.done():  # it was cancelled
@@ -466,8 +508,8 @@ class AsyncClient(_Base):
             else:
                 future.set_result(result)
         flight = self._engine.begin(steps, done)
-        self._step()
         try:
+            self._step()
             return await future
         finally:
             self._engine.cancel(flight)
@@ -475,10 +517,13 @@ class AsyncClient(_Base):
     def _step(self) -> None:
         due = self._engine.step()
         if self._timer is not None:
-            if due == self._timer.when():
+            if due == self._timer_due:
                 return
             self._timer.cancel()
-        self._timer = self._loop.call_at(due, self._due) if due is not None else None
+            self._timer = None
+        if due is not None:  # a loop's clock need not be time.monotonic
+            self._timer = self._own_loop().call_later(max(0, due - time.monotonic()), self._due)
+            self._timer_due = due
 
     def _due(self) -> None:
         self._timer = None

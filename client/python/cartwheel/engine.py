@@ -6,6 +6,7 @@ nothing changes.
 """
 from __future__ import annotations
 
+import errno
 import heapq
 import itertools
 import time
@@ -15,7 +16,7 @@ from typing import Any, Callable, Deque, Dict, List, Optional, Set, Tuple
 import zmq
 
 from .calls import Steps
-from .link import Answer, Link, Own, Try
+from .link import Answer, Link, Own, Try, lacks_descriptors
 from .nodes import Nodes
 
 IN_FLIGHT = 256     # limit of calls in flight; the others wait in a queue
@@ -254,10 +255,15 @@ class Engine:
     # ---- sockets ----
 
     def _open(self, link: Link) -> None:
+        """Without a socket, the link's tries wait as for an absent node."""
         try:
+            if lacks_descriptors():
+                raise zmq.ZMQError(errno.EMFILE)
             link.open(self._context or zmq.Context.instance(), self._own)
-        except zmq.ZMQError:
-            return  # its tries wait as for an absent node
+        except zmq.ZMQError as error:
+            link.error = error.errno or 0
+            return
+        link.error = 0
         link.opened = time.monotonic()
         self._links[link] = None
         self._watch(link.descriptor)

@@ -6,6 +6,7 @@ connected.
 """
 from __future__ import annotations
 
+import errno
 import itertools
 import math
 import os
@@ -24,8 +25,11 @@ TIMEOUT_MS = 20000     # the longest time-out that a node accepts
 PATIENCE = 5.0         # seconds after which a socket that does not connect is replaced
 NAME_PATIENCE = 1.0    # the same for a host name never reached: it may need the other family
 CONNECT_MS = 2000      # the kernel would keep trying a vanished machine for two minutes
-DEAD_MS = 20000        # time to detect a vanished machine while data is unacknowledged
-IDLE_S = 60            # idle time before TCP keepalive, as in actors/runtime/socket.c
+# Detection of a vanished machine, as in client/channel.c: DEAD_MS with unacknowledged data, TCP
+# keepalive without.
+DEAD_MS = 5000
+IDLE_S, PROBE_S, PROBES = 10, 2, 3
+DESCRIPTORS = 8  # that the first socket of a context needs; libzmq aborts if some are missing
 
 # Accepts only a single TCP address: ZeroMQ must not interpret other syntax from a node.
 _TCP = re.compile(r"tcp://[!-)+-.0-:<-~]+\Z")
@@ -37,6 +41,20 @@ Map = Dict[str, Any]
 
 def is_tcp(endpoint: object) -> bool:
     return isinstance(endpoint, str) and _TCP.match(endpoint) is not None
+
+
+def lacks_descriptors() -> bool:
+    """Whether the process has too few file descriptors left for another socket."""
+    spare = []
+    try:
+        for _ in range(DESCRIPTORS):
+            spare.append(os.open(os.devnull, os.O_RDONLY))
+    except OSError as error:
+        return error.errno in (errno.EMFILE, errno.ENFILE)
+    finally:
+        for descriptor in spare:
+            os.close(descriptor)
+    return False
 
 
 @dataclass(eq=False)
@@ -82,6 +100,7 @@ class Link:
     reached: bool = False  # connected at least once
     ahead_ms: Optional[int] = None  # upper bound of the node's clock minus ours; None: unknown
     ipv6: bool = False     # libzmq looks for addresses of one family at a time
+    error: int = 0         # the errno of the last attempt to make a socket
     failures: int = 0  # consecutive
     avoided_until: float = 0.0
     waiting: List[Try] = field(default_factory=list)  # for the connection
@@ -102,6 +121,7 @@ class Link:
             socket.connect_timeout = CONNECT_MS
             socket.tcp_maxrt = DEAD_MS
             socket.tcp_keepalive, socket.tcp_keepalive_idle = 1, IDLE_S
+            socket.tcp_keepalive_intvl, socket.tcp_keepalive_cnt = PROBE_S, PROBES
             socket.linger = 0
             socket.immediate = 1
             socket.sndhwm = 0
