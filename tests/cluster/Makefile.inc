@@ -57,6 +57,7 @@ cluster_tests = \
 	%D%/test_purge.py \
 	%D%/test_python.py \
 	%D%/test_quorum.py \
+	%D%/test_recipes.py \
 	%D%/test_remove.py \
 	%D%/test_salvage.py \
 	%D%/test_script.py \
@@ -78,7 +79,7 @@ cluster_tests = \
 	%D%/test_web_operate.py \
 	%D%/test_wipe.py \
 	%D%/test_words.py
-EXTRA_DIST += $(cluster_tests) %D%/words \
+EXTRA_DIST += $(cluster_tests) %D%/recipes %D%/words \
 	%D%/breaker.py \
 	%D%/callers.py \
 	%D%/cluster.py \

@@ -10,6 +10,7 @@ import time
 
 import harness
 from test_cli import ABSENT, DONE, REFUSED, USAGE, Ran, environment
+from test_remove import answer
 
 PAGE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../docs/import-export.md")
 
@@ -18,7 +19,7 @@ def json_lines(*records):
     return "".join(json.dumps(record) + "\n" for record in records).encode()
 
 
-class TextFormats(harness.Case):
+class TextCase(harness.Case):
     options = {"partitions": 2, "value": "64KB"}
 
     def setUp(self):
@@ -38,6 +39,8 @@ class TextFormats(harness.Case):
     def exported(self):
         return [json.loads(line) for line in self.run_on("export", "--json-lines").out.splitlines()]
 
+
+class TextFormats(TextCase):
     def test_round_trip(self):
         records = [{"key": "text", "value": ' a,"b"\r\nü\r '}, {"key_base64": "IA==", "value": ""},
                    {"key_base64": "/wA=", "base64": "AP8="}, {"key": "zero", "count": 0},
@@ -132,7 +135,7 @@ class TextFormats(harness.Case):
         self.check_bad_lines("--csv", data, [4, 5, 6, 7, 9])
 
     def test_bad_files(self):
-        for data, words in ((b"", "no header"), (b"a,b\n", "no header"), (b"key,value,Value\n", "twice"),
+        for data, words in ((b"", "no header"), (b"a,b\n", 'columns "a", "b"'), (b"key,value,Value\n", "twice"),
                             (b"PK\3\4", "workbook"), (self.run_on("export", "-").out, "binary export")):
             self.assertIn(words, self.run_on("import", "--csv", stdin=data, status=REFUSED).err)
         self.assertIn("--csv", self.run_on("import", "-", stdin=b"key,value\n", status=REFUSED).err)
@@ -147,6 +150,86 @@ class TextFormats(harness.Case):
         ran = self.run_on("import", "--json-lines", stdin=data, status=REFUSED)
         self.assertIn("line 2: too_many_siblings", ran.err)
         self.expect_values(b"good", b"v")
+
+    def test_json_is_stored_as_written(self):
+        values = [b'{"id":12345678901234567890,"price":19.99,"sum":0.30000000000000004}', b"1.10", b"-0", b"1E400",
+                  rb'["\u00fc \/",{"a":1,"a":2}]']
+        for value in values:
+            self.run_on("import", "--json-lines", stdin=b'{"key":12345678901234567890, "value": %s }' % value.replace(b",", b" , "))
+            self.expect_values(b"12345678901234567890", value)
+        self.run_on("import", "--json-lines", stdin=rb'{"key":"k","count":5e3,"fields":{"a":1.10,"b":"\ud83d\ude00"}}')
+        self.assertEqual(self.run_on("get", "k", "--fields").out.decode(), "a\t1.10\nb\t😀\n")
+        self.assertEqual(self.run_on("get", "k").out, b"5000\n")
+        for value in (b"01", b"1.", b"[1,]", rb'"\ud83d"', b'1,"value":2', b"[" * 100000):
+            self.run_on("import", "--json-lines", stdin=b'{"key":"k","value":%s}' % value, status=REFUSED)
+
+    def test_own_columns(self):
+        rows = [{"sku": "A1", "count": "007", "Price, in\nEUR": " 1.10"}, {"sku": "A2", "count": "", "Price, in\nEUR": "],"}]
+        table = io.StringIO(newline="")
+        csv.writer(table).writerows([["Prices"], rows[0], *(row.values() for row in rows)])
+        for form, data in (("--csv", table.getvalue().encode()), ("--json-lines", json_lines(*rows)),
+                           ("--json-lines", json.dumps(rows).encode()), ("--json-lines", json.dumps(rows, indent=2).encode())):
+            self.wipe()
+            self.assertRegex(self.run_on("import", form, stdin=data, status=REFUSED).err, r'(?s)"sku", "count".*--key')
+            self.assertIn("is ignored", self.run_on("import", form, "--key", "sku", "--value", "count", stdin=data).err)
+            self.run_on("import", form, "--key", "sku", "--fields", "--key-prefix", "f:", stdin=data)
+            self.run_on("import", form, "--key", "sku", "--json-value", "--key-prefix", "j:", stdin=data)
+            self.expect_values(b"A1", b"007")
+            self.expect_values(b"A2", b"")
+            self.expect_values(b"j:A1", rb'{"count":"007","Price, in\nEUR":" 1.10"}')
+            self.assertEqual(self.run_on("get", "f:A1", "--fields").out, b"Price, in\\x0aEUR\t 1.10\ncount\t007\n")
+            self.assertIn('"cost"', self.run_on("import", form, "--key", "sku", "--value", "cost", stdin=data, status=REFUSED).err)
+        for data, words in ((b"key,a,a\nk,1,2", "twice"), (b"key,a,\nk,1,2", "without a name")):
+            self.assertIn(words, self.run_on("import", "--csv", "--fields", stdin=data, status=REFUSED).err)
+        self.run_on("import", "--csv", "--fields", "--json-value", status=USAGE)
+        self.run_on("import", "-", "--key", "sku", status=USAGE)
+
+    def test_bad_arrays(self):
+        good = b'{"key":"k","value":1}'
+        for data, words in ((b"[%s,5]" % good, "item 2"), (b"[%s,]" % good, "item 2"), (b"[%s," % good, "never closed"),
+                            (b"[%s" % good, "never closed"), (b"[%s] x" % good, "line 1")):
+            self.assertIn(words, self.run_on("import", "--json-lines", stdin=data, status=REFUSED).err)
+        self.assertEqual(self.exported(), [])
+
+    def test_long_records(self):
+        long, last = b"x" * (19 << 20), b'{"key":"last","value":1}'
+        for form, data in (("--json-lines", b'{"key":"k","value":"%s"}\n%s' % (long, last)),
+                           ("--json-lines", b'[{"key":"k","value":"%s"},%s]' % (long, last)),
+                           ("--csv", b'key,value\nk,"%s\nk,v"\nlast,1' % long)):
+            self.wipe()
+            self.assertIn("the limit of a record", self.run_on("import", form, "--skip-bad", stdin=data).err)
+            self.assertEqual(self.exported(), [{"key": "last", "value": "1"}])
+        many = json_lines({"key": "k", "siblings": [""] * 70000})
+        self.assertIn("the limit of a key", self.run_on("import", "--json-lines", stdin=many, status=REFUSED).err)
+
+    def test_formulas_stay_text(self):
+        records = [{"key": text, "fields": [{"field": text, "value": text}]}
+                   for text in ("=1+1", "+49 30", "-2+3", "@a", "\tx", " =1", "＝1", "'=1", "-5")]
+        records.append({"key": "bytes", "base64": "+w==", "count": -5})
+        self.run_on("import", "--json-lines", stdin=json_lines(*records))
+        guarded, raw = self.run_on("export", "--csv").out, self.run_on("export", "--csv", "--raw-cells").out
+        cells = {cell for row in csv.reader(io.StringIO(guarded.decode(), newline="")) for cell in row}
+        self.assertEqual({cell for cell in cells if re.match(r"\s*[-=+@＝\t]", cell)}, {"-5"})
+        self.assertIn(b'"=1+1","=1+1",,"=1+1",,,,\r\n', raw)
+        for data in (guarded, raw):
+            self.wipe()
+            self.run_on("import", "--csv", stdin=data)
+            self.assertCountEqual(self.exported(), records)
+        self.assertIn("differ", self.run_on("import", "--csv", stdin=guarded.replace(b"'@a", b"'@b"), status=REFUSED).err)
+
+    def test_field_names_stay_text(self):
+        self.run_on("import", "--json-lines", stdin=json_lines({"key": "k", "fields": [
+            {"field": "a\x1b[31m", "value": "1"}, {"field": "b\r\n\u202ec", "count": 2}]}))
+        printed = [r"a\x1b[31m", r"b\x0d\x0a\xe2\x80\xaec"]
+        self.assertEqual(self.run_on("get", "k", "--fields").out.decode(), "%s\t1\n%s\t2\n" % tuple(printed))
+        for form in ("--csv", "--json-lines"):
+            status, said = answer(self.node, "", "--timeout", "20000", "export", form)
+            self.assertEqual(status, DONE, said)
+            self.assertNotIn("\u202e", said)
+        self.assertEqual(self.run_on("add", "k", "--field", printed[1]).out, b"3\n")
+        self.run_on("put", "k", "new", "--field", printed[0])
+        self.run_on("delete", "k", "--field", printed[1])
+        self.assertEqual(self.exported(), [{"key": "k", "fields": [{"field_base64": "YRtbMzFt", "value": "new"}]}])
 
 
 if __name__ == "__main__":

@@ -6,10 +6,12 @@ EXTRA_DIST += %D%/corpus %D%/run \
 	%D%/fuzz_codec.c \
 	%D%/fuzz_config.c \
 	%D%/fuzz_coordinator.c \
+	%D%/fuzz_csv.c \
 	%D%/fuzz_disk.c \
 	%D%/fuzz_gossip.c \
 	%D%/fuzz_handoff.c \
 	%D%/fuzz_http.c \
+	%D%/fuzz_json_text.c \
 	%D%/fuzz_replica.c \
 	%D%/rings.c %D%/rings.h \
 	%D%/stage.c %D%/stage.h
@@ -29,6 +31,14 @@ fuzz_library = \
 	tools/common/utf8.c \
 	tools/http/input.c \
 	tools/http/tag.c \
+	tools/common/print.c \
+	tools/common/utf8.c \
+	tools/export/csv_reader.c \
+	tools/export/entry.c \
+	tools/export/json_reader.c \
+	tools/export/json_text.c \
+	tools/export/line_reader.c \
+	tools/export/timestamp.c \
 	%D%/feed.c \
 	%D%/rings.c \
 	%D%/stage.c

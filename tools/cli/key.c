@@ -127,10 +127,24 @@ cw_status_t key_count_partitions (cw_client_t *client, uint32_t *partitions)
     return status;
 }
 
-cw_bytes_t key_field (const options_t *options)
+cw_bytes_t key_field (const options_t *options, cw_client_t *client, bytes_t key, key_field_t *room)
 {
-    const char *field = options_text (options, "--field");
-    return (cw_bytes_t){.data = field, .size = field ? strlen (field) : 0};
+    const char *text = options_text (options, "--field");
+    if (!text)
+        return (cw_bytes_t){0};
+    cw_bytes_t field = {.data = text, .size = strlen (text)};
+    bytes_t name = key_read (text);
+    if (name.size < field.size && name.size <= sizeof room->data) {
+        memcpy (room->data, name.data, name.size);
+        const cw_get_options_t more = {.size = sizeof more,
+                                       .field = {.data = room->data, .size = name.size}};
+        cw_result_t result = {0};
+        if (cw_get_with (client, key.data, key.size, NULL, &more, &result) == CW_OK)
+            field = more.field;
+        cw_result_clear (&result);
+    }
+    bytes_clear (&name);
+    return field;
 }
 
 key_selection_t key_selection_new (const options_t *options, const char *prefix)

@@ -8,6 +8,7 @@
 
 #include "client/cartwheel.h"
 #include "messages/codec.h"
+#include "messages/limits.h"
 #include "options.h"
 
 /*  These convert a key to its printed form, and back. The caller frees the result. */
@@ -34,8 +35,14 @@ bytes_t key_read_prefix (const char *text);
 bool key_is (bytes_t key, const char *text);
 bool key_begins (bytes_t key, const char *prefix);
 
-/*  The field that --field names; empty: none. */
-cw_bytes_t key_field (const options_t *options);
+typedef struct {
+    uint8_t data[LIMIT_FIELD_BYTES];
+} key_field_t;
+
+/*  The field of `key` that --field names; empty: none. A printed name is resolved as by key_find,
+ *  and then lies in `room`. */
+cw_bytes_t key_field (const options_t *options, cw_client_t *client, bytes_t key,
+                      key_field_t *room);
 
 /*  The keys of a file that an import takes, by --prefix and the keys after the file's name. */
 typedef struct {

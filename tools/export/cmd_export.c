@@ -265,7 +265,8 @@ static command_exit_t s_begin (export_t *self, cw_client_t *client, FILE *file)
     if (result == COMMAND_DONE) {
         self->partitions = rings.partitions;
         int rc = s_is_text (self->options)
-                     ? text_export_begin (&self->text, file, options_given (self->options, "--csv"))
+                     ? text_export_begin (&self->text, file, options_given (self->options, "--csv"),
+                                          options_given (self->options, "--raw-cells"))
                      : archive_create (&self->archive, file, rings.cluster, bytes_view (NULL, 0));
         if (rc != 0) {
             command_say ("the export cannot be written: %s", strerror (errno));
@@ -381,6 +382,8 @@ static const char *s_check_usage (const options_t *options)
 {
     if (options_given (options, "--json-lines") && options_given (options, "--csv"))
         return "--json-lines and --csv cannot be used together";
+    if (options_given (options, "--raw-cells") && !options_given (options, "--csv"))
+        return "--raw-cells requires --csv";
     if (options->json && (!options->count || !strcmp (options->arguments[0], "-")))
         return "--json requires a FILE; to export as JSON, use --json-lines";
     return options->count || s_is_text (options) ? NULL : "missing FILE";
@@ -389,6 +392,8 @@ static const char *s_check_usage (const options_t *options)
 static const option_t s_options[] = {
     {"--json-lines", .help = "write one JSON object per key"},
     {"--csv", .help = "write a header, then one row per value"},
+    {"--raw-cells",
+     .help = "with --csv, do not guard cells that a spreadsheet would run as formulas"},
     {0},
 };
 

@@ -356,10 +356,16 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
                                      const char *name, FILE *file)
 {
     const char *prefix = options_text (options, "--prefix");
-    const text_import_options_t text = {.prefix = prefix,
-                                        .encoding = options_text (options, "--encoding"),
-                                        .csv = options_given (options, "--csv"),
-                                        .skip_bad = options_given (options, "--skip-bad")};
+    const text_import_options_t text = {
+        .prefix = prefix,
+        .encoding = options_text (options, "--encoding"),
+        .csv = options_given (options, "--csv"),
+        .skip_bad = options_given (options, "--skip-bad"),
+        .layout = {.key = options_text (options, "--key"),
+                   .prefix = options_text (options, "--key-prefix"),
+                   .value = options_text (options, "--value"),
+                   .fields = options_given (options, "--fields"),
+                   .json = options_given (options, "--json-value")}};
     if (s_is_text (options))
         return text_import (options, &text, client, name, file);
     import_t *self = memory_new (1, sizeof *self);
@@ -415,6 +421,17 @@ static const char *s_check_usage (const options_t *options)
     if (!s_is_text (options) &&
         (options_given (options, "--skip-bad") || options_given (options, "--encoding")))
         return "--skip-bad and --encoding require --json-lines or --csv";
+    size_t values = options_given (options, "--value") + options_given (options, "--fields") +
+                    options_given (options, "--json-value");
+    size_t keys = options_given (options, "--key"),
+           prefixes = options_given (options, "--key-prefix");
+    if (!s_is_text (options) && values + keys + prefixes > 0)
+        return "--key, --key-prefix, --value, --fields and --json-value require --json-lines or "
+               "--csv";
+    if (values > 1)
+        return "only one of --value, --fields and --json-value can be given, and only once";
+    if (keys > 1 || prefixes > 1)
+        return "--key and --key-prefix can be given only once";
     return options->count || s_is_text (options) ? NULL : "missing FILE";
 }
 
@@ -422,8 +439,13 @@ static const option_t s_options[] = {
     {"--prefix", "PREFIX", .help = "load only keys that begin with PREFIX"},
     {"--merge", .help = "do not restore values that were deleted or replaced"},
     {"--revive", .help = "restore such values from a single node's export too"},
-    {"--json-lines", .help = "read one JSON object per line"},
+    {"--json-lines", .help = "read one JSON object per line, or an array of objects"},
     {"--csv", .help = "read a header, then one row per value"},
+    {"--key", "NAME", "take the key from this column or member", .filled = true},
+    {"--key-prefix", "TEXT", "put TEXT before each key", .filled = true},
+    {"--value", "NAME", "take the value from this column or member", .filled = true},
+    {"--fields", .help = "store the other columns or members as fields of the key"},
+    {"--json-value", .help = "store the other columns or members as one JSON object"},
     {"--skip-bad",
      .help = "skip invalid lines; by default, one invalid line cancels the whole import"},
     {"--encoding", "NAME",
@@ -446,10 +468,12 @@ const command_t command_import = {
             "from a pipe.\n\n"
             "JSON Lines and CSV overwrite values. A line looks like "
             "{\"key\":\"cart\",\"value\":\"milk\"}. Other members or columns are ttl, expires, "
-            "field, count, siblings, fields, base64, key_base64 and field_base64.",
+            "field, count, siblings, fields, base64, key_base64 and field_base64. For a file with "
+            "other names, give --key, and one of --value, --fields and --json-value.",
     .example = "  cartwheel import monday.export\n"
                "  cartwheel import monday.export cart\n"
                "  cartwheel import --csv prices.csv\n"
+               "  cartwheel import --csv products.csv --key sku --fields\n"
                "  gunzip < monday.export.gz | cartwheel import -\n",
     .options = s_options,
     .words = COMMAND_FILES,

@@ -2,36 +2,47 @@
 #include "csv_reader.h"
 
 #include <csv.h>
-#include <errno.h>
 #include <inttypes.h>
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
-#include "entry.h"
+#include "json_text.h"
 #include "messages/memory.h"
 #include "tools/cli/command.h"
 #include "tools/common/utf8.h"
 
-#define HEADER_LINES 20u   /* the header must be within this many lines */
-#define MAX_COLUMNS 16384u /* as in a spreadsheet */
-#define BLOCK_BYTES 65536u /* by which libcsv grows a cell */
+#define HEADER_LINES 20u            /* the header must be within this many lines */
+#define HEADER_BYTES (1024u * 1024) /* and within so many bytes */
+#define TITLES_BYTES 400u           /* of the list of columns in an error */
+#define MAX_COLUMNS 16384u          /* as in a spreadsheet */
+#define BLOCK_BYTES 65536u          /* by which libcsv grows a cell */
 #define STRICT (CSV_STRICT | CSV_STRICT_FINI | CSV_REPALL_NL)
 
 struct csv_reader {
     line_reader_t *lines;
+    const entry_layout_t *layout;
     struct csv_parser parser;
     unsigned char delimiter;
-    bool padded;    /* the header's cells are padded, so cells are trimmed */
-    json_t *header; /* for each column its member's name, or null */
-    json_t *cells;  /* of the current row */
-    bool complete;  /* that row has ended */
+    bool padded;     /* the header's cells are padded, so cells are trimmed */
+    json_t *header;  /* for each column its member's name, or null */
+    json_t *cells;   /* of the current row */
+    bool complete;   /* that row has ended */
+    bool too_wide;   /* it has text beyond MAX_COLUMNS */
+    bool skipping;   /* it is too long, and has been reported */
+    buffer_t object; /* the row as JSON */
+    buffer_t titles; /* of the first line that looks like a header, for an error */
+    size_t titles_count;
+    bool header_too_long;
 };
 
 static void s_on_cell (void *data, size_t size, void *argument)
 {
     csv_reader_t *self = argument;
-    if (json_array_size (self->cells) < MAX_COLUMNS)
+    if (json_array_size (self->cells) == MAX_COLUMNS)
+        self->too_wide = self->too_wide || size > 0;
+    else if (!self->skipping)
         json_array_append_new (self->cells, json_stringn_nocheck (size ? data : "", size));
 }
 
@@ -55,13 +66,13 @@ static bytes_t s_cell (const csv_reader_t *self, size_t column)
 
 static void s_begin_row (csv_reader_t *self)
 {
-    csv_free (&self->parser);
-    csv_init (&self->parser, STRICT);
+    csv_set_opts (&self->parser, 0); /* so that a row with an open quote ends too */
+    csv_fini (&self->parser, NULL, NULL, NULL);
+    csv_set_opts (&self->parser, STRICT);
     csv_set_delim (&self->parser, self->delimiter);
-    csv_set_blk_size (&self->parser, BLOCK_BYTES);
     csv_set_space_func (&self->parser, self->padded ? NULL : s_no_space);
     json_array_clear (self->cells);
-    self->complete = false;
+    self->complete = self->too_wide = false;
 }
 
 /*  False if text follows a closing quote. A quote inside an unquoted cell is data. */
@@ -102,56 +113,186 @@ static size_t s_count_titles (const csv_reader_t *self, const char *name)
     return count;
 }
 
-/*  Tries each delimiter, and keeps the one with which the line is a header. */
-static bool s_is_header (csv_reader_t *self, bytes_t line)
+/*  The name of the key's column. */
+static const char *s_key (const csv_reader_t *self)
 {
-    for (const char *delimiter = ",;\t|"; *delimiter && line.size > 0; delimiter++) {
-        self->delimiter = (unsigned char) *delimiter;
-        self->padded = memmem (line.data, line.size, (char[]){*delimiter, ' '}, 2) != NULL;
-        s_begin_row (self);
-        if (s_parse (self, line) && s_end_row (self) &&
-            (s_count_titles (self, "key") || s_count_titles (self, "key_base64")) &&
-            (s_count_titles (self, "value") || s_count_titles (self, "base64") ||
-             s_count_titles (self, "count")))
+    return self->layout->key ? self->layout->key : "key";
+}
+
+static bool s_has_titles (const csv_reader_t *self)
+{
+    const entry_layout_t *layout = self->layout;
+    bool keyed = s_count_titles (self, s_key (self));
+    if (layout->value)
+        return keyed && s_count_titles (self, layout->value);
+    if (entry_layout_is_own (layout))
+        return keyed && json_array_size (self->cells) > 1;
+    return (keyed || (!layout->key && s_count_titles (self, "key_base64"))) &&
+           (s_count_titles (self, "value") || s_count_titles (self, "base64") ||
+            s_count_titles (self, "count"));
+}
+
+/*  Lists the cells in `titles`, if more than `least` of them have text. */
+static void s_note_titles (csv_reader_t *self, size_t least)
+{
+    size_t count = 0, size = json_array_size (self->cells);
+    for (size_t i = 0; i < size; i++)
+        count += line_reader_trim (s_cell (self, i)).size > 0;
+    if (count <= least || count <= self->titles_count)
+        return;
+    self->titles_count = count;
+    buffer_trim (&self->titles);
+    for (size_t i = 0; i < size && !self->titles.overflowed; i++) {
+        bytes_t title = line_reader_trim (s_cell (self, i));
+        if (title.size > 0)
+            buffer_print (&self->titles, "%s\"%.*s\"", self->titles.size ? ", " : "",
+                          (int) (title.size < 100 ? title.size : 100), title.data);
+    }
+}
+
+/*  Whether a space follows a delimiter outside quotes. */
+static bool s_is_padded (bytes_t line, unsigned char delimiter)
+{
+    bool quoted = false;
+    for (size_t i = 0; i + 1 < line.size; i++) {
+        quoted ^= line.data[i] == '"';
+        if (!quoted && line.data[i] == delimiter && line.data[i + 1] == ' ')
             return true;
     }
     return false;
 }
 
-static bool s_take_header (csv_reader_t *self, const char *name)
+/*  Tries each delimiter, and keeps the one with which the line is a header. */
+static bool s_is_header (csv_reader_t *self, bytes_t line)
 {
-    for (size_t i = 0; i < json_array_size (self->cells); i++) {
-        bytes_t title = s_cell (self, i);
-        const char *const *column = entry_columns;
-        while (*column && !s_is_title (title, *column))
-            column++;
-        if (*column && s_count_titles (self, *column) > 1) {
-            command_say ("%s has the column \"%s\" twice; remove one", name, *column);
-            return false;
-        }
-        if (!*column && title.size > 0)
-            command_say ("%s: the column \"%.100s\" is ignored", name, (const char *) title.data);
-        json_array_append_new (self->header, *column ? json_string (*column) : json_null ());
+    /* The first line with several cells is the likely header. A title above it has one. */
+    size_t least = self->titles_count > 1 ? SIZE_MAX : self->titles_count;
+    if (bytes_begin (line, bytes_text ("sep=")) && line_reader_trim (line).size <= 5)
+        return false;
+    for (const char *delimiter = ",;\t|"; *delimiter && line.size > 0; delimiter++) {
+        self->delimiter = (unsigned char) *delimiter;
+        self->padded = s_is_padded (line, self->delimiter);
+        s_begin_row (self);
+        if (!s_parse (self, line) || !s_end_row (self))
+            continue;
+        if (s_has_titles (self))
+            return true;
+        s_note_titles (self, least);
     }
-    if (self->lines->number > 1)
-        command_say ("%s: the header is line %" PRIu64 "; lines above it are ignored", name,
-                     self->lines->number);
-    return true;
+    return false;
 }
 
-csv_reader_t *csv_reader_new (line_reader_t *lines, const char *name)
+/*  A title in quotes may have line breaks, so a header may have several lines. Returns the number
+ *  of the first, or 0. */
+static uint64_t s_find_header (csv_reader_t *self)
 {
-    csv_reader_t *self = memory_new (1, sizeof *self);
-    *self = (csv_reader_t){.lines = lines, .header = json_array (), .cells = json_array ()};
-    bytes_t line;
-    bool found = false;
-    while (!found && lines->number < HEADER_LINES && line_reader_next (lines, &line))
-        found = s_is_header (self, line);
-    if (!found && !lines->error)
+    buffer_t row;
+    buffer_init (&row, HEADER_BYTES);
+    uint64_t first = 1, found = 0;
+    size_t line_at = 0;
+    bool quoted = false, more = true;
+    while (!found && more && !row.overflowed && self->lines->number <= HEADER_LINES) {
+        bytes_t piece = bytes_text ("");
+        more = line_reader_next (self->lines, &piece);
+        first = row.size == 0 ? self->lines->number : first;
+        buffer_append (&row, piece.data, piece.size);
+        for (size_t i = 0; i < piece.size; i++)
+            quoted ^= piece.data[i] == '"';
+        if ((more && !self->lines->ended) || row.overflowed || self->lines->number > HEADER_LINES)
+            continue;
+        if (line_at > 0 && !quoted && s_is_header (self, buffer_view (&row)))
+            found = first;
+        else if (s_is_header (self, bytes_view (row.data + line_at, row.size - line_at)))
+            found = self->lines->number;
+        line_at = row.size = quoted ? row.size : 0;
+    }
+    self->header_too_long = row.overflowed;
+    buffer_clear (&row);
+    return found;
+}
+
+/*  The name that a column has in the layout, or NULL. */
+static const char *s_known_name (const csv_reader_t *self, bytes_t title)
+{
+    const entry_layout_t *layout = self->layout;
+    if (s_is_title (title, s_key (self)))
+        return s_key (self);
+    if (entry_layout_is_own (layout))
+        return layout->value && s_is_title (title, layout->value) ? layout->value : NULL;
+    for (const char *const *column = entry_columns; *column; column++)
+        if (s_is_title (title, *column) && !(layout->key && !strncmp (*column, "key", 3)))
+            return *column;
+    return NULL;
+}
+
+static bool s_take_header (csv_reader_t *self, const char *name)
+{
+    bool all = self->layout->fields || self->layout->json, valid = true;
+    json_t *seen = json_object ();
+    for (size_t i = 0; valid && i < json_array_size (self->cells); i++) {
+        bytes_t title = line_reader_trim (s_cell (self, i));
+        const char *known = s_known_name (self, title);
+        char *column = known ? memory_string (known) : memory_text (title.data, title.size);
+        bool taken = known || (all && title.size > 0);
+        valid = !taken || (utf8_is_text (title) && !memchr (title.data, 0, title.size));
+        if (!valid)
+            command_say ("%s, the header: " ENTRY_NOT_TEXT, name);
+        else if (taken && json_object_get (seen, column)) {
+            command_say ("%s has the column \"%.100s\" twice; remove one", name, column);
+            valid = false;
+        } else if (taken)
+            json_object_set_new (seen, column, json_null ());
+        else if (title.size > 0)
+            command_say ("%s: the column \"%.100s\" is ignored", name, column);
+        json_array_append_new (self->header, taken && valid ? json_string (column) : json_null ());
+        free (column);
+    }
+    json_decref (seen);
+    return valid;
+}
+
+static void s_refuse_header (const csv_reader_t *self, const char *name)
+{
+    const entry_layout_t *layout = self->layout;
+    bytes_t titles = buffer_view (&self->titles);
+    if (titles.size == 0 && self->header_too_long) {
+        command_say ("%s: the header is longer than the limit of %u bytes", name, HEADER_BYTES);
+        return;
+    }
+    if (titles.size == 0) {
         command_say ("%s has no header; its first line has to name the columns, such as key,value",
                      name);
-    if (!found || !s_take_header (self, name))
+        return;
+    }
+    command_say ("%s has the columns %.*s%s", name, (int) titles.size, titles.data,
+                 self->titles.overflowed ? " and more" : "");
+    if (!utf8_is_text (titles))
+        command_say (ENTRY_NOT_TEXT);
+    if (layout->fields || layout->json)
+        command_say ("the import needs the column \"%s\" and one more; --key NAME chooses the key",
+                     s_key (self));
+    else
+        command_say ("the import needs the columns \"%s\" and \"%s\"; " ENTRY_LAYOUT_HINT,
+                     s_key (self), layout->value ? layout->value : "value");
+}
+
+csv_reader_t *csv_reader_new (line_reader_t *lines, const char *name, const entry_layout_t *layout,
+                              size_t max_bytes)
+{
+    csv_reader_t *self = memory_new (1, sizeof *self);
+    *self = (csv_reader_t){
+        .lines = lines, .layout = layout, .header = json_array (), .cells = json_array ()};
+    csv_init (&self->parser, STRICT);
+    csv_set_blk_size (&self->parser, BLOCK_BYTES);
+    buffer_init (&self->object, max_bytes);
+    buffer_init (&self->titles, TITLES_BYTES);
+    uint64_t line = s_find_header (self);
+    if (line == 0 && !lines->error)
+        s_refuse_header (self, name);
+    if (line == 0 || !s_take_header (self, name))
         csv_reader_destroy (&self);
+    else if (line > 1)
+        command_say ("%s: the header is line %" PRIu64 "; lines above it are ignored", name, line);
     return self;
 }
 
@@ -163,67 +304,99 @@ void csv_reader_destroy (csv_reader_t **self_p)
     csv_free (&self->parser);
     json_decref (self->header);
     json_decref (self->cells);
+    buffer_clear (&self->object);
+    buffer_clear (&self->titles);
     free (self);
     *self_p = NULL;
 }
 
 /* ---- rows ---- */
 
-/*  Puts the cells into an object, which stays empty for an empty row. NULL, or the error. */
-static const char *s_name_cells (const csv_reader_t *self, json_t *object)
+static void s_add_member (csv_reader_t *self, const char *name, bytes_t cell)
 {
-    bool value_cell = false, blank = true;
+    buffer_append (&self->object, self->object.size ? "," : "{", 1);
+    json_text_quote (&self->object, bytes_text (name));
+    buffer_append (&self->object, ":", 1);
+    json_text_quote (&self->object, cell);
+}
+
+/*  Writes the cells to `object`, which stays empty for an empty row. NULL, or the error. */
+static const char *s_name_cells (csv_reader_t *self)
+{
+    bool own = entry_layout_is_own (self->layout), blank = true, value_cell = false, valued = false;
     for (size_t i = 0; i < json_array_size (self->cells); i++) {
         const char *name = json_string_value (json_array_get (self->header, i));
         bytes_t cell = s_cell (self, i);
         blank = blank && line_reader_trim (cell).size == 0;
-        if (cell.size > 0 && i >= json_array_size (self->header))
+        if (self->too_wide || (cell.size > 0 && i >= json_array_size (self->header)))
             return "more cells than the header has; put quotes around a cell that contains the "
                    "delimiter";
+        if (!name && cell.size > 0 && (self->layout->fields || self->layout->json))
+            return "a cell is in a column without a name; name the column in the header";
         if (!name)
             continue;
         if (!utf8_is_text (cell))
             return ENTRY_NOT_TEXT;
-        value_cell = value_cell || !strcmp (name, "value") || !strcmp (name, "base64");
-        if (cell.size > 0)
-            json_object_set (object, name, json_array_get (self->cells, i));
+        bool value = !strcmp (name, "value") || !strcmp (name, "base64");
+        value_cell = value_cell || value;
+        valued = valued || (cell.size > 0 && (value || !strcmp (name, "count")));
+        if (cell.size > 0 || own)
+            s_add_member (self, name, cell);
     }
+    if (!own && !valued && value_cell)
+        s_add_member (self, "value", bytes_text (""));
+    if (self->object.size == 0)
+        buffer_append (&self->object, "{", 1);
+    buffer_append (&self->object, "}", 1);
     if (blank)
-        json_object_clear (object);
-    else if (!json_object_get (object, "value") && !json_object_get (object, "base64") &&
-             !json_object_get (object, "count"))
-        json_object_set_new (object, "value", value_cell ? json_string ("") : json_null ());
+        buffer_trim (&self->object);
     return NULL;
 }
 
-/*  Reads the lines of one row into `cells`. NULL, or the error. */
-static const char *s_read_row (csv_reader_t *self, bytes_t line)
+/*  libcsv has no call that drops the text of the current cell. One byte stays, since the parser
+ *  takes a closing quote back. */
+static void s_drop_text (struct csv_parser *parser)
 {
-    s_begin_row (self);
-    size_t size = 0;
-    do {
-        if (!s_parse (self, line))
-            return "text after a closing quote; write a quote inside a cell as \"\"";
-        size += line.size;
-        if (size > LINE_READER_MAX_BYTES)
-            self->lines->error = EFBIG;
-    } while (!self->complete && line_reader_next (self->lines, &line));
-    return s_end_row (self) ? NULL : "a quote is never closed";
+    parser->entry_pos = parser->entry_pos > 0;
+    parser->spaces = 0;
 }
 
-bool csv_reader_next (csv_reader_t *self, csv_row_t *row)
+/*  Reads a row into `cells`, from `piece` on. It stops in a row that is too long, unless that is
+ *  being skipped. NULL, or the error. */
+static const char *s_read_row (csv_reader_t *self, bytes_t piece, bool *too_long)
 {
-    bytes_t line;
-    while (line_reader_next (self->lines, &line)) {
-        *row = (csv_row_t){.line = self->lines->number, .object = json_object ()};
-        row->error = s_read_row (self, line);
-        if (!row->error)
-            row->error = s_name_cells (self, row->object);
-        if (!row->error && json_object_size (row->object) > 0)
-            return true;
-        json_decref (row->object);
-        row->object = NULL;
-        if (row->error)
+    size_t size = 0;
+    bool valid = true;
+    do {
+        valid = valid && s_parse (self, piece);
+        self->complete = self->complete || (!valid && self->lines->ended);
+        size += piece.size;
+        if (self->skipping)
+            s_drop_text (&self->parser);
+        *too_long = !self->skipping && size > self->object.maximum;
+    } while (!self->complete && !*too_long && line_reader_next (self->lines, &piece));
+    if (!valid)
+        return "text after a closing quote; write a quote inside a cell as \"\"";
+    return *too_long || s_end_row (self) ? NULL : "a quote is never closed";
+}
+
+bool csv_reader_next (csv_reader_t *self, text_record_t *row)
+{
+    bytes_t piece = bytes_text ("");
+    if (self->skipping)
+        s_read_row (self, piece, &(bool){false});
+    self->skipping = false;
+    while (line_reader_next (self->lines, &piece)) {
+        *row = (text_record_t){.line = self->lines->number};
+        s_begin_row (self);
+        buffer_trim (&self->object);
+        row->error = s_read_row (self, piece, &row->too_long);
+        self->skipping = row->too_long && !self->complete;
+        if (!row->error && !row->too_long)
+            row->error = s_name_cells (self);
+        row->too_long = row->too_long || self->object.overflowed;
+        row->json = buffer_view (&self->object);
+        if (row->error || row->too_long || row->json.size > 0)
             return true;
     }
     return false;

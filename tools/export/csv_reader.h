@@ -5,24 +5,19 @@
 #ifndef CARTWHEEL_TEXT_CSV_READER_H
 #define CARTWHEEL_TEXT_CSV_READER_H
 
-#include <jansson.h>
-
+#include "entry.h"
 #include "line_reader.h"
 
 typedef struct csv_reader csv_reader_t;
 
-typedef struct {
-    uint64_t line;     /* on which the row begins */
-    json_t *object;    /* the caller's; NULL for a bad row */
-    const char *error; /* of a bad row; constant */
-} csv_row_t;
-
 /*  Reads up to the header, and names ignored lines and columns on standard error. On failure,
- *  prints the error and returns NULL. `name` is the file's. */
-csv_reader_t *csv_reader_new (line_reader_t *lines, const char *name);
+ *  prints the error and returns NULL. `name` is the file's, and `max_bytes` limits a row. The
+ *  layout is borrowed. */
+csv_reader_t *csv_reader_new (line_reader_t *lines, const char *name, const entry_layout_t *layout,
+                              size_t max_bytes);
 void csv_reader_destroy (csv_reader_t **self_p);
 
-/*  The next row that is not empty. False at the end. */
-bool csv_reader_next (csv_reader_t *self, csv_row_t *row);
+/*  The next row that is not empty, as an object of strings. False at the end. */
+bool csv_reader_next (csv_reader_t *self, text_record_t *row);
 
 #endif

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "json_text.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "timestamp.h"
@@ -12,6 +13,9 @@
 
 /*  2001. A smaller `expires` is a duration, or a spreadsheet's number of a day. */
 #define EARLIEST_S 1000000000
+#define SHOWN_BYTES 40u  /* of a value in an error */
+#define NAMES_BYTES 400u /* of a list of members in an error */
+#define NUMBER_BYTES 64u /* of a count or an expiry */
 
 const char *const entry_columns[] = {"key",     "value",      "base64",       "field", "count",
                                      "expires", "key_base64", "field_base64", "ttl",   NULL};
@@ -19,15 +23,48 @@ const char *const entry_columns[] = {"key",     "value",      "base64",       "f
 /*  An object is a line, an item of `fields`, or an item of `siblings`. */
 typedef enum { LEVEL_KEY, LEVEL_FIELD, LEVEL_SIBLING } level_t;
 
+typedef enum {
+    KEY,
+    KEY_BASE64,
+    FIELDS,
+    FIELD,
+    FIELD_BASE64,
+    COUNT,
+    SIBLINGS,
+    VALUE,
+    BASE64,
+    EXPIRES,
+    TTL,
+    MEMBERS
+} member_t;
+
 static const struct {
     const char *name;
     level_t deepest;
-} s_members[] = {
-    {"key", LEVEL_KEY},         {"key_base64", LEVEL_KEY},     {"fields", LEVEL_KEY},
-    {"field", LEVEL_FIELD},     {"field_base64", LEVEL_FIELD}, {"count", LEVEL_FIELD},
-    {"siblings", LEVEL_FIELD},  {"value", LEVEL_SIBLING},      {"base64", LEVEL_SIBLING},
-    {"expires", LEVEL_SIBLING}, {"ttl", LEVEL_SIBLING},
+} s_members[MEMBERS] = {
+    [KEY] = {"key", LEVEL_KEY},
+    [KEY_BASE64] = {"key_base64", LEVEL_KEY},
+    [FIELDS] = {"fields", LEVEL_KEY},
+    [FIELD] = {"field", LEVEL_FIELD},
+    [FIELD_BASE64] = {"field_base64", LEVEL_FIELD},
+    [COUNT] = {"count", LEVEL_FIELD},
+    [SIBLINGS] = {"siblings", LEVEL_FIELD},
+    [VALUE] = {"value", LEVEL_SIBLING},
+    [BASE64] = {"base64", LEVEL_SIBLING},
+    [EXPIRES] = {"expires", LEVEL_SIBLING},
+    [TTL] = {"ttl", LEVEL_SIBLING},
 };
+
+/*  The members of an object, as JSON. One that is null is missing: jq writes null for a missing
+ *  input. */
+typedef struct {
+    bytes_t of[MEMBERS];
+} members_t;
+
+bool entry_layout_is_own (const entry_layout_t *layout)
+{
+    return layout->value || layout->fields || layout->json;
+}
 
 void entries_add (entries_t *self, const entry_t *entry)
 {
@@ -52,124 +89,232 @@ void entries_clear (entries_t *self)
 
 /* ---- members ---- */
 
-/*  A member that is null counts as missing: jq writes null for a missing input. */
-static json_t *s_member (const json_t *object, const char *name)
+/*  For "%.*s". */
+static int s_shown (bytes_t json)
 {
-    json_t *member = json_object_get (object, name);
-    return json_is_null (member) ? NULL : member;
+    return (int) (json.size < SHOWN_BYTES ? json.size : SHOWN_BYTES);
 }
 
-static char *s_wrong (const char *name, const json_t *found, const char *wanted)
+static char *s_wrong (const char *name, bytes_t found, const char *wanted)
 {
-    char *text = json_dumps (found, JSON_ENCODE_ANY | JSON_COMPACT | JSON_REAL_PRECISION (15));
-    char *error = print_format ("%s has to be %s, not %.40s", name, wanted, text ? text : "this");
-    free (text);
+    return print_format ("%s has to be %s, not %.*s", name, wanted, s_shown (found), found.data);
+}
+
+static char *s_twice (bytes_t name)
+{
+    return print_format ("%.*s is given twice; remove one", s_shown (name), name.data);
+}
+
+/*  An error about a line that may have columns of its own. */
+static char *s_lacks (bytes_t object, const char *name)
+{
+    buffer_t names;
+    buffer_init (&names, NAMES_BYTES);
+    for (json_text_items_t at = json_text_items (object);
+         !names.overflowed && json_text_next (&at);)
+        buffer_print (&names, "%s%.*s", names.size ? ", " : "", s_shown (at.name), at.name.data);
+    buffer_print (&names, "%s", names.size ? "" : "none");
+    char *error =
+        print_format ("\"%s\" is missing; the members are %.*s%s; " ENTRY_LAYOUT_HINT, name,
+                      (int) names.size, names.data, names.overflowed ? " and more" : "");
+    buffer_clear (&names);
     return error;
 }
 
-static char *s_check_members (json_t *object, level_t level)
+/*  Finds a member that has to be there. */
+static char *s_find (bytes_t object, const char *name, bytes_t *member)
+{
+    *member = bytes_view (NULL, 0);
+    for (json_text_items_t at = json_text_items (object); json_text_next (&at);) {
+        if (!json_text_equals (at.name, name))
+            continue;
+        if (member->size > 0)
+            return s_twice (at.name);
+        *member = at.value;
+    }
+    if (json_text_is (*member, 'n'))
+        return print_format ("\"%s\" is null", name);
+    return member->size > 0 ? NULL : s_lacks (object, name);
+}
+
+/*  `key` is another name for the member `key`, or NULL. */
+static char *s_read_members (bytes_t object, level_t level, const char *key, members_t *members)
 {
     static const char *const names[] = {"a line", "an item of fields", "a sibling"};
-    if (!json_is_object (object))
+    bool seen[MEMBERS] = {false};
+    *members = (members_t){0};
+    if (!json_text_is (object, '{'))
         return s_wrong (names[level], object, "an object");
-    for (void *at = json_object_iter (object); at; at = json_object_iter_next (object, at)) {
-        const char *name = json_object_iter_key (at);
-        bool known = false;
-        for (size_t i = 0; i < sizeof s_members / sizeof *s_members && !known; i++)
-            known = level <= s_members[i].deepest && !strcmp (name, s_members[i].name);
-        if (!known)
-            return print_format ("%s cannot have \"%.40s\"; see `cartwheel import --help`",
-                                 names[level], name);
+    for (json_text_items_t at = json_text_items (object); json_text_next (&at);) {
+        size_t i = 0;
+        while (i < MEMBERS &&
+               !json_text_equals (at.name, i == KEY && key ? key : s_members[i].name))
+            i++;
+        if (i == MEMBERS || level > s_members[i].deepest)
+            return print_format (
+                "%s cannot have %.*s; %s", names[level], s_shown (at.name), at.name.data,
+                level == LEVEL_KEY ? "if the members are your own, " ENTRY_LAYOUT_HINT
+                                   : "see `cartwheel import --help`");
+        if (seen[i])
+            return s_twice (at.name);
+        seen[i] = true;
+        if (!json_text_is (at.value, 'n'))
+            members->of[i] = at.value;
     }
     return NULL;
 }
 
-/*  A string as it is, anything else as JSON. Fractions get the fewest digits that keep them. */
-static bytes_t s_text (const json_t *json)
+/*  The caller clears `bytes` in any case, here and below. */
+static char *s_read_text (bytes_t json, const char *name, bytes_t *bytes)
 {
-    if (json_is_string (json))
-        return bytes_view (json_string_value (json), json_string_length (json));
-    for (size_t digits = 15;; digits++) {
-        char *text =
-            json_dumps (json, JSON_ENCODE_ANY | JSON_COMPACT | JSON_REAL_PRECISION (digits));
-        json_t *again = json_loads (text, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
-        bool equal = json_equal (json, again);
-        json_decref (again);
-        if (equal || digits == 17)
-            return bytes_own (text, strlen (text));
-        free (text);
-    }
+    if (json_text_bytes (json, bytes))
+        return NULL;
+    return print_format ("the %s has half of a surrogate pair, which is no character", name);
 }
 
-/*  Reads bytes that are given as `name`, or in base64. The caller clears them in any case. */
-static char *s_read_bytes (const json_t *plain, const json_t *coded, const char *name,
-                           bytes_t *bytes)
+/*  An export puts an apostrophe before a cell that a spreadsheet would run. */
+static bytes_t s_unguard (bytes_t text)
 {
-    if (plain && coded)
-        return print_format ("the %s is given twice, as text and in base64", name);
-    if (json_object_size (plain) == 1) /* as `get --json` and HTTP have it */
-        coded = s_member (plain, "base64");
-    if (!coded) {
-        *bytes = plain ? s_text (plain) : bytes_view (NULL, 0);
-        return NULL;
+    return json_text_is (text, '\'') ? bytes_view (text.data + 1, text.size - 1) : text;
+}
+
+static char *s_read_base64 (bytes_t coded, const char *name, bytes_t *bytes)
+{
+    bytes_t text;
+    bool valid = json_text_bytes (coded, &text) && json_text_is (coded, '"');
+    bytes_t digits = s_unguard (text);
+    *bytes = bytes_own (memory_new (digits.size + 1, 1), digits.size + 1);
+    valid = valid &&
+            sodium_base642bin (bytes->data, digits.size, (const char *) digits.data, digits.size,
+                               " \r\n", &bytes->size, NULL, sodium_base64_VARIANT_ORIGINAL) == 0;
+    bytes_clear (&text);
+    return valid ? NULL : s_wrong (name, coded, "base64 with its padding");
+}
+
+/*  The text in {"base64": ...}, as `get --json` and HTTP write bytes. Empty for other values. */
+static bytes_t s_unwrap (bytes_t json)
+{
+    json_text_items_t at = json_text_items (json);
+    bool wrapped = json_text_next (&at) && json_text_equals (at.name, "base64") &&
+                   !json_text_is (at.value, 'n') && !json_text_next (&at);
+    return wrapped ? at.value : bytes_view (NULL, 0);
+}
+
+/*  Reads bytes that are given as text, in base64, or in both forms if those agree. */
+static char *s_read_bytes (bytes_t plain, bytes_t coded, const char *name, bytes_t *bytes)
+{
+    if (coded.size == 0) {
+        coded = s_unwrap (plain);
+        return coded.size ? s_read_base64 (coded, name, bytes) : s_read_text (plain, name, bytes);
     }
-    size_t size = json_string_length (coded);
-    *bytes = bytes_own (memory_new (size + 1, 1), size + 1);
-    if (!json_is_string (coded) ||
-        sodium_base642bin (bytes->data, size, json_string_value (coded), size, " \r\n",
-                           &bytes->size, NULL, sodium_base64_VARIANT_ORIGINAL) != 0)
-        return s_wrong (name, coded, "base64 with its padding");
+    bytes_t text = {0};
+    char *error = s_read_base64 (coded, name, bytes);
+    if (!error && plain.size > 0)
+        error = s_read_text (plain, name, &text);
+    if (!error && plain.size && !bytes_equal (text, *bytes) &&
+        !bytes_equal (s_unguard (text), *bytes))
+        error = print_format (
+            "the %s is given twice, as text and in base64, and the two differ; remove one", name);
+    bytes_clear (&text);
+    return error;
+}
+
+static char *s_check_size (bytes_t bytes, const char *name, size_t max_bytes)
+{
+    if (bytes.size == 0)
+        return print_format ("the %s is missing or empty", name);
+    if (bytes.size > max_bytes)
+        return print_format ("the %s has %zu bytes, and the limit is %zu", name, bytes.size,
+                             max_bytes);
     return NULL;
 }
 
 /*  Likewise for a key or the name of a field. */
-static char *s_read_name (const json_t *plain, const json_t *coded, const char *name,
-                          size_t max_bytes, bytes_t *bytes)
+static char *s_read_name (bytes_t plain, bytes_t coded, const char *name, size_t max_bytes,
+                          bytes_t *bytes)
 {
-    if (plain && !json_is_string (plain) && !json_is_integer (plain) && !s_member (plain, "base64"))
+    if (plain.size > 0 && !json_text_is (plain, '"') && !json_text_is_integer (plain) &&
+        s_unwrap (plain).size == 0)
         return s_wrong (name, plain, "a string");
     char *error = s_read_bytes (plain, coded, name, bytes);
-    if (!error && bytes->size == 0)
-        return print_format ("the %s is missing or empty", name);
-    if (!error && bytes->size > max_bytes)
-        return print_format ("the %s has %zu bytes, and the limit is %zu", name, bytes->size,
-                             max_bytes);
-    return error;
+    return error ? error : s_check_size (*bytes, name, max_bytes);
 }
 
-/*  An integer, also in a string. "5.0" and "5,00" are 5; "5.000" may be 5000, and is refused. */
-static bool s_read_integer (const json_t *json, int64_t least, int64_t most, int64_t *number)
+static char *s_read_key (bytes_t plain, bytes_t coded, const char *prefix, bytes_t *key)
 {
-    bytes_t bytes = s_text (json);
-    char *text = memory_text (bytes.data, bytes.size), *end;
+    char *error = s_read_name (plain, coded, "key", LIMIT_KEY_BYTES, key);
+    if (error || !prefix)
+        return error;
+    buffer_t whole;
+    buffer_init (&whole, SIZE_MAX);
+    buffer_append (&whole, prefix, strlen (prefix));
+    buffer_append (&whole, key->data, key->size);
+    bytes_clear (key);
+    *key = buffer_take (&whole);
+    return s_check_size (*key, "key with its prefix", LIMIT_KEY_BYTES);
+}
+
+/*  A short value as a C string, which the caller frees. It is empty for any other value. */
+static char *s_word (bytes_t json)
+{
+    bytes_t bytes = {0};
+    bool valid = json.size <= NUMBER_BYTES && json_text_bytes (json, &bytes) &&
+                 !memchr (bytes.data, 0, bytes.size);
+    char *word = memory_text (bytes.data, valid ? bytes.size : 0);
+    bytes_clear (&bytes);
+    return word;
+}
+
+/*  An integer, also as 5.0 or 5e3, or in a string. There "5.0" and "5,00" are 5; "5.000" may be
+ *  5000, and is refused. */
+static bool s_read_integer (bytes_t json, int64_t least, int64_t most, int64_t *number)
+{
+    char *text = s_word (json), *end;
     *number = strtoll (text, &end, 10);
     bool whole = end != text;
-    if ((*end == '.' || *end == ',') && end[1] == '0')
-        end += end[2] == '0' ? 3 : 2;
-    whole = whole && end + strspn (end, " ") == text + bytes.size;
+    if (whole && *end && !json_text_is (json, '"')) {
+        json_t *parsed = json_loads (text, JSON_DECODE_ANY, NULL);
+        double real = json_real_value (parsed);
+        *number = real >= (double) least && real <= (double) most ? (int64_t) real : least - 1;
+        whole = parsed && real >= (double) *number && real <= (double) *number;
+        json_decref (parsed);
+    } else {
+        if ((*end == '.' || *end == ',') && end[1] == '0')
+            end += end[2] == '0' ? 3 : 2;
+        whole = whole && end[strspn (end, " ")] == '\0';
+    }
     free (text);
-    bytes_clear (&bytes);
     return whole && *number >= least && *number <= most;
 }
 
-/*  An object without an expiry keeps that of the object around it. */
-static char *s_read_expiry (const json_t *object, entry_t *entry)
+static bool s_read_time (bytes_t json, uint64_t *time_ms)
 {
-    const json_t *ttl = s_member (object, "ttl"), *expires = s_member (object, "expires");
     int64_t seconds;
-    if (ttl && expires)
+    if (s_read_integer (json, EARLIEST_S, UINT32_MAX, &seconds)) {
+        *time_ms = (uint64_t) seconds * 1000;
+        return true;
+    }
+    char *text = s_word (json);
+    bool valid = timestamp_parse (text, time_ms);
+    free (text);
+    return valid;
+}
+
+/*  An object without an expiry keeps that of the object around it. */
+static char *s_read_expiry (const members_t *members, entry_t *entry)
+{
+    bytes_t ttl = members->of[TTL], expires = members->of[EXPIRES];
+    int64_t seconds;
+    if (ttl.size > 0 && expires.size > 0)
         return memory_string ("ttl and expires are both given; keep one");
-    if (ttl) {
+    if (ttl.size > 0) {
         if (!s_read_integer (ttl, -1, LIMIT_TTL_S, &seconds))
             return s_wrong ("ttl", ttl, "whole seconds, at most ten years");
         entry->ttl_s = seconds > 0 ? (uint32_t) seconds : 0;
         entry->expires_ms = 0;
-    } else if (expires) {
+    } else if (expires.size > 0) {
         entry->ttl_s = 0;
-        if (s_read_integer (expires, EARLIEST_S, UINT32_MAX, &seconds))
-            entry->expires_ms = (uint64_t) seconds * 1000;
-        else if (!json_is_string (expires) ||
-                 !timestamp_parse (json_string_value (expires), &entry->expires_ms))
+        if (!s_read_time (expires, &entry->expires_ms))
             return s_wrong ("expires", expires,
                             "a time with its zone (2030-01-31T12:00:00Z) or seconds since 1970");
         if (entry->expires_ms / 1000 > timestamp_now_ms () / 1000 + LIMIT_TTL_S)
@@ -180,100 +325,196 @@ static char *s_read_expiry (const json_t *object, entry_t *entry)
 
 /* ---- objects ---- */
 
-static char *s_add_value (entries_t *self, const json_t *plain, const json_t *coded, entry_t entry)
+static char *s_add (entries_t *self, const entry_t *entry)
 {
-    if (!plain && !coded)
+    if (self->count == LIMIT_SIBLINGS_COUNT)
+        return print_format ("more than %u values, which is the limit of a key",
+                             LIMIT_SIBLINGS_COUNT);
+    entries_add (self, entry);
+    return NULL;
+}
+
+static char *s_add_value (entries_t *self, bytes_t plain, bytes_t coded, entry_t entry)
+{
+    if (plain.size == 0 && coded.size == 0)
         return memory_string ("the value is missing");
     char *error = s_read_bytes (plain, coded, "value", &entry.value);
     if (!error)
-        entries_add (self, &entry);
+        error = s_add (self, &entry);
     bytes_clear (&entry.value);
     return error;
 }
 
-static char *s_add_sibling (entries_t *self, json_t *sibling, entry_t entry)
+/*  A value of the user's own, in which {"base64": ...} has no meaning. */
+static char *s_add_text (entries_t *self, bytes_t json, entry_t entry)
 {
-    if (json_is_string (sibling))
-        return s_add_value (self, sibling, NULL, entry);
-    char *error = s_check_members (sibling, LEVEL_SIBLING);
+    char *error = s_read_text (json, "value", &entry.value);
     if (!error)
-        error = s_read_expiry (sibling, &entry);
-    return error ? error
-                 : s_add_value (self, s_member (sibling, "value"), s_member (sibling, "base64"),
-                                entry);
+        error = s_add (self, &entry);
+    bytes_clear (&entry.value);
+    return error;
+}
+
+static char *s_add_sibling (entries_t *self, bytes_t sibling, entry_t entry)
+{
+    if (json_text_is (sibling, '"'))
+        return s_add_text (self, sibling, entry);
+    members_t members;
+    char *error = s_read_members (sibling, LEVEL_SIBLING, NULL, &members);
+    if (!error)
+        error = s_read_expiry (&members, &entry);
+    return error ? error : s_add_value (self, members.of[VALUE], members.of[BASE64], entry);
 }
 
 /*  The values and the count of one field, or the key's own. */
-static char *s_add_content (entries_t *self, const json_t *object, entry_t entry)
+static char *s_add_content (entries_t *self, const members_t *members, entry_t entry)
 {
-    const json_t *plain = s_member (object, "value"), *coded = s_member (object, "base64");
-    const json_t *siblings = s_member (object, "siblings"), *count = s_member (object, "count");
-    bool nested = siblings || s_member (object, "fields");
-    if (siblings && json_array_size (siblings) == 0)
+    bytes_t plain = members->of[VALUE], coded = members->of[BASE64];
+    bytes_t siblings = members->of[SIBLINGS], count = members->of[COUNT];
+    bool nested = siblings.size > 0 || members->of[FIELDS].size > 0;
+    bool valued = plain.size > 0 || coded.size > 0;
+    json_text_items_t at = json_text_items (siblings), first = at;
+    if (siblings.size > 0 && (!json_text_is (siblings, '[') || !json_text_next (&first)))
         return s_wrong ("siblings", siblings, "an array of values");
     char *error =
-        plain || coded || (!nested && !count) ? s_add_value (self, plain, coded, entry) : NULL;
-    for (size_t i = 0; !error && i < json_array_size (siblings); i++)
-        error = s_add_sibling (self, json_array_get (siblings, i), entry);
-    if (error || !count)
+        valued || (!nested && count.size == 0) ? s_add_value (self, plain, coded, entry) : NULL;
+    while (!error && json_text_next (&at))
+        error = s_add_sibling (self, at.value, entry);
+    if (error || count.size == 0)
         return error;
-    if (!plain && !coded && !nested && (entry.ttl_s || entry.expires_ms))
+    if (!valued && !nested && (entry.ttl_s || entry.expires_ms))
         return memory_string ("a count cannot expire");
     if (!s_read_integer (count, -LIMIT_COUNT_MOST, LIMIT_COUNT_MOST, &entry.count))
         return s_wrong ("count", count, "a whole number from -2^53 to 2^53, without separators");
     entry.is_count = true;
     entry.expires_ms = entry.ttl_s = 0;
-    entries_add (self, &entry);
-    return NULL;
+    return s_add (self, &entry);
 }
 
 /*  `entry` has the key, and gets the object's expiry. */
-static char *s_add_object (entries_t *self, json_t *object, level_t level, entry_t *entry)
+static char *s_add_object (entries_t *self, const members_t *members, level_t level, entry_t *entry)
 {
-    const json_t *plain = s_member (object, "field"), *coded = s_member (object, "field_base64");
-    char *error = s_check_members (object, level);
-    if (!error)
-        error = s_read_expiry (object, entry);
-    if (!error && (plain || coded || level == LEVEL_FIELD))
+    bytes_t plain = members->of[FIELD], coded = members->of[FIELD_BASE64];
+    char *error = s_read_expiry (members, entry);
+    if (!error && (plain.size > 0 || coded.size > 0 || level == LEVEL_FIELD))
         error = s_read_name (plain, coded, "field", LIMIT_FIELD_BYTES, &entry->field);
     if (!error)
-        error = s_add_content (self, object, *entry);
+        error = s_add_content (self, members, *entry);
     bytes_clear (&entry->field);
     return error;
 }
 
-/*  An array of objects, or an object of names and values. */
-static char *s_add_fields (entries_t *self, json_t *fields, const entry_t *key)
+/*  Adds each member of an object as a field. `key` is NULL, or the object is the user's own and has
+ *  its key under that name. */
+static char *s_add_named (entries_t *self, bytes_t object, const char *key, entry_t entry)
 {
     char *error = NULL;
-    if (fields && !json_is_array (fields) && !json_is_object (fields))
-        return s_wrong ("fields", fields, "an array or an object");
-    for (size_t i = 0; !error && i < json_array_size (fields); i++) {
-        entry_t entry = *key;
-        error = s_add_object (self, json_array_get (fields, i), LEVEL_FIELD, &entry);
+    json_t *seen = json_object ();
+    for (json_text_items_t at = json_text_items (object); !error && json_text_next (&at);) {
+        bool null = json_text_is (at.value, 'n');
+        if (key && (null || json_text_equals (at.name, key)))
+            continue;
+        bytes_t none = {0};
+        error = s_read_name (at.name, none, "field", LIMIT_FIELD_BYTES, &entry.field);
+        char *name = print_ascii (error ? none : entry.field, true);
+        if (!error && json_object_get (seen, name))
+            error = s_twice (at.name);
+        if (!error)
+            error = key ? s_add_text (self, at.value, entry)
+                        : s_add_value (self, null ? none : at.value, none, entry);
+        json_object_set_new (seen, name, json_null ());
+        free (name);
+        bytes_clear (&entry.field);
     }
-    for (void *at = json_object_iter (fields); at && !error;
-         at = json_object_iter_next (fields, at)) {
+    json_decref (seen);
+    return error;
+}
+
+/*  An array of objects, or an object of names and values. */
+static char *s_add_fields (entries_t *self, bytes_t fields, const entry_t *key)
+{
+    char *error = NULL;
+    if (json_text_is (fields, '{'))
+        return s_add_named (self, fields, NULL, *key);
+    if (fields.size > 0 && !json_text_is (fields, '['))
+        return s_wrong ("fields", fields, "an array or an object");
+    for (json_text_items_t at = json_text_items (fields); !error && json_text_next (&at);) {
         entry_t entry = *key;
-        json_t *field = json_pack ("{s:s,s:O}", "field", json_object_iter_key (at), "value",
-                                   json_object_iter_value (at));
-        error = s_add_object (self, field, LEVEL_FIELD, &entry);
-        json_decref (field);
+        members_t members;
+        error = s_read_members (at.value, LEVEL_FIELD, NULL, &members);
+        if (!error)
+            error = s_add_object (self, &members, LEVEL_FIELD, &entry);
     }
     return error;
 }
 
-char *entries_parse (entries_t *self, json_t *object, uint64_t line)
+static char *s_add_line (entries_t *self, bytes_t object, const entry_layout_t *layout,
+                         entry_t *entry)
 {
+    members_t members;
+    char *error = s_read_members (object, LEVEL_KEY, layout->key, &members);
+    if (error) { /* a line with members of its own is told which it has */
+        bytes_t key, coded;
+        char *lacks = s_find (object, layout->key ? layout->key : "key", &key);
+        free (s_find (object, "key_base64", &coded));
+        bool keyless = key.size == 0 && coded.size == 0;
+        free (keyless ? error : lacks);
+        return keyless ? lacks : error;
+    }
+    error = s_read_key (members.of[KEY], members.of[KEY_BASE64], layout->prefix, &entry->key);
+    if (!error)
+        error = s_add_object (self, &members, LEVEL_KEY, entry);
+    return error ? error : s_add_fields (self, members.of[FIELDS], entry);
+}
+
+/* ---- objects with the user's own members ---- */
+
+/*  Adds the object without its member `key` as one value. */
+static char *s_add_rest (entries_t *self, bytes_t object, const char *key, entry_t entry)
+{
+    buffer_t rest;
+    buffer_init (&rest, object.size);
+    buffer_append (&rest, "{", 1);
+    for (json_text_items_t at = json_text_items (object); json_text_next (&at);) {
+        if (json_text_equals (at.name, key))
+            continue;
+        buffer_append (&rest, ",", rest.size > 1);
+        buffer_append (&rest, at.name.data, at.name.size);
+        buffer_append (&rest, ":", 1);
+        json_text_compact (&rest, at.value);
+    }
+    buffer_append (&rest, "}", 1);
+    entry.value = buffer_view (&rest);
+    char *error = s_add (self, &entry);
+    buffer_clear (&rest);
+    return error;
+}
+
+static char *s_add_own (entries_t *self, bytes_t object, const entry_layout_t *layout,
+                        entry_t *entry)
+{
+    const char *key = layout->key ? layout->key : "key";
+    bytes_t member;
+    char *error = s_find (object, key, &member);
+    if (!error)
+        error = s_read_key (member, bytes_view (NULL, 0), layout->prefix, &entry->key);
+    if (error)
+        return error;
+    if (layout->fields)
+        return s_add_named (self, object, key, *entry);
+    if (layout->json)
+        return s_add_rest (self, object, key, *entry);
+    error = s_find (object, layout->value, &member);
+    return error ? error : s_add_text (self, member, *entry);
+}
+
+char *entries_parse (entries_t *self, bytes_t object, const entry_layout_t *layout, uint64_t line)
+{
+    if (!json_text_is (object, '{'))
+        return s_wrong ("a record", object, "an object");
     entry_t entry = {.line = line};
-    if (json_is_array (object))
-        return memory_string ("an array; `jq -c '.[]'` writes one object a line");
-    char *error = s_read_name (s_member (object, "key"), s_member (object, "key_base64"), "key",
-                               LIMIT_KEY_BYTES, &entry.key);
-    if (!error)
-        error = s_add_object (self, object, LEVEL_KEY, &entry);
-    if (!error)
-        error = s_add_fields (self, s_member (object, "fields"), &entry);
+    char *error = entry_layout_is_own (layout) ? s_add_own (self, object, layout, &entry)
+                                               : s_add_line (self, object, layout, &entry);
     if (!error && self->count == 0)
         error = memory_string ("the value is missing");
     bytes_clear (&entry.key);

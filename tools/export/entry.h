@@ -5,8 +5,6 @@
 #ifndef CARTWHEEL_TEXT_ENTRY_H
 #define CARTWHEEL_TEXT_ENTRY_H
 
-#include <jansson.h>
-
 #include "messages/bytes.h"
 
 #define ENTRY_NOT_TEXT \
@@ -35,9 +33,25 @@ typedef struct {
 extern const char *const entry_columns[];
 #define ENTRY_EXPORTED_COLUMNS 8u
 
-/*  Reads the object of a line into an empty list. Returns NULL, or an error that the caller frees.
- *  Call entries_clear in both cases. */
-char *entries_parse (entries_t *self, json_t *object, uint64_t line);
+/*  How to read a file that has its own columns or members. With `value`, `fields` or `json`, the
+ *  names in entry_columns have no meaning, except that `key` is the default of `key`. */
+typedef struct {
+    const char *key;    /* the key's column; NULL: `key` or `key_base64` */
+    const char *prefix; /* for each key, or NULL */
+    const char *value;  /* the value's column, or NULL */
+    bool fields;        /* each column but the key's is a field */
+    bool json;          /* those columns are one JSON object, which is the value */
+} entry_layout_t;
+
+#define ENTRY_LAYOUT_HINT \
+    "choose the key with --key NAME, and the value with --value NAME, --fields or --json-value"
+
+/*  Whether the layout has `value`, `fields` or `json`. */
+bool entry_layout_is_own (const entry_layout_t *layout);
+
+/*  Reads a JSON object, which json_text_check has passed, into an empty list. Returns NULL, or an
+ *  error that the caller frees. Call entries_clear in both cases. */
+char *entries_parse (entries_t *self, bytes_t object, const entry_layout_t *layout, uint64_t line);
 /*  Appends a copy. */
 void entries_add (entries_t *self, const entry_t *entry);
 void entries_clear (entries_t *self);

@@ -24,8 +24,7 @@ static bool s_begins (const line_reader_t *self, const char *mark)
 
 const char *line_reader_open (line_reader_t *self, FILE *file, const char *encoding)
 {
-    *self = (line_reader_t){.file = file, .unit_bytes = 1};
-    buffer_init (&self->line, LINE_READER_MAX_BYTES);
+    *self = (line_reader_t){.file = file, .unit_bytes = 1, .ended = true};
     s_read (self);
     if (s_begins (self, "PK\x03\x04") || s_begins (self, "\xd0\xcf\x11\xe0"))
         return "is a workbook or a ZIP archive; save the sheet as CSV";
@@ -77,24 +76,21 @@ static bool s_has_text (line_reader_t *self)
     return !self->error;
 }
 
-bool line_reader_next (line_reader_t *self, bytes_t *line)
+bool line_reader_next (line_reader_t *self, bytes_t *piece)
 {
-    char last = 0;
-    buffer_trim (&self->line);
-    while (last != '\n' && s_has_text (self) &&
-           (last != '\r' || self->text[self->text_at] == '\n')) {
-        size_t start = self->text_at;
-        do
-            last = self->text[self->text_at++];
-        while (last != '\n' && last != '\r' && self->text_at < self->text_size);
-        if (buffer_append (&self->line, self->text + start, self->text_at - start) != 0)
-            self->error = EFBIG;
-    }
-    *line = buffer_view (&self->line);
-    if (self->error || line->size == 0)
+    if (!s_has_text (self))
         return false;
-    if (++self->number == 1 && bytes_begin (*line, bytes_text (UTF8_BOM)))
-        *line = bytes_view (line->data + 3, line->size - 3);
+    const char *start = self->text + self->text_at, *at = start;
+    const char *end = self->text + self->text_size;
+    self->number += self->ended && !(self->last == '\r' && *at == '\n');
+    do
+        self->last = *at++;
+    while (at < end && self->last != '\n' && (self->last != '\r' || *at == '\n'));
+    *piece = bytes_view (start, (size_t) (at - start));
+    if (self->number == 1 && self->ended && bytes_begin (*piece, bytes_text (UTF8_BOM)))
+        *piece = bytes_view (piece->data + 3, piece->size - 3);
+    self->ended = self->last == '\n' || self->last == '\r';
+    self->text_at = (size_t) (at - self->text);
     return true;
 }
 
@@ -103,7 +99,6 @@ void line_reader_close (line_reader_t *self)
     if (self->converts)
         iconv_close (self->converter);
     self->converts = false;
-    buffer_clear (&self->line);
 }
 
 bytes_t line_reader_trim (bytes_t text)

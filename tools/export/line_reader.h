@@ -1,4 +1,4 @@
-/*  line_reader.h - reads a text file line by line, as UTF-8.
+/*  line_reader.h - reads a text file as UTF-8, in pieces that never go past the end of a line.
  *
  *  Lines end with LF, CRLF or CR. UTF-16 is recognised by its byte order mark or its NUL bytes.
  *  Bytes that are invalid in the encoding stay invalid in UTF-8, so only their line is refused.
@@ -11,8 +11,6 @@
 
 #include "messages/bytes.h"
 
-/*  Of a line or a row: the largest key, with each of its bytes escaped. */
-#define LINE_READER_MAX_BYTES (512u * 1024 * 1024)
 #define LINE_READER_CHUNK_BYTES 16384u
 
 typedef struct {
@@ -25,16 +23,27 @@ typedef struct {
     char text[LINE_READER_CHUNK_BYTES];
     size_t text_size;
     size_t text_at;
-    buffer_t line;
-    uint64_t number; /* of the last line, from 1 */
-    int error;       /* the errno that ended the reading; EFBIG: a line is too long */
+    char last;       /* byte of the last piece */
+    bool ended;      /* that piece ended its line */
+    uint64_t number; /* of its line, from 1 */
+    int error;       /* the errno that ended the reading */
 } line_reader_t;
+
+/*  A line, a row of CSV, or an item of an array, as a reader of that format returns it. */
+typedef struct {
+    uint64_t line;     /* on which it begins */
+    uint64_t item;     /* its place in an array, from 1; else 0 */
+    bytes_t json;      /* lent until the next record */
+    const char *error; /* of a bad record; constant */
+    bool too_long;     /* it is bad too, and the reader has not looked for its end yet */
+} text_record_t;
 
 /*  `encoding` is a name of iconv, or NULL; a byte order mark overrides it. Returns NULL, or a
  *  sentence that follows the file's name. Call line_reader_close in both cases. */
 const char *line_reader_open (line_reader_t *self, FILE *file, const char *encoding);
-/*  The next line with its line end, lent until the next call. False at the end or an error. */
-bool line_reader_next (line_reader_t *self, bytes_t *line);
+/*  The next piece, with its line end if it has one, lent until the next call. The LF of a CRLF may
+ *  be a piece of its own. False at the end or an error. */
+bool line_reader_next (line_reader_t *self, bytes_t *piece);
 /*  The file stays the caller's. */
 void line_reader_close (line_reader_t *self);
 

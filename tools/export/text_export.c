@@ -4,9 +4,11 @@
 #include <csv.h>
 #include <sodium.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "actors/coordinator/values.h"
 #include "core/share.h"
+#include "draft.h"
 #include "entry.h"
 #include "line_reader.h"
 #include "messages/memory.h"
@@ -28,13 +30,49 @@ static bool s_is_text (bytes_t bytes)
     return true;
 }
 
-/*  Sets the member `name` to a text, or `coded` to other bytes in base64. */
-static void s_set_bytes (json_t *json, const char *name, const char *coded, bytes_t bytes,
-                         bool may_be_text)
+/*  Whether a key or a field's name may be text. On a terminal it has to be printable. */
+static bool s_may_show (const text_export_t *self, bytes_t name)
+{
+    for (size_t at = 0, size; self->terminal && at < name.size; at += size)
+        if ((size = utf8_shown (name.data + at, name.size - at)) == 0)
+            return false;
+    return true;
+}
+
+/*  Such as -5 or -0.25, which is no formula. */
+static bool s_is_negative (bytes_t cell)
+{
+    size_t digits = 0, points = 0;
+    for (size_t i = 1; i < cell.size; i++) {
+        digits += cell.data[i] >= '0' && cell.data[i] <= '9';
+        points += cell.data[i] == '.';
+    }
+    return digits > 0 && points <= 1 && 1 + digits + points == cell.size && cell.data[0] == '-';
+}
+
+/*  OWASP's list for CSV injection, also after white space. The last four are full-width signs. */
+static bool s_needs_guard (const text_export_t *self, bytes_t cell)
+{
+    static const char *const signs[] = {"=",  "+",      "-",      "@",      "\t",    "\r",
+                                        "\n", "\uff1d", "\uff0b", "\uff0d", "\uff20"};
+    if (!self->csv || self->raw || s_is_negative (cell))
+        return false;
+    bytes_t trimmed = line_reader_trim (cell);
+    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
+        if (bytes_begin (cell, bytes_text (signs[i])) ||
+            bytes_begin (trimmed, bytes_text (signs[i])))
+            return true;
+    return false;
+}
+
+/*  Sets the member `name` to a text, or `coded` to other bytes in base64. A formula gets both. */
+static void s_set_bytes (const text_export_t *self, json_t *json, const char *name,
+                         const char *coded, bytes_t bytes, bool may_be_text)
 {
     if (may_be_text && s_is_text (bytes)) {
         json_object_set_new (json, name, print_json_bytes (bytes));
-        return;
+        if (!s_needs_guard (self, bytes))
+            return;
     }
     size_t size = sodium_base64_encoded_len (bytes.size, sodium_base64_VARIANT_ORIGINAL);
     char *text = memory_new (size, 1);
@@ -43,18 +81,21 @@ static void s_set_bytes (json_t *json, const char *name, const char *coded, byte
     free (text);
 }
 
-/*  Adds the members of a field, or of the key's own value. `object` is NULL if nothing expires. */
-static void s_describe (json_t *json, const field_values_t *field, const object_t *object)
+/*  Adds the members of a field, or of the key's own value. `state` is NULL if nothing expires. */
+static void s_describe (const text_export_t *self, json_t *json, const field_values_t *field,
+                        const draft_t *state)
 {
+    const object_t versions = state ? draft_field (state, field->name) : (object_t){0};
     if (field->name.size > 0)
-        s_set_bytes (json, "field", "field_base64", field->name, true);
+        s_set_bytes (self, json, "field", "field_base64", field->name,
+                     s_may_show (self, field->name));
     if (field->values.count > 1)
         json_object_set_new (json, "siblings", json_array ());
     for (size_t i = 0; i < field->values.count; i++) {
         bytes_t value = field->values.items[i].bytes;
         json_t *sibling = field->values.count > 1 ? json_object () : json;
-        s_set_bytes (sibling, "value", "base64", value, true);
-        uint64_t expires_ms = object ? values_end (object, field->name, value) : UINT64_MAX;
+        s_set_bytes (self, sibling, "value", "base64", value, true);
+        uint64_t expires_ms = state ? values_end (&versions, field->name, value) : UINT64_MAX;
         if (expires_ms < UINT64_MAX) {
             char *text = timestamp_print (expires_ms);
             json_object_set_new (sibling, "expires", json_string (text));
@@ -67,48 +108,60 @@ static void s_describe (json_t *json, const field_values_t *field, const object_
         json_object_set_new (json, "count", json_integer (field->count));
 }
 
+static void s_write_cell (const text_export_t *self, bytes_t cell)
+{
+    if (!s_needs_guard (self, cell)) {
+        csv_fwrite (self->file, cell.data, cell.size);
+        return;
+    }
+    char *guarded = print_format ("'%.*s", (int) cell.size, cell.data); /* text has no NUL */
+    csv_fwrite (self->file, guarded, cell.size + 1);
+    free (guarded);
+}
+
 /*  One row, for a field with one value or only a count. */
-static void s_write_row (FILE *file, json_t *key, const field_values_t *field,
-                         const object_t *object)
+static void s_write_row (const text_export_t *self, json_t *key, const field_values_t *field,
+                         const draft_t *state)
 {
     json_t *row = json_copy (key);
-    s_describe (row, field, object);
+    s_describe (self, row, field, state);
     for (size_t i = 0; i < ENTRY_EXPORTED_COLUMNS; i++) {
         const json_t *cell = json_object_get (row, entry_columns[i]);
         if (json_is_integer (cell))
-            fprintf (file, "%" JSON_INTEGER_FORMAT, json_integer_value (cell));
+            fprintf (self->file, "%" JSON_INTEGER_FORMAT, json_integer_value (cell));
         else if (cell)
-            csv_fwrite (file, json_string_value (cell), json_string_length (cell));
-        fputs (i + 1 < ENTRY_EXPORTED_COLUMNS ? "," : "\r\n", file);
+            s_write_cell (self, bytes_view (json_string_value (cell), json_string_length (cell)));
+        fputs (i + 1 < ENTRY_EXPORTED_COLUMNS ? "," : "\r\n", self->file);
     }
     json_decref (row);
 }
 
-static void s_write_rows (FILE *file, json_t *key, field_values_t field, const object_t *object)
+static void s_write_rows (const text_export_t *self, json_t *key, field_values_t field,
+                          const draft_t *state)
 {
     for (size_t i = 0; i < field.values.count; i++) {
         const field_values_t one = {.name = field.name,
                                     .values = {.items = &field.values.items[i], .count = 1}};
-        s_write_row (file, key, &one, object);
+        s_write_row (self, key, &one, state);
     }
     field.values.count = 0;
     if (HAS (field_values, &field, count))
-        s_write_row (file, key, &field, NULL);
+        s_write_row (self, key, &field, NULL);
 }
 
-static void s_write_line (FILE *file, json_t *line, const field_values_t *own,
-                          field_values_list_t fields, const object_t *object)
+static void s_write_line (const text_export_t *self, json_t *line, const field_values_t *own,
+                          field_values_list_t fields, const draft_t *state)
 {
-    s_describe (line, own, object);
+    s_describe (self, line, own, state);
     if (fields.count > 0)
         json_object_set_new (line, "fields", json_array ());
     for (size_t i = 0; i < fields.count; i++) {
         json_t *field = json_object ();
-        s_describe (field, &fields.items[i], object);
+        s_describe (self, field, &fields.items[i], state);
         json_array_append_new (json_object_get (line, "fields"), field);
     }
-    json_dumpf (line, file, JSON_COMPACT);
-    fputc ('\n', file);
+    json_dumpf (line, self->file, JSON_COMPACT);
+    fputc ('\n', self->file);
 }
 
 static size_t s_count_values (const field_values_t *field)
@@ -117,7 +170,7 @@ static size_t s_count_values (const field_values_t *field)
 }
 
 static int s_write (text_export_t *self, bytes_t key, const field_values_t *own,
-                    field_values_list_t fields, const object_t *object)
+                    field_values_list_t fields, const draft_t *state)
 {
     size_t values = s_count_values (own);
     for (size_t i = 0; i < fields.count; i++)
@@ -128,20 +181,22 @@ static int s_write (text_export_t *self, bytes_t key, const field_values_t *own,
     self->values += values;
     json_t *json = json_object ();
     /* An import skips a row that has only white space. */
-    s_set_bytes (json, "key", "key_base64", key, line_reader_trim (key).size > 0);
+    s_set_bytes (self, json, "key", "key_base64", key,
+                 line_reader_trim (key).size > 0 && s_may_show (self, key));
     if (self->csv) {
-        s_write_rows (self->file, json, *own, object);
+        s_write_rows (self, json, *own, state);
         for (size_t i = 0; i < fields.count; i++)
-            s_write_rows (self->file, json, fields.items[i], object);
+            s_write_rows (self, json, fields.items[i], state);
     } else
-        s_write_line (self->file, json, own, fields, object);
+        s_write_line (self, json, own, fields, state);
     json_decref (json);
     return ferror (self->file) ? -1 : 0;
 }
 
-int text_export_begin (text_export_t *self, FILE *file, bool csv)
+int text_export_begin (text_export_t *self, FILE *file, bool csv, bool raw)
 {
-    *self = (text_export_t){.file = file, .csv = csv};
+    *self =
+        (text_export_t){.file = file, .csv = csv, .raw = raw, .terminal = isatty (fileno (file))};
     for (size_t i = 0; csv && i < ENTRY_EXPORTED_COLUMNS; i++)
         fprintf (file, "%s%s", entry_columns[i], i + 1 < ENTRY_EXPORTED_COLUMNS ? "," : "\r\n");
     return ferror (file) ? -1 : 0;
@@ -157,8 +212,13 @@ int text_export_add (text_export_t *self, bytes_t key, const object_t *object)
     if (share_sum (object, own.name, &count))
         GIVE (field_values, &own, count, count);
     values_show_fields (object, now_ms, &got.fields);
-    int rc =
-        s_write (self, key, &own, got.fields, object_ends (object) < UINT64_MAX ? object : NULL);
+    /* A draft has the versions sorted by field, so no field's end needs a search through all. */
+    draft_t state = {0};
+    bool expires = object_ends (object) < UINT64_MAX;
+    if (expires)
+        draft_init (&state, object, (draft_limits_t){0});
+    int rc = s_write (self, key, &own, got.fields, expires ? &state : NULL);
+    draft_clear (&state);
     codec_clear (&field_values_schema, &own);
     codec_clear (&get_reply_schema, &got);
     return rc;

@@ -1,12 +1,13 @@
 /*  text_import.c - see text_import.h. */
 #include "text_import.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "csv_reader.h"
+#include "json_reader.h"
+#include "json_text.h"
 #include "loader.h"
 #include "messages/memory.h"
 #include "tools/cli/key.h"
@@ -14,6 +15,11 @@
 #include "tools/common/utf8.h"
 
 #define BAD_LINES_SHOWN 20u /* if nothing is imported; each line that is skipped is named */
+#define IGNORED_SHOWN 100u  /* members that --value leaves out */
+/*  A record may hold the largest key with each byte escaped: so many times limits/value, and room
+ *  for its names. */
+#define RECORD_VALUES 32u
+#define RECORD_SPARE_BYTES (16u * 1024 * 1024)
 
 typedef struct {
     const options_t *options;
@@ -25,6 +31,8 @@ typedef struct {
     draft_limits_t limits;
     char *old_node; /* a member that runs 0.3.0, or NULL; owned */
     uint64_t bad_lines;
+    size_t record_bytes; /* the limit of a line, a row or an item */
+    json_t *ignored;     /* the members that have been named as ignored */
 } text_import_t;
 
 static void s_note_version (text_import_t *self, bytes_t node, bytes_t version)
@@ -43,6 +51,7 @@ static command_exit_t s_ask_limits (text_import_t *self, cw_client_t *client)
         command_decode (client, cw_ping (client, &reply), &reply, &ping_reply_schema, &pong);
     if (result == COMMAND_DONE) {
         self->limits = draft_limits (&pong);
+        self->record_bytes = RECORD_VALUES * self->limits.value_bytes + RECORD_SPARE_BYTES;
         s_note_version (self, pong.node, pong.version);
         codec_clear (&ping_reply_schema, &pong);
         result =
@@ -70,69 +79,99 @@ static char *s_check_limits (const text_import_t *self, const entry_t *entry)
     return NULL;
 }
 
-/*  Names a bad record, which begins on line `first` and ends on the current one. */
-static void s_reject (text_import_t *self, uint64_t first, const char *error)
+/*  Names a bad record, which ends on the current line. */
+static void s_reject (text_import_t *self, const text_record_t *record, const char *error)
 {
-    if (++self->bad_lines > BAD_LINES_SHOWN && !self->how->skip_bad)
+    if (++self->bad_lines > BAD_LINES_SHOWN && !self->how->skip_bad && !record->too_long)
         return;
-    if (first < self->lines.number)
-        command_say ("%s, lines %" PRIu64 " to %" PRIu64 ": %s", self->name, first,
-                     self->lines.number, error);
+    char item[32] = "";
+    if (record->item)
+        snprintf (item, sizeof item, ", item %" PRIu64, record->item);
+    if (record->line < self->lines.number)
+        command_say ("%s, lines %" PRIu64 " to %" PRIu64 "%s: %s", self->name, record->line,
+                     self->lines.number, item, error);
     else
-        command_say ("%s, line %" PRIu64 ": %s", self->name, first, error);
+        command_say ("%s, line %" PRIu64 "%s: %s", self->name, record->line, item, error);
 }
 
-/*  Spools all entries of an object, or none. */
-static void s_take (text_import_t *self, uint64_t line, json_t *object)
+/*  NULL if the record is JSON, or an error that the caller frees. */
+static char *s_check_record (const text_import_t *self, const text_record_t *record)
+{
+    if (record->too_long)
+        return print_format (
+            "longer than %zu bytes, the limit of a record; limits/value is %" PRIu64,
+            self->record_bytes, self->limits.value_bytes);
+    if (record->error)
+        return memory_string (record->error);
+    size_t at;
+    const char *mistake = self->how->csv ? NULL : json_text_check (record->json, &at);
+    if (!mistake)
+        return NULL;
+    if (!utf8_is_text (record->json))
+        return memory_string (ENTRY_NOT_TEXT);
+    return print_format ("not one JSON object%s: %s at byte %zu",
+                         record->item ? "" : ", as `jq -c` writes it", mistake, at + 1);
+}
+
+/*  Names each member that --value leaves out, once. */
+static void s_name_ignored (text_import_t *self, bytes_t object)
+{
+    const entry_layout_t *layout = &self->how->layout;
+    for (json_text_items_t at = json_text_items (object);
+         json_object_size (self->ignored) < IGNORED_SHOWN && json_text_next (&at);) {
+        if (json_text_equals (at.name, layout->key ? layout->key : "key") ||
+            json_text_equals (at.name, layout->value))
+            continue;
+        char *name = memory_text (at.name.data, at.name.size < 100 ? at.name.size : 100);
+        if (!json_object_get (self->ignored, name))
+            command_say ("%s: the member %s is ignored", self->name, name);
+        json_object_set_new_nocheck (self->ignored, name, json_null ());
+        free (name);
+    }
+}
+
+/*  Spools all entries of a record, or none. False if the reading is to stop: a record that is too
+ *  long may have no end. */
+static bool s_take (text_import_t *self, const text_record_t *record)
 {
     entries_t entries = {0};
-    char *error = entries_parse (&entries, object, line);
+    char *error = s_check_record (self, record);
+    if (!error)
+        error = entries_parse (&entries, record->json, &self->how->layout, record->line);
+    if (!error && self->how->layout.value && !self->how->csv)
+        s_name_ignored (self, record->json);
     bool wanted = !error && key_selection_take (&self->selection, entries.items[0].key);
     for (size_t i = 0; wanted && !error && i < entries.count; i++)
         error = s_check_limits (self, &entries.items[i]);
     for (size_t i = 0; wanted && !error && i < entries.count; i++)
         spool_add (self->spool, &entries.items[i]);
     if (error)
-        s_reject (self, line, error);
+        s_reject (self, record, error);
     free (error);
     entries_clear (&entries);
+    return !spool_error (self->spool) && (!record->too_long || self->how->skip_bad);
 }
 
-static void s_read_json_lines (text_import_t *self)
+static void s_read_json (text_import_t *self)
 {
-    bytes_t line;
-    while (!spool_error (self->spool) && line_reader_next (&self->lines, &line)) {
-        line = line_reader_trim (line);
-        if (line.size == 0)
-            continue;
-        json_error_t error;
-        json_t *object = json_loadb ((const char *) line.data, line.size,
-                                     JSON_ALLOW_NUL | JSON_REJECT_DUPLICATES, &error);
-        if (object)
-            s_take (self, self->lines.number, object);
-        else {
-            char *why = print_format ("not one JSON object, as `jq -c` writes it: %s", error.text);
-            s_reject (self, self->lines.number, utf8_is_text (line) ? why : ENTRY_NOT_TEXT);
-            free (why);
-        }
-        json_decref (object);
-    }
+    json_reader_t reader;
+    text_record_t record;
+    json_reader_init (&reader, &self->lines, self->record_bytes);
+    while (json_reader_next (&reader, &record) && s_take (self, &record))
+        ;
+    json_reader_clear (&reader);
 }
 
 /*  False if the file has no valid header. */
 static bool s_read_csv (text_import_t *self)
 {
-    csv_reader_t *reader = csv_reader_new (&self->lines, self->name);
+    csv_reader_t *reader =
+        csv_reader_new (&self->lines, self->name, &self->how->layout, self->record_bytes);
     if (!reader)
         return false;
-    csv_row_t row;
-    while (!spool_error (self->spool) && csv_reader_next (reader, &row)) {
-        if (row.error)
-            s_reject (self, row.line, row.error);
-        else
-            s_take (self, row.line, row.object);
-        json_decref (row.object);
-    }
+    text_record_t row;
+    while (csv_reader_next (reader, &row) && s_take (self, &row))
+        ;
     csv_reader_destroy (&reader);
     return true;
 }
@@ -147,11 +186,10 @@ static bool s_read (text_import_t *self, FILE *file)
     else if (self->how->csv)
         read = s_read_csv (self);
     else
-        s_read_json_lines (self);
+        s_read_json (self);
     int error = self->lines.error;
     if (error)
-        command_say ("%s cannot be read: %s", self->name,
-                     error == EFBIG ? "a line is longer than 512 MiB" : strerror (error));
+        command_say ("%s cannot be read: %s", self->name, strerror (error));
     line_reader_close (&self->lines);
     return read && !error;
 }
@@ -176,8 +214,11 @@ static command_exit_t s_write (text_import_t *self)
             strerror (spool_error (self->spool)));
         return COMMAND_REFUSED;
     }
-    if (result == COMMAND_DONE && !key_selection_check (&self->selection, self->name))
+    if (result == COMMAND_DONE && !key_selection_check (&self->selection, self->name)) {
+        if (self->how->prefix && self->how->layout.key && !self->how->layout.prefix)
+            command_say ("--prefix selects keys; --key-prefix puts a text before each key");
         return COMMAND_ABSENT;
+    }
     return result;
 }
 
@@ -188,6 +229,7 @@ command_exit_t text_import (const options_t *options, const text_import_options_
                           .how = how,
                           .name = name,
                           .selection = key_selection_new (options, how->prefix),
+                          .ignored = json_object (),
                           .spool = spool_new ()};
     command_exit_t result = s_ask_limits (&self, client);
     if (result == COMMAND_DONE)
@@ -195,5 +237,6 @@ command_exit_t text_import (const options_t *options, const text_import_options_
     spool_destroy (&self.spool);
     key_selection_clear (&self.selection);
     free (self.old_node);
+    json_decref (self.ignored);
     return result;
 }

@@ -4,13 +4,15 @@
 
 #include <stdio.h>
 
+#include "entry.h"
 #include "tools/cli/command.h"
 
 typedef struct {
     const char *prefix;   /* of the keys to take, or NULL */
     const char *encoding; /* NULL: UTF-8 or UTF-16 */
-    bool csv;             /* else JSON Lines */
+    bool csv;             /* else JSON Lines, or an array */
     bool skip_bad;        /* bad lines do not stop the good ones */
+    entry_layout_t layout;
 } text_import_options_t;
 
 /*  `name` is the file's, for messages. The file stays the caller's. */

@@ -30,7 +30,9 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         return COMMAND_USAGE;
     bytes_t key = key_find (client, options->arguments[0]);
     cw_options_t with = {.w = options->w, .strict = options->strict};
-    const cw_add_options_t more = {.size = sizeof more, .field = key_field (options)};
+    key_field_t field;
+    const cw_add_options_t more = {.size = sizeof more,
+                                   .field = key_field (options, client, key, &field)};
     cw_status_t status = cw_add_with (client, key.data, key.size, amount, &with, &more, &count);
     bytes_clear (&key);
     if (status != CW_OK)

@@ -74,7 +74,8 @@ static command_exit_t s_delete (const options_t *options, cw_client_t *client, c
     cw_options_t with = {.r = options->r, .w = options->w, .strict = options->strict};
     cw_result_t result = {0};
     cw_fields_t fields = {0};
-    cw_bytes_t field = key_field (options);
+    key_field_t room;
+    cw_bytes_t field = key_field (options, client, key, &room);
     /* Without --field the whole key is deleted, so all its fields are read. */
     const cw_get_options_t what = {
         .size = sizeof what, .field = field, .fields = field.size > 0 ? NULL : &fields};

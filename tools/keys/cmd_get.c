@@ -39,22 +39,21 @@ static json_t *s_json_fields (const cw_fields_t *fields, bool ascii)
     return list;
 }
 
-/*  Prints a line for each value: the field's name, a tab, and the value. A field without a value
- *  shows its count. */
+/*  Prints a line for each value: the field's name as key.h prints it, a tab, and the value. A
+ *  field without a value shows its count. */
 static void s_print_fields (const cw_fields_t *fields)
 {
     for (size_t i = 0; i < fields->count; i++) {
         const cw_field_t *field = &fields->items[i];
+        char *name = key_print (bytes_view (field->name.data, field->name.size));
         for (size_t k = 0; k < field->count; k++) {
-            fwrite (field->name.data, 1, field->name.size, stdout);
-            putchar ('\t');
+            printf ("%s\t", name);
             fwrite (field->values[k].data, 1, field->values[k].size, stdout);
             putchar ('\n');
         }
-        if (field->count == 0 && field->counted) {
-            fwrite (field->name.data, 1, field->name.size, stdout);
-            printf ("\t%" PRId64 "\n", field->sum);
-        }
+        if (field->count == 0 && field->counted)
+            printf ("%s\t%" PRId64 "\n", name, field->sum);
+        free (name);
     }
 }
 
@@ -99,11 +98,12 @@ static command_exit_t s_get (const options_t *options, cw_client_t *client, cons
                              json_t **json)
 {
     bytes_t key = key_find (client, name);
+    key_field_t field;
     cw_options_t with = {.r = options->r, .strict = options->strict};
     cw_result_t result = {0};
     cw_fields_t fields = {0};
     const cw_get_options_t more = {.size = sizeof more,
-                                   .field = key_field (options),
+                                   .field = key_field (options, client, key, &field),
                                    .fields = options_given (options, "--fields") ? &fields : NULL};
     cw_status_t status = cw_get_with (client, key.data, key.size, &with, &more, &result);
     bytes_clear (&key);

@@ -45,10 +45,10 @@ static int s_read_input (buffer_t *buffer)
 /*  Reads the key's values, and the context that replaces them. A refused read refuses no write. If
  *  too few owners answer, one is asked. If none answers, a `blind` write replaces nothing. */
 static cw_status_t s_read (const options_t *options, cw_client_t *client, bytes_t key,
-                           cw_result_t *result, bool *blind)
+                           cw_bytes_t field, cw_result_t *result, bool *blind)
 {
     cw_options_t with = {.r = options->r, .strict = options->strict};
-    const cw_get_options_t more = {.size = sizeof more, .field = key_field (options)};
+    const cw_get_options_t more = {.size = sizeof more, .field = field};
     cw_status_t status = cw_get_with (client, key.data, key.size, &with, &more, result);
     bool few = status == CW_UNAVAILABLE || status == CW_TIMEOUT;
     if (!few || options->strict || options->r != 0)
@@ -68,13 +68,14 @@ static cw_status_t s_replace (const options_t *options, cw_client_t *client, byt
     bytes_t key = key_find (client, options->arguments[0]);
     cw_result_t result = {0};
     bool blind = false;
-    cw_status_t status = s_read (options, client, key, &result, &blind);
+    key_field_t room;
+    cw_bytes_t field = key_field (options, client, key, &room);
+    cw_status_t status = s_read (options, client, key, field, &result, &blind);
     size_t count = result.count;
     /* What is damaged for good is replaced by any put. */
     if (status == CW_OK || status == CW_NOT_FOUND || status == CW_INTERNAL) {
         cw_options_t with = {.w = options->w, .strict = options->strict, .context = result.context};
-        const cw_put_options_t more = {
-            .size = sizeof more, .ttl = s_ttl (options), .field = key_field (options)};
+        const cw_put_options_t more = {.size = sizeof more, .ttl = s_ttl (options), .field = field};
         status =
             cw_put_with (client, key.data, key.size, value.data ? (const void *) value.data : "",
                          value.size, &with, &more, &result);

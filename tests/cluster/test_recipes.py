@@ -1,0 +1,106 @@
+#!/usr/bin/python3
+"""test_recipes.py - runs the recipes of docs/import-export.md as the page has them.
+
+Redis is a real server. recipes/TOOL.json is what the real TOOL printed; the page names the versions.
+"""
+import datetime
+import importlib.util
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+import time
+import unittest
+
+import harness
+from test_cli import PROGRAM, RUN_SECONDS, environment
+from test_text_formats import PAGE, TextCase
+
+RECORDED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "recipes")
+# Debian's redis-server is a link to this program of redis-tools, a package that starts no service.
+REDIS = shutil.which("redis-server") or shutil.which("redis-check-rdb")
+
+
+def block(title, language):
+    with open(PAGE, encoding="utf-8") as file:
+        return re.search(r"### %s\n.*?```%s\n(.*?)```" % (title, language), file.read(), re.S)[1]
+
+
+@unittest.skipUnless(shutil.which("jq"), "needs jq")
+class Recipes(TextCase):
+    def setUp(self):
+        super().setUp()
+        self.folder = tempfile.mkdtemp(dir=self.node.folder)
+
+    def follow(self, recipe, succeeds=True):
+        tools = "".join('%s () { cat "$RECORDED/%s.json"; }\n' % (tool, tool) for tool in ("aws", "consul", "etcdctl"))
+        tools += 'cartwheel () { "$PROGRAM" --timeout 20000 "$@"; }\npython3 () { /usr/bin/python3 "$@"; }\n'
+        done = subprocess.run(["bash", "-c", tools + recipe], cwd=self.folder, capture_output=True, timeout=RUN_SECONDS,
+                              env=environment(RECORDED=RECORDED, PROGRAM=os.path.abspath(PROGRAM),
+                                              CARTWHEEL_NODE=self.node.client_endpoint))
+        self.assertEqual(done.returncode == 0, succeeds, done.stderr)
+        return done.stderr
+
+    def test_etcd_and_consul(self):
+        for title in ("etcd", "Consul"):
+            self.wipe()
+            self.follow(block(title, "sh"))
+            self.assertCountEqual(self.exported(), [
+                {"key": "app/name", "value": "müller"}, {"key": "app/empty", "value": ""},
+                {"key": "app/bytes", "base64": "/wAK"}])
+
+    def test_dynamodb(self):
+        recipe = block("DynamoDB", "sh")
+        self.follow(recipe)
+        self.expect_values(b"A1", (
+            r'{"size":"1 \"l\"","price":19.99,"ean":12345678901234567890123,"sold":false,"note":null,'
+            r'"tags":["kühl"],"packs":[6],"photo":"YWJj","more":{"N":[-0.5,{},[]]}}').encode())
+        self.follow(recipe.replace(".Items[] |", '.Items[] | .id = {S: (.sku.S + "#" + .size.S)} |')
+                    .replace("--key sku", "--key id"))
+        self.expect_values(b"A2#big", b'{"sku":"A2","size":"big"}')
+
+    @unittest.skipUnless(REDIS and importlib.util.find_spec("redis"), "needs redis-tools and python3-redis")
+    def test_redis(self):
+        import redis
+        host, port = harness.host_port(harness.free_endpoints(1)[0])
+        server = subprocess.Popen(["redis-server", "--bind", host, "--port", str(port), "--save", "", "--protected-mode", "no"],
+                                  executable=REDIS, cwd=self.folder, stdout=subprocess.DEVNULL, preexec_fn=harness._follow_parent)
+        self.addCleanup(server.wait)
+        self.addCleanup(server.kill)
+        db = redis.Redis(host, port)
+        self.addCleanup(db.close)
+
+        def serves():
+            try:
+                return db.ping()
+            except redis.ConnectionError:
+                return False
+        harness.wait_for(serves, "Redis to serve", seconds=RUN_SECONDS)
+        end = int(time.time()) + 86400
+        db.set(b"\xff", b"\0\xff")
+        db.set("session", "")
+        db.expireat("session", end)
+        db.hset("hash", "milk", "2")
+        db.sadd("set", "a")
+        db.zadd("zset", {"anna": 1.5})
+        db.rpush("list", "ü", "b")
+        with open(os.path.join(self.folder, "from_redis.py"), "w") as file:
+            file.write(block("Redis", "python"))
+        recipe = block("Redis", "sh").replace("localhost:6379", "%s:%d" % (host, port))
+        db.xadd("stream", {"a": "b"})
+        self.assertIn(b"is a stream", self.follow(recipe, succeeds=False))
+        self.assertEqual(self.exported(), [])
+        db.delete("stream")
+        self.follow(recipe)
+        records = self.exported()
+        ends = [datetime.datetime.fromisoformat(one.pop("expires")).timestamp() for one in records if "expires" in one]
+        self.assertEqual([abs(one - end) < 300 for one in ends], [True])
+        self.assertCountEqual(records, [
+            {"key_base64": "/w==", "base64": "AP8="}, {"key": "session", "value": ""}, {"key": "list", "value": '["ü","b"]'},
+            {"key": "hash", "fields": [{"field": "milk", "value": "2"}]}, {"key": "set", "fields": [{"field": "a", "value": ""}]},
+            {"key": "zset", "fields": [{"field": "anna", "value": "1.5"}]}])
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -1,0 +1,274 @@
+/*  json_text.c - see json_text.h. */
+#include "json_text.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tools/common/utf8.h"
+
+#define SPACE " \t\r\n"
+#define DIGITS "0123456789"
+
+/*  The letters after a backslash, and the characters that they stand for. */
+static const char s_letters[] = "\"\\/bfnrt", s_escaped[] = "\"\\/\b\f\n\r\t";
+
+static void s_advance (bytes_t *rest, size_t size)
+{
+    rest->data += size;
+    rest->size -= size;
+}
+
+/*  Takes the next character if it is one of `set`. */
+static bool s_take (bytes_t *rest, const char *set)
+{
+    for (; *set && rest->size > 0; set++)
+        if (rest->data[0] == (uint8_t) *set) {
+            s_advance (rest, 1);
+            return true;
+        }
+    return false;
+}
+
+static bool s_take_all (bytes_t *rest, const char *set)
+{
+    size_t size = rest->size;
+    while (s_take (rest, set))
+        ;
+    return rest->size < size;
+}
+
+static bool s_take_word (bytes_t *rest, const char *word)
+{
+    bool found = bytes_begin (*rest, bytes_text (word));
+    if (found)
+        s_advance (rest, strlen (word));
+    return found;
+}
+
+/*  Takes \uXXXX. */
+static bool s_take_unit (bytes_t *rest, uint32_t *unit)
+{
+    char digits[5] = "";
+    if (rest->size < 6 || !bytes_begin (*rest, bytes_text ("\\u")))
+        return false;
+    memcpy (digits, rest->data + 2, 4);
+    if (strspn (digits, DIGITS "abcdefABCDEF") != 4)
+        return false;
+    *unit = (uint32_t) strtoul (digits, NULL, 16);
+    s_advance (rest, 6);
+    return true;
+}
+
+/* ---- the grammar: each function takes its part, and returns NULL or the mistake ---- */
+
+static const char *s_take_string (bytes_t *rest)
+{
+    if (!s_take (rest, "\""))
+        return "a name in double quotes is expected";
+    while (rest->size > 0) {
+        uint32_t code = rest->data[0];
+        size_t size = code < 0x80 ? 1 : utf8_character (rest->data, rest->size, &code);
+        if (size == 0)
+            return "a string is not UTF-8";
+        if (code < ' ')
+            return "a string has a control character without an escape";
+        if (code == '\\' && s_take_unit (rest, &(uint32_t){0}))
+            continue;
+        s_advance (rest, size);
+        if (code == '"')
+            return NULL;
+        if (code == '\\' && !s_take (rest, s_letters))
+            return "a string has an invalid escape";
+    }
+    return "a string is never closed";
+}
+
+static const char *s_take_number (bytes_t *rest)
+{
+    s_take (rest, "-");
+    if (!s_take (rest, "0") && !s_take_all (rest, DIGITS))
+        return "a value is expected";
+    if (s_take (rest, ".") && !s_take_all (rest, DIGITS))
+        return "a digit is expected";
+    if (!s_take (rest, "eE"))
+        return NULL;
+    s_take (rest, "+-");
+    return s_take_all (rest, DIGITS) ? NULL : "a digit is expected";
+}
+
+/*  A member's name and its colon. */
+static const char *s_take_name (bytes_t *rest, bytes_t *name)
+{
+    s_take_all (rest, SPACE);
+    *name = *rest;
+    const char *mistake = s_take_string (rest);
+    name->size -= rest->size;
+    if (mistake)
+        return mistake;
+    s_take_all (rest, SPACE);
+    return s_take (rest, ":") ? NULL : "a colon is expected";
+}
+
+/*  It recurses, JSON_TEXT_MAX_DEPTH times at most. */
+static const char *s_take_value (bytes_t *rest, unsigned depth)
+{
+    s_take_all (rest, SPACE);
+    if (json_text_is (*rest, '"'))
+        return s_take_string (rest);
+    bool object = s_take (rest, "{");
+    if (!object && !s_take (rest, "["))
+        return s_take_word (rest, "true") || s_take_word (rest, "false") ||
+                       s_take_word (rest, "null")
+                   ? NULL
+                   : s_take_number (rest);
+    if (depth == JSON_TEXT_MAX_DEPTH)
+        return "arrays and objects are nested too deeply";
+    const char *end = object ? "}" : "]";
+    s_take_all (rest, SPACE);
+    if (s_take (rest, end))
+        return NULL;
+    do {
+        const char *mistake = object ? s_take_name (rest, &(bytes_t){0}) : NULL;
+        if (!mistake)
+            mistake = s_take_value (rest, depth + 1);
+        if (mistake)
+            return mistake;
+        s_take_all (rest, SPACE);
+    } while (s_take (rest, ","));
+    if (s_take (rest, end))
+        return NULL;
+    return object ? "a comma or } is expected" : "a comma or ] is expected";
+}
+
+const char *json_text_check (bytes_t text, size_t *at)
+{
+    bytes_t rest = bytes_view (text.data, text.size);
+    const char *mistake = s_take_value (&rest, 0);
+    if (!mistake)
+        s_take_all (&rest, SPACE);
+    *at = text.size - rest.size;
+    return mistake || rest.size == 0 ? mistake : "text follows the value";
+}
+
+/* ---- checked values ---- */
+
+bool json_text_is (bytes_t value, char first)
+{
+    return value.size > 0 && value.data[0] == (uint8_t) first;
+}
+
+bool json_text_is_integer (bytes_t value)
+{
+    s_take (&value, "-");
+    return s_take_all (&value, DIGITS) && value.size == 0;
+}
+
+json_text_items_t json_text_items (bytes_t value)
+{
+    bool nested = json_text_is (value, '[') || json_text_is (value, '{');
+    return (json_text_items_t){.rest = bytes_view (value.data, nested ? value.size : 0)};
+}
+
+bool json_text_next (json_text_items_t *self)
+{
+    bytes_t *rest = &self->rest;
+    bool object = self->name.size > 0 || json_text_is (*rest, '{');
+    bool more = s_take (rest, "[{,");
+    s_take_all (rest, SPACE);
+    if (!more || s_take (rest, "]}"))
+        return false;
+    if (object)
+        s_take_name (rest, &self->name);
+    s_take_all (rest, SPACE);
+    self->value = *rest;
+    s_take_value (rest, 0);
+    self->value.size -= rest->size;
+    s_take_all (rest, SPACE);
+    return true;
+}
+
+static void s_append_character (buffer_t *to, uint32_t code)
+{
+    static const uint8_t leads[] = {0, 0xc0, 0xe0, 0xf0};
+    unsigned more = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
+    buffer_append (to, &(uint8_t){(uint8_t) (leads[more] | code >> 6 * more)}, 1);
+    while (more-- > 0)
+        buffer_append (to, &(uint8_t){(uint8_t) (0x80 | (code >> 6 * more & 0x3f))}, 1);
+}
+
+static bool s_unescape (buffer_t *to, bytes_t rest)
+{
+    while (rest.size > 0) {
+        uint32_t code, low;
+        if (rest.data[0] != '\\') {
+            buffer_append (to, rest.data, 1);
+            s_advance (&rest, 1);
+        } else if (!s_take_unit (&rest, &code)) {
+            buffer_append (to, s_escaped + (strchr (s_letters, rest.data[1]) - s_letters), 1);
+            s_advance (&rest, 2);
+        } else if (code < 0xd800 || code > 0xdfff)
+            s_append_character (to, code);
+        else if (code < 0xdc00 && s_take_unit (&rest, &low) && low >= 0xdc00 && low <= 0xdfff)
+            s_append_character (to, 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00));
+        else
+            return false;
+    }
+    return true;
+}
+
+bool json_text_bytes (bytes_t value, bytes_t *bytes)
+{
+    bool string = json_text_is (value, '"'), valid = true;
+    *bytes = string ? bytes_view (value.data + 1, value.size - 2) : bytes_lend (value);
+    if (value.size == 0 || (string && !memchr (value.data, '\\', value.size)))
+        return true;
+    buffer_t text;
+    buffer_init (&text, value.size);
+    if (string)
+        valid = s_unescape (&text, *bytes);
+    else
+        json_text_compact (&text, value);
+    *bytes = buffer_take (&text);
+    return valid;
+}
+
+bool json_text_equals (bytes_t value, const char *text)
+{
+    bytes_t bytes = {0};
+    size_t longest = 6 * strlen (text) + 2; /* with each character escaped */
+    bool equal = json_text_is (value, '"') && value.size <= longest &&
+                 json_text_bytes (value, &bytes) && bytes_equal (bytes, bytes_text (text));
+    bytes_clear (&bytes);
+    return equal;
+}
+
+void json_text_compact (buffer_t *to, bytes_t value)
+{
+    while (value.size > 0) {
+        bytes_t run = value;
+        while (value.size > 0 && !isspace (value.data[0]))
+            if (value.data[0] == '"')
+                s_take_string (&value);
+            else
+                s_advance (&value, 1);
+        buffer_append (to, run.data, run.size - value.size);
+        s_take_all (&value, SPACE);
+    }
+}
+
+void json_text_quote (buffer_t *to, bytes_t text)
+{
+    buffer_append (to, "\"", 1);
+    for (size_t i = 0; i < text.size && !to->overflowed; i++) {
+        uint8_t byte = text.data[i];
+        const char *escaped = byte && byte != '/' ? strchr (s_escaped, byte) : NULL;
+        if (escaped)
+            buffer_append (to, (char[]){'\\', s_letters[escaped - s_escaped]}, 2);
+        else if (byte < ' ')
+            buffer_print (to, "\\u%04x", byte);
+        else
+            buffer_append (to, &byte, 1);
+    }
+    buffer_append (to, "\"", 1);
+}
