@@ -110,6 +110,16 @@ class Commands(ClusterCase):
         self.assertGreater(document["get"]["p90"], 300000, document)
         self.assertEqual((document["get"]["count"], document["unsent"], document["failed"]), (600, 0, {}))
 
+    def test_bench_loads_each_node(self):
+        def gets():
+            return [client.op("stats")["gets"] for client in self.clients]
+        for least, *load in ((80, "--rate", "300"), (80, "--rate", "300", "--clients", "1"),
+                             (10, "--clients", "2")):
+            before = gets()
+            self.run_on("bench", "--seconds", "1", "--reads", "100", "--keys", "64", "--timeout",
+                        "30000", *load)
+            wait_for(lambda: all(now - then > least for now, then in zip(gets(), before)), load)
+
     def test_bench_zipfian(self):
         before = b"." * 20
         for number in range(1000):

@@ -54,6 +54,9 @@ bench_load_t *bench_load_new (const options_t *options, const bench_t *bench)
         pipeline_new (options, bench->clients, bench->depth, (unsigned) options->timeout_ms);
     if (!pipeline)
         return NULL;
+    /* An open loop needs only a few places, and a few clients reach only a few nodes. */
+    if (bench->rate || bench->clients < pipeline_nodes (pipeline))
+        pipeline_rotate (pipeline);
     bench_load_t *self = memory_new (1, sizeof *self);
     self->options = options;
     self->bench = *bench;

@@ -21,6 +21,9 @@ struct pipeline {
     cw_client_t *client;
     dispatcher_t *dispatcher;
     size_t depth;
+    size_t nodes_count; /* link i leads to node i % nodes_count */
+    bool rotates;
+    size_t started; /* requests since pipeline_rotate */
     uint32_t try_ms;
     uint32_t patience_ms;
     place_t *places;
@@ -30,6 +33,16 @@ struct pipeline {
 size_t pipeline_places (const pipeline_t *self)
 {
     return self->places_count;
+}
+
+size_t pipeline_nodes (const pipeline_t *self)
+{
+    return self->nodes_count;
+}
+
+void pipeline_rotate (pipeline_t *self)
+{
+    self->rotates = true;
 }
 
 static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared)
@@ -69,6 +82,7 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
         .prepare = s_prepare, .persists = patience_ms > 0, .connections = connections};
     pipeline_t *self = memory_new (1, sizeof *self);
     self->client = client;
+    self->nodes_count = client->given;
     self->dispatcher = dispatcher_new (client, &dispatching);
     self->depth = depth;
     self->try_ms =
@@ -102,6 +116,14 @@ void pipeline_destroy (pipeline_t **self_p)
     *self_p = NULL;
 }
 
+/*  The next node's next link. Some nodes may have one link more than others. */
+static size_t s_next_in_turn (pipeline_t *self)
+{
+    size_t nodes = self->nodes_count, turn = self->started++, node = turn % nodes;
+    size_t links = (self->client->given - node + nodes - 1) / nodes;
+    return node + turn / nodes % links * nodes;
+}
+
 void pipeline_start (pipeline_t *self, size_t number, const request_t *request)
 {
     place_t *place = &self->places[number];
@@ -116,7 +138,7 @@ void pipeline_start (pipeline_t *self, size_t number, const request_t *request)
     place->began_us = clock_now_us ();
     place->job.deadline_ms = place->began_us / 1000 + self->patience_ms;
     place->job.try_ms = self->try_ms;
-    place->job.link = (uint32_t) (number / self->depth);
+    place->job.link = (uint32_t) (self->rotates ? s_next_in_turn (self) : number / self->depth);
     dispatcher_start (self->dispatcher, &place->job);
 }
 

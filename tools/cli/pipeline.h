@@ -33,6 +33,10 @@ pipeline_t *pipeline_new (const options_t *options, size_t connections, size_t d
 void pipeline_destroy (pipeline_t **self_p);
 /*  connections * depth. */
 size_t pipeline_places (const pipeline_t *self);
+/*  The number of given nodes. */
+size_t pipeline_nodes (const pipeline_t *self);
+/*  From now on, requests go to the nodes in turn, whatever their places. */
+void pipeline_rotate (pipeline_t *self);
 
 /*  Sends a copy of the request from a free place. A put or delete without a `put_id` gets one. */
 void pipeline_start (pipeline_t *self, size_t place, const request_t *request);
