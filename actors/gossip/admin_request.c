@@ -20,6 +20,32 @@ static bool s_is_endpoint (bytes_t text)
     return endpoint_split (text, &host, &port) == NULL;
 }
 
+/*  Whether a seed may be a member. A host name may stand for any of them. */
+static bool s_may_be_member (const gossip_t *self, bytes_t seed)
+{
+    bytes_t host;
+    uint16_t port;
+    if (endpoint_split (seed, &host, &port) != NULL)
+        return false;
+    bool named = false;
+    for (size_t i = 0; i < host.size; i++)
+        named |= host.data[i] != '.' && (host.data[i] < '0' || host.data[i] > '9');
+    for (size_t i = 0; i < self->table.members_count; i++)
+        if (bytes_equal (self->table.members[i].newest.gossip, seed))
+            return true;
+    return named;
+}
+
+/*  Whether a member's `join` repeats the one that made it a member, perhaps before a restart. With
+ *  cluster/join = manual, a node that did not found its cluster was told to join it. */
+static bool s_is_repeated (const gossip_t *self, const entry_t *own, bytes_t seed)
+{
+    if (gossip_cluster (self) == 0)
+        return false;
+    bool told = self->settings.join_manual && own != NULL && own->newest.joined > 0;
+    return self->admin.joined || (told && (seed.size == 0 || s_may_be_member (self, seed)));
+}
+
 static void s_join (gossip_t *self, const admin_t *admin, effects_t *effects)
 {
     const entry_t *own =
@@ -33,7 +59,7 @@ static void s_join (gossip_t *self, const admin_t *admin, effects_t *effects)
     }
     bool merges = admin->merge && gossip_cluster (self) != 0;
     if ((self->phase == GOSSIP_SERVING || self->phase == GOSSIP_DISSOLVING) && !merges) {
-        bool done = self->admin.joined && gossip_cluster (self) != 0;
+        bool done = s_is_repeated (self, own, admin->seed);
         admin_reply (admin->request, done ? STATUS_OK : STATUS_BAD_REQUEST,
                      done ? "" : "this node is already a member of the cluster", effects);
         return;

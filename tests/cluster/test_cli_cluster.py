@@ -105,6 +105,11 @@ class Commands(ClusterCase):
         self.assertEqual((told.pop("seconds") >= 0, told), (True, {"node": "node2", "cluster": "test", "members": 2, "slots": 16}))
         events.wait('member="node2" state="up"')
         cluster.wait_ready()
+        second.restart()
+        cluster.wait_ready()
+        for seed in [first.gossip], []:
+            self.assertRegex(self.run_on(second, "join", *seed).out, rb"\Anode2 is a member of test")
+        self.run_on(second, "join", harness.free_endpoints(1)[0], status=REFUSED)
         self.run_on(second, "put", "k", "v", "--w", "2", "--strict")
         self.assertEqual(self.run_on(first, "get", "k").out, b"v\n")
         self.assertIn(b"; each key has 2 of 3 replicas until more nodes join\nAll nodes are up. One failure stops reads and writes.\n",
