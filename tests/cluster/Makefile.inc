@@ -64,6 +64,7 @@ cluster_tests = \
 	%D%/test_servers.py \
 	%D%/test_service.py \
 	%D%/test_setup.py \
+	%D%/test_shell.py \
 	%D%/test_shim.py \
 	%D%/test_simulate.py \
 	%D%/test_standins.py \

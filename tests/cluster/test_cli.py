@@ -7,13 +7,11 @@ import glob
 import json
 import os
 import re
-import select
 import shutil
 import signal
 import subprocess
 import sys
 import tempfile
-import termios
 import time
 
 import msgpack
@@ -150,46 +148,6 @@ class Commands(harness.Case):
         self.assertRegex(line, r"^\d\d:\d\d:\d\d node1 stats gets \d+ puts \d+ ")
         for typed, meant in ("rm", "delete"), ("ls", "keys"), ("del", "delete"), ("pnig", "ping"):
             self.assertIn("did you mean %s?" % meant, self.run_on(typed, "x", status=USAGE).err)
-
-    def test_shell(self):
-        """Lines of a file; a quote holds a value together, and the last command's status is the shell's."""
-        key = self.text_key()
-        lines = "# a comment\nset %s 'milk, bread'\n\nget %s\nget %s\\x00\n" % (key, key, key)
-        ran = self.run_on("shell", status=ABSENT, stdin=lines.encode())
-        self.assertEqual(ran.out, b"milk, bread\n")
-        self.assertEqual(self.run_on("shell", stdin=("get %s\nquit\nget %s" % (key, key)).encode()).out, b"milk, bread\n")
-        self.run_on("shell", status=USAGE, stdin=b"get 'x")
-
-    def test_shell_at_a_terminal(self):
-        with open(PROGRAM, "rb") as file:
-            if b"libedit.so" not in file.read():
-                self.skipTest("built without libedit")
-        master, slave = os.openpty()
-        self.addCleanup(os.close, master)
-        self.addCleanup(os.close, slave)
-        shell = start("--node", self.node.client_endpoint, "shell", stdin=slave, stdout=slave, stderr=slave,
-                      env=environment(HOME=self.node.folder, TERM="xterm", LC_ALL="C"))
-        self.addCleanup(shell.wait)
-        self.addCleanup(shell.kill)
-
-        def press(keys, pattern):
-            wait_for(lambda: not termios.tcgetattr(slave)[3] & termios.ICANON, "the editor", RUN_SECONDS)
-            os.write(master, keys.encode())
-            seen = b""
-            while not re.search(pattern.encode(), seen, re.S):
-                self.assertTrue(select.select([master], [], [], RUN_SECONDS)[0], (pattern, seen))
-                seen += os.read(master, 4096)
-
-        press("PU\t", "2mKEY .VALUE")
-        press("'süß sauer' ", "2m.VALUE")
-        press("milk\n", "\n.*cartwheel> ")
-        self.expect_values("süß sauer".encode(), b"milk")
-        press("GET sü\t\n", "milk.*cartwheel> ")
-        press("\x1b[A\n", "milk.*cartwheel> ")
-        press("p\t", "put  plan")
-        press("\x15quit\n", "quit")
-        self.assertEqual(shell.wait(RUN_SECONDS), DONE)
-        self.assertEqual(os.stat(os.path.join(self.node.folder, ".cartwheel_history")).st_mode & 0o777, 0o600)
 
     def test_json_of_commands_without_a_table(self):
         for words in (["backup", "json-backup"], ["keygen", "json"], ["shell"], ["tour", "--", "--help"]):

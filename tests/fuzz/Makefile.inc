@@ -13,6 +13,7 @@ EXTRA_DIST += %D%/corpus %D%/run \
 	%D%/fuzz_http.c \
 	%D%/fuzz_json_text.c \
 	%D%/fuzz_replica.c \
+	%D%/fuzz_shell_line.c \
 	%D%/rings.c %D%/rings.h \
 	%D%/stage.c %D%/stage.h
 # Sources that a fuzzer links besides messages/ and core/.
@@ -31,6 +32,7 @@ fuzz_library = \
 	tools/common/utf8.c \
 	tools/http/input.c \
 	tools/http/tag.c \
+	tools/cli/shell_line.c \
 	tools/common/print.c \
 	tools/common/utf8.c \
 	tools/export/csv_reader.c \

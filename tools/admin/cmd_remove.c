@@ -1,6 +1,7 @@
 /*  cmd_remove.c - `cartwheel remove NODE`: removes a dead member, and waits for the rebuild. */
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "safety_check.h"
 #include "tools/cli/command.h"
@@ -34,8 +35,12 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     cw_reply_t reply = {0};
     cw_status_t status = safety_check_remove (client, options->arguments[0], loses, &reply);
     cw_reply_clear (&reply);
-    if (status != CW_OK)
-        return command_fail (client, status);
+    if (status != CW_OK) {
+        result = command_fail (client, status);
+        if (strstr (cw_error (client), "no member named"))
+            command_say ("`remove` is for nodes; to delete a key, use `cartwheel delete KEY`");
+        return result;
+    }
     transfer_wait_result_t followed;
     result = transfer_wait_rebuild (options, client, &followed);
     if (result == COMMAND_DONE)

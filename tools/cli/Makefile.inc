@@ -10,4 +10,5 @@ cartwheel_SOURCES += \
 	%D%/line_editor.c %D%/line_editor.h \
 	%D%/main.c \
 	%D%/options.c %D%/options.h \
-	%D%/pipeline.c %D%/pipeline.h
+	%D%/pipeline.c %D%/pipeline.h \
+	%D%/shell_line.c %D%/shell_line.h

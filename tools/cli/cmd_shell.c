@@ -1,7 +1,7 @@
 /*  cmd_shell.c - `cartwheel shell`: runs one command a line, without the word `cartwheel`.
  *
  *  Each line starts this program again, with the shell's options. A command therefore behaves as it
- *  does outside the shell, and Ctrl-C ends only the command.
+ *  does outside the shell, and at the prompt Ctrl-C ends only the command.
  */
 #include <ctype.h>
 #include <errno.h>
@@ -17,33 +17,14 @@
 #include "command.h"
 #include "line_editor.h"
 #include "messages/memory.h"
+#include "shell_line.h"
 #include "tools/common/print.h"
 
+#define BLANKS " \t\r\n"
 #define COMPLETIONS 200u /* limit of keys that are offered */
 
-/*  An argument vector that ends with NULL. It owns its words. */
-typedef struct {
-    char **items;
-    size_t count;
-} words_t;
-
-static void s_add (words_t *self, char *word)
-{
-    self->items = memory_resize (self->items, self->count + 2, sizeof *self->items);
-    self->items[self->count++] = word;
-    self->items[self->count] = NULL;
-}
-
-static void s_clear (words_t *self)
-{
-    for (size_t i = 0; i < self->count; i++)
-        free (self->items[i]);
-    free (self->items);
-    *self = (words_t){0};
-}
-
 /*  Copies this program's own arguments, without the command. They apply to each line. */
-static void s_begin (words_t *self, bool keep_json)
+static void s_begin (shell_line_t *self, bool keep_json)
 {
     FILE *file = fopen ("/proc/self/cmdline", "r");
     char *word = NULL;
@@ -53,54 +34,31 @@ static void s_begin (words_t *self, bool keep_json)
         bool it = !named && self->count && !strcmp (word, "shell");
         named |= it;
         if (!it && (keep_json || strcmp (word, "--json") != 0))
-            s_add (self, memory_string (word));
+            shell_line_add (self, memory_string (word));
     }
     free (word);
     if (file)
         fclose (file);
     if (!self->count)
-        s_add (self, memory_string ("cartwheel"));
-}
-
-/*  Splits a line at blanks outside quotes, and adds the words. A backslash is literal, because keys
- *  contain \xNN. The command is case-insensitive. Returns -1 for an unclosed quote. */
-static int s_split (words_t *self, const char *line)
-{
-    for (bool first = true; *(line += strspn (line, " \t\r\n")); first = false) {
-        char *word = memory_new (strlen (line) + 1, 1);
-        size_t size = 0;
-        char quote = 0;
-        for (; *line && (quote || !strchr (" \t\r\n", *line)); line++) {
-            if (*line == quote)
-                quote = 0;
-            else if (!quote && (*line == '"' || *line == '\''))
-                quote = *line;
-            else
-                word[size++] = *line;
-        }
-        for (char *at = word; first && isalpha ((unsigned char) *at); at++)
-            *at = (char) tolower ((unsigned char) *at);
-        s_add (self, word);
-        if (quote)
-            return -1;
-    }
-    return 0;
+        shell_line_add (self, memory_string ("cartwheel"));
 }
 
 /*  Starts this program with the words. Standard output goes to `output` unless that is -1. Returns
  *  the pid, or 0 on failure. */
-static pid_t s_start (const words_t *words, int output)
+static pid_t s_start (const shell_line_t *words, int output)
 {
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
-    sigset_t interrupt;
+    sigset_t interrupt, none;
     pid_t process = 0;
+    sigemptyset (&none);
     sigemptyset (&interrupt);
     sigaddset (&interrupt, SIGINT);
     posix_spawn_file_actions_init (&actions);
     posix_spawnattr_init (&attributes);
     posix_spawnattr_setsigdefault (&attributes, &interrupt);
-    posix_spawnattr_setflags (&attributes, POSIX_SPAWN_SETSIGDEF);
+    posix_spawnattr_setsigmask (&attributes, &none);
+    posix_spawnattr_setflags (&attributes, POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK);
     if (output >= 0) {
         posix_spawn_file_actions_adddup2 (&actions, output, STDOUT_FILENO);
         posix_spawn_file_actions_addopen (&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
@@ -122,32 +80,41 @@ static command_exit_t s_wait (pid_t process)
     return process && WIFEXITED (status) ? (command_exit_t) WEXITSTATUS (status) : COMMAND_REFUSED;
 }
 
-static command_exit_t s_run_line (const char *line)
+static bool s_quits (const char *line)
 {
-    words_t words = {0};
-    command_exit_t result = COMMAND_USAGE;
+    const char *word = line + strspn (line, BLANKS);
+    return strcspn (word, BLANKS) == 4 &&
+           (!strncasecmp (word, "quit", 4) || !strncasecmp (word, "exit", 4));
+}
+
+/*  Runs a line, and sets `result`. An empty line or a comment leaves it unchanged. */
+static void s_run_line (const char *line, size_t size, command_exit_t *result)
+{
+    size_t blanks = strspn (line, BLANKS);
+    if (blanks == size || line[blanks] == '#')
+        return;
+    shell_line_t words = {0};
     s_begin (&words, true);
-    if (s_split (&words, line) != 0)
-        command_say ("a quote is not closed");
-    else
-        result = s_wait (s_start (&words, -1));
-    s_clear (&words);
-    return result;
+    const char *why = shell_line_split (&words, line, size);
+    if (why)
+        command_say ("%s", why);
+    *result = why ? COMMAND_USAGE : s_wait (s_start (&words, -1));
+    shell_line_clear (&words);
 }
 
 /* ---- lines ---- */
 
 /*  Adds what `cartwheel keys` prints for a prefix. */
-static void s_add_keys (words_t *found, const char *prefix)
+static void s_add_keys (shell_line_t *found, const char *prefix)
 {
-    words_t words = {0};
+    shell_line_t words = {0};
     int pipes[2];
     if (pipe2 (pipes, O_CLOEXEC) != 0)
         return;
     s_begin (&words, false);
     const char *const more[] = {"keys", "--prefix", prefix};
     for (size_t i = 0; i < sizeof more / sizeof more[0]; i++)
-        s_add (&words, memory_string (more[i]));
+        shell_line_add (&words, memory_string (more[i]));
     pid_t process = s_start (&words, pipes[1]);
     close (pipes[1]);
     FILE *file = fdopen (pipes[0], "r");
@@ -155,21 +122,21 @@ static void s_add_keys (words_t *found, const char *prefix)
     size_t room = 0;
     while (file && found->count < COMPLETIONS && getline (&line, &room, file) > 0) {
         line[strcspn (line, "\n")] = '\0';
-        s_add (found, memory_string (line));
+        shell_line_add (found, memory_string (line));
     }
     free (line);
     if (file)
         fclose (file); /* the closed pipe stops a long listing */
     s_wait (process);
-    s_clear (&words);
+    shell_line_clear (&words);
 }
 
 static char **s_complete (const char *prefix, bool first)
 {
-    words_t found = {0};
+    shell_line_t found = {0};
     for (size_t i = 0; first && command_at (i); i++)
         if (!strncasecmp (command_at (i)->name, prefix, strlen (prefix)))
-            s_add (&found, memory_string (command_at (i)->name));
+            shell_line_add (&found, memory_string (command_at (i)->name));
     if (!first)
         s_add_keys (&found, prefix);
     return found.items;
@@ -178,62 +145,78 @@ static char **s_complete (const char *prefix, bool first)
 /*  After a blank: the command's synopsis, without the arguments that are already typed. */
 static const char *s_hint (const char *line)
 {
-    words_t words = {0};
+    shell_line_t words = {0};
     const command_t *command = NULL;
-    if (s_split (&words, line) == 0 && words.count > 0 && line[strlen (line) - 1] == ' ')
+    if (!shell_line_split (&words, line, strlen (line)) && words.count > 0 &&
+        line[strlen (line) - 1] == ' ')
         command = command_find (words.items[0]);
     const char *hint = command && command->synopsis ? command->synopsis : "";
     for (size_t i = 1; i < words.count; i++) {
         const char *next = strchr (hint, ' ');
         hint = next && isupper ((unsigned char) *hint) && *words.items[i] != '-' ? next + 1 : "";
     }
-    s_clear (&words);
+    shell_line_clear (&words);
     return hint;
 }
 
-/*  Reads a line from a file or a pipe, unbuffered. A command such as `put KEY -` may read the
- *  following lines. */
-static char *s_read_line (void)
+/*  Returns the status of the last command. */
+static command_exit_t s_run_prompt (void)
 {
-    char *line = NULL, byte;
-    size_t size = 0;
-    ssize_t got;
-    while ((got = read (STDIN_FILENO, &byte, 1)) == 1 && byte != '\n') {
-        line = memory_grow (line, size, 1);
-        line[size++] = byte;
+    command_exit_t result = COMMAND_DONE;
+    signal (SIGINT, SIG_IGN);
+    puts ("Type one command per line.  `help` lists them, `quit` or Ctrl-D ends.");
+    line_editor_t *editor = line_editor_new (s_complete, s_hint);
+    char *line;
+    for (; (line = line_editor_read (editor)) && !s_quits (line); free (line))
+        s_run_line (line, strlen (line), &result);
+    free (line);
+    line_editor_destroy (&editor);
+    return result;
+}
+
+/*  Runs a line of a file. Ctrl-C ends the shell, but only when the command has cleaned up. */
+static command_exit_t s_run_numbered (const char *line, size_t size, size_t number)
+{
+    command_exit_t result = COMMAND_DONE;
+    sigset_t interrupt, pending;
+    sigemptyset (&interrupt);
+    sigaddset (&interrupt, SIGINT);
+    sigprocmask (SIG_BLOCK, &interrupt, NULL);
+    s_run_line (line, size, &result);
+    sigpending (&pending);
+    if (sigismember (&pending, SIGINT))
+        command_say ("interrupted at line %zu; the lines after it were not run", number);
+    else if (result > COMMAND_ABSENT)
+        command_say ("line %zu failed", number);
+    sigprocmask (SIG_UNBLOCK, &interrupt, NULL);
+    return result;
+}
+
+/*  Runs the lines of a file or a pipe, and returns their highest status. */
+static command_exit_t s_run_file (void)
+{
+    command_exit_t worst = COMMAND_DONE;
+    char *line = NULL;
+    size_t room = 0, number = 0;
+    signal (SIGINT, SIG_DFL);
+    setvbuf (stdin, NULL, _IONBF, 0); /* `put KEY -` reads the lines that follow */
+    for (ssize_t size; (size = getline (&line, &room, stdin)) > 0 && !s_quits (line);) {
+        command_exit_t result = s_run_numbered (line, (size_t) size, ++number);
+        worst = result > worst ? result : worst;
     }
-    if (got != 1 && !size)
-        return NULL;
-    line = memory_resize (line, size + 1, 1);
-    line[size] = '\0';
-    return line;
+    if (ferror (stdin)) {
+        command_say ("standard input cannot be read: %s", strerror (errno));
+        worst = worst > COMMAND_REFUSED ? worst : COMMAND_REFUSED;
+    }
+    free (line);
+    return worst;
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     (void) options;
     (void) client;
-    bool person = isatty (STDIN_FILENO) && isatty (STDOUT_FILENO);
-    command_exit_t result = COMMAND_DONE;
-    char *line;
-    line_editor_t *editor = NULL;
-    signal (SIGINT, SIG_IGN);
-    if (person) {
-        puts ("Type one command per line.  `help` lists them, `quit` or Ctrl-D ends.");
-        editor = line_editor_new (s_complete, s_hint);
-    }
-    while ((line = person ? line_editor_read (editor) : s_read_line ())) {
-        const char *word = line + strspn (line, " \t\r\n");
-        size_t size = strcspn (word, " \t\r\n");
-        bool ends = size == 4 && (!strncasecmp (word, "quit", 4) || !strncasecmp (word, "exit", 4));
-        if (size && *word != '#' && !ends)
-            result = s_run_line (word);
-        free (line);
-        if (ends)
-            break;
-    }
-    line_editor_destroy (&editor);
-    return result;
+    return isatty (STDIN_FILENO) && isatty (STDOUT_FILENO) ? s_run_prompt () : s_run_file ();
 }
 
 const command_t command_shell = {
@@ -241,9 +224,11 @@ const command_t command_shell = {
     .summary = "Run commands interactively",
     .help = "Type one command per line, without the word `cartwheel`. Options of the shell apply "
             "to every command. Tab completes commands and keys. Put quotes around text with "
-            "spaces. Lines that begin with `#` are ignored.\n\n"
-            "Commands may also come from standard input. The exit status is that of the last "
-            "command.",
+            "spaces. A JSON object or array needs none, and is stored as typed. Inside double "
+            "quotes, \\\" is a quote; in such text, \\\\ is a backslash. Lines that begin with `#` "
+            "are ignored.\n\n"
+            "Commands may also come from standard input. Then the shell continues after a failed "
+            "line, and its exit status is the highest of all lines. Ctrl-C stops it.",
     .example = "  cartwheel --node localhost:7101 shell\n",
     .json = true,
     .offline = true,
