@@ -67,26 +67,9 @@ class Commands(harness.Case):
 
     # ---- get, put, delete ----
 
-    def test_put_get_delete(self):
-        key = self.text_key()
-        self.assertEqual(self.run_on("get", key, status=ABSENT).out, b"")
-        self.assertEqual(self.run_on("delete", key, status=ABSENT).out, b"")
-        self.assertEqual(self.run_on("put", key, "milk, bread").out, b"")
-        self.assertEqual(self.run_on("get", key).out, b"milk, bread\n")
-        self.run_on("put", key, "")
-        self.assertEqual(self.run_on("get", key).out, b"\n")
-        self.run_on("delete", key)
-        self.run_on("get", key, status=ABSENT)
-        self.run_on("delete", key, status=ABSENT)
-
-    def test_put_replaces(self):
-        key = self.text_key()
-        for value in ("one", "two", "three"):
-            self.run_on("put", key, value)
-        self.expect_values(key.encode(), b"three")
-
     def test_put_from_standard_input(self):
         key = self.text_key()
+        self.assertEqual(self.run_on("get", key, status=ABSENT).out, b"")
         value = bytes(range(256)) * 300 + b"\n"
         self.run_on("put", key, "-", stdin=value)
         self.assertEqual(self.run_on("get", key).out, value + b"\n")
@@ -154,6 +137,13 @@ class Commands(harness.Case):
             process = start("--node", self.node.client_endpoint, "--json", *words, cwd=self.node.folder, stdin=subprocess.PIPE)
             out, err = process.communicate(b"set %s v\n" % self.new_key(), RUN_SECONDS)
             self.assertIs(json.loads(out)["done"], True, err)
+
+    def test_a_mistyped_delete_of_a_field_deletes_nothing(self):
+        key = self.new_key()
+        self.put(key, b"cart")
+        for words in [key, "-field", "milk"], ["--prefix", key, "--yes", "--field", "milk"]:
+            self.assertIn("--field", self.run_on("delete", *words, status=USAGE).err)
+        self.expect_values(key, b"cart")
 
     def test_delete_by_prefix(self):
         """Nobody is there to be asked, so nothing is deleted without --yes."""

@@ -63,10 +63,7 @@ bytes_t key_find (cw_client_t *client, const char *text)
     bytes_t key = key_read (text);
     if (key.size == strlen (text))
         return key;
-    cw_result_t result = {0};
-    bool absent = cw_get (client, key.data, key.size, NULL, &result) == CW_NOT_FOUND;
-    cw_result_clear (&result);
-    if (!absent)
+    if (cw_exists (client, key.data, key.size) != CW_NOT_FOUND)
         return key;
     bytes_clear (&key);
     return bytes_copy (text, strlen (text));

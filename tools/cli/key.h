@@ -15,7 +15,7 @@
 char *key_print (bytes_t key);
 bytes_t key_read (const char *text);
 
-/*  Resolves a typed key. Returns the unescaped key if it has a value. Otherwise returns the literal
+/*  Resolves a typed key. Returns the unescaped key if it exists. Otherwise returns the literal
  *  text, since a program may have written such a key. Only a text with \xNN costs a request. The
  *  caller frees the result. */
 bytes_t key_find (cw_client_t *client, const char *text);

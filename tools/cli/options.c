@@ -130,6 +130,20 @@ static int s_check_owner (const command_t *command, const option_t *option)
     return -1;
 }
 
+/*  Refuses `delete cart -field milk`, which would delete three keys. */
+static int s_check_dash (const command_t *command, const char *word)
+{
+    if (command != &command_delete || word[0] != '-')
+        return 0;
+    char *meant = print_format ("-%s", word);
+    const option_t *option = s_find (command, meant);
+    free (meant);
+    if (option)
+        command_say ("unknown option %s; did you mean %s? If it is a key, put `--` before it", word,
+                     option->name);
+    return option ? -1 : 0;
+}
+
 int options_parse (options_t *self, int count, char *const words[])
 {
     *self = (options_t){.command = s_find_command (count, words),
@@ -142,7 +156,9 @@ int options_parse (options_t *self, int count, char *const words[])
         else if (!ended && !strncmp (words[i], "--", 2)) {
             if (s_take_option (self, count, words, &i))
                 return -1;
-        } else if (!self->word)
+        } else if (!ended && s_check_dash (self->command, words[i]))
+            return -1;
+        else if (!self->word)
             self->word = words[i];
         else
             self->arguments[self->count++] = words[i];

@@ -100,6 +100,8 @@ static command_exit_t s_delete (const options_t *options, cw_client_t *client, c
 static const char *s_check (const options_t *options)
 {
     bool prefix = options_given (options, "--prefix");
+    if (prefix && options_given (options, "--field"))
+        return "--field cannot be used with --prefix, which deletes whole keys";
     return prefix == (options->count > 0) ? "delete requires either KEY or --prefix" : NULL;
 }
 
