@@ -30,6 +30,7 @@ EXTRA_DIST += \
 	%D%/README.md \
 	%D%/examples/example.h \
 	%D%/node/README.md \
+	%D%/node/address.js \
 	%D%/node/arguments.js \
 	%D%/node/certificate.js \
 	%D%/node/cluster.js \

@@ -30,14 +30,16 @@ const OPTIONS = {
   set: ["field", "ttl", "putId", "r", "w", ...COMMON],
   remove: ["field", "putId", "r", "w", ...COMMON],
   exists: ["field", "floor", "r", ...COMMON],
-  update: ["field", "ttl", "floor", "putId", "r", "w", ...COMMON],
+  update: ["field", "fields", "ttl", "floor", "putId", "r", "w", ...COMMON],
   add: ["field", "w", "timeout", "strict"],
   getFields: ["floor", "r", ...COMMON],
-  setFields: ["ttl", "r", "w", ...COMMON],
+  setFields: ["ttl", "floor", "r", "w", ...COMMON],
   members: ["floor", "r", ...COMMON],
   addMembers: ["ttl", "w", ...COMMON],
   keys: ["timeout"],
 };
+
+const isGiven = (value) => value !== undefined && value !== null;
 
 /*  Says what is wrong with a call's options, or with the arguments after them. */
 function faultOf (call, options, surplus) {
@@ -45,8 +47,10 @@ function faultOf (call, options, surplus) {
   if (Object.prototype.toString.call(options) !== "[object Object]") {
     return `options: an object, such as { ${known?.[0] ?? "timeout"} }, not ${shown(options)}`;
   }
+  // One object with both quorums may serve reads and writes.
+  const shared = isGiven(options.r) && isGiven(options.w) ? ["r", "w"] : [];
   for (const name in options) {
-    if (known?.includes(name) === false && options[name] !== undefined) {
+    if (known?.includes(name) === false && isGiven(options[name]) && !shared.includes(name)) {
       return `${name}: ${call} has no such option; it has ${known.join(", ")}`;
     }
   }
@@ -63,10 +67,17 @@ export function checkOptions (call, options, surplus) {
 export function checkClientOptions (options, surplus) {
   const fault = faultOf("Client", options, surplus);
   if (fault) throw new TypeError(fault);
-  const { direct, serverKeys = [], logger } = options;
-  if (direct && direct !== true && direct !== 1) throw new TypeError(`direct: true or false, not ${shown(direct)}`);
+  const { serverKeys = [], logger } = options;
   if (!Array.isArray(serverKeys)) throw new TypeError(`serverKeys: an array of files, not ${shown(serverKeys)}`);
   if (logger && typeof logger.warn !== "function") throw new TypeError(`logger: an object with \`warn\`, not ${shown(logger)}`);
+}
+
+/*  The option `direct`. Text, as from process.env, means what it says. */
+export function directOf (given) {
+  if (typeof given !== "string") return Boolean(given);
+  if (/^(true|yes|on|1)$/i.test(given)) return true;
+  if (/^(false|no|off|0|)$/i.test(given)) return false;
+  throw new TypeError(`direct: true or false, not ${shown(given)}`);
 }
 
 /*  Converts numeric text or a BigInt to a number. Returns anything else unchanged. */
@@ -135,7 +146,7 @@ function request (op, key, options, named) {
   const found = { op, key: keyOf(key) };
   for (const name of [...named, "strict", "explain"]) {
     const given = options[name];
-    if (given === undefined || given === null || (given === false && name !== "field")) continue;
+    if (!isGiven(given) || (given === false && name !== "field")) continue;
     const [field, check] = FIELDS[name];
     found[field] = check(name, given);
   }

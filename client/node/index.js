@@ -6,7 +6,8 @@
  */
 import { createRequire } from "node:module";
 import {
-  addRequest, bytesOf, checkClientOptions, checkOptions, deleteRequest, getRequest, otherRequest, putRequest, timeoutOf,
+  addRequest, bytesOf, checkClientOptions, checkOptions, deleteRequest, directOf, getRequest,
+  otherRequest, putRequest, timeoutOf,
 } from "./arguments.js";
 import { findCluster } from "./cluster.js";
 import { readPublic, readSecret } from "./certificate.js";
@@ -218,7 +219,7 @@ export class Client {
     }
     const own = certificate && { publicKey: readPublic(certificate), secretKey: readSecret(certificate) };
     this.#timeout = timeoutOf(timeout);
-    this.#nodes = new Nodes(given, own, serverKeys.map(readPublic), direct, logger || null);
+    this.#nodes = new Nodes(given, own, serverKeys.map(readPublic), directOf(direct), logger || null);
   }
 
   get traffic () {

@@ -6,8 +6,8 @@
  *  A machine that loses its power closes no connection, and TCP retries ever more rarely. Node.js
  *  has no TCP_USER_TIMEOUT, so the link itself drops a connection that stays quiet after a request.
  */
-import { lookup } from "node:dns/promises";
 import { decode, encode } from "@msgpack/msgpack";
+import { addressesOf } from "./address.js";
 import { hasCiphers, loadCiphers } from "./curve.js";
 import { Connection } from "./zmtp.js";
 
@@ -29,7 +29,7 @@ export const now = () => performance.now();
 export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 const turnOfTheLoop = () => new Promise((resolve) => setImmediate(resolve));
 
-/*  Accepts only a single TCP address. */
+/*  Accepts only a single TCP address: a node must not name a Unix socket or a source. */
 export const isTcp = (endpoint) => typeof endpoint === "string" && /^tcp:\/\/[!-)+-.0-:<-~]+$/.test(endpoint);
 
 /*  Decodes a frame. Returns null unless it is a map. */
@@ -85,12 +85,10 @@ export class Link {
     this.openedAt ||= now();
     this.#resolving = true;
     try {
-      const [, host, port] = /^tcp:\/\/\[?(.+?)\]?:(\d+)$/.exec(this.endpoint) ?? [];
-      if (!host) throw new Error("the endpoint is not of the form tcp://HOST:PORT");
       if (this.own && !hasCiphers()) await loadCiphers();
-      const found = (await lookup(host, { all: true })).sort((a, b) => a.family - b.family);
+      const found = await addressesOf(this.endpoint);
       const turn = this.#failedDials++ % found.length;
-      if (!this.#closed) this.#dial(found[turn].address, Number(port), turn === found.length - 1);
+      if (!this.#closed) this.#dial(found[turn], turn === found.length - 1);
     } catch (error) {
       this.failure = error;
       this.#dialAt = now() + REDIAL_MS;
@@ -98,8 +96,8 @@ export class Link {
     this.#resolving = false;
   }
 
-  #dial (host, port, isLast) {
-    this.#connection = new Connection({ host, port }, this.own ? { own: this.own, key: this.key } : null, {
+  #dial (address, isLast) {
+    this.#connection = new Connection(address, this.own ? { own: this.own, key: this.key } : null, {
       reply: (body) => this.#receive(body),
       end: (error) => {
         this.failure = error;

@@ -1,4 +1,4 @@
-/*  zmtp.js - one TCP connection of a DEALER, in ZeroMQ's protocol (RFC 37), like client/zmtp.c.
+/*  zmtp.js - one connection of a DEALER, in ZeroMQ's protocol (RFC 37), like client/zmtp.c.
  *
  *  zeromq.js is not used: it aborts the process if a worker thread ends during a receive. A
  *  connection is never reopened, and does not keep the process alive.
@@ -56,7 +56,7 @@ export class Connection {
   /** Counts the arrivals of bytes. */
   arrivals = 0;
 
-  /** @param {{ host: string, port: number }} address
+  /** @param {import("./address.js").Address} address
    *  @param {{ own: import("./curve.js").Own, key: string } | null} keys - for CURVE
    *  @param {Listener} listener */
   constructor (address, keys, listener) {

@@ -68,6 +68,11 @@ const parts = {
       await refused("arguments", call, {}, "milk");
     }
     await refused("ttl", "add", { ttl: 1 });
+    await refused("w", "get", { w: 1 });
+    const shared = { r: 1, w: 1, ttl: null, timeout: 10000 };
+    await client.put("shared", "x", shared);
+    assert.equal(await client.exists("shared", shared), true);
+    for (const direct of ["true", "0", "", 1]) new Client(endpoint, { direct }).close();
     await refused("fields", "remove", { fields: ["milk"] });
     await refused("field", "remove", { field: false });
     await refused("field", "setFields", { field: "milk" });
@@ -76,7 +81,7 @@ const parts = {
     await assert.rejects(client.ask("ping", { op: "status" }), /op: /);
     await assert.rejects(client.put("cart\ud83d", "x"), /key: .*surrogate/);
     assert.deepEqual(await read(), before);
-    for (const wrong of [{ timeOut: 5 }, { direct: "no" }, { logger: console.log }, { serverKeys: "" }]) {
+    for (const wrong of [{ timeOut: 5 }, { direct: "maybe" }, { logger: console.log }, { serverKeys: "" }]) {
       assert.throws(() => new Client(endpoint, wrong), new RegExp(`TypeError: ${Object.keys(wrong)}: `));
     }
     assert.throws(() => new Client(endpoint, endpoint), /TypeError: options: /);

@@ -3,8 +3,9 @@
  */
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { openSync } from "node:fs";
+import { mkdtempSync, openSync, rmSync } from "node:fs";
 import { connect, createServer } from "node:net";
+import { tmpdir } from "node:os";
 import { isMainThread, parentPort, Worker, workerData } from "node:worker_threads";
 import { Client } from "../../client/node/index.js";
 
@@ -12,13 +13,13 @@ const [part, endpoint] = isMainThread ? process.argv.slice(2) : workerData;
 const options = { timeout: 60000 };
 
 /*  Passes connections on to the node. `pass` gets both sockets of each. */
-async function proxy (pass) {
+async function proxy (pass, place = [0, "127.0.0.1"]) {
   const { hostname, port } = new URL(endpoint);
   const server = createServer((near) => {
     const far = connect(port, hostname);
     for (const socket of [near, far]) socket.setNoDelay().unref().on("error", () => {});
     pass(near, far);
-  }).listen(0, "127.0.0.1").unref();
+  }).listen(...place).unref();
   await once(server, "listening");
   return `tcp://127.0.0.1:${server.address().port}`;
 }
@@ -82,6 +83,25 @@ const parts = {
     }), options);
     await client.set("trickle", "m".repeat(300));
     assert.equal((await client.get("trickle")).value.length, 300);
+  },
+
+  /*  Other endpoints of ZeroMQ than tcp://HOST:PORT. */
+  async endpoints () {
+    const { hostname, port } = new URL(endpoint);
+    const folder = mkdtempSync(`${tmpdir()}/tunnel`);
+    process.on("exit", () => rmSync(folder, { recursive: true }));
+    process.chdir(folder); // the path of a Unix socket has to be short
+    const sources = [];
+    const pass = (near, far) => sources.push(near.pipe(far).pipe(near).remoteAddress);
+    const tunnel = (await proxy(pass)).slice("tcp://".length);
+    await proxy(pass, ["socket"]);
+    for (const one of [`tcp://127.0.0.2:0;${tunnel}`, "ipc://socket",
+      `tcp://lo:*;${hostname}:${port}`, `tcp://localhost:${port}`]) {
+      assert.equal(await new Client(one, options).exists("none"), false, one);
+    }
+    assert.equal(sources[0], "127.0.0.2");
+    await assert.rejects(new Client("http://localhost", { timeout: 200 }).get("none"),
+      { status: "no_node", message: /tcp:\/\/HOST:PORT/ });
   },
 
   async descriptors () {

@@ -52,6 +52,9 @@ class OneNode(ClusterCase):
     def test_frames_in_pieces(self):
         self.carry_out("trickle", LIFE)
 
+    def test_a_unix_socket_and_a_source_address(self):
+        self.carry_out("endpoints", LIFE)
+
     def test_no_file_descriptor_is_left(self):
         self.carry_out("descriptors", LIFE, ["sh", "-c", 'ulimit -n 256 && exec "$@"', "sh"])
 

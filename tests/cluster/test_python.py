@@ -89,13 +89,15 @@ class Python(harness.Case):
 
     def test_an_argument_is_not_taken_for_something_else(self):
         client = self.connect()
-        for name, value in {"strict": "no", "explain": "no", "ttl": True, "timeout": True}.items():
+        for name, value in {"strict": "maybe", "explain": "all", "ttl": True, "timeout": True}.items():
             self.assertRaisesRegex(TypeError, name, client.put, "odd", "milk", **{name: value})
-        for name, value in {"direct": "no", "context": b"", "server_keys": "a.cert"}.items():
+        for name, value in {"direct": "maybe", "context": b"", "server_keys": "a.cert"}.items():
             self.assertRaisesRegex(TypeError, name, self.connect, **{name: value})
         self.assertRaisesRegex(TypeError, "amount", client.add, "odd", None)
         self.assertRaisesRegex(TypeError, "id", client.ask, "ping", id=1)
         self.assertFalse(client.get("odd", strict=1, explain=None).found)
+        self.assertEqual([bool(client.get("odd", explain=word).explain) for word in ("Yes", "0", "")],
+                         [True, False, False])
 
     def test_a_context_has_no_socket_left(self):
         context = zmq.Context()

@@ -15,6 +15,9 @@ LEAST, MOST = -(1 << 63), (1 << 64) - 1  # what MessagePack can carry
 
 Bytes = Union[bytes, str]
 
+_FLAG_WORDS = {**dict.fromkeys(("true", "yes", "on", "1"), True),
+               **dict.fromkeys(("false", "no", "off", "0", ""), False)}
+
 
 def to_bytes(value: Bytes, name: str = "value") -> bytes:
     """Raises TypeError unless the value is text or bytes: `bytes(5)` would be five zeros."""
@@ -56,10 +59,19 @@ def _name(field: Optional[Bytes]) -> Optional[bytes]:
 
 
 def flag(value: object, name: str) -> Optional[bool]:
-    """Accepts a bool, 0, 1 or None: `fields="milk"` is a typo, and `strict="no"` would be true."""
-    if value not in (True, False, None):
-        raise TypeError("%s: True or False is wanted, not %s" % (name, type(value).__name__))
+    """True or None. Text, as from os.environ, means what it says: `strict="no"` is not true."""
+    if isinstance(value, str):
+        if value.lower() not in _FLAG_WORDS:
+            raise TypeError("%s: True or False is wanted, not %.40r" % (name, value))
+        value = _FLAG_WORDS[value.lower()]
     return bool(value) or None
+
+
+def _only_bool(value: bool, name: str) -> Optional[bool]:
+    """Raises TypeError unless the value is a bool: `fields="milk"` is a typo for `field`."""
+    if not isinstance(value, bool):
+        raise TypeError("%s: True or False is wanted, not %s" % (name, type(value).__name__))
+    return value or None
 
 
 def checked(fields: Map) -> Map:
@@ -98,7 +110,7 @@ class Get:
     def request(self) -> Map:
         return {"op": "get", "key": to_bytes(self.key, "key"), "floor": _opaque(self.floor, "floor") or None,
                 "r": _number(self.r, "r"), "strict": flag(self.strict, "strict"), "explain": flag(self.explain, "explain"),
-                "field": _name(self.field), "fields": flag(self.fields, "fields")}
+                "field": _name(self.field), "fields": _only_bool(self.fields, "fields")}
 
 
 @dataclass(frozen=True)
