@@ -87,20 +87,19 @@ const parts = {
 
   /*  Other endpoints of ZeroMQ than tcp://HOST:PORT. */
   async endpoints () {
-    const { hostname, port } = new URL(endpoint);
     const folder = mkdtempSync(`${tmpdir()}/tunnel`);
     process.on("exit", () => rmSync(folder, { recursive: true }));
     process.chdir(folder); // the path of a Unix socket has to be short
     const sources = [];
     const pass = (near, far) => sources.push(near.pipe(far).pipe(near).remoteAddress);
-    const tunnel = (await proxy(pass)).slice("tcp://".length);
+    const { host, port } = new URL(await proxy(pass));
     await proxy(pass, ["socket"]);
-    for (const one of [`tcp://127.0.0.2:0;${tunnel}`, "ipc://socket",
-      `tcp://lo:*;${hostname}:${port}`, `tcp://localhost:${port}`]) {
+    for (const one of [`tcp://127.0.0.2:0;${host}`, "ipc://socket",
+      `tcp://lo:*;${host}`, `tcp://localhost:${port}`]) {
       assert.equal(await new Client(one, options).exists("none"), false, one);
     }
     assert.equal(sources[0], "127.0.0.2");
-    await assert.rejects(new Client("http://localhost", { timeout: 200 }).get("none"),
+    await assert.rejects(new Client(`http://${host}`, { timeout: 200 }).get("none"),
       { status: "no_node", message: /tcp:\/\/HOST:PORT/ });
   },
 

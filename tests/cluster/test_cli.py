@@ -141,9 +141,25 @@ class Commands(harness.Case):
     def test_a_mistyped_delete_of_a_field_deletes_nothing(self):
         key = self.new_key()
         self.put(key, b"cart")
-        for words in [key, "-field", "milk"], ["--prefix", key, "--yes", "--field", "milk"]:
+        for words in ([key, "-field", "milk"], [key, "-f", "milk"], [key, "\u2014field=milk"],
+                      ["--prefix", key, "--yes", "--field", "milk"]):
             self.assertIn("--field", self.run_on("delete", *words, status=USAGE).err)
+        self.assertIn("--help", self.run_on("delete", key, "-h", status=USAGE).err)
         self.expect_values(key, b"cart")
+        self.run_on("delete", "-f", status=ABSENT)
+        self.run_on("delete", key, "-5", "--", "-f", status=ABSENT)
+        self.expect_values(key)
+
+    def test_an_option_that_would_be_ignored_is_named(self):
+        for line in ("get k --json --raw", "get k --fields --raw", "get k --field a --fields",
+                     "get k --field a --field b", "put k --field a --field b", "add k --field a --field b",
+                     "delete k --field a --field b", "delete --prefix a --prefix b", "keys --prefix a --prefix b",
+                     "import - --prefix a --prefix b", "import - --merge --revive", "monitor --json --short",
+                     "monitor --monitor %s --all" % self.node.client_endpoint):
+            with self.subTest(line):
+                name = re.findall(r"--\w+", line)[-1]
+                self.assertIn(name, self.run_on(*line.split(), status=USAGE).err.splitlines()[0])
+        self.assertIn("--ascii", self.run_on("get", self.text_key(), "--ascii", status=ABSENT).err)
 
     def test_delete_by_prefix(self):
         """Nobody is there to be asked, so nothing is deleted without --yes."""

@@ -23,6 +23,8 @@ TYPED = {
     rb'"C:\d\"': b"C:\\d\\",
     rb'"\\host\x00"': rb"\\host\x00",
     b"cart/'a b'": b"cart/a b",
+    b"[1E400, 2]": b"[1E400, 2]",
+    b"#ff0000": b"#ff0000",
     b"{tag}:1": b"{tag}:1",
     b'"{"a":1}"': None,
     b'"{""a"":1}"': None,
@@ -53,12 +55,21 @@ class Shell(harness.Case):
                 self.expect_values(key, *filter(None, [stored]))
 
     def test_lines_of_a_file(self):
-        lines = b"# a comment\nSET list 'milk, bread'\r\n\nget list\nquit\nget list"
+        lines = b"\xef\xbb\xbf# a comment\nSET list 'milk, bread'\r\n\nget list\nquit\nget list"
         self.assertEqual(self.shell(lines, DONE).out, b"milk, bread\n")
         self.shell(b"get nothing\nget list", ABSENT)
         ran = self.shell(b"get nothing\nput b 2 --w 3\nput\nput c 3\n", REFUSED)
         self.assertEqual(re.findall(r"line (\d) failed", ran.err), ["2", "3"])
         self.expect_values(b"c", b"3")
+
+    def test_a_comment_or_an_operator_is_no_key(self):
+        self.shell(b"put a 1\nput note 2\nput # 3\nput #tag 4\nput #red 5", DONE)
+        lines = [b"delete a # note", b"--w 1 delete a #old note", b"delete a; get note", b"delete # note",
+                 b"delete a && get note", b"delete a // note", b"get a > note", b"put a 2 # note"]
+        ran = self.shell(b"\n".join(lines), USAGE)
+        self.assertEqual(len(re.findall(r"line \d failed", ran.err)), len(lines))
+        self.assertEqual(self.shell(b"get #tag #red a '#' note", DONE).out, b"4\n5\n1\n3\n2\n")
+        self.assertEqual(self.shell(b"exit 1\nget a", USAGE).out, b"")
 
     def test_interrupt(self):
         """Ctrl-C comes while `put` waits for the rest of its input."""

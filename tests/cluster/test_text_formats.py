@@ -6,6 +6,7 @@ import io
 import json
 import os
 import re
+import resource
 import time
 
 import harness
@@ -201,6 +202,19 @@ class TextFormats(TextCase):
             self.assertEqual(self.exported(), [{"key": "last", "value": "1"}])
         many = json_lines({"key": "k", "siblings": [""] * 70000})
         self.assertIn("the limit of a key", self.run_on("import", "--json-lines", stdin=many, status=REFUSED).err)
+
+    def test_an_export_does_not_search_all_versions_for_each_end(self):
+        """It compares CPU time, to which other processes add nothing."""
+        def cost(**expiry):
+            fields = [{"field": "f%d" % i, "siblings": [*map(str, range(40))]} for i in range(1000)]
+            self.wipe()
+            self.run_on("import", "--json-lines", stdin=json_lines({"key": "k", "fields": fields, **expiry}))
+            before = resource.getrusage(resource.RUSAGE_CHILDREN)
+            out = self.run_on("export", "--json-lines").out
+            after = resource.getrusage(resource.RUSAGE_CHILDREN)
+            self.assertEqual(out.count(b'"expires"'), 40000 if expiry else 0)
+            return after.ru_utime - before.ru_utime
+        self.assertLess(cost(ttl=3600), 5 * cost() + 0.3)
 
     def test_formulas_stay_text(self):
         records = [{"key": text, "fields": [{"field": text, "value": text}]}

@@ -33,12 +33,12 @@ fuzz_library = \
 	tools/http/input.c \
 	tools/http/tag.c \
 	tools/cli/shell_line.c \
+	tools/common/json_text.c \
 	tools/common/print.c \
 	tools/common/utf8.c \
 	tools/export/csv_reader.c \
 	tools/export/entry.c \
 	tools/export/json_reader.c \
-	tools/export/json_text.c \
 	tools/export/line_reader.c \
 	tools/export/timestamp.c \
 	%D%/feed.c \

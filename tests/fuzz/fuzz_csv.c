@@ -6,9 +6,9 @@
 #include <stdlib.h>
 
 #include "tools/cli/command.h"
+#include "tools/common/json_text.h"
 #include "tools/common/utf8.h"
 #include "tools/export/csv_reader.h"
-#include "tools/export/json_text.h"
 
 #define SHORT_BYTES 300u   /* a limit of a row that some rows exceed */
 #define LONG_BYTES 100000u /* one that none does */

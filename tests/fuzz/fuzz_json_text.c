@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "tools/common/json_text.h"
 #include "tools/export/entry.h"
 #include "tools/export/json_reader.h"
-#include "tools/export/json_text.h"
 
 #define RECORD_BYTES 500u /* so that some records are too long */
 

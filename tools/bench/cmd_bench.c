@@ -117,8 +117,8 @@ static const option_t s_options[] = {
      .least = 1, .most = 1000000},
     {"--zipfian", .help = "send most requests to a few keys"},
     {"--clean", .help = "delete the keys afterwards"},
-    {"--csv", "FILE", .help = "write the results of each second to FILE"},
-    {"--svg", "FILE", .help = "write a chart to FILE"},
+    {"--csv", "FILE", .help = "write the results of each second to FILE", .once = true},
+    {"--svg", "FILE", .help = "write a chart to FILE", .once = true},
     {0},
 };
 

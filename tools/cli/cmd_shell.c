@@ -19,6 +19,7 @@
 #include "messages/memory.h"
 #include "shell_line.h"
 #include "tools/common/print.h"
+#include "tools/common/utf8.h"
 
 #define BLANKS " \t\r\n"
 #define COMPLETIONS 200u /* limit of keys that are offered */
@@ -87,6 +88,30 @@ static bool s_quits (const char *line)
            (!strncasecmp (word, "quit", 4) || !strncasecmp (word, "exit", 4));
 }
 
+/*  The status with which `quit` ends the shell. */
+static command_exit_t s_quit (const char *line, command_exit_t result)
+{
+    const char *rest = line + strspn (line, BLANKS) + strlen ("quit");
+    rest += strspn (rest, BLANKS);
+    if (!*rest || *rest == '#')
+        return result;
+    command_say ("quit and exit take no argument; the shell ends here");
+    return result > COMMAND_USAGE ? result : COMMAND_USAGE;
+}
+
+/*  Refuses `delete a # note` and `delete a; get b`, which would delete three keys. A command
+ *  without a list of arguments refuses such words itself. */
+static bool s_fits (const shell_line_t *words)
+{
+    const command_t *command = options_find_command ((int) words->count - 1, words->items + 1);
+    if (!words->syntax || !command || command->most <= 2)
+        return true;
+    command_say ("\"%s\" would be an argument of %s. Put a comment or another command on its own "
+                 "line, or put quotes around the argument",
+                 words->items[words->syntax], command->name);
+    return false;
+}
+
 /*  Runs a line, and sets `result`. An empty line or a comment leaves it unchanged. */
 static void s_run_line (const char *line, size_t size, command_exit_t *result)
 {
@@ -98,7 +123,7 @@ static void s_run_line (const char *line, size_t size, command_exit_t *result)
     const char *why = shell_line_split (&words, line, size);
     if (why)
         command_say ("%s", why);
-    *result = why ? COMMAND_USAGE : s_wait (s_start (&words, -1));
+    *result = why || !s_fits (&words) ? COMMAND_USAGE : s_wait (s_start (&words, -1));
     shell_line_clear (&words);
 }
 
@@ -169,6 +194,7 @@ static command_exit_t s_run_prompt (void)
     char *line;
     for (; (line = line_editor_read (editor)) && !s_quits (line); free (line))
         s_run_line (line, strlen (line), &result);
+    result = line ? s_quit (line, result) : result;
     free (line);
     line_editor_destroy (&editor);
     return result;
@@ -200,8 +226,13 @@ static command_exit_t s_run_file (void)
     size_t room = 0, number = 0;
     signal (SIGINT, SIG_DFL);
     setvbuf (stdin, NULL, _IONBF, 0); /* `put KEY -` reads the lines that follow */
-    for (ssize_t size; (size = getline (&line, &room, stdin)) > 0 && !s_quits (line);) {
-        command_exit_t result = s_run_numbered (line, (size_t) size, ++number);
+    for (ssize_t size; (size = getline (&line, &room, stdin)) > 0;) {
+        size_t mark = number == 0 && !strncmp (line, UTF8_BOM, 3) ? 3 : 0;
+        if (s_quits (line + mark)) {
+            worst = s_quit (line + mark, worst);
+            break;
+        }
+        command_exit_t result = s_run_numbered (line + mark, (size_t) size - mark, ++number);
         worst = result > worst ? result : worst;
     }
     if (ferror (stdin)) {
@@ -226,7 +257,7 @@ const command_t command_shell = {
             "to every command. Tab completes commands and keys. Put quotes around text with "
             "spaces. A JSON object or array needs none, and is stored as typed. Inside double "
             "quotes, \\\" is a quote; in such text, \\\\ is a backslash. Lines that begin with `#` "
-            "are ignored.\n\n"
+            "are ignored; a comment cannot follow a command.\n\n"
             "Commands may also come from standard input. Then the shell continues after a failed "
             "line, and its exit status is the highest of all lines. Ctrl-C stops it.",
     .example = "  cartwheel --node localhost:7101 shell\n",

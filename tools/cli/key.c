@@ -133,12 +133,8 @@ cw_bytes_t key_field (const options_t *options, cw_client_t *client, bytes_t key
     bytes_t name = key_read (text);
     if (name.size < field.size && name.size <= sizeof room->data) {
         memcpy (room->data, name.data, name.size);
-        const cw_get_options_t more = {.size = sizeof more,
-                                       .field = {.data = room->data, .size = name.size}};
-        cw_result_t result = {0};
-        if (cw_get_with (client, key.data, key.size, NULL, &more, &result) == CW_OK)
-            field = more.field;
-        cw_result_clear (&result);
+        if (cw_field_exists (client, key.data, key.size, name.data, name.size) != CW_NOT_FOUND)
+            field = (cw_bytes_t){.data = room->data, .size = name.size};
     }
     bytes_clear (&name);
     return field;

@@ -59,7 +59,7 @@ static int s_skip_options (const command_t *command, int count, char *const word
 
 /*  Only a command knows which of its options have values, so each is tried. If two fit, the later
  *  word is the command: `--csv export bench` runs bench. */
-static const command_t *s_find_command (int count, char *const words[])
+const command_t *options_find_command (int count, char *const words[])
 {
     const command_t *found = NULL, *command;
     int last = -1;
@@ -130,44 +130,75 @@ static int s_check_owner (const command_t *command, const option_t *option)
     return -1;
 }
 
-/*  Refuses `delete cart -field milk`, which would delete three keys. */
-static int s_check_dash (const command_t *command, const char *word)
+/*  Refuses a second value for the i-th option, if only one can be used. */
+static int s_check_once (const options_t *self, size_t i)
 {
-    if (command != &command_delete || word[0] != '-')
-        return 0;
-    char *meant = print_format ("-%s", word);
-    const option_t *option = s_find (command, meant);
-    free (meant);
-    if (option)
-        command_say ("unknown option %s; did you mean %s? If it is a key, put `--` before it", word,
-                     option->name);
-    return option ? -1 : 0;
+    const option_given_t *given = &self->given[i];
+    for (size_t k = 0; given->option->once && k < i; k++)
+        if (self->given[k].option == given->option && strcmp (self->given[k].value, given->value)) {
+            command_say ("%s can be given only once", given->option->name);
+            return -1;
+        }
+    return 0;
+}
+
+/*  The option that a word with a wrong dash may stand for: -field, -f, or a pasted long dash. */
+static const option_t *s_meant (const option_t *rows, const char *word)
+{
+    static const char *const dashes[] = {"-", "\u2013", "\u2014"};
+    for (; rows->name; rows++)
+        for (size_t i = 0; i < sizeof dashes / sizeof *dashes; i++) {
+            if (strncmp (word, dashes[i], strlen (dashes[i])) != 0)
+                continue;
+            const char *name = word + strlen (dashes[i]);
+            size_t size = strcspn (name, "=");
+            if (size > 0 && !strncmp (name, rows->name + 2, size))
+                return rows;
+        }
+    return NULL;
+}
+
+/*  Refuses `delete cart -field milk`, which would delete three keys. `count` arguments stand before
+ *  any `--`. */
+static int s_check_dashes (const options_t *self, size_t count)
+{
+    for (size_t i = 0; self->command == &command_delete && self->count > 1 && i < count; i++) {
+        const char *word = self->arguments[i];
+        const option_t *option = s_meant (self->command->options, word);
+        option = option ? option : s_meant (options_common, word);
+        if (option) {
+            command_say ("unknown option %s; did you mean %s? If it is a key, put `--` before it",
+                         word, option->name);
+            return -1;
+        }
+    }
+    return 0;
 }
 
 int options_parse (options_t *self, int count, char *const words[])
 {
-    *self = (options_t){.command = s_find_command (count, words),
+    *self = (options_t){.command = options_find_command (count, words),
                         .arguments = memory_new ((size_t) count + 1, sizeof *self->arguments),
                         .given = memory_new ((size_t) count + 1, sizeof *self->given)};
     bool ended = false;
+    size_t unescaped = 0;
     for (int i = 0; i < count; i++) {
         if (!ended && !strcmp (words[i], "--"))
             ended = true;
         else if (!ended && !strncmp (words[i], "--", 2)) {
             if (s_take_option (self, count, words, &i))
                 return -1;
-        } else if (!ended && s_check_dash (self->command, words[i]))
-            return -1;
-        else if (!self->word)
+        } else if (!self->word)
             self->word = words[i];
         else
             self->arguments[self->count++] = words[i];
+        unescaped = ended ? unescaped : self->count;
     }
     self->command = self->word ? command_find (self->word) : NULL;
     for (size_t i = 0; i < self->given_count; i++)
-        if (s_check_owner (self->command, self->given[i].option))
+        if (s_check_owner (self->command, self->given[i].option) || s_check_once (self, i))
             return -1;
-    return 0;
+    return s_check_dashes (self, unescaped);
 }
 
 size_t options_given (const options_t *self, const char *name)

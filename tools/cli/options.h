@@ -25,6 +25,7 @@ typedef struct {
     unsigned least;     /* if `most` is set, the value is a whole number within these bounds */
     unsigned most;
     bool filled; /* the value must not be empty */
+    bool once;   /* it selects something, so a second value is refused; else the last one counts */
 } option_t;
 
 /*  The options of all commands. */
@@ -58,6 +59,8 @@ typedef struct {
 /*  Parses the words after the program's name. Returns 0, or prints the error and returns -1. Always
  *  call options_clear afterwards. */
 int options_parse (options_t *self, int count, char *const words[]);
+/*  The command that these words would run, or NULL. It prints nothing. */
+const struct command *options_find_command (int count, char *const words[]);
 /*  Reads the common options. Unless the command is local, missing endpoints and certificates come
  *  from cw_find_cluster. Returns 0, or prints the error and returns -1. */
 int options_resolve (options_t *self);

@@ -2,12 +2,12 @@
 #include "shell_line.h"
 
 #include <ctype.h>
-#include <jansson.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "messages/memory.h"
+#include "tools/common/json_text.h"
 
 #define BLANKS " \t\r\n"
 #define QUOTES "\"'"
@@ -39,12 +39,8 @@ static size_t s_json_size (const char *text)
 {
     if (*text != '{' && *text != '[')
         return 0;
-    json_error_t error;
-    json_t *json = json_loads (
-        text, JSON_DISABLE_EOF_CHECK | JSON_DECODE_INT_AS_REAL | JSON_ALLOW_NUL, &error);
-    size_t size = json && s_ends (text[error.position]) ? (size_t) error.position : 0;
-    json_decref (json);
-    return size;
+    size_t size = json_text_measure (bytes_text (text));
+    return s_ends (text[size]) ? size : 0;
 }
 
 static bool s_is_escape (const char *at)
@@ -95,17 +91,35 @@ static const char *s_take_word (const char **text, char *word)
     return NULL;
 }
 
+/*  Whether sh would end a command's arguments at this word, which was typed without quotes. `#tag`
+ *  is data after the command, after an option and among its like. */
+static bool s_is_syntax (const shell_line_t *self, const char *word, bool second, const char *rest)
+{
+    if (!*rest)
+        return false;
+    if (!word[strspn (word, "#;&|<>")] || !strcmp (word, "//"))
+        return true;
+    const char *before = self->items[self->count - 1];
+    bool tag = second || *before == '#' || !strncmp (before, "--", 2);
+    return strncmp (rest, "--", 2) != 0 &&
+           (word[strlen (word) - 1] == ';' || (*word == '#' && !tag));
+}
+
 const char *shell_line_split (shell_line_t *self, const char *text, size_t size)
 {
     const char *why = strlen (text) < size ? "the line contains a NUL byte" : NULL;
-    for (bool first = true; !why && *(text += strspn (text, BLANKS)); first = false) {
+    for (size_t i = 0; !why && *(text += strspn (text, BLANKS)); i++) {
+        const char *start = text;
         char *word = memory_new (strlen (text) + 1, 1);
         size_t json = s_json_size (text);
         memcpy (word, text, json);
         text += json;
         why = s_take_word (&text, word);
-        for (char *at = word; first && isalpha ((unsigned char) *at); at++)
+        for (char *at = word; i == 0 && isalpha ((unsigned char) *at); at++)
             *at = (char) tolower ((unsigned char) *at);
+        bool bare = !why && i > 0 && strlen (word) == (size_t) (text - start);
+        if (bare && !self->syntax && s_is_syntax (self, word, i == 1, text + strspn (text, BLANKS)))
+            self->syntax = self->count;
         shell_line_add (self, memory_string (word));
         free (word);
     }

@@ -15,6 +15,7 @@
 typedef struct {
     char **items;
     size_t count;
+    size_t syntax; /* the first word that may be meant as a comment or an operator of sh; 0: none */
 } shell_line_t;
 
 /*  Appends a word, and takes ownership of it. */

@@ -4,6 +4,8 @@
 
 #include "messages/bytes.h"
 
+#define UTF8_BOM "\xef\xbb\xbf" /* the byte order mark */
+
 /*  Decodes one character into `number`. Returns its size in bytes, or 0 for invalid UTF-8. */
 size_t utf8_character (const uint8_t *data, size_t size, uint32_t *number);
 /*  Whether all bytes are valid UTF-8. Control characters are valid. */

@@ -9,7 +9,6 @@ cartwheel_SOURCES += \
 	%D%/entry.c %D%/entry.h \
 	%D%/import_plan.c %D%/import_plan.h \
 	%D%/json_reader.c %D%/json_reader.h \
-	%D%/json_text.c %D%/json_text.h \
 	%D%/line_reader.c %D%/line_reader.h \
 	%D%/loader.c %D%/loader.h \
 	%D%/spool.c %D%/spool.h \

@@ -421,29 +421,29 @@ static const char *s_check_usage (const options_t *options)
     if (!s_is_text (options) &&
         (options_given (options, "--skip-bad") || options_given (options, "--encoding")))
         return "--skip-bad and --encoding require --json-lines or --csv";
-    size_t values = options_given (options, "--value") + options_given (options, "--fields") +
-                    options_given (options, "--json-value");
-    size_t keys = options_given (options, "--key"),
-           prefixes = options_given (options, "--key-prefix");
-    if (!s_is_text (options) && values + keys + prefixes > 0)
+    if (options_given (options, "--merge") && options_given (options, "--revive"))
+        return "--merge and --revive cannot be used together";
+    int values = (options_given (options, "--value") > 0) +
+                 (options_given (options, "--fields") > 0) +
+                 (options_given (options, "--json-value") > 0);
+    bool keyed = options_given (options, "--key") || options_given (options, "--key-prefix");
+    if (!s_is_text (options) && (values > 0 || keyed))
         return "--key, --key-prefix, --value, --fields and --json-value require --json-lines or "
                "--csv";
     if (values > 1)
-        return "only one of --value, --fields and --json-value can be given, and only once";
-    if (keys > 1 || prefixes > 1)
-        return "--key and --key-prefix can be given only once";
+        return "only one of --value, --fields and --json-value can be given";
     return options->count || s_is_text (options) ? NULL : "missing FILE";
 }
 
 static const option_t s_options[] = {
-    {"--prefix", "PREFIX", .help = "load only keys that begin with PREFIX"},
+    {"--prefix", "PREFIX", .help = "load only keys that begin with PREFIX", .once = true},
     {"--merge", .help = "do not restore values that were deleted or replaced"},
     {"--revive", .help = "restore such values from a single node's export too"},
     {"--json-lines", .help = "read one JSON object per line, or an array of objects"},
     {"--csv", .help = "read a header, then one row per value"},
-    {"--key", "NAME", "take the key from this column or member", .filled = true},
-    {"--key-prefix", "TEXT", "put TEXT before each key", .filled = true},
-    {"--value", "NAME", "take the value from this column or member", .filled = true},
+    {"--key", "NAME", "take the key from this column or member", .filled = true, .once = true},
+    {"--key-prefix", "TEXT", "put TEXT before each key", .filled = true, .once = true},
+    {"--value", "NAME", "take the value from this column or member", .filled = true, .once = true},
     {"--fields", .help = "store the other columns or members as fields of the key"},
     {"--json-value", .help = "store the other columns or members as one JSON object"},
     {"--skip-bad",

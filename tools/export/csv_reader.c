@@ -8,9 +8,9 @@
 #include <string.h>
 #include <strings.h>
 
-#include "json_text.h"
 #include "messages/memory.h"
 #include "tools/cli/command.h"
+#include "tools/common/json_text.h"
 #include "tools/common/utf8.h"
 
 #define HEADER_LINES 20u            /* the header must be within this many lines */

@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "json_text.h"
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "timestamp.h"
+#include "tools/common/json_text.h"
 #include "tools/common/print.h"
 
 /*  2001. A smaller `expires` is a duration, or a spreadsheet's number of a day. */

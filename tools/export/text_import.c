@@ -7,10 +7,10 @@
 
 #include "csv_reader.h"
 #include "json_reader.h"
-#include "json_text.h"
 #include "loader.h"
 #include "messages/memory.h"
 #include "tools/cli/key.h"
+#include "tools/common/json_text.h"
 #include "tools/common/print.h"
 #include "tools/common/utf8.h"
 

@@ -45,7 +45,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--field", "NAME", "add to the counter in this field of the key", .filled = true},
+    {"--field", "NAME", "add to the counter in this field of the key", .filled = true,
+     .once = true},
     {0},
 };
 

@@ -119,8 +119,9 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--field", "NAME", "delete only this field of the key", .filled = true},
-    {"--prefix", "PREFIX", .help = "delete all keys that begin with PREFIX; asks first"},
+    {"--field", "NAME", "delete only this field of the key", .filled = true, .once = true},
+    {"--prefix", "PREFIX", .help = "delete all keys that begin with PREFIX; asks first",
+     .once = true},
     {"--yes", .help = "do not ask for confirmation"},
     {0},
 };

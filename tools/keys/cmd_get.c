@@ -129,12 +129,24 @@ static command_exit_t s_get (const options_t *options, cw_client_t *client, cons
     return exit;
 }
 
+static const char *s_check (const options_t *options)
+{
+    bool raw = options_given (options, "--raw"), fields = options_given (options, "--fields");
+    if (raw && (options->json || fields))
+        return "--raw cannot be used with --json or --fields";
+    if (fields && options_given (options, "--field") && !options->json)
+        return "--field and --fields can be used together only with --json";
+    return NULL;
+}
+
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     if (options_given (options, "--raw") && options->count > 1) {
         command_say ("--raw requires exactly one KEY");
         return COMMAND_USAGE;
     }
+    if (options_given (options, "--ascii") && !options->json)
+        command_say ("--ascii has no effect without --json");
     command_exit_t worst = COMMAND_DONE;
     json_t *list = json_array ();
     for (size_t i = 0; i < options->count && worst <= COMMAND_ABSENT; i++) {
@@ -156,7 +168,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--field", "NAME", "print the value of this field", .filled = true},
+    {"--field", "NAME", "print the value of this field", .filled = true, .once = true},
     {"--fields", .help = "print all fields, each as its name, a tab and its value"},
     {"--raw", .help = "print the value without a newline"},
     {"--ascii", .help = "with --json, escape non-ASCII bytes as \\xNN, as 0.3.0 did"},
@@ -178,5 +190,6 @@ const command_t command_get = {
     .least = 1,
     .most = 1000,
     .json = true,
+    .check = s_check,
     .run = s_run,
 };

@@ -49,7 +49,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--prefix", "PREFIX", .help = "list only keys that begin with PREFIX"},
+    {"--prefix", "PREFIX", .help = "list only keys that begin with PREFIX", .once = true},
     {"--ascii", .help = "escape all non-ASCII bytes as \\xNN, as 0.3.0 did"},
     {0},
 };

@@ -120,7 +120,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 }
 
 static const option_t s_options[] = {
-    {"--field", "NAME", "set only this field of the key; VALUE is then optional", .filled = true},
+    {"--field", "NAME", "set only this field of the key; VALUE is then optional", .filled = true,
+     .once = true},
     {"--ttl", "TIME", .help = "expire the value after TIME: seconds, or 30m, 12h, 7d"},
     {0},
 };

@@ -85,7 +85,8 @@ static int s_add_all (listener_t *self)
 {
     const options_t *options = self->options;
     const char *given = options_text (options, "--monitor");
-    given = given ? given : getenv ("CARTWHEEL_MONITOR");
+    if (!given && !options_given (options, "--all"))
+        given = getenv ("CARTWHEEL_MONITOR");
     bool derive = !given || !*given;
     char *list = memory_string (derive ? options->endpoints : given);
     char *state = NULL;
@@ -263,6 +264,15 @@ static command_exit_t s_widen (const options_t *options, options_t *wide)
     return result;
 }
 
+static const char *s_check (const options_t *options)
+{
+    if (options_given (options, "--short") && options->json)
+        return "--short and --json cannot be used together";
+    if (options_given (options, "--all") && options_given (options, "--monitor"))
+        return "--all and --monitor cannot be used together";
+    return NULL;
+}
+
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     (void) client;
@@ -285,7 +295,8 @@ static const option_t s_options[] = {
     {"--short", .help = "print short lines, without the date and most labels"},
     {"--monitor", "ENDPOINT",
      .help = "endpoint at which a node publishes its events (default: $CARTWHEEL_MONITOR, or the "
-             "one that the node reports)"},
+             "one that the node reports)",
+     .once = true},
     {0},
 };
 
@@ -303,5 +314,6 @@ const command_t command_monitor = {
     .most = 64,
     .json = true,
     .offline = true,
+    .check = s_check,
     .run = s_run,
 };

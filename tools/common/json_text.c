@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/common/utf8.h"
+#include "utf8.h"
 
 #define SPACE " \t\r\n"
 #define DIGITS "0123456789"
@@ -149,6 +149,12 @@ const char *json_text_check (bytes_t text, size_t *at)
         s_take_all (&rest, SPACE);
     *at = text.size - rest.size;
     return mistake || rest.size == 0 ? mistake : "text follows the value";
+}
+
+size_t json_text_measure (bytes_t text)
+{
+    bytes_t rest = bytes_view (text.data, text.size);
+    return s_take_value (&rest, 0) ? 0 : text.size - rest.size;
 }
 
 /* ---- checked values ---- */

@@ -4,7 +4,8 @@
  *  size of the text. This module builds no tree. A value is a view of its text, without white space
  *  at its ends; an empty view is a missing value.
  *
- *  Only json_text_check and json_text_quote take any bytes. The others take checked values.
+ *  json_text_check, json_text_measure and json_text_quote take any bytes. The others take checked
+ *  values.
  */
 #ifndef CARTWHEEL_JSON_TEXT_H
 #define CARTWHEEL_JSON_TEXT_H
@@ -16,6 +17,8 @@
 /*  NULL if the text is one value by RFC 8259, in UTF-8. Else a constant phrase, and `at` receives
  *  the offset of the mistake. */
 const char *json_text_check (bytes_t text, size_t *at);
+/*  The size of the value with which the text begins; 0 if there is none. */
+size_t json_text_measure (bytes_t text);
 
 /*  Whether the value begins with this character: `"`, `[`, `{`, or `n` for null. */
 bool json_text_is (bytes_t value, char first);
