@@ -71,6 +71,12 @@ class Shell(harness.Case):
         self.assertEqual(self.shell(b"get #tag #red a '#' note", DONE).out, b"4\n5\n1\n3\n2\n")
         self.assertEqual(self.shell(b"exit 1\nget a", USAGE).out, b"")
 
+    def test_long_lines(self):
+        self.assertIn("put KEY -", self.shell(b"put k %s" % (b"x" * 200000), REFUSED).err)
+        lines = b"put k %s\nput after 1" % (b"x" * (2 << 20))
+        self.assertIn("line 1 is longer than the limit", self.shell(lines, REFUSED).err)
+        self.expect_values(b"after")
+
     def test_interrupt(self):
         """Ctrl-C comes while `put` waits for the rest of its input."""
         shell = start("--node", self.node.client_endpoint, "shell", stdin=subprocess.PIPE,

@@ -22,7 +22,8 @@
 #include "tools/common/utf8.h"
 
 #define BLANKS " \t\r\n"
-#define COMPLETIONS 200u /* limit of keys that are offered */
+#define LINE_BYTES (2u * 1024 * 1024) /* Linux passes no more to a program by default */
+#define COMPLETIONS 200u              /* limit of keys that are offered */
 
 /*  Copies this program's own arguments, without the command. They apply to each line. */
 static void s_begin (shell_line_t *self, bool keep_json)
@@ -68,7 +69,10 @@ static pid_t s_start (const shell_line_t *words, int output)
         posix_spawn (&process, "/proc/self/exe", &actions, &attributes, words->items, environ);
     posix_spawnattr_destroy (&attributes);
     posix_spawn_file_actions_destroy (&actions);
-    if (error)
+    if (error == E2BIG)
+        command_say ("a word is too long for a command line; `put KEY -` reads a large value from "
+                     "standard input");
+    else if (error)
         command_say ("the command cannot be started: %s", strerror (error));
     return error ? 0 : process;
 }
@@ -218,28 +222,44 @@ static command_exit_t s_run_numbered (const char *line, size_t size, size_t numb
     return result;
 }
 
+/*  Reads the next line, and adds a NUL. False at the end, or if the line is too long. */
+static bool s_read_line (buffer_t *line)
+{
+    buffer_trim (line);
+    for (int byte = 0; byte != '\n' && !line->overflowed && (byte = getchar ()) != EOF;)
+        buffer_append (line, &(char){(char) byte}, 1);
+    return line->size > 0 && !line->overflowed && buffer_append (line, "", 1) == 0;
+}
+
 /*  Runs the lines of a file or a pipe, and returns their highest status. */
 static command_exit_t s_run_file (void)
 {
     command_exit_t worst = COMMAND_DONE;
-    char *line = NULL;
-    size_t room = 0, number = 0;
+    buffer_t line;
+    buffer_init (&line, LINE_BYTES + 1);
+    size_t number = 1;
     signal (SIGINT, SIG_DFL);
     setvbuf (stdin, NULL, _IONBF, 0); /* `put KEY -` reads the lines that follow */
-    for (ssize_t size; (size = getline (&line, &room, stdin)) > 0;) {
-        size_t mark = number == 0 && !strncmp (line, UTF8_BOM, 3) ? 3 : 0;
-        if (s_quits (line + mark)) {
-            worst = s_quit (line + mark, worst);
+    for (; s_read_line (&line); number++) {
+        size_t mark =
+            number == 1 && bytes_begin (buffer_view (&line), bytes_text (UTF8_BOM)) ? 3 : 0;
+        const char *text = (const char *) line.data + mark;
+        if (s_quits (text)) {
+            worst = s_quit (text, worst);
             break;
         }
-        command_exit_t result = s_run_numbered (line + mark, (size_t) size - mark, ++number);
+        command_exit_t result = s_run_numbered (text, line.size - 1 - mark, number);
         worst = result > worst ? result : worst;
     }
-    if (ferror (stdin)) {
+    if (line.overflowed)
+        command_say (
+            "line %zu is longer than the limit of %u bytes; the lines after it were not run",
+            number, LINE_BYTES);
+    else if (ferror (stdin))
         command_say ("standard input cannot be read: %s", strerror (errno));
-        worst = worst > COMMAND_REFUSED ? worst : COMMAND_REFUSED;
-    }
-    free (line);
+    if ((line.overflowed || ferror (stdin)) && worst < COMMAND_REFUSED)
+        worst = COMMAND_REFUSED;
+    buffer_clear (&line);
     return worst;
 }
 
