@@ -161,7 +161,7 @@ class TextFormats(TextCase):
         self.run_on("import", "--json-lines", stdin=rb'{"key":"k","count":5e3,"fields":{"a":1.10,"b":"\ud83d\ude00"}}')
         self.assertEqual(self.run_on("get", "k", "--fields").out.decode(), "a\t1.10\nb\t😀\n")
         self.assertEqual(self.run_on("get", "k").out, b"5000\n")
-        for value in (b"01", b"1.", b"[1,]", rb'"\ud83d"', b'1,"value":2', b"[" * 100000):
+        for value in (b"01", b"1.", b"[1,]", rb'"\ud83d"', '{"base64":"QUü"}'.encode(), b'1,"value":2', b"[" * 100000):
             self.run_on("import", "--json-lines", stdin=b'{"key":"k","value":%s}' % value, status=REFUSED)
 
     def test_own_columns(self):

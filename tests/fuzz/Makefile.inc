@@ -27,12 +27,8 @@ fuzz_library = \
 	store/memory_store.c \
 	store/record.c \
 	store/store.c \
-	tools/common/base64.c \
-	tools/common/print.c \
-	tools/common/utf8.c \
-	tools/http/input.c \
-	tools/http/tag.c \
 	tools/cli/shell_line.c \
+	tools/common/base64.c \
 	tools/common/json_text.c \
 	tools/common/print.c \
 	tools/common/utf8.c \
@@ -41,6 +37,8 @@ fuzz_library = \
 	tools/export/json_reader.c \
 	tools/export/line_reader.c \
 	tools/export/timestamp.c \
+	tools/http/input.c \
+	tools/http/tag.c \
 	%D%/feed.c \
 	%D%/rings.c \
 	%D%/stage.c

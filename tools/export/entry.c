@@ -1,13 +1,13 @@
 /*  entry.c - see entry.h. */
 #include "entry.h"
 
-#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "messages/limits.h"
 #include "messages/memory.h"
 #include "timestamp.h"
+#include "tools/common/base64.h"
 #include "tools/common/json_text.h"
 #include "tools/common/print.h"
 
@@ -182,11 +182,8 @@ static char *s_read_base64 (bytes_t coded, const char *name, bytes_t *bytes)
 {
     bytes_t text;
     bool valid = json_text_bytes (coded, &text) && json_text_is (coded, '"');
-    bytes_t digits = s_unguard (text);
-    *bytes = bytes_own (memory_new (digits.size + 1, 1), digits.size + 1);
-    valid = valid &&
-            sodium_base642bin (bytes->data, digits.size, (const char *) digits.data, digits.size,
-                               " \r\n", &bytes->size, NULL, sodium_base64_VARIANT_ORIGINAL) == 0;
+    valid = base64_decode (s_unguard (text), sodium_base64_VARIANT_ORIGINAL, " \r\n", bytes) == 0 &&
+            valid;
     bytes_clear (&text);
     return valid ? NULL : s_wrong (name, coded, "base64 with its padding");
 }
