@@ -123,11 +123,11 @@ bool attempts_open (coordinator_t *self, operation_t *operation, effects_t *effe
         return true;
     bool refused = quorum_count (quorum, QUORUM_RESULT (RESULT_REFUSED), true) > 0;
     reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                   "the request needs %u nodes, but only %zu that hold this %s%s %s; try again "
-                   "when more nodes are %s%s",
-                   operation->need, able, operation->op == OP_KEYS ? "partition" : "key",
+                   "too few nodes that hold this %s%s are reachable%s (%zu; the request needs %u); "
+                   "try again when more nodes are %s%s",
+                   operation->op == OP_KEYS ? "partition" : "key",
                    operation->strict ? "" : ", or could stand in,",
-                   refused ? "are reachable and not being rebuilt" : "are reachable",
+                   refused ? " and not being rebuilt" : "", able, operation->need,
                    refused ? "ready" : "up",
                    operation->op == OP_KEYS  ? ""
                    : operation->op == OP_GET ? ", or with a smaller r"

@@ -38,7 +38,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
                                           s_print, &listing, &missing, &partitions);
     if (result != COMMAND_DONE) { /* the JSON list stays open, to show that it is incomplete */
         if (listing.begun)
-            command_say ("the list is not complete: the keys of %u of %u partitions are missing; "
+            command_say ("the list is not complete: %u of %u partitions are missing; "
                          "see `cartwheel status`",
                          missing, partitions);
         return result;
