@@ -17,7 +17,7 @@ libclient_a_SOURCES = \
 	%D%/greeting.c %D%/greeting.h \
 	%D%/homes.c %D%/homes.h \
 	%D%/link.c %D%/link.h \
-	%D%/many.c \
+	%D%/many.c %D%/many.h \
 	%D%/node_order.c %D%/node_order.h \
 	%D%/process.c %D%/process.h \
 	%D%/route.c %D%/route.h \

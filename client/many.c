@@ -1,4 +1,6 @@
 /*  many.c - cw_many: a batch of calls on a dispatcher. */
+#include "many.h"
+
 #include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -17,6 +19,7 @@ typedef struct {
     cw_call_t *calls;
     const cw_call_options_t *with;    /* NULL, or one for each call: see s_more */
     state_t *states;                  /* of each call */
+    char **reasons;                   /* NULL, or one for each call */
     size_t failed;                    /* calls */
     cw_status_t status;               /* of the last of them */
     char message[CALL_MESSAGE_CHARS]; /* its reason */
@@ -54,6 +57,8 @@ static void s_conclude (many_t *self, size_t index, const dispatch_outcome_t *ou
         call->options.put_id = NULL;
     if (outcome->decoded)
         return;
+    if (self->reasons)
+        self->reasons[index] = memory_string (outcome->message);
     self->failed++;
     self->status = outcome->status;
     snprintf (self->message, sizeof self->message, "%s", outcome->message);
@@ -112,8 +117,14 @@ size_t cw_many (cw_client_t *self, cw_call_t *calls, size_t count)
 size_t cw_many_with (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *with,
                      size_t count)
 {
+    return many_run (self, calls, with, count, NULL);
+}
+
+size_t many_run (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *with, size_t count,
+                 char **reasons)
+{
     assert (self && (calls || count == 0));
-    many_t many = {.client = self, .calls = calls, .with = with};
+    many_t many = {.client = self, .calls = calls, .with = with, .reasons = reasons};
     many.states = memory_new (count, sizeof *many.states);
     /* Before the time-out starts: checking a million calls takes long on a busy machine. */
     for (size_t i = 0; i < count; i++)

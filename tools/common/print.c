@@ -220,15 +220,6 @@ json_t *print_json_bytes (bytes_t run)
     return json;
 }
 
-json_t *print_json_values (const cw_result_t *result)
-{
-    json_t *values = json_array ();
-    for (size_t i = 0; i < result->count; i++)
-        json_array_append_new (
-            values, print_json_bytes (bytes_view (result->values[i].data, result->values[i].size)));
-    return values;
-}
-
 static json_t *s_json_text (const void *data, size_t size)
 {
     char *text = print_text (bytes_view (data, size), true);

@@ -9,7 +9,6 @@
 #include <jansson.h>
 #include <stdio.h>
 
-#include "client/cartwheel.h"
 #include "messages/bytes.h"
 
 /*  Returns the bytes as a string that the caller frees: printable characters unchanged, other bytes
@@ -54,8 +53,6 @@ void table_end (table_t *self);
 /*  Converts bytes to JSON reversibly: a string if they are text, else an object with the member
  *  `base64`. */
 json_t *print_json_bytes (bytes_t run);
-/*  Converts all values of a result to an array, each like print_json_bytes. */
-json_t *print_json_values (const cw_result_t *result);
 /*  Converts a MessagePack value that passed skim_check. Bytes and text become strings, escaped as
  *  by print_text with `exact`. */
 json_t *print_json (bytes_t value);

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "client/many.h"
 #include "gateway.h"
 #include "messages/memory.h"
 #include "seen.h"
@@ -22,6 +23,7 @@ typedef struct {
     input_t input;      /* if it is refused, the call is not run */
     tag_t tag;
     bool changed; /* the tag has a hash, and the read shows another context */
+    char *why;    /* of the last request, if it failed; owned */
 } item_t;
 
 /* ---- the calls ---- */
@@ -67,6 +69,7 @@ static void s_clear_item (item_t *item)
     input_clear (&item->input);
     cw_fields_clear (&item->fields);
     tag_clear (&item->tag);
+    free (item->why);
 }
 
 /* ---- a slice ---- */
@@ -107,13 +110,16 @@ static void s_find (cw_client_t *client, item_t *items, size_t count, bool again
     }
     if (!gets_count)
         return;
-    cw_many_with (client, gets, with, gets_count);
+    char *reasons[BULK_SLICE_COUNT] = {0};
+    many_run (client, gets, with, gets_count, reasons);
     for (size_t i = 0; i < gets_count; i++) {
         item_t *item = readers[i];
         cw_result_clear (&item->found);
         item->found = gets[i].result;
         item->call.options.context = item->found.context;
         item->call.status = gets[i].status;
+        free (item->why);
+        item->why = reasons[i];
         item->changed = item->tag.kind == TAG_HASH && item->found.context.size &&
                         tag_hash (item->found.context) != item->tag.hash;
     }
@@ -144,12 +150,14 @@ static void s_carry_out (cw_client_t *client, item_t *items, size_t count)
         }
     if (!calls_count)
         return;
-    cw_many_with (client, calls, with, calls_count);
-    for (size_t i = 0, next = 0; i < count; i++) {
-        bool due = s_is_due (&items[i]);
-        if (due)
+    char *reasons[BULK_SLICE_COUNT] = {0};
+    many_run (client, calls, with, calls_count, reasons);
+    for (size_t i = 0, next = 0; i < count; i++)
+        if (s_is_due (&items[i])) {
+            free (items[i].why);
+            items[i].why = reasons[next];
             items[i].call = calls[next++];
-    }
+        }
 }
 
 /* ---- the results ---- */
@@ -182,8 +190,12 @@ static json_t *s_describe (const item_t *item, cw_client_t *client)
         return s_refusal ("bad_request", item->input.wrong);
     if (item->changed)
         return s_refusal ("precondition_failed", TAG_CHANGED);
-    if (call->status != CW_OK)
-        return s_refusal (cw_status_name (call->status), exchange_advice (call->status));
+    if (call->status != CW_OK) {
+        char *sentence = exchange_explain (call->status, item->why ? item->why : "");
+        json_t *refusal = s_refusal (cw_status_name (call->status), sentence);
+        free (sentence);
+        return refusal;
+    }
     json_t *answer = json_pack ("{s:s}", "status", "ok");
     if (call->op == CW_DELETE)
         return answer;

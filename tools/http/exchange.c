@@ -106,9 +106,14 @@ static outcome_t s_outcome (cw_status_t status)
     return (outcome_t){MHD_HTTP_INTERNAL_SERVER_ERROR, ""};
 }
 
-const char *exchange_advice (cw_status_t status)
+char *exchange_explain (cw_status_t status, const char *why)
 {
-    return s_outcome (status).advice;
+    /* After `unknown`, a node adds advice that only a client library can follow. */
+    char *said =
+        print_text (bytes_view (why, strcspn (why, status == CW_UNKNOWN ? ";" : "")), false);
+    char *sentence = print_format ("%s%s%s", said, *said ? "; " : "", s_outcome (status).advice);
+    free (said);
+    return sentence;
 }
 
 unsigned exchange_code (cw_status_t status)
@@ -119,18 +124,12 @@ unsigned exchange_code (cw_status_t status)
 void exchange_fail (exchange_t *self, cw_status_t status, const char *why)
 {
     outcome_t outcome = s_outcome (status);
-    if (status == CW_UNKNOWN && (self->input.on & ON_ADD)) {
-        why = "";
-        outcome.advice = "the add was counted once or not at all; if you send it again, it may "
-                         "count twice";
-    }
-    /* After `unknown`, a node adds advice that only a client library can follow. */
-    char *said =
-        print_text (bytes_view (why, strcspn (why, status == CW_UNKNOWN ? ";" : "")), false);
-    char *sentence = print_format ("%s%s%s", said, *said ? "; " : "", outcome.advice);
+    char *sentence = status == CW_UNKNOWN && (self->input.on & ON_ADD)
+                         ? memory_string ("the add was counted once or not at all; if you send it "
+                                          "again, it may count twice")
+                         : exchange_explain (status, why);
     exchange_refuse (self, outcome.code, cw_status_name (status), sentence);
     free (sentence);
-    free (said);
     if (outcome.code == MHD_HTTP_SERVICE_UNAVAILABLE)
         exchange_add_header (self, MHD_HTTP_HEADER_RETRY_AFTER, "1");
 }

@@ -83,8 +83,8 @@ void exchange_show_text (task_t *self);
 /*  Adds a header to the response, which must exist. */
 void exchange_add_header (exchange_t *self, const char *name, const char *value);
 
-/*  The advice to a program for a status. cw_status_name gives the status's word. */
-const char *exchange_advice (cw_status_t status);
+/*  The message of a failure: `why`, which may be empty, and what to do. The caller frees it. */
+char *exchange_explain (cw_status_t status, const char *why);
 /*  The HTTP code of a status. */
 unsigned exchange_code (cw_status_t status);
 

@@ -43,9 +43,7 @@ void siblings_answer (exchange_t *self, unsigned code, siblings_form_t form)
     if (form == SIBLINGS_MULTIPART)
         s_answer_parts (self, code);
     else
-        exchange_answer_json (
-            self, code,
-            json_pack ("{s:o}", "values", print_json_values (&self->order.call.result)));
+        exchange_answer_json (self, code, siblings_json (&self->order.call.result));
 }
 
 static json_t *s_json_values (const value_list_t *list)
