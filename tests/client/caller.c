@@ -29,6 +29,11 @@ static const char *s_text (const json_t *request, const char *name)
     return text ? text : "";
 }
 
+static json_int_t s_number (const json_t *request, const char *name)
+{
+    return json_integer_value (json_object_get (request, name));
+}
+
 /*  The bytes of a field; freed by the caller. */
 static cw_bytes_t s_bytes (const json_t *request, const char *name)
 {
@@ -86,42 +91,55 @@ static json_t *s_values (const cw_bytes_t *values, size_t count)
     return list;
 }
 
-static json_t *s_fields (const cw_fields_t *fields)
+static json_t *s_answer (const cw_client_t *client, cw_status_t status, const cw_result_t *result,
+                         const cw_fields_t *fields)
 {
-    json_t *map = json_object ();
+    json_t *map = json_object (), *counts = json_object ();
     for (size_t i = 0; i < fields->count; i++) {
         const cw_field_t *field = &fields->items[i];
         json_t *name = s_json (field->name);
         json_object_set_new (map, json_string_value (name), s_values (field->values, field->count));
+        if (field->counted)
+            json_object_set_new (counts, json_string_value (name), json_integer (field->sum));
         json_decref (name);
     }
-    return map;
-}
-
-static json_t *s_answer (const cw_client_t *client, cw_status_t status, const cw_result_t *result,
-                         const cw_fields_t *fields)
-{
-    return json_pack ("{s:s, s:s, s:o, s:o, s:i, s:b, s:o}", "status", cw_status_name (status),
-                      "message", cw_error (client), "values",
+    int64_t count;
+    return json_pack ("{s:s, s:s, s:o, s:o, s:i, s:b, s:o, s:o, s:o?}", "status",
+                      cw_status_name (status), "message", cw_error (client), "values",
                       s_values (result->values, result->count), "context", s_json (result->context),
-                      "acks", (int) result->acks, "stale", result->stale, "fields",
-                      s_fields (fields));
+                      "acks", (int) result->acks, "stale", result->stale, "fields", map, "counts",
+                      counts, "count", cw_count (result, &count) ? json_integer (count) : NULL);
 }
 
-/*  The calls that take a field. */
+/*  The calls that take a field. An add sets `count`. */
 static cw_status_t s_call_field (cw_client_t *client, const char *what, const json_t *request,
                                  cw_bytes_t key, cw_bytes_t value, const cw_options_t *options,
-                                 cw_result_t *result, cw_fields_t *fields)
+                                 cw_result_t *result, cw_fields_t *fields, int64_t *count)
 {
     cw_bytes_t field = s_bytes (request, "field");
-    const cw_put_options_t put = {.size = sizeof put, .field = field};
+    const cw_put_options_t put = {
+        .size = sizeof put, .ttl = (uint32_t) s_number (request, "ttl"), .field = field};
+    const cw_add_options_t add = {.size = sizeof add, .field = field};
+    bool whole = !json_object_get (request, "field");
     const cw_delete_options_t gone = {.size = sizeof gone, .field = field};
     const cw_get_options_t get = {
         .size = sizeof get,
         .field = field,
         .fields = json_is_true (json_object_get (request, "fields")) ? fields : NULL};
     cw_status_t status;
-    if (strcmp (what, "set") == 0)
+    if (strcmp (what, "remove") == 0)
+        status = whole ? cw_remove_key (client, key.data, key.size)
+                       : cw_remove_field (client, key.data, key.size, field.data, field.size);
+    else if (strcmp (what, "exists") == 0)
+        status = whole ? cw_exists (client, key.data, key.size)
+                       : cw_field_exists (client, key.data, key.size, field.data, field.size);
+    else if (strcmp (what, "update") == 0)
+        status =
+            cw_update_with (client, key.data, key.size, s_unite, &value, options, &put, result);
+    else if (strcmp (what, "add") == 0)
+        status = cw_add_with (client, key.data, key.size, s_number (request, "amount"), options,
+                              &add, count);
+    else if (strcmp (what, "set") == 0)
         status =
             cw_set_with (client, key.data, key.size, value.data, value.size, options, &put, result);
     else if (strcmp (what, "get") == 0)
@@ -143,22 +161,18 @@ static json_t *s_call (cw_client_t *client, const char *what, const json_t *requ
         .context = s_bytes (request, "context"),
         .floor = s_bytes (request, "floor"),
         .put_id = put_id.size == CW_PUT_ID_BYTES ? put_id.data : NULL,
-        .r = (unsigned) json_integer_value (json_object_get (request, "r")),
-        .w = (unsigned) json_integer_value (json_object_get (request, "w")),
+        .r = (unsigned) s_number (request, "r"),
+        .w = (unsigned) s_number (request, "w"),
         .strict = json_is_true (json_object_get (request, "strict")),
     };
     cw_result_t result = {0};
     cw_fields_t fields = {0};
-    cw_status_t status;
-    if (strcmp (what, "remove") == 0)
-        status = cw_remove_key (client, key.data, key.size);
-    else if (strcmp (what, "exists") == 0)
-        status = cw_exists (client, key.data, key.size);
-    else if (strcmp (what, "update") == 0)
-        status = cw_update (client, key.data, key.size, s_unite, &value, &options, &result);
-    else
-        status = s_call_field (client, what, request, key, value, &options, &result, &fields);
+    int64_t count = 0;
+    cw_status_t status =
+        s_call_field (client, what, request, key, value, &options, &result, &fields, &count);
     json_t *answer = s_answer (client, status, &result, &fields);
+    if (strcmp (what, "add") == 0)
+        json_object_set_new (answer, "count", json_integer (count));
     cw_fields_clear (&fields);
     cw_result_clear (&result);
     free ((void *) key.data);
@@ -206,7 +220,7 @@ static json_t *s_keys (cw_client_t *client, const json_t *request)
 /*  So many gets, or puts of a value, at once, each of a key of its own. */
 static json_t *s_many (cw_client_t *client, const json_t *request)
 {
-    size_t count = (size_t) json_integer_value (json_object_get (request, "count"));
+    size_t count = (size_t) s_number (request, "count");
     cw_bytes_t value = s_bytes (request, "value");
     cw_call_t *calls = calloc (count, sizeof *calls);
     char (*keys)[32] = calloc (count, sizeof *keys);
@@ -263,7 +277,7 @@ static cw_client_t *s_secure (const json_t *request, int timeout_ms)
 /*  Another client in the place of the one before. */
 static json_t *s_connect (cw_client_t **client_p, const json_t *request)
 {
-    int timeout_ms = (int) json_integer_value (json_object_get (request, "timeout"));
+    int timeout_ms = (int) s_number (request, "timeout");
     cw_destroy (client_p);
     char why[512];
     if (!*s_text (request, "endpoints"))

@@ -3,23 +3,29 @@ import { createInterface } from "node:readline";
 import { CartwheelError, Client } from "../../client/node/index.js";
 
 const fromHex = (text) => (text === undefined ? undefined : Buffer.from(text, "hex"));
-const toHex = (bytes) => bytes.toString("hex");
+const toHex = (bytes) => Buffer.from(bytes).toString("hex");
+const byName = (map, convert) => Object.fromEntries([...map].map(([name, one]) => [toHex(name), convert(one)]));
+const camel = (name) => name.replace(/_(.)/g, (_, letter) => letter.toUpperCase());
+
+const BYTES = ["key", "value", "context", "floor", "put_id", "field"];
+/*  The arguments of a call after its key. All other members of a request are passed as options. */
+const ARGUMENTS = {
+  put: ["value"], set: ["value"], update: ["value"], delete: ["context"], add: ["amount"],
+  set_fields: ["entries"], add_members: ["names"],
+};
 
 /*  A merge function: the sorted union of the bytes of all siblings and of `value`. */
 const unite = (value) => (siblings) => Buffer.from([...new Set(Buffer.concat([...siblings, value]))].sort((a, b) => a - b));
 
-function call (client, request) {
-  const { r, w, strict, fields } = request;
-  const [key, value, context, floor, putId, field] = ["key", "value", "context", "floor", "put_id", "field"].map((name) => fromHex(request[name]));
-  switch (request.do) {
-    case "get": return client.get(key, { floor, r, strict, field, fields });
-    case "put": return client.put(key, value, { context, putId, w, strict, field });
-    case "set": return client.set(key, value, { field });
-    case "value": return client.get(key);
-    case "remove": case "exists": return client[request.do](key);
-    case "delete": return client.delete(key, context, { putId, w, strict, field });
-    default: return client.update(key, unite(value), { floor, putId, r, w, strict });
-  }
+function call (client, { do: what, ...request }) {
+  const given = Object.fromEntries(Object.entries(request).map(([name, one]) =>
+    [camel(name), BYTES.includes(name) ? fromHex(one) : one]));
+  if (what === "update") given.value = unite(given.value);
+  given.entries &&= new Map(given.entries.map((pair) => pair.map(fromHex)));
+  given.names &&= given.names.map(fromHex);
+  const first = ["key", ...ARGUMENTS[what] ?? []];
+  const options = Object.fromEntries(Object.entries(given).filter(([name]) => !first.includes(name)));
+  return client[what === "value" ? "get" : camel(what)](...first.map((name) => given[name]), options);
 }
 
 let client = null;
@@ -43,15 +49,20 @@ async function carryOut (request) {
   if (request.do === "traffic") return { status: "ok", ...client.traffic };
   if (request.do === "keys") {
     const values = [];
-    for await (const key of client.keys(fromHex(request.key))) values.push(toHex(key));
+    for await (const key of call(client, request)) values.push(toHex(key));
     return { status: "ok", values };
   }
   const reply = await call(client, request);
   if (typeof reply === "boolean") return { status: reply ? "ok" : "not_found" };
   if (request.do === "value") return { status: reply.found ? "ok" : "not_found", values: reply.value === null ? [] : [toHex(reply.value)] };
-  const { found, values, context, acks, stale } = reply;
-  const fields = Object.fromEntries([...reply.fields].map(([name, list]) => [toHex(Buffer.from(name)), list.map(toHex)]));
-  return { status: found || acks ? "ok" : "not_found", values: values.map(toHex), context: toHex(context), acks, stale, fields };
+  if (typeof reply !== "object") return { status: "ok", count: reply };
+  if (request.do === "members") return { status: "ok", values: [...reply].map(toHex) };
+  if (request.do === "get_fields") return { status: "ok", fields: byName(reply, (one) => [toHex(one)]) };
+  const { found, values, context, acks, stale, count } = reply;
+  return {
+    status: found || acks ? "ok" : "not_found", values: values.map(toHex), context: toHex(context), acks, stale, count,
+    fields: byName(reply.fields, (list) => list.map(toHex)), counts: byName(reply.counts, Number),
+  };
 }
 
 for await (const line of createInterface({ input: process.stdin })) {

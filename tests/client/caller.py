@@ -10,7 +10,9 @@ sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."
 from cartwheel import AsyncClient, CartwheelError, Client, Get, Put, Reply  # noqa: E402
 
 BYTES = ("key", "value", "context", "floor", "put_id", "field")
-OPTIONS = ("floor", "put_id", "r", "w", "strict", "field", "fields")
+# The arguments of a call after its key. All other members of a request are passed as options.
+ARGUMENTS = {"put": ["value"], "set": ["value"], "update": ["value"], "delete": ["context"],
+             "set_fields": ["entries"], "add_members": ["names"]}
 
 
 def unite(value):
@@ -21,29 +23,31 @@ def unite(value):
 def call(client, request):
     """Begins the call. Returns a reply, or an awaitable for an AsyncClient."""
     given = {name: bytes.fromhex(value) if name in BYTES else value for name, value in request.items()}
-    options = {name: given[name] for name in OPTIONS if name in given}
-    if request["do"] == "get":
-        return client.get(given["key"], **options)
-    if request["do"] == "put":
-        return client.put(given["key"], given["value"], given.get("context"), **options)
-    if request["do"] == "set":
-        return client.set(given["key"], given["value"], **options)
-    if request["do"] in ("remove", "exists"):
-        return getattr(client, request["do"])(given["key"])
-    if request["do"] == "delete":
-        return client.delete(given["key"], given["context"], **options)
-    if request["do"] == "value":
-        return client.get(given["key"])
-    return client.update(given["key"], unite(given["value"]), **options)
+    what = given.pop("do")
+    if what == "update":
+        given["value"] = unite(given["value"])
+    if "entries" in given:
+        given["entries"] = dict(map(bytes.fromhex, pair) for pair in given["entries"])
+    if "names" in given:
+        given["names"] = list(map(bytes.fromhex, given["names"]))
+    arguments = [given.pop(name) for name in ["key", *ARGUMENTS.get(what, [])]]
+    return getattr(client, "get" if what == "value" else what)(*arguments, **given)
 
 
 def answer(reply, what):
+    if reply is None or what == "add":
+        return {"status": "ok", "count": reply}
+    if what == "members":
+        return {"status": "ok", "values": [name.hex() for name in reply]}
+    if what == "get_fields":
+        return {"status": "ok", "fields": {name.hex(): [reply[name].hex()] for name in reply}}
     if isinstance(reply, bool):
         return {"status": "ok" if reply else "not_found"}
     if what == "value":
         return {"status": "ok" if reply.found else "not_found", "values": [reply.value.hex()] if reply.found else []}
     return {"status": "ok" if reply.found or reply.acks else "not_found", "values": [value.hex() for value in reply.values],
             "context": reply.context.hex(), "acks": reply.acks, "stale": reply.stale,
+            "count": reply.count, "counts": {name.hex(): count for name, count in reply.counts.items()},
             "fields": {name.hex(): [value.hex() for value in values] for name, values in reply.fields.items()}}
 
 
@@ -70,7 +74,7 @@ async def run(kind):
             elif request["do"] == "traffic":
                 found = {"status": "ok", **vars(client.traffic)}
             elif request["do"] == "keys":
-                keys = client.keys(bytes.fromhex(request["key"]))
+                keys = call(client, request)
                 found = {"status": "ok", "values": [one.hex() for one in (keys if kind is Client else [one async for one in keys])]}
             elif request["do"] == "many":
                 replies = await many(request["count"], bytes.fromhex(request.get("value", "")))
@@ -81,6 +85,8 @@ async def run(kind):
                 found = answer(await finish(call(client, request)), request["do"])
         except CartwheelError as error:
             found = {"status": error.status, "message": error.args[0]}
+        except (TypeError, ValueError) as error:
+            found = {"status": "bad_request", "message": str(error)}
         found["took"] = int(1000 * (time.monotonic() - began))
         print(json.dumps(found), flush=True)
     if client is not None:

@@ -76,6 +76,7 @@ cluster_tests = \
 	%D%/test_tour.py \
 	%D%/test_vanished.py \
 	%D%/test_versions.py \
+	%D%/test_ways.py \
 	%D%/test_web.py \
 	%D%/test_web_operate.py \
 	%D%/test_wipe.py \
@@ -91,6 +92,8 @@ EXTRA_DIST += $(cluster_tests) %D%/recipes %D%/words \
 	%D%/load.py \
 	%D%/network.py \
 	%D%/processors.py \
+	%D%/reference.py \
+	%D%/ways.py \
 	%D%/writers.py
 
 # Real processes on loopback.
@@ -113,4 +116,8 @@ soak-load: all
 # in turn.
 soak-clients: all tests/client/shop$(EXEEXT)
 	APPLICATIONS_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_applications.py
-.PHONY: check-cluster soak-clients soak-load
+
+# Random operations through all ways in, with new seeds for as long.
+soak-ways: all tests/client/caller$(EXEEXT)
+	WAYS_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_ways.py
+.PHONY: check-cluster soak-clients soak-load soak-ways

@@ -3,7 +3,8 @@
 A request is one line of JSON, and so is its answer; bytes are hexadecimal. `do` is `connect` (endpoints, timeout, direct: a new client in
 place of the last one), `get`, `put`, `delete`, `update` (adds bytes to the union of all siblings), `many` (so many gets at once,
 or puts where there is a value), `set`, `remove`, `exists`, `value` (a get for the one value), `keys` (that begin with `key`) or `traffic`.
-An answer to a get with `fields` has them by their names.
+An answer to a get with `fields` has them and their `counts` by their names. `add` takes `amount`, and answers `count`.
+Python and Node.js also do `get_fields`, `set_fields` (`entries`: pairs), `members` and `add_members` (`names`).
 """
 import fcntl
 import json
@@ -149,8 +150,7 @@ class Caller:
 
     def send(self, do, **fields):
         """Begins a call; its answer is to be received before the next one."""
-        fields = {name: value.hex() if isinstance(value, bytes) else value for name, value in fields.items()}
-        self.process.stdin.write(json.dumps({"do": do, **fields}) + "\n")
+        self.process.stdin.write(json.dumps({"do": do, **fields}, default=bytes.hex) + "\n")
         self.process.stdin.flush()
 
     def receive(self):
@@ -167,6 +167,8 @@ class Caller:
                 answer[name] = bytes.fromhex(found) if isinstance(found, str) else [bytes.fromhex(one) for one in found]
         if "fields" in answer:
             answer["fields"] = {bytes.fromhex(name): [bytes.fromhex(one) for one in values] for name, values in answer["fields"].items()}
+        if "counts" in answer:
+            answer["counts"] = {bytes.fromhex(name): count for name, count in answer["counts"].items()}
         return answer
 
     def call(self, do, **fields):

@@ -208,12 +208,6 @@ class Commands(harness.Case):
         ran = self.run_on("keys", "--json", "--ascii", "--prefix", prefix.decode())
         self.assertEqual(json.loads(ran.out), [prefix.decode() + "\\x1b[31m\\x00\\xff\\x0a\\x7f \\x5c~"])
 
-    def test_a_deleted_key_is_not_listed(self):
-        key = self.text_key()
-        self.run_on("put", key, "v")
-        self.run_on("delete", key)
-        self.assertEqual(self.run_on("keys", "--prefix", key).out, b"")
-
     # ---- tables ----
 
     def test_inspect(self):

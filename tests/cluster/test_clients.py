@@ -24,7 +24,7 @@ from fakes import FakeNode
 from harness import wait_for
 
 sys.path.insert(0, os.path.join(callers.SOURCE, "client", "python"))
-from cartwheel import Client, Put  # noqa: E402
+from cartwheel import Client  # noqa: E402
 from cartwheel.ring import Ring  # noqa: E402
 
 CART = """\
@@ -167,17 +167,6 @@ class Cases(Real):
             for language, caller in CALLERS.items():
                 self.assertEqual(caller.receive()["status"], "ok", language)
         self.assertEqual(caller.call("update", key=key, value=b"")["values"], [bytes(range(added))])
-
-    def test_keys_by_prefix(self):
-        """All of them, once, and no others."""
-        start = self.new_key("shop/")
-        keys = [start + b"%d\xff" % number for number in range(KEYS)]
-        with Client(self.cluster[0].client_endpoint) as client:
-            for one in client.many([Put(key, b"milk") for key in [*keys, b"other" + start]]):
-                self.assertTrue(one.acks)
-        for language, caller in CALLERS.items():
-            caller.connect([node.client_endpoint for node in self.cluster.nodes])
-            self.assertEqual(sorted(caller.call("keys", key=start)["values"]), sorted(keys), language)
 
     def test_many_while_a_node_is_killed(self):
         node = self.cluster[0]

@@ -1,9 +1,8 @@
 #!/usr/bin/python3
-"""test_fields.py - fields of a key on real nodes: they merge by themselves, and go through exports.
+"""test_fields.py - fields of a key on real nodes: limits, examples, commands and exports.
 
 Environment: CARTWHEEL names the node's program; CARTWHEEL_BUILD the folder that holds `cartwheel`.
 """
-import json
 import os
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
@@ -30,40 +29,6 @@ class Fields(harness.Case):
         cls.cluster = Cluster(3)
         cls.addClassCleanup(cls.cluster.close)
         cls.nodes = [word for node in cls.cluster.nodes for word in ("--node", node.client_endpoint)]
-
-    def call(self, node, op, key, status="ok", **fields):
-        reply = ask(self.cluster[node], 30, op=op, key=key, timeout=20000, **fields)
-        self.assertEqual(reply["status"], status, reply)
-        return reply
-
-    def fields(self, node, key):
-        reply = self.call(node, "get", key, fields=True)
-        return {field["name"]: sorted(field["values"]) for field in reply["fields"]}
-
-    def test_a_cart_merges_by_itself(self):
-        self.call(0, "put", b"cart", field=b"milk", value=b"1")
-        cart = self.call(0, "get", b"cart", fields=True)["context"]
-        self.call(1, "put", b"cart", field=b"milk", value=b"2", context=cart)
-        self.call(2, "put", b"cart", field=b"eggs", value=b"6", context=cart)
-        self.assertEqual(self.fields(0, b"cart"), {b"eggs": [b"6"], b"milk": [b"2"]})
-        self.call(1, "delete", b"cart", field=b"milk", context=cart)
-        self.assertEqual(self.fields(2, b"cart"), {b"eggs": [b"6"], b"milk": [b"2"]}, "it was not seen")
-        milk = self.call(1, "get", b"cart", field=b"milk")["context"]
-        self.call(1, "delete", b"cart", field=b"milk", context=milk)
-        self.assertEqual(self.fields(2, b"cart"), {b"eggs": [b"6"]})
-        self.call(0, "get", b"cart", "not_found")
-        cart = self.call(0, "get", b"cart", fields=True)["context"]
-        self.call(0, "delete", b"cart", context=cart)
-        self.call(1, "get", b"cart", "not_found", fields=True)
-
-    def test_two_writes_of_one_field_are_siblings_of_it_alone(self):
-        self.call(0, "put", b"list", field=b"tea", value=b"1")
-        seen = self.call(0, "get", b"list", fields=True)["context"]
-        self.call(1, "put", b"list", field=b"milk", value=b"2", context=seen)
-        self.call(2, "put", b"list", field=b"milk", value=b"3", context=seen)
-        self.assertEqual(self.fields(0, b"list"), {b"milk": [b"2", b"3"], b"tea": [b"1"]})
-        self.call(0, "delete", b"list", context=seen)
-        self.assertEqual(self.fields(0, b"list"), {b"milk": [b"2", b"3"]})
 
     def test_a_full_key_names_the_limit(self):
         with Cluster(1, settings={"limits/value": 1024}) as small:
@@ -93,9 +58,6 @@ class Fields(harness.Case):
         self.assertEqual(run("get", "basket").out, b"mine\n")
         self.assertEqual(run("get", "basket", "--field", "milk").out, b"2\n")
         self.assertEqual(run("get", "basket", "--fields").out, b"gift\t\nmilk\t2\n")
-        shown = json.loads(run("get", "basket", "--fields", "--json").out)
-        self.assertEqual(shown, {"values": ["mine"], "fields": [
-            {"name": "gift", "values": [""]}, {"name": "milk", "values": ["2"]}]})
         self.assertIn(b"FIELDS", run("inspect", "basket").out)
         path = os.path.join(self.cluster[0].folder, "export")
         self.assertEqual(run("export", path).status, DONE)

@@ -197,16 +197,6 @@ class Http(ClusterCase):
         self.expect(412, "DELETE", "/keys/another", If_Match="*")
         self.expect(400, "PUT", path, "x", If_None_Match=first)
 
-    def test_a_value_ends(self):
-        path = "/keys/session"
-        tag = self.expect(201, "PUT", path + "?ttl=3600", "anna")[0]["ETag"]
-        ends = self.client.op("inspect", key=b"session")["replicas"][0]["ends"]
-        self.expect(204, "PUT", path + "?ttl=1", "anna", If_Match=tag)
-        self.assertLess(self.client.op("inspect", key=b"session")["replicas"][0].get("ends", 0), ends)
-        harness.wait_for(lambda: self.http.ask("GET", path)[0] == 404, "the value to end")
-        for wrong in ("0", "30m", "315360001"):
-            self.expect(400, "PUT", path + "?ttl=" + wrong, "anna")
-
     def test_as_a_proxy(self):
         with contextlib.closing(self.http.connect()) as line:
             line.request("GET", self.http.url + "/ping")

@@ -110,7 +110,7 @@ class Vanished(ClusterCase):
         until, answers = time.monotonic() + CALLS_SECONDS, []
         while time.monotonic() < until:
             key = b"%d-%d" % (caller.process.pid, len(answers))
-            answers.append(caller.call("put" if len(answers) % 2 else "get", key=key, value=b"milk"))
+            answers.append(caller.call("put", key=key, value=b"milk") if len(answers) % 2 else caller.call("get", key=key))
             time.sleep(0.01)
         return answers
 

@@ -1,0 +1,251 @@
+#!/usr/bin/python3
+"""test_ways.py - every way in does what it is told, or says no.
+
+A seed gives a history of operations, some of them with a mistake. Each way of ways.py runs it on
+keys of its own, and must answer as reference.py does. After each write or mistake, an export must
+equal the model. The Python client stands in for a way that lacks an operation.
+
+A new operation needs a row in OPERATIONS, a method of Reference, and a row in each table of ways.py
+and tests/client/caller.* that has it. A new argument needs a row in ARGUMENTS.
+
+Environment: SEED runs one history; WAYS_SECONDS runs new ones for so long. Others as in harness.py.
+"""
+import base64
+import contextlib
+import copy
+import json
+import os
+import random
+import time
+from collections import Counter, namedtuple
+from datetime import datetime
+
+import harness
+import ways
+from cluster import Cluster
+from reference import BRIEF, OWN, Reference, Unpromised
+from test_cli import DONE
+from test_http import Gateway
+
+SEEDS = range(8)
+STEPS = 50
+STAND_IN = "Python"
+HOUR = 3600
+PREFIX = b"%09d/%-14s/"  # of the seed and the way
+KEY_BYTES = 1024 - len(PREFIX % (0, b""))
+
+# The weight of each operation, and its arguments. Those with ? are optional.
+OPERATIONS = {
+    "get": (4, "key field? r? strict?"),
+    "get_all": (4, "key r? strict?"),
+    "get_fields": (1, "key r?"),
+    "members": (1, "key r?"),
+    "exists": (2, "key field?"),
+    "keys": (1, "prefix"),
+    "put": (6, "key value context? field? ttl? w? strict?"),
+    "set": (6, "key value field? ttl? r? w? strict?"),
+    "update": (2, "key value field? ttl? r?"),
+    "set_fields": (1, "key entries ttl? w?"),
+    "add_members": (1, "key names ttl? w?"),
+    "add": (5, "key amount field? w? strict?"),
+    "delete": (3, "key context field? w?"),
+    "remove": (3, "key field? r?"),
+}
+READS = ("get", "get_all", "get_fields", "members", "exists", "keys")
+QUORUMS = ("r", "w", "strict")  # with all nodes up, they change no outcome
+
+ODD = [b"milk", b"a b", b" a ", b"a/../b//", b"+?&=#%41;", b"%", b"\0", b"a\0b", b"\xff\xfe", b"\r\n",
+       b"\t\x1b[2J\x7f", b"-", b"-5", b"-h", b"--", b"--json", b"it's", b'"', b"'\"\\", b"C:\\d\\",
+       rb"\x5a", b"#", b"007", b"null", b"__proto__", b"=1+1", b"\xed\xa0\x80", b"\xc0\x80",
+       b'{"a": [1.10, "it\'s \\""]}', b'{"base64":"QQ=="}', "\ufeffa".encode(),
+       "mu\u0308ß\U0001f6d2\u2028".encode(), "\ufffd".encode()]
+
+# How a History draws each argument. `given` has the arguments before it.
+ARGUMENTS = {
+    "key": lambda self, given: self.choice(self.keys),
+    "prefix": lambda self, given: self.choice(self.keys)[:self.choice([0, 1, 2, KEY_BYTES])],
+    "field": lambda self, given: self.choice(self.fields),
+    "names": lambda self, given: self.sample(self.fields, self.randrange(3)),
+    "entries": lambda self, given: [(one, self.value()) for one in self.sample(self.fields, 2)],
+    "value": lambda self, given: self.value(),
+    "context": lambda self, given: self.recent_context(given["key"]),
+    "ttl": lambda self, given: self.choice([BRIEF, 315360000, *range(HOUR, 12 * HOUR, HOUR)]),
+    "amount": lambda self, given: self.choice([1, 1, -1, -1, 0, 41, 2 ** 32, -2 ** 45 - 1]),
+    "r": lambda self, given: self.randint(1, 3),
+    "w": lambda self, given: 3,
+    "strict": lambda self, given: True,
+}
+# Values that an operation with this argument must refuse.
+WRONG = {"key": [b"k" * (KEY_BYTES + 1)], "field": [b"", b"f" * 256], "r": [4, -1], "w": [4, 259],
+         "ttl": [0, -1, 1.5, "soon", "", 315360001, 2 ** 32 + HOUR],
+         "amount": [1.5, "many", "", 2 ** 53 + 2, -2 ** 62]}
+# Options that an operation without this argument must refuse.
+FOREIGN = {"feild": "milk", "Field": "milk", "tll": HOUR, "EX": HOUR, "ttl": HOUR, "amount": 5}
+
+# In `given`, a context is the number of the step that returned it.
+Step = namedtuple("Step", "operation given mistake wanted contents")
+
+
+class History(random.Random):
+    """The steps of a seed. Few keys and fields, so that operations meet."""
+
+    def __init__(self, seed):
+        super().__init__(seed)
+        self.keys = self.sample([*ODD, b"k" * KEY_BYTES], 3)
+        self.fields = self.sample([*ODD, b"f" * 255], 3)
+        self.model, self.steps = Reference(), []
+        while len(self.steps) < STEPS:
+            with contextlib.suppress(Unpromised):
+                self.steps.append(self.step())
+
+    def value(self):
+        return self.choice([b"", self.randbytes(self.choice([3, 5000])), *self.sample(ODD, 5)])
+
+    def recent_context(self, key):
+        found = [number for number, step in enumerate(self.steps)
+                 if "context" in step.wanted and step.given["key"] == key]
+        if not found:
+            raise Unpromised("there is no context yet")
+        return self.choice(found[-3:])
+
+    def step(self):
+        [operation] = self.choices(list(OPERATIONS), [weight for weight, _ in OPERATIONS.values()])
+        optional = {name.rstrip("?"): "?" in name for name in OPERATIONS[operation][1].split()}
+        given = {}
+        for name in optional:
+            if not optional[name] or self.random() < 0.5:
+                given[name] = ARGUMENTS[name](self, given)
+        if self.random() < 0.2 and given.get("names") != []:
+            name, one = self.choice([(name, one) for name in optional for one in WRONG.get(name, [])] +
+                                    [pair for pair in FOREIGN.items() if pair[0] not in optional])
+            return Step(operation, {**given, name: one}, name, {}, self.model.contents())
+        arguments = {name: one for name, one in given.items() if name not in QUORUMS}
+        if "context" in given:
+            arguments["context"] = self.steps[given["context"]].wanted["context"]
+        model = copy.deepcopy(self.model)
+        wanted = {"status": "ok", **getattr(model, operation)(**arguments)}
+        self.model = model
+        return Step(operation, given, None, wanted, model.contents())
+
+
+class Lane:
+    """One way in one history: its keys begin with `prefix`."""
+
+    def __init__(self, name, way, stand_in, prefix):
+        self.name, self.way, self.stand_in, self.prefix = name, way, stand_in, prefix
+        self.contexts = {}  # by step: the way that can use it, and the context
+
+    def take(self, number, step):
+        """Returns the way that took the step, and its answer."""
+        given = {name: self.prefix + one if name in ("key", "prefix") else one
+                 for name, one in step.given.items()}
+        way = self.way
+        if "context" in given:
+            way, given["context"] = self.contexts[given["context"]]
+        try:
+            answer = way.call(step.operation, dict(given))
+        except ways.Cannot:
+            way, answer = self.stand_in, self.stand_in.call(step.operation, given)
+        if answer.get("context"):
+            self.contexts[number] = way, answer["context"]
+        elif "context" in step.wanted:  # a read covers the same as this get or set
+            read = self.stand_in.call("get_all" if step.operation == "get_all" else "get",
+                                      {name: given[name] for name in ("key", "field") if name in given})
+            self.contexts[number] = self.stand_in, read["context"]
+        return way, answer
+
+
+def exported(item, key=None, field=OWN):
+    """Yields the pairs of Reference.contents for an object of an export, with ttls in whole hours."""
+    def member(name, coded, default):
+        if coded in item:
+            return base64.b64decode(item[coded])
+        return item[name].encode() if name in item else default
+    key, field = member("key", "key_base64", key), member("field", "field_base64", field)
+    value, ttl = member("value", "base64", None), None
+    if "expires" in item:
+        ttl = HOUR * round((datetime.fromisoformat(item["expires"]).timestamp() - time.time()) / HOUR)
+    if value is not None:
+        yield (key, field, value), ttl
+    if "count" in item:
+        yield (key, field, item["count"]), None
+    for inner in item.get("siblings", []) + item.get("fields", []):
+        yield from exported(inner, key, field)
+
+
+class Ways(harness.Case):
+    options = None
+
+    def check_answer(self, lane, step, answer):
+        if step.mistake:
+            self.assertIn(answer["status"], ("bad_request", "too_large"), answer)
+            if answer["message"] is not ways.HIDDEN:
+                self.assertTrue(harness.names(answer["message"].lower(), step.mistake.lower()), answer)
+            return
+        wanted = {name: one for name, one in step.wanted.items() if name != "context"}
+        if step.operation == "keys":
+            wanted["values"] = [lane.prefix + key for key in wanted["values"]]
+        if "body" in answer and wanted["status"] == "ok":  # the only value, or else the count
+            self.assertEqual([answer["body"]], wanted["values"] or [b"%d" % wanted["count"]])
+            return
+        for values in (answer.get("values", []), *answer.get("fields", {}).values()):
+            values.sort()
+        self.assertEqual({name: answer.get(name) for name in wanted}, wanted, answer.get("message"))
+
+    def export(self):
+        ran = self.ways["command line"].run(["export", "--json-lines"], b"")
+        self.assertEqual(ran.status, DONE, ran)
+        return {pair for line in ran.out.splitlines() for pair in exported(json.loads(line))}
+
+    def check_contents(self, lanes, step):
+        if step.given.get("ttl") == BRIEF:
+            over = time.time() + BRIEF + 0.002  # the nodes have this clock, in whole ms
+            harness.wait_for(lambda: time.time() > over, "the values to end")
+        self.assertEqual(self.export(), {
+            ((lane.prefix + key, *rest), ttl)
+            for lane in lanes for (key, *rest), ttl in step.contents.items()})
+
+    def run_history(self, seed):
+        steps = History(seed).steps
+        lanes = [Lane(name, way, self.ways[STAND_IN], PREFIX % (seed, name.encode()))
+                 for name, way in self.ways.items()]
+        for number, step in enumerate(steps):
+            try:
+                for lane in lanes:
+                    where = lane.name
+                    way, answer = lane.take(number, step)
+                    self.check_answer(lane, step, answer)
+                    self.taken[lane.name] += way is lane.way
+                if step.operation not in READS:
+                    where = "the export"
+                    self.check_contents(lanes, step)
+            except AssertionError as error:
+                story = ["%d: %s %s" % (at, one.operation, " ".join("%s=%.60r" % pair for pair in one.given.items()))
+                         for at, one in enumerate(steps[:number + 1])
+                         if step.given.get("key") in (None, one.given.get("key"))]
+                raise AssertionError("SEED=%d, %s: %.2000s\n%s" % (seed, where, error, "\n".join(story))) from None
+
+    def run_seeds(self, seeds):
+        with contextlib.ExitStack() as stack:
+            # With w = n, each read and add sees all earlier writes.
+            cluster = stack.enter_context(Cluster(3, w=3, partitions=4))
+            endpoints = [node.client_endpoint for node in cluster.nodes]
+            gateway = stack.enter_context(Gateway(*endpoints, arguments=("--timeout", str(ways.CALL_MS))))
+            self.ways = ways.open_all(stack, endpoints, gateway)
+            for seed in seeds:
+                with self.subTest(seed=seed):
+                    self.run_history(seed)
+                self.ways["command line"].run(["delete", "--yes", "--prefix", "%09d" % seed], b"")
+
+    def test_histories(self):
+        self.taken = Counter()
+        until = time.monotonic() + float(os.environ.get("WAYS_SECONDS", 0))
+        self.run_seeds([self.draw_seed()] if "SEED" in os.environ else SEEDS)
+        while time.monotonic() < until:  # on new nodes, because tombstones slow the exports
+            self.run_seeds(random.sample(range(10 ** 9), len(SEEDS)))
+        print("steps without the stand-in: %s" % dict(self.taken))
+        self.assertGreater(min(self.taken.values()), self.taken[STAND_IN] / 5)
+
+
+if __name__ == "__main__":
+    harness.main()
