@@ -95,7 +95,7 @@ class Input(GatewayCase):
         date, tag = "Sun, 06 Nov 1994 08:49:37 GMT", self.before[0]
         for name, value in {"Content-Range": "bytes 6-9/10", "Range": "bytes=0-1", "Content-Encoding": "gzip",
                             "If-Unmodified-Since": date, "If-Modified-Since": date, "Content-MD5": "AAAA",
-                            "X-HTTP-Method-Override": "GET"}.items():
+                            "X-HTTP-Method-Override": "GET", "X-Idempotency-Key": "7"}.items():
             for method in ("PUT", "DELETE", "POST"):
                 self.refused(name, method, "/keys/k", **{name.lower(): value})
         for name, value in (("If-Match", tag), ("If-None-Match", "*")):

@@ -63,6 +63,7 @@ static const row_t s_rows[] = {
     {"If-None-Match", HEADER, ON_READ | ON_PUT, .advice = "it is for a GET or PUT of one key"},
     {"Idempotency-Key", HEADER, ON_READ | ON_PUT | ON_DELETE,
      .advice = "the gateway cannot recognize a repeated POST, and would run it again"},
+    {"X-Idempotency-Key", HEADER, ON_READ, .advice = "a PUT or DELETE takes Idempotency-Key"},
     /* A read ignores these, as HTTP allows: its status 200 says that the answer is complete. */
     {"Range", HEADER, ON_READ, .advice = s_no_parts},
     {"If-Range", HEADER, ON_READ, .advice = s_no_parts},
