@@ -10,6 +10,7 @@ Each add to a key has a bit of its own as its amount. So a count says which adds
 SEED repeats a run; STEPS makes it longer. `make broken-import` shows that it finds mistakes.
 """
 import collections
+import itertools
 import math
 import os
 import random
@@ -66,8 +67,10 @@ def merged(cluster, file):
     def is_spent(version):
         """A version that only gave a value its later end goes with the version that its put_id names."""
         named = int.from_bytes(version.put_id[:8], "big"), int.from_bytes(version.put_id[8:], "big")
-        return (version.put_id and not version.flags & SHARE and file.has_replaced(named, version.field) and
-                (version.field, version.value) not in shown(file.versions).values)
+        if version.flags == LATEST:
+            return version.put_id and file.has_replaced(named, b"") and (b"", version.value) not in shown(file.versions).values
+        return (not version.flags and version not in file.versions and
+                any(file.has_replaced(named, one.field) or is_spent(one) for one in cluster.versions if one.dot == named))
     left = [one for one in cluster.versions if not file.has_replaced(one.dot, one.field) and not is_spent(one)]
     left += [one for one in file.versions if not cluster.has_replaced(one.dot, one.field) and one not in cluster.versions]
     newest = max((one for one in left if one.flags & LATEST), key=lambda one: (one.hlc, one.dot), default=None)
@@ -204,6 +207,24 @@ class Model(harness.Case):
                 self.check_import(self.random.choice(nodes), *self.random.choice(self.files)[:2],
                                   self.random.choice([(), ("--merge",), ("--revive",)]), self.random.choice(["", "", "", "a/"]))
         self.check_copies(nodes[0])
+
+    def test_an_older_copy_leaves_a_value_that_came_back_from_another_cluster(self):
+        self.policy, self.files = "siblings", []
+        source, other = self.new_node(), self.new_node()
+        for op, fields in ("put", {"value": b"x"}), ("put", {"value": b"x", "ttl": 3600}), ("delete", {}):
+            for key in KEYS:
+                self.ask(source, op, key, context=self.ask(source, "get", key)["context"], **fields)
+            self.save(source, True)
+        for path, _, _ in self.files[:2]:  # the second version gets the end of the first
+            self.check_import(other, path, True)
+        self.save(other, True)
+        self.check_import(source, self.files.pop()[0], True)
+        self.save(source, True)
+        empty, orders = self.new_node(), dict(zip(KEYS, itertools.permutations(self.files)))
+        for turn, file in itertools.product(range(len(self.files)), self.files):
+            keys = [key.decode() for key, order in orders.items() if order[turn] is file]
+            self.assertEqual(Ran("--node", empty.client_endpoint, "--timeout", "20000", "import", file[0], *keys).status, DONE)
+        self.assertEqual([key for key in orders if self.ask(empty, "get", key)["values"] != [b"x"]], [])
 
     def test_siblings(self):
         self.check("siblings")

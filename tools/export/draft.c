@@ -135,12 +135,14 @@ status_t draft_check (const draft_t *self, bytes_t field, size_t siblings, uint6
 /* ---- requests ---- */
 
 /*  Gives the added versions their dots, under an actor that the context has not seen. */
-static void s_mint (sibling_list_t *added, context_t *context)
+static void s_mint (sibling_list_t *added, uint64_t salt, context_t *context)
 {
-    for (size_t i = 0; i < added->count; i++)
+    for (size_t i = 0; i < added->count; i++) {
         added->items[i].dot = (dot_t){.counter = i + 1};
+        salt = added->items[i].flags & SIBLING_SHARE ? 0 : salt;
+    }
     bytes_t content = object_encode (&(object_t){.siblings = *added});
-    uint64_t actor = hash_bytes (content);
+    uint64_t actor = hash_bytes (content) ^ salt;
     bytes_clear (&content);
     while (actor == 0 || context_reach (context, actor) > 0)
         actor++;
@@ -222,7 +224,7 @@ int draft_finish (draft_t *self, const object_t *present, draft_parts_t *parts)
     object_t whole = {0};
     codec_copy (&context_schema, &self->base->context, &whole.context);
     if (self->added.count > 0)
-        s_mint (&self->added, &whole.context);
+        s_mint (&self->added, self->salt, &whole.context);
     whole.siblings = s_lend (&self->added, self->sorted.count);
     for (size_t i = 0; i < self->sorted.count; i++)
         if (!self->dropped[i])

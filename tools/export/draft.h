@@ -41,6 +41,7 @@ typedef struct {
     sibling_list_t added;  /* owned */
     size_t fields;
     uint64_t bytes; /* of all values */
+    uint64_t salt;  /* changes the actor of the new versions, unless one is a share */
 } draft_t;
 
 /*  Borrows `base`, until draft_clear. */

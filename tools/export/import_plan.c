@@ -66,14 +66,24 @@ static bool s_has_room (planner_t *self, bytes_t field, size_t siblings, uint64_
 
 /* ---- values ---- */
 
-/*  A version of the field with this value, or NULL. */
+/*  The version of the field with this value that lasts longest, or NULL. */
 static const sibling_t *s_find_value (const object_t *field, bytes_t value)
 {
-    for (size_t i = 0; i < field->siblings.count; i++) {
+    const sibling_t *found = NULL;
+    for (size_t i = 0; i < field->siblings.count && (!found || found->ends > 0); i++) {
         const sibling_t *sibling = &field->siblings.items[i];
-        if (!(sibling->flags & ~SIBLING_LATEST) && bytes_equal (sibling->value, value))
-            return sibling;
+        if (!(sibling->flags & ~SIBLING_LATEST) && bytes_equal (sibling->value, value) &&
+            (!found || sibling->ends == 0 || sibling->ends > found->ends))
+            found = sibling;
     }
+    return found;
+}
+
+static const sibling_t *s_find_dot (const object_t *field, dot_t dot)
+{
+    for (size_t i = 0; i < field->siblings.count; i++)
+        if (context_compare_dots (field->siblings.items[i].dot, dot) == 0)
+            return &field->siblings.items[i];
     return NULL;
 }
 
@@ -86,17 +96,16 @@ static const sibling_t *s_find_latest (const object_t *field)
     return NULL;
 }
 
-/*  The put_id for an extension of this version. Earlier extensions of it are dropped. */
-static bytes_t s_extend (planner_t *self, const sides_t *field, const sibling_t *version)
+/*  The put_id for an extension of this version. Under last-write-wins an extension takes the place
+ *  of an earlier one, and names the same version. */
+static bytes_t s_extend (planner_t *self, const sibling_t *version)
 {
-    dot_t dot = context_id_as_dot (version->put_id);
-    if (dot.counter == 0 || !context_covers_in (&self->next.base->context, field->name, dot))
-        dot = version->dot; /* it is no extension itself */
-    bytes_t put_id = context_dot_as_id (dot);
-    for (size_t i = 0; i < field->merged.siblings.count; i++)
-        if (bytes_equal (field->merged.siblings.items[i].put_id, put_id))
-            draft_drop (&self->next, &field->merged.siblings.items[i]);
-    return put_id;
+    dot_t named = context_id_as_dot (version->put_id);
+    bool inherits = (version->flags & SIBLING_LATEST) && named.counter > 0 &&
+                    context_covers_in (&self->next.base->context, version->field, named);
+    /* Another cluster may keep an equal extension after this one has dropped its own. */
+    self->next.salt = self->rules.wall_ms;
+    return context_dot_as_id (inherits ? named : version->dot);
 }
 
 /*  Gives a value of the file a new version that lasts until `end_ms`. `extended` is a version with
@@ -118,7 +127,7 @@ static bool s_add_value (planner_t *self, sides_t *field, const sibling_t *filed
         !s_has_room (self, field->name, field->siblings + 1, self->next.bytes + filed->value.size))
         return false;
     sibling_t version = object_lend (filed);
-    version.put_id = extended ? s_extend (self, field, extended) : bytes_view (NULL, 0);
+    version.put_id = extended ? s_extend (self, extended) : bytes_view (NULL, 0);
     version.ends = end_ms < UINT64_MAX ? end_ms : 0;
     if (latest) { /* the least time that wins, so that a client's write meanwhile stays */
         version.hlc = hlc_next (0, latest->hlc);
@@ -297,15 +306,22 @@ static bool s_is_obsolete (const planner_t *self, const sibling_t *version)
     const object_t *filed = self->filed.base;
     if (version->flags & SIBLING_DAMAGED)
         return !values_none (filed, NULL, self->rules.wall_ms);
-    dot_t extended = context_id_as_dot (version->put_id);
-    if ((version->flags & ~SIBLING_LATEST) || extended.counter == 0 ||
-        !context_covers_in (&filed->context, version->field, extended))
+    if (version->flags & ~SIBLING_LATEST)
         return false;
     object_t field = draft_field (&self->filed, version->field);
-    for (size_t i = 0; i < field.siblings.count; i++)
-        if (context_compare_dots (field.siblings.items[i].dot, extended) == 0)
-            return false;
-    return values_end (&field, version->field, version->value) <= self->rules.wall_ms;
+    object_t present = draft_field (&self->present, version->field);
+    dot_t named = context_id_as_dot (version->put_id);
+    if (version->flags & SIBLING_LATEST)
+        return named.counter > 0 && context_covers_in (&filed->context, version->field, named) &&
+               !s_find_dot (&field, named) &&
+               values_end (&field, version->field, version->value) <= self->rules.wall_ms;
+    /* If the extended version is gone already, the file may be older than the extension. */
+    for (size_t i = 0; version && i < present.siblings.count; i++) {
+        if (context_covers_in (&filed->context, version->field, version->dot))
+            return !s_find_dot (&field, version->dot);
+        version = s_find_dot (&present, context_id_as_dot (version->put_id));
+    }
+    return false;
 }
 
 static void s_merge (const planner_t *self, object_t *merged)

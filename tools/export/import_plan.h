@@ -5,7 +5,7 @@
  *  file. That one gets a new version with `revive`, and in any case if both sides hold it.
  *
  *  A version that only gives a value its later end is an *extension*. Its put_id is the dot of the
- *  version that it extends. It goes when a later file has replaced that one, so the files of
+ *  version that it extends. It goes when an import removes that one, so the files of
  *  several nodes may still come in any order.
  */
 #ifndef CARTWHEEL_IMPORT_PLAN_H
