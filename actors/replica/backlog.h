@@ -22,8 +22,9 @@ typedef struct {
     uint64_t since_us;
     uint64_t ticket;  /* of the read that it waits for; 0: none */
     unsigned tries;   /* that ended with STORE_COLD, in a row */
-    message_t *reply; /* of a listing: the part that is done; owned */
-    uint32_t looked;  /* records, likewise */
+    message_t *reply; /* of a listing or a fetch: the part that is done; owned */
+    uint32_t looked;  /* records of a listing, so far */
+    size_t bytes;     /* of the keys and states of a fetch, so far */
 } task_t;
 
 /*  Zeroed: empty. */

@@ -10,7 +10,9 @@
 #include "tombstones.h"
 
 #define COPIES_MOST (LIMIT_COPIES_COUNT * 4u) /* in one answer: keys may share a hash */
-#define AHEAD_PAGES 32u                       /* that a cold request for leaves notes */
+#define AHEAD_PAGES 32u                       /* that a cold request notes */
+#define SLICE_HASHES 16u   /* of a fetch, in one turn: a client's request may wait behind it */
+#define HELD_BYTES 262144u /* an answer with more is sent, and does not wait for the disk */
 
 /*  Whether the slot's tree can be served. This node's anti-entropy may also read incoming slots and
  *  leftover partitions. */
@@ -195,7 +197,7 @@ int repair_source_leaves (replica_t *self, const message_t *message, effects_t *
 typedef struct {
     bytes_t *keys;
     size_t count;
-    size_t bytes; /* of their states */
+    size_t bytes; /* of them and their states */
     bool full;
 } finding_t;
 
@@ -207,6 +209,7 @@ static bool s_find_one (void *argument, place_t place, const stored_t *header)
         return false;
     }
     finding->bytes += header != NULL ? header->bytes : 0; /* a load reports the damage */
+    finding->bytes += place.key.size;
     finding->keys = memory_grow (finding->keys, finding->count, sizeof *finding->keys);
     finding->keys[finding->count++] = bytes_copy (place.key.data, place.key.size);
     return true;
@@ -227,37 +230,72 @@ static int s_copy (replica_t *self, place_t place, uint8_t slot, key_state_list_
     return STORE_OK;
 }
 
-/*  Fetches all keys of each hash, in order, until the reply is full. After a cold one it only
- *  probes the others. STORE_OK, STORE_COLD, STORE_FAILED or RECORDS_DAMAGED. */
-static int s_fetch (replica_t *self, const fetch_t *fetch, fetch_reply_t *reply, effects_t *effects)
+static void s_finding_clear (finding_t *finding)
 {
-    size_t bytes = 0;
+    for (size_t i = 0; i < finding->count; i++)
+        bytes_clear (&finding->keys[i]);
+    free (finding->keys);
+}
+
+static place_t s_place (const fetch_t *fetch, size_t index, bytes_t key)
+{
+    return (place_t){
+        .partition = fetch->id.partition, .hash = fetch->keys.items[index].hash, .key = key};
+}
+
+/*  Finds the keys of one hash, and probes their states. STORE_OK, STORE_COLD or STORE_FAILED. */
+static int s_find (replica_t *self, const fetch_t *fetch, size_t index, finding_t *finding)
+{
+    uint64_t hash = fetch->keys.items[index].hash;
+    int rc = records_try_visit (&self->records, hash, hash, s_find_one, finding);
+    for (size_t i = 0; i < finding->count && rc != STORE_FAILED; i++)
+        if (records_probe (&self->records, s_place (fetch, index, finding->keys[i])) == STORE_COLD)
+            rc = STORE_COLD;
+    return rc;
+}
+
+/*  Notes the pages of the hashes from `index` on, while their states fit into an answer that has
+ *  `bytes`. STORE_COLD or STORE_FAILED. */
+static int s_look_ahead (replica_t *self, const fetch_t *fetch, size_t index, size_t bytes)
+{
     int rc = STORE_OK;
-    while ((rc == STORE_OK || rc == STORE_COLD) && reply->covered < fetch->keys.count &&
-           (reply->covered == 0 || bytes < LIMIT_COPIES_BYTES)) {
-        uint64_t hash = fetch->keys.items[reply->covered].hash;
+    while (rc != STORE_FAILED && index < fetch->keys.count && bytes < LIMIT_COPIES_BYTES &&
+           store_noted (self->store) < AHEAD_PAGES) {
         finding_t finding = {0};
-        int found = records_try_visit (&self->records, hash, hash, s_find_one, &finding);
-        rc = found == STORE_OK ? rc : found;
-        bool room = !finding.full && reply->copies.count + finding.count <= COPIES_MOST;
+        rc = s_find (self, fetch, index++, &finding);
         bytes += finding.bytes;
-        for (size_t i = 0; i < finding.count; i++) {
-            place_t place = {
-                .partition = fetch->id.partition, .hash = hash, .key = finding.keys[i]};
-            bytes += place.key.size;
-            if ((rc == STORE_OK || rc == STORE_COLD) && room &&
-                records_probe (&self->records, place) == STORE_COLD)
-                rc = STORE_COLD;
-            if (rc == STORE_OK && room)
-                rc = s_copy (self, place, fetch->id.slot, &reply->copies, effects);
-            bytes_clear (&finding.keys[i]);
-        }
-        free (finding.keys);
-        if (!room)
-            break;
+        s_finding_clear (&finding);
+    }
+    return rc == STORE_FAILED ? rc : STORE_COLD;
+}
+
+/*  Adds the keys of the next hashes to the task's reply. STORE_OK if that is complete or full; else
+ *  BACKLOG_AGAIN, STORE_COLD, STORE_FAILED or RECORDS_DAMAGED. */
+static int s_fetch (replica_t *self, task_t *task, effects_t *effects)
+{
+    const fetch_t *fetch = &task->message->fetch;
+    fetch_reply_t *reply = &task->reply->fetch_reply;
+    for (size_t done = 0; reply->covered < fetch->keys.count && task->bytes < LIMIT_COPIES_BYTES;
+         done++) {
+        if (done == SLICE_HASHES && task->tries < PARKING_TRIES)
+            return BACKLOG_AGAIN;
+        finding_t finding = {0};
+        int rc = s_find (self, fetch, reply->covered, &finding);
+        bool room = !finding.full && reply->copies.count + finding.count <= COPIES_MOST;
+        for (size_t i = 0; i < finding.count && rc == STORE_OK && room; i++)
+            rc = s_copy (self, s_place (fetch, reply->covered, finding.keys[i]), fetch->id.slot,
+                         &reply->copies, effects);
+        s_finding_clear (&finding);
+        if (rc == STORE_COLD && task->bytes > HELD_BYTES)
+            return STORE_OK;
+        if (rc == STORE_COLD)
+            rc = s_look_ahead (self, fetch, reply->covered + 1u, task->bytes + finding.bytes);
+        if (rc != STORE_OK || !room)
+            return rc == STORE_COLD && done > 0 ? BACKLOG_AGAIN : rc;
+        task->bytes += finding.bytes;
         reply->covered++;
     }
-    return rc;
+    return STORE_OK;
 }
 
 /*  Whether all these hashes are of the partition, and there is one. */
@@ -270,20 +308,21 @@ static bool s_within (const replica_t *self, const fetch_t *fetch)
     return fetch->keys.count > 0;
 }
 
-int repair_source_fetch (replica_t *self, const message_t *message, effects_t *effects)
+int repair_source_fetch (replica_t *self, task_t *task, effects_t *effects)
 {
+    const message_t *message = task->message;
     const fetch_t *fetch = &message->fetch;
-    message_t *reply = message_new (MESSAGE_fetch_reply);
+    if (task->reply == NULL)
+        task->reply = message_new (MESSAGE_fetch_reply);
+    message_t *reply = task->reply;
     reply->fetch_reply.request = fetch->request;
     status_t status = STATUS_UNAVAILABLE;
     if (s_serves (self, &fetch->id, message) && !s_within (self, fetch))
         status = STATUS_BAD_REQUEST;
     else if (s_serves (self, &fetch->id, message)) {
-        int rc = s_fetch (self, fetch, &reply->fetch_reply, effects);
-        if (rc == STORE_FAILED || rc == STORE_COLD) {
-            message_destroy (&reply);
+        int rc = s_fetch (self, task, effects);
+        if (rc != STORE_OK && rc != RECORDS_DAMAGED)
             return rc;
-        }
         status = rc == RECORDS_DAMAGED            ? STATUS_INTERNAL
                  : reply->fetch_reply.covered > 0 ? STATUS_OK
                                                   : STATUS_TOO_LARGE;
@@ -294,6 +333,6 @@ int repair_source_fetch (replica_t *self, const message_t *message, effects_t *e
     }
     reply->fetch_reply.status = (uint8_t) status;
     reply->fetch_reply.result = status == STATUS_OK ? RESULT_FOUND : RESULT_REFUSED;
-    effects_send (effects, message->from, &reply);
+    effects_send (effects, message->from, &task->reply);
     return STORE_OK;
 }

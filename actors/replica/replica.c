@@ -396,7 +396,7 @@ static int s_background (replica_t *self, const event_t *event, task_t *task, ef
     case MESSAGE_scan:        return listing_slice (self, task, effects);
     case MESSAGE_hint_page:   return s_hint_page (self, message, effects);
     case MESSAGE_leaves:      return repair_source_leaves (self, message, effects);
-    case MESSAGE_fetch:       return repair_source_fetch (self, message, effects);
+    case MESSAGE_fetch:       return repair_source_fetch (self, task, effects);
     case MESSAGE_list_orphans: return discard_list (self, message, effects);
     case MESSAGE_discard:     return discard_partition (self, message, effects);
     case MESSAGE_purge:       return tombstones_purge (self, message, effects);

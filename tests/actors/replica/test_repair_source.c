@@ -358,6 +358,46 @@ Test (repair_source, keys_that_share_a_hash_are_fetched_together)
     rig_close (&rig);
 }
 
+/*  Runs turns and ends reads until a fetch is answered. Returns the number of turns. */
+static unsigned s_turns (rig_t *rig)
+{
+    unsigned turns = 0;
+    for (; drive_sent_count (&rig->drive, MESSAGE_fetch_reply) == 0; turns++) {
+        cr_assert_lt (turns, 10000);
+        while (memory_store_reads (rig->store) > 0)
+            memory_store_end_read (rig->store, 0);
+        cr_assert_null (replica_role.unpark (rig->drive.core, rig->drive.now_us));
+        drive_tick (&rig->drive, 0);
+    }
+    return turns;
+}
+
+Test (repair_source, a_fetch_takes_several_turns_and_has_each_state_once)
+{
+    enum { COUNT = 64 };
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    char key[24];
+    uint64_t hashes[COUNT];
+    for (unsigned i = 0; i < COUNT; i++) {
+        snprintf (key, sizeof key, "key %u", i);
+        bytes_t state = s_store (&rig, key, 5, bytes_text ("milk"));
+        hashes[i] = hash_bytes (bytes_text (key));
+        bytes_clear (&state);
+    }
+    for (unsigned share = 0; share <= 1024; share += 64) {
+        memory_store_chill (rig.store, share, share);
+        drive_message (&rig.drive, PEER, ROLE_COORDINATOR,
+                       s_fetch (&rig, s_ours (0), hashes, COUNT));
+        cr_assert_geq (s_turns (&rig), 4);
+        const fetch_reply_t *reply = &rig_only (&rig, MESSAGE_fetch_reply)->fetch_reply;
+        cr_assert (reply->covered == COUNT && reply->copies.count == COUNT);
+        for (unsigned i = 0; i < COUNT; i++)
+            cr_assert_eq (hash_bytes (reply->copies.items[i].key), hashes[i]);
+    }
+    rig_close (&rig);
+}
+
 Test (repair_source, states_end_when_they_are_large_enough)
 {
     enum { COUNT = 6, LARGE = 1500000 };
