@@ -7,6 +7,7 @@
 
 #include "diagnosis.h"
 #include "messages/memory.h"
+#include "readers.h"
 #include "stub.h"
 
 #define ROOM_BYTES_LEAST 4096u
@@ -166,12 +167,14 @@ static int s_gather_cells (btrees_t *self, btree_t *tree, room_t *room)
     size_t cell_bytes = slabs_cell_bytes (tree->page_bytes, stub->per_slab);
     size_t end = stub_tag_bytes (stub) + stub->value_bytes;
     s_grow (room, room->size + stub->count * cell_bytes);
+    bool followed = readers_follow_values (false); /* no cell overflows */
     int error = 0;
     for (unsigned i = 0; i < stub->count && !error; i++) {
         error = slabs_read (&tree->slabs, self->batch, stub->per_slab, stub->cells[i],
                             room->data + room->size);
         room->size += error ? 0 : cell_bytes;
     }
+    readers_follow_values (followed);
     if (room->size > end)
         room->size = end;
     return error == DB_NOTFOUND ? 0 : error;

@@ -7,7 +7,9 @@
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/eventfd.h>
+#include <sys/mman.h>
 #include <sys/uio.h>
 #include <sys/vfs.h>
 #include <unistd.h>
@@ -140,6 +142,44 @@ static void s_read_page (const readers_t *self, wanted_t page)
     }
 }
 
+/*  The kernel counts two reads of a page as one if they follow each other. A byte from elsewhere in
+ *  the file parts this read from the replica's. */
+static void s_read_to_keep (const readers_t *self, const wanted_t *pages, size_t count)
+{
+    uint8_t byte;
+    for (size_t i = 0; i < count; i++)
+        s_read_page (self, pages[i]);
+    (void) !pread (pages[count - 1].file, &byte, 1, 0);
+}
+
+/*  Whether the kernel has the page. Unlike a read, this does not count as a use of it. */
+static bool s_has_arrived (const wanted_t *page, uint8_t *map)
+{
+    unsigned char present[PAGE_BYTES_MOST / PAGE_BYTES_LEAST];
+    memset (present, 1, sizeof present);
+    return mincore (map + s_offset (page), page->size, present) == 0 &&
+           memchr (present, 0, sizeof present) == NULL;
+}
+
+/*  Waits for the pages of a scan, and reads as few of them as it can (readers.h). */
+static void s_await (const readers_t *self, const wanted_t *pages, size_t count)
+{
+    size_t bytes = 0;
+    for (size_t i = 0; i < count; i++)
+        if (bytes < (size_t) s_offset (&pages[i]) + pages[i].size)
+            bytes = (size_t) s_offset (&pages[i]) + pages[i].size;
+    uint8_t *map = mmap (NULL, bytes, PROT_NONE, MAP_SHARED, pages[0].file, 0);
+    while (count-- > 0) { /* the last one probably arrives last */
+        const wanted_t *page = &pages[count];
+        bool goes_on = page->sequel.value || page->sequel.free_pages > 0 || page->sequel.room > 0;
+        if (goes_on || map == MAP_FAILED || page->file != pages[0].file ||
+            !s_has_arrived (page, map))
+            s_read_page (self, *page);
+    }
+    if (map != MAP_FAILED)
+        munmap (map, bytes);
+}
+
 /*  Reads a window at a time. A job that has waited too long is of no use any more. */
 static void s_read_job (readers_t *self, const job_t *job)
 {
@@ -152,8 +192,10 @@ static void s_read_job (readers_t *self, const job_t *job)
         for (size_t i = first; i < end && job->count > 1; i++)
             posix_fadvise (job->pages[i].file, s_offset (&job->pages[i]), job->pages[i].size,
                            POSIX_FADV_WILLNEED);
-        for (size_t i = first; i < end; i++)
-            s_read_page (self, job->pages[i]);
+        if (s_is_wide (job))
+            s_await (self, job->pages + first, end - first);
+        else
+            s_read_to_keep (self, job->pages + first, end - first);
         if (s_is_wide (job) && steady_clock_us () - began_us > WINDOW_US)
             self->window = window / 2 > NARROW_PAGES ? window / 2 : NARROW_PAGES;
         else if (end - first == window && window < READERS_WINDOW_PAGES)
@@ -241,6 +283,14 @@ void readers_probe (readers_t *self, sequel_t sequel)
     self->sequel = sequel;
     self->missed = self->trusting = false;
     s_probing = self;
+}
+
+bool readers_follow_values (bool follows)
+{
+    bool before = s_probing && s_probing->sequel.value;
+    if (s_probing)
+        s_probing->sequel.value = follows;
+    return before;
 }
 
 bool readers_probed (readers_t *self)

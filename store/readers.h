@@ -8,6 +8,9 @@
  *  A probe asks the kernel with RWF_NOWAIT, which also starts the read. If the file system lacks
  *  that flag, or the disk has a long queue, each page outside store/cache goes to a reader.
  *
+ *  The kernel protects pages that were read twice. So a reader reads a request's page, and only
+ *  waits for most of a scan's. A transfer then evicts fewer of the clients' pages.
+ *
  *  Only the replica's thread calls these functions. Readers are started when jobs need them.
  */
 #ifndef CARTWHEEL_READERS_H
@@ -35,7 +38,9 @@ void readers_destroy (readers_t **self_p);
 
 /*  Begins a probe in this thread. Its reads must change nothing, since each of them may fail. */
 void readers_probe (readers_t *self, sequel_t sequel);
-/*  Ends it. Returns whether a read has failed for a page that is not in memory. */
+/*  Sets `value` in the sequel of this thread's probe, if there is one. Returns what it was. */
+bool readers_follow_values (bool follows);
+/*  Ends the probe. Returns whether a read has failed for a page that is not in memory. */
 bool readers_probed (readers_t *self);
 /*  Whether this thread is in such a probe. Berkeley DB's errors then mean nothing. */
 bool readers_missed (void);

@@ -2,6 +2,7 @@
 #include "kernel.h"
 
 #include <fcntl.h>
+#include <sys/mman.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <sys/vfs.h>
@@ -23,6 +24,12 @@ int fdatasync (int file)
 int fsync (int file)
 {
     return kernel.fsync ? kernel.fsync (file) : (int) syscall (SYS_fsync, file);
+}
+
+int mincore (void *start, size_t size, unsigned char *present)
+{
+    return kernel.mincore ? kernel.mincore (present)
+                          : (int) syscall (SYS_mincore, start, size, present);
 }
 
 int nanosleep (const struct timespec *pause, struct timespec *left)

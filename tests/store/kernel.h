@@ -9,6 +9,7 @@ typedef struct {
     int (*clock_gettime) (clockid_t clock, struct timespec *now);
     int (*fdatasync) (int file);
     int (*fsync) (int file);
+    int (*mincore) (unsigned char *present);
     int (*nanosleep) (const struct timespec *pause);
     ssize_t (*pread) (int file, void *data, size_t size, off_t offset);
     /* With this one, no file system is in memory. */

@@ -27,9 +27,18 @@ static rng_t s_rng;
 static atomic_bool s_cached[PAGES_MOST]; /* by page; only data.db has many */
 static unsigned s_waits;                 /* reads of the store's own thread that needed the disk */
 static int s_refusal;                    /* of RWF_NOWAIT, for a page that is not cached */
+static bool s_arrives;     /* each page that a reader has announced is there when it looks */
+static atomic_uint s_uses; /* pages that readers have read */
+
+static int s_mincore (unsigned char *present)
+{
+    *present = s_arrives;
+    return 0;
+}
 
 static ssize_t s_pread (int file, void *data, size_t size, off_t offset)
 {
+    s_uses += size == PAGE && gettid () != getpid ();
     if (size == PAGE && !atomic_exchange (&s_cached[offset / PAGE % PAGES_MOST], true) &&
         gettid () == getpid ())
         s_waits++;
@@ -92,6 +101,7 @@ static void s_open (int refusal, uint32_t keys, uint32_t size)
     static const uint32_t sizes[] = {60, 200, 700, 1100, 1100, 1800, 5000};
     folder_make (s_folder);
     kernel = (kernel_t){.pread = s_pread, .pwrite = s_pwrite, .pread_nowait = s_pread_nowait};
+    kernel.mincore = s_mincore;
     rng_seed (&s_rng, 1);
     s_refusal = refusal;
     s_store = bdb_rig_open (s_folder);
@@ -261,6 +271,22 @@ Test (probes, and_the_first_pages_of_large_values)
     s_open (EOPNOTSUPP, KEYS / 4, 3000);
     cr_assert_lt (s_scan (), KEYS / 4 / 10);
     cr_assert_eq (s_waits, 0);
+}
+
+/*  The kernel would keep pages that are read twice, and evict those of clients. */
+Test (probes, a_reader_does_not_read_the_cells_of_a_transfer_that_have_arrived)
+{
+    uint8_t key[12];
+    s_open (EAGAIN, 600, 1100);
+    s_scan ();
+    s_check (599, 0);
+    for (uint32_t i = 0; i < 500; i += 20)
+        store_probe (s_store, STORE_DATA, s_key (key, i));
+    cr_assert_geq (store_noted (s_store), 10);
+    s_arrives = true;
+    s_uses = 0;
+    s_await ();
+    cr_assert_eq (s_uses, 0);
 }
 
 /*  Failed reads in the middle of transactions, beside splits, frees and checkpoints. */
