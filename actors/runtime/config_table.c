@@ -70,7 +70,7 @@ static const config_table_row_t s_rows[] = {
          .most = 36500 * DAY_S),
     ROW ("repair", "interval", NUMBER, settings.repair_s, .initial = "600", .unit = "s", .least = 1,
          .most = 365 * DAY_S),
-    ROW ("repair", "rate", SIZE, settings.repair_bytes, .initial = "16MB", .least = 1,
+    ROW ("repair", "rate", SIZE, settings.repair_bytes, .initial = "32MB", .least = 1,
          .most = LIMIT_RATE_BYTES),
     ROW ("monitor", "interval", NUMBER, settings.monitor_ms, .initial = "1000", .unit = "ms",
          .least = 100, .most = 1000 * DAY_S),

@@ -319,6 +319,7 @@ class Bench:
                 self.figures[name] = self.copy_rate(joiner) * SIZE / 1e6
                 if gets is not None:
                     self.figures[f"{name} p999"] = gets.stop().ms(0.999)
+                    self.figures[f"{name} p50"] = gets.ms(0.5)
 
     @contextlib.contextmanager
     def joiner(self, name: str, limit: Optional[Cgroup]) -> Iterator[Node]:

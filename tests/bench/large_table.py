@@ -75,6 +75,8 @@ def rows(fio: Figures, before: Figures) -> Iterator[Row]:
         yield plain(f"join from {'a cold disk' if cold else 'memory'}, {'beside gets' if busy else 'idle'}, MB/s", name)
         if cold or busy:
             yield against("- to idle from memory", name, join_name(False, False), Aim(least=0.5))
+        yield plain("- p50 of the gets, ms", f"{name} p50")
+        yield plain("- p99.9 of the gets, ms", f"{name} p999")
         yield against("- p99.9 of the gets, to quiet", f"{name} p999", f"{name} quiet", Aim(most=3))
     yield plain("pages read for each value that expires", "expired", Aim(most=10))
     yield plain("pages read a second without requests", "idle pages")

@@ -87,7 +87,7 @@ const command_t command_rate = {
             "repair/rate until the node restarts. It applies to the transfers that the node "
             "receives, and to the hints that it delivers. Give exactly one --node. `cartwheel "
             "status --json` shows the current `rate`.",
-    .example = "  cartwheel --node tcp://127.0.0.1:7401 rate 32MB\n",
+    .example = "  cartwheel --node tcp://127.0.0.1:7401 rate 8MB\n",
     .least = 1,
     .most = 1,
     .single = true,

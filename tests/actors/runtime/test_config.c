@@ -267,7 +267,7 @@ Test (config, defaults_are_those_of_the_contract)
     cr_assert (settings->value_bytes == 1048576 && settings->siblings_count == 100);
     cr_assert (settings->hints_bytes == 1073741824 && settings->in_flight_count == 4096);
     cr_assert (settings->grace_s == 86400 && settings->repair_s == 600);
-    cr_assert_eq (settings->repair_bytes, 16u << 20);
+    cr_assert_eq (settings->repair_bytes, 32u << 20);
     cr_assert (config->engine == ENGINE_BDB && config->level == LEVEL_NOTICE);
     cr_assert (config->cache_bytes == STORE_CACHE_AUTO && config->page_bytes == 4096);
     cr_assert (!settings->join_manual && !config->curve && !config->trusted);
