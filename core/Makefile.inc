@@ -7,6 +7,7 @@ libcore_a_SOURCES += \
 	%D%/bootstrap_guard.c %D%/bootstrap_guard.h \
 	%D%/bytes_map.c %D%/bytes_map.h \
 	%D%/capabilities.h \
+	%D%/changes.c %D%/changes.h \
 	%D%/claim.c %D%/claim.h \
 	%D%/context.c %D%/context.h \
 	%D%/effects.c %D%/effects.h \
@@ -15,9 +16,12 @@ libcore_a_SOURCES += \
 	%D%/histogram.c %D%/histogram.h \
 	%D%/hlc.c %D%/hlc.h \
 	%D%/in_flight.c %D%/in_flight.h \
+	%D%/key_end.c %D%/key_end.h \
+	%D%/mark.c %D%/mark.h \
 	%D%/merkle.c %D%/merkle.h \
 	%D%/object.c %D%/object.h \
 	%D%/object_codec.c %D%/object_codec.h \
+	%D%/object_idle.c \
 	%D%/rate_limit.c %D%/rate_limit.h \
 	%D%/release.c %D%/release.h \
 	%D%/ring.c %D%/ring.h \

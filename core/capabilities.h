@@ -14,9 +14,11 @@
 #define CAPABILITY_TYPES 1u /* values that end, fields, counts: the tails of sibling and context */
 #define CAPABILITY_BUNDLES 2u /* several frames in one message; between two nodes, never `used` */
 #define CAPABILITY_HEARTBEATS 4u /* probes pass on heartbeats; between two nodes, never `used` */
+#define CAPABILITY_CHANGES 8u    /* the end of a key, several changes in a write, marks of counts */
 
 /*  The capabilities of this program. */
-#define CAPABILITIES_KNOWN (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS)
+#define CAPABILITIES_KNOWN \
+    (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS | CAPABILITY_CHANGES)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

@@ -46,7 +46,7 @@ typedef struct {
     bool leaves;
     size_t row;   /* in the list of the current call */
     uint32_t who; /* the holder */
-} change_t;
+} member_change_t;
 
 /*  A hop of a search for a chain: `holder` hands `place` to `to`. */
 typedef struct {
@@ -63,7 +63,7 @@ typedef struct {
 struct claim {
     uint32_t partitions;
     uint8_t n;
-    change_t *changes; /* the log */
+    member_change_t *changes; /* the log */
     size_t changes_count;
     size_t done; /* entries that are folded */
     holder_t *holders;
@@ -373,7 +373,7 @@ static void s_step (claim_t *self, uint32_t who, bool leaves)
 
 static int s_change_order (const void *a, const void *b)
 {
-    const change_t *one = a, *other = b;
+    const member_change_t *one = a, *other = b;
     if (one->at != other->at)
         return one->at < other->at ? -1 : 1;
     if (one->node != other->node)
@@ -389,20 +389,20 @@ static void s_log (claim_t *self, const member_list_t *members)
         if (member->node == 0)
             continue;
         self->changes[self->changes_count++] =
-            (change_t){.at = member->joined, .node = member->node, .row = i};
+            (member_change_t){.at = member->joined, .node = member->node, .row = i};
         if (member->state <= MEMBER_UP)
             continue;
         uint64_t left = member->left > member->joined ? member->left : member->joined;
         self->changes[self->changes_count++] =
-            (change_t){.at = member->left > 0 ? left : UINT64_MAX,
-                       .node = member->node,
-                       .leaves = true,
-                       .row = i};
+            (member_change_t){.at = member->left > 0 ? left : UINT64_MAX,
+                              .node = member->node,
+                              .leaves = true,
+                              .row = i};
     }
     qsort (self->changes, self->changes_count, sizeof *self->changes, s_change_order);
     uint32_t *holders = memory_new (members->count, sizeof *holders); /* of each row */
     for (size_t i = 0; i < self->changes_count; i++) {
-        change_t *change = &self->changes[i];
+        member_change_t *change = &self->changes[i];
         const member_t *member = &members->items[change->row];
         if (!change->leaves) {
             holders[change->row] = (uint32_t) self->count;
@@ -492,7 +492,7 @@ static claim_t s_read (const claim_t *before, const member_list_t *members)
     size_t count = members->count;
     claim_t self = {.partitions = before->partitions,
                     .n = before->n,
-                    .changes = memory_new (2 * count, sizeof (change_t)),
+                    .changes = memory_new (2 * count, sizeof (member_change_t)),
                     .holders = memory_new (count, sizeof (holder_t)),
                     .by_zone = memory_new (count, sizeof (uint32_t)),
                     .weights = memory_new (count, sizeof (uint64_t)),

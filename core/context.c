@@ -367,7 +367,10 @@ bytes_t context_seal (const context_t *self, uint64_t key_hash, seen_times_t see
                             .context = *self,
                             .hlc = seen.hlc,
                             .hidden = seen.hidden,
-                            .fields = seen.fields};
+                            .fields = seen.fields,
+                            .shares = seen.shares,
+                            .over = seen.over,
+                            .ends = seen.ends};
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
     codec_encode (&context_token_schema, &blob, &buffer);
@@ -398,7 +401,12 @@ int context_open (bytes_t bytes, uint64_t key_hash, context_t *self, seen_times_
     }
     *self = blob.context;
     context_own (self);
-    *seen = (seen_times_t){.hlc = blob.hlc, .hidden = blob.hidden, .fields = blob.fields};
+    *seen = (seen_times_t){.hlc = blob.hlc,
+                           .hidden = blob.hidden,
+                           .fields = blob.fields,
+                           .shares = blob.shares,
+                           .over = blob.over,
+                           .ends = blob.ends};
     return 0;
 }
 

@@ -76,6 +76,9 @@ typedef struct {
     uint64_t hlc;    /* the newest hybrid clock */
     uint64_t hidden; /* the latest expiry of values hidden from the client; ms since 1970 */
     bool fields;     /* the key has fields */
+    bytes_t shares;  /* that were read (mark.h); a view into the blob */
+    bool over;       /* the key was over (key_end.h): a write removes all that the context covers */
+    uint64_t ends;   /* of what a get with `times` has shown; 0: none */
 } seen_times_t;
 
 /*  Encodes a context as opaque bytes, bound to its key and guarded by a checksum. The caller

@@ -17,11 +17,11 @@ typedef struct {
     uint32_t partition;
     uint32_t leaf;
     uint64_t hash;
-} change_t;
+} leaf_change_t;
 
 struct merkle_queue {
     size_t count;
-    change_t changes[QUEUE_COUNT];
+    leaf_change_t changes[QUEUE_COUNT];
 };
 
 unsigned merkle_depth (uint32_t partitions)
@@ -90,7 +90,7 @@ static void s_apply (const merkle_t *self)
     for (unsigned depth = 0; depth <= self->depth && queue->count > 0; depth++) {
         size_t begin = s_begin (depth);
         unsigned shift = WIDTH_BITS * (self->depth - depth);
-        for (const change_t *one = queue->changes; one < queue->changes + queue->count; one++)
+        for (const leaf_change_t *one = queue->changes; one < queue->changes + queue->count; one++)
             self->trees[one->partition][begin + (one->leaf >> shift)] ^= one->hash;
     }
     queue->count = 0;
@@ -101,7 +101,7 @@ void merkle_change (merkle_t *self, uint32_t partition, uint32_t leaf, uint64_t 
     assert (partition < self->partitions);
     if (self->queue->count == QUEUE_COUNT)
         s_apply (self);
-    self->queue->changes[self->queue->count++] = (change_t){partition, leaf, change};
+    self->queue->changes[self->queue->count++] = (leaf_change_t){partition, leaf, change};
 }
 
 void merkle_empty (merkle_t *self, uint32_t partition)

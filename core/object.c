@@ -13,8 +13,19 @@
  *  SIBLING_DAMAGED refuses the state, and does not return its bytes as a value. */
 static const char s_damaged_id[] = "damaged";
 
+/*  Of a mark or an end. */
+static bool s_sound_form (const sibling_t *sibling)
+{
+    if (sibling->flags == (SIBLING_MARK | SIBLING_DELETED))
+        return sibling->value.size == MARK_BYTES && sibling->ends == 0;
+    return sibling->flags == (SIBLING_END | SIBLING_DELETED) && sibling->value.size == END_BYTES &&
+           sibling->ends == 0 && sibling->field.size == 0;
+}
+
 static bool s_sound_id (const sibling_t *sibling)
 {
+    if (sibling->flags & (SIBLING_MARK | SIBLING_END) && !s_sound_form (sibling))
+        return false;
     if (sibling->flags & SIBLING_DAMAGED)
         return bytes_equal (sibling->put_id, bytes_text (s_damaged_id));
     if ((sibling->flags & SIBLING_SHARE) && sibling->value.size != SHARE_BYTES)
@@ -69,7 +80,8 @@ bool object_fits (const object_t *object)
         context->ex.count > LIMIT_SIBLINGS_COUNT)
         return false;
     /* A put's reply may except each sibling. */
-    uint64_t context_bytes = (context->vv.count + context->ex.count + siblings + 4) * DOT_BYTES;
+    uint64_t excepted = siblings < LIMIT_VERSIONS_COUNT ? siblings : LIMIT_VERSIONS_COUNT;
+    uint64_t context_bytes = (context->vv.count + context->ex.count + excepted + 4) * DOT_BYTES;
     for (size_t i = 0; i < context->scopes.count; i++) {
         const scope_t *scope = &context->scopes.items[i];
         context_bytes += scope->field.size + (scope->vv.count + scope->ex.count + 1) * DOT_BYTES;
@@ -99,6 +111,12 @@ sibling_t object_lend (const sibling_t *sibling)
     sibling_t lent = *sibling;
     lent.put_id.owner = lent.value.owner = lent.field.owner = NULL;
     return lent;
+}
+
+bool object_covers (const context_t *context, const sibling_t *sibling)
+{
+    return sibling->flags & SIBLING_END ? context_covers (context, sibling->dot)
+                                        : context_covers_in (context, sibling->field, sibling->dot);
 }
 
 /*  Keeps only the newest of the siblings with SIBLING_LATEST. */
@@ -131,13 +149,12 @@ void object_merge (const object_t *a, const object_t *b, object_t *result)
                         ? -1
                         : context_compare_dots (a->siblings.items[i].dot, b->siblings.items[j].dot);
         const sibling_t *sibling = order <= 0 ? &a->siblings.items[i] : &b->siblings.items[j];
-        /* If one side has the version without its value, that side is the later one. */
-        if (order == 0 && (b->siblings.items[j].flags & SIBLING_DELETED))
+        /* A version may lose its value, and a renewal that an owner has missed overrides that. */
+        if (order == 0 && b->siblings.items[j].flags > sibling->flags)
             sibling = &b->siblings.items[j];
         flags |= sibling->flags;
         /* If only one side has the sibling, the other has not seen it or has seen it replaced. */
-        bool live = order == 0 || !context_covers_in (order < 0 ? &b->context : &a->context,
-                                                      sibling->field, sibling->dot);
+        bool live = order == 0 || !object_covers (order < 0 ? &b->context : &a->context, sibling);
         i += order <= 0;
         j += order >= 0;
         if (live)
@@ -145,6 +162,23 @@ void object_merge (const object_t *a, const object_t *b, object_t *result)
     }
     if (flags & SIBLING_LATEST)
         s_keep_latest (&result->siblings);
+}
+
+bytes_t object_merge_states (bytes_t a, bytes_t b)
+{
+    bytes_t both = bytes_view (NULL, 0);
+    object_t one, other, merged;
+    if (b.size == 0 || bytes_equal (a, b) || object_decode (a, &one) != 0)
+        return both;
+    if (object_decode (b, &other) == 0) {
+        object_merge (&one, &other, &merged);
+        if (object_fits (&merged) && !codec_equal (&object_schema, &merged, &one))
+            both = object_encode (&merged);
+        object_clear (&merged);
+        object_clear (&other);
+    }
+    object_clear (&one);
+    return both;
 }
 
 void object_make_damaged (bytes_t record, dot_t dot, object_t *result)
@@ -203,15 +237,29 @@ bool object_typed (const object_t *object)
         return true;
     for (size_t i = 0; i < object->siblings.count; i++)
         if (object->siblings.items[i].field.size > 0 ||
-            (object->siblings.items[i].flags & SIBLING_SHARE))
+            (object->siblings.items[i].flags & (SIBLING_SHARE | SIBLINGS_OF_CHANGES)))
             return true;
     return false;
+}
+
+bool object_has (const object_t *object, unsigned flags)
+{
+    for (size_t i = 0; i < object->siblings.count; i++)
+        if (object->siblings.items[i].flags & flags)
+            return true;
+    return false;
+}
+
+/*  Whether it is a value or a share of a field. */
+static bool s_in_field (const sibling_t *sibling)
+{
+    return sibling->field.size > 0 && !(sibling->flags & SIBLING_DELETED);
 }
 
 bool object_has_fields (const object_t *object)
 {
     for (size_t i = 0; i < object->siblings.count; i++)
-        if (object->siblings.items[i].field.size > 0)
+        if (s_in_field (&object->siblings.items[i]))
             return true;
     return false;
 }
@@ -220,7 +268,8 @@ size_t object_versions (const object_t *object, bytes_t field)
 {
     size_t count = 0;
     for (size_t i = 0; i < object->siblings.count; i++)
-        count += bytes_equal (object->siblings.items[i].field, field);
+        count += bytes_equal (object->siblings.items[i].field, field) &&
+                 !(object->siblings.items[i].flags & SIBLING_DELETED);
     return count;
 }
 
@@ -231,7 +280,7 @@ size_t object_fields (const object_t *object, size_t *most)
     *most = object_versions (object, bytes_view (NULL, 0));
     bytes_map_init (&names, object->siblings.count);
     for (size_t i = 0; i < object->siblings.count; i++) {
-        if (object->siblings.items[i].field.size == 0)
+        if (!s_in_field (&object->siblings.items[i]))
             continue;
         uint32_t *versions = bytes_map_add (&names, object->siblings.items[i].field, 0);
         count += ++*versions == 1;
@@ -252,104 +301,6 @@ uint64_t object_ends (const object_t *object)
     return first;
 }
 
-/*  Whether the actor has a sibling. */
-static bool s_needs (const object_t *object, uint64_t actor)
-{
-    for (size_t i = 0; i < object->siblings.count; i++)
-        if (object->siblings.items[i].dot.actor == actor)
-            return true;
-    return false;
-}
-
-size_t object_idle (const object_t *object)
-{
-    size_t count = 0;
-    for (size_t i = 0; i < object->context.vv.count; i++)
-        count += !s_needs (object, object->context.vv.items[i].actor);
-    return count;
-}
-
-bool object_outlives (const object_t *object, dot_t dot)
-{
-    if (context_counter (&object->context, dot.actor) < dot.counter)
-        return false;
-    for (size_t i = 0; i < object->siblings.count; i++) {
-        dot_t own = object->siblings.items[i].dot;
-        if (own.actor == dot.actor && own.counter <= dot.counter)
-            return false;
-    }
-    for (size_t i = 0; i < object->context.ex.count; i++) {
-        dot_t unseen = object->context.ex.items[i];
-        if (unseen.actor == dot.actor && unseen.counter <= dot.counter)
-            return false;
-    }
-    return true;
-}
-
-/*  Drops those entries from the lists of a context, or of a scope. */
-static void s_forget (const object_t *object, const dot_list_t *dots, context_t *context)
-{
-    size_t kept = 0, next = 0;
-    for (size_t i = 0; i < context->vv.count; i++) {
-        dot_t entry = context->vv.items[i];
-        while (next < dots->count && dots->items[next].actor < entry.actor)
-            next++;
-        bool named = next < dots->count && dots->items[next].actor == entry.actor &&
-                     dots->items[next].counter >= entry.counter;
-        if (!named || s_needs (object, entry.actor))
-            context->vv.items[kept++] = entry;
-    }
-    context->vv.count = kept;
-    kept = 0;
-    for (size_t i = 0; i < context->ex.count; i++)
-        if (context_counter (context, context->ex.items[i].actor) >= context->ex.items[i].counter)
-            context->ex.items[kept++] = context->ex.items[i];
-    context->ex.count = kept;
-}
-
-void object_forget (const object_t *object, const dot_list_t *dots, context_t *context)
-{
-    size_t kept = 0;
-    if (object->siblings.count == 0)
-        return;
-    s_forget (object, dots, context);
-    for (size_t i = 0; i < context->scopes.count; i++) {
-        scope_t scope = context->scopes.items[i];
-        context_t part = {.vv = scope.vv, .ex = scope.ex};
-        s_forget (object, dots, &part);
-        scope.vv = part.vv;
-        scope.ex = part.ex;
-        if (scope.vv.count > 0)
-            context->scopes.items[kept++] = scope;
-        else
-            codec_clear (&scope_schema, &scope);
-    }
-    context->scopes.count = kept;
-}
-
-/*  The dots of the actors that have a sibling. */
-static dot_list_t s_needed (const object_t *object, const dot_list_t *dots)
-{
-    dot_list_t needed = {.items = memory_new (dots->count, sizeof (dot_t))};
-    for (size_t i = 0; i < dots->count; i++)
-        if (s_needs (object, dots->items[i].actor))
-            needed.items[needed.count++] = dots->items[i];
-    return needed;
-}
-
-void object_compact (const object_t *object, object_t *result)
-{
-    context_t needed = {.vv = s_needed (object, &object->context.vv),
-                        .ex = s_needed (object, &object->context.ex)};
-    context_t scopes = {.scopes = object->context.scopes};
-    memset (result, 0, sizeof *result);
-    context_join (&needed, &scopes, &result->context);
-    context_clear (&needed);
-    result->siblings.items = memory_new (object->siblings.count, sizeof (sibling_t));
-    for (size_t i = 0; i < object->siblings.count; i++)
-        result->siblings.items[result->siblings.count++] = object_lend (&object->siblings.items[i]);
-}
-
 const sibling_t *object_find_put (const object_t *object, bytes_t field, bytes_t put_id,
                                   uint8_t flags)
 {
@@ -357,14 +308,11 @@ const sibling_t *object_find_put (const object_t *object, bytes_t field, bytes_t
         return NULL;
     for (size_t i = 0; i < object->siblings.count; i++)
         if (bytes_equal (object->siblings.items[i].put_id, put_id) &&
-            object->siblings.items[i].flags == flags &&
+            (object->siblings.items[i].flags & ~SIBLING_RENEWED) == flags &&
             bytes_equal (object->siblings.items[i].field, field))
             return &object->siblings.items[i];
     return NULL;
 }
-
-/*  Whether a sibling is to be dropped. */
-typedef bool (goes_fn) (const sibling_t *sibling, const void *argument);
 
 /*  Whether a write applies its context to its field alone. A delete without a field applies to all
  *  fields. */
@@ -381,12 +329,13 @@ static bool s_is_renewed (const sibling_t *sibling, const write_t *write)
            bytes_equal (sibling->value, write->value);
 }
 
-/*  The argument is a write: whether it replaces the sibling. Every write replaces a damaged one. */
-static bool s_is_replaced (const sibling_t *sibling, const void *argument)
+bool object_is_replaced (const sibling_t *sibling, const void *argument)
 {
     const write_t *write = argument;
     if (sibling->flags & SIBLING_DAMAGED)
         return true;
+    if (sibling->flags & SIBLING_END)
+        return !s_is_scoped (write) && object_covers (write->context, sibling);
     if (s_is_scoped (write) && !bytes_equal (sibling->field, write->field))
         return false;
     if ((write->flags & SIBLING_LATEST) && (sibling->flags & SIBLING_LATEST))
@@ -395,65 +344,73 @@ static bool s_is_replaced (const sibling_t *sibling, const void *argument)
            (write->field.size > 0 && s_is_renewed (sibling, write));
 }
 
-/*  Drops siblings that have the put_id and the field of a dropped sibling. One put_id may have
- *  served several fields. */
-static void s_drop_twins (const object_t *local, goes_fn *goes, const void *argument,
-                          sibling_list_t *kept)
+static int s_by_put (const void *a, const void *b)
 {
-    bytes_map_t gone;
-    size_t count = 0;
-    bytes_map_init (&gone, local->siblings.count - kept->count);
-    for (size_t i = 0; i < local->siblings.count; i++) {
-        const sibling_t *sibling = &local->siblings.items[i];
-        if (sibling->put_id.size > 0 && goes (sibling, argument))
-            bytes_map_add (&gone, sibling->put_id, i);
-    }
-    for (size_t i = 0; i < kept->count; i++) {
-        const sibling_t *sibling = &kept->items[i];
-        bool twin = false;
-        if (sibling->put_id.size > 0 && bytes_map_has (&gone, sibling->put_id)) {
-            uint32_t first = *bytes_map_add (&gone, sibling->put_id, i);
-            twin = bytes_equal (local->siblings.items[first].field, sibling->field);
-        }
-        if (!twin)
-            kept->items[count++] = *sibling;
-    }
-    kept->count = count;
-    bytes_map_clear (&gone);
+    const sibling_t *one = a, *other = b;
+    int order = bytes_compare (one->put_id, other->put_id);
+    return order != 0 ? order : bytes_compare (one->field, other->field);
 }
 
-/*  The local siblings that stay, with room for one more. */
-static void s_keep (const object_t *local, goes_fn *goes, const void *argument,
-                    sibling_list_t *kept)
+/*  Drops siblings that have the put_id and the field of a dropped sibling. One put_id may have
+ *  served several fields. */
+static void s_drop_twins (const object_t *local, sibling_list_t *kept)
+{
+    sibling_t *gone = memory_new (local->siblings.count - kept->count, sizeof *gone);
+    size_t dropped = 0, count = 0;
+    for (size_t i = 0, next = 0; i < local->siblings.count; i++) {
+        const sibling_t *sibling = &local->siblings.items[i];
+        if (next < kept->count && context_compare_dots (kept->items[next].dot, sibling->dot) == 0)
+            next++;
+        else if (sibling->put_id.size > 0)
+            gone[dropped++] = *sibling;
+    }
+    qsort (gone, dropped, sizeof *gone, s_by_put);
+    for (size_t i = 0; i < kept->count; i++)
+        if (bsearch (&kept->items[i], gone, dropped, sizeof *gone, s_by_put) == NULL)
+            kept->items[count++] = kept->items[i];
+    kept->count = count;
+    free (gone);
+}
+
+void object_keep (const object_t *local, object_goes_fn *goes, const void *argument,
+                  sibling_list_t *kept)
 {
     kept->items = memory_new (local->siblings.count + 1, sizeof *kept->items);
     for (size_t i = 0; i < local->siblings.count; i++)
         if (!goes (&local->siblings.items[i], argument))
             kept->items[kept->count++] = object_lend (&local->siblings.items[i]);
     if (kept->count > 0 && kept->count < local->siblings.count)
-        s_drop_twins (local, goes, argument, kept);
+        s_drop_twins (local, kept);
 }
 
-/*  The argument is the time. Under last-write-wins an expired version stays. */
+/*  The argument is the time. */
 static bool s_has_ended (const sibling_t *sibling, const void *argument)
 {
     const uint64_t *wall_ms = argument;
-    return sibling->ends > 0 && sibling->ends <= *wall_ms && !(sibling->flags & SIBLING_LATEST);
+    return sibling->ends > 0 && sibling->ends <= *wall_ms;
 }
 
 void object_expire (const object_t *object, uint64_t wall_ms, object_t *result)
 {
     memset (result, 0, sizeof *result);
     codec_copy (&context_schema, &object->context, &result->context);
-    s_keep (object, s_has_ended, &wall_ms, &result->siblings);
-    for (size_t i = 0; i < result->siblings.count; i++) {
-        sibling_t *sibling = &result->siblings.items[i];
-        if (sibling->ends == 0 || sibling->ends > wall_ms)
+    sibling_list_t live = {0};
+    object_keep (object, s_has_ended, &wall_ms, &live);
+    result->siblings.items = memory_new (object->siblings.count, sizeof (sibling_t));
+    for (size_t i = 0, next = 0; i < object->siblings.count; i++) {
+        sibling_t sibling = object_lend (&object->siblings.items[i]);
+        if (next < live.count && context_compare_dots (live.items[next].dot, sibling.dot) == 0)
+            next++;
+        else if (sibling.field.size > 0)
             continue;
-        sibling->flags |= SIBLING_DELETED;
-        sibling->value = bytes_view (NULL, 0);
-        sibling->ends = 0;
+        else if (sibling.ends > 0) { /* a twin that was renewed has none */
+            sibling.flags |= SIBLING_DELETED;
+            sibling.value = bytes_view (NULL, 0);
+            sibling.ends = 0;
+        }
+        result->siblings.items[result->siblings.count++] = sibling;
     }
+    free (live.items);
 }
 
 void object_insert (sibling_list_t *siblings, sibling_t sibling)
@@ -465,6 +422,17 @@ void object_insert (sibling_list_t *siblings, sibling_t sibling)
     }
     siblings->items[at] = sibling;
     siblings->count++;
+}
+
+static int s_by_dot (const void *a, const void *b)
+{
+    return context_compare_dots (((const sibling_t *) a)->dot, ((const sibling_t *) b)->dot);
+}
+
+void object_sort (sibling_list_t *siblings)
+{
+    if (siblings->count > 1)
+        qsort (siblings->items, siblings->count, sizeof *siblings->items, s_by_dot);
 }
 
 /*  The context of a reply about one field: the request's, joined with the state's for that field.
@@ -538,7 +506,7 @@ bool object_mint (const object_t *local, const write_t *write, object_t *result,
         return false;
     }
     memset (result, 0, sizeof *result);
-    s_keep (local, s_is_replaced, write, &result->siblings);
+    object_keep (local, object_is_replaced, write, &result->siblings);
     object_insert (&result->siblings, (sibling_t){
                                           .dot = write->dot,
                                           .put_id = bytes_lend (write->put_id),
@@ -559,7 +527,7 @@ bool object_delete (const object_t *local, const context_t *context, object_t *r
 {
     write_t write = {.context = context};
     memset (result, 0, sizeof *result);
-    s_keep (local, s_is_replaced, &write, &result->siblings);
+    object_keep (local, object_is_replaced, &write, &result->siblings);
     context_join (&local->context, context, &result->context);
     if (object_has_fields (local)) /* the client has seen no more than it had */
         codec_copy (&context_schema, context, reply);
@@ -574,7 +542,7 @@ bool object_delete_field (const object_t *local, const context_t *context, bytes
 {
     write_t write = {.context = context, .field = field};
     memset (result, 0, sizeof *result);
-    s_keep (local, s_is_replaced, &write, &result->siblings);
+    object_keep (local, object_is_replaced, &write, &result->siblings);
     s_remember (&local->context, &write, &result->context);
     codec_copy (&context_schema, context, reply);
     return result->siblings.count != local->siblings.count ||
@@ -586,9 +554,12 @@ void object_adapt (object_t *object, bool latest)
     size_t kept = 0;
     for (size_t i = 0; i < object->siblings.count; i++) {
         sibling_t sibling = object->siblings.items[i];
-        if ((sibling.flags & SIBLING_DAMAGED) || (!latest && (sibling.flags & SIBLING_DELETED)))
+        if ((sibling.flags & SIBLING_DAMAGED) ||
+            (!latest && (sibling.flags & SIBLING_DELETED) && (sibling.flags & SIBLING_LATEST)))
             continue;
-        bool wins = latest && !(sibling.flags & SIBLING_SHARE) && sibling.field.size == 0;
+        bool is_value = !(sibling.flags & (SIBLING_SHARE | SIBLING_DELETED));
+        bool wins =
+            latest && sibling.field.size == 0 && (is_value || (sibling.flags & SIBLING_LATEST));
         sibling.flags =
             (uint8_t) (wins ? sibling.flags | SIBLING_LATEST : sibling.flags & ~SIBLING_LATEST);
         object->siblings.items[kept++] = sibling;

@@ -46,17 +46,33 @@ void object_clear (object_t *object);
 sibling_t object_lend (const sibling_t *sibling);
 /*  Inserts a sibling in the order of the dots. The list must have room for it. */
 void object_insert (sibling_list_t *siblings, sibling_t sibling);
+/*  Brings siblings into that order. */
+void object_sort (sibling_list_t *siblings);
 
 /*  sibling_t.flags */
-#define SIBLING_LATEST 1u  /* of all siblings with this flag only the newest stays */
-#define SIBLING_DELETED 2u /* a delete under that policy; no client sees it */
-#define SIBLING_DAMAGED 4u /* stands for an unreadable record (object_make_damaged) */
-#define SIBLING_SHARE 8u   /* one actor's part of a count (share.h) */
-#define SHARE_BYTES 8u     /* of its value: a signed integer, big-endian */
+#define SIBLING_LATEST 1u   /* of all siblings with this flag only the newest stays */
+#define SIBLING_DELETED 2u  /* no value: a delete under that policy, or an expired value */
+#define SIBLING_DAMAGED 4u  /* stands for an unreadable record (object_make_damaged) */
+#define SIBLING_SHARE 8u    /* one actor's part of a count (share.h) */
+#define SHARE_BYTES 8u      /* of its value: a signed integer, big-endian */
+#define SIBLING_MARK 16u    /* with DELETED: the part of a share that was removed (mark.h) */
+#define MARK_BYTES 24u      /* of its value: the share's sum, actor and counter */
+#define SIBLING_END 32u     /* with DELETED: the end of the whole key (key_end.h) */
+#define END_BYTES 8u        /* of its value: ms since 1970, or UINT64_MAX for never */
+#define SIBLING_RENEWED 64u /* the key's end has replaced the value's own */
+/*  The flags that need CAPABILITY_CHANGES. */
+#define SIBLINGS_OF_CHANGES (SIBLING_MARK | SIBLING_END | SIBLING_RENEWED)
+
+/*  Whether the context covers the sibling. The end of a key belongs to no field. */
+bool object_covers (const context_t *context, const sibling_t *sibling);
 
 /*  Merges two states: the siblings that neither has seen replaced, and the union of the contexts.
- *  Commutative, associative and idempotent. */
+ *  Of two forms of one version, that with the greater flags is the later. Commutative, associative
+ *  and idempotent. */
 void object_merge (const object_t *a, const object_t *b, object_t *result);
+/*  The merge of two encoded states, owned. Empty if it equals `a`, is too large, or a state is
+ *  invalid. */
+bytes_t object_merge_states (bytes_t a, bytes_t b);
 
 /*  Adapts a decoded state of another cluster to this one's policy; `latest`: last-write-wins. Drops
  *  the marks of damaged records. */
@@ -79,16 +95,19 @@ uint64_t object_value_bytes (const object_t *object);
 uint64_t object_hlc (const object_t *object);
 /*  Whether it has fields or counts, which programs of 0.3.0 would lose. */
 bool object_typed (const object_t *object);
-/*  Whether any sibling belongs to a field. */
+/*  Whether a sibling has one of these flags. */
+bool object_has (const object_t *object, unsigned flags);
+/*  Whether a value or a share belongs to a field. */
 bool object_has_fields (const object_t *object);
-/*  The number of siblings of that field. */
+/*  The number of values and shares of that field. */
 size_t object_versions (const object_t *object, bytes_t field);
 /*  The number of fields. `most` gets the largest number of siblings of a field or the own value. */
 size_t object_fields (const object_t *object, size_t *most);
 /*  When the first of its values expires, in ms since 1970; UINT64_MAX: none does. */
 uint64_t object_ends (const object_t *object);
 /*  The state without the values that have expired by `wall_ms`. The context stays, as after a
- *  delete. Under last-write-wins the version stays without its value, so that no older one wins. */
+ *  delete. A version of the key's own value stays without the value. So no older one wins under
+ *  last-write-wins, and a renewal that this owner has missed still holds. */
 void object_expire (const object_t *object, uint64_t wall_ms, object_t *result);
 /*  The number of idle entries in its context: entries of actors that have no sibling. */
 size_t object_idle (const object_t *object);
@@ -116,6 +135,21 @@ typedef struct {
     bytes_t field; /* likewise; empty: the key's own value */
     bool fields;   /* the client has seen that the key has fields */
 } write_t;
+
+/*  Fresh dots for a write that needs several: the next is (actor, ++*counter). */
+typedef struct {
+    uint64_t actor;
+    uint64_t *counter;
+} dot_source_t;
+
+/*  Whether a sibling is to be dropped. */
+typedef bool (object_goes_fn) (const sibling_t *sibling, const void *argument);
+/*  The argument is a write_t: whether it replaces the sibling, as object_mint describes. Every
+ *  write replaces a damaged one. */
+bool object_is_replaced (const sibling_t *sibling, const void *argument);
+/*  Lends the siblings that stay to an empty list, with room for one more. Twins go together. */
+void object_keep (const object_t *local, object_goes_fn *goes, const void *argument,
+                  sibling_list_t *kept);
 
 /*  Makes a new version under the write's dot, and returns whether anything changed. It drops:
  *

@@ -32,13 +32,49 @@ bool share_take (const sibling_t *sibling, int64_t *sum)
     return true;
 }
 
+bool share_continues (const sibling_t *share, dot_t read)
+{
+    dot_t origin = share_origin (share);
+    return read.actor == share->dot.actor && read.counter < share->dot.counter &&
+           origin.actor == read.actor && origin.counter <= read.counter;
+}
+
+read_share_t share_read (const sibling_t *sibling)
+{
+    const uint8_t *value = sibling->value.data;
+    read_share_t read = {.dot = sibling->dot,
+                         .sum = s_plus ((int64_t) bytes_read_number (value, SHARE_BYTES), 0),
+                         .field = bytes_lend (sibling->field)};
+    if (sibling->flags & SIBLING_MARK)
+        read.dot = context_id_as_dot (bytes_view (value + SHARE_BYTES, LIMIT_PUT_ID_BYTES));
+    return read;
+}
+
+int64_t share_net (const object_t *object, const sibling_t *share)
+{
+    read_share_t latest = {.sum = 0};
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *mark = &object->siblings.items[i];
+        if (!(mark->flags & SIBLING_MARK) || !bytes_equal (mark->field, share->field))
+            continue;
+        read_share_t read = share_read (mark);
+        if (share_continues (share, read.dot) && read.dot.counter > latest.dot.counter)
+            latest = read;
+    }
+    return s_plus (share_read (share).sum, -latest.sum);
+}
+
 bool share_sum (const object_t *object, bytes_t field, int64_t *sum)
 {
-    bool counted = false;
+    bool counted = false, marked = object_has (object, SIBLING_MARK);
     *sum = 0;
-    for (size_t i = 0; i < object->siblings.count; i++)
-        if (s_is_of (&object->siblings.items[i], field))
-            counted = share_take (&object->siblings.items[i], sum);
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *share = &object->siblings.items[i];
+        if (!s_is_of (share, field))
+            continue;
+        *sum = s_plus (*sum, marked ? share_net (object, share) : share_read (share).sum);
+        counted = true;
+    }
     return counted;
 }
 

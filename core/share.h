@@ -9,6 +9,8 @@
  *  A share's put_id is its *origin*: the dot of its first add. After a delete, the actor's next
  *  share has another origin. So an import can tell a share that has grown from one that has begun
  *  again, and knows a share that it has restored under a new dot.
+ *
+ *  A *mark* says how much of a share a write has removed (mark.h).
  */
 #ifndef CARTWHEEL_SHARE_H
 #define CARTWHEEL_SHARE_H
@@ -33,8 +35,18 @@ sibling_t share_make (const addition_t *addition, dot_t origin);
 /*  The share's origin. Release 0.4.0 records none: the counter is then 0. */
 dot_t share_origin (const sibling_t *share);
 
-/*  The count of a field, or the key's own. Returns whether anything was counted there. */
+/*  Whether the mark of the share `read` applies to this share of the same field: that is a later
+ *  sum of the same adds. */
+bool share_continues (const sibling_t *share, dot_t read);
+/*  The dot, sum and field of a share, or of the share that a mark is of. It borrows the field. */
+read_share_t share_read (const sibling_t *sibling);
+
+/*  The count of a field, or the key's own, less its marks. Returns whether anything was counted
+ *  there. */
 bool share_sum (const object_t *object, bytes_t field, int64_t *sum);
+
+/*  The part of a share that counts: its sum, less its mark in the object. */
+int64_t share_net (const object_t *object, const sibling_t *share);
 
 /*  If the sibling is a readable share, adds it to the sum and returns true. The sum saturates,
  *  because the shares of a state from outside may overflow it. */

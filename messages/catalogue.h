@@ -133,7 +133,12 @@
     F (BOOL, fields, 0, 1) /* the client has seen that the key has fields */               \
     F (BOOL, add, 0, 1)    /* to a count: no value */                                      \
     F (I64, amount, 0, LIMIT_COUNT_MOST)                                                   \
-    F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* of the add; empty: it is to get one */
+    F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* of the add; empty: it is to get one */ \
+    F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES) /* of the client's context (seen_times_t) */ \
+    F (BOOL, over, 0, 1) /* likewise */ \
+    F (BOOL, several, 0, 1) /* `value` is an encoded `changes`, which is carried out instead */ \
+    F (U64, looked_ms, 0, UINT64_MAX) /* the coordinator's time, if it has read the key ... */ \
+    F (BIN, found, 0, LIMIT_STATE_BYTES) /* ... and found this state (coordinator/lookup.h) */
 #define FIELDS_mint(F, L, R) /* coordinator -> a home's replica: make a version, or delete */      \
     F (U64, request, 0, UINT64_MAX)                                                                \
     F (U8, slot, 0, LIMIT_N - 1)                                                                   \
@@ -142,7 +147,7 @@
     F (U32, patience_ms, 0, UINT32_MAX) /* refused when the stamp is older than this */            \
     F (BIN, key, 1, LIMIT_KEY_BYTES)                                                               \
     F (BOOL, remove, 0, 1) /* a delete: no value, no dot */                                        \
-    F (BIN, value, 0, LIMIT_VALUE_BYTES)                                                           \
+    F (BIN, value, 0, LIMIT_STATE_BYTES)                                                           \
     F (BIN, put_id, 0, LIMIT_PUT_ID_BYTES)                                                         \
     R (context, context)             /* of the request */                                          \
     F (U64, hlc, 0, UINT64_MAX)      /* operation_t.hlc */                                         \
@@ -152,7 +157,9 @@
 
 #define TAIL_mint_reply(F, L, R)                                                          \
     F (I64, sum, 0, INT64_MAX)             /* an add: the count, as this home knows it */ \
-    F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* for the next add to this key */
+    F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* for the next add to this key */ \
+    L (count, counts, LIMIT_CHANGES_COUNT) /* as `sum`, for each add of several changes */ \
+    F (BOOL, over, 0, 1) /* refused, because the key is over here: read it, and ask again */
 #define FIELDS_mint_reply(F, L, R)                                                            \
     F (U64, request, 0, UINT64_MAX)                                                           \
     F (U8, slot, 0, LIMIT_N - 1)                                                              \
@@ -442,6 +449,11 @@
     RECORD (sibling, TAILED)          \
     RECORD (object, ARRAY)            \
     RECORD (context_token, TAILED)    \
+    RECORD (read_share, ARRAY) \
+    RECORD (read_shares, ARRAY) \
+    RECORD (edit, ARRAY) \
+    RECORD (changes, ARRAY) \
+    RECORD (count, BARE) \
     RECORD (ticket, ARRAY)            \
     RECORD (node_id, BARE)            \
     RECORD (exclusion, ARRAY)         \
@@ -470,11 +482,13 @@
     RECORD (candidate, MAP)           \
     RECORD (label, BARE)              \
     RECORD (warning, BARE)            \
+    RECORD (change, MAP) \
     RECORD (request, MAP)             \
     RECORD (attempt, MAP)             \
     RECORD (error_reply, MAP)         \
     RECORD (ping_reply, MAP)          \
     RECORD (value, BARE)              \
+    RECORD (value_times, MAP) \
     RECORD (field_values, MAP)        \
     RECORD (get_reply, MAP)           \
     RECORD (write_reply, MAP)         \

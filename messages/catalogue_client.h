@@ -14,6 +14,13 @@
 
 #define FIELDS_label(F, L, R) F (TEXT, name, 1, LIMIT_NAME_BYTES) /* of a node */
 
+#define FIELDS_change(F, L, R) /* of a `write` */ \
+    F (TEXT, op, 0, LIMIT_NAME_BYTES)             \
+    F (DATA, field, 1, SIZE_MAX)                  \
+    F (DATA, value, 0, SIZE_MAX)                  \
+    F (U32, ttl, 1, LIMIT_TTL_S)                  \
+    F (I64, amount, 0, LIMIT_COUNT_MOST)
+
 #define FIELDS_request(F, L, R)                                   \
     F (TEXT, op, 0, LIMIT_NAME_BYTES)                             \
     F (RAW, id, 0, LIMIT_ID_ENCODED_BYTES)                        \
@@ -51,7 +58,14 @@
     F (BIN, ticket, 0, SIZE_MAX)                                  \
     F (DATA, prefix, 0, LIMIT_KEY_BYTES)                          \
     F (BOOL, watch, 0, 1)                                         \
-    F (U64, rate, 1, LIMIT_RATE_BYTES) /* a second */
+    F (U64, rate, 1, LIMIT_RATE_BYTES) /* a second */ \
+    F (BOOL, times, 0, 1) \
+    F (BOOL, newest, 0, 1) \
+    F (BOOL, keep_ttl, 0, 1) \
+    F (BOOL, persist, 0, 1) \
+    F (U64, ttl_ms, 1, LIMIT_TTL_S * 1000ull) \
+    F (U64, ends, 1, UINT64_MAX) /* ms since 1970 */ \
+    L (change, changes, LIMIT_CHANGES_COUNT)
 
 /* ---- client replies ---- */
 
@@ -84,10 +98,17 @@
 
 #define FIELDS_value(F, L, R) F (DATA, bytes, 0, LIMIT_VALUE_BYTES)
 
+#define FIELDS_count(F, L, R) F (I64, count, 0, INT64_MAX)
+
+#define FIELDS_value_times(F, L, R) /* ms since 1970 */ \
+    F (U64, written, 0, UINT64_MAX)                     \
+    F (U64, ends, 0, UINT64_MAX)
+
 #define FIELDS_field_values(F, L, R)        \
     F (DATA, name, 0, LIMIT_FIELD_BYTES)    \
     L (value, values, LIMIT_SIBLINGS_COUNT) \
-    F (I64, count, 0, INT64_MAX) /* where something was counted */
+    F (I64, count, 0, INT64_MAX) /* where something was counted */ \
+    L (value_times, times, LIMIT_SIBLINGS_COUNT)
 
 #define FIELDS_get_reply(F, L, R)                                                           \
     FIELDS_HEAD (F)                                                                         \
@@ -97,14 +118,20 @@
     L (attempt, explain, 64)                                                                \
     F (U64, clock, 0, UINT64_MAX)                                                           \
     F (BIN, object, 0, LIMIT_STATE_BYTES) /* with `whole`: the state, in place of values */ \
-    F (I64, count, 0, INT64_MAX) /* as in got_field */                                      \
-    L (field_values, fields, LIMIT_SIBLINGS_COUNT) /* in the order of their names */
+    F (I64, count, 0, INT64_MAX) /* as in field_values */                                      \
+    L (field_values, fields, LIMIT_SIBLINGS_COUNT) /* in the order of their names */ \
+    L (value_times, times, LIMIT_SIBLINGS_COUNT) /* one for each value */ \
+    F (U64, ends, 0, UINT64_MAX) /* of all that was asked for, in ms since 1970 */ \
+    F (U64, ttl_ms, 0, UINT64_MAX) \
+    F (BOOL, has_fields, 0, 1)
 
-#define FIELDS_write_reply(F, L, R) /* put and delete */ \
+#define FIELDS_write_reply(F, L, R) /* all writes but `add` */ \
     FIELDS_HEAD (F)                                      \
     F (BIN, context, 0, LIMIT_CONTEXT_BYTES)             \
     L (attempt, explain, 64)                             \
-    F (U64, clock, 0, UINT64_MAX)
+    F (U64, clock, 0, UINT64_MAX) \
+    L (count, counts, LIMIT_CHANGES_COUNT) /* of a `write` with adds */ \
+    F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* likewise */
 
 #define FIELDS_add_reply(F, L, R) /* add */ \
     FIELDS_HEAD (F)                         \
@@ -129,7 +156,8 @@
     F (RAW, tombstone, 0, 16)                                                                  \
     F (U64, ends, 0, UINT64_MAX) /* of its first value that does, in ms since 1970 */          \
     F (U32, fields, 0, LIMIT_SIBLINGS_COUNT) /* where it has some */                           \
-    F (I64, count, 0, INT64_MAX) /* as in got_field */
+    F (I64, count, 0, INT64_MAX) /* as in field_values */ \
+    F (U64, key_ends, 0, UINT64_MAX) /* the end of the whole key, in ms since 1970 */
 
 #define FIELDS_inspect_reply(F, L, R)                 \
     FIELDS_HEAD (F)                                   \

@@ -40,9 +40,29 @@
     R (context, context)                                                                     \
     L (sibling, siblings, LIMIT_SIBLINGS_COUNT) /* sorted by dot */
 
+#define FIELDS_read_share(F, L, R) /* a share of a count, as a client has read it */ \
+    R (dot, dot)                                                                     \
+    F (I64, sum, 0, INT64_MAX)                                                       \
+    F (BIN, field, 0, LIMIT_FIELD_BYTES)
+#define FIELDS_read_shares(F, L, R) L (read_share, list, LIMIT_SIBLINGS_COUNT)
+
+#define FIELDS_edit(F, L, R) /* one change of a write (core/changes.h) */ \
+    F (U8, kind, 0, 2) /* edit_kind_t */                                  \
+    F (BIN, field, 0, LIMIT_FIELD_BYTES)                                  \
+    F (BIN, value, 0, LIMIT_VALUE_BYTES)                                  \
+    F (U64, ends, 0, UINT64_MAX) /* of the value */                       \
+    F (I64, amount, 0, LIMIT_COUNT_MOST)
+#define FIELDS_changes(F, L, R)                                                  \
+    L (edit, edits, LIMIT_CHANGES_COUNT) /* none: the write only sets the end */ \
+    F (U64, ends, 0, UINT64_MAX) /* of the key; 0: it stays; UINT64_MAX: never */ \
+    F (BOOL, keep_ttl, 0, 1)
+
 #define TAIL_context_token(F, L, R) /* core/context.h */ \
     F (U64, hidden, 0, UINT64_MAX)                       \
-    F (BOOL, fields, 0, 1) /* the client has seen that the key has fields */
+    F (BOOL, fields, 0, 1)                               \
+    F (BIN, shares, 0, LIMIT_READ_SHARES_BYTES)          \
+    F (BOOL, over, 0, 1)                                 \
+    F (U64, ends, 0, UINT64_MAX)
 #define FIELDS_context_token(F, L, R) /* a context as a client carries it, before its checksum */ \
     F (U8, format, 1, 1)                                                                          \
     F (U64, key_hash, 0, UINT64_MAX)                                                              \

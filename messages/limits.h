@@ -14,6 +14,8 @@
 #define LIMIT_TTL_S 315360000u                /* ten years */
 #define LIMIT_FIELD_BYTES 255u                /* the name of a field of a key */
 #define LIMIT_FIELDS_COUNT 1000u              /* of a key, by client puts */
+#define LIMIT_CHANGES_COUNT 4096u             /* of one `write` */
+#define LIMIT_READ_SHARES_BYTES (512u << 10)  /* of the shares that a client's context carries */
 #define LIMIT_COUNT_MOST (1ll << 53)          /* of a share of a count, either way */
 #define LIMIT_TICKET_BYTES 64u                /* of an add */
 #define LIMIT_TICKETS_COUNT (1u << 24)        /* that a node remembers: 2 MiB */
@@ -24,7 +26,9 @@
 
 /* Versions: far above the limits of client puts, because a replica must accept others' states. */
 #define LIMIT_ENTRIES_COUNT 65536u
-#define LIMIT_SIBLINGS_COUNT 65536u
+#define LIMIT_VERSIONS_COUNT 65536u /* up to which a client's write lets a key grow */
+/*  Of n separated homes and a hint, each at that limit. */
+#define LIMIT_SIBLINGS_COUNT ((LIMIT_N + 1) * LIMIT_VERSIONS_COUNT)
 /* Before a put, a key's siblings total less than this times limits/value. */
 #define LIMIT_SIBLINGS_VALUES 4u
 /* The siblings of n separated homes, each at its limit, and their contexts. */

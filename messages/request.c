@@ -24,6 +24,7 @@
 #define READS (BIT (r) | BIT (strict) | BIT (floor) | BIT (explain))
 #define WRITES (BIT (w) | BIT (strict) | BIT (put_id) | BIT (explain) | BIT (until))
 
+#define ENDS (BIT (ttl) | BIT (ttl_ms) | BIT (ends))
 #define LISTS (BIT (join) | BIT (leave) | BIT (lose))
 #define LEAST_WEIGHT 0.01 /* of a node, as its configuration may have it */
 #define MOST_WEIGHT 100.0
@@ -37,8 +38,10 @@ typedef struct {
 
 static const op_row_t s_ops[] = {
     [OP_PING] = {"ping", 0, 0},
-    [OP_GET] = {"get", BIT (key), READS | BIT (whole) | BIT (field) | BIT (fields)},
-    [OP_PUT] = {"put", BIT (key) | BIT (value), BIT (context) | BIT (ttl) | BIT (field) | WRITES},
+    [OP_GET] = {"get", BIT (key),
+                READS | BIT (whole) | BIT (field) | BIT (fields) | BIT (times) | BIT (newest)},
+    [OP_PUT] = {"put", BIT (key) | BIT (value),
+                BIT (context) | BIT (ttl) | BIT (keep_ttl) | BIT (field) | WRITES},
     [OP_DELETE] = {"delete", BIT (key) | BIT (context), BIT (field) | WRITES},
     [OP_KEYS] = {"keys", BIT (partition), BIT (after) | BIT (limit) | BIT (prefix)},
     [OP_INSPECT] = {"inspect", BIT (key), 0},
@@ -54,8 +57,13 @@ static const op_row_t s_ops[] = {
     [OP_EVENTS] = {"events", 0, BIT (since) | BIT (limit)},
     [OP_RESTORE] = {"restore", BIT (key) | BIT (object), WRITES & ~BIT (put_id)},
     [OP_ADD] = {"add", BIT (key),
-                BIT (field) | BIT (amount) | BIT (ticket) | (WRITES & ~BIT (put_id))},
+                BIT (field) | BIT (amount) | BIT (ticket) | ENDS | (WRITES & ~BIT (put_id))},
     [OP_COMPACT] = {"compact", 0, BIT (watch)},
+    [OP_WRITE] = {"write", BIT (key) | BIT (changes),
+                  BIT (context) | BIT (ticket) | ENDS | BIT (persist) | BIT (keep_ttl) | WRITES},
+    [OP_EXPIRE] = {"expire", BIT (key), ENDS | WRITES},
+    [OP_PERSIST] = {"persist", BIT (key), WRITES},
+    [OP_TTL] = {"ttl", BIT (key), READS | BIT (field)},
 };
 _Static_assert(sizeof s_ops / sizeof s_ops[0] == OP_COUNT, "a row for each op");
 
@@ -130,7 +138,7 @@ static int s_needed_number (reading_t *self, const field_t *field)
     if (field->kind == KIND_I64)
         return s_wrong (self, "%s: an integer from -%llu to %llu is needed", field->name,
                         (unsigned long long) field->most, (unsigned long long) field->most);
-    if (field->most < UINT32_MAX)
+    if (field->most != UINT32_MAX && field->most != UINT64_MAX)
         return s_wrong (self, "%s: an integer from %llu to %llu is needed", field->name,
                         (unsigned long long) field->least, (unsigned long long) field->most);
     return s_wrong (self, "%s: an integer of %llu or more is needed", field->name,
@@ -271,23 +279,37 @@ static int s_find_op (reading_t *self)
 
 /* ---- fields ---- */
 
-/*  A new node for `plan`: a map with only a candidate's fields, and at least a name. */
-static bool s_read_candidate (msgpack_object value, candidate_t *candidate)
+/*  A map inside the request, with only the fields of its record. */
+static int s_read_map (reading_t *self, const schema_t *schema, msgpack_object value, void *item,
+                       uint64_t *has)
 {
     if (value.type != MSGPACK_OBJECT_MAP)
-        return false;
+        return s_wrong (self, "a map is needed");
     for (size_t i = 0; i < value.via.map.size; i++) {
         const msgpack_object_kv *pair = &value.via.map.ptr[i];
         if (pair->key.type != MSGPACK_OBJECT_STR)
-            return false;
+            return s_wrong (self, "a field's name is not a str");
+        char quoted[QUOTE_TEXT_BYTES];
         size_t index = 0;
         const field_t *field =
-            codec_field (&candidate_schema, pair->key.via.str.ptr, pair->key.via.str.size, &index);
-        if (field == NULL || codec_has (&candidate_schema, candidate, index) ||
-            codec_value (field, &pair->val, codec_member (field, candidate)) != NULL)
-            return false;
-        candidate->has |= (uint64_t) 1 << index;
+            codec_field (schema, pair->key.via.str.ptr, pair->key.via.str.size, &index);
+        if (field == NULL)
+            return s_wrong (self, "%s: a %s has no such field", s_quote (pair->key.via.str, quoted),
+                            schema->name);
+        if (codec_has (schema, item, index))
+            return s_wrong (self, "%s: it is given twice", field->name);
+        if (codec_value (field, &pair->val, codec_member (field, item)) != NULL)
+            return s_needed (self, field);
+        *has |= (uint64_t) 1 << index;
     }
+    return 0;
+}
+
+/*  A new node for `plan`, which has at least a name. */
+static bool s_read_candidate (reading_t *self, msgpack_object value, candidate_t *candidate)
+{
+    if (s_read_map (self, &candidate_schema, value, candidate, &candidate->has) != 0)
+        return false;
     bool weighs = HAS (candidate, candidate, weight);
     return HAS (candidate, candidate, name) &&
            (!weighs || (candidate->weight >= LEAST_WEIGHT && candidate->weight <= MOST_WEIGHT));
@@ -309,7 +331,7 @@ static int s_read_list (reading_t *self, const field_t *field, msgpack_object va
     for (size_t i = 0; valid && i < list.count; i++) {
         msgpack_object item = value.via.array.ptr[i];
         void *place = codec_list_item (field->of, list, i);
-        valid = candidates ? s_read_candidate (item, place)
+        valid = candidates ? s_read_candidate (self, item, place)
                            : codec_value (field->of->fields, &item, place) == NULL;
     }
     if (valid)
@@ -319,6 +341,51 @@ static int s_read_list (reading_t *self, const field_t *field, msgpack_object va
                                  "number from 0.01 to 100) is needed, each with a name"
                                : "%s: an array of names (str of 1 to 255 bytes) is needed",
                     field->name);
+}
+
+/*  The fields that a change takes, by its op; 0: there is no such op. */
+static uint64_t s_change_fields (bytes_t op)
+{
+    uint64_t all = CODEC_BIT (change, op) | CODEC_BIT (change, field);
+    if (bytes_equal (op, bytes_text ("put")))
+        return all | CODEC_BIT (change, value) | CODEC_BIT (change, ttl);
+    if (bytes_equal (op, bytes_text ("add")))
+        return all | CODEC_BIT (change, amount);
+    return bytes_equal (op, bytes_text ("delete")) ? all : 0;
+}
+
+static int s_read_change (reading_t *self, msgpack_object value, change_t *change)
+{
+    if (s_read_map (self, &change_schema, value, change, &change->has) != 0)
+        return -1;
+    uint64_t known = s_change_fields (change->op), others = change->has & ~known;
+    if (known == 0)
+        return s_wrong (self, "op: put, delete or add is needed");
+    if (others != 0)
+        return s_wrong (self, "%s: `%.*s` has no such field",
+                        change_schema.fields[__builtin_ctzll (others)].name, (int) change->op.size,
+                        (const char *) change->op.data);
+    if ((known & CODEC_BIT (change, value)) && !HAS (change, change, value) &&
+        !HAS (change, change, field))
+        return s_wrong (self, "value: it is missing; `put` needs it");
+    return 0;
+}
+
+/*  The request owns the list, even after an error. */
+static int s_read_changes (reading_t *self, msgpack_object value)
+{
+    change_list_t *changes = &self->request->changes;
+    if (value.type != MSGPACK_OBJECT_ARRAY || value.via.array.size == 0 ||
+        value.via.array.size > LIMIT_CHANGES_COUNT)
+        return s_wrong (self, "changes: an array of 1 to %u maps is needed", LIMIT_CHANGES_COUNT);
+    changes->count = value.via.array.size;
+    changes->items = memory_new (changes->count, sizeof *changes->items);
+    char why[LIMIT_SENTENCE_BYTES];
+    reading_t item = {.why = why, .size = sizeof why};
+    for (size_t i = 0; i < changes->count; i++)
+        if (s_read_change (&item, value.via.array.ptr[i], &changes->items[i]) != 0)
+            return s_wrong (self, "changes[%zu]: %s", i, why);
+    return 0;
 }
 
 /*  Fields that take one of a few words. */
@@ -346,7 +413,8 @@ static int s_read_field (reading_t *self, const msgpack_object_kv *pair)
                         self->row->name);
     if (field->kind == KIND_LIST) {
         self->request->has |= bit;
-        return s_read_list (self, field, pair->val);
+        return bit == BIT (changes) ? s_read_changes (self, pair->val)
+                                    : s_read_list (self, field, pair->val);
     }
     if (bit == BIT (id)) /* kept by s_find_id, if it could be */
         return HAS (request, self->request, id) ? 0 : s_needed (self, field);
@@ -354,6 +422,17 @@ static int s_read_field (reading_t *self, const msgpack_object_kv *pair)
         return s_needed (self, field);
     self->request->has |= bit;
     return s_check_word (self, field, bit);
+}
+
+/*  Refuses a second one of these fields. */
+static int s_at_most_one (reading_t *self, uint64_t given)
+{
+    uint64_t others = given & (given - 1);
+    if (others == 0)
+        return 0;
+    return s_wrong (self, "%s: it cannot be combined with `%s`",
+                    request_schema.fields[__builtin_ctzll (others)].name,
+                    request_schema.fields[__builtin_ctzll (given)].name);
 }
 
 static int s_read_fields (reading_t *self)
@@ -369,6 +448,15 @@ static int s_read_fields (reading_t *self)
     }
     if (HAS (request, self->request, rate) && missing == (BIT (work) | BIT (state)))
         missing = 0; /* only the rate changes */
+    const request_t *request = self->request;
+    uint64_t ends = (request->has & ENDS) | (request->persist ? BIT (persist) : 0) |
+                    (request->keep_ttl ? BIT (keep_ttl) : 0);
+    uint64_t shown = request->times ? BIT (times) : request->newest ? BIT (newest) : 0;
+    if (s_at_most_one (self, ends) != 0 ||
+        (request->whole && s_at_most_one (self, BIT (whole) | shown) != 0))
+        return -1;
+    if (self->row == &s_ops[OP_EXPIRE] && ends == 0)
+        missing |= BIT (ttl);
     if (missing != 0)
         return s_wrong (self, "%s: it is missing; `%s` needs it",
                         request_schema.fields[__builtin_ctzll (missing)].name, self->row->name);

@@ -29,7 +29,11 @@
     OP (BACKUP, backup)         \
     OP (RESTORE, restore)       \
     OP (ADD, add)               \
-    OP (COMPACT, compact)
+    OP (COMPACT, compact) \
+    OP (WRITE, write) \
+    OP (EXPIRE, expire) \
+    OP (PERSIST, persist) \
+    OP (TTL, ttl)
 
 #define OP(upper, lower) OP_##upper,
 typedef enum { OPS (OP) OP_COUNT } op_t;

@@ -16,7 +16,7 @@ static void s_write (sim_t *sim, records_t *holdings, uint32_t key)
     uint32_t event = history_add_change (&sim->history, key, false, NULL);
     if (event == NO_CHANGE)
         return;
-    change_t *change = &sim->history.changes[event];
+    past_write_t *change = &sim->history.changes[event];
     change->value = history_value (event, key, HISTORY_VALUE_BYTES + sim->plan.value_bytes / 2);
     change->w = change->acked_w = 1;
     change->sent = 1;

@@ -71,7 +71,7 @@ uint32_t history_add_change (history_t *self, uint32_t key, bool remove, const k
 {
     if (self->changes_count == self->changes_most)
         return NO_CHANGE;
-    change_t *change = &self->changes[self->changes_count];
+    past_write_t *change = &self->changes[self->changes_count];
     change->key = key;
     change->remove = remove;
     change->known = set_copy (self, basis ? basis->shown : NULL);
@@ -135,23 +135,23 @@ const knowledge_t *history_recall (history_t *self, rng_t *rng, uint32_t key, ui
     return found->context.size > 0 ? found : NULL;
 }
 
-bool history_is_promised (const change_t *change)
+bool history_is_promised (const past_write_t *change)
 {
     return change->acked_us > 0 && !change->forfeit;
 }
 
-bool history_is_single (const change_t *change)
+bool history_is_single (const past_write_t *change)
 {
     return change->sent == 1 && !change->twin;
 }
 
-bool history_reads (const call_t *get, const change_t *change)
+bool history_reads (const call_t *get, const past_write_t *change)
 {
     return get->key == change->key &&
            (get->fields || get->field == change->field || change->remove);
 }
 
-bool history_is_void (const change_t *change)
+bool history_is_void (const past_write_t *change)
 {
     return change->refused >= change->sent;
 }
@@ -184,7 +184,7 @@ bool history_precedes (instant_t a, instant_t b)
 /*  Whether a newer write of the key may have replaced it. */
 static bool s_is_beaten (const history_t *self, uint32_t event)
 {
-    const change_t *change = &self->changes[event];
+    const past_write_t *change = &self->changes[event];
     for (uint32_t i = 0; i < self->changes_count; i++)
         if (i != event && self->changes[i].key == change->key &&
             history_precedes (change->first, self->changes[i].last))
@@ -195,9 +195,9 @@ static bool s_is_beaten (const history_t *self, uint32_t event)
 /*  Whether a context may cover the put without having been shown it, because it had expired. */
 static bool s_is_covered (const history_t *self, uint32_t event)
 {
-    const change_t *change = &self->changes[event];
+    const past_write_t *change = &self->changes[event];
     for (uint32_t i = 0; change->ttl_s > 0 && i < self->changes_count; i++) {
-        const change_t *other = &self->changes[i];
+        const past_write_t *other = &self->changes[i];
         if (other->key == change->key && event < other->elapsed.count &&
             change->first_end_ms <= other->elapsed.passed_ms && !history_is_void (other))
             return true;

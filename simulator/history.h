@@ -67,7 +67,7 @@ typedef struct {
     uint64_t first_end_ms; /* the earliest expiry, by the clocks of the nodes that took the put */
     uint64_t last_end_ms;  /* the latest such expiry */
     elapsed_t elapsed;     /* of the knowledge that it is based on */
-} change_t;
+} past_write_t;
 
 /*  One request frame to one node. Its index plus one is its id. */
 typedef struct {
@@ -110,7 +110,7 @@ typedef struct {
 typedef struct {
     bool latest;  /* the last write wins */
     size_t words; /* of a set */
-    change_t *changes;
+    past_write_t *changes;
     uint32_t changes_count;
     uint32_t changes_most;
     call_t *attempts;
@@ -140,13 +140,13 @@ void history_learn (history_t *self, rng_t *rng, uint32_t key, uint32_t client, 
 const knowledge_t *history_recall (history_t *self, rng_t *rng, uint32_t key, uint32_t client);
 
 /*  Whether the change was acknowledged, and enough of its disks remain. */
-bool history_is_promised (const change_t *change);
+bool history_is_promised (const past_write_t *change);
 /*  Whether it cannot have made two versions: it was sent once, and minted in one place. */
-bool history_is_single (const change_t *change);
+bool history_is_single (const past_write_t *change);
 /*  Whether the get reads a value that the change puts or replaces. */
-bool history_reads (const call_t *get, const change_t *change);
+bool history_reads (const call_t *get, const past_write_t *change);
 /*  Whether each attempt of the change was refused. Then it must never have an effect. */
-bool history_is_void (const change_t *change);
+bool history_is_void (const past_write_t *change);
 bool history_precedes (instant_t a, instant_t b);
 /*  The put with that value, or NO_CHANGE. */
 uint32_t history_put (const history_t *self, bytes_t value);

@@ -67,7 +67,7 @@ static void s_describe_write (const sim_t *sim, const request_spec_t *spec, cons
     uint64_t until_ms = s_until (sim, spec, node);
     if (until_ms > 0)
         GIVE (request, request, until, until_ms);
-    const change_t *change = &sim->history.changes[spec->change];
+    const past_write_t *change = &sim->history.changes[spec->change];
     if (!change->remove)
         GIVE (request, request, value, bytes_view (change->value.data, change->value.size));
     if (change->ttl_s > 0)
@@ -298,7 +298,7 @@ static uint32_t s_new_change (sim_t *sim, uint32_t client, uint32_t key, bool re
     uint32_t index = history_add_change (&sim->history, key, remove, basis);
     if (index == NO_CHANGE)
         return index;
-    change_t *change = &sim->history.changes[index];
+    past_write_t *change = &sim->history.changes[index];
     change->w = s_quorum (sim, self, sim->plan.settings.w);
     change->strict = rng_below (&self->rng, 2) == 0;
     /* The others must have it when the removed node halts. */

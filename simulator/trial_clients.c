@@ -103,7 +103,7 @@ static void s_begin_write (sim_t *sim, uint32_t client, status_t status)
     uint32_t index = history_add_change (&sim->history, key, remove, basis);
     if (index == NO_CHANGE)
         return;
-    change_t *change = &sim->history.changes[index];
+    past_write_t *change = &sim->history.changes[index];
     change->w = sim->nodes[self->home].settings.w;
     change->has_put_id = true;
     for (size_t i = 0; i < sizeof change->put_id; i++)

@@ -10,12 +10,14 @@ libcore_a_SOURCES += \
 	%D%/coordinator_state.h \
 	%D%/counters.c %D%/counters.h \
 	%D%/delegate.c %D%/delegate.h \
+	%D%/edits.c %D%/edits.h \
 	%D%/fanout.c %D%/fanout.h \
 	%D%/fence.c %D%/fence.h \
 	%D%/get.c %D%/get.h \
 	%D%/hedge.c %D%/hedge.h \
 	%D%/inspect.c %D%/inspect.h \
 	%D%/keys.c %D%/keys.h \
+	%D%/lookup.c %D%/lookup.h \
 	%D%/memory_budget.c %D%/memory_budget.h \
 	%D%/operation.c %D%/operation.h \
 	%D%/peer_health.c %D%/peer_health.h \

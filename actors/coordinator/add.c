@@ -1,6 +1,9 @@
 /*  add.c - see add.h. */
 #include "add.h"
 
+#include <stdlib.h>
+
+#include "core/capabilities.h"
 #include "core/ticket.h"
 #include "fence.h"
 #include "reply.h"
@@ -9,8 +12,8 @@ bool add_open (coordinator_t *self, operation_t *operation, const request_t *req
                effects_t *effects)
 {
     ticket_t ticket;
-    operation->novel = true;
-    operation->amount = HAS (request, request, amount) ? request->amount : 1;
+    operation->needs |= CAPABILITY_TYPES;
+    operation->amount = HAS (request, request, amount) && !operation->several ? request->amount : 1;
     self->counters.adds += operation->amount != 0;
     if (!HAS (request, request, ticket) || operation->amount == 0)
         return true;
@@ -80,9 +83,12 @@ void add_describe (const operation_t *operation, mint_t *mint)
     mint->ticket = bytes_copy (operation->ticket.data, operation->ticket.size);
 }
 
-void add_note (operation_t *operation, const mint_reply_t *reply)
+void add_note (operation_t *operation, mint_reply_t *reply)
 {
     operation->count = reply->sum;
+    free (operation->counts.items);
+    operation->counts = reply->counts;
+    reply->counts = (count_list_t){0};
     bytes_clear (&operation->next_ticket);
     operation->next_ticket = bytes_copy (reply->ticket.data, reply->ticket.size);
 }

@@ -37,8 +37,8 @@ void add_describe (const operation_t *operation, mint_t *mint);
 bool add_take_ticket (coordinator_t *self, operation_t *operation, const attempt_state_t *home,
                       mint_reply_t *reply, uint64_t now_us, effects_t *effects);
 
-/*  Keeps the count and the next ticket for the client. */
-void add_note (operation_t *operation, const mint_reply_t *reply);
+/*  Takes the counts and the next ticket for the client. */
+void add_note (operation_t *operation, mint_reply_t *reply);
 
 /*  Whether the home was asked to count and became unreachable. The client then has its answer. */
 bool add_is_lost (coordinator_t *self, operation_t *operation, effects_t *effects);

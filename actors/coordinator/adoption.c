@@ -5,10 +5,12 @@
 #include "core/capabilities.h"
 #include "reply.h"
 
-/*  Whether the operation needs a capability that is not in use yet. */
-static bool s_needs (const coordinator_t *self, const operation_t *operation)
+/*  The capabilities that the operation needs, and that are not in use yet. Shares in a context
+ *  leave marks. */
+static uint32_t s_needs (const coordinator_t *self, const operation_t *operation)
 {
-    return operation->novel && !(ring_identity (self->ring)->used & CAPABILITY_TYPES);
+    uint32_t needs = operation->needs | (operation->shares.size > 0 ? CAPABILITY_CHANGES : 0);
+    return needs == 0 ? 0 : needs & ~ring_identity (self->ring)->used;
 }
 
 bool adoption_refuses (coordinator_t *self, operation_t *operation, bool patient, uint64_t now_us,
@@ -17,12 +19,18 @@ bool adoption_refuses (coordinator_t *self, operation_t *operation, bool patient
     bool asked = false;
     if (!s_needs (self, operation))
         return false;
-    const member_t *older = ring_lacking (self->ring, CAPABILITY_TYPES, &asked);
+    if (!(operation->needs & CAPABILITY_CHANGES) &&
+        ring_lacking (self->ring, CAPABILITY_CHANGES, &asked) != NULL && !asked)
+        bytes_clear (&operation->shares); /* a count is deleted as the older release does it */
+    const member_t *older = ring_lacking (self->ring, s_needs (self, operation), &asked);
     if (older == NULL || asked || (patient && attempts_is_awaited (self, older->node, now_us)))
         return false;
     reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
-                   "ttl, fields and counts need support on all members, and %.*s has not confirmed "
+                   "%s need support on all members, and %.*s has not confirmed "
                    "it: start or upgrade that node; nothing was stored",
+                   operation->needs & CAPABILITY_CHANGES
+                       ? "the end of a key and writes with several changes"
+                       : "ttl, fields and counts",
                    (int) older->name.size, (const char *) older->name.data);
     return true;
 }
@@ -32,7 +40,7 @@ bool adoption_waits (const coordinator_t *self, const operation_t *operation, ef
     if (!s_needs (self, operation))
         return false;
     message_t *message = message_new (MESSAGE_use_capabilities);
-    message->use_capabilities.capabilities = CAPABILITY_TYPES;
+    message->use_capabilities.capabilities = s_needs (self, operation);
     effects_send_here (effects, ROLE_GOSSIP, &message);
     return true;
 }

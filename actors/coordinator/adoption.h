@@ -1,4 +1,4 @@
-/*  adoption.h - holds back values that end, fields and counts until all members support them
+/*  adoption.h - holds back writes of a newer kind until all members support them
  *  (core/capabilities.h). A member of the previous release would lose them.
  *
  *  The first such write of a cluster waits until this node's gossip has recorded them as in use.

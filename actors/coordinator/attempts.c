@@ -154,7 +154,7 @@ static uint64_t s_flush_timeout (const coordinator_t *self, uint64_t node)
 static uint64_t s_timeout (const coordinator_t *self, uint64_t node, const message_t *message)
 {
     bool mint = message->type == MESSAGE_mint;
-    uint64_t bytes = mint ? message->mint.value.size : 0;
+    uint64_t bytes = mint ? message->mint.value.size + message->mint.found.size : 0;
     if (message->type == MESSAGE_replicate)
         bytes = message->replicate.state.size;
     uint64_t more_us = bytes / BYTES_A_US + self->bytes / QUEUED_A_US;

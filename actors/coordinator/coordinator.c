@@ -14,7 +14,9 @@
 #include "background.h"
 #include "memory_budget.h"
 #include "delegate.h"
+#include "edits.h"
 #include "get.h"
+#include "core/capabilities.h"
 #include "core/hash.h"
 #include "inspect.h"
 #include "keys.h"
@@ -128,7 +130,24 @@ static bool s_in_time (coordinator_t *self, const request_t *request, const even
     return false;
 }
 
-/*  Checks the sizes of key, field and value. False: the client has its refusal. */
+/*  Checks the sizes of a field's name and of a value. False: the client has its refusal. */
+static bool s_pair_fits (coordinator_t *self, const request_t *request, bytes_t field,
+                         bytes_t value, bytes_t client, effects_t *effects)
+{
+    if (field.size > LIMIT_FIELD_BYTES)
+        reply_refusal (self, client, request->id, effects, STATUS_TOO_LARGE,
+                       "the field's name has %zu bytes, but the limit is %u", field.size,
+                       LIMIT_FIELD_BYTES);
+    else if (value.size > self->settings.value_bytes)
+        reply_refusal (self, client, request->id, effects, STATUS_TOO_LARGE,
+                       "the value has %zu bytes, but the setting limits/value allows only %llu",
+                       value.size, (unsigned long long) self->settings.value_bytes);
+    else
+        return true;
+    return false;
+}
+
+/*  Likewise of the key, and of all fields and values. */
 static bool s_sizes_fit (coordinator_t *self, const request_t *request, bytes_t client,
                          effects_t *effects)
 {
@@ -138,19 +157,12 @@ static bool s_sizes_fit (coordinator_t *self, const request_t *request, bytes_t 
                        LIMIT_KEY_BYTES);
         return false;
     }
-    if (HAS (request, request, field) && request->field.size > LIMIT_FIELD_BYTES) {
-        reply_refusal (self, client, request->id, effects, STATUS_TOO_LARGE,
-                       "the field's name has %zu bytes, but the limit is %u", request->field.size,
-                       LIMIT_FIELD_BYTES);
-        return false;
+    for (size_t i = 0; i < request->changes.count; i++) {
+        const change_t *change = &request->changes.items[i];
+        if (!s_pair_fits (self, request, change->field, change->value, client, effects))
+            return false;
     }
-    if (HAS (request, request, value) && request->value.size > self->settings.value_bytes) {
-        reply_refusal (self, client, request->id, effects, STATUS_TOO_LARGE,
-                       "the value has %zu bytes, but the setting limits/value allows only %llu",
-                       request->value.size, (unsigned long long) self->settings.value_bytes);
-        return false;
-    }
-    return true;
+    return s_pair_fits (self, request, request->field, request->value, client, effects);
 }
 
 /*  Opens the request's contexts into the operation. */
@@ -169,6 +181,10 @@ static bool s_contexts_open (coordinator_t *self, const request_t *request, oper
         operation->hlc = seen.hlc;
     operation->hidden = seen.hidden > floor.hidden ? seen.hidden : floor.hidden;
     operation->seen_fields = seen.fields;
+    operation->seen_ends = seen.ends;
+    operation->over = seen.over;
+    if (seen.shares.size > 0)
+        operation->shares = operation_keep (operation, seen.shares);
     if (bad == NULL)
         return true;
     reply_failure (self, operation, effects, STATUS_BAD_CONTEXT,
@@ -223,8 +239,9 @@ static bool s_page_fits (coordinator_t *self, const request_t *request, operatio
     return true;
 }
 
-/*  The time of a write under last-write-wins: this node's clock, and later than the previous write.
- *  It is fixed once, so a home that mints late makes no newer version than the acknowledged one. */
+/*  The time of a write under last-write-wins, or with an end of the key: this node's clock, and
+ *  later than the previous write. It is fixed once, so a home that mints late makes no newer
+ *  version than the acknowledged one. */
 static uint64_t s_time (coordinator_t *self, const event_t *event)
 {
     uint64_t now = hlc_at (event->wall_ms, event->wall_us), last = self->write_hlc;
@@ -234,11 +251,14 @@ static uint64_t s_time (coordinator_t *self, const event_t *event)
     return self->write_hlc;
 }
 
-static operation_t *s_operation (coordinator_t *self, op_t op, const request_t *request,
+static operation_t *s_operation (coordinator_t *self, op_t asked, const request_t *request,
                                  const event_t *event)
 {
     bool latest = self->settings.policy == POLICY_LAST_WRITE_WINS;
+    op_t op = asked == OP_TTL ? OP_GET : edits_op (asked, request);
     operation_t *operation = operation_new (&self->spares, op);
+    operation->asked = asked;
+    operation->several = edits_are_needed (asked, request);
     uint32_t timeout_ms =
         HAS (request, request, timeout) ? request->timeout : self->settings.timeout_ms;
     operation->client = operation_keep (operation, event->client);
@@ -253,7 +273,10 @@ static operation_t *s_operation (coordinator_t *self, op_t op, const request_t *
         operation->request = bytes_share (event->frame);
     operation->has_floor = HAS (request, request, floor);
     operation->whole = HAS (request, request, whole) && request->whole;
-    operation->fields = operation->whole || (HAS (request, request, fields) && request->fields);
+    operation->fields =
+        operation->whole || request->fields || (asked == OP_TTL && request->field.size == 0);
+    operation->times = request->times || asked == OP_TTL;
+    operation->newest = request->newest;
     if (HAS (request, request, key)) {
         operation->key = operation_keep (operation, request->key);
         operation->hash = hash_bytes (operation->key);
@@ -261,14 +284,15 @@ static operation_t *s_operation (coordinator_t *self, op_t op, const request_t *
     }
     if (HAS (request, request, field))
         operation->field = operation_keep (operation, request->field);
-    if (HAS (request, request, value))
+    if (HAS (request, request, value) && !operation->several)
         operation->value = bytes_share_part (event->frame, request->value);
-    if (HAS (request, request, put_id) && (op == OP_PUT || latest))
+    if (HAS (request, request, put_id) && (op == OP_PUT || latest || operation->several))
         operation->put_id = operation_keep (operation, request->put_id);
     if (HAS (request, request, ttl))
         operation->ends = event->wall_ms + request->ttl * (uint64_t) 1000;
-    operation->novel = HAS (request, request, ttl) || (op != OP_GET && operation->field.size > 0);
-    if (latest && (op == OP_PUT || op == OP_DELETE))
+    if (HAS (request, request, ttl) || (op != OP_GET && operation->field.size > 0))
+        operation->needs = CAPABILITY_TYPES;
+    if (operation->several || (latest && (op == OP_PUT || op == OP_DELETE)))
         operation->hlc = s_time (self, event);
     return operation;
 }
@@ -297,6 +321,8 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
         return true;
     if (HAS (request, request, object) && !restore_take (self, operation, request, effects))
         return true;
+    if (operation->several && !edits_take (self, operation, request, effects))
+        return true;
     if (operation->op == OP_ADD && !add_open (self, operation, request, effects))
         return true;
     /* clang-format on */
@@ -318,8 +344,7 @@ static void s_start (coordinator_t *self, op_t op, const request_t *request, con
                        "this node is stopping; ask another one");
         return;
     }
-    /* `restore` writes its state as a put does. */
-    operation_t *operation = s_operation (self, op == OP_RESTORE ? OP_PUT : op, request, event);
+    operation_t *operation = s_operation (self, op, request, event);
     if (HAS (request, request, key) && op != OP_INSPECT)
         throttle_arrived (&self->throttle);
     bool allowed =
@@ -404,7 +429,8 @@ static void s_answered (coordinator_t *self, uint64_t id, const event_t *event, 
     else if (message->type == MESSAGE_delegated_reply && operation->op >= OP_EVENTS)
         over = delegate_take_reply (self, operation, message, effects);
     else if (put &&
-             (message->type == MESSAGE_mint_reply || message->type == MESSAGE_replicate_reply))
+             (message->type == MESSAGE_mint_reply || message->type == MESSAGE_replicate_reply ||
+              message->type == MESSAGE_read_reply))
         over = put_reply (self, operation, message, now_us, effects);
     if (over)
         s_leave (self, operation);

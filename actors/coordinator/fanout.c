@@ -5,7 +5,7 @@
 #include "memory_budget.h"
 #include "fence.h"
 #include "core/hash.h"
-#include "core/object.h"
+#include "core/changes.h"
 
 static message_t *s_message (const coordinator_t *self, const operation_t *operation, uint8_t slot,
                              uint64_t node, bool hint, uint64_t now_us)
@@ -73,27 +73,31 @@ void fanout_state (coordinator_t *self, operation_t *operation, uint64_t now_us,
             s_cover (self, operation, slot, now_us, effects);
 }
 
-/*  Removes twins of this put's version from both states. The client may know only this version, and
- *  a twin would come back when it deletes the value. If another coordinator handles the same put,
- *  it does likewise, so both keep the first of the two versions. */
+/*  Whether a sibling of the merged state is a twin of a version in `ours`, and is to go. The client
+ *  may know only that version, and a twin would come back when it deletes the value. If another
+ *  coordinator handles the same put, it does likewise, so both keep the first of the two. */
+static bool s_is_twin (const operation_t *operation, const object_t *ours, const object_t *both,
+                       const sibling_t *sibling)
+{
+    if (!changes_made (sibling, operation->put_id) ||
+        (!operation->several && !bytes_equal (sibling->field, operation->field)))
+        return false;
+    uint8_t flags = sibling->flags & SIBLING_END ? sibling->flags : 0;
+    const sibling_t *held = object_find_put (ours, sibling->field, sibling->put_id, flags);
+    int order = held != NULL ? context_compare_dots (sibling->dot, held->dot) : 0;
+    bool there = false;
+    for (size_t i = 0; i < both->siblings.count && order > 0; i++)
+        there = there || context_compare_dots (both->siblings.items[i].dot, held->dot) == 0;
+    return order != 0 && (operation->own_id || there);
+}
+
 static void s_drop_twins (const operation_t *operation, const object_t *ours, object_t *both)
 {
-    const sibling_t *held = object_find_put (ours, operation->field, operation->put_id, 0);
-    if (held == NULL)
-        return;
     sibling_list_t *siblings = &both->siblings;
-    bool there = false;
-    for (size_t i = 0; i < siblings->count; i++)
-        there = there || context_compare_dots (siblings->items[i].dot, held->dot) == 0;
     size_t count = 0;
-    for (size_t i = 0; i < siblings->count; i++) {
-        const sibling_t *sibling = &siblings->items[i];
-        int order = context_compare_dots (sibling->dot, held->dot);
-        bool twin = order != 0 && bytes_equal (sibling->put_id, operation->put_id) &&
-                    bytes_equal (sibling->field, operation->field);
-        if (!twin || !(operation->own_id || (there && order > 0)))
-            siblings->items[count++] = *sibling;
-    }
+    for (size_t i = 0; i < siblings->count; i++)
+        if (!s_is_twin (operation, ours, both, &siblings->items[i]))
+            siblings->items[count++] = siblings->items[i];
     siblings->count = count;
 }
 

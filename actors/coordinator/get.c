@@ -10,7 +10,8 @@
 #include "fence.h"
 #include "values.h"
 #include "core/hash.h"
-#include "core/share.h"
+#include "core/key_end.h"
+#include "core/mark.h"
 
 #define LATE_US 200000u /* from the start: how long read repair waits for late answers */
 #define ASK_ALL_ONE_IN 10u
@@ -109,34 +110,65 @@ static uint64_t s_time_ms (const coordinator_t *self, const operation_t *operati
     return operation->hidden > self->wall_ms ? operation->hidden : self->wall_ms;
 }
 
-/*  The context of the reply, which covers the values shown. Without fields, that is the whole
- *  key. */
-static bytes_t s_context (const operation_t *operation, const object_t *object, uint64_t hidden)
+/*  The context of the reply, which covers the values shown. Without fields, or if the key is over,
+ *  that is the whole key. */
+static bytes_t s_context (const operation_t *operation, const object_t *object,
+                          const reader_view_t *view, uint64_t ends_ms)
 {
-    bool fields = operation->field.size > 0 || object_has_fields (object);
-    seen_times_t seen = {.hlc = object_hlc (object), .hidden = hidden, .fields = fields};
-    if (!fields || operation->fields)
-        return context_seal (&object->context, operation->hash, seen);
-    context_t shown;
-    context_restrict (&object->context, operation->field, &shown);
+    seen_times_t seen = {.hlc = object_hlc (object),
+                         .hidden = view->hidden,
+                         .fields = operation->field.size > 0 || object_has_fields (object),
+                         .over = key_end_is_over (object, view->wall_ms),
+                         .ends = ends_ms};
+    bool whole = !seen.fields || operation->fields || seen.over;
+    context_t shown = object->context;
+    if (!whole)
+        context_restrict (&object->context, operation->field, &shown);
+    seen.shares = mark_carry (object, whole ? NULL : &operation->field);
     bytes_t blob = context_seal (&shown, operation->hash, seen);
-    context_clear (&shown);
+    bytes_clear (&seen.shares);
+    if (!whole)
+        context_clear (&shown);
     return blob;
 }
 
-/*  Puts the requested values into the reply. Returns the latest end of a hidden value. */
-static uint64_t s_show (const coordinator_t *self, const operation_t *operation,
-                        const object_t *object, get_reply_t *got)
+/*  Puts the requested values, their times and their context into the reply. Returns whether there
+ *  are any. */
+static bool s_show (const coordinator_t *self, const operation_t *operation, const object_t *object,
+                    get_reply_t *got)
 {
-    uint64_t wall_ms = s_time_ms (self, operation), latest = operation->hidden;
-    uint64_t hidden = values_show (object, operation->field, wall_ms, &got->values);
-    latest = hidden > latest ? hidden : latest;
-    int64_t count;
-    if (share_sum (object, operation->field, &count))
-        GIVE (get_reply, got, count, count);
+    reader_view_t view = {.wall_ms = s_time_ms (self, operation),
+                          .newest = operation->newest,
+                          .times = operation->times,
+                          .hidden = operation->hidden};
+    uint64_t ends_ms =
+        view.times ? key_end_last (object, operation->fields ? NULL : &operation->field) : 0;
+    if (ends_ms > view.wall_ms && ends_ms < UINT64_MAX) {
+        GIVE (get_reply, got, ends, ends_ms);
+        GIVE (get_reply, got, ttl_ms, ends_ms - view.wall_ms);
+    }
+    if (operation->asked == OP_TTL)
+        return ends_ms > view.wall_ms;
+    field_values_t own;
+    values_view (object, operation->field, &view, &own);
+    got->values = own.values;
+    if (view.times)
+        GIVE (get_reply, got, times, own.times);
+    if (HAS (field_values, &own, count))
+        GIVE (get_reply, got, count, own.count);
     if (operation->fields)
-        hidden = values_show_fields (object, wall_ms, &got->fields);
-    return hidden > latest ? hidden : latest;
+        values_view_fields (object, &view, &got->fields);
+    if (operation->whole)
+        GIVE (get_reply, got, object, object_encode (object));
+    else
+        got->has |=
+            CODEC_BIT (get_reply, values) | (operation->fields ? CODEC_BIT (get_reply, fields) : 0);
+    GIVE (get_reply, got, context, s_context (operation, object, &view, got->ends));
+    bool found = got->values.count + got->fields.count > 0 || HAS (get_reply, got, count);
+    if (!found && operation->field.size == 0 && object_has_fields (object) &&
+        !values_none (object, NULL, view.wall_ms))
+        GIVE (get_reply, got, has_fields, true);
+    return found;
 }
 
 static void s_answer (coordinator_t *self, operation_t *operation, const object_t *object,
@@ -149,17 +181,10 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
         return;
     }
     get_reply_t got = {0};
-    uint64_t hidden = s_show (self, operation, object, &got);
-    bool found = got.values.count + got.fields.count > 0 || HAS (get_reply, &got, count);
+    bool found = s_show (self, operation, object, &got);
     status_t status = found ? STATUS_OK : STATUS_NOT_FOUND;
     self->counters.conflicts += got.values.count > 1;
     self->counters.not_found += !found;
-    if (operation->whole)
-        GIVE (get_reply, &got, object, object_encode (object));
-    else
-        got.has |=
-            CODEC_BIT (get_reply, values) | (operation->fields ? CODEC_BIT (get_reply, fields) : 0);
-    GIVE (get_reply, &got, context, s_context (operation, object, hidden));
     if (stale)
         GIVE (get_reply, &got, stale, true);
     if (operation->explain)
@@ -344,6 +369,8 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
     bytes_t merged;
     s_merge (self, operation, &object, &merged);
     bool stale = operation->has_floor && !context_includes (&object.context, &operation->floor);
+    /* The hints of a fallback may have only some of the fields. */
+    stale = stale || (operation->fields && quorum_count (quorum, QUORUM_READ, true) == 0);
     /* `not_found` needs r owners, because a fallback has only its hints. */
     const bytes_t *field = operation->fields ? NULL : &operation->field;
     bool unconfirmed = values_none (&object, field, s_time_ms (self, operation)) &&

@@ -11,6 +11,7 @@
 #include "fence.h"
 #include "get.h"
 #include "core/hash.h"
+#include "core/key_end.h"
 #include "core/share.h"
 
 #define RAW_BYTES 16u
@@ -54,6 +55,8 @@ static void s_tell (replica_status_t *replica, bytes_t state)
     replica->tombstone = s_bool (state.size > 0 && object_live (&object) == 0);
     if (object_ends (&object) < UINT64_MAX)
         GIVE (replica_status, replica, ends, object_ends (&object));
+    if (key_end_time (&object) < UINT64_MAX)
+        GIVE (replica_status, replica, key_ends, key_end_time (&object));
     size_t most;
     if (object_has_fields (&object))
         GIVE (replica_status, replica, fields, (uint32_t) object_fields (&object, &most));

@@ -40,6 +40,9 @@ void operation_destroy (operation_spares_t *spares, operation_t **self_p)
     bytes_clear (&self->prefix);
     bytes_clear (&self->ticket);
     bytes_clear (&self->next_ticket);
+    bytes_clear (&self->shares);
+    bytes_clear (&self->lookup.found);
+    free (self->counts.items);
     context_clear (&self->floor);
     context_clear (&self->context);
     for (size_t i = 0; i < self->quorum.count; i++)

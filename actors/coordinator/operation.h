@@ -17,9 +17,19 @@ typedef struct {
     bytes_t state; /* of the hint; empty: none, or it did not say */
 } holder_t;
 
+/*  The read before a write (lookup.h). */
 typedef struct {
-    uint64_t id; /* `request` in the messages about it */
-    op_t op;
+    bool pending;      /* the write waits for it */
+    uint8_t answers;   /* a bit for each slot */
+    uint64_t again_us; /* when the other owners are asked again */
+    uint64_t done_ms;  /* the wall clock at its end; 0: it has not ended */
+    bytes_t found;     /* the merged answers */
+} lookup_t;
+
+typedef struct {
+    uint64_t id;       /* `request` in the messages about it */
+    op_t op;           /* as which it runs: each write as a put, a delete or an add */
+    op_t asked;        /* the request's, which decides the reply */
     bytes_t client;    /* the reply's address; empty: an internal operation */
     bytes_t reply_id;  /* RAW: the request's id, or empty */
     uint64_t kept;     /* bytes of the request, and of the states that are kept */
@@ -50,6 +60,8 @@ typedef struct {
     bool has_floor;
     bool whole;  /* the reply is the state, and not its values */
     bool fields; /* it is about all fields */
+    bool times;
+    bool newest;
     context_t floor;
     uint64_t hidden; /* also for writes: the latest end of a value hidden from the client */
 
@@ -59,8 +71,13 @@ typedef struct {
 
     /* put, delete */
     bytes_t value;
-    uint64_t ends; /* of the value: ms since 1970; 0: never */
-    bool novel;    /* the write needs CAPABILITY_TYPES on all members */
+    uint64_t ends;      /* of the value: ms since 1970; 0: never */
+    uint32_t needs;     /* capabilities, on all members */
+    bool several;       /* `value` is an encoded `changes` (edits.h) */
+    bytes_t shares;     /* of the client's context (seen_times_t), ... */
+    bool over;          /* ... as this ... */
+    uint64_t seen_ends; /* ... and this */
+    lookup_t lookup;
     bytes_t put_id;
     bool own_id;       /* put_id was drawn here, so no other coordinator has this write */
     context_t context; /* of the request, then of the reply */
@@ -77,6 +94,7 @@ typedef struct {
     bool is_void;        /* the client's ticket was void: it gets a new one, nothing is counted */
     bytes_t next_ticket; /* for the client */
     int64_t count;
+    count_list_t counts; /* of several changes */
 
     /* keys */
     bytes_t after;

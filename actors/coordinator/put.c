@@ -7,6 +7,7 @@
 #include "memory_budget.h"
 #include "fence.h"
 #include "fanout.h"
+#include "lookup.h"
 #include "core/context.h"
 
 /* A home is the node that mints the version: an owner, or a fallback in its place. */
@@ -31,6 +32,13 @@ static void s_mint (coordinator_t *self, operation_t *operation, attempt_state_t
     add_describe (operation, mint);
     mint->field = bytes_copy (operation->field.data, operation->field.size);
     mint->fields = operation->seen_fields;
+    mint->several = operation->several;
+    mint->over = operation->over;
+    if (operation->shares.size > 0)
+        mint->shares = bytes_copy (operation->shares.data, operation->shares.size);
+    mint->looked_ms = operation->lookup.done_ms;
+    if (mint->looked_ms > 0)
+        mint->found = bytes_share (operation->lookup.found);
     for (size_t i = 0; i < operation->quorum.count; i++)
         mint->state_wanted |= operation->quorum.items[i].slot != home->slot;
     if (!home->hint)
@@ -72,16 +80,23 @@ static void s_answer (coordinator_t *self, operation_t *operation, size_t acks, 
                       effects_t *effects)
 {
     throttle_note (&self->throttle, FOREGROUND_WRITE, now_us - operation->began_us);
-    if (operation->op == OP_ADD) {
+    if (operation->asked == OP_ADD) {
         add_answer (self, operation, acks, now_us, effects);
         return;
     }
     write_reply_t written = {0};
     seen_times_t seen = {.hlc = operation->hlc,
                          .hidden = operation->hidden,
-                         .fields = operation->seen_fields || operation->field.size > 0};
-    GIVE (write_reply, &written, context,
-          context_seal (&operation->context, operation->hash, seen));
+                         .fields = operation->seen_fields || operation->field.size > 0,
+                         .shares = operation->shares};
+    if (operation->asked != OP_EXPIRE && operation->asked != OP_PERSIST)
+        GIVE (write_reply, &written, context,
+              context_seal (&operation->context, operation->hash, seen));
+    if (operation->op == OP_ADD) {
+        GIVE (write_reply, &written, ticket, bytes_lend (operation->next_ticket));
+        GIVE (write_reply, &written, counts, operation->counts);
+        operation->counts = (count_list_t){0};
+    }
     GIVE (write_reply, &written, acks, (uint32_t) acks);
     if (operation->explain)
         GIVE (write_reply, &written, explain, reply_explain (self, operation, now_us));
@@ -156,12 +171,34 @@ static bytes_t s_random_id (rng_t *rng)
     return bytes_copy (words, sizeof words);
 }
 
+/*  The lookup has too few answers. */
+static void s_answer_unread (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
+                   "this write depends on when the key ends, and fewer than r=%u owners answered; "
+                   "nothing was written; try again later",
+                   self->settings.r);
+}
+
+/*  The home has no key whose end it could set. */
+static void s_answer_missing (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                              effects_t *effects)
+{
+    write_reply_t missing = {0};
+    GIVE (write_reply, &missing, clock, now_us / 1000);
+    if (lookup_is_quorum (self, operation))
+        REPLY (self, operation, write_reply, &missing, STATUS_NOT_FOUND, effects);
+    else
+        s_answer_unread (self, operation, effects);
+}
+
 /*  Why a home refused to mint, as the client is told. */
 static void s_answer_refusal (coordinator_t *self, operation_t *operation, status_t status,
                               effects_t *effects)
 {
     const char *text = "no owner of this key can accept the write; try again later";
-    if (status == STATUS_TOO_MANY_SIBLINGS && operation->field.size > 0)
+    bool fields = operation->field.size > 0 || (operation->several && operation->seen_fields);
+    if (status == STATUS_TOO_MANY_SIBLINGS && fields)
         text = "the field has too many siblings, or the key's values have reached 4 times "
                "limits/value: get the field and put a merged value with that context, or remove "
                "other fields";
@@ -173,7 +210,7 @@ static void s_answer_refusal (coordinator_t *self, operation_t *operation, statu
     else if (status == STATUS_TOO_LARGE && operation->op == OP_ADD)
         text = "the count is at its limit, or the key has no room for it; nothing was counted";
     else if (status == STATUS_TOO_LARGE)
-        text = operation->field.size > 0
+        text = fields
                    ? "the key has 1000 fields, or has reached its size limit: remove some fields, "
                      "or use another key"
                    : "the key's values and contexts together exceed the size limit of a record: "
@@ -183,6 +220,28 @@ static void s_answer_refusal (coordinator_t *self, operation_t *operation, statu
     else if (status == STATUS_INTERNAL)
         text = "the node cannot read its copy of this key; its log says what to do";
     reply_failure (self, operation, effects, status, "%s", text);
+}
+
+/*  Asks the first home, or after a lookup the same homes again. Returns whether the operation is
+ *  over. */
+static bool s_ask_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                        effects_t *effects)
+{
+    if (operation->lookup.pending && !lookup_advance (self, operation, now_us, effects))
+        return false;
+    bool asked = false;
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        attempt_state_t *home = &operation->quorum.items[i];
+        asked = asked || home->mints > 0;
+        if (home->minting && home->result == RESULT_PENDING && home->due_us == UINT64_MAX) {
+            s_mint (self, operation, home, now_us, effects);
+            return false;
+        }
+    }
+    if (s_next_home (self, operation, now_us, effects) || operation->op != OP_ADD || asked)
+        return false;
+    s_answer_refusal (self, operation, STATUS_UNAVAILABLE, effects);
+    return true;
 }
 
 bool put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
@@ -199,15 +258,12 @@ bool put_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, ef
         return s_advance (self, operation, now_us, effects);
     }
     /* Where a delete is a version too, it must not be made twice either. */
-    bool makes = operation->op == OP_PUT ||
+    bool makes = operation->op == OP_PUT || operation->several ||
                  (operation->op == OP_DELETE && self->settings.policy == POLICY_LAST_WRITE_WINS);
     operation->own_id = makes && operation->put_id.size == 0;
     if (operation->own_id)
         operation->put_id = s_random_id (&self->rng);
-    if (s_next_home (self, operation, now_us, effects) || operation->op != OP_ADD)
-        return false;
-    s_answer_refusal (self, operation, STATUS_UNAVAILABLE, effects);
-    return true;
+    return s_ask_home (self, operation, now_us, effects);
 }
 
 /*  Whether a mint may still be answered, or will be repeated on a newer ring. */
@@ -261,6 +317,8 @@ static bool s_refused (coordinator_t *self, operation_t *operation, attempt_stat
                        "no node confirmed the write, but one may have stored it; it may become "
                        "visible; send it again with the same %s",
                        s_retry_fields (operation));
+    else if (status == STATUS_NOT_FOUND)
+        s_answer_missing (self, operation, now_us, effects);
     else
         s_answer_refusal (self, operation, status, effects);
     return true;
@@ -304,6 +362,20 @@ static bool s_twin (coordinator_t *self, operation_t *operation, mint_reply_t *r
         operation->hlc = reply->hlc;
     fanout_twin (self, operation, reply->state, now_us, effects);
     return s_advance (self, operation, now_us, effects);
+}
+
+/*  The home has found the key over, and is asked again after a lookup. It counts as minting
+ *  meanwhile: it does not remember this refusal, so a late copy of the mint may succeed. */
+static bool s_over (coordinator_t *self, operation_t *operation, const message_t *message,
+                    uint64_t now_us, effects_t *effects)
+{
+    attempt_state_t *home =
+        attempts_find (self, operation, message, message->mint_reply.slot, now_us);
+    if (home == NULL || !home->minting || operation->minted || operation->lookup.done_ms > 0)
+        return false;
+    home->due_us = UINT64_MAX;
+    operation->lookup.pending = true;
+    return s_ask_home (self, operation, now_us, effects);
 }
 
 static bool s_minted (coordinator_t *self, operation_t *operation, message_t *message,
@@ -368,6 +440,14 @@ static bool s_minted (coordinator_t *self, operation_t *operation, message_t *me
 bool put_reply (coordinator_t *self, operation_t *operation, message_t *message, uint64_t now_us,
                 effects_t *effects)
 {
+    if (message->type == MESSAGE_read_reply) {
+        if (!operation->lookup.pending || operation->minted)
+            return false;
+        lookup_take (self, operation, message);
+        return s_ask_home (self, operation, now_us, effects);
+    }
+    if (message->type == MESSAGE_mint_reply && message->mint_reply.over)
+        return s_over (self, operation, message, now_us, effects);
     if (message->type == MESSAGE_mint_reply)
         return s_minted (self, operation, message, now_us, effects);
     if (!operation->minted || !fanout_take (self, operation, message, now_us, effects))
@@ -413,6 +493,10 @@ static void s_mint_again (coordinator_t *self, operation_t *operation, uint64_t 
 bool put_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
     bool over = now_us >= operation->deadline_us;
+    if (operation->lookup.pending && !operation->minted && !over) {
+        attempts_note_overdue (self, operation, now_us, effects);
+        return s_ask_home (self, operation, now_us, effects);
+    }
     if (!operation->minted && !over) {
         s_mint_again (self, operation, now_us, effects);
         return add_is_lost (self, operation, effects);
@@ -425,7 +509,9 @@ bool put_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, eff
     fanout_end (self, operation, now_us, effects);
     if (!operation->answered)
         throttle_note (&self->throttle, FOREGROUND_WRITE, now_us - operation->began_us);
-    if (!operation->answered && s_unminted (operation))
+    if (!operation->answered && s_unminted (operation) && operation->lookup.pending)
+        s_answer_unread (self, operation, effects);
+    else if (!operation->answered && s_unminted (operation))
         reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                        "no owner of this key accepted the write in time, because the ring is "
                        "changing; nothing was written; try again");

@@ -3,6 +3,7 @@
 
 #include "reply.h"
 #include "memory_budget.h"
+#include "core/capabilities.h"
 #include "core/hlc.h"
 #include "core/object.h"
 
@@ -65,7 +66,10 @@ bool restore_take (coordinator_t *self, operation_t *operation, const request_t 
         codec_clear (&context_schema, &operation->context);
         codec_copy (&context_schema, &whole.context, &operation->context);
         operation->hlc = object_hlc (&whole);
-        operation->novel = object_ends (&whole) < UINT64_MAX || object_typed (&whole);
+        if (object_ends (&whole) < UINT64_MAX || object_typed (&whole))
+            operation->needs = CAPABILITY_TYPES;
+        if (object_has (&whole, SIBLINGS_OF_CHANGES))
+            operation->needs |= CAPABILITY_CHANGES;
         operation->minted = true;
     }
     object_clear (&whole);

@@ -2,9 +2,11 @@
 #include "values.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "messages/memory.h"
 #include "core/bytes_map.h"
+#include "core/key_end.h"
 #include "core/share.h"
 
 static bool s_is_value (const sibling_t *sibling)
@@ -12,156 +14,184 @@ static bool s_is_value (const sibling_t *sibling)
     return !(sibling->flags & (SIBLING_DELETED | SIBLING_DAMAGED | SIBLING_SHARE));
 }
 
-static bool s_has_ended (const sibling_t *sibling, uint64_t wall_ms)
-{
-    return sibling->ends > 0 && sibling->ends <= wall_ms;
-}
-
-/*  The siblings of one field, in the order of their versions. */
+/*  The values of one field that the reader gets, collected so far. */
 typedef struct {
-    const sibling_t **items;
-    size_t count;
-} group_t;
-
-/*  The values that the reader gets, collected so far. */
-typedef struct {
-    value_list_t *values;
-    uint64_t wall_ms;
-    uint64_t hidden;
+    reader_view_t *view;
+    uint64_t key_ms; /* the end of the key */
+    field_values_t *field;
 } shown_t;
 
-/*  Shows it, unless it has ended. */
-static void s_add (shown_t *shown, const sibling_t *sibling)
+/*  When the value ends; 0: it has, and is noted as hidden. */
+static uint64_t s_ends (shown_t *shown, const sibling_t *sibling)
 {
-    if (!s_has_ended (sibling, shown->wall_ms))
-        shown->values->items[shown->values->count++].bytes =
-            bytes_view (sibling->value.data, sibling->value.size);
-    else if (sibling->ends > shown->hidden)
-        shown->hidden = sibling->ends;
+    if (sibling->ends == 0 || sibling->ends > shown->key_ms)
+        return shown->key_ms;
+    if (sibling->ends > shown->view->wall_ms)
+        return sibling->ends;
+    if (sibling->ends > shown->view->hidden)
+        shown->view->hidden = sibling->ends;
+    return 0;
 }
 
-/*  Notes of each put which of its siblings is the earliest. */
-static void s_note_puts (group_t group, bytes_map_t *puts)
+/*  Shows it as the value at `index`, which is the next or an equal one. Equal values have the
+ *  latest of their times. */
+static void s_add (shown_t *shown, const sibling_t *sibling, size_t index, uint64_t ends_ms)
+{
+    field_values_t *field = shown->field;
+    if (index == field->values.count)
+        field->values.items[field->values.count++].bytes = bytes_lend (sibling->value);
+    if (field->times.items == NULL)
+        return;
+    value_times_t *times = &field->times.items[index];
+    field->times.count = field->values.count;
+    times->written = sibling->hlc >> 16 > times->written ? sibling->hlc >> 16 : times->written;
+    times->ends = ends_ms > times->ends ? ends_ms : times->ends;
+    times->has = CODEC_BIT (value_times, written) |
+                 (times->ends < UINT64_MAX ? CODEC_BIT (value_times, ends) : 0);
+}
+
+/*  Notes of each put which of its siblings is the earliest. A renewed one comes first. */
+static void s_note_puts (sibling_list_t group, bytes_map_t *puts)
 {
     for (size_t i = 0; i < group.count; i++) {
-        const sibling_t *sibling = group.items[i];
+        const sibling_t *sibling = &group.items[i];
         if (sibling->put_id.size == 0)
             continue;
         uint32_t *first = bytes_map_add (puts, sibling->put_id, i);
-        if (sibling->hlc < group.items[*first]->hlc)
+        const sibling_t *rival = &group.items[*first];
+        int renewed =
+            (int) (sibling->flags & SIBLING_RENEWED) - (int) (rival->flags & SIBLING_RENEWED);
+        if (renewed > 0 || (renewed == 0 && sibling->hlc < rival->hlc))
             *first = (uint32_t) i;
     }
 }
 
-static void s_choose (group_t group, shown_t *shown)
+static void s_choose (sibling_list_t group, shown_t *shown)
 {
+    field_values_t *field = shown->field;
     bytes_map_t puts, seen;
+    uint64_t newest_hlc = 0;
+    size_t newest = 0;
     bytes_map_init (&puts, group.count);
     bytes_map_init (&seen, group.count);
     s_note_puts (group, &puts);
     for (size_t i = 0; i < group.count; i++) {
-        const sibling_t *sibling = group.items[i];
+        const sibling_t *sibling = &group.items[i];
         bool twin = sibling->put_id.size > 0 && *bytes_map_add (&puts, sibling->put_id, i) != i;
-        if (twin || !s_is_value (sibling))
+        uint64_t ends_ms = twin || !s_is_value (sibling) ? 0 : s_ends (shown, sibling);
+        if (ends_ms == 0)
             continue;
-        if (s_has_ended (sibling, shown->wall_ms) || *bytes_map_add (&seen, sibling->value, i) == i)
-            s_add (shown, sibling);
+        size_t index = *bytes_map_add (&seen, sibling->value, field->values.count);
+        s_add (shown, sibling, index, ends_ms);
+        if (sibling->hlc >= newest_hlc) { /* of equal clocks the later dot */
+            newest_hlc = sibling->hlc;
+            newest = index;
+        }
     }
     bytes_map_clear (&seen);
     bytes_map_clear (&puts);
+    if (!shown->view->newest || field->values.count <= 1)
+        return;
+    field->values.items[0] = field->values.items[newest];
+    field->values.count = 1;
+    if (field->times.items != NULL) {
+        field->times.items[0] = field->times.items[newest];
+        field->times.count = 1;
+    }
 }
 
-/*  The values of a group into an empty list; the latest end that was hidden. */
-static uint64_t s_show (group_t group, uint64_t wall_ms, value_list_t *values)
+/*  Shows a group: the siblings of one field, in the order of their dots. */
+static void s_show (sibling_list_t group, shown_t shown)
 {
-    shown_t shown = {.values = values, .wall_ms = wall_ms};
-    values->items = memory_new (group.count, sizeof *values->items);
+    field_values_t *field = shown.field;
+    field->has = CODEC_BIT (field_values, values) |
+                 (shown.view->times ? CODEC_BIT (field_values, times) : 0);
+    if (shown.key_ms <= shown.view->wall_ms && shown.key_ms > shown.view->hidden)
+        shown.view->hidden = shown.key_ms;
+    if (shown.key_ms <= shown.view->wall_ms || group.count == 0)
+        return;
+    field->values.items = memory_new (group.count, sizeof (value_t));
+    if (shown.view->times)
+        field->times.items = memory_new (group.count, sizeof (value_times_t));
+    if (group.count == 1 && s_is_value (group.items)) {
+        uint64_t ends_ms = s_ends (&shown, group.items);
+        if (ends_ms > 0)
+            s_add (&shown, group.items, 0, ends_ms);
+        return;
+    }
     if (group.count > 1)
         s_choose (group, &shown);
-    else if (group.count == 1 && s_is_value (group.items[0]))
-        s_add (&shown, group.items[0]);
-    return shown.hidden;
+    if (share_sum (&(object_t){.siblings = group}, group.items[0].field, &field->count))
+        field->has |= CODEC_BIT (field_values, count);
 }
 
-uint64_t values_show (const object_t *object, bytes_t field, uint64_t wall_ms, value_list_t *values)
+void values_view (const object_t *object, bytes_t name, reader_view_t *view, field_values_t *field)
 {
     const sibling_list_t *siblings = &object->siblings;
-    const sibling_t *few[4];
-    group_t group = {.items = few};
-    if (siblings->count > sizeof few / sizeof *few)
-        group.items = memory_new (siblings->count, sizeof *group.items);
-    for (size_t i = 0; i < siblings->count; i++)
-        if (bytes_equal (siblings->items[i].field, field))
-            group.items[group.count++] = &siblings->items[i];
-    uint64_t hidden = s_show (group, wall_ms, values);
+    sibling_t few[4];
+    sibling_list_t group = {.items = few};
+    size_t room = sizeof few / sizeof *few;
+    for (size_t i = 0; i < siblings->count; i++) {
+        if (!bytes_equal (siblings->items[i].field, name))
+            continue;
+        if (group.count == room) /* once, because the rest then fits */
+            group.items = memcpy (memory_new (siblings->count, sizeof *few), few, sizeof few);
+        group.items[group.count++] = siblings->items[i];
+    }
+    *field = (field_values_t){0};
+    s_show (group, (shown_t){view, key_end_time (object), field});
     if (group.items != few)
         free (group.items);
-    return hidden;
 }
 
-/*  The count of a group. Returns whether anything was counted there. */
-static bool s_count (group_t group, int64_t *sum)
-{
-    bool counted = false;
-    *sum = 0;
-    for (size_t i = 0; i < group.count; i++)
-        counted = share_take (group.items[i], sum) || counted;
-    return counted;
-}
-
-/*  By field; of one in the order of their versions, in which they lie in memory. */
 static int s_by_field (const void *a, const void *b)
 {
-    const sibling_t *const *one = a, *const *other = b;
-    int order = bytes_compare ((*one)->field, (*other)->field);
-    return order != 0 ? order : *one < *other ? -1 : *one > *other;
+    const sibling_t *one = a, *other = b;
+    int order = bytes_compare (one->field, other->field);
+    return order != 0 ? order : context_compare_dots (one->dot, other->dot);
 }
 
-uint64_t values_show_fields (const object_t *object, uint64_t wall_ms, field_values_list_t *fields)
+void values_view_fields (const object_t *object, reader_view_t *view, field_values_list_t *fields)
 {
     const sibling_list_t *siblings = &object->siblings;
-    group_t all = {.items = memory_new (siblings->count, sizeof *all.items)};
-    uint64_t hidden = 0;
+    sibling_list_t all = {.items = memory_new (siblings->count, sizeof *all.items)};
+    uint64_t key_ms = key_end_time (object);
     for (size_t i = 0; i < siblings->count; i++)
         if (siblings->items[i].field.size > 0)
-            all.items[all.count++] = &siblings->items[i];
+            all.items[all.count++] = siblings->items[i];
     if (all.count > 1)
         qsort (all.items, all.count, sizeof *all.items, s_by_field);
     fields->items = memory_new (all.count, sizeof *fields->items);
     for (size_t i = 0, next; i < all.count; i = next) {
-        bytes_t name = all.items[i]->field;
-        for (next = i + 1; next < all.count && bytes_equal (all.items[next]->field, name);)
+        bytes_t name = all.items[i].field;
+        for (next = i + 1; next < all.count && bytes_equal (all.items[next].field, name);)
             next++;
-        value_list_t values = {0};
-        int64_t count;
-        group_t group = {all.items + i, next - i};
-        uint64_t latest = s_show (group, wall_ms, &values);
-        hidden = latest > hidden ? latest : hidden;
-        bool counted = s_count (group, &count);
-        if (values.count == 0 && !counted) {
-            free (values.items);
-            continue;
-        }
-        field_values_t *field = &fields->items[fields->count++];
+        field_values_t *field = &fields->items[fields->count];
+        s_show ((sibling_list_t){all.items + i, next - i}, (shown_t){view, key_ms, field});
         GIVE (field_values, field, name, bytes_lend (name));
-        GIVE (field_values, field, values, values);
-        if (counted)
-            GIVE (field_values, field, count, count);
+        if (field->values.count > 0 || HAS (field_values, field, count))
+            fields->count++;
+        else
+            codec_clear (&field_values_schema, field);
     }
     free (all.items);
-    return hidden;
+}
+
+void values_show (const object_t *object, bytes_t field, uint64_t wall_ms, value_list_t *values)
+{
+    field_values_t shown;
+    values_view (object, field, &(reader_view_t){.wall_ms = wall_ms}, &shown);
+    *values = shown.values;
+}
+
+void values_show_fields (const object_t *object, uint64_t wall_ms, field_values_list_t *fields)
+{
+    values_view_fields (object, &(reader_view_t){.wall_ms = wall_ms}, fields);
 }
 
 bool values_none (const object_t *object, const bytes_t *field, uint64_t wall_ms)
 {
-    for (size_t i = 0; i < object->siblings.count; i++) {
-        const sibling_t *sibling = &object->siblings.items[i];
-        bool looks = field == NULL || bytes_equal (sibling->field, *field) ||
-                     (sibling->flags & SIBLING_DAMAGED);
-        if (looks && !(sibling->flags & SIBLING_DELETED) && !s_has_ended (sibling, wall_ms))
-            return false;
-    }
-    return true;
+    return key_end_last (object, field) <= wall_ms;
 }
 
 uint64_t values_end (const object_t *object, bytes_t field, bytes_t value)

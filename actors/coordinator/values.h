@@ -12,13 +12,23 @@
 
 #include "core/object.h"
 
-/*  Puts the values of a field at `wall_ms` into an empty list, in the order of their versions. They
- *  borrow from the object. Returns the latest end of the values that have ended, or 0. */
-uint64_t values_show (const object_t *object, bytes_t field, uint64_t wall_ms,
-                      value_list_t *values);
+/*  How a reader looks at a key. */
+typedef struct {
+    uint64_t wall_ms;
+    bool newest;     /* it gets only the value of a field that was written last */
+    bool times;      /* it gets the times of each value */
+    uint64_t hidden; /* rises to the latest end that has hidden something */
+} reader_view_t;
 
-/*  Likewise all fields that have a value then, or a count, in the order of their names. */
-uint64_t values_show_fields (const object_t *object, uint64_t wall_ms, field_values_list_t *fields);
+/*  The values of a field in the order of their versions, and its count. They borrow from the
+ *  object; the caller clears `field`. A key that has ended has none. */
+void values_view (const object_t *object, bytes_t name, reader_view_t *view, field_values_t *field);
+/*  Likewise all fields that have a value or a count, into an empty list, by their names. */
+void values_view_fields (const object_t *object, reader_view_t *view, field_values_list_t *fields);
+
+/*  The same for a reader that wants all values at `wall_ms`, and no times. */
+void values_show (const object_t *object, bytes_t field, uint64_t wall_ms, value_list_t *values);
+void values_show_fields (const object_t *object, uint64_t wall_ms, field_values_list_t *fields);
 
 /*  When the last version of the field with this value ends, in ms since 1970. UINT64_MAX: never.
  *  0: there is none. */

@@ -48,6 +48,11 @@ void upgrade_adopt (gossip_t *self, uint32_t wanted)
         s_use (self, wanted & CAPABILITIES_KNOWN);
 }
 
+static const char *s_feature (uint32_t capabilities)
+{
+    return capabilities & CAPABILITY_TYPES ? "values that expire" : "keys in the format of 0.5.0";
+}
+
 bool upgrade_refuse (gossip_t *self, const hello_t *hello, effects_t *effects)
 {
     char why[LIMIT_SENTENCE_BYTES];
@@ -55,14 +60,15 @@ bool upgrade_refuse (gossip_t *self, const hello_t *hello, effects_t *effects)
     const member_t *older = used != 0 ? s_lacking (self, used, 0) : NULL;
     if (CAPABILITIES_LACKING (hello->capabilities, self->used) != 0)
         snprintf (why, sizeof why,
-                  "this cluster has values that expire, but %.*s runs a release that does not "
+                  "this cluster has %s, but %.*s runs a release that does not "
                   "support them: upgrade it",
+                  s_feature (CAPABILITIES_LACKING (hello->capabilities, self->used)),
                   HELLO_TEXT (hello->name));
     else if (older != NULL)
         snprintf (why, sizeof why,
-                  "%.*s has values that expire, but the member %.*s runs a release that does not "
+                  "%.*s has %s, but the member %.*s runs a release that does not "
                   "support them: upgrade that member first",
-                  HELLO_TEXT (hello->name), HELLO_TEXT (older->name));
+                  HELLO_TEXT (hello->name), s_feature (used), HELLO_TEXT (older->name));
     else
         return false;
     hello_refuse (self, hello, true, why, effects);

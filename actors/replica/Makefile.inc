@@ -16,10 +16,12 @@ libcore_a_SOURCES += \
 	%D%/expiry.c %D%/expiry.h \
 	%D%/gathering.c %D%/gathering.h \
 	%D%/hints.c %D%/hints.h \
+	%D%/key_limits.c %D%/key_limits.h \
 	%D%/listing.c %D%/listing.h \
 	%D%/metadata.c %D%/metadata.h \
 	%D%/metadata_store.c %D%/metadata_store.h \
 	%D%/minter.c %D%/minter.h \
+	%D%/minting.c %D%/minting.h \
 	%D%/parking.c %D%/parking.h \
 	%D%/reads.c %D%/reads.h \
 	%D%/recent_replies.c %D%/recent_replies.h \

@@ -1,6 +1,8 @@
 /*  additions.c - see additions.h. */
 #include "additions.h"
 
+#include "messages/memory.h"
+#include "core/changes.h"
 #include "core/share.h"
 #include "core/ticket.h"
 
@@ -19,14 +21,23 @@ status_t additions_open (const replica_t *self, place_t place, const mint_t *min
     return ticket->counted && !remembered ? STATUS_UNKNOWN : STATUS_OK;
 }
 
-void additions_answer (replica_t *self, place_t place, const mint_t *mint, const object_t *object,
+void additions_answer (replica_t *self, const minting_t *minting, const object_t *object,
                        mint_reply_t *reply)
 {
+    const edit_list_t *edits = &minting->changes.edits;
+    place_t place = minting->place;
     ticket_t next = {.key_hash = place.hash,
                      .node = ring_self (self->ring),
                      .nonce = self->nonce,
                      .actor = minter_actor (&self->minter, place.partition),
                      .number = tickets_give (&self->tickets)};
     reply->ticket = ticket_seal (&next);
-    share_sum (object, mint->field, &reply->sum);
+    share_sum (object, minting->mint->field, &reply->sum);
+    if (edits->count == 0 || minting->mint->ticket.size == 0)
+        return;
+    count_list_t *counts = &reply->counts;
+    counts->items = memory_new (edits->count, sizeof *counts->items);
+    for (size_t i = 0; i < edits->count; i++)
+        if (edits->items[i].kind == EDIT_ADD)
+            share_sum (object, edits->items[i].field, &counts->items[counts->count++].count);
 }

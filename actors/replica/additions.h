@@ -7,7 +7,7 @@
 #ifndef CARTWHEEL_ADDITIONS_H
 #define CARTWHEEL_ADDITIONS_H
 
-#include "replica_state.h"
+#include "minting.h"
 
 /*  An add that comes with a ticket. */
 typedef struct {
@@ -20,8 +20,8 @@ typedef struct {
 status_t additions_open (const replica_t *self, place_t place, const mint_t *mint,
                          addition_ticket_t *ticket);
 
-/*  Fills the answer with the count in this state of the key, and a ticket for the next add. */
-void additions_answer (replica_t *self, place_t place, const mint_t *mint, const object_t *object,
+/*  Fills the answer with the counts in this state of the key, and a ticket for the next add. */
+void additions_answer (replica_t *self, const minting_t *minting, const object_t *object,
                        mint_reply_t *reply);
 
 #endif

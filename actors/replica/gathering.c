@@ -6,30 +6,11 @@ bool gathering_is_due (const replica_t *self, bool hint)
     return hint || !self->hints.counted || self->hints.count > 0;
 }
 
-/*  The merge of two encoded states, owned. Empty if it equals `a`, is too large, or a state is
- *  invalid. */
-static bytes_t s_merge (bytes_t a, bytes_t b)
-{
-    bytes_t both = bytes_view (NULL, 0);
-    object_t one, other, merged;
-    if (b.size == 0 || bytes_equal (a, b) || object_decode (a, &one) != 0)
-        return both;
-    if (object_decode (b, &other) == 0) {
-        object_merge (&one, &other, &merged);
-        if (object_fits (&merged) && !codec_equal (&object_schema, &merged, &one))
-            both = object_encode (&merged);
-        object_clear (&merged);
-        object_clear (&other);
-    }
-    object_clear (&one);
-    return both;
-}
-
 /*  Adds a record, if there is one, as the store gave it. STORE_OK or STORE_FAILED. */
 static int s_add (int rc, const stored_t *record, bytes_t own, bytes_t *all)
 {
     if (rc == STORE_OK) {
-        bytes_t both = s_merge (all->size > 0 ? *all : own, record->object);
+        bytes_t both = object_merge_states (all->size > 0 ? *all : own, record->object);
         if (both.size > 0) {
             bytes_clear (all);
             *all = both;

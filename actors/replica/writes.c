@@ -8,7 +8,10 @@
 #include "disk_space.h"
 #include "gathering.h"
 #include "dual_writes.h"
+#include "key_limits.h"
+#include "core/changes.h"
 #include "core/hash.h"
+#include "core/key_end.h"
 #include "core/hlc.h"
 #include "core/share.h"
 #include "reads.h"
@@ -75,57 +78,6 @@ static void s_check_memory (replica_t *self, uint32_t partition, const context_t
 
 /* ---- mints ---- */
 
-/*  A mint under way. */
-typedef struct {
-    const mint_t *mint;
-    place_t place;
-    uint64_t wall_ms;
-    bool again;      /* it was taken before */
-    stored_t record; /* what is stored for the slot */
-    bytes_t whole;   /* that merged with the rest (gathering.h); owned, empty without hints */
-    bool beyond;     /* `whole` has more than the slot's record */
-    object_t local;  /* the object in it */
-    object_t result;
-    bool changed;
-} minting_t;
-
-/*  The next dot. A hint has an actor of its own for as long as this process holds it. */
-static dot_t s_dot (replica_t *self, const minting_t *minting)
-{
-    const mint_t *mint = minting->mint;
-    if (!mint->hint)
-        return minter_next (&self->minter, minting->place.partition);
-    bool fresh = minting->record.object.size == 0;
-    hint_actor_t *own = hints_actor (&self->hints, minting->place, mint->slot, fresh, &self->rng);
-    if (context_reach (&mint->context, own->actor) > own->counter ||
-        context_reach (&minting->local.context, own->actor) > own->counter)
-        own = hints_actor (&self->hints, minting->place, mint->slot, true, &self->rng);
-    return (dot_t){.actor = own->actor, .counter = ++own->counter};
-}
-
-/*  Whether a put grows siblings that are at a limit. A put that makes them fewer or smaller is
- *  allowed. */
-static bool s_too_many (const replica_t *self, const object_t *before, const object_t *after,
-                        const mint_t *mint)
-{
-    uint64_t bytes = object_value_bytes (after);
-    bool more = after->siblings.count > before->siblings.count;
-    if (more && after->siblings.count > self->settings.siblings_count &&
-        object_versions (after, mint->field) > self->settings.siblings_count)
-        return true;
-    return (more || bytes > object_value_bytes (before)) &&
-           bytes - mint->value.size >= LIMIT_SIBLINGS_VALUES * self->settings.value_bytes;
-}
-
-/*  Whether a put made a field beyond those that a key may have. */
-static bool s_too_wide (const object_t *before, const object_t *after, bytes_t field)
-{
-    size_t most;
-    return field.size > 0 && after->siblings.count > LIMIT_FIELDS_COUNT &&
-           object_versions (before, field) == 0 &&
-           object_fields (after, &most) > LIMIT_FIELDS_COUNT;
-}
-
 /*  The flags of a new version. Fields get none, because each removed field would leave a marker. */
 static uint8_t s_flags (const replica_t *self, const mint_t *mint)
 {
@@ -157,14 +109,14 @@ static bool s_accepts_time (replica_t *self, const minting_t *minting, effects_t
     return hlc <= object_hlc (&minting->local) || s_in_time (self, hlc, minting->wall_ms, effects);
 }
 
-/*  Makes the version, or deletes. The caller clears the result and the reply's context, whatever
- *  the status. */
-static status_t s_apply (replica_t *self, minting_t *minting, mint_reply_t *reply)
+/*  Makes the version, or deletes. The caller clears the result and the reply's context. */
+static void s_apply (replica_t *self, minting_t *minting, mint_reply_t *reply)
 {
     const mint_t *mint = minting->mint;
     const object_t *local = &minting->local;
     object_t *result = &minting->result;
     uint8_t flags = s_flags (self, mint);
+    write_t write = {.context = &mint->context, .field = mint->field};
     reply->hlc = mint->hlc;
     if (mint->remove && mint->field.size > 0)
         minting->changed =
@@ -173,11 +125,11 @@ static status_t s_apply (replica_t *self, minting_t *minting, mint_reply_t *repl
         minting->changed = object_delete (local, &mint->context, result, &reply->context);
     else {
         uint64_t newest = object_hlc (local);
-        write_t write = {
+        write = (write_t){
             .context = &mint->context,
             .put_id = mint->put_id,
             .value = mint->value,
-            .dot = s_dot (self, minting),
+            .dot = minting_dot (self, minting),
             /* Under last-write-wins, the coordinator has set the time. */
             .hlc = hlc_next (flags ? 0 : minting->wall_ms, newest > mint->hlc ? newest : mint->hlc),
             .flags = flags,
@@ -187,14 +139,10 @@ static status_t s_apply (replica_t *self, minting_t *minting, mint_reply_t *repl
         };
         minting->changed = object_mint (local, &write, result, &reply->context);
         reply->hlc = object_hlc (result);
-        if (minting->changed && s_too_many (self, local, result, mint))
-            return STATUS_TOO_MANY_SIBLINGS;
-        if (minting->changed && s_too_wide (local, result, mint->field))
-            return STATUS_TOO_LARGE;
+        if (!minting->changed)
+            return;
     }
-    compaction_trim (&self->compaction, minting->place, false, self->now_us, result,
-                     &reply->context);
-    return object_fits (result) ? STATUS_OK : STATUS_TOO_LARGE;
+    minting_mark (self, minting, &write);
 }
 
 /*  Whether a slot's acknowledgements wait for another replica too. */
@@ -267,17 +215,25 @@ static status_t s_admit (const replica_t *self, const mint_t *mint, place_t plac
     /* A record with another put_id could not be read again. */
     if (mint->put_id.size != 0 && mint->put_id.size != LIMIT_PUT_ID_BYTES)
         return STATUS_BAD_REQUEST;
+    if (mint->several ? mint->put_id.size == 0 : mint->value.size > LIMIT_VALUE_BYTES)
+        return STATUS_BAD_REQUEST;
     return context_valid (&mint->context) ? STATUS_OK : STATUS_BAD_CONTEXT;
 }
 
-/*  Stores the result, and answers. */
+/*  Checks the result, stores it, and answers. */
 static status_t s_finish (replica_t *self, const message_t *message, minting_t *minting,
                           message_t *reply, effects_t *effects)
 {
     const mint_t *mint = minting->mint;
     bool wanted = mint->state_wanted || s_is_dual (self, minting->place, mint->slot, mint->hint);
     bytes_t state = bytes_view (NULL, 0);
-    status_t status = STATUS_OK;
+    status_t status = key_limits_check (self, minting);
+    compaction_trim (&self->compaction, minting->place, false, self->now_us, &minting->result,
+                     &reply->mint_reply.context);
+    if (status != STATUS_OK || !object_fits (&minting->result))
+        return status != STATUS_OK ? status : STATUS_TOO_LARGE;
+    if (mint->add)
+        additions_answer (self, minting, &minting->result, &reply->mint_reply);
     if (minting->changed || minting->beyond)
         status = s_save (self, minting->place, mint->slot, mint->hint, &minting->result,
                          &minting->record, minting->wall_ms, wanted ? &state : NULL, effects);
@@ -297,13 +253,20 @@ static status_t s_carry_out (replica_t *self, const message_t *message, minting_
     /* A repeated mint whose version was already replaced must not be made again. It gets no
      * answer. */
     uint8_t flags = s_flags (self, mint);
-    bool makes = !mint->remove || flags;
-    if (minting->again && makes &&
-        !object_find_put (&minting->local, mint->field, mint->put_id, flags))
+    bool makes =
+        !mint->remove || (flags && (!mint->several || changes_delete_key (&minting->changes)));
+    bool done = mint->several ? changes_are_in (&minting->local, mint->put_id)
+                              : minting->again && object_find_put (&minting->local, mint->field,
+                                                                   mint->put_id, flags);
+    if (minting->again && makes && !done)
         return STATUS_UNAVAILABLE;
     if (!s_accepts_time (self, minting, effects))
         return STATUS_UNAVAILABLE;
-    status_t status = s_apply (self, minting, &reply->mint_reply);
+    status_t status = STATUS_OK;
+    if (mint->several)
+        status = minting_change (self, minting, done, &reply->mint_reply);
+    else
+        s_apply (self, minting, &reply->mint_reply);
     return status == STATUS_OK ? s_finish (self, message, minting, reply, effects) : status;
 }
 
@@ -312,22 +275,21 @@ static status_t s_count (replica_t *self, minting_t *minting, bool counted, mint
 {
     const mint_t *mint = minting->mint;
     object_t *result = &minting->result;
+    if (mint->several)
+        return minting_change (self, minting, counted, reply);
     if (counted)
         object_merge (&minting->local, &(object_t){0}, result);
     else {
-        addition_t addition = {.dot = s_dot (self, minting),
+        addition_t addition = {.dot = minting_dot (self, minting),
                                .hlc = hlc_next (minting->wall_ms, object_hlc (&minting->local)),
                                .field = mint->field,
                                .amount = mint->amount};
         if (!share_add (&minting->local, &addition, result))
             return STATUS_TOO_LARGE;
         minting->changed = true;
+        minting_mark (self, minting, NULL);
     }
-    compaction_trim (&self->compaction, minting->place, false, self->now_us, result, NULL);
-    if (!object_fits (result) || s_too_wide (&minting->local, result, mint->field))
-        return STATUS_TOO_LARGE;
     reply->hlc = object_hlc (result);
-    additions_answer (self, minting->place, mint, result, reply);
     return STATUS_OK;
 }
 
@@ -338,11 +300,15 @@ static status_t s_add (replica_t *self, const message_t *message, minting_t *min
     const mint_t *mint = minting->mint;
     addition_ticket_t ticket;
     if (mint->ticket.size == 0) {
-        additions_answer (self, minting->place, mint, &minting->local, &reply->mint_reply);
+        bool over = key_end_is_over (&minting->local, minting->wall_ms);
+        additions_answer (self, minting, over ? &(object_t){0} : &minting->local,
+                          &reply->mint_reply);
         effects_send (effects, message->from, &reply);
         return STATUS_OK;
     }
     status_t status = additions_open (self, minting->place, mint, &ticket);
+    if (status == STATUS_OK && !ticket.counted && !s_accepts_time (self, minting, effects))
+        status = STATUS_UNAVAILABLE;
     if (status == STATUS_OK)
         status = s_count (self, minting, ticket.counted, &reply->mint_reply);
     if (status == STATUS_OK)
@@ -352,14 +318,15 @@ static status_t s_add (replica_t *self, const message_t *message, minting_t *min
     return status;
 }
 
-/*  Merges the slot's record with this node's other states of the key. The new version then follows
- *  all of them, and a repeated put finds its first try in any slot. */
+/*  Merges the slot's record with this node's other states of the key, and with the state that the
+ *  coordinator has read. The new version then follows all of them, and a repeated put finds its
+ *  first try in any slot. */
 static status_t s_gather (replica_t *self, minting_t *minting, effects_t *effects)
 {
     const mint_t *mint = minting->mint;
     bytes_t all, stored = minting->record.object;
     if (!gathering_is_due (self, mint->hint))
-        return STATUS_OK;
+        return minting_rebase (minting, object_merge_states (stored, mint->found));
     minting->whole = bytes_copy (stored.data, stored.size);
     if (gathering_merge (self, minting->place, mint->slot, mint->hint, minting->whole, &all) !=
         STORE_OK) {
@@ -372,7 +339,20 @@ static status_t s_gather (replica_t *self, minting_t *minting, effects_t *effect
         bytes_clear (&minting->whole);
         minting->whole = all;
     }
-    return object_decode (minting->whole, &minting->local) == 0 ? STATUS_OK : STATUS_INTERNAL;
+    if (object_decode (minting->whole, &minting->local) != 0)
+        return STATUS_INTERNAL;
+    return minting_rebase (minting, object_merge_states (minting->whole, mint->found));
+}
+
+/*  Decodes the changes. False if they are malformed, or do not fit the mint. */
+static bool s_open_changes (minting_t *minting)
+{
+    changes_t *changes = &minting->changes;
+    if (codec_decode (&changes_schema, minting->mint->value, changes, NULL) == 0 &&
+        changes_repeated (changes) == NULL && changes_has (changes, EDIT_ADD) == minting->mint->add)
+        return true;
+    codec_clear (&changes_schema, changes);
+    return false;
 }
 
 static status_t s_try_mint (replica_t *self, const event_t *event, place_t place, bool again,
@@ -383,16 +363,24 @@ static status_t s_try_mint (replica_t *self, const event_t *event, place_t place
     status_t status = s_admit (self, mint, minting.place);
     if (status != STATUS_OK)
         return status;
+    if (mint->several && !s_open_changes (&minting))
+        return STATUS_BAD_REQUEST;
     s_check_memory (self, place.partition, &mint->context, effects);
     status = s_load (self, minting.place, mint->slot, mint->hint, &minting.record, &minting.local,
                      effects);
     if (status == STATUS_OK)
         status = s_gather (self, &minting, effects);
+    if (status == STATUS_OK && mint->found.size > 0)
+        s_check_memory (self, place.partition, &minting.local.context, effects);
+    if (status == STATUS_OK)
+        status = minting_begin (self, &minting, &reply->mint_reply);
     if (status == STATUS_OK)
         status = (mint->add ? s_add : s_carry_out) (self, event->message, &minting, reply, effects);
     object_clear (&minting.result);
     object_clear (&minting.local);
     bytes_clear (&minting.whole);
+    if (mint->several)
+        codec_clear (&changes_schema, &minting.changes);
     return status;
 }
 
@@ -453,7 +441,7 @@ void writes_mint (replica_t *self, const event_t *event, effects_t *effects)
         status = (status_t) taken->status; /* a client may have been told that nothing was stored */
     else if (s_timely (self, message, &mint->stamp, patience_ms)) {
         status = s_try_mint (self, event, place, made, reply, effects);
-        if (!made)
+        if (!made && !reply->mint_reply.over) /* that mint comes again, with the key's state */
             s_take (self, message, status);
     } else if (mint->ticket.size > 0)
         status = STATUS_UNKNOWN; /* the process before this one may have counted another copy */

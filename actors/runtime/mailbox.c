@@ -74,7 +74,7 @@ static uint64_t s_values_bytes (const message_t *message)
     /* clang-format off */
     switch ((int) message->type) {
     case MESSAGE_read_reply:      return message->read_reply.state.size;
-    case MESSAGE_mint:            return message->mint.value.size;
+    case MESSAGE_mint:            return message->mint.value.size + message->mint.found.size;
     case MESSAGE_mint_reply:      return message->mint_reply.state.size;
     case MESSAGE_replicate:       return message->replicate.state.size;
     case MESSAGE_scan_reply:      return message->scan_reply.keys.count * 2 * sizeof (key_name_t);

@@ -34,7 +34,7 @@ static void s_check_values (sim_t *sim, uint32_t key, const uint64_t *values)
             set_unite (history, history->changes[i].remove ? by_delete : by_put,
                        history->changes[i].shown);
     for (uint32_t i = 0; i < history->changes_count; i++) {
-        const change_t *change = &history->changes[i];
+        const past_write_t *change = &history->changes[i];
         if (change->key != key || change->remove)
             continue;
         bool there = set_has (values, i);

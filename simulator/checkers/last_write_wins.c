@@ -43,7 +43,7 @@ void last_write_wins_stored (sim_t *sim, const node_t *self, const message_t *me
     uint32_t index = last_write_wins_change (sim, mint);
     if (index == NO_CHANGE || !s_load (sim, self, mint, &object))
         return;
-    change_t *change = &sim->history.changes[index];
+    past_write_t *change = &sim->history.changes[index];
     for (size_t i = 0; i < object.siblings.count; i++) {
         const sibling_t *sibling = &object.siblings.items[i];
         instant_t made = {.hlc = sibling->hlc, .dot = sibling->dot};
@@ -64,7 +64,7 @@ static uint32_t s_winner (const sim_t *sim, uint32_t key, const uint64_t *values
     const history_t *history = &sim->history;
     uint32_t winner = NO_CHANGE;
     for (uint32_t i = 0; i < history->changes_count; i++) {
-        const change_t *change = &history->changes[i];
+        const past_write_t *change = &history->changes[i];
         if (set_has (values, i))
             return i;
         if (change->key == key && (change->remove || ttl_is_gone (sim, change)) &&
@@ -76,7 +76,7 @@ static uint32_t s_winner (const sim_t *sim, uint32_t key, const uint64_t *values
 }
 
 /*  Whether a purge may have removed all traces of the write, which is a delete or was deleted. */
-static bool s_may_be_purged (const sim_t *sim, const change_t *change)
+static bool s_may_be_purged (const sim_t *sim, const past_write_t *change)
 {
     const history_t *history = &sim->history;
     bool deleted = change->remove;
@@ -90,9 +90,9 @@ void last_write_wins_check (sim_t *sim, uint32_t key, const uint64_t *values)
 {
     const history_t *history = &sim->history;
     uint32_t winner = s_winner (sim, key, values);
-    const change_t *won = winner == NO_CHANGE ? NULL : &history->changes[winner];
+    const past_write_t *won = winner == NO_CHANGE ? NULL : &history->changes[winner];
     for (uint32_t i = 0; i < history->changes_count; i++) {
-        const change_t *change = &history->changes[i];
+        const past_write_t *change = &history->changes[i];
         const char *what = change->remove ? "delete" : "put";
         if (change->key != key || i == winner || !history_is_promised (change))
             continue;

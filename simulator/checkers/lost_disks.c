@@ -38,7 +38,7 @@ void lost_disks_clear (sim_t *sim)
 static bool s_took (const sim_t *sim, uint32_t index, const inventory_t *before,
                     const inventory_t *after, unsigned how)
 {
-    const change_t *change = &sim->history.changes[index];
+    const past_write_t *change = &sim->history.changes[index];
     if (!change->remove && set_has (before->puts, index))
         return !set_has (after->puts, index) ||
                (set_has (before->owned, index) && !set_has (after->owned, index));
@@ -77,7 +77,7 @@ void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigne
     inventory_t *after = inventory_new (sim, node);
     history_touch (&sim->history);
     for (uint32_t i = 0; i < sim->history.changes_count; i++) {
-        change_t *change = &sim->history.changes[i];
+        past_write_t *change = &sim->history.changes[i];
         if (change->sent == 0 || !s_took (sim, i, *before_p, after, how))
             continue;
         change->lost++;
@@ -163,7 +163,7 @@ void lost_disks_settle (sim_t *sim)
         if (equal)
             counts_settle (sim, key);
         for (uint32_t i = 0; i < sim->history.changes_count; i++) {
-            change_t *change = &sim->history.changes[i];
+            past_write_t *change = &sim->history.changes[i];
             if (change->key != key)
                 continue;
             if (equal && change->lost > 0)

@@ -377,7 +377,7 @@ static void s_minting (sim_t *sim, const node_t *at, const mint_t *mint)
     uint32_t put = last_write_wins_change (sim, mint);
     if (put == NO_CHANGE)
         return;
-    change_t *change = &sim->history.changes[put];
+    past_write_t *change = &sim->history.changes[put];
     /* The hint may be delivered and gone. */
     bool elsewhere = change->minter != at->index + 1 || mint->hint;
     if (change->minter != 0 && (elsewhere || change->life != at->life)) {

@@ -17,7 +17,7 @@ static const slot_t *s_row (const sim_t *sim, const node_t *node, uint32_t parti
     return &node->view.slots[(size_t) partition * sim->plan.settings.n + slot];
 }
 
-static uint32_t s_partition_of (const sim_t *sim, const change_t *change)
+static uint32_t s_partition_of (const sim_t *sim, const past_write_t *change)
 {
     char text[32];
     return s_partition (sim, names_key (change->key, text, sizeof text));
@@ -34,7 +34,7 @@ static uint8_t s_filled (sim_t *sim, uint32_t partition)
     return filled;
 }
 
-static void s_raise (change_t *change, uint8_t filled)
+static void s_raise (past_write_t *change, uint8_t filled)
 {
     if (change->filled < filled)
         change->filled = filled;
@@ -42,7 +42,7 @@ static void s_raise (change_t *change, uint8_t filled)
 
 void read_quorum_sent (sim_t *sim, uint32_t index)
 {
-    change_t *change = &sim->history.changes[index];
+    past_write_t *change = &sim->history.changes[index];
     s_raise (change, s_filled (sim, s_partition_of (sim, change)));
 }
 
@@ -62,7 +62,7 @@ void read_quorum_filled (sim_t *sim, uint32_t partition)
 static void s_check (sim_t *sim, const node_t *self, uint32_t index, uint32_t partition,
                      inventory_t *const *inventories)
 {
-    const change_t *change = &sim->history.changes[index];
+    const past_write_t *change = &sim->history.changes[index];
     uint32_t ready = 0, lack = 0;
     for (uint32_t s = 0; s < sim->plan.settings.n; s++) {
         const node_t *owner = slot_table_owner (sim, partition, s);
@@ -93,7 +93,7 @@ void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions)
         inventories[i] = inventory_new (sim, &sim->nodes[i]);
     history_touch (&sim->history);
     for (uint32_t i = 0; i < sim->history.changes_count && !sim->failed; i++) {
-        const change_t *change = &sim->history.changes[i];
+        const past_write_t *change = &sim->history.changes[i];
         uint32_t partition = s_partition_of (sim, change);
         if (partitions[partition] && !change->remove && change->strict && !change->unnoticed &&
             history_is_promised (change) && !set_has (sim->history.touched, i))

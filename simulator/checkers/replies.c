@@ -198,7 +198,7 @@ static void s_judge_fresh (sim_t *sim, uint32_t index, const uint64_t *values)
     uint32_t nodes = sim->plan.nodes_count, n = sim->plan.settings.n;
     uint32_t slots = n < nodes ? n : nodes;
     for (uint32_t i = 0; i < history->changes_count; i++) {
-        const change_t *change = &history->changes[i];
+        const past_write_t *change = &history->changes[i];
         if (!history_reads (attempt, change) || !history_is_promised (change) ||
             change->unnoticed || change->acked_us >= attempt->sent_us || !change->strict ||
             (uint32_t) change->acked_w + attempt->r <= slots)
@@ -338,7 +338,7 @@ static void s_judge_get (sim_t *sim, uint32_t index, status_t status, bytes_t fr
 static void s_judge_write (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
 {
     const call_t *attempt = &sim->history.attempts[index];
-    change_t *change = &sim->history.changes[attempt->change];
+    past_write_t *change = &sim->history.changes[attempt->change];
     write_reply_t written;
     const char *why = "";
     if (NOT_STORED >> status & 1)
@@ -449,7 +449,7 @@ status_t replies_learn (sim_t *sim, uint32_t index, bytes_t frame)
         codec_clear (&get_reply_schema, &got);
     } else if ((attempt->op == OP_PUT || attempt->op == OP_DELETE) &&
                (status == STATUS_OK || status == STATUS_UNKNOWN)) {
-        const change_t *change = &sim->history.changes[attempt->change];
+        const past_write_t *change = &sim->history.changes[attempt->change];
         write_reply_t written;
         codec_decode (&write_reply_schema, frame, &written, NULL);
         if (HAS (write_reply, &written, context) && written.context.size > 0)

@@ -7,7 +7,7 @@
  *  it was hidden. */
 static bool s_is_hidden (const sim_t *sim, const call_t *attempt, uint32_t event)
 {
-    const change_t *change = &sim->history.changes[event];
+    const past_write_t *change = &sim->history.changes[event];
     uint32_t nodes = sim->plan.nodes_count, n = sim->plan.settings.n;
     uint32_t slots = n < nodes ? n : nodes;
     return change->key == attempt->key && change->ttl_s > 0 && change->strict && attempt->strict &&
@@ -27,7 +27,7 @@ void session_time_check (sim_t *sim, uint32_t index, const uint64_t *values)
                                    .passed_ms = reached_ms > now_ms ? reached_ms : now_ms,
                                    .count = sim->history.changes_count};
     for (uint32_t i = 0; i < sim->history.changes_count; i++) {
-        const change_t *change = &sim->history.changes[i];
+        const past_write_t *change = &sim->history.changes[i];
         if (change->ttl_s == 0)
             continue;
         if (set_has (values, i) && change->last_end_ms <= attempt->before.hidden_ms)

@@ -59,7 +59,7 @@ static bool s_owns (sim_t *sim, uint32_t key, const node_t *node)
 static bool s_may_have_twins (const sim_t *sim, uint32_t put)
 {
     bool replicated = sim->plan.settings.n > 1 && sim->plan.nodes_count > 1;
-    const change_t *change = &sim->history.changes[put];
+    const past_write_t *change = &sim->history.changes[put];
     return change->scattered || (replicated && change->twin);
 }
 
@@ -296,7 +296,7 @@ static bool s_all_hinted (const sim_t *sim)
 /*  Whether its coordinator or a hint brings the change to all owners. Only anti-entropy does in
  *  three cases. The minter was leaving, and took no hints. A node died for good with its hints.
  *  The change came from another cluster. */
-static bool s_is_hinted (const sim_t *sim, const change_t *change)
+static bool s_is_hinted (const sim_t *sim, const past_write_t *change)
 {
     if (change->minter == 0 || change->lost > 0)
         return false;
@@ -313,7 +313,7 @@ void stores_check_delivered (sim_t *sim)
                     &held);
         history_touch (&sim->history);
         for (uint32_t i = 0; i < history->changes_count; i++) {
-            const change_t *change = &history->changes[i];
+            const past_write_t *change = &history->changes[i];
             if (!change->remove && history_is_promised (change) && !set_has (history->touched, i) &&
                 !set_has (held.found, i) && !ttl_is_gone (sim, change) &&
                 s_owns (sim, change->key, &sim->nodes[node]) && s_is_hinted (sim, change))
@@ -329,7 +329,7 @@ void stores_check_delivered (sim_t *sim)
 /* ---- at an acknowledgement ---- */
 
 typedef struct {
-    const change_t *change;
+    const past_write_t *change;
     size_t prefix;  /* bytes before the key itself */
     unsigned found; /* a bit for each slot that the value was found under */
 } search_t;
@@ -377,7 +377,7 @@ static unsigned s_stands_for (sim_t *sim, uint32_t partition, const node_t *node
     return unaware ? (1u << sim->plan.settings.n) - 1 : vacant;
 }
 
-static void s_find_holders (sim_t *sim, const change_t *change, holders_t *holders)
+static void s_find_holders (sim_t *sim, const past_write_t *change, holders_t *holders)
 {
     char text[32];
     uint32_t partition = ring_partition (sim->plan.settings.partitions,
@@ -413,7 +413,7 @@ static uint32_t s_match (const sim_t *sim, const holders_t *holders, size_t node
 
 void stores_check_durable (sim_t *sim, uint32_t index)
 {
-    const change_t *change = &sim->history.changes[index];
+    const past_write_t *change = &sim->history.changes[index];
     holders_t holders;
     uint32_t owners = 0, copies = 0;
     history_touch (&sim->history);

@@ -3,7 +3,7 @@
 
 #include "simulator/clocks.h"
 
-void ttl_sent (const sim_t *sim, const node_t *node, change_t *change)
+void ttl_sent (const sim_t *sim, const node_t *node, past_write_t *change)
 {
     if (change->ttl_s == 0)
         return;
@@ -14,12 +14,12 @@ void ttl_sent (const sim_t *sim, const node_t *node, change_t *change)
         change->last_end_ms = ends_ms;
 }
 
-bool ttl_is_gone (const sim_t *sim, const change_t *change)
+bool ttl_is_gone (const sim_t *sim, const past_write_t *change)
 {
     return change->ttl_s > 0 && change->first_end_ms <= clocks_passed_ms (sim);
 }
 
-bool ttl_may_lack (const sim_t *sim, const call_t *attempt, const change_t *change)
+bool ttl_may_lack (const sim_t *sim, const call_t *attempt, const past_write_t *change)
 {
     uint64_t now_ms = clocks_now_ms (sim, &sim->nodes[attempt->node]);
     uint64_t passed_ms = attempt->floor ? clocks_reached_ms (sim) : clocks_passed_ms (sim);
@@ -32,7 +32,7 @@ void ttl_check (sim_t *sim, uint32_t index, const uint64_t *values)
     const call_t *attempt = &sim->history.attempts[index];
     uint64_t now_ms = clocks_now_ms (sim, &sim->nodes[attempt->node]);
     for (uint32_t i = 0; i < sim->history.changes_count; i++) {
-        const change_t *change = &sim->history.changes[i];
+        const past_write_t *change = &sim->history.changes[i];
         if (change->ttl_s > 0 && set_has (values, i) && change->last_end_ms <= now_ms)
             sim_fail (sim, "ended",
                       "attempt %u, a get of key-%u, shows put %u, which ended %.3f s before by the "

@@ -33,7 +33,7 @@ void ttl_space_check (sim_t *sim)
         return;
     uint64_t last_ms = 0, now_ms = sim->wall_ms + sim->now_us / 1000;
     for (uint32_t i = 0; i < sim->history.changes_count; i++) {
-        const change_t *change = &sim->history.changes[i];
+        const past_write_t *change = &sim->history.changes[i];
         if (change->last_end_ms < now_ms + SOON_MS && change->last_end_ms > last_ms)
             last_ms = change->last_end_ms;
     }

@@ -38,6 +38,7 @@ cluster_tests = \
 	%D%/test_import.py \
 	%D%/test_import_model.py \
 	%D%/test_install.py \
+	%D%/test_key_end.py \
 	%D%/test_kill.py \
 	%D%/test_kill_all.py \
 	%D%/test_large.py \

@@ -6,6 +6,7 @@ unit_tests += %D%/unit
 	%D%/test_assignment.c \
 	%D%/test_availability.c \
 	%D%/test_bootstrap_guard.c \
+	%D%/test_changes.c \
 	%D%/test_claim.c \
 	%D%/test_context.c \
 	%D%/test_fields.c \

@@ -527,7 +527,7 @@ Test (object, what_fits_is_bounded)
     cr_assert (s_fits (0, 0, 0, 0));
     cr_assert (s_fits (LIMIT_SIBLINGS_COUNT, 0, 0, 0));
     cr_assert (s_fits (0, LIMIT_ENTRIES_COUNT, 0, 0));
-    cr_assert (s_fits (0, 0, LIMIT_SIBLINGS_COUNT, 0));
+    cr_assert (s_fits (0, 0, LIMIT_VERSIONS_COUNT, 0));
     cr_assert_not (s_fits (LIMIT_SIBLINGS_COUNT + 1, 0, 0, 0));
     cr_assert_not (s_fits (0, LIMIT_ENTRIES_COUNT + 1, 0, 0));
     cr_assert_not (s_fits (0, 0, LIMIT_SIBLINGS_COUNT + 1, 0));
@@ -571,7 +571,7 @@ Test (object, what_fits_can_be_stored)
 Test (object, what_fits_has_a_context_that_clients_can_carry)
 {
     size_t count = LIMIT_ENTRIES_COUNT;
-    size_t siblings = LIMIT_SIBLINGS_COUNT;
+    size_t siblings = LIMIT_VERSIONS_COUNT;
     while (siblings > 0 && !s_fits (siblings, count, 0, 0))
         siblings -= 64;
     cr_assert_gt (siblings, 1000);
@@ -581,7 +581,8 @@ Test (object, what_fits_has_a_context_that_clients_can_carry)
     for (size_t i = 0; i < count; i++)
         dots[i] = (dot_t){.actor = UINT64_MAX - count + i, .counter = UINT64_MAX};
     context_t reply = {.vv = {dots, count}, .ex = {dots, siblings}}, opened;
-    bytes_t blob = context_seal (&reply, 1, (seen_times_t){UINT64_MAX, UINT64_MAX, true});
+    bytes_t blob = context_seal (
+        &reply, 1, (seen_times_t){.hlc = UINT64_MAX, .hidden = UINT64_MAX, .fields = true});
     seen_times_t seen;
     cr_assert_leq (blob.size, LIMIT_CONTEXT_BYTES);
     cr_assert_eq (context_open (blob, 1, &opened, &seen), 0);

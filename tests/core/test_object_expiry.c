@@ -27,7 +27,7 @@ Test (object_expiry, what_has_ended_goes_and_its_context_stays)
     cr_assert (codec_equal (&object_schema, &local, &result));
     object_clear (&result);
     object_expire (&local, 100, &result);
-    cr_assert_eq (result.siblings.count, 2);
+    cr_assert_eq (object_live (&result), 2);
     cr_assert_eq (object_ends (&result), 101);
     cr_assert (codec_equal (&context_schema, &local.context, &result.context));
     object_clear (&result);

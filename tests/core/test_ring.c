@@ -89,9 +89,9 @@ typedef enum {
     SLOT_TWICE,
     SLOT_TWICE_WITHOUT_VERSION,
     CHANGES
-} change_t;
+} ring_change_t;
 
-static bool s_taken (change_t change)
+static bool s_taken (ring_change_t change)
 {
     settings_t settings = drive_settings (4, 2, 1, 1);
     message_t *message = drive_snapshot (&settings, 2);
@@ -152,7 +152,7 @@ Test (ring, a_table_that_contradicts_itself_is_refused)
 {
     cr_assert (s_taken (AS_IT_IS));
     for (int change = AS_IT_IS + 1; change < CHANGES; change++)
-        cr_assert_not (s_taken ((change_t) change), "change %d", change);
+        cr_assert_not (s_taken ((ring_change_t) change), "change %d", change);
 }
 
 /*  The ring of an actor that gets the slots of `original` as shared memory. */

@@ -32,12 +32,12 @@ typedef struct {
     risk_t risk;
     cw_status_t status;
     char *why; /* of a failure; owned */
-} change_t;
+} member_change_t;
 
 /* ---- in a worker thread ---- */
 
 /*  Records a call's status. Returns whether it succeeded. */
-static bool s_went (change_t *self, const cw_client_t *client, cw_status_t status)
+static bool s_went (member_change_t *self, const cw_client_t *client, cw_status_t status)
 {
     self->status = status;
     if (status != CW_OK)
@@ -46,7 +46,7 @@ static bool s_went (change_t *self, const cw_client_t *client, cw_status_t statu
 }
 
 /*  Whether the client reaches the node that the plan is about. */
-static bool s_is_meant (change_t *self, cw_client_t *node)
+static bool s_is_meant (member_change_t *self, cw_client_t *node)
 {
     cw_reply_t reply = {0};
     ping_reply_t pong = {0};
@@ -63,7 +63,7 @@ static bool s_is_meant (change_t *self, cw_client_t *node)
 }
 
 /*  A client of the node that joins or leaves. NULL after a failure. */
-static cw_client_t *s_reach (change_t *self, const char *endpoint, bytes_t key)
+static cw_client_t *s_reach (member_change_t *self, const char *endpoint, bytes_t key)
 {
     cw_client_t *node =
         strpbrk (endpoint, " \t\n,") || !*endpoint
@@ -80,7 +80,7 @@ static cw_client_t *s_reach (change_t *self, const char *endpoint, bytes_t key)
 }
 
 /*  Like s_reach, with the member list. If two members share the name, the responding one leaves. */
-static cw_client_t *s_reach_member (change_t *self, cw_client_t *client)
+static cw_client_t *s_reach_member (member_change_t *self, cw_client_t *client)
 {
     cw_reply_t reply = {0};
     status_reply_t condition = {0};
@@ -109,7 +109,7 @@ static cw_client_t *s_reach_member (change_t *self, cw_client_t *client)
 }
 
 /*  Asks one node for its plan, which also checks the name. */
-static bool s_plan (change_t *self, cw_client_t *client)
+static bool s_plan (member_change_t *self, cw_client_t *client)
 {
     const cw_plan_t plans[] = {
         [CHANGE_JOIN] = {.join = &self->node, .join_count = 1},
@@ -120,7 +120,7 @@ static bool s_plan (change_t *self, cw_client_t *client)
 }
 
 /*  Replaces it by the worst plan of all members. Returns whether to send the order. */
-static bool s_assess (change_t *self, cw_client_t *client, const char *name)
+static bool s_assess (member_change_t *self, cw_client_t *client, const char *name)
 {
     safety_check_clear (&self->risk);
     cw_status_t status = safety_check_assess (self->options, client, name, &self->risk);
@@ -133,7 +133,7 @@ static bool s_assess (change_t *self, cw_client_t *client, const char *name)
 
 static void s_run (task_t *task, cw_client_t *client)
 {
-    change_t *self = (change_t *) task;
+    member_change_t *self = (member_change_t *) task;
     cw_client_t *node = NULL;
     cw_reply_t reply = {0};
     if (!s_plan (self, client))
@@ -162,7 +162,7 @@ static void s_run (task_t *task, cw_client_t *client)
 
 /* ---- the request and its response ---- */
 
-static void s_show_plan (const change_t *self)
+static void s_show_plan (const member_change_t *self)
 {
     const risk_t *risk = &self->risk;
     json_t *json = print_json (bytes_view (risk->forecast.data, risk->forecast.size));
@@ -174,7 +174,7 @@ static void s_show_plan (const change_t *self)
 
 static void s_done (task_t *task)
 {
-    change_t *self = (change_t *) task;
+    member_change_t *self = (member_change_t *) task;
     if (self->status != CW_OK)
         exchange_refuse (self->exchange, exchange_code (self->status),
                          cw_status_name (self->status), self->why);
@@ -200,7 +200,7 @@ static int s_index (const char *const *words, const char *word)
 }
 
 /*  Parses the body. Returns NULL, or an error message that the caller frees. */
-static char *s_read (change_t *self, bytes_t body)
+static char *s_read (member_change_t *self, bytes_t body)
 {
     json_error_t error;
     const char *change = "", *accept = "none";
@@ -230,14 +230,14 @@ static char *s_read (change_t *self, bytes_t body)
 
 void members_begin (exchange_t *exchange, bool acts)
 {
-    change_t *self = memory_new (1, sizeof *self);
-    *self = (change_t){.task = {.run = s_run, .done = s_done},
-                       .exchange = exchange,
-                       .options = exchange->gateway->options,
-                       .acts = acts,
-                       .node = {.weight = 1},
-                       .endpoint = "",
-                       .key = ""};
+    member_change_t *self = memory_new (1, sizeof *self);
+    *self = (member_change_t){.task = {.run = s_run, .done = s_done},
+                              .exchange = exchange,
+                              .options = exchange->gateway->options,
+                              .acts = acts,
+                              .node = {.weight = 1},
+                              .endpoint = "",
+                              .key = ""};
     self->why = s_read (self, buffer_view (&exchange->body));
     if (self->why) {
         self->status = CW_BAD_REQUEST;

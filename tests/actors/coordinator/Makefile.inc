@@ -18,6 +18,7 @@ unit_tests += %D%/unit
 	%D%/test_get.c \
 	%D%/test_hedge.c \
 	%D%/test_keys.c \
+	%D%/test_lookup.c \
 	%D%/test_memory_budget.c \
 	%D%/test_mint.c \
 	%D%/test_peer_health.c \

@@ -22,10 +22,12 @@ static uint64_t s_expect_at (uint64_t wall_ms, sibling_t *siblings, size_t count
                              const char *expected)
 {
     object_t object = {.siblings = {siblings, count}};
-    value_list_t values = {0};
+    reader_view_t view = {.wall_ms = wall_ms};
+    field_values_t own;
     buffer_t text;
     buffer_init (&text, 1000);
-    uint64_t hidden = values_show (&object, OWN, wall_ms, &values);
+    values_view (&object, OWN, &view, &own);
+    value_list_t values = own.values;
     cr_assert (values.count == 0 || !values_none (&object, NULL, wall_ms));
     for (size_t i = 0; i < values.count; i++)
         buffer_print (&text, "%.*s ", (int) values.items[i].bytes.size,
@@ -34,7 +36,7 @@ static uint64_t s_expect_at (uint64_t wall_ms, sibling_t *siblings, size_t count
                (int) text.size, (const char *) text.data, expected);
     buffer_clear (&text);
     free (values.items);
-    return hidden;
+    return view.hidden;
 }
 
 static void s_expect (sibling_t *siblings, size_t count, const char *expected)

@@ -1,0 +1,111 @@
+/*  edits.c - see edits.h. */
+#include "edits.h"
+
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "core/capabilities.h"
+#include "core/changes.h"
+#include "memory_budget.h"
+#include "reply.h"
+
+/*  The key's new end, as changes_t has it. */
+static uint64_t s_end (op_t op, const request_t *request, uint64_t wall_ms)
+{
+    uint64_t ttl_ms = request->ttl * (uint64_t) 1000 + request->ttl_ms;
+    if (op == OP_PERSIST || request->persist)
+        return UINT64_MAX;
+    return ttl_ms > 0 ? wall_ms + ttl_ms : request->ends;
+}
+
+static edit_kind_t s_kind (bytes_t op)
+{
+    if (bytes_equal (op, bytes_text (op_name (OP_PUT))))
+        return EDIT_PUT;
+    return bytes_equal (op, bytes_text (op_name (OP_ADD))) ? EDIT_ADD : EDIT_DELETE;
+}
+
+bool edits_are_needed (op_t op, const request_t *request)
+{
+    return op == OP_WRITE || request->keep_ttl || (op != OP_PUT && s_end (op, request, 0) > 0);
+}
+
+op_t edits_op (op_t op, const request_t *request)
+{
+    if (op != OP_WRITE)
+        return op == OP_RESTORE || op == OP_EXPIRE || op == OP_PERSIST ? OP_PUT : op;
+    bool makes = s_end (op, request, 0) > 0 || request->keep_ttl;
+    for (size_t i = 0; i < request->changes.count; i++) {
+        edit_kind_t kind = s_kind (request->changes.items[i].op);
+        if (kind == EDIT_ADD)
+            return OP_ADD;
+        makes = makes || kind == EDIT_PUT;
+    }
+    return makes ? OP_PUT : OP_DELETE;
+}
+
+/*  The edits, which borrow from the request. The caller frees the list. */
+static edit_list_t s_edits (const operation_t *operation, const request_t *request,
+                            uint64_t wall_ms)
+{
+    change_t only = {.op = request->op, .field = request->field, .value = request->value};
+    if (HAS (request, request, amount))
+        GIVE (change, &only, amount, request->amount);
+    bool single = operation->asked == OP_PUT || operation->asked == OP_ADD;
+    change_list_t changes = single ? (change_list_t){&only, 1} : request->changes;
+    edit_list_t edits = {memory_new (changes.count, sizeof (edit_t)), changes.count};
+    for (size_t i = 0; i < changes.count; i++) {
+        const change_t *change = &changes.items[i];
+        edit_t *edit = &edits.items[i];
+        *edit = (edit_t){.kind = (uint8_t) s_kind (change->op),
+                         .field = change->field,
+                         .value = change->value,
+                         .amount = HAS (change, change, amount) ? change->amount : 1};
+        if (change->ttl > 0)
+            edit->ends = wall_ms + change->ttl * (uint64_t) 1000;
+        else if (request->keep_ttl && edit->kind == EDIT_PUT)
+            edit->ends = operation->seen_ends;
+    }
+    return edits;
+}
+
+/*  Why the changes cannot be carried out, or NULL. */
+static const char *s_mistake (const changes_t *changes, const request_t *request, uint64_t wall_ms)
+{
+    for (size_t i = 0; i < request->changes.count; i++)
+        if (request->keep_ttl && request->changes.items[i].ttl > 0)
+            return "keep_ttl: it cannot be combined with the `ttl` of a change";
+    if (request->ends > wall_ms + LIMIT_TTL_S * (uint64_t) 1000)
+        return "ends: it is more than ten years ahead; the unit is ms since 1970";
+    if (changes_repeated (changes) != NULL)
+        return "changes: two of them have the same `op` and `field`";
+    if (changes_has (changes, EDIT_DELETE) && !HAS (request, request, context))
+        return "context: it is missing; a delete needs it";
+    if (HAS (request, request, ticket) && !changes_has (changes, EDIT_ADD))
+        return "ticket: only a write with an add takes one";
+    return NULL;
+}
+
+bool edits_take (coordinator_t *self, operation_t *operation, const request_t *request,
+                 effects_t *effects)
+{
+    changes_t changes = {.edits = s_edits (operation, request, self->wall_ms),
+                         .ends = s_end (operation->asked, request, self->wall_ms),
+                         .keep_ttl = request->keep_ttl};
+    const char *mistake = s_mistake (&changes, request, self->wall_ms);
+    if (mistake != NULL)
+        reply_failure (self, operation, effects, STATUS_BAD_REQUEST, "%s", mistake);
+    else {
+        buffer_t buffer;
+        buffer_init (&buffer, SIZE_MAX);
+        codec_encode (&changes_schema, &changes, &buffer);
+        bytes_t encoded = buffer_take (&buffer);
+        memory_budget_keep (self, operation, &operation->value, &encoded);
+        operation->needs = CAPABILITY_TYPES | CAPABILITY_CHANGES;
+        operation->lookup.pending = changes.edits.count == 0 || changes.keep_ttl;
+        for (size_t i = 0; i < changes.edits.count; i++)
+            operation->seen_fields |= changes.edits.items[i].field.size > 0;
+    }
+    free (changes.edits.items);
+    return mistake == NULL;
+}

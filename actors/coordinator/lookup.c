@@ -1,0 +1,72 @@
+/*  lookup.c - see lookup.h. */
+#include "lookup.h"
+
+#include "core/object.h"
+#include "attempts.h"
+#include "fence.h"
+#include "memory_budget.h"
+
+#define AGAIN_US 100000u /* a read or its answer may be lost */
+
+void lookup_take (coordinator_t *self, operation_t *operation, const message_t *message)
+{
+    lookup_t *lookup = &operation->lookup;
+    const read_reply_t *reply = &message->read_reply;
+    if ((reply->result != RESULT_FOUND && reply->result != RESULT_ABSENT) ||
+        reply->slot >= ring_identity (self->ring)->n ||
+        reply->version != operation->versions[reply->slot] ||
+        !memory_budget_has_room (self, operation, reply->state.size))
+        return;
+    lookup->answers |= (uint8_t) (1u << reply->slot);
+    bytes_t merged = object_merge_states (lookup->found, reply->state);
+    if (merged.size == 0)
+        return;
+    memory_budget_drop (self, operation, &lookup->found);
+    memory_budget_keep (self, operation, &lookup->found, &merged);
+}
+
+bool lookup_is_quorum (const coordinator_t *self, const operation_t *operation)
+{
+    unsigned count = 0;
+    for (uint8_t slot = 0; slot < LIMIT_N; slot++)
+        count += (operation->lookup.answers >> slot) & 1;
+    return count >= self->settings.r;
+}
+
+static void s_ask (const coordinator_t *self, const operation_t *operation, const slot_t *row,
+                   effects_t *effects)
+{
+    message_t *message = message_new (MESSAGE_read);
+    message->read.request = operation->id;
+    message->read.slot = row->slot;
+    message->read.key = bytes_copy (operation->key.data, operation->key.size);
+    message->read.whole = true;
+    fence_fill (self, operation, &message->read.versions);
+    attempts_send (self, row->owner, &message, effects);
+}
+
+bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                     effects_t *effects)
+{
+    lookup_t *lookup = &operation->lookup;
+    bool enough = lookup_is_quorum (self, operation), awaited = false;
+    bool late = lookup->again_us > 0 && 2 * now_us >= operation->began_us + operation->deadline_us;
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n && !enough; slot++) {
+        const slot_t *row = ring_slot (self->ring, operation->partition, slot);
+        if ((lookup->answers >> slot) & 1 || row->phase != SLOT_READY ||
+            !ring_reachable (self->ring, row->owner))
+            continue;
+        awaited = true;
+        if (now_us >= lookup->again_us)
+            s_ask (self, operation, row, effects);
+    }
+    if (enough || (!operation->strict && (!awaited || late))) {
+        lookup->pending = false;
+        lookup->done_ms = operation->hidden > self->wall_ms ? operation->hidden : self->wall_ms;
+        return true;
+    }
+    if (now_us >= lookup->again_us)
+        lookup->again_us = now_us + AGAIN_US;
+    operation_wake (operation, lookup->again_us);
+    return false;
+}

@@ -1,0 +1,25 @@
+/*  lookup.h - reads a key before a write that depends on the key's end.
+ *
+ *  One home may have missed the key or its renewal. So `expire`, `persist` and `keep_ttl` first
+ *  read r owners, and so does a write whose home finds the key over (core/key_end.h). The mint
+ *  carries the merged state, and the home judges by both.
+ *
+ *  A write must not fail for want of readers. Unless it is strict, it goes on with the owners that
+ *  are reachable, or that have answered in half of its time.
+ */
+#ifndef CARTWHEEL_LOOKUP_H
+#define CARTWHEEL_LOOKUP_H
+
+#include "coordinator_state.h"
+
+/*  Takes a read_reply. */
+void lookup_take (coordinator_t *self, operation_t *operation, const message_t *message);
+
+/*  Asks the owners whose answers are due. Returns whether the lookup has ended. */
+bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
+                     effects_t *effects);
+
+/*  Whether r owners have answered, so that a missing key is `not_found`. */
+bool lookup_is_quorum (const coordinator_t *self, const operation_t *operation);
+
+#endif

@@ -1,0 +1,108 @@
+/*  key_limits.c - see key_limits.h. */
+#include "key_limits.h"
+
+#include "core/changes.h"
+#include "core/wall_clocks.h"
+
+/*  Whether a put grows siblings that are at a limit. */
+static bool s_too_many (const settings_t *settings, const object_t *before, const object_t *after,
+                        const edit_list_t *edits)
+{
+    const edit_t *largest = NULL;
+    size_t most = after->siblings.count;
+    if (edits->count > 1 && most > settings->siblings_count)
+        object_fields (after, &most);
+    for (size_t i = 0; i < edits->count; i++) {
+        const edit_t *edit = &edits->items[i];
+        if (edit->kind != EDIT_PUT)
+            continue;
+        size_t versions =
+            most > settings->siblings_count ? object_versions (after, edit->field) : 0;
+        if (versions > settings->siblings_count && versions > object_versions (before, edit->field))
+            return true;
+        if (largest == NULL || edit->value.size > largest->value.size)
+            largest = edit;
+    }
+    uint64_t bytes = object_value_bytes (after);
+    return largest != NULL &&
+           bytes >= largest->value.size + LIMIT_SIBLINGS_VALUES * settings->value_bytes &&
+           (object_live (after) > object_live (before) || bytes > object_value_bytes (before));
+}
+
+/*  Whether the write made a field beyond those that a key may have. */
+static bool s_too_wide (const object_t *before, const object_t *after, const edit_list_t *edits)
+{
+    size_t most;
+    if (after->siblings.count <= LIMIT_FIELDS_COUNT ||
+        (edits->count == 1 && object_versions (before, edits->items[0].field) > 0))
+        return false;
+    size_t fields = object_fields (after, &most);
+    return fields > LIMIT_FIELDS_COUNT && fields > object_fields (before, &most);
+}
+
+static status_t s_check (const settings_t *settings, const object_t *before, const object_t *after,
+                         const edit_list_t *edits)
+{
+    if (s_too_many (settings, before, after, edits))
+        return STATUS_TOO_MANY_SIBLINGS;
+    return s_too_wide (before, after, edits) ? STATUS_TOO_LARGE : STATUS_OK;
+}
+
+/*  Whether the write grows the key beyond its part of a record. Here ended values count. */
+static bool s_too_large (const object_t *before, const object_t *after)
+{
+    uint64_t bytes = object_value_bytes (after);
+    return (after->siblings.count > LIMIT_VERSIONS_COUNT &&
+            object_live (after) > object_live (before)) ||
+           (bytes > LIMIT_STATE_BYTES / LIMIT_N && bytes > object_value_bytes (before));
+}
+
+/*  Drops the fields that have ended by all clocks. Puts without a context never replace the
+ *  versions of expired own values, so those go when there are too many. */
+static void s_prune (replica_t *self, object_t *object, uint64_t wall_ms)
+{
+    sibling_list_t *siblings = &object->siblings;
+    const member_t *slow;
+    uint64_t until_ms = 0;
+    size_t kept = 0, expired = 0;
+    for (size_t i = 0; i < siblings->count; i++)
+        expired += siblings->items[i].flags == SIBLING_DELETED;
+    bool piled = expired >= self->settings.siblings_count;
+    if (object_ends (object) <= wall_ms)
+        until_ms = wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
+    if (until_ms == 0 && !piled)
+        return;
+    for (size_t i = 0; i < siblings->count; i++) {
+        sibling_t *sibling = &siblings->items[i];
+        bool ended = sibling->field.size > 0 && sibling->ends > 0 && sibling->ends <= until_ms;
+        self->expiry.removed += ended;
+        if (ended || (piled && sibling->flags == SIBLING_DELETED))
+            codec_clear (&sibling_schema, sibling);
+        else
+            siblings->items[kept++] = *sibling;
+    }
+    siblings->count = kept;
+}
+
+status_t key_limits_check (replica_t *self, minting_t *minting)
+{
+    const mint_t *mint = minting->mint;
+    if (!minting->changed || mint->remove)
+        return STATUS_OK;
+    edit_t only = {
+        .kind = mint->add ? EDIT_ADD : EDIT_PUT, .field = mint->field, .value = mint->value};
+    edit_list_t edits = mint->several ? minting->changes.edits : (edit_list_t){&only, 1};
+    if (minting->result.siblings.count > self->settings.siblings_count)
+        s_prune (self, &minting->result, minting->wall_ms);
+    status_t status = s_check (&self->settings, &minting->local, &minting->result, &edits);
+    if (status != STATUS_OK && object_ends (&minting->result) <= minting->wall_ms) {
+        object_t before, after;
+        object_expire (&minting->local, minting->wall_ms, &before);
+        object_expire (&minting->result, minting->wall_ms, &after);
+        status = s_check (&self->settings, &before, &after, &edits);
+        object_clear (&before);
+        object_clear (&after);
+    }
+    return status == STATUS_OK && s_too_large (&minting->local, &minting->result) ? STATUS_TOO_LARGE
+                                                                                  : status;
+}

@@ -1,0 +1,15 @@
+/*  key_limits.h - how far a client's write may grow a key (docs/protocol.md, Fields).
+ *
+ *  A write that makes a key no larger is always allowed. The limits are a fraction of those of a
+ *  record, so the states of separated homes always merge. Values that have ended do not count.
+ */
+#ifndef CARTWHEEL_KEY_LIMITS_H
+#define CARTWHEEL_KEY_LIMITS_H
+
+#include "minting.h"
+
+/*  STATUS_OK, or the reason to refuse the mint's result. A key with many siblings first loses the
+ *  fields that the next sweep would remove (expiry.h). */
+status_t key_limits_check (replica_t *self, minting_t *minting);
+
+#endif

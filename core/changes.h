@@ -1,0 +1,53 @@
+/*  changes.h - one write with several changes of a key: puts, deletes, adds and the key's end.
+ *
+ *  The changes make one new state. Replicas exchange whole states, so a reader sees all of them or
+ *  none. Each *edit* follows the rule of its single write (object.h, share.h), but the state is
+ *  passed over once for all of them. The key's own value always counts as a field.
+ */
+#ifndef CARTWHEEL_CHANGES_H
+#define CARTWHEEL_CHANGES_H
+
+#include "object.h"
+
+/*  edit_t.kind. A delete without a field is of the whole key. */
+typedef enum { EDIT_DELETE, EDIT_PUT, EDIT_ADD } edit_kind_t;
+
+/*  An edit with the field and kind of another one, or NULL. Changes must have none. */
+const edit_t *changes_repeated (const changes_t *self);
+
+/*  Whether there is an edit of this kind. */
+bool changes_has (const changes_t *self, edit_kind_t kind);
+
+/*  Whether one is a delete of the whole key. */
+bool changes_delete_key (const changes_t *self);
+
+/*  Whether the sibling is a version that a write with this put_id has made. */
+bool changes_made (const sibling_t *sibling, bytes_t put_id);
+/*  Whether the object has such a version. */
+bool changes_are_in (const object_t *object, bytes_t put_id);
+
+/*  How a home carries changes out. */
+typedef struct {
+    const context_t *context; /* the versions that the client has seen */
+    bytes_t shares;           /* that its context carries (mark.h) */
+    bytes_t put_id;           /* 16 bytes */
+    dot_source_t dots;
+    uint64_t hlc;     /* later than all that the client and the state have seen */
+    uint64_t wall_ms; /* values that have ended by then are not renewed */
+    bool latest;      /* the last write wins */
+} changer_t;
+
+/*  Makes the new state, which borrows from all arguments. The caller clears it in any case. Returns
+ *  false if a share or the context would be over its limit.
+ *
+ *  A new end replaces all ends of the state, and the `ttl` of the key's own values. With
+ *  `keep_ttl`, a put ends with the present values of its field. The edit's own end then holds only
+ *  if there are none, and the key has no end. */
+bool changes_apply (const changes_t *changes, const changer_t *changer, const object_t *local,
+                    object_t *result);
+
+/*  The context for the client, which the caller clears. It covers `seen` and the values and end of
+ *  this put_id, and no other sibling of the state. */
+void changes_reply (const object_t *state, const context_t *seen, bytes_t put_id, context_t *reply);
+
+#endif

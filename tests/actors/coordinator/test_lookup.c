@@ -1,0 +1,76 @@
+/*  test_lookup.c - the read before a write that depends on the key's end. */
+#include "core/capabilities.h"
+#include "put_rig.h"
+
+static void s_open (rig_t *rig, uint32_t used)
+{
+    rig_open (rig, 3, 2, 1);
+    message_t *snapshot = drive_snapshot (&rig->settings, 3);
+    snapshot->snapshot.identity.used = used;
+    snapshot->snapshot.settled = true;
+    drive_message (&rig->drive, 0, ROLE_GOSSIP, snapshot);
+    rig_peers (rig, 3, 0, 1);
+}
+
+static bytes_t s_state (void)
+{
+    dot_t made = {.actor = 10, .counter = 1};
+    sibling_t sibling = {.dot = made, .value = bytes_text ("anna")};
+    return object_encode (&(object_t){.context = {.vv = {&made, 1}}, .siblings = {&sibling, 1}});
+}
+
+/*  A put whose home finds the key over. */
+static void s_put_on_ended_key (rig_t *rig)
+{
+    s_open (rig, CAPABILITY_TYPES | CAPABILITY_CHANGES);
+    put_ask (rig, 1);
+    cr_assert_eq (put_mint (rig, 1)->looked_ms, 0);
+    message_t *message = message_new (MESSAGE_mint_reply);
+    message->mint_reply =
+        (mint_reply_t){.request = rig->request, .status = STATUS_UNAVAILABLE, .over = true};
+    rig_from (rig, 1, message);
+    cr_assert_eq (rig_asked (rig, MESSAGE_read), NODE (1) | NODE (2) | NODE (3));
+    rig_absent (rig, 1);
+    cr_assert_eq (rig_asked (rig, MESSAGE_mint), 0);
+}
+
+Test (lookup, the_same_home_gets_the_state_of_r_owners)
+{
+    rig_t rig;
+    bytes_t state = s_state ();
+    s_put_on_ended_key (&rig);
+    rig_found (&rig, 3, s_state ());
+    cr_assert (bytes_equal (put_mint (&rig, 1)->found, state));
+    bytes_clear (&state);
+    rig_close (&rig);
+}
+
+Test (lookup, silent_owners_stop_no_write)
+{
+    rig_t rig;
+    s_put_on_ended_key (&rig);
+    while (rig_asked (&rig, MESSAGE_mint) == 0) {
+        cr_assert_not (rig_answered (&rig));
+        rig_tick (&rig);
+    }
+    cr_assert_gt (put_mint (&rig, 1)->looked_ms, 0);
+    rig_close (&rig);
+}
+
+Test (lookup, an_older_member_stops_an_end_but_no_delete_of_a_count)
+{
+    rig_t rig;
+    s_open (&rig, CAPABILITY_TYPES);
+    request_t request = rig_about ("persist");
+    rig_ask (&rig, &request);
+    error_reply_t failure = rig_failure (&rig, "unavailable");
+    codec_clear (&error_reply_schema, &failure);
+    request = rig_about ("delete");
+    seen_times_t seen = {.shares = bytes_text ("shares")};
+    GIVE (request, &request, context,
+          context_seal (&(context_t){0}, hash_bytes (bytes_text (KEY)), seen));
+    rig_ask (&rig, &request);
+    cr_assert_eq (put_mint (&rig, 1)->shares.size, 0);
+    bytes_clear (&request.context);
+    rig_close (&rig);
+}

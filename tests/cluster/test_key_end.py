@@ -1,0 +1,195 @@
+#!/usr/bin/python3
+"""test_key_end.py - the end of a key, writes with several changes, and deletes of counts, in the protocol and on real nodes."""
+import os
+import random
+import time
+
+import msgpack
+
+import harness
+from cluster import ClusterCase
+from harness import wait_for
+
+HOUR = 3600
+PAST = 1  # an end, in ms since 1970
+
+
+def change(op, field=b"", **more):
+    return {"op": op, **({"field": field} if field else {}), **more}
+
+
+class Case(ClusterCase):
+    def ask(self, op, key, **fields):
+        if fields.get("field") == b"":
+            del fields["field"]
+        reply = self.client.op(op, key=key, timeout=10000, **fields)
+        self.assertIn(reply["status"], harness.FINE, reply)
+        return reply
+
+    def seen(self, key):
+        return self.ask("get", key, fields=True)["context"]
+
+    def shown(self, key, **fields):
+        """The values and the counts, by field."""
+        reply = self.ask("get", key, fields=True, **fields)
+        every = [{**reply, "name": b""}, *reply["fields"]]
+        return ({one["name"]: sorted(one["values"]) for one in every if one["values"]},
+                {one["name"]: one["count"] for one in every if "count" in one})
+
+    def versions(self, key):
+        return len(msgpack.unpackb(self.ask("get", key, whole=True)["object"])[1])
+
+
+class Rules(Case):
+    shape = {"number": 3, "durability": "none"}
+
+    def test_times_and_newest(self):
+        key, began = self.new_key(), time.time() * 1000 - 1
+        for number in range(6):
+            self.on(number % 3).ask("put", key, field="milk", value=b"%d" % number, ttl=HOUR + number, w=3)
+            self.assertEqual(self.shown(key, newest=True)[0], {b"milk": [b"%d" % number]})
+        got = self.ask("get", key, field="milk", times=True)
+        self.assertEqual(len(got["times"]), 6)
+        for value, times in zip(got["values"], got["times"]):
+            self.assertTrue(began <= times["ends"] - 1000 * (HOUR + int(value)) <= times["written"] <= time.time() * 1000)
+        self.assertEqual(got["ends"], max(times["ends"] for times in got["times"]))
+        self.assertTrue(self.ask("get", key)["has_fields"])
+        self.ask("delete", key, field="milk", context=self.ask("get", key, field="milk", newest=True)["context"])
+        self.assertNotIn("has_fields", self.ask("get", key))
+
+    def test_a_renewal_replaces_the_ttl_of_a_value_and_undoes_no_logout(self):
+        key = self.new_key()
+        context = self.ask("put", key, value=b"anna", ttl=HOUR)["context"]
+        self.on(1).ask("expire", key, ttl=3 * HOUR)
+        self.assertGreater(self.ask("ttl", key)["ttl_ms"], 2000 * HOUR)
+        self.on(2).ask("delete", key, context=context)
+        for op, fields in ("expire", {"ttl": HOUR}), ("persist", {}), ("ttl", {}), ("get", {}):
+            self.assertEqual(self.ask(op, key, **fields)["status"], "not_found")
+        self.ask("put", key, value=b"ben")
+        self.assertNotIn("ends", self.ask("ttl", key))
+
+    def test_keep_ttl_makes_no_lasting_value_of_a_key_that_has_gone(self):
+        key = self.new_key()
+        self.ask("put", key, value=b"anna", ttl=HOUR)
+        got = self.ask("get", key, times=True)
+        self.ask("delete", key, context=got["context"])
+        self.ask("put", key, value=b"ben", context=got["context"], keep_ttl=True)
+        self.assertEqual(self.ask("ttl", key)["ends"], got["ends"])
+
+    def test_a_delete_removes_the_adds_that_it_read(self):
+        key = self.new_key()
+        for turn in range(12):
+            for index in range(3):
+                self.on(index).ask("add", key, field="f%d" % turn, amount=1000, w=3)
+            context = self.seen(key)
+            for index in range(3):
+                self.on(index).ask("add", key, field="f%d" % turn, w=3)
+            for index in turn % 3, 0:
+                self.on(index).ask("delete", key, context=context, w=3)
+            self.assertEqual(self.shown(key)[1], {b"f%d" % turn: 3})
+        self.assertLessEqual(self.versions(key), 12, "marks of removed fields stay")
+
+    def test_a_repeated_write_is_made_once(self):
+        key = self.new_key()
+        write = {"changes": [change("add", "b", amount=5), change("put", value=b"x"), change("add", "a")], "ttl": HOUR,
+                 "ticket": self.ask("add", key, amount=0)["ticket"]}
+        for index in range(3):
+            self.assertEqual(self.on(index).ask("write", key, w=3, **write)["counts"], [5, 1])
+        write = {"changes": [change("put", "c", value=b"y")], "put_id": os.urandom(16)}
+        for index in range(3):
+            context = self.on(index).ask("write", key, w=3, **write)["context"]
+        self.assertEqual(self.versions(key), 5)
+        self.ask("write", key, changes=[change("delete", name) for name in "abc"], context=context)
+        self.assertEqual(self.shown(key), ({b"": [b"x"]}, {b"a": 1, b"b": 5}))
+
+    def test_limits_refuse_the_whole_write_and_ignore_ended_fields(self):
+        key, members = self.new_key(), [change("put", "m%d" % number, ttl=1) for number in range(1000)]
+        self.refused("too_large", {"op": "write", "key": key, "changes": [change("put", "m%d" % number) for number in range(1001)]})
+        self.assertEqual(self.versions(key), 0)
+        self.ask("write", key, changes=members)
+        wait_for(lambda: self.ask("ttl", key)["status"] == "not_found", "the members to end")
+        self.ask("put", key, field="anna")
+        self.assertEqual(self.shown(key)[0], {b"anna": [b""]})
+
+    def test_mistakes_are_refused_by_name(self):
+        put = change("put", "a")
+        for name, request in [
+                ("ttl", {"op": "expire"}), ("ends", {"op": "expire", "ttl": 1, "ends": 1}), ("ends", {"op": "expire", "ends": 2 ** 64 - 1}),
+                ("keep_ttl", {"op": "put", "value": b"", "ttl": 1, "keep_ttl": True}), ("times", {"op": "get", "whole": True, "times": True}),
+                ("changes", {"changes": []}), ("changes", {"changes": [put, put]}), ("op", {"changes": [change("set")]}),
+                ("value", {"changes": [change("put")]}), ("feld", {"changes": [change("delete", feld="a")]}),
+                ("ttl", {"changes": [change("add", ttl=1)]}), ("context", {"changes": [change("delete")]}),
+                ("ticket", {"changes": [put], "ticket": b"x"}), ("persist", {"changes": [put], "ttl": 1, "persist": True})]:
+            self.refused("bad_request", {"op": "write", "key": b"k", **request}, name)
+
+
+class Model(Case):
+    """One client through random nodes sees what one server would show."""
+
+    def check(self, policy):
+        cluster = self.new_cluster(3, durability="none", settings={"conflict/policy": policy})
+        cluster.start()
+        self.clients, rng = [self.client_of(node) for node in cluster.nodes], random.Random(self.draw_seed())
+        values, counts, end, later = {}, {}, None, int(time.time() + HOUR) * 1000
+        for step in range(int(os.environ.get("STEPS", 400))):
+            op = rng.choice(["put", "keep", "add", "delete", "expire", "persist", "write"])
+            field, value, ends = rng.choice([b"", b"a", b"b"]), b"%d" % step, rng.choice([PAST, later + step, later + step])
+            whole = op == "write" or (op == "delete" and not field)
+            context = self.seen(b"k") if step and whole else self.on(0).ask("get", b"k", field=field)["context"]
+            changes = {"put": [change("put", field, value=value)], "keep": [change("put", field, value=value)],
+                       "add": [change("add", field, amount=step + 1)], "delete": [change("delete", field)]}.get(op, [])
+            more, every = {"w": 3, "strict": True}, [b"", b"a", b"b"]
+            self.on(rng.randrange(3))
+            if op == "write":
+                changes = rng.sample([change("put", name, value=value) for name in every] + [change("delete", name) for name in every] +
+                                     [change("add", name, amount=step) for name in every], 3)
+                more.update(rng.choice([{}, {"ends": ends}, {"persist": True}, {"keep_ttl": True}]), changes=changes, context=context)
+            elif op in ("expire", "add"):
+                more.update({"ends": ends} if op == "expire" or step % 2 else {})
+            elif changes:
+                more.update({"keep_ttl": True} if op == "keep" else {}, context=context)
+            reply = self.ask(key=b"k", **{"op": op, **(changes[0] if len(changes) == 1 else {}), **more})
+            self.assertEqual(reply["status"] == "ok", bool(changes or values or counts))
+            if op == "persist" or "persist" in more or (op == "put" and not field and not any({**values, **counts})):
+                end = None
+            for one in sorted(changes, key=lambda one: ["delete", "put", "add"].index(one["op"])):
+                name = one.get("field", b"")
+                if one == change("delete"):
+                    values, counts, end = {}, {}, end if "keep_ttl" in more else None
+                elif one["op"] == "add":
+                    counts[name] = counts.get(name, 0) + one["amount"]
+                else:
+                    values.pop(name, None)
+                    counts.pop(name, None)
+                    values.update({name: [value]} if one["op"] == "put" else {})
+            end = more.get("ends", end)
+            if end == PAST or not (values or counts):
+                values, counts, end = {}, {}, None
+            self.on(rng.randrange(3))
+            self.assertEqual((*self.shown(b"k"), self.ask("ttl", b"k").get("ends")), (values, counts, end), (step, op, changes, more))
+
+    def test_siblings(self):
+        self.check("siblings")
+
+    def test_last_write_wins(self):
+        self.check("last-write-wins")
+
+
+class Failures(Case):
+    def test_a_lone_node_takes_a_write_to_an_ended_key_after_a_restart(self):
+        cluster = self.new_cluster(3, durability="batch")
+        cluster.start()
+        self.client = self.client_of(cluster[0])
+        self.ask("write", b"k", changes=[change("put", "old"), change("add", amount=1000)], ends=PAST, w=3)
+        cluster[0].restart()
+        cluster.wait_ready()
+        cluster.kill(cluster.nodes[1:])
+        for node in cluster.nodes[1:]:
+            cluster.wait_down(node)
+        self.refused("unavailable", {"op": "expire", "key": b"other", "ttl": 1, "w": 1, "timeout": 10000})
+        self.assertEqual(self.ask("add", b"k", w=1)["count"], 1)
+        self.assertEqual(self.shown(b"k", r=1), ({}, {b"": 1}))
+
+
+if __name__ == "__main__":
+    harness.main()
