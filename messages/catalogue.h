@@ -195,7 +195,8 @@
     F (BIN, after, 0, LIMIT_KEY_BYTES) /* a key; empty: from the beginning */                \
     F (U32, limit, 1, LIMIT_KEYS_COUNT)                                                      \
     FIELDS_FENCE (L)                                                                         \
-    F (BIN, prefix, 0, LIMIT_KEY_BYTES) /* only keys that begin with it */
+    F (BIN, prefix, 0, LIMIT_KEY_BYTES) /* only keys that begin with it */ \
+ F (U64, wall_ms, 0, UINT64_MAX) /* none that have ended by then */
 
 #define FIELDS_key_name(F, L, R) F (DATA, bytes, 0, LIMIT_KEY_BYTES)
 

@@ -101,7 +101,10 @@
     F (BIN, key, 1, LIMIT_KEY_BYTES)                                                        \
     F (U64, hash, 0, UINT64_MAX)                                                            \
     /* Those entries, sorted by actor; the hash is then 0 (actors/replica/compaction.h). */ \
-    L (dot, idle, LIMIT_IDLE_DOTS)
+    L (dot, idle, LIMIT_IDLE_DOTS) \
+ F (U8, aim, 0, PURGE_AIM_COUNT - 1) \
+ F (U64, actor, 0, UINT64_MAX) /* of a fold: a fresh one, ... */ \
+ F (U64, wall_ms, 0, UINT64_MAX) /* ... and the cluster's time */
 
 #define FIELDS_purge(F, L, R) /* a step of a purge; answered when it is on disk */ \
     F (U64, request, 0, UINT64_MAX)                                                \
@@ -109,12 +112,15 @@
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                              \
     F (U64, members, 0, UINT64_MAX) /* a hash of the sender's member list */       \
     L (purge_entry, entries, LIMIT_PURGE_COUNT) /* all of that partition */        \
-    FIELDS_FENCE (L)
+    FIELDS_FENCE (L) \
+ L (hash, actors, LIMIT_N) /* of the owners, as they have answered LOOK */
 
 #define FIELDS_purge_reply(F, L, R)                                            \
     F (U64, request, 0, UINT64_MAX)                                            \
     F (U8, result, 0, RESULT_COUNT - 1) /* STORED; REFUSED: for all of them */ \
-    F (BIN, held, 0, LIMIT_PURGE_COUNT) /* a byte for each: 1, its purge may continue; 0, not */
+    F (BIN, held, 0, LIMIT_PURGE_COUNT) /* a byte for each: 1, its purge may continue; 0, not */ \
+ F (U64, actor, 0, UINT64_MAX) /* the present one of the partition */ \
+ L (hash, digests, LIMIT_PURGE_COUNT) /* at PREPARE: for each, that of its fold or 0 */
 
 /*  Antientropy -> replica here: the next tombstones that may be purged, from a position on. */
 #define FIELDS_list_tombstones(F, L, R)                                                   \

@@ -44,6 +44,14 @@ typedef enum {
     PURGE_LOOK, PURGE_PREPARE, PURGE_CLEAR, PURGE_REMOVE, PURGE_STEP_COUNT
 } purge_step_t;
 
+/*  What a purge does with one key. All but the first need CAPABILITY_CHANGES. */
+typedef enum {
+    PURGE_FORGETS, /* a tombstone, or entries of a context */
+    PURGE_ENDS,    /* an ended key becomes a tombstone */
+    PURGE_FOLDS,   /* shares of past processes become one */
+    PURGE_AIM_COUNT
+} purge_aim_t;
+
 /*  The name on the wire; "internal" or "refused" for a number that is none. */
 const char *status_name (status_t status);
 const char *result_name (result_t result);
