@@ -81,7 +81,7 @@ static int s_header (bytes_t input, stored_t *record, size_t *size, const char *
         return s_refuse (why, "the record does not begin with CW");
     if (header[AT_VERSION] != s_version (header[AT_FLAGS]))
         return s_refuse (why, "the record has a version that this program does not know");
-    if ((header[AT_FLAGS] & ~(RECORD_STABLE | RECORD_WIDE | RECORD_ENDS | RECORD_TYPED)) != 0)
+    if (header[AT_FLAGS] >= 2 * RECORD_KEY_ENDS)
         return s_refuse (why, "the record has flags that this program does not know");
     uint64_t live = bytes_read_number (header + AT_LIVE, 4);
     if (live > LIMIT_SIBLINGS_COUNT)

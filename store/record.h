@@ -18,8 +18,9 @@
  *  sibling needs. */
 #define RECORD_STABLE 1u
 #define RECORD_WIDE 2u
-#define RECORD_ENDS 4u  /* some values expire, the first at `seen_ms` */
-#define RECORD_TYPED 8u /* it has fields or counts */
+#define RECORD_ENDS 4u      /* some values expire, the first at `seen_ms` */
+#define RECORD_TYPED 8u     /* it has fields or counts */
+#define RECORD_KEY_ENDS 16u /* with ENDS: that is the end of the whole key */
 
 typedef struct {
     uint8_t flags;

@@ -36,8 +36,11 @@ uint32_t due_time (uint64_t wall_ms)
 
 uint32_t due_time_of (due_kind_t kind, const stored_t *header)
 {
-    if (kind == DUE_ENDS)
-        return header->flags & RECORD_ENDS ? due_time (header->seen_ms) : DUE_NEVER;
+    if (kind == DUE_ENDS || kind == DUE_KEYS) {
+        due_kind_t its = header->flags & RECORD_KEY_ENDS ? DUE_KEYS : DUE_ENDS;
+        return (header->flags & RECORD_ENDS) && kind == its ? due_time (header->seen_ms)
+                                                            : DUE_NEVER;
+    }
     if (kind == DUE_MARKS)
         return header->flags & RECORD_STABLE ? DUE_AT_ONCE : DUE_NEVER;
     /* If a WIDE record keeps changing, its grace begins when a search sees it (compaction.h). */

@@ -6,10 +6,13 @@
 
 #include "messages/memory.h"
 #include "core/hash.h"
+#include "core/key_end.h"
 #include "core/object_codec.h"
 #include "core/ring.h"
 #include "store/walk.h"
 #include "census.h"
+
+#define LISTED_BYTES (1u << 18) /* of the states that a slice of a listing reads */
 
 place_t place_of (uint32_t partitions, bytes_t key)
 {
@@ -80,6 +83,12 @@ int records_encode (const object_t *object, buffer_t *buffer, stored_t *record)
     return 0;
 }
 
+bool records_is_wide (const records_t *self, const object_t *object)
+{
+    return object->context.scopes.count == 0 && object->context.vv.count > self->idle_most &&
+           object_idle (object) > self->idle_most;
+}
+
 int records_save (records_t *self, place_t place, const object_t *object, const stored_t *before,
                   uint64_t wall_ms, bytes_t *state)
 {
@@ -87,12 +96,16 @@ int records_save (records_t *self, place_t place, const object_t *object, const 
     stored_t record;
     if (records_encode (object, &self->buffer, &record) != 0)
         return STORE_FAILED;
-    if (!(record.flags & RECORD_ENDS) && record.live > 0 && object->context.scopes.count == 0 &&
-        object->context.vv.count > self->idle_most && object_idle (object) > self->idle_most)
+    if (record.live > 0 && records_is_wide (self, object))
         record.flags |= RECORD_WIDE;
     /* The grace period starts with this exact state, so any change restarts it. */
     bool same = existed && before->seen_ms > 0 && before->hash == record.hash;
-    if (record.flags & RECORD_ENDS)
+    uint64_t key_ms =
+        record.live > 0 && (record.flags & RECORD_TYPED) ? key_end_time (object) : UINT64_MAX;
+    if (key_ms < UINT64_MAX && key_ms <= object_ends (object)) {
+        record.flags |= RECORD_ENDS | RECORD_KEY_ENDS;
+        record.seen_ms = key_ms;
+    } else if (record.flags & RECORD_ENDS)
         record.seen_ms = object_ends (object);
     else if (record.live == 0 || record.flags & RECORD_WIDE)
         record.seen_ms = same ? before->seen_ms : wall_ms;
@@ -275,7 +288,10 @@ int records_probe (records_t *self, place_t place)
 
 typedef struct {
     listing_t *listing;
-    buffer_t last; /* the key that was looked at last */
+    buffer_t last;   /* the key that was looked at last */
+    size_t *unclear; /* listed keys of which some values have ended, as indexes; owned */
+    size_t unclear_count;
+    size_t unclear_bytes; /* of their states */
 } lister_t;
 
 static bool s_list_one (void *argument, bytes_t key, bytes_t value)
@@ -289,7 +305,8 @@ static bool s_list_one (void *argument, bytes_t key, bytes_t value)
         return true;
     if (name.size > LIMIT_KEY_BYTES) /* damaged: no request finds it */
         return true;
-    if (listing->keys->count == listing->limit || listing->looked == listing->most) {
+    if (listing->keys->count == listing->limit || listing->looked == listing->most ||
+        lister->unclear_bytes >= LISTED_BYTES) {
         listing->more = true;
         return false;
     }
@@ -300,10 +317,57 @@ static bool s_list_one (void *argument, bytes_t key, bytes_t value)
         return true;
     stored_t record;
     /* A damaged header is listed: the key exists, and a get of it says what is wrong. */
-    if (record_decode_header (value, &record, NULL) == 0 && record.live == 0)
+    census_read_header (value, &record);
+    bool ended = (record.flags & RECORD_ENDS) && record.seen_ms <= listing->wall_ms;
+    if (record.live == 0 || (ended && (record.live == 1 || (record.flags & RECORD_KEY_ENDS))))
         return true;
+    if (ended) {
+        lister->unclear = memory_grow (lister->unclear, lister->unclear_count, sizeof (size_t));
+        lister->unclear[lister->unclear_count++] = listing->keys->count;
+        lister->unclear_bytes += record.bytes;
+    }
     listing->keys->items[listing->keys->count++].bytes = bytes_copy (name.data, name.size);
     return true;
+}
+
+/*  Empties the name if all values of its key have ended. STORE_OK or STORE_FAILED. */
+static int s_unlist_ended (records_t *self, bytes_t *name, uint64_t wall_ms)
+{
+    stored_t record;
+    object_t object;
+    int rc = records_load (self, place_of (self->merkle.partitions, *name), &record);
+    if (rc != STORE_OK || object_decode (record.object, &object) != 0)
+        return rc == STORE_FAILED ? rc : STORE_OK;
+    if (key_end_last (&object, NULL) <= wall_ms)
+        bytes_clear (name);
+    object_clear (&object);
+    return STORE_OK;
+}
+
+/*  Decides on the unclear keys. If one needs the disk, the slice is taken back: that is the keys
+ *  from `first` on. */
+static int s_clarify (records_t *self, const lister_t *lister, size_t first)
+{
+    listing_t *listing = lister->listing;
+    key_name_t *keys = listing->keys->items;
+    int rc = STORE_OK;
+    for (size_t i = 0; i < lister->unclear_count && rc != STORE_FAILED; i++) {
+        int its = records_probe (
+            self, place_of (self->merkle.partitions, keys[lister->unclear[i]].bytes));
+        rc = its != STORE_OK ? its : rc;
+    }
+    for (size_t i = 0; i < lister->unclear_count && rc == STORE_OK; i++)
+        rc = s_unlist_ended (self, &keys[lister->unclear[i]].bytes, listing->wall_ms);
+    size_t kept = first;
+    for (size_t i = first; i < listing->keys->count; i++)
+        if (rc == STORE_OK && keys[i].bytes.size > 0)
+            keys[kept++] = keys[i];
+        else
+            bytes_clear (&keys[i].bytes);
+    listing->keys->count = kept;
+    if (rc != STORE_OK)
+        listing->looked = 0;
+    return rc;
 }
 
 /*  The ends of a partition's range of keys: the first two bytes each. */
@@ -409,8 +473,14 @@ int records_list (records_t *self, uint32_t partition, listing_t *listing)
     buffer_init (&lister.last, LIMIT_KEY_BYTES);
     if (listing->keys->items == NULL)
         listing->keys->items = memory_new (listing->limit, sizeof *listing->keys->items);
+    size_t before = listing->keys->count;
     int rc = store_try_scan (self->store, STORE_DATA, first, end, RECORD_HEADER_BYTES, s_list_one,
                              &lister);
+    if (rc != STORE_FAILED && lister.unclear_count > 0) {
+        int clarified = s_clarify (self, &lister, before);
+        rc = clarified != STORE_OK ? clarified : rc;
+    }
+    free (lister.unclear);
     if (listing->looked > 0 && (listing->more || rc == STORE_COLD))
         listing->next = buffer_take (&lister.last);
     buffer_clear (&lister.last);

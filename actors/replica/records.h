@@ -64,6 +64,9 @@ void records_clear (records_t *self);
  *  STORE_OK, STORE_ABSENT (`record` is then empty), STORE_FAILED or RECORDS_DAMAGED. */
 int records_load (records_t *self, place_t place, stored_t *record);
 
+/*  Whether its context has enough unneeded entries for a purge. */
+bool records_is_wide (const records_t *self, const object_t *object);
+
 /*  Writes a state to the open batch, replacing `before` from records_load, whose view may be stale.
  *  `state`, unless NULL, gets the encoded state, which the caller owns. STORE_OK or
  *  STORE_FAILED. */
@@ -104,11 +107,12 @@ int records_probe (records_t *self, place_t place);
 /*  Likewise for the first `count` records of a partition, or for fewer if they are large. */
 int records_probe_first (records_t *self, uint32_t partition, uint32_t count);
 
-/*  A slice of the live keys of a partition, by (hash, key). The caller sets the first five fields,
+/*  A slice of the live keys of a partition, by (hash, key). The caller sets the first six fields,
  *  and zeroes the others. */
 typedef struct {
     bytes_t after; /* it begins behind this key, unless that is empty */
     bytes_t prefix;
+    uint64_t wall_ms;      /* keys that have ended by then are left out */
     uint32_t limit;        /* of `keys` */
     uint32_t most;         /* records to read */
     key_name_list_t *keys; /* gets those with the prefix; empty, or filled by the slices before */
@@ -117,7 +121,8 @@ typedef struct {
     bytes_t next; /* the last key read, owned; empty if none was, or at the partition's end */
 } listing_t;
 
-/*  STORE_OK, STORE_COLD or STORE_FAILED. */
+/*  Reads headers, and the state only of a key with several values whose first has ended. STORE_OK,
+ *  STORE_COLD or STORE_FAILED. */
 int records_list (records_t *self, uint32_t partition, listing_t *listing);
 
 /*  Whether no record of the partition is stored, as store_empty tells it. */

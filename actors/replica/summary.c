@@ -6,7 +6,7 @@
 #include "core/hash.h"
 #include "census.h"
 
-#define SUMMARY_FORMAT 1u
+#define SUMMARY_FORMAT 2u
 #define REST_BYTES (256u << 10)       /* so that a small store does not make round after round */
 #define FIRST_SLICE_BYTES (64u << 10) /* of the first round, in one batch */
 #define ROW_BYTES 48                  /* that a row takes beside its deltas */

@@ -279,10 +279,11 @@ static int s_write_anew (replica_t *self, place_t place, uint64_t wall_ms)
 static int s_search_one (void *argument, place_t place, const stored_t *header)
 {
     search_t *search = argument;
-    bool misdated = s_is_misdated (header, search->wall_ms);
-    uint64_t since_ms = misdated ? search->wall_ms : header->seen_ms;
+    bool dated = !(header->flags & RECORD_ENDS); /* else its time is an end */
+    bool misdated = dated && s_is_misdated (header, search->wall_ms);
+    uint64_t since_ms = dated && !misdated ? header->seen_ms : search->wall_ms;
     int rc = misdated ? s_write_anew (search->replica, place, search->wall_ms) : STORE_OK;
-    if (!misdated && since_ms <= search->before_ms)
+    if (dated && !misdated && since_ms <= search->before_ms)
         search->entries->items[search->entries->count++] = (purge_entry_t){
             .key = bytes_copy (place.key.data, place.key.size), .hash = header->hash};
     else if (rc == STORE_OK && header->live > 0)

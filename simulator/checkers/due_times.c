@@ -13,7 +13,7 @@ typedef struct {
 
 static bool s_look (void *argument, bytes_t key, bytes_t value)
 {
-    static const char *const kinds[DUE_KINDS] = {"an end", "a purge", "a mark"};
+    static const char *const kinds[DUE_KINDS] = {"an end", "a purge", "a mark", "an ended key"};
     const search_t *search = argument;
     const due_t *due = search->due;
     stored_t record;
@@ -26,6 +26,8 @@ static bool s_look (void *argument, bytes_t key, bytes_t value)
         uint32_t its = due_time_of (kind, &record);
         if (kind == DUE_AGED && its != DUE_NEVER) /* a search raises a WIDE record's to this */
             its = due_time (record.seen_ms);
+        if (kind == DUE_AGED && its != DUE_NEVER && (record.flags & RECORD_ENDS))
+            its = UINT32_MAX; /* its header has no such time */
         /* Damage makes the count of marks inexact, and their times go when it is 0. */
         if (its == DUE_NEVER || (kind == DUE_MARKS && search->sim->plan.on[FAULT_DAMAGE]))
             continue;

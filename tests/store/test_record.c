@@ -119,7 +119,7 @@ Test (record, a_header_alone_is_checked_too)
     s_expect_refused (2, 0, "version");
     s_expect_refused (3, 4, "version"); /* a value that ends makes it one of version 2 */
     s_expect_refused (3, 8, "version"); /* and so do fields */
-    s_expect_refused (3, 16, "flags");
+    s_expect_refused (3, 32, "flags");
     s_expect_refused (4, 1, "siblings");
     s_expect_refused (24, 0xff, "is too long");
 }

@@ -35,12 +35,16 @@ static context_t s_wide (void)
     return context;
 }
 
+static uint64_t s_ends_ms; /* of the values that are written */
+
 /*  Writes as a client that has seen the wide context and `seen`. Returns its new context. */
 static context_t s_write (rig_t *rig, context_t seen)
 {
     context_t wide = s_wide (), both;
     context_join (&wide, &seen, &both);
-    context_t after = rig_minted (rig, rig_mint (rig, "milk", &both));
+    message_t *mint = rig_mint (rig, "milk", &both);
+    mint->mint.ends = s_ends_ms;
+    context_t after = rig_minted (rig, mint);
     s_flush (rig);
     context_clear (&wide);
     context_clear (&both);
@@ -150,6 +154,21 @@ Test (compaction, a_key_that_always_changes_loses_what_no_value_needs)
     seen = s_write (&rig, seen);
     cr_assert_eq (s_entries (&rig), 1, "a client has them still");
     cr_assert_eq (seen.vv.count, 1, "and gets rid of them");
+    context_clear (&seen);
+    codec_clear (&purge_entry_schema, &found);
+    rig_close (&rig);
+}
+
+Test (compaction, so_does_a_key_with_a_ttl)
+{
+    rig_t rig;
+    context_t seen;
+    s_open (&rig);
+    s_ends_ms = rig.drive.wall_ms + 3600000;
+    purge_entry_t found = s_prepare (&rig, &seen);
+    cr_assert_eq (s_step (&rig, PURGE_REMOVE, &found), 1);
+    cr_assert_eq (s_entries (&rig), 1);
+    cr_assert_eq (due_first (&s_replica (&rig)->records.due, DUE_ENDS, 0), due_time (s_ends_ms));
     context_clear (&seen);
     codec_clear (&purge_entry_schema, &found);
     rig_close (&rig);
