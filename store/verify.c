@@ -8,6 +8,7 @@
 #include "messages/codec.h"
 #include "control_file.h"
 #include "overlay.h"
+#include "identity_row.h"
 #include "record.h"
 #include "store.h"
 
@@ -43,7 +44,7 @@ static const char *s_row (verify_t *self, bytes_t key, bytes_t value)
         codec_clear (&slot_schema, &slot);
     } else if (bytes_equal (key, bytes_text ("charter"))) {
         identity_t identity;
-        codec_decode (&identity_schema, value, &identity, &why);
+        identity_row_decode (value, &identity, &why);
         self->partitions = identity.partitions;
         s_keep (self->node, identity.node_name);
         s_keep (self->cluster, identity.cluster_name);

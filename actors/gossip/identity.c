@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "core/capabilities.h"
 #include "hello.h"
 
 static bool s_disagree (char *why, const char *what, const char *stored, const char *configured)
@@ -38,6 +39,11 @@ static bool s_disagree_number (char *why, const char *what, uint64_t stored, uin
 bool identity_agrees (const identity_t *identity, const settings_t *settings, char *why)
 {
     char text[LIMIT_SENTENCE_BYTES];
+    if (CAPABILITIES_LACKING (CAPABILITIES_KNOWN, identity->used) != 0) {
+        snprintf (why, LIMIT_SENTENCE_BYTES,
+                  "the data folder has keys in the format of a newer release: start that release");
+        return false;
+    }
     if (!bytes_equal (identity->node_name, bytes_text (settings->name)))
         return s_disagree (why, "node", hello_clean (identity->node_name, text), settings->name);
     if (!bytes_equal (identity->cluster_name, bytes_text (settings->cluster)))

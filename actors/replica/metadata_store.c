@@ -7,7 +7,9 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "core/capabilities.h"
 #include "core/ring.h"
+#include "store/identity_row.h"
 
 #define IDENTITY_KEY "charter" /* as every release has written it */
 #define MEMBER_KEY "member"
@@ -70,7 +72,7 @@ static int s_identity (store_t *store, identity_t *identity)
     if (value.size > 0 && value.data[0] == FORMER_IDENTITY)
         return METADATA_STORE_FORMER;
     identity_t row;
-    if (codec_decode (&identity_schema, value, &row, NULL) != 0)
+    if (identity_row_decode (value, &row, NULL) != 0)
         return METADATA_STORE_DAMAGED;
     codec_copy (&identity_schema, &row, identity);
     codec_clear (&identity_schema, &row);
@@ -118,9 +120,12 @@ int metadata_store_persist (store_t *store, const persist_rows_t *rows)
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
     int rc = STORE_OK;
+    bool guarded = rows->identity.used & CAPABILITY_CHANGES;
     if (rows->identity.node != 0)
-        rc = s_put (store, STORE_MEMBERS, bytes_text (IDENTITY_KEY), &identity_schema,
-                    &rows->identity, &buffer);
+        rc = identity_row_encode (&rows->identity, guarded, &buffer) != 0
+                 ? STORE_FAILED
+                 : store_put (store, STORE_MEMBERS, bytes_text (IDENTITY_KEY),
+                              buffer_view (&buffer));
     for (size_t i = 0; i < rows->members.count && rc == STORE_OK; i++) {
         const member_t *member = &rows->members.items[i];
         uint8_t key[sizeof MEMBER_KEY - 1 + 8];

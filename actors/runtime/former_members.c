@@ -11,6 +11,7 @@
 #include "messages/memory.h"
 #include "store/folder.h"
 #include "store/members_file.h"
+#include "store/identity_row.h"
 
 #define FILE_MODE 0640
 #define FILE_BYTES_MOST (16u << 20) /* of LIMIT_MEMBERS_COUNT rows, and more */
@@ -22,7 +23,7 @@ static bool s_row (void *argument, bytes_t key, bytes_t value)
     load_rows_reply_t *former = argument;
     if (bytes_equal (key, bytes_text ("charter"))) {
         identity_t identity;
-        if (codec_decode (&identity_schema, value, &identity, NULL) != 0)
+        if (identity_row_decode (value, &identity, NULL) != 0)
             return true;
         codec_clear (&identity_schema, &former->identity);
         codec_copy (&identity_schema, &identity, &former->identity);

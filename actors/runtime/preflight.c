@@ -21,6 +21,7 @@
 #include "certificates.h"
 #include "host.h"
 #include "socket.h"
+#include "store/identity_row.h"
 
 #define DESCRIPTORS_LEAST 160u /* of a node without peers and clients */
 #define LOOK_CACHE_BYTES (1u << 20)
@@ -109,7 +110,7 @@ static int s_check_identity (const config_t *config, char *why)
             .folder = overlay.shadow, .cache_bytes = LOOK_CACHE_BYTES, .overlay = true};
         store_t *store = bdb_open (&options, error);
         if (store && store_get (store, STORE_MEMBERS, bytes_text ("charter"), &value) == STORE_OK &&
-            codec_decode (&identity_schema, value, &identity, NULL) == 0) {
+            identity_row_decode (value, &identity, NULL) == 0) {
             if (identity.cluster != 0 && !identity_agrees (&identity, &config->settings, why))
                 result = -1;
             codec_clear (&identity_schema, &identity);

@@ -23,6 +23,7 @@ fuzz_library = \
 	actors/runtime/config_table.c \
 	actors/runtime/config_value.c \
 	actors/runtime/zpl.c \
+	store/identity_row.c \
 	store/map.c \
 	store/memory_store.c \
 	store/record.c \

@@ -2,6 +2,8 @@
 #include "tests/core/drive.h"
 
 #include "actors/replica/metadata_store.h"
+#include "actors/gossip/identity.h"
+#include "core/capabilities.h"
 #include "store/memory_store.h"
 
 static void s_persist (store_t *store, const snapshot_t *table)
@@ -33,6 +35,30 @@ static void s_check (store_t *store, const snapshot_t *table)
         cr_assert (found, "slot %zu", i);
     }
     codec_clear (&load_rows_reply_schema, &reply);
+}
+
+Test (metadata_store, a_release_refuses_a_folder_whose_versions_it_does_not_know)
+{
+    settings_t settings = {0};
+    char why[LIMIT_SENTENCE_BYTES];
+    store_t *store = memory_store_new (DURABILITY_BATCH);
+    snapshot_t table = {.identity.node = 1};
+    for (size_t i = 0; i < LIMIT_NAME_BYTES; i++) {
+        settings.name[i] = 'n';
+        table.identity.node_name = bytes_text (settings.name);
+        table.identity.used = i % 3 ? CAPABILITY_CHANGES : CAPABILITY_TYPES;
+        s_persist (store, &table);
+        s_check (store, &table);
+        bytes_t row;
+        identity_t older; /* as 0.4.0 reads it */
+        cr_assert_eq (store_get (store, STORE_MEMBERS, bytes_text ("charter"), &row), STORE_OK);
+        cr_assert_eq (codec_decode (&identity_schema, row, &older, NULL), 0);
+        cr_assert_eq (identity_agrees (&older, &settings, why), i % 3 == 0);
+        cr_assert (i != 1 || strstr (why, "node nn of Cartwheel 0.5.0 or later"));
+    }
+    table.identity.used = CAPABILITIES_KNOWN + 1;
+    cr_assert (!identity_agrees (&table.identity, &settings, why) && strstr (why, "newer release"));
+    store_destroy (&store);
 }
 
 Test (metadata_store, an_empty_store_remembers_nothing)
