@@ -300,7 +300,8 @@ static void s_advance (purges_t *self, purge_batch_t *batch, means_t *means)
         break;
     case BATCH_REMOVES: s_begin (self, batch, BATCH_FINISHES, means); break;
     case BATCH_FINISHES:
-        self->purged += batch->count;
+        for (size_t i = 0; i < batch->count; i++)
+            self->purged += batch->entries[i].aim == PURGE_FORGETS;
         batch->phase = BATCH_OVER;
         break;
     case BATCH_WAITS:

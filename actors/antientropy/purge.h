@@ -10,6 +10,8 @@
  *  CLEAR    No member has a hint of the key, had one in flight, or holds a left copy. All answer
  *           within ROUND_US, so no state can pass to a member that has answered already.
  *  REMOVE   The other owners delete first. If an answer is lost, this node finds the key again.
+ *
+ *  The same evidence turns an ended key into a tombstone (replica/expiry.h).
  */
 #ifndef CARTWHEEL_PURGE_H
 #define CARTWHEEL_PURGE_H

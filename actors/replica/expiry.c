@@ -1,6 +1,7 @@
 /*  expiry.c - see expiry.h. */
 #include "expiry.h"
 
+#include "core/key_end.h"
 #include "core/wall_clocks.h"
 
 #define LOOK_US 1000000u /* between two searches for partitions with ended values */
@@ -54,11 +55,37 @@ static int s_walk (replica_t *self, uint64_t wall_ms)
     return STORE_OK;
 }
 
+static uint64_t s_period_ms (const replica_t *self)
+{
+    return self->settings.expire_ms > 0 ? self->settings.expire_ms : EXPIRY_PERIOD_MS;
+}
+
+uint64_t expiry_keys_until_ms (const replica_t *self, uint64_t wall_ms)
+{
+    const member_t *slow;
+    uint64_t slowest_ms = wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
+    return slowest_ms > s_period_ms (self) ? slowest_ms - s_period_ms (self) : 0;
+}
+
+int expiry_end_key (replica_t *self, const purge_task_t *task, bool *held)
+{
+    *held = task->record.hash == task->entry->hash && (task->record.flags & RECORD_KEY_ENDS);
+    if (!*held || task->purge->step != PURGE_REMOVE)
+        return STORE_OK;
+    object_t left;
+    key_end_remove (&task->object, &task->object.context, &left);
+    store_afford (self->store, task->record.bytes); /* paces it, and refuses nothing */
+    int rc = records_save (&self->records, task->place, &left, &task->record, task->wall_ms, NULL);
+    self->expiry.removed += task->record.live;
+    object_clear (&left);
+    return rc;
+}
+
 /*  The time up to which values are removed: the slowest clock, rounded down to a period. 0: a clock
  *  is unknown. */
 static uint64_t s_until_ms (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
-    uint64_t period_ms = self->settings.expire_ms > 0 ? self->settings.expire_ms : EXPIRY_PERIOD_MS;
+    uint64_t period_ms = s_period_ms (self);
     const member_t *slow;
     uint64_t slowest_ms = wall_clocks_slowest_ms (self->ring, wall_ms, self->now_us, &slow);
     if (slowest_ms > 0 && wall_ms - slowest_ms > LIMIT_CLOCK_MS && replica_may_complain (self))
@@ -92,11 +119,17 @@ static bool s_holds (const ring_t *ring, uint32_t partition, uint64_t node)
 }
 
 /*  Whether ended values stay because of a member that is away: its clock is unknown or was far
- *  behind, or a move or a rebuild of their partition waits for it. */
+ *  behind, or a move or a rebuild of their partition waits for it. An ended key waits for every member. */
 static bool s_delays (const replica_t *self, uint64_t node, uint64_t wall_ms)
 {
     uint64_t its_ms = ring_wall_ms (self->ring, node, wall_ms, self->now_us);
+    due_span_t keys =
+        due_span (wall_ms > s_period_ms (self) ? wall_ms - s_period_ms (self) : 0, UINT64_MAX);
     for (uint32_t partition = 0; partition < self->records.merkle.partitions; partition++) {
+        if (ring_first (self->ring, partition) == ring_self (self->ring) &&
+            self->records.census[partition].ending > 0 &&
+            due_any (&self->records.due, DUE_KEYS, partition, keys))
+            return true;
         uint64_t ends_ms = due_first (&self->records.due, DUE_ENDS, partition) * 1000ull;
         if (ends_ms == DUE_NEVER || ends_ms > wall_ms)
             continue;

@@ -15,6 +15,13 @@
 
 #define EXPIRY_PERIOD_MS 600000u
 
+/*  Keys that have ended by this time may become tombstones: a period before the slowest clock. A
+ *  purge does that (purge.h), because an owner may have missed a renewal. */
+uint64_t expiry_keys_until_ms (const replica_t *self, uint64_t wall_ms);
+/*  A step of that purge, at an owner. `held` gets whether the key still has the entry's state.
+ *  STORE_OK or STORE_FAILED. */
+int expiry_end_key (replica_t *self, const purge_task_t *task, bool *held);
+
 /*  Whether a removal may be due. If not, `wake_us` is lowered to the time of the next check. */
 bool expiry_due (const replica_t *self, uint64_t *wake_us);
 /*  One slice of it. STORE_OK, STORE_COLD or STORE_FAILED. */

@@ -399,7 +399,7 @@ static int s_background (replica_t *self, const event_t *event, task_t *task, ef
     case MESSAGE_fetch:       return repair_source_fetch (self, task, effects);
     case MESSAGE_list_orphans: return discard_list (self, message, effects);
     case MESSAGE_discard:     return discard_partition (self, message, effects);
-    case MESSAGE_purge:       return tombstones_purge (self, message, effects);
+    case MESSAGE_purge:       return tombstones_purge (self, &late, effects);
     case MESSAGE_list_tombstones:        return tombstones_list (self, &late, effects);
     case MESSAGE_roots:       repair_source_roots (self, message, effects); break;
     case MESSAGE_branches:    repair_source_branches (self, message, effects); break;

@@ -47,9 +47,20 @@ typedef struct {
     uint64_t *moved_us; /* likewise: the last replica_hint_moved */
     stamp_t *prepared;  /* likewise: the newest PREPARE of another node, by its own clock */
     sweep_t search;     /* for those that are old enough */
+    due_kind_t sought;  /* by it: DUE_KEYS, and then DUE_AGED */
     uint64_t look_us;   /* the next search for marks to remove */
     sweep_t marks;      /* their removal */
 } tombstones_t;
+
+/*  A step of a purge for a live key, whose state is loaded. */
+typedef struct {
+    const purge_t *purge;
+    const purge_entry_t *entry;
+    place_t place;
+    uint64_t wall_ms;
+    stored_t record;
+    object_t object;
+} purge_task_t;
 
 /*  An acknowledgement that waits for the other replica. */
 typedef struct {

@@ -5,6 +5,7 @@
 
 #include "messages/memory.h"
 #include "census.h"
+#include "expiry.h"
 #include "reads.h"
 
 #define KEPT_US 120000000u    /* marks are removed after so long without a purge step */
@@ -144,19 +145,46 @@ static int s_take_step (replica_t *self, purge_step_t step, place_t place, int s
     return stable ? records_purge (&self->records, place, &record) : STORE_OK;
 }
 
-/*  A step for all tombstones of the message. False if the store failed. */
-static bool s_take_steps (replica_t *self, const purge_t *purge, uint8_t *held, effects_t *effects)
+/*  A step that leaves no mark, so the owners compare the key at CLEAR too: a hint may have reached one
+ *  of them meanwhile. Returns as s_take_step. */
+static int s_take_live_step (replica_t *self, purge_task_t *task, int slot, bool *held,
+                             effects_t *effects)
 {
+    if (task->purge->step == PURGE_CLEAR) {
+        int rc = s_clear (self, task->place, slot, held);
+        if (rc != STORE_OK || !*held || slot < 0)
+            return rc;
+    }
+    *held = false;
+    int rc = reads_load (self, task->place, (uint8_t) slot, false, &task->record, effects);
+    if (rc != STORE_OK || object_decode (task->record.object, &task->object) != 0)
+        return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
+    rc = expiry_end_key (self, task, held);
+    object_clear (&task->object);
+    *held = *held || task->purge->step == PURGE_REMOVE; /* a merge may have brought the result */
+    return rc;
+}
+
+/*  A step for all keys of the message. False if the store failed. */
+static bool s_take_steps (replica_t *self, const event_t *event, purge_reply_t *reply,
+                          effects_t *effects)
+{
+    const purge_t *purge = &event->message->purge;
     int slot = ring_slot_of (self->ring, purge->partition, ring_self (self->ring));
     for (size_t i = 0; i < purge->entries.count; i++) {
         const purge_entry_t *entry = &purge->entries.items[i];
         place_t place = place_of (self->settings.partitions, entry->key);
         bool fine = false;
-        if (place.partition == purge->partition && (slot >= 0 || purge->step == PURGE_CLEAR) &&
-            s_take_step (self, (purge_step_t) purge->step, place, slot, entry, &fine, effects) !=
-                STORE_OK)
+        if (place.partition != purge->partition || (slot < 0 && purge->step != PURGE_CLEAR))
+            continue;
+        purge_task_t task = {
+            .purge = purge, .entry = entry, .place = place, .wall_ms = event->wall_ms};
+        int rc = entry->aim == PURGE_FORGETS ? s_take_step (self, (purge_step_t) purge->step, place,
+                                                            slot, entry, &fine, effects)
+                                             : s_take_live_step (self, &task, slot, &fine, effects);
+        if (rc != STORE_OK)
             return false;
-        held[i] = fine;
+        reply->held.data[i] = fine;
     }
     if (self->records.census[purge->partition].stable == 0) /* saves visits of their leaves */
         due_put (&self->records.due, DUE_MARKS, purge->partition, NULL);
@@ -164,7 +192,7 @@ static bool s_take_steps (replica_t *self, const purge_t *purge, uint8_t *held, 
 }
 
 /*  Probes what the step reads of one key. If the store has failed, the step finds that. */
-static bool s_is_cold (replica_t *self, purge_step_t step, place_t place, int slot)
+static bool s_is_cold (replica_t *self, purge_step_t step, uint8_t aim, place_t place, int slot)
 {
     bool clears = step == PURGE_CLEAR, cold = false;
     bool hints = clears && !(self->hints.counted && self->hints.count == 0);
@@ -173,7 +201,7 @@ static bool s_is_cold (replica_t *self, purge_step_t step, place_t place, int sl
         bytes_t key = record_hint_key (data, place.partition, i, place.hash, place.key);
         cold = store_probe (self->store, STORE_HINTS, key) == STORE_COLD || cold;
     }
-    bool loads = clears ? slot < 0 : slot >= 0;
+    bool loads = clears ? slot < 0 || aim != PURGE_FORGETS : slot >= 0;
     return (loads && records_probe (&self->records, place) == STORE_COLD) || cold;
 }
 
@@ -184,13 +212,16 @@ static bool s_needs_disk (replica_t *self, const purge_t *purge)
     bool cold = false;
     for (size_t i = 0; i < purge->entries.count; i++) {
         place_t place = place_of (self->settings.partitions, purge->entries.items[i].key);
-        cold = s_is_cold (self, (purge_step_t) purge->step, place, slot) || cold;
+        cold = s_is_cold (self, (purge_step_t) purge->step, purge->entries.items[i].aim, place,
+                          slot) ||
+               cold;
     }
     return cold;
 }
 
-int tombstones_purge (replica_t *self, const message_t *message, effects_t *effects)
+int tombstones_purge (replica_t *self, const event_t *event, effects_t *effects)
 {
+    const message_t *message = event->message;
     const purge_t *purge = &message->purge;
     bool may = s_may (self, purge) && (purge->step != PURGE_CLEAR || s_is_quiet (self, purge));
     if (may && s_needs_disk (self, purge))
@@ -205,7 +236,7 @@ int tombstones_purge (replica_t *self, const message_t *message, effects_t *effe
         reply->purge_reply.result = RESULT_STORED;
         reply->purge_reply.held = bytes_own (held, purge->entries.count);
         replica_note_time (self, &self->tombstones.step_us, purge->partition);
-        if (!s_take_steps (self, purge, held, effects)) {
+        if (!s_take_steps (self, event, &reply->purge_reply, effects)) {
             message_destroy (&reply);
             return STORE_FAILED;
         }
@@ -222,10 +253,24 @@ typedef struct {
     uint64_t wall_ms;
     uint64_t before_ms; /* those first seen by then are old enough */
     due_span_t span;    /* their leaves, and those of misdated records */
+    due_span_t ended;   /* the leaves of keys that have ended long enough ago */
     bytes_t busy;       /* of the request */
     purge_entry_list_t *entries;
     size_t dots; /* in them */
 } search_t;
+
+static void s_propose (search_t *search, place_t place, purge_entry_t entry)
+{
+    entry.key = bytes_copy (place.key.data, place.key.size);
+    search->entries->items[search->entries->count++] = entry;
+}
+
+static void s_keep_due (search_t *search, due_kind_t kind, place_t place, uint64_t wall_ms)
+{
+    due_t *due = &search->replica->records.due;
+    due_lower (due, kind, place.partition, merkle_node (due->partitions, due->depth, place.hash),
+               due_time (wall_ms));
+}
 
 /*  Whether the clock was wrong when the record was first seen. The record would otherwise be purged
  *  too late, or at once. */
@@ -255,10 +300,8 @@ static int s_look_at_changing (search_t *search, place_t place, uint64_t *since_
     if (search->wall_ms - *since_ms < age_us / 1000)
         *since_ms = search->wall_ms > age_us / 1000 ? search->wall_ms - age_us / 1000 : 0;
     search->dots += entry.idle.count;
-    if (entry.idle.count > 0) {
-        entry.key = bytes_copy (place.key.data, place.key.size);
-        search->entries->items[search->entries->count++] = entry;
-    }
+    if (entry.idle.count > 0)
+        s_propose (search, place, entry);
     return STORE_OK;
 }
 
@@ -284,25 +327,38 @@ static int s_search_one (void *argument, place_t place, const stored_t *header)
     uint64_t since_ms = dated && !misdated ? header->seen_ms : search->wall_ms;
     int rc = misdated ? s_write_anew (search->replica, place, search->wall_ms) : STORE_OK;
     if (dated && !misdated && since_ms <= search->before_ms)
-        search->entries->items[search->entries->count++] = (purge_entry_t){
-            .key = bytes_copy (place.key.data, place.key.size), .hash = header->hash};
+        s_propose (search, place, (purge_entry_t){.hash = header->hash});
     else if (rc == STORE_OK && header->live > 0)
         rc = s_look_at_changing (search, place, &since_ms);
-    due_t *due = &search->replica->records.due;
-    due_lower (due, DUE_AGED, place.partition,
-               merkle_node (due->partitions, due->depth, place.hash), due_time (since_ms));
+    s_keep_due (search, DUE_AGED, place, since_ms);
     return rc;
+}
+
+/*  Likewise takes an ended key. */
+static int s_search_ended (void *argument, place_t place, const stored_t *header)
+{
+    s_propose (argument, place, (purge_entry_t){.aim = PURGE_ENDS, .hash = header->hash});
+    s_keep_due (argument, DUE_KEYS, place, header->seen_ms);
+    return STORE_OK;
+}
+
+static bool s_may_find (const search_t *search, due_kind_t kind, uint32_t partition)
+{
+    const records_t *records = &search->replica->records;
+    const census_t *census = &records->census[partition];
+    if (kind == DUE_KEYS)
+        return due_any (&records->due, kind, partition, search->ended);
+    return census->tombstones + census->wide > 0 &&
+           due_any (&records->due, kind, partition, search->span);
 }
 
 /*  Whether this node purges the partition, is not at it already, and may find something. */
 static bool s_is_due (const search_t *search, uint32_t partition)
 {
     const replica_t *self = search->replica;
-    const census_t *census = &self->records.census[partition];
     if (partition / 8 < search->busy.size && search->busy.data[partition / 8] >> partition % 8 & 1)
         return false;
-    return census->tombstones + census->wide > 0 &&
-           due_any (&self->records.due, DUE_AGED, partition, search->span) &&
+    return (s_may_find (search, DUE_KEYS, partition) || s_may_find (search, DUE_AGED, partition)) &&
            ring_first (self->ring, partition) == ring_self (self->ring) &&
            ring_calm (self->ring, partition);
 }
@@ -321,16 +377,24 @@ static int s_search (search_t *search, uint32_t partition, bytes_t after,
 {
     replica_t *self = search->replica;
     sweep_t *sweep = &self->tombstones.search;
-    if (!sweep->walking || sweep->partition != partition || !bytes_equal (sweep->after.key, after))
+    if (!sweep->walking || sweep->partition != partition ||
+        !bytes_equal (sweep->after.key, after)) {
         sweep_begin (sweep, partition);
-    sweep_task_t task = {.kind = DUE_AGED,
-                         .span = search->span,
+        self->tombstones.sought = s_may_find (search, DUE_KEYS, partition) ? DUE_KEYS : DUE_AGED;
+    }
+    bool ends = self->tombstones.sought == DUE_KEYS;
+    sweep_task_t task = {.kind = self->tombstones.sought,
+                         .span = ends ? search->ended : search->span,
                          .most = LIMIT_PURGE_COUNT,
-                         .work = s_search_one,
+                         .work = ends ? s_search_ended : s_search_one,
                          .argument = search};
     reply->entries.items = memory_new (LIMIT_PURGE_COUNT, sizeof *reply->entries.items);
     uint64_t looked = sweep->looked;
     int rc = sweep_slice (sweep, &self->records, &task);
+    if (ends && !sweep->walking && s_may_find (search, DUE_AGED, partition)) {
+        sweep_begin (sweep, partition);
+        self->tombstones.sought = DUE_AGED;
+    }
     uint32_t next = sweep->walking ? partition : s_next (search, partition + 1);
     reply->looked = (uint32_t) (sweep->looked - looked);
     reply->partition = partition;
@@ -356,7 +420,9 @@ int tombstones_list (replica_t *self, const event_t *event, effects_t *effects)
     /* DUE_AT_ONCE is due even if the clock says less than the grace period. */
     search.span = due_span (search.before_ms > 1000 ? search.before_ms : 1000, search.wall_ms);
     bool ready = self->ring != NULL && self->records.counted &&
-                 self->records.tombstones + self->records.wide > 0;
+                 self->records.tombstones + self->records.wide + self->records.ending > 0;
+    if (ready)
+        search.ended = due_span (expiry_keys_until_ms (self, event->wall_ms), UINT64_MAX);
     uint32_t at = ready ? s_next (&search, query->partition) : UINT32_MAX;
     int rc = STORE_OK;
     if (at < self->records.merkle.partitions)

@@ -18,7 +18,7 @@
 
 /*  Answer a purge, and aged. STORE_OK; or, without an answer, STORE_FAILED or STORE_COLD. After
  *  STORE_COLD no record has changed. */
-int tombstones_purge (replica_t *self, const message_t *message, effects_t *effects);
+int tombstones_purge (replica_t *self, const event_t *event, effects_t *effects);
 int tombstones_list (replica_t *self, const event_t *event, effects_t *effects);
 
 /*  Whether the partition's tree omits STABLE tombstones that a rebuild or a move must see. */

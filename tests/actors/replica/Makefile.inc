@@ -3,6 +3,7 @@
 unit_tests += %D%/unit
 %C%_unit_SOURCES = \
 	%D%/damage.h \
+	%D%/purge_rig.h \
 	%D%/replica_rig.h \
 	%D%/test_additions.c \
 	%D%/test_backlog.c \

@@ -1,7 +1,7 @@
 /*  test_compaction.c - the replica compacts the contexts of keys that change constantly: finding
  *  them, when an entry may be removed, and that it does not return.
  */
-#include "replica_rig.h"
+#include "purge_rig.h"
 
 #include "core/hash.h"
 
@@ -58,47 +58,6 @@ static void s_open (rig_t *rig)
     s_replica (rig)->settings.grace_s = GRACE_S;
 }
 
-/*  Runs the search. The caller clears the result. */
-static purge_entry_t s_found (rig_t *rig)
-{
-    message_t *message = message_new (MESSAGE_list_tombstones);
-    message->list_tombstones.request = ++rig->request;
-    rig_message (rig, 0, ROLE_ANTIENTROPY, message);
-    effect_t *effect = drive_sent (&rig->drive, MESSAGE_list_tombstones_reply, 0);
-    cr_assert_not_null (effect);
-    const purge_entry_list_t *entries = &effect->message->list_tombstones_reply.entries;
-    purge_entry_t found = {.hash = 0};
-    cr_assert_leq (entries->count, 1);
-    if (entries->count == 1)
-        codec_copy (&purge_entry_schema, &entries->items[0], &found);
-    return found;
-}
-
-/*  One step, answered when it is on disk: 1 or 0 for the key, -1 when it is refused. */
-static int s_step (rig_t *rig, purge_step_t step, const purge_entry_t *entry)
-{
-    const ring_t *ring = s_replica (rig)->ring;
-    message_t *message = message_new (MESSAGE_purge);
-    purge_t *purge = &message->purge;
-    purge->request = ++rig->request;
-    purge->step = (uint8_t) step;
-    purge->members = ring_members_hash (ring);
-    purge->entries.items = memory_new (1, sizeof *purge->entries.items);
-    purge->entries.count = 1;
-    codec_copy (&purge_entry_schema, entry, &purge->entries.items[0]);
-    purge->versions =
-        rig_versions (ring_slot (ring, 0, 0)->version, ring_slot (ring, 0, 1)->version,
-                      ring_slot (ring, 0, 2)->version);
-    rig_message (rig, PEER, ROLE_ANTIENTROPY, message);
-    drive_kind (&rig->drive, EVENT_DRAINED);
-    if (s_replica (rig)->flushed < store_sequence (rig->store))
-        rig_synced (rig, store_sequence (rig->store));
-    effect_t *effect = drive_sent (&rig->drive, MESSAGE_purge_reply, 0);
-    cr_assert_not_null (effect);
-    const purge_reply_t *reply = &effect->message->purge_reply;
-    return reply->result == RESULT_STORED ? reply->held.data[0] : -1;
-}
-
 static size_t s_entries (rig_t *rig)
 {
     object_t object;
@@ -125,18 +84,18 @@ static context_t s_write_on (rig_t *rig, context_t seen, unsigned seconds)
 static purge_entry_t s_prepare (rig_t *rig, context_t *seen)
 {
     *seen = s_write (rig, NOTHING);
-    purge_entry_t found = s_found (rig);
+    purge_entry_t found = rig_purge_found (rig);
     cr_assert_eq (found.key.size, 0, "how old they are is not known");
     *seen = s_write_on (rig, *seen, GRACE_S - 1);
-    found = s_found (rig);
+    found = rig_purge_found (rig);
     cr_assert_eq (found.key.size, 0);
     *seen = s_write_on (rig, *seen, 1);
-    found = s_found (rig);
+    found = rig_purge_found (rig);
     cr_assert_eq (found.idle.count, IDLE);
-    cr_assert_eq (s_step (rig, PURGE_LOOK, &found), 1);
-    cr_assert_eq (s_step (rig, PURGE_PREPARE, &found), 1);
+    cr_assert_eq (rig_purge_step (rig, PURGE_LOOK, &found), 1);
+    cr_assert_eq (rig_purge_step (rig, PURGE_PREPARE, &found), 1);
     *seen = s_write_on (rig, *seen, LIMIT_PURGE_WAIT_MS / 1000);
-    cr_assert_eq (s_step (rig, PURGE_CLEAR, &found), 1);
+    cr_assert_eq (rig_purge_step (rig, PURGE_CLEAR, &found), 1);
     *seen = s_write (rig, *seen);
     cr_assert_eq (s_entries (rig), IDLE + 1);
     return found;
@@ -148,7 +107,7 @@ Test (compaction, a_key_that_always_changes_loses_what_no_value_needs)
     context_t seen;
     s_open (&rig);
     purge_entry_t found = s_prepare (&rig, &seen);
-    cr_assert_eq (s_step (&rig, PURGE_REMOVE, &found), 1);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_REMOVE, &found), 1);
     cr_assert_eq (s_entries (&rig), 1);
     cr_assert_eq (s_replica (&rig)->records.wide, 0);
     seen = s_write (&rig, seen);
@@ -166,7 +125,7 @@ Test (compaction, so_does_a_key_with_a_ttl)
     s_open (&rig);
     s_ends_ms = rig.drive.wall_ms + 3600000;
     purge_entry_t found = s_prepare (&rig, &seen);
-    cr_assert_eq (s_step (&rig, PURGE_REMOVE, &found), 1);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_REMOVE, &found), 1);
     cr_assert_eq (s_entries (&rig), 1);
     cr_assert_eq (due_first (&s_replica (&rig)->records.due, DUE_ENDS, 0), due_time (s_ends_ms));
     context_clear (&seen);
@@ -198,7 +157,7 @@ Test (compaction, whoever_has_not_dropped_them_yet_does_not_bring_them_back)
     context_t seen;
     s_open (&rig);
     purge_entry_t found = s_prepare (&rig, &seen);
-    cr_assert_eq (s_step (&rig, PURGE_REMOVE, &found), 1);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_REMOVE, &found), 1);
     seen = s_write (&rig, seen);
     s_merge (&rig, &seen);
     cr_assert_eq (s_entries (&rig), 1);
@@ -217,13 +176,13 @@ Test (compaction, what_may_come_back_stays)
     context_t seen = s_write (&rig, NOTHING);
     dot_t dots[] = {{.actor = 70, .counter = 5}, {.actor = 71, .counter = 5}};
     purge_entry_t entry = {.key = bytes_text (KEY), .idle = {dots, 2}};
-    cr_assert_eq (s_step (&rig, PURGE_PREPARE, &entry), 1);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_PREPARE, &entry), 1);
     dots[1].counter = 6;
-    cr_assert_eq (s_step (&rig, PURGE_PREPARE, &entry), 0, "one event was not seen here");
+    cr_assert_eq (rig_purge_step (&rig, PURGE_PREPARE, &entry), 0, "one event was not seen here");
     dots[1] = seen.vv.items[seen.vv.count - 1];
     cr_assert_gt (dots[1].actor, dots[0].actor);
-    cr_assert_eq (s_step (&rig, PURGE_PREPARE, &entry), 0, "the value is its");
-    cr_assert_eq (s_step (&rig, PURGE_REMOVE, &entry), 1);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_PREPARE, &entry), 0, "the value is its");
+    cr_assert_eq (rig_purge_step (&rig, PURGE_REMOVE, &entry), 1);
     cr_assert_eq (s_entries (&rig), IDLE, "nor does it go");
     context_clear (&seen);
     rig_close (&rig);

@@ -1,5 +1,8 @@
-/*  test_expiry.c - store_stats names the absent member because of which ended values stay. */
-#include "replica_rig.h"
+/*  test_expiry.c - when ended values and keys are removed, and for which member they wait. */
+#include "purge_rig.h"
+
+#include "actors/replica/expiry.h"
+#include "core/key_end.h"
 
 #define AWAY 3u
 #define HOUR_MS 3600000u
@@ -55,5 +58,61 @@ Test (expiry, waits_for_an_absent_member_that_holds_up_a_move)
     cr_assert_eq (s_store_stats (&rig, true, rig.drive.wall_ms).expiry_waits, 0);
     store_stats_reply_t away = s_store_stats (&rig, false, rig.drive.wall_ms);
     cr_assert (away.expiry_waits == AWAY && away.expired == 0);
+    rig_close (&rig);
+}
+
+/*  Merges the state of another owner: a value, and an end with this counter. */
+static void s_end_key (rig_t *rig, uint64_t counter, uint64_t ends_ms)
+{
+    sibling_t siblings[] = {{.dot = {7, 1}}, key_end_make ((dot_t){7, counter}, counter, ends_ms)};
+    object_t object = {.context.vv = {&siblings[1].dot, 1}, .siblings = {siblings, 2}};
+    message_t *message = message_new (MESSAGE_replicate);
+    message->replicate.key = bytes_copy (KEY, strlen (KEY));
+    message->replicate.state = object_encode (&object);
+    rig_ask (rig, message);
+    drive_kind (&rig->drive, EVENT_DRAINED);
+    bytes_clear (&siblings[1].value);
+}
+
+/*  Takes an ended key up to the step CLEAR. */
+static purge_entry_t s_prepare (rig_t *rig)
+{
+    rig_open (rig, DURABILITY_NONE);
+    uint64_t ends_ms = rig->drive.wall_ms;
+    s_end_key (rig, 2, ends_ms);
+    rig->drive.wall_ms += HOUR_MS;
+    s_store_stats (rig, true, ends_ms + EXPIRY_PERIOD_MS - 10000);
+    cr_assert_eq (rig_purge_found (rig).key.size, 0, "the slowest clock counts");
+    cr_assert_eq (s_store_stats (rig, false, rig->drive.wall_ms).expiry_waits, AWAY);
+    store_stats_reply_t stats = s_store_stats (rig, true, rig->drive.wall_ms);
+    cr_assert (stats.expiring == 1 && stats.expired == 0, "no owner acts alone");
+    purge_entry_t found = rig_purge_found (rig);
+    cr_assert_eq (found.aim, PURGE_ENDS);
+    cr_assert_eq (rig_purge_step (rig, PURGE_PREPARE, &found), 1);
+    drive_tick (&rig->drive, LIMIT_PURGE_WAIT_MS * 1000ull);
+    return found;
+}
+
+Test (expiry, a_purge_makes_a_tombstone_of_an_ended_key)
+{
+    rig_t rig;
+    purge_entry_t found = s_prepare (&rig);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_CLEAR, &found), 1);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_REMOVE, &found), 1);
+    store_stats_reply_t stats = s_store_stats (&rig, true, rig.drive.wall_ms);
+    cr_assert (stats.expiring == 0 && stats.expired == 1 && stats.tombstones == 1);
+    codec_clear (&purge_entry_schema, &found);
+    rig_close (&rig);
+}
+
+Test (expiry, a_renewal_that_arrives_during_the_purge_stops_it)
+{
+    rig_t rig;
+    purge_entry_t found = s_prepare (&rig);
+    s_end_key (&rig, 3, rig.drive.wall_ms + HOUR_MS);
+    cr_assert_eq (rig_purge_step (&rig, PURGE_CLEAR, &found), 0);
+    rig_purge_step (&rig, PURGE_REMOVE, &found);
+    cr_assert_eq (s_store_stats (&rig, true, rig.drive.wall_ms).expiring, 1);
+    codec_clear (&purge_entry_schema, &found);
     rig_close (&rig);
 }

@@ -295,12 +295,14 @@ Test (sweep, a_step_of_a_purge_changes_nothing_until_all_its_keys_are_in_memory)
             .key = bytes_copy (place.key.data, place.key.size), .hash = record.hash};
     }
     memory_store_chill (rig.store, 512, 1);
-    cr_assert_eq (tombstones_purge (replica, message, &rig.drive.effects), STORE_COLD);
+    cr_assert_eq (tombstones_purge (replica, &(event_t){.message = message}, &rig.drive.effects),
+                  STORE_COLD);
     cr_assert_gt (store_noted (rig.store), 10, "their reads overlap");
     cr_assert (replica->records.stable == 0 && replica->flushes.count == 0);
     store_forget_noted (rig.store);
     memory_store_chill (rig.store, 0, 1);
-    cr_assert_eq (tombstones_purge (replica, message, &rig.drive.effects), STORE_OK);
+    cr_assert_eq (tombstones_purge (replica, &(event_t){.message = message}, &rig.drive.effects),
+                  STORE_OK);
     cr_assert (replica->records.stable == 50 && replica->flushes.count == 1);
     message_destroy (&message);
     rig_close (&rig);
