@@ -22,6 +22,8 @@ libsimulator_a_SOURCES += \
 	%D%/run.c %D%/run.h \
 	%D%/scenario.c %D%/scenario.h \
 	%D%/settle.c %D%/settle.h \
+	%D%/shop_clients.c %D%/shop_clients.h \
+	%D%/shop_history.c %D%/shop_history.h \
 	%D%/sim_node.c %D%/sim_node.h \
 	%D%/sim_state.h \
 	%D%/split_brain.c %D%/split_brain.h \

@@ -99,18 +99,11 @@ static void s_act (sim_t *sim, uint32_t client)
         s_again (sim, client);
         return;
     }
-    if (sim->ops_left == 0) {
-        self->state = CLIENT_DONE;
-        sim->clients_left--;
-        return;
-    }
-    sim->ops_left--;
-    sim->score.operations++;
-    s_begin (sim, client);
+    if (random_clients_take_op (sim, client))
+        s_begin (sim, client);
 }
 
-/*  The ticket in a reply, owned. */
-static bytes_t s_ticket (status_t status, bytes_t frame)
+bytes_t counter_clients_ticket (status_t status, bytes_t frame)
 {
     add_reply_t added;
     error_reply_t failure;
@@ -134,7 +127,7 @@ static void s_receive (sim_t *sim, uint32_t attempt, status_t status, bytes_t fr
         random_clients_rest (sim, client);
         return;
     }
-    bytes_t ticket = s_ticket (status, frame);
+    bytes_t ticket = counter_clients_ticket (status, frame);
     if (status == STATUS_OK && !self->asks) {
         self->next = ticket;
         self->next_key = sim->counter_clients->adds[self->add].key;

@@ -46,4 +46,7 @@ typedef struct counter_clients {
 void counter_clients_init (sim_t *sim);
 void counter_clients_clear (sim_t *sim);
 
+/*  The ticket in the reply to an add, owned. */
+bytes_t counter_clients_ticket (status_t status, bytes_t frame);
+
 #endif

@@ -31,6 +31,10 @@
 #define COLD_FIRST 2u
 #define LARGE_FIRST 1000000u /* the range of seeds with large clusters */
 #define LARGE_LAST 1999999u
+#define SHOP_FROM 2000000u /* all seeds of this range have the shop, and some beyond it */
+#define SHOP_TO 2999999u
+#define SHOP_EVERY 13u
+#define SHOP_FIRST 3u
 
 /*  Turns off all faults that the seed has drawn. */
 static void s_calm (scenario_t *self)
@@ -214,6 +218,53 @@ static void s_draw_fields (scenario_t *self)
     self->settings.policy = POLICY_SIBLINGS;
 }
 
+/*  Adds a timed fault that the seed has not drawn, in one run of three. */
+static void s_add_fault (scenario_t *self, rng_t *rng, fault_t fault)
+{
+    if (self->on[fault] || rng_below (rng, 3) > 0)
+        return;
+    self->on[fault] = true;
+    self->mean_us[fault] = scenario_between (rng, 3000000, 15000000) * (self->purges ? 10 : 1);
+    self->length_us[fault] = 8000000;
+}
+
+/*  Clients keep sessions, carts and counts. The seed keeps its faults as with counts, and often gets
+ *  more of those that make an owner miss a write. Returns whether it is such a seed. */
+static bool s_draw_shop (scenario_t *self)
+{
+    rng_t rng;
+    rng_seed (&rng, self->seed ^ 0x73686f70);
+    if (self->seed < SHOP_FROM || (self->seed > SHOP_TO && self->seed % SHOP_EVERY != SHOP_FIRST))
+        return false;
+    self->shop = true;
+    if (scenario_expels (self) || scenario_merges (self)) {
+        self->reconfigs_count = 0;
+        self->nodes_count = self->first_count;
+    }
+    self->reckless = self->lone = self->reads_off = self->on[FAULT_DAMAGE] = false;
+    for (; self->first_count < 3; self->first_count++)
+        self->nodes_count++;
+    self->keys_count = 40;
+    if (self->mean_think_us < 50000)
+        self->mean_think_us = 50000;
+    s_keep_three (self);
+    self->settings.repair_s = rng_below (&rng, 3) ? 10 : 1;
+    self->settings.policy = rng_below (&rng, 3) ? POLICY_SIBLINGS : POLICY_LAST_WRITE_WINS;
+    self->settings.expire_ms = rng_below (&rng, 2) ? 1000 : 5000;
+    if (scenario_calm (self) || self->lasting || self->homecoming || self->on[FAULT_CLONE])
+        return true;
+    for (int i = 0; i < FAULT_COUNT; i++) /* so that most writes succeed */
+        if (self->mean_us[i] > 0 && self->mean_us[i] < 2000000)
+            self->mean_us[i] += 2000000;
+    s_add_fault (self, &rng, FAULT_CUT_OFF);
+    s_add_fault (self, &rng, FAULT_PARTITION);
+    if (!self->on[FAULT_LOSS] && rng_below (&rng, 2)) {
+        self->on[FAULT_LOSS] = true;
+        self->rate[FAULT_LOSS] = 50000;
+    }
+    return true;
+}
+
 /*  Stores are damaged and salvaged. A seed that wipes folders does this instead, and keeps its
  *  other faults. */
 static void s_draw_salvage (scenario_t *self)
@@ -229,7 +280,7 @@ static void s_draw_salvage (scenario_t *self)
         self->on[FAULT_WIPE] = true;
         self->mean_us[FAULT_WIPE] = scenario_between (&rng, 2000000, 10000000);
         self->length_us[FAULT_WIPE] = 1000000;
-        self->reckless = !self->counts && rng_below (&rng, 2);
+        self->reckless = !self->counts && !self->shop && rng_below (&rng, 2);
     }
     self->salvages = true;
     self->lone = self->homecoming = false;
@@ -264,13 +315,15 @@ static void s_draw_cold (scenario_t *self)
 
 void directed_scenarios_draw (scenario_t *self)
 {
-    s_draw_split_brain (self);
-    s_draw_duplicate_name (self);
-    s_draw_double_removal (self);
-    s_draw_sluggish (self);
-    s_draw_expiry (self);
-    s_draw_counts (self);
-    s_draw_fields (self);
+    if (!s_draw_shop (self)) {
+        s_draw_split_brain (self);
+        s_draw_duplicate_name (self);
+        s_draw_double_removal (self);
+        s_draw_sluggish (self);
+        s_draw_expiry (self);
+        s_draw_counts (self);
+        s_draw_fields (self);
+    }
     s_draw_salvage (self);
     s_draw_large (self);
     s_draw_cold (self);

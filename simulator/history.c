@@ -135,6 +135,12 @@ const knowledge_t *history_recall (history_t *self, rng_t *rng, uint32_t key, ui
     return found->context.size > 0 ? found : NULL;
 }
 
+bool history_is_write (op_t op)
+{
+    return op == OP_PUT || op == OP_DELETE || op == OP_ADD || op == OP_WRITE || op == OP_EXPIRE ||
+           op == OP_PERSIST;
+}
+
 bool history_is_promised (const past_write_t *change)
 {
     return change->acked_us > 0 && !change->forfeit;

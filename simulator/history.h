@@ -74,13 +74,16 @@ typedef struct {
     uint32_t client;
     op_t op;
     uint32_t key;
-    uint8_t field;     /* the field that a get reads */
-    bool fields;       /* the get reads all fields */
-    uint32_t change;   /* or NO_CHANGE */
-    uint32_t add;      /* its number in counter_clients_t, plus one; 0: none */
-    status_t expects;  /* the status for a deliberately wrong request; else STATUS_OK */
-    bool nameless;     /* the id cannot be read, so the reply has none */
-    bool late_mistake; /* only a node with a ring can detect the mistake */
+    uint8_t field;       /* the field that a get reads */
+    bool fields;         /* the get reads all fields */
+    bool times;          /* it asks for them */
+    bool newest;         /* likewise */
+    uint32_t shop_write; /* its number in shop_key_t, plus one; 0: none */
+    uint32_t change;     /* or NO_CHANGE */
+    uint32_t add;        /* its number in counter_clients_t, plus one; 0: none */
+    status_t expects;    /* the status for a deliberately wrong request; else STATUS_OK */
+    bool nameless;       /* the id cannot be read, so the reply has none */
+    bool late_mistake;   /* only a node with a ring can detect the mistake */
     uint8_t r;
     bool strict;
     uint64_t *floor; /* events that the floor's client was shown, or NULL */
@@ -139,6 +142,8 @@ void history_learn (history_t *self, rng_t *rng, uint32_t key, uint32_t client, 
 /*  A context for the key, mostly the client's own newest. NULL if no client holds one. */
 const knowledge_t *history_recall (history_t *self, rng_t *rng, uint32_t key, uint32_t client);
 
+/*  Whether the op changes a key. */
+bool history_is_write (op_t op);
 /*  Whether the change was acknowledged, and enough of its disks remain. */
 bool history_is_promised (const past_write_t *change);
 /*  Whether it cannot have made two versions: it was sent once, and minted in one place. */

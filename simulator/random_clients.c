@@ -57,16 +57,14 @@ static uint32_t s_attempt (const sim_t *sim, bytes_t connection)
 static uint64_t s_until (const sim_t *sim, const request_spec_t *spec, const node_t *node)
 {
     uint32_t timeout_ms = spec->timeout_ms ? spec->timeout_ms : node->settings.timeout_ms;
-    bool write = spec->op == OP_PUT || spec->op == OP_DELETE || spec->op == OP_ADD;
-    return write && !spec->mistake ? sim_node_now_us (sim, node) / 1000 + timeout_ms : 0;
+    return history_is_write (spec->op) && !spec->mistake
+               ? sim_node_now_us (sim, node) / 1000 + timeout_ms
+               : 0;
 }
 
 static void s_describe_write (const sim_t *sim, const request_spec_t *spec, const node_t *node,
                               request_t *request)
 {
-    uint64_t until_ms = s_until (sim, spec, node);
-    if (until_ms > 0)
-        GIVE (request, request, until, until_ms);
     const past_write_t *change = &sim->history.changes[spec->change];
     if (!change->remove)
         GIVE (request, request, value, bytes_view (change->value.data, change->value.size));
@@ -82,10 +80,8 @@ static void s_describe_write (const sim_t *sim, const request_spec_t *spec, cons
         GIVE (request, request, w, change->w);
 }
 
-static void s_describe_add (const sim_t *sim, const request_spec_t *spec, const node_t *node,
-                            request_t *request)
+static void s_describe_add (const request_spec_t *spec, request_t *request)
 {
-    GIVE (request, request, until, s_until (sim, spec, node));
     if (spec->amount != 1)
         GIVE (request, request, amount, spec->amount);
     if (spec->ticket.size > 0)
@@ -96,14 +92,20 @@ static void s_describe (const sim_t *sim, const request_spec_t *spec, const node
                         size_t size, request_t *request)
 {
     GIVE (request, request, op, bytes_text (op_name (spec->op)));
-    bool data =
-        spec->op == OP_GET || spec->op == OP_PUT || spec->op == OP_DELETE || spec->op == OP_ADD;
+    bool data = spec->op == OP_GET || spec->op == OP_TTL || history_is_write (spec->op);
+    uint64_t until_ms = s_until (sim, spec, node);
+    if (until_ms > 0)
+        GIVE (request, request, until, until_ms);
     if (data || spec->op == OP_INSPECT)
         GIVE (request, request, key, names_key (spec->key, key, size));
-    if (spec->op == OP_PUT || spec->op == OP_DELETE)
+    if (spec->rest == NULL && (spec->op == OP_PUT || spec->op == OP_DELETE))
         s_describe_write (sim, spec, node, request);
-    if (spec->op == OP_ADD)
-        s_describe_add (sim, spec, node, request);
+    if (spec->rest == NULL && spec->op == OP_ADD)
+        s_describe_add (spec, request);
+    if (spec->times)
+        GIVE (request, request, times, true);
+    if (spec->newest)
+        GIVE (request, request, newest, true);
     if (spec->fields)
         GIVE (request, request, fields, true);
     if (spec->field > 0)
@@ -176,7 +178,7 @@ static bytes_t s_frame (sim_t *sim, const request_spec_t *spec, const node_t *no
     char key[32];
     uint8_t id[10] = {0xc4, 8};
     bytes_t scratch = {0};
-    request_t request = {0};
+    request_t request = spec->rest != NULL ? *spec->rest : (request_t){0};
     s_describe (sim, spec, node, key, sizeof key, &request);
     s_spoil (sim, spec, &request, &scratch);
     s_number (id + 2, number);
@@ -202,6 +204,9 @@ uint32_t random_clients_send (sim_t *sim, const request_spec_t *spec, const node
                  .key = spec->key,
                  .field = spec->field,
                  .fields = spec->fields,
+                 .times = spec->times,
+                 .newest = spec->newest,
+                 .shop_write = spec->shop_write,
                  .change = spec->mistake ? NO_CHANGE : spec->change,
                  .add = spec->add,
                  .expects = s_expected[spec->mistake],
@@ -386,17 +391,24 @@ static void s_err (sim_t *sim, client_t *self, request_spec_t *spec)
     spec->mistake = fits ? (int) mistake : MISTAKE_NONE;
 }
 
+bool random_clients_take_op (sim_t *sim, uint32_t client)
+{
+    if (sim->ops_left == 0) {
+        sim->clients[client].state = CLIENT_DONE;
+        sim->clients_left--;
+        return false;
+    }
+    sim->ops_left--;
+    sim->score.operations++;
+    return true;
+}
+
 /*  The change of an invalid request does not count as sent, so its value must never be seen. */
 static void s_begin (sim_t *sim, uint32_t client)
 {
     client_t *self = &sim->clients[client];
-    if (sim->ops_left == 0) {
-        self->state = CLIENT_DONE;
-        sim->clients_left--;
+    if (!random_clients_take_op (sim, client))
         return;
-    }
-    sim->ops_left--;
-    sim->score.operations++;
     self->tries = 1;
     request_spec_t spec = s_draw_request (sim, client);
     s_err (sim, self, &spec);
@@ -508,7 +520,7 @@ void random_clients_answer (sim_t *sim, const node_t *node, bytes_t connection, 
             stores_check_durable (sim, attempt->change);
         faults_acknowledged (sim);
     }
-    if (attempt->add > 0 && replies_status (frame) == STATUS_OK)
+    if (attempt->add + attempt->shop_write > 0 && replies_status (frame) == STATUS_OK)
         faults_acknowledged (sim);
     if (!sim->healed && scenario_chance (&sim->rng_network, sim->plan.rate[FAULT_LOSS] / 4))
         return; /* the client's connection broke */

@@ -14,6 +14,8 @@ typedef struct {
     uint32_t key;
     uint8_t field;   /* that a get reads; 0: the key's own value */
     bool fields;     /* the get reads all fields */
+    bool times;      /* it asks for them */
+    bool newest;     /* likewise */
     uint32_t change; /* of put and delete */
     uint8_t r;       /* 0: the default */
     bool strict;
@@ -32,6 +34,8 @@ typedef struct {
     uint32_t add;             /* its number in counter_clients_t, plus one; 0: none */
     int64_t amount;           /* likewise */
     bytes_t ticket;           /* likewise */
+    uint32_t shop_write;      /* its number in shop_key_t, plus one; 0: none */
+    const request_t *rest;    /* the fields of such a write */
     int mistake;              /* mistake_t of random_clients.c; 0: none */
 } request_spec_t;
 
@@ -41,6 +45,8 @@ uint32_t random_clients_send (sim_t *sim, const request_spec_t *spec, const node
 /*  Sends a client's request. Only an impatient client gives up before the node's time-out. */
 void random_clients_ask (sim_t *sim, uint32_t client, const request_spec_t *spec,
                          const node_t *node);
+/*  Counts a new operation of the client. If none is left, the client is done: returns false. */
+bool random_clients_take_op (sim_t *sim, uint32_t client);
 /*  Ends the client's operation. The next one begins after a while. */
 void random_clients_rest (sim_t *sim, uint32_t client);
 /*  Chooses a node: mostly the client's usual one, and mostly one that is up. */

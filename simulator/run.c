@@ -10,6 +10,7 @@
 #include "disk_faults.h"
 #include "directed_scenarios.h"
 #include "settle.h"
+#include "shop_clients.h"
 #include "faults.h"
 #include "split_brain.h"
 #include "simulator/checkers/at_rest.h"
@@ -138,6 +139,8 @@ sim_t *sim_new_planned (const scenario_t *plan, bool verbose)
     history_prepare (&self->history, self->plan.keys_count, self->plan.ops_count);
     if (self->plan.counts)
         counter_clients_init (self);
+    if (self->plan.shop)
+        shop_clients_init (self);
     self->history.latest = self->plan.settings.policy == POLICY_LAST_WRITE_WINS;
     s_make_nodes (self);
     ownership_start (self);
@@ -165,6 +168,7 @@ void sim_destroy (sim_t **self_p)
     queue_clear (&self->queue);
     history_clear (&self->history);
     counter_clients_clear (self);
+    shop_clients_clear (self);
     trace_clear (&self->trace);
     effects_clear (&self->effects);
     bytes_clear (&self->answer);

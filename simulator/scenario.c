@@ -553,7 +553,7 @@ void scenario_print (const scenario_t *self)
         ": %u nodes, %u zones, seeds %s, started within %.2f s, %u partitions, n=%u r=%u w=%u, %s, "
         "timeout %u ms, %u clients, %u keys, %u operations, siblings %u, in flight %u, "
         "hints %" PRIu64 ", repair every %u s, grace %" PRIu64
-        " s%s%s%s%s%s%s%s; split for %.2f s; faults (%.2f s before the load):",
+        " s%s%s%s%s%s%s%s%s; split for %.2f s; faults (%.2f s before the load):",
         self->seed, self->nodes_count, self->zones_count, seedings[self->seeding],
         self->start_us / 1e6, settings->partitions, settings->n, settings->r, settings->w,
         durabilities[settings->durability], settings->timeout_ms, self->clients_count,
@@ -564,7 +564,8 @@ void scenario_print (const scenario_t *self)
         : self->purges ? ", purges"
                        : "",
         self->reads_off ? ", no reads" : "", self->reckless ? ", reckless" : "",
-        self->salvages ? ", salvages" : "", self->cold_share > 0 ? ", cold" : "",
+        self->shop ? ", shop" : "", self->salvages ? ", salvages" : "",
+        self->cold_share > 0 ? ", cold" : "",
         self->lone              ? ", lone"
         : self->homecoming      ? ", homecoming"
         : self->split_brain     ? ", split-brain"

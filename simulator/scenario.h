@@ -111,6 +111,7 @@ typedef struct {
     bool expires;       /* clients put values with a ttl */
     bool counts;        /* clients only add to counts (counter_clients.h) */
     bool fields;        /* clients read and write fields */
+    bool shop;          /* clients keep sessions, carts and counts (shop_clients.h) */
     uint32_t deletes;   /* of 100 operations on keys, at most */
     uint32_t stall_us;  /* the longest pause of a single thread; 0: only whole processes pause */
     uint32_t linger_us; /* the longest delay of a doubled frame; 0: the default */

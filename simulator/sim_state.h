@@ -273,6 +273,7 @@ typedef struct {
     uint64_t notices;
     uint64_t parked;                    /* messages that waited for the disk */
     uint64_t checked;                   /* keys compared at rest */
+    uint64_t compared;                  /* reads compared with checkers/one_server.h */
     uint64_t siblings;                  /* values beyond the first that keys had at rest */
     uint64_t us;                        /* virtual time */
     uint64_t asides;                    /* folders that were put aside */
@@ -327,6 +328,8 @@ struct sim {
     client_t *clients;   /* plan.clients_count, and then the client of settle.h */
     struct users *users; /* in place of random_clients.h; NULL: none */
     struct counter_clients *counter_clients; /* likewise, if plan.counts */
+    struct shop_clients *shop_clients;       /* likewise, if plan.shop */
+    struct shop_key *shop;                   /* their history, by key; NULL: none */
     uint32_t ops_left;
     uint32_t clients_left;
     bool healed;          /* faults are over */

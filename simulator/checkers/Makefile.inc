@@ -11,12 +11,15 @@ libsimulator_a_SOURCES += \
 	%D%/lost_disks.c %D%/lost_disks.h \
 	%D%/membership.c %D%/membership.h \
 	%D%/merkle_trees.c %D%/merkle_trees.h \
+	%D%/one_server.c %D%/one_server.h \
 	%D%/ownership.c %D%/ownership.h \
 	%D%/parked_messages.c %D%/parked_messages.h \
 	%D%/read_quorum.c %D%/read_quorum.h \
 	%D%/replica_reads.c %D%/replica_reads.h \
 	%D%/replies.c %D%/replies.h \
 	%D%/session_time.c %D%/session_time.h \
+	%D%/shop_mints.c %D%/shop_mints.h \
+	%D%/shop_replies.c %D%/shop_replies.h \
 	%D%/slot_acks.c %D%/slot_acks.h \
 	%D%/slot_rows.c %D%/slot_rows.h \
 	%D%/slot_table.c %D%/slot_table.h \

@@ -23,6 +23,8 @@
 
 #define SETTLE_US 6000000 /* longer than the longest time-out and delay together */
 #define ROUNDS 2
+#define LISTED_MS 60000u   /* from the last read of a key to its listing, at most */
+#define ENDS_SOON SIZE_MAX /* in place of a number of values: the key may be listed or not */
 
 /*  Compares a key's values at rest with the history. */
 static void s_check_values (sim_t *sim, uint32_t key, const uint64_t *values)
@@ -58,6 +60,17 @@ static void s_check_values (sim_t *sim, uint32_t key, const uint64_t *values)
     free (by_delete);
 }
 
+static void s_check_key (sim_t *sim, uint32_t key, const get_reply_t *got)
+{
+    uint64_t *values = replies_values (sim, key, 0, got);
+    if (sim->history.latest)
+        last_write_wins_check (sim, key, values);
+    else
+        s_check_values (sim, key, values);
+    counts_check (sim, key, HAS (get_reply, got, count) ? got->count : 0, COUNTS_AT_REST);
+    free (values);
+}
+
 /*  Reads every key from all its owners, which repairs those that differ. `live` gets the number of
  *  values of each key. */
 static void s_read_all (sim_t *sim, size_t *live)
@@ -66,8 +79,11 @@ static void s_read_all (sim_t *sim, size_t *live)
     uint32_t nodes = membership_count (sim);
     history_touch (&sim->history);
     for (uint32_t key = 0; key < sim->plan.keys_count && !sim->failed; key++) {
-        request_spec_t spec = {
-            .op = OP_GET, .key = key, .fields = sim->plan.fields, .strict = true};
+        request_spec_t spec = {.op = OP_GET,
+                               .key = key,
+                               .fields = sim->plan.fields || sim->plan.shop,
+                               .times = sim->plan.shop,
+                               .strict = true};
         spec.r = settings->n < nodes ? settings->n : (uint8_t) nodes;
         get_reply_t got;
         live[key] = 1;
@@ -75,14 +91,11 @@ static void s_read_all (sim_t *sim, size_t *live)
             continue; /* the damaged record exists, and is listed */
         if (sim->failed || codec_decode (&get_reply_schema, sim->answer, &got, NULL) != 0)
             return;
-        uint64_t *values = replies_values (sim, key, 0, &got);
-        if (sim->history.latest)
-            last_write_wins_check (sim, key, values);
-        else
-            s_check_values (sim, key, values);
+        if (!sim->plan.shop) /* shop_replies.h has seen the reply */
+            s_check_key (sim, key, &got);
         live[key] = got.values.count + got.fields.count + HAS (get_reply, &got, count);
-        counts_check (sim, key, HAS (get_reply, &got, count) ? got.count : 0, COUNTS_AT_REST);
-        free (values);
+        if (HAS (get_reply, &got, ttl_ms) && got.ttl_ms < LISTED_MS)
+            live[key] = ENDS_SOON;
         codec_clear (&get_reply_schema, &got);
     }
 }
@@ -125,7 +138,7 @@ static void s_check_listing (sim_t *sim, const size_t *live)
         bytes_clear (&after);
     }
     for (uint32_t key = 0; key < sim->plan.keys_count; key++)
-        if (listed[key] != (live[key] > 0))
+        if (live[key] != ENDS_SOON && listed[key] != (live[key] > 0))
             sim_fail (sim, "listing", "`keys` lists key-%u %u times, which has %zu values", key,
                       listed[key], live[key]);
     free (listed);
@@ -190,6 +203,6 @@ void at_rest_check (sim_t *sim)
             s_read_all (sim, live);
     }
     for (uint32_t key = 0; key < sim->plan.keys_count; key++)
-        sim->score.siblings += live[key] > 1 ? live[key] - 1 : 0;
+        sim->score.siblings += live[key] > 1 && live[key] != ENDS_SOON ? live[key] - 1 : 0;
     free (live);
 }

@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "core/hash.h"
+#include "core/ring.h"
 #include "core/share.h"
 #include "messages/memory.h"
 #include "store/record.h"
@@ -78,6 +80,20 @@ void inventory_destroy (inventory_t **self_p)
     free (self->adds);
     free (self);
     *self_p = NULL;
+}
+
+bytes_t inventory_state (const sim_t *sim, const node_t *node, const mint_t *mint)
+{
+    uint8_t data[RECORD_HINT_KEY_BYTES];
+    uint64_t hash = hash_bytes (mint->key);
+    uint32_t partition = ring_partition (sim->plan.settings.partitions, hash);
+    bytes_t value, key = mint->hint ? record_hint_key (data, partition, mint->slot, hash, mint->key)
+                                    : record_key (data, partition, hash, mint->key);
+    stored_t record;
+    bool found =
+        store_get (node->store, mint->hint ? STORE_HINTS : STORE_DATA, key, &value) == STORE_OK &&
+        record_decode (value, &record, NULL) == 0;
+    return found ? record.object : bytes_view (NULL, 0);
 }
 
 size_t inventory_damaged (sim_t *sim)

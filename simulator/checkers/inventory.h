@@ -16,6 +16,10 @@ typedef struct {
 inventory_t *inventory_new (sim_t *sim, const node_t *node);
 void inventory_destroy (inventory_t **self_p);
 
+/*  The state in the record that the mint is for, valid until the store's next call. Empty if it is
+ *  missing or unreadable. */
+bytes_t inventory_state (const sim_t *sim, const node_t *node, const mint_t *mint);
+
 /*  The number of records in all stores that cannot be read. */
 size_t inventory_damaged (sim_t *sim);
 

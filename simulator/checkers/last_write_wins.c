@@ -2,10 +2,8 @@
 #include "last_write_wins.h"
 #include "ttl.h"
 
-#include "core/hash.h"
 #include "core/object.h"
-#include "core/ring.h"
-#include "store/record.h"
+#include "inventory.h"
 
 uint32_t last_write_wins_change (const sim_t *sim, const mint_t *mint)
 {
@@ -20,20 +18,6 @@ uint32_t last_write_wins_change (const sim_t *sim, const mint_t *mint)
     return NO_CHANGE;
 }
 
-/*  Reads the record of a mint. Returns false if it is missing or unreadable. */
-static bool s_load (const sim_t *sim, const node_t *node, const mint_t *mint, object_t *object)
-{
-    uint8_t data[RECORD_HINT_KEY_BYTES];
-    uint64_t hash = hash_bytes (mint->key);
-    uint32_t partition = ring_partition (sim->plan.settings.partitions, hash);
-    bytes_t value, key = mint->hint ? record_hint_key (data, partition, mint->slot, hash, mint->key)
-                                    : record_key (data, partition, hash, mint->key);
-    stored_t record;
-    return store_get (node->store, mint->hint ? STORE_HINTS : STORE_DATA, key, &value) ==
-               STORE_OK &&
-           record_decode (value, &record, NULL) == 0 && object_decode (record.object, object) == 0;
-}
-
 void last_write_wins_stored (sim_t *sim, const node_t *self, const message_t *message)
 {
     object_t object;
@@ -41,7 +25,7 @@ void last_write_wins_stored (sim_t *sim, const node_t *self, const message_t *me
         return;
     const mint_t *mint = &message->mint;
     uint32_t index = last_write_wins_change (sim, mint);
-    if (index == NO_CHANGE || !s_load (sim, self, mint, &object))
+    if (index == NO_CHANGE || object_decode (inventory_state (sim, self, mint), &object) != 0)
         return;
     past_write_t *change = &sim->history.changes[index];
     for (size_t i = 0; i < object.siblings.count; i++) {

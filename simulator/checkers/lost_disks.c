@@ -14,7 +14,7 @@
 #include "messages/memory.h"
 #include "slot_acks.h"
 #include "store/record.h"
-#include "simulator/names.h"
+#include "simulator/shop_history.h"
 #include "slot_table.h"
 #include "inventory.h"
 
@@ -34,6 +34,15 @@ void lost_disks_clear (sim_t *sim)
 
 /* ---- losing ---- */
 
+/*  Whether the loss took something of the key. */
+static bool s_took_key (uint32_t key, const inventory_t *before, const inventory_t *after,
+                        unsigned how)
+{
+    if (before->states[key] == 0 || (how & LOSS_AGAIN))
+        return false;
+    return (how & LOSS_UNNOTICED) || before->states[key] != after->states[key];
+}
+
 /*  Whether the loss took the disk's copy of the change. */
 static bool s_took (const sim_t *sim, uint32_t index, const inventory_t *before,
                     const inventory_t *after, unsigned how)
@@ -45,9 +54,7 @@ static bool s_took (const sim_t *sim, uint32_t index, const inventory_t *before,
     /* If no write has replaced the value and the disk lacks it, the disk never had it. */
     if (!change->remove && !set_has (sim->history.touched, index))
         return false;
-    if (before->states[change->key] == 0 || (how & LOSS_AGAIN))
-        return false;
-    return (how & LOSS_UNNOTICED) || before->states[change->key] != after->states[change->key];
+    return s_took_key (change->key, before, after, how);
 }
 
 /*  From here on, a new version of one of the node's slots means that the slot was rebuilt. A
@@ -94,6 +101,9 @@ void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigne
     }
     for (uint32_t key = 0; key < sim->plan.keys_count; key++)
         counts_lose (sim, key, (*before_p)->adds[key] & ~after->adds[key]);
+    for (uint32_t key = 0; sim->plan.shop && key < sim->plan.keys_count; key++)
+        if (s_took_key (key, *before_p, after, how))
+            shop_history_lose (sim, key, how & (LOSS_UNNOTICED | LOSS_UNCLEAN));
     inventory_destroy (&after);
     inventory_destroy (before_p);
     node->lost_us = sim->now_us;
@@ -147,7 +157,7 @@ static bool s_is_equal (sim_t *sim, uint32_t key, inventory_t *const *inventorie
 
 void lost_disks_settle (sim_t *sim)
 {
-    bool pending = counts_at_risk (sim);
+    bool pending = counts_at_risk (sim) || shop_history_at_risk (sim);
     for (uint32_t i = 0; i < sim->history.changes_count && !pending; i++)
         pending = sim->history.changes[i].lost > 0 || sim->history.changes[i].unnoticed;
     if ((lost_disks_whole (sim) && !pending) || !membership_whole (sim) ||
@@ -162,6 +172,8 @@ void lost_disks_settle (sim_t *sim)
         bool equal = s_is_equal (sim, key, inventories);
         if (equal)
             counts_settle (sim, key);
+        if (equal && sim->plan.shop)
+            shop_history_settle (sim, key);
         for (uint32_t i = 0; i < sim->history.changes_count; i++) {
             past_write_t *change = &sim->history.changes[i];
             if (change->key != key)

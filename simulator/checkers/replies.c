@@ -3,6 +3,7 @@
 #include "counts.h"
 #include "ttl.h"
 #include "session_time.h"
+#include "shop_replies.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -35,7 +36,9 @@ status_t replies_status (bytes_t frame)
 static unsigned s_permitted (const sim_t *sim, op_t op)
 {
     unsigned permitted = BIT (OK) | BIT (OVERLOADED);
-    if (op == OP_GET)
+    if (op == OP_EXPIRE || op == OP_PERSIST)
+        permitted |= BIT (NOT_FOUND);
+    if (op == OP_GET || op == OP_TTL)
         permitted |= BIT (NOT_FOUND) | BIT (TIMEOUT) | BIT (UNAVAILABLE);
     if (op == OP_KEYS || op == OP_STATUS || op == OP_STATS || op == OP_RING)
         permitted |= BIT (TIMEOUT) | BIT (UNAVAILABLE);
@@ -45,7 +48,7 @@ static unsigned s_permitted (const sim_t *sim, op_t op)
         permitted |= BIT (UNAVAILABLE);
     if (op == OP_INSPECT)
         permitted |= BIT (UNAVAILABLE); /* before the node has a ring */
-    bool write = op == OP_PUT || op == OP_DELETE || op == OP_ADD;
+    bool write = history_is_write (op);
     if (write)
         permitted |= BIT (UNKNOWN) | BIT (UNAVAILABLE);
     if (op == OP_PUT)
@@ -286,10 +289,37 @@ static void s_judge_explained (sim_t *sim, uint32_t index, status_t status, cons
         sim_fail (sim, "not-found",
                   "attempt %u, a get with r=%u, was answered not_found, and %u owners said so",
                   index + 1, attempt->r, owners);
+    if (attempt->fields && owners == 0 && !got->stale)
+        sim_fail (sim, "whole-cart",
+                  "attempt %u, a get of all fields, was answered by fallbacks alone, and is not "
+                  "called stale",
+                  index + 1);
     if (all < attempt->r)
         sim_fail (sim, "no-double-count",
                   "attempt %u, a get with r=%u, was answered, and %u different nodes had read",
                   index + 1, attempt->r, all);
+}
+
+static void s_judge_values (sim_t *sim, uint32_t index, status_t status, const get_reply_t *got)
+{
+    const call_t *attempt = &sim->history.attempts[index];
+    uint64_t *values = replies_values (sim, attempt->key, attempt->field, got);
+    bool whole = attempt->strict || status == STATUS_NOT_FOUND; /* only owners can say so */
+    if (whole || attempt->floor)
+        history_touch (&sim->history);
+    if (whole)
+        s_judge_fresh (sim, index, values);
+    s_judge_floor (sim, index, got, values);
+    if (sim->plan.expires) {
+        history_touch (&sim->history);
+        ttl_check (sim, index, values);
+        session_time_check (sim, index, values);
+    }
+    /* A node may answer before it notices its lost disk, so such runs require all adds only at
+     * rest. */
+    counts_check (sim, attempt->key, HAS (get_reply, got, count) ? got->count : 0,
+                  scenario_loses (&sim->plan) ? 0 : attempt->sent_us);
+    free (values);
 }
 
 static void s_judge_get (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
@@ -305,31 +335,19 @@ static void s_judge_get (sim_t *sim, uint32_t index, status_t status, bytes_t fr
         return;
     }
     bool found = got.values.count + got.fields.count > 0 || HAS (get_reply, &got, count);
-    if ((status == STATUS_OK) != found || !HAS (get_reply, &got, context) ||
-        !HAS (get_reply, &got, values))
+    if (attempt->op == OP_GET &&
+        ((status == STATUS_OK) != found || !HAS (get_reply, &got, context) ||
+         !HAS (get_reply, &got, values)))
         sim_fail (sim, "contract", "the reply to attempt %u, a get, has status %s and %zu values",
                   index + 1, status_name (status), got.values.count);
-    if (sim->history.latest && got.values.count > 1)
+    if (sim->history.latest && attempt->field == 0 && got.values.count > 1)
         sim_fail (sim, "contract", "attempt %u, a get, shows %zu values, where the last write wins",
                   index + 1, got.values.count);
-    uint64_t *values = replies_values (sim, attempt->key, attempt->field, &got);
-    bool whole = attempt->strict || status == STATUS_NOT_FOUND; /* only owners can say so */
-    if (whole || attempt->floor)
-        history_touch (&sim->history);
-    if (whole)
-        s_judge_fresh (sim, index, values);
-    s_judge_floor (sim, index, &got, values);
-    if (sim->plan.expires) {
-        history_touch (&sim->history);
-        ttl_check (sim, index, values);
-        session_time_check (sim, index, values);
-    }
+    if (sim->plan.shop)
+        shop_replies_read (sim, index, status, &got);
+    else
+        s_judge_values (sim, index, status, &got);
     s_judge_explained (sim, index, status, &got);
-    /* A node may answer before it notices its lost disk, so such runs require all adds only at
-     * rest. */
-    counts_check (sim, attempt->key, HAS (get_reply, &got, count) ? got.count : 0,
-                  scenario_loses (&sim->plan) ? 0 : attempt->sent_us);
-    free (values);
     codec_clear (&get_reply_schema, &got);
 }
 
@@ -421,8 +439,10 @@ void replies_check (sim_t *sim, uint32_t index, bytes_t frame)
     if (sim->failed || attempt->expects != STATUS_OK)
         return;
     s_judge_available (sim, index, status);
-    if (attempt->op == OP_GET)
+    if (attempt->op == OP_GET || attempt->op == OP_TTL)
         s_judge_get (sim, index, status, frame);
+    else if (attempt->shop_write > 0)
+        shop_replies_write (sim, index, status, frame);
     else if (attempt->op == OP_PUT || attempt->op == OP_DELETE)
         s_judge_write (sim, index, status, frame);
     else if (attempt->op == OP_ADD)
@@ -436,7 +456,7 @@ status_t replies_learn (sim_t *sim, uint32_t index, bytes_t frame)
     const call_t *attempt = &sim->history.attempts[index];
     status_t status = replies_status (frame);
     rng_t *rng = &sim->rng_clients;
-    if (sim->failed || attempt->expects != STATUS_OK)
+    if (sim->failed || attempt->expects != STATUS_OK || sim->plan.shop)
         return status;
     if (attempt->op == OP_GET && (status == STATUS_OK || status == STATUS_NOT_FOUND)) {
         get_reply_t got;

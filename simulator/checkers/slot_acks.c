@@ -95,6 +95,8 @@ static bool s_minted (sim_t *sim, const node_t *self, const mint_t *mint, contex
     object_t object;
     bool found = mint->remove;
     context_t none = {0};
+    if (mint->several || mint->add)
+        return false;
     if (mint->field.size > 0 || (mint->fields && !mint->remove))
         context_restrict (&mint->context, mint->field, covered);
     else

@@ -100,7 +100,7 @@ static bool s_visit (void *argument, bytes_t key, bytes_t value)
     if (!damaged && hash_bytes (record.object) != record.hash)
         sim_fail (copies->sim, "equal-replicas",
                   "node%zu holds a record whose hash is another state's", copies->node + 1);
-    if (!damaged)
+    if (!damaged && !copies->sim->plan.shop) /* its puts are not in that history */
         s_check_twins (copies->sim, copies->node, record.object);
     if (copies->count == copies->capacity) {
         copies->capacity = copies->capacity ? copies->capacity * 2 : 64;

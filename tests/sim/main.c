@@ -44,6 +44,7 @@ static void s_add (score_t *sum, const score_t *score)
     sum->parked += score->parked;
     sum->notices += score->notices;
     sum->checked += score->checked;
+    sum->compared += score->compared;
     sum->siblings += score->siblings;
     sum->us += score->us;
     sum->asides += score->asides;
@@ -135,19 +136,20 @@ static void s_print_counts (const totals_t *totals)
     printf ("\nfaults:");
     for (int i = 0; i < FAULT_COUNT; i++)
         printf (" %s %" PRIu64, fault_name ((fault_t) i), score->faults[i]);
-    printf (
-        "\n%" PRIu64 " messages between nodes, %" PRIu64 " restarts, %" PRIu64
-        " actions, %.0f s of virtual time; "
-        "%" PRIu64 " frames refused at the door, %" PRIu64 " puts minted in two places; "
-        "%" PRIu64 " hints to deliver when the faults ended; "
-        "at rest %" PRIu64 " keys compared, %" PRIu64 " siblings; %" PRIu64
-        " folders put aside, %" PRIu64 " clusters founded alone, %" PRIu64
-        " starts after an unclean stop, %" PRIu64
-        " acknowledged writes on too many lost disks, %" PRIu64 " tombstones told to go, %" PRIu64
-        " contexts told to shrink, %" PRIu64 " messages parked\n",
-        score->messages, score->restarts, score->actions, (double) score->us / 1e6, score->refused,
-        score->twins, score->hints, score->checked, score->siblings, score->asides, score->apart,
-        score->uncleans, score->forfeits, score->purges, score->compactions, score->parked);
+    printf ("\n%" PRIu64 " messages between nodes, %" PRIu64 " restarts, %" PRIu64
+            " actions, %.0f s of virtual time; "
+            "%" PRIu64 " frames refused at the door, %" PRIu64 " puts minted in two places; "
+            "%" PRIu64 " hints to deliver when the faults ended; "
+            "at rest %" PRIu64 " keys compared, %" PRIu64 " siblings; %" PRIu64
+            " folders put aside, %" PRIu64 " clusters founded alone, %" PRIu64
+            " starts after an unclean stop, %" PRIu64
+            " acknowledged writes on too many lost disks, %" PRIu64
+            " tombstones told to go, %" PRIu64 " contexts told to shrink, %" PRIu64
+            " messages parked, %" PRIu64 " reads compared with one server\n",
+            score->messages, score->restarts, score->actions, (double) score->us / 1e6,
+            score->refused, score->twins, score->hints, score->checked, score->siblings,
+            score->asides, score->apart, score->uncleans, score->forfeits, score->purges,
+            score->compactions, score->parked, score->compared);
     for (int i = 0; i < RECONFIG_COUNT; i++)
         printf ("%s %" PRIu64 " ", reconfig_name ((reconfig_kind_t) i), score->reconfigs[i]);
     printf ("of members; %" PRIu64 " slots moved, %" PRIu64 " moves called off; struck at steps:",

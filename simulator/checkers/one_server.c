@@ -1,0 +1,224 @@
+/*  one_server.c - see one_server.h. */
+#include "one_server.h"
+
+#include "simulator/clocks.h"
+
+#define APART_US 2000u /* writes that are so far apart have different times */
+
+static uint64_t s_min (uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+/*  The item's own end; 0: the server does not have it. */
+static uint64_t s_ends (const shop_server_t *self, unsigned field, unsigned number)
+{
+    return self->items.of[field] >> number & 1 ? self->ends_ms[field][number] : 0;
+}
+
+/*  The last own end of the items in these fields; 0: there are none. */
+static uint64_t s_last (const shop_server_t *self, unsigned fields)
+{
+    uint64_t last_ms = 0;
+    for (unsigned field = 0; field < NAMES_FIELDS; field++)
+        for (unsigned i = 0; (fields >> field & 1) && i < SHOP_WRITES_MOST; i++)
+            if (s_ends (self, field, i) > last_ms)
+                last_ms = s_ends (self, field, i);
+    return last_ms;
+}
+
+static bool s_is_over (const shop_server_t *self, uint64_t wall_ms)
+{
+    return self->end_ms != SHOP_NEVER && s_min (self->end_ms, s_last (self, SHOP_ALL)) <= wall_ms;
+}
+
+/*  Whether an item of these fields ends after `from_ms`, and by `to_ms`. */
+static bool s_ends_within (const shop_server_t *self, unsigned fields, uint64_t from_ms,
+                           uint64_t to_ms)
+{
+    for (unsigned field = 0; field < NAMES_FIELDS; field++)
+        for (unsigned i = 0; (fields >> field & 1) && i < SHOP_WRITES_MOST; i++)
+            if (s_ends (self, field, i) > from_ms && s_ends (self, field, i) <= to_ms)
+                return true;
+    return false;
+}
+
+/*  Whether a request has one legal outcome. With a clock that is behind, it may or may not find
+ *  what the owners remove. */
+static bool s_is_decided (const sim_t *sim, const shop_key_t *key, bool strict, uint64_t sent_us,
+                          uint64_t wall_ms)
+{
+    const shop_server_t *self = &key->server;
+    uint64_t passed_ms = shop_history_passed_ms (sim);
+    return !self->left && shop_history_is_sure (key, strict, sent_us) &&
+           (self->last == NULL || shop_history_precedes (self->last, sent_us)) &&
+           !s_ends_within (self, SHOP_ALL, wall_ms, passed_ms) &&
+           (self->end_ms <= wall_ms || self->end_ms > passed_ms);
+}
+
+/* ---- writes ---- */
+
+/*  Whether it is a put that removes the end of a key without fields. */
+static bool s_is_plain (const shop_write_t *write)
+{
+    return write->op == OP_PUT && write->puts == SHOP_OWN && !write->keep_ttl &&
+           write->basis.context.size > 0 && !write->basis.has_fields;
+}
+
+/*  Whether the write's outcome depends on what its home knows. */
+static bool s_needs_home (const sim_t *sim, const shop_server_t *self, const shop_write_t *write,
+                          uint64_t wall_ms)
+{
+    bool ends = write->key_end.ttl_ms > 0, blind = write->basis.context.size == 0;
+    bool ordered = ends || (sim->history.latest && (write->puts & SHOP_OWN));
+    bool by_clocks = sim->plan.on[FAULT_CLOCK] ||
+                     (self->last != NULL && self->last->acked_us + APART_US > write->sent_us);
+    return !write->basis.over &&
+           (s_is_over (self, wall_ms) || (blind && ordered && by_clocks) ||
+            (ends && s_ends_within (self, SHOP_OWN, wall_ms, SHOP_NEVER - 1)));
+}
+
+static bool s_can_follow (const sim_t *sim, const shop_key_t *key, const shop_write_t *write,
+                          uint64_t wall_ms)
+{
+    const shop_server_t *self = &key->server;
+    const shop_basis_t *basis = &write->basis;
+    bool fresh =
+        basis->mints == key->mints && ((write->puts | write->deletes) & ~basis->fields) == 0;
+    /* Fields that have ended count until the owners remove them. */
+    bool vague = s_is_plain (write) && !basis->over && self->end_ms != SHOP_NEVER &&
+                 s_last (self, SHOP_ALL & ~SHOP_OWN) > 0;
+    return write->mints == 0 && (basis->context.size == 0 || fresh) && !vague &&
+           s_is_decided (sim, key, write->strict, write->sent_us, wall_ms);
+}
+
+/*  The own end of the value that the write puts. */
+static uint64_t s_value_end (const shop_key_t *key, const shop_write_t *write, unsigned field,
+                             uint64_t wall_ms)
+{
+    if (!write->keep_ttl)
+        return write->value_end.ttl_ms > 0 ? write->value_end.at_ms : SHOP_NEVER;
+    uint64_t last_ms = 0;
+    for (unsigned i = 0; i < key->count; i++)
+        if ((key->writes[i].puts >> field & 1) && s_ends (&key->server, field, i) > last_ms)
+            last_ms = s_ends (&key->server, field, i);
+    if (last_ms > wall_ms)
+        return last_ms;
+    bool gone = key->server.end_ms == SHOP_NEVER && write->basis.ends_ms > 0;
+    return gone ? write->basis.ends_ms : SHOP_NEVER;
+}
+
+static void s_write_field (const sim_t *sim, shop_key_t *key, const shop_write_t *write,
+                           unsigned field, uint64_t wall_ms)
+{
+    shop_server_t *self = &key->server;
+    bool puts = write->puts >> field & 1;
+    uint64_t ends_ms = puts ? s_value_end (key, write, field, wall_ms) : SHOP_NEVER;
+    if (write->basis.context.size > 0 && (puts || (write->deletes >> field & 1)))
+        self->items.of[field] = 0;
+    for (unsigned i = 0; field == 0 && i < key->count; i++)
+        if (sim->history.latest && puts && (key->writes[i].puts & SHOP_OWN))
+            self->items.of[0] &= ~(1u << i);
+        else if (write->key_end.ttl_ms > 0 && self->ends_ms[0][i] > wall_ms)
+            self->ends_ms[0][i] = SHOP_NEVER;
+    if (puts || (write->adds >> field & 1))
+        self->items.of[field] |= 1u << write->id[1];
+    self->ends_ms[field][write->id[1]] = ends_ms;
+}
+
+void one_server_write (const sim_t *sim, shop_key_t *key, const shop_write_t *write,
+                       uint64_t wall_ms, bool informed)
+{
+    shop_server_t *self = &key->server;
+    self->left = !s_can_follow (sim, key, write, wall_ms) ||
+                 (!informed && s_needs_home (sim, self, write, wall_ms));
+    bool renews = write->op == OP_EXPIRE || write->op == OP_PERSIST;
+    if (write->basis.over || s_is_over (self, wall_ms))
+        *self = (shop_server_t){.left = self->left, .anew = !renews, .end_ms = SHOP_NEVER};
+    else
+        self->anew = false;
+    self->last = write;
+    for (unsigned field = 0; field < NAMES_FIELDS; field++)
+        s_write_field (sim, key, write, field, wall_ms);
+    if (write->key_end.ttl_ms > 0)
+        self->end_ms = write->key_end.at_ms;
+    else if (s_is_plain (write) || (write->deletes == SHOP_ALL && !write->keep_ttl))
+        self->end_ms = SHOP_NEVER;
+}
+
+/* ---- reads ---- */
+
+static const char *s_checker (const shop_server_t *self, bool missing)
+{
+    if (self->anew)
+        return "new-key";
+    return missing ? "renewed" : "key-end";
+}
+
+/*  Whether `newest` may show another value of the field in place of this one. */
+static bool s_is_outdated (const sim_t *sim, const shop_key_t *key, const shop_read_t *read,
+                           unsigned field, const shop_write_t *write)
+{
+    for (unsigned i = 0; i < key->count; i++)
+        if ((read->basis.shown.of[field] >> i & 1) && (key->writes[i].puts >> field & 1))
+            return sim->plan.on[FAULT_CLOCK] || key->writes[i].acked_us + APART_US > write->sent_us;
+    return false;
+}
+
+static void s_compare_field (sim_t *sim, const shop_read_t *read, unsigned field, uint64_t wall_ms)
+{
+    const call_t *attempt = &sim->history.attempts[read->attempt];
+    const shop_key_t *key = &sim->shop[attempt->key];
+    for (unsigned i = 0; i < key->count; i++) {
+        uint64_t ends_ms = s_min (s_ends (&key->server, field, i), key->server.end_ms);
+        uint64_t told_ms = read->ends_ms[field][i];
+        bool shown = read->basis.shown.of[field] >> i & 1;
+        bool passed_over = !shown && attempt->newest && (key->writes[i].puts >> field & 1);
+        if ((shown == (ends_ms > wall_ms) && (told_ms == 0 || told_ms == ends_ms)) ||
+            (passed_over && s_is_outdated (sim, key, read, field, &key->writes[i])))
+            continue;
+        sim_fail (sim, passed_over ? "times" : s_checker (&key->server, !shown),
+                  "attempt %u, a get of key-%u at %lld, %s write %u in field %u with the end %lld; "
+                  "on one server it ends at %lld",
+                  read->attempt + 1, attempt->key, (long long) wall_ms, shown ? "shows" : "misses",
+                  i, field, (long long) told_ms, (long long) ends_ms);
+    }
+}
+
+void one_server_read (sim_t *sim, shop_read_t *read)
+{
+    const call_t *attempt = &sim->history.attempts[read->attempt];
+    const shop_key_t *key = &sim->shop[attempt->key];
+    const shop_server_t *self = &key->server;
+    uint64_t wall_ms = clocks_now_ms (sim, &sim->nodes[attempt->node]);
+    if (!s_is_decided (sim, key, attempt->strict, attempt->sent_us, wall_ms))
+        return;
+    sim->score.compared += self->last != NULL;
+    for (unsigned field = 0; attempt->op == OP_GET && field < NAMES_FIELDS; field++)
+        if (read->fields >> field & 1)
+            s_compare_field (sim, read, field, wall_ms);
+    uint64_t ends_ms = s_min (s_last (self, read->fields), self->end_ms);
+    bool tells = (attempt->times || attempt->op == OP_TTL) && read->found && ends_ms != SHOP_NEVER;
+    if (read->found != (ends_ms > wall_ms) || read->basis.ends_ms != (tells ? ends_ms : 0))
+        sim_fail (sim, s_checker (self, !read->found),
+                  "attempt %u, a %s of key-%u at %lld, finds %s with the end %lld; on one server "
+                  "it ends at %lld",
+                  read->attempt + 1, op_name (attempt->op), attempt->key, (long long) wall_ms,
+                  read->found ? "something" : "nothing", (long long) read->basis.ends_ms,
+                  (long long) ends_ms);
+    read->basis.fields = read->fields;
+    read->basis.mints = key->mints;
+    read->basis.over = s_is_over (self, wall_ms);
+    read->basis.has_fields = s_last (self, SHOP_ALL & ~SHOP_OWN) > wall_ms;
+}
+
+void one_server_miss (sim_t *sim, uint32_t index)
+{
+    const call_t *attempt = &sim->history.attempts[index];
+    const shop_key_t *key = &sim->shop[attempt->key];
+    uint64_t wall_ms = clocks_reached_ms (sim);
+    if (s_is_decided (sim, key, attempt->strict, attempt->sent_us, wall_ms) &&
+        s_min (s_last (&key->server, SHOP_ALL), key->server.end_ms) > wall_ms)
+        sim_fail (sim, "renewed", "attempt %u, a renewal, does not find key-%u before its end",
+                  index + 1, attempt->key);
+}

@@ -1,0 +1,109 @@
+/*  shop_mints.c - see shop_mints.h. */
+#include "shop_mints.h"
+
+#include "core/changes.h"
+#include "core/hash.h"
+#include "inventory.h"
+#include "one_server.h"
+#include "simulator/clocks.h"
+
+shop_home_t shop_mints_before (const sim_t *sim, const node_t *node, const mint_t *mint)
+{
+    bytes_t state = inventory_state (sim, node, mint);
+    shop_home_t home = {.hash = hash_bytes (state), .complete = !mint->hint};
+    for (size_t i = 0; i < sim->plan.nodes_count && home.complete; i++) {
+        if (i == node->index)
+            continue;
+        bytes_t more = object_merge_states (state, inventory_state (sim, &sim->nodes[i], mint));
+        home.complete = more.size == 0;
+        bytes_clear (&more);
+    }
+    return home;
+}
+
+/*  Whether the mint, which has no put_id, may be of this delete. */
+static bool s_is_delete (const shop_write_t *write, const mint_t *mint)
+{
+    context_t context = {0};
+    seen_times_t seen;
+    bool same = write->op == OP_DELETE &&
+                bytes_equal (mint->field, names_field ((uint8_t) __builtin_ctz (write->deletes))) &&
+                context_open (write->basis.context, hash_bytes (mint->key), &context, &seen) == 0 &&
+                seen.over == mint->over && codec_equal (&context_schema, &context, &mint->context);
+    context_clear (&context);
+    return same;
+}
+
+/*  The write of a mint, or NULL. */
+static shop_write_t *s_find (shop_key_t *key, const mint_t *mint, const changes_t *changes)
+{
+    int64_t amount = mint->add ? mint->amount : 0;
+    for (size_t i = 0; i < changes->edits.count; i++)
+        if (changes->edits.items[i].kind == EDIT_ADD)
+            amount = changes->edits.items[i].amount;
+    for (uint32_t i = key->count; i-- > 0;) {
+        shop_write_t *write = &key->writes[i];
+        if (amount == (int64_t) 1 << 2 * i ||
+            bytes_equal (mint->put_id, bytes_view (write->id, sizeof write->id)) ||
+            (mint->remove && mint->put_id.size == 0 && s_is_delete (write, mint)))
+            return write;
+    }
+    return NULL;
+}
+
+static void s_note_end (sim_t *sim, const shop_write_t *write, shop_end_t *end, uint64_t at_ms)
+{
+    if (end->ttl_ms == 0)
+        return;
+    if (end->ttl_ms == SHOP_NEVER)
+        at_ms = SHOP_NEVER;
+    else if (!sim->plan.on[FAULT_CLOCK] &&
+             (at_ms < sim->wall_ms + write->sent_us / 1000 + end->ttl_ms ||
+              at_ms > clocks_reached_ms (sim) + end->ttl_ms))
+        sim_fail (sim, "key-end", "write %u of key-%u has an end that does not fit its ttl",
+                  write->id[1], write->id[0]);
+    if (end->at_ms == 0 || at_ms < end->at_ms)
+        end->at_ms = at_ms;
+}
+
+static void s_note_ends (sim_t *sim, shop_write_t *write, const mint_t *mint,
+                         const changes_t *changes)
+{
+    uint64_t value_ms = mint->ends;
+    for (size_t i = 0; i < changes->edits.count; i++)
+        if (changes->edits.items[i].kind == EDIT_PUT)
+            value_ms = changes->edits.items[i].ends;
+    s_note_end (sim, write, &write->key_end, changes->ends);
+    s_note_end (sim, write, &write->value_end, value_ms);
+}
+
+void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_home_t before)
+{
+    if (hash_bytes (inventory_state (sim, node, mint)) == before.hash)
+        return;
+    shop_key_t *key = &sim->shop[names_key_number (sim, mint->key)];
+    changes_t changes = {0};
+    if (mint->several)
+        codec_decode (&changes_schema, mint->value, &changes, NULL);
+    shop_write_t *write = s_find (key, mint, &changes);
+    if (write != NULL)
+        s_note_ends (sim, write, mint, &changes);
+    codec_clear (&changes_schema, &changes);
+    if (write == NULL) {
+        sim_fail (sim, "invented", "node%zu mints a write that no client sent", node->index + 1);
+        return;
+    }
+    bool looked = mint->looked_ms > 0;
+    bool reads = write->keep_ttl || write->op == OP_EXPIRE || write->op == OP_PERSIST;
+    bool sure = shop_history_is_sure (key, write->strict, write->sent_us);
+    uint64_t wall_ms = looked ? mint->looked_ms : clocks_now_ms (sim, node);
+    if (looked)
+        shop_history_lapse (sim, key, wall_ms, sure ? write->sent_us : 0);
+    one_server_write (sim, key, write, wall_ms, looked || reads || before.complete);
+    trace_say (&sim->trace, sim->now_us, "node%zu mints write %u of key-%u at %llu%s%s%s",
+               node->index + 1, write->id[1], write->id[0], (unsigned long long) wall_ms,
+               looked ? ", after a lookup" : "", before.complete ? "" : ", and had missed some",
+               key->server.left ? "" : ", as one server");
+    write->mints++;
+    key->mints++;
+}

@@ -1,0 +1,243 @@
+/*  shop_replies.c - see shop_replies.h. */
+#include "shop_replies.h"
+
+#include "core/context.h"
+#include "core/hash.h"
+#include "one_server.h"
+#include "simulator/clocks.h"
+
+static bool s_is_void (const shop_write_t *write)
+{
+    return write->refused == write->sent;
+}
+
+static bool s_replaces (const shop_write_t *write, unsigned field)
+{
+    return (write->puts | write->deletes) >> field & 1;
+}
+
+/* ---- the items of a reply ---- */
+
+static void s_take_times (sim_t *sim, shop_read_t *read, unsigned field, const shop_write_t *write,
+                          const value_times_t *times)
+{
+    read->ends_ms[field][write->id[1]] = HAS (value_times, times, ends) ? times->ends : SHOP_NEVER;
+    if (!sim->plan.on[FAULT_CLOCK] && (times->written < sim->wall_ms + write->sent_us / 1000 ||
+                                       times->written > clocks_reached_ms (sim) + 1))
+        sim_fail (sim, "times", "attempt %u has a wrong time for write %u of key-%u",
+                  read->attempt + 1, write->id[1], write->id[0]);
+}
+
+static void s_take_field (sim_t *sim, shop_read_t *read, unsigned field, const field_values_t *got)
+{
+    const call_t *attempt = &sim->history.attempts[read->attempt];
+    const shop_key_t *key = &sim->shop[attempt->key];
+    uint64_t rest = (uint64_t) got->count;
+    size_t known = 0;
+    for (unsigned i = 0; i < key->count; i++) {
+        const shop_write_t *write = &key->writes[i];
+        bool puts = !s_is_void (write) && (write->puts >> field & 1);
+        bool shown = !s_is_void (write) && (write->adds >> field & 1) && (rest >> 2 * i & 1);
+        rest -= (uint64_t) shown << 2 * i;
+        for (size_t k = 0; puts && !shown && k < got->values.count; k++) {
+            shown =
+                bytes_equal (got->values.items[k].bytes, bytes_view (write->id, sizeof write->id));
+            known += shown;
+            if (shown && k < got->times.count)
+                s_take_times (sim, read, field, write, &got->times.items[k]);
+        }
+        read->basis.shown.of[field] |= (uint32_t) shown << i;
+        read->basis.covered.of[field] |= (uint32_t) (shown || (puts && attempt->newest)) << i;
+    }
+    if (known < got->values.count)
+        sim_fail (sim, "invented", "attempt %u shows a value that nobody put in field %u of key-%u",
+                  read->attempt + 1, field, attempt->key);
+    if (rest != 0)
+        sim_fail (
+            sim, "reset",
+            "attempt %u shows the count %llx in field %u of key-%u, which is no sum of its adds",
+            read->attempt + 1, (unsigned long long) got->count, field, attempt->key);
+    if (got->times.count != (attempt->times ? got->values.count : 0) ||
+        (attempt->newest && got->values.count > 1))
+        sim_fail (sim, "times", "attempt %u shows %zu values of key-%u with %zu times",
+                  read->attempt + 1, got->values.count, attempt->key, got->times.count);
+}
+
+static void s_take (sim_t *sim, shop_read_t *read, const get_reply_t *got)
+{
+    const call_t *attempt = &sim->history.attempts[read->attempt];
+    const uint32_t *shown = read->basis.shown.of;
+    s_take_field (
+        sim, read, attempt->field,
+        &(field_values_t){.values = got->values, .count = got->count, .times = got->times});
+    for (size_t i = 0; i < got->fields.count; i++)
+        for (uint8_t field = 1; field < NAMES_FIELDS; field++)
+            if (bytes_equal (got->fields.items[i].name, names_field (field)))
+                s_take_field (sim, read, field, &got->fields.items[i]);
+    trace_say (&sim->trace, sim->now_us, "attempt %u reads fields %x of key-%u%s: %x %x %x %x",
+               read->attempt + 1, read->fields, attempt->key, attempt->strict ? ", strict" : "",
+               shown[0], shown[1], shown[2], shown[3]);
+}
+
+/* ---- what a reply must show ---- */
+
+/*  Whether a write or an end may have removed the item of that write. */
+static bool s_may_be_gone (const sim_t *sim, const shop_key_t *key, unsigned number, unsigned field)
+{
+    const shop_write_t *write = &key->writes[number];
+    bool puts = write->puts >> field & 1;
+    for (unsigned i = 0; i < key->count; i++) {
+        const shop_write_t *other = &key->writes[i];
+        bool past = (write->basis.past >> i & 1) && other->mints == 1;
+        bool wins = sim->history.latest && puts && field == 0 && i != number &&
+                    !((write->basis.shown.of[0] >> i & 1) && other->mints == 1);
+        if ((other->key_end.lapsed && !past) ||
+            (other->value_end.lapsed && puts && (i == number || write->keep_ttl)) ||
+            (!s_is_void (other) && s_replaces (other, field) &&
+             (wins || (other->basis.covered.of[field] >> number & 1))))
+            return true;
+    }
+    return false;
+}
+
+/*  The reply must show what the write has done to the field. `checker` NULL: that of the item. */
+static void s_require (sim_t *sim, const shop_read_t *read, unsigned number, unsigned field,
+                       const char *checker)
+{
+    const call_t *attempt = &sim->history.attempts[read->attempt];
+    const shop_key_t *key = &sim->shop[attempt->key];
+    const shop_write_t *write = &key->writes[number];
+    const char *usual = write->adds >> field & 1 ? "reset" : "renewed";
+    if (((write->puts | write->adds) >> field & 1) &&
+        !(read->basis.covered.of[field] >> number & 1) && !s_may_be_gone (sim, key, number, field))
+        sim_fail (sim, checker != NULL ? checker : usual,
+                  "attempt %u, a get of key-%u, misses write %u in field %u, which has not ended "
+                  "and which nobody has removed",
+                  read->attempt + 1, attempt->key, number, field);
+    uint32_t back = write->basis.shown.of[field] & read->basis.shown.of[field];
+    for (unsigned i = 0; s_replaces (write, field) && i < key->count; i++) {
+        bool adds = key->writes[i].adds >> field & 1;
+        usual = adds ? "reset" : "stays-deleted";
+        if ((back >> i & 1) && (adds || key->writes[i].mints == 1))
+            sim_fail (sim, checker != NULL ? checker : usual,
+                      "attempt %u, a get of key-%u, shows write %u in field %u, which write %u has "
+                      "removed",
+                      read->attempt + 1, attempt->key, i, field, number);
+    }
+}
+
+static void s_judge (sim_t *sim, const shop_read_t *read, bool sure)
+{
+    const call_t *attempt = &sim->history.attempts[read->attempt];
+    const shop_key_t *key = &sim->shop[attempt->key];
+    bool at_rest = attempt->client == sim->plan.clients_count;
+    uint32_t seen = 0;
+    for (unsigned field = 0; field < NAMES_FIELDS; field++)
+        seen |= read->basis.shown.of[field];
+    for (unsigned i = 0; i < key->count && !key->forfeit; i++) {
+        const shop_write_t *write = &key->writes[i];
+        bool due =
+            at_rest ? write->acked_us > 0 : sure && shop_history_precedes (write, attempt->sent_us);
+        for (unsigned field = 0; field < NAMES_FIELDS; field++) {
+            if ((read->fields >> field & 1) && due)
+                s_require (sim, read, i, field, NULL);
+            if ((read->fields >> field & 1) && (seen >> i & 1))
+                s_require (sim, read, i, field, "whole-write");
+        }
+    }
+}
+
+/*  The writes that a sure read has found, if its context says that the key is over. */
+static uint32_t s_past (const shop_key_t *key, const call_t *attempt, bytes_t blob)
+{
+    char text[32];
+    context_t context = {0};
+    seen_times_t seen = {0};
+    uint32_t past = 0;
+    context_open (blob, hash_bytes (names_key (attempt->key, text, sizeof text)), &context, &seen);
+    context_clear (&context);
+    for (unsigned i = 0; seen.over && i < key->count; i++)
+        past |= (uint32_t) shop_history_precedes (&key->writes[i], attempt->sent_us) << i;
+    return past;
+}
+
+void shop_replies_read (sim_t *sim, uint32_t index, status_t status, const get_reply_t *got)
+{
+    const call_t *attempt = &sim->history.attempts[index];
+    shop_key_t *key = &sim->shop[attempt->key];
+    bool all = attempt->fields || (attempt->op == OP_TTL && attempt->field == 0);
+    bool sure = shop_history_is_sure (key, attempt->strict, attempt->sent_us);
+    shop_read_t read = {.attempt = index,
+                        .fields = all ? SHOP_ALL : 1u << attempt->field,
+                        .found = status == STATUS_OK,
+                        .basis = {.context = got->context, .ends_ms = got->ends}};
+    if (attempt->op == OP_TTL) {
+        one_server_read (sim, &read);
+        return;
+    }
+    s_take (sim, &read, got);
+    shop_history_lapse (sim, key, clocks_now_ms (sim, &sim->nodes[attempt->node]),
+                        sure ? attempt->sent_us : 0);
+    s_judge (sim, &read, sure);
+    one_server_read (sim, &read);
+    read.basis.past = sure ? s_past (key, attempt, got->context) : 0;
+    shop_history_learn (key, &read.basis);
+}
+
+/* ---- writes ---- */
+
+/*  An `expire` or a `persist` has replaced the ends that it has read. */
+static void s_renewed (sim_t *sim, shop_key_t *key, const shop_write_t *renewal)
+{
+    if (renewal->mints == 0)
+        sim_fail (sim, "renewed", "write %u of key-%u, a renewal, is acknowledged and not stored",
+                  renewal->id[1], renewal->id[0]);
+    if (!shop_history_is_sure (key, renewal->strict, renewal->sent_us))
+        return;
+    shop_history_lapse (sim, key, 0, sim->now_us);
+    for (shop_write_t *write = key->writes; write < renewal; write++)
+        if (shop_history_precedes (write, renewal->sent_us) && write->key_end.renewed_us == 0)
+            write->key_end.renewed_us = write->value_end.renewed_us = sim->now_us;
+}
+
+/*  The context of a write's reply covers that of its request, and its own values. */
+static void s_learn (shop_key_t *key, const shop_write_t *write, bytes_t context)
+{
+    shop_basis_t basis = {
+        .context = context, .shown = write->basis.shown, .covered = write->basis.covered};
+    for (unsigned field = 0; field < NAMES_FIELDS; field++) {
+        uint32_t own = (write->puts >> field & 1) << write->id[1];
+        basis.shown.of[field] |= own;
+        basis.covered.of[field] |= own;
+    }
+    shop_history_learn (key, &basis);
+}
+
+void shop_replies_write (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
+{
+    const call_t *attempt = &sim->history.attempts[index];
+    shop_key_t *key = &sim->shop[attempt->key];
+    shop_write_t *write = &key->writes[attempt->shop_write - 1];
+    bool renews = write->op == OP_EXPIRE || write->op == OP_PERSIST;
+    write_reply_t written = {0};
+    trace_say (&sim->trace, sim->now_us, "write %u of key-%u is answered %s", write->id[1],
+               attempt->key, status_name (status));
+    write->refused += status != STATUS_OK && status != STATUS_UNKNOWN && status != STATUS_INTERNAL;
+    if (status == STATUS_NOT_FOUND)
+        one_server_miss (sim, index);
+    if (status != STATUS_OK)
+        return;
+    if (write->acked_us == 0)
+        write->acked_us = sim->now_us;
+    if (renews)
+        s_renewed (sim, key, write);
+    size_t adds = write->op == OP_WRITE ? (size_t) __builtin_popcount (write->adds) : 0;
+    if (codec_decode (&write_reply_schema, frame, &written, NULL) != 0 || written.acks < write->w ||
+        written.counts.count != adds || (written.ticket.size > 0) != (write->adds != 0) ||
+        (written.context.size == 0) != (renews || write->op == OP_ADD))
+        sim_fail (sim, "contract", "the reply to attempt %u, a %s, has not the fields of that op",
+                  index + 1, op_name (write->op));
+    if (written.context.size > 0)
+        s_learn (key, write, written.context);
+    codec_clear (&write_reply_schema, &written);
+}

@@ -1,0 +1,25 @@
+/*  shop_replies.h - the promises to shop_clients.h that hold in any race. The checkers find:
+ *
+ *  - `stays-deleted`: a value is back after a write that removed it, whatever was renewed meanwhile.
+ *  - `reset`: an add is counted after a write that had read and removed it, or is counted twice. Or
+ *    an acknowledged add is missing, although no write had read it.
+ *  - `renewed`: an acknowledged value is missing, although each end was put off in time.
+ *  - `whole-write`: a reply shows one change of a write, and not another.
+ *  - `times`: a value has a time at which it was not being written, or `newest` shows several.
+ *
+ *  A strict read must have the strict writes that were acknowledged before it, and a read at rest
+ *  all acknowledged ones. An end that has come excuses each missing item, unless that item's context
+ *  knew the key to be over. one_server.h is exact about ends.
+ */
+#ifndef CARTWHEEL_SIM_SHOP_REPLIES_H
+#define CARTWHEEL_SIM_SHOP_REPLIES_H
+
+#include "simulator/sim_state.h"
+
+/*  Checks the reply to a `get` or a `ttl`, and keeps its context. */
+void shop_replies_read (sim_t *sim, uint32_t attempt, status_t status, const get_reply_t *got);
+
+/*  Records the reply to a write, and keeps its context. */
+void shop_replies_write (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame);
+
+#endif

@@ -1,0 +1,98 @@
+/*  shop_history.c - see shop_history.h. */
+#include "shop_history.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "clocks.h"
+#include "messages/memory.h"
+
+void shop_history_init (sim_t *sim)
+{
+    sim->shop = memory_new (sim->plan.keys_count, sizeof *sim->shop);
+    for (uint32_t key = 0; key < sim->plan.keys_count; key++)
+        sim->shop[key].server.end_ms = SHOP_NEVER;
+}
+
+void shop_history_clear (sim_t *sim)
+{
+    for (uint32_t key = 0; sim->shop != NULL && key < sim->plan.keys_count; key++) {
+        for (uint32_t i = 0; i < sim->shop[key].count; i++)
+            bytes_clear (&sim->shop[key].writes[i].basis.context);
+        for (uint32_t i = 0; i < SHOP_BASES_COUNT; i++)
+            bytes_clear (&sim->shop[key].bases[i].context);
+    }
+    free (sim->shop);
+    sim->shop = NULL;
+}
+
+shop_basis_t shop_history_copy (const shop_basis_t *basis)
+{
+    shop_basis_t copy = *basis;
+    copy.context = bytes_copy (basis->context.data, basis->context.size);
+    return copy;
+}
+
+void shop_history_learn (shop_key_t *key, const shop_basis_t *basis)
+{
+    bytes_clear (&key->bases[SHOP_BASES_COUNT - 1].context);
+    memmove (key->bases + 1, key->bases, (SHOP_BASES_COUNT - 1) * sizeof *key->bases);
+    key->bases[0] = shop_history_copy (basis);
+}
+
+bool shop_history_is_sure (const shop_key_t *key, bool strict, uint64_t sent_us)
+{
+    return strict && !key->forfeit && key->unsure_us < sent_us;
+}
+
+bool shop_history_precedes (const shop_write_t *write, uint64_t sent_us)
+{
+    return write->strict && write->acked_us > 0 && write->acked_us < sent_us;
+}
+
+uint64_t shop_history_passed_ms (const sim_t *sim)
+{
+    /* The node with the slowest clock may be no member. */
+    return scenario_reconfigures (&sim->plan) ? clocks_reached_ms (sim) : clocks_passed_ms (sim);
+}
+
+static void s_lapse (shop_end_t *end, uint64_t wall_ms, uint64_t knows_us)
+{
+    bool renewed = end->renewed_us > 0 && end->renewed_us < knows_us;
+    end->lapsed = end->lapsed || (end->at_ms > 0 && end->at_ms <= wall_ms && !renewed);
+}
+
+void shop_history_lapse (const sim_t *sim, shop_key_t *key, uint64_t wall_ms, uint64_t knows_us)
+{
+    uint64_t passed_ms = shop_history_passed_ms (sim);
+    wall_ms = passed_ms > wall_ms ? passed_ms : wall_ms;
+    for (shop_write_t *write = key->writes; write < key->writes + key->count; write++) {
+        /* A renewal may have missed a twin, and leaves the `ttl` of fields. */
+        s_lapse (&write->key_end, wall_ms, write->mints == 1 ? knows_us : 0);
+        s_lapse (&write->value_end, wall_ms,
+                 write->mints == 1 && write->puts == SHOP_OWN ? knows_us : 0);
+    }
+}
+
+void shop_history_lose (sim_t *sim, uint32_t key, bool unnoticed)
+{
+    shop_key_t *self = &sim->shop[key];
+    self->forfeit = ++self->lost >= sim->plan.settings.w || self->forfeit;
+    if (unnoticed)
+        self->unsure_us = UINT64_MAX;
+}
+
+void shop_history_settle (sim_t *sim, uint32_t key)
+{
+    sim->shop[key].lost = 0;
+    if (sim->shop[key].unsure_us == UINT64_MAX)
+        sim->shop[key].unsure_us = sim->now_us;
+}
+
+bool shop_history_at_risk (const sim_t *sim)
+{
+    for (uint32_t key = 0; sim->shop != NULL && key < sim->plan.keys_count; key++)
+        if (sim->shop[key].lost > 0)
+            return true;
+    return false;
+}

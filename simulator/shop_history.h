@@ -1,0 +1,110 @@
+/*  shop_history.h - the writes and contexts of shop_clients.h, as their checkers need them.
+ *
+ *  A key takes so few writes that a set of them is one word. Write number i puts values that name
+ *  it, and adds 4 to the power of i. So a reply says exactly which writes it shows. An *item* is the
+ *  value or the add that one write makes in one field.
+ *
+ *  Times in ms are since 1970, and SHOP_NEVER is later than all.
+ */
+#ifndef CARTWHEEL_SIM_SHOP_HISTORY_H
+#define CARTWHEEL_SIM_SHOP_HISTORY_H
+
+#include "names.h"
+
+#define SHOP_WRITES_MOST 26u /* of a key; more would exceed the limit of a count */
+#define SHOP_BASES_COUNT 4u  /* contexts of a key that clients keep */
+#define SHOP_NEVER UINT64_MAX
+#define SHOP_OWN 1u /* as a set of fields: the key's own value */
+#define SHOP_ALL ((1u << NAMES_FIELDS) - 1)
+
+/*  A set of items: for each field, their writes as bits. */
+typedef struct {
+    uint32_t of[NAMES_FIELDS];
+} shop_items_t;
+
+/*  A context, and what its client knows by it. */
+typedef struct {
+    bytes_t context;      /* owned; empty: none */
+    shop_items_t shown;   /* a write with it must remove these, */
+    shop_items_t covered; /* and may remove these */
+    uint32_t past;        /* the writes whose ends it removes, because the key was over */
+    /* The rest is for checkers/one_server.h. */
+    unsigned fields;  /* that were read and compared; 0: none */
+    uint32_t mints;   /* of the key at that time */
+    bool over;        /* the key had an end, and showed nothing */
+    bool has_fields;  /* it had fields that had not ended */
+    uint64_t ends_ms; /* in the reply; 0: none */
+} shop_basis_t;
+
+/*  An end that a write gives to the key, or to its values. */
+typedef struct {
+    uint64_t ttl_ms;     /* as asked for; 0: there is none; SHOP_NEVER: `persist` */
+    uint64_t at_ms;      /* the earliest that a mint had; 0: none yet */
+    uint64_t renewed_us; /* when a renewal that replaces it was acknowledged; 0: none was */
+    bool lapsed;         /* some node was entitled to act on it */
+} shop_end_t;
+
+/*  A write, with all its tries. No field has both a put and an add. */
+typedef struct {
+    op_t op;
+    uint8_t id[LIMIT_PUT_ID_BYTES]; /* its put_id and its values: the key's number, and its own */
+    unsigned puts, adds, deletes;   /* sets of fields; SHOP_ALL deletes the key */
+    shop_end_t key_end, value_end;
+    bool keep_ttl;
+    bool strict;
+    uint8_t w;
+    shop_basis_t basis;
+    uint32_t sent, refused; /* tries; those that were refused without an effect */
+    uint32_t mints;         /* that changed a store; with more than one it may have twins */
+    uint64_t sent_us;       /* of the first try */
+    uint64_t acked_us;      /* 0: never */
+} shop_write_t;
+
+/*  The key on one server (checkers/one_server.h). */
+typedef struct {
+    bool left;                /* the history has more than one legal outcome */
+    const shop_write_t *last; /* that was applied; NULL: none */
+    bool anew;                /* that write began a new key */
+    shop_items_t items;       /* also those that have ended */
+    uint64_t end_ms;          /* of the key */
+    uint64_t ends_ms[NAMES_FIELDS][SHOP_WRITES_MOST]; /* of each item by itself */
+} shop_server_t;
+
+typedef struct shop_key {
+    shop_write_t writes[SHOP_WRITES_MOST];
+    uint32_t count;
+    uint32_t mints;                       /* of all writes */
+    shop_basis_t bases[SHOP_BASES_COUNT]; /* the newest first */
+    shop_server_t server;
+    uint32_t lost;      /* disks with it that were lost since its owners were equal */
+    bool forfeit;       /* w of them were: any write may be gone (checkers/lost_disks.h) */
+    uint64_t unsure_us; /* until then an owner may have answered from an older folder */
+} shop_key_t;
+
+void shop_history_init (sim_t *sim);
+void shop_history_clear (sim_t *sim);
+
+/*  A copy that owns its context. */
+shop_basis_t shop_history_copy (const shop_basis_t *basis);
+/*  Keeps a copy as the newest context of the key. */
+void shop_history_learn (shop_key_t *key, const shop_basis_t *basis);
+
+/*  Whether a request that was sent at `sent_us` reads all strict writes acknowledged before. */
+bool shop_history_is_sure (const shop_key_t *key, bool strict, uint64_t sent_us);
+/*  Whether the write is one of those. */
+bool shop_history_precedes (const shop_write_t *write, uint64_t sent_us);
+
+/*  The time up to which owners may have removed what has ended. */
+uint64_t shop_history_passed_ms (const sim_t *sim);
+/*  A node judges the key by `wall_ms`, with all renewals that were acknowledged before `knows_us`.
+ *  Notes the ends that it may act on. */
+void shop_history_lapse (const sim_t *sim, shop_key_t *key, uint64_t wall_ms, uint64_t knows_us);
+
+/*  A disk has lost its state of the key. With `unnoticed` its node may still answer reads. */
+void shop_history_lose (sim_t *sim, uint32_t key, bool unnoticed);
+/*  The owners of the key are equal: earlier losses do not count any more. */
+void shop_history_settle (sim_t *sim, uint32_t key);
+/*  Whether a loss counts against some key. */
+bool shop_history_at_risk (const sim_t *sim);
+
+#endif
