@@ -1,6 +1,6 @@
 ##  Makefile.inc - the client library, the clients in other languages, and their examples
 
-include_HEADERS = %D%/cartwheel.h
+include_HEADERS = %D%/cartwheel.h %D%/cartwheel_admin.h
 libclient_a_SOURCES = \
 	%D%/admin.c \
 	%D%/call.c %D%/call.h \
@@ -9,22 +9,27 @@ libclient_a_SOURCES = \
 	%D%/client.c \
 	%D%/clock.c %D%/clock.h \
 	%D%/cluster.c \
-	%D%/counter.c \
+	%D%/counter.c %D%/counter.h \
 	%D%/curve.c %D%/curve.h \
 	%D%/data.c %D%/data.h \
+	%D%/dispatch.c %D%/dispatch.h \
 	%D%/dispatcher.c %D%/dispatcher.h \
 	%D%/envelope.c %D%/envelope.h \
 	%D%/greeting.c %D%/greeting.h \
 	%D%/homes.c %D%/homes.h \
+	%D%/hot_key.c %D%/hot_key.h \
 	%D%/link.c %D%/link.h \
 	%D%/many.c %D%/many.h \
 	%D%/node_order.c %D%/node_order.h \
 	%D%/process.c %D%/process.h \
+	%D%/result.c \
 	%D%/route.c %D%/route.h \
 	%D%/short.c \
 	%D%/ticket_cache.c %D%/ticket_cache.h \
+	%D%/ticket_holder.c %D%/ticket_holder.h \
 	%D%/update.c \
 	%D%/value_limit.c %D%/value_limit.h \
+	%D%/write.c %D%/write.h \
 	%D%/zmtp.c %D%/zmtp.h
 EXTRA_DIST += \
 	%D%/README.md \
@@ -95,7 +100,7 @@ libcartwheel_la_LDFLAGS = -pthread $(INSTRUMENT) -version-info 2:0:2 -export-sym
 # What a program that uses the library is built with: pkg-config's file, and its manual page under
 # the name of each function.
 EXTRA_DIST += %D%/libcartwheel.pc.in
-functions = $$($(SED) -n 's/^[a-z].*[ *]\(cw_[a-z_]*\) (.*/\1/p' '$(srcdir)/%D%/cartwheel.h' | sort)
+functions = $$($(SED) -n 's/^[a-z].*[ *]\(cw_[a-z_]*\) (.*/\1/p' '$(srcdir)/%D%'/cartwheel*.h | sort)
 install-development:
 	$(MKDIR_P) '$(DESTDIR)$(libdir)/pkgconfig' '$(DESTDIR)$(man3dir)'
 	$(SED) -e 's|[@]prefix[@]|$(prefix)|' -e 's|[@]libdir[@]|$(libdir)|' -e 's|[@]includedir[@]|$(includedir)|' -e 's|[@]VERSION[@]|$(VERSION)|' \

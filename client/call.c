@@ -20,6 +20,7 @@
 #include "messages/memory.h"
 #include "node_order.h"
 #include "process.h"
+#include "ticket_cache.h"
 
 /*  A call tries at most this many nodes beyond those of cw_new. Without the limit, one refusal in a
  *  large overloaded cluster could cause a thousand more requests. */
@@ -63,12 +64,18 @@ static void s_keep_message (char text[CALL_MESSAGE_CHARS], bytes_t message)
     text[size] = 0;
 }
 
+uint64_t call_deadline_ms (const cw_client_t *client, int timeout_ms)
+{
+    return clock_now_ms () + (uint64_t) (timeout_ms > 0 ? timeout_ms : client->timeout_ms);
+}
+
 void call_begin (cw_client_t *client)
 {
     pid_t process = process_id ();
     if (process == client->process)
         return;
     client->process = process;
+    ticket_cache_free (client);
     for (size_t i = 0; i < client->count; i++)
         if (client->links[i].zmtp) {
             link_close (&client->links[i]);
@@ -112,13 +119,10 @@ static link_outcome_t s_try (cw_client_t *client, call_t *call, plan_t *plan)
         return LINK_UNSENT;
     }
 
-    if (call->request.value.size >= VALUE_LIMIT_LEAST_BYTES) {
-        uint64_t most = value_limit_get (client, plan->node, until_ms);
-        if (call->request.value.size > most) {
-            value_limit_explain (plan->message, call->request.value.size, most);
-            return LINK_REFUSED;
-        }
-    }
+    if (value_limit_bytes (&call->request) >= VALUE_LIMIT_LEAST_BYTES &&
+        value_limit_refuses (&call->request, value_limit_get (client, plan->node, until_ms),
+                             plan->message))
+        return LINK_REFUSED;
 
     uint8_t id[LINK_ID_BYTES];
     now_ms = clock_now_ms ();

@@ -71,7 +71,10 @@ bool call_leaves_doubt (cw_status_t status);
 /*  Whether this status is final, so that no other node is tried. */
 bool call_settles (cw_status_t status, bool write);
 
-/*  Call this before sending. After a fork, it gives the child its own connections. */
+/*  The end of a call that begins now. `timeout_ms` 0: the client's. */
+uint64_t call_deadline_ms (const cw_client_t *client, int timeout_ms);
+
+/*  Call this before sending. After a fork, it gives the child its own connections and tickets. */
 void call_begin (cw_client_t *client);
 
 /*  Adds links to the nodes of cw_new, in turn, until there are `count`. Not with direct routing. */

@@ -197,7 +197,7 @@ typedef struct {
     size_t count;
     cw_bytes_t context; /* for the next put or delete of this key */
     unsigned acks;      /* put, delete: nodes that acknowledged the write */
-    bool stale;         /* get with a floor: the reply does not cover the floor */
+    bool stale;         /* get: the reply does not cover the floor, or may lack fields */
     cw_bytes_t reply;   /* the whole reply, a well-formed MessagePack map */
 } cw_result_t;
 
@@ -227,6 +227,9 @@ typedef struct {
     size_t size;
     uint32_t ttl;     /* seconds until the value expires: 1 .. 315360000; 0: never */
     cw_bytes_t field; /* the field to write: 1 .. 255 bytes; empty: the key's own value */
+    /* Instead of a ttl: the value ends when the key would have. The context should be of a get with
+     * `times`, as in cw_set_with and cw_update_with. Needs release 0.5.0 (see cw_expire). */
+    bool keep_ttl;
 } cw_put_options_t;
 
 /*  Like cw_put; `with` may be NULL. A node of release 0.3.0 answers a ttl or a field with
@@ -255,13 +258,14 @@ cw_status_t cw_add (cw_client_t *self, const void *key, size_t key_size, int64_t
 typedef struct {
     size_t size;
     cw_bytes_t field; /* the field to add to; empty: the key's own count */
+    uint32_t ttl;     /* seconds until the whole key ends (see cw_expire); 0: its end stays */
 } cw_add_options_t;
 
 /*  Like cw_add; `with` may be NULL. */
 cw_status_t cw_add_with (cw_client_t *self, const void *key, size_t key_size, int64_t amount,
                          const cw_options_t *options, const cw_add_options_t *with, int64_t *count);
 
-/*  Returns whether the result of a cw_get has a count. `count` receives the count, or 0. */
+/*  Returns whether the result of a get or a CW_ADD has a count. `count` receives it, or 0. */
 bool cw_count (const cw_result_t *result, int64_t *count);
 
 /*  A field of a key: a named value that is merged independently of the other fields. */
@@ -288,13 +292,39 @@ typedef struct {
     size_t size;
     cw_bytes_t field;    /* the field to read; empty: the key's own value */
     cw_fields_t *fields; /* if set, receives all fields; the result has the key's own value */
+    bool times;          /* for cw_times */
+    bool newest; /* of siblings, only the value that was written last; the context covers all */
 } cw_get_options_t;
 
 /*  Like cw_get; `with` may be NULL. The result's context covers the part that was read: one field,
- *  or the whole key. */
+ *  or the whole key. If no owner answers a get of all fields, the result is `stale`. A node before
+ *  release 0.5.0 answers `times` and `newest` with CW_BAD_REQUEST. */
 cw_status_t cw_get_with (cw_client_t *self, const void *key, size_t key_size,
                          const cw_options_t *options, const cw_get_options_t *with,
                          cw_result_t *result);
+
+/*  After CW_NOT_FOUND for a key's own value: whether the key has fields. */
+bool cw_has_fields (const cw_result_t *result);
+
+/*  The times of a value, in ms since 1970. */
+typedef struct {
+    uint64_t written;
+    uint64_t ends; /* the earlier of the value's end and the key's; 0: never */
+} cw_time_t;
+
+/*  The times of a result. Initialise with {0}. */
+typedef struct {
+    cw_time_t *values;  /* [k] belongs to result.values[k] */
+    cw_time_t **fields; /* [i][k] belongs to fields.items[i].values[k] */
+    size_t fields_count;
+    uint64_t ends;   /* when all that was asked for has ended, in ms since 1970; 0: never */
+    uint64_t ttl_ms; /* the time that was left until then */
+} cw_times_t;
+
+/*  Replaces `times` by those of a get with `times`, or of a CW_TTL. Other gets have times of 0. */
+void cw_times (const cw_result_t *result, cw_times_t *times);
+/*  Frees the contents and zeroes the struct. May be called twice. */
+void cw_times_clear (cw_times_t *times);
 
 /*  Further options of a delete. Initialise with {.size = sizeof (cw_delete_options_t)}. */
 typedef struct {
@@ -340,11 +370,63 @@ cw_status_t cw_update_with (cw_client_t *self, const void *key, size_t key_size,
 /*  Fills 16 bytes for cw_options_t.put_id from the system's random generator. */
 void cw_put_id (uint8_t put_id[CW_PUT_ID_BYTES]);
 
+/* ---- the end of a key ---- */
+
+/*  Makes a key end in `seconds` (1 .. 315360000), with its values, fields and counts. No value is
+ *  written, so nothing that was deleted comes back. Returns CW_NOT_FOUND if the key has nothing.
+ *  Options and retries are those of a put, without a context. A node before release 0.5.0 answers
+ *  CW_BAD_REQUEST. Other nodes of a cluster with such a member answer CW_UNAVAILABLE. */
+cw_status_t cw_expire (cw_client_t *self, const void *key, size_t key_size, uint32_t seconds,
+                       const cw_options_t *options);
+/*  Like cw_expire, but removes the key's end. Fields with a ttl of their own keep it. */
+cw_status_t cw_persist (cw_client_t *self, const void *key, size_t key_size,
+                        const cw_options_t *options);
+/*  `seconds` receives the time that a key has left, rounded up; 0: it has no end. Returns
+ *  CW_NOT_FOUND if the key has nothing. `with` names a field, or is NULL. */
+cw_status_t cw_ttl (cw_client_t *self, const void *key, size_t key_size,
+                    const cw_options_t *options, const cw_get_options_t *with, uint32_t *seconds);
+
+/* ---- several changes of one key ---- */
+
+typedef enum { CW_GET, CW_PUT, CW_DELETE, CW_ADD, CW_WRITE, CW_EXPIRE, CW_PERSIST, CW_TTL } cw_op_t;
+
+typedef struct {
+    cw_op_t op;       /* CW_PUT, CW_DELETE or CW_ADD */
+    uint32_t ttl;     /* put: seconds until this value expires; 0: it ends with the key */
+    cw_bytes_t field; /* empty: the key's own value or count; in a delete, the whole key */
+    cw_bytes_t value; /* put */
+    int64_t amount;   /* add */
+} cw_change_t;
+
+/*  The key's end after a write; set one at most, or none to leave it. Initialise with {.size =
+ *  sizeof (cw_write_options_t)}. */
+typedef struct {
+    size_t size;
+    uint32_t ttl;  /* as cw_expire */
+    bool persist;  /* as cw_persist */
+    bool keep_ttl; /* as in cw_put_options_t */
+} cw_write_options_t;
+
+/*  Makes 1 .. 4096 changes, of which a reader sees all or none. Puts and deletes remove what
+ *  options->context covers; then the values and amounts are added. A field may have one change of
+ *  each kind. All must fit one message (2 MiB by default). `with` and `result` may be NULL. With an
+ *  add, the statuses are those of cw_add; else of cw_put. Needs release 0.5.0 (see cw_expire). */
+cw_status_t cw_write (cw_client_t *self, const void *key, size_t key_size,
+                      const cw_change_t *changes, size_t count, const cw_options_t *options,
+                      const cw_write_options_t *with, cw_result_t *result);
+/*  Like cw_write, but reads the whole key first, and writes over that as cw_set_with does. */
+cw_status_t cw_set_fields (cw_client_t *self, const void *key, size_t key_size,
+                           const cw_change_t *changes, size_t count, const cw_options_t *options,
+                           const cw_write_options_t *with, cw_result_t *result);
+/*  Copies the new counts of a write's adds, in their order and `room` at most. Returns how many. */
+size_t cw_counts (const cw_result_t *result, int64_t *counts, size_t room);
+
 /* ---- short forms ---- */
 
 /*  Replaces a key's value: reads the key, then puts with the context of that read. A value that
  *  another client writes in between remains as a sibling, so use cw_update for keys with concurrent
- *  writers. Statuses are those of a get or a put. After CW_UNKNOWN, call again. */
+ *  writers. If those leave too many siblings, it reads again. Statuses are those of a get or a put.
+ *  After CW_UNKNOWN, call again. */
 cw_status_t cw_set (cw_client_t *self, const void *key, size_t key_size, const void *value,
                     size_t value_size);
 
@@ -356,7 +438,7 @@ cw_status_t cw_set_with (cw_client_t *self, const void *key, size_t key_size, co
                          const cw_put_options_t *with, cw_result_t *result);
 
 /*  Removes a key with all its fields. It reads the key first, so a concurrent write survives.
- *  Returns CW_NOT_FOUND if the key was empty. */
+ *  Returns CW_NOT_FOUND if the key was empty, and CW_UNAVAILABLE if none of its owners answers. */
 cw_status_t cw_remove_key (cw_client_t *self, const void *key, size_t key_size);
 
 /*  Returns CW_OK if the key has a value, a field or a count, and CW_NOT_FOUND if not. It costs a
@@ -383,8 +465,6 @@ cw_status_t cw_each_key (cw_client_t *self, const void *prefix, size_t prefix_si
 
 /* ---- batches ---- */
 
-typedef enum { CW_GET, CW_PUT, CW_DELETE } cw_op_t;
-
 /*  One call of a batch. Initialise with {0}. A later batch frees the previous result. */
 typedef struct {
     cw_op_t op;
@@ -395,7 +475,7 @@ typedef struct {
     cw_result_t result;   /* out: free it with cw_result_clear */
 } cw_call_t;
 
-/*  Runs a batch of gets, puts and deletes, in no particular order. The calls are pipelined on one
+/*  Runs a batch, in no particular order, also among the calls of one key. They are pipelined on one
  *  connection, up to 256 calls or 4 MiB of values at a time. They go to one node of cw_new. Calls
  *  that this node cannot complete go to the next nodes in rotation.
  *
@@ -408,17 +488,24 @@ size_t cw_many (cw_client_t *self, cw_call_t *calls, size_t count);
  *  (cw_call_options_t)}. */
 typedef struct {
     size_t size;
-    uint32_t ttl;        /* put: as in cw_put_options_t */
-    cw_bytes_t field;    /* the field to read, write or delete; empty: as in a single call */
-    cw_fields_t *fields; /* get: as in cw_get_options_t; each call needs its own */
+    uint32_t ttl;               /* put: of the value; add, write, expire: of the key */
+    cw_bytes_t field;           /* the field to read, write or delete; empty: as in a single call */
+    cw_fields_t *fields;        /* get: as in cw_get_options_t; each call needs its own */
+    bool times, newest;         /* get */
+    bool keep_ttl;              /* put, write */
+    bool persist;               /* write */
+    int64_t amount;             /* add; its statuses are those of cw_add */
+    const cw_change_t *changes; /* write */
+    size_t changes_count;
 } cw_call_options_t;
 
 /*  Like cw_many. `with` is NULL, or an array with one element for each call. The `size` of the
- *  first element applies to all. If it is not set, each call fails with CW_BAD_REQUEST. */
+ *  first element applies to all. If it is not set, each call fails with CW_BAD_REQUEST. So does a call
+ *  with a member that is not for its op. CW_ADD, CW_WRITE and CW_EXPIRE need `with`. */
 size_t cw_many_with (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *with,
                      size_t count);
 
-/* ---- listing and inspection ---- */
+/* ---- listing ---- */
 
 /*  A page of the keys of one partition. Initialise with {0}; each call frees the previous page. */
 typedef struct {
@@ -441,107 +528,7 @@ cw_status_t cw_keys (cw_client_t *self, uint32_t partition, cw_bytes_t after, un
 cw_status_t cw_keys_with_prefix (cw_client_t *self, uint32_t partition, cw_bytes_t prefix,
                                  cw_bytes_t after, unsigned limit, cw_page_t *page);
 
-/*  The reply to one of the calls below: a well-formed MessagePack map, nested at most 8 deep. Read
- *  it with any MessagePack library; docs/protocol.md, Requests, lists its fields. Initialise with
- *  {0}; each call frees the previous reply. */
-typedef struct {
-    const void *data;
-    size_t size;
-} cw_reply_t;
-
-void cw_reply_clear (cw_reply_t *reply);
-
-/*  Checks that a node replies, and identifies it. */
-cw_status_t cw_ping (cw_client_t *self, cw_reply_t *reply);
-/*  Gets a key's partition, its owners, and its state on each replica. */
-cw_status_t cw_inspect (cw_client_t *self, const void *key, size_t key_size, cw_reply_t *reply);
-/*  Gets the owners of each partition. */
-cw_status_t cw_ring (cw_client_t *self, cw_reply_t *reply);
-/*  Gets the node's view of the cluster. */
-cw_status_t cw_status (cw_client_t *self, cw_reply_t *reply);
-/*  Gets the node's counters. */
-cw_status_t cw_stats (cw_client_t *self, cw_reply_t *reply);
-
-/*  Gets the monitor events that the node has kept, starting at `since_ms` (ms since 1970). If there
- *  are more than `limit` (1 .. 10000; 0: 1000), returns the newest. Each node keeps its own events,
- *  so use a client with one endpoint. */
-cw_status_t cw_events (cw_client_t *self, uint64_t since_ms, unsigned limit, cw_reply_t *reply);
-
-/*  A node that would join. */
-typedef struct {
-    const char *name;
-    const char *zone; /* NULL: none */
-    double weight;    /* 0.01 .. 100; 0: 1 */
-} cw_candidate_t;
-
-/*  A membership change, applied as a whole. `join`: new nodes, 64 at most. `leave`: members that
- *  hand their slots over and leave. `lose`: members that disappear without a handover. */
-typedef struct {
-    const cw_candidate_t *join;
-    size_t join_count;
-    const char *const *leave; /* names */
-    size_t leave_count;
-    const char *const *lose;
-    size_t lose_count;
-} cw_plan_t;
-
-/*  Reports which data the change would move or put at risk. Changes nothing. */
-cw_status_t cw_plan (cw_client_t *self, const cw_plan_t *plan, cw_reply_t *reply);
-
-/* ---- membership ---- */
-
-/*  Tells the node to join the cluster at `seed`, a gossip endpoint. If `seed` is NULL, the node
- *  uses its configured seeds. Use a client with one endpoint: otherwise any of its nodes may
- *  receive the request. Returns CW_OK once the change is recorded; cw_status reports the
- *  progress. */
-cw_status_t cw_join (cw_client_t *self, const char *seed, cw_reply_t *reply);
-
-/*  Like cw_join, for a node that may belong to another cluster of the same name. The node abandons
- *  that cluster and brings all its data along. Versions from the two clusters become siblings; with
- *  last-write-wins the newest remains. */
-cw_status_t cw_merge (cw_client_t *self, const char *seed, cw_reply_t *reply);
-
-/*  Tells the node to hand its slots over and leave the cluster. Use a client with one endpoint.
- *  Returns CW_OK if the change is recorded, by this call or an earlier one. cw_status reports the
- *  progress. */
-cw_status_t cw_leave (cw_client_t *self, cw_reply_t *reply);
-
-/*  Permanently removes the dead member named `node`. Returns CW_OK if the removal is recorded, by
- *  this call or an earlier one. Returns CW_BAD_REQUEST if the member responds or the name is
- *  unknown. cw_status reports the rebuilding of its slots. */
-cw_status_t cw_remove (cw_client_t *self, const char *node, cw_reply_t *reply);
-
-/*  Like cw_remove, but returns CW_UNAVAILABLE if the member holds the last replica of any data.
- *  That check includes concurrent removals of other members. A node of release 0.3.0 answers
- *  CW_BAD_REQUEST. */
-cw_status_t cw_remove_replicated (cw_client_t *self, const char *node, cw_reply_t *reply);
-
-/* ---- backup ---- */
-
-/*  Tells the node to copy its data folder to `folder`, an absolute path on the node's machine. The
- *  folder must be empty or absent. Use a client with one endpoint. Returns CW_OK when the whole
- *  copy is on disk.
- *
- *  After CW_TIMEOUT the backup continues. To get its outcome, call again with the same folder, at
- *  most a minute after it ends. */
-cw_status_t cw_backup (cw_client_t *self, const char *folder, cw_reply_t *reply);
-
-/* ---- disk space ---- */
-
-/*  Tells the node to give the space of deleted keys back to its file system, and returns at once.
- *  With `watch` it begins nothing. The reply's `percent` is 100 when the node is done. Use a client
- *  with one endpoint. A node before release 0.5.0 answers CW_BAD_REQUEST. */
-cw_status_t cw_compact (cw_client_t *self, bool watch, cw_reply_t *reply);
-
-/* ---- background work ---- */
-
-/*  Pauses or resumes background work, until the node restarts. `work` is "transfers", "hints",
- *  "anti_entropy" or "all". Use a client with one endpoint. */
-cw_status_t cw_background (cw_client_t *self, const char *work, bool run, cw_reply_t *reply);
-
-/*  Sets the node's repair/rate in bytes a second, from 1 to 2^40, until the node restarts. Use a
- *  client with one endpoint. A node before release 0.5.0 answers CW_BAD_REQUEST. */
-cw_status_t cw_repair_rate (cw_client_t *self, uint64_t rate, cw_reply_t *reply);
+#include "cartwheel_admin.h"
 
 #ifdef __cplusplus
 }

@@ -1,67 +1,68 @@
-/*  counter.c - cw_add: gets a ticket, then sends the add with it until the outcome is known
- *  (docs/protocol.md, Counts).
- *
- *  If the ticket is void or its node is unreachable, the client gets a new one, unless a try is in
- *  doubt.
- */
+/*  counter.c - see counter.h. */
+#include "counter.h"
+
 #include <assert.h>
 #include <poll.h>
 
-#include "data.h"
 #include "ticket_cache.h"
 
 #define PAUSE_MS 20 /* first pause after all nodes have refused; it doubles */
 
 typedef struct {
     cw_client_t *client;
-    bytes_t key;
-    bytes_t field; /* of the key; empty: none */
-    int64_t amount;
-    cw_options_t options;
+    data_request_t *prepared;
     uint64_t deadline_ms;
     bytes_t ticket; /* owned; empty: none */
-    int64_t count;
     int pause_ms;
 } adding_t;
 
-static bool s_is_whole (const void *reply)
+bool counter_needs_ticket (const request_t *request)
 {
-    const add_reply_t *added = reply;
-    return HAS (add_reply, added, count) && added->ticket.size > 0 &&
-           bytes_equal (added->status, bytes_text ("ok"));
+    if (HAS (request, request, ticket))
+        return false;
+    for (size_t i = 0; i < request->changes.count; i++)
+        if (bytes_equal (request->changes.items[i].op, bytes_text ("add")))
+            return true;
+    return bytes_equal (request->op, bytes_text ("add")) &&
+           (request->amount != 0 || !HAS (request, request, amount) || request->ttl > 0 ||
+            request->ttl_ms > 0 || request->ends > 0);
 }
 
-/*  Sends one request. Without a ticket, it only fetches one and counts nothing. The reply's ticket
- *  replaces the ticket sent. */
-static cw_status_t s_send (adding_t *self, bool *is_void)
+void counter_ask_ticket (data_request_t *prepared)
 {
-    add_reply_t added;
-    call_t call = {.keyed = true, .schema = &add_reply_schema, .reply = &added};
-    request_t *request = &call.request;
+    const request_t *request = &prepared->call.request;
+    const cw_call_t fetch = {.op = CW_ADD,
+                             .key = {request->key.data, request->key.size},
+                             .options = {.w = request->w, .strict = request->strict}};
+    data_request_init (prepared, &fetch);
+    prepared->call.write = false;
+}
+
+/*  Sends one request. The reply's ticket replaces the present one. */
+static cw_status_t s_send (adding_t *self, data_request_t *prepared)
+{
+    call_t *call = &prepared->call;
     uint64_t now_ms = clock_now_ms ();
-    call.write = self->ticket.size > 0;
-    call.timeout_ms = now_ms < self->deadline_ms ? (int) (self->deadline_ms - now_ms) : 1;
-    GIVE (request, request, op, bytes_text ("add"));
-    GIVE (request, request, key, self->key);
-    GIVE (request, request, amount, call.write ? self->amount : 0);
-    if (call.write)
-        GIVE (request, request, ticket, bytes_lend (self->ticket));
-    if (self->field.size > 0)
-        GIVE (request, request, field, self->field);
-    if (self->options.w)
-        GIVE (request, request, w, self->options.w);
-    if (self->options.strict)
-        GIVE (request, request, strict, true);
-    cw_status_t status = call_run (self->client, &call, s_is_whole);
-    *is_void = call.is_void;
+    call->timeout_ms = now_ms < self->deadline_ms ? (int) (self->deadline_ms - now_ms) : 1;
+    cw_status_t status = call_run (self->client, call, prepared->check);
     if (status != CW_OK)
         return status;
-    self->count = added.count;
+    bytes_t next = call->schema == &add_reply_schema ? prepared->reply.added.ticket
+                                                     : prepared->reply.written.ticket;
     bytes_clear (&self->ticket);
-    self->ticket = bytes_copy (added.ticket.data, added.ticket.size);
-    codec_clear (&add_reply_schema, &added);
-    bytes_clear (&call.frame);
+    self->ticket = bytes_copy (next.data, next.size);
     return CW_OK;
+}
+
+static cw_status_t s_fetch (adding_t *self)
+{
+    data_request_t fetch = {.call.request = self->prepared->call.request};
+    counter_ask_ticket (&fetch);
+    cw_status_t status = s_send (self, &fetch);
+    if (status == CW_OK)
+        data_deliver (&fetch, NULL);
+    return status == CW_UNKNOWN ? call_fail (self->client, CW_UNAVAILABLE, COUNTER_NO_TICKET)
+                                : status;
 }
 
 /*  Pauses if time remains for another try. A try without time would hide this try's status. */
@@ -84,26 +85,42 @@ static bool s_is_open (cw_status_t status)
 /*  Retries until the amount is counted or the deadline passes. */
 static cw_status_t s_run (adding_t *self)
 {
-    bool doubtful = false, is_void = false;
+    call_t *call = &self->prepared->call;
+    bool doubtful = false;
     cw_status_t status;
     do {
-        status = self->ticket.size == 0 ? s_send (self, &is_void) : CW_OK;
+        status = self->ticket.size == 0 ? s_fetch (self) : CW_OK;
         if (status != CW_OK)
             continue;
-        status = s_send (self, &is_void);
+        GIVE (request, &call->request, ticket, bytes_lend (self->ticket));
+        call->is_void = false;
+        status = s_send (self, self->prepared);
         if (status == CW_OK)
             return CW_OK;
         doubtful = doubtful || status == CW_UNKNOWN;
-        if (doubtful && is_void)
+        if (doubtful && call->is_void)
             break;
         if (!doubtful)
             bytes_clear (&self->ticket);
     } while (s_is_open (status) && s_may_wait (self));
     if (doubtful && call_leaves_doubt (status))
-        return call_fail (
-            self->client, CW_UNKNOWN,
-            "the add was counted once or not at all, and no node can say which; do not "
-            "add it again");
+        return call_fail (self->client, CW_UNKNOWN, COUNTER_DOUBT);
+    return status;
+}
+
+cw_status_t counter_run (cw_client_t *client, data_request_t *prepared)
+{
+    bytes_t key = prepared->call.request.key;
+    adding_t adding = {.client = client,
+                       .prepared = prepared,
+                       .deadline_ms = call_deadline_ms (client, prepared->call.timeout_ms),
+                       .pause_ms = PAUSE_MS};
+    call_begin (client);
+    adding.ticket = ticket_cache_take (client, key);
+    cw_status_t status = s_run (&adding);
+    if (status == CW_OK)
+        ticket_cache_keep (client, key, &adding.ticket);
+    bytes_clear (&adding.ticket);
     return status;
 }
 
@@ -117,26 +134,13 @@ cw_status_t cw_add_with (cw_client_t *self, const void *key, size_t key_size, in
                          const cw_options_t *options, const cw_add_options_t *with, int64_t *count)
 {
     assert (self && key);
-    cw_call_t what = {.op = CW_GET, .key = {key, key_size}};
-    cw_status_t status = data_check (self, &what);
-    if (status != CW_OK)
-        return status;
-    if (amount > LIMIT_COUNT_MOST || amount < -LIMIT_COUNT_MOST)
-        return call_fail (self, CW_BAD_REQUEST, "an amount is from -2^53 to 2^53");
-    adding_t adding = {
-        .client = self, .key = bytes_view (key, key_size), .amount = amount, .pause_ms = PAUSE_MS};
+    cw_call_options_t more = {.amount = amount, .ttl = DATA_HAS_MEMBER (with, ttl) ? with->ttl : 0};
     if (DATA_HAS_MEMBER (with, field))
-        adding.field = bytes_view (with->field.data, with->field.size);
-    if (options)
-        adding.options = *options;
-    int timeout_ms = adding.options.timeout_ms > 0 ? adding.options.timeout_ms : self->timeout_ms;
-    adding.deadline_ms = clock_now_ms () + (uint64_t) timeout_ms;
-    adding.ticket = ticket_cache_take (self, adding.key);
-    status = s_run (&adding);
-    if (status == CW_OK)
-        ticket_cache_keep (self, adding.key, &adding.ticket);
-    bytes_clear (&adding.ticket);
+        more.field = with->field;
+    cw_result_t result = {0};
+    cw_status_t status = data_run (self, data_call (CW_ADD, key, key_size, options), more, &result);
     if (count)
-        *count = adding.count;
+        cw_count (&result, count);
+    cw_result_clear (&result);
     return status;
 }

@@ -1,27 +1,12 @@
-/*  data.c - get, put and delete of one key. */
+/*  data.c - see data.h. */
 #include "data.h"
 
 #include <assert.h>
 #include <stdlib.h>
 
+#include "counter.h"
 #include "messages/memory.h"
-
-void cw_result_clear (cw_result_t *result)
-{
-    assert (result);
-    free (result->values);
-    free ((void *) result->reply.data);
-    *result = (cw_result_t){0};
-}
-
-void cw_fields_clear (cw_fields_t *fields)
-{
-    assert (fields);
-    for (size_t i = 0; i < fields->count; i++)
-        free (fields->items[i].values);
-    free (fields->items);
-    *fields = (cw_fields_t){0};
-}
+#include "write.h"
 
 static cw_bytes_t s_bytes (bytes_t run)
 {
@@ -38,6 +23,8 @@ static bytes_t s_view (cw_bytes_t run)
 cw_status_t data_check (cw_client_t *client, const cw_call_t *what)
 {
     size_t contexts = what->options.context.size + what->options.floor.size;
+    if ((unsigned) what->op > CW_TTL)
+        return call_fail (client, CW_BAD_REQUEST, "there is no op %u", (unsigned) what->op);
     if (what->key.size == 0)
         return call_fail (client, CW_BAD_REQUEST, "a key has 1 to %u bytes; this one is empty",
                           LIMIT_KEY_BYTES);
@@ -70,30 +57,52 @@ static bool s_written_whole (const void *reply)
     return HAS (write_reply, written, context) && bytes_equal (written->status, bytes_text ("ok"));
 }
 
-static void s_init_get (data_request_t *self, const cw_options_t *options)
+static bool s_added_whole (const void *reply)
 {
-    request_t *request = &self->call.request;
-    self->call.schema = &get_reply_schema;
-    self->check = s_got_whole;
-    GIVE (request, request, op, bytes_text ("get"));
+    const add_reply_t *added = reply;
+    return HAS (add_reply, added, count) && added->ticket.size > 0 &&
+           bytes_equal (added->status, bytes_text ("ok"));
+}
+
+static const struct {
+    const char *name;
+    const schema_t *schema;
+    bool (*check) (const void *reply);
+} s_ops[] = {
+    [CW_GET] = {"get", &get_reply_schema, s_got_whole},
+    [CW_PUT] = {"put", &write_reply_schema, s_written_whole},
+    [CW_DELETE] = {"delete", &write_reply_schema, s_written_whole},
+    [CW_ADD] = {"add", &add_reply_schema, s_added_whole},
+    [CW_WRITE] = {"write", &write_reply_schema, s_written_whole},
+    [CW_EXPIRE] = {"expire", &write_reply_schema, NULL},
+    [CW_PERSIST] = {"persist", &write_reply_schema, NULL},
+    [CW_TTL] = {"ttl", &get_reply_schema, NULL},
+};
+
+bool data_has_put_id (cw_op_t op)
+{
+    return s_ops[op].schema == &write_reply_schema;
+}
+
+static void s_init_read (request_t *request, const cw_options_t *options)
+{
     if (options->floor.size)
         GIVE (request, request, floor, s_view (options->floor));
     if (options->r)
         GIVE (request, request, r, options->r);
 }
 
-static void s_init_write (data_request_t *self, const cw_call_t *what)
+static void s_init_write (request_t *request, const cw_call_t *what)
 {
-    request_t *request = &self->call.request;
-    self->call.schema = &write_reply_schema;
-    self->call.write = true;
-    self->check = s_written_whole;
-    GIVE (request, request, op, bytes_text (what->op == CW_PUT ? "put" : "delete"));
     if (what->op == CW_PUT)
         GIVE (request, request, value, s_view (what->value));
-    GIVE (request, request, put_id, bytes_view (what->options.put_id, CW_PUT_ID_BYTES));
+    if (what->op == CW_ADD)
+        GIVE (request, request, amount, 0);
+    else
+        GIVE (request, request, put_id, bytes_view (what->options.put_id, CW_PUT_ID_BYTES));
     /* The protocol requires a context in a delete; an empty context covers nothing. */
-    if (what->op == CW_DELETE || what->options.context.size)
+    if (what->op == CW_DELETE ||
+        ((what->op == CW_PUT || what->op == CW_WRITE) && what->options.context.size))
         GIVE (request, request, context, s_view (what->options.context));
     if (what->options.w)
         GIVE (request, request, w, what->options.w);
@@ -101,15 +110,18 @@ static void s_init_write (data_request_t *self, const cw_call_t *what)
 
 void data_request_init (data_request_t *self, const cw_call_t *what)
 {
-    *self = (data_request_t){0};
+    *self = (data_request_t){.check = s_ops[what->op].check};
     request_t *request = &self->call.request;
+    self->call.schema = s_ops[what->op].schema;
+    self->call.write = self->call.schema != &get_reply_schema;
     self->call.reply = &self->reply;
     self->call.keyed = true;
     self->call.timeout_ms = what->options.timeout_ms;
-    if (what->op == CW_GET)
-        s_init_get (self, &what->options);
+    if (self->call.write)
+        s_init_write (request, what);
     else
-        s_init_write (self, what);
+        s_init_read (request, &what->options);
+    GIVE (request, request, op, bytes_text (s_ops[what->op].name));
     GIVE (request, request, key, s_view (what->key));
     if (what->options.strict)
         GIVE (request, request, strict, true);
@@ -152,7 +164,9 @@ static void s_deliver_got (data_request_t *self, cw_result_t *result)
 
 void data_deliver (data_request_t *self, cw_result_t *result)
 {
-    if (result && self->call.write) {
+    if (result && self->call.schema == &add_reply_schema)
+        result->acks = self->reply.added.acks;
+    else if (result && self->call.write) {
         result->context = s_bytes (self->reply.written.context);
         result->acks = self->reply.written.acks;
     } else if (result)
@@ -162,6 +176,18 @@ void data_deliver (data_request_t *self, cw_result_t *result)
         result->reply = s_bytes (self->call.frame);
     else
         bytes_clear (&self->call.frame);
+}
+
+void data_say_missing (cw_client_t *client, bool has_fields)
+{
+    call_fail (client, CW_NOT_FOUND, "%s",
+               has_fields ? "the key has only fields; read them with the option `fields`"
+                          : "the key has no value");
+}
+
+cw_status_t data_refuse_stale (cw_client_t *self)
+{
+    return call_fail (self, CW_UNAVAILABLE, DATA_STALE "; nothing was changed");
 }
 
 static void s_fail (cw_result_t *result)
@@ -190,12 +216,36 @@ void data_conclude (data_request_t *self, cw_result_t *result, cw_fields_t *fiel
         data_deliver (self, result);
 }
 
-/* ---- a ttl and fields ---- */
+/* ---- further options ---- */
+
+/*  The name of a member that is set, and is not for this op; else NULL. */
+static const char *s_misplaced (cw_op_t op, const cw_call_options_t *more)
+{
+    if (op != CW_GET && (more->fields || more->times || more->newest))
+        return more->fields ? "fields" : more->times ? "times" : "newest";
+    if (op != CW_WRITE && (more->changes_count > 0 || more->persist))
+        return more->persist ? "persist" : "changes";
+    if (op != CW_ADD && more->amount != 0)
+        return "amount";
+    if (more->field.size > 0 && (op == CW_WRITE || op == CW_EXPIRE || op == CW_PERSIST))
+        return "field";
+    if (op == CW_PUT || op == CW_WRITE)
+        return NULL;
+    if (more->keep_ttl)
+        return "keep_ttl";
+    return more->ttl > 0 && op != CW_ADD && op != CW_EXPIRE ? "ttl" : NULL;
+}
 
 cw_status_t data_check_options (cw_client_t *self, cw_op_t op, const cw_call_options_t *more)
 {
-    if ((more->ttl > 0 && op != CW_PUT) || (more->fields && op != CW_GET))
-        return call_fail (self, CW_BAD_REQUEST, "`ttl` is for a put, and `fields` for a get");
+    const char *misplaced = s_misplaced (op, more);
+    if (misplaced)
+        return call_fail (self, CW_BAD_REQUEST, "`%s` is not an option of `%s`", misplaced,
+                          s_ops[op].name);
+    if (more->amount > LIMIT_COUNT_MOST || more->amount < -LIMIT_COUNT_MOST)
+        return call_fail (self, CW_BAD_REQUEST, "an amount is from -2^53 to 2^53");
+    if (op == CW_EXPIRE && more->ttl == 0)
+        return call_fail (self, CW_BAD_REQUEST, "`expire` needs a ttl of 1 second or more");
     if (more->ttl > LIMIT_TTL_S)
         return call_fail (self, CW_BAD_REQUEST, "a ttl has at most %u seconds; this one has %u",
                           LIMIT_TTL_S, more->ttl);
@@ -214,33 +264,53 @@ void data_request_add_options (data_request_t *self, const cw_call_options_t *mo
         GIVE (request, request, field, s_view (more->field));
     if (more->fields)
         GIVE (request, request, fields, true);
+    if (more->times)
+        GIVE (request, request, times, true);
+    if (more->newest)
+        GIVE (request, request, newest, true);
+    if (more->keep_ttl)
+        GIVE (request, request, keep_ttl, true);
+    if (more->persist)
+        GIVE (request, request, persist, true);
+    if (more->amount != 0)
+        GIVE (request, request, amount, more->amount);
 }
 
 /* ---- a single call ---- */
 
-static cw_status_t s_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
-                          cw_result_t *result)
+cw_status_t data_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
+                      cw_result_t *result)
 {
     uint8_t drawn[CW_PUT_ID_BYTES];
     data_request_t prepared = {0};
+    change_list_t changes = {0};
     cw_status_t status = data_check (self, &what);
     if (status == CW_OK)
         status = data_check_options (self, what.op, &more);
+    if (status == CW_OK && what.op == CW_WRITE)
+        status = write_convert (self, &more, &changes);
     if (status == CW_OK) {
-        if (what.op != CW_GET && !what.options.put_id) {
+        if (data_has_put_id (what.op) && !what.options.put_id) {
             cw_put_id (drawn);
             what.options.put_id = drawn;
         }
         data_request_init (&prepared, &what);
         data_request_add_options (&prepared, &more);
-        status = call_run (self, &prepared.call, prepared.check);
+        if (what.op == CW_WRITE)
+            GIVE (request, &prepared.call.request, changes, changes);
+        status = counter_needs_ticket (&prepared.call.request) || what.op == CW_ADD
+                     ? counter_run (self, &prepared)
+                     : call_run (self, &prepared.call, prepared.check);
     }
+    free (changes.items);
+    if (status == CW_NOT_FOUND && what.op == CW_GET && prepared.reply.got.has_fields)
+        data_say_missing (self, true);
     /* Cleared this late because the options may point into the result. */
     data_conclude (prepared.call.frame.data ? &prepared : NULL, result, more.fields);
     return status;
 }
 
-static cw_call_t s_call (cw_op_t op, const void *key, size_t key_size, const cw_options_t *options)
+cw_call_t data_call (cw_op_t op, const void *key, size_t key_size, const cw_options_t *options)
 {
     cw_call_t call = {.op = op, .key = {key, key_size}};
     if (options)
@@ -254,31 +324,22 @@ cw_status_t cw_get (cw_client_t *self, const void *key, size_t key_size,
     return cw_get_with (self, key, key_size, options, NULL, result);
 }
 
+static cw_call_options_t s_get_options (const cw_get_options_t *with)
+{
+    return (cw_call_options_t){.field =
+                                   DATA_HAS_MEMBER (with, field) ? with->field : (cw_bytes_t){0},
+                               .fields = DATA_HAS_MEMBER (with, fields) ? with->fields : NULL,
+                               .times = DATA_HAS_MEMBER (with, times) && with->times,
+                               .newest = DATA_HAS_MEMBER (with, newest) && with->newest};
+}
+
 cw_status_t cw_get_with (cw_client_t *self, const void *key, size_t key_size,
                          const cw_options_t *options, const cw_get_options_t *with,
                          cw_result_t *result)
 {
     assert (self && key && result);
-    cw_call_options_t more = {0};
-    if (DATA_HAS_MEMBER (with, field))
-        more.field = with->field;
-    if (DATA_HAS_MEMBER (with, fields))
-        more.fields = with->fields;
-    return s_run (self, s_call (CW_GET, key, key_size, options), more, result);
-}
-
-bool cw_count (const cw_result_t *result, int64_t *count)
-{
-    get_reply_t got;
-    assert (result && count);
-    *count = 0;
-    if (!result->reply.size ||
-        codec_decode (&get_reply_schema, s_view (result->reply), &got, NULL) != 0)
-        return false;
-    bool counted = HAS (get_reply, &got, count);
-    *count = got.count;
-    codec_clear (&get_reply_schema, &got);
-    return counted;
+    return data_run (self, data_call (CW_GET, key, key_size, options), s_get_options (with),
+                     result);
 }
 
 cw_status_t cw_put (cw_client_t *self, const void *key, size_t key_size, const void *value,
@@ -287,14 +348,12 @@ cw_status_t cw_put (cw_client_t *self, const void *key, size_t key_size, const v
     return cw_put_with (self, key, key_size, value, value_size, options, NULL, result);
 }
 
-uint32_t data_ttl (const cw_put_options_t *with)
+cw_call_options_t data_put_options (const cw_put_options_t *with)
 {
-    return DATA_HAS_MEMBER (with, ttl) ? with->ttl : 0;
-}
-
-cw_bytes_t data_field (const cw_put_options_t *with)
-{
-    return DATA_HAS_MEMBER (with, field) ? with->field : (cw_bytes_t){0};
+    return (cw_call_options_t){.ttl = DATA_HAS_MEMBER (with, ttl) ? with->ttl : 0,
+                               .field =
+                                   DATA_HAS_MEMBER (with, field) ? with->field : (cw_bytes_t){0},
+                               .keep_ttl = DATA_HAS_MEMBER (with, keep_ttl) && with->keep_ttl};
 }
 
 cw_status_t cw_put_with (cw_client_t *self, const void *key, size_t key_size, const void *value,
@@ -302,10 +361,9 @@ cw_status_t cw_put_with (cw_client_t *self, const void *key, size_t key_size, co
                          const cw_put_options_t *with, cw_result_t *result)
 {
     assert (self && key && (value || value_size == 0));
-    cw_call_t call = s_call (CW_PUT, key, key_size, options);
+    cw_call_t call = data_call (CW_PUT, key, key_size, options);
     call.value = (cw_bytes_t){value, value_size};
-    cw_call_options_t more = {.ttl = data_ttl (with), .field = data_field (with)};
-    return s_run (self, call, more, result);
+    return data_run (self, call, data_put_options (with), result);
 }
 
 cw_status_t cw_delete (cw_client_t *self, const void *key, size_t key_size,
@@ -322,5 +380,36 @@ cw_status_t cw_delete_with (cw_client_t *self, const void *key, size_t key_size,
     cw_call_options_t more = {0};
     if (DATA_HAS_MEMBER (with, field))
         more.field = with->field;
-    return s_run (self, s_call (CW_DELETE, key, key_size, options), more, result);
+    return data_run (self, data_call (CW_DELETE, key, key_size, options), more, result);
+}
+
+cw_status_t cw_expire (cw_client_t *self, const void *key, size_t key_size, uint32_t seconds,
+                       const cw_options_t *options)
+{
+    assert (self && key);
+    return data_run (self, data_call (CW_EXPIRE, key, key_size, options),
+                     (cw_call_options_t){.ttl = seconds}, NULL);
+}
+
+cw_status_t cw_persist (cw_client_t *self, const void *key, size_t key_size,
+                        const cw_options_t *options)
+{
+    assert (self && key);
+    return data_run (self, data_call (CW_PERSIST, key, key_size, options), (cw_call_options_t){0},
+                     NULL);
+}
+
+cw_status_t cw_ttl (cw_client_t *self, const void *key, size_t key_size,
+                    const cw_options_t *options, const cw_get_options_t *with, uint32_t *seconds)
+{
+    assert (self && key && seconds);
+    cw_result_t result = {0};
+    cw_times_t times = {0};
+    cw_status_t status =
+        data_run (self, data_call (CW_TTL, key, key_size, options), s_get_options (with), &result);
+    cw_times (&result, &times);
+    *seconds = (uint32_t) ((times.ttl_ms + 999) / 1000);
+    cw_times_clear (&times);
+    cw_result_clear (&result);
+    return status;
 }

@@ -1,8 +1,11 @@
-/*  data.h - requests and replies of get, put and delete, for data.c and dispatcher.c. */
+/*  data.h - requests and replies of the ops on one key, for single calls and the dispatcher. */
 #ifndef CARTWHEEL_DATA_H
 #define CARTWHEEL_DATA_H
 
 #include "call.h"
+
+/*  What `stale` means for a get of all fields. */
+#define DATA_STALE "no owner of the key has answered, so some of its fields may be missing"
 
 /*  A request and room for its reply. It points into itself, so it must not be moved. */
 typedef struct {
@@ -10,6 +13,7 @@ typedef struct {
     union {
         get_reply_t got;
         write_reply_t written;
+        add_reply_t added;
     } reply;
     bool (*check) (const void *reply); /* whether the reply has all required fields */
 } data_request_t;
@@ -18,16 +22,28 @@ typedef struct {
 cw_status_t data_check (cw_client_t *client, const cw_call_t *what);
 /*  Builds the request, which borrows all bytes from `what`. */
 void data_request_init (data_request_t *self, const cw_call_t *what);
-/*  The same two steps for a ttl and fields. `more->size` is not used. */
+/*  The same two steps for further options, but see write.h. `more->size` is not used. */
 cw_status_t data_check_options (cw_client_t *self, cw_op_t op, const cw_call_options_t *more);
 void data_request_add_options (data_request_t *self, const cw_call_options_t *more);
+/*  Whether a call of this op needs a put_id. */
+bool data_has_put_id (cw_op_t op);
+
+/*  `options` may be NULL. */
+cw_call_t data_call (cw_op_t op, const void *key, size_t key_size, const cw_options_t *options);
+/*  Checks and runs one call of any op. `result` may be NULL. */
+cw_status_t data_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
+                      cw_result_t *result);
+
 /*  Whether the caller's struct has a member. The program may be older than this library. */
 #define DATA_HAS_MEMBER(with, member) \
     ((with) && (with)->size >= offsetof (__typeof__ (*(with)), member) + sizeof (with)->member)
 
-/*  These return 0 or an empty field if `with` is NULL or too short to have the member. */
-uint32_t data_ttl (const cw_put_options_t *with);
-cw_bytes_t data_field (const cw_put_options_t *with);
+/*  The options of a put, which may be NULL, as those of a call. */
+cw_call_options_t data_put_options (const cw_put_options_t *with);
+/*  Sets the client's error for a get that has found no value. */
+void data_say_missing (cw_client_t *client, bool has_fields);
+/*  Fails a delete over a stale read, which would leave fields and report success. */
+cw_status_t data_refuse_stale (cw_client_t *self);
 /*  After CW_OK or CW_NOT_FOUND: moves the reply into `result`, which is empty or NULL. */
 void data_deliver (data_request_t *self, cw_result_t *result);
 /*  Replaces `result` and `fields`, which may be NULL, at the end of a call. `self` has the reply

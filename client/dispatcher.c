@@ -11,7 +11,6 @@
 #include "dispatcher.h"
 
 #include <assert.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -83,13 +82,6 @@ static void s_note_progress (dispatcher_t *self, uint64_t now_ms)
 {
     if (self->options.batch)
         self->batch_ms = now_ms + (uint64_t) self->client->timeout_ms;
-}
-
-static void s_note_refusal (dispatch_t *job, cw_status_t status, const char *message)
-{
-    job->status = status;
-    free (job->message);
-    job->message = memory_string (message[0] ? message : cw_status_name (status));
 }
 
 /*  Ends a job's try, and moves the job from its link's queue to another. */
@@ -165,11 +157,12 @@ static bool s_is (const request_t *request, const char *op)
     return bytes_equal (request->op, bytes_text (op));
 }
 
-/*  Builds the job's request in self->prepared. An add without a ticket only fetches one. */
+/*  Builds the job's request in self->prepared. */
 static request_t *s_prepare (dispatcher_t *self, dispatch_t *job)
 {
     request_t *request = &self->prepared.call.request;
     self->options.prepare (self->options.argument, job, &self->prepared);
+    ticket_holder_prepare (&job->holder, self->client, &self->prepared);
     job->write = HAS (request, request, put_id) || HAS (request, request, ticket) ||
                  s_is (request, "restore");
     return request;
@@ -185,7 +178,7 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
         (link_pollfd (link).events & POLLOUT))
         return false;
     bool restores = job->write && s_is (request, "restore");
-    bool large = request->value.size >= VALUE_LIMIT_LEAST_BYTES;
+    bool large = value_limit_bytes (request) >= VALUE_LIMIT_LEAST_BYTES;
     if (restores || large ? !greeting_is_answered (link)
                           : job->write && self->client->greets && greeting_is_due (link)) {
         greeting_send (link);
@@ -196,12 +189,11 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     envelope_id (self->client, request, id);
     envelope_limit (request, restores ? link->times_restores : job->write, link, now_ms, until_ms);
     buffer_trim (&self->buffer);
-    if (large && request->value.size > link->value_bytes) {
-        char message[CALL_MESSAGE_CHARS];
-        value_limit_explain (message, request->value.size, link->value_bytes);
-        s_note_refusal (job, CW_TOO_LARGE, message);
-    } else if (codec_encode (&request_schema, request, &self->buffer))
-        s_note_refusal (job, CW_BAD_REQUEST, "a field of the request is out of range");
+    char message[CALL_MESSAGE_CHARS];
+    if (large && value_limit_refuses (request, link->value_bytes, message))
+        dispatch_refuse (job, CW_TOO_LARGE, message);
+    else if (codec_encode (&request_schema, request, &self->buffer))
+        dispatch_refuse (job, CW_BAD_REQUEST, "a field of the request is out of range");
     if (self->buffer.size == 0) {
         s_end_try (self, &lane->held, &self->ended, job);
         return true;
@@ -233,8 +225,8 @@ static void s_dispatch (dispatcher_t *self)
         }
         request_t *request = s_prepare (self, job);
         job->link = s_choose (self, job, now_ms);
-        job->bytes = (uint32_t) (request->value.size + request->context.size +
-                                 (job->write ? 0 : self->answer_bytes));
+        job->bytes = (uint32_t) (value_limit_bytes (request) + request->context.size +
+                                 (job->write || job->holder.needed ? 0 : self->answer_bytes));
         job->began_ms = now_ms;
         job->until_ms = now_ms + job->try_ms;
         self->tries++;
@@ -300,6 +292,17 @@ static cw_status_t s_read (dispatcher_t *self, dispatch_t *job, const write_repl
     return found ? CW_OK : CW_NOT_FOUND;
 }
 
+/*  Ends a try that has changed the job's ticket. The job goes first, while a ticket is fresh. */
+static void s_go_on (dispatcher_t *self, dispatch_t *job)
+{
+    job->sent = false;
+    if (job->status == CW_NO_NODE)
+        job->status = CW_TIMEOUT;
+    s_end_try (self, &self->lanes[job->link].flying, &self->ready, job);
+    TAILQ_REMOVE (&self->ready, job, queue);
+    TAILQ_INSERT_HEAD (&self->ready, job, queue);
+}
+
 /*  Handles the reply to a try. Returns whether the job has ended. */
 static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t *head,
                         bytes_t reply)
@@ -312,15 +315,23 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     if (head->clock > 0)
         link_set_clock (link, head->clock, job->began_ms);
     queue_t *next = &self->ended;
-    job->status = s_read (self, job, head, reply);
+    cw_status_t status = s_read (self, job, head, reply);
+    if (ticket_holder_take (&job->holder, self->client, &self->prepared, status, head->ticket,
+                            job->doubtful)) {
+        s_go_on (self, job);
+        return false;
+    }
+    job->status = status;
     if (job->status == CW_OK || job->status == CW_NOT_FOUND) {
         node_order_served (self->client, job->link);
         if (!job->write)
             self->answer_bytes = (3 * self->answer_bytes + reply.size) / 4;
         self->window += self->window < BATCH_COUNT;
         self->pause_ms = PAUSE_MS;
-    } else
-        s_note_refusal (job, job->status, self->message);
+    } else if (status == CW_UNKNOWN && job->holder.needed && !job->write)
+        dispatch_refuse (job, CW_UNAVAILABLE, COUNTER_NO_TICKET);
+    else
+        dispatch_refuse (job, job->status, self->message);
     if (call_settles (job->status, job->write) || self->prepared.call.is_void)
         s_note_progress (self, now_ms);
     else {
@@ -448,25 +459,10 @@ static void s_end_pass (dispatcher_t *self)
 static void s_conclude (dispatcher_t *self, dispatch_t *job, dispatch_outcome_t *outcome)
 {
     const link_t *link = &self->client->links[job->link];
-    const char *failure = link_failure (link);
     bool good = job->status == CW_OK || job->status == CW_NOT_FOUND;
-    bool doubt = job->doubtful && call_leaves_doubt (job->status);
-    outcome->status = doubt ? CW_UNKNOWN : job->status;
+    outcome->status = dispatch_conclude (job, link, self->nodes, self->message);
     outcome->message = good ? "" : self->message;
     outcome->decoded = good && self->prepared.call.schema ? &self->prepared : NULL;
-    if (doubt)
-        snprintf (self->message, sizeof self->message,
-                  "the write may or may not have been stored: %s",
-                  job->message ? job->message : "no answer came in time");
-    else if (job->message)
-        snprintf (self->message, sizeof self->message, "%s", job->message);
-    else if (job->status == CW_TIMEOUT)
-        snprintf (self->message, sizeof self->message, "%s did not answer in time", link->endpoint);
-    else if (!good)
-        snprintf (self->message, sizeof self->message, "no node could be reached at %s%s%s%s",
-                  link->endpoint, self->nodes > 1 ? " or the other endpoints" : "",
-                  failure[0] ? ": " : "", failure);
-    free (job->message);
     TAILQ_REMOVE (&self->ended, job, queue);
     self->pending--;
 }
@@ -568,7 +564,7 @@ dispatcher_t *dispatcher_new (cw_client_t *client, const dispatcher_options_t *o
         lane_t *lane = &self->lanes[i];
         TAILQ_INIT (&lane->held);
         TAILQ_INIT (&lane->flying);
-        zmtp_process (client->links[i].zmtp); /* the node may have closed an idle connection */
+        zmtp_resume (client->links[i].zmtp); /* the node may have closed an idle connection */
         lane->number = link_number (&client->links[i]);
     }
     return self;

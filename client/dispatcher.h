@@ -16,36 +16,14 @@
 #ifndef CARTWHEEL_CLIENT_DISPATCHER_H
 #define CARTWHEEL_CLIENT_DISPATCHER_H
 
-#include <sys/queue.h>
-
-#include "data.h"
+#include "dispatch.h"
 
 typedef struct dispatcher dispatcher_t;
 
-/*  A request from dispatcher_start until dispatcher_next returns it. Embed it in your struct. */
-typedef struct dispatch {
-    /* Set by the caller: */
-    uint64_t deadline_ms; /* for all tries, on the clock of clock.h */
-    uint32_t try_ms;      /* for one try; it doubles once all nodes have been too slow */
-    uint32_t link;        /* with `connections`, the one to prefer; later that of the last try */
-    /* Internal: */
-    TAILQ_ENTRY (dispatch) queue;
-    uint64_t id;        /* of the current try */
-    uint64_t began_ms;  /* when it was sent, or began to wait for its connection */
-    uint64_t until_ms;  /* its time-out */
-    uint64_t asked;     /* a bit for each node that has failed in this round */
-    char *message;      /* of the last refusal; owned */
-    uint32_t bytes;     /* of the request and its expected reply */
-    uint32_t refusals;  /* that came at once */
-    cw_status_t status; /* of the last reply; CW_NO_NODE: no node was reached */
-    bool write;
-    bool sent;
-    bool doubtful; /* a try of this write has an unknown outcome */
-    bool repeats;  /* this try goes to the node of the last one, which knows the put_id */
-} dispatch_t;
-
 /*  Builds a job's request, without `id`, `timeout` and `until`. It is called several times, and
- *  must give the same put_id each time. `call.schema` is NULL if the reply is not to be decoded. */
+ *  must give the same put_id each time. `call.schema` is NULL if the reply is not to be decoded.
+ *  Each write needs a put_id, except `add` and `restore`. If an add, or a `write` with one, has no
+ *  ticket, the dispatcher provides it. */
 typedef void dispatcher_prepare_fn (void *argument, dispatch_t *job, data_request_t *prepared);
 
 typedef struct {

@@ -67,7 +67,7 @@ int link_wait_connected (link_t *self, uint64_t deadline_ms)
 {
     assert (self->zmtp);
     if (clock_now_us () - self->answered_us > FRESH_US)
-        zmtp_process (self->zmtp);
+        zmtp_resume (self->zmtp);
     while (!zmtp_ready (self->zmtp)) {
         uint64_t now_ms = clock_now_ms ();
         if (now_ms >= deadline_ms)

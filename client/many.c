@@ -8,10 +8,12 @@
 
 #include "dispatcher.h"
 #include "messages/memory.h"
+#include "write.h"
 
 typedef struct {
     dispatch_t job; /* must be the first member */
     uint8_t put_id[CW_PUT_ID_BYTES];
+    change_list_t changes; /* of a write; owned */
 } state_t;
 
 typedef struct {
@@ -46,12 +48,15 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
     const cw_call_options_t more = s_more (self, index);
     data_request_init (prepared, &self->calls[index]);
     data_request_add_options (prepared, &more);
+    if (self->calls[index].op == CW_WRITE)
+        GIVE (request, &prepared->call.request, changes, self->states[index].changes);
 }
 
 static void s_conclude (many_t *self, size_t index, const dispatch_outcome_t *outcome)
 {
     cw_call_t *call = &self->calls[index];
     call->status = outcome->status;
+    free (self->states[index].changes.items);
     data_conclude (outcome->decoded, &call->result, s_more (self, index).fields);
     if (call->options.put_id == self->states[index].put_id)
         call->options.put_id = NULL;
@@ -76,10 +81,15 @@ static void s_check (many_t *self, size_t index)
             : data_check (client, call);
     if (call->status == CW_OK)
         call->status = data_check_options (client, call->op, &more);
+    if (call->status == CW_OK && call->op == CW_WRITE)
+        call->status = write_convert (client, &more, &self->states[index].changes);
+    if (call->op == CW_ADD && !DATA_HAS_MEMBER (self->with, amount))
+        call->status =
+            call_fail (client, CW_BAD_REQUEST, "CW_ADD needs an `amount`; use cw_many_with");
     if (call->status != CW_OK)
         s_conclude (self, index,
                     &(dispatch_outcome_t){.status = call->status, .message = client->error});
-    else if (call->op != CW_GET && !call->options.put_id) {
+    else if (data_has_put_id (call->op) && !call->options.put_id) {
         cw_put_id (self->states[index].put_id);
         call->options.put_id = self->states[index].put_id;
     }

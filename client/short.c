@@ -8,6 +8,9 @@
 
 #include <assert.h>
 
+#include "hot_key.h"
+#include "write.h"
+
 /*  Reads the whole key, including its fields. */
 static cw_status_t s_read_whole_key (cw_client_t *self, const void *key, size_t key_size,
                                      const cw_options_t *options, cw_result_t *seen)
@@ -27,8 +30,7 @@ static cw_status_t s_read_before_write (cw_client_t *self, const void *key, size
                                         const cw_get_options_t *what, cw_options_t *options,
                                         cw_result_t *seen)
 {
-    int timeout_ms = options->timeout_ms > 0 ? options->timeout_ms : self->timeout_ms;
-    uint64_t deadline_ms = clock_now_ms () + (uint64_t) timeout_ms;
+    uint64_t deadline_ms = call_deadline_ms (self, options->timeout_ms);
     cw_status_t status = what ? cw_get_with (self, key, key_size, options, what, seen)
                               : s_read_whole_key (self, key, key_size, options, seen);
     if (status != CW_OK && status != CW_NOT_FOUND)
@@ -48,21 +50,55 @@ cw_status_t cw_set (cw_client_t *self, const void *key, size_t key_size, const v
     return cw_set_with (self, key, key_size, value, value_size, NULL, NULL, NULL);
 }
 
+/*  Reads what a put or a write changes, and sends it over that. */
+static cw_status_t s_replace (cw_client_t *self, cw_call_t call, cw_call_options_t more,
+                              cw_result_t *result)
+{
+    hot_key_t hot = {.deadline_ms = call_deadline_ms (self, call.options.timeout_ms)};
+    cw_fields_t fields = {0};
+    const cw_get_options_t what = {.size = sizeof what,
+                                   .field = more.field,
+                                   .fields = call.op == CW_WRITE ? &fields : NULL,
+                                   .times = more.keep_ttl};
+    cw_result_t seen = {0};
+    cw_status_t status;
+    bool deletes = false;
+    for (size_t i = 0; i < more.changes_count; i++)
+        deletes |= more.changes[i].op == CW_DELETE;
+    do {
+        uint64_t now_ms = clock_now_ms ();
+        call.options.timeout_ms = now_ms < hot.deadline_ms ? (int) (hot.deadline_ms - now_ms) : 1;
+        status =
+            s_read_before_write (self, call.key.data, call.key.size, &what, &call.options, &seen);
+        if (deletes && seen.stale)
+            status = data_refuse_stale (self);
+        if (status == CW_OK || status == CW_NOT_FOUND)
+            status = data_run (self, call, more, result);
+        else
+            data_conclude (NULL, result, NULL);
+    } while (hot_key_retry (&hot, status, seen.context));
+    cw_fields_clear (&fields);
+    cw_result_clear (&seen);
+    return status;
+}
+
 cw_status_t cw_set_with (cw_client_t *self, const void *key, size_t key_size, const void *value,
                          size_t value_size, const cw_options_t *options,
                          const cw_put_options_t *with, cw_result_t *result)
 {
     assert (self && key && (value || value_size == 0));
-    cw_options_t ours = options ? *options : (cw_options_t){0};
-    const cw_get_options_t what = {.size = sizeof what, .field = data_field (with)};
-    cw_result_t seen = {0};
-    cw_status_t status = s_read_before_write (self, key, key_size, &what, &ours, &seen);
-    if (status == CW_OK || status == CW_NOT_FOUND)
-        status = cw_put_with (self, key, key_size, value, value_size, &ours, with, result);
-    else
-        data_conclude (NULL, result, NULL);
-    cw_result_clear (&seen);
-    return status;
+    cw_call_t call = data_call (CW_PUT, key, key_size, options);
+    call.value = (cw_bytes_t){value, value_size};
+    return s_replace (self, call, data_put_options (with), result);
+}
+
+cw_status_t cw_set_fields (cw_client_t *self, const void *key, size_t key_size,
+                           const cw_change_t *changes, size_t count, const cw_options_t *options,
+                           const cw_write_options_t *with, cw_result_t *result)
+{
+    assert (self && key);
+    return s_replace (self, data_call (CW_WRITE, key, key_size, options),
+                      write_options (changes, count, with), result);
 }
 
 cw_status_t cw_remove_key (cw_client_t *self, const void *key, size_t key_size)
@@ -72,7 +108,8 @@ cw_status_t cw_remove_key (cw_client_t *self, const void *key, size_t key_size)
     cw_result_t seen = {0};
     cw_status_t status = s_read_before_write (self, key, key_size, NULL, &options, &seen);
     if (status == CW_OK)
-        status = cw_delete (self, key, key_size, &options, NULL);
+        status =
+            seen.stale ? data_refuse_stale (self) : cw_delete (self, key, key_size, &options, NULL);
     cw_result_clear (&seen);
     return status;
 }
@@ -130,7 +167,7 @@ const cw_bytes_t *cw_value (cw_client_t *self, const cw_result_t *result)
     if (result->reply.size == 0 && self->error[0]) /* the call failed: keep its error */
         return NULL;
     if (result->count == 0)
-        call_fail (self, CW_NOT_FOUND, "the key has no value");
+        data_say_missing (self, cw_has_fields (result));
     else
         call_fail (self, CW_OK,
                    "the key has %zu values, written by clients that had not seen each other's: "

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
-#include "process.h"
 
 #define KEPT_COUNT 64u
 
@@ -35,14 +34,13 @@ void ticket_cache_free (cw_client_t *client)
 bytes_t ticket_cache_take (cw_client_t *client, bytes_t key)
 {
     bytes_t ticket = {0};
-    if (process_id () != client->process)
-        ticket_cache_free (client);
     for (size_t i = 0; client->tickets && i < KEPT_COUNT; i++) {
         kept_t *kept = &client->tickets->items[i];
         if (kept->key.size == 0 || !bytes_equal (kept->key, key))
             continue;
         ticket = bytes_take (&kept->ticket);
         s_clear (kept);
+        break;
     }
     return ticket;
 }

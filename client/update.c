@@ -10,6 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "hot_key.h"
+
 /*  Maximum puts of one update. Siblings may remain afterwards; the next update merges them. */
 #define UPDATE_ROUNDS 4u
 
@@ -21,7 +23,7 @@ typedef struct {
     void *argument;
     cw_options_t options;
     const cw_put_options_t *with;
-    uint64_t deadline_ms;
+    hot_key_t hot;     /* has the deadline */
     cw_result_t seen;  /* the last read */
     cw_result_t wrote; /* the last put that was acknowledged */
     unsigned rounds;   /* puts that were acknowledged */
@@ -31,11 +33,11 @@ typedef struct {
 static cw_status_t s_set_remaining_time (update_t *self)
 {
     uint64_t now_ms = clock_now_ms ();
-    if (now_ms >= self->deadline_ms)
+    if (now_ms >= self->hot.deadline_ms)
         return call_fail (self->client, CW_TIMEOUT,
                           "the time limit passed before the write was sent; nothing was "
                           "stored by the last try");
-    self->options.timeout_ms = (int) (self->deadline_ms - now_ms);
+    self->options.timeout_ms = (int) (self->hot.deadline_ms - now_ms);
     return CW_OK;
 }
 
@@ -44,7 +46,8 @@ static cw_status_t s_read (update_t *self)
     cw_options_t options = self->options;
     if (self->rounds)
         options.floor = self->wrote.context;
-    const cw_get_options_t with = {.size = sizeof with, .field = data_field (self->with)};
+    const cw_call_options_t put = data_put_options (self->with);
+    const cw_get_options_t with = {.size = sizeof with, .field = put.field, .times = put.keep_ttl};
     return cw_get_with (self->client, self->key, self->key_size, &options, &with, &self->seen);
 }
 
@@ -55,7 +58,7 @@ static bool s_merge (update_t *self, cw_bytes_t *merged)
     const cw_result_t *seen = &self->seen;
     *merged = (cw_bytes_t){0};
     bool wanted = self->merge (self->argument, seen->values, seen->count, merged) == 0;
-    if (wanted && !data_ttl (self->with) && seen->count == 1 &&
+    if (wanted && !data_put_options (self->with).ttl && seen->count == 1 &&
         seen->values[0].size == merged->size)
         wanted = merged->size && memcmp (merged->data, seen->values[0].data, merged->size) != 0;
     if (!wanted)
@@ -101,7 +104,7 @@ static cw_status_t s_round (update_t *self, bool *more)
         status = s_write (self, merged);
     else
         free ((void *) merged.data);
-    *more = status == CW_OK || status == CW_TOO_MANY_SIBLINGS;
+    *more = status == CW_OK || hot_key_retry (&self->hot, status, self->seen.context);
     if (status == CW_OK)
         cw_result_clear (&self->seen);
     return status;
@@ -126,12 +129,11 @@ cw_status_t cw_update_with (cw_client_t *self, const void *key, size_t key_size,
                        .with = with};
     if (options)
         update.options = *options;
-    int timeout_ms = update.options.timeout_ms > 0 ? update.options.timeout_ms : self->timeout_ms;
-    update.deadline_ms = clock_now_ms () + (uint64_t) timeout_ms;
+    update.hot.deadline_ms = call_deadline_ms (self, update.options.timeout_ms);
 
     cw_status_t status = CW_OK;
     bool more = true;
-    for (unsigned round = 0; more && round < UPDATE_ROUNDS; round++)
+    while (more && update.rounds < UPDATE_ROUNDS)
         status = s_round (&update, &more);
     bool fine = status == CW_OK || (status == CW_NOT_FOUND && !update.rounds);
     /* An acknowledged put is a success, even if the following read failed or found nothing. */

@@ -15,7 +15,10 @@
 /*  Returns the node's limit, or UINT64_MAX if it reports none. The link must be connected and have
  *  no request in flight. The limit is cached for each connection, since a restart may change it. */
 uint64_t value_limit_get (cw_client_t *client, size_t node, uint64_t deadline_ms);
-/*  Writes the error message for a value that is too large. */
-void value_limit_explain (char message[CALL_MESSAGE_CHARS], uint64_t size, uint64_t most);
+/*  The size of a request's value. With several changes, an upper bound of the whole message. */
+uint64_t value_limit_bytes (const request_t *request);
+/*  Whether the request is too large for a node with this limit. If so, `message` says why. */
+bool value_limit_refuses (const request_t *request, uint64_t most,
+                          char message[CALL_MESSAGE_CHARS]);
 
 #endif

@@ -282,6 +282,16 @@ void zmtp_process (zmtp_t *self)
     channel_peek (self->channel, 1);
 }
 
+void zmtp_resume (zmtp_t *self)
+{
+    channel_flush (self->channel);
+    if (channel_peek (self->channel, 1).size == 0 || zmtp_number (self) == 0)
+        return;
+    struct pollfd item = {.fd = zmtp_pollfd (self).fd, .events = POLLRDHUP};
+    if (poll (&item, 1, 0) > 0)
+        channel_close (self->channel, "the node closed the connection");
+}
+
 uint64_t zmtp_number (const zmtp_t *self)
 {
     uint64_t number = channel_number (self->channel);

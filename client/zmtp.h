@@ -31,8 +31,10 @@ void zmtp_destroy (zmtp_t **self_p);
 
 /*  Advances connecting. Returns whether messages can be sent. */
 bool zmtp_ready (zmtp_t *self);
-/*  Flushes queued bytes, and detects a connection that closed while the client was idle. */
+/*  Flushes queued bytes, and reads. */
 void zmtp_process (zmtp_t *self);
+/*  The same while no reply is awaited. Detects a closed connection, also behind unread messages. */
+void zmtp_resume (zmtp_t *self);
 /*  The current connection's number; 0 while there is none. */
 uint64_t zmtp_number (const zmtp_t *self);
 /*  The cause of the last connection failure, as the end of a sentence; may be empty. */

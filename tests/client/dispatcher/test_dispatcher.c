@@ -238,6 +238,11 @@ void zmtp_process (zmtp_t *self)
     (void) self;
 }
 
+void zmtp_resume (zmtp_t *self)
+{
+    (void) self;
+}
+
 void zmtp_wait (zmtp_t *self, uint64_t most_ms)
 {
     cr_assert_fail ("%p blocks for %" PRIu64 " ms", (void *) self, most_ms);

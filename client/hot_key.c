@@ -1,0 +1,31 @@
+/*  hot_key.c - see hot_key.h. */
+#include "hot_key.h"
+
+#include <poll.h>
+#include <sys/param.h>
+#include <xxhash.h>
+
+#include "clock.h"
+
+#define UNCHANGED_COUNT 3u /* a read may miss the newest siblings, which are on their way */
+#define PAUSE_MS 8u        /* the bound of the first pause, which is random */
+#define DOUBLINGS_COUNT 5u
+#define LEFT_MS 100u /* a try with less time would only turn the refusal into `unknown` */
+
+bool hot_key_retry (hot_key_t *self, cw_status_t status, cw_bytes_t context)
+{
+    if (status != CW_TOO_MANY_SIBLINGS)
+        return false;
+    uint64_t hash = XXH3_64bits (context.data, context.size);
+    self->unchanged = hash == self->context_hash ? self->unchanged + 1 : 0;
+    self->context_hash = hash;
+    uint8_t drawn[CW_PUT_ID_BYTES];
+    cw_put_id (drawn);
+    unsigned pause_ms = drawn[0] % (PAUSE_MS << MIN (self->refusals, DOUBLINGS_COUNT));
+    self->refusals++;
+    if (self->unchanged >= UNCHANGED_COUNT ||
+        clock_now_ms () + pause_ms + LEFT_MS >= self->deadline_ms)
+        return false;
+    poll (NULL, 0, (int) pause_ms);
+    return true;
+}
