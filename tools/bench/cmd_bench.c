@@ -59,7 +59,7 @@ static command_exit_t s_clean (const options_t *options, unsigned count)
         int size = snprintf (name, sizeof name, "bench/%u", i);
         keys[i] = bytes_copy (name, (size_t) size);
     }
-    command_exit_t result = bulk_delete_keys (options, keys, count);
+    command_exit_t result = bulk_delete_keys (options, keys, count, &(size_t){0});
     for (unsigned i = 0; i < count; i++)
         bytes_clear (&keys[i]);
     free (keys);

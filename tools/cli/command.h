@@ -42,17 +42,17 @@ typedef struct command {
     command_exit_t (*run) (const options_t *options, cw_client_t *client);
 } command_t;
 
-extern const command_t command_get, command_put, command_add, command_delete, command_keys,
-    command_inspect, command_shell, command_status, command_top, command_ping, command_ring,
-    command_monitor, command_timeline, command_web, command_plan, command_join, command_leave,
-    command_remove, command_pause, command_resume, command_rate, command_compact, command_keygen,
-    command_backup, command_export, command_import, command_http, command_tour, command_bench,
-    command_simulate;
+extern const command_t command_get, command_put, command_add, command_write, command_delete,
+    command_expire, command_persist, command_ttl, command_keys, command_inspect, command_shell,
+    command_status, command_top, command_ping, command_ring, command_monitor, command_timeline,
+    command_web, command_plan, command_join, command_leave, command_remove, command_pause,
+    command_resume, command_rate, command_compact, command_keygen, command_backup, command_export,
+    command_import, command_http, command_tour, command_bench, command_simulate;
 
 /*  The commands by task. NULL ends the commands of a group, and a NULL title the groups. */
 typedef struct {
     const char *title;
-    const command_t *commands[12];
+    const command_t *commands[16];
 } command_group_t;
 extern const command_group_t command_groups[];
 

@@ -126,7 +126,11 @@ cw_status_t key_count_partitions (cw_client_t *client, uint32_t *partitions)
 
 cw_bytes_t key_field (const options_t *options, cw_client_t *client, bytes_t key, key_field_t *room)
 {
-    const char *text = options_text (options, "--field");
+    return key_find_field (client, key, options_text (options, "--field"), room);
+}
+
+cw_bytes_t key_find_field (cw_client_t *client, bytes_t key, const char *text, key_field_t *room)
+{
     if (!text)
         return (cw_bytes_t){0};
     cw_bytes_t field = {.data = text, .size = strlen (text)};

@@ -43,6 +43,8 @@ typedef struct {
  *  and then lies in `room`. */
 cw_bytes_t key_field (const options_t *options, cw_client_t *client, bytes_t key,
                       key_field_t *room);
+/*  The same for any text, or NULL. */
+cw_bytes_t key_find_field (cw_client_t *client, bytes_t key, const char *text, key_field_t *room);
 
 /*  The keys of a file that an import takes, by --prefix and the keys after the file's name. */
 typedef struct {

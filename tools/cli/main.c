@@ -24,7 +24,7 @@ static const struct {
 } s_elsewhere[] = {
     {"del", "delete"},  {"rm", "delete"},      {"unset", "delete"}, {"erase", "delete"},
     {"ls", "keys"},     {"list", "keys"},      {"scan", "keys"},    {"mget", "get"},
-    {"read", "get"},    {"cat", "get"},        {"write", "put"},    {"store", "put"},
+    {"read", "get"},    {"cat", "get"},        {"hset", "write"},   {"store", "put"},
     {"incr", "add"},    {"decr", "add"},       {"info", "status"},  {"members", "status"},
     {"nodes", "ping"},  {"watch", "monitor"},  {"log", "timeline"}, {"dump", "export"},
     {"load", "import"}, {"restore", "import"}, {"exists", "get"},   {"incrby", "add"},

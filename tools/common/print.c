@@ -7,6 +7,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
@@ -93,6 +94,16 @@ char *print_bytes (uint64_t bytes)
     for (; amount >= 1024 && unit < 6; unit++)
         amount /= 1024;
     return print_format (unit ? "%.1f %s" : "%.0f %s", amount, units[unit]);
+}
+
+char *print_time (uint64_t wall_ms)
+{
+    time_t seconds = (time_t) (wall_ms / 1000);
+    struct tm date;
+    char text[32] = "?";
+    if (gmtime_r (&seconds, &date))
+        strftime (text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &date);
+    return memory_string (text);
 }
 
 char *print_duration (uint64_t seconds)

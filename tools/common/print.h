@@ -27,6 +27,8 @@ char *print_count (uint64_t count, const char *what);
 char *print_bytes (uint64_t bytes);
 /*  "45 s", "12 min" or "3.5 h". */
 char *print_duration (uint64_t seconds);
+/*  ms since 1970 as 2030-01-31T12:00:00Z. */
+char *print_time (uint64_t wall_ms);
 
 /*  The width of the terminal at a file descriptor; 80 if there is none. */
 size_t print_columns (int descriptor);

@@ -20,7 +20,8 @@ typedef struct {
     size_t idle[CONNECTIONS * DEPTH];
     size_t idle_count;
     size_t done;
-    bool older; /* the node is of release 0.3.0, which has no fields */
+    size_t deleted; /* of those; the others had ended, or were gone */
+    bool older;     /* the node is of release 0.3.0, which has no fields */
 } bulk_delete_t;
 
 static void s_read (bulk_delete_t *self, size_t number)
@@ -72,6 +73,7 @@ static command_exit_t s_take (bulk_delete_t *self, const completion_t *completio
     if (completion->status == STATUS_OK || completion->status == STATUS_NOT_FOUND) {
         self->idle[self->idle_count++] = completion->place;
         self->done++;
+        self->deleted += self->read[completion->place];
         return COMMAND_DONE;
     }
     char *why = memory_text (completion->message.data, completion->message.size);
@@ -82,7 +84,8 @@ static command_exit_t s_take (bulk_delete_t *self, const completion_t *completio
                : COMMAND_REFUSED;
 }
 
-command_exit_t bulk_delete_keys (const options_t *options, const bytes_t *keys, size_t count)
+command_exit_t bulk_delete_keys (const options_t *options, const bytes_t *keys, size_t count,
+                                 size_t *deleted)
 {
     bulk_delete_t self = {.options = options, .keys = keys};
     self.pipeline = pipeline_new (options, CONNECTIONS, DEPTH, (unsigned) options->timeout_ms);
@@ -105,7 +108,8 @@ command_exit_t bulk_delete_keys (const options_t *options, const bytes_t *keys, 
     progress_bar_break (&progress);
     if (result != COMMAND_DONE)
         command_say ("%zu of %zu keys are deleted; run the command again to delete the rest",
-                     self.done, count);
+                     self.deleted, count);
+    *deleted = self.deleted;
     pipeline_destroy (&self.pipeline);
     return result;
 }

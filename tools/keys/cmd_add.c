@@ -1,39 +1,40 @@
 /*  cmd_add.c - `cartwheel add KEY [AMOUNT]`. */
-#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
-#include "tools/cli/command.h"
+#include "argument.h"
 #include "tools/cli/key.h"
-#include "messages/limits.h"
 #include "tools/common/print.h"
 
-/*  Returns 0, or prints the error and returns -1. */
-static int s_read_amount (const char *text, int64_t *amount)
+/*  Says so if a value hides the count from `get`. */
+static void s_note_value (const options_t *options, cw_client_t *client, bytes_t key,
+                          cw_bytes_t field)
 {
-    char *end;
-    errno = 0;
-    long long number = strtoll (text, &end, 10);
-    if (end == text || *end || errno || number > LIMIT_COUNT_MOST || number < -LIMIT_COUNT_MOST) {
-        command_say ("AMOUNT must be a whole number from -2^53 to 2^53, not %s", text);
-        return -1;
-    }
-    *amount = number;
-    return 0;
+    const cw_options_t with = {.r = options->r};
+    const cw_get_options_t more = {.size = sizeof more, .field = field};
+    cw_result_t result = {0};
+    if (cw_get_with (client, key.data, key.size, &with, &more, &result) == CW_OK &&
+        result.count > 0)
+        command_say ("the %s also has a value, which was not added to. `get` prints that value, "
+                     "and `get --json` prints the count too",
+                     field.size > 0 ? "field" : "key");
+    cw_result_clear (&result);
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     int64_t amount = 1, count;
-    if (options->count > 1 && s_read_amount (options->arguments[1], &amount) != 0)
+    if (options->count > 1 && argument_amount (options->arguments[1], &amount) != 0)
         return COMMAND_USAGE;
     bytes_t key = key_find (client, options->arguments[0]);
     cw_options_t with = {.w = options->w, .strict = options->strict};
     key_field_t field;
     const cw_add_options_t more = {.size = sizeof more,
-                                   .field = key_field (options, client, key, &field)};
+                                   .field = key_field (options, client, key, &field),
+                                   .ttl = argument_ttl (options_text (options, "--ttl"))};
     cw_status_t status = cw_add_with (client, key.data, key.size, amount, &with, &more, &count);
+    if (status == CW_OK)
+        s_note_value (options, client, key, more.field);
     bytes_clear (&key);
     if (status != CW_OK)
         return command_fail (client, status);
@@ -47,6 +48,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 static const option_t s_options[] = {
     {"--field", "NAME", "add to the counter in this field of the key", .filled = true,
      .once = true},
+    {"--ttl", "TIME", .help = "expire the whole key after TIME: seconds, or 30m, 12h, 7d"},
     {0},
 };
 
@@ -59,10 +61,12 @@ const command_t command_add = {
             "counted: do not repeat it.",
     .example = "  cartwheel add sold\n"
                "  cartwheel add sold -2\n"
+               "  cartwheel add visits/14h --ttl 2h\n"
                "  cartwheel add sold --field 'book 4'\n",
     .options = s_options,
     .least = 1,
     .most = 2,
     .json = true,
+    .check = argument_check_ttl,
     .run = s_run,
 };

@@ -4,6 +4,7 @@
 
 #include "tools/cli/command.h"
 #include "bulk_delete.h"
+#include "client/data.h"
 #include "tools/cli/key.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
@@ -54,10 +55,13 @@ static command_exit_t s_delete_prefix (const options_t *options, cw_client_t *cl
     } else if (result == COMMAND_DONE && !s_may (options, found.count))
         result = COMMAND_REFUSED;
     else if (result == COMMAND_DONE) {
-        result = bulk_delete_keys (options, found.keys, found.count);
-        char *keys = print_count (found.count, "key");
+        size_t deleted = 0;
+        result = bulk_delete_keys (options, found.keys, found.count, &deleted);
+        char *keys = print_count (deleted, "key");
         if (result == COMMAND_DONE)
             fprintf (stderr, "deleted %s\n", keys);
+        if (result == COMMAND_DONE && deleted == 0)
+            result = COMMAND_ABSENT;
         free (keys);
     }
     for (size_t i = 0; i < found.count; i++)
@@ -83,6 +87,8 @@ static command_exit_t s_delete (const options_t *options, cw_client_t *client, c
     cw_status_t status = cw_get_with (client, key.data, key.size, &with, &what, &result);
     if (status == CW_BAD_REQUEST && field.size == 0) /* a node of 0.3.0 knows no fields */
         status = cw_get (client, key.data, key.size, &with, &result);
+    if (result.stale)
+        status = data_refuse_stale (client);
     if (status == CW_OK || status == CW_INTERNAL) { /* any delete removes a damaged key */
         with.context = result.context;
         status = cw_delete_with (client, key.data, key.size, &with, &more, &result);

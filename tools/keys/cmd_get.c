@@ -3,9 +3,19 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "client/data.h"
 #include "tools/cli/command.h"
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
+
+/*  What was read of a key, and how to print it. */
+typedef struct {
+    cw_result_t result;
+    cw_field_t own; /* the result's values and count, without a name */
+    cw_fields_t fields;
+    cw_times_t times;
+    bool ascii, raw, timed;
+} got_t;
 
 static json_t *s_json_bytes (cw_bytes_t run, bool ascii)
 {
@@ -17,115 +27,145 @@ static json_t *s_json_bytes (cw_bytes_t run, bool ascii)
     return json;
 }
 
-static json_t *s_json_values (const cw_bytes_t *values, size_t count, bool ascii)
+static json_t *s_json_part (const got_t *got, json_t *json, const cw_field_t *part,
+                            const cw_time_t *times)
 {
-    json_t *list = json_array ();
-    for (size_t i = 0; i < count; i++)
-        json_array_append_new (list, s_json_bytes (values[i], ascii));
-    return list;
-}
-
-static json_t *s_json_fields (const cw_fields_t *fields, bool ascii)
-{
-    json_t *list = json_array ();
-    for (size_t i = 0; i < fields->count; i++) {
-        const cw_field_t *field = &fields->items[i];
-        json_t *json = json_pack ("{s:o, s:o}", "name", s_json_bytes (field->name, ascii), "values",
-                                  s_json_values (field->values, field->count, ascii));
-        if (field->counted)
-            json_object_set_new (json, "count", json_integer (field->sum));
-        json_array_append_new (list, json);
+    json_t *values = json_array (), *list = got->timed ? json_array () : NULL;
+    for (size_t i = 0; i < part->count; i++) {
+        json_array_append_new (values, s_json_bytes (part->values[i], got->ascii));
+        if (list)
+            json_array_append_new (
+                list, json_pack ("{s:I, s:o*}", "written", (json_int_t) times[i].written, "ends",
+                                 times[i].ends ? json_integer ((json_int_t) times[i].ends) : NULL));
     }
-    return list;
+    json_object_set_new (json, "values", values);
+    if (part->counted)
+        json_object_set_new (json, "count", json_integer (part->sum));
+    if (list)
+        json_object_set_new (json, "times", list);
+    return json;
 }
 
-/*  Prints a line for each value: the field's name as key.h prints it, a tab, and the value. A
- *  field without a value shows its count. */
-static void s_print_fields (const cw_fields_t *fields)
+static json_t *s_json (const got_t *got, bool all)
 {
-    for (size_t i = 0; i < fields->count; i++) {
-        const cw_field_t *field = &fields->items[i];
-        char *name = key_print (bytes_view (field->name.data, field->name.size));
-        for (size_t k = 0; k < field->count; k++) {
+    json_t *json = s_json_part (got, json_object (), &got->own, got->times.values);
+    json_t *fields = all ? json_array () : NULL;
+    for (size_t i = 0; i < got->fields.count; i++) {
+        const cw_field_t *field = &got->fields.items[i];
+        json_t *named = json_pack ("{s:o}", "name", s_json_bytes (field->name, got->ascii));
+        json_array_append_new (fields, s_json_part (got, named, field, got->times.fields[i]));
+    }
+    if (fields)
+        json_object_set_new (json, "fields", fields);
+    if (got->times.ends > 0) {
+        json_object_set_new (json, "ends", json_integer ((json_int_t) got->times.ends));
+        json_object_set_new (json, "ttl_ms", json_integer ((json_int_t) got->times.ttl_ms));
+    }
+    if (cw_has_fields (&got->result))
+        json_object_set_new (json, "has_fields", json_true ());
+    if (got->result.stale)
+        json_object_set_new (json, "stale", json_true ());
+    return json;
+}
+
+static void s_print_time (uint64_t wall_ms, const char *otherwise)
+{
+    char *text = print_time (wall_ms);
+    printf ("%s\t", wall_ms > 0 ? text : otherwise);
+    free (text);
+}
+
+/*  Prints a line for each value, or without one for the count. A field's name and the times come
+ *  first, each with a tab. A count ends with its key. */
+static void s_print_part (const got_t *got, const cw_field_t *part, const cw_time_t *times)
+{
+    char *name = key_print (bytes_view (part->name.data, part->name.size));
+    bool valued = part->count > 0;
+    for (size_t i = 0; i < (valued ? part->count : part->counted); i++) {
+        if (*name)
             printf ("%s\t", name);
-            fwrite (field->values[k].data, 1, field->values[k].size, stdout);
-            putchar ('\n');
+        if (got->timed) {
+            s_print_time (valued ? times[i].written : 0, "-");
+            s_print_time (valued ? times[i].ends : got->times.ends, "never");
         }
-        if (field->count == 0 && field->counted)
-            printf ("%s\t%" PRId64 "\n", name, field->sum);
-        free (name);
+        if (valued)
+            fwrite (part->values[i].data, 1, part->values[i].size, stdout);
+        else
+            printf ("%" PRId64, part->sum);
+        if (!got->raw)
+            putchar ('\n');
     }
+    free (name);
 }
 
-static json_t *s_json (const cw_result_t *result, bool ascii)
+static command_exit_t s_print_own (const got_t *got, const char *key)
 {
-    json_t *answer =
-        json_pack ("{s:o}", "values", s_json_values (result->values, result->count, ascii));
-    int64_t count;
-    if (cw_count (result, &count))
-        json_object_set_new (answer, "count", json_integer (count));
-    return answer;
-}
-
-static command_exit_t s_print (const options_t *options, const char *key, const cw_result_t *result)
-{
-    if (options_given (options, "--raw") && result->count > 1) {
+    const cw_field_t *own = &got->own;
+    if (got->raw && own->count > 1) {
         command_say ("%s has %zu siblings (values written concurrently), and --raw can print only "
                      "one. Read them with --json, merge them, and put the result",
-                     key, result->count);
+                     key, own->count);
         return COMMAND_REFUSED;
     }
-    if (result->count > 1)
+    if (own->count > 1)
         command_say (
             "%s has %zu siblings (values written concurrently). Merge them and put the result", key,
-            result->count);
-    for (size_t i = 0; i < result->count; i++) {
-        fwrite (result->values[i].data, 1, result->values[i].size, stdout);
-        if (!options_given (options, "--raw"))
-            putchar ('\n');
-    }
-    int64_t count;
-    bool counted = cw_count (result, &count);
-    if (counted && result->count == 0)
-        printf ("%" PRId64 "%s", count, options_given (options, "--raw") ? "" : "\n");
-    else if (counted)
-        command_say ("%s also has a count: %" PRId64, key, count);
+            own->count);
+    s_print_part (got, own, got->times.values);
+    if (own->counted && own->count > 0)
+        command_say ("%s also has a count: %" PRId64, key, own->sum);
     return COMMAND_DONE;
+}
+
+static cw_status_t s_read (const options_t *options, cw_client_t *client, const char *name,
+                           got_t *got)
+{
+    bytes_t key = key_find (client, name);
+    key_field_t field;
+    cw_options_t with = {.r = options->r, .strict = options->strict};
+    const cw_get_options_t more = {.size = sizeof more,
+                                   .field = key_field (options, client, key, &field),
+                                   .fields =
+                                       options_given (options, "--fields") ? &got->fields : NULL,
+                                   .times = got->timed,
+                                   .newest = options_given (options, "--newest")};
+    cw_status_t status = cw_get_with (client, key.data, key.size, &with, &more, &got->result);
+    bytes_clear (&key);
+    got->own = (cw_field_t){.values = got->result.values, .count = got->result.count};
+    got->own.counted = cw_count (&got->result, &got->own.sum);
+    cw_times (&got->result, &got->times);
+    return status;
 }
 
 /*  With --json, `json` receives the result. */
 static command_exit_t s_get (const options_t *options, cw_client_t *client, const char *name,
                              json_t **json)
 {
-    bytes_t key = key_find (client, name);
-    key_field_t field;
-    cw_options_t with = {.r = options->r, .strict = options->strict};
-    cw_result_t result = {0};
-    cw_fields_t fields = {0};
-    const cw_get_options_t more = {.size = sizeof more,
-                                   .field = key_field (options, client, key, &field),
-                                   .fields = options_given (options, "--fields") ? &fields : NULL};
-    cw_status_t status = cw_get_with (client, key.data, key.size, &with, &more, &result);
-    bytes_clear (&key);
+    got_t got = {.ascii = options_given (options, "--ascii"),
+                 .raw = options_given (options, "--raw"),
+                 .timed = options_given (options, "--times")};
+    bool all = options_given (options, "--fields");
+    cw_status_t status = s_read (options, client, name, &got);
     command_exit_t exit = COMMAND_ABSENT;
-    if (status == CW_OK && (options->json || options_given (options, "--fields")))
-        exit = COMMAND_DONE;
-    else if (status == CW_OK)
-        exit = s_print (options, name, &result);
+    if (got.result.stale) {
+        command_say ("stale: " DATA_STALE);
+        exit = COMMAND_REFUSED;
+    } else if (status == CW_OK)
+        exit = options->json || all ? COMMAND_DONE : s_print_own (&got, name);
     else if (status != CW_NOT_FOUND)
         exit = command_fail (client, status);
+    else if (cw_has_fields (&got.result))
+        command_say ("not_found: the key \"%s\" has only fields; print them with --fields", name);
     else
         command_say ("not_found: the key \"%s\" has no %s", name,
                      options_given (options, "--field") ? "such field" : "value");
     if (options->json && (status == CW_OK || status == CW_NOT_FOUND))
-        *json = s_json (&result, options_given (options, "--ascii"));
-    if (*json && options_given (options, "--fields"))
-        json_object_set_new (*json, "fields",
-                             s_json_fields (&fields, options_given (options, "--ascii")));
-    else if (options_given (options, "--fields"))
-        s_print_fields (&fields);
-    cw_fields_clear (&fields);
-    cw_result_clear (&result);
+        *json = s_json (&got, all);
+    for (size_t i = 0; i < got.fields.count && !options->json; i++)
+        s_print_part (&got, &got.fields.items[i], got.times.fields[i]);
+    cw_times_clear (&got.times);
+    cw_fields_clear (&got.fields);
+    cw_result_clear (&got.result);
     return exit;
 }
 
@@ -134,6 +174,8 @@ static const char *s_check (const options_t *options)
     bool raw = options_given (options, "--raw"), fields = options_given (options, "--fields");
     if (raw && (options->json || fields))
         return "--raw cannot be used with --json or --fields";
+    if (raw && options_given (options, "--times"))
+        return "--raw cannot be used with --times";
     if (fields && options_given (options, "--field") && !options->json)
         return "--field and --fields can be used together only with --json";
     return NULL;
@@ -170,6 +212,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 static const option_t s_options[] = {
     {"--field", "NAME", "print the value of this field", .filled = true, .once = true},
     {"--fields", .help = "print all fields, each as its name, a tab and its value"},
+    {"--newest", .help = "of siblings, print only the one that was written last"},
+    {"--times", .help = "before each value, print when it was written and when it expires"},
     {"--raw", .help = "print the value without a newline"},
     {"--ascii", .help = "with --json, escape non-ASCII bytes as \\xNN, as 0.3.0 did"},
     {0},

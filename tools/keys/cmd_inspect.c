@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
 #include "tools/cli/command.h"
 #include "tools/cli/key.h"
@@ -75,16 +74,6 @@ static void s_print_summary (const inspect_reply_t *inspected)
     putchar ('\n');
 }
 
-static char *s_time (uint64_t wall_ms)
-{
-    time_t seconds = (time_t) (wall_ms / 1000);
-    struct tm date;
-    char text[32] = "?";
-    if (gmtime_r (&seconds, &date))
-        strftime (text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &date);
-    return memory_string (text);
-}
-
 /*  Whether any replica has the field with this bit. */
 static bool s_any (const inspect_reply_t *inspected, uint64_t figure)
 {
@@ -97,13 +86,16 @@ static bool s_any (const inspect_reply_t *inspected, uint64_t figure)
 static void s_print (const inspect_reply_t *inspected)
 {
     bool ends = s_any (inspected, CODEC_BIT (replica_status, ends));
+    bool key_ends = s_any (inspected, CODEC_BIT (replica_status, key_ends));
     bool counts = s_any (inspected, CODEC_BIT (replica_status, count));
     bool fields = s_any (inspected, CODEC_BIT (replica_status, fields));
-    const char *titles[12] = {">SLOT",  "NODE",    "ROLE",   "REACHABLE",
+    const char *titles[13] = {">SLOT",  "NODE",    "ROLE",   "REACHABLE",
                               "DIGEST", ">VALUES", ">BYTES", "TOMBSTONE"};
     size_t columns = 8;
     if (ends)
         titles[columns++] = "ENDS";
+    if (key_ends)
+        titles[columns++] = "KEY_ENDS";
     if (counts)
         titles[columns++] = ">COUNT";
     if (fields)
@@ -121,8 +113,12 @@ static void s_print (const inspect_reply_t *inspected)
         table_add (&table, s_said (replica->bytes));
         table_add (&table, s_said (replica->tombstone));
         if (ends)
-            table_add (&table, HAS (replica_status, replica, ends) ? s_time (replica->ends)
+            table_add (&table, HAS (replica_status, replica, ends) ? print_time (replica->ends)
                                                                    : memory_string ("never"));
+        if (key_ends)
+            table_add (&table, HAS (replica_status, replica, key_ends)
+                                   ? print_time (replica->key_ends)
+                                   : memory_string (replica->reachable ? "never" : "?"));
         if (counts)
             table_add (&table, HAS (replica_status, replica, count)
                                    ? print_format ("%" PRId64, replica->count)
@@ -162,7 +158,7 @@ const command_t command_inspect = {
     .help = "Each node that stores the key is listed with a digest (a checksum) of its copy. Equal "
             "digests mean equal copies, and `?` means that the node is unreachable. A hint is a "
             "write that one node keeps for another that was down, so its digest may differ. The "
-            "column ENDS shows when the first value expires.",
+            "column ENDS shows when the first value expires, and KEY_ENDS when the whole key does.",
     .example = "  cartwheel inspect cart\n",
     .least = 1,
     .most = 1,

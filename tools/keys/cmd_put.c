@@ -4,26 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "tools/cli/command.h"
+#include "argument.h"
+#include "client/clock.h"
+#include "client/hot_key.h"
 #include "tools/cli/key.h"
 #include "messages/bytes.h"
 #include "messages/limits.h"
-
-/*  --ttl in seconds; 0 if it is missing or invalid. */
-static uint32_t s_ttl (const options_t *options)
-{
-    static const char units[] = "smhd";
-    static const uint32_t seconds[] = {1, 60, 3600, 86400};
-    const char *text = options_text (options, "--ttl");
-    if (!text || *text < '0' || *text > '9')
-        return 0;
-    char *end;
-    unsigned long long number = strtoull (text, &end, 10);
-    const char *unit = *end ? strchr (units, *end) : units;
-    if (!unit || (*end && end[1]) || number > LIMIT_TTL_S / seconds[unit - units])
-        return 0;
-    return (uint32_t) number * seconds[unit - units];
-}
 
 /*  Standard input to its end. -1 after a sentence. */
 static int s_read_input (buffer_t *buffer)
@@ -45,13 +31,14 @@ static int s_read_input (buffer_t *buffer)
 /*  Reads the key's values, and the context that replaces them. A refused read refuses no write. If
  *  too few owners answer, one is asked. If none answers, a `blind` write replaces nothing. */
 static cw_status_t s_read (const options_t *options, cw_client_t *client, bytes_t key,
-                           cw_bytes_t field, cw_result_t *result, bool *blind)
+                           const cw_put_options_t *put, cw_result_t *result, bool *blind)
 {
     cw_options_t with = {.r = options->r, .strict = options->strict};
-    const cw_get_options_t more = {.size = sizeof more, .field = field};
+    const cw_get_options_t more = {
+        .size = sizeof more, .field = put->field, .times = put->keep_ttl};
     cw_status_t status = cw_get_with (client, key.data, key.size, &with, &more, result);
     bool few = status == CW_UNAVAILABLE || status == CW_TIMEOUT;
-    if (!few || options->strict || options->r != 0)
+    if (!few || options->strict || options->r != 0 || put->keep_ttl)
         return status;
     with.r = 1;
     status = cw_get_with (client, key.data, key.size, &with, &more, result);
@@ -66,39 +53,44 @@ static cw_status_t s_read (const options_t *options, cw_client_t *client, bytes_
 static cw_status_t s_replace (const options_t *options, cw_client_t *client, bytes_t value)
 {
     bytes_t key = key_find (client, options->arguments[0]);
-    cw_result_t result = {0};
-    bool blind = false;
     key_field_t room;
-    cw_bytes_t field = key_field (options, client, key, &room);
-    cw_status_t status = s_read (options, client, key, field, &result, &blind);
-    size_t count = result.count;
-    /* What is damaged for good is replaced by any put. */
-    if (status == CW_OK || status == CW_NOT_FOUND || status == CW_INTERNAL) {
-        cw_options_t with = {.w = options->w, .strict = options->strict, .context = result.context};
-        const cw_put_options_t more = {.size = sizeof more, .ttl = s_ttl (options), .field = field};
-        status =
-            cw_put_with (client, key.data, key.size, value.data ? (const void *) value.data : "",
-                         value.size, &with, &more, &result);
-        if (blind && (status == CW_OK || status == CW_UNKNOWN))
-            command_say ("%s could not be read first, so its old values are not replaced: they "
-                         "stay as siblings",
-                         options->arguments[0]);
-        if (status == CW_OK && count > 1)
-            command_say ("%s had %zu siblings; this value replaces all of them",
-                         options->arguments[0], count);
-    }
-    cw_result_clear (&result);
+    const cw_put_options_t more = {.size = sizeof more,
+                                   .ttl = argument_ttl (options_text (options, "--ttl")),
+                                   .field = key_field (options, client, key, &room),
+                                   .keep_ttl = options_given (options, "--keep-ttl")};
+    hot_key_t hot = {.deadline_ms = clock_now_ms () + (uint64_t) options->timeout_ms};
+    cw_result_t seen = {0};
+    cw_status_t status;
+    bool blind = false;
+    do {
+        status = s_read (options, client, key, &more, &seen, &blind);
+        const cw_options_t with = {
+            .w = options->w, .strict = options->strict, .context = seen.context};
+        /* What is damaged for good is replaced by any put. */
+        if (status == CW_OK || status == CW_NOT_FOUND || status == CW_INTERNAL)
+            status = cw_put_with (client, key.data, key.size,
+                                  value.data ? (const void *) value.data : "", value.size, &with,
+                                  &more, NULL);
+    } while (!blind && hot_key_retry (&hot, status, seen.context));
+    if (blind && (status == CW_OK || status == CW_UNKNOWN))
+        command_say ("%s could not be read first, so its old values are not replaced: they "
+                     "stay as siblings",
+                     options->arguments[0]);
+    if (status == CW_OK && seen.count > 1)
+        command_say ("%s had %zu siblings; this value replaces all of them", options->arguments[0],
+                     seen.count);
+    cw_result_clear (&seen);
     bytes_clear (&key);
     return status;
 }
 
 static const char *s_check (const options_t *options)
 {
-    if (options_given (options, "--ttl") && !s_ttl (options))
-        return "--ttl must be a time from 1 second to ten years, such as 1800, 30m, 12h or 7d";
+    if (options_given (options, "--ttl") && options_given (options, "--keep-ttl"))
+        return "--ttl cannot be used with --keep-ttl";
     if (options->count == 1 && !options_given (options, "--field"))
         return "missing VALUE; it is optional only with --field";
-    return NULL;
+    return argument_check_ttl (options);
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
@@ -123,6 +115,7 @@ static const option_t s_options[] = {
     {"--field", "NAME", "set only this field of the key; VALUE is then optional", .filled = true,
      .once = true},
     {"--ttl", "TIME", .help = "expire the value after TIME: seconds, or 30m, 12h, 7d"},
+    {"--keep-ttl", .help = "keep the time at which the key or the value expires"},
     {0},
 };
 
