@@ -8,7 +8,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "client/cartwheel.h"
+#include "client/greeting.h"
 #include "messages/limits.h"
 #include "server.h"
 
@@ -105,4 +105,22 @@ Test (process, a_value_that_is_too_large_stays_here_and_stops_no_other)
     server_stop (server);
     cr_expect_eq (server->count, 2);
     server_destroy (&server);
+}
+
+Test (process, a_close_behind_an_unread_reply_leaves_no_write_in_doubt)
+{
+    server_t *server = server_new (STEPS (STEP_OK));
+    cw_client_t *client = cw_new (server->endpoint, PATIENCE_MS);
+    link_t *link = &client->links[0];
+    cr_assert_eq (cw_put (client, "key", 3, "", 0, NULL, NULL), CW_OK);
+    greeting_send (link);
+    struct pollfd item = {.fd = link_pollfd (link).fd, .events = POLLIN};
+    cr_assert_eq (poll (&item, 1, PATIENCE_MS), 1);
+    server_destroy (&server);
+    item.events = POLLRDHUP;
+    cr_assert_eq (poll (&item, 1, PATIENCE_MS), 1);
+    link->answered_us = 0; /* long ago */
+    cr_expect_eq (cw_put (client, "key", 3, "", 0, &(cw_options_t){.timeout_ms = 100}, NULL),
+                  CW_NO_NODE);
+    cw_destroy (&client);
 }

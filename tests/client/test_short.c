@@ -32,6 +32,41 @@ Test (short, a_set_is_a_put_over_what_was_read)
     server_destroy (&server);
 }
 
+Test (short, a_set_reads_again_after_too_many_siblings)
+{
+    server_t *server = server_new (STEPS (STEP_OK, STEP_TOO_MANY_SIBLINGS, STEP_OK, STEP_OK));
+    cw_client_t *client = cw_new (server->endpoint, PATIENCE_MS);
+    const cw_put_options_t with = {.size = sizeof with, .keep_ttl = true};
+    cr_expect_eq (cw_set_with (client, "key", 3, "milk", 4, NULL, &with, NULL), CW_OK);
+    cw_destroy (&client);
+    server_stop (server);
+    cr_assert_eq (server->count, 4);
+    cr_expect (server->requests[2].times && server->requests[3].keep_ttl);
+    server_destroy (&server);
+}
+
+/*  The structs of release 0.4.0 end with `field` or `fields`. */
+#define SIZE_TO(with, last) (offsetof (__typeof__ (with), last) + sizeof (__typeof__ ((with).last)))
+
+Test (short, nothing_is_read_behind_the_options_of_an_older_program)
+{
+    server_t *server = server_new (STEPS (STEP_OK, STEP_OK, STEP_OK, STEP_OK));
+    cw_client_t *client = cw_new (server->endpoint, PATIENCE_MS);
+    const cw_put_options_t put = {.size = SIZE_TO (put, field), .keep_ttl = true};
+    const cw_get_options_t get = {.size = SIZE_TO (get, fields), .times = true, .newest = true};
+    const cw_call_options_t many = {.size = SIZE_TO (many, fields), .times = true, .amount = 1};
+    cw_call_t call = {.op = CW_GET, .key = {"key", 3}};
+    cr_expect_eq (cw_set_with (client, "key", 3, "milk", 4, NULL, &put, NULL), CW_OK);
+    cr_expect_eq (cw_get_with (client, "key", 3, NULL, &get, &call.result), CW_OK);
+    cr_expect_eq (cw_many_with (client, &call, &many, 1), 0);
+    cw_result_clear (&call.result);
+    cw_destroy (&client);
+    server_stop (server);
+    for (const request_t *request = server->requests; request < server->requests + 4; request++)
+        cr_expect_not (request->times || request->newest || request->keep_ttl);
+    server_destroy (&server);
+}
+
 Test (short, what_cannot_be_read_is_not_replaced)
 {
     server_t *server = server_new (STEPS (STEP_UNAVAILABLE, STEP_UNAVAILABLE));

@@ -55,10 +55,12 @@ typedef struct {
     uint8_t put_id[CW_PUT_ID_BYTES]; /* begins with the job's number, which is its key too */
     unsigned ends;
     uint64_t stored_ms; /* the latest time at which a node stores it; 0: never */
+    uint64_t ticket;    /* with which an add was counted */
 } task_t;
 
 static struct {
     uint64_t seed, now_ms, last_id;
+    uint64_t last_ticket, last_void; /* tickets are numbered from 1 */
     rng_t rng;
     node_t nodes[NODES];
     const node_t *last; /* that was asked */
@@ -153,6 +155,16 @@ static uint64_t s_node_clock (const node_t *node, uint64_t time_ms)
     return time_ms + (uint64_t) (node - s.nodes + 1) * 1000000;
 }
 
+static uint64_t s_ticket (const request_t *request)
+{
+    return bytes_read_number (request->ticket.data, request->ticket.size);
+}
+
+static bool s_is_void (const request_t *request)
+{
+    return s_ticket (request) > 0 && s_ticket (request) <= s.last_void;
+}
+
 static void s_reply (zmtp_t *self, const request_t *request, const char *status, uint64_t read_ms,
                      uint64_t at_ms)
 {
@@ -163,7 +175,18 @@ static void s_reply (zmtp_t *self, const request_t *request, const char *status,
     GIVE (write_reply, &reply, clock, s_node_clock (self->node, read_ms));
     buffer_t buffer;
     buffer_init (&buffer, 1024);
-    cr_assert_eq (codec_encode (&write_reply_schema, &reply, &buffer), 0);
+    uint8_t ticket[8];
+    bytes_write_number (ticket, ++s.last_ticket, sizeof ticket);
+    add_reply_t added = {0};
+    GIVE (add_reply, &added, status, reply.status);
+    GIVE (add_reply, &added, id, reply.id);
+    GIVE (add_reply, &added, clock, reply.clock);
+    GIVE (add_reply, &added, count, 1);
+    GIVE (add_reply, &added, ticket, bytes_view (ticket, sizeof ticket));
+    if (HAS (request, request, amount) && (!strcmp (status, "ok") || s_is_void (request)))
+        cr_assert_eq (codec_encode (&add_reply_schema, &added, &buffer), 0);
+    else
+        cr_assert_eq (codec_encode (&write_reply_schema, &reply, &buffer), 0);
     packet_t **place = &self->replies, *packet = memory_new (1, sizeof *packet);
     while (*place && (*place)->at_ms <= at_ms)
         place = &(*place)->next;
@@ -175,10 +198,10 @@ static void s_serve (zmtp_t *self, const request_t *request)
 {
     node_t *node = self->node;
     task_t *task = &s.tasks[bytes_read_number (request->key.data, 2)];
-    bool write = task->call.op != CW_GET;
+    bool puts = task->call.op == CW_PUT, write = puts || request->amount != 0;
     uint64_t id = bytes_read_number (request->id.data + 2, 8);
     if (id <= s.last_id || task->ends > 0 || write != HAS (request, request, until) ||
-        (write && memcmp (request->put_id.data, task->put_id, CW_PUT_ID_BYTES)))
+        (puts && memcmp (request->put_id.data, task->put_id, CW_PUT_ID_BYTES)))
         cr_assert_fail ("seed %" PRIu64 ": a try has a wrong id, until or put_id, or comes late",
                         s.seed);
     s.last_id = id;
@@ -189,8 +212,14 @@ static void s_serve (zmtp_t *self, const request_t *request)
     uint64_t read_ms = s.now_ms + (act == RECEIVES_LATE ? LATE_MS : 1 + s_random (TRAVEL_MS));
     if (write && s_node_clock (node, read_ms) > request->until)
         act = SHEDS;
-    if (write && act != REFUSES && act != SHEDS)
+    if (s_is_void (request))
+        act = REFUSES;
+    if (write && act != REFUSES && act != SHEDS) {
+        if (!puts && (!s_ticket (request) || (task->ticket && task->ticket != s_ticket (request))))
+            cr_assert_fail ("seed %" PRIu64 ": an add can count twice", s.seed);
+        task->ticket = s_ticket (request);
         task->stored_ms = MAX (task->stored_ms, read_ms);
+    }
     const char *status = act == REFUSES  ? "unavailable"
                          : act == SHEDS  ? "overloaded"
                          : act != DOUBTS ? "ok"
@@ -259,6 +288,8 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
 {
     (void) argument;
     data_request_init (prepared, &((task_t *) job)->call);
+    if (((task_t *) job)->call.op == CW_ADD)
+        data_request_add_options (prepared, &(cw_call_options_t){.amount = 1});
     prepared->call.schema = NULL;
 }
 
@@ -298,7 +329,8 @@ static void s_judge (task_t *task, const dispatch_outcome_t *outcome)
     task->call.status = outcome->status;
     cr_assert_eq (task->ends++, 0, "seed %" PRIu64 "", s.seed);
     if (outcome->status == CW_OK)
-        cr_assert (bytes_equal (outcome->context, bytes_view (task->put_id, 2)) &&
+        cr_assert ((task->call.op == CW_ADD ||
+                    bytes_equal (outcome->context, bytes_view (task->put_id, 2))) &&
                        (task->call.op == CW_GET || task->stored_ms > 0),
                    "seed %" PRIu64 ": the reply is another job's", s.seed);
     else if (outcome->status == CW_UNKNOWN)
@@ -350,7 +382,9 @@ Test (dispatcher, each_job_ends_once_in_time_and_with_a_true_status)
                 *node = (node_t){.dead = s_random (3) == 0,
                                  .acts[1] = s_random (2) ? SERVES : (act_t) s_random (ACTS),
                                  .percent = (unsigned) s_random (30)};
-            s_start (i, s_random (2) ? CW_GET : CW_PUT);
+            if (s_random (20) == 0)
+                s.last_void = s.last_ticket;
+            s_start (i, s_random (3) == 0 ? CW_ADD : s_random (2) ? CW_GET : CW_PUT);
             s_run (s.now_ms + (s_random (4) ? 0 : s_random (200)));
         }
         bool batch = s_users[seed % 3].batch;
@@ -365,6 +399,24 @@ Test (dispatcher, each_job_ends_once_in_time_and_with_a_true_status)
     }
     cr_assert (seen[CW_OK] && seen[CW_UNKNOWN] && seen[CW_TIMEOUT] && seen[CW_NO_NODE] &&
                seen[CW_UNAVAILABLE] && seen[CW_OVERLOADED]);
+}
+
+Test (dispatcher, an_add_uses_the_last_ticket_and_replaces_a_void_one)
+{
+    static const unsigned requests[] = {2, 1, 3};
+    for (uint64_t seed = 0; seed < 3; seed++) {
+        s_begin (seed, "a", s_users[seed]);
+        for (size_t i = 0; i < 3; i++) {
+            s.tasks[0] = (task_t){0};
+            s.nodes[0].asked = 0;
+            s.last_void = i == 2 ? s.last_ticket : 0;
+            s_start (0, CW_ADD);
+            s_run (UINT64_MAX);
+            cr_assert_eq (s.tasks[0].call.status, CW_OK);
+            cr_assert_eq (s.nodes[0].asked, requests[i]);
+        }
+        s_end ();
+    }
 }
 
 Test (dispatcher, no_job_fails_while_only_one_node_does)
