@@ -25,6 +25,7 @@ libclient_a_SOURCES = \
 	%D%/result.c \
 	%D%/route.c %D%/route.h \
 	%D%/short.c \
+	%D%/single.c %D%/single.h \
 	%D%/ticket_cache.c %D%/ticket_cache.h \
 	%D%/ticket_holder.c %D%/ticket_holder.h \
 	%D%/update.c \

@@ -489,7 +489,7 @@ size_t cw_many (cw_client_t *self, cw_call_t *calls, size_t count);
 typedef struct {
     size_t size;
     uint32_t ttl;               /* put: of the value; add, write, expire: of the key */
-    cw_bytes_t field;           /* the field to read, write or delete; empty: as in a single call */
+    cw_bytes_t field;           /* empty: as in a single call */
     cw_fields_t *fields;        /* get: as in cw_get_options_t; each call needs its own */
     bool times, newest;         /* get */
     bool keep_ttl;              /* put, write */

@@ -1,7 +1,6 @@
 /*  counter.c - see counter.h. */
 #include "counter.h"
 
-#include <assert.h>
 #include <poll.h>
 
 #include "ticket_cache.h"
@@ -121,26 +120,5 @@ cw_status_t counter_run (cw_client_t *client, data_request_t *prepared)
     if (status == CW_OK)
         ticket_cache_keep (client, key, &adding.ticket);
     bytes_clear (&adding.ticket);
-    return status;
-}
-
-cw_status_t cw_add (cw_client_t *self, const void *key, size_t key_size, int64_t amount,
-                    const cw_options_t *options, int64_t *count)
-{
-    return cw_add_with (self, key, key_size, amount, options, NULL, count);
-}
-
-cw_status_t cw_add_with (cw_client_t *self, const void *key, size_t key_size, int64_t amount,
-                         const cw_options_t *options, const cw_add_options_t *with, int64_t *count)
-{
-    assert (self && key);
-    cw_call_options_t more = {.amount = amount, .ttl = DATA_HAS_MEMBER (with, ttl) ? with->ttl : 0};
-    if (DATA_HAS_MEMBER (with, field))
-        more.field = with->field;
-    cw_result_t result = {0};
-    cw_status_t status = data_run (self, data_call (CW_ADD, key, key_size, options), more, &result);
-    if (count)
-        cw_count (&result, count);
-    cw_result_clear (&result);
     return status;
 }

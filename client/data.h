@@ -28,18 +28,10 @@ void data_request_add_options (data_request_t *self, const cw_call_options_t *mo
 /*  Whether a call of this op needs a put_id. */
 bool data_has_put_id (cw_op_t op);
 
-/*  `options` may be NULL. */
-cw_call_t data_call (cw_op_t op, const void *key, size_t key_size, const cw_options_t *options);
-/*  Checks and runs one call of any op. `result` may be NULL. */
-cw_status_t data_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
-                      cw_result_t *result);
-
 /*  Whether the caller's struct has a member. The program may be older than this library. */
 #define DATA_HAS_MEMBER(with, member) \
     ((with) && (with)->size >= offsetof (__typeof__ (*(with)), member) + sizeof (with)->member)
 
-/*  The options of a put, which may be NULL, as those of a call. */
-cw_call_options_t data_put_options (const cw_put_options_t *with);
 /*  Sets the client's error for a get that has found no value. */
 void data_say_missing (cw_client_t *client, bool has_fields);
 /*  Fails a delete over a stale read, which would leave fields and report success. */

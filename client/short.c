@@ -4,7 +4,7 @@
  *  writes in between survives, so no acknowledged write is lost (docs/consistency.md, Set and
  *  remove).
  */
-#include "data.h"
+#include "single.h"
 
 #include <assert.h>
 
@@ -73,7 +73,7 @@ static cw_status_t s_replace (cw_client_t *self, cw_call_t call, cw_call_options
         if (deletes && seen.stale)
             status = data_refuse_stale (self);
         if (status == CW_OK || status == CW_NOT_FOUND)
-            status = data_run (self, call, more, result);
+            status = single_run (self, call, more, result);
         else
             data_conclude (NULL, result, NULL);
     } while (hot_key_retry (&hot, status, seen.context));
@@ -87,9 +87,9 @@ cw_status_t cw_set_with (cw_client_t *self, const void *key, size_t key_size, co
                          const cw_put_options_t *with, cw_result_t *result)
 {
     assert (self && key && (value || value_size == 0));
-    cw_call_t call = data_call (CW_PUT, key, key_size, options);
+    cw_call_t call = single_call (CW_PUT, key, key_size, options);
     call.value = (cw_bytes_t){value, value_size};
-    return s_replace (self, call, data_put_options (with), result);
+    return s_replace (self, call, single_put_options (with), result);
 }
 
 cw_status_t cw_set_fields (cw_client_t *self, const void *key, size_t key_size,
@@ -97,7 +97,7 @@ cw_status_t cw_set_fields (cw_client_t *self, const void *key, size_t key_size,
                            const cw_write_options_t *with, cw_result_t *result)
 {
     assert (self && key);
-    return s_replace (self, data_call (CW_WRITE, key, key_size, options),
+    return s_replace (self, single_call (CW_WRITE, key, key_size, options),
                       write_options (changes, count, with), result);
 }
 

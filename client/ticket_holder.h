@@ -16,7 +16,7 @@ typedef struct {
 /*  Gives the request its ticket, or turns it into a fetch. The first ticket may be a cached one. */
 void ticket_holder_prepare (ticket_holder_t *self, cw_client_t *client, data_request_t *prepared);
 
-/*  Takes the status and the ticket of the reply to that request. `doubtful`: an earlier try may have
+/*  Takes the status and the ticket of the reply to that request. `doubtful`: a former try may have
  *  counted. Returns whether the job goes on at once, and the node has not failed. */
 bool ticket_holder_take (ticket_holder_t *self, cw_client_t *client, data_request_t *prepared,
                          cw_status_t status, bytes_t ticket, bool doubtful);

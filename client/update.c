@@ -4,7 +4,7 @@
  *  So the update reads again, and merges while there are siblings. If all writers merge alike, they
  *  reach equal values, which count as one.
  */
-#include "data.h"
+#include "single.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -46,7 +46,7 @@ static cw_status_t s_read (update_t *self)
     cw_options_t options = self->options;
     if (self->rounds)
         options.floor = self->wrote.context;
-    const cw_call_options_t put = data_put_options (self->with);
+    const cw_call_options_t put = single_put_options (self->with);
     const cw_get_options_t with = {.size = sizeof with, .field = put.field, .times = put.keep_ttl};
     return cw_get_with (self->client, self->key, self->key_size, &options, &with, &self->seen);
 }
@@ -58,7 +58,7 @@ static bool s_merge (update_t *self, cw_bytes_t *merged)
     const cw_result_t *seen = &self->seen;
     *merged = (cw_bytes_t){0};
     bool wanted = self->merge (self->argument, seen->values, seen->count, merged) == 0;
-    if (wanted && !data_put_options (self->with).ttl && seen->count == 1 &&
+    if (wanted && !single_put_options (self->with).ttl && seen->count == 1 &&
         seen->values[0].size == merged->size)
         wanted = merged->size && memcmp (merged->data, seen->values[0].data, merged->size) != 0;
     if (!wanted)

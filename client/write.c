@@ -61,12 +61,3 @@ cw_call_options_t write_options (const cw_change_t *changes, size_t count,
                                .persist = DATA_HAS_MEMBER (with, persist) && with->persist,
                                .keep_ttl = DATA_HAS_MEMBER (with, keep_ttl) && with->keep_ttl};
 }
-
-cw_status_t cw_write (cw_client_t *self, const void *key, size_t key_size,
-                      const cw_change_t *changes, size_t count, const cw_options_t *options,
-                      const cw_write_options_t *with, cw_result_t *result)
-{
-    assert (self && key);
-    return data_run (self, data_call (CW_WRITE, key, key_size, options),
-                     write_options (changes, count, with), result);
-}

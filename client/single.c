@@ -1,0 +1,175 @@
+/*  single.c - see single.h. */
+#include "single.h"
+
+#include <assert.h>
+#include <stdlib.h>
+
+#include "counter.h"
+#include "write.h"
+
+cw_status_t single_run (cw_client_t *self, cw_call_t what, cw_call_options_t more,
+                        cw_result_t *result)
+{
+    uint8_t drawn[CW_PUT_ID_BYTES];
+    data_request_t prepared = {0};
+    change_list_t changes = {0};
+    cw_status_t status = data_check (self, &what);
+    if (status == CW_OK)
+        status = data_check_options (self, what.op, &more);
+    if (status == CW_OK && what.op == CW_WRITE)
+        status = write_convert (self, &more, &changes);
+    if (status == CW_OK) {
+        if (data_has_put_id (what.op) && !what.options.put_id) {
+            cw_put_id (drawn);
+            what.options.put_id = drawn;
+        }
+        data_request_init (&prepared, &what);
+        data_request_add_options (&prepared, &more);
+        if (what.op == CW_WRITE)
+            GIVE (request, &prepared.call.request, changes, changes);
+        status = counter_needs_ticket (&prepared.call.request) || what.op == CW_ADD
+                     ? counter_run (self, &prepared)
+                     : call_run (self, &prepared.call, prepared.check);
+    }
+    free (changes.items);
+    if (status == CW_NOT_FOUND && what.op == CW_GET && prepared.reply.got.has_fields)
+        data_say_missing (self, true);
+    /* Cleared this late because the options may point into the result. */
+    data_conclude (prepared.call.frame.data ? &prepared : NULL, result, more.fields);
+    return status;
+}
+
+cw_call_t single_call (cw_op_t op, const void *key, size_t key_size, const cw_options_t *options)
+{
+    cw_call_t call = {.op = op, .key = {key, key_size}};
+    if (options)
+        call.options = *options;
+    return call;
+}
+
+cw_status_t cw_get (cw_client_t *self, const void *key, size_t key_size,
+                    const cw_options_t *options, cw_result_t *result)
+{
+    return cw_get_with (self, key, key_size, options, NULL, result);
+}
+
+static cw_call_options_t s_get_options (const cw_get_options_t *with)
+{
+    return (cw_call_options_t){.field =
+                                   DATA_HAS_MEMBER (with, field) ? with->field : (cw_bytes_t){0},
+                               .fields = DATA_HAS_MEMBER (with, fields) ? with->fields : NULL,
+                               .times = DATA_HAS_MEMBER (with, times) && with->times,
+                               .newest = DATA_HAS_MEMBER (with, newest) && with->newest};
+}
+
+cw_status_t cw_get_with (cw_client_t *self, const void *key, size_t key_size,
+                         const cw_options_t *options, const cw_get_options_t *with,
+                         cw_result_t *result)
+{
+    assert (self && key && result);
+    return single_run (self, single_call (CW_GET, key, key_size, options), s_get_options (with),
+                       result);
+}
+
+cw_status_t cw_put (cw_client_t *self, const void *key, size_t key_size, const void *value,
+                    size_t value_size, const cw_options_t *options, cw_result_t *result)
+{
+    return cw_put_with (self, key, key_size, value, value_size, options, NULL, result);
+}
+
+cw_call_options_t single_put_options (const cw_put_options_t *with)
+{
+    return (cw_call_options_t){.ttl = DATA_HAS_MEMBER (with, ttl) ? with->ttl : 0,
+                               .field =
+                                   DATA_HAS_MEMBER (with, field) ? with->field : (cw_bytes_t){0},
+                               .keep_ttl = DATA_HAS_MEMBER (with, keep_ttl) && with->keep_ttl};
+}
+
+cw_status_t cw_put_with (cw_client_t *self, const void *key, size_t key_size, const void *value,
+                         size_t value_size, const cw_options_t *options,
+                         const cw_put_options_t *with, cw_result_t *result)
+{
+    assert (self && key && (value || value_size == 0));
+    cw_call_t call = single_call (CW_PUT, key, key_size, options);
+    call.value = (cw_bytes_t){value, value_size};
+    return single_run (self, call, single_put_options (with), result);
+}
+
+cw_status_t cw_delete (cw_client_t *self, const void *key, size_t key_size,
+                       const cw_options_t *options, cw_result_t *result)
+{
+    return cw_delete_with (self, key, key_size, options, NULL, result);
+}
+
+cw_status_t cw_delete_with (cw_client_t *self, const void *key, size_t key_size,
+                            const cw_options_t *options, const cw_delete_options_t *with,
+                            cw_result_t *result)
+{
+    assert (self && key);
+    cw_call_options_t more = {0};
+    if (DATA_HAS_MEMBER (with, field))
+        more.field = with->field;
+    return single_run (self, single_call (CW_DELETE, key, key_size, options), more, result);
+}
+
+cw_status_t cw_expire (cw_client_t *self, const void *key, size_t key_size, uint32_t seconds,
+                       const cw_options_t *options)
+{
+    assert (self && key);
+    return single_run (self, single_call (CW_EXPIRE, key, key_size, options),
+                       (cw_call_options_t){.ttl = seconds}, NULL);
+}
+
+cw_status_t cw_persist (cw_client_t *self, const void *key, size_t key_size,
+                        const cw_options_t *options)
+{
+    assert (self && key);
+    return single_run (self, single_call (CW_PERSIST, key, key_size, options),
+                       (cw_call_options_t){0}, NULL);
+}
+
+cw_status_t cw_ttl (cw_client_t *self, const void *key, size_t key_size,
+                    const cw_options_t *options, const cw_get_options_t *with, uint32_t *seconds)
+{
+    assert (self && key && seconds);
+    cw_result_t result = {0};
+    cw_times_t times = {0};
+    cw_status_t status = single_run (self, single_call (CW_TTL, key, key_size, options),
+                                     s_get_options (with), &result);
+    cw_times (&result, &times);
+    *seconds = (uint32_t) ((times.ttl_ms + 999) / 1000);
+    cw_times_clear (&times);
+    cw_result_clear (&result);
+    return status;
+}
+
+cw_status_t cw_add (cw_client_t *self, const void *key, size_t key_size, int64_t amount,
+                    const cw_options_t *options, int64_t *count)
+{
+    return cw_add_with (self, key, key_size, amount, options, NULL, count);
+}
+
+cw_status_t cw_add_with (cw_client_t *self, const void *key, size_t key_size, int64_t amount,
+                         const cw_options_t *options, const cw_add_options_t *with, int64_t *count)
+{
+    assert (self && key);
+    cw_call_options_t more = {.amount = amount, .ttl = DATA_HAS_MEMBER (with, ttl) ? with->ttl : 0};
+    if (DATA_HAS_MEMBER (with, field))
+        more.field = with->field;
+    cw_result_t result = {0};
+    cw_status_t status =
+        single_run (self, single_call (CW_ADD, key, key_size, options), more, &result);
+    if (count)
+        cw_count (&result, count);
+    cw_result_clear (&result);
+    return status;
+}
+
+cw_status_t cw_write (cw_client_t *self, const void *key, size_t key_size,
+                      const cw_change_t *changes, size_t count, const cw_options_t *options,
+                      const cw_write_options_t *with, cw_result_t *result)
+{
+    assert (self && key);
+    return single_run (self, single_call (CW_WRITE, key, key_size, options),
+                       write_options (changes, count, with), result);
+}
