@@ -62,6 +62,8 @@ EXTRA_DIST += \
 	%D%/python/backend.py \
 	%D%/python/cartwheel/__init__.py \
 	%D%/python/cartwheel/arguments.py \
+	%D%/python/cartwheel/async_client.py \
+	%D%/python/cartwheel/base.py \
 	%D%/python/cartwheel/calls.py \
 	%D%/python/cartwheel/certificate.py \
 	%D%/python/cartwheel/client.py \

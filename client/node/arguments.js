@@ -24,20 +24,30 @@ const COMMON = ["timeout", "strict", "explain"];
 /*  The options of each call, as in index.d.ts. Those of `ask` are fields, which the node checks. */
 const OPTIONS = {
   Client: ["timeout", "direct", "certificate", "serverKeys", "logger"],
-  get: ["field", "fields", "floor", "r", ...COMMON],
-  put: ["context", "field", "ttl", "putId", "w", ...COMMON],
+  get: ["field", "fields", "times", "newest", "bigint", "floor", "r", ...COMMON],
+  put: ["context", "field", "ttl", "keepTtl", "putId", "w", ...COMMON],
   delete: ["field", "putId", "w", ...COMMON],
-  set: ["field", "ttl", "putId", "r", "w", ...COMMON],
+  set: ["field", "ttl", "keepTtl", "putId", "r", "w", ...COMMON],
   remove: ["field", "putId", "r", "w", ...COMMON],
   exists: ["field", "floor", "r", ...COMMON],
-  update: ["field", "fields", "ttl", "floor", "putId", "r", "w", ...COMMON],
-  add: ["field", "w", "timeout", "strict"],
-  getFields: ["floor", "r", ...COMMON],
+  update: ["field", "fields", "ttl", "keepTtl", "floor", "putId", "r", "w", ...COMMON],
+  add: ["field", "ttl", "bigint", "w", "timeout", "strict"],
+  write: ["context", "ttl", "persist", "keepTtl", "bigint", "putId", "w", ...COMMON],
+  expire: ["w", "timeout", "strict"],
+  persist: ["w", "timeout", "strict"],
+  ttl: ["field", "r", "timeout", "strict"],
+  getFields: ["newest", "floor", "r", ...COMMON],
   setFields: ["ttl", "floor", "r", "w", ...COMMON],
   members: ["floor", "r", ...COMMON],
   addMembers: ["ttl", "w", ...COMMON],
+  removeFields: ["r", "w", ...COMMON],
+  removeMembers: ["r", "w", ...COMMON],
   keys: ["timeout"],
 };
+/*  What each change of a `write` has beside its op. */
+const CHANGES = new Map([
+  ["put", ["field", "value", "ttl"]], ["delete", ["field"]], ["add", ["field", "amount"]],
+]);
 
 const isGiven = (value) => value !== undefined && value !== null;
 
@@ -139,6 +149,9 @@ const FIELDS = {
   context: ["context", contextOf], floor: ["floor", contextOf], putId: ["put_id", putIdOf],
   r: ["r", countOf], w: ["w", countOf], strict: ["strict", flagOf], explain: ["explain", flagOf],
   ttl: ["ttl", countOf], field: ["field", bytesOf], fields: ["fields", flagOf],
+  times: ["times", flagOf], newest: ["newest", flagOf], keepTtl: ["keep_ttl", flagOf],
+  persist: ["persist", flagOf], amount: ["amount", countOf],
+  value: ["value", (_, given) => valueOf(given)],
 };
 
 /*  Builds the request for an op on a key, with the `named` options that were given. */
@@ -150,27 +163,64 @@ function request (op, key, options, named) {
     const [field, check] = FIELDS[name];
     found[field] = check(name, given);
   }
+  if (named.includes("putId")) found.put_id ??= randomBytes(PUT_ID_BYTES);
   return found;
 }
 
-export const getRequest = (key, options) => request("get", key, options, ["floor", "r", "field", "fields"]);
+/*  The function that converts the counts of a reply. */
+export const countTypeOf = ({ bigint }) => (flagOf("bigint", bigint ?? false) ? BigInt : Number);
+
+export const getRequest = (key, options) =>
+  request("get", key, options, ["floor", "r", "field", "fields", "times", "newest"]);
+
+export const ttlRequest = (key, options) => request("ttl", key, options, ["r", "field"]);
+
+export const persistRequest = (key, options) => request("persist", key, options, ["putId", "w"]);
+
+export const expireRequest = (key, seconds, options) =>
+  ({ ...request("expire", key, options, ["putId", "w"]), ttl: countOf("seconds", seconds) });
 
 /*  The protocol requires a context in a delete; an empty one covers nothing. */
 export function deleteRequest (key, context, options) {
   const found = request("delete", key, options, ["putId", "w", "field"]);
-  found.put_id ??= randomBytes(PUT_ID_BYTES);
   return { ...found, context: contextOf("context", context) };
 }
 
 export function putRequest (key, value, options) {
-  const found = request("put", key, options, ["context", "putId", "w", "ttl", "field"]);
-  found.put_id ??= randomBytes(PUT_ID_BYTES);
+  const found = request("put", key, options, ["context", "putId", "w", "ttl", "keepTtl", "field"]);
   found.value = valueOf(value);
   return found;
 }
 
 export function addRequest (key, amount, options) {
-  return { ...request("add", key, options, ["w", "field"]), amount: countOf("amount", amount) };
+  const found = request("add", key, options, ["w", "field", "ttl"]);
+  return { ...found, amount: countOf("amount", amount) };
+}
+
+/*  Asks for a ticket for an add or a `write`, and changes nothing. */
+export const ticketRequest = ({ key, field, w, strict }) => addRequest(key, 0, { field, w, strict });
+
+function changeOf (change) {
+  const known = CHANGES.get(change?.op);
+  if (!known) refuse("changes", "each has the op \"put\", \"delete\" or \"add\"", change);
+  const found = { op: change.op };
+  for (const name in change) {
+    if (name === "op" || !isGiven(change[name])) continue;
+    if (!known.includes(name)) refuse("changes", `${change.op} has ${known.join(", ")}`, name);
+    found[name] = FIELDS[name][1](name, change[name]);
+  }
+  if (found.op === "put") found.value ??= valueOf(change.value);
+  return found;
+}
+
+export function writeRequest (key, changes, options) {
+  if (!Array.isArray(changes)) refuse("changes", "an array", changes);
+  const named = ["context", "putId", "w", "ttl", "persist", "keepTtl"];
+  const found = { ...request("write", key, options, named), changes: Array.from(changes, changeOf) };
+  if (isGiven(options.putId) && changes.some(({ op }) => op === "add")) {
+    throw new CartwheelError("bad_request", "putId: a write with an add cannot be repeated");
+  }
+  return found;
 }
 
 /*  Builds the request for any op. Only the node validates its fields. */

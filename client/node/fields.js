@@ -1,34 +1,70 @@
-/*  fields.js - converts a Map or a Set to the fields of a key, and fields to a Map. */
+/*  fields.js - converts a Map or a Set to changes of a key's fields, and fields to a Map. */
 // @ts-check
-import { bytesOf, refuse, valueOf } from "./arguments.js";
-import { CartwheelError } from "./error.js";
+import { bytesOf, refuse, valueOf, writeRequest } from "./arguments.js";
+import { CartwheelError, OVERSIZED, UNSUPPORTED } from "./error.js";
 
 /** @typedef {import("./index.js").Bytes} Bytes */
-/** @typedef {{ field: Buffer, value: Buffer }} Write */
+/** @typedef {import("./index.js").Change} Change */
 
 const NAME_BYTES = 255;
+const CHANGES = 4096; // of one write
 
-/** @type {(name: unknown, value: unknown) => Write} */
-function writeOf (name, value) {
+/** Checks a field's name. Returns it with a character for each byte, so that a Map finds it.
+ *  @type {(name: unknown) => string} */
+function idOf (name) {
   const field = bytesOf("field", name);
-  if (field.length >= 1 && field.length <= NAME_BYTES) return { field, value: valueOf(value) };
+  if (field.length >= 1 && field.length <= NAME_BYTES) return field.toString("latin1");
   throw new CartwheelError(field.length > 0 ? "too_large" : "bad_request",
     `field: it has 1 to ${NAME_BYTES} bytes, not ${field.length}`);
 }
 
-/** @type {(fields: ReadonlyMap<Bytes, Bytes> | Record<string, Bytes>) => Write[]} */
-export function writesOfMap (fields) {
+/** @type {(argument: string, names: ReadonlySet<Bytes> | readonly Bytes[]) => Set<string>} */
+export function idsOf (argument, names) {
+  const fits = names instanceof Set || Array.isArray(names);
+  if (!fits) refuse(argument, "a Set or an array", names);
+  return new Set([...names].map(idOf));
+}
+
+/** @type {(id: string, value: Bytes, ttl: number | false) => Change} */
+const putOf = (id, value, ttl) => ({
+  op: "put", field: Buffer.from(id, "latin1"), value: valueOf(value), ...ttl !== false && { ttl },
+});
+
+/** @type {(fields: ReadonlyMap<Bytes, Bytes> | Record<string, Bytes>, ttl: number) => Change[]} */
+export function putsOfMap (fields, ttl) {
   const plain = Object.prototype.toString.call(fields) === "[object Object]";
   if (!(fields instanceof Map) && !plain) refuse("fields", "a Map or an object", fields);
   const pairs = fields instanceof Map ? [...fields] : Object.entries(fields);
-  return pairs.map(([name, value]) => writeOf(name, value));
+  const values = new Map(pairs.map(([name, value]) => [idOf(name), value]));
+  return [...values].map(([id, value]) => putOf(id, value, ttl));
 }
 
-/** @type {(members: ReadonlySet<Bytes> | readonly Bytes[]) => Write[]} */
-export function writesOfSet (members) {
-  const fits = members instanceof Set || Array.isArray(members);
-  if (!fits) refuse("members", "a Set or an array", members);
-  return [...members].map((name) => writeOf(name, ""));
+/** @type {(members: ReadonlySet<Bytes> | readonly Bytes[], ttl: number) => Change[]} */
+export const putsOfSet = (members, ttl) =>
+  [...idsOf("members", members)].map((id) => putOf(id, "", ttl));
+
+/** Deletes of those of the fields that the answer has.
+ *  @type {(ids: Set<string>, answer: import("./index.js").Answer) => Change[]} */
+export const deletesOf = (ids, { fields }) =>
+  [...fields.keys()].filter((name) => ids.has(idOf(name))).map((field) => ({ op: "delete", field }));
+
+/** Sends the changes as one `write`, and removes them from the array as they are stored. They take
+ *  several requests if one message cannot hold them, or if a member runs 0.4.0.
+ *  @type {(key: Bytes, changes: Change[], options: object,
+ *    send: (request: object) => Promise<unknown>) => Promise<void>} */
+export async function drain (key, changes, options, send) {
+  for (let most = CHANGES; changes.length > 0;) {
+    const { changes: part, ...common } = writeRequest(key, changes.slice(0, most), options);
+    try {
+      await send(part.length > 1 ? { ...common, changes: part } : { ...common, ...part[0] });
+      changes.splice(0, most);
+    } catch (error) {
+      const { message } = /** @type {Error} */ (error);
+      const older = message.includes(UNSUPPORTED) || message.startsWith("op: ");
+      if (part.length === 1 || !(older || message.includes(OVERSIZED))) throw error;
+      most = older ? 1 : Math.ceil(part.length / 2);
+    }
+  }
 }
 
 /** @type {(answer: import("./index.js").Answer) => Map<string | Buffer, Buffer>} */
@@ -37,7 +73,8 @@ export function mapOf ({ fields }) {
   for (const [name, values] of fields) {
     if (values.length > 1) {
       throw new CartwheelError("conflict", `the field ${JSON.stringify(`${name}`)} has ` +
-        `${values.length} values: \`update\` with \`field\` merges them, and \`get\` shows them all`);
+        `${values.length} values: \`newest\` picks one, \`update\` with \`field\` merges them, ` +
+        "and `get` shows them all");
     }
     if (values.length === 1) map.set(name, values[0]);
   }

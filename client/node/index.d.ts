@@ -10,7 +10,7 @@
  *  `put` replaces only the versions that its `context` covers. Other values remain as siblings
  *  until the application merges them, so no write is lost. `set` reads first and replaces what it
  *  read. docs/protocol.md and docs/consistency.md have the store's promises. Times are in
- *  milliseconds, except for `ttl`.
+ *  milliseconds, except for `ttl` and `expire`.
  */
 /// <reference types="node" />
 
@@ -20,7 +20,14 @@ export type Bytes = string | Uint8Array;
 /** A number, a BigInt, or numeric text such as a value of process.env. */
 export type Numeric = number | bigint | string;
 
-export interface Reply {
+/** When a value was written, and when it ends, in ms since 1970. */
+export interface Times {
+  written: number;
+  /** By its own `ttl` or with its key. Absent if it never ends. */
+  ends?: number;
+}
+
+export interface Reply<Count = number> {
   /** All live siblings; empty if the key has no value. If there are several, merge them and put the
    *  result with `context`. */
   values: Buffer[];
@@ -28,22 +35,30 @@ export interface Reply {
   context: Buffer;
   /** For a write: the number of nodes that acknowledged it. */
   acks: number;
-  /** For a get with a floor: the reply does not cover the floor. */
+  /** For a get: the reply does not cover its `floor`, or may lack fields. */
   stale: boolean;
   /** For a get: the key's count, if it has one. */
-  count?: number;
+  count?: Count;
+  /** For a get with `times`: those of each value. */
+  times?: Times[];
+  /** For a get with `times`: when all that was asked for has ended, if it ends. */
+  ends?: number;
+  /** For a plain get that found nothing: true if the key has fields. */
+  hasFields?: boolean;
   /** With the option `explain`: what each replica did. */
   explain?: Array<Record<string, unknown>>;
 }
 
 /** The siblings of a field; usually one. */
 export interface FieldValues extends Array<Buffer> {
+  /** For a get with `times`: those of each sibling. */
+  times?: Times[];
   /** The only value, or null if there is none. Throws if there are several. */
   readonly value: Buffer | null;
 }
 
 /** A reply with convenience accessors. */
-export interface Answer extends Reply {
+export interface Answer<Count = number> extends Reply<Count> {
   /** The only value, or null if there is none. Throws a CartwheelError with the status `conflict`
    *  if there are several. */
   readonly value: Buffer | null;
@@ -53,7 +68,7 @@ export interface Answer extends Reply {
    *  it is not UTF-8. */
   readonly fields: Map<string | Buffer, FieldValues>;
   /** For a get with `fields`: the counts of the fields that have one. */
-  readonly counts: Map<string | Buffer, number>;
+  readonly counts: Map<string | Buffer, Count>;
 }
 
 export interface Options {
@@ -72,9 +87,21 @@ export interface FieldOptions {
   field?: Bytes;
 }
 
+/** A number is exact up to 2^53, and a larger count is rounded. With this option, each count of the
+ *  reply is an exact BigInt. */
+export interface Exact {
+  bigint: true;
+}
+
 export interface GetOptions extends Options, FieldOptions {
-  /** Also reads all fields. The reply has them in `fields`, and its context covers them. */
+  /** Also reads all fields. The reply has them in `fields`, and its context covers them. If no
+   *  owner answers, it is `stale`. */
   fields?: boolean;
+  /** Of several siblings, the reply has only the one that was written last. Its context covers them
+   *  all. */
+  newest?: boolean;
+  /** The reply and each field have `times`. */
+  times?: boolean;
   /** A context from an earlier reply about this key. A reply that does not cover it is `stale`. */
   floor?: Uint8Array;
   /** Replicas that must reply. The default is the cluster's. */
@@ -90,6 +117,7 @@ export interface RemoveOptions extends Options, FieldOptions {
 export interface SetOptions extends RemoveOptions {
   /** As for a put. */
   ttl?: number;
+  keepTtl?: boolean;
 }
 
 export interface DeleteOptions extends Options, FieldOptions {
@@ -103,8 +131,34 @@ export interface PutOptions extends DeleteOptions {
   /** From the reply that the write is based on. The put replaces exactly the versions that it
    *  covers: none without a context. */
   context?: Uint8Array;
-  /** Seconds until the value expires: 1 to 315360000. By default it never expires. */
+  /** Seconds until the value expires: 1 to 315360000. By default it never expires. To renew it, use
+   *  `expire`. */
   ttl?: number;
+  /** The value ends when the present one does. Take the context from a get with `times`: the end
+   *  then holds even if the key has gone meanwhile. */
+  keepTtl?: boolean;
+}
+
+export interface ExpireOptions extends Omit<Options, "explain"> {
+  w?: Numeric;
+}
+
+export interface AddOptions extends ExpireOptions, FieldOptions {
+  /** Sets the end of the whole key in the same write, as `expire` does. */
+  ttl?: number;
+}
+
+/** A change of a `write`, with the arguments of the call of that name. */
+export type Change =
+  | { op: "put"; field?: Bytes; value: Bytes; ttl?: number }
+  | { op: "delete"; field?: Bytes }
+  | { op: "add"; field?: Bytes; amount?: Numeric };
+
+export interface WriteOptions extends Omit<PutOptions, "field"> {
+  /** Sets the end of the whole key, as `expire` does. */
+  ttl?: number;
+  /** Removes that end. */
+  persist?: boolean;
 }
 
 /** A client's counters since its creation. */
@@ -171,30 +225,56 @@ export class Client {
 
   /** Whether the key has a value, a field or a count. With `field`, checks only that field. It
    *  costs a `get` of the same data. */
-  exists (key: Bytes, options?: Omit<GetOptions, "fields">): Promise<boolean>;
+  exists (key: Bytes, options?: Omit<GetOptions, "fields" | "newest" | "times">): Promise<boolean>;
 
   /** The value of each field of a key, by name as in `Answer.fields`. Rejects with `conflict` if a
-   *  field has several values. Use `get` with `fields` to read siblings and counts. */
-  getFields (key: Bytes, options?: Options & { r?: Numeric }): Promise<Map<string | Buffer, Buffer>>;
+   *  field has several values, unless `newest` is set, and with `unavailable` if no owner answers.
+   *  Use `get` with `fields` to read siblings and counts. */
+  getFields (key: Bytes,
+    options?: Options & { r?: Numeric; newest?: boolean }): Promise<Map<string | Buffer, Buffer>>;
 
-  /** Like `set` for each entry of a Map or an object; other fields are unchanged. Each entry is a
-   *  separate put with its own `timeout`. After an error some may be stored: call again. */
+  /** Like `set` for each entry of a Map or an object; other fields are unchanged. `ttl` is that of
+   *  each field. The entries are one write, unless one message cannot hold them or a member runs
+   *  0.4.0. Then an error may leave some of them stored: call again. `timeout` applies to each
+   *  request. */
   setFields (key: Bytes, fields: ReadonlyMap<Bytes, Bytes> | Record<string, Bytes>,
-    options?: Omit<SetOptions, "field">): Promise<void>;
+    options?: Omit<SetOptions, "field" | "keepTtl">): Promise<void>;
 
-  /** The key as a set: the names of its fields. */
+  /** Like `remove` for each name, and one write as in `setFields`. Resolves to how many of the
+   *  fields were there. */
+  removeFields (key: Bytes, fields: ReadonlySet<Bytes> | readonly Bytes[],
+    options?: Omit<RemoveOptions, "field">): Promise<number>;
+
+  /** The key as a set: the names of its fields. Rejects with `unavailable` if no owner answers. */
   members (key: Bytes, options?: Options & { r?: Numeric }): Promise<Set<string | Buffer>>;
 
-  /** Adds members to a set without reading it. Each is a separate put, as in `setFields`. `remove`
+  /** Adds members to a set without reading it. They are one write, as in `setFields`. `remove`
    *  and `exists` take a member as `field`. */
   addMembers (key: Bytes, members: ReadonlySet<Bytes> | readonly Bytes[],
-    options?: Omit<SetOptions, "field" | "r">): Promise<void>;
+    options?: Omit<SetOptions, "field" | "keepTtl" | "r">): Promise<void>;
+
+  /** `removeFields` for a set. */
+  removeMembers (key: Bytes, members: ReadonlySet<Bytes> | readonly Bytes[],
+    options?: Omit<RemoveOptions, "field">): Promise<number>;
+
+  /** Makes the whole key end in `seconds`, and resolves to whether the key was there. It writes no
+   *  value, so it never undoes a `remove`. It replaces the `ttl` of the key's own value; fields
+   *  keep theirs. After `unknown`, call again. */
+  expire (key: Bytes, seconds: Numeric, options?: ExpireOptions): Promise<boolean>;
+
+  /** Like `expire`, but the key never ends. */
+  persist (key: Bytes, options?: ExpireOptions): Promise<boolean>;
+
+  /** The seconds until the key or its `field` ends, rounded up. Resolves to Infinity if it has no
+   *  end, and to null if it is not there. */
+  ttl (key: Bytes, options?: Omit<RemoveOptions, "w" | "explain">): Promise<number | null>;
 
   /** Yields the keys that begin with `prefix`, in no particular order. Keys that are created or
    *  deleted meanwhile may or may not appear. `timeout` applies to each page. */
   keys (prefix?: Bytes, options?: { timeout?: Numeric }): AsyncGenerator<Buffer, void, undefined>;
 
   /** Reads all live values of a key, or of one field. */
+  get (key: Bytes, options: GetOptions & Exact): Promise<Answer<bigint>>;
   get (key: Bytes, options?: GetOptions): Promise<Answer>;
 
   /** Stores a value, and replaces the versions that `options.context` covers. With `field`, it
@@ -208,14 +288,24 @@ export class Client {
   /** Adds to the count of a key or of its `field`, once, regardless of retries. Resolves to the new
    *  count as one node knows it; `get` returns it as `count`. After `unknown`, the amount was
    *  counted once or not at all: do not add it again. */
-  add (key: Bytes, amount?: Numeric, options?: { field?: Bytes; timeout?: Numeric; strict?: boolean; w?: Numeric }): Promise<number>;
+  add (key: Bytes, amount: Numeric, options: AddOptions & Exact): Promise<bigint>;
+  add (key: Bytes, amount?: Numeric, options?: AddOptions): Promise<number>;
+
+  /** Makes 1 to 4096 changes to one key. A reader sees all of them or none. Puts and deletes remove
+   *  what `options.context` covers; then the values and amounts are added. A field may have one
+   *  change of each kind.
+   *
+   *  With adds, the reply has their results in `count` and `counts`. Such a write takes no `putId`:
+   *  do not repeat it after `unknown`. */
+  write (key: Bytes, changes: readonly Change[], options: WriteOptions & Exact): Promise<Answer<bigint>>;
+  write (key: Bytes, changes: readonly Change[], options?: WriteOptions): Promise<Answer>;
 
   /** Reads a key or one field, calls `merge`, and puts its result over the versions read. `merge`
    *  combines the siblings, which may be none, and applies the change. It is called again after a
    *  concurrent write, so the change must be idempotent. If it returns null or undefined, the key
-   *  is unchanged. With a `ttl`, even an unchanged value is written, which extends its life. */
+   *  is unchanged. With a `ttl`, even an unchanged value is written. `keepTtl` keeps the end. */
   update (key: Bytes, merge: (siblings: Buffer[]) => Bytes | null | undefined | Promise<Bytes | null | undefined>,
-    options?: Omit<GetOptions, "fields"> & Omit<PutOptions, "context">): Promise<Answer>;
+    options?: Omit<GetOptions, "fields" | "newest" | "times"> & Omit<PutOptions, "context">): Promise<Answer>;
 
   /** Sends another read-only op, such as `status`, `ring`, `inspect` or `keys`, with the given
    *  fields. Resolves to the whole reply. */

@@ -6,16 +6,17 @@
  */
 import { createRequire } from "node:module";
 import {
-  addRequest, bytesOf, checkClientOptions, checkOptions, deleteRequest, directOf, getRequest,
-  otherRequest, putRequest, timeoutOf,
+  addRequest, bytesOf, checkClientOptions, checkOptions, countTypeOf, deleteRequest, directOf,
+  expireRequest, getRequest, otherRequest, persistRequest, putRequest, ticketRequest, timeoutOf,
+  ttlRequest, writeRequest,
 } from "./arguments.js";
 import { findCluster } from "./cluster.js";
 import { readPublic, readSecret } from "./certificate.js";
-import { CartwheelError } from "./error.js";
-import { mapOf, writesOfMap, writesOfSet } from "./fields.js";
-import { now, pause } from "./link.js";
+import { CartwheelError, UNSUPPORTED } from "./error.js";
+import { deletesOf, drain, idsOf, mapOf, putsOfMap, putsOfSet } from "./fields.js";
+import { now, pause, WRITES } from "./link.js";
 import { Nodes } from "./nodes.js";
-import { replyOf, toBuffer } from "./reply.js";
+import { answerOf, replyOf, toBuffer } from "./reply.js";
 import { Turns } from "./turns.js";
 
 export { CartwheelError };
@@ -31,6 +32,7 @@ const SHED_MS = 20; // pause before retrying nodes that shed load; it doubles
 const SHED_MS_MOST = 500;
 const HOPELESS = 2; // time-outs that a queued call waits while no node replies at all
 const ROUNDS = 4; // maximum puts of one update; the next update merges remaining siblings
+const UNCHANGED = 5; // after so many further refusals with the same context, a key counts as full
 
 const SETTLED = new Set(["bad_request", "bad_context", "too_large", "too_many_siblings", "forbidden"]);
 const STATUSES = new Set([...SETTLED, "ok", "not_found", "unavailable", "timeout", "unknown", "overloaded", "read_only", "internal"]);
@@ -38,31 +40,37 @@ const STATUSES = new Set([...SETTLED, "ok", "not_found", "unavailable", "timeout
 const FINAL = new Set(["bad_request", "bad_context", "too_large", "internal"]);
 
 const VOID = Symbol("void"); // marks the error of an add whose ticket no node will count
+const KEEP = Symbol("keep"); // marks a request whose reply has the ticket for the next add
 // Statuses of an add after which a retry can help.
 const OPEN = new Set(["unknown", "unavailable", "overloaded", "read_only"]);
-const TICKETS = 64; // cached add tickets, one for each key
+const isCount = (count) => typeof count === "number" || typeof count === "bigint";
 const isBytes = (value) => value instanceof Uint8Array;
 
 const areBytes = (values) => Array.isArray(values) && values.every(isBytes);
 
-function hasFields (op, { status, values, context, acks, count, ticket, fields = [] }) {
-  const counted = typeof count === "number";
+function isWhole (request, { status, values, context, acks, count, counts, ticket, fields = [] }) {
+  const { op } = request;
+  const counted = isCount(count);
   if (op === "get") {
     return isBytes(context) && areBytes(values) && Array.isArray(fields) && fields.every((one) => isBytes(one?.name) && areBytes(one.values)) &&
       (values.length + fields.length > 0 || counted) === (status === "ok");
   }
   if (op === "add") return counted && isBytes(ticket);
-  return (op !== "put" && op !== "delete") || (isBytes(context) && Number.isInteger(acks));
+  if (request.ticket && !(isBytes(ticket) && Array.isArray(counts) && counts.every(isCount))) return false;
+  return (op !== "put" && op !== "delete" && op !== "write") || (isBytes(context) && Number.isInteger(acks));
 }
 
 /*  The payload size of a request or a reply. */
 const sizeOf = (bytes) => (isBytes(bytes) ? bytes.length : 0);
 const listOf = (items) => (Array.isArray(items) ? items : []);
-const weightOf = ({ value, values, context, fields }) =>
-  [value, context, ...listOf(values), ...listOf(fields).flatMap((one) => listOf(one?.values))].reduce((sum, bytes) => sum + sizeOf(bytes), 0);
+const weightOf = ({ value, values, context, fields, changes }) => [
+  value, context, ...listOf(values), ...listOf(fields).flatMap((one) => listOf(one?.values)),
+  ...listOf(changes).flatMap((one) => [one?.field, one?.value]),
+].reduce((sum, bytes) => sum + sizeOf(bytes), 0);
 
-/*  The options for the read of a call that reads and writes. */
-const seenBy = ({ r, strict, field }) => ({ r, strict, field });
+/*  The options for the read of a call that reads and writes. With `times`, the context has the end
+ *  for `keepTtl`. */
+const seenBy = ({ r, strict, field, keepTtl }) => ({ r, strict, field, times: keepTtl });
 
 /*  One call with its retries and failovers. */
 class Call {
@@ -86,7 +94,7 @@ class Call {
     this.#turns = turns;
     this.#request = request;
     this.#timeout = timeout;
-    this.#write = request.op === "put" || request.op === "delete" || request.ticket !== undefined;
+    this.#write = WRITES.has(request.op) || request.ticket !== undefined;
     this.#homes = nodes.homes(request.key);
   }
 
@@ -142,7 +150,8 @@ class Call {
       this.#status = "internal";
       this.#message = "the reply has no status that is known here";
     } else if (reply.status === "ok" || reply.status === "not_found") {
-      if (hasFields(this.#request.op, reply)) {
+      if (isWhole(this.#request, reply)) {
+        if (this.#request[KEEP]) link.keepTicket(this.#request.key, reply.ticket);
         this.#nodes.served(link);
         this.#turns.served(weightOf(this.#request) + weightOf(reply));
         return true;
@@ -153,6 +162,7 @@ class Call {
     if (this.#write && (this.#status === "unknown" || this.#status === "internal")) this.#doubtful = true;
     if (this.#write && this.#status === "unavailable" && reply.ticket) throw Object.assign(this.#error(link), { [VOID]: true });
     if (SETTLED.has(this.#status) || (this.#write && this.#status === "internal")) throw this.#error(link);
+    if (this.#request.op === "write" && this.#message.includes(UNSUPPORTED)) throw this.#error(link);
     if (this.#status === "overloaded") {
       this.#shed++;
       this.#turns.shed();
@@ -202,7 +212,6 @@ export class Client {
   #timeout;
   #turns = new Turns();
   #filters = true; // nodes filter keys by prefix; false after one has refused to
-  #tickets = new Map(); // by key, from the replies to adds
 
   constructor (endpoints, options = {}, ...surplus) {
     checkClientOptions(options, surplus);
@@ -229,27 +238,48 @@ export class Client {
   async set (key, value, options = {}, ...surplus) {
     checkOptions("set", options, surplus);
     const request = putRequest(key, value, options);
-    return this.#replace(options, (timeout) => this.#get(key, { ...seenBy(options), timeout }), async (seen, timeout) =>
-      replyOf({ ...await this.#run({ ...request, context: seen.context }, timeout), values: [request.value] }));
+    const left = this.#countdown(options);
+    const done = await this.#overwrite(key, seenBy(options), left,
+      (context) => this.#run({ ...request, context }, left()));
+    return replyOf({ ...done, values: [request.value] });
   }
 
   async remove (key, options = {}, ...surplus) {
     checkOptions("remove", options, surplus);
     deleteRequest(key, Buffer.alloc(0), options); // validates the arguments before the read
-    return this.#replace(options, (timeout) => this.#look(key, { ...seenBy(options), timeout }), async (seen, timeout) => {
-      const there = seen.found;
-      if (there) await this.#delete(key, seen.context, { ...options, timeout });
-      return there;
-    });
+    const left = this.#countdown(options);
+    const seen = await this.#look(key, { ...seenBy(options), timeout: options.timeout });
+    if (seen.found) await this.#delete(key, seen.context, { ...options, timeout: left() });
+    return seen.found;
   }
 
-  /*  Calls `read`, then `write` with its result, within one time-out. */
-  async #replace ({ timeout }, read, write) {
+  /*  Returns a function that gives the time left for the call's next request. */
+  #countdown ({ timeout }) {
     const deadline = now() + this.#checked(timeout);
-    const seen = await read(timeout);
-    const ms = deadline - now();
-    if (ms < 1) throw new CartwheelError("timeout", "the time limit passed before the write was sent; nothing was changed");
-    return write(seen, ms);
+    return () => {
+      const ms = deadline - now();
+      if (ms >= 1) return ms;
+      throw new CartwheelError("timeout", "the time limit passed before the write was sent; nothing was changed");
+    };
+  }
+
+  /*  Reads, and calls `write` with the context. If other writers have filled the key with siblings
+   *  meanwhile, it reads again. A key that is full of other fields gets the same refusal, but its
+   *  context stays the same. */
+  async #overwrite (key, options, left, write) {
+    const deadline = now() + left();
+    for (let ms = SHED_MS, unchanged = 0, refused; ; ms = Math.min(2 * ms, SHED_MS_MOST)) {
+      const { context } = await this.#get(key, { ...options, timeout: left() });
+      try {
+        return await write(context);
+      } catch (error) {
+        unchanged = refused?.equals(context) ? unchanged + 1 : 0;
+        refused = context;
+        const late = now() + 2 * ms >= deadline;
+        if (error.status !== "too_many_siblings" || unchanged === UNCHANGED || late) throw error;
+      }
+      await pause(ms * Math.random());
+    }
   }
 
   /*  Reads the whole key with its fields, or only the field in the options. */
@@ -270,31 +300,70 @@ export class Client {
 
   async getFields (key, options = {}, ...surplus) {
     checkOptions("getFields", options, surplus);
-    return mapOf(await this.#get(key, { ...options, fields: true }));
+    return mapOf(await this.#getAll(key, options));
   }
 
   async setFields (key, fields, options = {}, ...surplus) {
     checkOptions("setFields", options, surplus);
-    const writes = writesOfMap(fields);
-    const { context } = await this.#get(key, { ...options, fields: true });
-    await this.#putEach(key, writes, options, context);
+    const puts = putsOfMap(fields, options.ttl);
+    await this.#overwrite(key, { ...options, fields: true }, () => this.#checked(options.timeout),
+      (context) => this.#drain(key, puts, options, context));
+  }
+
+  async removeFields (key, fields, options = {}, ...surplus) {
+    checkOptions("removeFields", options, surplus);
+    return this.#removeAll(key, idsOf("fields", fields), options);
   }
 
   async members (key, options = {}, ...surplus) {
     checkOptions("members", options, surplus);
-    return new Set((await this.#get(key, { ...options, fields: true })).fields.keys());
+    return new Set((await this.#getAll(key, options)).fields.keys());
   }
 
   async addMembers (key, members, options = {}, ...surplus) {
     checkOptions("addMembers", options, surplus);
-    await this.#putEach(key, writesOfSet(members), options);
+    await this.#drain(key, putsOfSet(members, options.ttl), options);
   }
 
-  /*  Sequential, because each put sends the whole key to its owners. */
-  async #putEach (key, writes, { ttl, w, strict, timeout }, context) {
-    for (const { field, value } of writes) {
-      await this.#put(key, value, { ttl, w, strict, timeout, context, field });
-    }
+  async removeMembers (key, members, options = {}, ...surplus) {
+    checkOptions("removeMembers", options, surplus);
+    return this.#removeAll(key, idsOf("members", members), options);
+  }
+
+  async #getAll (key, options) {
+    const seen = await this.#get(key, { ...options, fields: true });
+    if (!seen.stale) return seen;
+    throw new CartwheelError("unavailable", "the reply is stale, so fields may be missing; try " +
+      "again when the owners of the key are reachable");
+  }
+
+  async #removeAll (key, ids, options) {
+    const seen = await this.#getAll(key, options);
+    const deletes = deletesOf(ids, seen);
+    await this.#drain(key, [...deletes], options, seen.context);
+    return deletes.length;
+  }
+
+  #drain (key, changes, { w, strict, timeout }, context) {
+    return drain(key, changes, { w, strict, context }, (request) => this.#run(request, timeout));
+  }
+
+  async expire (key, seconds, options = {}, ...surplus) {
+    checkOptions("expire", options, surplus);
+    const request = expireRequest(key, seconds, options);
+    return (await this.#send(request, this.#checked(options.timeout))).status === "ok";
+  }
+
+  async persist (key, options = {}, ...surplus) {
+    checkOptions("persist", options, surplus);
+    const request = persistRequest(key, options);
+    return (await this.#send(request, this.#checked(options.timeout))).status === "ok";
+  }
+
+  async ttl (key, options = {}, ...surplus) {
+    checkOptions("ttl", options, surplus);
+    const found = await this.#send(ttlRequest(key, options), this.#checked(options.timeout));
+    return found.status === "ok" ? Math.ceil((found.ttl_ms ?? Infinity) / 1000) : null;
   }
 
   async * keys (prefix = "", options = {}, ...surplus) {
@@ -339,27 +408,42 @@ export class Client {
   }
 
   // These three pick their options from those of any call.
-  #get (key, options) { return this.#run(getRequest(key, options), options.timeout); }
+  #get (key, options) { return this.#run(getRequest(key, options), options.timeout, countTypeOf(options)); }
   #put (key, value, options) { return this.#run(putRequest(key, value, options), options.timeout); }
   #delete (key, context, options) { return this.#run(deleteRequest(key, context, options), options.timeout); }
 
   async add (key, amount = 1, options = {}, ...surplus) {
     checkOptions("add", options, surplus);
-    const request = addRequest(key, amount, options);
-    const deadline = now() + this.#checked(options.timeout);
+    const toCount = countTypeOf(options);
+    return toCount((await this.#count(addRequest(key, amount, options), options.timeout)).count);
+  }
+
+  async write (key, changes, options = {}, ...surplus) {
+    checkOptions("write", options, surplus);
+    const request = writeRequest(key, changes, options);
+    const toCount = countTypeOf(options);
+    if (!changes.some(({ op }) => op === "add")) return this.#run(request, options.timeout);
+    return answerOf(request, await this.#count(request, options.timeout), toCount);
+  }
+
+  /*  An add has one turn for all its requests. So any number of adds may begin at once. */
+  #count (request, timeout) {
+    const ms = this.#checked(timeout);
+    return this.#send(request, ms, () => this.#withTicket(request, ms));
+  }
+
+  /*  Gets a ticket, then sends an add or a `write` with it until the outcome is known. If the
+   *  ticket is void or its node is unreachable, gets a new one, unless a try is in doubt. */
+  async #withTicket (request, timeout) {
+    let ticket = await this.#nodes.first(this.#nodes.homes(request.key)).takeTicket(request.key);
+    const deadline = now() + timeout;
     const left = () => Math.max(deadline - now(), 1);
-    const name = request.key.toString("latin1");
-    let ticket = this.#tickets.get(name);
-    this.#tickets.delete(name);
     for (let doubtful = false, ms = SHED_MS; ; ms *= 2) {
       try {
-        ticket ??= (await this.#send({ ...request, amount: 0 }, left())).ticket;
-        const found = await this.#send({ ...request, ticket }, left());
-        if (this.#tickets.size >= TICKETS) this.#tickets.clear();
-        this.#tickets.set(name, found.ticket);
-        return found.count;
+        ticket ??= (await this.#call(ticketRequest(request), left())).ticket;
+        return await this.#call({ ...request, ticket, [KEEP]: true }, left());
       } catch (error) {
-        doubtful ||= error.status === "unknown";
+        doubtful ||= error.status === "unknown" && ticket !== undefined;
         if (!OPEN.has(error.status) || (doubtful && error[VOID]) || now() + 2 * ms >= deadline) {
           if (!doubtful) throw error;
           throw new CartwheelError("unknown", "the add was counted once or not at all, and no node can say which; do not add it again");
@@ -374,23 +458,18 @@ export class Client {
     checkOptions("update", options, surplus);
     if (typeof merge !== "function") throw new CartwheelError("bad_request", `merge: a function of the siblings, not ${typeof merge}`);
     putRequest(key, "", { ...options, context: null }); // validates the arguments before the read
-    const deadline = now() + this.#checked(options.timeout);
-    const left = () => {
-      const ms = deadline - now();
-      if (ms < 1) throw new CartwheelError("timeout", "the time limit passed before the write was sent; nothing was stored");
-      return ms;
-    };
+    const left = this.#countdown(options);
     let { floor, putId } = options;
     let wrote = null;
     // A put id belongs to one value, so only the first round uses the caller's.
     for (let round = 1; round <= ROUNDS; round++, putId = undefined) {
       try {
-        const seen = await this.#get(key, { ...options, floor, timeout: left() });
+        const seen = await this.#get(key, { ...options, ...seenBy(options), floor, timeout: left() });
         if (wrote !== null && seen.values.length <= 1) return seen;
         const made = await merge([...seen.values]) ?? null;
         const merged = made === null ? null : bytesOf("what merge returns", made);
         const same = seen.values.length === 1 && merged !== null && Buffer.compare(merged, seen.values[0]) === 0;
-        // With a ttl, an unchanged value is written to extend its life.
+        // With a ttl, an unchanged value is written too.
         if (merged === null || (same && !options.ttl)) return seen;
         const done = await this.#put(key, merged, { ...options, context: seen.context, putId, timeout: left() });
         wrote = replyOf({ ...done, values: [merged] });
@@ -418,14 +497,15 @@ export class Client {
     return timeout === undefined || timeout === null ? this.#timeout : timeoutOf(timeout);
   }
 
-  async #run (request, timeout) {
-    const { values = [], context, acks = 0, stale = false, explain, count, fields = [] } = await this.#send(request, this.#checked(timeout));
-    return replyOf({ values: values.map(toBuffer), context: toBuffer(context), acks, stale: stale === true, explain, count },
-      request.fields ? fields : undefined);
+  async #run (request, timeout, toCount = Number) {
+    return answerOf(request, await this.#send(request, this.#checked(timeout)), toCount);
   }
 
-  /*  Waits for room in the window, then runs one request with all its tries. */
-  async #send (request, timeout) {
+  /*  Runs one request with all its tries. */
+  #call (request, timeout) { return new Call(this.#nodes, this.#turns, request, timeout).run(); }
+
+  /*  Waits for room in the window, then runs the request. */
+  async #send (request, timeout, run = () => this.#call(request, timeout)) {
     const turn = { sends: weightOf(request), reads: request.op === "get" };
     const wait = this.#turns.take(turn);
     if (wait) await wait; // otherwise the request is sent synchronously
@@ -433,7 +513,7 @@ export class Client {
       if (this.#turns.isHopeless(turn, HOPELESS * timeout)) {
         throw new CartwheelError("no_node", `no node answered any call for ${HOPELESS * timeout} ms, while this one waited for its turn; nothing was sent`);
       }
-      return await new Call(this.#nodes, this.#turns, request, timeout).run();
+      return await run();
     } finally {
       this.#turns.end(turn);
     }

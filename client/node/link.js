@@ -6,9 +6,11 @@
  *  A machine that loses its power closes no connection, and TCP retries ever more rarely. Node.js
  *  has no TCP_USER_TIMEOUT, so the link itself drops a connection that stays quiet after a request.
  */
+import { setImmediate as turnOfTheLoop } from "node:timers/promises";
 import { decode, encode } from "@msgpack/msgpack";
 import { addressesOf } from "./address.js";
 import { hasCiphers, loadCiphers } from "./curve.js";
+import { OVERSIZED } from "./error.js";
 import { Connection } from "./zmtp.js";
 
 const MARGIN_MS = 10; // the node's time-out is this much shorter, so that its "timeout" arrives
@@ -22,22 +24,48 @@ const PING_MS = 1000; // a connection that is quiet for this long after a reques
 const PONG_MS = 4000; // time for the answer; the sum is DEAD_MS of client/channel.c
 const SLOW_BYTES_PER_MS = 50; // a ping waits behind the requests, on a line that may be this slow
 const LARGE_BYTES = 900 * 1024; // every node replies to a value below this size
+const ENVELOPE_BYTES = 256; // at most what a try and the transport add to a request
+const TICKETS = 64; // kept for one connection
+
+/*  The ops that have a put_id. */
+export const WRITES = new Set(["put", "delete", "write", "expire", "persist"]);
 
 let number = Math.floor(Math.random() * 2 ** 48); // id of the last request
 
 export const now = () => performance.now();
 export const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
-const turnOfTheLoop = () => new Promise((resolve) => setImmediate(resolve));
 
 /*  Accepts only a single TCP address: a node must not name a Unix socket or a source. */
 export const isTcp = (endpoint) => typeof endpoint === "string" && /^tcp:\/\/[!-)+-.0-:<-~]+$/.test(endpoint);
+
+const isRounded = (count) => Math.abs(count) > Number.MAX_SAFE_INTEGER;
+
+/*  If a count is too large for a number, reads the reply's counts again, the large ones as BigInt. */
+function withExactCounts (reply, frame) {
+  const fields = Array.isArray(reply.fields) ? reply.fields : [];
+  const inList = Array.isArray(reply.counts) && reply.counts.some(isRounded);
+  if (!inList && !isRounded(reply.count) && !fields.some((one) => isRounded(one?.count))) return reply;
+  const exact = decode(frame, { useBigInt64: true });
+  fields.forEach((one, index) => { one.count = exact.fields[index].count; });
+  return { ...reply, count: exact.count, counts: exact.counts };
+}
+
+/*  Says why a request of this size is too large for a node's limits/value, if it is. */
+function excessOf (op, size, limit) {
+  // docs/protocol.md, Transport
+  const most = op === "write" ? limit + Math.max(limit, 2 ** 20) : limit;
+  if (size <= most) return null;
+  return op === "write"
+    ? `the write has ${size} bytes, but ${OVERSIZED} ${most}; make several writes, or raise limits/value`
+    : `the value has ${size} bytes, but the setting limits/value allows only ${most}`;
+}
 
 /*  Decodes a frame. Returns null unless it is a map. */
 function read (frame) {
   try {
     const most = frame.length; // no length can exceed the frame's size
     const found = decode(frame, { maxArrayLength: most, maxMapLength: most, maxStrLength: most, maxBinLength: most });
-    return found !== null && Object.getPrototypeOf(found) === Object.prototype ? found : null;
+    return found !== null && Object.getPrototypeOf(found) === Object.prototype ? withExactCounts(found, frame) : null;
   } catch {
     return null;
   }
@@ -58,6 +86,8 @@ export class Link {
   #hidesLimit = false; // a node before 0.4.0 does not report its limit on values
   #aheadMs = null; // upper bound of the node's clock minus ours; null: unknown
   #limit = null; // promise of the node's limit on values, for this connection
+  // For the next add, by key. They end with the connection, because its node may have ended.
+  #tickets = new Map();
 
   /*  With CURVE, `own` has the client's keys, and `key` is the node's public key. */
   constructor (endpoint, own = null, key = null) {
@@ -112,6 +142,7 @@ export class Link {
     this.#connection?.close();
     // The next connection may reach a node with another limit or clock.
     this.#connection = this.#quiet = this.#limit = this.#aheadMs = null;
+    this.#tickets.clear();
     this.silent = false;
     if (this.busy) this.#window = Math.ceil(this.#sent.size / 2);
     this.#end(() => true);
@@ -126,6 +157,20 @@ export class Link {
     if (this.silent && !this.busy) this.#drop();
     if (this.isOpen) this.open();
     return this.connected && !this.silent;
+  }
+
+  keepTicket (key, ticket) {
+    if (this.#tickets.size >= TICKETS) this.#tickets.clear();
+    if (this.connected) this.#tickets.set(key.toString("latin1"), ticket);
+  }
+
+  /*  The kept ticket, if any. The event loop first gets to see whether the connection has ended. */
+  async takeTicket (key) {
+    const name = key.toString("latin1");
+    const ticket = this.#tickets.get(name);
+    const connection = this.#connection;
+    if (this.#tickets.delete(name)) await this.#catchUp();
+    return connection === this.#connection ? ticket : undefined;
   }
 
   /*  Closes the link permanently. */
@@ -167,7 +212,8 @@ export class Link {
   /*  Like #send, but first asks for the node's limit if the value is large. A frame far over the
    *  limit makes the node disconnect, which loses all requests in flight. */
   async #try (request, until) {
-    const size = request.value?.length ?? 0;
+    const size = request.op === "write"
+      ? encode(request).length + ENVELOPE_BYTES : request.value?.length ?? 0;
     if (size >= LARGE_BYTES) {
       const asked = this.#limit ??= this.#send({ op: "ping" }, until);
       const answer = await asked;
@@ -177,9 +223,8 @@ export class Link {
       }
       const most = answer.reply.value_limit ?? Infinity;
       this.#hidesLimit = most === Infinity;
-      if (size > most) {
-        return { sent: false, reply: { status: "too_large", message: `the value has ${size} bytes, but the setting limits/value allows only ${most}` } };
-      }
+      const message = excessOf(request.op, size, most);
+      if (message) return { sent: false, reply: { status: "too_large", message } };
     }
     return this.#send(request, until);
   }
@@ -192,7 +237,7 @@ export class Link {
     const time = Math.floor(until) - sentAt;
     const timeout = Math.max(1, Math.min(Math.max(time - MARGIN_MS, time >> 1), TIMEOUT_MS));
     const message = { ...request, id, timeout };
-    if (this.#aheadMs !== null && (request.op === "put" || request.op === "delete")) {
+    if (this.#aheadMs !== null && WRITES.has(request.op)) {
       // The node does not execute a write that arrives later.
       message.until = sentAt + this.#aheadMs + timeout;
     }

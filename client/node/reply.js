@@ -6,7 +6,7 @@ export const toBuffer = (bytes) => Buffer.from(bytes.buffer, bytes.byteOffset, b
 function only (values) {
   if (values.length < 2) return values[0] ?? null;
   throw new CartwheelError("conflict", `the key has ${values.length} values, written by clients that had not seen each other's: ` +
-    "`update` merges them, and `values` has them all");
+    "`update` merges them, `newest` picks one, and `values` has them all");
 }
 
 /*  Not enumerable, so that a copy, a comparison or the JSON of a reply has only the node's data. */
@@ -23,12 +23,31 @@ function nameOf (bytes) {
   return Buffer.from(text).equals(name) ? text : name;
 }
 
-const valuesOf = ({ values }) => Object.defineProperty(values.map(toBuffer), "value", { get () { return only(this); } });
+function valuesOf ({ values, times }) {
+  const list = Object.defineProperty(values.map(toBuffer), "value", { get () { return only(this); } });
+  return times ? Object.assign(list, { times }) : list;
+}
 
-/*  `fields` is the list in the node's reply, if the request asked for it. */
-export function replyOf (found, fields) {
-  if (fields === undefined) return Object.defineProperties(found, { ...SHORT, ...NONE });
-  found.fields = new Map(fields.map((one) => [nameOf(one.name), valuesOf(one)]));
-  found.counts = new Map(fields.filter((one) => one.count !== undefined).map((one) => [nameOf(one.name), one.count]));
-  return Object.defineProperties(found, SHORT);
+export const replyOf = (found) =>
+  Object.defineProperties(found, found.fields ? SHORT : { ...SHORT, ...NONE });
+
+/*  Converts a node's reply. `toCount` is Number or BigInt. */
+export function answerOf (request, reply, toCount) {
+  const { values = [], context, acks = 0, stale, explain, count, times = [], fields = [] } = reply;
+  const found = {
+    values: values.map(toBuffer), context: toBuffer(context), acks, stale: stale === true, explain,
+    count: count === undefined ? count : toCount(count),
+  };
+  if (request.times) Object.assign(found, { times, ends: reply.ends });
+  if (reply.has_fields === true) found.hasFields = true;
+  if (request.fields || request.changes) {
+    found.fields = new Map(fields.map((one) => [nameOf(one.name), valuesOf(one)]));
+    found.counts = new Map(fields.filter((one) => one.count !== undefined)
+      .map((one) => [nameOf(one.name), toCount(one.count)]));
+  }
+  request.changes?.filter(({ op }) => op === "add").forEach(({ field }, index) => {
+    if (field) found.counts.set(nameOf(field), toCount(reply.counts[index]));
+    else found.count = toCount(reply.counts[index]);
+  });
+  return replyOf(found);
 }

@@ -11,15 +11,19 @@ const BYTES = ["key", "value", "context", "floor", "put_id", "field"];
 /*  The arguments of a call after its key. All other members of a request are passed as options. */
 const ARGUMENTS = {
   put: ["value"], set: ["value"], update: ["value"], delete: ["context"], add: ["amount"],
-  set_fields: ["entries"], add_members: ["names"],
+  set_fields: ["entries"], add_members: ["names"], remove_fields: ["names"], remove_members: ["names"],
+  expire: ["seconds"], write: ["changes"],
 };
 
 /*  A merge function: the sorted union of the bytes of all siblings and of `value`. */
 const unite = (value) => (siblings) => Buffer.from([...new Set(Buffer.concat([...siblings, value]))].sort((a, b) => a - b));
 
+const decoded = (request) => Object.fromEntries(Object.entries(request).map(([name, one]) =>
+  [camel(name), BYTES.includes(name) ? fromHex(one) : one]));
+
 function call (client, { do: what, ...request }) {
-  const given = Object.fromEntries(Object.entries(request).map(([name, one]) =>
-    [camel(name), BYTES.includes(name) ? fromHex(one) : one]));
+  const given = decoded(request);
+  given.changes &&= given.changes.map(decoded);
   if (what === "update") given.value = unite(given.value);
   given.entries &&= new Map(given.entries.map((pair) => pair.map(fromHex)));
   given.names &&= given.names.map(fromHex);
@@ -46,6 +50,10 @@ async function carryOut (request) {
     const values = replies.flatMap((reply) => reply.value?.values ?? []).map(toHex);
     return { status: failed.at(-1) ?? "ok", values, failed: failed.length };
   }
+  if (request.do === "together") {
+    const ends = await Promise.allSettled(request.calls.map((one) => call(client, one)));
+    return { status: "ok", errors: ends.filter((end) => end.reason).map((end) => `${end.reason}`) };
+  }
   if (request.do === "traffic") return { status: "ok", ...client.traffic };
   if (request.do === "keys") {
     const values = [];
@@ -53,6 +61,7 @@ async function carryOut (request) {
     return { status: "ok", values };
   }
   const reply = await call(client, request);
+  if (request.do === "ttl") return { status: reply === null ? "not_found" : "ok", ttl: reply }; // Infinity becomes null
   if (typeof reply === "boolean") return { status: reply ? "ok" : "not_found" };
   if (request.do === "value") return { status: reply.found ? "ok" : "not_found", values: reply.value === null ? [] : [toHex(reply.value)] };
   if (typeof reply !== "object") return { status: "ok", count: reply };
@@ -62,6 +71,8 @@ async function carryOut (request) {
   return {
     status: found || acks ? "ok" : "not_found", values: values.map(toHex), context: toHex(context), acks, stale, count,
     fields: byName(reply.fields, (list) => list.map(toHex)), counts: byName(reply.counts, Number),
+    has_fields: reply.hasFields ?? false, ends: reply.ends ?? null,
+    times: [reply, ...reply.fields.values()].flatMap((one) => one.times ?? []).map((one) => ({ ends: null, ...one })),
   };
 }
 

@@ -2,17 +2,19 @@
 """caller.py [asyncio] - lets tests drive Python's Client or AsyncClient, as caller.c does for C."""
 import asyncio
 import json
+import math
 import os
 import sys
 import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "client", "python"))
-from cartwheel import AsyncClient, CartwheelError, Client, Get, Put, Reply  # noqa: E402
+from cartwheel import Add, AsyncClient, CartwheelError, Change, Client, Get, Put, Reply  # noqa: E402
 
 BYTES = ("key", "value", "context", "floor", "put_id", "field")
 # The arguments of a call after its key. All other members of a request are passed as options.
 ARGUMENTS = {"put": ["value"], "set": ["value"], "update": ["value"], "delete": ["context"],
-             "set_fields": ["entries"], "add_members": ["names"]}
+             "set_fields": ["entries"], "add_members": ["names"], "remove_fields": ["names"],
+             "remove_members": ["names"]}
 
 
 def unite(value):
@@ -20,9 +22,13 @@ def unite(value):
     return lambda siblings: bytes(sorted(set(b"".join(siblings) + value)))
 
 
+def decoded(request):
+    return {name: bytes.fromhex(value) if name in BYTES else value for name, value in request.items()}
+
+
 def call(client, request):
     """Begins the call. Returns a reply, or an awaitable for an AsyncClient."""
-    given = {name: bytes.fromhex(value) if name in BYTES else value for name, value in request.items()}
+    given = decoded(request)
     what = given.pop("do")
     if what == "update":
         given["value"] = unite(given["value"])
@@ -30,12 +36,16 @@ def call(client, request):
         given["entries"] = dict(map(bytes.fromhex, pair) for pair in given["entries"])
     if "names" in given:
         given["names"] = list(map(bytes.fromhex, given["names"]))
+    if "changes" in given:
+        given["changes"] = [getattr(Change, one.pop("op"))(**one) for one in map(decoded, given["changes"])]
     arguments = [given.pop(name) for name in ["key", *ARGUMENTS.get(what, [])]]
     return getattr(client, "get" if what == "value" else what)(*arguments, **given)
 
 
 def answer(reply, what):
-    if reply is None or what == "add":
+    if what == "ttl":
+        return {"status": "not_found" if reply is None else "ok", "ttl": None if reply == math.inf else reply}
+    if reply is None or what in ("add", "remove_fields", "remove_members"):
         return {"status": "ok", "count": reply}
     if what == "members":
         return {"status": "ok", "values": [name.hex() for name in reply]}
@@ -46,7 +56,8 @@ def answer(reply, what):
     if what == "value":
         return {"status": "ok" if reply.found else "not_found", "values": [reply.value.hex()] if reply.found else []}
     return {"status": "ok" if reply.found or reply.acks else "not_found", "values": [value.hex() for value in reply.values],
-            "context": reply.context.hex(), "acks": reply.acks, "stale": reply.stale,
+            "context": reply.context.hex(), "acks": reply.acks, "stale": reply.stale, "has_fields": reply.has_fields, "ends": reply.ends,
+            "times": [vars(one) for values in (reply, *reply.fields.values()) for one in values.times],
             "count": reply.count, "counts": {name.hex(): count for name, count in reply.counts.items()},
             "fields": {name.hex(): [value.hex() for value in values] for name, values in reply.fields.items()}}
 
@@ -61,6 +72,12 @@ async def run(kind):
         """Replies and errors: of gets, or of puts where there is a value."""
         keys = ["key-%d" % number for number in range(count)]
         return await finish(client.many(Put(key, value) if value else Get(key) for key in keys))
+
+    async def together(calls):
+        """Replies and errors. Of a Client only adds can run at once."""
+        if all(one["do"] == "add" for one in calls):
+            return await finish(client.many(Add(**decoded({name: one[name] for name in one if name != "do"})) for one in calls))
+        return await asyncio.gather(*(call(client, one) for one in calls), return_exceptions=True)
     while line := await asyncio.to_thread(sys.stdin.readline):
         request = json.loads(line)
         began = time.monotonic()
@@ -76,6 +93,8 @@ async def run(kind):
             elif request["do"] == "keys":
                 keys = call(client, request)
                 found = {"status": "ok", "values": [one.hex() for one in (keys if kind is Client else [one async for one in keys])]}
+            elif request["do"] == "together":
+                found = {"status": "ok", "errors": [str(one) for one in await together(request["calls"]) if isinstance(one, Exception)]}
             elif request["do"] == "many":
                 replies = await many(request["count"], bytes.fromhex(request.get("value", "")))
                 failed = [reply.status for reply in replies if isinstance(reply, CartwheelError)]

@@ -30,6 +30,8 @@ const parts = {
       w: [() => client.put("a", "b", { w: {} }), () => client.delete("a", context, { w: NaN })],
       strict: [() => client.get("a", { strict: "no" })],
       options: [() => client.put("a", "b", context)],
+      changes: [{}, [null], [{ op: "set" }], [{ op: "delete", feld: "a" }]].map((changes) => () => client.write("a", changes, { context })),
+      seconds: [() => client.expire("a"), () => client.expire("a", 0.5)],
       merge: [() => client.update("a", "b")],
       op: [() => client.ask()],
       since: [() => client.ask("events", { since: () => 0 }), () => client.ask("events", { since: 2n ** 70n })],
@@ -52,7 +54,8 @@ const parts = {
   async options (client) {
     const calls = {
       get: [], exists: [], remove: [], getFields: [], members: [], keys: [], add: [1], set: ["x"], put: ["x"],
-      update: [() => "x"], setFields: [{ tea: "x" }], addMembers: [["x"]],
+      update: [() => "x"], setFields: [{ tea: "x" }], addMembers: [["x"]], removeFields: [["tea"]], removeMembers: [["tea"]],
+      expire: [1], persist: [], ttl: [], write: [[{ op: "add" }]],
     };
     await client.setFields("cart", { milk: "1", tea: "2" }, { timeout: 10000 });
     const read = () => client.get("cart", { fields: true, timeout: 10000, w: undefined });
@@ -67,7 +70,7 @@ const parts = {
       for (const name of ["EX", "feild", "put_id"]) await refused(name, call, { [name]: "milk" });
       await refused("arguments", call, {}, "milk");
     }
-    await refused("ttl", "add", { ttl: 1 });
+    await refused("newest", "update", { newest: true });
     await refused("w", "get", { w: 1 });
     const shared = { r: 1, w: 1, ttl: null, timeout: 10000 };
     await client.put("shared", "x", shared);
@@ -85,6 +88,16 @@ const parts = {
       assert.throws(() => new Client(endpoint, wrong), new RegExp(`TypeError: ${Object.keys(wrong)}: `));
     }
     assert.throws(() => new Client(endpoint, endpoint), /TypeError: options: /);
+  },
+
+  /*  Counts above 2^53, which the test has stored. */
+  async exact (client) {
+    const large = 2n ** 53n + 1n;
+    const got = await client.get("large", { fields: true, bigint: true });
+    assert.deepEqual([got.count, ...got.counts.values()], [large, -large, 1n]);
+    assert.equal((await client.get("large")).count, 2 ** 53);
+    assert.equal(await client.add("large", 2, { bigint: true }), large + 2n);
+    assert.equal((await client.write("large", [{ op: "add", amount: 2 }], { bigint: true })).count, large + 4n);
   },
 
   /*  While the program computes no answer is taken, and none is lost. */

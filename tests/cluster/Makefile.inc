@@ -9,6 +9,7 @@ cluster_tests = \
 	%D%/test_cli.py \
 	%D%/test_cli_cluster.py \
 	%D%/test_cli_load.py \
+	%D%/test_client_changes.py \
 	%D%/test_clients.py \
 	%D%/test_clocks.py \
 	%D%/test_cluster.py \

@@ -4,7 +4,8 @@ A request is one line of JSON, and so is its answer; bytes are hexadecimal. `do`
 place of the last one), `get`, `put`, `delete`, `update` (adds bytes to the union of all siblings), `many` (so many gets at once,
 or puts where there is a value), `set`, `remove`, `exists`, `value` (a get for the one value), `keys` (that begin with `key`) or `traffic`.
 An answer to a get with `fields` has them and their `counts` by their names. `add` takes `amount`, and answers `count`.
-Python and Node.js also do `get_fields`, `set_fields` (`entries`: pairs), `members` and `add_members` (`names`).
+Python and Node.js also do `get_fields`, `set_fields` (`entries`: pairs), `members`, `add_members`, `remove_members` and `remove_fields`
+(`names`), `expire` (`seconds`), `persist`, `ttl`, `write` (`changes`), and `together` (`calls`, at once; it answers their `errors`).
 """
 import fcntl
 import json

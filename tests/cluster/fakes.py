@@ -8,6 +8,9 @@ import harness
 STATUSES = harness.STATUSES - harness.FINE
 GREETED = 20
 GATHERED = 100
+# The refusals of a `write` by a node of 0.4.0, and by a later one beside it.
+OLDER = {"0.4.0": {"status": "bad_request", "message": "op: `write` is not an operation"},
+         "mixed": {"status": "unavailable", "message": "writes with several changes need support on all members"}}
 
 
 def pack(fields):
@@ -55,6 +58,10 @@ class FakeNode:
     def replies(self, step, request):
         if step in STATUSES:
             return [pack({"status": step, "id": request["id"], "message": "told to say so"})]
+        if step in OLDER:
+            return [pack({**OLDER[step], "id": request["id"]} if request["op"] == "write" else proper(request))]
+        if step == "partial":
+            return [pack({**proper(request), "stale": True})]
         if step == "empty":
             return [pack({"status": "ok", "id": request["id"]})]
         if step == "odd":

@@ -61,6 +61,15 @@ class OneNode(ClusterCase):
     def test_adds(self):
         self.carry_out("counts")
 
+    def test_counts_above_2_to_the_53(self):
+        for amount in 2 ** 53, 1:  # each process of a node has a share of its own
+            self.ok("write", key="large", changes=[{"op": "add", "amount": amount}, {"op": "add", "field": "a", "amount": -amount},
+                                                   {"op": "add", "field": "b", "amount": amount % 2}], timeout=10000)
+            if amount > 1:
+                self.cluster[0].restart()
+                self.cluster.wait_ready()
+        self.carry_out("exact")
+
     def test_fields(self):
         self.carry_out("fields")
 

@@ -41,6 +41,10 @@ async function everyday (): Promise<string> {
   const cart = await client.get("cart", { fields: true });
   for (const [name, values] of cart.fields) console.log(`${name}: ${values.value ?? cart.counts.get(name)}`, values.length);
   await client.delete("cart", cart.context, { field: "milk" });
+  const { counts } = await client.write("cart", [{ op: "put", field: "tea", value: "1" }, { op: "add", field: "n" }], { ttl: 60 });
+  const exact: bigint | undefined = (await client.get("sold", { bigint: true, newest: true, times: true })).count;
+  const sold: number = await client.add("sold", counts.get("n"), { ttl: 60 }) + await client.removeFields("cart", ["tea"]);
+  if ((await client.ttl("cart") ?? Infinity) < 60) console.log(exact, sold, await client.expire("cart", 60));
   return `${stored.value?.toString() ?? version} ${gone} ${client.traffic.failovers}`;
 }
 
@@ -53,6 +57,10 @@ async function wrong (): Promise<void> {
   await client.put("cart", "milk", { context: "milk" });
   // @ts-expect-error: an update finds its context itself
   await client.update("cart", () => "milk", { context: Buffer.alloc(0) });
+  // @ts-expect-error: a put has a value
+  await client.write("cart", [{ op: "put", field: "tea" }]);
+  // @ts-expect-error: an update merges all siblings
+  await client.update("cart", () => "milk", { newest: true });
   // @ts-expect-error: a field has a name
   await client.get("cart", { field: true });
   // @ts-expect-error: a get makes no version

@@ -11,9 +11,12 @@
 `put` replaces only the versions that its `context` covers; other values remain as siblings.
 docs/protocol.md and docs/consistency.md have the store's promises.
 """
-from .calls import CartwheelError, Field, Reply
-from .client import AsyncClient, Client, Delete, Get, Put
+from .arguments import Add, Change, Delete, Get, Put
+from .async_client import AsyncClient
+from .calls import CartwheelError, Field, Reply, Times
+from .client import Client
 from .nodes import Traffic
 
 __version__ = "0.5.0"
-__all__ = ["AsyncClient", "CartwheelError", "Client", "Delete", "Field", "Get", "Put", "Reply", "Traffic"]
+__all__ = ["Add", "AsyncClient", "CartwheelError", "Change", "Client", "Delete", "Field", "Get",
+           "Put", "Reply", "Times", "Traffic"]

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import operator
 from dataclasses import dataclass
-from typing import Any, Optional, Union
+from typing import Any, Iterable, Optional, Union
 
 import msgpack  # type: ignore[import]
 
@@ -51,6 +51,17 @@ def _number(value: Optional[int], name: str) -> Optional[int]:
     if not LEAST <= number <= MOST:
         raise ValueError("%s: %d is out of range" % (name, number))
     return number
+
+
+def _needed(value: int, name: str) -> Optional[int]:
+    if value is None:
+        raise TypeError("%s: a whole number is wanted, not None" % name)
+    return _number(value, name)
+
+
+def given(fields: Map) -> Map:
+    """Drops the fields that are None."""
+    return {name: value for name, value in fields.items() if value is not None}
 
 
 def _name(field: Optional[Bytes]) -> Optional[bytes]:
@@ -106,11 +117,14 @@ class Get:
     explain: bool = False
     field: Optional[Bytes] = None
     fields: bool = False
+    times: bool = False
+    newest: bool = False
 
     def request(self) -> Map:
         return {"op": "get", "key": to_bytes(self.key, "key"), "floor": _opaque(self.floor, "floor") or None,
                 "r": _number(self.r, "r"), "strict": flag(self.strict, "strict"), "explain": flag(self.explain, "explain"),
-                "field": _name(self.field), "fields": _only_bool(self.fields, "fields")}
+                "field": _name(self.field), "fields": _only_bool(self.fields, "fields"),
+                "times": flag(self.times, "times"), "newest": flag(self.newest, "newest")}
 
 
 @dataclass(frozen=True)
@@ -125,12 +139,13 @@ class Put:
     explain: bool = False
     ttl: Optional[int] = None
     field: Optional[Bytes] = None
+    keep_ttl: bool = False
 
     def request(self) -> Map:
         return {"op": "put", "ttl": _number(self.ttl, "ttl"), "key": to_bytes(self.key, "key"), "value": to_bytes(self.value, "value"),
                 "context": _opaque(self.context, "context") or None, "put_id": _opaque(self.put_id, "put_id"),
                 "w": _number(self.w, "w"), "strict": flag(self.strict, "strict"), "explain": flag(self.explain, "explain"),
-                "field": _name(self.field)}
+                "field": _name(self.field), "keep_ttl": flag(self.keep_ttl, "keep_ttl")}
 
 
 @dataclass(frozen=True)
@@ -150,10 +165,70 @@ class Delete:
                 "field": _name(self.field)}
 
 
-def add_request(key: Bytes, amount: int, field: Optional[Bytes], w: Optional[int], strict: bool) -> Map:
-    if amount is None:
-        raise TypeError("amount: a whole number is wanted, not None")
-    return {"op": "add", "key": to_bytes(key, "key"), "field": _name(field), "amount": _number(amount, "amount"), "w": _number(w, "w"), "strict": flag(strict, "strict")}
+def _writing(op: str, key: Bytes, w: Optional[int], strict: bool) -> Map:
+    return {"op": op, "key": to_bytes(key, "key"), "w": _number(w, "w"),
+            "strict": flag(strict, "strict")}
 
 
-Request = Union[Get, Put, Delete]
+@dataclass(frozen=True)
+class Add:
+    """An add for Client.many; the fields are those of Client.add. Its reply has only `count` and
+    `acks`."""
+    key: Bytes
+    amount: int = 1
+    field: Optional[Bytes] = None
+    w: Optional[int] = None
+    strict: bool = False
+    ttl: Optional[int] = None
+
+    def request(self) -> Map:
+        return {**_writing("add", self.key, self.w, self.strict), "field": _name(self.field),
+                "amount": _needed(self.amount, "amount"), "ttl": _number(self.ttl, "ttl")}
+
+
+Request = Union[Get, Put, Delete, Add]
+
+
+@dataclass(frozen=True)
+class Change:
+    """A change for Client.write. Each method takes the arguments of the call of its name."""
+    request: Map
+
+    @staticmethod
+    def put(value: Bytes, *, field: Optional[Bytes] = None, ttl: Optional[int] = None) -> Change:
+        return Change(given({"op": "put", "field": _name(field), "value": to_bytes(value),
+                             "ttl": _number(ttl, "ttl")}))
+
+    @staticmethod
+    def delete(*, field: Optional[Bytes] = None) -> Change:
+        return Change(given({"op": "delete", "field": _name(field)}))
+
+    @staticmethod
+    def add(amount: int = 1, *, field: Optional[Bytes] = None) -> Change:
+        return Change(given({"op": "add", "field": _name(field),
+                             "amount": _needed(amount, "amount")}))
+
+
+def write_request(key: Bytes, changes: Iterable[Change], context: Optional[bytes],
+                  ttl: Optional[int], persist: bool, keep_ttl: bool, put_id: Optional[bytes],
+                  w: Optional[int], strict: bool) -> Map:
+    if not isinstance(changes, Iterable):
+        raise TypeError("changes: a list is wanted, not %s" % type(changes).__name__)
+    changes = list(changes)
+    for one in changes:
+        if not isinstance(one, Change):
+            raise TypeError("changes: each is a Change, not %s" % type(one).__name__)
+        if put_id is not None and one.request["op"] == "add":
+            raise ValueError("put_id: a write with an add cannot be repeated")
+    return {**_writing("write", key, w, strict), "changes": [one.request for one in changes],
+            "context": _opaque(context, "context"), "put_id": _opaque(put_id, "put_id"),
+            "ttl": _number(ttl, "ttl"), "persist": flag(persist, "persist"),
+            "keep_ttl": flag(keep_ttl, "keep_ttl")}
+
+
+def expire_request(key: Bytes, ttl: int, w: Optional[int], strict: bool) -> Map:
+    return {**_writing("expire", key, w, strict), "ttl": _needed(ttl, "seconds")}
+
+
+def persist_request(key: Bytes, w: Optional[int], strict: bool) -> Map:
+    return _writing("persist", key, w, strict)

@@ -12,10 +12,12 @@ import os
 import random
 import time
 from dataclasses import dataclass, field
-from typing import Any, Callable, Dict, Generator, List, Optional, Set, Tuple, TypeVar
+from typing import Any, Callable, Dict, Generator, List, Optional, Sequence, Set, Tuple, TypeVar
 
-from .arguments import Bytes, to_bytes
-from .link import Answer, Link, Map, Try, lacks_descriptors
+import msgpack  # type: ignore[import]
+
+from .arguments import Bytes, given, to_bytes
+from .link import WRITES, Answer, Link, Map, Try, lacks_descriptors
 from .nodes import Nodes
 
 LEFT = 0.5           # the least time for which a call goes on waiting for a node's start
@@ -24,6 +26,7 @@ TRY = 1.0            # seconds: limit of a first try if other nodes remain
 CONNECT = 0.1        # limit of the wait for a connection; connecting continues afterwards
 CONNECT_AGAIN = 0.25 # the same to resend a write: ZeroMQ reconnects after 0.1 to 0.2 s
 LARGE = 900 * 1024   # bytes: for such a value the client first asks for the node's limit
+ENVELOPE = 256       # bytes: at most what a try and the transport add to a request
 SHED = 0.02          # seconds before retrying nodes that shed load; doubles with each round
 SHED_MOST = 0.5      # the longest such pause
 ROUNDS = 4           # maximum puts of one update; the next update merges remaining siblings
@@ -31,7 +34,8 @@ ROUNDS = 4           # maximum puts of one update; the next update merges remain
 SETTLED = frozenset(("bad_request", "bad_context", "too_large", "too_many_siblings", "forbidden"))
 # Statuses of an add after which a retry can help.
 OPEN = frozenset(("unknown", "unavailable", "overloaded", "read_only"))
-TICKETS = 64  # cached add tickets, one for each key
+UNSUPPORTED = "need support on all members"  # in a refusal while a member runs an older release
+OVERSIZED = "one message holds only"         # in the client's own refusal of a `write`
 STATUSES = SETTLED | {"ok", "not_found", "unavailable", "timeout", "unknown", "overloaded", "read_only", "internal"}
 
 Merge = Callable[[List[bytes]], Optional[Bytes]]
@@ -65,12 +69,20 @@ class CartwheelError(Exception):
 def _only(values: List[bytes]) -> Optional[bytes]:
     if len(values) > 1:
         raise CartwheelError("conflict", "the key has %d values, written by clients that had not seen each other's: `update` merges "
-                             "them, and `values` has them all" % len(values))
+                             "them, `newest` picks one, and `values` has them all" % len(values))
     return values[0] if values else None
+
+
+@dataclass(frozen=True)
+class Times:
+    """When a value was written, and when it ends, in ms since 1970."""
+    written: int
+    ends: Optional[int] = None  # by its own `ttl` or with its key; None: never
 
 
 class Field(List[bytes]):
     """The siblings of one field of a key; usually one."""
+    times: Sequence[Times] = ()  # for a get with `times`: of each sibling
 
     @property
     def value(self) -> Optional[bytes]:
@@ -85,12 +97,16 @@ class Reply:
     values: List[bytes] = field(default_factory=list)
     context: bytes = b""         # for the next put or delete of this key
     acks: int = 0                # for a write: nodes that acknowledged it
-    stale: bool = False          # for a get with a floor: the reply does not cover the floor
+    stale: bool = False          # for a get: it does not cover its `floor`, or may lack fields
     explain: Optional[List[Map]] = None
     count: Optional[int] = None  # for a get: the count, if there is one
     # For a get with `fields`: the values and the counts of the fields, by name.
     fields: Dict[bytes, Field] = field(default_factory=dict)
     counts: Dict[bytes, int] = field(default_factory=dict)
+    # For a get with `times`: those of each value, and when all that was asked for has ended.
+    times: Sequence[Times] = ()
+    ends: Optional[int] = None
+    has_fields: bool = False     # for a plain get that found nothing: the key has fields
 
     @property
     def found(self) -> bool:
@@ -103,24 +119,44 @@ class Reply:
         return _only(self.values)
 
 
-def _are_bytes(values: object) -> bool:
-    return isinstance(values, list) and all(isinstance(value, bytes) for value in values)
+def _are(kind: type, items: object) -> bool:
+    return isinstance(items, list) and all(isinstance(item, kind) for item in items)
+
+
+def _has_values(found: Map) -> bool:
+    return _are(bytes, found.get("values")) and ("times" not in found or (
+        _are(dict, found["times"]) and all("written" in one for one in found["times"])))
 
 
 def _is_got(reply: Map) -> bool:
     """Whether the reply to a get has all required fields."""
     values, fields = reply.get("values"), reply.get("fields", [])
-    return isinstance(reply.get("context"), bytes) and _are_bytes(values) and isinstance(fields, list) and \
-        all(isinstance(one, dict) and isinstance(one.get("name"), bytes) and _are_bytes(one.get("values")) for one in fields) and \
+    return isinstance(reply.get("context"), bytes) and _has_values(reply) and isinstance(fields, list) and \
+        all(isinstance(one, dict) and isinstance(one.get("name"), bytes) and _has_values(one) for one in fields) and \
         (bool(values or fields) or "count" in reply) == (reply["status"] == "ok")
 
 
-def _has_fields(op: str, reply: Map) -> bool:
+def _is_whole(request: Map, reply: Map) -> bool:
+    op = request["op"]
     if op == "get":
         return _is_got(reply)
+    if op == "ttl":
+        return isinstance(reply.get("ttl_ms", 0), int)
     if op == "add":
         return isinstance(reply.get("count"), int) and isinstance(reply.get("ticket"), bytes)
-    return op not in ("put", "delete") or (isinstance(reply.get("context"), bytes) and isinstance(reply.get("acks"), int))
+    if "ticket" in request and not (
+            _are(int, reply.get("counts")) and isinstance(reply.get("ticket"), bytes)):
+        return False
+    return op not in ("put", "delete", "write") or (
+        isinstance(reply.get("context"), bytes) and isinstance(reply.get("acks"), int))
+
+
+def _size(request: Map) -> int:
+    """The bytes that a node limits: the value of a put, or the whole message of a `write`."""
+    if request["op"] == "write":
+        return len(msgpack.packb(request)) + ENVELOPE
+    value = request.get("value")
+    return len(value) if request["op"] == "put" and isinstance(value, bytes) else 0
 
 
 def _sentence(text: object) -> str:
@@ -134,9 +170,10 @@ class Call:
     def __init__(self, nodes: Nodes, request: Map, timeout: float, began: float = math.inf) -> None:
         self.nodes, self.request, self.timeout = nodes, request, timeout
         self.began = began  # before any wait in a queue
-        self.write = request["op"] in ("put", "delete") or "ticket" in request
+        self.write = request["op"] in WRITES or "ticket" in request
         self.void = False  # an add's ticket is void: no node will count it
-        self.size = len(request["value"]) if request["op"] == "put" and isinstance(request.get("value"), bytes) else 0
+        self.size = _size(request)
+        self.server: Optional[Link] = None  # the node whose reply completed the call
         self.homes = nodes.homes(request.get("key"))
         self.status, self.message = "no_node", ""
         self.sent = self.doubtful = False
@@ -196,11 +233,16 @@ class Call:
         most = value_limit(answer.reply)
         if answer.reply is not None:
             self.unmeasured = most is None
+        if most is not None and self.request["op"] == "write":
+            most += max(most, 1 << 20)  # docs/protocol.md, Transport
         if most is not None and self.size > most:
             raise self.too_large(most)
         return answer.reply is not None
 
     def too_large(self, most: int) -> CartwheelError:
+        if self.request["op"] == "write":
+            return CartwheelError("too_large", "the write has %d bytes, but %s %d; make several "
+                                  "writes, or raise limits/value" % (self.size, OVERSIZED, most))
         return CartwheelError("too_large", "the value has %d bytes, but the setting limits/value allows only %d"
                               % (self.size, most))
 
@@ -211,14 +253,16 @@ class Call:
         if not isinstance(status, str) or status not in STATUSES:
             status, message = "internal", "the reply has no status that is known here"
         elif status in ("ok", "not_found"):
-            if _has_fields(self.request["op"], reply):
+            if _is_whole(self.request, reply):
+                self.server = link
                 self.nodes.served(link)
                 return True
             status, message = "internal", "the reply lacks what it should have"
         self.status, self.message = status, _sentence(message)
         self.doubtful |= self.write and status in ("unknown", "internal")
         self.void = self.write and status == "unavailable" and "ticket" in reply
-        if status in SETTLED or self.void or (self.write and status == "internal"):
+        unsupported = self.request["op"] == "write" and UNSUPPORTED in self.message
+        if status in SETTLED or self.void or unsupported or (self.write and status == "internal"):
             raise self.error(link)
         # A time-out of a brief try does not count, so that the node gets a try of full length.
         self.inconclusive += not (brief and status in ("timeout", "unknown") or held and status == "unavailable")
@@ -276,65 +320,108 @@ def value_limit(pong: Optional[Map]) -> Optional[int]:
 
 def complete(request: Map) -> Map:
     """Drops the fields that were not given, and gives a write a put_id."""
-    found = {name: value for name, value in request.items() if value is not None}
-    if found["op"] in ("put", "delete"):
+    found = given(request)
+    if found["op"] in WRITES:
         found.setdefault("put_id", os.urandom(16))
     return found
 
 
+def _times(found: Map) -> Sequence[Times]:
+    if "times" not in found:
+        return ()
+    return [Times(one["written"], one.get("ends")) for one in found["times"]]
+
+
+def _field(found: Map) -> Field:
+    values = Field(found["values"])
+    if "times" in found:
+        values.times = _times(found)
+    return values
+
+
 def to_reply(found: Map) -> Reply:
     fields = found.get("fields", ())
-    return Reply(found.get("values", []), found["context"], found.get("acks", 0), found.get("stale") is True, found.get("explain"),
-                 found.get("count"), {one["name"]: Field(one["values"]) for one in fields},
-                 {one["name"]: one["count"] for one in fields if "count" in one})
+    return Reply(found.get("values", []), found.get("context", b""), found.get("acks", 0),
+                 found.get("stale") is True, found.get("explain"), found.get("count"),
+                 {one["name"]: _field(one) for one in fields},
+                 {one["name"]: one["count"] for one in fields if "count" in one},
+                 _times(found), found.get("ends"), found.get("has_fields") is True)
 
 
 def ask(nodes: Nodes, request: Map, timeout: float, began: float = math.inf) -> Steps[Map]:
     """Runs one request with all its tries. Returns the whole reply, `ok` or `not_found`."""
-    return (yield from Call(nodes, {name: value for name, value in request.items() if value is not None}, timeout,
-                            began).steps())
+    return (yield from Call(nodes, given(request), timeout, began).steps())
 
 
 def about_key(nodes: Nodes, request: Map, timeout: float, began: float = math.inf) -> Steps[Reply]:
-    """A get, put or delete; returns a Reply."""
-    return to_reply((yield from ask(nodes, complete(request), timeout, began)))
+    """A get, put, delete or add; returns a Reply."""
+    run = _counted if request["op"] == "add" else ask
+    return to_reply((yield from run(nodes, complete(request), timeout, began)))
 
 
-def add(nodes: Nodes, request: Map, tickets: Dict[bytes, bytes], timeout: float, began: float) -> Steps[int]:
-    """Gets a ticket, then sends the add with it until the outcome is known.
+def write(nodes: Nodes, request: Map, timeout: float, began: float) -> Steps[Reply]:
+    """Several changes. The reply has the new counts where that of a get would."""
+    added = [one.get("field") for one in request["changes"] if one["op"] == "add"]
+    found = yield from (_counted if added else ask)(nodes, complete(request), timeout, began)
+    counts = dict(zip(added, found["counts"])) if added else {}
+    return Reply([], found["context"], found["acks"], count=counts.pop(None, None), counts=counts)
 
-    If the ticket is void or its node is unreachable, gets a new one, unless a try is in doubt.
-    `tickets` has the tickets of earlier replies, by key."""
-    deadline = (time.monotonic() if nodes.insist else began) + timeout
-    request = {name: value for name, value in request.items() if value is not None}
-    ticket, doubtful, pause = tickets.pop(request["key"], None), False, SHED
+
+def add(nodes: Nodes, request: Map, timeout: float, began: float) -> Steps[int]:
+    return int((yield from _counted(nodes, given(request), timeout, began))["count"])
+
+
+def ticket_request(request: Map) -> Map:
+    """Asks for a ticket for an add or a `write`, and changes nothing."""
+    same = {name: request[name] for name in ("key", "field", "w", "strict") if name in request}
+    return {"op": "add", "amount": 0, **same}
+
+
+def unknown_add() -> CartwheelError:
+    return CartwheelError("unknown", "the add was counted once or not at all, and no node can say "
+                          "which; do not add it again")
+
+
+def rest(nodes: Nodes, until: float) -> Try:
+    """A pause."""
+    return Try(nodes.first([], until), {}, until, until)
+
+
+def _counted(nodes: Nodes, request: Map, timeout: float, began: float = math.inf) -> Steps[Map]:
+    """Gets a ticket, then sends an add or a `write` with it until the outcome is known.
+
+    If the ticket is void or its node is unreachable, gets a new one, unless a try is in doubt."""
+    key, now = request["key"], time.monotonic()
+    deadline = (now if nodes.insist else began) + timeout
+    ticket, doubtful, pause = nodes.first(nodes.homes(key), now).take_ticket(key), False, SHED
+    queued = began if nodes.insist else math.inf  # without a node, all queued adds end together
     while True:
-        void, left = False, max(deadline - time.monotonic(), 0.001)
+        void = False
         try:
             if ticket is None:
-                ticket = (yield from ask(nodes, {**request, "amount": 0}, left))["ticket"]
+                left = max(deadline - time.monotonic(), 0.001)
+                ticket = (yield from ask(nodes, ticket_request(request), left, queued))["ticket"]
+            left = max(deadline - time.monotonic(), 0.001)
             call = Call(nodes, {**request, "ticket": ticket}, left)
             try:
                 found = yield from call.steps()
             finally:
                 void = call.void
         except CartwheelError as error:
-            doubtful |= error.status == "unknown"
+            doubtful |= error.status == "unknown" and ticket is not None
             until = time.monotonic() + pause
             if error.status not in OPEN or (doubtful and void) or until + pause >= deadline:
                 if doubtful:
-                    raise CartwheelError("unknown", "the add was counted once or not at all, and no node can say which; do not add "
-                                         "it again") from None
+                    raise unknown_add() from None
                 raise
         else:
-            if len(tickets) >= TICKETS:
-                tickets.clear()
-            tickets[request["key"]] = found["ticket"]
-            return int(found["count"])
+            assert call.server is not None
+            call.server.keep_ticket(key, found["ticket"])
+            return found
         if not doubtful:
             ticket = None
-        yield Try(nodes.first(nodes.homes(request["key"]), time.monotonic()), {}, until, until)
-        pause *= 2
+        yield rest(nodes, until)
+        pause, queued = 2 * pause, math.inf
 
 
 def update(nodes: Nodes, get: Map, put: Map, merge: Merge, timeout: float, began: float) -> Steps[Reply]:
@@ -342,7 +429,7 @@ def update(nodes: Nodes, get: Map, put: Map, merge: Merge, timeout: float, began
 
     A put succeeds even if another client wrote concurrently; only the next read shows that. If
     all writers merge alike, they reach equal values, which count as one. An unchanged value is
-    written only with a `ttl`, to extend its life."""
+    written only with a `ttl`."""
     deadline = (time.monotonic() if nodes.insist else began) + timeout
     wrote: Optional[Reply] = None
 

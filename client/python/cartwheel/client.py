@@ -1,7 +1,6 @@
-"""client.py - Client, and AsyncClient with the same calls for asyncio."""
+"""client.py - Client, whose calls block."""
 from __future__ import annotations
 
-import asyncio
 import contextlib
 import math
 import os
@@ -9,30 +8,21 @@ import select
 import threading
 import time
 import weakref
-from dataclasses import replace
-from typing import Any, AsyncIterator, Callable, Dict, Iterable, Iterator, List, Optional, Sequence, Set, Tuple, Union
+from typing import Any, Callable, Dict, Iterable, Iterator, List, Optional, Sequence, Set, Tuple, Union
 
 import zmq
 
-from . import cluster, short
-from .arguments import Bytes, Delete, Get, Put, Request, add_request, checked, flag, seconds, to_bytes
-from .calls import CartwheelError, Merge, Reply, Steps, T, about_key, add, ask, complete, update
-from .certificate import read_public, read_secret
-from .engine import Engine
-from .fields import FieldMapping, read_mapping, read_set, write_mapping, write_set
-from .link import Link, Map, Own
+from . import short
+from .arguments import (Add, Bytes, Change, Delete, Get, Put, Request, expire_request,
+                        persist_request, to_bytes, write_request)
+from .async_client import AsyncClient
+from .base import TIMEOUT, Base, request_of
+from .calls import CartwheelError, Merge, Reply, Steps, T, add, complete, write
+from .fields import FieldMapping, names_of, read_mapping, read_set, write_mapping, write_set
+from .link import Map
 from .many import Many
-from .nodes import Nodes, Traffic
 
 __all__ = ["AsyncClient", "Client", "Delete", "Get", "Put"]
-
-TIMEOUT = 2.0
-
-
-def _checked(request: Request) -> Map:
-    if not isinstance(request, (Get, Put, Delete)):
-        raise TypeError("requests: each is a Get, Put or Delete, not %s" % type(request).__name__)
-    return request.request()
 
 
 def _wait(descriptors: Iterable[int], seconds: Optional[float]) -> None:
@@ -49,71 +39,7 @@ def _wait(descriptors: Iterable[int], seconds: Optional[float]) -> None:
     poll.poll(None if seconds is None else math.ceil(1000 * seconds))
 
 
-class _Base:
-    """The part that both clients share: the nodes, and the start of each call."""
-
-    def __init__(self, endpoints: Sequence[str], timeout: float, direct: bool, certificate: Optional[str],
-                 server_keys: Sequence[str], context: Optional["zmq.Context[Any]"], watch: Callable[[int], object],
-                 unwatch: Callable[[int], object]) -> None:
-        if context is not None and not isinstance(context, zmq.Context):
-            raise TypeError("context: a zmq.Context is wanted, not %s" % type(context).__name__)
-        if server_keys and isinstance(server_keys, (str, bytes)):
-            raise TypeError("server_keys: a list of files is wanted, not one file")
-        if not endpoints:
-            endpoints, found, keys_found = cluster.find()
-            if not certificate and not server_keys:
-                certificate, server_keys = found, keys_found
-        if not all(isinstance(one, str) and "://" in one for one in endpoints):
-            raise ValueError("a client needs the client endpoints of nodes, such as tcp://127.0.0.1:7101; got %r" % (endpoints,))
-        if len(server_keys) != (len(endpoints) if certificate else 0):
-            raise ValueError("with CURVE a client needs its own certificate, and in server_keys one of each node, in order")
-        own = Own(read_public(certificate), read_secret(certificate)) if certificate else None
-        keys: Sequence[Optional[bytes]] = [read_public(path) for path in server_keys] or [None] * len(endpoints)
-        given = [Link(endpoint, key) for endpoint, key in dict(zip(endpoints, keys)).items()]
-        self._timeout = seconds(timeout)
-        self._tickets: Dict[bytes, bytes] = {}
-        self._engine = Engine(given, own, bool(flag(direct, "direct")), context, watch, unwatch)
-
-    @property
-    def _nodes(self) -> Nodes:
-        return self._engine.nodes
-
-    @property
-    def traffic(self) -> Traffic:
-        """The current counters: `requests`, `resends` and `failovers`.
-
-        The logger `cartwheel` names each failed node at the level WARNING."""
-        return replace(self._nodes.traffic)
-
-    def _seconds(self, timeout: Optional[float]) -> float:
-        return self._timeout if timeout is None else seconds(timeout)
-
-    def _one(self, request: Request, timeout: Optional[float]) -> Steps[Reply]:
-        return about_key(self._nodes, _checked(request), self._seconds(timeout), time.monotonic())
-
-    def _any(self, op: str, fields: Map, timeout: Optional[float]) -> Steps[Map]:
-        return ask(self._nodes, checked({"op": op, **fields}), self._seconds(timeout), time.monotonic())
-
-    def _add(self, key: Bytes, amount: int, field: Optional[Bytes], w: Optional[int], strict: bool,
-             timeout: Optional[float]) -> Steps[int]:
-        return add(self._nodes, add_request(key, amount, field, w, strict), self._tickets, self._seconds(timeout), time.monotonic())
-
-    def _update(self, get: Get, put: Put, merge: Merge, timeout: Optional[float]) -> Steps[Reply]:
-        if not callable(merge):
-            raise TypeError("merge: a function of the siblings is wanted, not %s" % type(merge).__name__)
-        return update(self._nodes, get.request(), put.request(), merge, self._seconds(timeout), time.monotonic())
-
-    def _set(self, get: Get, put: Put, timeout: Optional[float]) -> Steps[Reply]:
-        return short.replace(self._nodes, get.request(), put.request(), self._seconds(timeout), time.monotonic())
-
-    def _exists(self, get: Get, timeout: Optional[float]) -> Steps[bool]:
-        return short.exists(self._nodes, get.request(), self._seconds(timeout), time.monotonic())
-
-    def _remove(self, get: Get, delete: Delete, timeout: Optional[float]) -> Steps[bool]:
-        return short.remove(self._nodes, get.request(), delete.request(), self._seconds(timeout), time.monotonic())
-
-
-class Client(_Base):
+class Client(Base):
     """A client of the nodes at `endpoints`.
 
     Any node serves any key, so give each client all endpoints, each client in a different order.
@@ -145,14 +71,16 @@ class Client(_Base):
                          self._watched.add, self._watched.discard)
         _remember(self)
 
-    def set(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None, r: Optional[int] = None, w: Optional[int] = None,
-            strict: bool = False, timeout: Optional[float] = None, field: Optional[Bytes] = None) -> Reply:
+    def set(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None, r: Optional[int] = None,
+            w: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
+            field: Optional[Bytes] = None, keep_ttl: bool = False) -> Reply:
         """Replaces the value of a key or of its `field`: reads it, then puts with that context.
 
         A value that another client writes in between remains as a sibling. Use `update` for keys
-        with concurrent writers. `ttl`, `r` and `w` are as in `put` and `get`. After `unknown`,
-        call again."""
-        return self._run(self._set(Get(key, None, r, strict, field=field), Put(key, value, None, None, w, strict, ttl=ttl, field=field), timeout), timeout)
+        with concurrent writers. `ttl`, `keep_ttl`, `r` and `w` are as in `put` and `get`. After
+        `unknown`, call again."""
+        put = Put(key, value, None, None, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl)
+        return self._run(self._set(Get(key, None, r, strict, field=field), put, timeout), timeout)
 
     def remove(self, key: Bytes, *, r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
                timeout: Optional[float] = None, field: Optional[Bytes] = None) -> bool:
@@ -169,28 +97,30 @@ class Client(_Base):
         return self._run(self._exists(Get(key, None, r, strict, field=field), timeout), timeout)
 
     def get_fields(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
-                   timeout: Optional[float] = None) -> Dict[bytes, bytes]:
+                   timeout: Optional[float] = None, newest: bool = False) -> Dict[bytes, bytes]:
         """Returns the value of each field of a key, by name.
 
-        Raises a CartwheelError, `conflict`, if a field has several values. Use `get` with
-        `fields` to read siblings and counts."""
-        steps = read_mapping(self._nodes, Get(key, None, r, strict), self._seconds(timeout))
-        return self._run(steps, timeout)
+        Raises a CartwheelError, `conflict`, if a field has several values, unless `newest` is
+        set. Raises `unavailable` if no owner answers. Use `get` with `fields` to read siblings and
+        counts."""
+        get = Get(key, None, r, strict, newest=newest)
+        return self._run(read_mapping(self._nodes, get, self._seconds(timeout)), timeout)
 
     def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[int] = None,
                    r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
                    timeout: Optional[float] = None) -> None:
         """Like `set` for each entry of a mapping; other fields are unchanged.
 
-        Each entry is a separate put with its own `timeout`. After an error some may be stored:
-        call again."""
+        `ttl` is that of each field. The entries are one write, unless one message cannot hold them
+        or a member runs 0.4.0. Then an error may leave some of them stored: call again. `timeout`
+        applies to each request."""
         get, put = Get(key, None, r, strict), Put(key, b"", w=w, strict=strict, ttl=ttl)
         steps = write_mapping(self._nodes, get, put, fields, self._seconds(timeout))
         self._run(steps, timeout)
 
     def members(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
                 timeout: Optional[float] = None) -> Set[bytes]:
-        """The key as a set: the names of its fields."""
+        """The key as a set: the names of its fields. Raises `unavailable` if no owner answers."""
         steps = read_set(self._nodes, Get(key, None, r, strict), self._seconds(timeout))
         return self._run(steps, timeout)
 
@@ -199,11 +129,48 @@ class Client(_Base):
                     timeout: Optional[float] = None) -> None:
         """Adds members to a set without reading it.
 
-        Each is a separate put, as in `set_fields`. `remove` and `exists` take a member as
-        `field`."""
+        They are one write, as in `set_fields`. `remove` and `exists` take a member as `field`."""
         put = Put(key, b"", w=w, strict=strict, ttl=ttl)
         steps = write_set(self._nodes, put, members, self._seconds(timeout))
         self._run(steps, timeout)
+
+    def remove_fields(self, key: Bytes, fields: Iterable[Bytes], *, r: Optional[int] = None,
+                      w: Optional[int] = None, strict: bool = False,
+                      timeout: Optional[float] = None) -> int:
+        """Like `remove` for each name, and one write as in `set_fields`. Returns how many of the
+        fields were there."""
+        steps = self._remove_names(key, names_of(fields, "fields"), r, w, strict, timeout)
+        return self._run(steps, timeout)
+
+    def remove_members(self, key: Bytes, members: Iterable[Bytes], *, r: Optional[int] = None,
+                       w: Optional[int] = None, strict: bool = False,
+                       timeout: Optional[float] = None) -> int:
+        """`remove_fields` for a set."""
+        steps = self._remove_names(key, names_of(members, "members"), r, w, strict, timeout)
+        return self._run(steps, timeout)
+
+    def expire(self, key: Bytes, seconds: int, *, w: Optional[int] = None, strict: bool = False,
+               timeout: Optional[float] = None) -> bool:
+        """Makes the whole key end in `seconds`. Returns whether the key was there.
+
+        It writes no value, so it never undoes a `remove`. It replaces the `ttl` of the key's own
+        value; fields keep theirs. After `unknown`, call again."""
+        request = expire_request(key, seconds, w, strict)
+        return self._run(self._begin(short.set_end, request, timeout), timeout)
+
+    def persist(self, key: Bytes, *, w: Optional[int] = None, strict: bool = False,
+                timeout: Optional[float] = None) -> bool:
+        """Like `expire`, but the key never ends."""
+        request = persist_request(key, w, strict)
+        return self._run(self._begin(short.set_end, request, timeout), timeout)
+
+    def ttl(self, key: Bytes, *, field: Optional[Bytes] = None, r: Optional[int] = None,
+            strict: bool = False, timeout: Optional[float] = None) -> Optional[float]:
+        """The seconds until the key or its `field` ends, rounded up.
+
+        Returns `math.inf` if it has no end, and None if it is not there."""
+        request = Get(key, None, r, strict, field=field).request()
+        return self._run(self._begin(short.time_left, request, timeout), timeout)
 
     def keys(self, prefix: Bytes = b"", *, timeout: Optional[float] = None) -> Iterator[bytes]:
         """Yields the keys that begin with `prefix`, in no particular order.
@@ -217,29 +184,40 @@ class Client(_Base):
                 found, after = self._run(short.page(self._nodes, partition, start, after, patience), timeout)
                 yield from found
 
-    def get(self, key: Bytes, *, floor: Optional[bytes] = None, r: Optional[int] = None, strict: bool = False,
-            explain: bool = False, timeout: Optional[float] = None, field: Optional[Bytes] = None, fields: bool = False) -> Reply:
+    def get(self, key: Bytes, *, floor: Optional[bytes] = None, r: Optional[int] = None,
+            strict: bool = False, explain: bool = False, timeout: Optional[float] = None,
+            field: Optional[Bytes] = None, fields: bool = False, times: bool = False,
+            newest: bool = False) -> Reply:
         """Reads all live values of a key or of one `field`. A missing key has no values.
 
-        - `fields`: the reply also has all fields, and its context covers them.
+        - `fields`: the reply also has all fields, and its context covers them. If no owner
+          answers, it is `stale`.
+        - `newest`: of several siblings, the reply has only the one that was written last. Its
+          context covers them all.
+        - `times`: the reply and each field have `times`, one for each value.
         - `floor`: a context from an earlier reply about this key. A reply that does not cover it
           is `stale`.
         - `r`: replicas that must reply."""
-        return self._run(self._one(Get(key, floor, r, strict, explain, field, fields), timeout), timeout)
+        get = Get(key, floor, r, strict, explain, field, fields, times, newest)
+        return self._run(self._one(get, timeout), timeout)
 
-    def put(self, key: Bytes, value: Bytes, context: Optional[bytes] = None, *, put_id: Optional[bytes] = None,
-            w: Optional[int] = None, strict: bool = False, explain: bool = False, timeout: Optional[float] = None,
-            ttl: Optional[int] = None, field: Optional[Bytes] = None) -> Reply:
+    def put(self, key: Bytes, value: Bytes, context: Optional[bytes] = None, *,
+            put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
+            explain: bool = False, timeout: Optional[float] = None, ttl: Optional[int] = None,
+            field: Optional[Bytes] = None, keep_ttl: bool = False) -> Reply:
         """Stores a value, and replaces exactly the versions that `context` covers.
 
         - `context`: from the reply that the write is based on. Without it, nothing is replaced.
         - `put_id`: 16 random bytes. After `unknown`, call again with the same `put_id` and
           context.
         - `w`: replicas that must store the value.
-        - `ttl`: seconds until the value expires.
+        - `ttl`: seconds until the value expires. To renew it, use `expire`.
+        - `keep_ttl`: the value ends when the present one does. Take the context from a get with
+          `times`: the end then holds even if the key has gone meanwhile.
         - `field`: changes only this field. Fields with empty values make the key a set of
           names."""
-        return self._run(self._one(Put(key, value, context, put_id, w, strict, explain, ttl, field), timeout), timeout)
+        put = Put(key, value, context, put_id, w, strict, explain, ttl, field, keep_ttl)
+        return self._run(self._one(put, timeout), timeout)
 
     def delete(self, key: Bytes, context: bytes, *, w: Optional[int] = None, strict: bool = False, explain: bool = False,
                timeout: Optional[float] = None, put_id: Optional[bytes] = None, field: Optional[Bytes] = None) -> Reply:
@@ -248,32 +226,53 @@ class Client(_Base):
         A concurrent put survives. `put_id` is as in `put`, and matters with last-write-wins."""
         return self._run(self._one(Delete(key, context, w, strict, explain, put_id, field), timeout), timeout)
 
-    def add(self, key: Bytes, amount: int = 1, *, field: Optional[Bytes] = None, w: Optional[int] = None, strict: bool = False,
-            timeout: Optional[float] = None) -> int:
+    def add(self, key: Bytes, amount: int = 1, *, field: Optional[Bytes] = None,
+            w: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
+            ttl: Optional[int] = None) -> int:
         """Adds to the count of a key or of its `field`, once, regardless of retries.
 
         Returns the new count as one node knows it; `get` returns it as `count`. After `unknown`,
-        the amount was counted once or not at all: do not add it again."""
-        return self._run(self._add(key, amount, field, w, strict, timeout), timeout)
+        the amount was counted once or not at all: do not add it again. `ttl` sets the end of the whole
+        key in the same write, as `expire` does."""
+        request = Add(key, amount, field, w, strict, ttl).request()
+        return self._run(self._begin(add, request, timeout), timeout)
 
-    def update(self, key: Bytes, merge: Merge, *, floor: Optional[bytes] = None, put_id: Optional[bytes] = None,
-               r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
-               timeout: Optional[float] = None, ttl: Optional[int] = None, field: Optional[Bytes] = None) -> Reply:
+    def write(self, key: Bytes, changes: Iterable[Change], context: Optional[bytes] = None, *,
+              ttl: Optional[int] = None, persist: bool = False, keep_ttl: bool = False,
+              put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
+              timeout: Optional[float] = None) -> Reply:
+        """Makes 1 to 4096 changes to one key. A reader sees all of them or none.
+
+        Puts and deletes remove what `context` covers; then the values and amounts are added. A
+        field may have one change of each kind. `ttl` and `persist` set the end of the whole key.
+        `keep_ttl` and `put_id` are as in `put`.
+
+        With adds, the reply has their results in `count` and `counts`. Such a write takes no
+        `put_id`: do not repeat it after `unknown`."""
+        request = write_request(key, changes, context, ttl, persist, keep_ttl, put_id, w, strict)
+        return self._run(self._begin(write, request, timeout), timeout)
+
+    def update(self, key: Bytes, merge: Merge, *, floor: Optional[bytes] = None,
+               put_id: Optional[bytes] = None, r: Optional[int] = None, w: Optional[int] = None,
+               strict: bool = False, timeout: Optional[float] = None, ttl: Optional[int] = None,
+               field: Optional[Bytes] = None, keep_ttl: bool = False) -> Reply:
         """Reads a key or one `field`, calls `merge`, and puts its result over the versions read.
 
         `merge` combines a list of siblings, which may be empty, and applies the change. It is
         called again after a concurrent write, so the change must be idempotent. If it returns
-        None, the key is unchanged. With a `ttl`, even an unchanged value is written, which
-        extends its life."""
-        return self._run(self._update(Get(key, floor, r, strict, field=field), Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field), merge, timeout), timeout)
+        None, the key is unchanged. With a `ttl`, even an unchanged value is written. `keep_ttl`
+        keeps the present end."""
+        get = Get(key, floor, r, strict, field=field)
+        put = Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl)
+        return self._run(self._update(get, put, merge, timeout), timeout)
 
     def many(self, requests: Iterable[Request], *, timeout: Optional[float] = None) -> List[Union[Reply, CartwheelError]]:
-        """Runs a batch of gets, puts and deletes, pipelined and in no particular order.
+        """Runs a batch of gets, puts, deletes and adds, pipelined and in no particular order.
 
         Returns a reply or an error for each; the errors are not raised. `timeout` restarts
         whenever a call completes. A large batch therefore outlasts a rolling restart, but fails
         soon if no node is reachable."""
-        wanted = [complete(_checked(one)) for one in requests]
+        wanted = [complete(request_of(one)) for one in requests]
         with self._turn(timeout):
             self._engine.step()  # reads pending messages, such as a ring
             return Many(self._engine, wanted, self._seconds(timeout), self._drive).run()
@@ -352,7 +351,6 @@ class Client(_Base):
         """Resets a forked child: ZeroMQ's sockets and its threads are the parent's."""
         self._pid = os.getpid()
         self._watched.clear()
-        self._tickets.clear()  # two adds with the same ticket would count as one
         self._engine.renew(forked=True)
 
 
@@ -377,154 +375,3 @@ def _forked() -> None:
 
 
 os.register_at_fork(after_in_child=_forked)
-
-
-class AsyncClient(_Base):
-    """A client for asyncio. It has the calls of Client, as coroutines that may run concurrently.
-
-    It belongs to the event loop in which it is made, or else to that of its first call."""
-
-    def __init__(self, *endpoints: str, timeout: float = TIMEOUT, direct: bool = False,
-                 certificate: Optional[str] = None, server_keys: Sequence[str] = (),
-                 context: Optional["zmq.Context[Any]"] = None) -> None:
-        self._loop: Optional[asyncio.AbstractEventLoop] = None
-        with contextlib.suppress(RuntimeError):  # a server may import a module before its loop runs
-            self._loop = asyncio.get_running_loop()
-        self._timer: Optional[asyncio.Handle] = None
-        self._timer_due = 0.0  # not every handle of uvloop has `when`
-        super().__init__(endpoints, timeout, direct, certificate, server_keys, context,
-                         lambda fd: self._own_loop().add_reader(fd, self._step),
-                         lambda fd: self._own_loop().remove_reader(fd))
-        self._nodes.insist = True
-
-    async def set(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None, r: Optional[int] = None, w: Optional[int] = None,
-                  strict: bool = False, timeout: Optional[float] = None, field: Optional[Bytes] = None) -> Reply:
-        return await self._run(self._set(Get(key, None, r, strict, field=field), Put(key, value, None, None, w, strict, ttl=ttl, field=field), timeout))
-
-    async def remove(self, key: Bytes, *, r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
-                     timeout: Optional[float] = None, field: Optional[Bytes] = None) -> bool:
-        return await self._run(self._remove(Get(key, None, r, strict, field=field), Delete(key, b"", w, strict, field=field), timeout))
-
-    async def exists(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
-                     field: Optional[Bytes] = None) -> bool:
-        return await self._run(self._exists(Get(key, None, r, strict, field=field), timeout))
-
-    async def get_fields(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
-                         timeout: Optional[float] = None) -> Dict[bytes, bytes]:
-        steps = read_mapping(self._nodes, Get(key, None, r, strict), self._seconds(timeout))
-        return await self._run(steps)
-
-    async def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[int] = None,
-                         r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
-                         timeout: Optional[float] = None) -> None:
-        get, put = Get(key, None, r, strict), Put(key, b"", w=w, strict=strict, ttl=ttl)
-        steps = write_mapping(self._nodes, get, put, fields, self._seconds(timeout))
-        await self._run(steps)
-
-    async def members(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
-                      timeout: Optional[float] = None) -> Set[bytes]:
-        steps = read_set(self._nodes, Get(key, None, r, strict), self._seconds(timeout))
-        return await self._run(steps)
-
-    async def add_members(self, key: Bytes, members: Iterable[Bytes], *, ttl: Optional[int] = None,
-                          w: Optional[int] = None, strict: bool = False,
-                          timeout: Optional[float] = None) -> None:
-        put = Put(key, b"", w=w, strict=strict, ttl=ttl)
-        steps = write_set(self._nodes, put, members, self._seconds(timeout))
-        await self._run(steps)
-
-    async def keys(self, prefix: Bytes = b"", *, timeout: Optional[float] = None) -> AsyncIterator[bytes]:
-        start, patience = to_bytes(prefix, "prefix"), self._seconds(timeout)
-        for partition in range(await self._run(short.partitions(self._nodes, patience))):
-            after: Optional[bytes] = b""
-            while after is not None:
-                found, after = await self._run(short.page(self._nodes, partition, start, after, patience))
-                for key in found:
-                    yield key
-
-    async def get(self, key: Bytes, *, floor: Optional[bytes] = None, r: Optional[int] = None, strict: bool = False,
-                  explain: bool = False, timeout: Optional[float] = None, field: Optional[Bytes] = None,
-                  fields: bool = False) -> Reply:
-        return await self._run(self._one(Get(key, floor, r, strict, explain, field, fields), timeout))
-
-    async def put(self, key: Bytes, value: Bytes, context: Optional[bytes] = None, *, put_id: Optional[bytes] = None,
-                  w: Optional[int] = None, strict: bool = False, explain: bool = False,
-                  timeout: Optional[float] = None, ttl: Optional[int] = None, field: Optional[Bytes] = None) -> Reply:
-        return await self._run(self._one(Put(key, value, context, put_id, w, strict, explain, ttl, field), timeout))
-
-    async def delete(self, key: Bytes, context: bytes, *, w: Optional[int] = None, strict: bool = False,
-                     explain: bool = False, timeout: Optional[float] = None, put_id: Optional[bytes] = None,
-                     field: Optional[Bytes] = None) -> Reply:
-        return await self._run(self._one(Delete(key, context, w, strict, explain, put_id, field), timeout))
-
-    async def add(self, key: Bytes, amount: int = 1, *, field: Optional[Bytes] = None, w: Optional[int] = None, strict: bool = False,
-                  timeout: Optional[float] = None) -> int:
-        return await self._run(self._add(key, amount, field, w, strict, timeout))
-
-    async def update(self, key: Bytes, merge: Merge, *, floor: Optional[bytes] = None, put_id: Optional[bytes] = None,
-                     r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
-                     timeout: Optional[float] = None, ttl: Optional[int] = None, field: Optional[Bytes] = None) -> Reply:
-        return await self._run(self._update(
-            Get(key, floor, r, strict, field=field), Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field), merge, timeout))
-
-    async def many(self, requests: Iterable[Request], *, timeout: Optional[float] = None) -> List[Union[Reply, CartwheelError]]:
-        """Like Client.many, but `timeout` applies to each call, from when it leaves the queue."""
-        calls = [self._one(one, timeout) for one in requests]  # validates all before any starts
-        ends = await asyncio.gather(*[self._run(one) for one in calls], return_exceptions=True)
-        for end in ends:
-            if not isinstance(end, (Reply, CartwheelError)):
-                raise end
-        return ends
-
-    async def ask(self, op: str, *, timeout: Optional[float] = None, **fields: Any) -> Map:
-        return await self._run(self._any(op, fields, timeout))
-
-    async def close(self) -> None:
-        self._engine.close()
-        if self._timer is not None:
-            self._timer.cancel()
-
-    async def __aenter__(self) -> "AsyncClient":
-        return self
-
-    async def __aexit__(self, *why: object) -> None:
-        await self.close()
-
-    def _own_loop(self) -> asyncio.AbstractEventLoop:
-        self._loop = self._loop or asyncio.get_running_loop()
-        return self._loop
-
-    async def _run(self, steps: Steps[T]) -> T:
-        loop = self._own_loop()
-        if asyncio.get_running_loop() is not loop:
-            raise RuntimeError("an AsyncClient works in the event loop, and the process, that it was made in: make another one here")
-        future: "asyncio.Future[T]" = loop.create_future()
-
-        def done(result: Any, error: Optional[BaseException]) -> None:
-            if future.done():  # it was cancelled
-                return
-            if error is not None:
-                future.set_exception(error)
-            else:
-                future.set_result(result)
-        flight = self._engine.begin(steps, done)
-        try:
-            self._step()
-            return await future
-        finally:
-            self._engine.cancel(flight)
-
-    def _step(self) -> None:
-        due = self._engine.step()
-        if self._timer is not None:
-            if due == self._timer_due:
-                return
-            self._timer.cancel()
-            self._timer = None
-        if due is not None:  # a loop's clock need not be time.monotonic
-            self._timer = self._own_loop().call_later(max(0, due - time.monotonic()), self._due)
-            self._timer_due = due
-
-    def _due(self) -> None:
-        self._timer = None
-        self._step()

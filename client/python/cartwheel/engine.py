@@ -213,6 +213,7 @@ class Engine:
         link.reached |= link.connected
         if not link.connected:
             link.ahead_ms = None  # the next connection may reach another node
+            link.tickets.clear()
         if events & zmq.POLLIN:
             found = link.receive()
             if found is not None:

@@ -1,38 +1,83 @@
 """fields.py - the fields of a key as a mapping or a set.
 
-A node writes one field a request, so several fields are several puts, one after the other. All
-arguments are checked before the first one, and the time-out is for each request.
+Several fields change in one `write`. They take several requests if one message cannot hold them,
+or if a member runs 0.4.0. All arguments are checked before the first request, and the time-out is
+for each one.
 """
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Dict, Iterable, List, Mapping, Set, Tuple, Union
+from typing import Dict, Iterable, List, Mapping, Optional, Set, Union
 
-from .arguments import Bytes, Get, Put, to_bytes
-from .calls import CartwheelError, Steps, about_key
+from .arguments import Bytes, Change, Get, Put, to_bytes
+from .calls import OVERSIZED, UNSUPPORTED, CartwheelError, Reply, Steps, about_key
 from .link import Map
 from .nodes import Nodes
+from .short import overwrite
 
 NAME_BYTES = 255
+CHANGES = 4096  # of one write
 
 FieldMapping = Union[Mapping[str, Bytes], Mapping[bytes, Bytes], Mapping[Bytes, Bytes]]
 
 
-def _puts(put: Put, pairs: Iterable[Tuple[Bytes, Bytes]]) -> List[Map]:
-    values = {to_bytes(name, "field"): value for name, value in pairs}
-    for name in values:
-        if not 1 <= len(name) <= NAME_BYTES:
-            raise CartwheelError("too_large" if name else "bad_request",
-                                 "field: it has 1 to %d bytes, not %d" % (NAME_BYTES, len(name)))
-    return [replace(put, field=name, value=value).request() for name, value in values.items()]
+def _name(field: Bytes) -> bytes:
+    name = to_bytes(field, "field")
+    if not 1 <= len(name) <= NAME_BYTES:
+        raise CartwheelError("too_large" if name else "bad_request",
+                             "field: it has 1 to %d bytes, not %d" % (NAME_BYTES, len(name)))
+    return name
+
+
+def names_of(names: Iterable[Bytes], argument: str) -> List[bytes]:
+    """Checks the names, and returns each once."""
+    if isinstance(names, (str, bytes, Mapping)) or not isinstance(names, Iterable):
+        raise TypeError("%s: a set or a list is wanted, not %s" % (argument, type(names).__name__))
+    return list(dict.fromkeys(map(_name, names)))
+
+
+class _Writer:
+    """Writes changes with the key and the quorum of a put."""
+
+    def __init__(self, nodes: Nodes, put: Put, timeout: float) -> None:
+        self.nodes, self.timeout = nodes, timeout
+        self.common = {**put.request(), "value": None, "ttl": None}
+
+    def _send(self, request: Map, context: Optional[bytes]) -> Steps[Reply]:
+        return about_key(self.nodes, {**self.common, **request, "context": context}, self.timeout)
+
+    def drain(self, changes: List[Change], context: Optional[bytes] = None) -> Steps[None]:
+        """Removes the changes from the list as they are stored."""
+        most = CHANGES
+        while changes:
+            part = [one.request for one in changes[:most]]
+            try:
+                yield from self._send({"op": "write", "changes": part} if part[1:] else part[0],
+                                      context)
+                del changes[:most]
+            except CartwheelError as error:
+                why = error.args[0]
+                older = UNSUPPORTED in why or why.startswith("op: ")
+                if len(part) == 1 or not (older or OVERSIZED in why):
+                    raise
+                most = 1 if older else (len(part) + 1) // 2
+
+
+def _read_all(nodes: Nodes, get: Get, timeout: float) -> Steps[Reply]:
+    seen = yield from about_key(nodes, replace(get, fields=True).request(), timeout)
+    if seen.stale:
+        raise CartwheelError("unavailable", "the reply is stale, so fields may be missing; try "
+                             "again when the owners of the key are reachable")
+    return seen
 
 
 def read_mapping(nodes: Nodes, get: Get, timeout: float) -> Steps[Dict[bytes, bytes]]:
-    seen = yield from about_key(nodes, replace(get, fields=True).request(), timeout)
+    seen = yield from _read_all(nodes, get, timeout)
     for name, values in seen.fields.items():
         if len(values) > 1:
-            raise CartwheelError("conflict", "the field %r has %d values: `update` with `field` "
-                                 "merges them, and `get` shows them all" % (name, len(values)))
+            raise CartwheelError("conflict", "the field %r has %d values: `newest` picks one, "
+                                 "`update` with `field` merges them, and `get` shows them all"
+                                 % (name, len(values)))
     return {name: values[0] for name, values in seen.fields.items() if values}
 
 
@@ -40,19 +85,27 @@ def write_mapping(nodes: Nodes, get: Get, put: Put, fields: FieldMapping,
                   timeout: float) -> Steps[None]:
     if not isinstance(fields, Mapping):
         raise TypeError("fields: a mapping is wanted, not %s" % type(fields).__name__)
-    puts = _puts(put, fields.items())
-    seen = yield from about_key(nodes, replace(get, fields=True).request(), timeout)
-    for request in puts:
-        yield from about_key(nodes, {**request, "context": seen.context}, timeout)
+    values = {_name(name): value for name, value in fields.items()}
+    changes = [Change.put(value, field=name, ttl=put.ttl) for name, value in values.items()]
+    writer = _Writer(nodes, put, timeout)
+    yield from overwrite(nodes, replace(get, fields=True).request(),
+                         lambda context: writer.drain(changes, context), lambda: timeout)
 
 
 def read_set(nodes: Nodes, get: Get, timeout: float) -> Steps[Set[bytes]]:
-    seen = yield from about_key(nodes, replace(get, fields=True).request(), timeout)
-    return set(seen.fields)
+    return set((yield from _read_all(nodes, get, timeout)).fields)
 
 
 def write_set(nodes: Nodes, put: Put, members: Iterable[Bytes], timeout: float) -> Steps[None]:
-    if isinstance(members, (str, bytes, Mapping)) or not isinstance(members, Iterable):
-        raise TypeError("members: a set or a list is wanted, not %s" % type(members).__name__)
-    for request in _puts(put, ((name, b"") for name in members)):
-        yield from about_key(nodes, request, timeout)
+    changes = [Change.put(b"", field=name, ttl=put.ttl) for name in names_of(members, "members")]
+    yield from _Writer(nodes, put, timeout).drain(changes)
+
+
+def remove_names(nodes: Nodes, get: Get, put: Put, names: List[bytes],
+                 timeout: float) -> Steps[int]:
+    """Returns how many of the fields were there."""
+    writer = _Writer(nodes, put, timeout)
+    seen = yield from _read_all(nodes, get, timeout)
+    there = [name for name in names if name in seen.fields]
+    yield from writer.drain([Change.delete(field=name) for name in there], seen.context)
+    return len(there)

@@ -30,6 +30,8 @@ CONNECT_MS = 2000      # the kernel would keep trying a vanished machine for two
 DEAD_MS = 5000
 IDLE_S, PROBE_S, PROBES = 10, 2, 3
 DESCRIPTORS = 8  # that the first socket of a context needs; libzmq aborts if some are missing
+TICKETS = 64     # kept for one connection
+WRITES = ("put", "delete", "write", "expire", "persist")  # the ops that have a put_id
 
 # Accepts only a single TCP address: ZeroMQ must not interpret other syntax from a node.
 _TCP = re.compile(r"tcp://[!-)+-.0-:<-~]+\Z")
@@ -108,6 +110,8 @@ class Link:
     # Limit of tries in flight. A broken connection sets it to half of the tries lost, and each
     # reply adds one.
     window: float = math.inf
+    # For the next add, by key. They end with the connection, because its node may have ended.
+    tickets: Dict[bytes, bytes] = field(default_factory=dict)
 
     def open(self, context: "zmq.Context[Any]", own: Optional[Own]) -> None:
         """Starts connecting. Raises zmq.ZMQError for a bad endpoint, or if sockets run out."""
@@ -138,11 +142,22 @@ class Link:
         if self.socket is not None:
             self.socket.close()
         self.socket, self.connected = None, False
+        self.tickets.clear()
 
     def abandon(self) -> None:
         """Drops the socket, without closing it, and all tries."""
         self.socket, self.connected = None, False
         self.waiting, self.sent = [], {}
+        self.tickets.clear()  # after a fork, two adds with the same ticket would count as one
+
+    def keep_ticket(self, key: bytes, ticket: bytes) -> None:
+        if len(self.tickets) >= TICKETS:
+            self.tickets.clear()
+        self.tickets[key] = ticket
+
+    def take_ticket(self, key: bytes) -> Optional[bytes]:
+        ticket = self.tickets.pop(key, None)
+        return ticket if ticket and self.events() & zmq.POLLOUT else None
 
     def has_room(self) -> bool:
         return self.connected and len(self.sent) < self.window
@@ -171,7 +186,7 @@ class Link:
         identity = next(_numbers).to_bytes(8, "big")
         one.request["id"] = identity
         timeout = one.request["timeout"] = max(1, min(max(time_ms - MARGIN_MS, time_ms // 2), TIMEOUT_MS))
-        if self.ahead_ms is not None and one.request["op"] in ("put", "delete"):
+        if self.ahead_ms is not None and one.request["op"] in WRITES:
             # The node does not execute a write that arrives later.
             one.request["until"] = one.sent_ms + self.ahead_ms + timeout
         try:

@@ -3,7 +3,7 @@
 The calls wait in a queue. In its turn, a node gets a window of calls and replies in any order.
 Calls without a final reply return to the end of the queue. The nodes take turns until the
 time-out, which restarts with each completed call. A write keeps its put_id, so retries add no
-siblings.
+siblings. An add is two calls, one after the other: the first gets its ticket.
 
 With direct routing, each call first goes to a home of its key.
 """
@@ -13,7 +13,8 @@ import time
 from collections import deque
 from typing import Callable, Deque, Dict, List, Optional, Union
 
-from .calls import CONNECT, LARGE, SHARES, TRY, Call, CartwheelError, Reply, Steps, to_reply, value_limit
+from .calls import (CONNECT, LARGE, SHARES, TRY, Call, CartwheelError, Reply, Steps, ticket_request,
+                    to_reply, unknown_add, value_limit)
 from .engine import IN_FLIGHT, Engine, Flight
 from .link import Answer, Link, Map, Try
 
@@ -33,7 +34,9 @@ def _once(one: Try) -> Steps[Answer]:
 class Many:
     def __init__(self, engine: Engine, requests: List[Map], timeout: float, drive: Drive) -> None:
         self.engine, self.nodes, self.timeout, self.drive = engine, engine.nodes, timeout, drive
-        self.calls = [Call(self.nodes, request, timeout) for request in requests]
+        self.requests = requests
+        self.calls = [Call(self.nodes, ticket_request(one) if one["op"] == "add" else one, timeout)
+                      for one in requests]
         self.ends: List[Union[Reply, CartwheelError, None]] = [None] * len(requests)
         self.left = len(requests)
         self.nodes.traffic.requests += self.left
@@ -82,7 +85,7 @@ class Many:
     def _unsettled(self, call: Call) -> CartwheelError:
         if self.nodes.closed and not call.sent:
             return CartwheelError("no_node", "the client was closed")
-        return call.error(self.link)
+        return unknown_add() if call.doubtful and "ticket" in call.request else call.error(self.link)
 
     def _turn(self) -> None:
         """Sends the queued calls to the node, and handles the replies."""
@@ -146,7 +149,7 @@ class Many:
                 self._take(index, link, answer)
         call = self.calls[index]
         self.nodes.traffic.resends += call.sent
-        weight = call.size if call.write else int(self.answer)
+        weight = int(self.answer) if call.request["op"] == "get" else call.size
         self.flying[index] = self.engine.begin(_once(self._try(link, dict(call.request), weight)), done)
 
     def _take(self, index: int, link: Link, answer: Answer) -> None:
@@ -164,6 +167,9 @@ class Many:
             try:
                 if call.take(answer.reply, link, True):
                     self.window = min(self.window + 1, IN_FLIGHT)
+                    if call.request["op"] == "add" and not call.write:
+                        self._count(index, answer.reply["ticket"])
+                        return
                     reply = to_reply(answer.reply)
                     if not call.write:
                         size = sum(map(len, reply.values)) + sum(len(value) for one in reply.fields.values() for value in one)
@@ -171,14 +177,27 @@ class Many:
                     self._settle(index, reply)
                     return
             except CartwheelError as error:
-                self._settle(index, error)
-                return
+                if call.doubtful or not call.void:
+                    counts = call.doubtful and "ticket" in call.request
+                    self._settle(index, unknown_add() if counts else error)
+                    return
             if call.status in ("unknown", "timeout"):
                 self.slow = True
                 self.window = max(min(SLOW_WINDOW, self.window), self.window // 2)
             elif call.status == "overloaded":
                 self.window = max(1, self.window // 2)
+        if "ticket" in call.request and not call.doubtful:  # the ticket's node may have ended
+            call.request, call.write = ticket_request(call.request), False
         self.waiting.append(index)
+
+    def _count(self, index: int, ticket: bytes) -> None:
+        """Makes an add that has got its ticket the next call of this turn."""
+        call = self.calls[index]
+        call.request, call.write = {**self.requests[index], "ticket": ticket}, True
+        call.sent = False
+        self.nodes.traffic.requests += 1
+        self.turns[index] -= 1
+        self.waiting.appendleft(index)
 
     def _settle(self, index: int, end: Union[Reply, CartwheelError]) -> None:
         self.ends[index] = end

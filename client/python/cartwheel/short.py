@@ -1,4 +1,4 @@
-"""short.py - common operations as single calls: set, remove, exists, and pages of keys.
+"""short.py - common operations as single calls: set, remove, exists, a key's end, and keys.
 
 Set and remove read first, then replace exactly the versions read. A value that another client
 writes in between survives, so no acknowledged write is lost (docs/consistency.md, Set and
@@ -6,12 +6,16 @@ remove).
 """
 from __future__ import annotations
 
+import math
+import random
 import time
 from typing import Callable, List, Optional, Tuple
 
-from .calls import CartwheelError, Reply, Steps, about_key, ask
+from .calls import SHED, SHED_MOST, CartwheelError, Reply, Steps, T, about_key, ask, complete, rest
 from .link import Map
 from .nodes import Nodes
+
+UNCHANGED = 5  # after so many further refusals with the same context, a key counts as full
 
 
 def countdown(nodes: Nodes, timeout: float, began: float) -> Callable[[], float]:
@@ -26,11 +30,32 @@ def countdown(nodes: Nodes, timeout: float, began: float) -> Callable[[], float]
     return left
 
 
+def overwrite(nodes: Nodes, get: Map, write: Callable[[bytes], Steps[T]],
+              left: Callable[[], float]) -> Steps[T]:
+    """Reads, and calls `write` with the context.
+
+    If other writers have filled the key with siblings meanwhile, it reads again. A key that is
+    full of other fields gets the same refusal, but its context stays the same."""
+    deadline, pause, unchanged, refused = time.monotonic() + left(), SHED, 0, None
+    while True:
+        context = (yield from about_key(nodes, get, left())).context
+        try:
+            return (yield from write(context))
+        except CartwheelError as error:
+            unchanged, refused = unchanged + 1 if context == refused else 0, context
+            until = time.monotonic() + pause * random.random()
+            if error.status != "too_many_siblings" or unchanged == UNCHANGED or \
+                    until + pause >= deadline:
+                raise
+        yield rest(nodes, until)
+        pause = min(2 * pause, SHED_MOST)
+
+
 def replace(nodes: Nodes, get: Map, put: Map, timeout: float, began: float) -> Steps[Reply]:
     """Reads the key, and puts the value over the versions read."""
     left = countdown(nodes, timeout, began)
-    seen = yield from about_key(nodes, get, left())
-    done = yield from about_key(nodes, {**put, "context": seen.context}, left())
+    done = yield from overwrite(
+        nodes, get, lambda context: about_key(nodes, {**put, "context": context}, left()), left)
     return Reply([put["value"]], done.context, done.acks)
 
 
@@ -57,6 +82,18 @@ def remove(nodes: Nodes, get: Map, delete: Map, timeout: float, began: float) ->
     if there:
         yield from about_key(nodes, {**delete, "context": context}, left())
     return there
+
+
+def set_end(nodes: Nodes, request: Map, timeout: float, began: float) -> Steps[bool]:
+    """An `expire` or a `persist`. Returns whether the key was there."""
+    return bool((yield from ask(nodes, complete(request), timeout, began))["status"] == "ok")
+
+
+def time_left(nodes: Nodes, get: Map, timeout: float, began: float) -> Steps[Optional[float]]:
+    found = yield from ask(nodes, {**get, "op": "ttl"}, timeout, began)
+    if found["status"] != "ok":
+        return None
+    return math.ceil(found["ttl_ms"] / 1000) if "ttl_ms" in found else math.inf
 
 
 def partitions(nodes: Nodes, timeout: float) -> Steps[int]:

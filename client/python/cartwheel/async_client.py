@@ -1,0 +1,215 @@
+"""async_client.py - AsyncClient. The docstrings of client.py describe its calls."""
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import time
+from typing import Any, AsyncIterator, Dict, Iterable, List, Optional, Sequence, Set, Union
+
+import zmq
+
+from . import short
+from .arguments import (Add, Bytes, Change, Delete, Get, Put, Request, expire_request,
+                        persist_request, to_bytes, write_request)
+from .base import TIMEOUT, Base
+from .calls import CartwheelError, Merge, Reply, Steps, T, add, write
+from .fields import FieldMapping, names_of, read_mapping, read_set, write_mapping, write_set
+from .link import Map
+
+
+class AsyncClient(Base):
+    """A client for asyncio. It has the calls of Client, as coroutines that may run concurrently.
+
+    It belongs to the event loop in which it is made, or else to that of its first call."""
+
+    def __init__(self, *endpoints: str, timeout: float = TIMEOUT, direct: bool = False,
+                 certificate: Optional[str] = None, server_keys: Sequence[str] = (),
+                 context: Optional["zmq.Context[Any]"] = None) -> None:
+        self._loop: Optional[asyncio.AbstractEventLoop] = None
+        with contextlib.suppress(RuntimeError):  # a server may import a module before its loop runs
+            self._loop = asyncio.get_running_loop()
+        self._timer: Optional[asyncio.Handle] = None
+        self._timer_due = 0.0  # not every handle of uvloop has `when`
+        super().__init__(endpoints, timeout, direct, certificate, server_keys, context,
+                         lambda fd: self._own_loop().add_reader(fd, self._step),
+                         lambda fd: self._own_loop().remove_reader(fd))
+        self._nodes.insist = True
+
+    async def set(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None,
+                  r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
+                  timeout: Optional[float] = None, field: Optional[Bytes] = None,
+                  keep_ttl: bool = False) -> Reply:
+        put = Put(key, value, None, None, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl)
+        return await self._run(self._set(Get(key, None, r, strict, field=field), put, timeout))
+
+    async def remove(self, key: Bytes, *, r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
+                     timeout: Optional[float] = None, field: Optional[Bytes] = None) -> bool:
+        return await self._run(self._remove(Get(key, None, r, strict, field=field), Delete(key, b"", w, strict, field=field), timeout))
+
+    async def exists(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
+                     field: Optional[Bytes] = None) -> bool:
+        return await self._run(self._exists(Get(key, None, r, strict, field=field), timeout))
+
+    async def get_fields(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
+                         timeout: Optional[float] = None,
+                         newest: bool = False) -> Dict[bytes, bytes]:
+        get = Get(key, None, r, strict, newest=newest)
+        return await self._run(read_mapping(self._nodes, get, self._seconds(timeout)))
+
+    async def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[int] = None,
+                         r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
+                         timeout: Optional[float] = None) -> None:
+        get, put = Get(key, None, r, strict), Put(key, b"", w=w, strict=strict, ttl=ttl)
+        steps = write_mapping(self._nodes, get, put, fields, self._seconds(timeout))
+        await self._run(steps)
+
+    async def members(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
+                      timeout: Optional[float] = None) -> Set[bytes]:
+        steps = read_set(self._nodes, Get(key, None, r, strict), self._seconds(timeout))
+        return await self._run(steps)
+
+    async def add_members(self, key: Bytes, members: Iterable[Bytes], *, ttl: Optional[int] = None,
+                          w: Optional[int] = None, strict: bool = False,
+                          timeout: Optional[float] = None) -> None:
+        put = Put(key, b"", w=w, strict=strict, ttl=ttl)
+        steps = write_set(self._nodes, put, members, self._seconds(timeout))
+        await self._run(steps)
+
+    async def remove_fields(self, key: Bytes, fields: Iterable[Bytes], *, r: Optional[int] = None,
+                            w: Optional[int] = None, strict: bool = False,
+                            timeout: Optional[float] = None) -> int:
+        steps = self._remove_names(key, names_of(fields, "fields"), r, w, strict, timeout)
+        return await self._run(steps)
+
+    async def remove_members(self, key: Bytes, members: Iterable[Bytes], *, r: Optional[int] = None,
+                             w: Optional[int] = None, strict: bool = False,
+                             timeout: Optional[float] = None) -> int:
+        steps = self._remove_names(key, names_of(members, "members"), r, w, strict, timeout)
+        return await self._run(steps)
+
+    async def expire(self, key: Bytes, seconds: int, *, w: Optional[int] = None, strict: bool = False,
+                     timeout: Optional[float] = None) -> bool:
+        request = expire_request(key, seconds, w, strict)
+        return await self._run(self._begin(short.set_end, request, timeout))
+
+    async def persist(self, key: Bytes, *, w: Optional[int] = None, strict: bool = False,
+                      timeout: Optional[float] = None) -> bool:
+        request = persist_request(key, w, strict)
+        return await self._run(self._begin(short.set_end, request, timeout))
+
+    async def ttl(self, key: Bytes, *, field: Optional[Bytes] = None, r: Optional[int] = None,
+                  strict: bool = False, timeout: Optional[float] = None) -> Optional[float]:
+        request = Get(key, None, r, strict, field=field).request()
+        return await self._run(self._begin(short.time_left, request, timeout))
+
+    async def keys(self, prefix: Bytes = b"", *, timeout: Optional[float] = None) -> AsyncIterator[bytes]:
+        start, patience = to_bytes(prefix, "prefix"), self._seconds(timeout)
+        for partition in range(await self._run(short.partitions(self._nodes, patience))):
+            after: Optional[bytes] = b""
+            while after is not None:
+                found, after = await self._run(short.page(self._nodes, partition, start, after, patience))
+                for key in found:
+                    yield key
+
+    async def get(self, key: Bytes, *, floor: Optional[bytes] = None, r: Optional[int] = None,
+                  strict: bool = False, explain: bool = False, timeout: Optional[float] = None,
+                  field: Optional[Bytes] = None, fields: bool = False, times: bool = False,
+                  newest: bool = False) -> Reply:
+        get = Get(key, floor, r, strict, explain, field, fields, times, newest)
+        return await self._run(self._one(get, timeout))
+
+    async def put(self, key: Bytes, value: Bytes, context: Optional[bytes] = None, *,
+                  put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
+                  explain: bool = False, timeout: Optional[float] = None, ttl: Optional[int] = None,
+                  field: Optional[Bytes] = None, keep_ttl: bool = False) -> Reply:
+        put = Put(key, value, context, put_id, w, strict, explain, ttl, field, keep_ttl)
+        return await self._run(self._one(put, timeout))
+
+    async def delete(self, key: Bytes, context: bytes, *, w: Optional[int] = None, strict: bool = False,
+                     explain: bool = False, timeout: Optional[float] = None, put_id: Optional[bytes] = None,
+                     field: Optional[Bytes] = None) -> Reply:
+        return await self._run(self._one(Delete(key, context, w, strict, explain, put_id, field), timeout))
+
+    async def add(self, key: Bytes, amount: int = 1, *, field: Optional[Bytes] = None,
+                  w: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
+                  ttl: Optional[int] = None) -> int:
+        request = Add(key, amount, field, w, strict, ttl).request()
+        return await self._run(self._begin(add, request, timeout))
+
+    async def write(self, key: Bytes, changes: Iterable[Change], context: Optional[bytes] = None, *,
+                    ttl: Optional[int] = None, persist: bool = False, keep_ttl: bool = False,
+                    put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
+                    timeout: Optional[float] = None) -> Reply:
+        request = write_request(key, changes, context, ttl, persist, keep_ttl, put_id, w, strict)
+        return await self._run(self._begin(write, request, timeout))
+
+    async def update(self, key: Bytes, merge: Merge, *, floor: Optional[bytes] = None,
+                     put_id: Optional[bytes] = None, r: Optional[int] = None,
+                     w: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
+                     ttl: Optional[int] = None, field: Optional[Bytes] = None,
+                     keep_ttl: bool = False) -> Reply:
+        get = Get(key, floor, r, strict, field=field)
+        put = Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl)
+        return await self._run(self._update(get, put, merge, timeout))
+
+    async def many(self, requests: Iterable[Request], *, timeout: Optional[float] = None) -> List[Union[Reply, CartwheelError]]:
+        """Like Client.many, but `timeout` applies to each call, from when it leaves the queue."""
+        calls = [self._one(one, timeout) for one in requests]  # validates all before any starts
+        ends = await asyncio.gather(*[self._run(one) for one in calls], return_exceptions=True)
+        for end in ends:
+            if not isinstance(end, (Reply, CartwheelError)):
+                raise end
+        return ends
+
+    async def ask(self, op: str, *, timeout: Optional[float] = None, **fields: Any) -> Map:
+        return await self._run(self._any(op, fields, timeout))
+
+    async def close(self) -> None:
+        self._engine.close()
+        if self._timer is not None:
+            self._timer.cancel()
+
+    async def __aenter__(self) -> "AsyncClient":
+        return self
+
+    async def __aexit__(self, *why: object) -> None:
+        await self.close()
+
+    def _own_loop(self) -> asyncio.AbstractEventLoop:
+        self._loop = self._loop or asyncio.get_running_loop()
+        return self._loop
+
+    async def _run(self, steps: Steps[T]) -> T:
+        loop = self._own_loop()
+        if asyncio.get_running_loop() is not loop:
+            raise RuntimeError("an AsyncClient works in the event loop, and the process, that it was made in: make another one here")
+        future: "asyncio.Future[T]" = loop.create_future()
+
+        def done(result: Any, error: Optional[BaseException]) -> None:
+            if future.done():  # it was cancelled
+                return
+            if error is not None:
+                future.set_exception(error)
+            else:
+                future.set_result(result)
+        flight = self._engine.begin(steps, done)
+        try:
+            self._step()
+            return await future
+        finally:
+            self._engine.cancel(flight)
+
+    def _step(self) -> None:
+        due = self._engine.step()
+        if self._timer is not None:
+            if due == self._timer_due:
+                return
+            self._timer.cancel()
+            self._timer = None
+        if due is not None:  # a loop's clock need not be time.monotonic
+            self._timer = self._own_loop().call_later(max(0, due - time.monotonic()), self._due)
+            self._timer_due = due
+
+    def _due(self) -> None:
+        self._timer = None
+        self._step()

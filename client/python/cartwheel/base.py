@@ -1,0 +1,99 @@
+"""base.py - what Client and AsyncClient share."""
+from __future__ import annotations
+
+import time
+from dataclasses import replace
+from typing import Any, Callable, List, Optional, Sequence, Tuple
+
+import zmq
+
+from . import cluster, short
+from .arguments import Add, Bytes, Delete, Get, Put, Request, checked, flag, seconds
+from .calls import Merge, Reply, Steps, T, about_key, ask, update
+from .certificate import read_public, read_secret
+from .engine import Engine
+from .fields import remove_names
+from .link import Link, Map, Own
+from .nodes import Nodes, Traffic
+
+TIMEOUT = 2.0
+
+
+def request_of(request: Request) -> Map:
+    if not isinstance(request, (Get, Put, Delete, Add)):
+        raise TypeError("requests: each is a Get, Put, Delete or Add, not %s" % type(request).__name__)
+    return request.request()
+
+
+def _requests(get: Get, put: Put) -> Tuple[Map, Map]:
+    """Of a read, and of the put over it. With `times`, the context has the end for `keep_ttl`."""
+    read, write = get.request(), put.request()
+    return {**read, "times": write["keep_ttl"]}, write
+
+
+class Base:
+    """The part that both clients share: the nodes, and the start of each call."""
+
+    def __init__(self, endpoints: Sequence[str], timeout: float, direct: bool, certificate: Optional[str],
+                 server_keys: Sequence[str], context: Optional["zmq.Context[Any]"], watch: Callable[[int], object],
+                 unwatch: Callable[[int], object]) -> None:
+        if context is not None and not isinstance(context, zmq.Context):
+            raise TypeError("context: a zmq.Context is wanted, not %s" % type(context).__name__)
+        if server_keys and isinstance(server_keys, (str, bytes)):
+            raise TypeError("server_keys: a list of files is wanted, not one file")
+        if not endpoints:
+            endpoints, found, keys_found = cluster.find()
+            if not certificate and not server_keys:
+                certificate, server_keys = found, keys_found
+        if not all(isinstance(one, str) and "://" in one for one in endpoints):
+            raise ValueError("a client needs the client endpoints of nodes, such as tcp://127.0.0.1:7101; got %r" % (endpoints,))
+        if len(server_keys) != (len(endpoints) if certificate else 0):
+            raise ValueError("with CURVE a client needs its own certificate, and in server_keys one of each node, in order")
+        own = Own(read_public(certificate), read_secret(certificate)) if certificate else None
+        keys: Sequence[Optional[bytes]] = [read_public(path) for path in server_keys] or [None] * len(endpoints)
+        given = [Link(endpoint, key) for endpoint, key in dict(zip(endpoints, keys)).items()]
+        self._timeout = seconds(timeout)
+        self._engine = Engine(given, own, bool(flag(direct, "direct")), context, watch, unwatch)
+
+    @property
+    def _nodes(self) -> Nodes:
+        return self._engine.nodes
+
+    @property
+    def traffic(self) -> Traffic:
+        """The current counters: `requests`, `resends` and `failovers`.
+
+        The logger `cartwheel` names each failed node at the level WARNING."""
+        return replace(self._nodes.traffic)
+
+    def _seconds(self, timeout: Optional[float]) -> float:
+        return self._timeout if timeout is None else seconds(timeout)
+
+    def _begin(self, call: Callable[[Nodes, Map, float, float], Steps[T]], request: Map,
+               timeout: Optional[float]) -> Steps[T]:
+        return call(self._nodes, request, self._seconds(timeout), time.monotonic())
+
+    def _one(self, request: Request, timeout: Optional[float]) -> Steps[Reply]:
+        return self._begin(about_key, request_of(request), timeout)
+
+    def _any(self, op: str, fields: Map, timeout: Optional[float]) -> Steps[Map]:
+        return self._begin(ask, checked({"op": op, **fields}), timeout)
+
+    def _update(self, get: Get, put: Put, merge: Merge, timeout: Optional[float]) -> Steps[Reply]:
+        if not callable(merge):
+            raise TypeError("merge: a function of the siblings is wanted, not %s" % type(merge).__name__)
+        return update(self._nodes, *_requests(get, put), merge, self._seconds(timeout), time.monotonic())
+
+    def _set(self, get: Get, put: Put, timeout: Optional[float]) -> Steps[Reply]:
+        return short.replace(self._nodes, *_requests(get, put), self._seconds(timeout), time.monotonic())
+
+    def _exists(self, get: Get, timeout: Optional[float]) -> Steps[bool]:
+        return self._begin(short.exists, get.request(), timeout)
+
+    def _remove(self, get: Get, delete: Delete, timeout: Optional[float]) -> Steps[bool]:
+        return short.remove(self._nodes, get.request(), delete.request(), self._seconds(timeout), time.monotonic())
+
+    def _remove_names(self, key: Bytes, names: List[bytes], r: Optional[int], w: Optional[int],
+                      strict: bool, timeout: Optional[float]) -> Steps[int]:
+        get, put = Get(key, None, r, strict), Put(key, b"", w=w, strict=strict)
+        return remove_names(self._nodes, get, put, names, self._seconds(timeout))
