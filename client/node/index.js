@@ -32,6 +32,7 @@ const SHED_MS = 20; // pause before retrying nodes that shed load; it doubles
 const SHED_MS_MOST = 500;
 const HOPELESS = 2; // time-outs that a queued call waits while no node replies at all
 const ROUNDS = 4; // maximum puts of one update; the next update merges remaining siblings
+const CROWDED = new Set(["too_many_siblings", "unknown"]);
 const UNCHANGED = 5; // after so many further refusals with the same context, a key counts as full
 
 const SETTLED = new Set(["bad_request", "bad_context", "too_large", "too_many_siblings", "forbidden"]);
@@ -264,19 +265,20 @@ export class Client {
   }
 
   /*  Reads, and calls `write` with the context. If other writers have filled the key with siblings
-   *  meanwhile, it reads again. A key that is full of other fields gets the same refusal, but its
-   *  context stays the same. */
+   *  meanwhile, it reads again. A busy node may report that as `unknown`. A key that is full of
+   *  other fields gets the same refusal, but its context stays the same. */
   async #overwrite (key, options, left, write) {
     const deadline = now() + left();
-    for (let ms = SHED_MS, unchanged = 0, refused; ; ms = Math.min(2 * ms, SHED_MS_MOST)) {
-      const { context } = await this.#get(key, { ...options, timeout: left() });
+    for (let ms = SHED_MS, unchanged = 0, last, doubt; ; ms = Math.min(2 * ms, SHED_MS_MOST)) {
       try {
+        const { context } = await this.#get(key, { ...options, timeout: left() });
+        unchanged = last?.equals(context) ? unchanged + 1 : 0;
+        last = context;
         return await write(context);
       } catch (error) {
-        unchanged = refused?.equals(context) ? unchanged + 1 : 0;
-        refused = context;
+        if (error.status === "unknown") doubt = error;
         const late = now() + 2 * ms >= deadline;
-        if (error.status !== "too_many_siblings" || unchanged === UNCHANGED || late) throw error;
+        if (!CROWDED.has(error.status) || unchanged === UNCHANGED || late) throw doubt ?? error;
       }
       await pause(ms * Math.random());
     }

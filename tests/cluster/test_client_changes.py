@@ -166,6 +166,8 @@ class Changes(ClusterCase):
         script = ["ok", "too_many_siblings", "ok"]
         self.assertEqual(self.faked(script, "set", value=b"a"), 2 * ["get", "put"])
         self.assertEqual(self.faked(script, "set_fields", entries=[(b"a", b""), (b"b", b"")]), 2 * ["get", "write"])
+        self.faked(["ok", "unknown", "too_many_siblings", "ok"], "set", value=b"a")
+        self.faked(["ok", "unknown", "too_many_siblings", "unavailable"], "set", "unknown", value=b"a")
 
     @each
     def test_the_fields_of_a_fallback_are_not_shown(self):

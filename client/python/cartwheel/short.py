@@ -15,6 +15,7 @@ from .calls import SHED, SHED_MOST, CartwheelError, Reply, Steps, T, about_key, 
 from .link import Map
 from .nodes import Nodes
 
+CROWDED = ("too_many_siblings", "unknown")
 UNCHANGED = 5  # after so many further refusals with the same context, a key counts as full
 
 
@@ -34,26 +35,28 @@ def overwrite(nodes: Nodes, get: Map, write: Callable[[bytes], Steps[T]],
               left: Callable[[], float]) -> Steps[T]:
     """Reads, and calls `write` with the context.
 
-    If other writers have filled the key with siblings meanwhile, it reads again. A key that is
-    full of other fields gets the same refusal, but its context stays the same."""
-    deadline, pause, unchanged, refused = time.monotonic() + left(), SHED, 0, None
+    If other writers have filled the key with siblings meanwhile, it reads again. A busy node may
+    report that as `unknown`. A key that is full of other fields gets the same refusal, but its
+    context stays the same."""
+    deadline, pause, unchanged = time.monotonic() + left(), SHED, 0
+    context, doubt = None, None
     while True:
-        context = (yield from about_key(nodes, get, left())).context
         try:
+            refused, context = context, (yield from about_key(nodes, get, left())).context
+            unchanged = unchanged + 1 if context == refused else 0
             return (yield from write(context))
         except CartwheelError as error:
-            unchanged, refused = unchanged + 1 if context == refused else 0, context
+            doubt = error if error.status == "unknown" else doubt
             until = time.monotonic() + pause * random.random()
-            if error.status != "too_many_siblings" or unchanged == UNCHANGED or \
-                    until + pause >= deadline:
-                raise
+            if error.status not in CROWDED or unchanged == UNCHANGED or until + pause >= deadline:
+                raise doubt or error from None
         yield rest(nodes, until)
         pause = min(2 * pause, SHED_MOST)
 
 
 def replace(nodes: Nodes, get: Map, put: Map, timeout: float, began: float) -> Steps[Reply]:
     """Reads the key, and puts the value over the versions read."""
-    left = countdown(nodes, timeout, began)
+    left, put = countdown(nodes, timeout, began), complete(put)
     done = yield from overwrite(
         nodes, get, lambda context: about_key(nodes, {**put, "context": context}, left()), left)
     return Reply([put["value"]], done.context, done.acks)
