@@ -425,8 +425,8 @@ size_t cw_counts (const cw_result_t *result, int64_t *counts, size_t room);
 
 /*  Replaces a key's value: reads the key, then puts with the context of that read. A value that
  *  another client writes in between remains as a sibling, so use cw_update for keys with concurrent
- *  writers. If those leave too many siblings, it reads again. Statuses are those of a get or a put.
- *  After CW_UNKNOWN, call again. */
+ *  writers. After `too_many_siblings` or `unknown` it begins again while time is left. Statuses are
+ *  those of a get or a put. After CW_UNKNOWN, call again. */
 cw_status_t cw_set (cw_client_t *self, const void *key, size_t key_size, const void *value,
                     size_t value_size);
 
@@ -500,8 +500,8 @@ typedef struct {
 } cw_call_options_t;
 
 /*  Like cw_many. `with` is NULL, or an array with one element for each call. The `size` of the
- *  first element applies to all. If it is not set, each call fails with CW_BAD_REQUEST. So does a call
- *  with a member that is not for its op. CW_ADD, CW_WRITE and CW_EXPIRE need `with`. */
+ *  first element applies to all. If it is not set, each call fails with CW_BAD_REQUEST. So does a
+ *  call with a member that is not for its op. CW_ADD, CW_WRITE and CW_EXPIRE need `with`. */
 size_t cw_many_with (cw_client_t *self, cw_call_t *calls, const cw_call_options_t *with,
                      size_t count);
 

@@ -5,16 +5,16 @@
 #include <sys/param.h>
 #include <xxhash.h>
 
-#include "clock.h"
-
 #define UNCHANGED_COUNT 3u /* a read may miss the newest siblings, which are on their way */
 #define PAUSE_MS 8u        /* the bound of the first pause, which is random */
+#define DOUBTS_COUNT 16u
 #define DOUBLINGS_COUNT 5u
 #define LEFT_MS 100u /* a try with less time would only turn the refusal into `unknown` */
 
 bool hot_key_retry (hot_key_t *self, cw_status_t status, cw_bytes_t context)
 {
-    if (status != CW_TOO_MANY_SIBLINGS)
+    bool in_doubt = status == CW_UNKNOWN && self->repeatable;
+    if (in_doubt ? ++self->doubts > DOUBTS_COUNT : status != CW_TOO_MANY_SIBLINGS)
         return false;
     uint64_t hash = XXH3_64bits (context.data, context.size);
     self->unchanged = hash == self->context_hash ? self->unchanged + 1 : 0;
@@ -28,4 +28,14 @@ bool hot_key_retry (hot_key_t *self, cw_status_t status, cw_bytes_t context)
         return false;
     poll (NULL, 0, (int) pause_ms);
     return true;
+}
+
+cw_status_t hot_key_conclude (const hot_key_t *self, cw_client_t *client, cw_status_t status)
+{
+    if (self->doubts == 0 || status == CW_OK || status == CW_UNKNOWN)
+        return status;
+    return call_fail (
+        client, CW_UNKNOWN,
+        "the write may or may not have been stored: its last try ended as %s; write it again",
+        cw_status_name (status));
 }

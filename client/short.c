@@ -54,7 +54,8 @@ cw_status_t cw_set (cw_client_t *self, const void *key, size_t key_size, const v
 static cw_status_t s_replace (cw_client_t *self, cw_call_t call, cw_call_options_t more,
                               cw_result_t *result)
 {
-    hot_key_t hot = {.deadline_ms = call_deadline_ms (self, call.options.timeout_ms)};
+    hot_key_t hot = {.deadline_ms = call_deadline_ms (self, call.options.timeout_ms),
+                     .repeatable = !call.options.put_id};
     cw_fields_t fields = {0};
     const cw_get_options_t what = {.size = sizeof what,
                                    .field = more.field,
@@ -63,8 +64,10 @@ static cw_status_t s_replace (cw_client_t *self, cw_call_t call, cw_call_options
     cw_result_t seen = {0};
     cw_status_t status;
     bool deletes = false;
-    for (size_t i = 0; i < more.changes_count; i++)
+    for (size_t i = 0; i < more.changes_count; i++) {
         deletes |= more.changes[i].op == CW_DELETE;
+        hot.repeatable &= more.changes[i].op != CW_ADD;
+    }
     do {
         uint64_t now_ms = clock_now_ms ();
         call.options.timeout_ms = now_ms < hot.deadline_ms ? (int) (hot.deadline_ms - now_ms) : 1;
@@ -77,6 +80,7 @@ static cw_status_t s_replace (cw_client_t *self, cw_call_t call, cw_call_options
         else
             data_conclude (NULL, result, NULL);
     } while (hot_key_retry (&hot, status, seen.context));
+    status = hot_key_conclude (&hot, self, status);
     cw_fields_clear (&fields);
     cw_result_clear (&seen);
     return status;

@@ -45,6 +45,18 @@ Test (short, a_set_reads_again_after_too_many_siblings)
     server_destroy (&server);
 }
 
+Test (short, a_set_in_doubt_reads_again_too_and_never_claims_that_nothing_was_stored)
+{
+    for (int fails = 0; fails < 2; fails++) {
+        server_t *server = server_new (STEPS (STEP_OK, STEP_UNKNOWN, STEP_TOO_MANY_SIBLINGS,
+                                              fails ? STEP_UNAVAILABLE : STEP_OK));
+        cw_client_t *client = cw_new (server->endpoint, PATIENCE_MS);
+        cr_expect_eq (cw_set (client, "key", 3, "milk", 4), fails ? CW_UNKNOWN : CW_OK);
+        cw_destroy (&client);
+        server_destroy (&server);
+    }
+}
+
 /*  The structs of release 0.4.0 end with `field` or `fields`. */
 #define SIZE_TO(with, last) (offsetof (__typeof__ (with), last) + sizeof (__typeof__ ((with).last)))
 

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "argument.h"
-#include "client/clock.h"
 #include "client/hot_key.h"
 #include "tools/cli/key.h"
 #include "messages/bytes.h"
@@ -58,7 +57,7 @@ static cw_status_t s_replace (const options_t *options, cw_client_t *client, byt
                                    .ttl = argument_ttl (options_text (options, "--ttl")),
                                    .field = key_field (options, client, key, &room),
                                    .keep_ttl = options_given (options, "--keep-ttl")};
-    hot_key_t hot = {.deadline_ms = clock_now_ms () + (uint64_t) options->timeout_ms};
+    hot_key_t hot = {.deadline_ms = call_deadline_ms (client, 0), .repeatable = true};
     cw_result_t seen = {0};
     cw_status_t status;
     bool blind = false;
@@ -72,6 +71,7 @@ static cw_status_t s_replace (const options_t *options, cw_client_t *client, byt
                                   value.data ? (const void *) value.data : "", value.size, &with,
                                   &more, NULL);
     } while (!blind && hot_key_retry (&hot, status, seen.context));
+    status = hot_key_conclude (&hot, client, status);
     if (blind && (status == CW_OK || status == CW_UNKNOWN))
         command_say ("%s could not be read first, so its old values are not replaced: they "
                      "stay as siblings",
