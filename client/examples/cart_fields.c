@@ -1,8 +1,8 @@
 /*  cart_fields.c - a shopping cart with a field for each article, and no merge function.
  *
  *  Two devices change it at the same time. Writes to different fields never conflict, and a put
- *  wins over a concurrent delete of its field. $CARTWHEEL_NODE names other nodes than the default
- *  one.
+ *  wins over a concurrent delete of its field. A double click leaves two amounts in a field, and
+ *  the reader takes the newest. $CARTWHEEL_NODE names other nodes than the default one.
  */
 #include "example.h"
 
@@ -15,7 +15,7 @@ typedef struct {
 
 static void s_read (device_t *self)
 {
-    const cw_get_options_t all = {.size = sizeof all, .fields = &self->articles};
+    const cw_get_options_t all = {.size = sizeof all, .fields = &self->articles, .newest = true};
     example_check (self->client, cw_get_with (self->client, self->key, strlen (self->key), NULL,
                                               &all, &self->seen));
 }
@@ -26,6 +26,14 @@ static void s_put (device_t *self, const char *article, const char *amount)
     const cw_put_options_t with = {.size = sizeof with, .field = {article, strlen (article)}};
     example_check (self->client, cw_put_with (self->client, self->key, strlen (self->key), amount,
                                               strlen (amount), &over, &with, NULL));
+}
+
+/*  For a request that has not read the cart. */
+static void s_set (device_t *self, const char *article, const char *amount)
+{
+    const cw_put_options_t with = {.size = sizeof with, .field = {article, strlen (article)}};
+    example_check (self->client, cw_set_with (self->client, self->key, strlen (self->key), amount,
+                                              strlen (amount), NULL, &with, NULL));
 }
 
 static void s_delete (device_t *self, const char *article)
@@ -42,9 +50,8 @@ static void s_show (device_t *self)
     printf ("cart:");
     for (size_t i = 0; i < self->articles.count; i++) {
         const cw_field_t *article = &self->articles.items[i];
-        for (size_t k = 0; k < article->count; k++)
-            printf (" %.*s=%.*s", (int) article->name.size, (const char *) article->name.data,
-                    (int) article->values[k].size, (const char *) article->values[k].data);
+        printf (" %.*s=%.*s", (int) article->name.size, (const char *) article->name.data,
+                (int) article->values->size, (const char *) article->values->data);
     }
     printf ("\n");
 }
@@ -62,8 +69,8 @@ int main (void)
     example_complete_key (key);
     device_t phone = {.client = example_open (), .key = key};
     device_t laptop = {.client = example_open (), .key = key};
-    s_put (&phone, "milk", "1");
-    s_put (&phone, "bread", "1");
+    s_set (&phone, "milk", "1");
+    s_set (&phone, "bread", "1");
     s_show (&phone);
 
     /* Both have read, and each writes without having seen the other's change. */

@@ -1,42 +1,56 @@
-/*  session.c - a login session that ends by itself.
+/*  session.c - a login session that ends by itself, and whose logout holds.
  *
- *  Each use writes it again with a new ttl, and the application never sweeps old sessions.
- *  Concurrent uses write equal values, which show as one. $CARTWHEEL_NODE names other nodes than
- *  the default one.
+ *  Each visit renews the key with cw_expire, which writes no value. A get and a put would bring the
+ *  session back after a concurrent logout. $CARTWHEEL_NODE names other nodes than the default one.
  */
-#include <poll.h>
-
 #include "example.h"
 
-/*  Greets the user, and has the session last for `ttl` seconds from now. */
-static void s_visit (cw_client_t *shop, const char *key, uint32_t ttl)
+#define SESSION_SECONDS 1800
+
+/*  Each login has a new key. */
+static void s_log_in (cw_client_t *shop, char key[EXAMPLE_KEY_CHARS], const char *user)
+{
+    snprintf (key, EXAMPLE_KEY_CHARS, "session/");
+    example_complete_key (key);
+    const cw_put_options_t with = {.size = sizeof with, .ttl = SESSION_SECONDS};
+    example_check (shop,
+                   cw_put_with (shop, key, strlen (key), user, strlen (user), NULL, &with, NULL));
+}
+
+/*  Renews the session. Returns its user, which `session` owns; NULL if there is none. */
+static const cw_bytes_t *s_visit (cw_client_t *shop, const char *key, cw_result_t *session)
+{
+    if (example_check (shop, cw_expire (shop, key, strlen (key), SESSION_SECONDS, NULL)) != CW_OK)
+        return NULL;
+    example_check (shop, cw_get (shop, key, strlen (key), NULL, session));
+    return cw_value (shop, session);
+}
+
+static void s_log_out (cw_client_t *shop, const char *key)
+{
+    example_check (shop, cw_remove_key (shop, key, strlen (key)));
+}
+
+static void s_greet (cw_client_t *shop, const char *key)
 {
     cw_result_t session = {0};
-    example_check (shop, cw_get (shop, key, strlen (key), NULL, &session));
-    const cw_bytes_t *user = cw_value (shop, &session);
-    if (user) {
-        const cw_options_t over = {.context = session.context};
-        const cw_put_options_t with = {.size = sizeof with, .ttl = ttl};
-        example_check (shop, cw_put_with (shop, key, strlen (key), user->data, user->size, &over,
-                                          &with, NULL));
+    const cw_bytes_t *user = s_visit (shop, key, &session);
+    if (user)
         printf ("hello, %.*s\n", (int) user->size, (const char *) user->data);
-    } else
+    else
         printf ("please log in\n");
     cw_result_clear (&session);
 }
 
 int main (void)
 {
-    char key[EXAMPLE_KEY_CHARS] = "session/";
-    example_complete_key (key);
+    char key[EXAMPLE_KEY_CHARS];
     cw_client_t *shop = example_open ();
-    const cw_put_options_t login = {.size = sizeof login, .ttl = 1800};
-    example_check (shop, cw_put_with (shop, key, strlen (key), "anna", 4, NULL, &login, NULL));
-    s_visit (shop, key, 1800);
-    s_visit (shop, key, 1); /* so that this example need not wait for half an hour */
-    while (example_check (shop, cw_exists (shop, key, strlen (key))) == CW_OK)
-        poll (NULL, 0, 100);
-    s_visit (shop, key, 1800);
+    s_log_in (shop, key, "anna");
+    s_greet (shop, key);
+    s_greet (shop, key);
+    s_log_out (shop, key);
+    s_greet (shop, key);
     cw_destroy (&shop);
     return 0;
 }

@@ -23,8 +23,9 @@ EXTRA_DIST += \
 	%D%/shop.py \
 	%D%/web_shop.py
 
-test_programs += %D%/caller %D%/scenes %D%/shop
+test_programs += %D%/caller %D%/races %D%/scenes %D%/shop
 %C%_caller_LDADD = $(client_libraries)
+%C%_races_LDADD = $(client_libraries)
 %C%_scenes_LDADD = $(client_libraries)
 %C%_shop_LDADD = $(client_libraries) -lm
 

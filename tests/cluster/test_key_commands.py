@@ -129,6 +129,12 @@ class KeyCommands(harness.Case):
             done = subprocess.run([SCENES, scene], env=self.env, capture_output=True, timeout=300)
             self.assertEqual(done.returncode, 0, set(done.stderr.splitlines()))
 
+    def test_the_races_of_the_examples(self):
+        done = subprocess.run([os.path.join(BUILD, "tests/client/races")], env=self.env,
+                              capture_output=True, text=True, timeout=300)
+        self.assertEqual(done.stdout + done.stderr,
+                         "1000 rounds: 0 logged in, 0 broken carts, 0 wrong counts\n")
+
     def test_no_add_fails_after_a_node_has_ended(self):
         def add():
             for adder, kind in ((single, b"s"), (batch, b"b")):
