@@ -114,7 +114,7 @@ class Shell(harness.Case):
         self.expect_values("süß sauer".encode(), b"milk")
         press("GET sü\t\n", "milk.*cartwheel> ")
         press("\x1b[A\n", "milk.*cartwheel> ")
-        press("p\t", "put  plan")
+        press("p\t", "put  persist")
         press("\x15quit\n", "quit")
         self.assertEqual(shell.wait(RUN_SECONDS), DONE)
         self.assertEqual(os.stat(os.path.join(self.node.folder, ".cartwheel_history")).st_mode & 0o777, 0o600)
