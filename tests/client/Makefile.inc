@@ -19,6 +19,7 @@ EXTRA_DIST += \
 	%D%/cases.json \
 	%D%/node_client.mjs \
 	%D%/node_life.mjs \
+	%D%/races.mjs \
 	%D%/shop.mjs \
 	%D%/shop.py \
 	%D%/web_shop.py

@@ -22,6 +22,7 @@ cluster_tests = \
 	%D%/test_direct.py \
 	%D%/test_disk.py \
 	%D%/test_doc_client.py \
+	%D%/test_example_races.py \
 	%D%/test_expiry.py \
 	%D%/test_exports.py \
 	%D%/test_faildisk.py \

@@ -1,28 +1,40 @@
-/*  session.js - a login session that ends by itself.
+/*  session.js - a login session that ends by itself, and whose logout holds.
  *
- *  Each use writes it again with a new ttl, and the application never sweeps old sessions.
- *  Concurrent uses write equal values, which show as one. $CARTWHEEL_NODE names other nodes than
- *  the default one.
+ *  Each use renews it with `expire`, which writes no value. Writing the value again would undo a
+ *  logout at the same moment. The application never sweeps old sessions. $CARTWHEEL_NODE names
+ *  other nodes than the default one.
  */
 // @ts-check
 import { randomUUID } from "node:crypto";
-import { setTimeout } from "node:timers/promises";
 import { Client } from "cartwheel";
 
-const key = `session/${randomUUID()}`;
-const shop = new Client(undefined, { timeout: 10000 });
+const IDLE_SECONDS = 1800;
 
-/** Greets the user, and has the session last for `ttl` seconds from now.
- *  @param {number} ttl */
-async function visit (ttl) {
-  const { value, context } = await shop.get(key);
-  if (value !== null) await shop.put(key, value, { context, ttl });
-  console.log(value === null ? "please log in" : `hello, ${value}`);
+/** Returns the token for the cookie. Each login has a new one.
+ *  @param {Client} client @param {string} user */
+export async function logIn (client, user) {
+  const token = randomUUID();
+  await client.put(`session/${token}`, user, { ttl: IDLE_SECONDS });
+  return token;
 }
 
-await shop.put(key, "anna", { ttl: 1800 }); // the login
-await visit(1800);
-await visit(1); // so that this example need not wait for half an hour
-while (await shop.exists(key)) await setTimeout(100);
-await visit(1800);
+/** Renews the session, and returns its user or null.
+ *  @param {Client} client @param {string} token */
+export async function visit (client, token) {
+  const { value } = await client.get(`session/${token}`);
+  return value && await client.expire(`session/${token}`, IDLE_SECONDS) ? `${value}` : null;
+}
+
+/** @param {Client} client @param {string} token */
+export const logOut = (client, token) => client.remove(`session/${token}`);
+
+/** @param {string | null} user */
+const greet = (user) => console.log(user ? `hello, ${user}` : "please log in");
+
+const shop = new Client(undefined, { timeout: 10000 });
+const cookie = await logIn(shop, "anna");
+greet(await visit(shop, cookie));
+greet(await visit(shop, cookie));
+await logOut(shop, cookie);
+greet(await visit(shop, cookie));
 shop.close();

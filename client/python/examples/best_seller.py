@@ -1,25 +1,37 @@
 #!/usr/bin/python3
-"""best_seller.py - counts the sales of books, with a field for each title.
+"""best_seller.py - counts sold books, with a key for each hour and a field for each title.
 
-Adds never conflict, and the client resends each so that it counts once. After the status `unknown`
-a sale was counted once or not at all: do not add it again. $CARTWHEEL_NODE names other nodes than
-the default one.
+Each add also sets the end of its key, so old hours go by themselves. Adds never conflict, and the
+client resends each so that it counts once. After the status `unknown` a sale was counted once or
+not at all: do not add it again. $CARTWHEEL_NODE names other nodes than the default one.
 """
 import os
 import sys
+import time
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), ".."))  # not needed once it is installed
 from cartwheel import Client  # noqa: E402
 
-KEY = "sold/" + os.urandom(8).hex()
+KEPT_SECONDS = 24 * 3600  # after the last sale of an hour
 
-with Client(timeout=10) as shop, Client(timeout=10) as kiosk:
-    shop.add(KEY, 2, field="Emma")
-    kiosk.add(KEY, 3, field="Dracula")
-    kiosk.add(KEY, 4, field="Emma")
-    shop.add(KEY, -1, field="Dracula")  # a return
 
-    counts = shop.get(KEY, fields=True).counts
-    for title in sorted(counts, key=lambda title: -counts[title]):
-        print(counts[title], title.decode())
-    shop.remove(KEY)
+def this_hour(store: str) -> str:
+    return f"sold/{store}/" + time.strftime("%Y-%m-%dT%H", time.gmtime())
+
+
+def sell(client: Client, hour: str, title: str, copies: int) -> None:
+    client.add(hour, copies, field=title, ttl=KEPT_SECONDS)
+
+
+if __name__ == "__main__":
+    key = this_hour(os.urandom(8).hex())
+    with Client(timeout=10) as shop, Client(timeout=10) as kiosk:
+        sell(shop, key, "Emma", 2)
+        sell(kiosk, key, "Dracula", 3)
+        sell(kiosk, key, "Emma", 4)
+        sell(shop, key, "Dracula", -1)  # a return
+
+        counts = shop.get(key, fields=True).counts
+        for book in sorted(counts, key=lambda book: -counts[book]):
+            print(counts[book], book.decode())
+        shop.remove(key)  # a reset: a sale at the same moment would stay
