@@ -121,7 +121,9 @@ status_t minting_change (replica_t *self, minting_t *minting, bool done, mint_re
                              .latest = latest};
         if (!changes_apply (&minting->changes, &changer, &minting->local, &minting->result))
             return STATUS_TOO_LARGE;
-        minting->changed = true;
+        /* No owner would copy an empty state, so their hash trees would differ. */
+        minting->changed =
+            !mint->remove || !codec_equal (&object_schema, &minting->result, &minting->local);
     }
     if (!s_only_renews (minting))
         changes_reply (&minting->result, &mint->context, mint->put_id, &reply->context);

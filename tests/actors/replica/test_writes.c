@@ -3,6 +3,8 @@
  */
 #include "replica_rig.h"
 
+#include "core/changes.h"
+
 /* ---- effects of a write ---- */
 
 Test (writes, a_mint_replaces_what_its_context_covers)
@@ -37,6 +39,30 @@ Test (writes, a_mint_replaces_what_its_context_covers)
     context_t *const all[] = {&milk, &eggs, &more, &gone};
     for (size_t i = 0; i < 4; i++)
         context_clear (all[i]);
+    rig_close (&rig);
+}
+
+Test (writes, changes_that_delete_nothing_leave_no_record)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    edit_t edit = {.kind = EDIT_DELETE, .field = bytes_text ("milk")};
+    buffer_t buffer;
+    buffer_init (&buffer, SIZE_MAX);
+    codec_encode (&changes_schema, &(changes_t){.edits = {&edit, 1}}, &buffer);
+    message_t *removal = rig_mint (&rig, "", &NOTHING);
+    bytes_clear (&removal->mint.value);
+    bytes_clear (&removal->mint.put_id);
+    removal->mint.value = buffer_take (&buffer);
+    removal->mint.put_id = context_dot_as_id ((dot_t){1, 1});
+    removal->mint.remove = removal->mint.several = true;
+    context_t context = rig_minted (&rig, removal);
+    object_t object;
+    bytes_t frame;
+    cr_assert_eq (rig_state (&rig, &object, &frame), RESULT_ABSENT);
+    object_clear (&object);
+    bytes_clear (&frame);
+    context_clear (&context);
     rig_close (&rig);
 }
 
