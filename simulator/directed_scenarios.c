@@ -237,6 +237,7 @@ static bool s_draw_shop (scenario_t *self)
     if (self->seed < SHOP_FROM || (self->seed > SHOP_TO && self->seed % SHOP_EVERY != SHOP_FIRST))
         return false;
     self->shop = true;
+    self->resets = rng_below (&rng, 4) == 0;
     if (scenario_expels (self) || scenario_merges (self)) {
         self->reconfigs_count = 0;
         self->nodes_count = self->first_count;
@@ -245,8 +246,8 @@ static bool s_draw_shop (scenario_t *self)
     for (; self->first_count < 3; self->first_count++)
         self->nodes_count++;
     self->keys_count = 40;
-    if (self->mean_think_us < 50000)
-        self->mean_think_us = 50000;
+    /* Clients pause after one operation in three. */
+    self->mean_think_us = 3 * self->mean_think_us + 100000;
     s_keep_three (self);
     self->settings.repair_s = rng_below (&rng, 3) ? 10 : 1;
     self->settings.policy = rng_below (&rng, 3) ? POLICY_SIBLINGS : POLICY_LAST_WRITE_WINS;
@@ -260,7 +261,7 @@ static bool s_draw_shop (scenario_t *self)
     s_add_fault (self, &rng, FAULT_PARTITION);
     if (!self->on[FAULT_LOSS] && rng_below (&rng, 2)) {
         self->on[FAULT_LOSS] = true;
-        self->rate[FAULT_LOSS] = 50000;
+        self->rate[FAULT_LOSS] = self->purges ? 50000 : 200000;
     }
     return true;
 }

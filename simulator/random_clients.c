@@ -395,6 +395,7 @@ bool random_clients_take_op (sim_t *sim, uint32_t client)
 {
     if (sim->ops_left == 0) {
         sim->clients[client].state = CLIENT_DONE;
+        sim->clients[client].turn++;
         sim->clients_left--;
         return false;
     }

@@ -11,7 +11,6 @@
 #define COMMON_COUNT 2u
 #define LONG_TTL_MS (LIMIT_TTL_S * 500ull) /* beyond the error of any clock */
 
-/*  The use of a key, by the remainder of its number. */
 typedef enum { USE_COUNT, USE_SESSION, USE_CART, USES } use_t;
 
 typedef enum {
@@ -44,29 +43,34 @@ static bool s_one_in (rng_t *rng, uint64_t count)
 
 /* ---- drawing a write ---- */
 
-static unsigned s_draw_field (rng_t *rng, uint32_t key)
+static use_t s_use (const sim_t *sim, uint32_t key)
 {
-    if (key % USES == USE_CART || s_one_in (rng, 8))
+    return sim->plan.resets ? USE_COUNT : (use_t) ((key + sim->plan.seed) % USES);
+}
+
+static unsigned s_draw_field (const sim_t *sim, rng_t *rng, uint32_t key)
+{
+    if (s_use (sim, key) == USE_CART || s_one_in (rng, 8))
         return 1u << rng_below (rng, NAMES_FIELDS);
-    return key % USES == USE_SESSION ? SHOP_OWN : 1u << key % 2;
+    return s_use (sim, key) == USE_SESSION ? SHOP_OWN : 1u << key % 2;
 }
 
 /*  Most ends come within a few operations. Half of the counts never end, because an end excuses a
  *  missing add. */
 static uint64_t s_draw_ttl (const sim_t *sim, rng_t *rng, uint32_t key)
 {
-    if (s_one_in (rng, 4) || (key % USES == USE_COUNT && key % 4 < 2))
+    if (s_one_in (rng, 4) || sim->plan.resets || (s_use (sim, key) == USE_COUNT && key % 4 < 2))
         return LONG_TTL_MS;
-    return scenario_wait (rng, sim->plan.mean_think_us / (s_one_in (rng, 2) ? 250 : 50));
+    return scenario_wait (rng, sim->plan.mean_think_us / (s_one_in (rng, 2) ? 500 : 100));
 }
 
-static void s_draw_changes (rng_t *rng, uint32_t key, shop_write_t *write)
+static void s_draw_changes (const sim_t *sim, rng_t *rng, uint32_t key, shop_write_t *write)
 {
     for (uint64_t left = 1 + rng_below (rng, 4); left > 0; left--) {
-        unsigned field = s_draw_field (rng, key);
+        unsigned field = s_draw_field (sim, rng, key);
         if (s_one_in (rng, 4))
             write->deletes |= field;
-        else if (s_one_in (rng, 5) != (key % USES == USE_COUNT))
+        else if (s_one_in (rng, 5) != (s_use (sim, key) == USE_COUNT))
             write->adds |= field;
         else
             write->puts |= field;
@@ -83,14 +87,14 @@ static shop_write_t s_draw_write (const sim_t *sim, rng_t *rng, uint32_t key)
                          OP_EXPIRE, OP_EXPIRE, OP_PERSIST},
         [USE_CART] = {OP_PUT, OP_PUT, OP_ADD, OP_DELETE, OP_DELETE, OP_WRITE, OP_WRITE, OP_WRITE,
                       OP_WRITE, OP_EXPIRE}};
-    op_t op = ops[key % USES][rng_below (rng, sizeof ops[0] / sizeof ops[0][0])];
-    unsigned field = s_draw_field (rng, key);
+    op_t op = ops[s_use (sim, key)][rng_below (rng, sizeof ops[0] / sizeof ops[0][0])];
+    unsigned field = s_draw_field (sim, rng, key);
     shop_write_t write = {.op = op,
                           .puts = op == OP_PUT ? field : 0,
                           .adds = op == OP_ADD ? field : 0,
                           .deletes = op == OP_DELETE ? field : 0};
     if (op == OP_WRITE)
-        s_draw_changes (rng, key, &write);
+        s_draw_changes (sim, rng, key, &write);
     if (write.deletes & SHOP_OWN)
         write.deletes = SHOP_ALL;
     if (op == OP_EXPIRE || ((op == OP_WRITE || op == OP_ADD) && s_one_in (rng, 3)))
@@ -171,9 +175,9 @@ static void s_ask (sim_t *sim, uint32_t client, stage_t stage, request_spec_t sp
 }
 
 /*  The clients of every other common key use strict quorums alone. */
-static bool s_draw_strict (const shopper_t *self, rng_t *rng)
+static bool s_draw_strict (const sim_t *sim, const shopper_t *self, rng_t *rng)
 {
-    return self->key == self->own || self->key % 8 >= 4 || s_one_in (rng, 3);
+    return self->key == self->own || (self->key % 8 >= 4 && !sim->plan.resets) || s_one_in (rng, 5);
 }
 
 /*  Reads at least these fields. */
@@ -182,7 +186,7 @@ static void s_read (sim_t *sim, uint32_t client, stage_t stage, unsigned fields)
     rng_t *rng = &sim->clients[client].rng;
     request_spec_t spec = {.op = stage == STAGE_READ && s_one_in (rng, 6) ? OP_TTL : OP_GET};
     bool all = __builtin_popcount (fields) != 1 || s_one_in (rng, 2);
-    spec.strict = s_draw_strict (&sim->shop_clients->items[client], rng);
+    spec.strict = s_draw_strict (sim, &sim->shop_clients->items[client], rng);
     spec.r = !spec.strict && !s_one_in (rng, 3);
     spec.field = all ? 0 : (uint8_t) __builtin_ctz (fields);
     if (spec.op == OP_GET) {
@@ -224,8 +228,8 @@ static void s_write (sim_t *sim, uint32_t client, const shop_basis_t *basis)
     *write = self->draft;
     write->id[0] = (uint8_t) self->key;
     write->id[1] = (uint8_t) key->count++;
-    write->strict = s_draw_strict (self, rng);
-    write->w = !write->strict && safe && s_one_in (rng, 2) ? 1 : sim->plan.settings.w;
+    write->strict = s_draw_strict (sim, self, rng);
+    write->w = !write->strict && safe && !s_one_in (rng, 3) ? 1 : sim->plan.settings.w;
     write->sent_us = sim->now_us;
     if (basis != NULL)
         write->basis = shop_history_copy (basis);
@@ -251,7 +255,7 @@ static uint32_t s_choose_key (sim_t *sim, shopper_t *self, rng_t *rng)
     shop_clients_t *all = sim->shop_clients;
     if (s_one_in (rng, 30)) /* a key that may have rested for long */
         return (uint32_t) rng_below (rng, all->used);
-    bool own = s_one_in (rng, 2);
+    bool own = s_one_in (rng, sim->plan.resets ? 10 : 2);
     uint32_t *key = own ? &self->own : &all->common[rng_below (rng, COMMON_COUNT)];
     if (sim->shop[*key].count == SHOP_WRITES_MOST || (own && sim->shop[*key].server.left))
         *key =
@@ -264,7 +268,6 @@ static void s_begin (sim_t *sim, uint32_t client)
     shopper_t *self = &sim->shop_clients->items[client];
     rng_t *rng = &sim->clients[client].rng;
     bytes_clear (&self->ticket);
-    self->key = s_choose_key (sim, self, rng);
     self->draft = s_draw_write (sim, rng, self->key);
     const shop_basis_t *old = &sim->shop[self->key].bases[rng_below (rng, SHOP_BASES_COUNT)];
     unsigned replaces = self->draft.puts | self->draft.deletes;
@@ -293,8 +296,11 @@ static void s_act (sim_t *sim, uint32_t client)
 {
     if (sim->clients[client].state == CLIENT_WAITING)
         s_again (sim, client);
-    else if (random_clients_take_op (sim, client))
+    else if (random_clients_take_op (sim, client)) {
+        shopper_t *self = &sim->shop_clients->items[client];
+        self->key = s_choose_key (sim, self, &sim->clients[client].rng);
         s_begin (sim, client);
+    }
 }
 
 static void s_receive (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame)
@@ -310,8 +316,10 @@ static void s_receive (sim_t *sim, uint32_t attempt, status_t status, bytes_t fr
         s_try (sim, client);
     } else if (self->stage == STAGE_WRITE && s_one_in (&sim->clients[client].rng, 3))
         s_read (sim, client, STAGE_READ, SHOP_ALL);
-    else
+    else if (s_one_in (&sim->clients[client].rng, 3))
         random_clients_rest (sim, client);
+    else if (random_clients_take_op (sim, client))
+        s_begin (sim, client); /* at once, so that an owner may still lack the last write */
 }
 
 void shop_clients_init (sim_t *sim)

@@ -192,6 +192,8 @@ void at_rest_check (sim_t *sim)
         if (sim->plan.on[FAULT_DAMAGE]) /* the reads have found the damage */
             settle_await_peace (sim);
     }
+    if (!sim->failed && sim->plan.shop) /* owners may be removing what has ended */
+        stores_await_equal (sim);
     if (!sim->failed)
         stores_check (sim);
     if (!sim->failed &&

@@ -121,7 +121,8 @@ static void s_judge_available (sim_t *sim, uint32_t index, status_t status)
                   "attempt %u, a %s with w=1, was answered unavailable, and this node could have "
                   "stored it",
                   index + 1, op_name (attempt->op));
-    if (sim->now_us - attempt->sent_us > PROMPT_US)
+    /* A write of the shop may need a refused mint and a lookup first. */
+    if (sim->now_us - attempt->sent_us > (attempt->shop_write > 0 ? 3 * PROMPT_US : PROMPT_US))
         sim_fail (sim, "available",
                   "attempt %u, a %s, took %.3f s, and nothing had changed for %u s", index + 1,
                   op_name (attempt->op), (double) (sim->now_us - attempt->sent_us) / 1e6,
