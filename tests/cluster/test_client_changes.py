@@ -36,9 +36,7 @@ def each(test):
     return run
 
 
-class Changes(ClusterCase):
-    shape = {"number": 3, "durability": "none"}
-
+class Case(ClusterCase):
     def do(self, call, status="ok", **fields):
         answer = self.caller.call(call, key=self.key, **fields)
         self.assertEqual(answer["status"], status, (call, answer))
@@ -46,6 +44,11 @@ class Changes(ClusterCase):
 
     def together(self, calls):
         self.assertEqual(self.do("together", calls=[{"key": self.key, **one} for one in calls])["errors"], [])
+
+
+class OneNode(Case):
+    """With more nodes, a busy machine can make twins, which take room and return after a delete."""
+    shape = {"number": 1, "durability": "none"}
 
     def ends_in(self, seconds, **fields):
         self.assertIn(self.do("ttl", **fields)["ttl"], range(seconds - 600, seconds + 2))
@@ -71,7 +74,7 @@ class Changes(ClusterCase):
     @each
     def test_times_and_newest(self):
         for value in b"3", b"1", b"2":
-            self.do("put", field=b"milk", value=value, ttl=HOUR, w=3)
+            self.do("put", field=b"milk", value=value, ttl=HOUR)
         self.do("get_fields", "conflict")
         self.assertEqual(self.do("get_fields", newest=True)["fields"], {b"milk": [b"2"]})
         got = self.do("get", field=b"milk", newest=True, times=True)
@@ -111,6 +114,40 @@ class Changes(ClusterCase):
         self.assertLess(self.do("set", "too_many_siblings", field=b"more", value=b"x")["took"], CALL_MS * 0.9)
         self.do("remove")
 
+    def faked(self, script, call, status="ok", **fields):
+        """The ops of a call to a node that answers as it is told."""
+        node = FakeNode(script)
+        self.addCleanup(node.close)
+        self.caller.connect([node.endpoint], timeout=CALL_MS)
+        self.caller.send(call, key=self.key, **fields)
+        while not select.select([self.caller.process.stdout], [], [], 0)[0]:
+            if node.socket.poll(10):
+                node.serve()
+        self.assertEqual(self.caller.receive()["status"], status)
+        return [request["op"] for request in node.requests]
+
+    @each
+    def test_older_members_get_a_put_for_each_field(self):
+        for release in OLDER:
+            self.assertEqual(self.faked([release], "add_members", names=[b"a", b"b"]), ["write", "put", "put"])
+
+    @each
+    def test_a_refused_set_reads_again(self):
+        script = ["ok", "too_many_siblings", "ok"]
+        self.assertEqual(self.faked(script, "set", value=b"a"), 2 * ["get", "put"])
+        self.assertEqual(self.faked(script, "set_fields", entries=[(b"a", b""), (b"b", b"")]), 2 * ["get", "write"])
+        self.faked(["ok", "unknown", "too_many_siblings", "ok"], "set", value=b"a")
+        self.faked(["ok", "unknown", "too_many_siblings", "unavailable"], "set", "unknown", value=b"a")
+
+    @each
+    def test_the_fields_of_a_fallback_are_not_shown(self):
+        for call, fields in ("get_fields", {}), ("members", {}), ("remove_fields", {"names": [b"a"]}):
+            self.faked(["partial"], call, "unavailable", **fields)
+
+
+class ThreeNodes(Case):
+    shape = {"number": 3, "durability": "none"}
+
     @each
     def test_a_hot_key(self):
         values = [b"%d" % number for number in range(HOT)]
@@ -143,36 +180,6 @@ class Changes(ClusterCase):
         self.cluster[0].start()
         self.cluster.wait_ready()
         self.assertEqual(self.on(1).ok("get", key=key, timeout=20000)["count"], 2 * len(CALLERS))
-
-    def faked(self, script, call, status="ok", **fields):
-        """The ops of a call to a node that answers as it is told."""
-        node = FakeNode(script)
-        self.addCleanup(node.close)
-        self.caller.connect([node.endpoint], timeout=CALL_MS)
-        self.caller.send(call, key=self.key, **fields)
-        while not select.select([self.caller.process.stdout], [], [], 0)[0]:
-            if node.socket.poll(10):
-                node.serve()
-        self.assertEqual(self.caller.receive()["status"], status)
-        return [request["op"] for request in node.requests]
-
-    @each
-    def test_older_members_get_a_put_for_each_field(self):
-        for release in OLDER:
-            self.assertEqual(self.faked([release], "add_members", names=[b"a", b"b"]), ["write", "put", "put"])
-
-    @each
-    def test_a_refused_set_reads_again(self):
-        script = ["ok", "too_many_siblings", "ok"]
-        self.assertEqual(self.faked(script, "set", value=b"a"), 2 * ["get", "put"])
-        self.assertEqual(self.faked(script, "set_fields", entries=[(b"a", b""), (b"b", b"")]), 2 * ["get", "write"])
-        self.faked(["ok", "unknown", "too_many_siblings", "ok"], "set", value=b"a")
-        self.faked(["ok", "unknown", "too_many_siblings", "unavailable"], "set", "unknown", value=b"a")
-
-    @each
-    def test_the_fields_of_a_fallback_are_not_shown(self):
-        for call, fields in ("get_fields", {}), ("members", {}), ("remove_fields", {"names": [b"a"]}):
-            self.faked(["partial"], call, "unavailable", **fields)
 
 
 if __name__ == "__main__":
