@@ -362,7 +362,7 @@ cw_status_t cw_update (cw_client_t *self, const void *key, size_t key_size, cw_m
                        void *argument, const cw_options_t *options, cw_result_t *result);
 
 /*  Like cw_update. `with` applies to the puts and may be NULL; its field is also the field to read.
- *  With a ttl, the first put is sent even if the value is unchanged, which extends its life. */
+ *  With a ttl, the first put is sent even if the value is unchanged. To renew, use cw_expire. */
 cw_status_t cw_update_with (cw_client_t *self, const void *key, size_t key_size, cw_merge_t *merge,
                             void *argument, const cw_options_t *options,
                             const cw_put_options_t *with, cw_result_t *result);
