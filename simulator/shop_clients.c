@@ -99,7 +99,7 @@ static shop_write_t s_draw_write (const sim_t *sim, rng_t *rng, uint32_t key)
         write.deletes = SHOP_ALL;
     if (op == OP_EXPIRE || ((op == OP_WRITE || op == OP_ADD) && s_one_in (rng, 3)))
         write.key_end.ttl_ms = s_draw_ttl (sim, rng, key);
-    else if (op == OP_PERSIST || (op == OP_WRITE && s_one_in (rng, 3)))
+    else if (op == OP_PERSIST || (op == OP_WRITE && s_one_in (rng, 2)))
         write.key_end.ttl_ms = SHOP_NEVER;
     else
         write.keep_ttl = write.puts != 0 && s_one_in (rng, 4);
@@ -273,7 +273,7 @@ static void s_begin (sim_t *sim, uint32_t client)
     unsigned replaces = self->draft.puts | self->draft.deletes;
     if (s_one_in (rng, 4))
         s_read (sim, client, STAGE_READ, replaces);
-    else if (replaces == 0 || (self->draft.deletes == 0 && s_one_in (rng, 4)))
+    else if (replaces == 0 || (self->draft.deletes == 0 && s_one_in (rng, 3)))
         s_write (sim, client, NULL);
     else if (self->key != self->own && old->context.size > 0 && s_one_in (rng, 2))
         s_write (sim, client, old);

@@ -71,10 +71,8 @@ static bool s_needs_home (const sim_t *sim, const shop_server_t *self, const sho
 {
     bool ends = write->key_end.ttl_ms > 0, blind = write->basis.context.size == 0;
     bool ordered = ends || (sim->history.latest && (write->puts & SHOP_OWN));
-    bool by_clocks = sim->plan.on[FAULT_CLOCK] ||
-                     (self->last != NULL && self->last->acked_us + APART_US > write->sent_us);
     return !write->basis.over &&
-           (s_is_over (self, wall_ms) || (blind && ordered && by_clocks) ||
+           (s_is_over (self, wall_ms) || (blind && ordered && sim->plan.on[FAULT_CLOCK]) ||
             (ends && s_ends_within (self, SHOP_OWN, wall_ms, SHOP_NEVER - 1)));
 }
 

@@ -3,8 +3,10 @@
 
 #include "core/changes.h"
 #include "core/hash.h"
+#include "core/share.h"
 #include "inventory.h"
 #include "one_server.h"
+#include "shop_replies.h"
 #include "simulator/clocks.h"
 
 shop_home_t shop_mints_before (const sim_t *sim, const node_t *node, const mint_t *mint)
@@ -77,6 +79,31 @@ static void s_note_ends (sim_t *sim, shop_write_t *write, const mint_t *mint,
     s_note_end (sim, write, &write->value_end, value_ms);
 }
 
+/*  Checks the counts in the merge of all records and hints of the key. Reads alone would miss most
+ *  wrong counts, because the next delete removes them. */
+static void s_check_counts (sim_t *sim, uint32_t key, bytes_t name)
+{
+    bytes_t all = {0};
+    object_t object;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        for (uint8_t slot = 0; slot <= sim->plan.settings.n; slot++) {
+            mint_t place = {.key = name, .slot = slot, .hint = slot < sim->plan.settings.n};
+            bytes_t more = object_merge_states (all, inventory_state (sim, &sim->nodes[i], &place));
+            if (more.size == 0)
+                continue;
+            bytes_clear (&all);
+            all = more;
+        }
+    object_decode (all, &object);
+    for (uint8_t field = 0; field < NAMES_FIELDS; field++) {
+        int64_t count;
+        share_sum (&object, names_field (field), &count);
+        shop_replies_count (sim, key, field, count);
+    }
+    object_clear (&object);
+    bytes_clear (&all);
+}
+
 void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_home_t before)
 {
     if (hash_bytes (inventory_state (sim, node, mint)) == before.hash)
@@ -106,4 +133,7 @@ void shop_mints_after (sim_t *sim, const node_t *node, const mint_t *mint, shop_
                key->server.left ? "" : ", as one server");
     write->mints++;
     key->mints++;
+    /* A restored folder may have what a purge has forgotten, until its node notices. */
+    if (sim->plan.resets && !sim->plan.purges)
+        s_check_counts (sim, write->id[0], mint->key);
 }

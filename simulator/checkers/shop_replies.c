@@ -147,6 +147,25 @@ static void s_judge (sim_t *sim, const shop_read_t *read, bool sure)
     }
 }
 
+void shop_replies_count (sim_t *sim, uint32_t number, unsigned field, int64_t count)
+{
+    const shop_key_t *key = &sim->shop[number];
+    uint32_t removed = 0;
+    for (unsigned i = 0; i < key->count; i++)
+        if (key->writes[i].acked_us > 0 && s_replaces (&key->writes[i], field))
+            removed |= key->writes[i].basis.shown.of[field];
+    for (unsigned i = 0; i < key->count && !key->forfeit; i++) {
+        bool adds = key->writes[i].adds >> field & 1;
+        unsigned times = (unsigned) ((uint64_t) count >> 2 * i & 3);
+        unsigned least = adds && key->writes[i].acked_us > 0 && !s_may_be_gone (sim, key, i, field);
+        unsigned most = adds && !(removed >> i & 1);
+        if (times < least || times > most)
+            sim_fail (sim, "reset",
+                      "all copies of key-%u together count write %u in field %u %u times", number,
+                      i, field, times);
+    }
+}
+
 /*  The writes that a sure read has found, if its context says that the key is over. */
 static uint32_t s_past (const shop_key_t *key, const call_t *attempt, bytes_t blob)
 {

@@ -19,6 +19,9 @@
 /*  Checks the reply to a `get` or a `ttl`, and keeps its context. */
 void shop_replies_read (sim_t *sim, uint32_t attempt, status_t status, const get_reply_t *got);
 
+/*  Checks a count that must have all acknowledged writes. */
+void shop_replies_count (sim_t *sim, uint32_t number, unsigned field, int64_t count);
+
 /*  Records the reply to a write, and keeps its context. */
 void shop_replies_write (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame);
 
