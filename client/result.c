@@ -92,12 +92,11 @@ void cw_times (const cw_result_t *result, cw_times_t *times)
     cw_times_clear (times);
     if (!s_decode (result, &get_reply_schema, &got))
         return;
-    *times =
-        (cw_times_t){.values = s_times (&got.times, got.values.count),
-                     .fields = (cw_time_t **) memory_new (got.fields.count, sizeof (cw_time_t *)),
-                     .fields_count = got.fields.count,
-                     .ends = got.ends,
-                     .ttl_ms = got.ttl_ms};
+    times->values = s_times (&got.times, got.values.count);
+    times->fields = (cw_time_t **) memory_new (got.fields.count, sizeof (cw_time_t *));
+    times->fields_count = got.fields.count;
+    times->ends = got.ends;
+    times->ttl_ms = got.ttl_ms;
     for (size_t i = 0; i < got.fields.count; i++)
         times->fields[i] = s_times (&got.fields.items[i].times, got.fields.items[i].values.count);
     codec_clear (&get_reply_schema, &got);
