@@ -71,7 +71,7 @@ const command_t command_persist = {
     .name = "persist",
     .synopsis = "KEY",
     .summary = "Keep a key from expiring",
-    .help = "A field that was put with --ttl still expires. The exit status is 1 if there is no "
+    .help = "A field with a time of its own still expires. The exit status is 1 if there is no "
             "such key.",
     .example = "  cartwheel persist cart\n",
     .least = 1,
