@@ -352,7 +352,7 @@ static int s_by_put (const void *a, const void *b)
 }
 
 /*  Drops siblings that have the put_id and the field of a dropped sibling. One put_id may have
- *  served several fields. */
+ *  served several fields. Shares with one origin are no twins: they hold different adds. */
 static void s_drop_twins (const object_t *local, sibling_list_t *kept)
 {
     sibling_t *gone = memory_new (local->siblings.count - kept->count, sizeof *gone);
@@ -361,7 +361,7 @@ static void s_drop_twins (const object_t *local, sibling_list_t *kept)
         const sibling_t *sibling = &local->siblings.items[i];
         if (next < kept->count && context_compare_dots (kept->items[next].dot, sibling->dot) == 0)
             next++;
-        else if (sibling->put_id.size > 0)
+        else if (sibling->put_id.size > 0 && !(sibling->flags & SIBLING_SHARE))
             gone[dropped++] = *sibling;
     }
     qsort (gone, dropped, sizeof *gone, s_by_put);
