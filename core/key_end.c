@@ -1,7 +1,7 @@
 /*  key_end.c - see key_end.h. */
 #include "key_end.h"
 
-uint64_t key_end_time (const object_t *object)
+const sibling_t *key_end_find (const object_t *object)
 {
     const sibling_t *newest = NULL;
     for (size_t i = 0; i < object->siblings.count; i++) {
@@ -10,6 +10,12 @@ uint64_t key_end_time (const object_t *object)
         if ((sibling->flags & SIBLING_END) && (newest == NULL || sibling->hlc >= newest->hlc))
             newest = sibling;
     }
+    return newest;
+}
+
+uint64_t key_end_time (const object_t *object)
+{
+    const sibling_t *newest = key_end_find (object);
     return newest != NULL ? bytes_read_number (newest->value.data, END_BYTES) : UINT64_MAX;
 }
 
@@ -42,6 +48,13 @@ sibling_t key_end_make (dot_t dot, uint64_t hlc, uint64_t ends_ms)
                        .value = bytes_copy (value, sizeof value)};
 }
 
+void key_end_empty (sibling_t *version)
+{
+    version->flags |= SIBLING_DELETED | SIBLING_RENEWED;
+    version->value = bytes_view (NULL, 0);
+    version->ends = 0;
+}
+
 static bool s_is_removed (const sibling_t *sibling, const void *context)
 {
     return !(sibling->flags & SIBLING_LATEST) && object_covers (context, sibling);
@@ -52,12 +65,7 @@ void key_end_remove (const object_t *object, const context_t *context, object_t 
     *result = (object_t){0};
     context_join (&object->context, context, &result->context);
     object_keep (object, s_is_removed, context, &result->siblings);
-    for (size_t i = 0; i < result->siblings.count; i++) {
-        sibling_t *sibling = &result->siblings.items[i];
-        if (!object_covers (context, sibling))
-            continue;
-        sibling->flags |= SIBLING_DELETED | SIBLING_RENEWED; /* the last form of a version */
-        sibling->value = bytes_view (NULL, 0);
-        sibling->ends = 0;
-    }
+    for (size_t i = 0; i < result->siblings.count; i++)
+        if (object_covers (context, &result->siblings.items[i]))
+            key_end_empty (&result->siblings.items[i]);
 }

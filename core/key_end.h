@@ -11,7 +11,8 @@
 
 #include "object.h"
 
-/*  The end that counts. */
+/*  The end that counts: its version or NULL, and its time. */
+const sibling_t *key_end_find (const object_t *object);
 uint64_t key_end_time (const object_t *object);
 
 /*  When the last value or count of the field ends, by its own end or the key's. NULL: of the whole
@@ -23,6 +24,9 @@ bool key_end_is_over (const object_t *object, uint64_t wall_ms);
 
 /*  The version for an end. It owns its value. */
 sibling_t key_end_make (dot_t dot, uint64_t hlc, uint64_t ends_ms);
+
+/*  Gives a version that borrows its value its last form, which has none. */
+void key_end_empty (sibling_t *version);
 
 /*  The state without all versions that `context` covers, joined with that context. Under
  *  last-write-wins the version stays without its value, so that no older one wins. It leaves no
