@@ -294,7 +294,8 @@
     F (TEXT, node, 0, LIMIT_NAME_BYTES) /* of whose folder it is */                                \
     R (context, context)                                                                           \
     L (exported_version, versions, LIMIT_SIBLINGS_COUNT)                                           \
-    L (exported_tombstone, erased, LIMIT_ERASED_COUNT)
+    L (exported_tombstone, erased, LIMIT_ERASED_COUNT) \
+    L (value, ends_and_marks, LIMIT_SIBLINGS_COUNT)
 
 /* ---- the monitor stream (docs/protocol.md, The monitor stream) ---- */
 

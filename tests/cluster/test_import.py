@@ -2,14 +2,15 @@
 """test_import.py - what an import brings back, what it names as lost, and what it costs. test_import_model.py has random histories."""
 import json
 import os
+import time
 
 import msgpack
 
 import harness
-from harness import Node
+from harness import Node, wait_for
 from test_cli import DONE, REFUSED, Ran, start
 from test_exports import write_export
-from test_import_model import SHARE, State, shown
+from test_import_model import SHARE, State, read_file, shown
 
 POLICIES = "siblings", "last-write-wins"
 
@@ -141,7 +142,7 @@ class Restores(Case):
         self.run_on("import", "--merge", self.path)
         self.assertRegex(self.run_on("import", self.path, status=REFUSED), "the key stock: the count ")
         self.assertEqual(self.holds(b"stock"), {b"": [5]})
-        self.run_on("delete", "stock")
+        self.ok("restore", key=b"stock", object=msgpack.packb([later["context"], []]))  # a delete of 0.4.0 leaves no mark
         self.run_on("import", self.path)
         self.assertEqual(self.holds(b"stock"), {b"": [1200]})
         later["context"][0][0][1], later["versions"][0][:3] = 3, [[1, 3], b"", 7]
@@ -195,6 +196,128 @@ class Limits(Case):
         self.assertIn("200 new values, 1 key refused", said)
 
 
+class Ends(Case):
+    def end(self, key):
+        return self.ok("ttl", key=key).get("ends")
+
+    def end_now(self, key):
+        self.ok("expire", key=key, ends=int(time.time() * 1000) - 1000)
+
+    def copy(self, name):
+        path = os.path.join(self.node.folder, name)
+        self.run_on("backup", path + ".copy")
+        status, _, said = harness.run("--export", path, "--config", self.node.config, "--set", "node/data=%s.copy" % path)
+        self.assertEqual(status, 0, said)
+        return path
+
+    def test_a_key_comes_back_with_its_end(self):
+        for policy in POLICIES:
+            self.begin(policy)
+            self.ok("put", key=b"k", value=b"anna", ttl=600)
+            self.ok("add", key=b"k", field=b"views", ttl=3600)
+            end, path = self.end(b"k"), self.export("all")
+            self.ok("put", key=b"k", field=b"later")
+            for lose in self.end_now, lambda key: self.run_on("delete", key):
+                lose(b"k")
+                self.assertEqual(read_file(self.export("none")), {})
+                self.assertIn("--revive", self.run_on("import", "--merge", path))
+                self.assertEqual(self.holds(b"k"), {})
+                self.run_on("import", path)
+                self.assertEqual((self.holds(b"k"), self.end(b"k")), ({b"": [b"anna"], b"views": [1]}, end))
+
+    def test_a_renewal_holds_against_a_copy_that_missed_it(self):
+        for policy in POLICIES:
+            self.begin(policy)
+            self.ok("put", key=b"k", value=b"anna")
+            first = self.copy("first")
+            self.end_now(b"k")
+            ended = self.copy("ended")
+            self.begin(policy)
+            self.run_on("import", first)
+            self.ok("expire", key=b"k", ttl=3600)
+            end, renewed = self.end(b"k"), self.copy("renewed")
+            for order in (first, ended, renewed), (renewed, ended, first):
+                self.begin(policy)
+                for path in order:
+                    self.run_on("import", path)
+                self.assertEqual((self.holds(b"k"), self.end(b"k")), ({b"": [b"anna"]}, end))
+
+    def test_an_end_takes_nothing_that_its_side_has_not_seen(self):
+        self.begin()
+        self.ok("add", key=b"k", field=b"filed", ttl=3600)
+        end, live = self.end(b"k"), self.copy("live")
+        self.end_now(b"k")
+        ended = self.copy("ended")
+        for path, over, fields in (live, False, [b"filed", b"own"]), (ended, False, [b"own"]), (live, True, [b"filed"]):
+            self.begin()
+            self.ok("put", key=b"k", field=b"own")
+            if over:
+                self.end_now(b"k")
+            self.run_on("import", path)
+            self.assertEqual((list(self.holds(b"k")), self.end(b"k")), (fields, end if over else None))
+
+    def test_a_count_that_was_reset_beside_an_add(self):
+        def reset(amount):
+            context = self.ok("get", key=b"k")["context"]
+            self.ok("add", key=b"k", amount=amount)
+            self.delete(b"k", context)
+
+        def check(count, *arguments):
+            for _ in range(2):
+                self.run_on("import", *arguments)
+                self.assertEqual(self.holds(b"k"), {b"": [count]})
+        self.begin()
+        self.ok("add", key=b"k", amount=1000)
+        before = self.export("before")
+        reset(1)
+        after = self.export("after")
+        check(1, "--merge", before)
+        check(1001, before)
+        reset(20)
+        check(20, "--merge", after)
+        check(21, after)
+        self.run_on("delete", "k")
+        check(1, after)
+        check(1001, before)
+        self.begin()
+        check(1, after)
+
+    def test_only_a_key_with_an_end_has_a_field_that_0_4_0_refuses(self):
+        self.begin()
+        self.ok("add", key=b"plain")
+        for key in b"ends", b"empty":
+            self.ok("add", key=key, field=b"f", ttl=3600)
+        self.run_on("delete", "empty", "--field", "f")
+        with open(self.copy("all"), "rb") as file:
+            records = [msgpack.unpackb(body) for body in list(msgpack.Unpacker(file))[2:-2:2]]
+        self.assertEqual({one["key"]: set(one) - {"key", "values", "context", "versions"} for one in records},
+                         {b"plain": set(), b"ends": {"ends_and_marks"}, b"empty": {"ends_and_marks"}})
+
+    def test_ended_fields_keep_no_field_out(self):
+        self.begin()
+        self.ok("put", key=b"k", field=b"old")
+        path = self.export("all")
+        self.run_on("delete", "k")
+        self.ok("write", key=b"k", changes=[{"op": "put", "field": b"%d" % number, "ttl": 1} for number in range(1000)])
+        wait_for(lambda: not self.holds(b"k"), "the fields to end")
+        self.run_on("import", path)
+        self.assertEqual(self.holds(b"k"), {b"old": [b""]})
+
+    def test_text_begins_a_key_that_is_over(self):
+        self.begin()
+        for counts in [5], [2 ** 60], [5] * 20:
+            self.ok("write", key=b"k", changes=[{"op": "add", "field": field} for field in (b"0", b"old")])
+            self.end_now(b"k")
+            self.run_on("import", "--csv", stdin=b"key,field,count\n" + b"".join(b"k,%d,%d\n" % row for row in enumerate(counts)))
+            self.assertEqual((list(self.holds(b"k").values()), self.end(b"k")), ([[count] for count in counts], None))
+
+    def test_text_gives_a_key_its_end_although_a_value_is_refused(self):
+        self.begin(siblings=2)
+        self.run_on("import", "--json-lines", stdin=b'{"key":"k","key_ttl":3600,"siblings":["a","b","c"]}', status=REFUSED)
+        self.assertEqual(self.holds(b"k"), {b"": [b"a", b"b"]})
+        self.assertIsNotNone(self.end(b"k"))
+
+
 class Costs(Case):
     def written(self):
         with open("/proc/%d/io" % self.node.process.pid) as file:
@@ -237,7 +360,7 @@ class Costs(Case):
             self.assertEqual(self.holds(b"k"), {b"": [b"own"], b"other": [b"stays"], **{
                 row["field"].encode(): [row["value"].encode() if "value" in row else row["count"]] for row in rows}})
             versions = self.state(b"k").versions
-            self.assertEqual((len(versions), sum(version.ends > 0 for version in versions)), (1002, 499))
+            self.assertEqual((len(versions), sum(version.ends > 0 for version in versions)), (1001, 499))
         rows = b"key,field,value\nk,new,\n" + b"k,v0,a\nk,v0,b\nk,v0,c\nk,v0,d\n" + b"".join(b"k,v%d,x\n" % n for n in range(1, 499))
         said = self.cheaply(70000, "--csv", stdin=rows, status=REFUSED)
         self.assertIn("line 2: too_large", said)

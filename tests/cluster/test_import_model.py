@@ -1,9 +1,9 @@
 #!/usr/bin/python3
 """test_import_model.py - imports compared with a model of docs/operations.md (Backups) and docs/protocol.md (The export file).
 
-Two clusters of one node each get random histories: values, fields, counts, ends, deletes and restarts. Each key has a history of its
-own. At random moments one of them is exported, or its folder is copied. Any of these files is imported into either cluster, twice, with
-any option. At the end the copies of one folder go into an empty cluster in a random order.
+Two clusters of one node each get random histories: values, fields, counts, ends, renewals, deletes beside adds, and restarts. Each key
+has a history of its own. At random moments one of them is exported, or its folder is copied. Any of these files is imported into either
+cluster, twice, with any option. At the end the copies of one folder go into an empty cluster in a random order.
 
 Each add to a key has a bit of its own as its amount. So a count says which adds it holds, and the model needs no rule for shares.
 
@@ -27,10 +27,11 @@ STEPS = int(os.environ.get("STEPS", 14))
 FIELDS = b"", b"", b"f", b"g"
 VALUES = b"x", b"y", b""
 TTLS = None, None, 3600, 7200
-LATEST, DELETED, SHARE = 1, 2, 8
+WRITES = "set", "set", "set", "put", "add", "add", "delete", "delete all"
+LATEST, DELETED, SHARE, MARK, END, RENEWED = 1, 2, 8, 16, 32, 64
 
 Version = collections.namedtuple("Version", "dot put_id hlc flags value ends field", defaults=(0, b""))
-Shown = collections.namedtuple("Shown", "values counts")  # {(field, value): end} and {field: count}
+Shown = collections.namedtuple("Shown", "values counts end")  # {(field, value): end}, {field: count}, and the key's end
 
 
 class State:
@@ -40,57 +41,110 @@ class State:
         self.context = context
         self.versions = [Version(*version) for version in versions]
 
-    def has_replaced(self, dot, field):
+    def has_seen(self, dot, field):
         scopes = [scope[1:] for scope in (self.context[2] if len(self.context) > 2 else ()) if scope[0] == field]
-        seen = any(dict(vector).get(dot[0], 0) >= dot[1] and dot not in excepted for vector, excepted in [self.context[:2], *scopes])
-        return seen and all(version.dot != dot for version in self.versions)
+        return any(dict(vector).get(dot[0], 0) >= dot[1] and dot not in excepted for vector, excepted in [self.context[:2], *scopes])
+
+    def has_replaced(self, dot, field):
+        return self.has_seen(dot, field) and all(version.dot != dot for version in self.versions)
+
+    def is_empty(self):
+        return not any(shown(self.versions)[:2])
+
+    def is_over(self):
+        return key_end(self.versions) < math.inf and self.is_empty()
 
 
-def bits(share):
-    return int.from_bytes(share.value, "big")
+def numbers(data):
+    return tuple(int.from_bytes(data[at:at + 8], "big") for at in range(0, len(data), 8))
 
 
-def shown(versions):
-    """What a reader gets. Equal values last until the later end, and each add counts once."""
-    values, counts, now = {}, {}, time.time() * 1000
+def newest(versions, flag):
+    return max((one for one in versions if one.flags & flag), key=lambda one: (one.hlc, one.dot), default=None)
+
+
+def key_end(versions):
+    end = newest(versions, END)
+    return numbers(end.value)[0] if end and end.value != b"\xff" * 8 else math.inf
+
+
+def shares(versions):
+    """Each share, with its adds that no mark has removed."""
+    for share in versions:
+        if share.flags & SHARE:
+            [bits] = numbers(share.value)
+            for removed, actor, _ in (numbers(one.value) for one in versions if one.flags & MARK):
+                bits &= ~removed if actor == share.dot[0] else bits
+            yield share, bits
+
+
+def shown(versions, end=None):
+    """What a reader gets, if the key has that end. Equal values last until the later end, and each add counts once."""
+    values, counts, now, end = {}, {}, time.time() * 1000, end or key_end(versions)
     for version in versions:
-        name, end = (version.field, version.value), version.ends or math.inf
-        if version.flags & SHARE:
-            counts[version.field] = counts.get(version.field, 0) | bits(version)
-        elif not version.flags & DELETED and end > now:
-            values[name] = max(end, values.get(name, 0))
-    return Shown(values, counts)
+        name, own = (version.field, version.value), min(version.ends or math.inf, end)
+        if not version.flags & (DELETED | SHARE) and own > now:
+            values[name] = max(own, values.get(name, 0))
+    for share, bits in shares(versions if end > now else ()):
+        counts[share.field] = counts.get(share.field, 0) | bits
+    return Shown(values, counts, end if values or counts else math.inf)
+
+
+def settled(side, other):
+    """A key that is over counts as deleted, except for what the other side has renewed."""
+    if not side.is_over():
+        return side
+    end, rival = newest(side.versions, END), newest(other.versions, END)
+    renewed = not other.is_over() and (other.has_seen(end.dot, None) or (rival and rival.hlc > end.hlc and not side.has_seen(rival.dot, None)))
+    left = [one for one in side.versions if one.flags & MARK or (renewed and other.has_seen(one.dot, one.field))]
+    return State(side.context, left + [one._replace(flags=LATEST | DELETED | RENEWED) for one in side.versions
+                                       if one.flags & LATEST and one not in left])
 
 
 def merged(cluster, file):
     """The versions that neither side has replaced. Under last-write-wins, of the key's own only the newest."""
     def is_spent(version):
         """A version that only gave a value its later end goes with the version that its put_id names."""
-        named = int.from_bytes(version.put_id[:8], "big"), int.from_bytes(version.put_id[8:], "big")
-        if version.flags == LATEST:
-            return version.put_id and file.has_replaced(named, b"") and (b"", version.value) not in shown(file.versions).values
-        return (not version.flags and version not in file.versions and
+        named, flags = numbers(version.put_id), version.flags & ~RENEWED
+        if flags == LATEST:
+            return named and file.has_replaced(named, b"") and (b"", version.value) not in shown(file.versions, math.inf).values
+        return (not flags and not file.has_seen(version.dot, version.field) and
                 any(file.has_replaced(named, one.field) or is_spent(one) for one in cluster.versions if one.dot == named))
-    left = [one for one in cluster.versions if not file.has_replaced(one.dot, one.field) and not is_spent(one)]
-    left += [one for one in file.versions if not cluster.has_replaced(one.dot, one.field) and one not in cluster.versions]
-    newest = max((one for one in left if one.flags & LATEST), key=lambda one: (one.hlc, one.dot), default=None)
-    return [one for one in left if not one.flags & LATEST or one is newest]
+    kept = State(cluster.context, [one for one in cluster.versions if not is_spent(one)])
+    left = [one for side, other in ((kept, file), (file, kept)) for one in side.versions if not other.has_replaced(one.dot, one.field)]
+    left = {one.dot: one for one in sorted(left, key=lambda one: one.flags)}.values()  # the last form of each
+    return [one for one in left if not one.flags & LATEST or one is newest(left, LATEST)]
+
+
+def promised_end(cluster, file, left, revive):
+    """The key's end after an import."""
+    def is_unknown(version):
+        extends = version.put_id and not version.flags & SHARE and cluster.has_seen(numbers(version.put_id), version.field)
+        return any(shown([version])[:2]) and not extends and not file.has_seen(version.dot, version.field)
+    ends, versions = [key_end(side.versions) for side in (cluster, file)], [newest(side.versions, END) for side in (cluster, file)]
+    if file.is_empty() or cluster.is_empty():
+        return ends[not file.is_empty()]
+    end = key_end(left) if key_end(left) in ends else max(ends)
+    if any(is_unknown(one) for one in left):
+        end = max(end, ends[0])
+    return max(end, ends[1]) if revive and all(versions) and versions[1].hlc > versions[0].hlc else end
 
 
 def promised(cluster, file, revive, latest):
     """What a reader gets after an import."""
-    left = merged(cluster, file)
-    before, after = shown(cluster.versions), shown(left)
+    present = settled(cluster, file)
+    left = merged(present, settled(file, cluster))
+    last = promised_end(cluster, file, left, revive)
+    before, after = shown(cluster.versions), shown(left, last)
     for (field, value), end in shown(file.versions).values.items():
         taken = latest and not field and any(name[0] == b"" and name[1] != value for name in after.values)
         if (revive or (field, value) in {**before.values, **after.values}) and not taken:
-            after.values[field, value] = max(end, before.values.get((field, value), 0), after.values.get((field, value), 0))
-    for share in file.versions:
-        if share.flags & SHARE:
-            common, stays = ([bits(one) for one in side if one.flags & SHARE and bits(one) & bits(share)] for side in (cluster.versions, left))
-            if revive or (common and not stays):
-                after.counts[share.field] = after.counts.get(share.field, 0) | max(bits(share), *([] if stays else common), 0)
-    return after
+            after.values[field, value] = min(last, max(end, before.values.get((field, value), 0), after.values.get((field, value), 0)))
+    for share, bits in shares(() if file.is_empty() else file.versions):
+        stays = any(one.put_id == share.put_id for one, _ in shares(left))
+        for adds in [bits] * revive + [bits | held for _, held in shares(present.versions) if held & bits and not stays]:
+            after.counts[share.field] = after.counts.get(share.field, 0) | adds
+    return after._replace(end=last if after.values or after.counts else math.inf)
 
 
 def read_file(path):
@@ -103,7 +157,8 @@ def read_file(path):
                 states[erased["key"]] = State(erased["context"], erased["versions"])
             if "key" in record:
                 states[record["key"]] = State(record["context"], [
-                    (*one[:4], b"" if one[3] & DELETED else record["values"][one[4]], *one[5:]) for one in record["versions"]])
+                    (*one[:4], record["ends_and_marks"][one[4]] if one[3] & (END | MARK) else
+                     b"" if one[3] & DELETED else record["values"][one[4]], *one[5:]) for one in record["versions"]])
     return states
 
 
@@ -134,17 +189,32 @@ class Model(harness.Case):
         """What a client gets of each key, with the ends that the versions have."""
         states, found = self.states(node), {}
         for key, reply in self.get_all(node, fields=True).items():
-            fields, ends = [{**reply, "name": b""}, *reply["fields"]], shown(states[key].versions).values
+            fields, (ends, _, end) = [{**reply, "name": b""}, *reply["fields"]], shown(states[key].versions)
             found[key] = Shown({(one["name"], value): ends[one["name"], value] for one in fields for value in one["values"]},
-                               {one["name"]: one["count"] for one in fields if "count" in one})
+                               {one["name"]: one["count"] for one in fields if "count" in one}, end)
         return found
+
+    def add(self, node, key, field):
+        if self.adds[key] < 50:
+            self.ask(node, "add", key, field=field, amount=1 << self.adds[key])
+            self.adds[key] += 1
 
     def write(self, node, key, ttls):
         field = self.random.choice(FIELDS) or None
-        kind = self.random.choice(["set", "set", "set", "put", "add", "add", "delete", "delete all"])
-        if kind == "add" and self.adds[key] < 50:
-            self.ask(node, "add", key, field=field, amount=1 << self.adds[key])
-            self.adds[key] += 1
+        kind = self.random.choice(WRITES + ((), ("add", "reset", "reset"), ("expire", "expire", "end", "persist", "reset"))[key[-1] % 3])
+        if kind == "add":
+            self.add(node, key, field)
+        elif kind == "reset":  # with a context that may be older than an export
+            context = self.contexts.pop((node, key, field), None)
+            self.add(node, key, field)
+            self.contexts[node, key, field] = self.ask(node, "get", key, field=field)["context"]
+            self.add(node, key, field)
+            self.ask(node, "delete", key, field=field, context=self.random.choice([context, context, None]) or self.contexts[node, key, field])
+            self.contexts[node, key, field] = self.ask(node, "get", key, field=field)["context"]
+        elif kind in ("expire", "end"):
+            self.ask(node, "expire", key, ends=int(time.time() * 1000) + (-1000 if kind == "end" else self.random.randrange(2, 9) * 10 ** 6))
+        elif kind == "persist":
+            self.ask(node, "persist", key)
         elif kind == "delete all":
             self.ask(node, "delete", key, context=self.ask(node, "get", key, fields=True)["context"])
         elif kind == "delete":
@@ -190,15 +260,19 @@ class Model(harness.Case):
         """In any order, they make what was last."""
         self.save(node, True)
         copies, empty = [path for path, copied, source in self.files if copied and source is node], self.new_node()
-        for path in self.random.sample(copies, len(copies)):
+        self.random.shuffle(copies)
+        for path in copies:
             self.check_import(empty, path, True)
         last, restored = self.read(node), self.read(empty)
         for key in KEYS:
-            self.assertEqual(*((one[key].values.keys(), one[key].counts) for one in (restored, last)), "against the model: %s" % key)
+            got, wanted = ((one[key].values.keys(), *one[key][1:]) for one in (restored, last))
+            if got != wanted:
+                self.fail("against the model: %s after these copies\n%s\ngot     %s\nwanted  %s" % (
+                    key, "\n".join("%s %s" % (path, vars(read_file(path).get(key, State()))) for path in copies), got, wanted))
 
     def check(self, policy):
         self.policy, self.random = policy, random.Random(self.draw_seed())
-        self.files, self.adds = [], collections.Counter()
+        self.files, self.adds, self.contexts = [], collections.Counter(), {}
         nodes = [self.new_node(), self.new_node()]
         for step in range(STEPS):
             self.live(nodes[step % 2], brief=step % 7 == 4)

@@ -94,6 +94,30 @@ class TextFormats(TextCase):
         ends = [datetime.datetime.fromisoformat(record["expires"]) for record in self.exported()]
         self.assertEqual([end <= one.timestamp() < end + 300 for one in ends], [True] * 3)
 
+    def check_round_trips(self, records):
+        self.run_on("import", "--json-lines", stdin=json_lines(*records))
+        for form in "--json-lines", "--csv":
+            self.assertCountEqual(self.exported(), records)
+            text = self.run_on("export", form).out
+            self.wipe()
+            for _ in range(2):
+                self.run_on("import", form, stdin=text)
+        self.assertCountEqual(self.exported(), records)
+
+    def test_the_end_of_a_key(self):
+        end = time.strftime("%Y-%m-%dT%H:%M:%S.250Z", time.gmtime(time.time() + 86400))
+        self.check_round_trips([{"key": str(number), "key_expires": end, **content} for number, content in enumerate([
+            {"count": 0}, {"count": 2**60}, {"siblings": [{"value": "a"}, {"value": "b"}]},
+            {"value": "v", "fields": [{"field": "f%02d" % field, "value": "v" * 8000, "count": field} for field in range(30)]}])])
+        self.wipe()
+        ran = self.run_on("import", "--csv", "--key", "id", stdin=b"id,count,key_expires,key_ttl\nold,1,2020-01-01T00:00:00Z,\nnew,1,,3600")
+        self.assertIn("1 value had expired", ran.err)
+        self.assertEqual([(one["key"], "key_expires" in one) for one in self.exported()], [("new", True)])
+
+    def test_counts_beyond_one_share(self):
+        for count in 2**53 + 1, 2**63 - 1, 1 - 2**63, 7, -2**60, 0:
+            self.check_round_trips([{"key": "a", "count": count}, {"key": "b", "value": "v", "fields": [{"field": "f", "count": -count}]}])
+
     def test_the_example_of_the_page(self):
         with open(PAGE, "rb") as file:
             example = re.search(rb"```json\n(.*?)```", file.read(), re.S)[1]
@@ -126,10 +150,14 @@ class TextFormats(TextCase):
         bad = [{"key": ""}, {"key": "k" * 1025}, {"key": []}, {"value": None}, {"value": "v" * 65537},
                {"value": None, "base64": "?"}, {"base64": "AA=="}, {"tll": 5}, {"ttl": 1.5},
                {"expires": "2028-02-30T00:00:00Z"}, {"expires": "2028-01-01 00:00:00"}, {"expires": 60},
-               {"count": "1.000"}, {"count": 2**53 + 1}, {"siblings": [5]}, {"fields": [{"value": ""}]}]
+               {"count": "1.000"}, {"count": 2**63}, {"count": 1e17}, {"siblings": [5]}, {"fields": [{"value": ""}]}]
         data = json_lines(*({"key": "k", "value": "v", **one} for one in [{"key": "first"}, *bad]))
         data += b'[]\n{"key":\n\xff\n\n{"key":"last","value":1}'
         self.check_bad_lines("--json-lines", data, list(range(2, len(bad) + 5)))
+
+    def test_bad_ends_of_keys(self):
+        data = b"key,count,ttl,key_ttl,key_expires\nfirst,1\nk,1,60\nk,1,,1.5\nk,1,,,60\nk,1,,60,1800000000\nlast,1,,-1"
+        self.check_bad_lines("--csv", data, [3, 4, 5, 6])
 
     def test_bad_rows(self):
         data = b'key,value\nfirst,"a\nb"\nk,a,b\nk\n,v\nk,"a"b\nlast,v\nk,"open\nk,v\n'
@@ -224,7 +252,7 @@ class TextFormats(TextCase):
         guarded, raw = self.run_on("export", "--csv").out, self.run_on("export", "--csv", "--raw-cells").out
         cells = {cell for row in csv.reader(io.StringIO(guarded.decode(), newline="")) for cell in row}
         self.assertEqual({cell for cell in cells if re.match(r"\s*[-=+@＝\t]", cell)}, {"-5"})
-        self.assertIn(b'"=1+1","=1+1",,"=1+1",,,,\r\n', raw)
+        self.assertIn(b'"=1+1","=1+1",,"=1+1",,,,,\r\n', raw)
         for data in (guarded, raw):
             self.wipe()
             self.run_on("import", "--csv", stdin=data)

@@ -6,6 +6,7 @@
 #include <xxhash.h>
 
 #include "core/bytes_map.h"
+#include "core/key_end.h"
 #include "messages/memory.h"
 
 #define VERSION 1u
@@ -14,6 +15,8 @@
 #define HEAD_CODE 0xc6
 #define CHECK_CODE 0xcf
 #define CHUNK_BYTES 65536u /* memory grows with the bytes read, not with the claimed length */
+
+#define ENDS_AND_MARKS (SIBLING_END | SIBLING_MARK)
 
 static void s_forget_erased (archive_t *self)
 {
@@ -91,11 +94,12 @@ static uint32_t s_place (value_list_t *values, uint32_t *before, uint32_t *last,
     return *last - 1;
 }
 
-/*  Splits the siblings into values and version data. The caller frees both lists, which point into
- *  the object. */
-static void s_take_apart (const object_t *object, value_list_t *values,
-                          exported_version_list_t *versions)
+/*  Splits the siblings into values and version data. The caller frees the three lists, which point
+ *  into the object. */
+static void s_take_apart (const object_t *object, export_record_t *record)
 {
+    value_list_t *values = &record->values, *others = &record->ends_and_marks;
+    exported_version_list_t *versions = &record->versions;
     size_t count = object->siblings.count;
     *values = (value_list_t){.items = memory_new (count, sizeof *values->items)};
     *versions = (exported_version_list_t){.items = memory_new (count, sizeof *versions->items)};
@@ -109,6 +113,11 @@ static void s_take_apart (const object_t *object, value_list_t *values,
         bool deleted = sibling->flags & SIBLING_DELETED;
         uint32_t *last = bytes_map_add (&fields, sibling->field, 0);
         uint32_t place = deleted ? 0 : s_place (values, before, last, sibling->value);
+        if (sibling->flags & ENDS_AND_MARKS) {
+            place = (uint32_t) others->count;
+            others->items = memory_grow (others->items, others->count++, sizeof *others->items);
+            others->items[place].bytes = bytes_lend (sibling->value);
+        }
         versions->items[versions->count++] =
             (exported_version_t){.dot = sibling->dot,
                                  .put_id = bytes_lend (sibling->put_id),
@@ -133,22 +142,13 @@ static int s_write_key (archive_t *self, export_record_t *record)
     return rc;
 }
 
-/*  Queues a deleted key for the next record. A long queue is written as a record of its own. */
-static int s_erase (archive_t *self, bytes_t key, const context_t *context,
-                    exported_version_list_t versions)
+/*  Queues a deleted key for the next record. */
+static int s_erase (archive_t *self, const export_record_t *record)
 {
     exported_tombstone_t erased = {0};
-    GIVE (exported_tombstone, &erased, key, key);
-    GIVE (exported_tombstone, &erased, context, *context);
-    GIVE (exported_tombstone, &erased, versions, versions);
-    if (self->erased.count == LIMIT_ERASED_COUNT) {
-        export_record_t record = {0};
-        GIVE (export_record, &record, key, key);
-        GIVE (export_record, &record, values, (value_list_t){0});
-        GIVE (export_record, &record, context, *context);
-        GIVE (export_record, &record, versions, versions);
-        return s_write_key (self, &record);
-    }
+    GIVE (exported_tombstone, &erased, key, record->key);
+    GIVE (exported_tombstone, &erased, context, record->context);
+    GIVE (exported_tombstone, &erased, versions, record->versions);
     exported_tombstone_list_t *list = &self->erased;
     list->items = memory_grow (list->items, list->count, sizeof *list->items);
     codec_copy (&exported_tombstone_schema, &erased, &list->items[list->count++]);
@@ -157,22 +157,20 @@ static int s_erase (archive_t *self, bytes_t key, const context_t *context,
 
 int archive_add (archive_t *self, bytes_t key, const object_t *object)
 {
-    value_list_t values;
-    exported_version_list_t versions;
-    int rc;
-    s_take_apart (object, &values, &versions);
-    if (values.count > 0) {
-        export_record_t record = {0};
-        GIVE (export_record, &record, key, key);
-        GIVE (export_record, &record, values, values);
-        GIVE (export_record, &record, context, object->context);
-        GIVE (export_record, &record, versions, versions);
-        self->keys++;
-        rc = s_write_key (self, &record);
-    } else
-        rc = s_erase (self, key, &object->context, versions);
-    free (values.items);
-    free (versions.items);
+    export_record_t record = {.has = CODEC_BIT (export_record, values) |
+                                     CODEC_BIT (export_record, versions)};
+    GIVE (export_record, &record, key, key);
+    GIVE (export_record, &record, context, object->context);
+    s_take_apart (object, &record);
+    /* Release 0.4.0 refuses a record with this field, but would not notice it in `erased`. */
+    bool changes = object_has (object, SIBLINGS_OF_CHANGES);
+    record.has |= changes ? CODEC_BIT (export_record, ends_and_marks) : 0;
+    self->keys += record.values.count > 0 && !key_end_is_over (object, s_wall_ms ());
+    bool alone = record.values.count > 0 || changes || self->erased.count == LIMIT_ERASED_COUNT;
+    int rc = alone ? s_write_key (self, &record) : s_erase (self, &record);
+    free (record.values.items);
+    free (record.ends_and_marks.items);
+    free (record.versions.items);
     return rc;
 }
 
@@ -255,15 +253,17 @@ int archive_open (archive_t *self, FILE *file, const char **why)
 }
 
 /*  Rebuilds a key's encoded state from its parts. Returns -1 if they are inconsistent. */
-static int s_put_together (const context_t *context, const exported_version_list_t *versions,
-                           const value_list_t *values, bytes_t *state)
+static int s_put_together (const export_record_t *record, bytes_t *state)
 {
-    object_t object = {.context = *context}, whole;
+    const exported_version_list_t *versions = &record->versions;
+    object_t object = {.context = record->context}, whole;
     object.siblings.items = memory_new (versions->count, sizeof *object.siblings.items);
     bool sound = true;
     for (size_t i = 0; i < versions->count && sound; i++) {
         const exported_version_t *descent = &versions->items[i];
-        bool deleted = descent->flags & SIBLING_DELETED;
+        bool apart = descent->flags & ENDS_AND_MARKS;
+        bool deleted = (descent->flags & SIBLING_DELETED) && !apart;
+        const value_list_t *values = apart ? &record->ends_and_marks : &record->values;
         sound = deleted || descent->value < values->count;
         object.siblings.items[object.siblings.count++] = (sibling_t){
             .dot = descent->dot,
@@ -291,12 +291,11 @@ static int s_put_together (const context_t *context, const exported_version_list
 /*  Returns the next deleted key of the last record. */
 static archive_found_t s_next_erased (archive_t *self, archived_t *archived, const char **why)
 {
-    const value_list_t none = {0};
     const exported_tombstone_t *erased = &self->erased.items[self->handed++];
+    const export_record_t record = {.context = erased->context, .versions = erased->versions};
     *archived = (archived_t){0};
     *why = s_damaged;
-    if (!HAS (exported_tombstone, erased, key) ||
-        s_put_together (&erased->context, &erased->versions, &none, &archived->state) != 0)
+    if (!HAS (exported_tombstone, erased, key) || s_put_together (&record, &archived->state) != 0)
         return ARCHIVE_DAMAGED;
     *why = NULL;
     GIVE (export_record, &archived->record, key, bytes_copy (erased->key.data, erased->key.size));
@@ -328,8 +327,7 @@ archive_found_t archive_next (archive_t *self, archived_t *archived, const char 
         self->records++;
         archived->unknown_field = codec_stranger (&export_record_schema, archived->bytes);
         if (!HAS (export_record, record, versions) ||
-            s_put_together (&record->context, &record->versions, &record->values,
-                            &archived->state) == 0)
+            s_put_together (record, &archived->state) == 0)
             return ARCHIVE_KEY;
         archived_clear (archived);
         *why = s_damaged;

@@ -1,18 +1,14 @@
 /*  batch.c - see batch.h. */
 #include "batch.h"
 
+#include <stdlib.h>
+
 #include "core/hlc.h"
 #include "core/share.h"
+#include "messages/memory.h"
 #include "timestamp.h"
 
-#define FIELDS_LEAST 8u
-#define TEXT_ACTOR 0u /* in the origin of the share that text imports keep; no replica has it */
-
-typedef struct {
-    draft_t draft;
-    uint64_t wall_ms;
-    uint64_t hlc; /* of the new versions */
-} batch_t;
+#define CHANGE_BYTES 48u /* at most, beside its value and its field */
 
 /*  The entries of the field that begins at `first`. */
 static entries_t s_field (const entries_t *entries, size_t first)
@@ -24,92 +20,138 @@ static entries_t s_field (const entries_t *entries, size_t first)
     return field;
 }
 
-bool batch_is_due (const entries_t *entries)
+bool batch_is_large (int64_t count)
 {
-    size_t fields = 0;
-    for (size_t i = 0; i < entries->count; i += s_field (entries, i).count)
-        fields++;
-    return fields >= FIELDS_LEAST;
+    return count > LIMIT_COUNT_MOST || count < -LIMIT_COUNT_MOST;
+}
+
+/*  `count` is the field's present one. */
+static void s_plan_field (entries_t field, int64_t count)
+{
+    entry_t *last = NULL;
+    for (entry_t *entry = field.items; entry < field.items + field.count; entry++) {
+        if (entry_has_expired (entry))
+            continue;
+        entry->batch = entry->is_count ? ENTRY_WRITTEN : ENTRY_DUE;
+        if (entry->is_count)
+            last = entry; /* of several counts the last one stays */
+        else
+            count = 0; /* a put replaces it */
+    }
+    if (!last)
+        return;
+    bool large = batch_is_large (count) || batch_is_large (last->count) ||
+                 batch_is_large (last->count - count);
+    last->batch = large ? ENTRY_SINGLE : ENTRY_DUE;
+    last->amount = large ? 0 : last->count - count;
+}
+
+void batch_plan (entries_t *entries, const get_reply_t *got)
+{
+    const field_values_list_t *present = &got->fields;
+    size_t fields = present->count, at = 0;
+    for (size_t i = 0; i < entries->count; i += s_field (entries, i).count) {
+        bytes_t name = entries->items[i].field;
+        int64_t count = name.size == 0 ? got->count : 0;
+        while (at < present->count && bytes_compare (present->items[at].name, name) < 0)
+            at++;
+        if (at < present->count && bytes_equal (present->items[at].name, name))
+            count = present->items[at].count;
+        else if (name.size > 0 && ++fields > LIMIT_FIELDS_COUNT)
+            continue;
+        s_plan_field (s_field (entries, i), count);
+    }
+}
+
+bool batch_has_adds (const entries_t *entries)
+{
+    for (size_t i = 0; i < entries->count; i++)
+        if (entries->items[i].is_count && entries->items[i].batch == ENTRY_DUE)
+            return true;
+    return false;
+}
+
+static change_t s_change (const entry_t *entry)
+{
+    change_t change = {0};
+    uint32_t ttl_s = entry_ttl_s (entry);
+    GIVE (change, &change, op, bytes_text (entry->is_count ? "add" : "put"));
+    if (entry->field.size > 0)
+        GIVE (change, &change, field, bytes_lend (entry->field));
+    if (entry->is_count)
+        GIVE (change, &change, amount, entry->amount);
+    else
+        GIVE (change, &change, value, bytes_lend (entry->value));
+    if (ttl_s > 0)
+        GIVE (change, &change, ttl, ttl_s);
+    return change;
+}
+
+change_list_t batch_next (entries_t *entries, size_t room_bytes, bool *adds)
+{
+    change_list_t changes = {0};
+    const entry_t *last = NULL;
+    size_t bytes = 0;
+    *adds = false;
+    for (entry_t *entry = entries->items; entry < entries->items + entries->count; entry++) {
+        if (entry->batch == ENTRY_SENT)
+            entry->batch = ENTRY_WRITTEN;
+        if (entry->batch != ENTRY_DUE ||
+            (last && !entry->is_count && bytes_equal (last->field, entry->field)))
+            continue;
+        bytes += entry->field.size + entry->value.size + CHANGE_BYTES;
+        if (last && (bytes > room_bytes || changes.count == LIMIT_CHANGES_COUNT))
+            continue;
+        changes.items = memory_grow (changes.items, changes.count, sizeof *changes.items);
+        changes.items[changes.count++] = s_change (entry);
+        entry->batch = ENTRY_SENT;
+        *adds = *adds || entry->is_count;
+        last = entry;
+    }
+    return changes;
 }
 
 void batch_cancel (entries_t *entries)
 {
-    for (size_t i = 0; i < entries->count; i++)
-        entries->items[i].batched = false;
-}
-
-static bool s_is_live_value (const batch_t *self, const entry_t *entry)
-{
-    return !entry->is_count && (entry->expires_ms == 0 || entry->expires_ms > self->wall_ms);
-}
-
-/*  Makes the count that of the entry. `old` has the field's versions that stay. */
-static void s_set_count (batch_t *self, const object_t *old, const entry_t *entry)
-{
-    int64_t sum, others = 0;
-    if (share_sum (old, entry->field, &sum) && sum == entry->count)
-        return;
-    /* The shares of replicas stay, because a replica that adds meanwhile brings its share back. */
-    const sibling_t *own = NULL;
-    for (size_t i = 0; i < old->siblings.count; i++) {
-        const sibling_t *share = &old->siblings.items[i];
-        if (!own && (share->flags & SIBLING_SHARE) && share_origin (share).actor == TEXT_ACTOR)
-            own = share;
-        else
-            share_take (share, &others);
+    for (size_t i = 0; i < entries->count;) {
+        entries_t field = s_field (entries, i);
+        bool open = false;
+        for (size_t k = 0; k < field.count; k++)
+            open = open || field.items[k].batch == ENTRY_DUE || field.items[k].batch == ENTRY_SENT;
+        for (size_t k = 0; k < field.count && open; k++)
+            field.items[k].batch = ENTRY_SINGLE;
+        i += field.count;
     }
-    if (own)
-        draft_drop (&self->draft, own);
-    dot_t origin = own ? share_origin (own) : (dot_t){.actor = TEXT_ACTOR, .counter = self->hlc};
-    addition_t addition = {.hlc = self->hlc,
-                           .field = entry->field,
-                           .amount = (int64_t) ((uint64_t) entry->count - (uint64_t) others)};
-    draft_add (&self->draft, share_make (&addition, origin));
 }
 
-/*  Adds the entries of one field to the draft: all of them, or none. */
-static void s_add_field (batch_t *self, entries_t field)
-{
-    bytes_t name = field.items[0].field;
-    object_t old = draft_field (&self->draft, name);
-    uint64_t bytes = self->draft.bytes - object_value_bytes (&old);
-    size_t values = 0;
-    for (size_t i = 0; i < field.count; i++)
-        if (s_is_live_value (self, &field.items[i])) {
-            values++;
-            bytes += field.items[i].value.size;
-        }
-    if (name.size == 0 || draft_check (&self->draft, name, values, bytes) != STATUS_OK)
-        return;
-    for (; values > 0 && old.siblings.count > 0; old.siblings.count--)
-        draft_drop (&self->draft, &old.siblings.items[old.siblings.count - 1]);
-    for (size_t i = 0; i < field.count; i++) {
-        entry_t *entry = &field.items[i];
-        uint64_t ends = entry->ttl_s ? self->wall_ms + entry->ttl_s * 1000ull : entry->expires_ms;
-        entry->batched = entry->is_count || s_is_live_value (self, entry);
-        if (!entry->is_count && entry->batched)
-            draft_add (&self->draft, (sibling_t){.hlc = self->hlc,
-                                                 .ends = ends,
-                                                 .value = bytes_lend (entry->value),
-                                                 .field = bytes_lend (name)});
-    }
-    if (field.items[field.count - 1].is_count)
-        s_set_count (self, &old, &field.items[field.count - 1]);
-}
-
-int batch_make (entries_t *entries, bytes_t present, draft_limits_t limits, draft_parts_t *parts)
+int batch_set_large (const entry_t *entry, bytes_t present, draft_limits_t limits,
+                     draft_parts_t *parts)
 {
     object_t object;
+    draft_t draft;
     if (object_decode (present, &object) != 0)
         return -1;
-    batch_t self = {.wall_ms = timestamp_now_ms ()};
-    self.hlc = hlc_next (self.wall_ms, object_hlc (&object));
-    draft_init (&self.draft, &object, limits);
-    for (size_t i = 0; i < entries->count; i += s_field (entries, i).count)
-        s_add_field (&self, s_field (entries, i));
-    if (draft_finish (&self.draft, &object, parts) != 0)
-        batch_cancel (entries);
-    draft_clear (&self.draft);
+    draft_init (&draft, &object, limits, 0);
+    object_t field = draft_field (&draft, entry->field);
+    addition_t rest = {.hlc = hlc_next (timestamp_now_ms (), object_hlc (&object)),
+                       .field = entry->field,
+                       .amount = entry->count};
+    /* The shares of replicas stay, because a replica that adds meanwhile brings its share back. */
+    for (size_t i = 0; i < field.siblings.count; i++) {
+        const sibling_t *share = &field.siblings.items[i];
+        int64_t less;
+        if (!(share->flags & SIBLING_SHARE))
+            continue;
+        if (share_origin (share).actor == share->dot.actor &&
+            !__builtin_sub_overflow (rest.amount, share_net (&field, share), &less) &&
+            less >= -INT64_MAX)
+            rest.amount = less;
+        else
+            draft_drop (&draft, share);
+    }
+    draft_add (&draft, share_make (&rest, (dot_t){.actor = rest.hlc, .counter = 1}));
+    int rc = draft_finish (&draft, &object, parts);
+    draft_clear (&draft);
     object_clear (&object);
-    return 0;
+    return rc;
 }

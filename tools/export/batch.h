@@ -1,7 +1,9 @@
-/*  batch.h - writes many fields of one key at once, as a draft (tools/export/draft.h).
+/*  batch.h - turns the entries of one key into the changes of as few `write`s as possible.
  *
- *  The result is that of the loader's single writes. A count gets the difference as a share that
- *  all text imports have in common, so repeated imports leave one share and not one each.
+ *  All of these writes have the context of one read, so the result is that of the loader's single
+ *  writes. A write has one value for each field; further siblings go into the next ones.
+ *
+ *  The entries are in the order of the spool.
  */
 #ifndef CARTWHEEL_TEXT_BATCH_H
 #define CARTWHEEL_TEXT_BATCH_H
@@ -9,15 +11,25 @@
 #include "entry.h"
 #include "draft.h"
 
-/*  Whether the entries of a key, as the spool sorts them, name enough fields for a batch. */
-bool batch_is_due (const entries_t *entries);
+/*  Chooses the entries, given the reply to a get of all fields. Left to single writes are entries
+ *  that have expired, fields beyond the limit, and counts that one add does not reach. */
+void batch_plan (entries_t *entries, const get_reply_t *got);
+/*  Whether an add is still to be sent. */
+bool batch_has_adds (const entries_t *entries);
 
-/*  Makes the requests that write the entries over `present`, the key's state from `get`. Sets
- *  `batched` in each entry that they hold. Left to single writes are the key's own value, values
- *  that have expired, and fields that are beyond a limit. Returns -1 if `present` is malformed. */
-int batch_make (entries_t *entries, bytes_t present, draft_limits_t limits, draft_parts_t *parts);
+/*  The changes of the next write, after the one before it was stored. They have about `room_bytes`,
+ *  and borrow from the entries. The caller frees the list, which is empty at the end. `adds`
+ *  receives whether one is an add. */
+change_list_t batch_next (entries_t *entries, size_t room_bytes, bool *adds);
 
-/*  Leaves all entries to single writes. */
+/*  Leaves each field that is not written in full to single writes. */
 void batch_cancel (entries_t *entries);
+
+/*  Whether a count is more than the adds at one node can reach or undo. */
+bool batch_is_large (int64_t count);
+/*  Makes the requests that restore such a count as a share of its own. `present` is the key's state
+ *  from `get`. Returns -1 if that is malformed or too large. */
+int batch_set_large (const entry_t *entry, bytes_t present, draft_limits_t limits,
+                     draft_parts_t *parts);
 
 #endif

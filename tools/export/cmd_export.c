@@ -19,7 +19,9 @@
 #include "tools/common/progress_bar.h"
 #include "tools/common/atomic_file.h"
 #include "tools/common/print.h"
+#include "core/key_end.h"
 #include "text_export.h"
+#include "timestamp.h"
 
 #define CONNECTIONS 4u
 #define DEPTH 32u          /* the first place of each connection lists, the others get */
@@ -77,21 +79,18 @@ static void s_list (export_t *self, size_t number)
     self->listing++;
 }
 
-static void s_get (export_t *self)
+static void s_get (export_t *self, size_t place, bool strict)
 {
-    size_t place = self->idle[--self->idle_count];
-    bytes_t key = self->keys[--self->keys_count];
     request_t request = {0};
     GIVE (request, &request, op, bytes_text ("get"));
-    GIVE (request, &request, key, bytes_lend (key));
+    GIVE (request, &request, key, bytes_lend (self->reading[place]));
     if (!self->plain)
         GIVE (request, &request, whole, true);
     if (self->options->r)
         GIVE (request, &request, r, self->options->r);
-    if (self->options->strict)
+    if (strict)
         GIVE (request, &request, strict, true);
     pipeline_start (self->pipeline, place, &request);
-    self->reading[place] = key;
 }
 
 /*  Starts all possible requests. Returns whether any is in flight. */
@@ -100,8 +99,11 @@ static bool s_start (export_t *self)
     for (size_t i = 0; i < CONNECTIONS && self->keys_count < KEYS_WAITING; i++)
         if (!self->listers[i].listing && (self->listers[i].open || self->begun < self->partitions))
             s_list (self, i);
-    while (self->keys_count && self->idle_count)
-        s_get (self);
+    while (self->keys_count && self->idle_count) {
+        size_t place = self->idle[--self->idle_count];
+        self->reading[place] = self->keys[--self->keys_count];
+        s_get (self, place, self->options->strict);
+    }
     return self->listing || self->idle_count < CONNECTIONS * (DEPTH - 1);
 }
 
@@ -133,8 +135,8 @@ static command_exit_t s_take_page (export_t *self, const completion_t *completio
     return COMMAND_DONE;
 }
 
-/*  Writes a key with its versions, or only its values if the node is older. Skips a key that was
- *  deleted after the listing. Returns -1 for a write error, and -2 for a malformed state. */
+/*  Writes a key with its versions, or only its values if the node is older. Skips a key that has
+ *  gone after the listing. Returns -1 for a write error, and -2 for a malformed state. */
 static int s_write (export_t *self, bytes_t key, const get_reply_t *got)
 {
     object_t object;
@@ -147,11 +149,12 @@ static int s_write (export_t *self, bytes_t key, const get_reply_t *got)
     if (object_decode (got->object, &object) != 0)
         return -2;
     int rc = 0;
+    size_t live = key_end_is_over (&object, timestamp_now_ms ()) ? 0 : object_live (&object);
     if (self->text.file)
         rc = text_export_add (&self->text, key, &object);
-    else if (object_live (&object))
+    else if (live > 0)
         rc = archive_add (&self->archive, key, &object);
-    self->values += object_live (&object);
+    self->values += live;
     object_clear (&object);
     return rc;
 }
@@ -162,6 +165,11 @@ static command_exit_t s_take_values (export_t *self, const completion_t *complet
     bytes_t *key = &self->reading[completion->place];
     if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
         return command_fail_reply ("`values` is not an array of bin");
+    if (got.stale) { /* fallbacks may lack fields; a strict read waits for the owners, or fails */
+        codec_clear (&get_reply_schema, &got);
+        s_get (self, completion->place, true);
+        return COMMAND_DONE;
+    }
     int rc = s_write (self, bytes_lend (*key), &got);
     codec_clear (&get_reply_schema, &got);
     bytes_clear (key);

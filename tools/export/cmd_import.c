@@ -17,6 +17,7 @@
 #include "messages/memory.h"
 #include "tools/common/progress_bar.h"
 #include "tools/common/print.h"
+#include "import_limits.h"
 #include "import_plan.h"
 #include "text_import.h"
 #include "timestamp.h"
@@ -31,6 +32,7 @@ typedef struct {
     bool read;
     bool damaged; /* the get has failed; the key is read again when it has the file's values */
     bool reread;
+    bool strict; /* only fallbacks have answered, so the key is read from its owners */
     import_plan_t plan;
     size_t siblings_limit; /* that the plan keeps to */
     size_t part;           /* index of the state that is being restored, or is next */
@@ -71,6 +73,8 @@ static void s_get (import_t *self, size_t place)
     GIVE (request, &request, whole, true);
     if (self->options->r)
         GIVE (request, &request, r, self->options->r);
+    if (self->jobs[place].strict)
+        GIVE (request, &request, strict, true);
     pipeline_start (self->pipeline, place, &request);
 }
 
@@ -137,7 +141,9 @@ static void s_note (import_t *self, const job_t *job)
 static void s_go_on (import_t *self, size_t place)
 {
     job_t *job = &self->jobs[place];
-    if (job->part < job->plan.parts.count)
+    if (!job->read)
+        s_get (self, place);
+    else if (job->part < job->plan.parts.count)
         s_restore (self, place);
     else if (job->damaged && !job->reread && job->plan.gained > 0) {
         job->reread = true; /* the second plan removes the mark of the damage */
@@ -157,7 +163,8 @@ static command_exit_t s_compare (import_t *self, job_t *job, const completion_t 
     if (!damaged && codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
         return command_fail_reply ("`values` is not an array of bin");
     import_plan_clear (&job->plan);
-    job->read = true;
+    job->read = !got.stale || job->strict;
+    job->strict = job->strict || got.stale;
     job->damaged = job->damaged || damaged;
     job->part = 0;
     job->siblings_limit = self->rules.limits.siblings_count;
@@ -290,20 +297,6 @@ static command_exit_t s_import (import_t *self)
     return result == COMMAND_DONE && why ? s_fail_file (self, why) : result;
 }
 
-static command_exit_t s_ask_limits (import_t *self, cw_client_t *client)
-{
-    cw_reply_t reply = {0};
-    ping_reply_t pong;
-    command_exit_t result =
-        command_decode (client, cw_ping (client, &reply), &reply, &ping_reply_schema, &pong);
-    if (result == COMMAND_DONE) {
-        self->rules.limits = draft_limits (&pong);
-        codec_clear (&ping_reply_schema, &pong);
-    }
-    cw_reply_clear (&reply);
-    return result;
-}
-
 static command_exit_t s_begin (import_t *self, FILE *file)
 {
     const char *why;
@@ -372,7 +365,9 @@ static command_exit_t s_import_from (const options_t *options, cw_client_t *clie
     self->options = options;
     self->name = name;
     self->selection = key_selection_new (options, prefix);
-    command_exit_t result = s_ask_limits (self, client);
+    import_limits_t limits = {0};
+    command_exit_t result = import_limits_ask (&limits, client);
+    self->rules = (import_rules_t){.limits = limits.draft, .changes = limits.changes};
     if (result == COMMAND_DONE)
         result = s_begin (self, file);
     if (result == COMMAND_DONE) {
@@ -468,6 +463,7 @@ const command_t command_import = {
             "from a pipe.\n\n"
             "JSON Lines and CSV overwrite values. A line looks like "
             "{\"key\":\"cart\",\"value\":\"milk\"}. Other members or columns are ttl, expires, "
+            "key_ttl, key_expires, "
             "field, count, siblings, fields, base64, key_base64 and field_base64. For a file with "
             "other names, give --key, and one of --value, --fields and --json-value.",
     .example = "  cartwheel import monday.export\n"

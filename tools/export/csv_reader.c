@@ -220,7 +220,8 @@ static const char *s_known_name (const csv_reader_t *self, bytes_t title)
     if (entry_layout_is_own (layout))
         return layout->value && s_is_title (title, layout->value) ? layout->value : NULL;
     for (const char *const *column = entry_columns; *column; column++)
-        if (s_is_title (title, *column) && !(layout->key && !strncmp (*column, "key", 3)))
+        if (s_is_title (title, *column) &&
+            !(layout->key && (!strcmp (*column, "key") || !strcmp (*column, "key_base64"))))
             return *column;
     return NULL;
 }

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 
 #include "core/hash.h"
+#include "core/key_end.h"
+#include "core/mark.h"
 #include "messages/memory.h"
 
 /* A node takes requests of 1 MiB more than limits/value (docs/protocol.md, Transport). These say
@@ -64,14 +66,18 @@ static sibling_list_t s_lend (const sibling_list_t *list, size_t more)
     return lent;
 }
 
-void draft_init (draft_t *self, const object_t *base, draft_limits_t limits)
+void draft_init (draft_t *self, const object_t *base, draft_limits_t limits, uint64_t wall_ms)
 {
+    object_t live;
+    object_expire (base, wall_ms, &live);
     *self = (draft_t){.limits = limits,
                       .base = base,
                       .sorted = s_lend (&base->siblings, 0),
                       .dropped = memory_new (base->siblings.count, sizeof (bool)),
-                      .fields = object_fields (base, &(size_t){0}),
-                      .bytes = object_value_bytes (base)};
+                      .wall_ms = wall_ms,
+                      .fields = object_fields (&live, &(size_t){0}),
+                      .bytes = object_value_bytes (&live)};
+    object_clear (&live);
     s_sort (&self->sorted, s_by_field);
 }
 
@@ -104,14 +110,16 @@ object_t draft_field (const draft_t *self, bytes_t field)
 void draft_drop (draft_t *self, const sibling_t *sibling)
 {
     bool *dropped = &self->dropped[sibling - self->sorted.items];
-    self->bytes -= *dropped ? 0 : sibling->value.size;
+    bool expired = sibling->ends > 0 && sibling->ends <= self->wall_ms;
+    self->bytes -= *dropped || expired ? 0 : sibling->value.size;
     *dropped = true;
 }
 
 static bool s_is_new_field (const draft_t *self, bytes_t field)
 {
     const sibling_list_t *added = &self->added;
-    return field.size > 0 && draft_field (self, field).siblings.count == 0 &&
+    object_t versions = draft_field (self, field);
+    return field.size > 0 && key_end_last (&versions, NULL) <= self->wall_ms &&
            (added->count == 0 || !bytes_equal (added->items[added->count - 1].field, field));
 }
 
@@ -134,21 +142,43 @@ status_t draft_check (const draft_t *self, bytes_t field, size_t siblings, uint6
 
 /* ---- requests ---- */
 
-/*  Gives the added versions their dots, under an actor that the context has not seen. */
-static void s_mint (sibling_list_t *added, uint64_t salt, context_t *context)
+static bool s_is_unseen (const sibling_list_t *added, uint64_t actor, const context_t *context)
 {
     for (size_t i = 0; i < added->count; i++) {
-        added->items[i].dot = (dot_t){.counter = i + 1};
-        salt = added->items[i].flags & SIBLING_SHARE ? 0 : salt;
+        uint64_t own = actor + added->items[i].dot.actor;
+        if (own == 0 || context_reach (context, own) > 0)
+            return false;
+    }
+    return true;
+}
+
+/*  Gives the added versions their dots, under actors that the context has not seen. */
+static void s_mint (sibling_list_t *added, uint64_t salt, context_t *context)
+{
+    sibling_t *end = added->items + added->count;
+    uint64_t counter = 0;
+    for (sibling_t *version = added->items; version < end; version++) {
+        bool share = version->flags & SIBLING_SHARE;
+        if (!share || version->dot.counter == 0)
+            version->dot = (dot_t){.counter = ++counter};
+        salt = share ? 0 : salt;
     }
     bytes_t content = object_encode (&(object_t){.siblings = *added});
     uint64_t actor = hash_bytes (content) ^ salt;
     bytes_clear (&content);
-    while (actor == 0 || context_reach (context, actor) > 0)
+    while (!s_is_unseen (added, actor, context))
         actor++;
-    for (size_t i = 0; i < added->count; i++)
-        added->items[i].dot.actor = actor;
-    context_add (context, (dot_t){.actor = actor, .counter = added->count});
+    object_sort (added);
+    for (sibling_t *version = added->items; version < end; version++) {
+        version->dot.actor += actor;
+        context_add (context, version->dot);
+        if (!(version->flags & SIBLING_MARK))
+            continue;
+        read_share_t read = share_read (version);
+        read.dot.actor += actor;
+        bytes_clear (&version->value);
+        version->value = mark_make (&read, version->dot, version->hlc).value;
+    }
 }
 
 /*  Moves as many siblings as one request may have from `left`, which is sorted by field. */

@@ -39,13 +39,14 @@ typedef struct {
     sibling_list_t sorted; /* those of the base, by field */
     bool *dropped;         /* for each of them */
     sibling_list_t added;  /* owned */
-    size_t fields;
+    uint64_t wall_ms;
+    size_t fields;  /* that have not expired by then */
     uint64_t bytes; /* of all values */
     uint64_t salt;  /* changes the actor of the new versions, unless one is a share */
 } draft_t;
 
 /*  Borrows `base`, until draft_clear. */
-void draft_init (draft_t *self, const object_t *base, draft_limits_t limits);
+void draft_init (draft_t *self, const object_t *base, draft_limits_t limits, uint64_t wall_ms);
 void draft_clear (draft_t *self);
 
 /*  The base's siblings of one field, dropped ones too, as an object that is not to be cleared. */
@@ -54,7 +55,10 @@ object_t draft_field (const draft_t *self, bytes_t field);
 /*  Replaces a sibling that draft_field has returned. */
 void draft_drop (draft_t *self, const sibling_t *sibling);
 /*  Adds a version, and takes the bytes that it owns. Its dot is set later. The versions of one
- *  field must be added in a row. */
+ *  field must be added in a row.
+ *
+ *  A share with a dot keeps the counter. Its actor is a tag, to which the draft's actor is added.
+ *  A mark names that share by the same tag. */
 void draft_add (draft_t *self, sibling_t sibling);
 
 /*  The status with which a node would refuse a put or an add, after which the field has `siblings`

@@ -1,6 +1,7 @@
 /*  entry.c - see entry.h. */
 #include "entry.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -17,8 +18,9 @@
 #define NAMES_BYTES 400u /* of a list of members in an error */
 #define NUMBER_BYTES 64u /* of a count or an expiry */
 
-const char *const entry_columns[] = {"key",     "value",      "base64",       "field", "count",
-                                     "expires", "key_base64", "field_base64", "ttl",   NULL};
+const char *const entry_columns[] = {"key",         "value",   "base64",     "field",
+                                     "count",       "expires", "key_base64", "field_base64",
+                                     "key_expires", "ttl",     "key_ttl",    NULL};
 
 /*  An object is a line, an item of `fields`, or an item of `siblings`. */
 typedef enum { LEVEL_KEY, LEVEL_FIELD, LEVEL_SIBLING } level_t;
@@ -35,6 +37,8 @@ typedef enum {
     BASE64,
     EXPIRES,
     TTL,
+    KEY_EXPIRES,
+    KEY_TTL,
     MEMBERS
 } member_t;
 
@@ -53,6 +57,8 @@ static const struct {
     [BASE64] = {"base64", LEVEL_SIBLING},
     [EXPIRES] = {"expires", LEVEL_SIBLING},
     [TTL] = {"ttl", LEVEL_SIBLING},
+    [KEY_EXPIRES] = {"key_expires", LEVEL_KEY},
+    [KEY_TTL] = {"key_ttl", LEVEL_KEY},
 };
 
 /*  The members of an object, as JSON. One that is null is missing: jq writes null for a missing
@@ -64,6 +70,25 @@ typedef struct {
 bool entry_layout_is_own (const entry_layout_t *layout)
 {
     return layout->value || layout->fields || layout->json;
+}
+
+static bool s_has_passed (entry_end_t end)
+{
+    return end.expires_ms > 0 && end.expires_ms <= timestamp_now_ms ();
+}
+
+bool entry_has_expired (const entry_t *self)
+{
+    return s_has_passed (self->end) || s_has_passed (self->key_end);
+}
+
+uint32_t entry_ttl_s (const entry_t *self)
+{
+    if (self->end.expires_ms == 0)
+        return self->end.ttl_s;
+    uint64_t now_ms = timestamp_now_ms (), end_ms = self->end.expires_ms;
+    uint64_t ttl_s = end_ms > now_ms ? (end_ms - now_ms + 999) / 1000 : 1;
+    return ttl_s < LIMIT_TTL_S ? (uint32_t) ttl_s : LIMIT_TTL_S;
 }
 
 void entries_add (entries_t *self, const entry_t *entry)
@@ -267,12 +292,14 @@ static char *s_word (bytes_t json)
 static bool s_read_integer (bytes_t json, int64_t least, int64_t most, int64_t *number)
 {
     char *text = s_word (json), *end;
+    errno = 0;
     *number = strtoll (text, &end, 10);
-    bool whole = end != text;
+    bool whole = end != text && errno == 0;
     if (whole && *end && !json_text_is (json, '"')) {
         json_t *parsed = json_loads (text, JSON_DECODE_ANY, NULL);
         double real = json_real_value (parsed);
-        *number = real >= (double) least && real <= (double) most ? (int64_t) real : least - 1;
+        bool exact = real >= (double) -LIMIT_COUNT_MOST && real <= (double) LIMIT_COUNT_MOST;
+        *number = exact ? (int64_t) real : least - 1;
         whole = parsed && real >= (double) *number && real <= (double) *number;
         json_decref (parsed);
     } else {
@@ -298,24 +325,26 @@ static bool s_read_time (bytes_t json, uint64_t *time_ms)
 }
 
 /*  An object without an expiry keeps that of the object around it. */
-static char *s_read_expiry (const members_t *members, entry_t *entry)
+static char *s_read_expiry (const members_t *members, bool of_key, entry_t *entry)
 {
-    bytes_t ttl = members->of[TTL], expires = members->of[EXPIRES];
+    member_t relative = of_key ? KEY_TTL : TTL, absolute = of_key ? KEY_EXPIRES : EXPIRES;
+    const char *ttl_name = s_members[relative].name, *name = s_members[absolute].name;
+    bytes_t ttl = members->of[relative], expires = members->of[absolute];
+    entry_end_t *end = of_key ? &entry->key_end : &entry->end;
     int64_t seconds;
     if (ttl.size > 0 && expires.size > 0)
-        return memory_string ("ttl and expires are both given; keep one");
+        return print_format ("%s and %s are both given; keep one", ttl_name, name);
     if (ttl.size > 0) {
         if (!s_read_integer (ttl, -1, LIMIT_TTL_S, &seconds))
-            return s_wrong ("ttl", ttl, "whole seconds, at most ten years");
-        entry->ttl_s = seconds > 0 ? (uint32_t) seconds : 0;
-        entry->expires_ms = 0;
+            return s_wrong (ttl_name, ttl, "whole seconds, at most ten years");
+        *end = (entry_end_t){.ttl_s = seconds > 0 ? (uint32_t) seconds : 0};
     } else if (expires.size > 0) {
-        entry->ttl_s = 0;
-        if (!s_read_time (expires, &entry->expires_ms))
-            return s_wrong ("expires", expires,
+        end->ttl_s = 0;
+        if (!s_read_time (expires, &end->expires_ms))
+            return s_wrong (name, expires,
                             "a time with its zone (2030-01-31T12:00:00Z) or seconds since 1970");
-        if (entry->expires_ms / 1000 > timestamp_now_ms () / 1000 + LIMIT_TTL_S)
-            return s_wrong ("expires", expires, "within ten years");
+        if (end->expires_ms / 1000 > timestamp_now_ms () / 1000 + LIMIT_TTL_S)
+            return s_wrong (name, expires, "within ten years");
     }
     return NULL;
 }
@@ -324,9 +353,9 @@ static char *s_read_expiry (const members_t *members, entry_t *entry)
 
 static char *s_add (entries_t *self, const entry_t *entry)
 {
-    if (self->count == LIMIT_SIBLINGS_COUNT)
+    if (self->count == LIMIT_VERSIONS_COUNT)
         return print_format ("more than %u values, which is the limit of a key",
-                             LIMIT_SIBLINGS_COUNT);
+                             LIMIT_VERSIONS_COUNT);
     entries_add (self, entry);
     return NULL;
 }
@@ -359,7 +388,7 @@ static char *s_add_sibling (entries_t *self, bytes_t sibling, entry_t entry)
     members_t members;
     char *error = s_read_members (sibling, LEVEL_SIBLING, NULL, &members);
     if (!error)
-        error = s_read_expiry (&members, &entry);
+        error = s_read_expiry (&members, false, &entry);
     return error ? error : s_add_value (self, members.of[VALUE], members.of[BASE64], entry);
 }
 
@@ -379,12 +408,13 @@ static char *s_add_content (entries_t *self, const members_t *members, entry_t e
         error = s_add_sibling (self, at.value, entry);
     if (error || count.size == 0)
         return error;
-    if (!valued && !nested && (entry.ttl_s || entry.expires_ms))
-        return memory_string ("a count cannot expire");
-    if (!s_read_integer (count, -LIMIT_COUNT_MOST, LIMIT_COUNT_MOST, &entry.count))
-        return s_wrong ("count", count, "a whole number from -2^53 to 2^53, without separators");
+    if (!valued && !nested && (entry.end.ttl_s || entry.end.expires_ms))
+        return memory_string ("a count expires only with its key; use key_ttl or key_expires");
+    if (!s_read_integer (count, -INT64_MAX, INT64_MAX, &entry.count))
+        return s_wrong ("count", count,
+                        "a whole number between -2^63 and 2^63, without separators");
     entry.is_count = true;
-    entry.expires_ms = entry.ttl_s = 0;
+    entry.end = (entry_end_t){0};
     return s_add (self, &entry);
 }
 
@@ -392,7 +422,7 @@ static char *s_add_content (entries_t *self, const members_t *members, entry_t e
 static char *s_add_object (entries_t *self, const members_t *members, level_t level, entry_t *entry)
 {
     bytes_t plain = members->of[FIELD], coded = members->of[FIELD_BASE64];
-    char *error = s_read_expiry (members, entry);
+    char *error = s_read_expiry (members, false, entry);
     if (!error && (plain.size > 0 || coded.size > 0 || level == LEVEL_FIELD))
         error = s_read_name (plain, coded, "field", LIMIT_FIELD_BYTES, &entry->field);
     if (!error)
@@ -459,6 +489,8 @@ static char *s_add_line (entries_t *self, bytes_t object, const entry_layout_t *
         return keyless ? lacks : error;
     }
     error = s_read_key (members.of[KEY], members.of[KEY_BASE64], layout->prefix, &entry->key);
+    if (!error)
+        error = s_read_expiry (&members, true, entry);
     if (!error)
         error = s_add_object (self, &members, LEVEL_KEY, entry);
     return error ? error : s_add_fields (self, members.of[FIELDS], entry);

@@ -10,18 +10,33 @@
 #define ENTRY_NOT_TEXT \
     "not valid text; save the file as UTF-8, or name its encoding: --encoding windows-1252"
 
+/*  At most one of the two is given, and the other is 0. */
+typedef struct {
+    uint64_t expires_ms; /* since 1970 */
+    uint32_t ttl_s;      /* from the moment of the write */
+} entry_end_t;
+
+/*  Whether an entry is written with others (batch.h), and how far that is. */
+typedef enum { ENTRY_SINGLE, ENTRY_DUE, ENTRY_SENT, ENTRY_WRITTEN } entry_batch_t;
+
 typedef struct {
     bytes_t key;
     bytes_t field; /* empty: the key's own value or count */
     bytes_t value;
     bool is_count;
     int64_t count;
-    uint64_t expires_ms; /* since 1970; 0: not given */
-    uint32_t ttl_s;      /* from the moment of the put; 0: not given */
+    entry_end_t end; /* of the value */
+    entry_end_t key_end;
     uint64_t line;
     size_t order; /* among the entries of its key; the spool sets it */
-    bool batched; /* it is written with others (batch.h) */
+    entry_batch_t batch;
+    int64_t amount; /* that a batch adds to the count */
 } entry_t;
+
+/*  Whether its end or its key's has passed. */
+bool entry_has_expired (const entry_t *self);
+/*  The `ttl` for a put of it now; 0: none. */
+uint32_t entry_ttl_s (const entry_t *self);
 
 /*  Owns the bytes of its entries. */
 typedef struct {
@@ -31,7 +46,7 @@ typedef struct {
 
 /*  The columns of CSV, then NULL. An export has the first ENTRY_EXPORTED_COLUMNS. */
 extern const char *const entry_columns[];
-#define ENTRY_EXPORTED_COLUMNS 8u
+#define ENTRY_EXPORTED_COLUMNS 9u
 
 /*  How to read a file that has its own columns or members. With `value`, `fields` or `json`, the
  *  names in entry_columns have no meaning, except that `key` is the default of `key`. */

@@ -2,11 +2,18 @@
 #include "import_plan.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 #include "actors/coordinator/values.h"
 #include "core/hlc.h"
-#include "core/share.h"
+#include "core/key_end.h"
+#include "core/mark.h"
+#include "import_end.h"
 #include "messages/memory.h"
+#include "span.h"
+
+#define VALUE_FLAGS (SIBLING_LATEST | SIBLING_RENEWED) /* a version with any other is no value */
+#define TAG_STEP (1ull << 32) /* between the actors of a field's restored shares */
 
 static const char s_large[] = "a value is larger than limits/value; raise that, and import again";
 static const char s_wide[] = "the key has 1000 fields; remove some, and import again";
@@ -14,6 +21,8 @@ static const char s_crowded[] = "another sibling would exceed limits/siblings, o
                                 "limits/value in all; merge or delete some, and import again";
 static const char s_huge[] =
     "its version history is too large to store; delete the key, and import again";
+static const char s_old[] = "the end of a key and a reset count need support on all members; "
+                            "upgrade them, and import again";
 static const char s_unclear[] =
     "the count is lower than in the export, and release 0.4.0 did not record whether it was "
     "deleted; to restore the file's count, delete the key's count and import again";
@@ -24,7 +33,8 @@ typedef struct {
     bool versioned; /* the file has versions */
     draft_t present;
     draft_t filed;
-    draft_t next; /* begins as the merge of the two */
+    draft_t next;                           /* begins as the merge of the two */
+    uint64_t present_ms, filed_ms, next_ms; /* the end of the key in each */
     import_plan_t *plan;
 } planner_t;
 
@@ -33,6 +43,7 @@ typedef struct {
     bytes_t name;
     object_t present, filed, merged;
     size_t siblings; /* in the next state */
+    size_t restored; /* shares */
 } sides_t;
 
 void import_plan_clear (import_plan_t *self)
@@ -72,7 +83,7 @@ static const sibling_t *s_find_value (const object_t *field, bytes_t value)
     const sibling_t *found = NULL;
     for (size_t i = 0; i < field->siblings.count && (!found || found->ends > 0); i++) {
         const sibling_t *sibling = &field->siblings.items[i];
-        if (!(sibling->flags & ~SIBLING_LATEST) && bytes_equal (sibling->value, value) &&
+        if (!(sibling->flags & ~VALUE_FLAGS) && bytes_equal (sibling->value, value) &&
             (!found || sibling->ends == 0 || sibling->ends > found->ends))
             found = sibling;
     }
@@ -128,7 +139,11 @@ static bool s_add_value (planner_t *self, sides_t *field, const sibling_t *filed
         return false;
     sibling_t version = object_lend (filed);
     version.put_id = extended ? s_extend (self, extended) : bytes_view (NULL, 0);
-    version.ends = end_ms < UINT64_MAX ? end_ms : 0;
+    version.flags &= SIBLING_LATEST;
+    if (end_ms < self->next_ms)
+        version.ends = end_ms;
+    else if (version.ends < end_ms) /* it ends with the key */
+        version.ends = 0;
     if (latest) { /* the least time that wins, so that a client's write meanwhile stays */
         version.hlc = hlc_next (0, latest->hlc);
         draft_drop (&self->next, latest);
@@ -138,18 +153,26 @@ static bool s_add_value (planner_t *self, sides_t *field, const sibling_t *filed
     return true;
 }
 
+/*  When a side's value ends, by its own end or the key's. */
+static uint64_t s_end (const object_t *side, bytes_t field, bytes_t value, uint64_t key_ms)
+{
+    uint64_t end_ms = values_end (side, field, value);
+    return MIN (end_ms, key_ms);
+}
+
 /*  Decides on a value that a reader of the file would see. */
 static void s_plan_value (planner_t *self, sides_t *field, bytes_t value)
 {
     uint64_t wall_ms = self->rules.wall_ms;
-    uint64_t present_ms = values_end (&field->present, field->name, value);
-    uint64_t merged_ms = values_end (&field->merged, field->name, value);
-    uint64_t end_ms = values_end (&field->filed, field->name, value);
+    uint64_t present_ms = s_end (&field->present, field->name, value, self->present_ms);
+    uint64_t merged_ms = s_end (&field->merged, field->name, value, self->next_ms);
+    uint64_t end_ms = s_end (&field->filed, field->name, value, self->filed_ms);
     const object_t *holder = merged_ms > wall_ms    ? &field->merged
                              : present_ms > wall_ms ? &field->present
                                                     : NULL;
     if (present_ms > wall_ms && (present_ms > end_ms || !self->versioned))
         end_ms = present_ms;
+    end_ms = MIN (end_ms, self->next_ms);
     if (merged_ms < end_ms && (holder || self->rules.revive)) {
         const sibling_t *extended = holder ? s_find_value (holder, value) : NULL;
         if (s_add_value (self, field, s_find_value (&field->filed, value), end_ms, extended))
@@ -177,7 +200,7 @@ static bool s_has_share (const object_t *field, const sibling_t *share)
     return false;
 }
 
-/*  Whether one of two shares has all adds of the other. All shares of one node of 0.4.0 have the
+/*  Whether two shares are sums over one row of adds. All shares of one node of 0.4.0 have the
  *  same origin. If a side holds two of them, the later one began after the other's delete. */
 static bool s_overlap (const sides_t *field, const sibling_t *share, const sibling_t *other)
 {
@@ -212,39 +235,94 @@ static bool s_is_unclear (const sibling_t *share, const sibling_t *later)
            (before > 0 ? after < before : before < 0 && after > before);
 }
 
-/*  Decides on a share of the file. Returns whether the count gains by it. */
-static bool s_plan_share (planner_t *self, const sides_t *field, const sibling_t *share)
+/*  The spans that one side has of a share's adds. */
+static spans_t s_spans (const sides_t *field, const object_t *side, const sibling_t *share)
 {
-    const sibling_t *present = s_find_share (field, &field->present, share);
-    const sibling_t *merged = s_find_share (field, &field->merged, share);
-    if (merged && merged->hlc >= share->hlc) {
-        if (self->rules.revive && s_is_unclear (share, merged))
-            s_lose (self->plan, field->name, STATUS_OK, s_unclear);
-        return !present || present->hlc < merged->hlc;
+    spans_t spans = {0};
+    const sibling_t *latest = s_find_share (field, side, share);
+    for (size_t i = 0; latest && i < side->siblings.count; i++) {
+        const sibling_t *other = &side->siblings.items[i];
+        if (!s_overlap (field, latest, other))
+            continue;
+        span_t span = span_of (side, other);
+        span.growing = side == &field->merged && other->dot.actor == share_origin (share).actor;
+        spans_add (&spans, span);
     }
-    if (!self->rules.revive && (merged || !present)) {
-        self->plan->newer = true;
-        return false;
-    }
-    if (!s_has_room (self, field->name, 0, 0)) /* only the number of fields limits an add */
-        return false;
-    if (merged)
-        draft_drop (&self->next, merged);
-    sibling_t version = object_lend (present && present->hlc > share->hlc ? present : share);
-    version.put_id = context_dot_as_id (share_origin (share));
-    draft_add (&self->next, version);
-    return !present || present->hlc < share->hlc;
+    return spans;
 }
 
-static void s_plan_count (planner_t *self, const sides_t *field)
+/*  Adds the spans that have an add in common with `others`; NULL: all. */
+static void s_want (spans_t *wanted, const spans_t *spans, const spans_t *others)
+{
+    for (size_t i = 0; i < spans->count; i++)
+        if (!others || spans_meet (others, &spans->items[i]))
+            spans_add (wanted, spans->items[i]);
+}
+
+static void s_add_span (planner_t *self, sides_t *field, const span_t *span)
+{
+    dot_t origin = share_origin (span->share);
+    uint64_t tag = origin.actor + ++field->restored * TAG_STEP;
+    addition_t total = {.dot = {tag, origin.counter > 0 ? span->to.at : 0},
+                        .hlc = span->share->hlc,
+                        .field = field->name,
+                        .amount = (int64_t) (span->to.sum - span->from.sum)};
+    draft_add (&self->next, share_make (&total, origin));
+    read_share_t before = {
+        .dot = {tag, span->from.at}, .sum = (int64_t) span->from.sum, .field = field->name};
+    if (span->from.at > 0)
+        draft_add (&self->next, mark_make (&before, (dot_t){0}, total.hlc));
+}
+
+/*  Changes the shares of the merge into the wanted ones. */
+static void s_set_spans (planner_t *self, sides_t *field, const spans_t *merged,
+                         const spans_t *wanted)
+{
+    for (size_t i = 0; i < merged->count; i++) {
+        const span_t *span = &merged->items[i];
+        if (spans_find (wanted, span) && spans_find (merged, span) == span)
+            continue;
+        draft_drop (&self->next, span->share);
+        if (span->note)
+            draft_drop (&self->next, span->note);
+    }
+    for (size_t i = 0; i < wanted->count; i++)
+        if (!spans_find (merged, &wanted->items[i]))
+            s_add_span (self, field, &wanted->items[i]);
+}
+
+/*  Decides on the file's shares that overlap with this one. Returns whether the count gains. */
+static bool s_plan_share (planner_t *self, sides_t *field, const sibling_t *share)
+{
+    spans_t present = s_spans (field, &field->present, share);
+    spans_t filed = s_spans (field, &field->filed, share);
+    spans_t merged = s_spans (field, &field->merged, share), wanted = {0};
+    bool revive = self->rules.revive, gains = false;
+    s_want (&wanted, &merged, NULL);
+    if (revive || merged.count == 0)
+        s_want (&wanted, &filed, revive ? NULL : &present);
+    if (merged.count == 0)
+        s_want (&wanted, &present, &filed);
+    else if (revive && s_is_unclear (share, merged.items[0].share))
+        s_lose (self->plan, field->name, STATUS_OK, s_unclear);
+    /* A share that was restored under a new dot may meet the original, or another such copy. */
+    spans_trim (&wanted);
+    self->plan->newer |= !spans_cover (&wanted, &filed);
+    /* Only the number of fields limits an add. */
+    if (wanted.count > 0 && s_has_room (self, field->name, 0, 0)) {
+        s_set_spans (self, field, &merged, &wanted);
+        gains = !spans_cover (&present, &wanted);
+    }
+    free (present.items);
+    free (filed.items);
+    free (merged.items);
+    free (wanted.items);
+    return gains;
+}
+
+static void s_plan_count (planner_t *self, sides_t *field)
 {
     bool gains = false;
-    /* A share that was restored under a new dot may meet the original, or another such copy. */
-    for (size_t i = 0; i < field->merged.siblings.count; i++) {
-        const sibling_t *share = &field->merged.siblings.items[i];
-        if ((share->flags & SIBLING_SHARE) && s_find_share (field, &field->merged, share) != share)
-            draft_drop (&self->next, share);
-    }
     for (size_t i = 0; i < field->filed.siblings.count; i++) {
         const sibling_t *share = &field->filed.siblings.items[i];
         if ((share->flags & SIBLING_SHARE) && s_find_share (field, &field->filed, share) == share)
@@ -263,7 +341,7 @@ static void s_plan_fields (planner_t *self)
                          .present = draft_field (&self->present, name),
                          .filed = draft_field (&self->filed, name),
                          .merged = draft_field (&self->next, name)};
-        field.siblings = field.merged.siblings.count;
+        field.siblings = object_versions (&field.merged, name);
         value_list_t values = {0};
         values_show (&field.filed, name, self->rules.wall_ms, &values);
         for (size_t k = 0; k < values.count; k++)
@@ -276,9 +354,9 @@ static void s_plan_fields (planner_t *self)
 
 /*  Leaves out the file's new versions that the cluster would refuse for their size. The cluster's
  *  versions of those fields stay, since their successors are missing. */
-static void s_leave_out_large (planner_t *self, object_t *filed)
+static void s_leave_out_large (planner_t *self, const object_t *present, object_t *filed)
 {
-    const context_t *known = &self->present.base->context;
+    const context_t *known = &present->context;
     size_t kept = 0;
     for (size_t i = 0; i < filed->siblings.count; i++) {
         sibling_t version = filed->siblings.items[i];
@@ -291,9 +369,10 @@ static void s_leave_out_large (planner_t *self, object_t *filed)
             continue;
         s_lose (self->plan, version.field, STATUS_TOO_LARGE, s_large);
         context_except_in (&filed->context, version.field, version.dot);
-        sibling_list_t stay = draft_field (&self->present, version.field).siblings;
+        sibling_list_t stay = present->siblings;
         for (size_t k = 0; k < stay.count; k++)
-            if (!(stay.items[k].flags & SIBLING_SHARE))
+            if (bytes_equal (stay.items[k].field, version.field) &&
+                !(stay.items[k].flags & (SIBLING_SHARE | SIBLING_MARK | SIBLING_END)))
                 context_except_in (&filed->context, version.field, stay.items[k].dot);
     }
     filed->siblings.count = kept;
@@ -306,7 +385,7 @@ static bool s_is_obsolete (const planner_t *self, const sibling_t *version)
     const object_t *filed = self->filed.base;
     if (version->flags & SIBLING_DAMAGED)
         return !values_none (filed, NULL, self->rules.wall_ms);
-    if (version->flags & ~SIBLING_LATEST)
+    if (version->flags & ~VALUE_FLAGS)
         return false;
     object_t field = draft_field (&self->filed, version->field);
     object_t present = draft_field (&self->present, version->field);
@@ -342,34 +421,67 @@ static void s_adapt (const object_t *present, object_t *filed)
 {
     for (size_t i = 0; i < present->siblings.count; i++) {
         const sibling_t *version = &present->siblings.items[i];
-        if (version->field.size == 0 && !(version->flags & (SIBLING_SHARE | SIBLING_DAMAGED))) {
+        if (version->field.size == 0 &&
+            (!(version->flags & ~VALUE_FLAGS) || (version->flags & SIBLING_LATEST))) {
             object_adapt (filed, version->flags & SIBLING_LATEST);
             return;
         }
     }
 }
 
+static void s_begin (const planner_t *self, draft_t *draft, const object_t *base)
+{
+    draft_init (draft, base, self->rules.limits, self->rules.wall_ms);
+}
+
+/*  Plans a key that shows nothing after the import. If an end hides its versions, they stay: the
+ *  file of another node may have a renewal. */
+static void s_plan_gone (planner_t *self, const object_t *present, const object_t *filed,
+                         object_t *plain)
+{
+    self->plan->deletes = !values_none (present, NULL, self->rules.wall_ms);
+    if (self->versioned)
+        object_merge (present, filed, plain);
+    if (key_end_is_over (plain, self->rules.wall_ms)) {
+        draft_clear (&self->next);
+        s_begin (self, &self->next, plain);
+    }
+}
+
 static void s_plan (planner_t *self, const object_t *present, object_t *filed)
 {
-    import_plan_t *plan = self->plan;
-    object_t merged;
-    draft_init (&self->present, present, self->rules.limits);
+    uint64_t wall_ms = self->rules.wall_ms;
+    object_t settled_present, settled_filed, merged, plain = {0};
     s_adapt (present, filed);
-    s_leave_out_large (self, filed);
-    draft_init (&self->filed, filed, self->rules.limits);
+    s_leave_out_large (self, present, filed);
+    import_end_settle (present, filed, wall_ms, &settled_present);
+    import_end_settle (filed, present, wall_ms, &settled_filed);
+    s_begin (self, &self->present, &settled_present);
+    s_begin (self, &self->filed, &settled_filed);
     s_merge (self, &merged);
-    draft_init (&self->next, &merged, self->rules.limits);
-    s_plan_fields (self);
-    plan->deletes =
-        object_live (present) > 0 && object_live (&merged) + self->next.added.count == 0;
-    if (draft_finish (&self->next, present, &plan->parts) != 0) {
-        s_lose (plan, bytes_view (NULL, 0), STATUS_TOO_LARGE, s_huge);
-        plan->gained = 0;
+    s_begin (self, &self->next, &merged);
+    const object_t *ending =
+        import_end_choose (present, filed, &merged, self->rules.revive, wall_ms);
+    self->present_ms = key_end_time (present);
+    self->filed_ms = key_end_time (filed);
+    self->next_ms = key_end_time (ending);
+    if (self->filed_ms > wall_ms)
+        s_plan_fields (self);
+    if (self->next.added.count > 0 || import_end_has_content (&merged, NULL, wall_ms))
+        import_end_set (&self->next, ending);
+    else
+        s_plan_gone (self, present, filed, &plain);
+    if (draft_finish (&self->next, present, &self->plan->parts) != 0) {
+        s_lose (self->plan, bytes_view (NULL, 0), STATUS_TOO_LARGE, s_huge);
+        self->plan->gained = 0;
     }
     draft_clear (&self->next);
     draft_clear (&self->filed);
     draft_clear (&self->present);
+    object_clear (&plain);
     object_clear (&merged);
+    object_clear (&settled_filed);
+    object_clear (&settled_present);
 }
 
 /*  The values of a file without versions, as siblings in their order. */
@@ -395,7 +507,9 @@ int import_plan_make (const archived_t *archived, bytes_t present, import_rules_
         /* The cluster cannot have replaced them if it knows nothing of the key. */
         self.rules.revive = rules.revive || now.context.vv.count == 0;
     }
-    if (rc == 0)
+    if (rc == 0 && !rules.changes && object_has (&filed, SIBLINGS_OF_CHANGES))
+        s_lose (result, bytes_view (NULL, 0), STATUS_UNAVAILABLE, s_old);
+    else if (rc == 0)
         s_plan (&self, &now, &filed);
     object_clear (&filed);
     object_clear (&now);

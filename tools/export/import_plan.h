@@ -3,6 +3,7 @@
  *
  *  The two states are merged as replicas merge them. The merge may drop a value or count of the
  *  file. That one gets a new version with `revive`, and in any case if both sides hold it.
+ *  span.h tells which adds of a count are missing, and import_end.h decides on the key's end.
  *
  *  A version that only gives a value its later end is an *extension*. Its put_id is the dot of the
  *  version that it extends. It goes when an import removes that one, so the files of
@@ -15,7 +16,8 @@
 #include "draft.h"
 
 typedef struct {
-    bool revive; /* replaced and deleted values come back */
+    bool revive;  /* replaced and deleted values come back */
+    bool changes; /* all members know ends and marks; one of 0.4.0 would drop them */
     uint64_t wall_ms;
     draft_limits_t limits;
 } import_rules_t;

@@ -15,7 +15,20 @@
 #define DEPTH 16u
 #define PLACES (CONNECTIONS * DEPTH)
 
-typedef enum { STEP_GET, STEP_PUT, STEP_ADD, STEP_GET_WHOLE, STEP_RESTORE } step_t;
+/*  Of a write's changes, beside limits/value and its context (docs/protocol.md, Transport). */
+#define WRITE_SPARE_BYTES (256u * 1024)
+
+typedef enum {
+    STEP_GET, /* single writes of a field */
+    STEP_PUT,
+    STEP_ADD,
+    STEP_GET_WHOLE, /* a large count */
+    STEP_RESTORE,
+    STEP_EXPIRE,  /* after single writes */
+    STEP_GET_ALL, /* a batch */
+    STEP_TICKET,
+    STEP_WRITE
+} step_t;
 
 /*  The field that a job is writing. */
 typedef struct {
@@ -31,10 +44,11 @@ typedef struct {
     entries_t entries;
     size_t at;
     step_t step;
-    bool batch_due;        /* the key is to be read for a batch */
-    draft_parts_t parts;   /* of the batch */
+    bool batching;         /* `target` is then the whole key */
+    const entry_t *ending; /* the entry with the key's end, or NULL */
+    bool ended;            /* that end is written */
+    draft_parts_t parts;   /* of a large count */
     size_t part;           /* the next one to be restored */
-    size_t siblings_limit; /* that they keep to */
     target_t target;
     bytes_t ticket; /* for the next add; owned */
     int64_t amount; /* of the add in flight */
@@ -49,7 +63,7 @@ typedef struct {
     spool_t *spool;
     pipeline_t *pipeline;
     progress_bar_t progress;
-    draft_limits_t limits;
+    import_limits_t limits;
     job_t jobs[PLACES];
     size_t running;
     uint64_t keys, values, counts, siblings, expired, refused;
@@ -82,13 +96,25 @@ static void s_note (loader_t *self, job_t *job, const entry_t *entry)
         self->sibling_line = entry->line;
 }
 
+/*  The entry that the job's request is about. */
+static const entry_t *s_entry (const job_t *job)
+{
+    return job->at < job->entries.count ? &job->entries.items[job->at] : job->ending;
+}
+
 /* ---- requests ---- */
 
 static void s_send (loader_t *self, job_t *job, step_t step, request_t *request)
 {
-    static const char *const ops[] = {"get", "put", "add", "get", "restore"};
-    bool reads = step == STEP_GET || step == STEP_GET_WHOLE;
-    const entry_t *entry = &job->entries.items[job->at];
+    static const char *const ops[] = {"get",    "put", "add", "get",  "restore",
+                                      "expire", "get", "add", "write"};
+    bool reads = step == STEP_GET || step == STEP_GET_WHOLE || step == STEP_GET_ALL;
+    const entry_t *entry = s_entry (job);
+    uint8_t put_id[CW_PUT_ID_BYTES];
+    if (step == STEP_EXPIRE || (step == STEP_WRITE && !HAS (request, request, ticket))) {
+        cw_put_id (put_id);
+        GIVE (request, request, put_id, bytes_view (put_id, sizeof put_id));
+    }
     job->step = step;
     GIVE (request, request, op, bytes_text (ops[step]));
     GIVE (request, request, key, bytes_lend (entry->key));
@@ -98,32 +124,42 @@ static void s_send (loader_t *self, job_t *job, step_t step, request_t *request)
         GIVE (request, request, r, self->options->r);
     if (!reads && self->options->w)
         GIVE (request, request, w, self->options->w);
-    if (self->options->strict)
+    if (self->options->strict || step == STEP_GET_WHOLE)
         GIVE (request, request, strict, true);
     pipeline_start (self->pipeline, (size_t) (job - self->jobs), request);
 }
 
 static void s_put (loader_t *self, job_t *job, const entry_t *entry)
 {
-    uint64_t now_ms = timestamp_now_ms (), ttl_s = entry->ttl_s;
-    if (entry->expires_ms > 0)
-        ttl_s = entry->expires_ms > now_ms ? (entry->expires_ms - now_ms + 999) / 1000 : 1;
+    uint32_t ttl_s = entry_ttl_s (entry);
     request_t request = {0};
     GIVE (request, &request, value, bytes_lend (entry->value));
     GIVE (request, &request, context, bytes_lend (job->target.context));
     if (ttl_s > 0)
-        GIVE (request, &request, ttl, ttl_s < LIMIT_TTL_S ? (uint32_t) ttl_s : LIMIT_TTL_S);
+        GIVE (request, &request, ttl, ttl_s);
     s_send (self, job, STEP_PUT, &request);
 }
 
 /*  The next add on the way from one count to another. */
 static int64_t s_amount (int64_t from, int64_t to)
 {
+    if (batch_is_large (to))
+        return 1; /* only so that the count exists: a restore does not begin a key that is over */
     if (from < to - LIMIT_COUNT_MOST)
         return LIMIT_COUNT_MOST;
     if (from > to + LIMIT_COUNT_MOST)
         return -LIMIT_COUNT_MOST;
     return from == to ? 1 : to - from; /* an add of 0 would not create a count of 0 */
+}
+
+static void s_set_large (loader_t *self, job_t *job)
+{
+    request_t request = {0};
+    if (job->parts.count > 0)
+        GIVE (request, &request, object, bytes_lend (job->parts.items[job->part]));
+    else
+        GIVE (request, &request, whole, true);
+    s_send (self, job, job->parts.count > 0 ? STEP_RESTORE : STEP_GET_WHOLE, &request);
 }
 
 /*  False if the count is the entry's. The first add of a key only fetches a ticket. */
@@ -139,6 +175,11 @@ static bool s_add (loader_t *self, job_t *job, const entry_t *entry)
         s_note (self, job, entry);
         return false;
     }
+    if (job->target.counted &&
+        (batch_is_large (entry->count) || batch_is_large (job->target.count))) {
+        s_set_large (self, job);
+        return true;
+    }
     request_t request = {0};
     job->amount = job->ticket.size > 0 ? s_amount (job->target.count, entry->count) : 0;
     GIVE (request, &request, amount, job->amount);
@@ -148,23 +189,71 @@ static bool s_add (loader_t *self, job_t *job, const entry_t *entry)
     return true;
 }
 
-/*  False if the key has no batch, or all of it is written. */
+/*  Gives the request the key's end, if that is still to be written. Returns whether it did. */
+static bool s_give_end (job_t *job, request_t *request)
+{
+    if (!job->ending || job->ended)
+        return false;
+    if (job->ending->key_end.ttl_s > 0)
+        GIVE (request, request, ttl, job->ending->key_end.ttl_s);
+    else
+        GIVE (request, request, ends, job->ending->key_end.expires_ms);
+    job->ended = true;
+    return true;
+}
+
+/*  False if all of the batch is written. */
 static bool s_batch (loader_t *self, job_t *job)
 {
     request_t request = {0};
-    if (job->batch_due) {
-        GIVE (request, &request, whole, true);
-        s_send (self, job, STEP_GET_WHOLE, &request);
-    } else if (job->part < job->parts.count) {
-        GIVE (request, &request, object, bytes_lend (job->parts.items[job->part]));
-        s_send (self, job, STEP_RESTORE, &request);
+    if (!job->target.read) {
+        GIVE (request, &request, fields, true);
+        s_send (self, job, STEP_GET_ALL, &request);
+        return true;
     }
-    return request.has != 0;
+    if (job->ticket.size == 0 && batch_has_adds (&job->entries)) {
+        GIVE (request, &request, amount, 0);
+        s_send (self, job, STEP_TICKET, &request);
+        return true;
+    }
+    bool adds;
+    GIVE (request, &request, changes,
+          batch_next (&job->entries, self->limits.draft.value_bytes + WRITE_SPARE_BYTES, &adds));
+    job->batching = request.changes.count > 0;
+    if (job->batching) {
+        GIVE (request, &request, context, bytes_lend (job->target.context));
+        if (adds)
+            GIVE (request, &request, ticket, bytes_lend (job->ticket));
+        s_give_end (job, &request);
+        s_send (self, job, STEP_WRITE, &request);
+    } else
+        s_clear_target (&job->target);
+    free (request.changes.items);
+    return job->batching;
+}
+
+/*  False if no key is left. */
+static bool s_next_key (loader_t *self, job_t *job)
+{
+    self->keys += job->written;
+    progress_bar_show (&self->progress, self->keys);
+    s_clear_job (job);
+    if (!spool_next (self->spool, &job->entries))
+        return false;
+    const entry_t *first = job->entries.items, *last = first + job->entries.count - 1;
+    for (const entry_t *entry = first; entry <= last; entry++)
+        if ((entry->key_end.ttl_s || entry->key_end.expires_ms) && !entry_has_expired (entry) &&
+            (!job->ending || entry->order > job->ending->order))
+            job->ending = entry;
+    job->batching =
+        self->limits.changes && (job->ending || !bytes_equal (first->field, last->field));
+    return true;
 }
 
 static void s_next_entry (job_t *job)
 {
     const entry_t *entry = &job->entries.items[job->at++];
+    draft_parts_clear (&job->parts);
     /* A put also replaces the count that its context covers, so a count is read anew. */
     if (job->at < job->entries.count &&
         (entry[1].is_count || !bytes_equal (entry[0].field, entry[1].field)))
@@ -176,21 +265,22 @@ static bool s_continue (loader_t *self, job_t *job)
 {
     for (;; s_next_entry (job)) {
         if (job->at == job->entries.count) {
-            self->keys += job->written;
-            progress_bar_show (&self->progress, self->keys);
-            s_clear_job (job);
-            if (!spool_next (self->spool, &job->entries))
+            request_t request = {0};
+            if (job->written && s_give_end (job, &request)) {
+                s_send (self, job, STEP_EXPIRE, &request);
+                return true;
+            }
+            if (!s_next_key (self, job))
                 return false;
-            job->batch_due = batch_is_due (&job->entries);
         }
-        if (s_batch (self, job))
+        if (job->batching && s_batch (self, job))
             return true;
         const entry_t *entry = &job->entries.items[job->at];
-        if (entry->batched) {
+        if (entry->batch == ENTRY_WRITTEN) {
             s_note (self, job, entry);
             continue;
         }
-        if (!entry->is_count && entry->expires_ms > 0 && entry->expires_ms <= timestamp_now_ms ()) {
+        if (entry_has_expired (entry)) {
             self->expired++;
             continue;
         }
@@ -216,6 +306,8 @@ static command_exit_t s_take_get (job_t *job, const completion_t *completion)
                              .context = bytes_share (got.context),
                              .counted = HAS (get_reply, &got, count),
                              .count = got.count};
+    if (job->batching && !got.stale)
+        batch_plan (&job->entries, &got);
     codec_clear (&get_reply_schema, &got);
     return COMMAND_DONE;
 }
@@ -240,7 +332,7 @@ static command_exit_t s_take_refusal (loader_t *self, job_t *job, const completi
     status_t status = completion->status;
     progress_bar_break (&self->progress);
     char *why = print_text (completion->message, false);
-    command_say ("%s, line %" PRIu64 ": %s: %s", self->name, job->entries.items[job->at].line,
+    command_say ("%s, line %" PRIu64 ": %s: %s", self->name, s_entry (job)->line,
                  status_name (status), why);
     free (why);
     if (status == STATUS_TIMEOUT || status == STATUS_UNKNOWN)
@@ -248,17 +340,25 @@ static command_exit_t s_take_refusal (loader_t *self, job_t *job, const completi
     if (status != STATUS_TOO_LARGE && status != STATUS_TOO_MANY_SIBLINGS)
         return COMMAND_REFUSED;
     self->refused++;
-    s_next_entry (job);
+    if (job->step != STEP_EXPIRE)
+        s_next_entry (job);
     return COMMAND_DONE;
 }
 
-static command_exit_t s_take_whole (loader_t *self, job_t *job, const completion_t *completion)
+static command_exit_t s_take_large (loader_t *self, job_t *job, const completion_t *completion)
 {
     get_reply_t got;
+    if (job->step == STEP_RESTORE) {
+        if (++job->part == job->parts.count) {
+            s_note (self, job, s_entry (job));
+            s_next_entry (job);
+        }
+        return COMMAND_DONE;
+    }
     if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
         return command_fail_reply ("`values` is not an array of bin");
-    job->siblings_limit = self->limits.siblings_count;
-    int rc = batch_make (&job->entries, got.object, self->limits, &job->parts);
+    job->part = 0;
+    int rc = batch_set_large (s_entry (job), got.object, self->limits.draft, &job->parts);
     codec_clear (&get_reply_schema, &got);
     return rc == 0 ? COMMAND_DONE : command_fail_reply ("a key's state cannot be decoded");
 }
@@ -267,35 +367,35 @@ static command_exit_t s_take_whole (loader_t *self, job_t *job, const completion
 static command_exit_t s_take_batch (loader_t *self, job_t *job, const completion_t *completion)
 {
     status_t status = completion->status;
-    job->batch_due = false;
-    if (status == STATUS_OK && job->step == STEP_RESTORE) {
-        job->part++;
+    if (job->step == STEP_WRITE)
+        bytes_clear (&job->ticket);
+    if (status == STATUS_TOO_LARGE || status == STATUS_TOO_MANY_SIBLINGS ||
+        status == STATUS_BAD_REQUEST || status == STATUS_INTERNAL) {
+        batch_cancel (&job->entries);
+        s_clear_target (&job->target);
+        job->batching = job->ended = false; /* a put may remove the end */
         return COMMAND_DONE;
     }
-    if (status == STATUS_OK || status == STATUS_NOT_FOUND)
-        return s_take_whole (self, job, completion);
-    if (status != STATUS_TOO_LARGE && status != STATUS_TOO_MANY_SIBLINGS &&
-        status != STATUS_BAD_REQUEST && status != STATUS_INTERNAL)
+    if (status != STATUS_OK && status != STATUS_NOT_FOUND)
         return s_take_refusal (self, job, completion);
-    draft_limits_learn (&self->limits, status, completion->message);
-    job->batch_due = self->limits.siblings_count < job->siblings_limit;
-    batch_cancel (&job->entries);
-    draft_parts_clear (&job->parts);
-    job->part = job->siblings_limit = 0;
-    return COMMAND_DONE;
+    if (job->step == STEP_WRITE)
+        return COMMAND_DONE;
+    return job->step == STEP_TICKET ? s_take_add (job, completion) : s_take_get (job, completion);
 }
 
 static command_exit_t s_take (loader_t *self, job_t *job, const completion_t *completion)
 {
-    if (job->step >= STEP_GET_WHOLE)
+    if (job->batching)
         return s_take_batch (self, job, completion);
-    const entry_t *entry = &job->entries.items[job->at];
+    const entry_t *entry = s_entry (job);
     if (job->step == STEP_GET && completion->status == STATUS_INTERNAL && !entry->is_count) {
         job->target.read = true; /* the key is damaged, and any put replaces it */
         return COMMAND_DONE;
     }
     if (completion->status != STATUS_OK && completion->status != STATUS_NOT_FOUND)
         return s_take_refusal (self, job, completion);
+    if (job->step >= STEP_GET_WHOLE)
+        return job->step == STEP_EXPIRE ? COMMAND_DONE : s_take_large (self, job, completion);
     if (job->step != STEP_PUT)
         return job->step == STEP_GET ? s_take_get (job, completion) : s_take_add (job, completion);
     job->verify |= job->target.counted;
@@ -330,7 +430,7 @@ static void s_print_summary (const loader_t *self)
 }
 
 command_exit_t loader_run (const options_t *options, const char *name, spool_t *spool, size_t keys,
-                           draft_limits_t limits)
+                           import_limits_t limits)
 {
     loader_t self = {.options = options, .name = name, .spool = spool, .limits = limits};
     self.pipeline = pipeline_new (options, CONNECTIONS, DEPTH, 10 * (unsigned) options->timeout_ms);

@@ -2,17 +2,16 @@
  *
  *  Each field is read first. Its values are put with the context of that read, so they replace the
  *  old values and not each other. A count gets the difference added. A second run therefore leaves
- *  the same data. Many fields of one key are written at once (batch.h).
+ *  the same data. Several fields of one key, and its end, are written at once (batch.h).
  */
 #ifndef CARTWHEEL_TEXT_LOADER_H
 #define CARTWHEEL_TEXT_LOADER_H
 
 #include "spool.h"
-#include "tools/cli/command.h"
-#include "draft.h"
+#include "import_limits.h"
 
 /*  Reports failures and a summary on standard error. `name` is that of the input. */
 command_exit_t loader_run (const options_t *options, const char *name, spool_t *spool, size_t keys,
-                           draft_limits_t limits);
+                           import_limits_t limits);
 
 #endif

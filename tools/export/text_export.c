@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "actors/coordinator/values.h"
-#include "core/share.h"
+#include "core/key_end.h"
 #include "draft.h"
 #include "entry.h"
 #include "line_reader.h"
@@ -81,6 +81,15 @@ static void s_set_bytes (const text_export_t *self, json_t *json, const char *na
     free (text);
 }
 
+static void s_set_end (json_t *json, const char *name, uint64_t end_ms)
+{
+    if (end_ms == UINT64_MAX)
+        return;
+    char *text = timestamp_print (end_ms);
+    json_object_set_new (json, name, json_string (text));
+    free (text);
+}
+
 /*  Adds the members of a field, or of the key's own value. `state` is NULL if nothing expires. */
 static void s_describe (const text_export_t *self, json_t *json, const field_values_t *field,
                         const draft_t *state)
@@ -95,12 +104,8 @@ static void s_describe (const text_export_t *self, json_t *json, const field_val
         bytes_t value = field->values.items[i].bytes;
         json_t *sibling = field->values.count > 1 ? json_object () : json;
         s_set_bytes (self, sibling, "value", "base64", value, true);
-        uint64_t expires_ms = state ? values_end (&versions, field->name, value) : UINT64_MAX;
-        if (expires_ms < UINT64_MAX) {
-            char *text = timestamp_print (expires_ms);
-            json_object_set_new (sibling, "expires", json_string (text));
-            free (text);
-        }
+        if (state)
+            s_set_end (sibling, "expires", values_end (&versions, field->name, value));
         if (sibling != json)
             json_array_append_new (json_object_get (json, "siblings"), sibling);
     }
@@ -183,6 +188,8 @@ static int s_write (text_export_t *self, bytes_t key, const field_values_t *own,
     /* An import skips a row that has only white space. */
     s_set_bytes (self, json, "key", "key_base64", key,
                  line_reader_trim (key).size > 0 && s_may_show (self, key));
+    if (state)
+        s_set_end (json, "key_expires", key_end_time (state->base));
     if (self->csv) {
         s_write_rows (self, json, *own, state);
         for (size_t i = 0; i < fields.count; i++)
@@ -207,16 +214,13 @@ int text_export_add (text_export_t *self, bytes_t key, const object_t *object)
     uint64_t now_ms = timestamp_now_ms ();
     field_values_t own = {0};
     get_reply_t got = {0};
-    int64_t count;
-    values_show (object, own.name, now_ms, &own.values);
-    if (share_sum (object, own.name, &count))
-        GIVE (field_values, &own, count, count);
+    values_view (object, own.name, &(reader_view_t){.wall_ms = now_ms}, &own);
     values_show_fields (object, now_ms, &got.fields);
     /* A draft has the versions sorted by field, so no field's end needs a search through all. */
     draft_t state = {0};
-    bool expires = object_ends (object) < UINT64_MAX;
+    bool expires = object_ends (object) < UINT64_MAX || key_end_time (object) < UINT64_MAX;
     if (expires)
-        draft_init (&state, object, (draft_limits_t){0});
+        draft_init (&state, object, (draft_limits_t){0}, now_ms);
     int rc = s_write (self, key, &own, got.fields, expires ? &state : NULL);
     draft_clear (&state);
     codec_clear (&field_values_schema, &own);

@@ -28,54 +28,25 @@ typedef struct {
     key_selection_t selection;
     line_reader_t lines;
     spool_t *spool;
-    draft_limits_t limits;
-    char *old_node; /* a member that runs 0.3.0, or NULL; owned */
+    import_limits_t limits;
     uint64_t bad_lines;
     size_t record_bytes; /* the limit of a line, a row or an item */
     json_t *ignored;     /* the members that have been named as ignored */
 } text_import_t;
 
-static void s_note_version (text_import_t *self, bytes_t node, bytes_t version)
-{
-    if (!self->old_node && bytes_equal (version, bytes_text ("0.3.0")))
-        self->old_node = print_text (node, false);
-}
-
-/*  Asks for the cluster's limits, so that a line beyond them is found before the first write. */
-static command_exit_t s_ask_limits (text_import_t *self, cw_client_t *client)
-{
-    cw_reply_t reply = {0};
-    ping_reply_t pong;
-    ring_reply_t ring;
-    command_exit_t result =
-        command_decode (client, cw_ping (client, &reply), &reply, &ping_reply_schema, &pong);
-    if (result == COMMAND_DONE) {
-        self->limits = draft_limits (&pong);
-        self->record_bytes = RECORD_VALUES * self->limits.value_bytes + RECORD_SPARE_BYTES;
-        s_note_version (self, pong.node, pong.version);
-        codec_clear (&ping_reply_schema, &pong);
-        result =
-            command_decode (client, cw_ring (client, &reply), &reply, &ring_reply_schema, &ring);
-    }
-    if (result == COMMAND_DONE) {
-        for (size_t i = 0; i < ring.nodes.count; i++)
-            s_note_version (self, ring.nodes.items[i].name, ring.nodes.items[i].version);
-        codec_clear (&ring_reply_schema, &ring);
-    }
-    cw_reply_clear (&reply);
-    return result;
-}
-
 /*  NULL, or an error that the caller frees. */
 static char *s_check_limits (const text_import_t *self, const entry_t *entry)
 {
-    if (entry->value.size > self->limits.value_bytes)
+    if (entry->value.size > self->limits.draft.value_bytes)
         return print_format ("the value has %zu bytes, and limits/value is %" PRIu64,
-                             entry->value.size, self->limits.value_bytes);
-    if (self->old_node &&
-        (entry->is_count || entry->field.size || entry->ttl_s || entry->expires_ms))
+                             entry->value.size, self->limits.draft.value_bytes);
+    if (!self->limits.types &&
+        (entry->is_count || entry->field.size || entry->end.ttl_s || entry->end.expires_ms))
         return print_format ("%s runs 0.3.0, which has no expiry, fields or counts; upgrade it",
-                             self->old_node);
+                             self->limits.old_node);
+    if (!self->limits.changes && (entry->key_end.ttl_s || entry->key_end.expires_ms))
+        return print_format ("%s runs a release in which a whole key cannot expire; upgrade it",
+                             self->limits.old_node);
     return NULL;
 }
 
@@ -100,7 +71,7 @@ static char *s_check_record (const text_import_t *self, const text_record_t *rec
     if (record->too_long)
         return print_format (
             "longer than %zu bytes, the limit of a record; limits/value is %" PRIu64,
-            self->record_bytes, self->limits.value_bytes);
+            self->record_bytes, self->limits.draft.value_bytes);
     if (record->error)
         return memory_string (record->error);
     size_t at;
@@ -231,12 +202,12 @@ command_exit_t text_import (const options_t *options, const text_import_options_
                           .selection = key_selection_new (options, how->prefix),
                           .ignored = json_object (),
                           .spool = spool_new ()};
-    command_exit_t result = s_ask_limits (&self, client);
+    command_exit_t result = import_limits_ask (&self.limits, client);
+    self.record_bytes = RECORD_VALUES * self.limits.draft.value_bytes + RECORD_SPARE_BYTES;
     if (result == COMMAND_DONE)
         result = s_read (&self, file) ? s_write (&self) : COMMAND_REFUSED;
     spool_destroy (&self.spool);
     key_selection_clear (&self.selection);
-    free (self.old_node);
     json_decref (self.ignored);
     return result;
 }

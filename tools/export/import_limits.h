@@ -1,0 +1,18 @@
+/*  import_limits.h - what the cluster can store, which an import asks before its first write. */
+#ifndef CARTWHEEL_IMPORT_LIMITS_H
+#define CARTWHEEL_IMPORT_LIMITS_H
+
+#include "tools/cli/command.h"
+#include "draft.h"
+
+typedef struct {
+    draft_limits_t draft;
+    bool types;                          /* all members have expiry, fields and counts */
+    bool changes;                        /* all have the op `write`, ends of keys and marks */
+    char old_node[LIMIT_NAME_BYTES + 1]; /* if not, the member that has least */
+} import_limits_t;
+
+/*  Reports a failure on standard error. */
+command_exit_t import_limits_ask (import_limits_t *self, cw_client_t *client);
+
+#endif
