@@ -1,7 +1,8 @@
 /*  lookup.c - see lookup.h. */
 #include "lookup.h"
 
-#include "core/object.h"
+#include "core/changes.h"
+#include "core/key_end.h"
 #include "attempts.h"
 #include "fence.h"
 #include "memory_budget.h"
@@ -31,6 +32,18 @@ bool lookup_is_quorum (const coordinator_t *self, const operation_t *operation)
     for (uint8_t slot = 0; slot < LIMIT_N; slot++)
         count += (operation->lookup.answers >> slot) & 1;
     return count >= self->settings.r;
+}
+
+bool lookup_is_vain (const coordinator_t *self, const operation_t *operation)
+{
+    object_t found;
+    if ((operation->asked != OP_EXPIRE && operation->asked != OP_PERSIST) ||
+        !lookup_is_quorum (self, operation) || object_decode (operation->lookup.found, &found) != 0)
+        return false;
+    bool vain = key_end_last (&found, NULL) <= operation->lookup.done_ms &&
+                !changes_are_in (&found, operation->put_id);
+    object_clear (&found);
+    return vain;
 }
 
 static void s_ask (const coordinator_t *self, const operation_t *operation, const slot_t *row,

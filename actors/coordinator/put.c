@@ -180,7 +180,7 @@ static void s_answer_unread (coordinator_t *self, operation_t *operation, effect
                    self->settings.r);
 }
 
-/*  The home has no key whose end it could set. */
+/*  There is no key whose end could be set. */
 static void s_answer_missing (coordinator_t *self, operation_t *operation, uint64_t now_us,
                               effects_t *effects)
 {
@@ -229,6 +229,10 @@ static bool s_ask_home (coordinator_t *self, operation_t *operation, uint64_t no
 {
     if (operation->lookup.pending && !lookup_advance (self, operation, now_us, effects))
         return false;
+    if (lookup_is_vain (self, operation)) {
+        s_answer_missing (self, operation, now_us, effects);
+        return true;
+    }
     bool asked = false;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         attempt_state_t *home = &operation->quorum.items[i];

@@ -57,6 +57,20 @@ Test (lookup, silent_owners_stop_no_write)
     rig_close (&rig);
 }
 
+Test (lookup, a_renewal_of_a_missing_key_waits_for_no_home)
+{
+    rig_t rig;
+    s_open (&rig, CAPABILITY_TYPES | CAPABILITY_CHANGES);
+    request_t request = rig_about ("persist");
+    rig_ask (&rig, &request);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_read), NODE (1) | NODE (2) | NODE (3));
+    rig_absent (&rig, 2);
+    rig_absent (&rig, 3);
+    cr_assert_eq (rig_asked (&rig, MESSAGE_mint), 0);
+    cr_assert (rig_answered (&rig));
+    rig_close (&rig);
+}
+
 Test (lookup, an_older_member_stops_an_end_but_no_delete_of_a_count)
 {
     rig_t rig;
