@@ -228,7 +228,7 @@ static void s_add_fault (scenario_t *self, rng_t *rng, fault_t fault)
     self->length_us[fault] = 8000000;
 }
 
-/*  Clients keep sessions, carts and counts. The seed keeps its faults as with counts, and often gets
+/*  Clients keep sessions, carts and counts. The seed keeps most of its faults, and often gets
  *  more of those that make an owner miss a write. Returns whether it is such a seed. */
 static bool s_draw_shop (scenario_t *self)
 {

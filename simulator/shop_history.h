@@ -1,7 +1,7 @@
 /*  shop_history.h - the writes and contexts of shop_clients.h, as their checkers need them.
  *
  *  A key takes so few writes that a set of them is one word. Write number i puts values that name
- *  it, and adds 4 to the power of i. So a reply says exactly which writes it shows. An *item* is the
+ *  it, and adds 4 to the power of i. So a reply says which writes it shows. An *item* is the
  *  value or the add that one write makes in one field.
  *
  *  Times in ms are since 1970, and SHOP_NEVER is later than all.

@@ -1,13 +1,13 @@
 /*  one_server.h - while the strict writes of a key follow each other, each strict read shows what
  *  one server would show. This is that server, written from docs/protocol.md. The checkers find:
  *
- *  - `new-key`: a write to a key that was over is hidden, or has old items or the old end beside it.
+ *  - `new-key`: a write to a key that was over is hidden, or leaves old items or the old end.
  *  - `renewed`: an item is missing before its end.
  *  - `key-end`: an item is shown after its end, or a reply tells another end.
  *  - `times`: `newest` shows a value that was not written last.
  *
  *  The comparison of a key stops when its history has more than one legal outcome. That is so when
- *  writes overlap, when clocks disagree about an end, or when a write depends on an end that neither
+ *  writes overlap, when clocks disagree on an end, or when a write depends on an end that neither
  *  its context nor its home knows.
  */
 #ifndef CARTWHEEL_SIM_ONE_SERVER_H

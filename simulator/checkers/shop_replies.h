@@ -1,6 +1,6 @@
 /*  shop_replies.h - the promises to shop_clients.h that hold in any race. The checkers find:
  *
- *  - `stays-deleted`: a value is back after a write that removed it, whatever was renewed meanwhile.
+ *  - `stays-deleted`: a value is back after a write that removed it, with or without a renewal.
  *  - `reset`: an add is counted after a write that had read and removed it, or is counted twice. Or
  *    an acknowledged add is missing, although no write had read it.
  *  - `renewed`: an acknowledged value is missing, although each end was put off in time.
@@ -8,7 +8,7 @@
  *  - `times`: a value has a time at which it was not being written, or `newest` shows several.
  *
  *  A strict read must have the strict writes that were acknowledged before it, and a read at rest
- *  all acknowledged ones. An end that has come excuses each missing item, unless that item's context
+ *  all acknowledged ones. An end that has come excuses each missing item, unless its context
  *  knew the key to be over. one_server.h is exact about ends.
  */
 #ifndef CARTWHEEL_SIM_SHOP_REPLIES_H
