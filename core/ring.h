@@ -26,11 +26,12 @@ typedef enum {
  *  only the reachable ones: it can lack only the last unsynced writes before a machine stopped. */
 typedef enum { SLOT_READY, SLOT_REBUILD, SLOT_DOUBT } slot_phase_t;
 
-/*  Bits by which a node tells the others that it is out of space. */
+/*  Bits by which a node tells the others what it cannot take. */
 enum {
     REFUSES_WRITES = 1, /* its disk is nearly full */
     REFUSES_HINTS = 2,  /* limits/hints is reached: it keeps no more writes for others */
-    REFUSES_REPAIR = 4  /* it still counts its keys, and is no source for others */
+    REFUSES_REPAIR = 4, /* it still counts its keys, and is no source for others */
+    REFUSES_ADDS = 8    /* it stops, and its tickets end with it */
 };
 
 typedef struct ring ring_t;

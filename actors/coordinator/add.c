@@ -36,6 +36,11 @@ static attempt_state_t *s_attempt (operation_t *operation, uint64_t node)
     return NULL;
 }
 
+static bool s_stops (const coordinator_t *self, uint64_t node)
+{
+    return (ring_refuses (self->ring, node) & REFUSES_ADDS) != 0;
+}
+
 bool add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
                     effects_t *effects)
 {
@@ -52,7 +57,7 @@ bool add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us
         bytes_clear (&operation->ticket);
         return true;
     }
-    if (home->result == RESULT_PENDING && nonce != 0)
+    if (home->result == RESULT_PENDING && nonce != 0 && !s_stops (self, home->node))
         return true;
     reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                    "%.*s issued this ticket, and is not reachable; this attempt counted nothing; "
@@ -67,11 +72,13 @@ bool add_seeks (const operation_t *operation)
     return operation->op == OP_ADD && operation->home == 0;
 }
 
-bool add_may_ask (const operation_t *operation, const attempt_state_t *home)
+bool add_may_ask (const coordinator_t *self, const operation_t *operation,
+                  const attempt_state_t *home)
 {
     if (operation->op != OP_ADD)
         return true;
-    return operation->home == 0 ? !home->unready : home->node == operation->home;
+    return operation->home == 0 ? !home->unready && !s_stops (self, home->node)
+                                : home->node == operation->home;
 }
 
 void add_describe (const operation_t *operation, mint_t *mint)

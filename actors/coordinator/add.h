@@ -19,8 +19,8 @@
 bool add_open (coordinator_t *self, operation_t *operation, const request_t *request,
                effects_t *effects);
 
-/*  Finds the home of the ticket. Returns false if it is not reachable; the client then has its
- *  answer. */
+/*  Finds the home of the ticket. Returns false if it is stopping or not reachable; the client then
+ *  has its answer. */
 bool add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us,
                     effects_t *effects);
 
@@ -28,7 +28,8 @@ bool add_find_home (coordinator_t *self, operation_t *operation, uint64_t now_us
 bool add_seeks (const operation_t *operation);
 
 /*  Whether this home may be asked to mint. True for each home of other writes. */
-bool add_may_ask (const operation_t *operation, const attempt_state_t *home);
+bool add_may_ask (const coordinator_t *self, const operation_t *operation,
+                  const attempt_state_t *home);
 
 void add_describe (const operation_t *operation, mint_t *mint);
 

@@ -57,7 +57,7 @@ static bool s_next_home (coordinator_t *self, operation_t *operation, uint64_t n
     bool waiting = operation->strict || operation->op == OP_ADD;
     for (size_t i = 0; i < quorum->count; i++) {
         attempt_state_t *home = &quorum->items[i];
-        if (home->hint || home->result != RESULT_PENDING || !add_may_ask (operation, home))
+        if (home->hint || home->result != RESULT_PENDING || !add_may_ask (self, operation, home))
             continue;
         if (!home->asked) {
             s_mint (self, operation, home, now_us, effects);

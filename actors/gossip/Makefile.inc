@@ -30,6 +30,7 @@ libcore_a_SOURCES += \
 	%D%/removal_drain.c %D%/removal_drain.h \
 	%D%/removal_vote.c %D%/removal_vote.h \
 	%D%/slot_phase.c %D%/slot_phase.h \
+	%D%/stop_notice.c %D%/stop_notice.h \
 	%D%/timers.c %D%/timers.h \
 	%D%/transfers.c %D%/transfers.h \
 	%D%/upgrade.c %D%/upgrade.h

@@ -92,11 +92,12 @@ void announce_peers (gossip_t *self, effects_t *effects)
         list->items = memory_new (detector->count, sizeof *list->items);
         for (size_t k = 0; k < detector->count; k++) {
             const watched_peer_t *peer = &detector->items[k];
+            uint8_t stops = failure_detector_stops (peer) ? REFUSES_ADDS : 0;
             list->items[list->count++] = (peer_status_t){.node = peer->node,
                                                          .reachable = peer->reachable,
                                                          .stamp = peer->stamp,
                                                          .stamp_us = peer->stamp_us,
-                                                         .refuses = peer->refuses,
+                                                         .refuses = peer->refuses | stops,
                                                          .capabilities = peer->capabilities,
                                                          .release = peer->release,
                                                          .wall_ms = s_wall_ms (self, peer)};

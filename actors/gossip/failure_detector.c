@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "core/capabilities.h"
+#include "core/ring.h"
 #include "messages/memory.h"
 #include "probe_budget.h"
 
@@ -164,13 +165,22 @@ bool failure_detector_set_data (failure_detector_t *self, uint64_t node, bool da
     return some != failure_detector_data (self) || empty != failure_detector_empty (self);
 }
 
-bool failure_detector_refuse (failure_detector_t *self, uint64_t node, uint8_t refuses)
+bool failure_detector_refuse (failure_detector_t *self, uint64_t node, uint64_t nonce,
+                              uint8_t refuses)
 {
     watched_peer_t *peer = s_find (self, node);
-    if (peer == NULL || peer->refuses == refuses)
+    if (peer == NULL)
         return false;
-    peer->refuses = refuses;
-    return true;
+    bool changed = peer->refuses != refuses;
+    peer->refuses = refuses & (uint8_t) ~REFUSES_ADDS;
+    if (refuses & REFUSES_ADDS)
+        peer->stopping = nonce;
+    return changed;
+}
+
+bool failure_detector_stops (const watched_peer_t *peer)
+{
+    return peer->stopping != 0 && peer->stopping == peer->stamp.nonce;
 }
 
 bool failure_detector_know (failure_detector_t *self, uint64_t node, uint64_t capabilities,

@@ -48,6 +48,7 @@ typedef struct {
     uint64_t wall_ms;      /* its wall clock, ... */
     uint64_t wall_us;      /* ... at this time of ours; 0: not known */
     uint64_t mark;         /* the highest store mark that the process of `stamp` reported */
+    uint64_t stopping;     /* the nonce of its last process that reported REFUSES_ADDS; 0: none */
     rtt_t rtt;
     uint64_t stranger; /* the nonce in the last frame that was not from the process of `stamp` */
     unsigned tries;    /* probes on demand, or brought forward, since its last answer */
@@ -92,8 +93,12 @@ bool failure_detector_empty (const failure_detector_t *self);
 /*  A member reports whether it holds a record. Returns whether one of the two answers above
  *  changed. */
 bool failure_detector_set_data (failure_detector_t *self, uint64_t node, bool data);
-/*  A member reports which data it has no space for. Returns whether that changed. */
-bool failure_detector_refuse (failure_detector_t *self, uint64_t node, uint8_t refuses);
+/*  This process of a member reports its REFUSES_ bits. Returns whether they changed. */
+bool failure_detector_refuse (failure_detector_t *self, uint64_t node, uint64_t nonce,
+                              uint8_t refuses);
+/*  Whether the process of the peer's stamp is stopping or has stopped (stop_notice.h). Neither a
+ *  late frame nor a frame of the next process revokes that. */
+bool failure_detector_stops (const watched_peer_t *peer);
 /*  A member reports what it knows and uses, and its wall clock. Returns whether the former
  *  changed. */
 bool failure_detector_know (failure_detector_t *self, uint64_t node, uint64_t capabilities,

@@ -337,6 +337,7 @@ static void s_work (gossip_t *self, effects_t *effects)
         (self->announce.ring_late ||
          failure_detector_heard (&self->detector) != self->announce.heard))
         announce_ring (self, effects);
+    stop_notice_tick (self, effects);
     probe_tick (self, effects);
     transfers_tick (self, effects);
     announce_changes (self, effects);
@@ -352,6 +353,7 @@ static uint64_t s_wake (const gossip_t *self)
                                incarnation_wake (self),
                                removal_vote_wake (self),
                                transfers_wake (self),
+                               stop_notice_wake (self),
                                self->persist.flight == NULL ? self->placement.due_us : UINT64_MAX,
                                s_laden (self) ? self->persist.next_us : UINT64_MAX,
                                self->announce.peers_late ? self->announce.peers_us : UINT64_MAX,
@@ -379,6 +381,8 @@ static void gossip_step (void *core, const event_t *event, effects_t *effects)
         s_ask_for_rows (effects);
     } else if (event->kind == EVENT_MESSAGE)
         s_message (self, event->message, effects);
+    else if (event->kind == EVENT_STOP)
+        stop_notice_begin (self);
     if (self->phase != GOSSIP_HALTED)
         s_work (self, effects);
     if (self->phase == GOSSIP_HALTED)
@@ -390,9 +394,16 @@ static void gossip_step (void *core, const event_t *event, effects_t *effects)
     effects_wake (effects, self->wake_us);
 }
 
+static bool gossip_busy (const void *core)
+{
+    const gossip_t *self = core;
+    return self->phase != GOSSIP_HALTED && stop_notice_wake (self) != UINT64_MAX;
+}
+
 const role_t gossip_role = {
     .id = ROLE_GOSSIP,
     .create = gossip_create,
     .step = gossip_step,
+    .busy = gossip_busy,
     .destroy = gossip_destroy,
 };

@@ -30,6 +30,7 @@
 #include "removal_drain.h"
 #include "removal_vote.h"
 #include "slot_phase.h"
+#include "stop_notice.h"
 #include "transfers.h"
 
 #define GOSSIP_PROTOCOL 2u
@@ -105,6 +106,7 @@ struct gossip {
     slot_doubt_t doubt;
     transfers_t transfers;
     backpressure_t backpressure;
+    stop_notice_t stop;
 };
 
 /*  The cluster that this node is in; 0 before its rows are in effect. */

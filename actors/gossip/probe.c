@@ -17,9 +17,10 @@
 /*  The fields of this node's own probes. */
 static probe_t s_said (const gossip_t *self)
 {
+    uint8_t stops = self->stop.phase >= STOP_NOTICE_SENT ? REFUSES_ADDS : 0;
     return (probe_t){.data = gossip_own_data (self),
                      .mark = self->store.mark,
-                     .refuses = self->store.refuses,
+                     .refuses = self->store.refuses | stops,
                      .capabilities = gossip_capabilities (self),
                      .release = self->release,
                      .wall_ms = self->wall_ms};
@@ -115,7 +116,7 @@ static bool s_note (gossip_t *self, const heartbeat_t *beat)
         return false;
     self->placement.replan |= failure_detector_set_data (&self->detector, beat->node, beat->data);
     self->announce.peers_late |=
-        failure_detector_refuse (&self->detector, beat->node, beat->refuses);
+        failure_detector_refuse (&self->detector, beat->node, beat->nonce, beat->refuses);
     failure_detector_raise (&self->detector, beat->node, beat->nonce, beat->mark);
     failure_detector_date (&self->detector, beat->node,
                            (stamp_t){.nonce = beat->nonce, .clock_ms = beat->clock_ms});

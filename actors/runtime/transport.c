@@ -213,7 +213,8 @@ void transport_flush (transport_t *self)
         if (!self->outboxes[role])
             continue;
         size_t lost = outbox_flush (self->outboxes[role]);
-        drop_counters_add (self->options.drops, DROP_MAILBOX, lost, role_name (role));
+        if (role != ROLE_COORDINATOR) /* which stops first, while the others still report to it */
+            drop_counters_add (self->options.drops, DROP_MAILBOX, lost, role_name (role));
     }
 }
 

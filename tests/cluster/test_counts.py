@@ -113,6 +113,23 @@ class Counts(harness.Case):
         shown = json.loads(Ran("--node", self.endpoints[0], "get", "shop", "--fields", "--json").out)
         self.assertEqual(shown["fields"][0], {"name": "book", "values": [], "count": 2})
 
+    def test_the_ticket_of_a_stopped_node_counts_nothing(self):
+        with Cluster(3, seeds=seeds_all, partitions=PARTITIONS) as cluster:
+            def add(node, **more):
+                return ask(cluster[node], 30, op="add", key=b"sold", timeout=20000, **more)
+            first = add(0, explain=True)
+            home = [node.name for node in cluster.nodes].index(first["explain"][0]["node"])
+            cluster.stop([cluster[home]])
+            self.assertEqual(add(home - 1, ticket=first["ticket"])["status"], "unavailable")
+            self.assertEqual(add(home - 1)["status"], "ok")
+            cluster[home].launch()
+
+            def is_void():
+                reply = add(home - 2, ticket=first["ticket"])
+                self.assertEqual(reply["status"], "unavailable", reply)
+                return "ticket" in reply
+            harness.wait_for(is_void, "the ticket to be void", 60)
+
     def disturb(self, cluster, adders):
         """Kills, wipes and joins in turn, with adds between any two. Returns how many of them."""
         until, turn = time.monotonic() + SECONDS, 0
