@@ -32,7 +32,8 @@ from test_guides import SOURCE, blocks, pattern
 SECONDS = 30
 TOKEN = "0123456789abcdef-a.b"
 JSON = {"Content-Type": "application/json"}
-METHODS = {"/keys/{key}": ("get", "head", "put", "delete", "post"), "/keys": ("get", "post"), "/ping": ("get", "head", "options"), "/openapi.json": ("get",)}
+METHODS = {"/keys/{key}": ("get", "head", "put", "delete", "post", "patch"), "/ttl/{key}": ("get", "put", "delete"),
+           "/keys": ("get", "post"), "/ping": ("get", "head", "options"), "/openapi.json": ("get",)}
 # An answer that takes a server with hundreds of MB of values under way.
 RARE = {("/keys", "post", 503)}
 seen = collections.defaultdict(set)  # (path, method) of the document: codes
@@ -40,7 +41,7 @@ seen = collections.defaultdict(set)  # (path, method) of the document: codes
 
 def template(path):
     bare = path.partition("?")[0]
-    return "/keys/{key}" if bare.startswith("/keys/") else bare
+    return harness.re.sub(r"^(/keys/|/ttl/).*", r"\1{key}", bare)
 
 
 def quoted(key):
@@ -290,7 +291,9 @@ class Http(ClusterCase):
             self.expect(414, method.upper(), "/keys/" + "k" * 1025)
             for wrong in ("", "a%2", "a%zz", "k?r=0", "k?w=8", "k?timeout=x", "k?strict=2"):
                 self.expect(400, method.upper(), "/keys/" + wrong)
-        self.assertEqual(self.http.ask("PATCH", "/keys/k")[1]["Allow"], "GET, HEAD, DELETE, PUT, POST")
+        for method in METHODS["/ttl/{key}"]:
+            self.expect(414, method.upper(), "/ttl/" + "k" * 1025)
+        self.assertEqual(self.http.ask("TRACE", "/keys/k")[1]["Allow"], "GET, HEAD, DELETE, PUT, POST, PATCH")
         self.assertEqual(json.loads(self.http.ask("GET", "/nothing")[2])["status"], "no_such_path")
         for path, method, size in (("/keys/k", "PUT", (1 << 20) + 1), ("/keys/k", "PUT", 1 << 40), ("/keys", "POST", 1 << 26)):
             with contextlib.closing(self.http.connect()) as line:
@@ -329,6 +332,52 @@ class Http(ClusterCase):
         for wrong in ("1.5", "x", "9007199254740993"):
             self.expect(400, "POST", "/keys/sold?amount=" + wrong)
 
+    def test_the_end_of_a_key(self):
+        def ends(key="visit"):
+            return self.http.json("GET", "/ttl/" + key)["ends"]
+        for method, query in (("GET", ""), ("PUT", "?ttl=9"), ("DELETE", "")):
+            self.expect(404, method, "/ttl/visit" + query)
+        self.expect(201, "PUT", "/keys/visit?ttl=900", "a")
+        tag = self.expect(200, "GET", "/keys/visit?times=1")[0]["ETag"]
+        self.expect(304, "GET", "/keys/visit?times=1", If_None_Match=tag)
+        self.expect(400, "PUT", "/ttl/visit")
+        self.expect(204, "PUT", "/ttl/visit?ttl=9000")
+        self.assertAlmostEqual(self.http.json("GET", "/ttl/visit")["ttl"], 9000, delta=300)
+        end = self.http.json("GET", "/keys/visit?times=1", If_None_Match=tag)["times"][0]["ends"]
+        self.expect(400, "PUT", "/keys/visit?keep_ttl=1&ttl=5", "b")
+        self.expect(204, "PUT", "/keys/visit?keep_ttl=1", "b")
+        self.http.json("POST", "/keys", [{"op": "put", "key": "visit", "value": "c", "keep_ttl": True}])
+        self.expect(204, "PUT", "/keys/visit?keep_ttl=1", "d", If_Match=tag)
+        self.assertEqual(ends(), end)
+        self.expect(300, "GET", "/keys/visit")
+        self.assertEqual(self.expect(200, "GET", "/keys/visit?newest=1")[1], b"d")
+        got, = self.http.json("POST", "/keys", [{"op": "get", "key": "visit", "newest": True, "times": True}])
+        self.assertEqual((got["values"], got["ends"]), (["d"], end))
+        self.expect(204, "DELETE", "/ttl/visit")
+        self.assertIsNone(ends())
+        self.http.json("POST", "/keys/hour?ttl=1")
+        wait_for(lambda: self.http.ask("GET", "/keys/hour")[0] == 404, "the end of the count")
+        added = self.http.json("POST", "/keys", [{"op": "add", "key": "hour", "amount": 2, "ttl": 900}] * 70)
+        self.assertTrue(all(one["count"] for one in added) and ends("hour"))
+        self.assertEqual(self.expect(200, "GET", "/keys/hour")[1], b"140")
+
+    def test_several_changes(self):
+        path, tea = "/keys/trolley", {"op": "put", "field": "tea", "value": "1"}
+        adds = [{"op": "add", "field": "z", "amount": -4}, {"op": "add", "field": "n"}]
+        self.assertEqual(self.http.json("PATCH", path + "?ttl=900", [tea, *adds]), {"counts": [-4, 1]})
+        self.assertIn(b"only fields", self.expect(404, "GET", path)[1])
+        self.assertTrue(self.http.json("GET", "/ttl/trolley?field=tea")["ttl"])
+        tag = self.expect(200, "PATCH", path, json.dumps([{**tea, "value": "2"}]), **JSON)[0]["ETag"]
+        self.http.json("PATCH", path + "?persist=1", [{**tea, "value": "3"}, {"op": "delete", "field": "z"}], If_Match=tag)
+        self.assertIsNone(self.http.json("GET", "/ttl/trolley")["ttl"])
+        for wrong in (tea, 1, {"op": "get"}, {"op": "put"}, {"op": "add", "ttl": 5}, {"op": "delete", "feild": "n"}):
+            self.assertIn("changes", self.http.json("PATCH", path, [tea, wrong], 400)["message"])
+        self.http.json("PATCH", path, [tea], 400, If_Match="*")
+        self.http.json("PATCH", path, tea, 400)
+        self.expect(415, "PATCH", path, json.dumps([tea]))
+        self.assertEqual(self.http.json("GET", path + "?fields=1")["fields"],
+                         [{"name": "n", "values": [], "count": 1}, {"name": "tea", "values": ["3"]}])
+
     def test_fields(self):
         path = "/keys/basket"
         self.expect(404, "GET", path + "?fields=1")
@@ -362,7 +411,7 @@ class Http(ClusterCase):
             for status, code in codes.items():
                 node.script = [status]
                 for method, path in (("GET", "/keys/k"), ("HEAD", "/keys/k"), ("GET", "/keys?after=AAAAAQAAAAA"), ("GET", "/ping"),
-                                     ("HEAD", "/ping"), ("OPTIONS", "/ping")):
+                                     ("HEAD", "/ping"), ("OPTIONS", "/ping"), ("GET", "/ttl/k")):
                     self.assertEqual(told.ask(method, path)[0], code, (method, path, status))
             tag = '"Yw.0123456789abcdef"'  # of the context "c"
             for status, code in {**codes, **more}.items():
@@ -370,9 +419,12 @@ class Http(ClusterCase):
                 for method in ("PUT",) if status in ("too_many_siblings", "too_large") else ("PUT", "DELETE"):
                     found = told.ask(method, "/keys/k", If_Match=tag)
                     self.assertEqual((found[0], json.loads(found[2])["status"]), (code, status))
+                told.json("PATCH", "/keys/k", [{"op": "delete"}], code, If_Match=tag)
             for status, code in {**codes, "read_only": 507}.items():
                 node.script = [status]
                 self.assertEqual(told.ask("POST", "/keys/k?timeout=100")[0], code, status)
+                told.json("PUT", "/ttl/k?ttl=1", code=code)
+                told.json("DELETE", "/ttl/k", code=code)
             node.script = ["silent"]
             self.assertEqual(told.ask("GET", "/keys/k?timeout=100")[0], 504)
             found = told.ask("PUT", "/keys/k?timeout=100", "v", If_Match=tag)

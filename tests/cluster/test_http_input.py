@@ -10,7 +10,7 @@ import json
 import re
 
 import harness
-from fakes import pack
+from fakes import pack, proper
 from test_http import JSON, Gateway, Told
 
 
@@ -80,7 +80,7 @@ class Input(GatewayCase):
                 message = self.refused("zzz", method.upper(), path.replace("{key}", "k") + "?zzz=1")
                 self.assertCountEqual(message.split("it takes ")[1].split(", "),
                                       [one["name"] for one in rows if one["in"] == "query"] or ["none"])
-        answers = self.http.json("POST", "/keys", [{"op": op, "zzz": 1} for op in ("get", "put", "delete")])
+        answers = self.http.json("POST", "/keys", [{"op": op, "zzz": 1} for op in ("get", "put", "delete", "add")])
         self.assertEqual({name for one in answers for name in one["message"].split("it takes ")[1].split(", ")},
                          set(document["components"]["schemas"]["Call"]["properties"]))
 
@@ -183,6 +183,54 @@ class Resends(GatewayCase):
         self.assertEqual(self.values(b"reused"), [b"second"])
 
 
+class Counts(GatewayCase):
+    def test_a_delete_removes_what_was_read(self):
+        self.expect(200, "POST", "/keys/sum?amount=1000")
+        tag = self.expect(200, "GET", "/keys/sum")[0]
+        self.expect(200, "POST", "/keys/sum")
+        for _ in range(2):
+            self.expect(204, "DELETE", "/keys/sum", If_Match=tag)
+            self.assertEqual(self.expect(200, "GET", "/keys/sum", If_None_Match=tag)[1], b"1")
+
+    def test_more_sums_than_a_tag_holds(self):
+        self.http.json("PATCH", "/keys/many", [{"op": "add", "field": "%d" % one, "amount": 7} for one in range(300)])
+        tag = self.expect(200, "GET", "/keys/many?fields=1")[0]
+        self.expect(200, "POST", "/keys/many?field=0")
+        tag = self.expect(204, "PUT", "/keys/many?field=name", "shop", If_Match=tag)[0]
+        tag = self.expect(204, "DELETE", "/keys/many?field=1", If_Match=tag)[0]
+        self.http.json("PATCH", "/keys/many", [{"op": "delete", "field": "2"}, {"op": "add", "field": "0"}], If_Match=tag)
+        self.http.json("PATCH", "/keys/many", [{"op": "delete", "field": "0"}], 412, If_Match=tag)
+        self.expect(412, "DELETE", "/keys/many", If_Match=tag)
+        self.assertEqual(len(self.http.json("GET", "/keys/many?fields=1")["fields"]), 299)
+        self.expect(204, "DELETE", "/keys/many")
+        self.expect(404, "GET", "/keys/many?fields=1")
+
+
+class Crowds(GatewayCase):
+    options = {**GatewayCase.options, "settings": {"limits/siblings": 8}}
+
+    def test_a_hot_key(self):
+        lines = [self.enterContext(contextlib.closing(self.http.connect())) for _ in range(250)]
+        for line in lines:
+            line.connect()
+        self.node.pause()
+        for number, line in enumerate(lines):
+            line.request("PUT", "/keys/hot", "%d" % number)
+        self.node.resume()
+        self.assertLessEqual({line.getresponse().status for line in lines}, {201, 204})
+        answers = self.http.json("POST", "/keys", [{"op": "put", "key": "hot", "value": "%d" % one} for one in range(70)])
+        self.assertEqual({one["status"] for one in answers}, {"ok"})
+
+    def test_the_fields_of_fallbacks_are_not_shown(self):
+        node = Told()
+        self.addCleanup(node.end)
+        node.replies = lambda step, request: [pack({**proper(request), "stale": True})]
+        with Gateway(node.endpoint) as gateway:
+            self.assertIn("no owner", gateway.json("GET", "/keys/k?fields=1", code=503)["message"])
+            answer, = gateway.json("POST", "/keys", [{"op": "get", "key": "k", "fields": True}])
+            self.assertEqual(answer["status"], "unavailable")
+
+
 class LastWriteWins(GatewayCase):
     options = {**GatewayCase.options, "settings": {"conflict/policy": "last-write-wins"}}
 
@@ -253,6 +301,9 @@ class Chains(GatewayCase):
         self.assertEqual(self.client.op("restore", key=b"wide", object=state)["status"], "ok")
         tag = first = self.expect(200, "GET", "/keys/wide?fields=1")[0]
         self.assertIn("~", tag)
+        self.expect(204, "PUT", "/ttl/wide?ttl=9000")
+        tag = self.expect(200, "GET", "/keys/wide?fields=1&times=1")[0]
+        tag = self.expect(200, "PATCH", "/keys/wide", '[{"op": "put", "field": "a"}]', If_Match=tag, **JSON)[0]
         for value, put in (("1", self.put), ("2", self.put_in_bulk)):
             for name in ("a", "b"):
                 tag = put("wide", name, value, tag)

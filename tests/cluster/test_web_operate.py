@@ -16,8 +16,9 @@ from test_cli import USAGE, Ran, environment
 from test_web import TOKEN, Web, absent_node, free_port, parse_metrics, token_file
 
 BEARER = {"Authorization": "Bearer " + TOKEN}
-READS = [("GET", "/api/" + path) for path in ("access", "keys", "key?key=k", "expiry?key=k")]
+READS = [("GET", "/api/" + path) for path in ("access", "keys", "key?key=k")]
 CHANGES = [("PUT", "/api/key?key=k"), ("DELETE", "/api/key?key=k"), ("POST", "/api/key?key=k"),
+           ("PUT", "/api/ttl?key=k&ttl=1"), ("DELETE", "/api/ttl?key=k"),
            ("POST", "/api/plan"), ("POST", "/api/members")]
 SECONDS = 60
 NO_NETWORK = "the test has no network of its own"
@@ -136,13 +137,13 @@ class Keys(WebCase):
         self.assertCountEqual(self.get(key)["values"], [b"merged", b"later"])
 
     def test_fields_counts_and_expiry(self):
-        self.assertEqual(self.call("GET", "expiry", key="cart"), [])
+        self.call("PUT", "ttl", 404, key="cart", ttl=60)
         self.call("PUT", "key", 201, b"2", key="cart", field="milk", ttl=3600)
         self.call("PUT", "key", 201, b"6", key="cart", field="eggs")
         self.assertEqual(self.call("POST", "key", key="cart", amount=-3), {"count": -3})
-        ttls = {one["field"]: one["ttl"] for one in self.call("GET", "expiry", key="cart")}
-        self.assertAlmostEqual(ttls.pop("milk"), 3600, delta=300)
-        self.assertEqual(ttls, {"eggs": None})
+        eggs, milk = (one["times"][0] for one in self.call("GET", "key", key="cart", fields=1, times=1)["fields"])
+        self.assertAlmostEqual(milk["ends"] - milk["written"], 3600000, delta=60000)
+        self.assertNotIn("ends", eggs)
 
         def counted():
             samples = parse_metrics(self.web.ask("/metrics")[2].decode())[0]

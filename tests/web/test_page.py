@@ -232,12 +232,19 @@ class Operating(ClusterCase):
                         "#entry pre": '{\n  "id": 12345678901234567891,'})
         self.assertCountEqual([line.strip() for line in seen["mark"]], ['"eggs"', '"tea"'])
         before = fields()
+        ends = self.ok("get", key=b"cart", times=True)["ends"]
         do("#entry .primary", "#edit-siblings figure:last-child button", picture="merge")
         do(("selectOption", "#edit-form", "json"), ("fill", "#edit-value", "["), "#edit-save",
            then={"#edit-note.bad": ""})
         do(("fill", "#edit-value", '["all"]'), "#edit-save", closed, then={"#entry .badge": "expires"})
         do("article:has-text('icon') >> text=Edit", "#edit-save", closed)
         self.assertEqual((self.get(b"cart")["values"], fields()), ([b'["all"]'], before))
+        self.assertEqual(self.ok("get", key=b"cart", times=True)["ends"], ends)
+        do("#entry-actions >> text=Expire", ("fill", "#expire-ttl", "80h"), "#expire-save", picture="expiring",
+           then={"#entry-note": "2 fields. The key expires in 3 days", "#entry time": "written "})
+        do("#entry-actions >> text=Persist", ("waitForSelector", "#entry .badge.busy", {"state": "detached"}),
+           then={"#entry-note": "2 fields"})
+        self.assertNotIn("ends", self.ok("ttl", key=b"cart"))
         do("article >> text=Add", ("fill", "#edit-amount", "-2"), "#edit-save", closed,
            "article:has-text('icon') >> text=Delete", then={"#entry-note": "1 field"})
         self.assertEqual(fields(), {b"views": 2 ** 53 - 2})

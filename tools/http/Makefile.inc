@@ -9,13 +9,16 @@ cartwheel_SOURCES += \
 	%D%/gateway.c %D%/gateway.h \
 	%D%/http_server.c %D%/http_server.h \
 	%D%/input.c %D%/input.h \
+	%D%/key_ttl.c \
 	%D%/list_keys.c \
 	%D%/multiplexer.c %D%/multiplexer.h \
 	%D%/openapi.h \
+	%D%/patch.c \
 	%D%/seen.c %D%/seen.h \
 	%D%/siblings.c %D%/siblings.h \
 	%D%/single_key.c \
 	%D%/tag.c %D%/tag.h \
+	%D%/tagged_call.c %D%/tagged_call.h \
 	%D%/workers.c %D%/workers.h
 EXTRA_DIST += %D%/README.md %D%/openapi.json
 

@@ -11,8 +11,9 @@
 static void s_run (task_t *task, cw_client_t *client)
 {
     exchange_t *self = (exchange_t *) task;
-    int64_t count, amount = input_number (&self->input, "amount", 1);
-    const cw_add_options_t with = {.size = sizeof with, .field = self->order.field};
+    int64_t count, amount = self->order.with.amount;
+    const cw_add_options_t with = {
+        .size = sizeof with, .field = self->order.with.field, .ttl = self->order.with.ttl};
     self->order.call.status = cw_add_with (client, self->key.data, self->key.size, amount,
                                            &self->order.call.options, &with, &count);
     snprintf (self->order.why, sizeof self->order.why, "%s", cw_error (client));
@@ -23,6 +24,7 @@ static void s_run (task_t *task, cw_client_t *client)
 void count_begin (exchange_t *self)
 {
     exchange_fill_order (self);
+    self->order.call.op = CW_ADD;
     self->order.task = (task_t){.run = s_run, .done = exchange_show_text};
     workers_submit (self->gateway->workers, &self->order.task);
 }

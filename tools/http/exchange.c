@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "messages/memory.h"
 #include "gateway.h"
@@ -106,8 +107,23 @@ static outcome_t s_outcome (cw_status_t status)
     return (outcome_t){MHD_HTTP_INTERNAL_SERVER_ERROR, ""};
 }
 
-char *exchange_explain (cw_status_t status, const char *why)
+static bool s_adds (const cw_call_t *call, const cw_call_options_t *with)
 {
+    for (size_t i = 0; i < with->changes_count; i++)
+        if (with->changes[i].op == CW_ADD)
+            return true;
+    return call->op == CW_ADD;
+}
+
+char *exchange_explain (cw_status_t status, const char *why, const cw_call_t *call,
+                        const cw_call_options_t *with)
+{
+    if (status == CW_UNKNOWN && s_adds (call, with))
+        return memory_string (
+            "the add was counted once or not at all; if you send it again, it may count twice");
+    if (status == CW_NOT_FOUND && call->op == CW_GET && cw_has_fields (&call->result))
+        return memory_string (
+            "the key has only fields; read them with `fields` or `field`, as in ?fields=1");
     /* After `unknown`, a node adds advice that only a client library can follow. */
     char *said =
         print_text (bytes_view (why, strcspn (why, status == CW_UNKNOWN ? ";" : "")), false);
@@ -124,10 +140,7 @@ unsigned exchange_code (cw_status_t status)
 void exchange_fail (exchange_t *self, cw_status_t status, const char *why)
 {
     outcome_t outcome = s_outcome (status);
-    char *sentence = status == CW_UNKNOWN && (self->input.on & ON_ADD)
-                         ? memory_string ("the add was counted once or not at all; if you send it "
-                                          "again, it may count twice")
-                         : exchange_explain (status, why);
+    char *sentence = exchange_explain (status, why, &self->order.call, &self->order.with);
     exchange_refuse (self, outcome.code, cw_status_name (status), sentence);
     free (sentence);
     if (outcome.code == MHD_HTTP_SERVICE_UNAVAILABLE)
@@ -173,12 +186,36 @@ bool exchange_is_refused (exchange_t *self)
     return self->code;
 }
 
+bool exchange_has_json (exchange_t *self)
+{
+    const char *type = exchange_header (self, MHD_HTTP_HEADER_CONTENT_TYPE);
+    if (!type || strncasecmp (type, "application/json", 16))
+        exchange_refuse (self, MHD_HTTP_UNSUPPORTED_MEDIA_TYPE, "bad_request",
+                         "send the body as JSON, with the header Content-Type: application/json");
+    return !self->code;
+}
+
+json_t *exchange_take_array (exchange_t *self, unsigned most, const char *items)
+{
+    json_error_t error;
+    json_t *array = json_loadb ((const char *) self->body.data, self->body.size,
+                                JSON_ALLOW_NUL | JSON_REJECT_DUPLICATES, &error);
+    buffer_clear (&self->body);
+    if (json_array_size (array) >= 1 && json_array_size (array) <= most)
+        return array;
+    self->order.call.status = CW_BAD_REQUEST;
+    snprintf (self->order.why, sizeof self->order.why,
+              "the body must be a JSON array of 1 to %u %s%s%s", most, items,
+              array ? "" : "; it is not valid: ", array ? "" : error.text);
+    json_decref (array);
+    return NULL;
+}
+
 void exchange_fill_order (exchange_t *self)
 {
     const options_t *preset = self->gateway->options;
     const input_t *input = &self->input;
-    bytes_t field = input_bytes (input, "field");
-    self->order.field = (cw_bytes_t){field.data, field.size};
+    self->order.with = input_options (input);
     self->order.call.key = (cw_bytes_t){self->key.data, self->key.size};
     self->order.call.options =
         (cw_options_t){.r = (unsigned) input_number (input, "r", preset->r),

@@ -9,6 +9,7 @@
 #include <jansson.h>
 #include <microhttpd.h>
 
+#include "client/hot_key.h"
 #include "input.h"
 #include "multiplexer.h"
 #include "messages/bytes.h"
@@ -55,9 +56,12 @@ struct exchange {
     unsigned rereads; /* repeated reads before a write */
     bool absent;      /* the read before a write found nothing */
     unsigned r;       /* as requested; 0: the cluster's default */
+    hot_key_t hot;
+    bool proceeds; /* the verdict of a worker thread on a write */
     listing_t listing;
-    /* The response. */
-    unsigned code; /* 0: there is none yet */
+    struct patch *patch; /* of a PATCH, until its response */
+                         /* The response. */
+    unsigned code;       /* 0: there is none yet */
     struct MHD_Response *response;
     bytes_t shortened; /* the context for its ETag (seen.h); owned */
     char *text;        /* owned; NULL: the value's bytes are in the order's result */
@@ -84,7 +88,10 @@ void exchange_show_text (task_t *self);
 void exchange_add_header (exchange_t *self, const char *name, const char *value);
 
 /*  The message of a failure: `why`, which may be empty, and what to do. The caller frees it. */
-char *exchange_explain (cw_status_t status, const char *why);
+char *exchange_explain (cw_status_t status, const char *why, const cw_call_t *call,
+                        const cw_call_options_t *with);
+/*  The `why` of CW_UNAVAILABLE, for a get of all fields that is stale. */
+#define EXCHANGE_STALE "no owner of the key has answered, so fields may be missing"
 /*  The HTTP code of a status. */
 unsigned exchange_code (cw_status_t status);
 
@@ -98,7 +105,13 @@ void exchange_take_input (exchange_t *self);
  *  there is a response. */
 bool exchange_is_refused (exchange_t *self);
 
-/*  Fills the order with the key, the field, the quorum and the time-out. */
+/*  Whether the body is declared as JSON. If not, responds with an error. */
+bool exchange_has_json (exchange_t *self);
+/*  Parses and frees the body, an array of 1 to `most` items. If it is none, sets the order's error
+ *  and returns NULL. A worker thread may call this. */
+json_t *exchange_take_array (exchange_t *self, unsigned most, const char *items);
+
+/*  Fills the order with the key, the options, the quorum and the time-out. */
 void exchange_fill_order (exchange_t *self);
 
 #endif

@@ -59,6 +59,10 @@ static const gateway_route_t s_routes[] = {
     {"/keys/", "DELETE", object_begin, ON_DELETE},
     {"/keys/", "PUT", object_begin, ON_PUT},
     {"/keys/", "POST", count_begin, ON_ADD},
+    {"/keys/", "PATCH", patch_begin, ON_PATCH},
+    {"/ttl/", "GET", ttl_begin, ON_TTL},
+    {"/ttl/", "PUT", ttl_begin, ON_EXPIRE},
+    {"/ttl/", "DELETE", ttl_begin, ON_PERSIST},
     {"/keys", "GET", listing_begin, ON_LIST},
     {"/keys", "POST", bulk_begin, ON_BULK},
     {"/ping", "GET", s_ping, ON_INFO},
@@ -127,8 +131,9 @@ static void s_route (exchange_t *self, const char *path, const char *method)
         return;
     }
     if (!allowed[0]) {
-        exchange_refuse (self, MHD_HTTP_NOT_FOUND, "no_such_path",
-                         "unknown path; the paths are /keys/KEY, /keys, /ping and /openapi.json");
+        exchange_refuse (
+            self, MHD_HTTP_NOT_FOUND, "no_such_path",
+            "unknown path; the paths are /keys/KEY, /keys, /ttl/KEY, /ping and /openapi.json");
         return;
     }
     char *sentence = print_format ("this path does not take that method; use %s", allowed);

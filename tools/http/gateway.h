@@ -65,9 +65,13 @@ void gateway_completed (void *argument, struct MHD_Connection *connection, void 
 void object_begin (exchange_t *self);
 /*  POST /keys/KEY: an add to its count. */
 void count_begin (exchange_t *self);
+/*  PATCH /keys/KEY: several changes in one write. */
+void patch_begin (exchange_t *self);
+/*  /ttl/KEY: GET, PUT, DELETE. */
+void ttl_begin (exchange_t *self);
 /*  /keys: the keys with a prefix, page by page. */
 void listing_begin (exchange_t *self);
-/*  POST /keys: many gets, puts and deletes. */
+/*  POST /keys: many gets, puts, deletes and adds. */
 void bulk_begin (exchange_t *self);
 
 #endif

@@ -32,9 +32,14 @@ typedef struct {
 } row_t;
 
 #define ON_KEY (ON_GET | ON_PUT | ON_DELETE | ON_ADD)
-#define ON_QUORUM (ON_KEY | ON_BULK | ON_EXPIRY)
-#define ON_READ (ON_GET | ON_LIST | ON_INFO | ON_EXPIRY)
-#define ON_CALL (ON_CALL_GET | ON_CALL_PUT | ON_CALL_DELETE)
+#define ON_END (ON_EXPIRE | ON_PERSIST)
+#define ON_QUORUM (ON_KEY | ON_BULK | ON_PATCH)
+#define ON_READ (ON_GET | ON_LIST | ON_INFO | ON_TTL)
+#define ON_CALL (ON_CALL_GET | ON_CALL_PUT | ON_CALL_DELETE | ON_CALL_ADD)
+#define ON_CHANGE (ON_CHANGE_PUT | ON_CHANGE_DELETE | ON_CHANGE_ADD)
+#define ON_JSON (ON_CALL | ON_CHANGE)
+#define ON_JSON_PUT (ON_CALL_PUT | ON_CHANGE_PUT)
+#define ON_ANY_ADD (ON_ADD | ON_CALL_ADD | ON_CHANGE_ADD)
 #define ON_ALL (~0u)
 
 static const char s_no_dates[] = "keys have no dates; a PUT or DELETE takes If-Match";
@@ -43,26 +48,32 @@ static const char s_no_sums[] = "the gateway verifies no checksums";
 static const char s_no_override[] = "send the request with the method itself";
 
 static const row_t s_rows[] = {
-    {"op", BYTES, ON_CALL, .most = INT64_MAX},
+    {"op", BYTES, ON_JSON, .most = INT64_MAX},
     {"key", BYTES, ON_CALL | ON_NAMED, .least = 1, .most = LIMIT_KEY_BYTES},
-    {"value", BYTES, ON_CALL_PUT, .most = INT64_MAX},
+    {"value", BYTES, ON_JSON_PUT, .most = INT64_MAX},
     {"etag", BYTES, ON_CALL_PUT | ON_CALL_DELETE, .most = INT64_MAX},
-    {"field", BYTES, ON_KEY | ON_CALL, .least = 1, .most = LIMIT_FIELD_BYTES},
+    {"field", BYTES, ON_KEY | ON_TTL | ON_JSON, .least = 1, .most = LIMIT_FIELD_BYTES},
     {"fields", FLAG, ON_GET | ON_CALL_GET, .most = 1},
-    {"ttl", NUMBER, ON_PUT | ON_CALL_PUT, .least = 1, .most = LIMIT_TTL_S},
-    {"amount", NUMBER, ON_ADD, .least = -LIMIT_COUNT_MOST, .most = LIMIT_COUNT_MOST},
-    {"r", NUMBER, ON_QUORUM, .least = 1, .most = LIMIT_N},
-    {"w", NUMBER, ON_QUORUM, .least = 1, .most = LIMIT_N},
-    {"strict", FLAG, ON_QUORUM, .most = 1},
-    {"timeout", NUMBER, ON_KEY, .least = 1, .most = 60000},
+    {"times", FLAG, ON_GET | ON_CALL_GET, .most = 1},
+    {"newest", FLAG, ON_GET | ON_CALL_GET, .most = 1},
+    {"ttl", NUMBER, ON_PUT | ON_JSON_PUT | ON_ADD | ON_CALL_ADD | ON_PATCH | ON_EXPIRE, .least = 1,
+     .most = LIMIT_TTL_S},
+    {"keep_ttl", FLAG, ON_PUT | ON_CALL_PUT | ON_PATCH, .most = 1},
+    {"persist", FLAG, ON_PATCH, .most = 1},
+    {"amount", NUMBER, ON_ANY_ADD, .least = -LIMIT_COUNT_MOST, .most = LIMIT_COUNT_MOST},
+    {"r", NUMBER, ON_QUORUM | ON_TTL, .least = 1, .most = LIMIT_N},
+    {"w", NUMBER, ON_QUORUM | ON_END, .least = 1, .most = LIMIT_N},
+    {"strict", FLAG, ON_QUORUM | ON_TTL | ON_END, .most = 1},
+    {"timeout", NUMBER, ON_KEY | ON_TTL | ON_END, .least = 1, .most = 60000},
     {"prefix", BYTES, ON_LIST, .most = LIMIT_KEY_BYTES},
     {"after", BYTES, ON_LIST, .most = INT64_MAX},
     {"limit", NUMBER, ON_LIST, .least = 1, .most = LIMIT_HTTP_KEYS_COUNT},
 
-    {"If-Match", HEADER, ON_PUT | ON_DELETE, .advice = "it is for a PUT or DELETE of one key"},
-    {"If-None-Match", HEADER, ON_READ | ON_PUT, .advice = "it is for a GET or PUT of one key"},
+    {"If-Match", HEADER, ON_PUT | ON_DELETE | ON_PATCH,
+     .advice = "it is for a PUT, PATCH or DELETE of /keys/KEY"},
+    {"If-None-Match", HEADER, ON_READ | ON_PUT, .advice = "it is for a GET or PUT of /keys/KEY"},
     {"Idempotency-Key", HEADER, ON_READ | ON_PUT | ON_DELETE,
-     .advice = "the gateway cannot recognize a repeated POST, and would run it again"},
+     .advice = "the gateway cannot recognize its resend, and would run it again"},
     {"X-Idempotency-Key", HEADER, ON_READ, .advice = "a PUT or DELETE takes Idempotency-Key"},
     /* A read ignores these, as HTTP allows: its status 200 says that the answer is complete. */
     {"Range", HEADER, ON_READ, .advice = s_no_parts},
@@ -81,7 +92,7 @@ static const row_t s_rows[] = {
     {"X-Method-Override", HEADER, .advice = s_no_override},
 
     {"a value", BODY, ON_PUT, .most = LIMIT_VALUE_BYTES},
-    {"calls", BODY, ON_BULK, .most = LIMIT_HTTP_BULK_BYTES},
+    {"calls", BODY, ON_BULK | ON_PATCH, .most = LIMIT_HTTP_BULK_BYTES},
     {"a change", BODY, ON_MEMBERS, .most = 4096},
     {0},
 };
@@ -126,6 +137,22 @@ bytes_t input_bytes (const input_t *self, const char *name)
 const char *input_text (const input_t *self, const char *name)
 {
     return (const char *) input_bytes (self, name).data;
+}
+
+cw_call_options_t input_options (const input_t *self)
+{
+    cw_call_options_t with = {.size = sizeof with, .amount = (self->on & ON_ANY_ADD) != 0};
+    if (self->count == 0)
+        return with;
+    bytes_t field = input_bytes (self, "field");
+    with.field = (cw_bytes_t){field.data, field.size};
+    with.times = input_number (self, "times", 0);
+    with.newest = input_number (self, "newest", 0);
+    with.ttl = (uint32_t) input_number (self, "ttl", 0);
+    with.keep_ttl = input_number (self, "keep_ttl", 0);
+    with.persist = input_number (self, "persist", 0);
+    with.amount = input_number (self, "amount", with.amount);
+    return with;
 }
 
 size_t input_body_most (const input_t *self)
@@ -182,9 +209,9 @@ static const row_t *s_find (input_t *self, bytes_t name)
         bytes_view (name.data, name.size < INPUT_SHOWN_BYTES ? name.size : INPUT_SHOWN_BYTES),
         false);
     const char *taken = known.size ? (const char *) known.data : "none";
-    if (self->on & ON_CALL)
-        s_refuse (self, print_format ("this call does not take the member \"%s\"; it takes %s",
-                                      shown, taken));
+    if (self->on & ON_JSON)
+        s_refuse (self, print_format ("this %s does not take the member \"%s\"; it takes %s",
+                                      self->on & ON_CALL ? "call" : "change", shown, taken));
     else
         s_refuse (self,
                   print_format ("this request does not take the parameter \"%s\"; it takes %s",
@@ -214,7 +241,7 @@ static void s_check (input_t *self, const input_value_t *value, bool readable)
         return;
     if (row->kind == FLAG)
         s_refuse (self, print_format ("%s must be %s", row->name,
-                                      self->on & ON_CALL ? "true or false" : "0 or 1"));
+                                      self->on & ON_JSON ? "true or false" : "0 or 1"));
     else if (row->kind == NUMBER)
         s_refuse (self, print_format ("%s must be a whole number from %" PRId64 " to %" PRId64,
                                       row->name, row->least, row->most));
@@ -333,17 +360,24 @@ static void s_take_member (input_t *self, const row_t *row, const json_t *json)
     s_check (self, value, readable);
 }
 
-void input_take_call (input_t *self, json_t *call)
+/*  `refusal` is for an op that is not among the `kinds`. */
+static cw_op_t s_take_object (input_t *self, json_t *call, unsigned kinds, const char *refusal)
 {
     static const struct {
-        const char *op;
+        const char *name;
         unsigned on;
-    } ops[] = {{"get", ON_CALL_GET}, {"put", ON_CALL_PUT}, {"delete", ON_CALL_DELETE}};
+    } ops[] = {[CW_GET] = {"get", ON_CALL_GET},
+               [CW_PUT] = {"put", ON_JSON_PUT},
+               [CW_DELETE] = {"delete", ON_CALL_DELETE | ON_CHANGE_DELETE},
+               [CW_ADD] = {"add", ON_ANY_ADD}};
+    cw_op_t op = CW_GET;
     for (size_t i = 0; i < sizeof ops / sizeof *ops; i++)
-        if (bytes_equal (s_string (json_object_get (call, "op")), bytes_text (ops[i].op)))
-            self->on = ops[i].on;
+        if (bytes_equal (s_string (json_object_get (call, "op")), bytes_text (ops[i].name))) {
+            op = (cw_op_t) i;
+            self->on = ops[i].on & kinds;
+        }
     if (!self->on)
-        input_refuse (self, "a call must be an object whose op is get, put or delete");
+        input_refuse (self, refusal);
     for (void *at = json_object_iter (call); at && !self->wrong;
          at = json_object_iter_next (call, at)) {
         const json_t *json = json_object_iter_value (at);
@@ -352,4 +386,19 @@ void input_take_call (input_t *self, json_t *call)
         if (row)
             s_take_member (self, row, json);
     }
+    if (op == CW_PUT && !input_has (self, "value") && !input_has (self, "field"))
+        input_refuse (self, "the put has no value");
+    return op;
+}
+
+cw_op_t input_take_call (input_t *self, json_t *call)
+{
+    return s_take_object (self, call, ON_CALL,
+                          "a call must be an object whose op is get, put, delete or add");
+}
+
+cw_op_t input_take_change (input_t *self, json_t *change)
+{
+    return s_take_object (self, change, ON_CHANGE,
+                          "a change must be an object whose op is put, delete or add");
 }

@@ -13,6 +13,7 @@
 #include <jansson.h>
 #include <sys/types.h>
 
+#include "client/cartwheel.h"
 #include "messages/bytes.h"
 
 /*  The kinds of request, as bits. */
@@ -23,15 +24,23 @@ enum {
     ON_ADD = 1 << 3,
     ON_LIST = 1 << 4,
     ON_BULK = 1 << 5,
-    ON_INFO = 1 << 6, /* a read without parameters, such as /ping */
+    ON_PATCH = 1 << 6,
+    ON_TTL = 1 << 7,
+    ON_EXPIRE = 1 << 8,
+    ON_PERSIST = 1 << 9,
+    ON_INFO = 1 << 10, /* a read without parameters, such as /ping */
     /* A call in the body of ON_BULK. */
-    ON_CALL_GET = 1 << 7,
-    ON_CALL_PUT = 1 << 8,
-    ON_CALL_DELETE = 1 << 9,
+    ON_CALL_GET = 1 << 11,
+    ON_CALL_PUT = 1 << 12,
+    ON_CALL_DELETE = 1 << 13,
+    ON_CALL_ADD = 1 << 14,
+    /* A change in the body of ON_PATCH. */
+    ON_CHANGE_PUT = 1 << 15,
+    ON_CHANGE_DELETE = 1 << 16,
+    ON_CHANGE_ADD = 1 << 17,
     /* Of `cartwheel web`. */
-    ON_EXPIRY = 1 << 10,
-    ON_MEMBERS = 1 << 11,
-    ON_NAMED = 1 << 12 /* beside another bit: the key is a parameter */
+    ON_MEMBERS = 1 << 18,
+    ON_NAMED = 1 << 19 /* beside another bit: the key is a parameter */
 };
 
 /*  Set `on`, and leave the rest zero. */
@@ -47,7 +56,9 @@ typedef struct {
 void input_take_parameter (input_t *self, bytes_t name, bytes_t text);
 void input_take_header (input_t *self, const char *name, const char *text);
 /*  All members of a bulk call. It sets `on` by the member `op`. A null counts as absent. */
-void input_take_call (input_t *self, json_t *call);
+cw_op_t input_take_call (input_t *self, json_t *call);
+/*  The same for a change of a PATCH. */
+cw_op_t input_take_change (input_t *self, json_t *change);
 
 /*  Refuses the request, unless it is refused already. */
 void input_refuse (input_t *self, const char *sentence);
@@ -64,6 +75,9 @@ int64_t input_number (const input_t *self, const char *name, int64_t absent);
 bytes_t input_bytes (const input_t *self, const char *name);
 /*  The same as a string; NULL if the value is absent. */
 const char *input_text (const input_t *self, const char *name);
+
+/*  The values that are options of a call, except `fields`. They borrow from the input. */
+cw_call_options_t input_options (const input_t *self);
 
 /*  Percent-decodes in place. Returns the new size, or -1 for an invalid escape. */
 ssize_t input_unescape (uint8_t *text, size_t size);

@@ -25,16 +25,21 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
 {
     (void) argument;
     const order_t *order = s_order (job);
-    const cw_call_options_t more = {.ttl = order->call.op == CW_PUT ? order->ttl : 0,
-                                    .field = order->field};
+    cw_call_options_t more = order->with;
+    bool reads = order->call.op == CW_GET;
+    if (reads)
+        more = (cw_call_options_t){.field = order->fields ? (cw_bytes_t){0} : more.field,
+                                   .times = more.times || more.keep_ttl,
+                                   .newest = more.newest};
     data_request_init (prepared, &order->call);
-    if (order->call.op == CW_GET && order->whole) {
+    if (reads && order->whole) {
         GIVE (request, &prepared->call.request, whole, true);
         prepared->check = NULL; /* the reply has no values */
-    } else if (order->call.op == CW_GET && order->fields)
+        return;
+    }
+    if (reads && order->fields)
         GIVE (request, &prepared->call.request, fields, true);
-    else
-        data_request_add_options (prepared, &more);
+    data_request_add_options (prepared, &more);
 }
 
 multiplexer_t *multiplexer_new (const options_t *options)

@@ -1,4 +1,4 @@
-/*  multiplexer.h - the gets, puts and deletes of many HTTP requests, on client/dispatcher.h.
+/*  multiplexer.h - the calls of many HTTP requests, on client/dispatcher.h.
  *
  *  Puts of large values have a dispatcher and connections of their own, so that they delay no other
  *  request.
@@ -14,11 +14,10 @@ typedef struct multiplexer multiplexer_t;
 typedef struct order {
     task_t task; /* for a worker thread; must be the first member */
     /* Set by the caller: */
-    cw_call_t call;   /* a write needs a put_id; the time-out covers all tries */
-    uint32_t ttl;     /* put: seconds until the value expires; 0: never */
-    cw_bytes_t field; /* the field to access; empty: the key's own value */
-    bool fields;      /* get: the reply has all fields, whatever `field` is */
-    bool whole;       /* get: the reply has the key's state instead */
+    cw_call_t call;         /* a write needs a put_id; the time-out covers all tries */
+    cw_call_options_t with; /* a get before a put ignores the options of the put */
+    bool fields;            /* get: the reply has all fields, whatever `field` is */
+    bool whole;             /* get: the reply has the key's state instead */
     void (*done) (struct order *self);
     /* Set before `done` is called: */
     char why[512];  /* the error message; empty after CW_OK */

@@ -3,7 +3,7 @@
 
 #include "client/data.h"
 #include "core/hash.h"
-#include "core/object.h"
+#include "core/mark.h"
 #include "tag.h"
 
 /*  A key's state, and a client's context. */
@@ -11,6 +11,7 @@ typedef struct {
     uint64_t key_hash;
     context_t context;
     seen_times_t times;
+    cw_call_t get; /* of s_read_state */
     get_reply_t got;
     object_t state; /* borrows from `got` */
 } seen_t;
@@ -41,11 +42,125 @@ static void s_clear (seen_t *self)
     object_clear (&self->state);
     codec_clear (&get_reply_schema, &self->got);
     context_clear (&self->context);
+    cw_result_clear (&self->get.result);
 }
 
 static bool s_covers (const seen_t *self, const sibling_t *sibling)
 {
-    return context_covers_in (&self->context, sibling->field, sibling->dot);
+    return object_covers (&self->context, sibling);
+}
+
+/*  Reads the state of the write's key. Returns -1 on failure. */
+static int s_read_state (seen_t *self, cw_client_t *client, const cw_call_t *write)
+{
+    cw_call_t *get = &self->get;
+    *get = (cw_call_t){.op = CW_GET, .key = write->key, .options = write->options};
+    data_request_t prepared;
+    data_request_init (&prepared, get);
+    GIVE (request, &prepared.call.request, whole, true);
+    get->status = call_run (client, &prepared.call, NULL);
+    if (get->status == CW_OK || get->status == CW_NOT_FOUND)
+        data_deliver (&prepared, &get->result);
+    return s_take_state (self, get);
+}
+
+/* ---- contexts without shares ---- */
+
+/*  Stands for the shares. For a node it is malformed, and carries none. */
+static const char s_left_out[] = "?";
+
+static bytes_t s_seal_short (const seen_t *self, const context_t *context)
+{
+    seen_times_t times = self->times;
+    bytes_t sealed = context_seal (context, self->key_hash, times);
+    while (!tag_holds (sealed.size) && (times.shares.size > 1 || times.ends)) {
+        if (times.shares.size > 1)
+            times.shares = bytes_text (s_left_out);
+        else
+            times.ends = 0;
+        bytes_clear (&sealed);
+        sealed = context_seal (context, self->key_hash, times);
+    }
+    return sealed;
+}
+
+/*  The caller clears the result. */
+static bytes_t s_fit (cw_bytes_t key, cw_bytes_t context)
+{
+    seen_t self;
+    if (tag_holds (context.size) || s_open (&self, key, context))
+        return s_view (context);
+    bytes_t sealed = s_seal_short (&self, &self.context);
+    s_clear (&self);
+    return sealed;
+}
+
+char *seen_tag (cw_bytes_t key, cw_bytes_t context, uint64_t digest)
+{
+    bytes_t fitted = s_fit (key, context);
+    char *tag = tag_make ((cw_bytes_t){fitted.data, fitted.size}, digest);
+    bytes_clear (&fitted);
+    return tag;
+}
+
+uint64_t seen_hash (cw_bytes_t key, cw_bytes_t context)
+{
+    bytes_t fitted = s_fit (key, context);
+    uint64_t hash = tag_hash ((cw_bytes_t){fitted.data, fitted.size});
+    bytes_clear (&fitted);
+    return hash;
+}
+
+bool seen_lacks_shares (const cw_call_t *write)
+{
+    seen_t self;
+    bool lacks = !s_open (&self, write->key, write->options.context) &&
+                 bytes_equal (self.times.shares, bytes_text (s_left_out));
+    context_clear (&self.context);
+    return lacks;
+}
+
+/*  Whether the sibling is a later sum of a share that the client may have read. */
+static bool s_has_grown (const seen_t *self, const sibling_t *sibling)
+{
+    if (!(sibling->flags & SIBLING_SHARE) || s_covers (self, sibling))
+        return false;
+    dot_t origin = share_origin (sibling);
+    return !origin.counter || context_covers_in (&self->context, sibling->field, origin);
+}
+
+static bool s_removes (const cw_change_t *change, bytes_t field)
+{
+    return (change->op == CW_DELETE && !change->field.size) ||
+           (change->op != CW_ADD && bytes_equal (s_view (change->field), field));
+}
+
+bool seen_restore_shares (cw_client_t *client, cw_call_t *write, const cw_call_options_t *with,
+                          bytes_t *owned)
+{
+    seen_t self;
+    const cw_change_t only = {.op = write->op, .field = with->field};
+    const cw_change_t *changes = with->changes ? with->changes : &only;
+    size_t count = with->changes ? with->changes_count : 1;
+    bool known =
+        !s_open (&self, write->key, write->options.context) && !s_read_state (&self, client, write);
+    bool grown = false;
+    for (size_t i = 0; known && i < self.state.siblings.count; i++) {
+        const sibling_t *sibling = &self.state.siblings.items[i];
+        if (!s_has_grown (&self, sibling))
+            continue;
+        for (size_t k = 0; k < count && !grown; k++)
+            grown = s_removes (&changes[k], sibling->field);
+    }
+    if (known) {
+        self.times.shares = mark_carry (&self.state, NULL); /* a node marks only covered ones */
+        bytes_clear (owned);
+        *owned = context_seal (&self.context, self.key_hash, self.times);
+        write->options.context = (cw_bytes_t){owned->data, owned->size};
+        bytes_clear (&self.times.shares);
+    }
+    s_clear (&self);
+    return !grown;
 }
 
 /* ---- shorter contexts ---- */
@@ -55,7 +170,7 @@ static bytes_t s_seal (const seen_t *self, const context_t *context, const conte
 {
     context_t both;
     context_join (context, more ? more : &(context_t){.vv = {0}}, &both);
-    bytes_t sealed = context_seal (&both, self->key_hash, self->times);
+    bytes_t sealed = s_seal_short (self, &both);
     context_clear (&both);
     if (!tag_holds (sealed.size))
         bytes_clear (&sealed);
@@ -98,21 +213,13 @@ bytes_t seen_shorten (cw_client_t *client, const cw_call_t *write, cw_bytes_t fi
 {
     seen_t self;
     bytes_t sealed = {0};
-    cw_call_t get = {.op = CW_GET, .key = write->key, .options = write->options};
     if (!s_open (&self, write->key, write->result.context)) {
-        data_request_t prepared;
-        data_request_init (&prepared, &get);
-        GIVE (request, &prepared.call.request, whole, true);
-        get.status = call_run (client, &prepared.call, NULL);
-        if (get.status == CW_OK || get.status == CW_NOT_FOUND)
-            data_deliver (&prepared, &get.result);
-        if (!s_take_state (&self, &get))
+        if (!s_read_state (&self, client, write))
             sealed = s_condense (&self);
         if (!sealed.size)
             sealed = s_narrow (&self, s_view (field));
     }
     s_clear (&self);
-    cw_result_clear (&get.result);
     return sealed.size ? sealed
                        : bytes_copy (write->result.context.data, write->result.context.size);
 }

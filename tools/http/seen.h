@@ -1,13 +1,26 @@
 /*  seen.h - compares the versions that a client has seen with the state of its key.
  *
  *  Elsewhere the gateway treats a context as opaque bytes. Here it opens one, to keep an ETag short
- *  and to recognize a resent write. Both need a get with `whole`.
+ *  and to recognize a resent write. 
  */
 #ifndef CARTWHEEL_SEEN_H
 #define CARTWHEEL_SEEN_H
 
 #include "client/cartwheel.h"
 #include "messages/bytes.h"
+
+/*  Like tag_make and tag_hash. If the context is too long for a tag, the shares of counts are left
+ *  out (core/mark.h), and then the end that `times` has added. */
+char *seen_tag (cw_bytes_t key, cw_bytes_t context, uint64_t digest);
+uint64_t seen_hash (cw_bytes_t key, cw_bytes_t context);
+
+/*  Whether seen_tag has left shares out of the write's context. */
+bool seen_lacks_shares (const cw_call_t *write);
+/*  Reads the key, and gives the write a context with those shares, which replaces `*owned`. Returns
+ *  false if a count that the write removes has grown since: the sum that was read is then lost. If
+ *  the read fails, the context stays. It blocks. */
+bool seen_restore_shares (cw_client_t *client, cw_call_t *write, const cw_call_options_t *with,
+                          bytes_t *owned);
 
 /*  Reads the key, and returns a context to use in place of the one in a write's result. The caller
  *  owns it. It blocks, so call it in a worker thread.

@@ -54,6 +54,18 @@ static json_t *s_json_values (const value_list_t *list)
     return values;
 }
 
+static json_t *s_json_times (const value_times_list_t *list)
+{
+    json_t *times = json_array ();
+    for (size_t i = 0; i < list->count; i++) {
+        const value_times_t *one = &list->items[i];
+        json_t *ends = one->ends ? json_integer ((json_int_t) one->ends) : NULL;
+        json_array_append_new (
+            times, json_pack ("{s:I,s:o*}", "written", (json_int_t) one->written, "ends", ends));
+    }
+    return times;
+}
+
 static json_t *s_json_fields (const field_values_list_t *list)
 {
     json_t *fields = json_array ();
@@ -61,6 +73,8 @@ static json_t *s_json_fields (const field_values_list_t *list)
         const field_values_t *field = &list->items[i];
         json_t *json = json_pack ("{s:o, s:o}", "name", print_json_bytes (field->name), "values",
                                   s_json_values (&field->values));
+        if (HAS (field_values, field, times))
+            json_object_set_new (json, "times", s_json_times (&field->times));
         if (HAS (field_values, field, count))
             json_object_set_new (json, "count", json_integer (field->count));
         json_array_append_new (fields, json);
@@ -74,6 +88,10 @@ json_t *siblings_json (const cw_result_t *result)
     codec_decode (&get_reply_schema, bytes_view (result->reply.data, result->reply.size), &got,
                   NULL);
     json_t *json = json_pack ("{s:o}", "values", s_json_values (&got.values));
+    if (HAS (get_reply, &got, times))
+        json_object_set_new (json, "times", s_json_times (&got.times));
+    if (HAS (get_reply, &got, ends)) /* not `ttl_ms`, which would change under one ETag */
+        json_object_set_new (json, "ends", json_integer ((json_int_t) got.ends));
     if (HAS (get_reply, &got, fields))
         json_object_set_new (json, "fields", s_json_fields (&got.fields));
     if (HAS (get_reply, &got, count))

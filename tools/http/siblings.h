@@ -13,7 +13,7 @@ siblings_form_t siblings_form (const char *accept);
 /*  Responds with the values that the request has read. */
 void siblings_answer (exchange_t *self, unsigned code, siblings_form_t form);
 
-/*  The result of a get as an object: `values`, and `fields` and `count` where it has them. */
+/*  The result of a get as an object: `values`, and any `times`, `ends`, `fields` and `count`. */
 json_t *siblings_json (const cw_result_t *result);
 
 #endif

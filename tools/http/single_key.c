@@ -30,7 +30,7 @@ static bool s_has_it (const exchange_t *self, const char *tag)
 /*  Responds with `text` and its tag. The tag's digest covers the first `digested` bytes. */
 static void s_show_text (exchange_t *self, const char *type, size_t digested, siblings_form_t form)
 {
-    char *tag = tag_make (self->order.call.result.context,
+    char *tag = seen_tag (self->order.call.key, self->order.call.result.context,
                           tag_digest (&(cw_bytes_t){self->text, digested}, 1, form));
     exchange_answer (self, s_has_it (self, tag) ? MHD_HTTP_NOT_MODIFIED : MHD_HTTP_OK, type,
                      self->text, strlen (self->text));
@@ -50,7 +50,8 @@ static void s_show (exchange_t *self)
     bool single = result->count == 1;
     siblings_form_t form =
         single ? SIBLINGS_NONE : siblings_form (exchange_header (self, MHD_HTTP_HEADER_ACCEPT));
-    char *tag = tag_make (result->context, tag_digest (result->values, result->count, form));
+    char *tag = seen_tag (self->order.call.key, result->context,
+                          tag_digest (result->values, result->count, form));
     unsigned code = s_has_it (self, tag) ? MHD_HTTP_NOT_MODIFIED
                     : single             ? MHD_HTTP_OK
                                          : MHD_HTTP_MULTIPLE_CHOICES;
@@ -65,18 +66,20 @@ static void s_show (exchange_t *self)
     free (tag);
 }
 
-/*  Responds with the whole key as one document, whose tag covers all of it. */
+/*  Responds with all that was read as one document, whose tag covers all of it. */
 static void s_show_fields (exchange_t *self)
 {
     exchange_write_json (self, siblings_json (&self->order.call.result));
-    /* Without its newline, as in bulk.c. */
+    /* Without its newline, as in tagged_call.c. */
     s_show_text (self, "application/json", strlen (self->text) - 1, SIBLINGS_FIELDS);
 }
 
 static void s_got (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;
-    if (order->call.status == CW_OK && order->fields)
+    if (order->call.result.stale)
+        exchange_fail (self, CW_UNAVAILABLE, EXCHANGE_STALE);
+    else if (order->call.status == CW_OK && (order->fields || order->with.times))
         s_show_fields (self);
     else if (order->call.status == CW_OK)
         s_show (self);
@@ -89,8 +92,9 @@ static void s_got (order_t *order)
 static void s_confirm (exchange_t *self, cw_bytes_t context)
 {
     exchange_answer (self, self->absent ? MHD_HTTP_CREATED : MHD_HTTP_NO_CONTENT, NULL, "", 0);
-    char *tag = tag_make (
-        context, tag_digest (&self->order.call.value, self->removes ? 0 : 1, SIBLINGS_NONE));
+    char *tag =
+        seen_tag (self->order.call.key, context,
+                  tag_digest (&self->order.call.value, self->removes ? 0 : 1, SIBLINGS_NONE));
     exchange_add_header (self, MHD_HTTP_HEADER_ETAG, tag);
     free (tag);
 }
@@ -99,7 +103,7 @@ static void s_confirm (exchange_t *self, cw_bytes_t context)
 static void s_shorten (task_t *task, cw_client_t *client)
 {
     exchange_t *self = (exchange_t *) task;
-    self->shortened = seen_shorten (client, &self->order.call, self->order.field);
+    self->shortened = seen_shorten (client, &self->order.call, self->order.with.field);
 }
 
 static void s_shortened (task_t *task)
@@ -108,11 +112,34 @@ static void s_shortened (task_t *task)
     s_confirm (self, (cw_bytes_t){self->shortened.data, self->shortened.size});
 }
 
+static void s_start_read (exchange_t *self, unsigned r);
+
+/*  Runs in a worker thread. */
+static void s_pause (task_t *task, cw_client_t *client)
+{
+    (void) client;
+    exchange_t *self = (exchange_t *) task;
+    const cw_call_t *call = &self->order.call;
+    self->proceeds = hot_key_retry (&self->hot, call->status, call->options.context);
+}
+
+static void s_paused (task_t *task)
+{
+    exchange_t *self = (exchange_t *) task;
+    if (self->proceeds)
+        s_start_read (self, self->r);
+    else
+        exchange_fail (self, self->order.call.status, self->order.why);
+}
+
 static void s_written (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;
     const cw_call_t *call = &order->call;
-    if (call->status != CW_OK)
+    if (call->status == CW_TOO_MANY_SIBLINGS && self->write != WRITE_BLIND && !self->named) {
+        order->task = (task_t){.run = s_pause, .done = s_paused};
+        workers_submit (self->gateway->workers, &order->task);
+    } else if (call->status != CW_OK)
         exchange_fail (self, call->status, order->why);
     else if (tag_holds (call->result.context.size))
         s_confirm (self, call->result.context);
@@ -148,7 +175,8 @@ static bool s_meets_condition (exchange_t *self)
         s_refuse_condition (self, "the key already has a value");
     else if (self->write == WRITE_EXISTING && !there)
         s_refuse_condition (self, "the key has no value, and If-Match: * requires one");
-    else if (self->write == WRITE_SAME && tag_hash (call->result.context) != self->tag.hash)
+    else if (self->write == WRITE_SAME &&
+             seen_hash (call->key, call->result.context) != self->tag.hash)
         s_refuse_condition (self, TAG_CHANGED);
     else if (self->removes && !there)
         exchange_fail (self, CW_NOT_FOUND, "");
@@ -163,7 +191,7 @@ static void s_judged (order_t *order)
 {
     exchange_t *self = (exchange_t *) order;
     cw_status_t status = order->call.status;
-    seen_verdict_t verdict = seen_judge (&order->call, order->field);
+    seen_verdict_t verdict = seen_judge (&order->call, order->with.field);
     if (self->write == WRITE_BLIND && verdict == SEEN_OVERTAKEN)
         s_refuse_condition (self, TAG_CHANGED);
     else if (self->write == WRITE_BLIND || verdict == SEEN_STORED)
@@ -197,7 +225,8 @@ static void s_name_write (exchange_t *self)
     const bytes_t parts[] = {input_bytes (&self->input, "Idempotency-Key"),
                              input_bytes (&self->input, "field"), self->tag.context,
                              buffer_view (&self->body)};
-    XXH128_hash_t hash = {.low64 = (uint64_t) self->order.ttl << 1 | self->removes};
+    uint64_t ttl = self->order.with.keep_ttl ? UINT32_MAX : self->order.with.ttl;
+    XXH128_hash_t hash = {.low64 = ttl << 1 | self->removes};
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++)
         hash = XXH3_128bits_withSeed (parts[i].data, parts[i].size, hash.low64);
     bytes_write_number (self->put_id, hash.high64, 8);
@@ -205,8 +234,6 @@ static void s_name_write (exchange_t *self)
 }
 
 /* ---- the read before a write ---- */
-
-static void s_start_read (exchange_t *self, unsigned r);
 
 /*  Whether the read before a write is repeated in the other form: with or without all fields. */
 static bool s_reads_again (exchange_t *self)
@@ -216,7 +243,7 @@ static bool s_reads_again (exchange_t *self)
     bool older = self->order.fields && call->status == CW_BAD_REQUEST; /* 0.3.0 knows no fields */
     /* The tag may come from a response with all fields. */
     bool other = self->write == WRITE_SAME && !self->order.fields && found &&
-                 tag_hash (call->result.context) != self->tag.hash;
+                 seen_hash (call->key, call->result.context) != self->tag.hash;
     if ((!older && !other) || self->rereads == 2)
         return false;
     self->rereads++;
@@ -267,6 +294,33 @@ static void s_start_read (exchange_t *self, unsigned r)
     multiplexer_start (self->gateway->multiplexer, &self->order);
 }
 
+/* ---- writes with the context of their tag ---- */
+
+static void s_start_blind (exchange_t *self)
+{
+    if (self->named && !self->order.with.field.size) /* last-write-wins does not apply to fields */
+        s_start_judging (self);
+    else
+        s_start_write (self);
+}
+
+/*  Runs in a worker thread. */
+static void s_restore (task_t *task, cw_client_t *client)
+{
+    exchange_t *self = (exchange_t *) task;
+    self->proceeds =
+        seen_restore_shares (client, &self->order.call, &self->order.with, &self->tag.context);
+}
+
+static void s_restored (task_t *task)
+{
+    exchange_t *self = (exchange_t *) task;
+    if (self->proceeds)
+        s_start_blind (self);
+    else
+        s_refuse_condition (self, TAG_CHANGED);
+}
+
 /* ---- parsing the request ---- */
 
 /*  Reads the headers of a write. Returns -1 after responding with an error. */
@@ -301,7 +355,7 @@ static int s_take_condition (exchange_t *self)
 static void s_begin_get (exchange_t *self)
 {
     self->order.fields = input_number (&self->input, "fields", 0);
-    if (self->order.fields && self->order.field.size)
+    if (self->order.fields && self->order.with.field.size)
         input_refuse (&self->input, "field and fields cannot be used together");
     if (exchange_is_refused (self))
         return;
@@ -320,17 +374,21 @@ void object_begin (exchange_t *self)
     }
     if (s_take_condition (self))
         return;
-    self->order.ttl = (uint32_t) input_number (&self->input, "ttl", 0);
+    self->hot.deadline_ms = clock_now_ms () + (uint64_t) options->timeout_ms;
     s_name_write (self);
     if (self->write != WRITE_BLIND) {
         /* A delete without a field removes all fields too. */
-        self->order.fields = self->removes && !self->order.field.size && self->write != WRITE_SAME;
+        self->order.fields =
+            self->removes && !self->order.with.field.size && self->write != WRITE_SAME;
         s_start_read (self, options->r);
         return;
     }
     options->context = (cw_bytes_t){self->tag.context.data, self->tag.context.size};
-    if (self->named && !self->order.field.size) /* last-write-wins does not apply to fields */
-        s_start_judging (self);
-    else
-        s_start_write (self);
+    if (!seen_lacks_shares (&self->order.call)) {
+        s_start_blind (self);
+        return;
+    }
+    self->order.call.op = self->removes ? CW_DELETE : CW_PUT;
+    self->order.task = (task_t){.run = s_restore, .done = s_restored};
+    workers_submit (self->gateway->workers, &self->order.task);
 }

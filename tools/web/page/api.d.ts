@@ -84,6 +84,7 @@ interface Replica {
     bytes: number | null;
     tombstone: boolean | null;
     fields?: number;
+    key_ends?: number;
 }
 
 interface Inspection {
@@ -115,14 +116,10 @@ interface JsonField {
     name?: JsonBytes;
     values: JsonBytes[];
     count?: bigint;
+    times?: {written: number, ends?: number}[];
 }
 
 interface JsonKey extends JsonField {
     fields?: JsonField[];
-}
-
-interface Expiry {
-    field: JsonBytes;
-    value: JsonBytes;
-    ttl: number | null;
+    ends?: number;
 }

@@ -1,22 +1,25 @@
-/*  editor.js - the dialog that writes a value, merges siblings, or adds to a count.
+/*  editor.js - the dialogs that write a value, merge siblings, add to a count, or expire a key.
  *
  *  A write replaces only the values that the page has shown. A newer one stays as a sibling.
  */
 import {fromHex, fromText, toHex, toText} from './bytes.js';
 import {$, button, enable, find, input, onSubmit, say} from './dom.js';
-import {add, write} from './store.js';
+import {add, expire, write} from './store.js';
 import {asJson, showValues} from './value.js';
 
 /** @import {Entry, Field, Value} from './store.js' */
 
 /** @type {Record<string, number>} */
 const UNITS = {'': 1, s: 1, m: 60, h: 3600, d: 86400};
+const KEEP_LEAST_MS = 5000; // a value that has expired before the write has no end to keep
 
 const dialog = find('editor', HTMLDialogElement);
+const expiry = find('expiry', HTMLDialogElement);
 const area = find('edit-value', HTMLTextAreaElement);
 const forms = find('edit-form', HTMLSelectElement);
 let form = 'text'; // of the text in the area
 let tag = '';
+let present = {ends: Infinity, text: ''}; // of the replaced values, and the time to live shown
 /** @type {(key: string) => void} */
 let saved = () => {};
 
@@ -40,9 +43,10 @@ function load (bytes)
     setForm(text === null ? 'hex' : asJson(bytes) ? 'json' : 'text');
 }
 
-function ttl ()
+/** The seconds in an input; 0 if it is empty. @param {string} id */
+function ttl (id)
 {
-    const text = input('edit-ttl').value.trim();
+    const text = input(id).value.trim();
     const found = /^([1-9]\d*) ?([smhd]?)$/.exec(text);
     if (text && !found)
         throw new Error('A time to live looks like 90s, 30m, 12h or 7d.');
@@ -79,8 +83,10 @@ export function edit (entry, field, then)
     if (counts && !values.length)
         setForm('count');
     // The new value lives as long as the longest of those that it replaces.
-    const left = Math.ceil((Math.max(...values.map(value => value.ends)) - Date.now()) / 1000);
-    input('edit-ttl').value = Number.isFinite(left) ? `${Math.max(left, 1)}s` : '';
+    const ends = Math.max(...values.map(value => value.ends));
+    const left = Math.ceil((ends - Date.now()) / 1000);
+    present = {ends, text: Number.isFinite(left) ? `${Math.max(left, 1)}s` : ''};
+    input('edit-ttl').value = present.text;
     input('edit-amount').value = '1';
     say('edit-note', '');
     dialog.showModal();
@@ -105,12 +111,32 @@ $('edit-cancel').addEventListener('click', () => dialog.close());
 
 onSubmit('edit', 'edit-note', async () => {
     const key = input('edit-key').value, field = input('edit-field').value;
+    const keep = present.text !== '' && input('edit-ttl').value === present.text &&
+        present.ends > Date.now() + KEEP_LEAST_MS;
     if (form === 'json')
         JSON.parse(area.value); // its error says where the mistake is
     if (form === 'count')
         await add(key, field, input('edit-amount').value);
     else
-        await write(key, field, tag, typed(), ttl());
+        await write(key, field, tag, typed(), {ttl: ttl('edit-ttl'), keep});
     dialog.close();
+    saved(key);
+});
+
+/** @param {string} key @param {(key: string) => unknown} then is called after the change */
+export function editEnd (key, then)
+{
+    input('expire-key').value = key;
+    saved = then;
+    say('expire-note', '');
+    expiry.showModal();
+}
+
+$('expire-cancel').addEventListener('click', () => expiry.close());
+
+onSubmit('expire', 'expire-note', async () => {
+    const key = input('expire-key').value;
+    await expire(key, ttl('expire-ttl'));
+    expiry.close();
     saved(key);
 });

@@ -1,9 +1,9 @@
 /*  entry.js - the key that is open: its own value, its fields and their counts.
  *  The page's address names it, as #keys/KEY, so that a link to it can be shared. */
 import {$, button, make, say} from './dom.js';
-import {edit} from './editor.js';
-import {count} from './format.js';
-import {read, remove} from './store.js';
+import {edit, editEnd} from './editor.js';
+import {count, date, until} from './format.js';
+import {persist, read, remove} from './store.js';
 import {showValues} from './value.js';
 
 /** @import {Entry, Field} from './store.js' */
@@ -85,17 +85,33 @@ function showField (entry, field)
 }
 
 /** @param {Entry} entry */
+function endButtons ({key, ends})
+{
+    const keep = () => persist(key).then(() => changed(key), error => say('entry-note', error));
+    return [button('Expire', () => editEnd(key, changed), {class: 'operator'}),
+        ends < Infinity ? button('Persist', keep, {class: 'operator'}) : ''];
+}
+
+/** @param {Entry} entry */
+function endNote ({ends, timed})
+{
+    if (!timed)
+        return 'This node is too old to tell when values expire. An edit removes their end. ';
+    return ends < Infinity ? `The key expires in ${until(ends)}, on ${date(ends)}. ` : '';
+}
+
+/** @param {Entry} entry */
 function show (entry)
 {
     const fields = entry.fields.filter(field => field.name).length;
     const found = entry.fields.length > 0;
     const conflict = entry.fields.some(field => field.values.length > 1);
     say('entry-note', !found ? 'This key has no value.'
-        : (fields ? `${count(fields, 'field')}. ` : '') +
+        : (fields ? `${count(fields, 'field')}. ` : '') + endNote(entry) +
             (conflict ? 'Concurrent writes left siblings. Their differences are marked.' : ''));
     $('entry-actions').append(button(found ? 'New field' : 'Create',
         () => edit(entry, null, changed), {class: 'operator'}),
-    found ? deleteButton(entry, '') : '');
+    ...entry.timed ? endButtons(entry) : [], found ? deleteButton(entry, '') : '');
     $('entry-fields').replaceChildren(...entry.fields.map(field => showField(entry, field)));
 }
 

@@ -44,3 +44,10 @@ export function span (seconds)
 
 /** @param {number} ms */
 export const clock = ms => new Date(ms).toLocaleTimeString('en-GB');
+
+/** @param {number} ms */
+export const date = ms =>
+    new Date(ms).toLocaleString('en-GB', {dateStyle: 'medium', timeStyle: 'medium'});
+
+/** The time until then. @param {number} ms */
+export const until = ms => span(Math.max(0, Math.round((ms - Date.now()) / 1000)));

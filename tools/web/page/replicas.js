@@ -1,7 +1,7 @@
 /*  replicas.js - which nodes hold a key, and whether they agree. It shows no value. */
 import {encode} from './bytes.js';
 import {$, input, make, onSubmit, say, tag} from './dom.js';
-import {count, size} from './format.js';
+import {count, date, size} from './format.js';
 import {ask} from './request.js';
 import {point} from './ring.js';
 
@@ -21,14 +21,15 @@ function verdict ({partition, replicas})
 }
 
 /** @param {Replica} replica */
-function holds ({digest, tombstone, values, fields, bytes})
+function holds ({digest, tombstone, values, fields, bytes, key_ends: ends})
 {
     if (digest === null)
         return 'no answer';
     if (tombstone)
         return 'a tombstone: the key was deleted';
     const parts = fields ? `${count(fields, 'field')}, ` : '';
-    return values ? `${parts}${count(values, 'value')}, ${size(bytes)}` : 'nothing';
+    const end = ends ? `, until ${date(ends)}` : '';
+    return values ? `${parts}${count(values, 'value')}, ${size(bytes)}${end}` : 'nothing';
 }
 
 onSubmit('key-form', 'key-note', async () => {

@@ -3,9 +3,11 @@ import {encode, fromJson, toName} from './bytes.js';
 import {refused, send} from './request.js';
 
 /**
- * @typedef {{bytes: Bytes, ends: number}} Value `ends` in ms since 1970, or Infinity
+ * Times are ms since 1970. `ends` is by the browser's clock, or Infinity. Nodes before 0.5.0 tell
+ * no times: a key is then not `timed`.
+ * @typedef {{bytes: Bytes, written?: number, ends: number}} Value
  * @typedef {{name: string, values: Value[], count: bigint | null}} Field no name: the key's own
- * @typedef {{key: string, tag: string, fields: Field[]}} Entry a key as it was read
+ * @typedef {{key: string, tag: string, fields: Field[], ends: number, timed?: boolean}} Entry
  */
 
 /** @param {string} key @param {string} field */
@@ -19,49 +21,65 @@ const path = (key, field = '') =>
 const revive = (name, value, context) =>
     name === 'count' ? BigInt(context?.source ?? Number(value)) : value;
 
-/** @param {JsonKey} json @param {Expiry[]} expiries @returns {Field[]} */
-function fieldsOf (json, expiries)
+/** @param {JsonKey} json @param {number} ahead ms of the browser's clock @returns {Field[]} */
+function fieldsOf (json, ahead)
 {
-    /** Equal siblings are shown once, and live as long as the last. @type {Map<string, number>} */
-    const ends = new Map();
-    for (const {field, value, ttl} of expiries) {
-        const id = JSON.stringify([field, value]);
-        ends.set(id, Math.max(ends.get(id) ?? 0, Date.now() + 1000 * (ttl ?? Infinity)));
-    }
-    return [json, ...json.fields ?? []].map(({name = '', values, count = null}) => ({
+    return [json, ...json.fields ?? []].map(({name = '', values, times, count = null}) => ({
         name: toName(fromJson(name)),
-        values: values.map(value =>
-            ({bytes: fromJson(value), ends: ends.get(JSON.stringify([name, value])) ?? Infinity})),
+        values: values.map((value, index) => ({
+            bytes: fromJson(value),
+            written: times?.[index].written ?? 0,
+            ends: (times?.[index].ends ?? Infinity) + ahead,
+        })),
         count,
     })).filter(field => field.values.length || field.count !== null);
 }
 
-/** @param {string} key @param {boolean} typed with fields and expiry @returns {Promise<Entry>} */
-async function get (key, typed)
+/** @param {string} key @param {string} query @returns {Promise<Entry>} */
+async function get (key, query)
 {
-    // The expiry comes first: a value that ends between the requests must not seem to stay.
-    const expiries = typed ? await (await send(`/api/expiry?key=${encode(key)}`)).json() : [];
-    const reply = await send(path(key) + (typed ? '&fields=1' : ''));
+    const reply = await send(path(key) + query);
     const tag = reply.headers.get('ETag') ?? '';
-    if (typed || reply.status === 300)
-        return {key, tag, fields: fieldsOf(JSON.parse(await reply.text(), revive), expiries)};
-    const values = [{bytes: new Uint8Array(await reply.arrayBuffer()), ends: Infinity}];
-    return {key, tag, fields: [{name: '', values, count: null}]};
+    if (!query && reply.status !== 300) {
+        const values = [{bytes: new Uint8Array(await reply.arrayBuffer()), ends: Infinity}];
+        return {key, tag, fields: [{name: '', values, count: null}], ends: Infinity};
+    }
+    const ahead = Date.now() - Date.parse(reply.headers.get('Date') ?? '') || 0;
+    /** @type {JsonKey} */
+    const json = JSON.parse(await reply.text(), revive);
+    const ends = (json.ends ?? Infinity) + ahead;
+    return {key, tag, fields: fieldsOf(json, ahead), ends, timed: 'times' in json};
 }
 
-/** Nodes of 0.3.0 refuse the first form. @param {string} key @returns {Promise<Entry>} */
-export const read = key => get(key, true)
-    .catch(error => refused(error, 400) ? get(key, false) : Promise.reject(error))
-    .catch(error => refused(error, 404) ? {key, tag: '', fields: []} : Promise.reject(error));
+/** Nodes of 0.4.0 refuse `times`, and those of 0.3.0 `fields`. @param {string} key */
+export const read = key => get(key, '&fields=1&times=1')
+    .catch(error => refused(error, 400) ? get(key, '&fields=1') : Promise.reject(error))
+    .catch(error => refused(error, 400) ? get(key, '') : Promise.reject(error))
+    .catch(error => refused(error, 404) ? {key, tag: '', fields: [], ends: Infinity}
+        : Promise.reject(error));
 
 /**
  * Replaces the values that the tag stands for. Without a tag it writes only where nothing is.
  * @param {string} key @param {string} field @param {string} tag @param {Bytes} body
- * @param {number} ttl seconds; 0: the value stays
+ * @param {{ttl: number, keep: boolean}} life seconds, or 0 for ever. With `keep` the present end
+ *     stays instead, if all members can do that.
  */
-export const write = (key, field, tag, body, ttl) =>
-    send(path(key, field) + (ttl ? `&ttl=${ttl}` : ''),
+export function write (key, field, tag, body, {ttl, keep})
+{
+    /** @param {string} query */
+    const put = query => send(path(key, field) + query,
         {method: 'PUT', body, headers: tag ? {'If-Match': tag} : {'If-None-Match': '*'}});
+    const plain = () => put(ttl ? `&ttl=${ttl}` : '');
+    return !keep ? plain() : put('&keep_ttl=1').catch(error =>
+        refused(error, 400) || error.message.includes('need support on all members')
+            ? plain() : Promise.reject(error));
+}
+
+/** @param {string} key @param {number} ttl seconds */
+export const expire = (key, ttl) => send(`/api/ttl?key=${encode(key)}&ttl=${ttl}`, {method: 'PUT'});
+
+/** @param {string} key */
+export const persist = key => send(`/api/ttl?key=${encode(key)}`, {method: 'DELETE'});
 
 /** @param {Entry} entry @param {string} field none: the whole key */
 export const remove = ({key, tag}, field) =>

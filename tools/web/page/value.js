@@ -1,7 +1,7 @@
 /*  value.js - one value as JSON, text or bytes. Lines that a sibling lacks are marked. */
 import {toHex, toText} from './bytes.js';
 import {button, make} from './dom.js';
-import {size, span} from './format.js';
+import {date, size, until} from './format.js';
 
 /** @import {Value} from './store.js' */
 
@@ -77,12 +77,14 @@ function fill (panes, texts)
 }
 
 /** @param {Value} value @param {string} title */
-function caption ({bytes, ends}, title)
+function caption ({bytes, written, ends}, title)
 {
     const element = make('figcaption', {}, title + size(bytes.length));
+    if (written)
+        element.append(make('time', {}, `written ${date(written)}`));
     if (ends < Infinity)
-        element.append(make('span', {class: 'badge busy', title: new Date(ends).toLocaleString()},
-            `expires in ${span(Math.max(0, Math.round((ends - Date.now()) / 1000)))}`));
+        element.append(make('span', {class: 'badge busy', title: date(ends)},
+            `expires in ${until(ends)}`));
     element.append(button('Download', () => download(bytes), {class: 'link'}));
     return element;
 }

@@ -1,0 +1,108 @@
+/*  patch.c - PATCH /keys/KEY: several puts, deletes and adds of one key, in one write. */
+#include <stdlib.h>
+
+#include "tagged_call.h"
+#include "gateway.h"
+#include "messages/memory.h"
+
+typedef struct patch {
+    tagged_call_t item;
+    cw_change_t *changes;
+    input_t *inputs; /* own the bytes of the changes */
+    size_t count;
+    char *tag; /* of the response */
+} patch_t;
+
+/*  Parses the body. If it returns false, the order has the error. */
+static bool s_read_changes (exchange_t *self)
+{
+    patch_t *patch = self->patch;
+    json_t *array = exchange_take_array (self, LIMIT_CHANGES_COUNT, "changes");
+    if (!array)
+        return false;
+    patch->count = json_array_size (array);
+    patch->changes = memory_new (patch->count, sizeof *patch->changes);
+    patch->inputs = memory_new (patch->count, sizeof *patch->inputs);
+    for (size_t i = 0; i < patch->count && self->order.call.status == CW_OK; i++) {
+        input_t *input = &patch->inputs[i];
+        cw_op_t op = input_take_change (input, json_array_get (array, i));
+        cw_call_options_t with = input_options (input);
+        bytes_t value = input_bytes (input, "value");
+        patch->changes[i] = (cw_change_t){.op = op,
+                                          .ttl = with.ttl,
+                                          .field = with.field,
+                                          .value = {value.data, value.size},
+                                          .amount = with.amount};
+        if (input->wrong) {
+            self->order.call.status = CW_BAD_REQUEST;
+            snprintf (self->order.why, sizeof self->order.why, "changes[%zu]: %s", i, input->wrong);
+        }
+    }
+    json_decref (array);
+    self->order.with.changes = patch->changes;
+    self->order.with.changes_count = patch->count;
+    return self->order.call.status == CW_OK;
+}
+
+static json_t *s_describe (const patch_t *patch)
+{
+    json_t *array = json_array ();
+    int64_t *counts = memory_new (patch->count, sizeof *counts);
+    size_t count = cw_counts (&patch->item.call.result, counts, patch->count);
+    for (size_t i = 0; i < count; i++)
+        json_array_append_new (array, json_integer (counts[i]));
+    free (counts);
+    return json_pack ("{s:o}", "counts", array);
+}
+
+/*  Runs in a worker thread. */
+static void s_run (task_t *task, cw_client_t *client)
+{
+    exchange_t *self = (exchange_t *) task;
+    tagged_call_t *item = &self->patch->item;
+    if (!s_read_changes (self))
+        return;
+    *item = (tagged_call_t){.call = self->order.call, .with = self->order.with, .tag = self->tag};
+    self->tag = (tag_t){0};
+    tagged_call_run (client, item, 1);
+    self->order.call.status = item->call.status;
+    snprintf (self->order.why, sizeof self->order.why, "%s", item->why ? item->why : "");
+    if (item->changed || item->call.status != CW_OK)
+        return;
+    self->patch->tag = tagged_call_tag (client, item, NULL);
+    exchange_write_json (self, s_describe (self->patch));
+}
+
+static void s_done (task_t *task)
+{
+    exchange_t *self = (exchange_t *) task;
+    patch_t *patch = self->patch;
+    if (patch->item.changed)
+        exchange_refuse (self, MHD_HTTP_PRECONDITION_FAILED, "precondition_failed", TAG_CHANGED);
+    else
+        exchange_show_text (task);
+    if (patch->tag)
+        exchange_add_header (self, MHD_HTTP_HEADER_ETAG, patch->tag);
+    tagged_call_clear (&patch->item);
+    for (size_t i = 0; i < patch->count; i++)
+        input_clear (&patch->inputs[i]);
+    free (patch->inputs);
+    free (patch->changes);
+    free (patch->tag);
+    free (patch);
+}
+
+void patch_begin (exchange_t *self)
+{
+    const char *match = input_text (&self->input, "If-Match");
+    if (match && (tag_read (&self->tag, match) || self->tag.kind == TAG_ANY))
+        input_refuse (&self->input,
+                      "in a PATCH, If-Match must be one ETag from a response for this key");
+    if (exchange_is_refused (self) || !exchange_has_json (self))
+        return;
+    exchange_fill_order (self);
+    self->patch = memory_new (1, sizeof *self->patch);
+    self->order.call.op = CW_WRITE;
+    self->order.task = (task_t){.run = s_run, .done = s_done};
+    workers_submit (self->gateway->workers, &self->order.task);
+}

@@ -1,0 +1,30 @@
+/*  tagged_call.h - runs calls that may have an entity tag, in a worker thread.
+ *
+ *  Like a PUT, a write without a tag replaces the current values, so its key is read first.
+ */
+#ifndef CARTWHEEL_TAGGED_CALL_H
+#define CARTWHEEL_TAGGED_CALL_H
+
+#include "input.h"
+#include "tag.h"
+
+#define TAGGED_CALL_COUNT 64u
+
+typedef struct {
+    cw_call_t call;
+    cw_result_t found; /* the values that a write without a tag replaces */
+    cw_call_options_t with;
+    cw_fields_t fields; /* of the last read with all fields */
+    input_t input;      /* if it is refused, the call is not run */
+    tag_t tag;
+    bool changed; /* the tag is incomplete, and the key has changed since */
+    char *why;    /* of the last request, if it failed; owned */
+} tagged_call_t;
+
+/*  Runs TAGGED_CALL_COUNT calls at most. */
+void tagged_call_run (cw_client_t *client, tagged_call_t *items, size_t count);
+/*  The tag of a successful call; the caller frees it. `shown` is the JSON of a get, or NULL. */
+char *tagged_call_tag (cw_client_t *client, const tagged_call_t *item, const json_t *shown);
+void tagged_call_clear (tagged_call_t *item);
+
+#endif
