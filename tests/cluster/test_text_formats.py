@@ -213,6 +213,16 @@ class TextFormats(TextCase):
         self.run_on("import", "--csv", "--fields", "--json-value", status=USAGE)
         self.run_on("import", "-", "--key", "sku", status=USAGE)
 
+    def test_short_rows(self):
+        data = b"key,name,price,\nshort,Milk\n\n,\nfull,Tea,\n"
+        for layout in (["--json-value"], ["--fields"], ["--value", "price"]):
+            said = self.run_on("import", "--csv", *layout, stdin=data, status=REFUSED).err
+            self.assertEqual(re.findall(r"line (\d+).*fewer cells", said), ["2"], said)
+        self.run_on("import", "--csv", "--value", "name", stdin=data)
+        self.expect_values(b"short", b"Milk")
+        self.run_on("import", "--csv", stdin=b"key,value,ttl\nshort,Eggs\n")
+        self.expect_values(b"short", b"Eggs")
+
     def test_bad_arrays(self):
         good = b'{"key":"k","value":1}'
         for data, words in ((b"[%s,5]" % good, "item 2"), (b"[%s,]" % good, "item 2"), (b"[%s," % good, "never closed"),

@@ -321,6 +321,15 @@ static void s_add_member (csv_reader_t *self, const char *name, bytes_t cell)
     json_text_quote (&self->object, cell);
 }
 
+/*  Whether the row ends before a column that the import takes. */
+static bool s_is_short (const csv_reader_t *self)
+{
+    for (size_t i = json_array_size (self->cells); i < json_array_size (self->header); i++)
+        if (json_is_string (json_array_get (self->header, i)))
+            return true;
+    return false;
+}
+
 /*  Writes the cells to `object`, which stays empty for an empty row. NULL, or the error. */
 static const char *s_name_cells (csv_reader_t *self)
 {
@@ -344,6 +353,8 @@ static const char *s_name_cells (csv_reader_t *self)
         if (cell.size > 0 || own)
             s_add_member (self, name, cell);
     }
+    if (own && !blank && s_is_short (self))
+        return "fewer cells than the header has; add a delimiter for each empty cell";
     if (!own && !valued && value_cell)
         s_add_member (self, "value", bytes_text (""));
     if (self->object.size == 0)
