@@ -196,7 +196,7 @@ static const char *s_read_list (reader_t *reader, const field_t *field, void *me
     if (list.count > field->most)
         return "a list is too long";
     if (list.count * s_least_bytes (field->of) > left)
-        return "a list declares more than its bytes can hold";
+        return "a list is shorter than its declared length";
     if (list.count == 0)
         return NULL;
     list.items = memory_new (list.count, field->of->size);

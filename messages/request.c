@@ -182,7 +182,7 @@ static int s_needed (reading_t *self, const field_t *field)
     case KIND_LIST:
     case KIND_RECORD: break;
     }
-    return s_wrong (self, "%s: this type is wrong", field->name);
+    return s_wrong (self, "%s: the value has the wrong type", field->name);
 }
 
 /* ---- the map ---- */
@@ -274,7 +274,7 @@ static int s_find_op (reading_t *self)
                             s_quote (pair->val.via.str, quoted));
         return 0;
     }
-    return s_wrong (self, "op: it is missing; it names the operation, as `get`");
+    return s_wrong (self, "op: it is missing; it names the operation, such as `get`");
 }
 
 /* ---- fields ---- */
@@ -321,7 +321,7 @@ static int s_read_list (reading_t *self, const field_t *field, msgpack_object va
     bool candidates = field->of == &candidate_schema;
     bool valid = value.type == MSGPACK_OBJECT_ARRAY;
     if (valid && value.via.array.size > field->most)
-        return s_wrong (self, "%s: at most %llu nodes are needed", field->name,
+        return s_wrong (self, "%s: at most %llu nodes are allowed", field->name,
                         (unsigned long long) field->most);
     list_t list = {.count = valid ? value.via.array.size : 0};
     if (list.count > 0) {

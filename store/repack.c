@@ -289,7 +289,7 @@ static void s_lack_room (repack_t *self, store_compaction_t *job)
     self->step = STEP_END;
     job->status = STATUS_READ_ONLY;
     snprintf (job->why, sizeof job->why,
-              "%s stays as large as it is: a copy of its records needs about %" PRIu64
+              "%s cannot be compacted: a copy of its records needs about %" PRIu64
               " MB free, and the disk has %" PRIu64
               " MB. New writes use its free pages; to shrink it, make room or delete more keys",
               self->source.pages->files[self->database],

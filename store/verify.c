@@ -93,8 +93,8 @@ static int s_compare (store_t *store, const verify_t *self, char *sentence)
         snprintf (sentence, LIMIT_SENTENCE_BYTES, "%s", store_error (store));
     else if (wrong > 0)
         snprintf (sentence, LIMIT_SENTENCE_BYTES,
-                  "all records are whole, but their summary differs from them in %" PRIu32
-                  " partition%s; a node corrects that after its start",
+                  "all records are intact, but the saved key counts and checksums differ from them "
+                  "in %" PRIu32 " partition%s; a node corrects that after its start",
                   wrong, wrong == 1 ? "" : "s");
     else
         return 0;

@@ -230,9 +230,9 @@ static bool s_page_fits (coordinator_t *self, const request_t *request, operatio
     if (!HAS (request, request, after) || request->after.size == 0)
         return true;
     if (ring_partition (partitions, hash_bytes (request->after)) != request->partition) {
-        reply_failure (
-            self, operation, effects, STATUS_BAD_REQUEST,
-            "after: it is not from this partition; send the `next` of the previous reply");
+        reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
+                       "after: this position belongs to another partition; send the `next` of the "
+                       "previous reply");
         return false;
     }
     operation->after = bytes_copy (request->after.data, request->after.size);

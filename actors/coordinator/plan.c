@@ -410,8 +410,8 @@ static void s_warn_of_weights (plan_t *self)
     }
     if (names.count > 0)
         s_warn (self,
-                "the weight of %s cannot be met: a node holds one slot of a partition at most, and "
-                "replicas are spread over zones first",
+                "the weight of %s cannot be met: a node holds at most one replica of each key, and "
+                "spreading replicas over zones takes priority",
                 s_names (&names));
 }
 
@@ -429,7 +429,7 @@ static void s_warn_of_present (plan_t *self)
                 "slots that are moving or being rebuilt now: %llu; plan again when they are done",
                 (unsigned long long) self->unsettled);
     else if (!ring_settled (self->ring))
-        s_warn (self, "slots are not where they should be yet; plan again when `status` is ready");
+        s_warn (self, "slots are still waiting to move; plan again when `status` is ready");
 }
 
 /*  Estimates the bytes from this node's own slots. Warns if this node has no room for its part. */
@@ -450,7 +450,7 @@ static uint64_t s_estimate_bytes (plan_t *self, plan_disk_t disk)
     double need = slot_bytes * (double) self->gains;
     if (disk.disk_free > 0 && need > room)
         s_warn (self,
-                "disk space is short on this node: %llu slots would bring about %.0f MB, and %.0f "
+                "disk space is short on this node: %llu slots would need about %.0f MB, and %.0f "
                 "MB are free above the reserve",
                 (unsigned long long) self->gains, need / 1048576, room / 1048576);
     double bytes = slot_bytes * (double) self->moves;

@@ -39,8 +39,8 @@ static bool s_is_allowed (coordinator_t *self, operation_t *operation, const obj
     }
     if (latest && hlc_is_ahead (object_hlc (object), self->wall_ms)) {
         reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
-                       "object: it is dated ahead of this node's clock, and would override all "
-                       "writes until then; set the clocks");
+                       "object: its timestamp is ahead of this node's clock, so it would override "
+                       "newer writes; set the clocks (NTP)");
         return false;
     }
     return true;

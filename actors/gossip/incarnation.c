@@ -285,7 +285,8 @@ static void s_complain (gossip_t *self, const message_t *message, const member_t
     const member_t *sender = cluster_state_member (&self->table, message->from.node);
     if (sender != NULL && gossip_may_complain (self, sender->gossip))
         effects_log (effects, LEVEL_WARNING,
-                     "%.*s knows another process as this node, with gossip endpoint %.*s: does "
+                     "%.*s reports another process with this node's identity, at the gossip "
+                     "endpoint %.*s: does "
                      "another process run from a copy of this folder?",
                      HELLO_TEXT (sender->name), HELLO_TEXT (row->gossip));
 }

@@ -80,8 +80,8 @@ bool removal_outlived (gossip_t *self, const greeting_t *greeting, effects_t *ef
         return false;
     if (gossip_may_complain (self, hello->name)) {
         effects_log (effects, LEVEL_WARNING,
-                     "%.*s (%.*s) was told to remove this node during a network partition; that "
-                     "removal is void, because it conflicts with an earlier one",
+                     "%.*s (%.*s) was told to remove this node while the network was split; that "
+                     "removal is ignored, because it conflicts with an earlier one",
                      HELLO_TEXT (hello->name), HELLO_TEXT (hello->gossip));
         hello_answer (self, hello, effects);
     }

@@ -267,8 +267,10 @@ static status_t s_decide (gossip_t *self, removal_t *removal, char *why)
             removal->next_us = self->now_us;
             return STATUS_OK;
         }
-        snprintf (why, LIMIT_SENTENCE_BYTES, "%.*s answers: stop it first, or use leave on it",
-                  HELLO_TEXT (row->name));
+        snprintf (
+            why, LIMIT_SENTENCE_BYTES,
+            "%.*s answers, so it is still running: stop it first, or use `cartwheel leave` on it",
+            HELLO_TEXT (row->name));
         return STATUS_BAD_REQUEST;
     }
     const watched_peer_t *peer = failure_detector_find (&self->detector, row->node);
@@ -335,7 +337,7 @@ void removal_vote_ask (gossip_t *self, const admin_t *admin, effects_t *effects)
         snprintf (why, sizeof why, "there is no member named %.255s",
                   hello_clean (admin->node, name));
     else if (member->node == self->node)
-        snprintf (why, sizeof why, "a node cannot remove itself: use leave");
+        snprintf (why, sizeof why, "a node cannot remove itself; use `cartwheel leave`");
     else if (self->vote.count == REMOVAL_VOTE_REQUESTS) {
         status = STATUS_OVERLOADED;
         snprintf (why, sizeof why, "too many removals are in progress: try again later");

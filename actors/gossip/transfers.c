@@ -335,7 +335,7 @@ void transfers_offered (gossip_t *self, const message_t *message, effects_t *eff
     const slot_t *row = s_row (self, offer->id, offer->version);
     const char *objection = NULL;
     if (row == NULL || row->owner != message->from.node)
-        objection = "it has another version of the slot's row";
+        objection = "its ring differs for this slot";
     else
         objection = s_objection (self, offer->id);
     if (objection == NULL && !s_promise (self, offer->id))

@@ -61,7 +61,8 @@ static int s_check (replica_t *self, effects_t *effects)
     uint32_t wrong = self->records.recount.wrong;
     if (self->records.walked && wrong > 0)
         effects_log (effects, LEVEL_WARNING,
-                     "the summary differed from the records in %u partition%s, and is corrected; "
+                     "the saved key counts and checksums differed from the records in %u "
+                     "partition%s, and were corrected; "
                      "if this happens again, check the disk and the memory",
                      wrong, wrong == 1 ? "" : "s");
     return rc;

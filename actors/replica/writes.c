@@ -94,8 +94,8 @@ static bool s_in_time (replica_t *self, uint64_t hlc, uint64_t wall_ms, effects_
         return true;
     if (replica_may_complain (self))
         effects_log (effects, LEVEL_WARNING,
-                     "a write is dated %llu minutes ahead of this node's clock, and the last write "
-                     "wins; set the clocks of all nodes (NTP)",
+                     "a write is dated %llu minutes ahead of this node's clock, so with "
+                     "last-write-wins it overrides newer writes; set the clocks of all nodes (NTP)",
                      (unsigned long long) (((hlc >> 16) - wall_ms) / 60000));
     return false;
 }

@@ -35,7 +35,7 @@ int preflight_descriptors (const config_t *config, char *why)
         return 0;
     snprintf (
         why, LIMIT_SENTENCE_BYTES,
-        "this process may have %llu file descriptors, and a node needs %llu, and one more for "
+        "this process is limited to %llu file descriptors, but a node needs %llu, plus one for "
         "each client and each peer; raise `ulimit -n`, or LimitNOFILE of its service",
         (unsigned long long) limit.rlim_cur, (unsigned long long) least);
     return -1;

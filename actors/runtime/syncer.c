@@ -147,7 +147,7 @@ static void s_checkpoint (const checkpointer_t *self, const event_t *event, effe
         return;
     uint64_t took_us = host_now_us () - began_us;
     effects_log (effects, LEVEL_INFO, "a checkpoint took %" PRIu64 " ms", took_us / 1000);
-    s_publish (self, "checkpoint", took_us, "the log's content is in the databases",
+    s_publish (self, "checkpoint", took_us, "the log has been applied to the databases",
                event->wall_ms + took_us / 1000, effects);
 }
 

@@ -85,10 +85,10 @@ int unclean_stop_begin (const char *folder, durability_t durability, bool *uncle
               *unclean ? s_unclean : s_word (durability));
     if (s_write (folder, path, &now) == 0)
         return 0;
-    snprintf (
-        why, LIMIT_SENTENCE_BYTES,
-        "node/data: cannot write in %.512s: %s; give this user the right to, or free some space",
-        folder, strerror (errno));
+    snprintf (why, LIMIT_SENTENCE_BYTES,
+              "node/data: cannot write in %.512s: %s; give this user write permission, or free "
+              "some space",
+              folder, strerror (errno));
     return -1;
 }
 

@@ -353,7 +353,7 @@ class Machine(harness.Case):
                 ran = subprocess.run([harness.program(), "--config", node.config, *arguments], capture_output=True, text=True,
                                      preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (128, 128)))
                 self.assertEqual(ran.returncode, 1, ran)
-                self.assertIn("128 file descriptors, and a node needs", ran.stdout + ran.stderr)
+                self.assertIn("128 file descriptors, but a node needs", ran.stdout + ran.stderr)
             self.assertEqual(resource.getrlimit(resource.RLIMIT_NOFILE), limits)
 
     def test_small_disk(self):

@@ -35,7 +35,7 @@ LIES = {  # what each does, and what the tour must say
     "hide-hint": "do not agree",      # they do, but somebody holds a hint for one
     "silent": "do not agree",         # one replica does not say what it holds
     "status": "status 3",             # it ends with another status than 0
-    "deaf": "ended by itself",        # it does not start at all
+    "deaf": "exited unexpectedly",    # it does not start at all
 }
 
 

@@ -284,7 +284,7 @@ Test (codec, lists_have_their_bounds)
              "a list is too long");
     /* 20 dots take 60 bytes at least, and 40 are left. */
     REFUSED (context, "[[1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1 1] [1 1 1 1 1 1 1 1 1 1]]",
-             "a list declares more than its bytes can hold");
+             "a list is shorter than its declared length");
     REFUSED (context, "[h'dd0fffffff0102' []]", "it declares more values than it has bytes for");
 }
 

@@ -192,7 +192,7 @@ static void s_foretell (const safety_check_t *self)
                  " below r, %" PRIu64 " below w, %" PRIu64 " lost",
                  planned.moves, bytes, planned.below_r, planned.below_w, planned.lost);
     if (planned.below_r || planned.below_w)
-        command_say ("a partition below r or w has too few replicas for a read or a write");
+        command_say ("`below r` means too few replicas for a read, and `below w` for a write");
     for (size_t i = 0; i < planned.warnings.count; i++) {
         char *text = print_text (planned.warnings.items[i].text, false);
         command_say ("warning: %s", text);

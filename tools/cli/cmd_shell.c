@@ -99,7 +99,7 @@ static command_exit_t s_quit (const char *line, command_exit_t result)
     rest += strspn (rest, BLANKS);
     if (!*rest || *rest == '#')
         return result;
-    command_say ("quit and exit take no argument; the shell ends here");
+    command_say ("quit and exit take no argument; exiting anyway");
     return result > COMMAND_USAGE ? result : COMMAND_USAGE;
 }
 

@@ -401,7 +401,7 @@ static const option_t s_options[] = {
     {"--json-lines", .help = "write one JSON object per key"},
     {"--csv", .help = "write a header, then one row per value"},
     {"--raw-cells",
-     .help = "with --csv, do not guard cells that a spreadsheet would run as formulas"},
+     .help = "with --csv, do not put ' before cells that a spreadsheet would run as formulas"},
     {0},
 };
 

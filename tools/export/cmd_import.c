@@ -250,8 +250,9 @@ static command_exit_t s_check (import_t *self, FILE *file, uint64_t *keys)
 static void s_refuse_unknown_field (import_t *self, const archived_t *archived)
 {
     char *field = print_text (archived->unknown_field, false);
-    char *why = print_format (
-        "this release cannot import its `%.100s`; use the release that wrote the file", field);
+    char *why = print_format ("this release cannot import the key's property `%.100s`; use the "
+                              "release that wrote the file",
+                              field);
     s_name (self, archived->record.key, bytes_view (NULL, 0), STATUS_OK, why);
     free (why);
     free (field);
@@ -433,12 +434,14 @@ static const char *s_check_usage (const options_t *options)
 static const option_t s_options[] = {
     {"--prefix", "PREFIX", .help = "load only keys that begin with PREFIX", .once = true},
     {"--merge", .help = "do not restore values that were deleted or replaced"},
-    {"--revive", .help = "restore such values from a single node's export too"},
+    {"--revive",
+     .help = "restore deleted or replaced values from a file that `cartwheeld --export` wrote"},
     {"--json-lines", .help = "read one JSON object per line, or an array of objects"},
     {"--csv", .help = "read a header, then one row per value"},
-    {"--key", "NAME", "take the key from this column or member", .filled = true, .once = true},
+    {"--key", "NAME", "take the key from this column or JSON member", .filled = true, .once = true},
     {"--key-prefix", "TEXT", "put TEXT before each key", .filled = true, .once = true},
-    {"--value", "NAME", "take the value from this column or member", .filled = true, .once = true},
+    {"--value", "NAME", "take the value from this column or JSON member", .filled = true,
+     .once = true},
     {"--fields", .help = "store the other columns or members as fields of the key"},
     {"--json-value", .help = "store the other columns or members as one JSON object"},
     {"--skip-bad",
@@ -456,14 +459,15 @@ const command_t command_import = {
             "If KEY or --prefix is given, only those keys are loaded. An import is safe to "
             "repeat. Failed requests are retried for ten times --timeout. Keys that cannot be "
             "restored are reported, and the exit status is 3.\n\n"
-            "Newer values are never overwritten by an export. Values that were deleted or replaced "
-            "since come back beside them, unless --merge is given. With last-write-wins they come "
-            "back only if the key has no value. From a single node's export they come back only "
-            "with --revive. A damaged file is rejected before anything is written, unless it comes "
+            "Importing an export never overwrites newer values. Values that were deleted or "
+            "replaced after the export are restored, as siblings of any newer ones; --merge skips "
+            "them. With last-write-wins they are restored only if the key has no value. If "
+            "`cartwheeld --export` wrote the file, they are restored only with --revive. A damaged "
+            "file is rejected before anything is written, unless it comes "
             "from a pipe.\n\n"
             "JSON Lines and CSV overwrite values. A line looks like "
-            "{\"key\":\"cart\",\"value\":\"milk\"}. Other members or columns are ttl, expires, "
-            "key_ttl, key_expires, "
+            "{\"key\":\"cart\",\"value\":\"milk\"}. Other JSON members or CSV columns are ttl, "
+            "expires, key_ttl, key_expires, "
             "field, count, siblings, fields, base64, key_base64 and field_base64. For a file with "
             "other names, give --key, and one of --value, --fields and --json-value.",
     .example = "  cartwheel import monday.export\n"

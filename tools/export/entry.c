@@ -194,7 +194,7 @@ static char *s_read_text (bytes_t json, const char *name, bytes_t *bytes)
 {
     if (json_text_bytes (json, bytes))
         return NULL;
-    return print_format ("the %s has half of a surrogate pair, which is no character", name);
+    return print_format ("the %s is not valid Unicode: it has half of a surrogate pair", name);
 }
 
 /*  An export puts an apostrophe before a cell that a spreadsheet would run. */

@@ -38,7 +38,7 @@ typedef struct {
 static char *s_check_limits (const text_import_t *self, const entry_t *entry)
 {
     if (entry->value.size > self->limits.draft.value_bytes)
-        return print_format ("the value has %zu bytes, and limits/value is %" PRIu64,
+        return print_format ("the value has %zu bytes, but the setting limits/value is %" PRIu64,
                              entry->value.size, self->limits.draft.value_bytes);
     if (!self->limits.types &&
         (entry->is_count || entry->field.size || entry->end.ttl_s || entry->end.expires_ms))
@@ -187,7 +187,8 @@ static command_exit_t s_write (text_import_t *self)
     }
     if (result == COMMAND_DONE && !key_selection_check (&self->selection, self->name)) {
         if (self->how->prefix && self->how->layout.key && !self->how->layout.prefix)
-            command_say ("--prefix selects keys; --key-prefix puts a text before each key");
+            command_say (
+                "--prefix only selects keys; to add a prefix to each key, use --key-prefix");
         return COMMAND_ABSENT;
     }
     return result;

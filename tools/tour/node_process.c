@@ -80,7 +80,7 @@ bool node_process_ended (node_process_t *self)
     int status;
     if (!s_ended (self, &status))
         return false;
-    tour_complain ("%s ended by itself, with status %d", self->name, s_status (status));
+    tour_complain ("%s exited unexpectedly with status %d", self->name, s_status (status));
     node_process_show_log (self);
     return true;
 }

@@ -191,7 +191,7 @@ int package_index_read (package_index_t *self, const tour_t *tour)
         if (*text == '\n')
             continue; /* blank lines at the very beginning */
         if (length > RECORDS_VALUE_BYTES) {
-            tour_complain ("record %zu has %zu bytes, and a node takes values of at most %zu",
+            tour_complain ("record %zu has %zu bytes, but the limit for a value is %zu",
                            self->count + 1, length, RECORDS_VALUE_BYTES);
             return -1;
         }

@@ -404,7 +404,7 @@ Test (plan, what_is_on_the_move_now_is_told)
     s_open (&desk, 4, 3, 0);
     desk.snapshot->snapshot.settled = false;
     s_plan (&desk);
-    cr_assert (s_warns (&desk, "slots are not where they should be yet"));
+    cr_assert (s_warns (&desk, "slots are still waiting to move"));
     desk.snapshot->snapshot.slots.items[5].pending = 4;
     s_plan (&desk);
     cr_assert (s_warns (&desk, "being rebuilt now: 1"));
