@@ -51,18 +51,6 @@ const CHANGES = new Map([
 
 const isGiven = (value) => value !== undefined && value !== null;
 
-/*  Whether `field` is there without a name, as from a variable that was never set. */
-export const hasUnsetField = (options) => "field" in options && !isGiven(options.field);
-
-/*  Such a delete may mean one field or all. 0.4.0 took it for the whole key, which still holds if
- *  the key has no fields. */
-export function checkUnsetField (options, { fields, counts }) {
-  if (hasUnsetField(options) && fields.size + counts.size > 0) {
-    throw new CartwheelError("bad_request", `field: it is ${options.field}, and the key has fields; ` +
-      "name one, or omit `field` to delete the whole key");
-  }
-}
-
 /*  Says what is wrong with a call's options, or with the arguments after them. */
 function faultOf (call, options, surplus) {
   const known = OPTIONS[call];
@@ -215,7 +203,10 @@ export const ticketRequest = ({ key, field, w, strict }) => addRequest(key, 0, {
 function changeOf (change) {
   const known = CHANGES.get(change?.op);
   if (!known) refuse("changes", "each has the op \"put\", \"delete\" or \"add\"", change);
-  if (change.op === "delete" && hasUnsetField(change)) refuse("field", "a name", change.field);
+  // A variable that was never set would delete the whole key.
+  if (change.op === "delete" && "field" in change && !isGiven(change.field)) {
+    refuse("field", "a name", change.field);
+  }
   const found = { op: change.op };
   for (const name in change) {
     if (name === "op" || !isGiven(change[name])) continue;

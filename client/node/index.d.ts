@@ -83,7 +83,7 @@ export interface Options {
 /** For calls that can address one field of a key. A field is a named value that is merged
  *  independently of the others. */
 export interface FieldOptions {
-  /** The field's name. `remove` and `delete` refuse `field: undefined` if the key has fields. */
+  /** The field's name. */
   field?: Bytes;
 }
 

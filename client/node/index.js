@@ -6,9 +6,9 @@
  */
 import { createRequire } from "node:module";
 import {
-  addRequest, bytesOf, checkClientOptions, checkOptions, checkUnsetField, countTypeOf,
-  deleteRequest, directOf, expireRequest, getRequest, hasUnsetField, otherRequest, persistRequest,
-  putRequest, ticketRequest, timeoutOf, ttlRequest, writeRequest,
+  addRequest, bytesOf, checkClientOptions, checkOptions, countTypeOf, deleteRequest, directOf,
+  expireRequest, getRequest, otherRequest, persistRequest, putRequest, ticketRequest, timeoutOf,
+  ttlRequest, writeRequest,
 } from "./arguments.js";
 import { findCluster } from "./cluster.js";
 import { readPublic, readSecret } from "./certificate.js";
@@ -250,7 +250,6 @@ export class Client {
     deleteRequest(key, Buffer.alloc(0), options); // validates the arguments before the read
     const left = this.#countdown(options);
     const seen = await this.#look(key, { ...seenBy(options), timeout: options.timeout });
-    checkUnsetField(options, seen);
     if (seen.found) await this.#delete(key, seen.context, { ...options, timeout: left() });
     return seen.found;
   }
@@ -407,11 +406,6 @@ export class Client {
 
   async delete (key, context, options = {}, ...surplus) {
     checkOptions("delete", options, surplus);
-    if (hasUnsetField(options)) {
-      const left = this.#countdown(options);
-      checkUnsetField(options, await this.#look(key, { r: options.w, timeout: options.timeout }));
-      return this.#delete(key, context, { ...options, timeout: left() });
-    }
     return this.#delete(key, context, options);
   }
 

@@ -78,16 +78,7 @@ const parts = {
     for (const direct of ["true", "0", "", 1]) new Client(endpoint, { direct }).close();
     await refused("fields", "remove", { fields: ["milk"] });
     await refused("field", "remove", { field: false });
-    await client.add("sold", 1, { field: "tea" });
-    for (const field of [undefined, null]) {
-      for (const call of ["remove", "delete"]) await refused("field", call, { field });
-      await assert.rejects(client.remove("sold", { field }), /field: /);
-      await assert.rejects(client.write("cart", [{ op: "delete", field }], { context: before.context }), /field: /);
-      await client.delete("plain", (await client.put("plain", "x", { field })).context, { field });
-      assert.equal(await client.exists("plain", { field }), false);
-      await client.set("plain", "x", { field });
-      assert.equal(await client.remove("plain", { field }), true);
-    }
+    await assert.rejects(client.write("cart", [{ op: "delete", field: undefined }], { context: before.context }), /field: /);
     await refused("field", "setFields", { field: "milk" });
     await refused("context", "set", { context: before.context });
     await assert.rejects(client.ask("ping", "milk"), /options/);
