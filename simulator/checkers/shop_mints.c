@@ -77,6 +77,8 @@ static void s_note_ends (sim_t *sim, shop_write_t *write, const mint_t *mint,
             value_ms = changes->edits.items[i].ends;
     s_note_end (sim, write, &write->key_end, changes->ends);
     s_note_end (sim, write, &write->value_end, value_ms);
+    if (write->keep_ttl) /* if the key is gone, this end holds although it was renewed */
+        write->value_end.at_ms = write->basis.ends_ms;
 }
 
 /*  Checks the counts in the merge of all records and hints of the key. Reads alone would miss most
