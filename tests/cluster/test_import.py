@@ -5,6 +5,7 @@ import os
 import time
 
 import msgpack
+import zmq
 
 import harness
 from harness import Node, wait_for
@@ -316,6 +317,52 @@ class Ends(Case):
         self.run_on("import", "--json-lines", stdin=b'{"key":"k","key_ttl":3600,"siblings":["a","b","c"]}', status=REFUSED)
         self.assertEqual(self.holds(b"k"), {b"": [b"a", b"b"]})
         self.assertIsNotNone(self.end(b"k"))
+
+
+class Relayed(Case):
+    def relay(self, change, *arguments, status=DONE):
+        """Runs a command through a relay, which updates each reply of the node with change(request)."""
+        [endpoint] = harness.free_endpoints(1)
+        with zmq.Context.instance().socket(zmq.ROUTER) as socket:
+            socket.linger = 0
+            socket.bind(endpoint)
+            process = start("--node", endpoint, "--timeout", "20000", *arguments)
+            self.addCleanup(process.kill)
+            while process.poll() is None:
+                if socket.poll(20):
+                    *envelope, body = socket.recv_multipart()
+                    request = harness.unpack(body)
+                    self.client.send(request)
+                    socket.send_multipart([*envelope, harness.pack({**self.client.receive(), **change(request)})])
+        said = process.communicate()[1].decode()
+        self.assertEqual(process.returncode, status, said)
+        return said
+
+    def test_what_only_fallbacks_show_is_read_again(self):
+        def fallback(request):
+            return {"stale": True, "object": part} if request["op"] == "get" and not request.get("strict") else {}
+        self.begin()
+        self.ok("put", key=b"cart", field=b"salt")
+        part = self.ok("get", key=b"cart", whole=True)["object"]
+        self.ok("put", key=b"cart", field=b"milk")
+        self.relay(fallback, "export", self.path)
+        self.run_on("delete", "cart")
+        self.relay(fallback, "import", self.path)
+        self.assertEqual(list(self.holds(b"cart")), [b"milk", b"salt"])
+
+    def test_a_node_of_0_4_0_gets_no_end_and_no_write(self):
+        def old(request):
+            self.assertNotEqual(request["op"], "write")
+            return {"version": "0.4.0"} if request["op"] == "ping" else {}
+        self.begin()
+        self.ok("add", key=b"ends", ttl=3600)
+        self.ok("write", key=b"plain", changes=[{"op": "add", "field": field} for field in (b"a", b"b")])
+        binary, text = self.export("all"), self.path
+        self.run_on("export", "--csv", text)
+        for arguments, status in ([binary], REFUSED), (["--csv", "--skip-bad", text], DONE):
+            self.begin()
+            self.assertIn("upgrade", self.relay(old, "import", *arguments, status=status))
+            self.assertEqual((self.holds(b"ends"), self.holds(b"plain")), ({}, {b"a": [1], b"b": [1]}))
 
 
 class Costs(Case):
