@@ -11,7 +11,7 @@ import harness
 from harness import Node, wait_for
 from test_cli import DONE, REFUSED, Ran, start
 from test_exports import write_export
-from test_import_model import SHARE, State, read_file, shown
+from test_import_model import DELETED, END, SHARE, State, read_file, shown
 
 POLICIES = "siblings", "last-write-wins"
 
@@ -293,6 +293,14 @@ class Ends(Case):
             records = [msgpack.unpackb(body) for body in list(msgpack.Unpacker(file))[2:-2:2]]
         self.assertEqual({one["key"]: set(one) - {"key", "values", "context", "versions"} for one in records},
                          {b"plain": set(), b"ends": {"ends_and_marks"}, b"empty": {"ends_and_marks"}})
+
+    def test_a_key_whose_end_0_4_0_has_not_exported_is_named(self):
+        self.begin()
+        lacking = record(b"k", (b"", b"anna"), (b"", b""))
+        lacking["versions"][1][3:] = DELETED | END, 0
+        write_export(self.path, lacking, record(b"plain", (b"", b"v")))
+        self.assertIn("the key k: release 0.4.0", self.run_on("import", self.path, status=REFUSED))
+        self.assertEqual((self.holds(b"k"), self.holds(b"plain")), ({b"": [b"anna"]}, {b"": [b"v"]}))
 
     def test_ended_fields_keep_no_field_out(self):
         self.begin()

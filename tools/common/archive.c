@@ -253,15 +253,22 @@ int archive_open (archive_t *self, FILE *file, const char **why)
 }
 
 /*  Rebuilds a key's encoded state from its parts. Returns -1 if they are inconsistent. */
-static int s_put_together (const export_record_t *record, bytes_t *state)
+static int s_put_together (const export_record_t *record, archived_t *archived)
 {
+    bytes_t *state = &archived->state;
     const exported_version_list_t *versions = &record->versions;
-    object_t object = {.context = record->context}, whole;
+    object_t object = {0}, whole;
+    codec_copy (&context_schema, &record->context, &object.context);
     object.siblings.items = memory_new (versions->count, sizeof *object.siblings.items);
-    bool sound = true;
+    bool sound = context_valid (&object.context);
     for (size_t i = 0; i < versions->count && sound; i++) {
         const exported_version_t *descent = &versions->items[i];
         bool apart = descent->flags & ENDS_AND_MARKS;
+        if (apart && !HAS (export_record, record, ends_and_marks)) {
+            context_except_in (&object.context, descent->field, descent->dot);
+            archived->lacks_ends = true;
+            continue;
+        }
         bool deleted = (descent->flags & SIBLING_DELETED) && !apart;
         const value_list_t *values = apart ? &record->ends_and_marks : &record->values;
         sound = deleted || descent->value < values->count;
@@ -278,7 +285,7 @@ static int s_put_together (const export_record_t *record, bytes_t *state)
     sound = sound && object_fits (&object);
     if (sound)
         *state = object_encode (&object);
-    free (object.siblings.items);
+    object_clear (&object);
     sound = sound && object_decode (*state, &whole) == 0;
     if (!sound) {
         bytes_clear (state);
@@ -295,7 +302,7 @@ static archive_found_t s_next_erased (archive_t *self, archived_t *archived, con
     const export_record_t record = {.context = erased->context, .versions = erased->versions};
     *archived = (archived_t){0};
     *why = s_damaged;
-    if (!HAS (exported_tombstone, erased, key) || s_put_together (&record, &archived->state) != 0)
+    if (!HAS (exported_tombstone, erased, key) || s_put_together (&record, archived) != 0)
         return ARCHIVE_DAMAGED;
     *why = NULL;
     GIVE (export_record, &archived->record, key, bytes_copy (erased->key.data, erased->key.size));
@@ -326,8 +333,7 @@ archive_found_t archive_next (archive_t *self, archived_t *archived, const char 
     if (HAS (export_record, record, key) && HAS (export_record, record, values)) {
         self->records++;
         archived->unknown_field = codec_stranger (&export_record_schema, archived->bytes);
-        if (!HAS (export_record, record, versions) ||
-            s_put_together (record, &archived->state) == 0)
+        if (!HAS (export_record, record, versions) || s_put_together (record, archived) == 0)
             return ARCHIVE_KEY;
         archived_clear (archived);
         *why = s_damaged;

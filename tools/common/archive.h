@@ -31,6 +31,7 @@ typedef struct {
     export_record_t record; /* the key and its values, if any */
     bytes_t state;          /* encoded, for object_decode; owned. Empty: the file has no versions */
     bytes_t unknown_field;  /* name of an unknown field, which an import would lose */
+    bool lacks_ends;        /* release 0.4.0 has written its end or marks without their values */
 } archived_t;
 
 typedef enum { ARCHIVE_KEY, ARCHIVE_END, ARCHIVE_DAMAGED } archive_found_t;
