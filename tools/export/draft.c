@@ -193,14 +193,16 @@ static sibling_list_t s_take_part (const draft_t *self, sibling_list_t *left)
             continue; /* the cluster has it from the time of a higher limit */
         bool same = part.count > 0 && bytes_equal (part.items[part.count - 1].field, sibling.field);
         uint64_t size = sibling.value.size + sibling.field.size + SIBLING_BYTES;
-        bool full = same ? crowd >= self->limits.siblings_count : fields >= LIMIT_FIELDS_COUNT;
+        bool counts = !(sibling.flags & (SIBLING_MARK | SIBLING_END)); /* for limits/siblings */
+        bool full =
+            same ? counts && crowd >= self->limits.siblings_count : fields >= LIMIT_FIELDS_COUNT;
         if (full || size > room) {
             left->items[kept++] = sibling;
             continue;
         }
         part.items[part.count++] = sibling;
         room -= size;
-        crowd = same ? crowd + 1 : 1;
+        crowd = (same ? crowd : 0) + counts;
         fields += !same && sibling.field.size > 0;
     }
     left->count = kept;
