@@ -16,7 +16,7 @@ from test_cli import USAGE, Ran, environment
 from test_web import TOKEN, Web, absent_node, free_port, parse_metrics, token_file
 
 BEARER = {"Authorization": "Bearer " + TOKEN}
-READS = [("GET", "/api/" + path) for path in ("access", "keys", "key?key=k")]
+READS = [("GET", "/api/" + path) for path in ("access", "keys", "key?key=k", "expiry?key=k")]
 CHANGES = [("PUT", "/api/key?key=k"), ("DELETE", "/api/key?key=k"), ("POST", "/api/key?key=k"),
            ("PUT", "/api/ttl?key=k&ttl=1"), ("DELETE", "/api/ttl?key=k"),
            ("POST", "/api/plan"), ("POST", "/api/members")]
@@ -144,6 +144,9 @@ class Keys(WebCase):
         eggs, milk = (one["times"][0] for one in self.call("GET", "key", key="cart", fields=1, times=1)["fields"])
         self.assertAlmostEqual(milk["ends"] - milk["written"], 3600000, delta=60000)
         self.assertNotIn("ends", eggs)
+        ttls = {one["field"]: one["ttl"] for one in self.call("GET", "expiry", key="cart")}
+        self.assertAlmostEqual(ttls.pop("milk"), 3600, delta=300)
+        self.assertEqual(ttls, {"eggs": None})
 
         def counted():
             samples = parse_metrics(self.web.ask("/metrics")[2].decode())[0]

@@ -40,7 +40,8 @@ enum {
     ON_CHANGE_ADD = 1 << 17,
     /* Of `cartwheel web`. */
     ON_MEMBERS = 1 << 18,
-    ON_NAMED = 1 << 19 /* beside another bit: the key is a parameter */
+    ON_EXPIRY = 1 << 19,
+    ON_NAMED = 1 << 20 /* beside another bit: the key is a parameter */
 };
 
 /*  Set `on`, and leave the rest zero. */

@@ -13,7 +13,8 @@ cartwheel_SOURCES += \
 	%D%/rebalance.c %D%/rebalance.h \
 	%D%/server.c %D%/server.h \
 	%D%/status_report.c %D%/status_report.h \
-	%D%/time_series.c %D%/time_series.h
+	%D%/time_series.c %D%/time_series.h \
+	%D%/ttl_lookup.c %D%/ttl_lookup.h
 page_files = \
 	%D%/page/access.js \
 	%D%/page/bytes.js \

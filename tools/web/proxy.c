@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "ttl_lookup.h"
 #include "members.h"
 #include "messages/memory.h"
 #include "tools/http/auth.h"
@@ -128,6 +129,12 @@ static void s_add (exchange_t *exchange)
         count_begin (exchange);
 }
 
+static void s_expiry (exchange_t *exchange)
+{
+    if (s_admits (exchange, false) && s_has_key (exchange))
+        expiry_begin (exchange);
+}
+
 static void s_ttl (exchange_t *exchange)
 {
     if (s_admits (exchange, exchange->writes) && s_has_key (exchange))
@@ -153,6 +160,7 @@ static const gateway_route_t s_routes[] = {
     {"/api/key", "PUT", s_object, ON_PUT | ON_NAMED},
     {"/api/key", "DELETE", s_object, ON_DELETE | ON_NAMED},
     {"/api/key", "POST", s_add, ON_ADD | ON_NAMED},
+    {"/api/expiry", "GET", s_expiry, ON_EXPIRY | ON_NAMED},
     {"/api/ttl", "PUT", s_ttl, ON_EXPIRE | ON_NAMED},
     {"/api/ttl", "DELETE", s_ttl, ON_PERSIST | ON_NAMED},
     {"/api/plan", "POST", s_plan, ON_MEMBERS},

@@ -1,0 +1,60 @@
+/*  ttl_lookup.c - see ttl_lookup.h. */
+#include "ttl_lookup.h"
+
+#include "client/data.h"
+#include "core/key_end.h"
+#include "tools/common/print.h"
+#include "tools/export/timestamp.h"
+
+static json_t *s_list (const object_t *object)
+{
+    json_t *list = json_array ();
+    uint64_t key_ms = key_end_time (object);
+    if (object_ends (object) == UINT64_MAX && key_ms == UINT64_MAX)
+        return list;
+    uint64_t now_ms = timestamp_now_ms ();
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        uint64_t ends_ms = sibling->ends && sibling->ends < key_ms ? sibling->ends : key_ms;
+        if ((sibling->flags & ~(SIBLING_LATEST | SIBLING_RENEWED)) || ends_ms <= now_ms)
+            continue;
+        json_t *ttl = ends_ms < UINT64_MAX
+                          ? json_integer ((json_int_t) ((ends_ms - now_ms + 999) / 1000))
+                          : NULL;
+        json_array_append_new (list, json_pack ("{s:o,s:o,s:o?}", "field",
+                                                print_json_bytes (sibling->field), "value",
+                                                print_json_bytes (sibling->value), "ttl", ttl));
+    }
+    return list;
+}
+
+/*  Runs in a worker thread. */
+static void s_run (task_t *task, cw_client_t *client)
+{
+    exchange_t *exchange = (exchange_t *) task;
+    cw_call_t *call = &exchange->order.call;
+    data_request_t prepared;
+    data_request_init (&prepared, call);
+    GIVE (request, &prepared.call.request, whole, true);
+    call->status = call_run (client, &prepared.call, NULL);
+    if (call->status == CW_OK || call->status == CW_NOT_FOUND) {
+        object_t object;
+        if (object_decode (prepared.reply.got.object, &object))
+            call->status = call_fail (client, CW_INTERNAL, "the key's state is malformed");
+        else {
+            call->status = CW_OK;
+            exchange_write_json (exchange, s_list (&object));
+            object_clear (&object);
+        }
+        data_deliver (&prepared, NULL);
+    }
+    snprintf (exchange->order.why, sizeof exchange->order.why, "%s", cw_error (client));
+}
+
+void expiry_begin (exchange_t *exchange)
+{
+    exchange_fill_order (exchange);
+    exchange->order.call.op = CW_GET;
+    exchange->order.task = (task_t){.run = s_run, .done = exchange_show_text};
+    workers_submit (exchange->gateway->workers, &exchange->order.task);
+}
