@@ -399,7 +399,8 @@ class Costs(Case):
                 for field, value in versions:
                     wanted[field] = [sum(wanted.get(field, []), value)] if isinstance(value, int) else sorted(wanted.get(field, []) + [value])
                 for _ in range(1 if key == b"merged" else 2):
-                    self.cheaply(os.path.getsize(self.path), self.path)
+                    marks = len(self.client.op("get", key=key, whole=True)["object"])  # which the delete has left
+                    self.cheaply(os.path.getsize(self.path) + marks, self.path)
                     self.assertEqual(self.holds(key), wanted)
                     self.run_on("delete", key)
 
