@@ -278,8 +278,8 @@ const command_t command_shell = {
             "spaces. A JSON object or array needs none, and is stored as typed. Inside double "
             "quotes, \\\" is a quote; in such text, \\\\ is a backslash. Lines that begin with `#` "
             "are ignored; a comment cannot follow a command.\n\n"
-            "Commands may also come from standard input. Then the shell continues after a failed "
-            "line, and its exit status is the highest of all lines. Ctrl-C stops it.",
+            "With commands from a file or pipe, the shell continues after a failure, and exits "
+            "with the highest status of any command. Ctrl-C stops it.",
     .example = "  cartwheel --node localhost:7101 shell\n",
     .json = true,
     .offline = true,

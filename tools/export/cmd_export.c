@@ -164,7 +164,7 @@ static command_exit_t s_take_values (export_t *self, const completion_t *complet
     get_reply_t got;
     bytes_t *key = &self->reading[completion->place];
     if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
-        return command_fail_reply ("`values` is not an array of bin");
+        return command_fail_reply ("it has no list of values");
     if (got.stale) { /* fallbacks may lack fields; a strict read waits for the owners, or fails */
         codec_clear (&get_reply_schema, &got);
         s_get (self, completion->place, true);

@@ -165,7 +165,7 @@ static command_exit_t s_compare (import_t *self, job_t *job, const completion_t 
     get_reply_t got = {0};
     bool damaged = completion->status == STATUS_INTERNAL;
     if (!damaged && codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
-        return command_fail_reply ("`values` is not an array of bin");
+        return command_fail_reply ("it has no list of values");
     import_plan_clear (&job->plan);
     job->read = !got.stale || job->strict;
     job->strict = job->strict || got.stale;
@@ -472,8 +472,9 @@ const command_t command_import = {
             "JSON Lines and CSV overwrite values. A line looks like "
             "{\"key\":\"cart\",\"value\":\"milk\"}. Other JSON members or CSV columns are ttl, "
             "expires, key_ttl, key_expires, "
-            "field, count, siblings, fields, base64, key_base64 and field_base64. For a file with "
-            "other names, give --key, and one of --value, --fields and --json-value.",
+            "field, count, siblings, fields, base64, key_base64 and field_base64. If the columns "
+            "have other names, choose the key with --key, and the data with --value, --fields or "
+            "--json-value.",
     .example = "  cartwheel import monday.export\n"
                "  cartwheel import monday.export cart\n"
                "  cartwheel import --csv prices.csv\n"

@@ -301,7 +301,7 @@ static command_exit_t s_take_get (job_t *job, const completion_t *completion)
 {
     get_reply_t got;
     if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
-        return command_fail_reply ("`values` is not an array of bin");
+        return command_fail_reply ("it has no list of values");
     job->target = (target_t){.read = true,
                              .context = bytes_share (got.context),
                              .counted = HAS (get_reply, &got, count),
@@ -356,7 +356,7 @@ static command_exit_t s_take_large (loader_t *self, job_t *job, const completion
         return COMMAND_DONE;
     }
     if (codec_decode (&get_reply_schema, completion->reply, &got, NULL) != 0)
-        return command_fail_reply ("`values` is not an array of bin");
+        return command_fail_reply ("it has no list of values");
     job->part = 0;
     int rc = batch_set_large (s_entry (job), got.object, self->limits.draft, &job->parts);
     codec_clear (&get_reply_schema, &got);

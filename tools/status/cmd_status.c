@@ -207,8 +207,8 @@ const command_t command_status = {
     .summary = "Show the health of the cluster and its members",
     .help = "The first line lists each fault. The second says what another failure would do. A "
             "table of the members and their data transfers follows. All of it is the view of the "
-            "node that answers. The column VERSION has `-` if that node does not know a member's "
-            "version; `cartwheel ping` asks each member directly.",
+            "node that answers. VERSION is `-` if the answering node does not know which release "
+            "a member runs; `cartwheel ping` asks each member directly.",
     .example = "  cartwheel status --wait --timeout 60000 && echo ready\n",
     .options = s_options,
     .json = true,

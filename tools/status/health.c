@@ -220,7 +220,7 @@ static void s_note (FILE *out, const view_t *view)
         print_escaped (out, status->expiry_waits, false);
         fputs (" is down: start it, or remove it if it will never return", out);
     }
-    if (s_name (out, view, "; the stored keys are still being counted on ", s_is_counting) > 0)
+    if (s_name (out, view, "; a scan of the stored keys still runs on  ", s_is_counting) > 0)
         fputs (", which delays repairs", out);
     if (HAS (status_reply, status, counted))
         fprintf (out, "; %" PRIu32 " %% of the keys on this node are counted so far",
