@@ -86,14 +86,26 @@ bool changes_made (const sibling_t *sibling, bytes_t put_id)
 {
     if (sibling->flags & SIBLING_END)
         return context_compare_dots (context_id_as_dot (sibling->put_id), s_end_id (put_id)) == 0;
-    return put_id.size > 0 && bytes_equal (sibling->put_id, put_id);
+    return put_id.size > 0 && sibling->flags != SIBLING_DELETED &&
+           bytes_equal (sibling->put_id, put_id);
 }
 
-bool changes_are_in (const object_t *object, bytes_t put_id)
+static bool s_names (const changes_t *self, bytes_t field)
 {
-    for (size_t i = 0; i < object->siblings.count; i++)
-        if (changes_made (&object->siblings.items[i], put_id))
+    for (size_t i = 0; i < self->edits.count; i++)
+        if (bytes_equal (self->edits.items[i].field, field))
             return true;
+    return false;
+}
+
+bool changes_are_in (const changes_t *self, const object_t *object, bytes_t put_id)
+{
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        if (changes_made (sibling, put_id) &&
+            (sibling->flags & SIBLING_END ? self->ends > 0 : s_names (self, sibling->field)))
+            return true;
+    }
     return false;
 }
 
@@ -124,7 +136,7 @@ static bool s_replaces (const applying_t *self, const step_t *step, const siblin
 static bool s_goes (const sibling_t *sibling, const void *argument)
 {
     const applying_t *self = argument;
-    if (((sibling->flags & SIBLING_END) && self->ends > 0) ||
+    if (((sibling->flags & SIBLING_END) && self->ends > 0 && sibling->hlc < self->changer->hlc) ||
         ((sibling->flags & SIBLING_DAMAGED) && self->count > 0))
         return true;
     const step_t *removal = self->whole ? self->steps : s_find (self, sibling->field, EDIT_DELETE);

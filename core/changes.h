@@ -21,10 +21,10 @@ bool changes_has (const changes_t *self, edit_kind_t kind);
 /*  Whether one is a delete of the whole key. */
 bool changes_delete_key (const changes_t *self);
 
-/*  Whether the sibling is a version that a write with this put_id has made. */
+/*  Whether the sibling is a live version that a write with this put_id has made. */
 bool changes_made (const sibling_t *sibling, bytes_t put_id);
-/*  Whether the object has such a version. */
-bool changes_are_in (const object_t *object, bytes_t put_id);
+/*  Whether the object has such a version of these changes. A put_id may serve other fields too. */
+bool changes_are_in (const changes_t *self, const object_t *object, bytes_t put_id);
 
 /*  How a home carries changes out. */
 typedef struct {
@@ -40,7 +40,7 @@ typedef struct {
 /*  Makes the new state, which borrows from all arguments. The caller clears it in any case. Returns
  *  false if a share or the context would be over its limit.
  *
- *  A new end replaces all ends of the state, and the `ttl` of the key's own values. With
+ *  A new end replaces the older ends of the state, and the `ttl` of the key's own values. With
  *  `keep_ttl`, a put ends with the present values of its field. The edit's own end then holds only
  *  if there are none, and the key has no end. */
 bool changes_apply (const changes_t *changes, const changer_t *changer, const object_t *local,

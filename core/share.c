@@ -1,6 +1,7 @@
 /*  share.c - see share.h. */
 #include "share.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "messages/memory.h"
@@ -64,17 +65,33 @@ int64_t share_net (const object_t *object, const sibling_t *share)
     return s_plus (share_read (share).sum, -latest.sum);
 }
 
+/*  The marks of one field, which borrow from the object. The caller frees the list. */
+static sibling_list_t s_marks (const object_t *object, bytes_t field)
+{
+    sibling_list_t marks = {0};
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        const sibling_t *sibling = &object->siblings.items[i];
+        if (!(sibling->flags & SIBLING_MARK) || !bytes_equal (sibling->field, field))
+            continue;
+        marks.items = memory_resize (marks.items, marks.count + 1, sizeof *marks.items);
+        marks.items[marks.count++] = *sibling;
+    }
+    return marks;
+}
+
 bool share_sum (const object_t *object, bytes_t field, int64_t *sum)
 {
-    bool counted = false, marked = object_has (object, SIBLING_MARK);
+    bool counted = false;
+    object_t marks = {.siblings = s_marks (object, field)};
     *sum = 0;
     for (size_t i = 0; i < object->siblings.count; i++) {
         const sibling_t *share = &object->siblings.items[i];
         if (!s_is_of (share, field))
             continue;
-        *sum = s_plus (*sum, marked ? share_net (object, share) : share_read (share).sum);
+        *sum = s_plus (*sum, share_net (&marks, share));
         counted = true;
     }
+    free (marks.siblings.items);
     return counted;
 }
 

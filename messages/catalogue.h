@@ -86,7 +86,6 @@
     TAIL_identity (F, L, R)
 
 #define FIELDS_hash(F, L, R) F (U64, hash, 0, UINT64_MAX)
-
 #define FIELDS_slot_version(F, L, R) F (U64, version, 0, UINT64_MAX) /* of a slot's record */
 
 /* ---- between roles ---- */
@@ -138,7 +137,8 @@
     F (BOOL, over, 0, 1) /* likewise */ \
     F (BOOL, several, 0, 1) /* `value` is an encoded `changes`, which is carried out instead */ \
     F (U64, looked_ms, 0, UINT64_MAX) /* the coordinator's time, if it has read the key ... */ \
-    F (BIN, found, 0, LIMIT_STATE_BYTES) /* ... and found this state (coordinator/lookup.h) */
+    F (BIN, found, 0, LIMIT_STATE_BYTES) /* ... and found this state (coordinator/lookup.h) */ \
+    F (BOOL, confirmed, 0, 1) /* r owners have answered that read */
 #define FIELDS_mint(F, L, R) /* coordinator -> a home's replica: make a version, or delete */      \
     F (U64, request, 0, UINT64_MAX)                                                                \
     F (U8, slot, 0, LIMIT_N - 1)                                                                   \

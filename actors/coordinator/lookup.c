@@ -41,7 +41,7 @@ bool lookup_is_vain (const coordinator_t *self, const operation_t *operation)
         !lookup_is_quorum (self, operation) || object_decode (operation->lookup.found, &found) != 0)
         return false;
     bool vain = key_end_last (&found, NULL) <= operation->lookup.done_ms &&
-                !changes_are_in (&found, operation->put_id);
+                !changes_are_in (&(changes_t){.ends = UINT64_MAX}, &found, operation->put_id);
     object_clear (&found);
     return vain;
 }

@@ -4,8 +4,8 @@
  *  read r owners, and so does a write whose home finds the key over (core/key_end.h). The mint
  *  carries the merged state, and the home judges by both.
  *
- *  A write must not fail for want of readers. Unless it is strict, it goes on with the owners that
- *  are reachable, or that have answered in half of its time.
+ *  Unless the write is strict, it goes on with the owners that are reachable, or that have answered
+ *  in half of its time. With fewer than r, it can renew a key, but not remove an ended one.
  */
 #ifndef CARTWHEEL_LOOKUP_H
 #define CARTWHEEL_LOOKUP_H

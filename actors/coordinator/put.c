@@ -37,8 +37,10 @@ static void s_mint (coordinator_t *self, operation_t *operation, attempt_state_t
     if (operation->shares.size > 0)
         mint->shares = bytes_copy (operation->shares.data, operation->shares.size);
     mint->looked_ms = operation->lookup.done_ms;
-    if (mint->looked_ms > 0)
+    if (mint->looked_ms > 0) {
         mint->found = bytes_share (operation->lookup.found);
+        mint->confirmed = lookup_is_quorum (self, operation);
+    }
     for (size_t i = 0; i < operation->quorum.count; i++)
         mint->state_wanted |= operation->quorum.items[i].slot != home->slot;
     if (!home->hint)
@@ -180,7 +182,7 @@ static void s_answer_unread (coordinator_t *self, operation_t *operation, effect
                    self->settings.r);
 }
 
-/*  There is no key whose end could be set. */
+/*  There is no key whose end could be set, or too few owners confirm that it has ended. */
 static void s_answer_missing (coordinator_t *self, operation_t *operation, uint64_t now_us,
                               effects_t *effects)
 {

@@ -55,7 +55,7 @@ static void s_note_puts (sibling_list_t group, bytes_map_t *puts)
 {
     for (size_t i = 0; i < group.count; i++) {
         const sibling_t *sibling = &group.items[i];
-        if (sibling->put_id.size == 0)
+        if (sibling->put_id.size == 0 || sibling->flags == SIBLING_DELETED) /* it has expired */
             continue;
         uint32_t *first = bytes_map_add (puts, sibling->put_id, i);
         const sibling_t *rival = &group.items[*first];

@@ -36,6 +36,17 @@ static uint64_t s_next_hlc (const minting_t *minting)
     return hlc_next (0, newest > minting->mint->hlc ? newest : minting->mint->hlc);
 }
 
+/*  The time of a renewal follows its lookup, and not this state. A late copy of the mint would
+ *  otherwise win over the next renewal. */
+static uint64_t s_renewal_hlc (const mint_t *mint)
+{
+    object_t found;
+    object_decode (mint->found, &found); /* a malformed one is empty */
+    uint64_t newest = object_hlc (&found);
+    object_clear (&found);
+    return hlc_next (0, newest > mint->hlc ? newest : mint->hlc);
+}
+
 /*  The time by which ends are judged: the coordinator's, as in a get, if the mint has it. */
 static uint64_t s_time_ms (const minting_t *minting)
 {
@@ -84,6 +95,8 @@ status_t minting_begin (replica_t *self, minting_t *minting, mint_reply_t *reply
         reply->over = mint->looked_ms == 0;
         if (reply->over)
             return STATUS_UNAVAILABLE;
+        if (!mint->confirmed && object_live (local) > 0)
+            return STATUS_NOT_FOUND;
         bytes_t shares = mark_carry (local, NULL);
         status = s_remove (self, minting, &local->context, shares);
         bytes_clear (&shares);
@@ -116,7 +129,8 @@ status_t minting_change (replica_t *self, minting_t *minting, bool done, mint_re
                              .shares = mint->shares,
                              .put_id = mint->put_id,
                              .dots = s_dots (self, minting),
-                             .hlc = s_next_hlc (minting),
+                             .hlc = s_only_renews (minting) ? s_renewal_hlc (mint)
+                                                            : s_next_hlc (minting),
                              .wall_ms = s_time_ms (minting),
                              .latest = latest};
         if (!changes_apply (&minting->changes, &changer, &minting->local, &minting->result))

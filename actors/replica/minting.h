@@ -28,7 +28,8 @@ dot_t minting_dot (replica_t *self, const minting_t *minting);
 status_t minting_rebase (minting_t *minting, bytes_t state);
 
 /*  If the key is over (core/key_end.h), removes it, so that the write begins a new one. This node's
- *  copy alone does not prove that. Without other evidence, it refuses with `over` in the reply. */
+ *  copy alone does not prove that. Without other evidence, it refuses with `over` in the reply.
+ *  If the coordinator's read has not reached r owners, the status is STATUS_NOT_FOUND. */
 status_t minting_begin (replica_t *self, minting_t *minting, mint_reply_t *reply);
 
 /*  Leaves the marks of a single put or delete in the result. `write` is NULL for an add. */

@@ -135,7 +135,9 @@ static void s_apply (replica_t *self, minting_t *minting, mint_reply_t *reply)
             .flags = flags,
             .ends = mint->ends,
             .field = mint->field,
-            .fields = mint->fields,
+            /* The end stays for fields that the client has not seen, too. */
+            .fields =
+                mint->fields || (object_has (local, SIBLING_END) && object_has_fields (local)),
         };
         minting->changed = object_mint (local, &write, result, &reply->context);
         reply->hlc = object_hlc (result);
@@ -255,7 +257,7 @@ static status_t s_carry_out (replica_t *self, const message_t *message, minting_
     uint8_t flags = s_flags (self, mint);
     bool makes =
         !mint->remove || (flags && (!mint->several || changes_delete_key (&minting->changes)));
-    bool done = mint->several ? changes_are_in (&minting->local, mint->put_id)
+    bool done = mint->several ? changes_are_in (&minting->changes, &minting->local, mint->put_id)
                               : minting->again && object_find_put (&minting->local, mint->field,
                                                                    mint->put_id, flags);
     if (minting->again && makes && !done)

@@ -76,6 +76,15 @@ class Rules(Case):
         self.ask("put", key, value=b"ben", context=got["context"], keep_ttl=True)
         self.assertEqual(self.ask("ttl", key)["ends"], got["ends"])
 
+    def test_fields_that_a_put_has_not_seen_keep_the_end(self):
+        key, put_id = self.new_key(), os.urandom(16)
+        for name in "ab":
+            self.ask("put", key, field=name, keep_ttl=True, put_id=put_id, w=3)
+        context = self.ask("write", key, changes=[change("put", value=b"x")], ttl=HOUR, w=3)["context"]
+        self.ask("put", key, value=b"y", context=context)
+        for name in "ab":
+            self.assertIn("ends", self.ask("ttl", key, field=name))
+
     def test_a_delete_removes_the_adds_that_it_read(self):
         key = self.new_key()
         for turn in range(12):
@@ -176,7 +185,7 @@ class Model(Case):
 
 
 class Failures(Case):
-    def test_a_lone_node_takes_a_write_to_an_ended_key_after_a_restart(self):
+    def test_a_lone_owner_removes_an_ended_key_only_for_a_client_that_has_read_it(self):
         cluster = self.new_cluster(3, durability="batch")
         cluster.start()
         self.client = self.client_of(cluster[0])
@@ -187,7 +196,9 @@ class Failures(Case):
         for node in cluster.nodes[1:]:
             cluster.wait_down(node)
         self.refused("unavailable", {"op": "expire", "key": b"other", "ttl": 1, "w": 1, "timeout": 10000})
-        self.assertEqual(self.ask("add", b"k", w=1)["count"], 1)
+        self.assertIn(self.client.op("put", key=b"k", field="new", w=1, timeout=10000)["status"], ("unavailable", "unknown"))
+        context = self.ask("get", b"k", r=1)["context"]
+        self.assertEqual(self.ask("write", b"k", changes=[change("add")], context=context, w=1)["counts"], [1])
         self.assertEqual(self.shown(b"k", r=1), ({}, {b"": 1}))
 
 

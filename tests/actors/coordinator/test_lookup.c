@@ -45,7 +45,7 @@ Test (lookup, the_same_home_gets_the_state_of_r_owners)
     rig_close (&rig);
 }
 
-Test (lookup, silent_owners_stop_no_write)
+Test (lookup, the_home_learns_that_owners_were_silent)
 {
     rig_t rig;
     s_put_on_ended_key (&rig);
@@ -54,6 +54,7 @@ Test (lookup, silent_owners_stop_no_write)
         rig_tick (&rig);
     }
     cr_assert_gt (put_mint (&rig, 1)->looked_ms, 0);
+    cr_assert_not (put_mint (&rig, 1)->confirmed);
     rig_close (&rig);
 }
 

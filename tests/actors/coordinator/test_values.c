@@ -136,3 +136,11 @@ Test (values, a_damaged_share_is_in_no_count)
     free (fields.items[0].values.items);
     free (fields.items);
 }
+
+Test (values, an_expired_version_hides_no_later_put_with_its_id)
+{
+    bytes_t id = bytes_text ("sixteen bytes id");
+    sibling_t siblings[] = {{.put_id = id, .hlc = 1, .flags = SIBLING_DELETED},
+                            {.put_id = id, .hlc = 2, .value = bytes_text ("new")}};
+    s_expect (siblings, 2, "new ");
+}
