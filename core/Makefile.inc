@@ -12,6 +12,7 @@ libcore_a_SOURCES += \
 	%D%/context.c %D%/context.h \
 	%D%/effects.c %D%/effects.h \
 	%D%/event.h \
+	%D%/fold.c %D%/fold.h \
 	%D%/hash.c %D%/hash.h \
 	%D%/histogram.c %D%/histogram.h \
 	%D%/hlc.c %D%/hlc.h \

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "messages/memory.h"
+#include "fold.h"
 
 #define READ_SHARE_BYTES 32u /* at most, of an encoded one without its field */
 
@@ -119,6 +120,24 @@ static bool s_choose (object_t *object, const item_t *items, size_t count, const
     return changed;
 }
 
+/*  Clears the folds of which the write removes every part. Its context may be older than their
+ *  plans. Returns whether there are any. */
+static bool s_drop_folds (object_t *object, const item_t *items, size_t count)
+{
+    bool changed = false;
+    for (size_t i = 0; i < object->siblings.count; i++) {
+        sibling_t *fold = &object->siblings.items[i];
+        item_t part = {.read.field = fold->field};
+        bool removed = fold->flags & SIBLING_FOLD;
+        for (size_t k = 0; removed && fold_part (fold, k, &part.read.dot); k++)
+            removed = bsearch (&part, items, count, sizeof part, s_latest_first) != NULL;
+        if (removed)
+            codec_clear (&sibling_schema, fold);
+        changed = changed || removed;
+    }
+    return changed;
+}
+
 bool mark_leave (object_t *object, const marking_t *marking)
 {
     sibling_list_t *siblings = &object->siblings;
@@ -128,7 +147,7 @@ bool mark_leave (object_t *object, const marking_t *marking)
     size_t before = siblings->count, most = before + carried.list.count + 1, kept = 0;
     siblings->items = memory_resize (siblings->items, most, sizeof *siblings->items);
     item_t *items = memory_new (most, sizeof *items);
-    size_t count = s_collect (object, NULL, items);
+    size_t count = 0;
     for (size_t i = 0; i < carried.list.count; i++) {
         read_share_t read = carried.list.items[i];
         sibling_t share = {.dot = read.dot, .flags = SIBLING_SHARE, .field = read.field};
@@ -136,7 +155,10 @@ bool mark_leave (object_t *object, const marking_t *marking)
             items[count++].read = read;
     }
     qsort (items, count, sizeof *items, s_latest_first);
-    bool changed = s_choose (object, items, count, marking);
+    bool changed = count > 0 && s_drop_folds (object, items, count);
+    count += s_collect (object, NULL, items + count);
+    qsort (items, count, sizeof *items, s_latest_first);
+    changed = s_choose (object, items, count, marking) || changed;
     if (siblings->count > before)
         context_add (&object->context, siblings->items[siblings->count - 1].dot);
     for (size_t i = 0; i < siblings->count; i++)

@@ -31,7 +31,8 @@ typedef struct {
 
 /*  Adds them to the write's result, which then borrows from `carried`. It drops the marks that a
  *  later one outdates, and those of the home's actor that fit no share: only that actor could make
- *  such a share. Returns whether the object has changed. */
+ *  such a share. It also drops a fold (fold.h) if the write removes all its parts. Returns whether
+ *  the object has changed. */
 bool mark_leave (object_t *object, const marking_t *marking);
 
 #endif

@@ -13,9 +13,13 @@
  *  SIBLING_DAMAGED refuses the state, and does not return its bytes as a value. */
 static const char s_damaged_id[] = "damaged";
 
-/*  Of a mark or an end. */
+/*  Of a fold, a mark or an end. */
 static bool s_sound_form (const sibling_t *sibling)
 {
+    if (sibling->flags == (SIBLING_FOLD | SIBLING_DELETED) ||
+        sibling->flags == (SIBLING_FOLD | SIBLING_SHARE))
+        return sibling->value.size > FOLD_BYTES && sibling->value.size % FOLD_BYTES == 0 &&
+               sibling->ends == 0;
     if (sibling->flags == (SIBLING_MARK | SIBLING_DELETED))
         return sibling->value.size == MARK_BYTES && sibling->ends == 0;
     return sibling->flags == (SIBLING_END | SIBLING_DELETED) && sibling->value.size == END_BYTES &&
@@ -24,11 +28,12 @@ static bool s_sound_form (const sibling_t *sibling)
 
 static bool s_sound_id (const sibling_t *sibling)
 {
-    if (sibling->flags & (SIBLING_MARK | SIBLING_END) && !s_sound_form (sibling))
+    if (sibling->flags & (SIBLING_FOLD | SIBLING_MARK | SIBLING_END) && !s_sound_form (sibling))
         return false;
     if (sibling->flags & SIBLING_DAMAGED)
         return bytes_equal (sibling->put_id, bytes_text (s_damaged_id));
-    if ((sibling->flags & SIBLING_SHARE) && sibling->value.size != SHARE_BYTES)
+    if ((sibling->flags & (SIBLING_SHARE | SIBLING_FOLD)) == SIBLING_SHARE &&
+        sibling->value.size != SHARE_BYTES)
         return false;
     return sibling->put_id.size == 0 || sibling->put_id.size == LIMIT_PUT_ID_BYTES;
 }

@@ -60,8 +60,10 @@ void object_sort (sibling_list_t *siblings);
 #define SIBLING_END 32u     /* with DELETED: the end of the whole key (key_end.h) */
 #define END_BYTES 8u        /* of its value: ms since 1970, or UINT64_MAX for never */
 #define SIBLING_RENEWED 64u /* the key's end has replaced the value's own */
+#define SIBLING_FOLD 128u   /* with SHARE: several shares in one; with DELETED: its plan (fold.h) */
+#define FOLD_BYTES 16u      /* of its sum and time, and of each dot after them */
 /*  The flags that need CAPABILITY_CHANGES. */
-#define SIBLINGS_OF_CHANGES (SIBLING_MARK | SIBLING_END | SIBLING_RENEWED)
+#define SIBLINGS_OF_CHANGES (SIBLING_MARK | SIBLING_END | SIBLING_RENEWED | SIBLING_FOLD)
 
 /*  Whether the context covers the sibling. The end of a key belongs to no field. */
 bool object_covers (const context_t *context, const sibling_t *sibling);

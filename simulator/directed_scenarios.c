@@ -35,6 +35,8 @@
 #define SHOP_TO 2999999u
 #define SHOP_EVERY 13u
 #define SHOP_FIRST 3u
+#define FOLDS_FROM 2900000u /* likewise, of those with the shop */
+#define FOLDS_EVERY 4u
 
 /*  Turns off all faults that the seed has drawn. */
 static void s_calm (scenario_t *self)
@@ -266,6 +268,37 @@ static bool s_draw_shop (scenario_t *self)
     return true;
 }
 
+/*  The shop runs for about twenty minutes, in which nodes restart. Faults leave time for purges. */
+static void s_draw_folds (scenario_t *self)
+{
+    rng_t rng;
+    rng_seed (&rng, self->seed ^ 0x666f6c64);
+    if (!self->shop || self->seed < FOLDS_FROM || self->lasting || self->homecoming ||
+        (self->seed > SHOP_TO && self->seed % FOLDS_EVERY != 0))
+        return;
+    self->folds = self->purges = self->on[FAULT_KILL] = true;
+    self->length_us[FAULT_KILL] = 2000000;
+    for (int i = 0; i < FAULT_COUNT; i++)
+        if (self->mean_us[i] > 0)
+            self->mean_us[i] = scenario_between (&rng, 200000000, 1000000000);
+    self->mean_us[FAULT_KILL] = scenario_between (&rng, 60000000, 150000000);
+    for (uint32_t i = 0; i < self->reconfigs_count; i++)
+        self->reconfigs[i].after_us *= 10;
+    self->clients_count = 3;
+    self->keys_count = 12;
+    self->ops_count = 400;
+    self->mean_think_us = 25000000;
+    self->rest_us = 0;
+    self->settings.partitions = self->settings.partitions > 4 ? 4 : self->settings.partitions;
+    self->settings.repair_s = rng_below (&rng, 2) ? 30 : 120;
+    self->resets = rng_below (&rng, 4) > 0;
+    if (self->rate[FAULT_LOSS] > 50000)
+        self->rate[FAULT_LOSS] = 50000;
+    self->settings.grace_s = scenario_between (&rng, 1, 20);
+    self->settings.idle_count = rng_below (&rng, 2) ? 4 : 32;
+    self->settings.shares_count = (uint32_t) scenario_between (&rng, 1, 3);
+}
+
 /*  Stores are damaged and salvaged. A seed that wipes folders does this instead, and keeps its
  *  other faults. */
 static void s_draw_salvage (scenario_t *self)
@@ -326,6 +359,7 @@ void directed_scenarios_draw (scenario_t *self)
         s_draw_fields (self);
     }
     s_draw_salvage (self);
+    s_draw_folds (self);
     s_draw_large (self);
     s_draw_cold (self);
     self->aliases = self->seed % ALIASES_EVERY == ALIASES_FIRST;

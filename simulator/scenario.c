@@ -530,7 +530,7 @@ bool scenario_merges (const scenario_t *self)
 
 bool scenario_compares (const scenario_t *self)
 {
-    return self->settings.repair_s <= 30;
+    return self->settings.repair_s <= 30 || self->folds;
 }
 
 bool scenario_calm (const scenario_t *self)
@@ -564,8 +564,10 @@ void scenario_print (const scenario_t *self)
         : self->purges ? ", purges"
                        : "",
         self->reads_off ? ", no reads" : "", self->reckless ? ", reckless" : "",
-        self->shop ? ", shop" : "", self->salvages ? ", salvages" : "",
-        self->cold_share > 0 ? ", cold" : "",
+        self->folds  ? ", folds"
+        : self->shop ? ", shop"
+                     : "",
+        self->salvages ? ", salvages" : "", self->cold_share > 0 ? ", cold" : "",
         self->lone              ? ", lone"
         : self->homecoming      ? ", homecoming"
         : self->split_brain     ? ", split-brain"

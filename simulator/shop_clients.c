@@ -88,6 +88,8 @@ static shop_write_t s_draw_write (const sim_t *sim, rng_t *rng, uint32_t key)
         [USE_CART] = {OP_PUT, OP_PUT, OP_ADD, OP_DELETE, OP_DELETE, OP_WRITE, OP_WRITE, OP_WRITE,
                       OP_WRITE, OP_EXPIRE}};
     op_t op = ops[s_use (sim, key)][rng_below (rng, sizeof ops[0] / sizeof ops[0][0])];
+    if (sim->plan.folds && s_one_in (rng, 2))
+        op = OP_ADD;
     unsigned field = s_draw_field (sim, rng, key);
     shop_write_t write = {.op = op,
                           .puts = op == OP_PUT ? field : 0,
@@ -253,6 +255,8 @@ static void s_write (sim_t *sim, uint32_t client, const shop_basis_t *basis)
 static uint32_t s_choose_key (sim_t *sim, shopper_t *self, rng_t *rng)
 {
     shop_clients_t *all = sim->shop_clients;
+    if (sim->plan.folds)
+        return s_one_in (rng, 2) ? self->key : (uint32_t) rng_below (rng, sim->plan.keys_count);
     if (s_one_in (rng, 30)) /* a key that may have rested for long */
         return (uint32_t) rng_below (rng, all->used);
     bool own = s_one_in (rng, sim->plan.resets ? 10 : 2);

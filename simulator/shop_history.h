@@ -28,12 +28,13 @@ typedef struct {
     shop_items_t shown;   /* a write with it must remove these, */
     shop_items_t covered; /* and may remove these */
     uint32_t past;        /* the writes whose ends it removes, because the key was over */
-    /* The rest is for checkers/one_server.h. */
-    unsigned fields;  /* that were read and compared; 0: none */
-    uint32_t mints;   /* of the key at that time */
-    bool over;        /* the key had an end, and showed nothing */
-    bool has_fields;  /* it had fields that had not ended */
-    uint64_t ends_ms; /* in the reply; 0: none */
+    uint64_t read_us;     /* when the read of these items was sent */
+                          /* The rest is for checkers/one_server.h. */
+    unsigned fields;      /* that were read and compared; 0: none */
+    uint32_t mints;       /* of the key at that time */
+    bool over;            /* the key had an end, and showed nothing */
+    bool has_fields;      /* it had fields that had not ended */
+    uint64_t ends_ms;     /* in the reply; 0: none */
 } shop_basis_t;
 
 /*  An end that a write gives to the key, or to its values. */
@@ -76,9 +77,11 @@ typedef struct shop_key {
     uint32_t mints;                       /* of all writes */
     shop_basis_t bases[SHOP_BASES_COUNT]; /* the newest first */
     shop_server_t server;
-    uint32_t lost;      /* disks with it that were lost since its owners were equal */
-    bool forfeit;       /* w of them were: any write may be gone (checkers/lost_disks.h) */
-    uint64_t unsure_us; /* until then an owner may have answered from an older folder */
+    uint32_t lost;       /* disks with it that were lost since its owners were equal */
+    bool forfeit;        /* w of them were: any write may be gone (checkers/lost_disks.h) */
+    uint64_t unsure_us;  /* until then an owner may have answered from an older folder */
+    uint64_t watched_us; /* the last look of checkers/shop_space.h */
+    uint64_t planned_us; /* when that first found the plan of a fold; 0: never */
 } shop_key_t;
 
 void shop_history_init (sim_t *sim);

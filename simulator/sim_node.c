@@ -8,6 +8,7 @@
 #include "cold_reads.h"
 #include "disk_damage.h"
 #include "simulator/checkers/due_times.h"
+#include "simulator/checkers/shop_space.h"
 #include "simulator/checkers/fences.h"
 #include "simulator/checkers/hint_deletion.h"
 #include "simulator/checkers/last_write_wins.h"
@@ -249,6 +250,7 @@ static void s_step_checked (sim_t *sim, node_t *self, role_id_t role, const even
     if (role == ROLE_REPLICA) {
         disk_damage_watch (sim, self);
         due_times_check (sim, self);
+        shop_space_watch (sim);
     }
     if (wanted)
         fences_after (sim, self, wanted, event->message, &sim->effects);

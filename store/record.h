@@ -15,7 +15,7 @@
 #define RECORD_VERSION_TYPES 2 /* with RECORD_ENDS or RECORD_TYPED; 0.3.0 refuses it */
 /*  Flags. A STABLE record awaits a purge and is in no Merkle tree; any change clears the flag
  *  (actors/replica/tombstones.h). A WIDE record has siblings, and many context entries that no
- *  sibling needs. */
+ *  sibling needs, or a count to fold. */
 #define RECORD_STABLE 1u
 #define RECORD_WIDE 2u
 #define RECORD_ENDS 4u      /* some values expire, the first at `seen_ms` */

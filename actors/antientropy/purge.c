@@ -33,6 +33,8 @@ struct purge_batch {
     batch_phase_t phase;
     uint64_t pass; /* the pass that found them */
     uint64_t versions[LIMIT_N];
+    uint64_t actors[LIMIT_N]; /* of the owners, as they have answered LOOK */
+    size_t actors_count;
     purge_entry_t *entries; /* owned, and their keys */
     bool *held;             /* for each tombstone: no node has objected in this phase */
     size_t count;
@@ -196,6 +198,9 @@ static void s_ask (purge_batch_t *batch, means_t *means)
         purge->versions.items = memory_new (purge->versions.count, sizeof *purge->versions.items);
         for (size_t k = 0; k < purge->versions.count; k++)
             purge->versions.items[k].version = batch->versions[k];
+        purge->actors.items = memory_new (batch->actors_count, sizeof *purge->actors.items);
+        for (size_t k = 0; k < batch->actors_count; k++)
+            purge->actors.items[purge->actors.count++].hash = batch->actors[k];
         address_t to = {.node = batch->nodes[i], .role = ROLE_REPLICA};
         effects_send (means->effects, to, &message);
     }
@@ -331,6 +336,22 @@ static void s_note_lacking (purges_t *self, uint32_t partition, uint64_t node, c
             .partition = partition, .here = (uint8_t) here, .there = (uint8_t) there, .peer = node};
 }
 
+/*  Notes an owner's actor, or compares its digests with those of the first answer. */
+static void s_note_folds (purge_batch_t *batch, const purge_reply_t *reply)
+{
+    if (batch->phase == BATCH_LOOKS)
+        batch->actors[batch->actors_count++] = reply->actor;
+    for (size_t i = 0; i < batch->count && batch->phase == BATCH_PREPARES; i++) {
+        purge_entry_t *entry = &batch->entries[i];
+        uint64_t digest = i < reply->digests.count ? reply->digests.items[i].hash : 0;
+        if (entry->aim != PURGE_FOLDS)
+            continue;
+        if (entry->hash == 0)
+            entry->hash = digest;
+        batch->held[i] = batch->held[i] && digest != 0 && digest == entry->hash;
+    }
+}
+
 void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, means_t *means)
 {
     size_t index = 0;
@@ -351,6 +372,7 @@ void purge_answer (purges_t *self, const purge_reply_t *reply, uint64_t node, me
         return;
     }
     batch->answered[asked] = true;
+    s_note_folds (batch, reply);
     bool lacks = false;
     for (size_t i = 0; i < batch->count; i++) {
         lacks = lacks || (reply->held.data[i] != 1 && batch->entries[i].idle.count == 0);

@@ -11,7 +11,7 @@
  *           within ROUND_US, so no state can pass to a member that has answered already.
  *  REMOVE   The other owners delete first. If an answer is lost, this node finds the key again.
  *
- *  The same evidence turns an ended key into a tombstone (replica/expiry.h).
+ *  The same evidence ends keys (replica/expiry.h) and folds counts (replica/folding.h).
  */
 #ifndef CARTWHEEL_PURGE_H
 #define CARTWHEEL_PURGE_H

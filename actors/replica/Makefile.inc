@@ -14,6 +14,7 @@ libcore_a_SOURCES += \
 	%D%/dual_writes.c %D%/dual_writes.h \
 	%D%/due.c %D%/due.h \
 	%D%/expiry.c %D%/expiry.h \
+	%D%/folding.c %D%/folding.h \
 	%D%/gathering.c %D%/gathering.h \
 	%D%/hints.c %D%/hints.h \
 	%D%/key_limits.c %D%/key_limits.h \

@@ -119,7 +119,8 @@ static bool s_holds (const ring_t *ring, uint32_t partition, uint64_t node)
 }
 
 /*  Whether ended values stay because of a member that is away: its clock is unknown or was far
- *  behind, or a move or a rebuild of their partition waits for it. An ended key waits for every member. */
+ *  behind, or a move or a rebuild of their partition waits for it. An ended key waits for every
+ *  member. */
 static bool s_delays (const replica_t *self, uint64_t node, uint64_t wall_ms)
 {
     uint64_t its_ms = ring_wall_ms (self->ring, node, wall_ms, self->now_us);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "core/fold.h"
 #include "core/hash.h"
 #include "core/key_end.h"
 #include "core/object_codec.h"
@@ -29,6 +30,7 @@ void records_init (records_t *self, store_t *store, uint32_t partitions)
     self->census = memory_new (partitions, sizeof *self->census);
     self->recount.hashes = memory_new (merkle_width (self->merkle.depth), sizeof (uint64_t));
     self->idle_most = LIMIT_IDLE_COUNT;
+    self->shares_most = SIZE_MAX;
     buffer_init (&self->buffer, LIMIT_STATE_BYTES + RECORD_HEADER_BYTES);
 }
 
@@ -96,7 +98,8 @@ int records_save (records_t *self, place_t place, const object_t *object, const 
     stored_t record;
     if (records_encode (object, &self->buffer, &record) != 0)
         return STORE_FAILED;
-    if (record.live > 0 && records_is_wide (self, object))
+    bool folds = (record.flags & RECORD_TYPED) && fold_is_wanted (object, self->shares_most);
+    if (record.live > 0 && (folds || records_is_wide (self, object)))
         record.flags |= RECORD_WIDE;
     /* The grace period starts with this exact state, so any change restarts it. */
     bool same = existed && before->seen_ms > 0 && before->hash == record.hash;

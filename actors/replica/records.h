@@ -45,12 +45,13 @@ typedef struct {
     bytes_t cursor;      /* the last record that its walk has passed */
     bool walked;         /* it has passed all */
     census_check_t recount;
-    deltas_t *journal; /* gets each change of the census; NULL: there is no summary */
-    buffer_t buffer;   /* the record being written */
-    merkle_t merkle;   /* over the states that the census covers, except STABLE ones */
-    due_t due;         /* of the records that it covers */
-    census_t *census;  /* by partition; owned */
-    size_t idle_most;  /* a context with more unneeded entries is WIDE */
+    deltas_t *journal;  /* gets each change of the census; NULL: there is no summary */
+    buffer_t buffer;    /* the record being written */
+    merkle_t merkle;    /* over the states that the census covers, except STABLE ones */
+    due_t due;          /* of the records that it covers */
+    census_t *census;   /* by partition; owned */
+    size_t idle_most;   /* a context with more unneeded entries is WIDE */
+    size_t shares_most; /* so is a count with more shares (core/fold.h) */
 } records_t;
 
 /*  Encodes an object into `buffer`, after room for the header that record_head writes. `record`

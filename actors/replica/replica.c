@@ -10,6 +10,7 @@
 #include "gathering.h"
 #include "dual_writes.h"
 #include "discard.h"
+#include "core/fold.h"
 #include "expiry.h"
 #include "audit.h"
 #include "listing.h"
@@ -42,6 +43,9 @@ static void *replica_create (const setup_t *setup)
     records_init (&self->records, setup->store, setup->settings->partitions);
     if (setup->settings->idle_count > 0)
         self->records.idle_most = setup->settings->idle_count;
+    self->records.shares_most = self->settings.shares_count > 0
+                                    ? self->settings.shares_count
+                                    : self->settings.n + FOLD_SPARE_COUNT;
     hints_init (&self->hints, setup->store, setup->settings->hints_bytes);
     return self;
 }

@@ -60,6 +60,7 @@ typedef struct {
     uint64_t wall_ms;
     stored_t record;
     object_t object;
+    uint64_t digest; /* gets that of a fold */
 } purge_task_t;
 
 /*  An acknowledgement that waits for the other replica. */

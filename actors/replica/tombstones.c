@@ -6,6 +6,7 @@
 #include "messages/memory.h"
 #include "census.h"
 #include "expiry.h"
+#include "folding.h"
 #include "reads.h"
 
 #define KEPT_US 120000000u    /* marks are removed after so long without a purge step */
@@ -145,8 +146,8 @@ static int s_take_step (replica_t *self, purge_step_t step, place_t place, int s
     return stable ? records_purge (&self->records, place, &record) : STORE_OK;
 }
 
-/*  A step that leaves no mark, so the owners compare the key at CLEAR too: a hint may have reached one
- *  of them meanwhile. Returns as s_take_step. */
+/*  A step that leaves no mark, so the owners compare the key at CLEAR too: a hint may have reached
+ *  one of them meanwhile. Returns as s_take_step. */
 static int s_take_live_step (replica_t *self, purge_task_t *task, int slot, bool *held,
                              effects_t *effects)
 {
@@ -159,7 +160,8 @@ static int s_take_live_step (replica_t *self, purge_task_t *task, int slot, bool
     int rc = reads_load (self, task->place, (uint8_t) slot, false, &task->record, effects);
     if (rc != STORE_OK || object_decode (task->record.object, &task->object) != 0)
         return rc == STORE_FAILED ? STORE_FAILED : STORE_OK;
-    rc = expiry_end_key (self, task, held);
+    rc = task->entry->aim == PURGE_FOLDS ? folding_step (self, task, held)
+                                         : expiry_end_key (self, task, held);
     object_clear (&task->object);
     *held = *held || task->purge->step == PURGE_REMOVE; /* a merge may have brought the result */
     return rc;
@@ -170,6 +172,10 @@ static bool s_take_steps (replica_t *self, const event_t *event, purge_reply_t *
                           effects_t *effects)
 {
     const purge_t *purge = &event->message->purge;
+    reply->actor = minter_actor (&self->minter, purge->partition);
+    if (purge->step == PURGE_PREPARE)
+        reply->digests =
+            (hash_list_t){memory_new (purge->entries.count, sizeof (hash_t)), purge->entries.count};
     int slot = ring_slot_of (self->ring, purge->partition, ring_self (self->ring));
     for (size_t i = 0; i < purge->entries.count; i++) {
         const purge_entry_t *entry = &purge->entries.items[i];
@@ -185,6 +191,8 @@ static bool s_take_steps (replica_t *self, const event_t *event, purge_reply_t *
         if (rc != STORE_OK)
             return false;
         reply->held.data[i] = fine;
+        if (reply->digests.count > 0)
+            reply->digests.items[i].hash = task.digest;
     }
     if (self->records.census[purge->partition].stable == 0) /* saves visits of their leaves */
         due_put (&self->records.due, DUE_MARKS, purge->partition, NULL);
@@ -257,6 +265,7 @@ typedef struct {
     bytes_t busy;       /* of the request */
     purge_entry_list_t *entries;
     size_t dots; /* in them */
+    effects_t *effects;
 } search_t;
 
 static void s_propose (search_t *search, place_t place, purge_entry_t entry)
@@ -279,29 +288,51 @@ static bool s_is_misdated (const stored_t *header, uint64_t wall_ms)
     return header->seen_ms > wall_ms || (header->seen_ms < SET_MS && wall_ms >= SET_MS);
 }
 
-/*  Finds the context entries of a busy key that may be dropped. Lowers `since_ms` to the start of
- *  their grace period. STORE_OK or STORE_FAILED. */
-static int s_look_at_changing (search_t *search, place_t place, uint64_t *since_ms)
+/*  Lowers the start of a grace period to so long ago. */
+static void s_lower (const search_t *search, uint64_t *since_ms, uint64_t age_ms)
+{
+    if (search->wall_ms - *since_ms < age_ms)
+        *since_ms = search->wall_ms > age_ms ? search->wall_ms - age_ms : 0;
+}
+
+/*  Finds the context entries of a busy key that may be dropped, and returns whether there are any.
+ *  Lowers `since_ms` to the start of their grace period. */
+static bool s_look_at_changing (search_t *search, place_t place, const object_t *object,
+                                purge_entry_t *entry, uint64_t *since_ms)
 {
     replica_t *self = search->replica;
     if (search->dots >= LIMIT_IDLE_ROUND) {
         *since_ms = 0; /* it is left to the next search */
-        return STORE_OK;
+        return false;
     }
+    uint64_t age_us =
+        compaction_look (&self->compaction, place, object, self->settings.grace_s * 1000000,
+                         self->now_us, &entry->idle);
+    s_lower (search, since_ms, age_us / 1000);
+    search->dots += entry->idle.count;
+    return entry->idle.count > 0;
+}
+
+/*  Proposes to compact the context of a WIDE record, or else to fold its counts. `old`: it has not
+ *  changed for the grace period. STORE_OK or STORE_FAILED. */
+static int s_look_at_wide (search_t *search, place_t place, bool old, uint64_t *since_ms)
+{
+    replica_t *self = search->replica;
     stored_t record;
     object_t object;
     int rc = records_load (&self->records, place, &record);
     if (rc != STORE_OK || object_decode (record.object, &object) != 0)
         return rc == STORE_FAILED ? rc : STORE_OK; /* the next read reports the damage */
-    purge_entry_t entry = {.hash = 0};
-    uint64_t age_us = compaction_look (&self->compaction, place, &object,
-                                       self->settings.grace_s * 1000000, self->now_us, &entry.idle);
-    object_clear (&object);
-    if (search->wall_ms - *since_ms < age_us / 1000)
-        *since_ms = search->wall_ms > age_us / 1000 ? search->wall_ms - age_us / 1000 : 0;
-    search->dots += entry.idle.count;
-    if (entry.idle.count > 0)
+    purge_entry_t entry = {.hash = old ? record.hash : 0};
+    uint64_t grace_ms = self->settings.grace_s * 1000, wait_ms = grace_ms;
+    bool wide = records_is_wide (&self->records, &object);
+    if (!wide)
+        *since_ms = search->wall_ms;
+    if ((wide && (old || s_look_at_changing (search, place, &object, &entry, since_ms))) ||
+        folding_look (self, &object, search->wall_ms, &entry, &wait_ms, search->effects))
         s_propose (search, place, entry);
+    s_lower (search, since_ms, grace_ms - wait_ms);
+    object_clear (&object);
     return STORE_OK;
 }
 
@@ -326,10 +357,11 @@ static int s_search_one (void *argument, place_t place, const stored_t *header)
     bool misdated = dated && s_is_misdated (header, search->wall_ms);
     uint64_t since_ms = dated && !misdated ? header->seen_ms : search->wall_ms;
     int rc = misdated ? s_write_anew (search->replica, place, search->wall_ms) : STORE_OK;
-    if (dated && !misdated && since_ms <= search->before_ms)
+    bool old = dated && !misdated && since_ms <= search->before_ms;
+    if (old && header->live == 0)
         s_propose (search, place, (purge_entry_t){.hash = header->hash});
     else if (rc == STORE_OK && header->live > 0)
-        rc = s_look_at_changing (search, place, &since_ms);
+        rc = s_look_at_wide (search, place, old, &since_ms);
     s_keep_due (search, DUE_AGED, place, since_ms);
     return rc;
 }
@@ -416,7 +448,8 @@ int tombstones_list (replica_t *self, const event_t *event, effects_t *effects)
                        .wall_ms = event->wall_ms,
                        .before_ms = event->wall_ms > grace_ms ? event->wall_ms - grace_ms : 0,
                        .busy = query->busy,
-                       .entries = &reply->entries};
+                       .entries = &reply->entries,
+                       .effects = effects};
     /* DUE_AT_ONCE is due even if the clock says less than the grace period. */
     search.span = due_span (search.before_ms > 1000 ? search.before_ms : 1000, search.wall_ms);
     bool ready = self->ring != NULL && self->records.counted &&

@@ -20,6 +20,7 @@ libsimulator_a_SOURCES += \
 	%D%/session_time.c %D%/session_time.h \
 	%D%/shop_mints.c %D%/shop_mints.h \
 	%D%/shop_replies.c %D%/shop_replies.h \
+	%D%/shop_space.c %D%/shop_space.h \
 	%D%/slot_acks.c %D%/slot_acks.h \
 	%D%/slot_rows.c %D%/slot_rows.h \
 	%D%/slot_table.c %D%/slot_table.h \

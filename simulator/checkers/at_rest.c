@@ -17,6 +17,7 @@
 #include "lost_disks.h"
 #include "simulator/operator.h"
 #include "slot_acks.h"
+#include "shop_space.h"
 #include "stores.h"
 #include "merkle_trees.h"
 #include "simulator/names.h"
@@ -182,6 +183,8 @@ void at_rest_check (sim_t *sim)
         operator_return (sim);
     if (!sim->failed)
         ttl_space_check (sim);
+    if (!sim->failed)
+        shop_space_check (sim);
     if (!sim->failed)
         stores_await_purged (sim);
     if (!sim->failed)

@@ -26,8 +26,9 @@ static bool s_look (void *argument, bytes_t key, bytes_t value)
         uint32_t its = due_time_of (kind, &record);
         if (kind == DUE_AGED && its != DUE_NEVER) /* a search raises a WIDE record's to this */
             its = due_time (record.seen_ms);
-        if (kind == DUE_AGED && its != DUE_NEVER && (record.flags & RECORD_ENDS))
-            its = UINT32_MAX; /* its header has no such time */
+        if (kind == DUE_AGED && its != DUE_NEVER && record.live > 0 &&
+            (record.flags & (RECORD_ENDS | RECORD_TYPED)))
+            its = UINT32_MAX; /* its header has no such time, or not that of its fold */
         /* Damage makes the count of marks inexact, and their times go when it is 0. */
         if (its == DUE_NEVER || (kind == DUE_MARKS && search->sim->plan.on[FAULT_DAMAGE]))
             continue;

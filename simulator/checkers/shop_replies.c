@@ -100,6 +100,16 @@ static bool s_may_be_gone (const sim_t *sim, const shop_key_t *key, unsigned num
     return false;
 }
 
+/*  Whether the write's context may be older than the plan of a fold that was carried out before the
+ *  write. All owners have a plan at least for the wait of a purge. */
+static bool s_may_miss_fold (const sim_t *sim, const shop_write_t *write)
+{
+    uint64_t done_us = write->acked_us > 0 ? write->acked_us : sim->now_us;
+    uint64_t planned_us = sim->shop[write->id[0]].planned_us;
+    return planned_us > 0 && planned_us < done_us &&
+           done_us > write->basis.read_us + LIMIT_PURGE_WAIT_MS * 1000ull;
+}
+
 /*  The reply must show what the write has done to the field. `checker` NULL: that of the item. */
 static void s_require (sim_t *sim, const shop_read_t *read, unsigned number, unsigned field,
                        const char *checker)
@@ -118,7 +128,7 @@ static void s_require (sim_t *sim, const shop_read_t *read, unsigned number, uns
     for (unsigned i = 0; s_replaces (write, field) && i < key->count; i++) {
         bool adds = key->writes[i].adds >> field & 1;
         usual = adds ? "reset" : "stays-deleted";
-        if ((back >> i & 1) && (adds || key->writes[i].mints == 1))
+        if ((back >> i & 1) && (adds ? !s_may_miss_fold (sim, write) : key->writes[i].mints == 1))
             sim_fail (sim, checker != NULL ? checker : usual,
                       "attempt %u, a get of key-%u, shows write %u in field %u, which write %u has "
                       "removed",
@@ -186,10 +196,11 @@ void shop_replies_read (sim_t *sim, uint32_t index, status_t status, const get_r
     shop_key_t *key = &sim->shop[attempt->key];
     bool all = attempt->fields || (attempt->op == OP_TTL && attempt->field == 0);
     bool sure = shop_history_is_sure (key, attempt->strict, attempt->sent_us);
-    shop_read_t read = {.attempt = index,
-                        .fields = all ? SHOP_ALL : 1u << attempt->field,
-                        .found = status == STATUS_OK,
-                        .basis = {.context = got->context, .ends_ms = got->ends}};
+    shop_read_t read = {
+        .attempt = index,
+        .fields = all ? SHOP_ALL : 1u << attempt->field,
+        .found = status == STATUS_OK,
+        .basis = {.context = got->context, .read_us = attempt->sent_us, .ends_ms = got->ends}};
     if (attempt->op == OP_TTL) {
         one_server_read (sim, &read);
         return;
@@ -222,8 +233,10 @@ static void s_renewed (sim_t *sim, shop_key_t *key, const shop_write_t *renewal)
 /*  The context of a write's reply covers that of its request, and its own values. */
 static void s_learn (shop_key_t *key, const shop_write_t *write, bytes_t context)
 {
-    shop_basis_t basis = {
-        .context = context, .shown = write->basis.shown, .covered = write->basis.covered};
+    shop_basis_t basis = {.context = context,
+                          .shown = write->basis.shown,
+                          .covered = write->basis.covered,
+                          .read_us = write->basis.read_us};
     for (unsigned field = 0; field < NAMES_FIELDS; field++) {
         uint32_t own = (write->puts >> field & 1) << write->id[1];
         basis.shown.of[field] |= own;

@@ -223,7 +223,8 @@ static bool s_find_tombstone (void *argument, bytes_t key, bytes_t value)
     tombstones_left_t *left = argument;
     stored_t record;
     if (record_decode (value, &record, NULL) == 0 &&
-        (record.live == 0 || (record.flags & RECORD_WIDE)) && key.size > RECORD_KEY_PREFIX_BYTES) {
+        (record.live == 0 || (record.flags & (RECORD_WIDE | RECORD_TYPED)) == RECORD_WIDE) &&
+        key.size > RECORD_KEY_PREFIX_BYTES) {
         left->count++;
         snprintf (left->name, sizeof left->name, "%.*s", (int) (key.size - RECORD_KEY_PREFIX_BYTES),
                   (const char *) key.data + RECORD_KEY_PREFIX_BYTES);

@@ -29,6 +29,7 @@ cluster_tests = \
 	%D%/test_failures.py \
 	%D%/test_fields.py \
 	%D%/test_first_hour.py \
+	%D%/test_fold.py \
 	%D%/test_formats.py \
 	%D%/test_founding.py \
 	%D%/test_guides.py \

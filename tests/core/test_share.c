@@ -1,6 +1,8 @@
 /*  test_share.c - counts as sums of shares, which merge in any order and as often as they come. */
 #include <criterion/criterion.h>
 
+#include "core/fold.h"
+#include "core/mark.h"
 #include "core/rng.h"
 #include "core/share.h"
 
@@ -126,4 +128,113 @@ Test (share, keeps_its_origin_until_it_is_deleted)
     object_clear (&object);
     bytes_clear (&tombstone);
     bytes_clear (&state);
+}
+
+/* ---- folds ---- */
+
+#define GRACE_MS 1000u
+#define PRESENT 9u /* the actor that is not past */
+
+/*  One step of a fold. Returns its digest. */
+static uint64_t s_fold (bytes_t *state, uint64_t actor, uint64_t wall_ms)
+{
+    object_t local, result;
+    fold_step_t step = {{&(hash_t){PRESENT}, 1}, actor, wall_ms, GRACE_MS};
+    cr_assert_eq (object_decode (*state, &local), 0);
+    uint64_t digest = fold_advance (&local, &step, &result);
+    bytes_t next = object_encode (digest != 0 ? &result : &local);
+    object_clear (&result);
+    object_clear (&local);
+    bytes_clear (state);
+    *state = next;
+    return digest;
+}
+
+/*  The delete of a client that has read the state `read`. */
+static void s_reset (bytes_t *state, bytes_t read)
+{
+    static uint64_t counter = 100;
+    object_t local, seen, result;
+    context_t reply;
+    cr_assert (object_decode (*state, &local) == 0 && object_decode (read, &seen) == 0);
+    bytes_t shares = mark_carry (&seen, NULL);
+    write_t write = {.context = &seen.context};
+    object_delete (&local, &seen.context, &result, &reply);
+    mark_leave (&result, &(marking_t){shares, object_is_replaced, &write, {PRESENT, &counter}, 0});
+    bytes_t next = object_encode (&result);
+    context_clear (&reply);
+    object_clear (&result);
+    object_clear (&seen);
+    object_clear (&local);
+    bytes_clear (&shares);
+    bytes_clear (state);
+    *state = next;
+}
+
+/*  Checks the count, and returns the number of siblings. */
+static size_t s_shows (bytes_t state, int64_t count)
+{
+    object_t object;
+    cr_assert_eq (object_decode (state, &object), 0);
+    cr_assert_eq (s_count (&object, ""), count);
+    size_t siblings = object.siblings.count;
+    object_clear (&object);
+    return siblings;
+}
+
+/*  The states of one count, each after the one before, and a spare one. */
+enum { ONE, ALL, PLANNED, FOLDED, OWN, STATES };
+static bytes_t s_states[STATES];
+
+static bytes_t *s_copy (unsigned to, unsigned from)
+{
+    bytes_clear (&s_states[to]);
+    s_merge (&s_states[to], s_states[from]);
+    return &s_states[to];
+}
+
+static void s_make_states (void)
+{
+    s_add (&s_states[ONE], (dot_t){1, 5}, "", 1);
+    s_add (s_copy (ALL, ONE), (dot_t){1, 6}, "", 10);
+    s_add (&s_states[ALL], (dot_t){2, 1}, "", 100);
+    s_add (&s_states[ALL], (dot_t){PRESENT, 1}, "", 1000);
+    cr_assert (s_fold (s_copy (PLANNED, ALL), 20, 0));
+    cr_assert_not (s_fold (s_copy (FOLDED, PLANNED), 21, GRACE_MS - 1));
+    cr_assert (s_fold (&s_states[FOLDED], 21, GRACE_MS));
+}
+
+Test (share, a_fold_wins_each_merge_and_ignores_new_adds, .init = s_make_states)
+{
+    cr_assert (s_shows (s_states[PLANNED], 1111) == 4 && s_shows (s_states[FOLDED], 1111) == 2);
+    for (unsigned i = ONE; i <= FOLDED; i++) {
+        s_merge (s_copy (OWN, i), s_states[FOLDED]);
+        s_merge (&s_states[OWN], s_states[i]);
+        cr_assert (bytes_equal (s_states[OWN], s_states[FOLDED]));
+    }
+    s_add (s_copy (OWN, ALL), (dot_t){PRESENT, 2}, "", 1);
+    cr_assert_eq (s_fold (&s_states[OWN], 20, 0), s_fold (&s_states[ALL], 20, 0));
+}
+
+Test (share, a_delete_removes_a_fold_only_if_it_has_read_all_parts, .init = s_make_states)
+{
+    for (unsigned read = ONE; read <= FOLDED; read++)
+        for (unsigned home = PLANNED; home <= FOLDED; home++) {
+            s_reset (s_copy (OWN, home), s_states[read]);
+            s_merge (&s_states[OWN], s_states[FOLDED]);
+            s_fold (&s_states[OWN], 22, GRACE_MS);
+            cr_assert_eq (s_shows (s_states[OWN], read == ONE ? 1111 : 0), read == ONE ? 2 : 0);
+        }
+}
+
+Test (share, an_outdated_or_rival_plan_is_made_again, .init = s_make_states)
+{
+    s_fold (&s_states[ALL], 30, 0);
+    s_merge (&s_states[ALL], s_states[PLANNED]);
+    s_reset (&s_states[PLANNED], s_states[ONE]);
+    for (uint64_t step = 1; step <= 3; step++) {
+        cr_assert (s_fold (&s_states[ALL], 30 + step, step * GRACE_MS));
+        cr_assert (s_fold (&s_states[PLANNED], 30 + step, step * GRACE_MS));
+    }
+    cr_assert (s_shows (s_states[ALL], 1111) == 2 && s_shows (s_states[PLANNED], 1110) == 2);
 }

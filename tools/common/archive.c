@@ -16,7 +16,11 @@
 #define CHECK_CODE 0xcf
 #define CHUNK_BYTES 65536u /* memory grows with the bytes read, not with the claimed length */
 
-#define ENDS_AND_MARKS (SIBLING_END | SIBLING_MARK)
+/*  Whether the value of such a version is in `ends_and_marks`. */
+static bool s_is_apart (unsigned flags)
+{
+    return (flags & SIBLING_DELETED) && (flags & (SIBLING_END | SIBLING_MARK | SIBLING_FOLD));
+}
 
 static void s_forget_erased (archive_t *self)
 {
@@ -113,7 +117,7 @@ static void s_take_apart (const object_t *object, export_record_t *record)
         bool deleted = sibling->flags & SIBLING_DELETED;
         uint32_t *last = bytes_map_add (&fields, sibling->field, 0);
         uint32_t place = deleted ? 0 : s_place (values, before, last, sibling->value);
-        if (sibling->flags & ENDS_AND_MARKS) {
+        if (s_is_apart (sibling->flags)) {
             place = (uint32_t) others->count;
             others->items = memory_grow (others->items, others->count++, sizeof *others->items);
             others->items[place].bytes = bytes_lend (sibling->value);
@@ -263,7 +267,7 @@ static int s_put_together (const export_record_t *record, archived_t *archived)
     bool sound = context_valid (&object.context);
     for (size_t i = 0; i < versions->count && sound; i++) {
         const exported_version_t *descent = &versions->items[i];
-        bool apart = descent->flags & ENDS_AND_MARKS;
+        bool apart = s_is_apart (descent->flags);
         if (apart && !HAS (export_record, record, ends_and_marks)) {
             context_except_in (&object.context, descent->field, descent->dot);
             archived->lacks_ends = true;

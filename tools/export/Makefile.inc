@@ -8,6 +8,7 @@ cartwheel_SOURCES += \
 	%D%/draft.c %D%/draft.h \
 	%D%/entry.c %D%/entry.h \
 	%D%/import_end.c %D%/import_end.h \
+	%D%/import_fold.c %D%/import_fold.h \
 	%D%/import_limits.c %D%/import_limits.h \
 	%D%/import_plan.c %D%/import_plan.h \
 	%D%/json_reader.c %D%/json_reader.h \

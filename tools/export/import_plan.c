@@ -9,6 +9,7 @@
 #include "core/key_end.h"
 #include "core/mark.h"
 #include "import_end.h"
+#include "import_fold.h"
 #include "messages/memory.h"
 #include "span.h"
 
@@ -23,6 +24,9 @@ static const char s_huge[] =
     "its version history is too large to store; delete the key, and import again";
 static const char s_old[] = "the end of a key and a reset count need support on all members; "
                             "upgrade them, and import again";
+static const char s_folded[] =
+    "the count was folded, so it is unknown which adds the cluster and the file have in common; to "
+    "restore the file's count, delete the key's count and import again";
 static const char s_unclear[] =
     "the count is lower than in the export, and release 0.4.0 did not record whether it was "
     "deleted; to restore the file's count, delete the key's count and import again";
@@ -186,7 +190,7 @@ static void s_plan_value (planner_t *self, sides_t *field, bytes_t value)
 
 static bool s_has_origin (const sibling_t *version, dot_t origin)
 {
-    return (version->flags & SIBLING_SHARE) &&
+    return version->flags == SIBLING_SHARE &&
            context_compare_dots (share_origin (version), origin) == 0;
 }
 
@@ -320,6 +324,32 @@ static bool s_plan_share (planner_t *self, sides_t *field, const sibling_t *shar
     return gains;
 }
 
+/*  Likewise for a fold, which is restored whole or not at all. */
+static bool s_plan_fold (planner_t *self, const sides_t *field, const sibling_t *fold)
+{
+    const sibling_t *merged = import_fold_find (&field->merged, fold);
+    bool present = import_fold_find (&field->present, fold) != NULL;
+    for (size_t i = 0; merged && i < field->merged.siblings.count; i++) {
+        const sibling_t *copy = &field->merged.siblings.items[i];
+        if (copy != merged && copy->flags == fold->flags && bytes_equal (copy->value, fold->value))
+            draft_drop (&self->next, copy);
+    }
+    if (merged)
+        return !present;
+    self->plan->newer |= !self->rules.revive && !present;
+    if ((!self->rules.revive && !present) || !s_has_room (self, field->name, 0, 0))
+        return false;
+    sibling_t version = object_lend (fold);
+    version.dot = (dot_t){0};
+    draft_add (&self->next, version);
+    return !present;
+}
+
+static void s_lose_folded (void *plan, bytes_t field)
+{
+    s_lose (plan, field, STATUS_OK, s_folded);
+}
+
 static void s_plan_count (planner_t *self, sides_t *field)
 {
     bool gains = false;
@@ -327,6 +357,8 @@ static void s_plan_count (planner_t *self, sides_t *field)
         const sibling_t *share = &field->filed.siblings.items[i];
         if ((share->flags & SIBLING_SHARE) && s_find_share (field, &field->filed, share) == share)
             gains = s_plan_share (self, field, share) || gains;
+        else if (share->flags == (SIBLING_SHARE | SIBLING_FOLD))
+            gains = s_plan_fold (self, field, share) || gains;
     }
     self->plan->gained += gains;
 }
@@ -457,6 +489,7 @@ static void s_plan (planner_t *self, const object_t *present, object_t *filed)
     import_end_settle (present, filed, wall_ms, &settled_present);
     import_end_settle (filed, present, wall_ms, &settled_filed);
     s_begin (self, &self->present, &settled_present);
+    import_fold_settle (&self->present, &settled_filed, s_lose_folded, self->plan);
     s_begin (self, &self->filed, &settled_filed);
     s_merge (self, &merged);
     s_begin (self, &self->next, &merged);

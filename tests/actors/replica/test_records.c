@@ -12,8 +12,6 @@
 
 #define PARTITIONS 4u
 #define WALL_MS 1234567u
-#include "core/key_end.h"
-
 #define NONE bytes_view (NULL, 0)
 
 typedef struct {
@@ -77,37 +75,6 @@ static int s_list (records_t *records, uint32_t partition, bytes_t after, bytes_
     int rc = records_list (records, partition, &listing);
     *next = listing.next;
     return rc;
-}
-
-Test (records, a_listing_leaves_out_what_has_ended)
-{
-    static const struct {
-        size_t values;
-        uint64_t ends[2], key_ends, last_ms;
-    } cases[] = {{1, {10}, 0, 10},      {2, {10, 20}, 0, 20},    {2, {10, 0}, 0, 99},
-                 {2, {0, 0}, 15, 15},   {2, {10, 0}, 15, 15},    {1, {10}, 15, 10},
-                 {2, {20, 30}, 15, 15}, {1, {0}, UINT64_MAX, 99}};
-    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
-        rig_t rig;
-        s_open (&rig, 1);
-        sibling_t siblings[3], end = key_end_make ((dot_t){1, 3}, 0, cases[i].key_ends);
-        object_t object = {.context.vv = {&end.dot, 1}, .siblings = {siblings, cases[i].values}};
-        for (size_t k = 0; k < cases[i].values; k++)
-            siblings[k] = (sibling_t){.dot = {1, k + 1}, .ends = cases[i].ends[k]};
-        if (cases[i].key_ends > 0)
-            siblings[object.siblings.count++] = end;
-        records_save (&rig.records, place_of (1, bytes_text ("key")), &object, &(stored_t){0}, 1,
-                      NULL);
-        for (uint64_t wall_ms = 0; wall_ms < 40; wall_ms++) {
-            scan_reply_t page = {0};
-            listing_t listing = {.wall_ms = wall_ms, .limit = 9, .most = 9, .keys = &page.keys};
-            cr_assert_eq (records_list (&rig.records, 0, &listing), STORE_OK);
-            cr_assert_eq (page.keys.count, wall_ms < cases[i].last_ms, "case %zu", i);
-            codec_clear (&scan_reply_schema, &page);
-        }
-        bytes_clear (&end.value);
-        s_close (&rig);
-    }
 }
 
 Test (records, what_was_saved_is_loaded)

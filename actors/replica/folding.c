@@ -1,0 +1,65 @@
+/*  folding.c - see folding.h. */
+#include "folding.h"
+
+#include "core/capabilities.h"
+#include "core/fold.h"
+#include "core/wall_clocks.h"
+
+static bool s_is_adopted (const replica_t *self)
+{
+    return ring_identity (self->ring)->used & CAPABILITY_CHANGES;
+}
+
+bool folding_look (replica_t *self, const object_t *object, uint64_t wall_ms, purge_entry_t *entry,
+                   uint64_t *wait_ms, effects_t *effects)
+{
+    uint64_t grace_ms = self->settings.grace_s * 1000;
+    bool asked;
+    *wait_ms = grace_ms;
+    if (!fold_is_wanted (object, self->records.shares_most) ||
+        ring_lacking (self->ring, CAPABILITY_CHANGES, &asked) != NULL)
+        return false;
+    if (!s_is_adopted (self)) {
+        message_t *message = message_new (MESSAGE_use_capabilities);
+        message->use_capabilities.capabilities = CAPABILITY_TYPES | CAPABILITY_CHANGES;
+        effects_send_here (effects, ROLE_GOSSIP, &message);
+        *wait_ms = 0;
+        return false;
+    }
+    uint64_t median_ms = wall_clocks_median_ms (self->ring, wall_ms, self->now_us);
+    *wait_ms = fold_wait_ms (object, median_ms, grace_ms);
+    if (*wait_ms > 0)
+        return false;
+    *wait_ms = grace_ms; /* the purge may find nothing to do */
+    *entry =
+        (purge_entry_t){.aim = PURGE_FOLDS, .actor = rng_id (&self->rng), .wall_ms = median_ms};
+    return true;
+}
+
+int folding_step (replica_t *self, purge_task_t *task, bool *held)
+{
+    const purge_t *purge = task->purge;
+    *held = purge->step == PURGE_LOOK && s_is_adopted (self);
+    for (size_t i = 0; i < purge->actors.count; i++)
+        *held =
+            *held || purge->actors.items[i].hash == minter_actor (&self->minter, purge->partition);
+    if (!*held || purge->step == PURGE_LOOK)
+        return STORE_OK;
+    fold_step_t step = {.present = purge->actors,
+                        .actor = task->entry->actor,
+                        .wall_ms = task->entry->wall_ms,
+                        .grace_ms = self->settings.grace_s * 1000};
+    object_t next;
+    int rc = STORE_OK;
+    task->digest = fold_advance (&task->object, &step, &next);
+    *held =
+        task->digest != 0 && (purge->step == PURGE_PREPARE || task->digest == task->entry->hash);
+    if (*held && purge->step == PURGE_REMOVE) {
+        rc = store_afford (self->store, 2ull * task->record.bytes);
+        if (rc == STORE_OK)
+            rc = records_save (&self->records, task->place, &next, &task->record, task->wall_ms,
+                               NULL);
+    }
+    object_clear (&next);
+    return rc == STORE_FULL ? STORE_OK : rc;
+}
