@@ -13,6 +13,7 @@
 #include "client/cartwheel.h"
 
 #define CALLER_NODES 16
+#define CALLER_CHANGES 16
 
 static uint64_t s_now_ms (void)
 {
@@ -32,6 +33,11 @@ static const char *s_text (const json_t *request, const char *name)
 static json_int_t s_number (const json_t *request, const char *name)
 {
     return json_integer_value (json_object_get (request, name));
+}
+
+static bool s_flag (const json_t *request, const char *name)
+{
+    return json_is_true (json_object_get (request, name));
 }
 
 /*  The bytes of a field; freed by the caller. */
@@ -111,23 +117,80 @@ static json_t *s_answer (const cw_client_t *client, cw_status_t status, const cw
                       counts, "count", cw_count (result, &count) ? json_integer (count) : NULL);
 }
 
-/*  The calls that take a field. An add sets `count`. */
-static cw_status_t s_call_field (cw_client_t *client, const char *what, const json_t *request,
-                                 cw_bytes_t key, cw_bytes_t value, const cw_options_t *options,
-                                 cw_result_t *result, cw_fields_t *fields, int64_t *count)
+static cw_status_t s_write (cw_client_t *client, const json_t *request, cw_bytes_t key,
+                            const cw_options_t *options, cw_result_t *result)
+{
+    const json_t *list = json_object_get (request, "changes");
+    size_t count = json_array_size (list);
+    cw_change_t changes[CALLER_CHANGES] = {0};
+    if (count > CALLER_CHANGES)
+        abort ();
+    for (size_t i = 0; i < count; i++) {
+        const json_t *one = json_array_get (list, i);
+        const char *op = s_text (one, "op");
+        changes[i] = (cw_change_t){.op = strcmp (op, "put") == 0   ? CW_PUT
+                                         : strcmp (op, "add") == 0 ? CW_ADD
+                                                                   : CW_DELETE,
+                                   .ttl = (uint32_t) s_number (one, "ttl"),
+                                   .field = s_bytes (one, "field"),
+                                   .value = s_bytes (one, "value"),
+                                   .amount = s_number (one, "amount")};
+    }
+    const cw_write_options_t with = {.size = sizeof with,
+                                     .ttl = (uint32_t) s_number (request, "ttl"),
+                                     .persist = s_flag (request, "persist"),
+                                     .keep_ttl = s_flag (request, "keep_ttl")};
+    cw_status_t status =
+        strcmp (s_text (request, "do"), "write") == 0
+            ? cw_write (client, key.data, key.size, changes, count, options, &with, result)
+            : cw_set_fields (client, key.data, key.size, changes, count, options, &with, result);
+    for (size_t i = 0; i < count; i++) {
+        free ((void *) changes[i].field.data);
+        free ((void *) changes[i].value.data);
+    }
+    return status;
+}
+
+static json_t *s_sums (const cw_result_t *result)
+{
+    int64_t sums[CALLER_CHANGES];
+    size_t count = cw_counts (result, sums, CALLER_CHANGES);
+    json_t *list = json_array ();
+    for (size_t i = 0; i < count; i++)
+        json_array_append_new (list, json_integer (sums[i]));
+    return list;
+}
+
+/*  The calls about one key. `count` receives the number that `add` or `ttl` returns. */
+static cw_status_t s_call_key (cw_client_t *client, const char *what, const json_t *request,
+                               cw_bytes_t key, cw_bytes_t value, const cw_options_t *options,
+                               cw_result_t *result, cw_fields_t *fields, int64_t *count)
 {
     cw_bytes_t field = s_bytes (request, "field");
-    const cw_put_options_t put = {
-        .size = sizeof put, .ttl = (uint32_t) s_number (request, "ttl"), .field = field};
-    const cw_add_options_t add = {.size = sizeof add, .field = field};
+    const cw_put_options_t put = {.size = sizeof put,
+                                  .ttl = (uint32_t) s_number (request, "ttl"),
+                                  .field = field,
+                                  .keep_ttl = s_flag (request, "keep_ttl")};
+    const cw_add_options_t add = {.size = sizeof add, .field = field, .ttl = put.ttl};
     bool whole = !json_object_get (request, "field");
     const cw_delete_options_t gone = {.size = sizeof gone, .field = field};
-    const cw_get_options_t get = {
-        .size = sizeof get,
-        .field = field,
-        .fields = json_is_true (json_object_get (request, "fields")) ? fields : NULL};
+    const cw_get_options_t get = {.size = sizeof get,
+                                  .field = field,
+                                  .fields = s_flag (request, "fields") ? fields : NULL,
+                                  .newest = s_flag (request, "newest")};
     cw_status_t status;
-    if (strcmp (what, "remove") == 0)
+    if (strcmp (what, "ttl") == 0) {
+        uint32_t seconds;
+        status = cw_ttl (client, key.data, key.size, options, &get, &seconds);
+        *count = seconds;
+    } else if (strcmp (what, "expire") == 0)
+        status = cw_expire (client, key.data, key.size, (uint32_t) s_number (request, "seconds"),
+                            options);
+    else if (strcmp (what, "persist") == 0)
+        status = cw_persist (client, key.data, key.size, options);
+    else if (json_object_get (request, "changes"))
+        status = s_write (client, request, key, options, result);
+    else if (strcmp (what, "remove") == 0)
         status = whole ? cw_remove_key (client, key.data, key.size)
                        : cw_remove_field (client, key.data, key.size, field.data, field.size);
     else if (strcmp (what, "exists") == 0)
@@ -163,16 +226,20 @@ static json_t *s_call (cw_client_t *client, const char *what, const json_t *requ
         .put_id = put_id.size == CW_PUT_ID_BYTES ? put_id.data : NULL,
         .r = (unsigned) s_number (request, "r"),
         .w = (unsigned) s_number (request, "w"),
-        .strict = json_is_true (json_object_get (request, "strict")),
+        .strict = s_flag (request, "strict"),
     };
     cw_result_t result = {0};
     cw_fields_t fields = {0};
     int64_t count = 0;
     cw_status_t status =
-        s_call_field (client, what, request, key, value, &options, &result, &fields, &count);
+        s_call_key (client, what, request, key, value, &options, &result, &fields, &count);
     json_t *answer = s_answer (client, status, &result, &fields);
     if (strcmp (what, "add") == 0)
         json_object_set_new (answer, "count", json_integer (count));
+    if (strcmp (what, "ttl") == 0)
+        json_object_set_new (answer, "ttl", count ? json_integer (count) : json_null ());
+    if (json_object_get (request, "changes"))
+        json_object_set_new (answer, "sums", s_sums (&result));
     cw_fields_clear (&fields);
     cw_result_clear (&result);
     free ((void *) key.data);
@@ -288,7 +355,7 @@ static json_t *s_connect (cw_client_t **client_p, const json_t *request)
         *client_p = cw_new (s_text (request, "endpoints"), timeout_ms);
     if (!*client_p)
         return json_pack ("{s:s}", "status", strerror (errno));
-    cw_set_direct (*client_p, json_is_true (json_object_get (request, "direct")));
+    cw_set_direct (*client_p, s_flag (request, "direct"));
     return json_pack ("{s:s}", "status", "ok");
 }
 

@@ -5,7 +5,9 @@ place of the last one), `get`, `put`, `delete`, `update` (adds bytes to the unio
 or puts where there is a value), `set`, `remove`, `exists`, `value` (a get for the one value), `keys` (that begin with `key`) or `traffic`.
 An answer to a get with `fields` has them and their `counts` by their names. `add` takes `amount`, and answers `count`.
 Python and Node.js also do `get_fields`, `set_fields` (`entries`: pairs), `members`, `add_members`, `remove_members` and `remove_fields`
-(`names`), `expire` (`seconds`), `persist`, `ttl`, `write` (`changes`), and `together` (`calls`, at once; it answers their `errors`).
+(`names`), and `together` (`calls`, at once; it answers their `errors`).
+All do `expire` (`seconds`), `persist`, `ttl` and `write` (`changes`). C answers a write with the
+`sums` of its adds, and also does `overwrite`, which reads first.
 """
 import fcntl
 import json

@@ -16,6 +16,7 @@ import copy
 import json
 import os
 import random
+import reprlib
 import time
 from collections import Counter, namedtuple
 from datetime import datetime
@@ -23,11 +24,11 @@ from datetime import datetime
 import harness
 import ways
 from cluster import Cluster
-from reference import BRIEF, OWN, Reference, Unpromised
+from reference import BRIEF, NEVER, OWN, Reference, Unpromised
 from test_cli import DONE
 from test_http import Gateway
 
-SEEDS = range(8)
+SEEDS = (8, 11, 18, 20, 32, 52, 72)  # chosen so that `newest` and each of ENDS change outcomes
 STEPS = 50
 STAND_IN = "Python"
 HOUR = 3600
@@ -36,22 +37,29 @@ KEY_BYTES = 1024 - len(PREFIX % (0, b""))
 
 # The weight of each operation, and its arguments. Those with ? are optional.
 OPERATIONS = {
-    "get": (4, "key field? r? strict?"),
-    "get_all": (4, "key r? strict?"),
-    "get_fields": (1, "key r?"),
+    "get": (4, "key field? newest? r? strict?"),
+    "get_all": (4, "key newest? r? strict?"),
+    "get_fields": (1, "key newest? r?"),
     "members": (1, "key r?"),
     "exists": (2, "key field?"),
+    "ttl": (3, "key field? r? strict?"),
     "keys": (1, "prefix"),
-    "put": (6, "key value context? field? ttl? w? strict?"),
-    "set": (6, "key value field? ttl? r? w? strict?"),
-    "update": (2, "key value field? ttl? r?"),
+    "put": (6, "key value context? field? ttl? keep_ttl? w? strict?"),
+    "set": (6, "key value field? ttl? keep_ttl? r? w? strict?"),
+    "update": (2, "key value field? ttl? keep_ttl? r?"),
     "set_fields": (1, "key entries ttl? w?"),
     "add_members": (1, "key names ttl? w?"),
-    "add": (5, "key amount field? w? strict?"),
-    "delete": (3, "key context field? w?"),
+    "remove_fields": (1, "key names r?"),
+    "add": (5, "key amount field? ttl? w? strict?"),
+    "write": (3, "key context? ttl? keep_ttl? persist? changes w? strict?"),
+    "overwrite": (3, "key ttl? keep_ttl? persist? changes w? strict?"),
+    "expire": (3, "key seconds w? strict?"),
+    "persist": (2, "key w? strict?"),
+    "delete": (4, "key context field? w?"),
     "remove": (3, "key field? r?"),
 }
-READS = ("get", "get_all", "get_fields", "members", "exists", "keys")
+READS = ("get", "get_all", "get_fields", "members", "exists", "ttl", "keys")
+ENDS = {"ttl", "keep_ttl", "persist"}  # two of them in one call are a mistake
 QUORUMS = ("r", "w", "strict")  # with all nodes up, they change no outcome
 
 ODD = [b"milk", b"a b", b" a ", b"a/../b//", b"+?&=#%41;", b"%", b"\0", b"a\0b", b"\xff\xfe", b"\r\n",
@@ -70,17 +78,25 @@ ARGUMENTS = {
     "value": lambda self, given: self.value(),
     "context": lambda self, given: self.recent_context(given["key"]),
     "ttl": lambda self, given: self.choice([BRIEF, 315360000, *range(HOUR, 12 * HOUR, HOUR)]),
+    "seconds": lambda self, given: self.choice([BRIEF, 315360000, HOUR, 5 * HOUR, 9 * HOUR]),
+    "changes": lambda self, given: self.changes(given),
     "amount": lambda self, given: self.choice([1, 1, -1, -1, 0, 41, 2 ** 32, -2 ** 45 - 1]),
     "r": lambda self, given: self.randint(1, 3),
     "w": lambda self, given: 3,
-    "strict": lambda self, given: True,
+    **dict.fromkeys(["strict", "newest", "keep_ttl", "persist"], lambda self, given: True),
 }
+# The arguments of each kind of change in a write.
+CHANGES = {"put": "field? value ttl?", "delete": "field?", "add": "field? amount"}
 # Values that an operation with this argument must refuse.
 WRONG = {"key": [b"k" * (KEY_BYTES + 1)], "field": [b"", b"f" * 256], "r": [4, -1], "w": [4, 259],
-         "ttl": [0, -1, 1.5, "soon", "", 315360001, 2 ** 32 + HOUR],
+         **dict.fromkeys(["ttl", "seconds"], [0, -1, 1.5, "soon", "", 315360001, 2 ** 32 + HOUR]),
+         "changes": [[], [{"op": "add", "field": b"twice", "amount": 1}] * 2],
          "amount": [1.5, "many", "", 2 ** 53 + 2, -2 ** 62]}
 # Options that an operation without this argument must refuse.
-FOREIGN = {"feild": "milk", "Field": "milk", "tll": HOUR, "EX": HOUR, "ttl": HOUR, "amount": 5}
+FOREIGN = {"feild": "milk", "Field": "milk", "tll": HOUR, "EX": HOUR, "ttl": HOUR, "amount": 5,
+           "keep_ttl": True, "persist": True}
+# Other words by which a refusal may name an argument.
+SPELLINGS = {"keep_ttl": ["keep-ttl", "keepttl"], "seconds": ["ttl", "time"], "changes": ["change"]}
 
 # In `given`, a context is the number of the step that returned it.
 Step = namedtuple("Step", "operation given mistake wanted contents")
@@ -91,8 +107,9 @@ class History(random.Random):
 
     def __init__(self, seed):
         super().__init__(seed)
-        self.keys = self.sample([*ODD, b"k" * KEY_BYTES], 3)
+        self.keys = self.sample([*ODD, b"k" * KEY_BYTES], self.randint(1, 3))
         self.fields = self.sample([*ODD, b"f" * 255], 3)
+        self.odds = {"field": self.choice([0.1, 0.5, 0.5])}  # a key without fields has other rules
         self.model, self.steps = Reference(), []
         while len(self.steps) < STEPS:
             with contextlib.suppress(Unpromised):
@@ -108,22 +125,38 @@ class History(random.Random):
             raise Unpromised("there is no context yet")
         return self.choice(found[-3:])
 
+    def draw(self, names, outer=()):
+        """Arguments for a row of OPERATIONS, or for one of CHANGES inside the call `outer`."""
+        given = {}
+        for word in names.split():
+            name = word.rstrip("?")
+            excluded = name in ENDS and (ENDS & set(given) or "keep_ttl" in outer)
+            if name == word or (self.random() < self.odds.get(name, 0.5) and not excluded):
+                given[name] = ARGUMENTS[name](self, given)
+        return given
+
+    def changes(self, given):
+        drawn = [{"op": op, **self.draw(CHANGES[op], given)}
+                 for op in self.choices(list(CHANGES), k=self.randint(1, 4))]
+        return list({(one["op"], one.get("field")): one for one in drawn}.values())
+
     def step(self):
         [operation] = self.choices(list(OPERATIONS), [weight for weight, _ in OPERATIONS.values()])
-        optional = {name.rstrip("?"): "?" in name for name in OPERATIONS[operation][1].split()}
-        given = {}
-        for name in optional:
-            if not optional[name] or self.random() < 0.5:
-                given[name] = ARGUMENTS[name](self, given)
+        given = self.draw(OPERATIONS[operation][1])
+        if operation == "write" and any(one["op"] == "delete" for one in given["changes"]):
+            given["context"] = self.recent_context(given["key"])
         if self.random() < 0.2 and given.get("names") != []:
-            name, one = self.choice([(name, one) for name in optional for one in WRONG.get(name, [])] +
-                                    [pair for pair in FOREIGN.items() if pair[0] not in optional])
+            names = OPERATIONS[operation][1].replace("?", "").split()
+            allowed = set(names) - (ENDS - set(given) if ENDS & set(given) else set())
+            name, one = self.choice(
+                [(name, one) for name in sorted(allowed) for one in WRONG.get(name, [])] +
+                [pair for pair in FOREIGN.items() if pair[0] not in allowed])
             return Step(operation, {**given, name: one}, name, {}, self.model.contents())
         arguments = {name: one for name, one in given.items() if name not in QUORUMS}
         if "context" in given:
             arguments["context"] = self.steps[given["context"]].wanted["context"]
         model = copy.deepcopy(self.model)
-        wanted = {"status": "ok", **getattr(model, operation)(**arguments)}
+        wanted = model.run(operation, arguments)
         self.model = model
         return Step(operation, given, None, wanted, model.contents())
 
@@ -155,20 +188,29 @@ class Lane:
         return way, answer
 
 
+def rounded(seconds):
+    """To whole hours, so that it does not matter how long a history takes."""
+    return NEVER if seconds is None else HOUR * round(seconds / HOUR)
+
+
 def exported(item, key=None, field=OWN):
-    """Yields the pairs of Reference.contents for an object of an export, with ttls in whole hours."""
+    """Yields the pairs of Reference.contents for an object of an export."""
+    def left(name):
+        end = item.get(name)
+        return rounded(end and datetime.fromisoformat(end).timestamp() - time.time())
+
     def member(name, coded, default):
         if coded in item:
             return base64.b64decode(item[coded])
         return item[name].encode() if name in item else default
     key, field = member("key", "key_base64", key), member("field", "field_base64", field)
-    value, ttl = member("value", "base64", None), None
-    if "expires" in item:
-        ttl = HOUR * round((datetime.fromisoformat(item["expires"]).timestamp() - time.time()) / HOUR)
+    value = member("value", "base64", None)
+    if "key_expires" in item:
+        yield (key,), left("key_expires")
     if value is not None:
-        yield (key, field, value), ttl
+        yield (key, field, value), left("expires")
     if "count" in item:
-        yield (key, field, item["count"]), None
+        yield (key, field, item["count"]), NEVER
     for inner in item.get("siblings", []) + item.get("fields", []):
         yield from exported(inner, key, field)
 
@@ -180,11 +222,15 @@ class Ways(harness.Case):
         if step.mistake:
             self.assertIn(answer["status"], ("bad_request", "too_large"), answer)
             if answer["message"] is not ways.HIDDEN:
-                self.assertTrue(harness.names(answer["message"].lower(), step.mistake.lower()), answer)
+                words = [step.mistake.lower(), *SPELLINGS.get(step.mistake, [])]
+                self.assertTrue(any(harness.names(answer["message"].lower(), one) for one in words),
+                                answer)
             return
         wanted = {name: one for name, one in step.wanted.items() if name != "context"}
         if step.operation == "keys":
             wanted["values"] = [lane.prefix + key for key in wanted["values"]]
+        if "ttl" in answer:
+            answer["ttl"] = rounded(answer["ttl"])
         if "body" in answer and wanted["status"] == "ok":  # the only value, or else the count
             self.assertEqual([answer["body"]], wanted["values"] or [b"%d" % wanted["count"]])
             return
@@ -198,7 +244,9 @@ class Ways(harness.Case):
         return {pair for line in ran.out.splitlines() for pair in exported(json.loads(line))}
 
     def check_contents(self, lanes, step):
-        if step.given.get("ttl") == BRIEF:
+        parts = [step.given, *step.given.get("changes", [])]
+        if step.wanted.get("status") == "ok" and any(
+                BRIEF in (one.get("ttl"), one.get("seconds")) for one in parts):
             over = time.time() + BRIEF + 0.002  # the nodes have this clock, in whole ms
             harness.wait_for(lambda: time.time() > over, "the values to end")
         self.assertEqual(self.export(), {
@@ -220,7 +268,8 @@ class Ways(harness.Case):
                     where = "the export"
                     self.check_contents(lanes, step)
             except AssertionError as error:
-                story = ["%d: %s %s" % (at, one.operation, " ".join("%s=%.60r" % pair for pair in one.given.items()))
+                story = ["%d: %s %s" % (at, one.operation, " ".join(
+                             "%s=%s" % (name, reprlib.repr(one.given[name])) for name in one.given))
                          for at, one in enumerate(steps[:number + 1])
                          if step.given.get("key") in (None, one.given.get("key"))]
                 raise AssertionError("SEED=%d, %s: %.2000s\n%s" % (seed, where, error, "\n".join(story))) from None

@@ -42,7 +42,8 @@ def from_json(run):
 def answer_of(shown):
     """Converts the JSON of a command or of the gateway."""
     fields = {from_json(one["name"]): one for one in shown.get("fields", [])}
-    return {**shown, "values": [*map(from_json, shown.get("values", []))],
+    return {**shown, "sums": shown.get("counts"),
+            "values": [*map(from_json, shown.get("values", []))],
             "fields": {name: [*map(from_json, one["values"])] for name, one in fields.items()},
             "counts": {name: one["count"] for name, one in fields.items() if "count" in one}}
 
@@ -57,20 +58,38 @@ class Library:
             return self.caller.call("get", fields=True, **given)
         if operation == "keys":
             given["key"] = given.pop("prefix")
+        if "changes" in given:
+            return self.write(operation, given)
         return self.caller.call(operation, **given)
+
+    def write(self, operation, given):
+        if operation == "overwrite":
+            read = self.caller.call("get", key=given["key"], fields=True, times=True)
+            given["context"] = read.get("context", b"")
+        answer = self.caller.call("write", **given)
+        counts = {None: answer.get("count"), **answer.get("counts", {})}
+        return {**answer, "sums": [counts.get(one.get("field")) for one in given["changes"]
+                                   if one["op"] == "add"]}
 
 
 class LibraryOfC(Library):
     """The compiler refuses other names and types. In a struct, 0 or empty means the default."""
-    TAKES = {"get": "field r strict", "get_all": "r strict", "exists": "field", "keys": "prefix",
-             "put": "value context field ttl w strict", "set": "value field ttl r w strict",
-             "update": "value field ttl r w strict", "delete": "context field w strict",
-             "remove": "field", "add": "amount field w strict"}
+    TAKES = {"get": "field newest r strict", "get_all": "newest r strict", "exists": "field",
+             "keys": "prefix", "put": "value context field ttl keep_ttl w strict",
+             "set": "value field ttl keep_ttl r w strict", "delete": "context field w strict",
+             "update": "value field ttl keep_ttl r w strict", "remove": "field",
+             "add": "amount field ttl w strict", "ttl": "field r strict",
+             "expire": "seconds w strict", "persist": "w strict",
+             "write": "changes context ttl keep_ttl persist w strict",
+             "overwrite": "changes ttl keep_ttl persist w strict"}
+
+    def write(self, operation, given):
+        return self.caller.call(operation, **given)
 
     def call(self, operation, given):
         need(set(given) <= {"key", *need(self.TAKES.get(operation)).split()})
-        need(all(isinstance(one, (bytes, int)) for one in given.values()))
-        need(0 < given.get("ttl", 1) < 2 ** 32)
+        need(all(isinstance(one, (bytes, int, list)) for one in given.values()))
+        need(0 < given.get("ttl", 1) < 2 ** 32 and 0 <= given.get("seconds", 0) < 2 ** 32)
         need(given.get("field") != b"" or operation in ("remove", "exists"))
         return super().call(operation, given)
 
@@ -79,7 +98,9 @@ class CommandLine:
     # The command's words, and its arguments. All others become options.
     COMMANDS = {"get": ("get --json", "key"), "get_all": ("get --json --fields", "key"),
                 "keys": ("keys --json", ""), "set": ("put", "key value"),
-                "remove": ("delete", "key"), "add": ("add --json", "key amount")}
+                "remove": ("delete", "key"), "add": ("add --json", "key amount"),
+                "expire": ("expire", "key seconds"), "persist": ("persist", "key"),
+                "ttl": ("ttl --json", "key"), "overwrite": ("write --json", "key")}
     STATUSES = {DONE: "ok", ABSENT: "not_found", USAGE: "bad_request", REFUSED: "bad_request"}
 
     def __init__(self, endpoints):
@@ -96,12 +117,21 @@ class CommandLine:
 
         def word(one):
             one = one if isinstance(one, bytes) else str(one).encode()
-            need(b"\0" not in one or operation not in ("set", "add"))  # \xNN only names what exists
+            # \xNN only names what exists.
+            need(b"\0" not in one or operation not in ("set", "add", "overwrite"))
             return one.replace(b"\0", rb"\x00")
         words = command.encode().split()
         arguments = [word(given.pop(name)) for name in positions.split()]
+        for change in given.pop("changes", []):
+            need("ttl" not in change)
+            if "field" in change:
+                arguments += map(word, change.values())
+            else:
+                need(change["op"] != "add")
+                given.update({"value": change["value"]} if "value" in change else {"replace": True})
+        need("replace" not in given or "value" in given or arguments[1:])
         for name, one in given.items():
-            words += [b"--" + name.encode()] + ([] if one is True else [word(one)])
+            words += [word("--" + name.replace("_", "-"))] + ([] if one is True else [word(one)])
         if any(re.match(rb"-\D", one) for one in arguments):
             words.append(b"--")
         ran = self.run(words + arguments, stdin)
@@ -130,7 +160,9 @@ class Http:
     # The method, and the parameters that it always has. All other arguments become parameters.
     METHODS = {"get": ("GET", {}), "get_all": ("GET", {"fields": 1}), "exists": ("HEAD", {}),
                "keys": ("GET", {"limit": 1}), "put": ("PUT", {}), "set": ("PUT", {}),
-               "delete": ("DELETE", {}), "remove": ("DELETE", {}), "add": ("POST", {})}
+               "delete": ("DELETE", {}), "remove": ("DELETE", {}), "add": ("POST", {}),
+               "write": ("PATCH", {}), "overwrite": ("PATCH", {}),
+               "ttl": ("GET", {}), "expire": ("PUT", {}), "persist": ("DELETE", {})}
 
     def __init__(self, gateway):
         self.gateway = gateway
@@ -142,13 +174,20 @@ class Http:
 
     def call(self, operation, given):
         method, always = need(self.METHODS.get(operation))
-        need(operation != "put" or "context" in given)
+        need(operation not in ("put", "write") or "context" in given)
         if operation == "exists" and "field" not in given:
             given["fields"] = 1
         path = quoted(given.pop("key")) if "key" in given else "/keys"
-        tag = {"If-Match": given.pop("context")} if "context" in given else {}
+        if operation in ("ttl", "expire", "persist"):
+            path = path.replace("/keys", "/ttl", 1)
+        if "seconds" in given:
+            need("ttl" not in given)
+            given["ttl"] = given.pop("seconds")
+        sent = {"If-Match": given.pop("context")} if "context" in given else {}
         value = given.pop("value", None)
-        code, headers, body = self.ask(method, path, {**given, **always}, value, **tag)
+        if "changes" in given:
+            value, sent = json.dumps(given.pop("changes"), default=to_json), {**sent, **JSON}
+        code, headers, body = self.ask(method, path, {**given, **always}, value, **sent)
         if method == "HEAD":
             statuses = {200: "ok", 300: "ok", 400: "bad_request", 404: "not_found", 414: "too_large"}
             return {"status": statuses.get(code, code), "message": HIDDEN}
@@ -164,9 +203,12 @@ class Http:
 
 class HttpBulk(Http):
     CALLS = {"get": {"op": "get"}, "get_all": {"op": "get", "fields": True}, "put": {"op": "put"},
-             "set": {"op": "put"}, "delete": {"op": "delete"}, "remove": {"op": "delete"}}
+             "set": {"op": "put"}, "delete": {"op": "delete"}, "remove": {"op": "delete"},
+             "add": {"op": "add"}}
 
     def call(self, operation, given):
+        if operation == "write":  # the stand-in could not use the ETag
+            return super().call(operation, given)
         need(operation != "put" or "context" in given)
         quorums = {name: given.pop(name) for name in ("r", "w", "strict") if name in given}
         call = {**need(self.CALLS.get(operation)), "etag": given.pop("context", None), **given}
