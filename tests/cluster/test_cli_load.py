@@ -358,7 +358,7 @@ class Completion(harness.Case):
         self.assertEqual(sorted(commands), sorted(COMMANDS))
         self.assertEqual(sorted(self.complete("cartwheel ")), sorted(commands))
         for command in commands:
-            options = set(re.findall(r"--[a-z][a-z-]*", Ran(command, "--help").out.decode()))
+            options = set(re.findall(r"(?<!`cartwheeld )--[a-z][a-z-]*", Ran(command, "--help").out.decode()))
             self.assertEqual(set(self.complete("cartwheel %s --" % command)), options, command)
 
     def test_words(self):
