@@ -292,6 +292,16 @@ static bool s_unminted (const operation_t *operation)
     return !asked || add_seeks (operation);
 }
 
+/*  Whether only this home was asked, and its key is gone or over. If an earlier try was stored,
+ *  it has gone with the key. */
+static bool s_found_nothing (const operation_t *operation, const attempt_state_t *home)
+{
+    for (size_t i = 0; i < operation->quorum.count; i++)
+        if (&operation->quorum.items[i] != home && operation->quorum.items[i].mints > 0)
+            return false;
+    return home->status == STATUS_NOT_FOUND;
+}
+
 /*  A home that refused has written nothing, if it was asked only once. */
 static bool s_refused (coordinator_t *self, operation_t *operation, attempt_state_t *home,
                        status_t status, uint64_t now_us, effects_t *effects)
@@ -318,7 +328,7 @@ static bool s_refused (coordinator_t *self, operation_t *operation, attempt_stat
         return false;
     if (s_minting (operation))
         return false;
-    if (s_is_doubtful (operation))
+    if (s_is_doubtful (operation) && !s_found_nothing (operation, home))
         reply_failure (self, operation, effects, STATUS_UNKNOWN,
                        "no node confirmed the write, but one may have stored it; it may become "
                        "visible; send it again with the same %s",
