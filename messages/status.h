@@ -44,7 +44,7 @@ typedef enum {
     PURGE_LOOK, PURGE_PREPARE, PURGE_CLEAR, PURGE_REMOVE, PURGE_STEP_COUNT
 } purge_step_t;
 
-/*  What a purge does with one key. All but the first need CAPABILITY_CHANGES. */
+/*  The aim of a purge for one key. All but the first need CAPABILITY_CHANGES. */
 typedef enum {
     PURGE_FORGETS, /* a tombstone, or entries of a context */
     PURGE_ENDS,    /* an ended key becomes a tombstone */

@@ -44,7 +44,7 @@ const OPTIONS = {
   removeMembers: ["r", "w", ...COMMON],
   keys: ["timeout"],
 };
-/*  What each change of a `write` has beside its op. */
+/*  The members of each change of a `write`, beside its op. */
 const CHANGES = new Map([
   ["put", ["field", "value", "ttl"]], ["delete", ["field"]], ["add", ["field", "amount"]],
 ]);

@@ -80,7 +80,7 @@ void shop_space_watch (sim_t *sim)
     }
 }
 
-/*  What a fold should have removed, or NULL. */
+/*  The part that a fold should have removed, or NULL. */
 static const char *s_unfolded (const search_t *search, uint32_t partition, const object_t *object)
 {
     if (records_is_wide (search->records, object))

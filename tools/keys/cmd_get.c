@@ -8,7 +8,7 @@
 #include "tools/cli/key.h"
 #include "tools/common/print.h"
 
-/*  What was read of a key, and how to print it. */
+/*  The result of a read, and how to print it. */
 typedef struct {
     cw_result_t result;
     cw_field_t own; /* the result's values and count, without a name */

@@ -65,7 +65,7 @@ static cw_status_t s_replace (const options_t *options, cw_client_t *client, byt
         status = s_read (options, client, key, &more, &seen, &blind);
         const cw_options_t with = {
             .w = options->w, .strict = options->strict, .context = seen.context};
-        /* What is damaged for good is replaced by any put. */
+        /* Any put replaces a key that is damaged for good. */
         if (status == CW_OK || status == CW_NOT_FOUND || status == CW_INTERNAL)
             status = cw_put_with (client, key.data, key.size,
                                   value.data ? (const void *) value.data : "", value.size, &with,
