@@ -38,7 +38,7 @@ static void s_take_field (sim_t *sim, shop_read_t *read, unsigned field, const f
         const shop_write_t *write = &key->writes[i];
         bool puts = !s_is_void (write) && (write->puts >> field & 1);
         bool shown = !s_is_void (write) && (write->adds >> field & 1) && (rest >> 2 * i & 1);
-        rest -= (uint64_t) shown << 2 * i;
+        rest -= shown ? 1ull << 2 * i : 0;
         for (size_t k = 0; puts && !shown && k < got->values.count; k++) {
             shown =
                 bytes_equal (got->values.items[k].bytes, bytes_view (write->id, sizeof write->id));
@@ -46,8 +46,8 @@ static void s_take_field (sim_t *sim, shop_read_t *read, unsigned field, const f
             if (shown && k < got->times.count)
                 s_take_times (sim, read, field, write, &got->times.items[k]);
         }
-        read->basis.shown.of[field] |= (uint32_t) shown << i;
-        read->basis.covered.of[field] |= (uint32_t) (shown || (puts && attempt->newest)) << i;
+        read->basis.shown.of[field] |= shown ? 1u << i : 0;
+        read->basis.covered.of[field] |= shown || (puts && attempt->newest) ? 1u << i : 0;
     }
     if (known < got->values.count)
         sim_fail (sim, "invented", "attempt %u shows a value that nobody put in field %u of key-%u",
