@@ -84,6 +84,7 @@ include %D%/fuzz/Makefile.inc
 include %D%/install/Makefile.inc
 include %D%/lint/Makefile.inc
 include %D%/messages/Makefile.inc
+include %D%/redis/Makefile.inc
 include %D%/sim/Makefile.inc
 include %D%/store/Makefile.inc
 include %D%/tidy/Makefile.inc

@@ -21,6 +21,7 @@ include %D%/daemon/Makefile.inc
 include %D%/export/Makefile.inc
 include %D%/http/Makefile.inc
 include %D%/keys/Makefile.inc
+include %D%/redis/Makefile.inc
 include %D%/simulate/Makefile.inc
 include %D%/status/Makefile.inc
 include %D%/tour/Makefile.inc

@@ -1,0 +1,4 @@
+##  Makefile.inc - `cartwheel redis`
+
+cartwheel_SOURCES += \
+	%D%/layout.c %D%/layout.h

@@ -1,0 +1,74 @@
+/*  layout.c - see layout.h. */
+#include "layout.h"
+
+#include <assert.h>
+
+#define ESCAPE 0xffu
+#define HEAD_BYTES 2u /* ESCAPE and a tag */
+#define TAG_HASH 'h'
+#define TAG_SET 's'
+
+/*  Whether the name can be stored as it is. */
+static bool s_plain (bytes_t name)
+{
+    return name.size > 0 && name.data[0] != ESCAPE;
+}
+
+static bytes_t s_store (uint8_t *room, size_t most, bool plain, uint8_t tag, bytes_t name)
+{
+    if (name.size > (plain ? most : most - HEAD_BYTES))
+        return bytes_view (NULL, 0);
+    if (plain)
+        return bytes_lend (name);
+    room[0] = ESCAPE;
+    room[1] = tag;
+    if (name.size > 0)
+        memcpy (room + HEAD_BYTES, name.data, name.size);
+    return bytes_view (room, HEAD_BYTES + name.size);
+}
+
+/*  The tag of a stored name, or -1. Plain names have the tag `usual`, and are never escaped. */
+static int s_read (bytes_t stored, uint8_t usual, bytes_t *name)
+{
+    *name = bytes_lend (stored);
+    if (s_plain (stored))
+        return usual;
+    if (stored.size < HEAD_BYTES)
+        return -1;
+    *name = bytes_view (stored.data + HEAD_BYTES, stored.size - HEAD_BYTES);
+    return stored.data[1] == usual && s_plain (*name) ? -1 : stored.data[1];
+}
+
+bytes_t layout_prefix (uint8_t room[LIMIT_KEY_BYTES], unsigned database, bytes_t prefix)
+{
+    assert (database < LAYOUT_DATABASES_COUNT);
+    bool plain = database == 0 && (prefix.size == 0 || s_plain (prefix));
+    return s_store (room, LIMIT_KEY_BYTES, plain, (uint8_t) database, prefix);
+}
+
+bytes_t layout_key (uint8_t room[LIMIT_KEY_BYTES], unsigned database, bytes_t key)
+{
+    return key.size > 0 ? layout_prefix (room, database, key) : bytes_view (NULL, 0);
+}
+
+bool layout_read_key (bytes_t stored, unsigned *database, bytes_t *key)
+{
+    *database = (unsigned) s_read (stored, 0, key);
+    return *database < LAYOUT_DATABASES_COUNT && key->size > 0;
+}
+
+bytes_t layout_field (uint8_t room[LIMIT_FIELD_BYTES], layout_kind_t kind, bytes_t name)
+{
+    assert (kind != LAYOUT_FOREIGN);
+    if (kind == LAYOUT_SET)
+        return s_store (room, LIMIT_FIELD_BYTES, false, TAG_SET, name);
+    return s_store (room, LIMIT_FIELD_BYTES, s_plain (name), TAG_HASH, name);
+}
+
+layout_kind_t layout_read_field (bytes_t stored, bytes_t *name)
+{
+    int tag = s_read (stored, TAG_HASH, name);
+    if (tag == TAG_HASH)
+        return LAYOUT_HASH;
+    return tag == TAG_SET ? LAYOUT_SET : LAYOUT_FOREIGN;
+}

@@ -1,0 +1,37 @@
+/*  layout.h - the names under which Redis's databases, hashes and sets are stored; pure.
+ *
+ *      a key of database 0      itself; after FF 00 if it begins with FF
+ *      a key of database N      FF N key
+ *      a field of a hash        itself; after FF 'h' if it is empty or begins with FF
+ *      a member of a set        FF 's' member, a field with an empty value
+ *
+ *  UTF-8 has no byte FF, so native clients see the usual keys and hashes under their own names.
+ *  Each Redis name has one stored name. Other stored names that begin with FF are *foreign*: only
+ *  a native client can write them, and no Redis command shows them.
+ */
+#ifndef CARTWHEEL_LAYOUT_H
+#define CARTWHEEL_LAYOUT_H
+
+#include "messages/bytes.h"
+#include "messages/limits.h"
+
+#define LAYOUT_DATABASES_COUNT 16u
+
+typedef enum { LAYOUT_FOREIGN, LAYOUT_HASH, LAYOUT_SET } layout_kind_t;
+
+/*  The stored key, as a view of `key` or of `room`. Empty if `key` is empty, or if the stored key
+ *  would have more than LIMIT_KEY_BYTES. */
+bytes_t layout_key (uint8_t room[LIMIT_KEY_BYTES], unsigned database, bytes_t key);
+/*  The way back; `key` is a view of `stored`. False if the key is foreign. */
+bool layout_read_key (bytes_t stored, unsigned *database, bytes_t *key);
+/*  A `prefix` for listing the keys of a database that begin with `prefix`, which may be empty. It
+ *  may select further keys, so pass each one to layout_read_key. */
+bytes_t layout_prefix (uint8_t room[LIMIT_KEY_BYTES], unsigned database, bytes_t prefix);
+
+/*  The stored name of a hash's field or a set's member, as a view of `name` or of `room`. Empty if
+ *  it would have more than LIMIT_FIELD_BYTES. */
+bytes_t layout_field (uint8_t room[LIMIT_FIELD_BYTES], layout_kind_t kind, bytes_t name);
+/*  The way back; `name` is a view of `stored`. */
+layout_kind_t layout_read_field (bytes_t stored, bytes_t *name);
+
+#endif
