@@ -4,6 +4,7 @@ libmessages_a_SOURCES = \
 	%D%/bytes.c %D%/bytes.h \
 	%D%/catalogue.h \
 	%D%/catalogue_client.h \
+	%D%/catalogue_gossip.h \
 	%D%/catalogue_helpers.h \
 	%D%/catalogue_probe.h \
 	%D%/catalogue_slots.h \

@@ -1,0 +1,145 @@
+/*  catalogue_gossip.h - the rows of members and slots, and the messages that spread them. Only
+ *  catalogue.h includes it, and explains the notation.
+ */
+/* clang-format off */
+#ifndef CARTWHEEL_CATALOGUE_GOSSIP_H
+#define CARTWHEEL_CATALOGUE_GOSSIP_H
+
+/* ---- ring and membership (core/ring.h) ---- */
+
+#define FIELDS_node_id(F, L, R) F (U64, node, 0, UINT64_MAX)
+
+/*  A member's removal, and its witnesses (actors/gossip/removal_conflicts.h). */
+#define FIELDS_exclusion(F, L, R)                                                                \
+    F (U64, time, 0, UINT64_MAX)         /* Lamport time; with the author, the exclusion's id */ \
+    F (U64, author, 0, UINT64_MAX)       /* the node that wrote it; 0: unknown */                \
+    F (U64, after_time, 0, UINT64_MAX)   /* the author's newest known exclusion; 0: none */      \
+    F (U64, after_author, 0, UINT64_MAX) /* likewise */                                          \
+    L (node_id, side, LIMIT_SIDE_COUNT)  /* members that the author reached, as many as fit */
+
+#define FIELDS_member(F, L, R)                                                                 \
+    F (U64, node, 0, UINT64_MAX) /* random, drawn with the data folder */                      \
+    F (TEXT, name, 1, LIMIT_NAME_BYTES)                                                        \
+    F (TEXT, client, 0, LIMIT_ENDPOINT_BYTES) /* endpoints that others connect to */           \
+    F (TEXT, peer, 0, LIMIT_ENDPOINT_BYTES)                                                    \
+    F (TEXT, gossip, 0, LIMIT_ENDPOINT_BYTES)                                                  \
+    F (TEXT, zone, 0, LIMIT_NAME_BYTES)                                                        \
+    F (F64, weight, 0, 0)                                                                      \
+    F (U8, state, 0, UINT8_MAX)     /* member_state_t */                                       \
+    F (U64, version, 0, UINT64_MAX) /* rises with each change of this row */                   \
+    F (U64, joined, 0, UINT64_MAX)  /* Lamport time of its joining: orders the claim's fold */ \
+    F (U64, left, 0, UINT64_MAX)    /* of its leaving; 0: it has not */                        \
+    F (BIN, public_key, 0, LIMIT_PUBLIC_KEY_BYTES) /* CURVE; empty: none */                    \
+    F (BOOL, reachable, 0, 1)       /* as this node sees it; never stored */                   \
+    F (U64, boots, 0, UINT64_MAX)   /* how often its folder was opened */                      \
+    F (U64, nonce, 0, UINT64_MAX)   /* of the process that opened it last; 0: unknown */       \
+    L (exclusion, exclusions, LIMIT_EXCLUSIONS_COUNT) /* its removals, in order */             \
+    /* Members that left by then are forgotten (actors/gossip/horizon.h); 0: unknown. */       \
+    F (U64, forgets, 0, UINT64_MAX)                                                            \
+    /* Those that the process of `nonce` knows (actors/gossip/upgrade.h); 0: not said. */      \
+    F (U32, capabilities, 0, UINT32_MAX)
+
+#define FIELDS_slot(F, L, R)                                                          \
+    F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                                 \
+    F (U8, slot, 0, LIMIT_N - 1)                                                      \
+    F (U64, version, 0, UINT64_MAX)                                                   \
+    F (U32, force, 0, UINT32_MAX)   /* how often it was assigned without its owner */ \
+    F (U64, owner, 0, UINT64_MAX)   /* node; 0: vacant */                             \
+    F (U64, pending, 0, UINT64_MAX) /* node that it moves to; 0: none */              \
+    F (U8, phase, 0, UINT8_MAX)     /* slot_phase_t */
+
+#define TAIL_identity(F, L, R) F (U32, used, 0, UINT32_MAX) /* core/capabilities.h */
+#define FIELDS_identity(F, L, R) /* a cluster's constants, and this node's identity */ \
+    F (U64, cluster, 0, UINT64_MAX) /* random, drawn by the founder; 0: none yet */    \
+    F (TEXT, cluster_name, 0, LIMIT_NAME_BYTES)                                        \
+    F (U64, node, 0, UINT64_MAX) /* 0: none yet */                                     \
+    F (TEXT, node_name, 0, LIMIT_NAME_BYTES)                                           \
+    F (U32, partitions, 0, LIMIT_PARTITIONS_COUNT)                                     \
+    F (U8, n, 0, LIMIT_N)                                                              \
+    F (U8, policy, 0, UINT8_MAX)                                                       \
+    F (U64, boots, 0, UINT64_MAX) /* how often this folder was opened */               \
+    F (BOOL, adopted, 0, 1) /* the empty folder took the id of a wiped member */       \
+    TAIL_identity (F, L, R)
+
+#define FIELDS_hash(F, L, R) F (U64, hash, 0, UINT64_MAX)
+#define FIELDS_slot_version(F, L, R) F (U64, version, 0, UINT64_MAX) /* of a slot's record */
+
+/* ---- gossip between nodes ---- */
+
+#define FIELDS_hello(F, L, R) /* the sender, its endpoint, and settings that must agree */        \
+    F (U32, protocol, 0, UINT32_MAX)                                                              \
+    F (U64, capabilities, 0, UINT64_MAX)     /* core/capabilities.h */                            \
+    F (U64, cluster, 0, UINT64_MAX)          /* 0: in none yet */                                 \
+    F (TEXT, cluster_name, 0, LIMIT_NAME_BYTES)                                                   \
+    F (U64, node, 0, UINT64_MAX)                                                                  \
+    F (TEXT, name, 0, LIMIT_NAME_BYTES)                                                           \
+    F (TEXT, gossip, 0, LIMIT_ENDPOINT_BYTES)                                                     \
+    F (U64, boots, 0, UINT64_MAX)                                                                 \
+    F (U32, partitions, 0, LIMIT_PARTITIONS_COUNT)                                                \
+    F (U8, n, 0, LIMIT_N)                                                                         \
+    F (U8, policy, 0, UINT8_MAX)                                                                  \
+    F (BIN, public_key, 0, LIMIT_PUBLIC_KEY_BYTES)                                                \
+    F (BOOL, founding, 0, 1)                 /* about to found a cluster */                       \
+    F (BOOL, data, 0, 1)                     /* as far as it knows, its cluster holds a record */ \
+    F (U64, uptime_ms, 0, UINT64_MAX)        /* of its process */                                 \
+    /* Of a node in no cluster: outlook_t (actors/gossip/hello.h); 0: unknown. */                 \
+    F (U8, outlook, 0, UINT8_MAX)
+
+#define FIELDS_greet(F, L, R) /* is there a cluster? answered with a greeting, or a refusal */ \
+    R (hello, hello)                                                                           \
+    F (U8, seed, 0, UINT8_MAX) /* which of the sender's seeds it was sent to, from 1; 0: none */
+
+#define FIELDS_greeting(F, L, R)                                                         \
+    R (hello, hello)                                                                     \
+    L (member, you, 1)           /* the receiver's row, if the sender has one */         \
+    F (U64, mark, 0, UINT64_MAX) /* the highest seen from that row's process; 0: none */ \
+    L (member, excluded, LIMIT_EXCLUDED_COUNT) /* to a member: rows of the latest removed members */
+
+#define FIELDS_refusal(F, L, R)                \
+    R (hello, hello)                           \
+    F (TEXT, message, 0, LIMIT_SENTENCE_BYTES) \
+    F (BOOL, final, 0, 1) /* a retry cannot help: the node should stop */
+
+#define FIELDS_ask_join(F, L, R) /* answered with welcome or refusal */ \
+    R (hello, hello)                                                    \
+    R (member, member)
+
+#define FIELDS_welcome(F, L, R)                                                 \
+    R (hello, hello)                                                            \
+    R (identity, identity) /* the cluster's; `node` is the receiver's new id */ \
+    L (member, members, LIMIT_MEMBERS_COUNT)
+
+#define FIELDS_confirm_down(F, L, R) /* asks whether a member to be removed is reachable */ \
+    F (U64, node, 0, UINT64_MAX)                                                            \
+    F (U64, series, 0, UINT64_MAX) /* the answer repeats it; 0: unknown */
+
+#define FIELDS_confirm_down_reply(F, L, R)                            \
+    F (U64, node, 0, UINT64_MAX)                                      \
+    F (BOOL, reachable, 0, 1)                                         \
+    /* 1 + the age of the last probe that it answered; 0: unknown. */ \
+    F (U32, answered_ms, 0, UINT32_MAX)                               \
+    F (U64, series, 0, UINT64_MAX)      /* 0: unknown */              \
+    F (U32, lost, 0, UINT32_MAX) /* partitions that would be lost with it */
+
+#define FIELDS_row_id(F, L, R)      \
+    F (U64, node, 0, UINT64_MAX)    \
+    F (U64, version, 0, UINT64_MAX) \
+    F (U64, exclusions, 0, UINT64_MAX) /* their hash; 0: there are none */
+
+/*  A summary of the sender's rows; the receiver sends newer rows, and its own digest unless
+ *  `answer`. */
+#define FIELDS_digest(F, L, R)                                                                 \
+    R (hello, hello)                                                                           \
+    F (BOOL, answer, 0, 1)                                                                     \
+    L (row_id, members, LIMIT_MEMBERS_COUNT)                                                   \
+    /* Each of the slot rows of an equal share of the partitions. */                           \
+    L (hash, groups, LIMIT_GROUPS_COUNT)                                                       \
+    /* The sender has not seen the receiver's whole table yet, so the receiver must answer. */ \
+    F (BOOL, unheard, 0, 1)                                                                    \
+    F (BOOL, excludes, 0, 1) /* the sender knows of exclusions */
+
+#define FIELDS_rows(F, L, R) /* newer rows; of a partition all or none */ \
+    L (member, members, LIMIT_MEMBERS_COUNT)                              \
+    L (slot, slots, LIMIT_SLOTS_COUNT)
+
+#endif
