@@ -138,7 +138,8 @@
     F (U32, limit, 1, LIMIT_KEYS_COUNT)                                                      \
     FIELDS_FENCE (L)                                                                         \
     F (BIN, prefix, 0, LIMIT_KEY_BYTES) /* only keys that begin with it */ \
- F (U64, wall_ms, 0, UINT64_MAX) /* none that have ended by then */
+ F (U64, wall_ms, 0, UINT64_MAX) /* none that have ended by then */ \
+    F (U64, start, 0, UINT64_MAX) /* none with a lower hash */
 
 #define FIELDS_key_name(F, L, R) F (DATA, bytes, 0, LIMIT_KEY_BYTES)
 

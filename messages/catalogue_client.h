@@ -65,7 +65,8 @@
     F (BOOL, persist, 0, 1) \
     F (U64, ttl_ms, 1, LIMIT_TTL_S * 1000ull) \
     F (U64, ends, 1, UINT64_MAX) /* ms since 1970 */ \
-    L (change, changes, LIMIT_CHANGES_COUNT)
+    L (change, changes, LIMIT_CHANGES_COUNT) \
+    F (U64, start, 0, UINT64_MAX) /* a hash */
 
 /* ---- client replies ---- */
 

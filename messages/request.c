@@ -43,7 +43,7 @@ static const op_row_t s_ops[] = {
     [OP_PUT] = {"put", BIT (key) | BIT (value),
                 BIT (context) | BIT (ttl) | BIT (keep_ttl) | BIT (field) | WRITES},
     [OP_DELETE] = {"delete", BIT (key) | BIT (context), BIT (field) | WRITES},
-    [OP_KEYS] = {"keys", BIT (partition), BIT (after) | BIT (limit) | BIT (prefix)},
+    [OP_KEYS] = {"keys", BIT (partition), BIT (after) | BIT (limit) | BIT (prefix) | BIT (start)},
     [OP_INSPECT] = {"inspect", BIT (key), 0},
     [OP_RING] = {"ring", 0, 0},
     [OP_STATUS] = {"status", 0, 0},

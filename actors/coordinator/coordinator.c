@@ -226,6 +226,7 @@ static bool s_page_fits (coordinator_t *self, const request_t *request, operatio
     }
     operation->partition = request->partition;
     operation->limit = HAS (request, request, limit) ? request->limit : 1000;
+    operation->start = request->start;
     operation->prefix = bytes_copy (request->prefix.data, request->prefix.size);
     if (!HAS (request, request, after) || request->after.size == 0)
         return true;

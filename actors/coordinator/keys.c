@@ -46,6 +46,7 @@ static void s_ask (coordinator_t *self, operation_t *operation, size_t count, ui
         message->scan.slot = attempt->slot;
         message->scan.partition = operation->partition;
         message->scan.after = bytes_copy (operation->after.data, operation->after.size);
+        message->scan.start = operation->start;
         message->scan.limit = operation->limit;
         message->scan.wall_ms = self->wall_ms;
         message->scan.prefix = bytes_copy (operation->prefix.data, operation->prefix.size);
@@ -64,14 +65,19 @@ bool keys_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, e
     return false;
 }
 
-/*  The smallest key at the positions `at` of the pages; NULL at the end of all. Replicas of 0.3.0
- *  ignore the prefix, so keys without it are skipped here. */
+/*  Replicas of 0.3.0 ignore `prefix`, and those of 0.4.0 still ignore `start`. */
+static bool s_wanted (const operation_t *operation, bytes_t key)
+{
+    return bytes_begin (key, operation->prefix) && hash_bytes (key) >= operation->start;
+}
+
+/*  The smallest wanted key from the positions `at` of the pages on; NULL at the end of all. */
 static const bytes_t *s_head (const operation_t *operation, size_t *at)
 {
     const bytes_t *least = NULL;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const key_name_list_t *keys = &operation->pages[i].keys;
-        while (at[i] < keys->count && !bytes_begin (keys->items[at[i]].bytes, operation->prefix))
+        while (at[i] < keys->count && !s_wanted (operation, keys->items[at[i]].bytes))
             at[i]++;
         if (at[i] == keys->count)
             continue;

@@ -99,6 +99,7 @@ typedef struct {
     /* keys */
     bytes_t after;
     bytes_t prefix;
+    uint64_t start; /* the least hash */
     uint32_t limit;
 
     /* The answer of each attempt, by its place in the quorum: encoded objects for get and inspect,

@@ -37,6 +37,7 @@ static int s_list (replica_t *self, task_t *task, scan_reply_t *reply)
     uint32_t left = LIMIT_SCAN_RECORDS - task->looked;
     listing_t listing = {.after = task->looked > 0 ? reply->next : scan->after,
                          .prefix = scan->prefix,
+                         .start = scan->start,
                          .wall_ms = scan->wall_ms,
                          .limit = scan->limit,
                          .most = left < SLICE_RECORDS ? left : SLICE_RECORDS,

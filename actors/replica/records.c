@@ -470,8 +470,10 @@ int records_list (records_t *self, uint32_t partition, listing_t *listing)
     uint8_t first_data[RECORD_KEY_BYTES], end_data[RECORD_KEY_BYTES];
     bytes_t first, end;
     s_range (self, partition, first_data, end_data, &first, &end);
-    if (listing->after.size > 0)
+    if (listing->after.size > 0 && hash_bytes (listing->after) >= listing->start)
         first = record_key (first_data, partition, hash_bytes (listing->after), listing->after);
+    else if (listing->start > 0)
+        first = record_key (first_data, partition, listing->start, bytes_view (NULL, 0));
     lister_t lister = {.listing = listing};
     buffer_init (&lister.last, LIMIT_KEY_BYTES);
     if (listing->keys->items == NULL)

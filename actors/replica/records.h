@@ -108,11 +108,12 @@ int records_probe (records_t *self, place_t place);
 /*  Likewise for the first `count` records of a partition, or for fewer if they are large. */
 int records_probe_first (records_t *self, uint32_t partition, uint32_t count);
 
-/*  A slice of the live keys of a partition, by (hash, key). The caller sets the first six fields,
+/*  A slice of the live keys of a partition, by (hash, key). The caller sets the first seven fields,
  *  and zeroes the others. */
 typedef struct {
     bytes_t after; /* it begins behind this key, unless that is empty */
     bytes_t prefix;
+    uint64_t start;        /* the least hash */
     uint64_t wall_ms;      /* keys that have ended by then are left out */
     uint32_t limit;        /* of `keys` */
     uint32_t most;         /* records to read */

@@ -195,6 +195,28 @@ Test (keys, a_prefix_goes_to_the_owners_and_holds_for_all_pages)
     rig_close (&rig);
 }
 
+/*  A replica of 0.4.0 knows no start: its page may even end before it. */
+Test (keys, a_start_goes_to_the_owners_and_holds_for_all_pages)
+{
+    names_t names;
+    s_names (&names);
+    for (int end = 2; end < 8; end++) {
+        rig_t rig;
+        rig_open (&rig, 2, 2, 2);
+        request_t request = rig_request ("keys");
+        GIVE (request, &request, partition, 0);
+        GIVE (request, &request, start, hash_bytes (names.keys[4]));
+        rig_ask (&rig, &request);
+        cr_assert_eq (drive_sent (&rig.drive, MESSAGE_scan, 0)->message->scan.start,
+                      hash_bytes (names.keys[4]));
+        unsigned old = (2u << end) - 1;
+        s_page (&rig, 1, &names, old, end);
+        s_page (&rig, 2, &names, 0xff0, -1);
+        s_listed (&rig, &names, old & 0xff0, end);
+        rig_close (&rig);
+    }
+}
+
 Test (keys, next_is_taken_up_again)
 {
     names_t names;
