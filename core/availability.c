@@ -10,25 +10,32 @@ typedef struct {
     bool reads;     /* it is reachable */
     bool writes;    /* and has room on its disk */
     bool stands_in; /* and takes hints */
+    bool assists;   /* it answers reads as a fallback */
 } ability_t;
 
-/*  The ability of each member, in the ring's order; the caller frees the array. `stand_ins` gets
- *  the number of possible fallbacks. */
-static ability_t *s_abilities (const ring_t *ring, uint8_t refuses, size_t *stand_ins)
+/*  The number of possible fallbacks. */
+typedef struct {
+    size_t reads;
+    size_t writes;
+} stand_ins_t;
+
+/*  The ability of each member, in the ring's order; the caller frees the array. */
+static ability_t *s_abilities (const ring_t *ring, uint8_t refuses, stand_ins_t *stand_ins)
 {
     size_t count;
     const member_t *members = ring_members (ring, &count);
     ability_t *abilities = memory_new (count, sizeof *abilities);
-    *stand_ins = 0;
+    *stand_ins = (stand_ins_t){0};
     for (size_t i = 0; i < count; i++) {
         uint64_t node = members[i].node;
         uint8_t lacks = node == ring_self (ring) ? refuses : ring_refuses (ring, node);
         ability_t *ability = &abilities[i];
         ability->reads = members[i].state <= MEMBER_LEAVING && ring_reachable (ring, node);
         ability->writes = ability->reads && !(lacks & REFUSES_WRITES);
-        ability->stands_in =
-            ability->writes && members[i].state <= MEMBER_UP && !(lacks & REFUSES_HINTS);
-        *stand_ins += ability->stands_in;
+        ability->assists = ability->reads && members[i].state <= MEMBER_UP;
+        ability->stands_in = ability->writes && ability->assists && !(lacks & REFUSES_HINTS);
+        stand_ins->reads += ability->assists;
+        stand_ins->writes += ability->stands_in;
     }
     return abilities;
 }
@@ -40,9 +47,9 @@ static void s_least (uint64_t *least, uint64_t value)
 
 /*  Adds one partition to the totals. */
 static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abilities,
-                    size_t stand_ins, uint8_t r, uint8_t w, availability_t *availability)
+                    stand_ins_t stand_ins, uint8_t r, uint8_t w, availability_t *availability)
 {
-    size_t count, filled = 0, reading = 0, writing = stand_ins;
+    size_t count, filled = 0, reading = 0, writing = stand_ins.writes;
     const member_t *members = ring_members (ring, &count);
     for (uint8_t i = 0; i < ring_identity (ring)->n; i++) {
         const slot_t *slot = ring_slot (ring, partition, i);
@@ -54,7 +61,10 @@ static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abi
         reading += ability->reads && slot->phase == SLOT_READY;
         writing += ability->writes;
         writing -= ability->stands_in; /* an owner is no fallback for its own partition */
+        stand_ins.reads -= ability->assists;
     }
+    availability->sloppy +=
+        reading > 0 && reading < r && reading + stand_ins.reads >= r && filled >= r;
     availability->unreadable += reading < r;
     availability->unwritable += writing < w || filled < w; /* a slot is acknowledged once */
     s_least (&availability->spare_reads, reading < r ? 0 : reading - r);
@@ -67,7 +77,7 @@ availability_t availability_compute (const ring_t *ring, uint32_t partitions, ui
     if (ring == NULL)
         return (availability_t){.unreadable = partitions, .unwritable = partitions};
     availability_t availability = {.spare_reads = UINT64_MAX, .spare_writes = UINT64_MAX};
-    size_t stand_ins;
+    stand_ins_t stand_ins;
     ability_t *abilities = s_abilities (ring, refuses, &stand_ins);
     for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++)
         s_look (ring, partition, abilities, stand_ins, r, w, &availability);

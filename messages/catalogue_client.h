@@ -237,7 +237,8 @@
     L (label, paused, 3) /* background work here that an operator has paused */                   \
     F (TEXT, expiry_waits, 0, LIMIT_NAME_BYTES) /* ended values stay while that member is away */ \
     F (U64, rate, 0, LIMIT_RATE_BYTES) /* repair/rate, as it is now */                            \
-    F (U32, counted, 0, 100) /* percent of its keys; only while this node counts them */
+    F (U32, counted, 0, 100) /* percent of its keys; only while this node counts them */          \
+    F (U64, sloppy, 0, UINT64_MAX) /* of `unreadable`: fallbacks make up r; only if over 0 */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

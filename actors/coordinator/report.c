@@ -356,6 +356,8 @@ static void s_serve (const coordinator_t *self, status_reply_t *status, label_t 
     GIVE (status_reply, status, unwritable, availability.unwritable);
     GIVE (status_reply, status, spare_reads, availability.spare_reads);
     GIVE (status_reply, status, spare_writes, availability.spare_writes);
+    if (availability.sloppy > 0)
+        GIVE (status_reply, status, sloppy, availability.sloppy);
     label_list_t list = {.items = paused};
     if (self->allowance.hints_paused)
         paused[list.count++].name = bytes_text ("hints");

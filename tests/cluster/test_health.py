@@ -44,6 +44,19 @@ class Judgement(ClusterCase):
             reply = client.op("put", key=b"%s%d" % (prefix, number), value=b"v" * size)
             self.assertEqual(reply["status"], "ok", reply)
 
+    def test_one_owner_and_a_fallback(self):
+        """Of four nodes two are left, so each key has an owner. The line agrees with what clients get."""
+        cluster = self.start(4)
+        first = cluster.nodes[0]
+        self.fill(first, b"key")
+        cluster.wait_equal(b"key%d" % number for number in range(KEYS))
+        cluster.kill(cluster.nodes[2:])
+        self.wait_said(first, "unavailable: strict reads and reads of absent keys fail (", "2 nodes are down. Some reads fail")
+        client = self.client_of(first)
+        for number in range(KEYS):
+            self.assertEqual(client.op("get", key=b"key%d" % number, timeout=10000)["status"], "ok")
+        self.said(first, "--check", status=REFUSED)
+
     def test_a_lost_disk_and_a_dead_node(self):
         """Nothing can be read then: both say so, and the one that is rebuilt says for whom it waits."""
         cluster = self.start()

@@ -40,6 +40,7 @@ static void s_expect (scene_t scene, availability_t wanted)
 {
     availability_t found = s_look (&scene);
     cr_assert_eq (found.unreadable, wanted.unreadable);
+    cr_assert_eq (found.sloppy, wanted.sloppy);
     cr_assert_eq (found.unwritable, wanted.unwritable);
     cr_assert_eq (found.spare_reads, wanted.spare_reads);
     cr_assert_eq (found.spare_writes, wanted.spare_writes);
@@ -104,4 +105,14 @@ Test (availability, who_has_no_room_for_hints_stands_in_for_nobody)
     for (size_t i = 1; i <= 4; i++)
         scene.refuses[i] = REFUSES_HINTS;
     s_expect (scene, (availability_t){.spare_reads = 1, .spare_writes = 1});
+}
+
+Test (availability, one_owner_and_a_fallback_still_find_values)
+{
+    scene_t scene = s_scene (5);
+    member_t *members = scene.snapshot->snapshot.members.items;
+    members[1].reachable = members[2].reachable = members[3].reachable = false;
+    scene.refuses[1] = scene.refuses[5] = REFUSES_HINTS; /* a read needs no room */
+    /* Partitions 0 and 2 have one owner left, 1 has none, and 3 has two. */
+    s_expect (scene, (availability_t){.unreadable = 3, .sloppy = 2, .unwritable = 3});
 }

@@ -165,10 +165,16 @@ static void s_lack (FILE *out, uint64_t lacking, uint64_t partitions, const char
                  lacking, partitions);
 }
 
+/*  The partitions in which not even fallbacks help a get. */
+static uint64_t s_unread (const status_reply_t *status)
+{
+    return status->unreadable > status->sloppy ? status->unreadable - status->sloppy : 0;
+}
+
 /*  Writes the effect on clients, if any, followed by "; ". */
 static void s_suffer (FILE *out, const status_reply_t *status)
 {
-    uint64_t reads = status->unreadable, writes = status->unwritable;
+    uint64_t reads = s_unread (status), writes = status->unwritable;
     if (reads > 0 && reads == writes)
         s_lack (out, reads, status->partitions, "read or written");
     else if (reads > 0)
@@ -179,6 +185,11 @@ static void s_suffer (FILE *out, const status_reply_t *status)
         s_lack (out, writes, status->partitions, "written");
     if (reads > 0 || writes > 0)
         fputs ("; ", out);
+    if (status->sloppy > 0)
+        fprintf (out,
+                 "strict reads and reads of absent keys fail (%" PRIu64 " of %" PRIu32
+                 " partitions); ",
+                 status->unreadable, status->partitions);
 }
 
 /*  Writes "; the clock of node3 is 2 hours ahead of the others", for each such member. */
@@ -392,7 +403,7 @@ health_t health_judge (const status_reply_t *status, char **line)
 static char *s_outlook (const view_t *view)
 {
     const status_reply_t *status = view->status_reply;
-    uint64_t reads = status->unreadable, writes = status->unwritable;
+    uint64_t reads = s_unread (status), writes = status->unwritable;
     if (reads > 0 || writes > 0) {
         bool all = reads % status->partitions == 0 && writes % status->partitions == 0;
         return print_format ("%s fail%s.",
@@ -401,6 +412,8 @@ static char *s_outlook (const view_t *view)
                                       : "Reads and writes",
                              all ? "" : " for some keys");
     }
+    if (status->sloppy > 0)
+        return memory_string ("Some reads fail, and others may show old values.");
     if (!HAS (status_reply, status, spare_reads))
         return memory_string ("");
     reads = status->spare_reads, writes = status->spare_writes;
