@@ -343,6 +343,12 @@ uint32_t ring_release (const ring_t *self, uint64_t node)
     return row < self->table.members.count ? self->peers[row].release : 0;
 }
 
+uint64_t ring_distance_us (const ring_t *self, uint64_t node)
+{
+    size_t row = s_row (self, node);
+    return row < self->table.members.count ? self->peers[row].rtt_us : 0;
+}
+
 stamp_t ring_stamp (const ring_t *self, uint64_t node, uint64_t now_us, uint32_t *age_ms)
 {
     *age_ms = 0;

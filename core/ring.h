@@ -61,6 +61,8 @@ bool ring_takes_states (const ring_t *self, uint64_t node);
 uint8_t ring_refuses (const ring_t *self, uint64_t node);
 /*  The version that another node last reported (release.h); 0: none. */
 uint32_t ring_release (const ring_t *self, uint64_t node);
+/*  The round trip of gossip's probes to a node; 0: unknown, or the node is this one. */
+uint64_t ring_distance_us (const ring_t *self, uint64_t node);
 /*  The REFUSES_ bits of this node, from the store_stats of its replica. */
 uint8_t ring_refused (const store_stats_reply_t *stats);
 /*  A member that has not reported all these CAPABILITY_ bits, or NULL. Until it reports to this

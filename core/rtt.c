@@ -9,6 +9,8 @@
 #define GAIN_MEAN 8
 #define GAIN_DEVIATION 4
 #define DEVIATIONS 4
+#define FARTHER_SHARE 8u
+#define FARTHER_US 5000u
 #define TOOK_US_MOST ((uint64_t) 1 << 40) /* twelve days: no sum of these overflows */
 
 void rtt_answer (rtt_t *self, uint64_t took_us)
@@ -46,4 +48,9 @@ uint64_t rtt_timeout (const rtt_t *self, uint64_t least_us, uint64_t most_us)
     if (timeout_us < least_us)
         return least_us;
     return timeout_us < most_us ? timeout_us : most_us;
+}
+
+bool rtt_is_farther (uint64_t one_us, uint64_t other_us)
+{
+    return one_us > other_us && one_us - other_us > other_us / FARTHER_SHARE + FARTHER_US;
 }

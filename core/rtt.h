@@ -20,4 +20,8 @@ void rtt_miss (rtt_t *self);
 /*  The time-out: mean + 4 deviations, within the bounds. `most_us` before the first answer. */
 uint64_t rtt_timeout (const rtt_t *self, uint64_t least_us, uint64_t most_us);
 
+/*  Whether a round trip is so much longer than another that distance is the cause, and not
+ *  chance: by an eighth and 5 ms. */
+bool rtt_is_farther (uint64_t one_us, uint64_t other_us);
+
 #endif

@@ -6,6 +6,7 @@
 
 #include "messages/memory.h"
 #include "core/hash.h"
+#include "core/rtt.h"
 
 #define AGAIN_US 1000000u
 #define PATIENCE_US 5000000u /* a slot in DOUBT waits so long for owners and their tables */
@@ -196,6 +197,15 @@ static uint64_t s_score (uint32_t partition, uint64_t owner)
     return hash_bytes (bytes_view (pair, sizeof pair));
 }
 
+/*  Whether `owner` is merged before `other`. The first source sends nearly all the data. */
+static bool s_precedes (const ring_t *ring, uint32_t partition, uint64_t owner, uint64_t other)
+{
+    uint64_t owner_us = ring_distance_us (ring, owner), other_us = ring_distance_us (ring, other);
+    if (rtt_is_farther (owner_us, other_us) || rtt_is_farther (other_us, owner_us))
+        return owner_us < other_us;
+    return s_score (partition, owner) < s_score (partition, other);
+}
+
 /*  The next step of a slot that moves here. Its owner is the only source. */
 static obstacle_t s_obstacle_to_come (const recovery_t *recovery, const ring_t *ring,
                                       uint8_t *there)
@@ -215,7 +225,7 @@ static obstacle_t s_obstacle (const recovery_t *recovery, const ring_t *ring, ui
     uint8_t n = ring_identity (ring)->n, filled = 0;
     bool calm = ring_heard (ring) || now_us - recovery->since_us >= PATIENCE_US;
     bool waits = false, found = false;
-    uint64_t least = 0;
+    uint64_t source = 0;
     for (uint8_t slot = 0; slot < n; slot++) {
         uint64_t owner = ring_slot (ring, recovery->partition, slot)->owner;
         const member_t *member = owner != 0 ? ring_member (ring, owner) : NULL;
@@ -225,10 +235,10 @@ static obstacle_t s_obstacle (const recovery_t *recovery, const ring_t *ring, ui
         if (slot == recovery->here || (recovery->merged >> slot & 1) != 0)
             continue;
         if (member != NULL && member->reachable) {
-            uint64_t score = s_score (recovery->partition, owner);
-            if (!found || score < least)
+            if (!found || s_precedes (ring, recovery->partition, owner, source)) {
                 *there = slot;
-            least = !found || score < least ? score : least;
+                source = owner;
+            }
             found = true;
         } else
             waits = waits || recovery->phase != SLOT_DOUBT || !calm;

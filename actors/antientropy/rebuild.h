@@ -6,6 +6,7 @@
  *  no other has. Slots in REBUILD count too, so rebuilds never wait for each other. A slot counts
  *  as vacant only after each member has shown its table. A leaving member hands the data of a
  *  vacated slot to the other owners. The rebuild waits until it has left, and then merges again.
+ *  The nearest owner is merged first, so that little data comes from the far ones.
  *
  *  A slot in DOUBT lacks at most the last writes before a crash. It skips unreachable owners.
  *

@@ -100,6 +100,7 @@ void announce_peers (gossip_t *self, effects_t *effects)
                                                          .refuses = peer->refuses | stops,
                                                          .capabilities = peer->capabilities,
                                                          .release = peer->release,
+                                                         .rtt_us = peer->distance_us,
                                                          .wall_ms = s_wall_ms (self, peer)};
         }
         effects_send_here (effects, s_listeners[i], &message);

@@ -378,6 +378,8 @@ bool failure_detector_answer (failure_detector_t *self, uint64_t node, const ori
         }
         if (fresh || peer->stamp_us < sent_us) /* this also takes out the drift of the clocks */
             peer->stamp_us = sent_us;
+        bool longer = peer->delay_us > 0 && now_us - sent_us > peer->delay_us;
+        peer->distance_us = longer ? peer->delay_us : now_us - sent_us;
         peer->delay_us = now_us - sent_us;
         rtt_answer (&peer->rtt, peer->delay_us);
         if (sent_us > peer->newest_us)

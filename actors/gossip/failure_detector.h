@@ -50,9 +50,10 @@ typedef struct {
     uint64_t mark;         /* the highest store mark that the process of `stamp` reported */
     uint64_t stopping;     /* the nonce of its last process that reported REFUSES_ADDS; 0: none */
     rtt_t rtt;
-    uint64_t stranger; /* the nonce in the last frame that was not from the process of `stamp` */
-    unsigned tries;    /* probes on demand, or brought forward, since its last answer */
-    uint64_t tardy_us; /* when its last late answer came; 0: never */
+    uint64_t distance_us; /* the shorter of its last two round trips: one pause does not count */
+    uint64_t stranger;    /* the nonce in the last frame that was not from the process of `stamp` */
+    unsigned tries;       /* probes on demand, or brought forward, since its last answer */
+    uint64_t tardy_us;    /* when its last late answer came; 0: never */
     /* These matter in a large cluster only. */
     stamp_t said;      /* when it reported `data`, `refuses`, `capabilities` and `wall_ms` */
     uint64_t delay_us; /* of its last answer; if that was late, it owes the next one as late */

@@ -6,5 +6,6 @@ unit_tests += %D%/unit
 	%D%/fake_replica.h \
 	%D%/test_antientropy.c \
 	%D%/test_cleanup.c \
+	%D%/test_near_source.c \
 	%D%/test_purge.c \
 	%D%/test_rebuild.c

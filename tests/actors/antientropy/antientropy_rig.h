@@ -30,6 +30,7 @@ typedef struct {
     size_t held_most;
     uint64_t reachable; /* a bit for each node */
     uint64_t nonces[RIG_NODES];
+    uint64_t distances_us[RIG_NODES];
     message_t *ring;             /* the snapshot as it now is */
     size_t posted;               /* in all */
     uint64_t bytes;              /* of frames to and from others */
@@ -382,6 +383,7 @@ static inline void rig_peers (rig_t *rig)
     for (uint64_t node = 2; node < RIG_NODES; node++)
         peers->items[peers->count++] =
             (peer_status_t){.node = node,
+                            .rtt_us = rig->distances_us[node],
                             .reachable = rig->reachable >> node & 1,
                             .stamp = {.nonce = rig->nonces[node], .clock_ms = rig->stamp_ms}};
     drive_message (&rig->drive, 0, ROLE_GOSSIP, message);

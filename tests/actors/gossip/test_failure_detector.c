@@ -178,3 +178,15 @@ Test (failure_detector, an_answer_within_the_doubt_costs_a_large_cluster_no_prob
         s_answer (1, NONCE);
     }
 }
+
+Test (failure_detector, one_late_answer_is_no_distance)
+{
+    static const uint64_t took_us[] = {300, 60000, 400, 60000, 61000};
+    static const uint64_t distance_us[] = {300, 300, 400, 400, 60000};
+    for (size_t i = 0; i < 5; i++) {
+        failure_detector_ask (&s_detector, 1, s_now_us, &s_said, &s_effects);
+        s_now_us += took_us[i];
+        s_answer (1, NONCE);
+        cr_assert_eq (s_peer (1)->distance_us, distance_us[i]);
+    }
+}
