@@ -98,6 +98,9 @@ cartwheel_library([JANSSON], [jansson >= 2.13], [jansson], [libjansson-dev])
 AC_CHECK_LIB([csv], [csv_parse], [AC_SUBST([CSV_LIBS], [-lcsv])],
     [AC_MSG_ERROR([libcsv is missing; on Debian: apt-get install libcsv-dev])])
 
+AC_CHECK_LIB([hiredis], [redisConnect], [AC_SUBST([HIREDIS_LIBS], [-lhiredis])],
+    [AC_MSG_ERROR([hiredis is missing; on Debian: apt-get install libhiredis-dev])])
+
 m4_define([cartwheel_no_db], [AC_MSG_ERROR([Berkeley DB 5.3 is missing; on Debian: apt-get install libdb5.3-dev])])
 AC_CHECK_HEADER([db.h], [], [cartwheel_no_db])
 AC_CHECK_LIB([db], [db_env_create], [DB_LIBS=-ldb], [cartwheel_no_db])

@@ -63,6 +63,7 @@ cluster_tests = \
 	%D%/test_python.py \
 	%D%/test_quorum.py \
 	%D%/test_recipes.py \
+	%D%/test_redis_import.py \
 	%D%/test_remove.py \
 	%D%/test_salvage.py \
 	%D%/test_script.py \
@@ -97,6 +98,7 @@ EXTRA_DIST += $(cluster_tests) %D%/recipes %D%/words \
 	%D%/load.py \
 	%D%/network.py \
 	%D%/processors.py \
+	%D%/real_redis.py \
 	%D%/reference.py \
 	%D%/ways.py \
 	%D%/writers.py

@@ -14,12 +14,11 @@ import time
 import unittest
 
 import harness
+from real_redis import REDIS, RealRedis
 from test_cli import PROGRAM, RUN_SECONDS, environment
 from test_text_formats import PAGE, TextCase
 
 RECORDED = os.path.join(os.path.dirname(os.path.abspath(__file__)), "recipes")
-# Debian's redis-server is a link to this program of redis-tools, a package that starts no service.
-REDIS = shutil.which("redis-server") or shutil.which("redis-check-rdb")
 
 
 def block(title, language):
@@ -63,20 +62,9 @@ class Recipes(TextCase):
     @unittest.skipUnless(REDIS and importlib.util.find_spec("redis"), "needs redis-tools and python3-redis")
     def test_redis(self):
         import redis
-        host, port = harness.host_port(harness.free_endpoints(1)[0])
-        server = subprocess.Popen(["redis-server", "--bind", host, "--port", str(port), "--save", "", "--protected-mode", "no"],
-                                  executable=REDIS, cwd=self.folder, stdout=subprocess.DEVNULL, preexec_fn=harness._follow_parent)
-        self.addCleanup(server.wait)
-        self.addCleanup(server.kill)
+        host, port = RealRedis(self).address
         db = redis.Redis(host, port)
         self.addCleanup(db.close)
-
-        def serves():
-            try:
-                return db.ping()
-            except redis.ConnectionError:
-                return False
-        harness.wait_for(serves, "Redis to serve", seconds=RUN_SECONDS)
         end = int(time.time()) + 86400
         db.set(b"\xff", b"\0\xff")
         db.set("session", "")

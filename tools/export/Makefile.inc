@@ -14,10 +14,12 @@ cartwheel_SOURCES += \
 	%D%/json_reader.c %D%/json_reader.h \
 	%D%/line_reader.c %D%/line_reader.h \
 	%D%/loader.c %D%/loader.h \
+	%D%/redis_import.c %D%/redis_import.h \
+	%D%/redis_source.c %D%/redis_source.h \
 	%D%/span.c %D%/span.h \
 	%D%/spool.c %D%/spool.h \
 	%D%/text_export.c %D%/text_export.h \
 	%D%/text_import.c %D%/text_import.h \
 	%D%/timestamp.c %D%/timestamp.h
-cartwheel_LDADD += $(CSV_LIBS)
+cartwheel_LDADD += $(CSV_LIBS) $(HIREDIS_LIBS)
 EXTRA_DIST += %D%/README.md

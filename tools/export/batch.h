@@ -11,6 +11,9 @@
 #include "entry.h"
 #include "draft.h"
 
+/*  Of a write's changes, beside limits/value and its context (docs/protocol.md, Transport). */
+#define BATCH_SPARE_BYTES (256u * 1024)
+
 /*  Chooses the entries, given the reply to a get of all fields. Left to single writes are entries
  *  that have expired, fields beyond the limit, and counts that one add does not reach. */
 void batch_plan (entries_t *entries, const get_reply_t *got);

@@ -19,6 +19,7 @@
 #include "tools/common/print.h"
 #include "import_limits.h"
 #include "import_plan.h"
+#include "redis_import.h"
 #include "text_import.h"
 #include "timestamp.h"
 
@@ -399,6 +400,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     command_exit_t result = command_reach (client);
     if (result != COMMAND_DONE)
         return result;
+    if (options_given (options, "--redis"))
+        return redis_import (options, client);
     if (!strcmp (path, "-"))
         return s_import_from (options, client, "standard input", stdin);
     FILE *file = fopen (path, "r");
@@ -432,7 +435,9 @@ static const char *s_check_usage (const options_t *options)
                "--csv";
     if (values > 1)
         return "only one of --value, --fields and --json-value can be given";
-    return options->count || s_is_text (options) ? NULL : "missing FILE";
+    if (!options->count && !s_is_text (options) && !options_given (options, "--redis"))
+        return "missing FILE";
+    return redis_import_check (options);
 }
 
 static const option_t s_options[] = {
@@ -452,13 +457,16 @@ static const option_t s_options[] = {
      .help = "skip invalid lines; by default, one invalid line cancels the whole import"},
     {"--encoding", "NAME",
      .help = "encoding of a file that is not UTF-8 or UTF-16, such as windows-1252"},
+    {"--redis", "HOST:PORT", "copy the keys of this Redis, instead of a FILE", .once = true},
+    {"--password", "FILE", "read the password of that Redis from FILE", .filled = true},
+    {"--user", "NAME", "log in to that Redis as this user", .filled = true},
     {0},
 };
 
 const command_t command_import = {
     .name = "import",
     .synopsis = "FILE [KEY ...]",
-    .summary = "Load an export, JSON Lines or CSV",
+    .summary = "Load an export, JSON Lines, CSV or the keys of a Redis",
     .help = "FILE may be `-` for standard input, which is the default for --json-lines and --csv. "
             "If KEY or --prefix is given, only those keys are loaded. An import is safe to "
             "repeat. Failed requests are retried for ten times --timeout. Keys that cannot be "
@@ -474,11 +482,14 @@ const command_t command_import = {
             "expires, key_ttl, key_expires, "
             "field, count, siblings, fields, base64, key_base64 and field_base64. If the columns "
             "have other names, choose the key with --key, and the data with --value, --fields or "
-            "--json-value.",
+            "--json-value.\n\n"
+            "--redis copies the strings, hashes and sets of all databases, with their expiry. Each "
+            "replaces the whole key in the cluster. Other keys are named and skipped.",
     .example = "  cartwheel import monday.export\n"
                "  cartwheel import monday.export cart\n"
                "  cartwheel import --csv prices.csv\n"
                "  cartwheel import --csv products.csv --key sku --fields\n"
+               "  cartwheel import --redis 10.0.0.9:6379\n"
                "  gunzip < monday.export.gz | cartwheel import -\n",
     .options = s_options,
     .words = COMMAND_FILES,

@@ -15,9 +15,6 @@
 #define DEPTH 16u
 #define PLACES (CONNECTIONS * DEPTH)
 
-/*  Of a write's changes, beside limits/value and its context (docs/protocol.md, Transport). */
-#define WRITE_SPARE_BYTES (256u * 1024)
-
 typedef enum {
     STEP_GET, /* single writes of a field */
     STEP_PUT,
@@ -218,7 +215,7 @@ static bool s_batch (loader_t *self, job_t *job)
     }
     bool adds;
     GIVE (request, &request, changes,
-          batch_next (&job->entries, self->limits.draft.value_bytes + WRITE_SPARE_BYTES, &adds));
+          batch_next (&job->entries, self->limits.draft.value_bytes + BATCH_SPARE_BYTES, &adds));
     job->batching = request.changes.count > 0;
     if (job->batching) {
         GIVE (request, &request, context, bytes_lend (job->target.context));

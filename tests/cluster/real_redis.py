@@ -1,0 +1,87 @@
+"""real_redis.py - Debian's redis-server for a test, and a connection that keeps the types of replies."""
+import shutil
+import socket
+import subprocess
+import tempfile
+
+import harness
+
+# Debian's redis-server is a link to this program of redis-tools, a package that starts no service.
+REDIS = shutil.which("redis-server") or shutil.which("redis-check-rdb")
+SECONDS = 120
+
+
+def encode(command):
+    words = [word if isinstance(word, bytes) else str(word).encode() for word in command]
+    return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word) for word in words)
+
+
+def plain(reply):
+    kind, content = reply
+    assert kind != "-", content
+    return [plain(item) for item in content] if isinstance(content, list) else content
+
+
+class Wire:
+    """A reply is (its first character, its content). A map's content is a flat list."""
+
+    def __init__(self, case, address):
+        self.socket = socket.create_connection(address, SECONDS)
+        self.file = self.socket.makefile("rb")
+        case.addCleanup(self.close)
+
+    def close(self):
+        self.file.close()
+        self.socket.close()
+
+    def receive(self):
+        line = self.file.readline()
+        assert line.endswith(b"\r\n"), "the connection has ended: %r" % line
+        kind, rest = chr(line[0]), line[1:-2]
+        if kind == "_" or (kind in "$*" and rest == b"-1"):
+            return kind, None
+        if kind in "$=":
+            return kind, self.file.read(int(rest) + 2)[:-2]
+        if kind in "*~%":
+            return kind, [self.receive() for _ in range(int(rest) * (2 if kind == "%" else 1))]
+        return kind, int(rest) if kind == ":" else rest
+
+    def pipeline(self, commands):
+        self.socket.sendall(b"".join(map(encode, commands)))
+        return [self.receive() for _ in commands]
+
+    def __call__(self, *command):
+        return plain(self.pipeline([command])[0])
+
+    def dump(self):
+        """{(database, key): (content, end in ms or -1)}; the content is bytes, a dict or a set."""
+        found = {}
+        for database in reversed(range(16)):
+            self("SELECT", database)
+            for key in self("KEYS", "*"):
+                kind = self("TYPE", key)
+                content = self({b"string": "GET", b"hash": "HGETALL", b"set": "SMEMBERS"}[kind], key)
+                if kind != b"string":
+                    content = set(content) if kind == b"set" else dict(zip(content[::2], content[1::2]))
+                found[database, key] = content, self("PEXPIRETIME", key)
+        return found
+
+
+def listens(address):
+    with socket.socket() as probe:
+        return probe.connect_ex(address) == 0
+
+
+class RealRedis:
+    """Runs until the end of the test."""
+
+    def __init__(self, case, *options):
+        folder = tempfile.mkdtemp(prefix="cartwheel-")
+        case.addCleanup(shutil.rmtree, folder)
+        self.address = host, port = harness.host_port(harness.free_endpoints(1)[0])
+        self.process = subprocess.Popen(
+            ["redis-server", "--bind", host, "--port", str(port), "--save", "", "--protected-mode", "no", *options],
+            executable=REDIS, cwd=folder, stdout=subprocess.DEVNULL, preexec_fn=harness._follow_parent)
+        case.addCleanup(self.process.wait)
+        case.addCleanup(self.process.kill)
+        harness.wait_for(lambda: listens(self.address), "Redis to listen", seconds=SECONDS)

@@ -1,0 +1,157 @@
+#!/usr/bin/python3
+"""test_redis_import.py - `cartwheel import --redis` from a real Redis, read back by a native client."""
+import os
+import random
+import signal
+import unittest
+
+import harness
+from real_redis import REDIS, SECONDS, RealRedis, Wire
+from test_cli import ABSENT, DONE, REFUSED, USAGE, Ran, start
+
+MIB = 1 << 20
+
+
+def stored_key(database, key):
+    return bytes([255, database]) + key if database or key[0] == 255 else key
+
+
+def stored_content(content):
+    """{field: values}; None is the key's own value."""
+    if isinstance(content, set):
+        return {b"\xffs" + member: [b""] for member in content}
+    if isinstance(content, dict):
+        return {b"\xffh" + name if name[:1] in b"\xff" else name: [value] for name, value in content.items()}
+    return {None: [content]}
+
+
+@unittest.skipUnless(REDIS, "needs redis-tools")
+class FromRedis(harness.Case):
+    options = {"durability": "none", "partitions": 2}
+
+    def source(self, *options):
+        self.redis = RealRedis(self, *options)
+        self.words = ["--node", self.node.client_endpoint, "--timeout", "10000", "import", "--redis", "%s:%d" % self.redis.address]
+        return Wire(self, self.redis.address)
+
+    def copy(self, *more, status=DONE):
+        ran = Ran(*self.words, *more)
+        self.assertEqual(ran.status, status, ran)
+        return ran.err
+
+    def read(self, key):
+        reply = self.client.op("get", key=key, fields=True, times=True)
+        self.assertNotIn("count", reply)
+        content = {field["name"]: field["values"] for field in reply.get("fields", [])}
+        return {**content, **({None: reply["values"]} if reply.get("values") else {})}, reply.get("ends", -1)
+
+    def expect_copy(self, redis):
+        for name, (content, end) in redis.dump().items():
+            found, found_end = self.read(stored_key(*name))
+            self.assertTrue(found == stored_content(content), (name, str(found)[:500], str(content)[:500]))
+            self.assertTrue(-1000 < found_end - end < 60000, (name, end, found_end))
+
+    def test_each_run_leaves_what_redis_has(self):
+        draw = random.Random(self.draw_seed())
+        redis = self.source()
+
+        def word():
+            return bytes(draw.choices(b"\0\1\xff\xffhs\r\n%a", k=draw.randrange(4)))
+        names = sorted({(draw.choice((0, 0, 0, 1, 15)), word() + b"k" + word()) for _ in range(400)})
+        for changed in (names, [], draw.sample(names, 150)):
+            for database, key in changed:
+                redis("SELECT", database)
+                redis("DEL", key)
+                command, words = draw.choice((("SET", 1), ("HSET", 2), ("HSET", 12), ("SADD", 5)))
+                redis(command, key, *(word() for _ in range(words)))
+                if draw.random() < 0.5:
+                    redis("PEXPIRE", key, draw.randrange(10 ** 7, 10 ** 11))
+            self.assertIn("imported %d keys, skipped 0 keys\n" % len(names), self.copy())
+            self.expect_copy(redis)
+
+    def test_a_count_and_an_ended_key_are_replaced(self):
+        redis = self.source()
+        redis("MSET", "counted", "5", "ended", "new")
+        self.assertEqual(Ran("--node", self.node.client_endpoint, "add", "counted", "3").status, DONE)
+        self.ok("write", key=b"ended", changes=[{"op": "put", "field": b"old"}], ttl_ms=1)
+        self.copy()
+        self.expect_copy(redis)
+
+    def test_keys_at_the_limits(self):
+        redis = self.source()
+        redis("SET", b"k" * 1024, b"v" * MIB)
+        redis("SADD", "wide", b"m" * 253, *range(999))
+        redis("HSET", "heavy", *(word for i in range(1000) for word in (b"%255d" % i, b"v" * 4190)))
+        redis("EXPIRE", "heavy", 86400)
+        for _ in range(2):
+            self.copy()
+            self.expect_copy(redis)
+
+    def test_other_keys_are_named_and_left_out(self):
+        redis = self.source("--databases", "17")
+        redis("SET", "good", "v")
+        cases = [("type list", "RPUSH", "list", "a"), ("type zset", "ZADD", "zset", 1, "a"),
+                 ("type stream", "XADD", "stream", "*", "a", "b"), ("0 bytes", "SET", "", "v"),
+                 ("1025 bytes", "SET", "n" * 1025, "v"), ("limits/value", "SET", "big", b"v" * (MIB + 1)),
+                 ("limits/value", "HSET", "bigfield", "a", "b", "f", b"v" * (MIB + 1)),
+                 ("4 times", "HSET", "bighash", *(word for i in range(5) for word in (i, b"v" * MIB))),
+                 ("1001 members", "SADD", "crowd", *range(1001)), ("254 bytes", "SADD", "long", "a", "m" * 254),
+                 ("ten years", "SET", "late", "v", "EX", 400000000)]
+        for _, *command in cases:
+            redis(*command)
+        redis("SELECT", 16)
+        redis("SET", "\x1b", "v")
+        said = self.copy(status=REFUSED)
+        for why, _, key, *_ in cases:
+            self.assertRegex(said, 'database 0, key "%s": .*%s' % (key[:1024], why))
+            self.assertEqual(self.read(key.encode())[0], {})
+        self.assertIn('database 16, key "\\x1b": the last database is 15', said)
+        self.assertIn("imported 1 key, skipped 12 keys", said)
+        self.assertIn("imported 1 key, skipped 0 keys", self.copy("--prefix", "go"))
+        self.copy("--prefix", "none", status=ABSENT)
+
+    def test_passwords(self):
+        redis = self.source("--requirepass", "a %s b")
+        redis("AUTH", "a %s b")
+        redis("SET", "secret", "v")
+        redis("ACL", "SETUSER", "anna", "on", ">hers", "~*", "+@read", "+info", "+select")
+        path = os.path.join(self.node.folder, "password")
+        self.assertIn("give --password", self.copy(status=REFUSED))
+        self.assertIn("cannot be read", self.copy("--password", path, status=REFUSED))
+        for password, more, status in ("a %s b\n", (), DONE), ("hers", (), REFUSED), ("hers\r\n", ("--user", "anna"), DONE):
+            with open(path, "w") as file:
+                file.write(password)
+            self.assertIn("WRONGPASS" if status else "imported 1 key", self.copy("--password", path, *more, status=status))
+        redis("ACL", "SETUSER", "anna", "-get")
+        self.assertIn("refuses GET: NOPERM", self.copy("--password", path, "--user", "anna", status=REFUSED))
+
+    def test_servers_that_cannot_be_read(self):
+        self.source("--cluster-enabled", "yes", "--cluster-port", str(harness.host_port(harness.free_endpoints(1)[0])[1]))
+        self.assertIn("Redis Cluster", self.copy(status=REFUSED))
+        self.redis.process.kill()
+        self.redis.process.wait()
+        self.assertIn("cannot be reached", self.copy(status=REFUSED))
+        self.source("--replicaof", *map(str, self.redis.address))
+        self.assertIn("lost its master", self.copy(status=REFUSED))
+
+    def test_a_redis_that_dies(self):
+        redis = self.source()
+        redis.pipeline([("RPUSH", "%01000d" % i, "v") for i in range(3000)])
+        with start(*self.words) as program:
+            program.stderr.readline()  # the names fill the pipe, so the import cannot end yet
+            self.redis.process.send_signal(signal.SIGKILL)
+            self.redis.process.wait()
+            self.assertRegex(program.stderr.read()[-500:], b"Redis at .* does not answer .*\n.*stopped early")
+            self.assertEqual(program.wait(SECONDS), REFUSED)
+
+    def test_usage(self):
+        self.source()
+        self.assertIn("imported 0 keys", self.copy())
+        for more in ["file"], ["--csv"], ["--merge"], ["--skip-bad"], ["--user", "anna"]:
+            self.copy(*more, status=USAGE)
+        self.words[-1] = "redis://" + self.words[-1]
+        self.assertIn("HOST:PORT", self.copy(status=USAGE))
+
+
+if __name__ == "__main__":
+    harness.main()
