@@ -49,24 +49,33 @@ void disk_space_announce (const replica_t *self, level_t level, const char *name
     effects_publish (effects, "store", &store_event_schema, &event);
 }
 
+/*  The free bytes at the last measurement, less the log of what was written since. */
+static uint64_t s_left (const replica_t *self)
+{
+    uint64_t logged = (store_written (self->store) - self->disk_written) * LOG_COPIES;
+    return self->disk_free > logged ? self->disk_free - logged : 0;
+}
+
 static void s_set_read_only (replica_t *self, bool full, uint64_t wall_ms, effects_t *effects)
 {
     uint64_t resume = store_reserve (self->store) + LIMIT_DISK_RESUME_BYTES;
     self->read_only = full;
+    const char *estimated = s_left (self) < self->disk_free ? "recent writes may leave " : "";
     char text[LIMIT_SENTENCE_BYTES];
     if (full && self->aside > 0)
         snprintf (text, sizeof text,
-                  "the disk is nearly full (%llu MB free): writes are refused until %llu MB are "
+                  "the disk is nearly full (%s%llu MB free): writes are refused until %llu MB are "
                   "free; the folders aside-* in the data folder take %llu MB: move them to another "
                   "disk (this node empties them only after it has fetched all its data again)",
-                  (unsigned long long) (self->disk_free >> 20), (unsigned long long) resume >> 20,
-                  (unsigned long long) (self->aside >> 20));
+                  estimated, (unsigned long long) (s_left (self) >> 20),
+                  (unsigned long long) resume >> 20, (unsigned long long) (self->aside >> 20));
     else if (full)
         snprintf (
             text, sizeof text,
-            "the disk is nearly full (%llu MB free): writes are refused until %llu MB are free; "
+            "the disk is nearly full (%s%llu MB free): writes are refused until %llu MB are free; "
             "delete keys, delete other files on the disk, or move the folder to a larger disk",
-            (unsigned long long) (self->disk_free >> 20), (unsigned long long) resume >> 20);
+            estimated, (unsigned long long) (s_left (self) >> 20),
+            (unsigned long long) resume >> 20);
     else
         snprintf (text, sizeof text, "the disk has room again: writes are accepted");
     disk_space_announce (self, full ? LEVEL_ERROR : LEVEL_NOTICE, full ? "disk_full" : "disk_room",
@@ -102,8 +111,7 @@ void disk_space_measured (replica_t *self, const host_stats_t *host, uint64_t wa
 
 void disk_space_count (replica_t *self, uint64_t wall_ms, effects_t *effects)
 {
-    uint64_t written = store_written (self->store) - self->disk_written;
-    if (!self->read_only && self->disk_free < store_reserve (self->store) + written * LOG_COPIES &&
+    if (!self->read_only && s_left (self) < store_reserve (self->store) &&
         store_written (self->store) >= self->spare_until && !s_has_spare (self))
         s_set_read_only (self, true, wall_ms, effects);
 }

@@ -126,6 +126,23 @@ Test (disk_space, a_full_disk_takes_deletes_of_clients_and_of_replicas)
     rig_close (&rig);
 }
 
+Test (disk_space, a_refusal_between_two_measurements_logs_the_estimate)
+{
+    rig_t rig;
+    rig_open (&rig, DURABILITY_BATCH);
+    s_disk_free (&rig, LIMIT_DISK_RESERVE_BYTES >> 20);
+    rig_silent (&rig);
+    rig_ask (&rig, rig_mint (&rig, "milk", &NOTHING));
+    bool said = false;
+    for (size_t i = 0; i < rig.drive.effects.count; i++) {
+        const effect_t *effect = &rig.drive.effects.items[i];
+        said =
+            said || (effect->kind == EFFECT_LOG && strstr (effect->text, "may leave 63 MB free"));
+    }
+    cr_assert (said);
+    rig_close (&rig);
+}
+
 Test (disk_space, a_small_margin_is_enough_once_it_has_lasted)
 {
     rig_t rig;
