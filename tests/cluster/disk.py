@@ -12,6 +12,7 @@ MS_REMOUNT = 32
 MS_REC = 16384
 MS_PRIVATE = 1 << 18
 MB = 1 << 20
+SMALL_CACHE = {"store/cache": "2MB"}  # for a node whose disk gets `leave`
 
 libc = ctypes.CDLL(None, use_errno=True)
 
@@ -45,26 +46,23 @@ def enter():
 
 
 class Disk:
-    """A disk of `size` bytes in memory, mounted at an empty folder."""
+    """A disk of `size` bytes in memory, mounted at the empty data folder of a node."""
 
-    def __init__(self, folder, size):
-        self.folder = folder
-        self.filler = os.path.join(folder, "filler")
-        _mount(b"none", folder, b"tmpfs", 0, b"size=%d" % size)
+    def __init__(self, node, size):
+        self.node = node
+        self.folder = node.data
+        _mount(b"none", self.folder, b"tmpfs", 0, b"size=%d" % size)
 
     def free(self):
         status = os.statvfs(self.folder)
         return status.f_bavail * status.f_frsize
 
     def leave(self, size):
-        """Makes it so that this much is free, by a file that belongs to somebody else."""
-        with open(self.filler, "ab") as file:
-            now = file.tell()
-            wanted = now + self.free() - size
-            if wanted > now:
-                os.posix_fallocate(file.fileno(), 0, wanted)
-            else:
-                file.truncate(max(0, wanted))
+        """Resizes the disk so that this much is free, less what the node writes meanwhile. A node ends if it loses the room
+        for its dirty pages, which it may write at any moment. So it must have few of them."""
+        assert SMALL_CACHE.items() <= self.node.settings.items() and size >= 16 * MB, "the dirty pages may not fit"
+        status = os.statvfs(self.folder)
+        self.resize((status.f_blocks - status.f_bavail) * status.f_frsize + size)
 
     def resize(self, size):
         _mount(b"none", self.folder, b"tmpfs", MS_REMOUNT, b"size=%d" % size)

@@ -20,7 +20,7 @@ import callers
 import harness
 from breaker import MOST, Proxy
 from cluster import ClusterCase
-from disk import MB, Disk, enter
+from disk import MB, SMALL_CACHE, Disk, enter
 from harness import wait_for
 from processors import SHARE, Processors
 from writers import AT_ONCE
@@ -80,7 +80,7 @@ class Full:
     def __init__(self, scene, node):
         self.disk = scene.disks.get(node)
         if self.disk is not None:
-            self.disk.resize(DISK - self.disk.free() + RESERVE // 2)
+            self.disk.leave(RESERVE - 8 * MB)
 
     def end(self):
         if self.disk is not None:
@@ -250,9 +250,9 @@ class Applications(ClusterCase):
 
     def run_programs(self, seed, seconds):
         rng, self.signals, self.processors = random.Random(seed), random.Random("signals %d" % seed), Processors()
-        cluster = self.new_cluster(3, partitions=PARTITIONS, settings={"repair/interval": 3})
+        cluster = self.new_cluster(3, partitions=PARTITIONS, settings={"repair/interval": 3, **SMALL_CACHE})
         self.nodes = cluster.nodes
-        self.disks = {node: Disk(node.data, DISK) for node in cluster.nodes if not no_disk}
+        self.disks = {node: Disk(node, DISK) for node in cluster.nodes if not no_disk}
         for disk in self.disks.values():
             self.addCleanup(disk.close)
         cluster.start()

@@ -360,7 +360,7 @@ class Machine(harness.Case):
         if no_disk:
             self.skipTest(no_disk)
         with Node(start=False) as node:
-            disk = Disk(node.data, 48 * MB)
+            disk = Disk(node, 48 * MB)
             self.addCleanup(disk.close)
             self.check(node, 1, "node/data: the disk of %s has 48 MB free" % node.data)
             disk.resize(80 * MB)

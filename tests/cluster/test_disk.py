@@ -7,13 +7,14 @@ compaction gives it back to the file system.
 Where no file system can be mounted, all is skipped.
 """
 import os
+import re
 import time
 
 import zmq
 
 import harness
 from cluster import ClusterCase, ask, seeds_all
-from disk import MB, Disk, enter
+from disk import MB, SMALL_CACHE, Disk, enter
 from harness import Node, pack, unpack, wait_for
 from test_cli import DONE, REFUSED, Ran
 from test_monitor import Subscriber
@@ -44,14 +45,14 @@ class Full(ClusterCase):
         super().setUp()
 
     def new_disk(self, node, size):
-        disk = Disk(node.data, size)
+        disk = Disk(node, size)
         self.addCleanup(disk.close)
         return disk
 
     def loaded_cluster(self, number, count, size, **settings):
         """Nodes on small disks, with keys. A tenth of the keys begins with `kept/`, the others with `old/`."""
         cluster = self.new_cluster(number, seeds=seeds_all, partitions=PARTITIONS, interval=200,
-                                   settings={"store/engine": "bdb", "store/cache": "2MB", "request/timeout": 20000, **settings})
+                                   settings={"store/engine": "bdb", "request/timeout": 20000, **SMALL_CACHE, **settings})
         self.disks = [self.new_disk(node, 3 * RESERVE + 3 * count * size) for node in cluster.nodes]
         cluster.start()
         self.keys = {(b"old/%d" if i % 10 else b"kept/%d") % i: value_of(i, size) for i in range(count)}
@@ -79,13 +80,13 @@ class Full(ClusterCase):
 
 
 class Alone(Full):
-    def fill_up(self, node, size, window):
-        """New keys as fast as they are taken, until the first is refused. Returns those that were acknowledged."""
+    def fill_up(self, node, size, window, first=0):
+        """New keys as fast as they are taken, until one is refused. Returns the acknowledged ones and the refused ones."""
         socket = zmq.Context.instance().socket(zmq.DEALER)
         self.addCleanup(socket.close)
         socket.linger = 0
         socket.connect(node.client_endpoint)
-        flights, sent, answered, refused = set(), 0, [], 0
+        flights, sent, answered, refused = set(), first, [], []
         limit = time.monotonic() + FULL_SECONDS
         while flights or not refused:
             self.assertLess(time.monotonic(), limit, "%d writes, and not full\n%s" % (sent, node.story()))
@@ -103,8 +104,9 @@ class Alone(Full):
                 answered.append(reply["id"])
             else:
                 self.assertIn(reply["status"], ("read_only", "overloaded"), reply)
-                refused += reply["status"] == "read_only"
-        return answered
+                if reply["status"] == "read_only":
+                    refused.append(reply["id"])
+        return answered, refused
 
     def through(self, disk_size, size, window, **settings):
         with Node(start=False, value=max(size, MB), interval=100,
@@ -113,7 +115,7 @@ class Alone(Full):
             stream = Subscriber(node, (b"store", b"stats"))
             self.addCleanup(stream.close)
             node.start()
-            answered = self.fill_up(node, size, window)
+            answered, _ = self.fill_up(node, size, window)
             free = disk.free()
             print("%d values of %d KB: read_only with %d MB free" % (len(answered), size // 1024, free // MB), flush=True)
             self.assertGreater(free, 0)
@@ -125,14 +127,12 @@ class Alone(Full):
             for number in answered[::max(1, len(answered) // 50)]:
                 reply = node.client.op("get", key=b"%d" % number)
                 self.assertEqual(reply.get("values"), [value_of(number, size)])
-            tries = iter(range(10 ** 6))
-
-            def refused_key():
-                """A checkpoint may free log files at any moment, so each try fills the disk anew."""
-                disk.leave(min(free, RESERVE // 2))
-                key = b"try-%d" % next(tries)
-                return node.client.op("put", key=key, value=b"x")["status"] == "read_only" and key
-            self.assertEqual(node.client.op("get", key=wait_for(refused_key, "read_only"))["status"], "not_found")
+            # A checkpoint may have freed log files. Only the node knows how much more the disk can take.
+            more, refused = self.fill_up(node, size, window, first=10 ** 9)
+            answered += more
+            self.assertEqual(node.client.op("get", key=b"%d" % refused[0])["status"], "not_found")
+            for left, needed in re.findall(r"(\d+) MB free\): writes are refused until (\d+) MB", node.errors()):
+                self.assertLess(int(left), int(needed))
             # Room again.
             disk.resize(2 * disk_size)
             wait_for(lambda: node.client.op("put", key=b"yes", value=b"x")["status"] == "ok", "writes to be taken")
@@ -161,7 +161,7 @@ class Alone(Full):
 
     def test_a_start_on_a_full_disk(self):
         """A node that was full when it ended starts, and serves what it has."""
-        with Node(start=False, settings={"store/engine": "bdb"}) as node:
+        with Node(start=False, settings={"store/engine": "bdb", **SMALL_CACHE}) as node:
             disk = self.new_disk(node, RESERVE + 40 * MB)
             node.start()
             self.assertEqual(node.client.op("put", key=b"key", value=b"value")["status"], "ok")
@@ -260,7 +260,7 @@ class Three(Full):
 
     def test_one_of_three(self):
         cluster = self.new_cluster(3, seeds=seeds_all, partitions=PARTITIONS, interval=200, durability="batch",
-                                   settings={"store/engine": "bdb", "request/timeout": 5000, "repair/interval": 3})
+                                   settings={"store/engine": "bdb", "request/timeout": 5000, "repair/interval": 3, **SMALL_CACHE})
         victim, others = cluster[0], cluster.nodes[1:]
         disk = self.new_disk(victim, RESERVE + 300 * MB)
         stream = Subscriber(victim, (b"store",))
