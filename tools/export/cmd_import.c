@@ -400,8 +400,11 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     command_exit_t result = command_reach (client);
     if (result != COMMAND_DONE)
         return result;
-    if (options_given (options, "--redis"))
-        return redis_import (options, client);
+    const redis_source_options_t redis = {.address = options_text (options, "--redis"),
+                                          .user = options_text (options, "--user"),
+                                          .prefix = options_text (options, "--prefix")};
+    if (redis.address)
+        return redis_import (options, client, redis, options_text (options, "--password"));
     if (!strcmp (path, "-"))
         return s_import_from (options, client, "standard input", stdin);
     FILE *file = fopen (path, "r");
@@ -412,6 +415,22 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     result = s_import_from (options, client, path, file);
     fclose (file);
     return result;
+}
+
+static const char *s_check_redis (const options_t *options)
+{
+    const char *address = options_text (options, "--redis");
+    bool user = options_given (options, "--user"), password = options_given (options, "--password");
+    if (!address)
+        return user || password ? "--user and --password require --redis" : NULL;
+    if (!redis_source_parse (address, &(endpoint_t){0}))
+        return "--redis needs HOST:PORT, such as 127.0.0.1:6379";
+    if (options->count > 0)
+        return "--redis takes no FILE or KEY; select keys with --prefix";
+    if (s_is_text (options) || options_given (options, "--merge") ||
+        options_given (options, "--revive"))
+        return "--redis cannot be used with --json-lines, --csv, --merge or --revive";
+    return user && !password ? "--user requires --password" : NULL;
 }
 
 static const char *s_check_usage (const options_t *options)
@@ -437,7 +456,7 @@ static const char *s_check_usage (const options_t *options)
         return "only one of --value, --fields and --json-value can be given";
     if (!options->count && !s_is_text (options) && !options_given (options, "--redis"))
         return "missing FILE";
-    return redis_import_check (options);
+    return s_check_redis (options);
 }
 
 static const option_t s_options[] = {

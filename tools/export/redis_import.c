@@ -8,7 +8,6 @@
 #include "batch.h"
 #include "import_limits.h"
 #include "messages/memory.h"
-#include "redis_source.h"
 #include "tools/cli/key.h"
 #include "tools/cli/pipeline.h"
 #include "tools/common/print.h"
@@ -141,10 +140,9 @@ static command_exit_t s_take (redis_import_t *self, const completion_t *completi
 }
 
 /*  No request is in flight between two pages, so none times out while Redis is slow. */
-static command_exit_t s_copy (redis_import_t *self, redis_source_t *source)
+static command_exit_t s_copy (redis_import_t *self, redis_source_t *source, bool all)
 {
     command_exit_t result = COMMAND_DONE;
-    bool all = !options_given (self->options, "--prefix");
     progress_bar_begin (&self->progress, "importing", all ? redis_source_total (source) : 0);
     while (result == COMMAND_DONE && (self->page = redis_source_next (source))) {
         self->begun = 0;
@@ -169,19 +167,15 @@ static command_exit_t s_copy (redis_import_t *self, redis_source_t *source)
     return result;
 }
 
-static command_exit_t s_import (redis_import_t *self, const char *password)
+static command_exit_t s_import (redis_import_t *self, redis_source_options_t from)
 {
     const options_t *options = self->options;
-    const redis_source_options_t from = {.address = options_text (options, "--redis"),
-                                         .user = options_text (options, "--user"),
-                                         .password = password,
-                                         .prefix = options_text (options, "--prefix"),
-                                         .timeout_ms = 10 * (unsigned) options->timeout_ms,
-                                         .value_bytes = self->limits.draft.value_bytes};
+    from.timeout_ms = 10 * (unsigned) options->timeout_ms;
+    from.value_bytes = self->limits.draft.value_bytes;
     redis_source_t *source = redis_source_new (&from);
     if (!redis_source_error (source))
         self->pipeline = pipeline_new (options, CONNECTIONS, DEPTH, from.timeout_ms);
-    command_exit_t result = self->pipeline ? s_copy (self, source) : COMMAND_REFUSED;
+    command_exit_t result = self->pipeline ? s_copy (self, source, !from.prefix) : COMMAND_REFUSED;
     if (redis_source_error (source)) {
         command_say ("Redis at %s %s", from.address, redis_source_error (source));
         result = COMMAND_REFUSED;
@@ -213,11 +207,12 @@ static bool s_read_password (const char *path, char password[PASSWORD_BYTES])
     return read;
 }
 
-command_exit_t redis_import (const options_t *options, cw_client_t *client)
+command_exit_t redis_import (const options_t *options, cw_client_t *client,
+                             redis_source_options_t from, const char *password_file)
 {
     char password[PASSWORD_BYTES];
-    const char *path = options_text (options, "--password");
-    if (path && !s_read_password (path, password))
+    from.password = password_file ? password : NULL;
+    if (password_file && !s_read_password (password_file, password))
         return COMMAND_REFUSED;
     redis_import_t self = {.options = options};
     command_exit_t result = import_limits_ask (&self.limits, client);
@@ -229,21 +224,5 @@ command_exit_t redis_import (const options_t *options, cw_client_t *client)
         return COMMAND_REFUSED;
     }
     signal (SIGPIPE, SIG_IGN); /* hiredis writes without MSG_NOSIGNAL */
-    return s_import (&self, path ? password : NULL);
-}
-
-const char *redis_import_check (const options_t *options)
-{
-    const char *address = options_text (options, "--redis");
-    bool user = options_given (options, "--user"), password = options_given (options, "--password");
-    if (!address)
-        return user || password ? "--user and --password require --redis" : NULL;
-    if (!redis_source_parse (address, &(endpoint_t){0}))
-        return "--redis needs HOST:PORT, such as 127.0.0.1:6379";
-    if (options->count > 0)
-        return "--redis takes no FILE or KEY; select keys with --prefix";
-    if (options_given (options, "--json-lines") || options_given (options, "--csv") ||
-        options_given (options, "--merge") || options_given (options, "--revive"))
-        return "--redis cannot be used with --json-lines, --csv, --merge or --revive";
-    return user && !password ? "--user requires --password" : NULL;
+    return s_import (&self, from);
 }

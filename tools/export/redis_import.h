@@ -7,10 +7,11 @@
 #ifndef CARTWHEEL_REDIS_IMPORT_H
 #define CARTWHEEL_REDIS_IMPORT_H
 
+#include "redis_source.h"
 #include "tools/cli/command.h"
 
-/*  A mistake in the use of --redis, --user or --password; or NULL. */
-const char *redis_import_check (const options_t *options);
-command_exit_t redis_import (const options_t *options, cw_client_t *client);
+/*  `from` has the address, the user and the prefix. `password_file` may be NULL. */
+command_exit_t redis_import (const options_t *options, cw_client_t *client,
+                             redis_source_options_t from, const char *password_file);
 
 #endif
