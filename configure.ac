@@ -93,6 +93,8 @@ PKG_CHECK_EXISTS([msgpack-c], [cartwheel_msgpack=msgpack-c], [cartwheel_msgpack=
 cartwheel_library([MSGPACK], [$cartwheel_msgpack >= 3.1], [msgpack-c], [libmsgpack-dev])
 cartwheel_library([XXHASH], [libxxhash >= 0.8], [libxxhash], [libxxhash-dev])
 cartwheel_library([MICROHTTPD], [libmicrohttpd >= 0.9.75], [libmicrohttpd], [libmicrohttpd-dev])
+cartwheel_library([EVENT], [libevent_core >= 2.1.12 libevent_openssl], [libevent], [libevent-dev])
+cartwheel_library([OPENSSL], [openssl >= 1.1.1], [OpenSSL], [libssl-dev])
 cartwheel_library([JANSSON], [jansson >= 2.13], [jansson], [libjansson-dev])
 
 AC_CHECK_LIB([csv], [csv_parse], [AC_SUBST([CSV_LIBS], [-lcsv])],

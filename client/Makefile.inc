@@ -2,7 +2,7 @@
 
 include_HEADERS = %D%/cartwheel.h %D%/cartwheel_admin.h
 libclient_a_SOURCES = \
-	%D%/admin.c \
+	%D%/admin.c %D%/admin.h \
 	%D%/call.c %D%/call.h \
 	%D%/certificate_file.c \
 	%D%/channel.c %D%/channel.h \

@@ -1,4 +1,5 @@
 /*  admin.c - key listings, inspection, membership, backup and background work. */
+#include "admin.h"
 #include "call.h"
 
 #include <assert.h>
@@ -46,18 +47,20 @@ static bool s_listed_whole (const void *reply)
            s_read_bin (listed->next, &next);
 }
 
-/*  `asked` is the prefix sent to the node; `prefix` filters the page in the client. */
-static cw_status_t s_list (cw_client_t *self, uint32_t partition, bytes_t asked, bytes_t prefix,
-                           cw_bytes_t after, unsigned limit, cw_page_t *page)
+/*  `asked` is the prefix sent to the node; that of `listing` filters the page in the client. */
+static cw_status_t s_list (cw_client_t *self, const admin_listing_t *listing, bytes_t asked,
+                           cw_page_t *page)
 {
     keys_reply_t listed;
     call_t call = {.schema = &keys_reply_schema, .reply = &listed};
     GIVE (request, &call.request, op, bytes_text ("keys"));
-    GIVE (request, &call.request, partition, partition);
-    if (after.size)
-        GIVE (request, &call.request, after, bytes_view (after.data, after.size));
-    if (limit)
-        GIVE (request, &call.request, limit, limit);
+    GIVE (request, &call.request, partition, listing->partition);
+    if (listing->start)
+        GIVE (request, &call.request, start, listing->start);
+    if (listing->after.size)
+        GIVE (request, &call.request, after, bytes_view (listing->after.data, listing->after.size));
+    if (listing->limit)
+        GIVE (request, &call.request, limit, listing->limit);
     if (asked.size)
         GIVE (request, &call.request, prefix, asked);
     cw_status_t status = call_run (self, &call, s_listed_whole);
@@ -72,7 +75,7 @@ static cw_status_t s_list (cw_client_t *self, uint32_t partition, bytes_t asked,
     page->keys = memory_new (listed.keys.count, sizeof *page->keys);
     for (size_t i = 0; i < listed.keys.count; i++) {
         bytes_t key = listed.keys.items[i].bytes;
-        if (bytes_begin (key, prefix))
+        if (bytes_begin (key, listing->prefix))
             page->keys[page->count++] = (cw_bytes_t){.data = key.data, .size = key.size};
     }
     page->next = (cw_bytes_t){.data = next.data, .size = next.size};
@@ -81,16 +84,22 @@ static cw_status_t s_list (cw_client_t *self, uint32_t partition, bytes_t asked,
     return status;
 }
 
+cw_status_t admin_list (cw_client_t *self, const admin_listing_t *listing, cw_page_t *page)
+{
+    cw_status_t status = s_list (self, listing, listing->prefix, page);
+    if (status != CW_BAD_REQUEST || !listing->prefix.size)
+        return status;
+    /* A node of 0.3.0 refuses the field. */
+    return s_list (self, listing, bytes_view (NULL, 0), page);
+}
+
 cw_status_t cw_keys_with_prefix (cw_client_t *self, uint32_t partition, cw_bytes_t prefix,
                                  cw_bytes_t after, unsigned limit, cw_page_t *page)
 {
     assert (self && page);
-    bytes_t wanted = bytes_view (prefix.data, prefix.size);
-    cw_status_t status = s_list (self, partition, wanted, wanted, after, limit, page);
-    if (status != CW_BAD_REQUEST || !prefix.size)
-        return status;
-    /* A node of 0.3.0 refuses the field. */
-    return s_list (self, partition, bytes_view (NULL, 0), wanted, after, limit, page);
+    const admin_listing_t listing = {partition, bytes_view (prefix.data, prefix.size),
+                                     .after = after, .limit = limit};
+    return admin_list (self, &listing, page);
 }
 
 cw_status_t cw_keys (cw_client_t *self, uint32_t partition, cw_bytes_t after, unsigned limit,

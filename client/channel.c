@@ -33,6 +33,7 @@
 #define RECEIVE_MS 200u
 /*  Minimum size of the receive buffer. */
 #define ROOM_BYTES 16384u
+#define CORKED_BYTES 65536u
 #define SEND_FLAGS (MSG_NOSIGNAL | MSG_DONTWAIT)
 
 struct channel {
@@ -55,6 +56,7 @@ struct channel {
     size_t room, begin, end;
     buffer_t out; /* unsent bytes, from `gone` on */
     size_t gone;
+    bool corked; /* the kernel has not been offered `out` yet */
 };
 
 /* ---- addresses ---- */
@@ -281,7 +283,7 @@ bool channel_open (channel_t *self)
 
 struct pollfd channel_pollfd (const channel_t *self)
 {
-    bool writes = self->connecting || self->gone < self->out.size;
+    bool writes = self->connecting || (self->gone < self->out.size && !self->corked);
     return (struct pollfd){.fd = self->fd, .events = (short) (POLLIN | (writes ? POLLOUT : 0))};
 }
 
@@ -299,12 +301,21 @@ void channel_wait (channel_t *self, uint64_t most_ms)
 
 /* ---- bytes ---- */
 
+void channel_cork (channel_t *self, bool corked)
+{
+    if (self->corked)
+        channel_flush (self);
+    self->corked = corked && self->out.size == 0;
+}
+
 int channel_write (channel_t *self, bytes_t head, bytes_t body)
 {
+    if (self->corked && self->out.size + body.size > CORKED_BYTES)
+        channel_cork (self, body.size <= CORKED_BYTES);
     if (self->fd < 0 || self->connecting)
         return -1;
     size_t sent = 0;
-    if (self->out.size == 0) {
+    if (self->out.size == 0 && !self->corked) {
         struct iovec parts[] = {{head.data, head.size}, {body.data, body.size}};
         const struct msghdr message = {.msg_iov = parts, .msg_iovlen = 2};
         ssize_t rc;

@@ -40,6 +40,10 @@ void channel_await (channel_t *self, uint64_t most_ms);
 /*  Sends `head`, then `body`. Returns -1 if the connection is absent or breaks. */
 int channel_write (channel_t *self, bytes_t head, bytes_t body);
 
+/*  While the channel is corked, small writes are collected for one system call. Uncork it before
+ *  any wait. */
+void channel_cork (channel_t *self, bool corked);
+
 /*  Returns the received bytes that are not taken yet; reads more if they are fewer than `wanted`.
  *  The caller may modify them. They are valid until the next channel_peek. */
 bytes_t channel_peek (channel_t *self, size_t wanted);

@@ -527,6 +527,15 @@ void dispatcher_wait (dispatcher_t *self, uint64_t until_us)
     dispatcher_wake (self, self->items);
 }
 
+void dispatcher_cork (dispatcher_t *self, bool corked)
+{
+    for (size_t i = 0; i < self->client->given; i++) {
+        zmtp_cork (self->client->links[i].zmtp, corked);
+        if (self->lanes[i].number != link_number (&self->client->links[i]))
+            self->look_ms = 0;
+    }
+}
+
 size_t dispatcher_pending (const dispatcher_t *self)
 {
     return self->pending;

@@ -58,6 +58,8 @@ void dispatcher_destroy (dispatcher_t **self_p);
 uint32_t dispatcher_try_ms (size_t nodes, uint32_t timeout_ms);
 /*  Starts a job, and sends it at once if possible. */
 void dispatcher_start (dispatcher_t *self, dispatch_t *job);
+/*  While it is corked, the requests to a node share system calls. Uncork it before the poll. */
+void dispatcher_cork (dispatcher_t *self, bool corked);
 /*  The number of jobs that dispatcher_next has yet to return. */
 size_t dispatcher_pending (const dispatcher_t *self);
 /*  Sends nothing more. Only writes in flight are still awaited, since a node may carry them out. */

@@ -344,6 +344,11 @@ int zmtp_send (zmtp_t *self, bytes_t body)
     return rc;
 }
 
+void zmtp_cork (zmtp_t *self, bool corked)
+{
+    channel_cork (self->channel, corked);
+}
+
 /*  In ZMTP 3.0, a subscription is a message that begins with the byte 1. */
 int zmtp_subscribe (zmtp_t *self, bytes_t topic)
 {

@@ -173,6 +173,21 @@
 #define LIMIT_HTTP_BULK_COUNT 10000u /* calls of one bulk request */
 #define LIMIT_HTTP_KEYS_COUNT 10000u /* of one page of a listing */
 
+/* `cartwheel redis`. */
+#define LIMIT_REDIS_CONNECTIONS_COUNT 10000u
+#define LIMIT_REDIS_REQUEST_BYTES (32u << 20) /* also of all commands of a MULTI */
+#define LIMIT_REDIS_WORDS_COUNT (1 << 20)     /* of a request */
+#define LIMIT_REDIS_PATTERN_BYTES 2048u
+#define LIMIT_REDIS_REPLY_BYTES (64u << 20)
+#define LIMIT_REDIS_UNREAD_BYTES (16u << 20) /* replies for a client; then its commands wait */
+/* Requests and replies of all connections; then the one that holds most is closed. */
+#define LIMIT_REDIS_HELD_BYTES (256u << 20)
+#define LIMIT_REDIS_WINDOW_COUNT 256u        /* commands of a connection that run at once */
+#define LIMIT_REDIS_ROUNDS_COUNT 1024u       /* under way; further keys wait */
+#define LIMIT_REDIS_FLOORS_COUNT 64u         /* writes of a connection whose contexts are kept */
+#define LIMIT_REDIS_FLOORS_BYTES (32u << 20) /* of all such keys and contexts */
+#define LIMIT_REDIS_THREADS_COUNT 4u         /* for pages of listings */
+
 /* Disk. */
 /* Writes are refused below this, plus the needs of a checkpoint (store/reserve.h). */
 #define LIMIT_DISK_RESERVE_BYTES (64u << 20)

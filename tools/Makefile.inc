@@ -3,7 +3,8 @@
 bin_PROGRAMS = cartwheeld cartwheel
 cartwheel_SOURCES =
 # It uses the node's histogram and random generator; -lm is for the charts.
-cartwheel_LDADD = libactors.a libsimulator.a libcore.a libstore.a $(client_libraries) $(MICROHTTPD_LIBS) $(EDIT_LIBS) -lm
+cartwheel_LDADD = libactors.a libsimulator.a libcore.a libstore.a $(client_libraries) $(MICROHTTPD_LIBS) \
+	$(EVENT_LIBS) $(OPENSSL_LIBS) $(EDIT_LIBS) -lm
 nodist_cartwheel_SOURCES =
 EXTRA_DIST += \
 	%D%/README.md \

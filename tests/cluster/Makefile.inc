@@ -99,6 +99,7 @@ EXTRA_DIST += $(cluster_tests) %D%/recipes %D%/words \
 	%D%/network.py \
 	%D%/processors.py \
 	%D%/real_redis.py \
+	%D%/redis_gateway.py \
 	%D%/reference.py \
 	%D%/ways.py \
 	%D%/writers.py

@@ -14,7 +14,7 @@ const command_group_t command_groups[] = {
     {"Read and write keys",
      {&command_get, &command_put, &command_add, &command_write, &command_delete, &command_expire,
       &command_persist, &command_ttl, &command_keys, &command_inspect, &command_shell,
-      &command_http}},
+      &command_http, &command_redis}},
     {"Change the members", {&command_plan, &command_join, &command_leave, &command_remove}},
     {"Watch a cluster",
      {&command_status, &command_top, &command_ping, &command_ring, &command_monitor,

@@ -11,6 +11,7 @@ cartwheel_SOURCES += \
 	%D%/input.c %D%/input.h \
 	%D%/key_ttl.c \
 	%D%/list_keys.c \
+	%D%/listener.c %D%/listener.h \
 	%D%/multiplexer.c %D%/multiplexer.h \
 	%D%/openapi.h \
 	%D%/patch.c \

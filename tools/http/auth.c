@@ -15,8 +15,10 @@
 
 /* ---- the token ---- */
 
+const secret_t auth_token = {"token", "CARTWHEEL_HTTP_TOKEN"};
+
 /*  Strips the line end. Refuses a token that is too short, or that a header cannot carry. */
-static int s_take (const char *from, char *text, char **token)
+static int s_take (const secret_t *secret, const char *file, char *text, char **token)
 {
     text[strcspn (text, "\r\n")] = 0;
     size_t size = strlen (text);
@@ -27,20 +29,20 @@ static int s_take (const char *from, char *text, char **token)
         return 0;
     }
     command_say (
-        "the token in %s must have at least %u characters, and only letters, digits and -._~+/=; "
+        "the %s in %s%s must have at least %u characters, and only letters, digits and -._~+/=; "
         "create one with `openssl rand -hex 32`",
-        from, AUTH_TOKEN_CHARS);
+        secret->name, file ? "" : "$", file ? file : secret->variable, AUTH_TOKEN_CHARS);
     return -1;
 }
 
-int auth_read_token (const char *file, char **token)
+static int s_read (const secret_t *secret, const char *file, char **token)
 {
     char text[AUTH_TOKEN_CHARS_MOST + 1] = "";
     *token = NULL;
-    const char *variable = getenv ("CARTWHEEL_HTTP_TOKEN");
+    const char *variable = getenv (secret->variable);
     if (!file && variable && *variable) {
         snprintf (text, sizeof text, "%s", variable);
-        return s_take ("$CARTWHEEL_HTTP_TOKEN", text, token);
+        return s_take (secret, NULL, text, token);
     }
     if (!file)
         return 0;
@@ -48,7 +50,7 @@ int auth_read_token (const char *file, char **token)
     errno = 0;
     FILE *stream = fopen (file, "re");
     if (!stream || fstat (fileno (stream), &status) || !fgets (text, sizeof text, stream)) {
-        command_say ("--token %s cannot be read: %s", file,
+        command_say ("--%s %s cannot be read: %s", secret->name, file,
                      errno ? strerror (errno) : "it is empty");
         if (stream)
             fclose (stream);
@@ -56,12 +58,25 @@ int auth_read_token (const char *file, char **token)
     }
     fclose (stream);
     if (S_ISREG (status.st_mode) && (status.st_mode & (S_IROTH | S_IWOTH | S_IWGRP))) {
-        command_say (
-            "other users can read or change the token in %s; create a new one, with mode 600",
-            file);
+        command_say ("other users can read or change the %s in %s; create a new one, with mode 600",
+                     secret->name, file);
         return -1;
     }
-    return s_take (file, text, token);
+    return s_take (secret, file, text, token);
+}
+
+int auth_read_secret (const secret_t *secret, const char *file, const listener_t *listener,
+                      char **text)
+{
+    if (s_read (secret, file, text))
+        return -1;
+    if (*text || !listener || listener->local)
+        return 0;
+    const char *name = secret->name;
+    command_say ("a %s is required, because other machines can reach %s: run `openssl rand -hex 32 "
+                 ">%s; chmod 600 %s`, then add --%s %s",
+                 name, listener->text, name, name, name, name);
+    return -1;
 }
 
 /* ---- access check ---- */

@@ -4,9 +4,17 @@
 
 #include "gateway.h"
 
-/*  Reads the token from the file of --token, or from $CARTWHEEL_HTTP_TOKEN. The caller frees
- *  `token`, which is NULL if there is none. On failure, prints the error and returns -1. */
-int auth_read_token (const char *file, char **token);
+/*  A kind of secret. `cartwheel redis` has one too. */
+typedef struct {
+    const char *name;     /* also of the option that names its file */
+    const char *variable; /* of the environment, which has it if there is no file */
+} secret_t;
+extern const secret_t auth_token;
+
+/*  Reads a secret. The caller frees `text`, which is NULL if there is none. It is required if other
+ *  machines can reach `listener`, which may be NULL. Prints any error, and returns -1 then. */
+int auth_read_secret (const secret_t *secret, const char *file, const listener_t *listener,
+                      char **text);
 
 /*  Whether the request may be served. If not, it has received an error response. */
 bool auth_admits (exchange_t *self);

@@ -31,7 +31,7 @@ static const option_t s_options[] = {
     {"--token", "FILE",
      .help = "file with the token that clients must send as `Authorization: Bearer TOKEN` "
              "(default: the token in $CARTWHEEL_HTTP_TOKEN)"},
-    HTTP_SERVER_OPTIONS,
+    LISTENER_TLS_OPTIONS ("HTTPS"),
     {0},
 };
 

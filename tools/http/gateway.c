@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/resource.h>
 #include <unistd.h>
 
 #include "client/link.h"
@@ -19,7 +18,6 @@
 #define GATEWAY_LOOK_MS 500               /* between two checks whether the server may end */
 #define GATEWAY_FINISH_MS 30000           /* time for slow clients to finish at shutdown */
 #define GATEWAY_IGNORED_BYTES (32u << 20) /* of a refused body; then the connection is closed */
-#define GATEWAY_SPARE_FILES 300u          /* descriptors for everything but HTTP connections */
 
 /*  Some libraries send this with a POST that has no data. It counts as no body. */
 static const char s_empty_body[] = "{}";
@@ -324,16 +322,6 @@ void gateway_work (gateway_t *self, const struct pollfd *items)
 
 /* ---- start and stop ---- */
 
-static void s_raise_files (void)
-{
-    struct rlimit limit;
-    rlim_t wanted = LIMIT_HTTP_CONNECTIONS_COUNT + GATEWAY_SPARE_FILES;
-    if (getrlimit (RLIMIT_NOFILE, &limit) || limit.rlim_cur >= wanted)
-        return;
-    limit.rlim_cur = limit.rlim_max < wanted ? limit.rlim_max : wanted;
-    setrlimit (RLIMIT_NOFILE, &limit); /* a failure only allows fewer connections */
-}
-
 command_exit_t gateway_begin (gateway_t *self, const char *listen, const char *token_file,
                               const options_t *options)
 {
@@ -341,15 +329,9 @@ command_exit_t gateway_begin (gateway_t *self, const char *listen, const char *t
     command_exit_t result = http_server_resolve (&self->http, listen, "127.0.0.1:7190", options);
     if (result != COMMAND_DONE)
         return result;
-    if (auth_read_token (token_file, &self->token))
+    if (auth_read_secret (&auth_token, token_file, &self->http.listener, &self->token))
         return COMMAND_USAGE;
-    if (!self->http.local && !self->token) {
-        command_say ("a token is required, because other machines can reach %s: run `openssl rand "
-                     "-hex 32 >token; chmod 600 token`, then add --token token",
-                     listen);
-        return COMMAND_USAGE;
-    }
-    s_raise_files ();
+    listener_make_room (LIMIT_HTTP_CONNECTIONS_COUNT);
     if (gateway_connect (self, LIMIT_HTTP_THREADS_COUNT))
         return COMMAND_REFUSED;
     const http_server_options_t serving = {.handle = gateway_handle,
@@ -358,7 +340,7 @@ command_exit_t gateway_begin (gateway_t *self, const char *listen, const char *t
                                            .connections = LIMIT_HTTP_CONNECTIONS_COUNT,
                                            .connection_bytes = LIMIT_HTTP_CONNECTION_BYTES,
                                            .idle_s = GATEWAY_IDLE_S};
-    return http_server_begin (&self->http, listen, &serving);
+    return http_server_begin (&self->http, &serving);
 }
 
 /*  Stops accepting connections. Requests in progress continue. */

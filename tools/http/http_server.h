@@ -9,26 +9,14 @@
 #define CARTWHEEL_HTTP_SERVER_H
 
 #include <microhttpd.h>
-#include <sys/socket.h>
 
-#include "tools/cli/command.h"
-#include "messages/endpoint.h"
+#include "listener.h"
 
 typedef struct {
     struct MHD_Daemon *daemon; /* NULL: it does not run */
-    endpoint_t listen;
-    struct sockaddr_storage address;
-    bool local;              /* only this machine can reach it */
-    char *certificate, *key; /* of TLS, as PEM; owned; NULL: plain HTTP */
-    unsigned hurried;        /* polls in a row without a wait */
+    listener_t listener;
+    unsigned hurried; /* polls in a row without a wait */
 } http_server_t;
-
-/*  The options of both commands that http_server_resolve reads, beside --listen. */
-/* clang-format off */
-#define HTTP_SERVER_OPTIONS                                                                        \
-    {"--tls-certificate", "FILE", .help = "serve HTTPS with this certificate chain (PEM)"},        \
-    {"--tls-key", "FILE", .help = "private key of that certificate (PEM, without a password)"}
-/* clang-format on */
 
 /*  The request handlers, and the server's limits. */
 typedef struct {
@@ -46,8 +34,7 @@ command_exit_t http_server_resolve (http_server_t *self, const char *listen, con
                                     const options_t *options);
 /*  Starts listening; returns like http_server_resolve. `handle` gets paths and parameters
  *  undecoded. */
-command_exit_t http_server_begin (http_server_t *self, const char *listen,
-                                  const http_server_options_t *options);
+command_exit_t http_server_begin (http_server_t *self, const http_server_options_t *options);
 void http_server_end (http_server_t *self);
 
 /*  "http" or "https". */

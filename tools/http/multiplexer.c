@@ -32,6 +32,8 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
                                    .times = more.times || more.keep_ttl,
                                    .newest = more.newest};
     data_request_init (prepared, &order->call);
+    if (order->request)
+        prepared->call.request = *order->request;
     if (reads && order->whole) {
         GIVE (request, &prepared->call.request, whole, true);
         prepared->check = NULL; /* the reply has no values */
@@ -71,7 +73,8 @@ void multiplexer_start (multiplexer_t *self, order_t *order)
     size_t nodes = self->clients[SMALL]->given;
     order->job.deadline_ms = clock_now_ms () + timeout_ms;
     order->job.try_ms = dispatcher_try_ms (nodes, timeout_ms);
-    int size = order->call.value.size < VALUE_LIMIT_LEAST_BYTES ? SMALL : LARGE;
+    uint64_t bytes = order->request ? value_limit_bytes (order->request) : order->call.value.size;
+    int size = bytes < VALUE_LIMIT_LEAST_BYTES ? SMALL : LARGE;
     dispatcher_start (self->dispatchers[size], &order->job);
 }
 
@@ -79,6 +82,17 @@ size_t multiplexer_poll (const multiplexer_t *self, struct pollfd *items)
 {
     size_t count = dispatcher_poll (self->dispatchers[SMALL], items);
     return count + dispatcher_poll (self->dispatchers[LARGE], items + count);
+}
+
+uint64_t multiplexer_connection (const multiplexer_t *self, size_t item)
+{
+    size_t nodes = self->clients[SMALL]->given;
+    return link_number (&self->clients[item / nodes]->links[item % nodes]);
+}
+
+void multiplexer_cork (multiplexer_t *self, bool corked)
+{
+    dispatcher_cork (self->dispatchers[SMALL], corked);
 }
 
 long multiplexer_wait_ms (const multiplexer_t *self, long most_ms)
@@ -103,7 +117,9 @@ void multiplexer_work (multiplexer_t *self, const struct pollfd *items)
             order->why[0] = 0;
             if (outcome.message[0])
                 snprintf (order->why, sizeof order->why, "%s", outcome.message);
-            data_conclude (outcome.decoded, &order->call.result, NULL);
+            order->decoded = outcome.decoded;
+            if (!order->request)
+                data_conclude (outcome.decoded, &order->call.result, NULL);
             order->done (order);
         }
     }

@@ -1,4 +1,4 @@
-/*  multiplexer.h - the calls of many HTTP requests, on client/dispatcher.h.
+/*  multiplexer.h - the calls of a gateway's many clients, on client/dispatcher.h.
  *
  *  Puts of large values have a dispatcher and connections of their own, so that they delay no other
  *  request.
@@ -18,9 +18,13 @@ typedef struct order {
     cw_call_options_t with; /* a get before a put ignores the options of the put */
     bool fields;            /* get: the reply has all fields, whatever `field` is */
     bool whole;             /* get: the reply has the key's state instead */
+    /* Sent as it is. Of `call`, only the op and the time-out count then. */
+    const request_t *request;
     void (*done) (struct order *self);
     /* Set before `done` is called: */
-    char why[512];  /* the error message; empty after CW_OK */
+    char why[512]; /* the error message; empty after CW_OK */
+    /* With `request`, in place of call.result: as in dispatch_outcome_t. */
+    data_request_t *decoded;
     dispatch_t job; /* set by multiplexer_start */
 } order_t;
 
@@ -33,6 +37,9 @@ void multiplexer_start (multiplexer_t *self, order_t *order);
 /*  As in dispatcher.h. There are MULTIPLEXER_POLL_COUNT items at most. */
 #define MULTIPLEXER_POLL_COUNT (2 * 256u)
 size_t multiplexer_poll (const multiplexer_t *self, struct pollfd *items);
+/*  The link_number of an item. While it stays the same and is not 0, so does the socket. */
+uint64_t multiplexer_connection (const multiplexer_t *self, size_t item);
+void multiplexer_cork (multiplexer_t *self, bool corked);
 /*  The time until multiplexer_work is due, `most_ms` at most. `self` may be NULL. */
 long multiplexer_wait_ms (const multiplexer_t *self, long most_ms);
 /*  Calls `done` for the orders that have ended, after a poll of these items. */

@@ -1,4 +1,4 @@
-/*  workers.h - worker threads for the blocking calls of libcartwheel, so that HTTP never blocks.
+/*  workers.h - worker threads for the blocking calls of libcartwheel, so that no gateway blocks.
  *
  *  A task belongs to the pool from workers_submit until its `done` is called. Each connection has
  *  at most one task, so their number is bounded.

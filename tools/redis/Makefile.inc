@@ -1,4 +1,26 @@
 ##  Makefile.inc - `cartwheel redis`
 
 cartwheel_SOURCES += \
-	%D%/layout.c %D%/layout.h
+	%D%/cmd_redis.c \
+	%D%/connection.c %D%/connection.h \
+	%D%/intake.c %D%/intake.h \
+	%D%/job.c %D%/job.h \
+	%D%/key_copy.c %D%/key_copy.h \
+	%D%/layout.c %D%/layout.h \
+	%D%/on_connection.c \
+	%D%/on_expiry.c \
+	%D%/on_fields.c \
+	%D%/on_keyspace.c \
+	%D%/on_several.c \
+	%D%/on_strings.c \
+	%D%/pattern.c %D%/pattern.h \
+	%D%/redis_report.c %D%/redis_report.h \
+	%D%/redis_server.c %D%/redis_server.h \
+	%D%/refusal.c %D%/refusal.h \
+	%D%/resp.c %D%/resp.h \
+	%D%/resp_parser.c %D%/resp_parser.h \
+	%D%/rounds.c %D%/rounds.h \
+	%D%/scan_page.c %D%/scan_page.h \
+	%D%/survey.c %D%/survey.h \
+	%D%/verb.c %D%/verb.h
+EXTRA_DIST += %D%/README.md

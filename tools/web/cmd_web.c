@@ -70,7 +70,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         if (result == COMMAND_DONE) {
             command_say ("%s://%s/ shows the cluster until Ctrl-C%s%s",
                          http_server_scheme (&server.proxy.gateway.http), listen,
-                         server.proxy.gateway.http.local
+                         server.proxy.gateway.http.listener.local
                              ? ""
                              : "; anyone who can reach that address can view it without a password",
                          access.operate ? "; the token allows changes of keys and members" : "");
@@ -89,7 +89,7 @@ static const option_t s_options[] = {
     {"--token", "FILE", .help = "file with the token that the page asks for"},
     {"--operate", .help = "let the page write keys and change the members; requires --token or "
                           "$CARTWHEEL_HTTP_TOKEN"},
-    HTTP_SERVER_OPTIONS,
+    LISTENER_TLS_OPTIONS ("HTTPS"),
     {"--monitor", "ENDPOINT",
      .help = "take events only from this endpoint, a node's listen/monitor (default: "
              "$CARTWHEEL_MONITOR, or all nodes)"},

@@ -71,8 +71,8 @@ static bool s_is_forwarded (const exchange_t *exchange)
 static bool s_may_read (exchange_t *exchange)
 {
     const gateway_t *gateway = exchange->gateway;
-    if (gateway->token ||
-        (gateway->http.local && !gateway->options->certificate && !s_is_forwarded (exchange)))
+    if (gateway->token || (gateway->http.listener.local && !gateway->options->certificate &&
+                           !s_is_forwarded (exchange)))
         return true;
     exchange_refuse (exchange, MHD_HTTP_FORBIDDEN, "no_token",
                      "keys and values need a token here: start cartwheel web with --token FILE");
@@ -190,7 +190,7 @@ int proxy_begin (proxy_t *self, const options_t *options, proxy_access_t access,
     self->gateway.routes = s_routes;
     /* The variable alone may be meant for `cartwheel http`. */
     if ((access.token_file || access.operate) &&
-        auth_read_token (access.token_file, &self->gateway.token))
+        auth_read_secret (&auth_token, access.token_file, NULL, &self->gateway.token))
         return -1;
     if (!access.operate || self->gateway.token)
         return 0;

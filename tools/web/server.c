@@ -234,7 +234,7 @@ command_exit_t server_begin (server_t *self, const char *listen, const options_t
                                            .connections = LIMIT_WEB_CONNECTIONS_COUNT,
                                            .connection_bytes = LIMIT_WEB_CONNECTION_BYTES,
                                            .idle_s = SERVER_IDLE_S};
-    return http_server_begin (&self->proxy.gateway.http, listen, &serving);
+    return http_server_begin (&self->proxy.gateway.http, &serving);
 }
 
 void server_end (server_t *self)

@@ -1,0 +1,20 @@
+/*  admin.h - the op `keys` with all of its fields, for the programs. */
+#ifndef CARTWHEEL_ADMIN_LIST_H
+#define CARTWHEEL_ADMIN_LIST_H
+
+#include "cartwheel.h"
+#include "messages/bytes.h"
+
+/*  As in docs/protocol.md. What is 0 or empty is left out. */
+typedef struct {
+    uint32_t partition;
+    bytes_t prefix;
+    uint64_t start;
+    cw_bytes_t after;
+    unsigned limit;
+} admin_listing_t;
+
+/*  Like cw_keys_with_prefix. */
+cw_status_t admin_list (cw_client_t *self, const admin_listing_t *listing, cw_page_t *page);
+
+#endif

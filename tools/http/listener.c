@@ -1,0 +1,119 @@
+/*  listener.c - see listener.h. */
+#include "listener.h"
+
+#include <errno.h>
+#include <netdb.h>
+#include <stdlib.h>
+#include <sys/param.h>
+#include <sys/resource.h>
+
+#include "messages/memory.h"
+#include "tools/common/print.h"
+
+#define PEM_BYTES (64u * 1024)
+#define SPARE_FILES 300u /* descriptors for everything but the connections of clients */
+
+/* ---- TLS ---- */
+
+/*  Reads the file of an option. On failure, prints the error and returns NULL. */
+static char *s_read_pem (const options_t *options, const char *option)
+{
+    const char *path = options_text (options, option);
+    char *text = memory_new (PEM_BYTES + 1, 1);
+    errno = 0;
+    FILE *file = fopen (path, "re");
+    size_t size = file ? fread (text, 1, PEM_BYTES, file) : 0;
+    if (!size || size == PEM_BYTES) {
+        const char *why = size ? "it is too large" : errno ? strerror (errno) : "it is empty";
+        command_say ("%s %s cannot be read: %s", option, path, why);
+        free (text);
+        text = NULL;
+    }
+    if (file)
+        fclose (file);
+    return text;
+}
+
+command_exit_t listener_read_tls (listener_t *self, const options_t *options)
+{
+    bool wanted = options_given (options, "--tls-certificate");
+    if (wanted != (options_given (options, "--tls-key") > 0)) {
+        command_say ("--tls-certificate and --tls-key must be given together");
+        return COMMAND_USAGE;
+    }
+    if (!wanted)
+        return COMMAND_DONE;
+    self->certificate = s_read_pem (options, "--tls-certificate");
+    self->key = self->certificate ? s_read_pem (options, "--tls-key") : NULL;
+    return self->key ? COMMAND_DONE : COMMAND_USAGE;
+}
+
+command_exit_t listener_fail_tls (void)
+{
+    command_say ("--tls-certificate and --tls-key are not a certificate and its key; both must "
+                 "be PEM files, and the key must have no password");
+    return COMMAND_USAGE;
+}
+
+void listener_clear (listener_t *self)
+{
+    free (self->certificate);
+    free (self->key);
+    *self = (listener_t){0};
+}
+
+/* ---- the address ---- */
+
+static bool s_local (const struct sockaddr_storage *address)
+{
+    const struct sockaddr_in *four = (const struct sockaddr_in *) address;
+    const struct sockaddr_in6 *six = (const struct sockaddr_in6 *) address;
+    if (address->ss_family == AF_INET)
+        return ntohl (four->sin_addr.s_addr) >> 24 == 127;
+    return address->ss_family == AF_INET6 && IN6_IS_ADDR_LOOPBACK (&six->sin6_addr);
+}
+
+command_exit_t listener_resolve (listener_t *self, const char *option, const char *listen,
+                                 const char *example)
+{
+    *self = (listener_t){.option = option, .text = listen};
+    char *text = print_format ("tcp://%s", listen);
+    const char *wrong = endpoint_parse (text, &self->endpoint);
+    free (text);
+    if (wrong) {
+        command_say ("%s must be ADDRESS:PORT, such as %s; \"%s\" %s", option, example, listen,
+                     strstr (wrong, "tcp://") ? "is not" : wrong);
+        return COMMAND_USAGE;
+    }
+    struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};
+    struct addrinfo *found = NULL;
+    char port[8];
+    snprintf (port, sizeof port, "%u", self->endpoint.port);
+    int rc = getaddrinfo (self->endpoint.host, port, &hints, &found);
+    if (rc) {
+        command_say ("%s %s: %s", option, self->endpoint.host, gai_strerror (rc));
+        return COMMAND_REFUSED;
+    }
+    memcpy (&self->address, found->ai_addr, found->ai_addrlen);
+    freeaddrinfo (found);
+    self->local = s_local (&self->address);
+    return COMMAND_DONE;
+}
+
+command_exit_t listener_fail (const listener_t *self, int error)
+{
+    command_say ("cannot listen on %s: %s; choose another with %s ADDRESS:PORT", self->text,
+                 strerror (error), self->option);
+    return COMMAND_REFUSED;
+}
+
+size_t listener_make_room (size_t connections)
+{
+    struct rlimit limit;
+    rlim_t wanted = connections + SPARE_FILES;
+    if (getrlimit (RLIMIT_NOFILE, &limit) || limit.rlim_cur >= wanted)
+        return connections;
+    limit.rlim_cur = MIN (limit.rlim_max, wanted);
+    setrlimit (RLIMIT_NOFILE, &limit);
+    return limit.rlim_cur - MIN (SPARE_FILES, limit.rlim_cur / 2);
+}

@@ -1,0 +1,39 @@
+/*  cmd_redis.c - `cartwheel redis`: serves keys over the Redis protocol until it is interrupted. */
+#include "redis_server.h"
+#include "tools/http/listener.h"
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    (void) client;
+    return redis_server_run (options);
+}
+
+static const option_t s_options[] = {
+    {"--listen", "ADDRESS:PORT", "address to serve on", .preset = "127.0.0.1:6379"},
+    {"--password", "FILE",
+     .help = "file with the password that clients must send with AUTH (default: the password in "
+             "$CARTWHEEL_REDIS_PASSWORD)"},
+    {"--relaxed", "GLOB",
+     "allow SET NX, RENAME, MULTI over several keys and the like on keys that match, although they "
+     "are not atomic across gateways; may be repeated",
+     .filled = true},
+    {"--allow-flush", .help = "allow FLUSHDB and FLUSHALL, which delete keys in the whole cluster"},
+    {"--metrics", "ADDRESS:PORT", .help = "serve /metrics for Prometheus on this address"},
+    LISTENER_TLS_OPTIONS ("TLS"),
+    {0},
+};
+
+const command_t command_redis = {
+    .name = "redis",
+    .summary = "Serve keys over the Redis protocol",
+    .help = "Serves strings, counts, hashes and sets, with expiry. It is no Redis for locks, "
+            "queues, scripts or rate limits, and refuses them. Of two SETs at the same moment, the "
+            "later one wins.\n\n"
+            "The gateway keeps no state, so you can run several. On SIGTERM it finishes open "
+            "commands and exits. If other machines can reach the address, a password is required.",
+    .example = "  cartwheel redis --node tcp://127.0.0.1:7101\n"
+               "  redis-cli set session:17 alice ex 3600\n",
+    .options = s_options,
+    .offline = true,
+    .run = s_run,
+};

@@ -1,0 +1,320 @@
+/*  connection.c - see connection.h. */
+#include "connection.h"
+
+#include <assert.h>
+#include <event2/buffer.h>
+#include <event2/bufferevent.h>
+#include <event2/bufferevent_ssl.h>
+#include <netinet/tcp.h>
+#include <unistd.h>
+
+#include "intake.h"
+#include "messages/memory.h"
+#include "rounds.h"
+
+#define INPUT_BYTES 65536u       /* read ahead of the parser */
+#define RUNNING_BYTES (4u << 20) /* of requests; then no further one is read while a job runs */
+#define FIRST_WINDOW_COUNT 16u
+#define STRANGER_S 60 /* of silence before AUTH */
+#define KEEPALIVE_S 300
+#define LINGER_S 5
+
+typedef struct connection {
+    caller_t caller; /* must be the first member */
+    connections_t *connections;
+    LIST_ENTRY (connection) link;
+    struct bufferevent *socket; /* NULL: it is closed, and replies are dropped */
+    struct evbuffer *input, *replies;
+    resp_parser_t parser;
+    job_t *next;       /* waits to be started */
+    size_t count;      /* of caller.jobs */
+    size_t held_bytes; /* of its buffers, as counted in the figures */
+    bool silent;       /* the client has sent its last byte */
+    bool talks;        /* some of its input was discarded */
+    uint64_t until_ms; /* if not 0, all is sent, and input is discarded until then */
+} connection_t;
+
+static void s_close_socket (connection_t *self)
+{
+    if (self->socket)
+        bufferevent_free (self->socket);
+    self->socket = NULL;
+    self->silent = true;
+}
+
+static void s_drain (struct evbuffer *buffer)
+{
+    evbuffer_drain (buffer, evbuffer_get_length (buffer));
+}
+
+static void s_account (connection_t *self)
+{
+    caller_t *caller = &self->caller;
+    caller->unsent_bytes = evbuffer_get_length (self->replies);
+    if (self->socket)
+        caller->unsent_bytes += evbuffer_get_length (bufferevent_get_output (self->socket));
+    caller->service->figures.held_bytes -= self->held_bytes;
+    self->held_bytes = caller->unsent_bytes + evbuffer_get_length (self->input) +
+                       self->parser.line.size + self->parser.words.size;
+    caller->service->figures.held_bytes += self->held_bytes;
+}
+
+/* ---- commands ---- */
+
+/*  The next command's job, or NULL if it is incomplete. */
+static job_t *s_parse (connection_t *self)
+{
+    caller_t *caller = &self->caller;
+    words_t words = {0};
+    if (self->parser.stranger && !caller->stranger && self->socket)
+        bufferevent_set_timeouts (self->socket, NULL, NULL);
+    self->parser.stranger = caller->stranger;
+    while (words.count == 0 && !self->parser.error) {
+        struct evbuffer_iovec part;
+        if (evbuffer_get_length (self->input) == 0) {
+            caller->quits = self->silent;
+            return NULL;
+        }
+        evbuffer_peek (self->input, -1, NULL, &part, 1);
+        evbuffer_drain (
+            self->input,
+            resp_parser_feed (&self->parser, bytes_view (part.iov_base, part.iov_len), &words));
+    }
+    job_t *job = words.count > 0 ? intake_take (caller, words) : intake_new_reply (caller);
+    job->began_us = clock_now_us ();
+    if (self->parser.error) {
+        resp_error (&job->action.reply, "ERR Protocol error: %s", self->parser.error);
+        caller->service->figures.malformed++;
+        caller->quits = true;
+    }
+    return job;
+}
+
+static bool s_has_room (const connection_t *self)
+{
+    const caller_t *caller = &self->caller;
+    if (caller->quits || caller_is_over (caller, caller->unsent_bytes + caller->reply_bytes) ||
+        (caller->stranger && caller->unsent_bytes > INPUT_BYTES))
+        return false;
+    return self->count == 0 ||
+           (!TAILQ_FIRST (&caller->jobs)->exclusive && self->count < caller->window &&
+            caller->request_bytes < RUNNING_BYTES);
+}
+
+/*  Takes a finished job, or starts one. Returns whether it could. */
+static bool s_step (connection_t *self)
+{
+    caller_t *caller = &self->caller;
+    job_t *job = TAILQ_FIRST (&caller->jobs);
+    if (job && job->done) {
+        const buffer_t *reply = &job->action.reply.buffer;
+        if (self->socket && evbuffer_add (self->replies, reply->data, reply->size))
+            s_close_socket (self);
+        caller->service->figures.commands++;
+        caller->service->figures.command_us += clock_now_us () - job->began_us;
+        TAILQ_REMOVE (&caller->jobs, job, sibling);
+        self->count--;
+        job_destroy (&job);
+        s_account (self);
+        return true;
+    }
+    if (!self->next && s_has_room (self))
+        self->next = s_parse (self);
+    if (!self->next || (self->next->exclusive && job))
+        return false;
+    TAILQ_INSERT_TAIL (&caller->jobs, self->next, sibling);
+    self->count++;
+    rounds_start_job (self->next);
+    self->next = NULL;
+    return true;
+}
+
+/* ---- the socket ---- */
+
+/*  A direct write saves two calls of epoll_ctl. What it leaves, or fails at, goes to libevent. */
+static void s_flush (connection_t *self)
+{
+    struct evbuffer *output = self->socket ? bufferevent_get_output (self->socket) : NULL;
+    if (output && !self->connections->tls && evbuffer_get_length (output) == 0)
+        evbuffer_write (self->replies, bufferevent_getfd (self->socket));
+    if (output)
+        evbuffer_add_buffer (output, self->replies);
+    else
+        s_drain (self->replies);
+}
+
+static void s_throttle (connection_t *self)
+{
+    bool reads = !self->silent && evbuffer_get_length (self->input) < INPUT_BYTES;
+    if (self->socket && reads != ((bufferevent_get_enabled (self->socket) & EV_READ) != 0))
+        (reads ? bufferevent_enable : bufferevent_disable) (self->socket, EV_READ);
+}
+
+/*  A close with unread input would reset the connection, and the client could miss the last reply.
+ *  Returns whether to wait for the client's end. */
+static bool s_linger (connection_t *self)
+{
+    if (self->until_ms == 0 && self->socket) {
+        if (self->connections->tls)
+            SSL_shutdown (bufferevent_openssl_get_ssl (self->socket));
+        shutdown (bufferevent_getfd (self->socket), SHUT_WR);
+        bufferevent_set_timeouts (self->socket, &(struct timeval){.tv_sec = LINGER_S}, NULL);
+        self->until_ms = clock_now_ms () + LINGER_S * 1000;
+    }
+    return !self->silent && (self->talks || !self->caller.service->ends) &&
+           clock_now_ms () < self->until_ms;
+}
+
+static void s_destroy (connection_t *self)
+{
+    s_close_socket (self);
+    rounds_forget (&self->caller);
+    bytes_clear (&self->caller.name);
+    evbuffer_free (self->input);
+    evbuffer_free (self->replies);
+    self->caller.service->figures.connections--;
+    LIST_REMOVE (self, link);
+    free (self);
+}
+
+/*  Returns whether the connection goes on. */
+static bool s_work (connection_t *self)
+{
+    caller_t *caller = &self->caller;
+    for (;;) {
+        s_account (self);
+        while (s_step (self))
+            ;
+        if (evbuffer_get_length (self->replies) == 0)
+            break;
+        s_flush (self);
+    }
+    if (caller->quits) {
+        self->talks |= evbuffer_get_length (self->input) > 0;
+        s_drain (self->input);
+        resp_parser_clear (&self->parser);
+        job_destroy (&caller->multi);
+    }
+    s_account (self);
+    rounds_resume (caller);
+    return !caller->quits || self->count > 0 || caller->unsent_bytes > 0 || s_linger (self);
+}
+
+static void s_on_read (struct bufferevent *socket, void *argument)
+{
+    connection_t *self = argument;
+    bufferevent_read_buffer (socket, self->input);
+    caller_wake (&self->caller);
+}
+
+static void s_on_written (struct bufferevent *socket, void *argument)
+{
+    (void) socket;
+    caller_wake (argument);
+}
+
+/*  Commands that have arrived are carried out in any case, as in Redis. */
+static void s_on_event (struct bufferevent *socket, short what, void *argument)
+{
+    connection_t *self = argument;
+    s_on_read (socket, self);
+    if (what == (BEV_EVENT_EOF | BEV_EVENT_READING) && !self->connections->tls)
+        self->silent = true;
+    else if (what != BEV_EVENT_CONNECTED)
+        s_close_socket (self);
+}
+
+static struct bufferevent *s_wrap (const connections_t *self, int socket)
+{
+    setsockopt (socket, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof (int));
+    setsockopt (socket, IPPROTO_TCP, TCP_KEEPIDLE, &(int){KEEPALIVE_S}, sizeof (int));
+    if (!self->tls)
+        return bufferevent_socket_new (self->base, socket, BEV_OPT_CLOSE_ON_FREE);
+    return bufferevent_openssl_socket_new (self->base, socket, SSL_new (self->tls),
+                                           BUFFEREVENT_SSL_ACCEPTING, BEV_OPT_CLOSE_ON_FREE);
+}
+
+void connections_accept (connections_t *self, int socket)
+{
+    static const char full[] = "-ERR max number of clients reached\r\n";
+    service_t *service = self->service;
+    struct bufferevent *wrapped =
+        service->figures.connections < self->most ? s_wrap (self, socket) : NULL;
+    if (!wrapped) {
+        service->figures.rejected++;
+        send (socket, full, self->tls ? 0 : sizeof full - 1, MSG_NOSIGNAL);
+        close (socket);
+        return;
+    }
+    connection_t *connection = memory_new (1, sizeof *connection);
+    *connection = (connection_t){.caller = {.service = service,
+                                            .id = ++service->figures.accepted,
+                                            .stranger = service->password != NULL,
+                                            .window = FIRST_WINDOW_COUNT},
+                                 .connections = self,
+                                 .socket = wrapped,
+                                 .input = evbuffer_new (),
+                                 .replies = evbuffer_new ()};
+    assert (connection->input && connection->replies);
+    TAILQ_INIT (&connection->caller.jobs);
+    resp_parser_init (&connection->parser);
+    LIST_INSERT_HEAD (&self->all, connection, link);
+    service->figures.connections++;
+    const struct timeval patience = {.tv_sec = STRANGER_S};
+    if (service->password)
+        bufferevent_set_timeouts (wrapped, &patience, &patience);
+    bufferevent_set_max_single_write (wrapped, LIMIT_REDIS_UNREAD_BYTES);
+    bufferevent_setcb (wrapped, s_on_read, s_on_written, s_on_event, connection);
+    s_throttle (connection);
+}
+
+/* ---- all connections ---- */
+
+static void s_end (connection_t *self, bool abandon)
+{
+    self->caller.quits = true;
+    if (abandon)
+        s_close_socket (self);
+    caller_wake (&self->caller);
+}
+
+/*  Closes the connection that holds most. Closed ones are about to free their memory. */
+static void s_evict (connections_t *self)
+{
+    connection_t *largest = NULL;
+    size_t most = 0, sum = 0;
+    for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link)) {
+        size_t bytes = one->held_bytes + one->caller.request_bytes + one->caller.reply_bytes;
+        sum += one->socket ? bytes : 0;
+        if (one->socket && bytes > most) {
+            most = bytes;
+            largest = one;
+        }
+    }
+    if (largest && sum > LIMIT_REDIS_HELD_BYTES) {
+        self->service->figures.evicted++;
+        s_end (largest, true);
+    }
+}
+
+void connections_work (connections_t *self)
+{
+    service_t *service = self->service;
+    if (service->figures.held_bytes > LIMIT_REDIS_HELD_BYTES)
+        s_evict (self);
+    for (caller_t *caller; (caller = TAILQ_FIRST (&service->woken));) {
+        bool goes_on = s_work ((connection_t *) caller);
+        TAILQ_REMOVE (&service->woken, caller, woken);
+        caller->is_woken = false;
+        if (goes_on)
+            s_throttle ((connection_t *) caller); /* with TLS, this may read and wake it again */
+        else
+            s_destroy ((connection_t *) caller);
+    }
+}
+
+void connections_close (connections_t *self, bool abandon)
+{
+    for (connection_t *one = LIST_FIRST (&self->all); one; one = LIST_NEXT (one, link))
+        s_end (one, abandon);
+}

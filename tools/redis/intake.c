@@ -1,0 +1,211 @@
+/*  intake.c - see intake.h. */
+#include "intake.h"
+
+#include "layout.h"
+#include "messages/memory.h"
+#include "refusal.h"
+#include "rounds.h"
+
+static bool s_is_complete (job_t *self)
+{
+    (void) self;
+    return true;
+}
+
+static const verb_t s_answered = {.advance = s_is_complete};
+
+job_t *intake_new_reply (caller_t *caller)
+{
+    return job_new (caller, &s_answered, (words_t){0});
+}
+
+/* ---- MULTI ---- */
+
+/*  The state of the job that collects the commands, and becomes the EXEC. */
+typedef struct {
+    unsigned database;  /* after the commands so far */
+    const bytes_t *key; /* the first one */
+    unsigned key_database;
+    bool several;  /* it has more than one key */
+    bool strict;   /* one of them matches no --relaxed */
+    bool spoiled;  /* a command was refused */
+    size_t bytes;  /* that it will take to run */
+    size_t count;  /* of commands */
+    job_t *latest; /* that has started */
+} multi_t;
+
+/*  Starts all commands together, so that each key has one round. A stepwise one runs alone. */
+static bool s_execute (job_t *self)
+{
+    multi_t *multi = self->state;
+    job_t *next =
+        multi->latest ? TAILQ_NEXT (multi->latest, sibling) : TAILQ_FIRST (&self->children);
+    if (next && self->fate == FATE_GOOD) {
+        do {
+            rounds_start_job (multi->latest = next);
+            next = TAILQ_NEXT (next, sibling);
+        } while (next && !next->action.verb->stepwise && !multi->latest->action.verb->stepwise);
+        return false;
+    }
+    resp_array (&self->action.reply, multi->count);
+    for (job_t *child = TAILQ_FIRST (&self->children); child; child = TAILQ_NEXT (child, sibling))
+        resp_append (&self->action.reply, &child->action.reply);
+    return true;
+}
+
+enum { MULTI, EXEC, DISCARD };
+static const verb_t s_transaction[] = {
+    [MULTI] = {"multi", 1, .keys = KEYS_NONE},
+    [EXEC] = {"exec", 1, .keys = KEYS_NONE, .advance = s_execute},
+    [DISCARD] = {"discard", 1, .keys = KEYS_NONE},
+    {0},
+};
+
+/*  Notes the keys of a command. Returns whether the transaction has room for it. */
+static bool s_note (multi_t *multi, job_t *job)
+{
+    const action_t *action = &job->action;
+    const bytes_t *key;
+    int64_t database;
+    multi->bytes += sizeof *job + job->words.bytes;
+    for (size_t i = 0; !multi->spoiled && (key = action_key (action, i)); i++) {
+        if (!multi->key) {
+            multi->key = key;
+            multi->key_database = multi->database;
+        }
+        multi->several |=
+            multi->key_database != multi->database || !bytes_equal (*multi->key, *key);
+        multi->bytes += action->verb->advance ? sizeof *job : 0;
+    }
+    multi->several |= action->verb->keys == KEYS_ANY;
+    multi->strict |= !refusal_is_relaxed (job->caller->service->options, action);
+    if (resp_is (action->words[0], "select") && resp_read_integer (action->words[1], &database) &&
+        (uint64_t) database < LAYOUT_DATABASES_COUNT)
+        multi->database = (unsigned) database;
+    multi->count++;
+    return multi->bytes <= LIMIT_REDIS_REQUEST_BYTES ||
+           resp_error (&job->action.reply, "ERR the commands of a MULTI take at most 32 MiB");
+}
+
+static job_t *s_refuse (job_t *job)
+{
+    job_t *collecting = job->caller->multi;
+    if (collecting) {
+        ((multi_t *) collecting->state)->spoiled = true;
+        job_drop_children (collecting);
+    }
+    job->action.verb = &s_answered;
+    return job;
+}
+
+static job_t *s_queue (caller_t *caller, job_t *job)
+{
+    if (!s_note (caller->multi->state, job))
+        return s_refuse (job);
+    caller->multi->exclusive |= job->exclusive;
+    job_adopt (caller->multi, job);
+    job = intake_new_reply (caller);
+    resp_status (&job->action.reply, "QUEUED");
+    return job;
+}
+
+static void s_begin_multi (caller_t *caller, resp_t *reply)
+{
+    if (caller->multi) {
+        resp_error (reply, "ERR MULTI calls can not be nested");
+        return;
+    }
+    caller->multi = job_new (caller, &s_transaction[EXEC], (words_t){0});
+    multi_t *multi = caller->multi->state = memory_new (1, sizeof *multi);
+    multi->database = caller->database;
+    resp_status (reply, "OK");
+}
+
+static job_t *s_end_multi (caller_t *caller, job_t *job, bool executes)
+{
+    job_t *collected = caller->multi;
+    const multi_t *multi = collected ? collected->state : NULL;
+    resp_t *reply = &job->action.reply;
+    caller->multi = NULL;
+    if (!multi)
+        resp_error (reply, "ERR %s without MULTI", executes ? "EXEC" : "DISCARD");
+    else if (!executes)
+        resp_status (reply, "OK");
+    else if (job->action.count > 1)
+        resp_error (reply, "EXECABORT Transaction discarded because EXEC takes no arguments");
+    else if (multi->spoiled)
+        resp_error (reply, "EXECABORT Transaction discarded because of previous errors.");
+    else if (multi->several && multi->strict) {
+        caller->service->figures.refused++;
+        resp_error (reply, "EXECABORT MULTI over several keys is not atomic: a client of this or "
+                           "another gateway may see a part of it; use a pipeline without MULTI, or "
+                           "start the gateway with --relaxed GLOB for these keys");
+    } else {
+        collected->exclusive |= multi->several;
+        job_destroy (&job);
+        return collected;
+    }
+    job_destroy (&collected);
+    return job;
+}
+
+/* ---- any command ---- */
+
+static bool s_find_verb (caller_t *caller, action_t *action)
+{
+    static const verb_t *const tables[] = {on_strings,    on_fields,     on_expiry,  on_several,
+                                           s_transaction, on_connection, on_keyspace};
+    const verb_t *verb = NULL;
+    for (size_t i = 0; !verb && i < sizeof tables / sizeof *tables; i++)
+        verb = verb_find (tables[i], action->words[0]);
+    if (caller->stranger && !(verb && verb->open))
+        return resp_error (&action->reply, "NOAUTH Authentication required.");
+    bool subcommand = verb && verb->subcommands && action->count > 1;
+    action->verb = subcommand ? verb_find (verb->subcommands, action->words[1]) : verb;
+    if (!action->verb)
+        refusal_explain (action, subcommand);
+    else if (!verb_takes (action->verb, action->count) && verb != &s_transaction[EXEC])
+        return resp_error (&action->reply, RESP_ARITY, verb->name);
+    else if (refusal_check (caller->service->options, action))
+        return true;
+    caller->service->figures.refused++;
+    return false;
+}
+
+static bool s_check_keys (action_t *action, unsigned database)
+{
+    uint8_t room[LIMIT_KEY_BYTES];
+    const bytes_t *key;
+    for (size_t i = 0; (key = action_key (action, i)); i++)
+        if (key->size == 0)
+            return resp_error (&action->reply, "ERR a key has 1 to %u bytes; this one is empty",
+                               LIMIT_KEY_BYTES);
+        else if (layout_key (room, database, *key).size == 0)
+            return resp_error (&action->reply,
+                               "ERR a key has 1 to %u bytes, and 2 fewer outside database 0; this "
+                               "one has %zu",
+                               LIMIT_KEY_BYTES, key->size);
+    return true;
+}
+
+job_t *intake_take (caller_t *caller, words_t words)
+{
+    job_t *job = job_new (caller, NULL, words);
+    action_t *action = &job->action;
+    const multi_t *multi = caller->multi ? caller->multi->state : NULL;
+    if (!s_find_verb (caller, action) ||
+        !s_check_keys (action, multi ? multi->database : caller->database))
+        return s_refuse (job);
+    const verb_t *verb = action->verb;
+    if (verb == &s_transaction[MULTI]) {
+        action->verb = &s_answered;
+        s_begin_multi (caller, &action->reply);
+        return job;
+    }
+    if (verb == &s_transaction[EXEC] || verb == &s_transaction[DISCARD]) {
+        action->verb = &s_answered;
+        return s_end_multi (caller, job, verb == &s_transaction[EXEC]);
+    }
+    job->exclusive = !action_key (action, 0) || action_key (action, 1);
+    return multi && !resp_is (action->words[0], "quit") ? s_queue (caller, job) : job;
+}

@@ -1,0 +1,186 @@
+/*  job.c - see job.h. */
+#include "job.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "messages/memory.h"
+
+#define SMALL_BYTES 4096u       /* a reply for which there is always room, such as an error */
+#define TIGHT_BYTES 65536u      /* in place of LIMIT_REDIS_UNREAD_BYTES, while memory is short */
+#define WINDOW_BYTES (4u << 20) /* of the replies that a window is expected to bring */
+
+void caller_wake (caller_t *self)
+{
+    if (!self->is_woken)
+        TAILQ_INSERT_TAIL (&self->service->woken, self, woken);
+    self->is_woken = true;
+}
+
+bool caller_is_over (const caller_t *self, size_t bytes)
+{
+    bool tight = self->service->figures.held_bytes > LIMIT_REDIS_HELD_BYTES / 4;
+    return bytes > (tight ? TIGHT_BYTES : LIMIT_REDIS_UNREAD_BYTES);
+}
+
+/*  Brings the sums up to date with the size of the reply. A difference may wrap around. */
+static void s_account (job_t *self)
+{
+    size_t more = self->action.reply.buffer.size - self->reply_bytes;
+    self->reply_bytes += more;
+    self->root->family_bytes += more;
+    self->caller->reply_bytes += more;
+    self->caller->service->figures.held_bytes += (uint64_t) (ssize_t) more;
+}
+
+job_t *job_new (caller_t *caller, const verb_t *verb, words_t words)
+{
+    job_t *self = memory_resize (NULL, 1, sizeof *self);
+    *self = (job_t){.action = {verb, words.items, words.count, .reply.three = caller->three},
+                    .caller = caller,
+                    .root = self,
+                    .words = words};
+    buffer_init (&self->action.reply.buffer, LIMIT_REDIS_REPLY_BYTES);
+    TAILQ_INIT (&self->children);
+    caller->request_bytes += sizeof *self + words.bytes;
+    caller->service->figures.held_bytes += sizeof *self + words.bytes;
+    return self;
+}
+
+void job_adopt (job_t *parent, job_t *child)
+{
+    child->parent = parent;
+    child->root = parent->root;
+    TAILQ_INSERT_TAIL (&parent->children, child, sibling);
+}
+
+job_t *job_new_child (job_t *parent, const verb_t *verb, const bytes_t *arguments, size_t count)
+{
+    words_t words = {memory_new (1 + count, sizeof (bytes_t)), 1 + count, count * sizeof (bytes_t)};
+    for (size_t i = 0; i < count; i++)
+        words.items[1 + i] = bytes_lend (arguments[i]);
+    job_t *self = job_new (parent->caller, verb, words);
+    job_adopt (parent, self);
+    return self;
+}
+
+void job_drop_children (job_t *self)
+{
+    for (job_t *child = TAILQ_FIRST (&self->children), *next; child; child = next) {
+        next = TAILQ_NEXT (child, sibling);
+        job_destroy (&child);
+    }
+    TAILQ_INIT (&self->children);
+}
+
+void job_destroy (job_t **self_p)
+{
+    job_t *self = *self_p;
+    if (!self)
+        return;
+    job_drop_children (self);
+    job_forget_run (self);
+    self->caller->request_bytes -= sizeof *self + self->words.bytes;
+    self->caller->service->figures.held_bytes -= sizeof *self + self->words.bytes;
+    free (self->words.items);
+    free (self->state);
+    free (self->why);
+    free (self);
+    *self_p = NULL;
+}
+
+void job_begin (job_t *self)
+{
+    self->database = self->caller->database;
+    self->action.reply.three = self->caller->three;
+    self->action.value_bytes = self->caller->service->cluster.value_bytes;
+    if (self->parent)
+        self->parent->running++;
+}
+
+void job_advance (job_t *self)
+{
+    bool complete = false;
+    while (!complete && self->running == 0) {
+        self->running++; /* so that a child which ends at once does not lead here again */
+        complete = self->action.verb->advance (self);
+        self->running--;
+        s_account (self);
+    }
+    if (complete)
+        job_finish (self);
+}
+
+void job_forget_run (job_t *self)
+{
+    buffer_clear (&self->action.reply.buffer);
+    self->changed = false;
+    s_account (self);
+}
+
+void job_run (job_t *self, key_copy_t *key)
+{
+    size_t changes = key->changes;
+    self->action.reply.buffer.maximum =
+        LIMIT_REDIS_REPLY_BYTES -
+        MIN (self->root->family_bytes, LIMIT_REDIS_REPLY_BYTES - SMALL_BYTES);
+    action_run (&self->action, key);
+    self->changed = key->changes != changes;
+    s_account (self);
+    size_t fitting = MIN (1 + WINDOW_BYTES / (1 + self->reply_bytes), LIMIT_REDIS_WINDOW_COUNT);
+    self->caller->window = MIN (self->caller->window + 1, fitting);
+}
+
+void job_fail (job_t *self, fate_t fate, const char *why)
+{
+    if (fate <= self->fate)
+        return;
+    free (self->why);
+    self->fate = fate;
+    self->why = memory_string (why);
+}
+
+fate_t job_fate (cw_status_t status, bool write)
+{
+    if (write && (status == CW_UNKNOWN || status == CW_INTERNAL))
+        return FATE_UNKNOWN;
+    bool lasts = status == CW_BAD_REQUEST || status == CW_TOO_LARGE || status == CW_FORBIDDEN ||
+                 status == CW_TOO_MANY_SIBLINGS || status == CW_INTERNAL;
+    return lasts ? FATE_REFUSED : FATE_AGAIN;
+}
+
+static void s_explain (job_t *self)
+{
+    struct redis_figures *figures = &self->caller->service->figures;
+    resp_t *reply = &self->action.reply;
+    buffer_clear (&reply->buffer);
+    if (self->fate == FATE_UNKNOWN)
+        resp_error (reply, "ERR the outcome is unknown: %s", self->why);
+    else if (self->changed)
+        resp_error (reply, "ERR the command has stored some changes, and then failed: %s",
+                    self->why);
+    else
+        resp_error (reply, "%s %s", self->fate == FATE_AGAIN ? "TRYAGAIN" : "ERR", self->why);
+    figures->unknown += self->fate == FATE_UNKNOWN;
+    figures->unavailable += self->fate == FATE_AGAIN;
+}
+
+void job_finish (job_t *self)
+{
+    job_t *parent = self->parent;
+    job_drop_children (self);
+    if (self->action.reply.buffer.overflowed)
+        job_fail (self, FATE_REFUSED, "a reply has at most 64 MiB; ask for less at a time");
+    if (self->fate != FATE_GOOD && !parent)
+        s_explain (self);
+    s_account (self);
+    self->done = true;
+    if (!parent) {
+        caller_wake (self->caller);
+        return;
+    }
+    job_fail (parent, self->fate, self->why);
+    parent->changed |= self->changed;
+    parent->running--;
+    job_advance (parent);
+}

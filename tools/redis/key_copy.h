@@ -1,0 +1,82 @@
+/*  key_copy.h - a key as Redis shows it, and the write that stores its changes; pure.
+ *
+ *  A key is a sorted list of *items*: the fields of a hash, the members of a set, or one item with
+ *  an empty name for a string. An item shows its value plus its count. The copy borrows from the
+ *  reply that it was made of, and from the names and values that it is given.
+ */
+#ifndef CARTWHEEL_KEY_COPY_H
+#define CARTWHEEL_KEY_COPY_H
+
+#include "messages/codec.h"
+#include "resp.h"
+
+#define KEY_COPY_NEVER INT64_MAX
+
+typedef enum { KEY_NONE, KEY_STRING, KEY_HASH, KEY_SET } key_type_t;
+
+typedef struct {
+    bytes_t name;
+    bytes_t value;  /* "0" if there is only a count */
+    int64_t count;  /* with `amount` */
+    int64_t amount; /* to add in the store */
+    bool kept;      /* it was read, and has not been removed since */
+    bool put, added;
+} item_t;
+
+/*  What the reply to a get does not tell, but the key's whole state does. */
+typedef struct {
+    key_type_t newest; /* the type of the newest version */
+    bool value_ends;   /* the key has no end, so an end in the reply is a value's `ttl` */
+} key_details_t;
+
+typedef struct {
+    key_type_t type;
+    item_t *items;
+    size_t count;
+    int64_t now_ms;  /* since 1970 */
+    int64_t ends_ms; /* later than `now_ms` */
+    size_t changes;  /* grows with each change */
+    /* Internal: */
+    const get_reply_t *read;
+    key_details_t details;
+    size_t capacity;
+    bool mixed;    /* the store has several types */
+    bool edited;   /* an item has changed */
+    bool wiped;    /* all that was read is removed */
+    bool renewed;  /* the end is set */
+    bool relative; /* it was given as a time from now, so the node's clock decides */
+} key_copy_t;
+
+/*  `read` answers a get with `fields`, `times` and `newest`. `details` may be all 0. */
+void key_copy_init (key_copy_t *self, const get_reply_t *read, key_details_t details,
+                    int64_t now_ms);
+void key_copy_clear (key_copy_t *self);
+/*  Whether the copy or its write would depend on the details. That is rare. */
+bool key_copy_needs_details (const key_copy_t *self);
+/*  The details, from the `object` of a get with `whole`. */
+key_details_t key_copy_details (bytes_t state, int64_t now_ms);
+
+const char *key_copy_type_name (key_type_t type);
+/*  Whether the store takes this name for an item of that type. */
+bool key_copy_name_fits (key_type_t type, bytes_t name);
+/*  NULL if there is none. The item is valid until the next change. */
+const item_t *key_copy_find (const key_copy_t *self, bytes_t name);
+/*  What the item shows, as a view of its value or of `room`. Empty for NULL. */
+bytes_t key_copy_show (const item_t *item, uint8_t room[RESP_DIGITS_BYTES]);
+
+/*  These two create the key and the item. The key has no other type. An owned value is consumed. */
+void key_copy_put (key_copy_t *self, key_type_t type, bytes_t name, bytes_t value);
+/*  The item shows an integer, and the sum does not overflow. */
+void key_copy_add (key_copy_t *self, key_type_t type, bytes_t name, int64_t amount);
+/*  Returns whether there was such an item. The key goes with its last one. */
+bool key_copy_remove (key_copy_t *self, bytes_t name);
+void key_copy_delete (key_copy_t *self);
+/*  An end that has passed deletes the key. */
+void key_copy_end (key_copy_t *self, int64_t ends_ms, bool relative);
+
+/*  Gives an empty request the op, changes, context and end that store the difference. It borrows
+ *  from the copy, and codec_clear frees it. The write may take up to `timeout_ms`. Returns
+ *  whether there is a difference. */
+bool key_copy_write (key_copy_t *self, int timeout_ms, request_t *request);
+
+#endif

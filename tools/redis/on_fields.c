@@ -1,0 +1,181 @@
+/*  on_fields.c - the commands on a hash or a set; pure (verb.h).
+ *
+ *  A member or an equal value is written again, so that it survives a delete that has not seen it.
+ */
+#include <sys/param.h>
+
+#include "core/bytes_map.h"
+#include "pattern.h"
+#include "verb.h"
+
+enum { SAYS_OK = 1, AS_ARRAY = 1, NAMES = 1, VALUES = 2 }; /* variants */
+
+/*  Whether the key has room for the names from the third word on. */
+static bool s_check_names (action_t *self, const key_copy_t *key, key_type_t type)
+{
+    size_t count = key->count;
+    bool fits = true;
+    bytes_map_t fresh;
+    bytes_map_init (&fresh, MIN (self->count, LIMIT_FIELDS_COUNT + 1));
+    for (size_t i = 2; i < self->count && fits; i += type == KEY_HASH ? 2 : 1) {
+        bytes_t name = self->words[i];
+        if (!key_copy_name_fits (type, name))
+            fits = resp_error (&self->reply,
+                               "ERR a field's name has at most %u bytes, and a member 2 fewer; "
+                               "this one has %zu",
+                               LIMIT_FIELD_BYTES, name.size);
+        else if (!key_copy_find (key, name) && *bytes_map_add (&fresh, name, i) == i &&
+                 ++count > LIMIT_FIELDS_COUNT)
+            fits = resp_error (&self->reply,
+                               "ERR a key has at most %u fields or members; use several keys",
+                               LIMIT_FIELDS_COUNT);
+    }
+    bytes_map_clear (&fresh);
+    return fits;
+}
+
+static void s_hset (action_t *self, key_copy_t *key)
+{
+    size_t before = key->count;
+    if (self->count % 2) {
+        resp_error (&self->reply, RESP_ARITY, self->verb->name);
+        return;
+    }
+    if (!action_check_type (self, key, KEY_HASH) || !s_check_names (self, key, KEY_HASH))
+        return;
+    for (size_t i = 3; i < self->count; i += 2)
+        if (!action_check_size (self, self->words[i].size))
+            return;
+    for (size_t i = 2; i < self->count; i += 2)
+        key_copy_put (key, KEY_HASH, self->words[i], self->words[i + 1]);
+    if (self->verb->variant == SAYS_OK)
+        resp_status (&self->reply, "OK");
+    else
+        resp_integer (&self->reply, (int64_t) (key->count - before));
+}
+
+static void s_hsetnx (action_t *self, key_copy_t *key)
+{
+    if (key_copy_find (key, self->words[2]))
+        resp_integer (&self->reply, 0);
+    else
+        s_hset (self, key);
+}
+
+static void s_hincrby (action_t *self, key_copy_t *key)
+{
+    int64_t amount;
+    if (action_read_integer (self, 3, &amount) && action_check_type (self, key, KEY_HASH) &&
+        s_check_names (self, key, KEY_HASH))
+        action_add (self, key, KEY_HASH, self->words[2], amount);
+}
+
+static void s_sadd (action_t *self, key_copy_t *key)
+{
+    size_t before = key->count;
+    if (!s_check_names (self, key, KEY_SET))
+        return;
+    for (size_t i = 2; i < self->count; i++)
+        key_copy_put (key, KEY_SET, self->words[i], (bytes_t){0});
+    resp_integer (&self->reply, (int64_t) (key->count - before));
+}
+
+static void s_remove (action_t *self, key_copy_t *key)
+{
+    int64_t removed = 0;
+    for (size_t i = 2; i < self->count; i++)
+        removed += key_copy_remove (key, self->words[i]);
+    resp_integer (&self->reply, removed);
+}
+
+static void s_hget (action_t *self, key_copy_t *key)
+{
+    if (self->verb->variant == AS_ARRAY)
+        resp_array (&self->reply, self->count - 2);
+    for (size_t i = 2; i < self->count; i++)
+        action_show (self, key_copy_find (key, self->words[i]));
+}
+
+static void s_has (action_t *self, key_copy_t *key)
+{
+    if (self->verb->variant == AS_ARRAY)
+        resp_array (&self->reply, self->count - 2);
+    for (size_t i = 2; i < self->count; i++)
+        resp_integer (&self->reply, key_copy_find (key, self->words[i]) != NULL);
+}
+
+static void s_hstrlen (action_t *self, key_copy_t *key)
+{
+    uint8_t room[RESP_DIGITS_BYTES];
+    const item_t *item = key_copy_find (key, self->words[2]);
+    resp_integer (&self->reply, (int64_t) key_copy_show (item, room).size);
+}
+
+static void s_count (action_t *self, key_copy_t *key)
+{
+    resp_integer (&self->reply, (int64_t) key->count);
+}
+
+static void s_show (action_t *self, const item_t *item)
+{
+    if (self->verb->variant & NAMES)
+        resp_bulk (&self->reply, item->name);
+    if (self->verb->variant & VALUES)
+        action_show (self, item);
+}
+
+static void s_list (action_t *self, key_copy_t *key)
+{
+    if (self->verb->type == KEY_SET)
+        resp_set (&self->reply, key->count);
+    else if (self->verb->variant == (NAMES | VALUES))
+        resp_map (&self->reply, key->count);
+    else
+        resp_array (&self->reply, key->count);
+    for (size_t i = 0; i < key->count; i++)
+        s_show (self, &key->items[i]);
+}
+
+static void s_scan (action_t *self, key_copy_t *key)
+{
+    bool hash = self->verb->variant & VALUES;
+    scan_options_t options = {0};
+    size_t matches = 0;
+    if (!action_read_cursor (self, 2, &(uint64_t){0}) ||
+        !action_check_type (self, key, hash ? KEY_HASH : KEY_SET) ||
+        (key->count > 0 && !action_read_scan (self, 3, &options)))
+        return;
+    for (size_t i = 0; i < key->count; i++)
+        matches += pattern_matches (options.pattern, key->items[i].name);
+    resp_array (&self->reply, 2);
+    resp_text (&self->reply, "0");
+    resp_array (&self->reply, hash ? 2 * matches : matches);
+    for (size_t i = 0; i < key->count; i++)
+        if (pattern_matches (options.pattern, key->items[i].name))
+            s_show (self, &key->items[i]);
+}
+
+const verb_t on_fields[] = {
+    {"hset", -4, .run = s_hset},
+    {"hmset", -4, s_hset, .variant = SAYS_OK},
+    {"hsetnx", 4, s_hsetnx, KEY_HASH, .relaxed = true},
+    {"hincrby", 4, .run = s_hincrby},
+    {"hdel", -3, s_remove, .type = KEY_HASH},
+    {"hget", 3, s_hget, .type = KEY_HASH},
+    {"hmget", -3, s_hget, KEY_HASH, .variant = AS_ARRAY},
+    {"hexists", 3, s_has, .type = KEY_HASH},
+    {"hstrlen", 3, s_hstrlen, .type = KEY_HASH},
+    {"hlen", 2, s_count, .type = KEY_HASH},
+    {"hgetall", 2, s_list, KEY_HASH, .variant = NAMES | VALUES},
+    {"hkeys", 2, s_list, KEY_HASH, .variant = NAMES},
+    {"hvals", 2, s_list, KEY_HASH, .variant = VALUES},
+    {"hscan", -3, s_scan, .variant = NAMES | VALUES},
+    {"sadd", -3, s_sadd, .type = KEY_SET},
+    {"srem", -3, s_remove, .type = KEY_SET},
+    {"sismember", 3, s_has, .type = KEY_SET},
+    {"smismember", -3, s_has, KEY_SET, .variant = AS_ARRAY},
+    {"scard", 2, s_count, .type = KEY_SET},
+    {"smembers", 2, s_list, KEY_SET, .variant = NAMES},
+    {"sscan", -3, s_scan, .variant = NAMES},
+    {0},
+};

@@ -1,0 +1,161 @@
+/*  on_several.c - the commands on several keys, which run as one child job for each key. */
+#include "rounds.h"
+
+/* ---- key by key ---- */
+
+static void s_exists (action_t *self, key_copy_t *key)
+{
+    resp_integer (&self->reply, key->type != KEY_NONE);
+}
+
+static void s_delete (action_t *self, key_copy_t *key)
+{
+    s_exists (self, key);
+    if (key->type != KEY_NONE)
+        key_copy_delete (key);
+}
+
+static void s_get (action_t *self, key_copy_t *key)
+{
+    action_show (self, key->type == KEY_STRING ? key->items : NULL);
+}
+
+static void s_set (action_t *self, key_copy_t *key)
+{
+    verb_find (on_strings, bytes_text ("set"))->run (self, key);
+}
+
+enum { EXISTS, DELETE, GET, SET }; /* variants */
+static const verb_t s_parts[] = {
+    {.run = s_exists}, {.run = s_delete}, {.run = s_get}, {.run = s_set}};
+
+static bool s_check_pairs (action_t *action)
+{
+    if (action->count % 2 == 0)
+        return resp_error (&action->reply, RESP_ARITY, action->verb->name);
+    for (size_t i = 2; i < action->count; i += 2)
+        if (!action_check_size (action, action->words[i].size))
+            return false;
+    return true;
+}
+
+/*  In an EXEC all children start at once, so that they precede those of the next command. */
+static bool s_each (job_t *self)
+{
+    action_t *action = &self->action;
+    int variant = action->verb->variant;
+    if (self->step == 0 && variant == SET && !s_check_pairs (action))
+        return true;
+    if (self->step == 0 && variant == GET)
+        resp_array (&action->reply, action->count - 1);
+    for (job_t *child = TAILQ_FIRST (&self->children); child; child = TAILQ_NEXT (child, sibling))
+        if (variant == GET)
+            resp_append (&action->reply, &child->action.reply);
+        else
+            self->sum += bytes_begin (buffer_view (&child->action.reply.buffer), bytes_text (":1"));
+    job_drop_children (self);
+    if (self->fate != FATE_GOOD || action->reply.buffer.overflowed)
+        return true;
+    size_t room = self->parent ? SIZE_MAX : self->caller->window;
+    for (const bytes_t *key; room-- > 0 && (key = action_key (action, self->step)); self->step++)
+        rounds_start_job (job_new_child (self, &s_parts[variant], key, variant == SET ? 2 : 1));
+    if (!TAILQ_EMPTY (&self->children))
+        return false;
+    if (variant == SET)
+        resp_status (&action->reply, "OK");
+    else if (variant != GET)
+        resp_integer (&action->reply, self->sum);
+    return true;
+}
+
+/* ---- RENAME ---- */
+
+/*  A key travels as the reply of one child and an argument of the next: this head, and then each
+ *  name and value after its size. */
+typedef struct {
+    key_type_t type;
+    int64_t ends_ms;
+} dump_head_t;
+
+static void s_pack (buffer_t *dump, bytes_t bytes)
+{
+    buffer_append (dump, &bytes.size, sizeof bytes.size);
+    buffer_append (dump, bytes.data, bytes.size);
+}
+
+static bytes_t s_unpack (bytes_t dump, size_t *at)
+{
+    size_t size;
+    memcpy (&size, dump.data + *at, sizeof size);
+    *at += sizeof size + size;
+    return bytes_view (dump.data + *at - size, size);
+}
+
+static void s_dump (action_t *self, key_copy_t *key)
+{
+    uint8_t room[RESP_DIGITS_BYTES];
+    dump_head_t head = {key->type, key->ends_ms};
+    if (key->type != KEY_NONE)
+        buffer_append (&self->reply.buffer, &head, sizeof head);
+    for (size_t i = 0; i < key->count; i++) {
+        s_pack (&self->reply.buffer, key->items[i].name);
+        s_pack (&self->reply.buffer, key_copy_show (&key->items[i], room));
+    }
+}
+
+static void s_restore (action_t *self, key_copy_t *key)
+{
+    bytes_t dump = self->words[2];
+    dump_head_t head;
+    memcpy (&head, dump.data, sizeof head);
+    key_copy_delete (key);
+    for (size_t at = sizeof head; at < dump.size;) {
+        bytes_t name = s_unpack (dump, &at);
+        key_copy_put (key, head.type, name, s_unpack (dump, &at));
+    }
+    key_copy_end (key, head.ends_ms, false);
+}
+
+static bool s_hold (job_t *self, const verb_t *verb, bytes_t key, bytes_t dump)
+{
+    job_t *child = job_new_child (self, verb, (bytes_t[]){key, dump}, 2);
+    child->holds = true;
+    rounds_start_job (child);
+    return false;
+}
+
+/*  It holds both keys against this gateway's other jobs. It takes the lower one first, so that no
+ *  two wait for each other. */
+static bool s_rename (job_t *self)
+{
+    enum { RESERVE, DUMP, RESTORE, REMOVE };
+    static const verb_t dumping = {.run = s_dump}, restoring = {.run = s_restore};
+    bytes_t from = self->action.words[1], to = self->action.words[2], last = {0};
+    size_t step = self->fate == FATE_GOOD ? self->step++ : SIZE_MAX;
+    if (step == RESERVE)
+        return bytes_compare (to, from) < 0 && s_hold (self, &s_parts[EXISTS], to, last);
+    if (step == DUMP)
+        return s_hold (self, &dumping, from, last);
+    last = buffer_view (&TAILQ_LAST (&self->children, job_list)->action.reply.buffer);
+    if (step == RESTORE && last.size > 0 && !bytes_equal (from, to))
+        return s_hold (self, &restoring, to, last);
+    if (step == REMOVE)
+        return s_hold (self, &s_parts[DELETE], from, last);
+    rounds_release (self, from);
+    rounds_release (self, to);
+    if (last.size > 0)
+        resp_status (&self->action.reply, "OK");
+    else
+        resp_error (&self->action.reply, "ERR no such key");
+    return true;
+}
+
+const verb_t on_several[] = {
+    {"del", -2, .advance = s_each, .keys = KEYS_EACH, .variant = DELETE},
+    {"unlink", -2, .advance = s_each, .keys = KEYS_EACH, .variant = DELETE},
+    {"exists", -2, .advance = s_each, .keys = KEYS_EACH, .variant = EXISTS},
+    {"mget", -2, .advance = s_each, .keys = KEYS_EACH, .variant = GET},
+    {"mset", -3, .advance = s_each, .keys = KEYS_PAIRS, .variant = SET},
+    {"rename", 3, .advance = s_rename, .keys = KEYS_EACH, .relaxed = true, .stepwise = true},
+    {0},
+};

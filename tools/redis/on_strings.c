@@ -1,0 +1,187 @@
+/*  on_strings.c - the commands on a string or a count; pure (verb.h). */
+#include <sys/param.h>
+
+#include "verb.h"
+
+static const bytes_t s_own = {0}; /* the name of a string's item */
+
+/*  The options of SET and GETEX. The first four are in the order of the variants of a time. */
+static const char *const s_options[] = {"ex",      "px", "exat", "pxat", "keepttl",
+                                        "persist", "nx", "xx",   "get",  NULL};
+enum { TIMES = 15, KEEPTTL = 16, PERSIST = 32, NX = 64, XX = 128, GET = 256 };
+
+typedef struct {
+    int given;
+    size_t time; /* the word that has it; 0: none */
+    int variant;
+    int64_t ends_ms;
+} set_options_t;
+
+static bool s_read_options (action_t *self, size_t word, int allowed, set_options_t *options)
+{
+    *options = (set_options_t){0};
+    for (; word < self->count; word++) {
+        int i = 0;
+        while (s_options[i] && !resp_is (self->words[word], s_options[i]))
+            i++;
+        options->given |= 1 << i;
+        if ((1 << i) & TIMES) {
+            options->time = ++word;
+            options->variant = i;
+        }
+    }
+    int given = options->given, ends = given & (TIMES | KEEPTTL | PERSIST);
+    if (word > self->count || (given & ~allowed) || (ends & (ends - 1)) ||
+        ((given & NX) && (given & XX)))
+        return resp_error (&self->reply, RESP_SYNTAX);
+    return true;
+}
+
+static bool s_read_end (action_t *self, const key_copy_t *key, set_options_t *options)
+{
+    options->ends_ms = KEY_COPY_NEVER;
+    return options->time == 0 ||
+           (action_read_time (self, key, options->time, options->variant, 1, &options->ends_ms) &&
+            action_check_end (self, key, options->ends_ms));
+}
+
+static void s_get (action_t *self, key_copy_t *key)
+{
+    action_show (self, key_copy_find (key, s_own));
+}
+
+static void s_store (key_copy_t *key, bytes_t value, const set_options_t *options)
+{
+    bool keeps = (options->given & KEEPTTL) && key->ends_ms != KEY_COPY_NEVER;
+    if (keeps && key->type == KEY_STRING) {
+        key_copy_put (key, KEY_STRING, s_own, value);
+        return;
+    }
+    int64_t ends_ms = keeps ? key->ends_ms : options->ends_ms;
+    key_copy_delete (key);
+    key_copy_put (key, KEY_STRING, s_own, value);
+    key_copy_end (key, ends_ms, !keeps && !(options->variant & TIME_AT));
+}
+
+static void s_set_with (action_t *self, key_copy_t *key, bytes_t value, set_options_t options)
+{
+    if (!s_read_end (self, key, &options) ||
+        ((options.given & GET) && !action_check_type (self, key, KEY_STRING)) ||
+        !action_check_size (self, value.size))
+        return;
+    bool stores = !(options.given & (key->type == KEY_NONE ? XX : NX));
+    if (options.given & GET)
+        s_get (self, key);
+    else if (self->verb->variant == NX)
+        resp_integer (&self->reply, stores);
+    else if (stores)
+        resp_status (&self->reply, "OK");
+    else
+        resp_null (&self->reply);
+    if (stores)
+        s_store (key, value, &options);
+}
+
+/*  The variant is an option that the command implies. */
+static void s_set (action_t *self, key_copy_t *key)
+{
+    set_options_t options;
+    if (!s_read_options (self, 3, TIMES | KEEPTTL | NX | XX | GET, &options))
+        return;
+    options.given |= self->verb->variant;
+    s_set_with (self, key, self->words[2], options);
+}
+
+static void s_setex (action_t *self, key_copy_t *key)
+{
+    s_set_with (self, key, self->words[3],
+                (set_options_t){.time = 2, .variant = self->verb->variant});
+}
+
+static void s_getex (action_t *self, key_copy_t *key)
+{
+    set_options_t options;
+    if (!s_read_options (self, 2, TIMES | PERSIST, &options) ||
+        !action_check_type (self, key, KEY_STRING) ||
+        (key->type != KEY_NONE && !s_read_end (self, key, &options)))
+        return;
+    s_get (self, key);
+    if (key->type != KEY_NONE && options.given && options.ends_ms != key->ends_ms)
+        key_copy_end (key, options.ends_ms, !(options.variant & TIME_AT));
+}
+
+static void s_getdel (action_t *self, key_copy_t *key)
+{
+    s_get (self, key);
+    key_copy_remove (key, s_own);
+}
+
+static void s_strlen (action_t *self, key_copy_t *key)
+{
+    uint8_t room[RESP_DIGITS_BYTES];
+    resp_integer (&self->reply, (int64_t) key_copy_show (key_copy_find (key, s_own), room).size);
+}
+
+static void s_getrange (action_t *self, key_copy_t *key)
+{
+    uint8_t room[RESP_DIGITS_BYTES];
+    int64_t first, last;
+    if (!action_read_integer (self, 2, &first) || !action_read_integer (self, 3, &last) ||
+        !action_check_type (self, key, KEY_STRING))
+        return;
+    bytes_t value = key_copy_show (key_copy_find (key, s_own), room);
+    int64_t size = (int64_t) value.size;
+    bool reversed = first < 0 && first > last;
+    first = first < 0 ? MAX (size + first, 0) : first;
+    last = MIN (last < 0 ? MAX (size + last, 0) : last, size - 1);
+    if (reversed || first > last)
+        resp_text (&self->reply, "");
+    else
+        resp_bulk (&self->reply, bytes_view (value.data + first, (size_t) (last - first + 1)));
+}
+
+static void s_append (action_t *self, key_copy_t *key)
+{
+    uint8_t room[RESP_DIGITS_BYTES];
+    bytes_t head = key_copy_show (key_copy_find (key, s_own), room), tail = self->words[2];
+    size_t size = head.size + tail.size;
+    if (!action_check_size (self, size))
+        return;
+    buffer_t joined;
+    buffer_init (&joined, size);
+    buffer_append (&joined, head.data, head.size);
+    buffer_append (&joined, tail.data, tail.size);
+    key_copy_put (key, KEY_STRING, s_own, buffer_take (&joined));
+    resp_integer (&self->reply, (int64_t) size);
+}
+
+/*  The variant is the sign. */
+static void s_incr (action_t *self, key_copy_t *key)
+{
+    int64_t amount = 1;
+    if (self->count > 2 && !action_read_integer (self, 2, &amount))
+        return;
+    if (__builtin_mul_overflow (amount, self->verb->variant, &amount))
+        resp_error (&self->reply, "ERR decrement would overflow");
+    else if (action_check_type (self, key, KEY_STRING))
+        action_add (self, key, KEY_STRING, s_own, amount);
+}
+
+const verb_t on_strings[] = {
+    {"get", 2, s_get, .type = KEY_STRING},
+    {"set", -3, .run = s_set},
+    {"setex", 4, .run = s_setex},
+    {"psetex", 4, s_setex, .variant = TIME_MS},
+    {"getex", -2, .run = s_getex},
+    {"strlen", 2, s_strlen, .type = KEY_STRING},
+    {"getrange", 4, .run = s_getrange},
+    {"incr", 2, s_incr, .variant = 1},
+    {"decr", 2, s_incr, .variant = -1},
+    {"incrby", 3, s_incr, .variant = 1},
+    {"decrby", 3, s_incr, .variant = -1},
+    {"setnx", 3, s_set, .variant = NX, .relaxed = true},
+    {"getset", 3, s_set, .variant = GET, .relaxed = true},
+    {"getdel", 2, s_getdel, KEY_STRING, .relaxed = true},
+    {"append", 3, s_append, KEY_STRING, .relaxed = true},
+    {0},
+};

@@ -1,0 +1,146 @@
+/*  redis_report.c - see redis_report.h. */
+#include "redis_report.h"
+
+#include <inttypes.h>
+#include <unistd.h>
+
+#include "client/clock.h"
+
+#define TEXT_BYTES 16384u
+#define SCRAPERS_COUNT 16u
+#define SCRAPER_IDLE_S 10u
+#define AT(member) offsetof (struct redis_figures, member)
+
+typedef struct {
+    size_t offset;
+    const char *section, *name; /* in INFO */
+    const char *metric;         /* after cartwheel_redis_; seconds are kept as microseconds */
+    const char *help;
+} figure_t;
+
+static const figure_t s_figures[] = {
+    {AT (connections), "clients", "connected_clients", "connections", "Open connections."},
+    {AT (held_bytes), "memory", "used_memory", "held_bytes", "Requests and replies in memory."},
+    {AT (accepted), "stats", "total_connections_received", "connections_accepted_total",
+     "Connections that were accepted."},
+    {AT (rejected), "stats", "rejected_connections", "connections_rejected_total",
+     "Connections that were refused, because too many were open."},
+    {AT (evicted), "stats", "evicted_clients", "connections_evicted_total",
+     "Connections that were closed to free memory."},
+    {AT (malformed), "stats", "protocol_errors", "protocol_errors_total",
+     "Requests that were malformed or too large."},
+    {AT (wrong_passwords), "stats", "wrong_passwords", "wrong_passwords_total",
+     "Logins with a wrong user or password."},
+    {AT (commands), "stats", "total_commands_processed", "commands_total",
+     "Commands that were answered."},
+    {AT (command_us), "stats", "total_commands_usec", "command_seconds_total",
+     "Time from the arrival of those commands to their replies."},
+    {AT (refused), "stats", "refused_commands", "refused_total",
+     "Commands that the gateway does not serve, or only with an option."},
+    {AT (unavailable), "stats", "unavailable_commands", "unavailable_total",
+     "Commands that failed because too few nodes answered."},
+    {AT (unknown), "stats", "unknown_outcomes", "unknown_total",
+     "Commands whose write may or may not have been stored."},
+    {AT (rounds), "stats", "rounds", "rounds_total", "Reads of a key for its waiting commands."},
+    {AT (writes), "stats", "round_writes", "writes_total", "Writes that those rounds sent."},
+    {0},
+};
+
+static const struct {
+    const char *name, *lines;
+} s_sections[] = {
+    {"server", "# Server\r\nredis_version:" REDIS_VERSION "\r\ncartwheel_version:" PACKAGE_VERSION
+               "\r\nredis_mode:standalone\r\n"},
+    {"clients", "# Clients\r\n"},
+    {"memory", "# Memory\r\nmaxmemory:0\r\nmaxmemory_policy:noeviction\r\n"},
+    {"persistence", "# Persistence\r\nloading:0\r\n"},
+    {"stats", "# Stats\r\n"},
+    {"replication", "# Replication\r\nrole:master\r\nconnected_slaves:0\r\n"},
+    {"cluster", "# Cluster\r\ncluster_enabled:0\r\n"},
+    {"keyspace", "# Keyspace\r\n"},
+};
+
+static uint64_t s_value (const service_t *service, const figure_t *figure)
+{
+    uint64_t value;
+    memcpy (&value, (const char *) &service->figures + figure->offset, sizeof value);
+    return value;
+}
+
+static bool s_is_wanted (const action_t *action, const char *section)
+{
+    for (const bytes_t *word = action->words + 1; word < action->words + action->count; word++)
+        if (resp_is (*word, section) || resp_is (*word, "all") || resp_is (*word, "default") ||
+            resp_is (*word, "everything"))
+            return true;
+    return action->count == 1;
+}
+
+void redis_report_info (const service_t *service, action_t *action)
+{
+    buffer_t text;
+    buffer_init (&text, TEXT_BYTES);
+    for (size_t i = 0; i < sizeof s_sections / sizeof *s_sections; i++) {
+        if (!s_is_wanted (action, s_sections[i].name))
+            continue;
+        buffer_print (&text, "%s%s", text.size ? "\r\n" : "", s_sections[i].lines);
+        if (i == 0)
+            buffer_print (&text,
+                          "process_id:%d\r\ntcp_port:%u\r\nuptime_in_seconds:%" PRIu64 "\r\n",
+                          getpid (), service->port, (clock_now_ms () - service->began_ms) / 1000);
+        for (const figure_t *figure = s_figures; figure->name; figure++)
+            if (!strcmp (figure->section, s_sections[i].name))
+                buffer_print (&text, "%s:%" PRIu64 "\r\n", figure->name, s_value (service, figure));
+    }
+    resp_verbatim (&action->reply, buffer_view (&text));
+    buffer_clear (&text);
+}
+
+static void s_write_metrics (const service_t *service, buffer_t *text)
+{
+    for (const figure_t *figure = s_figures; figure->name; figure++) {
+        const char *name = figure->metric;
+        buffer_print (text, "# HELP cartwheel_redis_%s %s\n", name, figure->help);
+        buffer_print (text, "# TYPE cartwheel_redis_%s %s\n", name,
+                      strstr (name, "_total") ? "counter" : "gauge");
+        buffer_print (text, "cartwheel_redis_%s %.15g\n", name,
+                      (double) s_value (service, figure) / (strstr (name, "_seconds") ? 1e6 : 1));
+    }
+}
+
+static enum MHD_Result s_handle (void *service, struct MHD_Connection *connection, const char *path,
+                                 const char *method, const char *version, const char *upload,
+                                 size_t *upload_size, void **state)
+{
+    (void) method, (void) version, (void) upload, (void) upload_size, (void) state;
+    bool found = !strcmp (path, "/metrics");
+    buffer_t text;
+    buffer_init (&text, TEXT_BYTES);
+    if (found)
+        s_write_metrics (service, &text);
+    else
+        buffer_print (&text, "unknown path; the only path is /metrics\n");
+    struct MHD_Response *response =
+        MHD_create_response_from_buffer (text.size, text.data, MHD_RESPMEM_MUST_COPY);
+    buffer_clear (&text);
+    if (!response)
+        return MHD_NO;
+    MHD_add_response_header (response, MHD_HTTP_HEADER_CONTENT_TYPE, "text/plain; version=0.0.4");
+    enum MHD_Result result =
+        MHD_queue_response (connection, found ? MHD_HTTP_OK : MHD_HTTP_NOT_FOUND, response);
+    MHD_destroy_response (response);
+    return result;
+}
+
+command_exit_t redis_report_serve (service_t *service, http_server_t *http)
+{
+    const http_server_options_t serving = {.handle = s_handle,
+                                           .argument = service,
+                                           .connections = SCRAPERS_COUNT,
+                                           .connection_bytes = LIMIT_HTTP_CONNECTION_BYTES,
+                                           .idle_s = SCRAPER_IDLE_S};
+    command_exit_t result =
+        listener_resolve (&http->listener, "--metrics",
+                          options_text (service->options, "--metrics"), "127.0.0.1:7191");
+    return result == COMMAND_DONE ? http_server_begin (http, &serving) : result;
+}

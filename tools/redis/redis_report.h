@@ -1,0 +1,15 @@
+/*  redis_report.h - the gateway's figures, for INFO and for Prometheus. */
+#ifndef CARTWHEEL_REDIS_REPORT_H
+#define CARTWHEEL_REDIS_REPORT_H
+
+#include "job.h"
+#include "tools/http/http_server.h"
+
+#define REDIS_VERSION "7.0.0"
+
+/*  Replies to INFO, whose arguments name sections. */
+void redis_report_info (const service_t *service, action_t *action);
+/*  Serves /metrics at the address of --metrics. Returns like http_server_begin. */
+command_exit_t redis_report_serve (service_t *service, http_server_t *http);
+
+#endif

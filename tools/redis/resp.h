@@ -1,0 +1,41 @@
+/*  resp.h - writes replies in RESP2 or RESP3, and reads the words of a command as Redis does. */
+#ifndef CARTWHEEL_RESP_H
+#define CARTWHEEL_RESP_H
+
+#include "messages/bytes.h"
+
+#define RESP_DIGITS_BYTES 20u /* of an int64_t, with its sign */
+#define RESP_SYNTAX "ERR syntax error"
+#define RESP_NO_INTEGER "ERR value is not an integer or out of range"
+#define RESP_ARITY "ERR wrong number of arguments for '%s' command"
+/*  The arguments of "%.*s" for a client's word. */
+#define RESP_QUOTE(word) (int) ((word).size < 128 ? (word).size : 128), (const char *) (word).data
+
+typedef struct {
+    buffer_t buffer;
+    bool three; /* RESP3 */
+} resp_t;
+
+void resp_status (resp_t *self, const char *text);
+/*  The text begins with its code, such as ERR. Returns false, for checks that end with it. */
+bool resp_error (resp_t *self, const char *format, ...) __attribute__ ((format (printf, 2, 3)));
+void resp_integer (resp_t *self, int64_t number);
+void resp_bulk (resp_t *self, bytes_t bytes);
+void resp_text (resp_t *self, const char *text);
+/*  Lines that redis-cli shows as they are. */
+void resp_verbatim (resp_t *self, bytes_t text);
+void resp_null (resp_t *self);
+/*  Heads, which their items follow. A map counts pairs. */
+void resp_array (resp_t *self, size_t count);
+void resp_map (resp_t *self, size_t count);
+void resp_set (resp_t *self, size_t count);
+void resp_append (resp_t *self, const resp_t *other);
+
+/*  A number in decimal, as a view of `room`. */
+bytes_t resp_digits (uint8_t room[RESP_DIGITS_BYTES], int64_t number);
+/*  The way back. It takes only what resp_digits writes: no blank, `+` or leading 0. */
+bool resp_read_integer (bytes_t word, int64_t *number);
+/*  Whether the word is `name`, which is in lower case, in any case. */
+bool resp_is (bytes_t word, const char *name);
+
+#endif

@@ -1,0 +1,480 @@
+/*  rounds.c - see rounds.h. The jobs of one root that follow each other are a *unit*. */
+#include "rounds.h"
+
+#include <czmq.h>
+#include <sys/param.h>
+#include <xxhash.h>
+
+#include "layout.h"
+#include "messages/memory.h"
+
+#define BUCKETS_COUNT 65536u
+#define UNITS_COUNT 4096u /* of one round */
+#define REPEATS_COUNT 8u  /* of a round whose write another writer has overtaken */
+#define WIDE_MS 1000      /* for a read with a raised quorum */
+
+/*  A key that has waiting jobs, a holder or a floor. */
+typedef struct round {
+    rounds_t *rounds;
+    LIST_ENTRY (round) bucket;
+    TAILQ_ENTRY (round) due;
+    job_list_t waiting;
+    bool busy;           /* it is due, or under way */
+    const job_t *holder; /* only the children of this job run */
+    size_t units;        /* the most for the next round; fewer after a refusal */
+    unsigned repeats;
+    bytes_t floor;   /* the context of the last write; owned */
+    unsigned wide_r; /* if not 0, the quorum that meets a write which no floor covers */
+    size_t users;    /* places in the `floors` of callers */
+    bytes_t key;     /* as stored; it follows the struct */
+} round_t;
+
+/*  A round that is under way. */
+typedef struct {
+    order_t order;
+    round_t *round;
+    request_t request;
+    size_t early; /* how many jobs were waiting before the read */
+    uint64_t deadline_ms;
+    bytes_t frame;
+    get_reply_t read;
+    key_details_t details;
+    bool detailed;
+    key_copy_t copy;
+    job_list_t taken; /* the jobs that have run */
+    uint8_t put_id[CW_PUT_ID_BYTES];
+} flight_t;
+
+struct rounds {
+    service_t *service;
+    multiplexer_t *multiplexer;
+    TAILQ_HEAD (, round) due;
+    size_t flights;
+    size_t floor_bytes;
+    uint64_t seed;                   /* of the table, since strangers may choose keys */
+    uint8_t put_id[CW_PUT_ID_BYTES]; /* random; its second half counts */
+    LIST_HEAD (, round) buckets[BUCKETS_COUNT];
+};
+
+/* ---- the table ---- */
+
+static size_t s_bucket (const rounds_t *self, bytes_t key)
+{
+    return XXH3_64bits_withSeed (key.data, key.size, self->seed) % BUCKETS_COUNT;
+}
+
+static round_t *s_find (const rounds_t *self, bytes_t key)
+{
+    round_t *round = LIST_FIRST (&self->buckets[s_bucket (self, key)]);
+    while (round && !bytes_equal (round->key, key))
+        round = LIST_NEXT (round, bucket);
+    return round;
+}
+
+static round_t *s_open (const job_t *job, bytes_t name)
+{
+    uint8_t room[LIMIT_KEY_BYTES];
+    rounds_t *self = job->caller->service->rounds;
+    bytes_t key = layout_key (room, job->database, name);
+    round_t *round = s_find (self, key);
+    if (round)
+        return round;
+    round = memory_resize (NULL, 1, sizeof *round + key.size);
+    *round = (round_t){.rounds = self, .units = UNITS_COUNT};
+    round->key = bytes_view (memcpy (round + 1, key.data, key.size), key.size);
+    TAILQ_INIT (&round->waiting);
+    LIST_INSERT_HEAD (&self->buckets[s_bucket (self, key)], round, bucket);
+    return round;
+}
+
+static void s_set_floor (round_t *round, bytes_t context)
+{
+    round->rounds->floor_bytes += context.size - round->floor.size;
+    bytes_clear (&round->floor);
+    if (context.size > 0)
+        round->floor = bytes_copy (context.data, context.size);
+}
+
+/*  Makes the key due if it has jobs, or frees it if nothing needs it. */
+static void s_tend (round_t *round)
+{
+    if (round->busy)
+        return;
+    round->busy = !TAILQ_EMPTY (&round->waiting);
+    if (round->busy)
+        TAILQ_INSERT_TAIL (&round->rounds->due, round, due);
+    else if (round->users == 0 && !round->holder) {
+        s_set_floor (round, (bytes_t){0});
+        LIST_REMOVE (round, bucket);
+        free (round);
+    }
+}
+
+bool rounds_know (const rounds_t *self, bytes_t stored)
+{
+    return s_find (self, stored) != NULL;
+}
+
+/* ---- reading one's own writes ---- */
+
+/*  Points a place in a caller's floors to another key, or to none. */
+static void s_use (round_t **place, round_t *round)
+{
+    round_t *former = *place;
+    *place = round;
+    if (round && round->users++ == 0)
+        round->rounds->floor_bytes += sizeof *round + round->key.size;
+    if (former && --former->users == 0) {
+        former->rounds->floor_bytes -= sizeof *former + former->key.size;
+        s_tend (former);
+    }
+}
+
+void rounds_forget (caller_t *caller)
+{
+    for (size_t i = 0; i < LIMIT_REDIS_FLOORS_COUNT; i++)
+        s_use (&caller->floors[i], NULL);
+}
+
+static uint32_t s_usual_r (const service_t *service)
+{
+    return service->options->r ? service->options->r : service->cluster.r;
+}
+
+/*  A write's context shows only its puts. Other writes are found by a quorum that overlaps. */
+static void s_remember (flight_t *self, const write_reply_t *written)
+{
+    round_t *round = self->round;
+    const service_t *service = round->rounds->service;
+    uint32_t n = service->cluster.n, acks = MAX (written->acks, 1);
+    bool puts = false, fits = round->rounds->floor_bytes < LIMIT_REDIS_FLOORS_BYTES;
+    for (size_t i = 0; i < self->request.changes.count; i++)
+        puts |= HAS (change, &self->request.changes.items[i], value);
+    round->wide_r = !puts && s_usual_r (service) + acks <= n ? n + 1 - acks : 0;
+    if (written->context.size > 0)
+        s_set_floor (round, written->context);
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
+        if (job->changed)
+            s_use (&job->caller->floors[job->caller->floors_count++ % LIMIT_REDIS_FLOORS_COUNT],
+                   fits ? round : NULL);
+}
+
+/* ---- the jobs of a round ---- */
+
+/*  A client that does not read gets only the reply that it needs next. */
+static bool s_may_run (const job_t *job)
+{
+    caller_t *caller = job->caller;
+    if (job->round->holder || job->holds)
+        return !job->round->holder || job->round->holder == job->parent;
+    bool first = job->root == TAILQ_FIRST (&caller->jobs);
+    bool over = caller_is_over (caller, caller->unsent_bytes + (first ? 0 : caller->reply_bytes));
+    caller->passed_over |= over;
+    return !over;
+}
+
+/*  Takes the jobs for this round, and runs them unless `copy` is NULL. Once a job is passed over,
+ *  so are the later ones of its connection, because the sums of replies only grow here. */
+static void s_take (flight_t *self, key_copy_t *copy)
+{
+    round_t *round = self->round;
+    const job_t *root = NULL;
+    size_t units = 0;
+    bool runs = false;
+    job_t *next = TAILQ_FIRST (&round->waiting);
+    for (size_t i = 0; i < self->early; i++) {
+        job_t *job = next;
+        next = TAILQ_NEXT (job, waiting);
+        if (job->root != root) {
+            if (units == round->units || (job->holds && units > 0))
+                break;
+            root = job->root;
+            runs = s_may_run (job);
+            units += runs;
+        }
+        if (!runs)
+            continue;
+        TAILQ_REMOVE (&round->waiting, job, waiting);
+        TAILQ_INSERT_TAIL (&self->taken, job, waiting);
+        if (job->holds)
+            round->holder = job->parent;
+        if (copy)
+            job_run (job, copy);
+    }
+}
+
+/*  Lets the taken jobs wait again, before all others. Returns the number of their units. */
+static size_t s_put_back (flight_t *self)
+{
+    size_t units = 0;
+    const job_t *root = NULL;
+    for (job_t *job; (job = TAILQ_LAST (&self->taken, job_list)); root = job->root) {
+        units += job->root != root;
+        job_forget_run (job);
+        TAILQ_REMOVE (&self->taken, job, waiting);
+        TAILQ_INSERT_HEAD (&self->round->waiting, job, waiting);
+    }
+    return units;
+}
+
+/*  Finishes the taken jobs up to the unit of `root`; NULL: all. */
+static void s_finish (flight_t *self, const job_t *root)
+{
+    for (job_t *job; (job = TAILQ_FIRST (&self->taken)) && job->root != root;) {
+        TAILQ_REMOVE (&self->taken, job, waiting);
+        job->round = NULL;
+        job_finish (job);
+    }
+}
+
+static void s_land (flight_t *self)
+{
+    round_t *round = self->round;
+    if (self->request.changes.count > 0)
+        codec_clear (&request_schema, &self->request);
+    key_copy_clear (&self->copy);
+    codec_clear (&get_reply_schema, &self->read);
+    bytes_clear (&self->frame);
+    if (!TAILQ_EMPTY (&self->taken)) {
+        round->repeats = 0;
+        round->units = MIN (2 * round->units, UNITS_COUNT);
+    }
+    s_finish (self, NULL);
+    free (self);
+    round->rounds->flights--;
+    round->busy = false;
+    s_tend (round);
+}
+
+static void s_fail (flight_t *self, fate_t fate, const char *why)
+{
+    if (TAILQ_EMPTY (&self->taken))
+        s_take (self, NULL);
+    for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting)) {
+        if (fate == FATE_UNKNOWN && !job->changed)
+            job_fail (job, FATE_AGAIN, "an earlier write of this key got no answer");
+        else
+            job_fail (job, fate, why);
+        job_forget_run (job);
+    }
+    s_land (self);
+}
+
+/* ---- requests ---- */
+
+static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (order_t *))
+{
+    rounds_t *rounds = self->round->rounds;
+    GIVE (request, &self->request, key, self->round->key);
+    if (rounds->service->options->strict)
+        GIVE (request, &self->request, strict, true);
+    self->order.call =
+        (cw_call_t){.op = op, .options = {.timeout_ms = timeout_ms, .put_id = self->put_id}};
+    self->order.request = &self->request;
+    self->order.done = done;
+    multiplexer_start (rounds->multiplexer, &self->order);
+}
+
+/*  Sends the request again if the nodes have shed it. */
+static bool s_insist (flight_t *self)
+{
+    if (self->order.call.status != CW_OVERLOADED || clock_now_ms () >= self->deadline_ms)
+        return false;
+    multiplexer_start (self->round->rounds->multiplexer, &self->order);
+    return true;
+}
+
+static void s_written (order_t *order)
+{
+    flight_t *self = (flight_t *) order;
+    round_t *round = self->round;
+    cw_status_t status = order->call.status;
+    if (status == CW_OK)
+        s_remember (self, &order->decoded->reply.written);
+    data_conclude (order->decoded, NULL, NULL);
+    if (s_insist (self))
+        return;
+    fate_t fate = job_fate (status, true);
+    bool overtaken = status == CW_NOT_FOUND || status == CW_TOO_MANY_SIBLINGS;
+    bool several = TAILQ_FIRST (&self->taken)->root != TAILQ_LAST (&self->taken, job_list)->root;
+    if (fate == FATE_REFUSED && several) /* only the unit that is over a limit may fail */
+        round->units = s_put_back (self) / 2;
+    else if (overtaken && round->repeats++ < REPEATS_COUNT)
+        s_put_back (self);
+    if (status == CW_OK || TAILQ_EMPTY (&self->taken))
+        s_land (self);
+    else if (status == CW_TOO_MANY_SIBLINGS)
+        s_fail (self, fate,
+                "the key is full: its values have 4 times limits/value, or other writers have "
+                "reached limits/siblings");
+    else
+        s_fail (self, fate, overtaken ? "the owners of this key do not agree yet" : order->why);
+}
+
+static void s_write (flight_t *self)
+{
+    rounds_t *rounds = self->round->rounds;
+    const options_t *options = rounds->service->options;
+    const job_t *writer = TAILQ_FIRST (&self->taken);
+    while (writer && !writer->changed)
+        writer = TAILQ_NEXT (writer, waiting);
+    self->request = (request_t){0};
+    if (!writer || !key_copy_write (&self->copy, options->timeout_ms, &self->request)) {
+        s_land (self);
+        return;
+    }
+    s_finish (self, writer->root); /* earlier replies do not depend on the write */
+    bytes_write_number (rounds->put_id + 8, bytes_read_number (rounds->put_id + 8, 8) + 1, 8);
+    memcpy (self->put_id, rounds->put_id, sizeof self->put_id);
+    GIVE (request, &self->request, put_id, bytes_view (self->put_id, sizeof self->put_id));
+    if (options->w)
+        GIVE (request, &self->request, w, options->w);
+    rounds->service->figures.writes++;
+    s_send (self, self->request.changes.count > 0 ? CW_WRITE : CW_EXPIRE, options->timeout_ms,
+            s_written);
+}
+
+static void s_read (flight_t *self);
+
+static void s_run (flight_t *self)
+{
+    key_copy_init (&self->copy, &self->read, self->details, zclock_time ());
+    if (self->read.stale && self->round->floor.size == 0 && self->copy.type > KEY_STRING) {
+        s_fail (self, FATE_AGAIN, DATA_STALE);
+        return;
+    }
+    s_take (self, &self->copy);
+    if (self->detailed || !key_copy_needs_details (&self->copy)) {
+        s_write (self);
+        return;
+    }
+    s_put_back (self);
+    key_copy_clear (&self->copy);
+    self->detailed = true;
+    s_read (self);
+}
+
+static void s_got (order_t *order)
+{
+    flight_t *self = (flight_t *) order;
+    data_request_t *got = order->decoded;
+    if (got && self->detailed) {
+        self->details = key_copy_details (got->reply.got.object, zclock_time ());
+        data_conclude (got, NULL, NULL);
+    } else if (got) {
+        self->read = got->reply.got;
+        self->frame = got->call.frame;
+    }
+    if (got)
+        s_run (self);
+    else if (s_insist (self))
+        return;
+    else if (self->round->wide_r > 0) { /* an owner is away: ask all others */
+        if (--self->round->wide_r <= s_usual_r (self->round->rounds->service))
+            self->round->wide_r = 0;
+        s_read (self);
+    } else
+        s_fail (self, job_fate (order->call.status, false), order->why);
+}
+
+static void s_read (flight_t *self)
+{
+    const round_t *round = self->round;
+    const options_t *options = round->rounds->service->options;
+    request_t *request = &self->request;
+    *request = (request_t){0};
+    GIVE (request, request, op, bytes_text ("get"));
+    GIVE (request, request, fields, true);
+    self->order.whole = self->detailed;
+    if (!self->detailed) {
+        GIVE (request, request, times, true);
+        GIVE (request, request, newest, true);
+    }
+    if (round->floor.size > 0)
+        GIVE (request, request, floor, bytes_lend (round->floor));
+    if (round->wide_r || options->r)
+        GIVE (request, request, r, MAX (round->wide_r, options->r));
+    s_send (self, CW_GET, MIN (options->timeout_ms, round->wide_r ? WIDE_MS : INT_MAX), s_got);
+}
+
+void rounds_send (rounds_t *self)
+{
+    round_t *round;
+    while (self->flights < LIMIT_REDIS_ROUNDS_COUNT && (round = TAILQ_FIRST (&self->due))) {
+        size_t early = 0;
+        TAILQ_REMOVE (&self->due, round, due);
+        round->busy = false;
+        for (job_t *job = TAILQ_FIRST (&round->waiting); job; job = TAILQ_NEXT (job, waiting)) {
+            round->busy = round->busy || s_may_run (job);
+            early++;
+        }
+        if (!round->busy)
+            continue;
+        flight_t *flight = memory_new (1, sizeof *flight);
+        flight->round = round;
+        flight->early = early;
+        flight->deadline_ms = clock_now_ms () + (uint64_t) self->service->options->timeout_ms;
+        TAILQ_INIT (&flight->taken);
+        self->flights++;
+        self->service->figures.rounds++;
+        s_read (flight);
+    }
+}
+
+/* ---- jobs ---- */
+
+void rounds_start_job (job_t *job)
+{
+    job_begin (job);
+    if (job->action.verb->advance) {
+        job_advance (job);
+        return;
+    }
+    job->round = s_open (job, job->action.words[1]);
+    TAILQ_INSERT_TAIL (&job->round->waiting, job, waiting);
+    s_tend (job->round);
+}
+
+void rounds_release (job_t *job, bytes_t key)
+{
+    round_t *round = s_open (job, key);
+    if (round->holder == job)
+        round->holder = NULL;
+    s_tend (round);
+}
+
+/*  Returns whether that were all of them. */
+static bool s_resume (job_list_t *jobs, size_t most)
+{
+    job_t *job = TAILQ_FIRST (jobs);
+    for (; job && most-- > 0; job = TAILQ_NEXT (job, sibling))
+        if (job->round)
+            s_tend (job->round);
+        else
+            s_resume (&job->children, SIZE_MAX);
+    return !job;
+}
+
+void rounds_resume (caller_t *caller)
+{
+    if (caller->passed_over && !caller_is_over (caller, caller->unsent_bytes))
+        caller->passed_over = !s_resume (&caller->jobs, caller->window);
+}
+
+rounds_t *rounds_new (service_t *service, multiplexer_t *multiplexer)
+{
+    rounds_t *self = memory_new (1, sizeof *self);
+    self->service = service;
+    self->multiplexer = multiplexer;
+    TAILQ_INIT (&self->due);
+    cw_put_id (self->put_id);
+    self->seed = bytes_read_number (self->put_id, 8);
+    cw_put_id (self->put_id);
+    return self;
+}
+
+void rounds_destroy (rounds_t **self_p)
+{
+    free (*self_p);
+    *self_p = NULL;
+}

@@ -1,0 +1,32 @@
+/*  scan_page.h - lists some keys of the whole cluster from a cursor on, in a worker thread.
+ *
+ *  Keys lie in the order of their hashes. A cursor is the top 52 bits of the next key's hash, so it
+ *  fits a number of JavaScript, and any gateway can go on from it. No key is listed twice.
+ */
+#ifndef CARTWHEEL_SCAN_PAGE_H
+#define CARTWHEEL_SCAN_PAGE_H
+
+#include "client/cartwheel.h"
+#include "messages/bytes.h"
+
+typedef struct {
+    /* Set by the caller: */
+    unsigned database;
+    bool everywhere; /* in all databases */
+    bytes_t pattern;
+    size_t wanted;       /* keys; a slow page has fewer */
+    uint32_t partitions; /* 0: not known */
+    uint64_t cursor;     /* in and out; 0 is the beginning and the end */
+    /* Results: */
+    bytes_t *keys; /* as they are stored */
+    size_t count;
+    cw_status_t status;
+    char why[512];
+} scan_page_t;
+
+/*  The page must have no keys. */
+void scan_page_fill (scan_page_t *self, cw_client_t *client);
+/*  Frees the keys. */
+void scan_page_clear (scan_page_t *self);
+
+#endif

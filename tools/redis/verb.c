@@ -1,0 +1,144 @@
+/*  verb.c - see verb.h. */
+#include "verb.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+#include "messages/memory.h"
+
+const verb_t *verb_find (const verb_t *table, bytes_t name)
+{
+    for (; table->name; table++)
+        if (resp_is (name, table->name))
+            return table;
+    return NULL;
+}
+
+bool verb_takes (const verb_t *self, size_t words)
+{
+    return self->arity < 0 ? words >= (size_t) -self->arity : words == (size_t) self->arity;
+}
+
+void action_run (action_t *self, key_copy_t *key)
+{
+    if (self->verb->type == KEY_NONE || action_check_type (self, key, self->verb->type))
+        self->verb->run (self, key);
+}
+
+const bytes_t *action_key (const action_t *self, size_t i)
+{
+    verb_keys_t keys = self->verb->keys;
+    size_t word = 1 + (keys == KEYS_PAIRS ? 2 * i : i);
+    bool has = keys == KEYS_FIRST ? i == 0 : keys == KEYS_EACH || keys == KEYS_PAIRS;
+    return has && word < self->count ? &self->words[word] : NULL;
+}
+
+void action_show (action_t *self, const item_t *item)
+{
+    uint8_t room[RESP_DIGITS_BYTES];
+    if (item)
+        resp_bulk (&self->reply, key_copy_show (item, room));
+    else
+        resp_null (&self->reply);
+}
+
+void action_add (action_t *self, key_copy_t *key, key_type_t type, bytes_t name, int64_t amount)
+{
+    uint8_t room[RESP_DIGITS_BYTES];
+    const item_t *item = key_copy_find (key, name);
+    int64_t sum = 0;
+    if (item && !resp_read_integer (key_copy_show (item, room), &sum))
+        resp_error (&self->reply,
+                    type == KEY_HASH ? "ERR hash value is not an integer" : RESP_NO_INTEGER);
+    else if (__builtin_add_overflow (sum, amount, &sum))
+        resp_error (&self->reply, "ERR increment or decrement would overflow");
+    else if (amount > LIMIT_COUNT_MOST || amount < -LIMIT_COUNT_MOST)
+        resp_error (&self->reply, "ERR an increment is at most 2^53 (%lld), either way",
+                    LIMIT_COUNT_MOST);
+    else {
+        key_copy_add (key, type, name, amount);
+        resp_integer (&self->reply, sum);
+    }
+}
+
+bool action_check_type (action_t *self, const key_copy_t *key, key_type_t type)
+{
+    return key->type == KEY_NONE || key->type == type ||
+           resp_error (&self->reply,
+                       "WRONGTYPE Operation against a key holding the wrong kind of value");
+}
+
+bool action_check_size (action_t *self, size_t value_bytes)
+{
+    return value_bytes <= self->value_bytes ||
+           resp_error (
+               &self->reply,
+               "ERR the value has %zu bytes, but the setting limits/value allows only %" PRIu64,
+               value_bytes, self->value_bytes);
+}
+
+bool action_check_end (action_t *self, const key_copy_t *key, int64_t ends_ms)
+{
+    return ends_ms <= key->now_ms + LIMIT_TTL_S * INT64_C (1000) ||
+           resp_error (&self->reply,
+                       "ERR invalid expire time in '%s' command: the limit is ten years (%u "
+                       "seconds) from now",
+                       self->verb->name, LIMIT_TTL_S);
+}
+
+bool action_read_integer (action_t *self, size_t word, int64_t *number)
+{
+    return resp_read_integer (self->words[word], number) ||
+           resp_error (&self->reply, RESP_NO_INTEGER);
+}
+
+bool action_read_time (action_t *self, const key_copy_t *key, size_t word, int variant,
+                       int64_t least, int64_t *ends_ms)
+{
+    if (!action_read_integer (self, word, ends_ms))
+        return false;
+    if (*ends_ms < least ||
+        __builtin_mul_overflow (*ends_ms, variant & TIME_MS ? 1 : 1000, ends_ms) ||
+        __builtin_add_overflow (*ends_ms, variant & TIME_AT ? 0 : key->now_ms, ends_ms))
+        return resp_error (&self->reply, "ERR invalid expire time in '%s' command",
+                           self->verb->name);
+    return true;
+}
+
+bool action_read_cursor (action_t *self, size_t word, uint64_t *cursor)
+{
+    char *text = memory_text (self->words[word].data, self->words[word].size), *end;
+    errno = 0;
+    *cursor = strtoull (text, &end, 10);
+    bool valid = !*end && !errno && !strspn (text, " \t\r\n");
+    free (text);
+    return valid || resp_error (&self->reply, "ERR invalid cursor");
+}
+
+bool action_read_pattern (action_t *self, size_t word, bytes_t *pattern)
+{
+    *pattern = self->words[word];
+    return pattern->size <= LIMIT_REDIS_PATTERN_BYTES ||
+           resp_error (&self->reply, "ERR a pattern has at most %u bytes",
+                       LIMIT_REDIS_PATTERN_BYTES);
+}
+
+bool action_read_scan (action_t *self, size_t word, scan_options_t *options)
+{
+    *options = (scan_options_t){.pattern = bytes_text ("*"), .count = 10};
+    for (; word + 1 < self->count && options->count > 0; word += 2) {
+        bytes_t name = self->words[word];
+        if (resp_is (name, "count")) {
+            if (!action_read_integer (self, word + 1, &options->count))
+                return false;
+        } else if (resp_is (name, "match")) {
+            if (!action_read_pattern (self, word + 1, &options->pattern))
+                return false;
+        } else if (resp_is (name, "type") && self->verb->keys == KEYS_ANY)
+            options->type = &self->words[word + 1];
+        else
+            break;
+    }
+    return (word == self->count && options->count > 0) || resp_error (&self->reply, RESP_SYNTAX);
+}

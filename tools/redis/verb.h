@@ -1,0 +1,80 @@
+/*  verb.h - a command of Redis as a row of a table, and the checks that commands share; pure.
+ *
+ *  A command on one key is a function from a copy of the key to a new copy and a reply. It may run
+ *  several times, on fresh copies. If it replies with an error, it has changed nothing.
+ */
+#ifndef CARTWHEEL_VERB_H
+#define CARTWHEEL_VERB_H
+
+#include "key_copy.h"
+
+struct job;
+
+/*  One use of a command. */
+typedef struct {
+    const struct verb *verb;
+    const bytes_t *words; /* its name, then its arguments */
+    size_t count;
+    uint64_t value_bytes; /* the setting limits/value */
+    resp_t reply;
+} action_t;
+
+/*  Which arguments are keys. KEYS_ANY: none is, but the command concerns all keys. */
+typedef enum { KEYS_FIRST, KEYS_EACH, KEYS_PAIRS, KEYS_NONE, KEYS_ANY } verb_keys_t;
+
+/*  The variants of a command with a time. Without them it is in seconds from now. */
+enum { TIME_MS = 1, TIME_AT = 2 };
+
+typedef struct verb {
+    const char *name; /* in lower case; NULL ends a table */
+    int arity;        /* its words, with the name; if negative, the least number */
+    void (*run) (action_t *self, key_copy_t *key);
+    key_type_t type; /* another type is refused before `run`; KEY_NONE: `run` checks */
+    int variant;     /* tells apart the commands of one function */
+    bool relaxed;    /* it needs --relaxed */
+    bool flushes;    /* it needs --allow-flush */
+    bool open;       /* it needs no password */
+    verb_keys_t keys;
+    bool (*advance) (struct job *job); /* in place of `run`: see job.h */
+    bool stepwise;                     /* it needs several rounds, one after another */
+    const struct verb *subcommands;    /* a table for the second word */
+} verb_t;
+
+/*  Each table is in the file of its name. */
+extern const verb_t on_strings[], on_fields[], on_expiry[], on_several[], on_keyspace[],
+    on_connection[];
+
+/*  The row with this name, or NULL. */
+const verb_t *verb_find (const verb_t *table, bytes_t name);
+bool verb_takes (const verb_t *self, size_t words);
+
+void action_run (action_t *self, key_copy_t *key);
+/*  The i-th key among the words, or NULL. */
+const bytes_t *action_key (const action_t *self, size_t i);
+/*  Replies with what the item shows, or with null. */
+void action_show (action_t *self, const item_t *item);
+/*  Adds to an item, and replies with the sum or an error. */
+void action_add (action_t *self, key_copy_t *key, key_type_t type, bytes_t name, int64_t amount);
+
+/* ---- checks; one that fails replies with the error ---- */
+
+bool action_check_type (action_t *self, const key_copy_t *key, key_type_t type);
+bool action_check_size (action_t *self, size_t value_bytes);
+bool action_check_end (action_t *self, const key_copy_t *key, int64_t ends_ms);
+bool action_read_integer (action_t *self, size_t word, int64_t *number);
+/*  Reads a time of at least `least` in this variant, as ms since 1970. */
+bool action_read_time (action_t *self, const key_copy_t *key, size_t word, int variant,
+                       int64_t least, int64_t *ends_ms);
+
+typedef struct {
+    bytes_t pattern;
+    int64_t count;
+    const bytes_t *type; /* NULL: any */
+} scan_options_t;
+
+bool action_read_cursor (action_t *self, size_t word, uint64_t *cursor);
+bool action_read_pattern (action_t *self, size_t word, bytes_t *pattern);
+/*  Reads the options of a scan, from this word on. */
+bool action_read_scan (action_t *self, size_t word, scan_options_t *options);
+
+#endif
