@@ -23,9 +23,12 @@ libcore_a_SOURCES += \
 	%D%/object.c %D%/object.h \
 	%D%/object_codec.c %D%/object_codec.h \
 	%D%/object_idle.c \
+	%D%/quorum_rule.c %D%/quorum_rule.h \
 	%D%/rate_limit.c %D%/rate_limit.h \
+	%D%/region.c %D%/region.h \
 	%D%/release.c %D%/release.h \
-	%D%/ring.c %D%/ring.h \
+	%D%/replication.c %D%/replication.h \
+	%D%/ring.c %D%/ring.h %D%/ring_owners.c \
 	%D%/rng.c %D%/rng.h \
 	%D%/role.h \
 	%D%/row.c %D%/row.h \

@@ -32,7 +32,8 @@ static ability_t *s_abilities (const ring_t *ring, uint8_t refuses, stand_ins_t 
         ability_t *ability = &abilities[i];
         ability->reads = members[i].state <= MEMBER_LEAVING && ring_reachable (ring, node);
         ability->writes = ability->reads && !(lacks & REFUSES_WRITES);
-        ability->assists = ability->reads && members[i].state <= MEMBER_UP;
+        ability->assists = ability->reads && members[i].state <= MEMBER_UP &&
+                           region_id (members[i].region) == ring_local_region (ring, 0);
         ability->stands_in = ability->writes && ability->assists && !(lacks & REFUSES_HINTS);
         stand_ins->reads += ability->assists;
         stand_ins->writes += ability->stands_in;
@@ -47,13 +48,14 @@ static void s_least (uint64_t *least, uint64_t value)
 
 /*  Adds one partition to the totals. */
 static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abilities,
-                    stand_ins_t stand_ins, uint8_t r, uint8_t w, availability_t *availability)
+                    stand_ins_t stand_ins, quorum_rule_t rule, availability_t *availability)
 {
+    uint8_t r = rule.r, w = rule.w;
     size_t count, filled = 0, reading = 0, writing = stand_ins.writes;
     const member_t *members = ring_members (ring, &count);
     for (uint8_t i = 0; i < ring_identity (ring)->n; i++) {
         const slot_t *slot = ring_slot (ring, partition, i);
-        const member_t *owner = slot->owner != 0 ? ring_member (ring, slot->owner) : NULL;
+        const member_t *owner = rule.slots >> i & 1 ? ring_member (ring, slot->owner) : NULL;
         if (owner == NULL)
             continue;
         const ability_t *ability = &abilities[owner - members];
@@ -71,16 +73,18 @@ static void s_look (const ring_t *ring, uint32_t partition, const ability_t *abi
     s_least (&availability->spare_writes, writing < w || filled < w ? 0 : writing - w);
 }
 
-availability_t availability_compute (const ring_t *ring, uint32_t partitions, uint8_t r, uint8_t w,
+availability_t availability_compute (const ring_t *ring, const settings_t *settings,
                                      uint8_t refuses)
 {
     if (ring == NULL)
-        return (availability_t){.unreadable = partitions, .unwritable = partitions};
+        return (availability_t){.unreadable = settings->partitions,
+                                .unwritable = settings->partitions};
     availability_t availability = {.spare_reads = UINT64_MAX, .spare_writes = UINT64_MAX};
     stand_ins_t stand_ins;
     ability_t *abilities = s_abilities (ring, refuses, &stand_ins);
     for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++)
-        s_look (ring, partition, abilities, stand_ins, r, w, &availability);
+        s_look (ring, partition, abilities, stand_ins, quorum_rule (ring, settings, partition),
+                &availability);
     free (abilities);
     return availability;
 }

@@ -3,12 +3,12 @@
  *  A read needs r reachable owners whose slots are READY; with fewer it cannot prove that a key is
  *  absent. A write needs w nodes with free disk space. Fallbacks count while they have room for
  *  hints (Dynamo 4.5, 4.6). Both use the cluster's r and w; a request with other quorums may have
- *  another outcome.
+ *  another outcome. Only the local region counts.
  */
 #ifndef CARTWHEEL_AVAILABILITY_H
 #define CARTWHEEL_AVAILABILITY_H
 
-#include "ring.h"
+#include "quorum_rule.h"
 
 typedef struct {
     uint64_t unreadable; /* partitions with too few nodes for a read */
@@ -19,9 +19,9 @@ typedef struct {
     uint64_t spare_writes; /* likewise */
 } availability_t;
 
-/*  `refuses` has the REFUSES_ bits of this node. If `ring` is NULL, all `partitions` are unreadable
+/*  `refuses` has the REFUSES_ bits of this node. If `ring` is NULL, all partitions are unreadable
  *  and unwritable. */
-availability_t availability_compute (const ring_t *ring, uint32_t partitions, uint8_t r, uint8_t w,
+availability_t availability_compute (const ring_t *ring, const settings_t *settings,
                                      uint8_t refuses);
 
 #endif

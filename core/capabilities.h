@@ -15,10 +15,13 @@
 #define CAPABILITY_BUNDLES 2u /* several frames in one message; between two nodes, never `used` */
 #define CAPABILITY_HEARTBEATS 4u /* probes pass on heartbeats; between two nodes, never `used` */
 #define CAPABILITY_CHANGES 8u    /* the end of a key, several changes in a write, marks of counts */
+#define CAPABILITY_REPLICAS 16u  /* a change of n: the tails of member and slot */
+#define CAPABILITY_REGIONS 32u   /* a member has named a region */
 
 /*  The capabilities of this program. */
-#define CAPABILITIES_KNOWN \
-    (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS | CAPABILITY_CHANGES)
+#define CAPABILITIES_KNOWN                                                                \
+    (CAPABILITY_TYPES | CAPABILITY_BUNDLES | CAPABILITY_HEARTBEATS | CAPABILITY_CHANGES | \
+     CAPABILITY_REPLICAS | CAPABILITY_REGIONS)
 
 #define CAPABILITIES_SAY(known, used) ((uint64_t) (used) << 32 | (known))
 #define CAPABILITIES_USED(said) ((uint32_t) ((said) >> 32))

@@ -30,6 +30,7 @@ struct ring {
     named_t *named;   /* as the rows were written; NULL: as in `slots` */
     uint64_t *gone;   /* members that have left or were removed, sorted */
     size_t gone_count;
+    uint32_t region;
     peer_status_t *peers; /* of each member, in the order of the rows */
     uint64_t heard_us;    /* when `peers` came */
 };
@@ -100,10 +101,9 @@ static bool s_place (ring_t *self, const slot_list_t *rows)
     const identity_t *identity = &self->table.identity;
     size_t count = s_places (self);
     self->slots = memory_table_new (s_table_bytes (self));
-    for (size_t i = 0; i < count; i++) {
-        self->slots[i].partition = (uint32_t) (i / identity->n);
-        self->slots[i].slot = (uint8_t) (i % identity->n);
-    }
+    for (size_t i = 0; i < count; i++)
+        self->slots[i] =
+            row_blank (identity, (uint32_t) (i / identity->n), (uint8_t) (i % identity->n));
     for (size_t i = 0; i < rows->count; i++) {
         const slot_t *row = &rows->items[i];
         if (row->partition >= identity->partitions || row->slot >= identity->n)
@@ -162,6 +162,16 @@ static void s_free_table (const ring_t *self, slot_t **table)
     *table = NULL;
 }
 
+static void s_free_slots (ring_t *self)
+{
+    if (self->shared.size == 0)
+        s_free_table (self, &self->slots);
+    s_free_table (self, &self->spare);
+    bytes_clear (&self->shared);
+    free (self->named);
+    self->named = NULL;
+}
+
 static int s_by_node (const void *a, const void *b)
 {
     const seat_t *one = a, *other = b;
@@ -198,6 +208,7 @@ static ring_t *s_new (const snapshot_t *snapshot, bytes_t memory)
     rest.slots = (slot_list_t){0};
     codec_copy (&snapshot_schema, &rest, &self->table);
     self->peers = memory_new (self->table.members.count, sizeof *self->peers);
+    self->region = region_id (identity->region);
     s_note_gone (self);
     s_seat (self);
     if (!s_share (self, &snapshot->slots, memory) && !s_place (self, &snapshot->slots))
@@ -216,12 +227,8 @@ void ring_destroy (ring_t **self_p)
     ring_t *self = *self_p;
     if (self == NULL)
         return;
-    if (self->shared.size == 0)
-        s_free_table (self, &self->slots);
-    s_free_table (self, &self->spare);
-    bytes_clear (&self->shared);
+    s_free_slots (self);
     codec_clear (&snapshot_schema, &self->table);
-    free (self->named);
     free (self->gone);
     free (self->peers);
     free (self->seats);
@@ -297,11 +304,30 @@ uint64_t ring_wall_ms (const ring_t *self, uint64_t node, uint64_t wall_ms, uint
     return self->peers[row].wall_ms + (now_us - self->heard_us) / 1000;
 }
 
+/*  Makes the table anew, with a place for the slot in each partition. */
+static void s_widen (ring_t *self, uint8_t slot)
+{
+    slot_list_t all = {.items = memory_new (s_places (self), sizeof *all.items)};
+    for (uint32_t partition = 0; partition < self->table.identity.partitions; partition++) {
+        slot_list_t rows;
+        ring_rows (self, partition, &rows);
+        for (size_t i = 0; i < rows.count; i++)
+            all.items[all.count++] = rows.items[i];
+        free (rows.items);
+    }
+    s_free_slots (self);
+    row_widen (&self->table.identity, slot);
+    s_place (self, &all);
+    free (all.items);
+}
+
 void ring_apply_rows (ring_t *self, const slot_list_t *slots)
 {
     const identity_t *identity = &self->table.identity;
     for (size_t i = 0; i < slots->count; i++) {
         const slot_t *row = &slots->items[i];
+        if (row->slot >= identity->n && row_slot_valid (identity, row))
+            s_widen (self, row->slot);
         if (row->partition >= identity->partitions || row->slot >= identity->n)
             continue;
         if (ring_slot (self, row->partition, row->slot)->version >= row->version)
@@ -366,47 +392,6 @@ stamp_t ring_stamp (const ring_t *self, uint64_t node, uint64_t now_us, uint32_t
     return peer->stamp;
 }
 
-typedef struct {
-    uint64_t score;
-    uint64_t node;
-} candidate_node_t;
-
-uint64_t ring_score (uint32_t partition, uint64_t node)
-{
-    uint8_t data[12];
-    bytes_write_number (data, partition, 4);
-    bytes_write_number (data + 4, node, 8);
-    return hash_bytes (bytes_view (data, sizeof data));
-}
-
-static int s_by_score (const void *a, const void *b)
-{
-    const candidate_node_t *one = a, *other = b;
-    if (one->score != other->score)
-        return one->score < other->score ? -1 : 1;
-    return (one->node > other->node) - (one->node < other->node);
-}
-
-size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint64_t *nodes, size_t most)
-{
-    size_t count = 0;
-    candidate_node_t *candidates = memory_new (self->table.members.count, sizeof *candidates);
-    for (size_t i = 0; i < self->table.members.count; i++) {
-        const member_t *member = &self->table.members.items[i];
-        if (member->state > MEMBER_UP || ring_slot_of (self, partition, member->node) >= 0)
-            continue;
-        candidates[count++] =
-            (candidate_node_t){.score = ring_score (partition, member->node), .node = member->node};
-    }
-    qsort (candidates, count, sizeof *candidates, s_by_score);
-    if (count > most)
-        count = most;
-    for (size_t i = 0; i < count; i++)
-        nodes[i] = candidates[i].node;
-    free (candidates);
-    return count;
-}
-
 bool ring_settled (const ring_t *self)
 {
     return self->table.settled;
@@ -417,12 +402,9 @@ bool ring_heard (const ring_t *self)
     return self->table.heard;
 }
 
-bool ring_is_ahead (const ring_t *self, uint32_t partition, const slot_version_list_t *versions)
+bool ring_heard_near (const ring_t *self)
 {
-    for (uint8_t slot = 0; slot < self->table.identity.n && slot < versions->count; slot++)
-        if (ring_slot (self, partition, slot)->version > versions->items[slot].version)
-            return true;
-    return false;
+    return self->table.heard || self->table.heard_near;
 }
 
 void ring_rows (const ring_t *self, uint32_t partition, slot_list_t *rows)
@@ -458,6 +440,16 @@ uint64_t ring_self (const ring_t *self)
     return self->table.identity.node;
 }
 
+uint32_t ring_region (const ring_t *self)
+{
+    return self->region;
+}
+
+bool ring_has_regions (const ring_t *self)
+{
+    return (self->table.identity.used & CAPABILITY_REGIONS) != 0;
+}
+
 const member_t *ring_members (const ring_t *self, size_t *count)
 {
     *count = self->table.members.count;
@@ -474,16 +466,6 @@ bytes_t ring_name (const ring_t *self, uint64_t node)
 {
     const member_t *member = ring_member (self, node);
     return member != NULL ? bytes_lend (member->name) : bytes_text ("");
-}
-
-bool ring_fillable (const ring_t *self, uint32_t partition)
-{
-    for (size_t i = 0; i < self->table.members.count; i++) {
-        const member_t *member = &self->table.members.items[i];
-        if (member->state <= MEMBER_UP && ring_slot_of (self, partition, member->node) < 0)
-            return true;
-    }
-    return false;
 }
 
 unsigned ring_partition_bits (uint32_t partitions)
@@ -505,53 +487,10 @@ const slot_t *ring_slot (const ring_t *self, uint32_t partition, uint8_t slot)
     return &self->slots[(size_t) partition * identity->n + slot];
 }
 
-uint64_t ring_first (const ring_t *self, uint32_t partition)
-{
-    for (uint8_t slot = 0; slot < self->table.identity.n; slot++)
-        if (ring_slot (self, partition, slot)->owner != 0)
-            return ring_slot (self, partition, slot)->owner;
-    return 0;
-}
-
-int ring_slot_of (const ring_t *self, uint32_t partition, uint64_t node)
-{
-    for (uint8_t slot = 0; slot < self->table.identity.n; slot++)
-        if (ring_slot (self, partition, slot)->owner == node)
-            return slot;
-    return -1;
-}
-
-bool ring_vacated (const ring_t *self, uint32_t partition)
-{
-    for (uint8_t slot = 0; slot < self->table.identity.n; slot++) {
-        const slot_t *row = ring_slot (self, partition, slot);
-        if (row->version != 0 && row->owner == 0)
-            return true;
-    }
-    return false;
-}
-
 bool ring_clears_out (const ring_t *self, uint64_t node)
 {
     const member_t *member = ring_member (self, node);
     return member != NULL && member_gave_up (member, self->slots, s_places (self));
-}
-
-bool ring_calm (const ring_t *self, uint32_t partition)
-{
-    if (partition >= ring_identity (self)->partitions)
-        return false;
-    for (uint8_t slot = 0; slot < ring_identity (self)->n; slot++) {
-        const slot_t *row = ring_slot (self, partition, slot);
-        if (row->pending != 0)
-            return false;
-        if (row->owner == 0)
-            continue;
-        const member_t *owner = ring_member (self, row->owner);
-        if (row->phase != SLOT_READY || owner == NULL || owner->state > MEMBER_LEAVING)
-            return false;
-    }
-    return true;
 }
 
 uint64_t ring_members_hash (const ring_t *self)

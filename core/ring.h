@@ -11,6 +11,8 @@
 #define CARTWHEEL_RING_H
 
 #include "effects.h"
+#include "region.h"
+#include "row.h"
 
 typedef enum {
     MEMBER_JOINING,
@@ -50,7 +52,7 @@ void ring_follow (ring_t **ring_p, const message_t *message, effects_t *effects)
 void ring_apply_peers (ring_t *self, const peers_t *peers, uint64_t now_us);
 
 /*  Applies rows with higher versions. The replica calls it, as the authority on its own slots.
- *  Earlier results of ring_slot are invalid afterwards. */
+ *  Earlier results of ring_slot are invalid afterwards, and the identity's n may have risen. */
 void ring_apply_rows (ring_t *self, const slot_list_t *slots);
 
 /*  Whether this node reaches `node`. It always reaches itself, and never a non-member. */
@@ -76,9 +78,10 @@ stamp_t ring_stamp (const ring_t *self, uint64_t node, uint64_t now_us, uint32_t
 
 /*  A member's rank in the rendezvous order of a partition, lowest first. Equal on all nodes. */
 uint64_t ring_score (uint32_t partition, uint64_t node);
-/*  The members that own no slot of the partition, in rendezvous order, so that a dead node's load
- *  spreads over all (Dynamo 4.6). Returns their number, at most `most`. */
-size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint64_t *nodes, size_t most);
+/*  The region's members that own no slot of the partition, in rendezvous order, so that a dead
+ *  node's load spreads over all (Dynamo 4.6). Returns their number, at most `most`. */
+size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint32_t region, uint64_t *nodes,
+                       size_t most);
 
 /*  Whether every slot that can have an owner has the owner that the claim names. */
 bool ring_settled (const ring_t *self);
@@ -86,8 +89,11 @@ bool ring_settled (const ring_t *self);
 /*  Whether each member has sent its whole table since this process started. Only then is a slot
  *  without a row known to be vacant. */
 bool ring_heard (const ring_t *self);
+/*  Likewise each member of this node's region. */
+bool ring_heard_near (const ring_t *self);
 
-/*  Whether the ring has a newer version of any slot than the list. False for an empty list. */
+/*  Whether the ring has a newer version of any slot than the list. A version that the list lacks
+ *  counts as 0. False for an empty list. */
 bool ring_is_ahead (const ring_t *self, uint32_t partition, const slot_version_list_t *versions);
 /*  Fills a list, which owns its items, with the partition's rows, as they were written. */
 void ring_rows (const ring_t *self, uint32_t partition, slot_list_t *rows);
@@ -96,15 +102,22 @@ uint64_t ring_version (const ring_t *self);
 const identity_t *ring_identity (const ring_t *self);
 /*  The node that this snapshot was made on. */
 uint64_t ring_self (const ring_t *self);
+/*  Its region_id. */
+uint32_t ring_region (const ring_t *self);
+/*  Whether a member has ever named a region. */
+bool ring_has_regions (const ring_t *self);
+/*  The region that serves this node's local requests for a partition: its own if that has an open
+ *  slot, else that of the first open one. */
+uint32_t ring_local_region (const ring_t *self, uint32_t partition);
 
 const member_t *ring_members (const ring_t *self, size_t *count);
 /*  NULL if no member has that id. */
 const member_t *ring_member (const ring_t *self, uint64_t node);
 /*  The member's name, borrowed; empty if there is no such member. */
 bytes_t ring_name (const ring_t *self, uint64_t node);
-/*  Whether a vacant slot of the partition can be filled: a member that is joining or up owns none
- *  of its slots. */
-bool ring_fillable (const ring_t *self, uint32_t partition);
+/*  Whether a vacant slot of the partition can be filled: a member of its region that is joining or
+ *  up owns none of its slots. */
+bool ring_fillable (const ring_t *self, uint32_t partition, uint32_t region);
 
 /*  How many of a key hash's top bits name its partition: log2 (Q). */
 unsigned ring_partition_bits (uint32_t partitions);
@@ -112,19 +125,23 @@ unsigned ring_partition_bits (uint32_t partitions);
 uint32_t ring_partition (uint32_t partitions, uint64_t hash);
 
 /*  The row of a slot. If the slot is vacant, or its owner has left or was removed, `owner` and
- *  `pending` are 0. */
+ *  `pending` are 0. The rows of a partition are adjacent. */
 const slot_t *ring_slot (const ring_t *self, uint32_t partition, uint8_t slot);
 /*  The owner of the partition's first slot that is not vacant; 0 when all are. */
 uint64_t ring_first (const ring_t *self, uint32_t partition);
-/*  The slot of the partition that `node` owns, or -1. */
+/*  The slot of the partition that `node` owns, or -1. A closing one only if it has no other. */
 int ring_slot_of (const ring_t *self, uint32_t partition, uint64_t node);
 
-/*  Whether a slot of the partition had an owner and is vacant. */
+/*  How many slots of the partition have an owner. */
+uint8_t ring_owners (const ring_t *self, uint32_t partition);
+/*  row_stages of the partition. */
+uint32_t ring_stages (const ring_t *self, uint32_t partition);
+/*  Whether a slot of the partition had an owner, is vacant, and is not closed. */
 bool ring_vacated (const ring_t *self, uint32_t partition);
 /*  Whether the member is leaving and owns no slot. It still hands over its remaining data. */
 bool ring_clears_out (const ring_t *self, uint64_t node);
 
-/*  Whether no slot of the partition moves or is rebuilt: each is READY at a member, or vacant. */
+/*  Whether no slot of the partition moves, is rebuilt, opens or closes. */
 bool ring_calm (const ring_t *self, uint32_t partition);
 /*  A hash of the members that may hold data or hints. It is equal on nodes with the same
  *  members. */

@@ -15,6 +15,7 @@ typedef enum { POLICY_SIBLINGS, POLICY_LAST_WRITE_WINS } policy_t;
 typedef struct {
     char name[LIMIT_NAME_BYTES + 1]; /* node/name */
     char zone[LIMIT_NAME_BYTES + 1];
+    char region[LIMIT_NAME_BYTES + 1];
     double weight;
     char client[LIMIT_ENDPOINT_BYTES + 1]; /* the endpoints that this node advertises */
     char peer[LIMIT_ENDPOINT_BYTES + 1];

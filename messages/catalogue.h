@@ -113,6 +113,14 @@
     FIELDS_FENCED (F, L)                                                                      \
     TAIL_mint_reply (F, L, R)
 
+#define FIELDS_relay(F, L, R) /* another owner that is to get a state (replica/relay.h) */ \
+    F (U8, slot, 0, LIMIT_N - 1)                                                           \
+    F (U64, node, 1, UINT64_MAX)                                                           \
+    R (stamp, stamp)
+
+#define TAIL_replicate(F, L, R)                    \
+    L (relay, relays, LIMIT_REGION_REPLICAS - 1)   \
+    F (U64, coordinator, 0, UINT64_MAX) /* if a relay sends it: for that node */
 #define FIELDS_replicate(F, L, R) /* -> replica: merge this state into slot `slot` of the key */ \
     F (U64, request, 0, UINT64_MAX)                                                              \
     F (U8, slot, 0, LIMIT_N - 1)                                                                 \
@@ -120,15 +128,20 @@
     R (stamp, stamp)     /* refused when older than LIMIT_MESSAGE_AGE_MS */                      \
     F (BIN, key, 1, LIMIT_KEY_BYTES)                                                             \
     F (BIN, state, 0, LIMIT_STATE_BYTES)                                                         \
-    FIELDS_FENCE (L)
+    FIELDS_FENCE (L) \
+    TAIL_replicate (F, L, R)
 
+#define TAIL_replicate_reply(F, L, R)                                       \
+    F (U64, coordinator, 0, UINT64_MAX) /* to a relay: as in the request */ \
+    F (U64, node, 0, UINT64_MAX)        /* from a relay: the node that has answered */
 #define FIELDS_replicate_reply(F, L, R) /* it is as durable as the cluster promises, or refused */ \
     F (U64, request, 0, UINT64_MAX)                                                                \
     F (U8, slot, 0, LIMIT_N - 1)                                                                   \
     F (U8, result, 0, RESULT_COUNT - 1) /* STORED, REFUSED */                                      \
     F (U8, status, 0, STATUS_COUNT - 1)                                                            \
     F (U64, hash, 0, UINT64_MAX) /* of the state that was sent */                                  \
-    FIELDS_FENCED (F, L)
+    FIELDS_FENCED (F, L) \
+    TAIL_replicate_reply (F, L, R)
 
 #define FIELDS_scan(F, L, R) /* coordinator -> replica: a page of a partition's live keys */ \
     F (U64, request, 0, UINT64_MAX)                                                          \
@@ -161,7 +174,8 @@
     F (BOOL, anti_entropy_paused, 0, 1)                                            \
     F (BOOL, transfers_paused, 0, 1)                                               \
     F (U8, withheld, 0, UINT8_MAX) /* slices that the clients of this node need */ \
-    F (U64, rate, 0, LIMIT_RATE_BYTES) /* a second: the floor for transfers and hints */
+    F (U64, rate, 0, LIMIT_RATE_BYTES) /* a second: the floor for transfers and hints */ \
+    F (U64, unsent, 0, UINT64_MAX) /* writes that a far slot may never get (coordinator/lag.h) */
 
 #define FIELDS_hint_id(F, L, R) /* a hint, and which state of it */ \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)               \
@@ -213,6 +227,10 @@
     F (U64, background, 0, UINT64_MAX)      /* requests that move or delete data, so far */     \
     F (U64, expiry_waits, 0, UINT64_MAX)    /* ended values stay while this node is away */     \
     FIELDS_READS (F)                                                                            \
+    /* For each block of slots: ms since it had no hint; 0: it has none. */ \
+    F (U64, hinted_0, 0, UINT64_MAX) \
+    F (U64, hinted_1, 0, UINT64_MAX) \
+    F (U64, hinted_2, 0, UINT64_MAX) \
     F (BOOL, counting, 0, 1)                /* the census has yet to cover all records ... */   \
     F (U8, counted, 0, 100)                 /* ... and has come so far, in percent */
 
@@ -245,7 +263,8 @@
     F (BOOL, settled, 0, 1) /* no slot is vacant or on its way that could be held */ \
     L (member, members, LIMIT_MEMBERS_COUNT)                                         \
     L (slot, slots, LIMIT_SLOTS_COUNT)                                               \
-    F (BOOL, heard, 0, 1) /* each member has shown this process its whole table */
+    F (BOOL, heard, 0, 1) /* each member has shown this process its whole table */ \
+    F (BOOL, heard_near, 0, 1) /* with regions: each of this node's region has */
 
 #define FIELDS_snapshot_ack(F, L, R) /* an actor -> gossip here: acknowledges a snapshot */ \
     F (U64, sequence, 0, UINT64_MAX)
@@ -276,12 +295,14 @@
 
 #define FIELDS_admin(F, L, R) /* coordinator -> gossip here: an operator's request */ \
     F (U64, request, 0, UINT64_MAX)                                                   \
-    F (U8, op, 0, UINT8_MAX) /* op_t: join, leave, remove */                          \
+    F (U8, op, 0, UINT8_MAX) /* op_t: join, leave, remove, replicas */                \
     F (TEXT, seed, 0, LIMIT_ENDPOINT_BYTES)                                           \
     F (TEXT, node, 0, LIMIT_NAME_BYTES)                                               \
     F (U32, patience_ms, 0, UINT32_MAX) /* how long the operator waits; 0: unknown */ \
     F (BOOL, merge, 0, 1) /* join: even from a cluster that holds data */             \
-    F (BOOL, replicated, 0, 1) /* remove: only if the member holds no sole copy */
+    F (BOOL, replicated, 0, 1) /* remove: only if the member holds no sole copy */ \
+    F (U8, n, 0, LIMIT_REPLICAS) /* replicas: of each region that has some, ... */ \
+    L (region_replicas, regions, LIMIT_REGIONS) /* ... or of these */
 
 #define FIELDS_admin_reply(F, L, R)     \
     F (U64, request, 0, UINT64_MAX)     \
@@ -323,11 +344,15 @@
     RECORD (ticket, ARRAY)            \
     RECORD (node_id, BARE)            \
     RECORD (exclusion, ARRAY)         \
-    RECORD (member, ARRAY)            \
-    RECORD (slot, ARRAY)              \
+    RECORD (factor, ARRAY)            \
+    RECORD (member, TAILED)           \
+    RECORD (slot, TAILED)             \
     RECORD (identity, TAILED)         \
     RECORD (key_name, BARE)           \
     RECORD (stamp, ARRAY)             \
+    RECORD (relay, ARRAY)             \
+    RECORD (region_lag, ARRAY)        \
+    RECORD (region_replicas, MAP)     \
     RECORD (slot_version, BARE)       \
     RECORD (number, BARE)             \
     RECORD (slot_id, ARRAY)           \
@@ -365,6 +390,7 @@
     RECORD (ring_node, MAP)           \
     RECORD (ring_reply, MAP)          \
     RECORD (member_status, MAP)       \
+    RECORD (region_status, MAP)       \
     RECORD (transfer, MAP)            \
     RECORD (status_reply, MAP)        \
     RECORD (plan_reply, MAP)          \
@@ -395,8 +421,8 @@
     MESSAGE (read_reply, TAILED)           \
     MESSAGE (mint, TAILED)                 \
     MESSAGE (mint_reply, TAILED)           \
-    MESSAGE (replicate, ARRAY)             \
-    MESSAGE (replicate_reply, ARRAY)       \
+    MESSAGE (replicate, TAILED)            \
+    MESSAGE (replicate_reply, TAILED)      \
     MESSAGE (scan, ARRAY)                  \
     MESSAGE (scan_reply, ARRAY)            \
     MESSAGE (greet, ARRAY)                 \

@@ -10,7 +10,12 @@
 #define FIELDS_candidate(F, L, R)       \
     F (TEXT, name, 1, LIMIT_NAME_BYTES) \
     F (TEXT, zone, 0, LIMIT_NAME_BYTES) \
-    F (F64, weight, 0, 0)
+    F (F64, weight, 0, 0)               \
+    F (TEXT, region, 1, LIMIT_NAME_BYTES)
+
+#define FIELDS_region_replicas(F, L, R) \
+    F (TEXT, name, 1, LIMIT_NAME_BYTES) \
+    F (U8, n, 0, LIMIT_REPLICAS)
 
 #define FIELDS_label(F, L, R) F (TEXT, name, 1, LIMIT_NAME_BYTES) /* of a node */
 
@@ -65,6 +70,9 @@
     F (BOOL, persist, 0, 1) \
     F (U64, ttl_ms, 1, LIMIT_TTL_S * 1000ull) \
     F (U64, ends, 1, UINT64_MAX) /* ms since 1970 */ \
+    F (U32, n, 1, LIMIT_REPLICAS) \
+    L (region_replicas, regions, LIMIT_REGIONS) \
+    F (TEXT, quorum, 1, LIMIT_NAME_BYTES) \
     L (change, changes, LIMIT_CHANGES_COUNT) \
     F (U64, start, 0, UINT64_MAX) /* a hash */
 
@@ -172,7 +180,8 @@
     F (F64, weight, 0, 0)                                               \
     F (TEXT, state, 0, LIMIT_NAME_BYTES)                                \
     F (TEXT, key, 0, LIMIT_NAME_BYTES) /* public, in Z85; with CURVE */ \
-    F (TEXT, version, 0, LIMIT_NAME_BYTES) /* of its program, if known */
+    F (TEXT, version, 0, LIMIT_NAME_BYTES) /* of its program, if known */ \
+    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* only in a cluster with regions */
 
 #define FIELDS_ring_reply(F, L, R)                 \
     FIELDS_HEAD (F)                                \
@@ -184,7 +193,8 @@
     F (U32, w, 0, LIMIT_N)                         \
     F (TEXT, hash, 0, LIMIT_NAME_BYTES)            \
     L (ring_node, nodes, LIMIT_MEMBERS_COUNT)      \
-    F (RAW, owners, 0, SIZE_MAX) /* an array a partition, of indexes into nodes */
+    F (RAW, owners, 0, SIZE_MAX) /* an array a partition, of indexes into nodes */ \
+    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node; only in a cluster with regions */
 
 #define FIELDS_member_status(F, L, R) /* a member in `status` */                          \
     F (TEXT, name, 0, LIMIT_NAME_BYTES)                                                   \
@@ -201,7 +211,17 @@
     F (BOOL, contested, 0, 1)  /* another member has its advertise/peer, too */           \
     F (TEXT, version, 0, LIMIT_NAME_BYTES) /* as in peer */                               \
     F (I64, clock_offset, 0, INT64_MAX) /* ms ahead of the median clock, if known */      \
-    F (BOOL, counting, 0, 1) /* it counts its keys, and is no source of repair yet */
+    F (BOOL, counting, 0, 1) /* it counts its keys, and is no source of repair yet */ \
+    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* as in ring_node */
+
+#define FIELDS_region_status(F, L, R) /* a region in `status` */                        \
+    F (TEXT, name, 0, LIMIT_NAME_BYTES)                                                 \
+    F (U32, n, 0, LIMIT_N)        /* the fewest open slots that a partition has there */ \
+    F (U32, replicas, 0, LIMIT_N) /* that it is to have */                              \
+    F (U64, nodes, 0, UINT64_MAX)                                                       \
+    F (U64, reachable, 0, UINT64_MAX)                                                   \
+    F (U64, lag, 0, UINT64_MAX) /* ms behind this node */                               \
+    F (BOOL, complete, 0, 1)    /* n is over 0, and each open slot is ready at a reachable owner */
 
 #define FIELDS_transfer(F, L, R)                      \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1) \
@@ -237,6 +257,9 @@
     L (label, paused, 3) /* background work here that an operator has paused */                   \
     F (TEXT, expiry_waits, 0, LIMIT_NAME_BYTES) /* ended values stay while that member is away */ \
     F (U64, rate, 0, LIMIT_RATE_BYTES) /* repair/rate, as it is now */                            \
+    F (U32, replicas, 0, LIMIT_N) /* the n that all partitions are to have */ \
+    F (U64, steps, 0, UINT64_MAX) /* slots that have yet to open or close for that */ \
+    L (region_status, regions, LIMIT_MEMBERS_COUNT) /* only in a cluster with regions */ \
     F (U32, counted, 0, 100) /* percent of its keys; only while this node counts them */          \
     F (U64, sloppy, 0, UINT64_MAX) /* of `unreadable`: fallbacks make up r; only if over 0 */
 

@@ -17,6 +17,15 @@
     F (U64, after_author, 0, UINT64_MAX) /* likewise */                                          \
     L (node_id, side, LIMIT_SIDE_COUNT)  /* members that the author reached, as many as fit */
 
+#define FIELDS_factor(F, L, R) /* the replicas of a region */ \
+    F (U32, region, 0, UINT32_MAX) /* region_id */            \
+    F (U8, n, 1, LIMIT_REPLICAS)
+
+#define TAIL_member(F, L, R)                                                               \
+    /* The newest `replicas` that it knows (core/replication.h), and its Lamport time. */ \
+    F (U64, replicas_time, 0, UINT64_MAX)                                                  \
+    L (factor, replicas, LIMIT_REGIONS)                                                    \
+    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* empty: the default one (core/region.h) */
 #define FIELDS_member(F, L, R)                                                                 \
     F (U64, node, 0, UINT64_MAX) /* random, drawn with the data folder */                      \
     F (TEXT, name, 1, LIMIT_NAME_BYTES)                                                        \
@@ -37,8 +46,12 @@
     /* Members that left by then are forgotten (actors/gossip/horizon.h); 0: unknown. */       \
     F (U64, forgets, 0, UINT64_MAX)                                                            \
     /* Those that the process of `nonce` knows (actors/gossip/upgrade.h); 0: not said. */      \
-    F (U32, capabilities, 0, UINT32_MAX)
+    F (U32, capabilities, 0, UINT32_MAX) \
+    TAIL_member (F, L, R)
 
+#define TAIL_slot(F, L, R) \
+    F (U16, stage, 0, UINT16_MAX) /* counts round slot_stage_t */ \
+    F (U32, region, 0, UINT32_MAX) /* region_id of its owners */
 #define FIELDS_slot(F, L, R)                                                          \
     F (U32, partition, 0, LIMIT_PARTITIONS_COUNT - 1)                                 \
     F (U8, slot, 0, LIMIT_N - 1)                                                      \
@@ -46,16 +59,21 @@
     F (U32, force, 0, UINT32_MAX)   /* how often it was assigned without its owner */ \
     F (U64, owner, 0, UINT64_MAX)   /* node; 0: vacant */                             \
     F (U64, pending, 0, UINT64_MAX) /* node that it moves to; 0: none */              \
-    F (U8, phase, 0, UINT8_MAX)     /* slot_phase_t */
+    F (U8, phase, 0, UINT8_MAX)     /* slot_phase_t */ \
+    TAIL_slot (F, L, R)
 
-#define TAIL_identity(F, L, R) F (U32, used, 0, UINT32_MAX) /* core/capabilities.h */
+#define TAIL_identity(F, L, R) \
+    F (U32, used, 0, UINT32_MAX) /* core/capabilities.h */ \
+    F (U8, first_n, 0, LIMIT_N) /* the founder's n; 0: it is `n` */ \
+    F (U32, first_region, 0, UINT32_MAX) /* region_id of the founder */ \
+    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node */
 #define FIELDS_identity(F, L, R) /* a cluster's constants, and this node's identity */ \
     F (U64, cluster, 0, UINT64_MAX) /* random, drawn by the founder; 0: none yet */    \
     F (TEXT, cluster_name, 0, LIMIT_NAME_BYTES)                                        \
     F (U64, node, 0, UINT64_MAX) /* 0: none yet */                                     \
     F (TEXT, node_name, 0, LIMIT_NAME_BYTES)                                           \
     F (U32, partitions, 0, LIMIT_PARTITIONS_COUNT)                                     \
-    F (U8, n, 0, LIMIT_N)                                                              \
+    F (U8, n, 0, LIMIT_N) /* slots of a partition, with the closed ones; only rises */ \
     F (U8, policy, 0, UINT8_MAX)                                                       \
     F (U64, boots, 0, UINT64_MAX) /* how often this folder was opened */               \
     F (BOOL, adopted, 0, 1) /* the empty folder took the id of a wiped member */       \

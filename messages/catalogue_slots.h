@@ -72,10 +72,12 @@
 
 /* ---- slots that have lost something (actors/antientropy/rebuild.h) ---- */
 
-/*  Antientropy -> gossip here: the slot has merged all others, and may answer reads. */
+/*  Antientropy -> gossip here: the slot has merged all others, and may answer reads. For a
+ *  closing slot that is READY: all other owners have its data. */
 #define FIELDS_slot_rebuilt(F, L, R) \
     R (slot_id, id)                  \
-    F (U64, version, 0, UINT64_MAX) /* of the slot's record that it was rebuilt under */
+    F (U64, version, 0, UINT64_MAX) /* of the slot's record that it was rebuilt under */ \
+    F (U32, stages, 0, UINT32_MAX) /* row_stages of its partition then */
 
 #define FIELDS_slot_damaged(F, L, R) /* replica -> gossip here: this slot has a damaged record */ \
     R (slot_id, id)                                                                               \
@@ -88,11 +90,16 @@
     F (U64, total, 0, UINT64_MAX) /* as far as known */                          \
     F (U64, waits, 0, UINT64_MAX) /* an unreachable member that it needs; 0: none */
 
+#define FIELDS_region_lag(F, L, R) /* a comparison is owed to that region */ \
+    F (U32, region, 0, UINT32_MAX)                                           \
+    F (U64, since_us, 0, UINT64_MAX)
+
 /*  Antientropy -> coordinator here, each second; counts since the start. */
 #define FIELDS_repair_progress(F, L, R)                 \
     F (U64, exchanges, 0, UINT64_MAX)                   \
     F (U64, repairs, 0, UINT64_MAX) /* keys repaired */ \
-    L (rebuilding, slots, LIMIT_SLOTS_COUNT)
+    L (rebuilding, slots, LIMIT_SLOTS_COUNT) \
+    L (region_lag, owed, LIMIT_MEMBERS_COUNT)
 
 /* ---- purges (actors/antientropy/purge.h): the first filled slot's owner -> replicas ---- */
 

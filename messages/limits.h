@@ -28,15 +28,18 @@
 #define LIMIT_ENTRIES_COUNT 65536u
 #define LIMIT_VERSIONS_COUNT 65536u /* up to which a client's write lets a key grow */
 /*  Of n separated homes and a hint, each at that limit. */
-#define LIMIT_SIBLINGS_COUNT ((LIMIT_N + 1) * LIMIT_VERSIONS_COUNT)
+#define LIMIT_SIBLINGS_COUNT ((LIMIT_REPLICAS + 1) * LIMIT_VERSIONS_COUNT)
 /* Before a put, a key's siblings total less than this times limits/value. */
 #define LIMIT_SIBLINGS_VALUES 4u
 /* The siblings of n separated homes, each at its limit, and their contexts. */
 #define LIMIT_STATE_BYTES \
-    (LIMIT_N * (LIMIT_SIBLINGS_VALUES + 1) * LIMIT_VALUE_BYTES + 16u * 1024 * 1024)
+    (LIMIT_REPLICAS * (LIMIT_SIBLINGS_VALUES + 1) * LIMIT_VALUE_BYTES + 16u * 1024 * 1024)
 
 /* Cluster. */
-#define LIMIT_N 7u
+#define LIMIT_REPLICAS 7u                               /* n, in a cluster of one region */
+#define LIMIT_REGIONS 3u                                /* that have replicas */
+#define LIMIT_REGION_REPLICAS 3u                        /* n of each, if there are several */
+#define LIMIT_N (LIMIT_REGIONS * LIMIT_REGION_REPLICAS) /* slots of a partition */
 #define LIMIT_PARTITIONS_COUNT 65536u
 #define LIMIT_SLOTS_COUNT (LIMIT_PARTITIONS_COUNT * LIMIT_N)
 #define LIMIT_MEMBERS_COUNT 4096u

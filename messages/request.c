@@ -21,8 +21,8 @@
 
 #define BIT(field) CODEC_BIT (request, field)
 #define EVERYWHERE (BIT (op) | BIT (id) | BIT (timeout))
-#define READS (BIT (r) | BIT (strict) | BIT (floor) | BIT (explain))
-#define WRITES (BIT (w) | BIT (strict) | BIT (put_id) | BIT (explain) | BIT (until))
+#define READS (BIT (r) | BIT (quorum) | BIT (strict) | BIT (floor) | BIT (explain))
+#define WRITES (BIT (w) | BIT (quorum) | BIT (strict) | BIT (put_id) | BIT (explain) | BIT (until))
 
 #define ENDS (BIT (ttl) | BIT (ttl_ms) | BIT (ends))
 #define LISTS (BIT (join) | BIT (leave) | BIT (lose))
@@ -43,12 +43,13 @@ static const op_row_t s_ops[] = {
     [OP_PUT] = {"put", BIT (key) | BIT (value),
                 BIT (context) | BIT (ttl) | BIT (keep_ttl) | BIT (field) | WRITES},
     [OP_DELETE] = {"delete", BIT (key) | BIT (context), BIT (field) | WRITES},
-    [OP_KEYS] = {"keys", BIT (partition), BIT (after) | BIT (limit) | BIT (prefix) | BIT (start)},
+    [OP_KEYS] = {"keys", BIT (partition),
+                 BIT (quorum) | BIT (after) | BIT (limit) | BIT (prefix) | BIT (start)},
     [OP_INSPECT] = {"inspect", BIT (key), 0},
     [OP_RING] = {"ring", 0, 0},
     [OP_STATUS] = {"status", 0, 0},
     [OP_STATS] = {"stats", 0, 0},
-    [OP_PLAN] = {"plan", 0, LISTS},
+    [OP_PLAN] = {"plan", 0, LISTS | BIT (n) | BIT (regions)},
     [OP_JOIN] = {"join", 0, BIT (seed) | BIT (merge)},
     [OP_LEAVE] = {"leave", 0, 0},
     [OP_REMOVE] = {"remove", BIT (node), BIT (replicated)},
@@ -64,6 +65,7 @@ static const op_row_t s_ops[] = {
     [OP_EXPIRE] = {"expire", BIT (key), ENDS | WRITES},
     [OP_PERSIST] = {"persist", BIT (key), WRITES},
     [OP_TTL] = {"ttl", BIT (key), READS | BIT (field)},
+    [OP_REPLICAS] = {"replicas", BIT (n), BIT (regions)},
 };
 _Static_assert(sizeof s_ops / sizeof s_ops[0] == OP_COUNT, "a row for each op");
 
@@ -77,6 +79,7 @@ static const struct {
      {"transfers", "hints", "anti_entropy", "all"},
      "transfers, hints, anti_entropy or all"},
     {BIT (state), {"run", "pause", NULL, NULL}, "run or pause"},
+    {BIT (quorum), {"local", "each", NULL, NULL}, "local or each"},
 };
 
 /*  A request that is being read. */
@@ -94,10 +97,14 @@ const char *op_name (op_t op)
     return (unsigned) op < OP_COUNT ? s_ops[op].name : "unknown";
 }
 
+bool op_reconfigures (op_t op)
+{
+    return op == OP_JOIN || op == OP_LEAVE || op == OP_REMOVE || op == OP_REPLICAS;
+}
+
 bool op_guarded (op_t op)
 {
-    return op == OP_JOIN || op == OP_LEAVE || op == OP_REMOVE || op == OP_BACKGROUND ||
-           op == OP_BACKUP || op == OP_COMPACT;
+    return op_reconfigures (op) || op == OP_BACKGROUND || op == OP_BACKUP || op == OP_COMPACT;
 }
 
 void request_clear (request_t *request)
@@ -343,6 +350,26 @@ static int s_read_list (reading_t *self, const field_t *field, msgpack_object va
                     field->name);
 }
 
+static int s_read_regions (reading_t *self, msgpack_object value)
+{
+    region_replicas_list_t *list = &self->request->regions;
+    size_t count = value.type == MSGPACK_OBJECT_ARRAY ? value.via.array.size : 0;
+    bool valid = count > 0 && count <= LIMIT_REGIONS;
+    list->items = memory_new (LIMIT_REGIONS, sizeof *list->items);
+    while (valid && list->count < count) {
+        region_replicas_t *item = &list->items[list->count];
+        valid = s_read_map (self, &region_replicas_schema, value.via.array.ptr[list->count++], item,
+                            &item->has) == 0 &&
+                HAS (region_replicas, item, name) && HAS (region_replicas, item, n) &&
+                bytes_printable (item->name);
+    }
+    return valid ? 0
+                 : s_wrong (self,
+                            "regions: an array of 1 to %u maps of name (str) and n (an integer "
+                            "from 0 to %u) is needed",
+                            LIMIT_REGIONS, LIMIT_REPLICAS);
+}
+
 /*  The fields that a change takes, by its op; 0: there is no such op. */
 static uint64_t s_change_fields (bytes_t op)
 {
@@ -413,8 +440,9 @@ static int s_read_field (reading_t *self, const msgpack_object_kv *pair)
                         self->row->name);
     if (field->kind == KIND_LIST) {
         self->request->has |= bit;
-        return bit == BIT (changes) ? s_read_changes (self, pair->val)
-                                    : s_read_list (self, field, pair->val);
+        return bit == BIT (changes)   ? s_read_changes (self, pair->val)
+               : bit == BIT (regions) ? s_read_regions (self, pair->val)
+                                      : s_read_list (self, field, pair->val);
     }
     if (bit == BIT (id)) /* kept by s_find_id, if it could be */
         return HAS (request, self->request, id) ? 0 : s_needed (self, field);
@@ -452,7 +480,10 @@ static int s_read_fields (reading_t *self)
     uint64_t ends = (request->has & ENDS) | (request->persist ? BIT (persist) : 0) |
                     (request->keep_ttl ? BIT (keep_ttl) : 0);
     uint64_t shown = request->times ? BIT (times) : request->newest ? BIT (newest) : 0;
+    if (HAS (request, request, regions))
+        missing &= ~BIT (n);
     if (s_at_most_one (self, ends) != 0 ||
+        s_at_most_one (self, request->has & (BIT (n) | BIT (regions))) != 0 ||
         (request->whole && s_at_most_one (self, BIT (whole) | shown) != 0))
         return -1;
     if (self->row == &s_ops[OP_EXPIRE] && ends == 0)

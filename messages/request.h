@@ -33,13 +33,16 @@
     OP (WRITE, write) \
     OP (EXPIRE, expire) \
     OP (PERSIST, persist) \
-    OP (TTL, ttl)
+    OP (TTL, ttl) \
+    OP (REPLICAS, replicas)
 
 #define OP(upper, lower) OP_##upper,
 typedef enum { OPS (OP) OP_COUNT } op_t;
 #undef OP
 
 const char *op_name (op_t op);
+/*  Whether the op changes the members, or the number of replicas. */
+bool op_reconfigures (op_t op);
 /*  Whether the op needs an operator's certificate, if clients have certificates. */
 bool op_guarded (op_t op);
 

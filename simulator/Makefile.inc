@@ -20,7 +20,7 @@ libsimulator_a_SOURCES += \
 	%D%/queue.c %D%/queue.h \
 	%D%/random_clients.c %D%/random_clients.h \
 	%D%/run.c %D%/run.h \
-	%D%/scenario.c %D%/scenario.h \
+	%D%/scenario.c %D%/scenario.h %D%/scenario_print.c \
 	%D%/settle.c %D%/settle.h \
 	%D%/shop_clients.c %D%/shop_clients.h \
 	%D%/shop_history.c %D%/shop_history.h \

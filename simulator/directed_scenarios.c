@@ -37,6 +37,9 @@
 #define SHOP_FIRST 3u
 #define FOLDS_FROM 2900000u /* likewise, of those with the shop */
 #define FOLDS_EVERY 4u
+#define REPLICAS_FROM 3000000u /* all seeds of this range change n, and some beyond it */
+#define REPLICAS_TO 3999999u
+#define REPLICAS_EVERY 7u
 
 /*  Turns off all faults that the seed has drawn. */
 static void s_calm (scenario_t *self)
@@ -347,6 +350,41 @@ static void s_draw_cold (scenario_t *self)
     self->read_us = (uint32_t) scenario_between (&rng, 100, rng_below (&rng, 4) ? 2000 : 10000);
 }
 
+/*  Operators change n all the time. The seed keeps its clients, faults and other commands. */
+static void s_draw_replicas (scenario_t *self)
+{
+    rng_t rng;
+    rng_seed (&rng, self->seed ^ 0x7265706c69636173);
+    if (self->seed < REPLICAS_FROM ||
+        (self->seed > REPLICAS_TO && self->seed % REPLICAS_EVERY != 0) || self->split_brain ||
+        self->duplicate_name || self->double_removal || self->sluggish_us > 0 || self->homecoming ||
+        scenario_expels (self) || scenario_merges (self))
+        return;
+    self->lone = self->reckless = self->lasting = false;
+    self->on[FAULT_CLONE] = self->on[FAULT_RESTORE] = self->on[FAULT_DAMAGE] = false;
+    for (uint64_t least = scenario_between (&rng, 3, 5);
+         self->first_count < least && self->nodes_count < PLAN_NODES; self->first_count++)
+        self->nodes_count++;
+    bool loses = scenario_loses (self);
+    for (size_t i = 0; i < self->reconfigs_count; i++)
+        loses |= self->reconfigs[i].kind == RECONFIG_REMOVE;
+    settings_t *settings = &self->settings;
+    settings->n =
+        (uint8_t) scenario_between (&rng, 3, self->first_count < 5 ? self->first_count : 5);
+    settings->partitions = settings->partitions > 4 ? 4 : settings->partitions;
+    settings->r = 1;
+    settings->w = self->least_n = loses ? 2 : 1;
+    self->first_n = (uint8_t) scenario_between (&rng, self->least_n, 3);
+    if (!self->purges && self->ops_count > 300)
+        self->ops_count = 300;
+    if (self->rest_us == 0 && !self->purges)
+        self->rest_us = (uint32_t) (LOAD_US * 8 / self->ops_count * self->clients_count);
+    if (!scenario_calm (self) && rng_below (&rng, 2)) /* steps and requests overlap */
+        self->link_jitter_us = (uint32_t) scenario_between (&rng, 3000, 30000);
+    self->reconfigs[self->reconfigs_count++] =
+        (reconfig_t){.kind = RECONFIG_REPLICAS, .after_us = 1};
+}
+
 void directed_scenarios_draw (scenario_t *self)
 {
     if (!s_draw_shop (self)) {
@@ -362,5 +400,6 @@ void directed_scenarios_draw (scenario_t *self)
     s_draw_folds (self);
     s_draw_large (self);
     s_draw_cold (self);
+    s_draw_replicas (self);
     self->aliases = self->seed % ALIASES_EVERY == ALIASES_FIRST;
 }

@@ -71,6 +71,11 @@ static void s_invent (sim_t *sim, node_t *self)
 {
     size_t index = self->index;
     self->settings = sim->plan.settings;
+    if (sim->plan.first_n > 0) {
+        self->settings.n = sim->plan.first_n;
+        self->settings.w = sim->plan.first_n / 2 + 1;
+        self->settings.r = (uint8_t) ((sim->plan.first_n + 1) / 2);
+    }
     snprintf (self->settings.name, sizeof self->settings.name, "node%zu", index + 1);
     snprintf (self->settings.zone, sizeof self->settings.zone, "zone%zu",
               index % sim->plan.zones_count);

@@ -131,6 +131,7 @@ static bool s_begin (sim_t *sim, uint32_t reconfig)
     case RECONFIG_REMOVE:
         command->begun = plan->alive ? s_expel (sim, command) : s_lose_node (sim, command);
         break;
+    case RECONFIG_REPLICAS:
     case RECONFIG_RETURN:
     case RECONFIG_COUNT: break;
     }
@@ -236,11 +237,31 @@ static bool s_is_noted (sim_t *sim, const operator_command_t *command)
            (!sim->operator.dead_folders[node->index] || s_all_know (sim, node));
 }
 
+/*  Asks a member for any n, until the faults end. The next request may come before this one has
+ *  spread. Runs with purges leave time for them. */
+static void s_resize (sim_t *sim, uint32_t reconfig)
+{
+    rng_t *rng = &sim->operator.rng;
+    request_spec_t spec = {
+        .client = sim->plan.clients_count + 1, .op = OP_REPLICAS, .change = NO_CHANGE};
+    if (sim->healed)
+        return;
+    spec.n = (uint8_t) scenario_between (rng, sim->plan.least_n, sim->plan.settings.n);
+    random_clients_send (sim, &spec, membership_draw (sim, rng));
+    sim->score.reconfigs[RECONFIG_REPLICAS]++;
+    uint64_t mean_us = sim->plan.purges ? 50 * AGAIN_US : AGAIN_US;
+    s_schedule (sim, reconfig, scenario_wait (rng, rng_below (rng, 4) ? mean_us : 1000));
+}
+
 void operator_act (sim_t *sim, uint32_t reconfig, uint64_t turn)
 {
     operator_command_t *command = &sim->operator.commands[reconfig];
     if (command->turn != turn || command->done)
         return;
+    if (command->kind == RECONFIG_REPLICAS) {
+        s_resize (sim, reconfig);
+        return;
+    }
     if (!command->begun && (sim->healed || !s_begin (sim, reconfig))) {
         command->done = sim->healed || command->kind != RECONFIG_REMOVE;
         if (!command->done)

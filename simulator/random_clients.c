@@ -76,7 +76,7 @@ static void s_describe_write (const sim_t *sim, const request_spec_t *spec, cons
         GIVE (request, request, context, bytes_view (change->context.data, change->context.size));
     if (change->has_put_id)
         GIVE (request, request, put_id, bytes_view (change->put_id, sizeof change->put_id));
-    if (change->w != node->settings.w)
+    if (change->w != node->settings.w && sim->plan.first_n == 0)
         GIVE (request, request, w, change->w);
 }
 
@@ -135,6 +135,8 @@ static void s_describe (const sim_t *sim, const request_spec_t *spec, const node
         GIVE (request, request, node, bytes_text (spec->member));
     if (spec->replicated)
         GIVE (request, request, replicated, true);
+    if (spec->n > 0)
+        GIVE (request, request, n, spec->n);
     if (spec->work) {
         GIVE (request, request, work, bytes_text (spec->work));
         GIVE (request, request, state, bytes_text (spec->pause ? "pause" : "run"));
@@ -212,7 +214,9 @@ uint32_t random_clients_send (sim_t *sim, const request_spec_t *spec, const node
                  .expects = s_expected[spec->mistake],
                  .nameless = spec->mistake == MISTAKE_CUT_SHORT,
                  .late_mistake = spec->mistake == MISTAKE_QUORUM,
-                 .r = spec->r ? spec->r : settings->r,
+                 .r = spec->r                 ? spec->r
+                      : sim->plan.first_n > 0 ? 1
+                                              : settings->r,
                  .strict = spec->strict,
                  .explain = spec->explain,
                  .usual = spec->timeout_ms == 0,
@@ -273,6 +277,8 @@ void random_clients_ask (sim_t *sim, uint32_t client, const request_spec_t *spec
 
 static uint8_t s_quorum (const sim_t *sim, client_t *self, uint8_t usual)
 {
+    if (sim->plan.first_n > 0)
+        return usual;
     uint32_t nodes = membership_count (sim);
     uint32_t most = sim->plan.settings.n < nodes ? sim->plan.settings.n : nodes;
     bool read = usual == 0; /* a removed node may not know that yet, and must not answer alone */

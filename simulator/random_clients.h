@@ -29,6 +29,7 @@ typedef struct {
     bool merge;               /* likewise: from a cluster that holds data */
     const char *member;       /* of remove: its name */
     bool replicated;          /* likewise: refuse if data would be lost */
+    uint8_t n;                /* of replicas */
     const char *work;         /* of background */
     bool pause;               /* likewise; false: resume the work */
     uint32_t add;             /* its number in counter_clients_t, plus one; 0: none */

@@ -1,7 +1,6 @@
 /*  scenario.c - see scenario.h. */
 #include "scenario.h"
 
-#include <inttypes.h>
 #include <math.h>
 #include <stdio.h>
 #include <string.h>
@@ -539,61 +538,4 @@ bool scenario_calm (const scenario_t *self)
         if (self->on[i])
             return false;
     return true;
-}
-
-void scenario_print (const scenario_t *self)
-{
-#define SEEDING(upper, lower) #lower,
-    static const char *const seedings[] = {SEEDINGS (SEEDING)};
-#undef SEEDING
-    static const char *const durabilities[] = {"batch", "periodic", "none"};
-    const settings_t *settings = &self->settings;
-    printf (
-        "seed %" PRIu64
-        ": %u nodes, %u zones, seeds %s, started within %.2f s, %u partitions, n=%u r=%u w=%u, %s, "
-        "timeout %u ms, %u clients, %u keys, %u operations, siblings %u, in flight %u, "
-        "hints %" PRIu64 ", repair every %u s, grace %" PRIu64
-        " s%s%s%s%s%s%s%s%s; split for %.2f s; faults (%.2f s before the load):",
-        self->seed, self->nodes_count, self->zones_count, seedings[self->seeding],
-        self->start_us / 1e6, settings->partitions, settings->n, settings->r, settings->w,
-        durabilities[settings->durability], settings->timeout_ms, self->clients_count,
-        self->keys_count, self->ops_count, settings->siblings_count, settings->in_flight_count,
-        settings->hints_bytes, settings->repair_s, settings->grace_s,
-        settings->policy == POLICY_SIBLINGS ? "" : ", last write wins",
-        self->restless ? ", restless"
-        : self->purges ? ", purges"
-                       : "",
-        self->reads_off ? ", no reads" : "", self->reckless ? ", reckless" : "",
-        self->folds  ? ", folds"
-        : self->shop ? ", shop"
-                     : "",
-        self->salvages ? ", salvages" : "", self->cold_share > 0 ? ", cold" : "",
-        self->lone              ? ", lone"
-        : self->homecoming      ? ", homecoming"
-        : self->split_brain     ? ", split-brain"
-        : self->duplicate_name  ? ", duplicate-name"
-        : self->double_removal  ? ", double-removal"
-        : self->sluggish_us > 0 ? ", sluggish disks"
-                                : "",
-        self->split_us / 1e6, self->early_us / 1e6);
-    for (int i = 0; i < FAULT_COUNT; i++)
-        if (self->on[i] && self->rate[i])
-            printf (" %s %.1f%%", fault_name ((fault_t) i), self->rate[i] / 1e4);
-        else if (self->on[i] && self->mean_us[i])
-            printf (" %s every %.1f s up to %.2f s", fault_name ((fault_t) i),
-                    (double) self->mean_us[i] / 1e6, (double) self->length_us[i] / 1e6);
-        else if (self->on[i])
-            printf (" %s %u", fault_name ((fault_t) i), self->mailbox_count);
-    printf ("%s", scenario_calm (self) ? " none" : "");
-    if (scenario_reconfigures (self))
-        printf ("; %u nodes found the cluster", self->first_count);
-    for (size_t i = 0; i < self->reconfigs_count; i++)
-        printf ("%s %s%s%s after %.1f s", i == 0 ? "; then" : ",",
-                reconfig_name (self->reconfigs[i].kind),
-                self->reconfigs[i].merges   ? " with data"
-                : self->reconfigs[i].manual ? " by hand"
-                                            : "",
-                self->reconfigs[i].parted ? " on two sides" : "",
-                (double) self->reconfigs[i].after_us / 1e6);
-    printf ("\n");
 }

@@ -41,11 +41,12 @@ typedef enum { FAULTS (FAULT) FAULT_COUNT } fault_t;
 const char *fault_name (fault_t fault);
 
 /*  How the membership changes while the cluster serves. */
-#define RECONFIGS(RECONFIG)                                                         \
-    RECONFIG (JOIN, join)      /* a node starts and joins */                        \
-    RECONFIG (LEAVE, leave)    /* a member is told to leave */                      \
-    RECONFIG (REMOVE, remove)  /* a member dies for good, and another removes it */ \
-    RECONFIG (RETURN, return ) /* a removed node starts again on its folder */
+#define RECONFIGS(RECONFIG)                                                            \
+    RECONFIG (JOIN, join)         /* a node starts and joins */                        \
+    RECONFIG (LEAVE, leave)       /* a member is told to leave */                      \
+    RECONFIG (REMOVE, remove)     /* a member dies for good, and another removes it */ \
+    RECONFIG (REPLICAS, replicas) /* members are asked for any n, again and again */   \
+    RECONFIG (RETURN, return )    /* a removed node starts again on its folder */
 
 #define RECONFIG(upper, lower) RECONFIG_##upper,
 typedef enum { RECONFIGS (RECONFIG) RECONFIG_COUNT } reconfig_kind_t;
@@ -132,7 +133,11 @@ typedef struct {
     uint32_t batch_count;    /* messages between two EVENT_DRAINED, at most: 1 .. 64 */
     /* A timer holds until its tick, as in the runtime; else each step sets it. */
     bool keep_timers;
-    reconfig_t reconfigs[PLAN_RECONFIGS];
+    /* If n changes: the founder's, and the least; else 0. `settings` then has the largest n and
+     * the least r and w, for the checkers. Clients name no quorum. */
+    uint8_t first_n;
+    uint8_t least_n;
+    reconfig_t reconfigs[PLAN_RECONFIGS + 1]; /* the last place is for REPLICAS */
     size_t reconfigs_count;
     bool on[FAULT_COUNT]; /* whether this seed has the fault at all */
     /* LOSS, DUPLICATE, REORDER, IMPATIENT, GARBAGE, STEP: per million */

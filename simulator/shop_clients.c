@@ -160,7 +160,6 @@ static void s_describe (const shop_write_t *write, change_t *room, request_t *re
         GIVE (request, request, persist, true);
     if (write->keep_ttl)
         GIVE (request, request, keep_ttl, true);
-    GIVE (request, request, w, write->w);
 }
 
 /*  Sends to any node, so that homes often know less than their clients. */
@@ -205,6 +204,8 @@ static void s_try (sim_t *sim, uint32_t client)
     change_t room[2 * NAMES_FIELDS] = {{0}};
     request_t request = {0};
     s_describe (self->write, room, &request);
+    if (sim->plan.first_n == 0)
+        GIVE (request, &request, w, self->write->w);
     if (self->ticket.size > 0)
         GIVE (request, &request, ticket, bytes_lend (self->ticket));
     self->write->sent++;

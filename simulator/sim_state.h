@@ -7,6 +7,7 @@
 #ifndef CARTWHEEL_SIM_STATE_H
 #define CARTWHEEL_SIM_STATE_H
 
+#include "core/replication.h"
 #include "core/role.h"
 #include "history.h"
 #include "scenario.h"
@@ -78,6 +79,7 @@ typedef struct {
     size_t members_count;
     slot_t *kept;
     message_t *persisting; /* the rows that the replica is persisting and has not confirmed */
+    replication_t replication;
 } node_view_t;
 
 /*  The state of a node, as its operator intends it. */
@@ -247,7 +249,7 @@ typedef struct {
     split_brain_t split_brain;
     duplicate_name_t duplicate_name;
     double_removal_t double_removal;
-    operator_command_t commands[PLAN_RECONFIGS];
+    operator_command_t commands[PLAN_RECONFIGS + 1];
     store_t *dead_folders[SIM_NODES]; /* by node: the folder of a dead node, owned */
 } operator_t;
 

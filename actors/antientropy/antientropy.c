@@ -138,18 +138,17 @@ static void s_end (antientropy_t *self, size_t index, bool aborted, const event_
     const pair_t *pair = &comparison->pair;
     uint64_t keys = comparison->repair.mended;
     bool done = comparison->phase == COMPARISON_DONE && !aborted;
-    switch (comparison->mend) {
-    case MEND_HERE:
+    if (comparison->fenced) {
         self->trials -= comparison->trial;
         if (!comparison->trial) {
             self->failed = !done;
             self->small = keys < SMALL_KEYS * s_rebuilds_most (self) ? self->small + 1 : 0;
         }
         rebuild_ended (&self->rebuild, pair, comparison->version, keys, done, event->now_us);
-        break;
-    case MEND_THERE: cleanup_ended (&self->cleanup, pair, done); break;
-    case MEND_BOTH: s_exchanged (self, pair, keys, done, aborted, event, effects); break;
-    }
+    } else if (comparison->mend == MEND_THERE)
+        cleanup_ended (&self->cleanup, pair, done);
+    else
+        s_exchanged (self, pair, keys, done, aborted, event, effects);
     comparison_destroy (&self->comparisons[index], &self->in_flight);
     self->comparisons[index] = self->comparisons[--self->count];
 }
@@ -157,11 +156,10 @@ static void s_end (antientropy_t *self, size_t index, bool aborted, const event_
 /*  Whether the compared slots still have the owners and phases that they had at the start. */
 static bool s_holds (const antientropy_t *self, const comparison_t *comparison)
 {
-    switch (comparison->mend) {
-    case MEND_HERE: return rebuild_holds (self->ring, &comparison->pair, comparison->version);
-    case MEND_THERE: return cleanup_holds (self->ring, &comparison->pair);
-    case MEND_BOTH: break;
-    }
+    if (comparison->fenced)
+        return rebuild_holds (self->ring, &comparison->pair, comparison->version);
+    if (comparison->mend == MEND_THERE)
+        return cleanup_holds (self->ring, &comparison->pair);
     return schedule_holds (self->ring, &comparison->pair);
 }
 
@@ -232,7 +230,7 @@ static void s_begin_rebuilds (antientropy_t *self, const event_t *event, means_t
         if (!rebuild_next (&self->rebuild, self->ring, event, room, &pair, means->effects))
             return;
         bool trial = (room & ROOM_LANE) == 0;
-        s_begin (self, &pair, MEND_HERE, means)->trial = trial;
+        s_begin (self, &pair, rebuild_mend (self->ring, &pair), means)->trial = trial;
         self->trials += trial;
     }
 }
@@ -489,7 +487,7 @@ static void s_progress (antientropy_t *self, const event_t *event, effects_t *ef
 {
     for (size_t i = 0; i < self->count; i++) {
         const comparison_t *comparison = self->comparisons[i];
-        if (comparison->mend == MEND_HERE)
+        if (comparison->fenced)
             rebuild_moved (&self->rebuild, &comparison->pair, comparison->repair.mended,
                            key_repair_left (&comparison->repair));
     }
@@ -497,6 +495,7 @@ static void s_progress (antientropy_t *self, const event_t *event, effects_t *ef
     message_t *message = message_new (MESSAGE_repair_progress);
     message->repair_progress.exchanges = self->exchanges;
     message->repair_progress.repairs = self->repairs;
+    schedule_owed (&self->schedule, &message->repair_progress.owed);
     rebuild_report (&self->rebuild, &message->repair_progress.slots);
     effects_send_here (effects, ROLE_COORDINATOR, &message);
     self->progress_us = event->now_us + PROGRESS_US;
@@ -574,7 +573,7 @@ static void s_advance (antientropy_t *self, const event_t *event, effects_t *eff
     s_limit (self);
     if (!self->exchanges_paused)
         purge_pump (&self->purges, &means);
-    if (self->progress_us <= event->now_us)
+    if (self->progress_us <= event->now_us || self->schedule.owes_anew)
         s_progress (self, event, effects);
     s_wake (self, event->now_us, effects);
 }

@@ -25,7 +25,7 @@ static bool s_is_ours (const slot_t *row, uint64_t node)
  *  records (rebuild.h). */
 static bool s_is_still (const ring_t *ring, const slot_t *row)
 {
-    if (row->pending != 0)
+    if (row->pending != 0 || (row_stage (row) == STAGE_CLOSING && row->phase == SLOT_READY))
         return false;
     return row->owner == 0 || row->phase == SLOT_READY ||
            (row->phase == SLOT_REBUILD && ring_vacated (ring, row->partition) &&
@@ -96,10 +96,7 @@ static bool s_waits (cleanup_t *self, const lane_t *lane, const means_t *means)
 {
     if (!ring_vacated (means->ring, lane->partition))
         return false;
-    unsigned owners = 0;
-    for (uint8_t slot = 0; slot < ring_identity (means->ring)->n; slot++)
-        owners += ring_slot (means->ring, lane->partition, slot)->owner != 0;
-    if (lane->compared >= owners)
+    if (lane->compared >= ring_owners (means->ring, lane->partition))
         return false;
     if (self->patience_us == 0)
         self->patience_us = means->now_us + PATIENCE_US;

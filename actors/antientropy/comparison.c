@@ -22,7 +22,9 @@ comparison_t *comparison_new (const pair_t *pair, mend_t mend, const ring_t *rin
     self->number = number;
     self->pair = *pair;
     self->mend = mend;
-    self->version = ring_slot (ring, pair->partition, pair->here)->version;
+    bool ours = ring_slot (ring, pair->partition, pair->here)->owner == ring_self (ring);
+    self->fenced = mend == MEND_HERE || (mend == MEND_THERE && ours);
+    self->version = pair_version (pair, ring);
     self->depth = merkle_depth (ring_identity (ring)->partitions);
     self->nodes = memory_new (1, sizeof *self->nodes);
     self->nodes_count = 1; /* the root */
@@ -90,27 +92,28 @@ static void s_ask_branches (comparison_t *self, means_t *means)
         branches->id = pair_slot (&self->pair, side);
         branches->depth = (uint8_t) self->level;
         s_put_numbers (&branches->nodes, self->nodes, self->nodes_count);
-        if (self->mend == MEND_HERE && side == SIDE_THERE && self->level == 0)
+        if (self->fenced && side == SIDE_THERE && self->level == 0)
             ring_rows (means->ring, self->pair.partition, &branches->rows);
         effects_send (means->effects, pair_replica (&self->pair, side), &message);
     }
 }
 
-/*  Ends the comparison after the last repair. MEND_HERE waits for a flush first. */
+/*  Ends the comparison after the last repair. A fenced one waits for a flush first. */
 static void s_end (comparison_t *self, means_t *means)
 {
     self->phase = self->repair.incomplete ? COMPARISON_FAILED : COMPARISON_DONE;
-    if (self->phase == COMPARISON_FAILED || self->mend != MEND_HERE)
+    if (self->phase == COMPARISON_FAILED || !self->fenced)
         return;
+    unsigned side = self->mend == MEND_HERE ? SIDE_HERE : SIDE_THERE;
     self->phase = COMPARISON_SETTLES;
     self->asked = in_flight_request (means->in_flight);
     self->due_us = means->now_us + BRANCHES_US;
     message_t *message = message_new (MESSAGE_branches);
     message->branches.request = self->asked;
-    message->branches.id = pair_slot (&self->pair, SIDE_HERE);
+    message->branches.id = pair_slot (&self->pair, side);
     s_put_numbers (&message->branches.nodes, &(uint32_t){0}, 1);
     ring_rows (means->ring, self->pair.partition, &message->branches.rows);
-    effects_send (means->effects, pair_replica (&self->pair, SIDE_HERE), &message);
+    effects_send (means->effects, pair_replica (&self->pair, side), &message);
 }
 
 static void s_ask_leaves (comparison_t *self, means_t *means)
@@ -217,7 +220,7 @@ static void s_take_branches (comparison_t *self, means_t *means)
         self->nodes = differing;
         self->nodes_count = count;
         self->level++;
-        if (self->mend != MEND_HERE) /* that asks at the next pump, unless it is put off */
+        if (!self->fenced) /* that asks at the next pump, unless it is put off */
             s_ask_branches (self, means);
     }
 }
@@ -347,12 +350,12 @@ void comparison_settled (comparison_t *self, bool stored, bool counts)
     key_repair_settled (&self->repair, stored, counts);
 }
 
-/*  Asks for the root's children when the rate limit allows it. MEND_HERE does not wait: its slot
+/*  Asks for the root's children when the rate limit allows it. A fenced one does not wait: its slot
  *  may answer no read until the end. */
 static void s_begin (comparison_t *self, means_t *means)
 {
     rate_limit_t *limit = &means->in_flight->rate_limit;
-    if (self->mend != MEND_HERE) {
+    if (!self->fenced) {
         if (!rate_limit_is_free (limit, means->now_us))
             return;
         rate_limit_spend (limit, BEGIN_BYTES, means->now_us);

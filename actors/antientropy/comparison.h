@@ -10,7 +10,8 @@
  *  answer covers all writes that the peer acknowledges under older rows (the fence of
  *  docs/consistency.md). The replica here may show states that are not on its disk yet, and the
  *  former owner gives the slot up when this node reports the copy. So the last request goes to the
- *  replica here alone, which answers after a flush.
+ *  replica here alone, which answers after a flush. The hand-over of a closing slot is fenced
+ *  likewise, and ends with a flush of the peer.
  */
 #ifndef CARTWHEEL_COMPARISON_H
 #define CARTWHEEL_COMPARISON_H
@@ -23,7 +24,7 @@ typedef enum {
     COMPARISON_CONFIRMS,
     COMPARISON_LISTS,
     COMPARISON_MENDS,
-    COMPARISON_SETTLES, /* one way: waits for the flush of the replica here */
+    COMPARISON_SETTLES, /* fenced: waits for the receiver's flush */
     COMPARISON_DONE,    /* all differences are repaired */
     COMPARISON_FAILED   /* some differences may remain */
 } comparison_phase_t;
@@ -32,7 +33,8 @@ typedef struct {
     uint64_t number; /* unique in this process */
     pair_t pair;
     mend_t mend;
-    uint64_t version; /* of our slot's row when it began */
+    bool fenced;      /* it fills a slot of this node, or hands one over (rebuild.h) */
+    uint64_t version; /* pair_version when it began */
     unsigned depth;   /* of the leaves */
     comparison_phase_t phase;
     bool trial; /* it has no room yet to copy what it finds (rebuild.h) */

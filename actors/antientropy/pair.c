@@ -8,6 +8,12 @@ bool pair_exists (const pair_t *pair, const ring_t *ring)
            pair->there < identity->n;
 }
 
+uint64_t pair_version (const pair_t *pair, const ring_t *ring)
+{
+    return ring_slot (ring, pair->partition, pair->here)->version +
+           ring_stages (ring, pair->partition);
+}
+
 slot_id_t pair_slot (const pair_t *pair, unsigned side)
 {
     return (slot_id_t){.partition = pair->partition,

@@ -18,13 +18,16 @@ typedef struct {
  *  cluster's. */
 bool pair_exists (const pair_t *pair, const ring_t *ring);
 
+/*  A number that changes with the row of the slot here, and with the stage of any slot. */
+uint64_t pair_version (const pair_t *pair, const ring_t *ring);
+
 enum { SIDE_HERE, SIDE_THERE, SIDES };
 
 /*  Which replica gets what it lacks. */
 typedef enum {
     MEND_BOTH,
     MEND_HERE, /* only this node: its slot is rebuilt, or moves here */
-    MEND_THERE /* only the other node: the records here will be deleted */
+    MEND_THERE /* only the other node: the slot here closes, or its records will be deleted */
 } mend_t;
 
 /*  The slot on one side of a pair, and its replica: node 0 is this node. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "core/capabilities.h"
 #include "core/hash.h"
 #include "core/rtt.h"
 
@@ -30,7 +31,7 @@ size_t rebuild_lacking (const rebuild_t *self)
 {
     size_t count = 0;
     for (size_t i = 0; i < self->count; i++)
-        count += !self->slots[i].comes;
+        count += !self->slots[i].comes && !self->slots[i].closes;
     return count;
 }
 
@@ -57,8 +58,9 @@ static void s_publish (const rebuild_t *self, const recovery_t *recovery, const 
     GIVE (transfer_event, &event, time, wall_ms);
     GIVE (transfer_event, &event, partition, recovery->partition);
     GIVE (transfer_event, &event, slot, recovery->here);
-    GIVE (transfer_event, &event, from, ring_name (ring, recovery->from));
-    GIVE (transfer_event, &event, to, bytes_text (self->name));
+    bytes_t own = bytes_text (self->name), other = ring_name (ring, recovery->from);
+    GIVE (transfer_event, &event, from, recovery->closes ? own : other);
+    GIVE (transfer_event, &event, to, recovery->closes ? other : own);
     GIVE (transfer_event, &event, phase, bytes_text (phase));
     GIVE (transfer_event, &event, done, recovery->done + recovery->now);
     GIVE (transfer_event, &event, total, recovery->done + recovery->now + recovery->left);
@@ -68,7 +70,7 @@ static void s_publish (const rebuild_t *self, const recovery_t *recovery, const 
 /*  The phase's name in the `transfer` event. */
 static const char *s_phase (const recovery_t *recovery)
 {
-    return recovery->comes ? "stream" : "rebuild";
+    return recovery->comes ? "stream" : recovery->closes ? "close" : "rebuild";
 }
 
 void rebuild_publish (rebuild_t *self, const ring_t *ring, uint64_t wall_ms, effects_t *effects)
@@ -102,7 +104,18 @@ static bool s_comes (const ring_t *ring, const slot_t *slot)
     return slot->pending != 0 && slot->pending == ring_self (ring);
 }
 
-/*  The partition's slot that this node has to fill; NULL: there is none. */
+/*  Whether the slot is ours, and is to be handed over. */
+static bool s_closes (const ring_t *ring, const slot_t *slot)
+{
+    return slot->owner == ring_self (ring) && !row_serves (slot) && slot->phase == SLOT_READY;
+}
+
+mend_t rebuild_mend (const ring_t *ring, const pair_t *pair)
+{
+    return s_closes (ring, ring_slot (ring, pair->partition, pair->here)) ? MEND_THERE : MEND_HERE;
+}
+
+/*  The partition's slot that this node has to fill or hand over; NULL: there is none. */
 static const slot_t *s_lacking (const ring_t *ring, uint32_t partition)
 {
     int here = ring_slot_of (ring, partition, ring_self (ring));
@@ -112,7 +125,13 @@ static const slot_t *s_lacking (const ring_t *ring, uint32_t partition)
     if (here < 0)
         return NULL;
     const slot_t *slot = ring_slot (ring, partition, (uint8_t) here);
-    return slot->phase == SLOT_READY ? NULL : slot;
+    if (slot->phase != SLOT_READY)
+        return slot;
+    const slot_t *rows = ring_slot (ring, partition, 0);
+    for (uint8_t i = 0; i < ring_identity (ring)->n; i++)
+        if (rows[i].owner == slot->owner && !row_serves (&rows[i]))
+            return &rows[i];
+    return NULL;
 }
 
 static bool s_any_clears_out (const ring_t *ring)
@@ -147,13 +166,16 @@ void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, 
         self->slots = memory_grow (self->slots, self->count, sizeof *self->slots);
         const recovery_t *old = s_find (&former, p);
         recovery_t *recovery = &self->slots[self->count++];
-        if (old != NULL && old->here == slot->slot && old->version == slot->version)
+        if (old != NULL && old->here == slot->slot && old->version == slot->version &&
+            old->stages == ring_stages (ring, p))
             *recovery = *old;
         else
             *recovery = (recovery_t){.partition = p,
                                      .here = slot->slot,
                                      .phase = slot->phase,
                                      .comes = s_comes (ring, slot),
+                                     .closes = s_closes (ring, slot),
+                                     .stages = ring_stages (ring, p),
                                      .version = slot->version,
                                      .since_us = event->now_us};
         s_await (recovery, clearing && slot->phase == SLOT_REBUILD && ring_vacated (ring, p));
@@ -165,7 +187,8 @@ void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, 
         if (!old->begun || !pair_exists (&place, ring))
             continue;
         const slot_t *slot = ring_slot (ring, old->partition, old->here);
-        if (slot->owner == ring_self (ring) && slot->phase == SLOT_READY)
+        if (old->closes ? slot->owner == 0
+                        : slot->owner == ring_self (ring) && slot->phase == SLOT_READY)
             s_publish (self, old, ring, "done", event->wall_ms, effects);
         else if (old->comes && !s_comes (ring, slot))
             s_publish (self, old, ring, "aborted", event->wall_ms, effects);
@@ -181,7 +204,8 @@ bool rebuild_holds (const ring_t *ring, const pair_t *pair, uint64_t version)
     if (!pair_exists (pair, ring))
         return false;
     const slot_t *here = ring_slot (ring, pair->partition, pair->here);
-    return (here->owner == ring_self (ring) || s_comes (ring, here)) && here->version == version &&
+    return (here->owner == ring_self (ring) || s_comes (ring, here)) &&
+           pair_version (pair, ring) == version &&
            ring_slot (ring, pair->partition, pair->there)->owner == pair->peer;
 }
 
@@ -200,6 +224,9 @@ static uint64_t s_score (uint32_t partition, uint64_t owner)
 /*  Whether `owner` is merged before `other`. The first source sends nearly all the data. */
 static bool s_precedes (const ring_t *ring, uint32_t partition, uint64_t owner, uint64_t other)
 {
+    bool near = region_id (ring_member (ring, owner)->region) == ring_region (ring);
+    if (near != (region_id (ring_member (ring, other)->region) == ring_region (ring)))
+        return near;
     uint64_t owner_us = ring_distance_us (ring, owner), other_us = ring_distance_us (ring, other);
     if (rtt_is_farther (owner_us, other_us) || rtt_is_farther (other_us, owner_us))
         return owner_us < other_us;
@@ -217,22 +244,66 @@ static obstacle_t s_obstacle_to_come (const recovery_t *recovery, const ring_t *
     return ring_reachable (ring, owner) ? OBSTACLE_MERGE : OBSTACLE_WAIT;
 }
 
+/*  Whether the slot has this node's records: it is ours, or this node closes one beside its own. */
+static bool s_is_here (const recovery_t *recovery, const ring_t *ring, uint8_t slot)
+{
+    const slot_t *rows = ring_slot (ring, recovery->partition, 0);
+    return slot == recovery->here ||
+           (rows[slot].owner == ring_self (ring) &&
+            !(row_serves (&rows[slot]) && row_serves (&rows[recovery->here])));
+}
+
+/*  Whether a hand-over has no receiver, or a rebuild may have a source that is unknown here. That
+ *  is the owner of a slot that seems vacant, or of one that has opened if no source could say
+ *  so. */
+static bool s_lacks_peers (const recovery_t *recovery, const ring_t *ring)
+{
+    bool vacant = false, served = false;
+    for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
+        const slot_t *row = ring_slot (ring, recovery->partition, slot);
+        vacant |=
+            row->owner == 0 && row->region == ring_region (ring) && row_stage (row) != STAGE_CLOSED;
+        served |= row_server (row) != 0;
+    }
+    bool alone = (ring_identity (ring)->used & CAPABILITY_REPLICAS) &&
+                 ring_owners (ring, recovery->partition) == 1;
+    return (recovery->closes && !served) || (vacant && !ring_heard_near (ring)) ||
+           (alone && !ring_heard (ring));
+}
+
+/*  How much a rebuild or hand-over needs the owner of a slot. */
+typedef enum { NEED_NONE, NEED_IF_REACHABLE, NEED_ALWAYS } need_t;
+
+static need_t s_need (const recovery_t *recovery, const ring_t *ring, uint8_t slot)
+{
+    const slot_t *rows = ring_slot (ring, recovery->partition, 0);
+    uint32_t region = rows[recovery->here].region;
+    if (rows[slot].owner == 0 || s_is_here (recovery, ring, slot) || (recovery->merged >> slot & 1))
+        return NEED_NONE;
+    bool any = false, all = true;
+    for (uint8_t i = 0; i < ring_identity (ring)->n && rows[slot].region != region; i++)
+        if (i != recovery->here && rows[i].region == region && row_serves (&rows[i])) {
+            bool ready = rows[i].owner != 0 && rows[i].phase == SLOT_READY;
+            any |= ready;
+            all &= ready;
+        }
+    return !any ? NEED_ALWAYS : all ? NEED_NONE : NEED_IF_REACHABLE;
+}
+
 static obstacle_t s_obstacle (const recovery_t *recovery, const ring_t *ring, uint64_t now_us,
                               uint8_t *there)
 {
     if (recovery->comes)
         return s_obstacle_to_come (recovery, ring, there);
-    uint8_t n = ring_identity (ring)->n, filled = 0;
-    bool calm = ring_heard (ring) || now_us - recovery->since_us >= PATIENCE_US;
+    uint8_t n = ring_identity (ring)->n;
+    bool calm = ring_heard_near (ring) || now_us - recovery->since_us >= PATIENCE_US;
     bool waits = false, found = false;
     uint64_t source = 0;
     for (uint8_t slot = 0; slot < n; slot++) {
         uint64_t owner = ring_slot (ring, recovery->partition, slot)->owner;
         const member_t *member = owner != 0 ? ring_member (ring, owner) : NULL;
-        if (owner == 0 || (member != NULL && member->state > MEMBER_LEAVING))
-            continue; /* vacant, or its owner is gone */
-        filled++;
-        if (slot == recovery->here || (recovery->merged >> slot & 1) != 0)
+        need_t need = s_need (recovery, ring, slot);
+        if (need == NEED_NONE)
             continue;
         if (member != NULL && member->reachable) {
             if (!found || s_precedes (ring, recovery->partition, owner, source)) {
@@ -240,7 +311,7 @@ static obstacle_t s_obstacle (const recovery_t *recovery, const ring_t *ring, ui
                 source = owner;
             }
             found = true;
-        } else
+        } else if (need == NEED_ALWAYS)
             waits = waits || recovery->phase != SLOT_DOUBT || !calm;
     }
     if (found)
@@ -248,7 +319,7 @@ static obstacle_t s_obstacle (const recovery_t *recovery, const ring_t *ring, ui
     if (recovery->phase == SLOT_DOUBT)
         waits = waits || !calm;
     else
-        waits = waits || recovery->awaits || (filled < n && !ring_heard (ring));
+        waits = waits || recovery->awaits || s_lacks_peers (recovery, ring);
     return waits ? OBSTACLE_WAIT : OBSTACLE_NONE;
 }
 
@@ -257,7 +328,8 @@ static uint64_t s_missing (const recovery_t *recovery, const ring_t *ring)
 {
     for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
         uint64_t owner = ring_slot (ring, recovery->partition, slot)->owner;
-        bool wanted = recovery->comes ? slot == recovery->here : slot != recovery->here;
+        bool wanted =
+            recovery->comes ? slot == recovery->here : s_need (recovery, ring, slot) == NEED_ALWAYS;
         if (wanted && owner != 0 && (recovery->merged >> slot & 1) == 0 &&
             !ring_reachable (ring, owner))
             return owner;
@@ -271,6 +343,7 @@ static void s_tell (const recovery_t *recovery, effects_t *effects)
     message->slot_rebuilt.id =
         (slot_id_t){.partition = recovery->partition, .slot = recovery->here};
     message->slot_rebuilt.version = recovery->version;
+    message->slot_rebuilt.stages = recovery->stages;
     effects_send_here (effects, ROLE_GOSSIP, &message);
 }
 
@@ -356,14 +429,14 @@ void rebuild_ended (rebuild_t *self, const pair_t *pair, uint64_t version, uint6
                     bool merged, uint64_t now_us)
 {
     recovery_t *recovery = s_find (self, pair->partition);
-    if (recovery == NULL || recovery->version != version || !recovery->running)
+    if (recovery == NULL || recovery->version + recovery->stages != version || !recovery->running)
         return;
     recovery->running = false;
     self->running--;
     recovery->done += keys;
     recovery->now = recovery->left = 0;
     if (merged)
-        recovery->merged |= (uint8_t) (1u << pair->there);
+        recovery->merged |= (uint16_t) (1u << pair->there);
     recovery->due_us = now_us + (merged ? 0 : AGAIN_US);
     if (recovery->due_us < self->next_us)
         self->next_us = recovery->due_us;

@@ -11,7 +11,7 @@
  *  A slot in DOUBT lacks at most the last writes before a crash. It skips unreachable owners.
  *
  *  Gossip gets `slot_rebuilt` each second until the slot is READY. If the slot's row gets another
- *  version first, the rebuild begins anew.
+ *  version first, or any slot another stage, the rebuild begins anew.
  */
 #ifndef CARTWHEEL_REBUILD_H
 #define CARTWHEEL_REBUILD_H
@@ -19,23 +19,30 @@
 #include "core/event.h"
 #include "key_repair.h"
 
+/*  Owners of other regions come last, and only if this region's other slots are not all READY. The
+ *  slot waits for them only if none is.
+ *
+ *  A closing slot that is READY does the reverse: it hands its data to all other owners. */
+
 /*  Bits for the kinds of comparison that may begin. Few large copies run at once, each in a lane. A
  *  slot that answers no reads does not wait for a lane to learn what it lacks: it is compared
  *  as a trial. If no leaf differs, that is all. If few do, the copy is small and needs no lane.
  *  Otherwise the slot is put off until a lane is free. */
 enum { ROOM_TRIAL = 1, ROOM_SMALL = 2, ROOM_LANE = 4 };
 
-/*  A slot of ours that is being rebuilt, or that comes to us. */
+/*  A slot of ours that is being rebuilt, that closes, or that comes to us. */
 typedef struct {
     uint32_t partition;
     uint8_t here;
-    uint8_t phase;  /* of the slot */
-    bool comes;     /* the slot moves here: another node still owns it */
-    uint8_t merged; /* a bit for each slot whose content is in ours */
-    bool awaits;    /* a leaving member may hold data that the owners lack */
-    bool running;   /* a comparison is under way */
-    bool begun;     /* its first `transfer` event is published */
-    uint8_t needs;  /* it was put off until there is one of these ROOM_ bits; 0: it was not */
+    uint8_t phase;   /* of the slot */
+    bool comes;      /* the slot moves here: another node still owns it */
+    uint16_t merged; /* a bit for each slot whose content is in ours */
+    bool closes;     /* the slot is handed over: `merged` are those that have its content */
+    bool awaits;     /* a leaving member may hold data that the owners lack */
+    bool running;    /* a comparison is under way */
+    bool begun;      /* its first `transfer` event is published */
+    uint8_t needs;   /* it was put off until there is one of these ROOM_ bits; 0: it was not */
+    uint32_t stages; /* of the partition */
     uint64_t version;
     uint64_t since_us;
     uint64_t due_us; /* when the slot is examined next */
@@ -71,16 +78,19 @@ void rebuild_follow (rebuild_t *self, const ring_t *ring, const event_t *event, 
  *  `room` has ROOM_ bits. With neither ROOM_TRIAL nor ROOM_LANE, `next_us` does not count. */
 bool rebuild_next (rebuild_t *self, const ring_t *ring, const event_t *event, unsigned room,
                    pair_t *pair, effects_t *effects);
+/*  The direction in which to compare such a pair. */
+mend_t rebuild_mend (const ring_t *ring, const pair_t *pair);
+
 /*  A trial has found differences, and ends. The slot waits for one of the ROOM_ bits `needs`. */
 void rebuild_put_off (rebuild_t *self, const pair_t *pair, unsigned needs);
-/*  The comparison has ended. Unless `merged`, it is repeated. It began under the row's
- *  `version`. */
+/*  The comparison has ended. Unless `merged`, it is repeated. It began under that
+ *  pair_version. */
 void rebuild_ended (rebuild_t *self, const pair_t *pair, uint64_t version, uint64_t keys,
                     bool merged, uint64_t now_us);
 /*  How far the comparison has come. */
 void rebuild_moved (rebuild_t *self, const pair_t *pair, uint64_t keys, uint64_t left);
 
-/*  Whether a comparison may go on: the slot here has that version, and the peer still owns its
+/*  Whether a comparison may go on: it has that pair_version, and the peer still owns its
  *  slot. */
 bool rebuild_holds (const ring_t *ring, const pair_t *pair, uint64_t version);
 

@@ -96,6 +96,7 @@ static fellow_owner_t *s_list_peers (const schedule_t *self, const ring_t *ring,
         peers[(*count)++] = known != NULL
                                 ? *known
                                 : (fellow_owner_t){.node = members[i].node,
+                                                   .region = region_id (members[i].region),
                                                    .ours = members[i].node > ring_self (ring)};
     }
     if (*count > 1)
@@ -103,8 +104,63 @@ static fellow_owner_t *s_list_peers (const schedule_t *self, const ring_t *ring,
     return peers;
 }
 
+/* ---- other regions ---- */
+
+static void s_owe (schedule_t *self, turn_t *turn, fellow_owner_t *peer, uint64_t now_us)
+{
+    turn->owed = 2;
+    turn->failures = 0;
+    if (turn->due != OUT && turn->ready)
+        turn->due = s_after (self, now_us, 0);
+    self->owes_anew |= peer->owed_us == 0;
+    if (peer->owed_us == 0)
+        peer->owed_us = now_us;
+}
+
+static void s_hear_near (schedule_t *self, const ring_t *ring, uint64_t now_us)
+{
+    size_t count;
+    const member_t *members = ring_members (ring, &count);
+    uint64_t near = 0;
+    for (size_t i = 0; i < count; i++)
+        if (region_id (members[i].region) == ring_region (ring))
+            near += (members[i].node | 1) * (2 * members[i].version + members[i].reachable);
+    for (size_t i = 0; i < self->count && near != self->near; i++) {
+        fellow_owner_t *peer = &self->peers[self->turns[i].peer];
+        if (peer->region != ring_region (ring))
+            s_owe (self, &self->turns[i], peer, now_us);
+    }
+    self->near = near;
+}
+
+void schedule_owed (schedule_t *self, region_lag_list_t *owed)
+{
+    bool any = self->owes_anew = false;
+    for (size_t i = 0; i < self->peers_count; i++)
+        any |= self->peers[i].owed_us != 0;
+    if (!any)
+        return;
+    bool *open = memory_new (self->peers_count, sizeof *open);
+    for (size_t i = 0; i < self->count; i++)
+        open[self->turns[i].peer] |= self->turns[i].owed > 0;
+    owed->items = memory_new (self->peers_count, sizeof *owed->items);
+    for (size_t i = 0; i < self->peers_count; i++) {
+        fellow_owner_t *peer = &self->peers[i];
+        if (open[i])
+            owed->items[owed->count++] =
+                (region_lag_t){.region = peer->region, .since_us = peer->owed_us};
+        else
+            peer->owed_us = 0;
+    }
+    free (open);
+}
+
+/* ---- reach ---- */
+
 void schedule_hear (schedule_t *self, const ring_t *ring, uint64_t now_us)
 {
+    if (ring_has_regions (ring))
+        s_hear_near (self, ring, now_us);
     size_t members_count;
     const member_t *members = ring_members (ring, &members_count);
     bool any = false;
@@ -127,7 +183,7 @@ void schedule_hear (schedule_t *self, const ring_t *ring, uint64_t now_us)
     for (size_t i = 0; i < self->count; i++) {
         turn_t *turn = &self->turns[i];
         const fellow_owner_t *peer = &self->peers[turn->peer];
-        if (!peer->due || turn->due == OUT)
+        if (!peer->due || turn->due == OUT || !turn->ready)
             continue;
         turn->failures = 0;
         uint32_t due = peer->ours ? soon : later;
@@ -181,27 +237,34 @@ static void s_add (const schedule_t *self, making_t *making, const turn_t *fresh
         return;
     const turn_t *old = &self->turns[making->before];
     if (s_order (old, fresh->partition, fresh->there) == 0 && old->here == fresh->here &&
+        old->ready == fresh->ready &&
         self->peers[old->peer].node == making->peers[fresh->peer].node) {
         turn->due = old->due;
         turn->failures = old->failures;
+        turn->owed = old->owed;
     }
 }
 
 static void s_add_partition (const schedule_t *self, making_t *making, uint32_t partition)
 {
     int here = ring_slot_of (making->ring, partition, ring_self (making->ring));
-    if (here < 0 || ring_slot (making->ring, partition, (uint8_t) here)->phase != SLOT_READY)
+    if (here < 0)
         return;
+    const slot_t *own = ring_slot (making->ring, partition, (uint8_t) here);
     uint8_t n = ring_identity (making->ring)->n;
     for (uint8_t there = 0; there < n; there++) {
         const slot_t *slot = ring_slot (making->ring, partition, there);
-        if (there == here || slot->phase != SLOT_READY)
+        bool ready = own->phase == SLOT_READY && slot->phase == SLOT_READY;
+        bool far = slot->region != own->region;
+        if (there == here || !(ready || far))
             continue;
         const fellow_owner_t *peer = s_find_peer (making->peers, making->peers_count, slot->owner);
         if (peer == NULL)
             continue;
         const turn_t fresh = {.partition = partition,
-                              .due = peer->ours ? making->soon : NEVER,
+                              .ready = ready,
+                              .owed = far ? 2 : 0,
+                              .due = ready && (peer->ours || far) ? making->soon : NEVER,
                               .peer = (uint16_t) (peer - making->peers),
                               .here = (uint8_t) here,
                               .there = there};
@@ -220,6 +283,9 @@ void schedule_follow (schedule_t *self, const ring_t *ring, uint64_t now_us)
     self->count = making.count;
     self->peers = making.peers;
     self->peers_count = making.peers_count;
+    for (size_t i = 0; i < self->count; i++)
+        if (self->turns[i].owed > 0 && self->peers[self->turns[i].peer].owed_us == 0)
+            s_owe (self, &self->turns[i], &self->peers[self->turns[i].peer], now_us);
     self->cursor = self->passed = 0;
     self->earliest = OUT;
     if (self->next_us > now_us)
@@ -242,7 +308,7 @@ static turn_t *s_find (schedule_t *self, const pair_t *pair)
     if (low == self->count || s_order (&self->turns[low], pair->partition, pair->there) != 0)
         return NULL;
     turn_t *turn = &self->turns[low];
-    return self->peers[turn->peer].node == pair->peer ? turn : NULL;
+    return self->peers[turn->peer].node == pair->peer && turn->ready ? turn : NULL;
 }
 
 static pair_t s_pair (const schedule_t *self, const turn_t *turn)
@@ -273,6 +339,7 @@ size_t schedule_pick (schedule_t *self, uint64_t now_us, pair_t *pairs, size_t m
             peer = turn->peer;
             pairs[count++] = s_pair (self, turn);
             turn->due = OUT;
+            turn->owed = turn->owed > 0;
         } else if (turn->due < self->earliest)
             self->earliest = turn->due;
     }
@@ -301,6 +368,11 @@ void schedule_done (schedule_t *self, const pair_t *pair, uint64_t now_us)
     if (turn == NULL)
         return;
     turn->failures = 0;
+    if (turn->owed == 2) {
+        s_put_back (self, pair, now_us, 0);
+        return;
+    }
+    turn->owed = 0;
     if (!self->peers[turn->peer].ours) {
         turn->due = NEVER;
         return;

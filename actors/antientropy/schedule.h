@@ -6,6 +6,10 @@
  *  If the peer was unreachable, the node with the higher id begins too, a little later. A peer that
  *  was paused, or whose frames were lost, does not know that it was away.
  *
+ *  A coordinator may end before it has sent a write to the other regions. So all pairs with those
+ *  are *owed* a comparison whenever a member of this region goes down, returns, or has a new row.
+ *  So is each new pair with another region.
+ *
  *  A pair takes 16 bytes. Pairs are sorted by partition and slot, and are searched only when one is
  *  due, so 65,536 partitions cost nothing in between.
  */
@@ -23,6 +27,8 @@ typedef struct {
     uint8_t here;
     uint8_t there;
     uint8_t failures; /* since it was last compared to the end */
+    uint8_t owed;     /* 2: a comparison has to begin; 1: it has to end */
+    bool ready;       /* both slots are; else it is listed only because it is owed */
 } turn_t;
 
 /*  An owner of slots that we share partitions with. */
@@ -33,6 +39,8 @@ typedef struct {
     bool met;       /* it has been in reach */
     bool reachable;
     bool due; /* it has just come into reach */
+    uint32_t region;
+    uint64_t owed_us; /* since when a pair with it is owed; 0: none is */
 } fellow_owner_t;
 
 typedef struct {
@@ -47,6 +55,8 @@ typedef struct {
     uint32_t earliest;     /* the lowest `due` of these, and of turns put back meanwhile */
     fellow_owner_t *peers; /* sorted by node; owned */
     size_t peers_count;
+    uint64_t near;  /* changes with the members of this region */
+    bool owes_anew; /* since the last schedule_owed */
 } schedule_t;
 
 void schedule_init (schedule_t *self, rng_t rng, uint32_t interval_s, uint64_t now_us);
@@ -67,6 +77,9 @@ size_t schedule_pick (schedule_t *self, uint64_t now_us, pair_t *pairs, size_t m
 void schedule_done (schedule_t *self, const pair_t *pair, uint64_t now_us);
 void schedule_retry (schedule_t *self, const pair_t *pair, uint64_t now_us);
 void schedule_again (schedule_t *self, const pair_t *pair, uint64_t now_us);
+
+/*  Lists the region of each peer that is owed a comparison. The list owns its items. */
+void schedule_owed (schedule_t *self, region_lag_list_t *owed);
 
 /*  Whether both slots of the pair are READY, and still have the same owners. */
 bool schedule_holds (const ring_t *ring, const pair_t *pair);

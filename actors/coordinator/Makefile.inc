@@ -17,6 +17,7 @@ libcore_a_SOURCES += \
 	%D%/hedge.c %D%/hedge.h \
 	%D%/inspect.c %D%/inspect.h \
 	%D%/keys.c %D%/keys.h \
+	%D%/lag.c %D%/lag.h \
 	%D%/lookup.c %D%/lookup.h \
 	%D%/memory_budget.c %D%/memory_budget.h \
 	%D%/operation.c %D%/operation.h \

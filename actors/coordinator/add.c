@@ -90,20 +90,47 @@ void add_describe (const operation_t *operation, mint_t *mint)
     mint->ticket = bytes_copy (operation->ticket.data, operation->ticket.size);
 }
 
-void add_note (operation_t *operation, mint_reply_t *reply)
+void add_note (operation_t *operation, const attempt_state_t *home, mint_reply_t *reply)
 {
     operation->count = reply->sum;
     free (operation->counts.items);
     operation->counts = reply->counts;
     reply->counts = (count_list_t){0};
     bytes_clear (&operation->next_ticket);
-    operation->next_ticket = bytes_copy (reply->ticket.data, reply->ticket.size);
+    ticket_t ticket;
+    if (operation->minted && quorum_is_far (&operation->quorum, home->slot) &&
+        ticket_open (reply->ticket, operation->hash, &ticket) == 0) {
+        ticket.nonce++; /* void, so that the client's next add gets a home in this region */
+        operation->next_ticket = ticket_seal (&ticket);
+    } else
+        operation->next_ticket = bytes_copy (reply->ticket.data, reply->ticket.size);
+}
+
+/*  Answers about tickets and answers to the add must not be taken for each other. */
+static void s_start_over (coordinator_t *self, operation_t *operation)
+{
+    operation_renumber (operation, ++self->generation);
+    for (size_t i = 0; i < operation->quorum.count; i++)
+        if (operation->quorum.items[i].asked)
+            fence_expire (self, operation, &operation->quorum.items[i]);
+}
+
+void add_follow_home (coordinator_t *self, operation_t *operation)
+{
+    attempt_state_t *home = operation->home != 0 ? s_attempt (operation, operation->home) : NULL;
+    if (home == NULL || !fence_is_elsewhere (self, operation, home))
+        return;
+    operation->is_void = !operation->own_ticket;
+    operation->home = 0;
+    bytes_clear (&operation->ticket);
+    fence_expire (self, operation, home);
+    s_start_over (self, operation);
 }
 
 bool add_take_ticket (coordinator_t *self, operation_t *operation, const attempt_state_t *home,
                       mint_reply_t *reply, uint64_t now_us, effects_t *effects)
 {
-    add_note (operation, reply);
+    add_note (operation, home, reply);
     if (operation->is_void) {
         reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                        "the ticket is void, because its node has restarted or no longer holds the "
@@ -116,14 +143,11 @@ bool add_take_ticket (coordinator_t *self, operation_t *operation, const attempt
         return true;
     }
     operation->home = home->node;
+    operation->own_ticket = true;
     operation->ticket = operation->next_ticket;
     operation->next_ticket = bytes_view (NULL, 0);
     operation->doubtful = false;
-    /* Further answers about tickets must not be taken for the add's. */
-    operation_renumber (operation, ++self->generation);
-    for (size_t i = 0; i < operation->quorum.count; i++)
-        if (operation->quorum.items[i].asked)
-            fence_expire (self, operation, &operation->quorum.items[i]);
+    s_start_over (self, operation);
     return false;
 }
 

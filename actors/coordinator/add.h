@@ -39,7 +39,7 @@ bool add_take_ticket (coordinator_t *self, operation_t *operation, const attempt
                       mint_reply_t *reply, uint64_t now_us, effects_t *effects);
 
 /*  Takes the counts and the next ticket for the client. */
-void add_note (operation_t *operation, mint_reply_t *reply);
+void add_note (operation_t *operation, const attempt_state_t *home, mint_reply_t *reply);
 
 /*  Whether the home was asked to count and became unreachable. The client then has its answer. */
 bool add_is_lost (coordinator_t *self, operation_t *operation, effects_t *effects);
@@ -47,5 +47,9 @@ bool add_is_lost (coordinator_t *self, operation_t *operation, effects_t *effect
 /*  The answer `ok`. */
 void add_answer (coordinator_t *self, operation_t *operation, size_t acks, uint64_t now_us,
                  effects_t *effects);
+
+/*  For an add that no home can have counted: if its home has lost the slot, it seeks a new
+ *  ticket. */
+void add_follow_home (coordinator_t *self, operation_t *operation);
 
 #endif

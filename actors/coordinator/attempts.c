@@ -4,6 +4,7 @@
 #include "reply.h"
 #include "background.h"
 #include "fence.h"
+#include "core/capabilities.h"
 
 #define FIRST_READ_US 50000u   /* the time-out of a peer that has not answered yet */
 #define FIRST_MINT_US 100000u  /* most mints are answered before they are flushed */
@@ -49,7 +50,8 @@ bool attempts_is_early (const coordinator_t *self, const operation_t *operation,
         return false;
     for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
         uint64_t owner = ring_slot (self->ring, operation->partition, slot)->owner;
-        if (owner != 0 && s_unheard (self, owner, now_us))
+        if (owner != 0 && quorum_counts (&operation->quorum, slot) &&
+            s_unheard (self, owner, now_us))
             return true;
     }
     return false;
@@ -69,7 +71,7 @@ static bool s_comes (const coordinator_t *self, const operation_t *operation, co
     ring_members (self->ring, &members);
     if (row->owner == 0) /* the other nodes of a new cluster join a moment after its founding */
         return operation->began_us < self->joined_us || members < self->settings.seeds_count ||
-               ring_fillable (self->ring, row->partition);
+               ring_fillable (self->ring, row->partition, row->region);
     if (ring_reachable (self->ring, row->owner))
         return row->phase != SLOT_READY;
     return attempts_is_awaited (self, row->owner, now_us);
@@ -85,12 +87,14 @@ bool attempts_awaits_slots (const coordinator_t *self, const operation_t *operat
     size_t ready = 0;
     for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
         const slot_t *row = ring_slot (self->ring, operation->partition, slot);
+        if (!quorum_counts (&operation->quorum, slot))
+            continue;
         ready += row->phase == SLOT_READY && ring_reachable (self->ring, row->owner);
         comes = comes || s_comes (self, operation, row, now_us);
     }
     if (!comes || operation_reads (operation))
         return comes && ready < operation->need;
-    quorum_t quorum;
+    quorum_t quorum = operation->quorum;
     quorum_init (&quorum, self->ring, operation->partition, 0);
     return quorum_available (&quorum, self->ring, operation->strict) < operation->need ||
            (operation->op == OP_ADD && ready == 0);
@@ -121,6 +125,12 @@ bool attempts_open (coordinator_t *self, operation_t *operation, effects_t *effe
     size_t able = quorum_available (quorum, self->ring, operation->strict);
     if (able >= operation->need)
         return true;
+    if (operation->each && quorum->parts_count > 0) {
+        reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
+                       "a region has too few owners that are reachable and ready, and the request "
+                       "needs each; try again later, or with the quorum `local`");
+        return false;
+    }
     bool refused = quorum_count (quorum, QUORUM_RESULT (RESULT_REFUSED), true) > 0;
     reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                    "too few nodes that hold this %s%s are reachable%s (%zu; the request needs %u); "
@@ -183,7 +193,10 @@ void attempts_ask (const coordinator_t *self, operation_t *operation, attempt_st
     attempt->sent_us = now_us;
     attempt->due_us = now_us + timeout_us;
     operation_wake (operation, attempt->due_us);
-    attempts_send (self, attempt->node, message_p, effects);
+    if (attempt->relayed)
+        message_destroy (message_p);
+    else
+        attempts_send (self, attempt->node, message_p, effects);
 }
 
 void attempts_wait (const coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
@@ -337,6 +350,20 @@ static bool s_lost_sight (coordinator_t *self, const peers_t *peers, uint64_t no
     return lost;
 }
 
+static void s_follow_rule (coordinator_t *self, effects_t *effects)
+{
+    if (self->ring == NULL || !(ring_identity (self->ring)->used & CAPABILITY_REPLICAS))
+        return;
+    bool configured = self->rule.n == self->settings.n;
+    self->rule = quorum_rule_least (self->ring, &self->settings);
+    if (configured && self->rule.n != self->settings.n)
+        effects_log (
+            effects, LEVEL_NOTICE,
+            "the cluster has another n than cluster/n = %u, so cluster/r and cluster/w are "
+            "not used: r and w are majorities, as `cartwheel replicas` shows",
+            self->settings.n);
+}
+
 void attempts_follow (coordinator_t *self, const event_t *event, effects_t *effects)
 {
     const message_t *message = event->message;
@@ -348,6 +375,7 @@ void attempts_follow (coordinator_t *self, const event_t *event, effects_t *effe
         ring_follow (&self->ring, message, effects);
         if (self->ring != NULL)
             peer_health_follow (&self->peer_health, self->ring);
+        s_follow_rule (self, effects);
         if (first && self->ring != NULL && ring_identity (self->ring)->boots > 1)
             peer_health_back (&self->peer_health, ring_self (self->ring), event->now_us);
     } else if (self->ring != NULL) {

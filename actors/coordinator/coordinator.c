@@ -20,6 +20,7 @@
 #include "core/hash.h"
 #include "inspect.h"
 #include "keys.h"
+#include "lag.h"
 #include "core/hlc.h"
 #include "permission.h"
 #include "put.h"
@@ -41,6 +42,7 @@ static void *coordinator_create (const setup_t *setup)
     self->rng = setup->rng;
     /* A random start, so that replies to the previous process match no operation. */
     self->generation = rng_next (&self->rng);
+    self->rule = quorum_rule_least (NULL, &self->settings);
     self->next_due_us = UINT64_MAX;
     counters_init (&self->counters);
     admission_init (&self->admission, self->settings.in_flight_count);
@@ -107,6 +109,7 @@ static void s_leave (coordinator_t *self, operation_t *operation)
 {
     size_t place = operation->id & ((1u << LIMIT_PLACE_BITS) - 1);
     assert (self->table[place] == operation && operation->answered);
+    lag_close (self, operation);
     memory_budget_close (self, operation);
     operation_destroy (&self->spares, &self->table[place]);
     self->free_hint = place;
@@ -194,26 +197,6 @@ static bool s_contexts_open (coordinator_t *self, const request_t *request, oper
     return false;
 }
 
-/*  r or w against n. */
-static bool s_quorum_fits (coordinator_t *self, const request_t *request, operation_t *operation,
-                           effects_t *effects)
-{
-    bool writes = operation_writes (operation);
-    uint32_t need = writes ? self->settings.w : self->settings.r;
-    if (HAS (request, request, r))
-        need = request->r;
-    if (HAS (request, request, w))
-        need = request->w;
-    if (need > self->settings.n) {
-        reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
-                       "%s: the quorum cannot be larger than the number of replicas, n=%u",
-                       writes ? "w" : "r", self->settings.n);
-        return false;
-    }
-    operation->need = (uint8_t) need;
-    return true;
-}
-
 /*  The fields of `keys`, which names its partition itself. */
 static bool s_page_fits (coordinator_t *self, const request_t *request, operation_t *operation,
                          effects_t *effects)
@@ -265,12 +248,15 @@ static operation_t *s_operation (coordinator_t *self, op_t asked, const request_
     operation->client = operation_keep (operation, event->client);
     operation->reply_id = operation_keep (operation, request->id);
     operation->strict = HAS (request, request, strict) && request->strict;
+    operation->given = HAS (request, request, w) ? request->w : request->r;
+    operation->each =
+        HAS (request, request, quorum) && bytes_equal (request->quorum, bytes_text ("each"));
     operation->explain = HAS (request, request, explain) && request->explain;
     operation->began_us = event->now_us;
     operation->deadline_us = event->now_us + timeout_ms * (uint64_t) 1000;
     operation->due_us = operation->deadline_us;
     operation->until_ms = HAS (request, request, until) ? request->until : 0;
-    if (op == OP_PLAN || op == OP_JOIN || op == OP_LEAVE || op == OP_REMOVE)
+    if (op == OP_PLAN || op_reconfigures (op))
         operation->request = bytes_share (event->frame);
     operation->has_floor = HAS (request, request, floor);
     operation->whole = HAS (request, request, whole) && request->whole;
@@ -309,7 +295,7 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
     case OP_STATS: return report_begin (operation, effects);
     case OP_PING: report_ping (self, operation, effects); return true;
     case OP_BACKGROUND: background_set (self, operation, request, effects); return true;
-    case OP_STATUS: case OP_JOIN: case OP_LEAVE: case OP_REMOVE:
+    case OP_STATUS: case OP_JOIN: case OP_LEAVE: case OP_REMOVE: case OP_REPLICAS:
         return waiting_begin (self, operation, now_us, effects);
     case OP_BACKUP: case OP_EVENTS: case OP_COMPACT:
         return delegate_send (operation, request, effects);
@@ -317,8 +303,7 @@ static bool s_begin (coordinator_t *self, const request_t *request, operation_t 
     }
     if (operation->op == OP_KEYS && !s_page_fits (self, request, operation, effects))
         return true;
-    if (!s_contexts_open (self, request, operation, effects)
-        || !s_quorum_fits (self, request, operation, effects))
+    if (!s_contexts_open (self, request, operation, effects))
         return true;
     if (HAS (request, request, object) && !restore_take (self, operation, request, effects))
         return true;
@@ -405,6 +390,8 @@ static void s_answered (coordinator_t *self, uint64_t id, const event_t *event, 
     message_t *message = event->message;
     if (operation != NULL && s_has_queued (self, operation, message))
         admission_note (&self->admission, event->now_us - operation->began_us);
+    if (message->type == MESSAGE_replicate_reply && message->replicate_reply.node != 0)
+        message->from.node = message->replicate_reply.node; /* it came by a relay */
     /* A message of this node comes without its id: attempts are noted with it. */
     if (message->from.node == 0 && self->ring != NULL)
         message->from.node = ring_self (self->ring);
@@ -476,7 +463,7 @@ static bool s_tick_one (coordinator_t *self, operation_t *operation, uint64_t no
     case OP_PUT: case OP_DELETE: case OP_ADD: return put_tick (self, operation, now_us, effects);
     case OP_KEYS: return keys_tick (self, operation, now_us, effects);
     case OP_INSPECT: return inspect_tick (self, operation, now_us, effects);
-    case OP_JOIN: case OP_LEAVE: case OP_REMOVE:
+    case OP_JOIN: case OP_LEAVE: case OP_REMOVE: case OP_REPLICAS:
         return delegate_change_tick (self, operation, now_us, effects);
     case OP_BACKUP: case OP_EVENTS: case OP_COMPACT:
         return delegate_tick (self, operation, now_us, effects);

@@ -19,6 +19,7 @@
 #include "admission.h"
 #include "hedge.h"
 #include "operation.h"
+#include "core/quorum_rule.h"
 #include "core/role.h"
 #include "throttle.h"
 #include "peer_health.h"
@@ -45,6 +46,7 @@ typedef struct {
     char version[32]; /* of the program */
     rng_t rng;
     ring_t *ring;        /* NULL: not a member yet */
+    quorum_rule_t rule;  /* quorum_rule_least of the ring */
     operation_t **table; /* by the low bits of an operation's id; NULL: free */
     size_t capacity;
     operation_spares_t spares;
@@ -82,6 +84,8 @@ typedef struct {
     uint64_t repairs;    /* that the budget of read repair has left */
     uint64_t repairs_us; /* when that was */
     passed_t passed;
+    uint64_t unsent_us;         /* of the last write in `allowance.unsent`, ... */
+    uint64_t unsent_first_us;   /* ... and of the first in a row */
     throttle_t throttle;        /* computes the slices of background work from client latency */
     allowance_t allowance;      /* that, and which work is paused */
     bool delivers;              /* many hints, while clients wait */

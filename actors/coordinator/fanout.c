@@ -2,6 +2,7 @@
 #include "fanout.h"
 #include "attempts.h"
 
+#include "messages/memory.h"
 #include "memory_budget.h"
 #include "fence.h"
 #include "core/hash.h"
@@ -23,11 +24,35 @@ static message_t *s_message (const coordinator_t *self, const operation_t *opera
     return message;
 }
 
+/*  Has the far owner of `first` pass the state on to the unasked owners of its region. */
+static void s_relay (coordinator_t *self, operation_t *operation, const attempt_state_t *first,
+                     relay_list_t *relays, uint64_t now_us, effects_t *effects)
+{
+    const slot_t *rows = ring_slot (self->ring, operation->partition, 0);
+    for (size_t i = 0; i < operation->quorum.count && relays->count < LIMIT_REGION_REPLICAS - 1;
+         i++) {
+        attempt_state_t *other = &operation->quorum.items[i];
+        if (other->node == first->node || other->asked || other->hint ||
+            other->result != RESULT_PENDING || !quorum_is_far (&operation->quorum, other->slot) ||
+            rows[other->slot].region != rows[first->slot].region)
+            continue;
+        message_t *message = s_message (self, operation, other->slot, other->node, false, now_us);
+        relays->items = memory_grow (relays->items, relays->count, sizeof *relays->items);
+        relays->items[relays->count++] =
+            (relay_t){.slot = other->slot, .node = other->node, .stamp = message->replicate.stamp};
+        other->relayed = true;
+        attempts_ask (self, operation, other, &message, now_us, effects);
+        other->relayed = false;
+    }
+}
+
 static void s_send (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                     uint64_t now_us, effects_t *effects)
 {
     message_t *message =
         s_message (self, operation, attempt->slot, attempt->node, attempt->hint, now_us);
+    if (!attempt->asked && !attempt->hint && quorum_is_far (&operation->quorum, attempt->slot))
+        s_relay (self, operation, attempt, &message->replicate.relays, now_us, effects);
     attempts_ask (self, operation, attempt, &message, now_us, effects);
 }
 
@@ -71,6 +96,21 @@ void fanout_state (coordinator_t *self, operation_t *operation, uint64_t now_us,
     for (uint8_t slot = 0; slot < LIMIT_N; slot++)
         if (quorum_slot (quorum, slot) != NULL)
             s_cover (self, operation, slot, now_us, effects);
+}
+
+void fanout_shed (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
+{
+    quorum_t *quorum = &operation->quorum;
+    if (self->used <= self->settings.in_flight_count / 2 &&
+        self->bytes <= LIMIT_IN_FLIGHT_BYTES / 2 && !operation->giant)
+        return;
+    for (size_t i = 0; i < quorum->count; i++) {
+        attempt_state_t *attempt = &quorum->items[i];
+        if (!attempt->hint && attempt->result == RESULT_PENDING &&
+            quorum_is_far (quorum, attempt->slot))
+            attempt->result = RESULT_DOWN;
+    }
+    fanout_state (self, operation, now_us, effects);
 }
 
 /*  Whether a sibling of the merged state is a twin of a version in `ours`, and is to go. The client

@@ -11,6 +11,92 @@
 #define SETBACKS_MOST 4u  /* then the node is asked again, each time after a longer wait */
 #define PASS_ON_US 10000u /* many operations get the same rows, and gossip needs them once */
 
+/*  The node to ask for a slot; 0: none. */
+static uint64_t s_owner (const coordinator_t *self, const operation_t *operation, uint8_t slot)
+{
+    return operation->quorum.ignored >> slot & 1
+               ? 0
+               : ring_slot (self->ring, operation->partition, slot)->owner;
+}
+
+/*  The slots that the operation needs under a region's rule. */
+static uint8_t s_need (const operation_t *operation, quorum_rule_t rule)
+{
+    if (operation->given > 0)
+        return (uint8_t) operation->given;
+    if (!operation_writes (operation))
+        return rule.r;
+    return (uint8_t) (rule.w + (operation->strict ? rule.opening : 0));
+}
+
+/*  A read that needs a region also needs its last slot while that closes: the other regions may
+ *  lack its writes until then. */
+static void s_add_closing (const coordinator_t *self, operation_t *operation)
+{
+    quorum_t *quorum = &operation->quorum;
+    for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++) {
+        const slot_t *row = ring_slot (self->ring, operation->partition, slot);
+        bool answers = row->phase == SLOT_READY && ring_reachable (self->ring, row->owner);
+        if (row_stage (row) != STAGE_CLOSING || !(answers || operation->strict) ||
+            (!operation->each && row->region != ring_region (self->ring)) ||
+            quorum_rule_in (self->ring, &self->settings, row->partition, row->region).slots != 0 ||
+            quorum->parts_count == LIMIT_N)
+            continue;
+        quorum->far |= 1u << slot;
+        quorum->ignored &= ~(1u << slot);
+        quorum->parts[quorum->parts_count++] =
+            (quorum_part_t){.slots = (uint16_t) (1u << slot), .need = 1};
+        operation->need++;
+    }
+}
+
+/*  Adds a part for each far region that the operation needs. If this node's region opens its first
+ *  slot, a strict write needs that too: it will soon answer the reads. */
+static void s_add_parts (const coordinator_t *self, operation_t *operation, uint16_t local)
+{
+    quorum_t *quorum = &operation->quorum;
+    quorum->parts[quorum->parts_count++] = (quorum_part_t){.slots = local, .need = operation->need};
+    for (unsigned left = quorum->far; left != 0 && quorum->parts_count < LIMIT_N;) {
+        uint32_t region =
+            ring_slot (self->ring, operation->partition, (uint8_t) __builtin_ctz (left))->region;
+        quorum_rule_t rule =
+            quorum_rule_in (self->ring, &self->settings, operation->partition, region);
+        uint8_t need = operation->given > rule.n ? rule.n : s_need (operation, rule);
+        left &= ~(unsigned) rule.slots;
+        if (need == 0 || (!operation->each && region != ring_region (self->ring)))
+            continue;
+        quorum->parts[quorum->parts_count++] = (quorum_part_t){.slots = rule.slots, .need = need};
+        operation->need += need;
+        operation->extra = 0;
+    }
+    if (operation_reads (operation))
+        s_add_closing (self, operation);
+    if (quorum->parts_count == 1)
+        quorum->parts_count = 0;
+}
+
+void fence_need (const coordinator_t *self, operation_t *operation)
+{
+    quorum_t *quorum = &operation->quorum;
+    quorum_rule_t rule = quorum_rule (self->ring, &self->settings, operation->partition);
+    const slot_t *rows = ring_slot (self->ring, operation->partition, 0);
+    bool writes = operation_writes (operation);
+    unsigned serving = 0;
+    for (uint8_t slot = ring_identity (self->ring)->n; slot-- > 0;)
+        serving |= (unsigned) row_serves (&rows[slot]) << slot;
+    operation->need = s_need (operation, rule);
+    operation->extra = writes && !operation->strict && operation->given == 0 ? rule.opening : 0;
+    quorum->far = serving & ~(unsigned) rule.slots;
+    quorum->ignored =
+        ~(writes || operation->each || operation->op == OP_INSPECT ? serving : rule.slots);
+    quorum->parts_count = 0;
+    if (quorum->far != 0 || ring_has_regions (self->ring))
+        s_add_parts (self, operation, rule.slots);
+    if (operation->lookup.need < rule.r || operation->lookup.again_us == 0)
+        operation->lookup.need = rule.r;
+    operation->stages = ring_stages (self->ring, operation->partition);
+}
+
 void fence_open (const coordinator_t *self, operation_t *operation)
 {
     for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++)
@@ -83,9 +169,12 @@ static bool s_examine (const coordinator_t *self, const operation_t *operation,
     *newer = false;
     for (size_t i = 0; i < rows->count; i++) {
         const slot_t *row = &rows->items[i];
-        if (row->partition != operation->partition || row->slot >= ring_identity (self->ring)->n)
+        bool beyond = row->slot >= ring_identity (self->ring)->n;
+        if (row->partition != operation->partition ||
+            (beyond && !row_slot_valid (ring_identity (self->ring), row)))
             return false;
-        *newer |= row->version > ring_slot (self->ring, row->partition, row->slot)->version;
+        *newer |=
+            beyond || row->version > ring_slot (self->ring, row->partition, row->slot)->version;
     }
     return rows->count > 0;
 }
@@ -127,7 +216,7 @@ bool fence_counts (const operation_t *operation, const attempt_state_t *attempt,
 
 void fence_expire (coordinator_t *self, operation_t *operation, attempt_state_t *attempt)
 {
-    uint64_t owner = ring_slot (self->ring, operation->partition, attempt->slot)->owner;
+    uint64_t owner = s_owner (self, operation, attempt->slot);
     size_t place = (size_t) (attempt - operation->quorum.items);
     memory_budget_drop (self, operation, &operation->states[place]);
     if (operation->op == OP_KEYS)
@@ -151,7 +240,7 @@ void fence_expire (coordinator_t *self, operation_t *operation, attempt_state_t 
 bool fence_is_elsewhere (const coordinator_t *self, const operation_t *operation,
                          const attempt_state_t *attempt)
 {
-    uint64_t owner = ring_slot (self->ring, operation->partition, attempt->slot)->owner;
+    uint64_t owner = s_owner (self, operation, attempt->slot);
     return attempt->hint ? owner == attempt->node : owner != attempt->node;
 }
 
@@ -160,7 +249,7 @@ void fence_add_owners (const coordinator_t *self, operation_t *operation)
     quorum_t *quorum = &operation->quorum;
     uint8_t n = ring_identity (self->ring)->n;
     for (uint8_t slot = 0; slot < n; slot++) {
-        uint64_t owner = ring_slot (self->ring, operation->partition, slot)->owner;
+        uint64_t owner = s_owner (self, operation, slot);
         if (owner == 0 || quorum_has (quorum, slot, QUORUM_STORED))
             continue;
         attempt_state_t *attempt = quorum_find (quorum, slot, owner);
@@ -192,6 +281,22 @@ static void s_change (coordinator_t *self, operation_t *operation, attempt_state
         attempt->result = RESULT_REFUSED;
 }
 
+/*  A slot has another stage. A read forgets all answers, also those on their way: a slot may have
+ *  lacked a write that it has got since, and r may be smaller now. Acknowledgements stay true. */
+static void s_restage (coordinator_t *self, operation_t *operation)
+{
+    quorum_t *quorum = &operation->quorum;
+    fence_need (self, operation);
+    if (operation->answered || (operation->op != OP_GET && operation->op != OP_KEYS))
+        return;
+    operation_renumber (operation, ++self->generation);
+    for (size_t i = 0; i < quorum->count; i++)
+        if (!quorum->items[i].hint)
+            fence_expire (self, operation, &quorum->items[i]);
+        else if (quorum->items[i].result == RESULT_PENDING)
+            fence_renew (&quorum->items[i]);
+}
+
 void fence_follow (coordinator_t *self, operation_t *operation, uint64_t now_us)
 {
     quorum_t *quorum = &operation->quorum;
@@ -206,6 +311,8 @@ void fence_follow (coordinator_t *self, operation_t *operation, uint64_t now_us)
     if (changed == 0)
         return;
     operation->edition++;
+    if (operation->stages != ring_stages (self->ring, operation->partition))
+        s_restage (self, operation);
     for (size_t i = 0; i < quorum->count; i++) {
         attempt_state_t *attempt = &quorum->items[i];
         if (attempt->hint)

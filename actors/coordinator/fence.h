@@ -15,6 +15,10 @@
 
 #include "coordinator_state.h"
 
+/*  Sets which slots the operation asks and how many it needs, by the present ring
+ *  (core/quorum_rule.h). */
+void fence_need (const coordinator_t *self, operation_t *operation);
+
 /*  A new quorum uses the present ring. For an operation that reads, slots that are not READY count
  *  as refused. */
 void fence_open (const coordinator_t *self, operation_t *operation);

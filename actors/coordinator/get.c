@@ -291,8 +291,8 @@ static bool s_ask_fallback (coordinator_t *self, operation_t *operation, uint64_
         return false;
     for (uint8_t slot = 0; slot < LIMIT_N; slot++) {
         const attempt_state_t *owner = quorum_slot (&operation->quorum, slot);
-        if (owner == NULL || attempts_counts_on (self, owner) ||
-            !quorum_lacks (&operation->quorum, slot))
+        if (owner == NULL || quorum_is_far (&operation->quorum, slot) ||
+            attempts_counts_on (self, owner) || !quorum_lacks (&operation->quorum, slot))
             continue;
         attempt_state_t *attempt = quorum_add_fallback (&operation->quorum, self->ring, slot);
         if (attempt == NULL)
@@ -378,6 +378,11 @@ static void s_try_answer (coordinator_t *self, operation_t *operation, uint64_t 
     unconfirmed = unconfirmed || !s_knows_enough (operation); /* a state could not be read */
     if (stale || unconfirmed)
         s_ask_all (self, operation, now_us, effects);
+    if (stale && operation->has_floor && quorum_outstanding (quorum) == 0 && quorum->far != 0) {
+        operation->quorum.ignored &= ~quorum->far; /* the client may come from another region */
+        fence_add_owners (self, operation);
+        s_ask_owners (self, operation, now_us, effects);
+    }
     bool last = now_us >= s_floor_deadline (operation) || quorum_outstanding (quorum) == 0;
     if (stale && !last)
         operation_wake (operation, s_floor_deadline (operation));

@@ -61,7 +61,7 @@ bool keys_begin (coordinator_t *self, operation_t *operation, uint64_t now_us, e
     operation->strict = true; /* fallbacks hold no slots to list */
     if (!attempts_open (self, operation, effects))
         return true;
-    s_ask (self, operation, operation->need, now_us, effects);
+    s_ask (self, operation, operation->each ? LIMIT_N : operation->need, now_us, effects);
     return false;
 }
 

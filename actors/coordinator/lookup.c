@@ -18,7 +18,7 @@ void lookup_take (coordinator_t *self, operation_t *operation, const message_t *
         reply->version != operation->versions[reply->slot] ||
         !memory_budget_has_room (self, operation, reply->state.size))
         return;
-    lookup->answers |= (uint8_t) (1u << reply->slot);
+    lookup->answers |= (uint16_t) (1u << reply->slot);
     bytes_t merged = object_merge_states (lookup->found, reply->state);
     if (merged.size == 0)
         return;
@@ -26,19 +26,19 @@ void lookup_take (coordinator_t *self, operation_t *operation, const message_t *
     memory_budget_keep (self, operation, &lookup->found, &merged);
 }
 
-bool lookup_is_quorum (const coordinator_t *self, const operation_t *operation)
+bool lookup_is_quorum (const operation_t *operation)
 {
     unsigned count = 0;
     for (uint8_t slot = 0; slot < LIMIT_N; slot++)
         count += (operation->lookup.answers >> slot) & 1;
-    return count >= self->settings.r;
+    return count >= operation->lookup.need;
 }
 
-bool lookup_is_vain (const coordinator_t *self, const operation_t *operation)
+bool lookup_is_vain (const operation_t *operation)
 {
     object_t found;
     if ((operation->asked != OP_EXPIRE && operation->asked != OP_PERSIST) ||
-        !lookup_is_quorum (self, operation) || object_decode (operation->lookup.found, &found) != 0)
+        !lookup_is_quorum (operation) || object_decode (operation->lookup.found, &found) != 0)
         return false;
     bool vain = key_end_last (&found, NULL) <= operation->lookup.done_ms &&
                 !changes_are_in (&(changes_t){.ends = UINT64_MAX}, &found, operation->put_id);
@@ -62,11 +62,12 @@ bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_u
                      effects_t *effects)
 {
     lookup_t *lookup = &operation->lookup;
-    bool enough = lookup_is_quorum (self, operation), awaited = false;
+    bool enough = lookup_is_quorum (operation), awaited = false;
     bool late = lookup->again_us > 0 && 2 * now_us >= operation->began_us + operation->deadline_us;
     for (uint8_t slot = 0; slot < ring_identity (self->ring)->n && !enough; slot++) {
         const slot_t *row = ring_slot (self->ring, operation->partition, slot);
-        if ((lookup->answers >> slot) & 1 || row->phase != SLOT_READY ||
+        if ((lookup->answers >> slot) & 1 || !row_serves (row) ||
+            quorum_is_far (&operation->quorum, slot) || row->phase != SLOT_READY ||
             !ring_reachable (self->ring, row->owner))
             continue;
         awaited = true;

@@ -20,10 +20,10 @@ bool lookup_advance (coordinator_t *self, operation_t *operation, uint64_t now_u
                      effects_t *effects);
 
 /*  Whether r owners have answered, so that a missing key is `not_found`. */
-bool lookup_is_quorum (const coordinator_t *self, const operation_t *operation);
+bool lookup_is_quorum (const operation_t *operation);
 
 /*  Whether the operation is a renewal, and r owners have no such key. No home is asked then: if
  *  it were slow, the outcome would be `unknown`. */
-bool lookup_is_vain (const coordinator_t *self, const operation_t *operation);
+bool lookup_is_vain (const operation_t *operation);
 
 #endif

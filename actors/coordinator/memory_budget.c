@@ -10,15 +10,14 @@
 
 static uint64_t s_expected (const coordinator_t *self, const operation_t *operation)
 {
-    const settings_t *settings = &self->settings;
     uint64_t value = operation->value.size;
     /* clang-format off */
     switch ((int) operation->op) {
-    case OP_GET: return settings->r * self->usual_bytes;
-    case OP_INSPECT: return settings->n * self->usual_bytes;
+    case OP_GET: return self->rule.r * self->usual_bytes;
+    case OP_INSPECT: return self->rule.n * self->usual_bytes;
     case OP_PUT: case OP_DELETE: case OP_ADD:
         return self->usual_bytes > value ? self->usual_bytes : value;
-    case OP_KEYS: return settings->r * PAGE_BYTES;
+    case OP_KEYS: return self->rule.r * PAGE_BYTES;
     default: return 0;
     }
     /* clang-format on */

@@ -20,7 +20,8 @@ typedef struct {
 /*  The read before a write (lookup.h). */
 typedef struct {
     bool pending;      /* the write waits for it */
-    uint8_t answers;   /* a bit for each slot */
+    uint8_t need;      /* the largest r since the write began, because answers stay */
+    uint16_t answers;  /* a bit for each slot */
     uint64_t again_us; /* when the other owners are asked again */
     uint64_t done_ms;  /* the wall clock at its end; 0: it has not ended */
     bytes_t found;     /* the merged answers */
@@ -40,18 +41,22 @@ typedef struct {
     bool answered;     /* the client has its reply; late answers may still be wanted */
     bool early;  /* it has not begun: it waits for the start, or for a capability (waiting.h) */
     bool strict; /* only owners count */
+    bool each;   /* it needs a quorum in each region */
     bool explain;
-    uint8_t need; /* r or w */
+    uint32_t given; /* the request's r or w; 0: that of the quorum rule */
+    uint8_t need;   /* r or w; with `each`, their sum */
+    uint8_t extra;  /* a sloppy write waits for so many more, while they are likely */
     uint64_t began_us;
     uint64_t deadline_us; /* the client's */
     uint64_t due_us;      /* its next tick; at most the deadline */
     uint64_t until_ms;    /* a write must not begin later; 0: no such time */
-    bytes_t request;      /* the frame of `plan`, `join`, `leave` or `remove` */
+    bytes_t request;      /* the frame of `plan`, `join`, `leave`, `remove` or `replicas` */
     bytes_t key;
     bytes_t field; /* empty: the key's own value */
     uint64_t hash; /* of the key */
     uint32_t partition;
     uint64_t versions[LIMIT_N]; /* of the partition's slots, from the ring in use (fence.h) */
+    uint32_t stages;            /* likewise, ring_stages */
     uint32_t edition;           /* how often that has changed since it began */
     size_t room_used;
 
@@ -92,6 +97,7 @@ typedef struct {
     bytes_t ticket;      /* of the add; empty: it is to get one */
     uint64_t home;       /* gave the ticket, and alone may count the add; 0: not known yet */
     bool is_void;        /* the client's ticket was void: it gets a new one, nothing is counted */
+    bool own_ticket;     /* it was fetched here, and the client does not know it */
     bytes_t next_ticket; /* for the client */
     int64_t count;
     count_list_t counts; /* of several changes */

@@ -16,7 +16,9 @@
 #include "messages/pack.h"
 #include "core/claim.h"
 #include "core/hash.h"
+#include "core/quorum_rule.h"
 #include "core/rate_limit.h"
+#include "core/replication.h"
 
 #define NOBODY SIZE_MAX
 #define NAMES_COUNT 3u    /* nodes in one sentence */
@@ -33,6 +35,8 @@ typedef struct {
 typedef struct {
     const ring_t *ring;
     const settings_t *settings;
+    replication_t wanted;
+    quorum_rule_t rule;    /* after the change */
     member_list_t members; /* after the change; their bytes are lent */
     fate_t *fates;         /* of each member */
     uint64_t *load;        /* slots that each would have */
@@ -142,6 +146,9 @@ static bool s_arrive (plan_t *self, const candidate_list_t *candidates, char *wh
             (member_t){.node = s_invent_id (self, candidate->name),
                        .name = bytes_lend (candidate->name),
                        .zone = bytes_lend (candidate->zone),
+                       .region = region_stored (HAS (candidate, candidate, region)
+                                                    ? candidate->region
+                                                    : ring_identity (self->ring)->region),
                        .weight = weighs ? candidate->weight : 1,
                        .state = MEMBER_JOINING,
                        .joined = time,
@@ -191,6 +198,19 @@ static bool s_members (plan_t *self, const request_t *request, char *why, size_t
     return true;
 }
 
+static bool s_replicas (plan_t *self, const request_t *request, char *why, size_t size)
+{
+    const char *wrong = NULL;
+    self->wanted = replication_of (self->ring);
+    if (request->n > 0 || request->regions.count > 0)
+        wrong = replication_change (&self->wanted, (uint8_t) request->n, &request->regions,
+                                    &self->members);
+    self->rule = quorum_rule_at (self->settings, self->wanted.n);
+    if (wrong != NULL)
+        snprintf (why, size, "%s", wrong);
+    return wrong == NULL;
+}
+
 /* ---- owners ---- */
 
 static int s_by_node (const void *a, const void *b)
@@ -217,8 +237,9 @@ static void s_target (plan_t *self)
     for (size_t i = 0; i < self->members.count; i++)
         self->seats[i] = (seat_t){.node = self->members.items[i].node, .index = i};
     qsort (self->seats, self->members.count, sizeof *self->seats, s_by_node);
-    self->target = memory_new ((size_t) identity->partitions * identity->n, sizeof *self->target);
-    claim_target (identity->partitions, identity->n, &self->members, self->target);
+    claim_t *claims[LIMIT_REGIONS] = {NULL};
+    self->target = replication_target (&self->wanted, identity->partitions, &self->members, claims);
+    replication_forget (claims);
 }
 
 /* ---- the walk ---- */
@@ -239,12 +260,12 @@ static void s_count_present (plan_t *self, const slot_t *slot, health_t *health)
     if (owner == NOBODY)
         return;
     bool lost = self->fates[owner] == FATE_LOST;
-    self->unsettled += slot->phase != SLOT_READY || slot->pending != 0;
+    self->unsettled += slot->phase != SLOT_READY || slot->pending != 0 || row_changes (slot);
     if (slot->phase != SLOT_REBUILD) {
         health->whole = true;
         health->kept |= !lost;
     }
-    if (lost || !self->members.items[owner].reachable)
+    if (lost || !row_serves (slot) || !self->members.items[owner].reachable)
         return;
     health->writing++;
     health->reading += slot->phase == SLOT_READY;
@@ -287,21 +308,17 @@ static void s_walk (plan_t *self)
 {
     const identity_t *identity = ring_identity (self->ring);
     for (uint32_t partition = 0; partition < identity->partitions; partition++) {
-        const uint64_t *wanted = self->target + (size_t) partition * identity->n;
+        const uint64_t *wanted = self->target + (size_t) partition * self->rule.n;
         health_t health = {0};
-        for (uint8_t slot = 0; slot < identity->n; slot++) {
+        for (uint8_t slot = 0; slot < identity->n; slot++)
             s_count_present (self, ring_slot (self->ring, partition, slot), &health);
+        for (uint8_t slot = 0; slot < self->rule.n; slot++)
             s_count_target (self, partition, wanted, slot, &health);
-        }
-        uint32_t reading = health.after, writing = health.after;
-        if (self->loses && health.reading < reading)
-            reading = health.reading;
-        if (self->loses && health.writing < writing)
-            writing = health.writing;
-        self->below_r += reading < self->settings->r;
-        self->below_w += writing < self->settings->w;
+        quorum_rule_t now = quorum_rule (self->ring, self->settings, partition);
+        self->below_r += health.after < self->rule.r || (self->loses && health.reading < now.r);
+        self->below_w += health.after < self->rule.w || (self->loses && health.writing < now.w);
         self->lost += health.whole && !health.kept;
-        self->crowded += s_is_crowded (self, wanted, identity->n);
+        self->crowded += s_is_crowded (self, wanted, self->rule.n);
     }
 }
 
@@ -344,18 +361,17 @@ static const char *s_names (names_t *self)
 static void s_warn_of_members (plan_t *self)
 {
     size_t count = s_count_remaining (self);
-    uint8_t n = ring_identity (self->ring)->n;
-    const settings_t *settings = self->settings;
+    uint8_t n = self->rule.n;
     if (self->lost > 0)
         s_warn (self,
                 "partitions that would be lost, because no complete replica would remain: %llu",
                 (unsigned long long) self->lost);
-    if (count < settings->r)
+    if (count < self->rule.r)
         s_warn (self, "fewer members (%zu) than r = %u: reads would be unavailable", count,
-                settings->r);
-    if (count < settings->w)
+                self->rule.r);
+    if (count < self->rule.w)
         s_warn (self, "fewer members (%zu) than w = %u: writes would be unavailable", count,
-                settings->w);
+                self->rule.w);
     if (count < n)
         s_warn (self,
                 "fewer members (%zu) than n = %u: each partition would have fewer than n replicas",
@@ -383,7 +399,7 @@ static size_t s_count_zones (const plan_t *self)
 static void s_warn_of_zones (plan_t *self)
 {
     size_t zones = s_count_zones (self);
-    uint8_t n = ring_identity (self->ring)->n;
+    uint8_t n = self->rule.n;
     if (zones > 0 && zones < n)
         s_warn (self,
                 "fewer zones (%zu) than n = %u: some replicas of a partition must share a zone",
@@ -516,7 +532,7 @@ bool plan_make (const ring_t *ring, const request_t *request, const settings_t *
     assert (ring != NULL && size > 0);
     memset (planned, 0, sizeof *planned);
     plan_t self = {.ring = ring, .settings = settings, .planned = planned};
-    bool fits = s_members (&self, request, why, size);
+    bool fits = s_members (&self, request, why, size) && s_replicas (&self, request, why, size);
     if (fits) {
         s_target (&self);
         s_walk (&self);

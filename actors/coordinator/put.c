@@ -39,7 +39,7 @@ static void s_mint (coordinator_t *self, operation_t *operation, attempt_state_t
     mint->looked_ms = operation->lookup.done_ms;
     if (mint->looked_ms > 0) {
         mint->found = bytes_share (operation->lookup.found);
-        mint->confirmed = lookup_is_quorum (self, operation);
+        mint->confirmed = lookup_is_quorum (operation);
     }
     for (size_t i = 0; i < operation->quorum.count; i++)
         mint->state_wanted |= operation->quorum.items[i].slot != home->slot;
@@ -59,7 +59,9 @@ static bool s_next_home (coordinator_t *self, operation_t *operation, uint64_t n
     bool waiting = operation->strict || operation->op == OP_ADD;
     for (size_t i = 0; i < quorum->count; i++) {
         attempt_state_t *home = &quorum->items[i];
-        if (home->hint || home->result != RESULT_PENDING || !add_may_ask (self, operation, home))
+        bool far = quorum_is_far (quorum, home->slot) && home->node != operation->home;
+        if (home->hint || home->result != RESULT_PENDING || far ||
+            !add_may_ask (self, operation, home))
             continue;
         if (!home->asked) {
             s_mint (self, operation, home, now_us, effects);
@@ -68,7 +70,8 @@ static bool s_next_home (coordinator_t *self, operation_t *operation, uint64_t n
         waiting = waiting || home->behind || (home->minting && !home->late);
     }
     for (uint8_t slot = 0; slot < LIMIT_N && !waiting; slot++) {
-        if (quorum_slot (quorum, slot) == NULL || !quorum_lacks (quorum, slot))
+        if (quorum_slot (quorum, slot) == NULL || quorum_is_far (quorum, slot) ||
+            !quorum_lacks (quorum, slot))
             continue;
         attempt_state_t *fallback = quorum_add_fallback (quorum, self->ring, slot);
         if (fallback != NULL)
@@ -143,20 +146,34 @@ static bool s_awaits_twin (const operation_t *operation)
     return false;
 }
 
+/*  Whether a write with w acknowledgements waits on, because a slot opens. */
+static bool s_awaits_extra (const coordinator_t *self, const operation_t *operation, size_t acks)
+{
+    for (size_t i = 0;
+         acks < (size_t) operation->need + operation->extra && i < operation->quorum.count; i++)
+        if (quorum_counts (&operation->quorum, operation->quorum.items[i].slot) &&
+            attempts_counts_on (self, &operation->quorum.items[i]))
+            return true;
+    return false;
+}
+
 /*  After each acknowledgement or refusal of the state. */
 static bool s_advance (coordinator_t *self, operation_t *operation, uint64_t now_us,
                        effects_t *effects)
 {
     const quorum_t *quorum = &operation->quorum;
     size_t acks = quorum_count (quorum, QUORUM_STORED, operation->strict);
-    if (!operation->answered && acks >= operation->need)
+    if (!operation->answered && acks >= operation->need && !s_awaits_extra (self, operation, acks))
         s_answer (self, operation, acks, now_us, effects);
     if (!operation->answered &&
-        quorum_count (quorum, QUORUM_STORED | QUORUM_PENDING, operation->strict) <= acks)
+        quorum_count (quorum, QUORUM_STORED | QUORUM_PENDING, operation->strict) <= acks &&
+        acks < operation->need)
         reply_failure (self, operation, effects, STATUS_UNKNOWN,
                        "only %zu of w=%u nodes stored the write, and no other can; it may become "
                        "visible; send it again with the same %s",
                        acks, operation->need, s_retry_fields (operation));
+    if (operation->answered && quorum->far != 0)
+        fanout_shed (self, operation, now_us, effects);
     if (!operation->answered || !fanout_done (operation) || s_awaits_twin (operation))
         return false;
     if (s_settled (operation))
@@ -179,7 +196,7 @@ static void s_answer_unread (coordinator_t *self, operation_t *operation, effect
     reply_failure (self, operation, effects, STATUS_UNAVAILABLE,
                    "this write depends on when the key ends, and fewer than r=%u owners answered; "
                    "nothing was written; try again later",
-                   self->settings.r);
+                   operation->lookup.need);
 }
 
 /*  There is no key whose end could be set, or too few owners confirm that it has ended. */
@@ -188,7 +205,7 @@ static void s_answer_missing (coordinator_t *self, operation_t *operation, uint6
 {
     write_reply_t missing = {0};
     GIVE (write_reply, &missing, clock, now_us / 1000);
-    if (lookup_is_quorum (self, operation))
+    if (lookup_is_quorum (operation))
         REPLY (self, operation, write_reply, &missing, STATUS_NOT_FOUND, effects);
     else
         s_answer_unread (self, operation, effects);
@@ -231,7 +248,7 @@ static bool s_ask_home (coordinator_t *self, operation_t *operation, uint64_t no
 {
     if (operation->lookup.pending && !lookup_advance (self, operation, now_us, effects))
         return false;
-    if (lookup_is_vain (self, operation)) {
+    if (lookup_is_vain (operation)) {
         s_answer_missing (self, operation, now_us, effects);
         return true;
     }
@@ -349,6 +366,8 @@ static bool s_go_on (coordinator_t *self, operation_t *operation, uint64_t now_u
         fanout_state (self, operation, now_us, effects);
         return s_advance (self, operation, now_us, effects);
     }
+    if (s_unminted (operation))
+        add_follow_home (self, operation);
     if (!s_minting (operation))
         s_next_home (self, operation, now_us, effects);
     return false;
@@ -428,8 +447,13 @@ static bool s_minted (coordinator_t *self, operation_t *operation, message_t *me
         return s_twin (self, operation, reply, now_us, effects);
     }
     operation->minted = true;
+    /* The only slot has stored it before a second one opened, whose rebuild copies it. */
+    if (reply->state.size == 0 && operation->edition > 0 && operation->given == 0) {
+        operation->need = 1;
+        operation->extra = 0;
+    }
     if (operation->op == OP_ADD)
-        add_note (operation, reply);
+        add_note (operation, home, reply);
     context_clear (&operation->context);
     operation->context = reply->context;
     reply->context = (context_t){0};
@@ -514,6 +538,8 @@ bool put_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, eff
         return s_ask_home (self, operation, now_us, effects);
     }
     if (!operation->minted && !over) {
+        if (s_unminted (operation))
+            add_follow_home (self, operation);
         s_mint_again (self, operation, now_us, effects);
         return add_is_lost (self, operation, effects);
     }
@@ -523,6 +549,9 @@ bool put_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, eff
         return s_advance (self, operation, now_us, effects);
     }
     fanout_end (self, operation, now_us, effects);
+    size_t acks = quorum_count (&operation->quorum, QUORUM_STORED, operation->strict);
+    if (!operation->answered && acks >= operation->need) /* it has waited for an opening slot */
+        s_answer (self, operation, acks, now_us, effects);
     if (!operation->answered)
         throttle_note (&self->throttle, FOREGROUND_WRITE, now_us - operation->began_us);
     if (!operation->answered && s_unminted (operation) && operation->lookup.pending)
@@ -535,8 +564,7 @@ bool put_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, eff
         reply_failure (self, operation, effects, STATUS_UNKNOWN,
                        "only %zu of w=%u nodes confirmed within %llu ms; it may become visible; "
                        "send it again with the same %s",
-                       quorum_count (&operation->quorum, QUORUM_STORED, operation->strict),
-                       operation->need,
+                       acks, operation->need,
                        (unsigned long long) ((now_us - operation->began_us) / 1000),
                        s_retry_fields (operation));
     return true;

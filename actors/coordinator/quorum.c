@@ -17,7 +17,7 @@ void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64
     uint8_t first = (uint8_t) (own >= 0 ? (unsigned) own : turn % n);
     for (uint8_t i = 0; i < n; i++) {
         const slot_t *row = ring_slot (ring, partition, (uint8_t) ((first + i) % n));
-        if (row->owner == 0)
+        if (row->owner == 0 || (self->ignored >> row->slot & 1))
             continue;
         attempt_state_t *attempt = quorum_add (self, row->slot, row->owner, false);
         attempt->unready = row->phase != SLOT_READY;
@@ -26,9 +26,22 @@ void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64
     }
 }
 
+bool quorum_is_far (const quorum_t *self, uint8_t slot)
+{
+    return self->far >> slot & 1;
+}
+
+bool quorum_counts (const quorum_t *self, uint8_t slot)
+{
+    unsigned slots = ~(self->far | self->ignored);
+    for (size_t i = 0; i < self->parts_count; i++)
+        slots |= self->parts[i].slots;
+    return slots >> slot & 1;
+}
+
 attempt_state_t *quorum_slot (quorum_t *self, uint8_t slot)
 {
-    for (size_t i = self->count; i > 0; i--)
+    for (size_t i = self->count; i > 0 && !(self->ignored >> slot & 1); i--)
         if (self->items[i - 1].slot == slot && !self->items[i - 1].hint)
             return &self->items[i - 1];
     return NULL;
@@ -68,7 +81,8 @@ static size_t s_unused (const quorum_t *self, const ring_t *ring, uint64_t *firs
     size_t members, unused = 0;
     ring_members (ring, &members);
     uint64_t *nodes = memory_new (members, sizeof *nodes);
-    size_t count = ring_fallbacks (ring, self->partition, nodes, members);
+    size_t count = ring_fallbacks (ring, self->partition, ring_local_region (ring, self->partition),
+                                   nodes, members);
     for (size_t i = count; i > 0; i--) {
         if (!ring_reachable (ring, nodes[i - 1]) || s_used (self, nodes[i - 1]))
             continue;
@@ -83,7 +97,8 @@ attempt_state_t *quorum_add_fallback (quorum_t *self, const ring_t *ring, uint8_
 {
     uint64_t node;
     /* The last places are for hints at this node itself. */
-    if (self->count >= LIMIT_ATTEMPTS_COUNT - LIMIT_N || s_unused (self, ring, &node) == 0)
+    if (quorum_is_far (self, slot) || self->count >= LIMIT_ATTEMPTS_COUNT - LIMIT_N ||
+        s_unused (self, ring, &node) == 0)
         return NULL;
     return quorum_add (self, slot, node, true);
 }
@@ -92,12 +107,12 @@ attempt_state_t *quorum_add_fallback (quorum_t *self, const ring_t *ring, uint8_
 
 /*  Counts the attempts of `set` (a bit each) with distinct slots and nodes. Owners come first, so
  *  that a node's hint does not displace its own slot. */
-static size_t s_distinct (const quorum_t *self, uint32_t set)
+static size_t s_distinct_in (const quorum_t *self, uint32_t set, unsigned among)
 {
-    unsigned slots = 0;
+    unsigned slots = ~among;
     uint64_t nodes[LIMIT_N];
     size_t count = 0;
-    for (int hints = 0; hints < 2; hints++)
+    for (int hints = 0; hints < (among & self->far ? 1 : 2); hints++)
         for (size_t i = 0; i < self->count; i++) {
             const attempt_state_t *attempt = &self->items[i];
             if (!(set >> i & 1) || attempt->hint != (hints == 1) || (slots >> attempt->slot & 1))
@@ -111,6 +126,16 @@ static size_t s_distinct (const quorum_t *self, uint32_t set)
             nodes[count++] = attempt->node; /* no more than there are slots */
         }
     return count;
+}
+
+static size_t s_distinct (const quorum_t *self, uint32_t set)
+{
+    size_t sum = 0;
+    for (size_t i = 0; i < self->parts_count; i++) {
+        size_t count = s_distinct_in (self, set, self->parts[i].slots);
+        sum += count < self->parts[i].need ? count : self->parts[i].need;
+    }
+    return self->parts_count > 0 ? sum : s_distinct_in (self, set, ~(self->ignored | self->far));
 }
 
 size_t quorum_count (const quorum_t *self, unsigned results, bool owners_only)
@@ -142,12 +167,22 @@ size_t quorum_available (const quorum_t *self, const ring_t *ring, bool owners_o
     size_t count = quorum_count (self, QUORUM_PENDING | QUORUM_GOOD, owners_only);
     size_t lacking = 0;
     for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++)
-        lacking += ring_slot (ring, self->partition, slot)->owner != 0 &&
+        lacking += !quorum_is_far (self, slot) &&
+                   row_server (ring_slot (ring, self->partition, slot)) != 0 &&
                    !quorum_has (self, slot, QUORUM_PENDING | QUORUM_GOOD);
     if (owners_only || lacking == 0)
         return count;
     uint64_t first;
     size_t unused = s_unused (self, ring, &first);
+    if (self->parts_count > 0) { /* the first part is the local one */
+        uint32_t set = 0;
+        for (size_t i = 0; i < self->count; i++)
+            set |= (uint32_t) ((QUORUM_RESULT (self->items[i].result) &
+                                (QUORUM_PENDING | QUORUM_GOOD)) != 0)
+                   << i;
+        size_t has = s_distinct_in (self, set, self->parts[0].slots), need = self->parts[0].need;
+        lacking = has >= need ? 0 : need - has < lacking ? need - has : lacking;
+    }
     return count + (unused < lacking ? unused : lacking);
 }
 

@@ -4,6 +4,9 @@
  *  A quorum counts slots on distinct nodes: neither a slot nor a node counts twice. Besides a
  *  slot's owner, a fallback may be asked to read or keep a hint for the slot (sloppy quorum).
  *  Fallbacks are taken in rendezvous order, each for one slot.
+ *
+ *  Fallbacks stand in for slots of the local region only. If a quorum has parts, each counts up to
+ *  its own need, so the sum of the needs is reached only when all are met.
  */
 #ifndef CARTWHEEL_QUORUM_H
 #define CARTWHEEL_QUORUM_H
@@ -18,6 +21,7 @@ typedef struct {
     bool minting;    /* was asked to mint, and has not answered */
     bool unready;    /* an owner that takes writes and answers no reads (slot_phase_t) */
     bool beyond;     /* its answer includes hints that its own record lacks */
+    bool relayed;    /* another owner passes its next message on (replica/relay.h) */
     bool behind;     /* it knows a newer ring, and is asked again when that arrives here */
     bool late;       /* it has timed out or is suspected, so a fallback may be asked */
     result_t result; /* PENDING until it answered; DOWN when it is not reachable */
@@ -32,18 +36,33 @@ typedef struct {
     uint64_t took_us;
 } attempt_state_t;
 
+/*  A region's part of a quorum that needs several. */
+typedef struct {
+    uint16_t slots; /* a bit for each */
+    uint8_t need;
+} quorum_part_t;
+
 typedef struct {
     uint32_t partition;
+    unsigned ignored; /* a bit for each slot that is not asked: it does not serve, or is far */
+    unsigned far;     /* likewise for those that serve outside the local region */
+    quorum_part_t parts[LIMIT_N];
+    size_t parts_count; /* 0: the local region alone counts */
     attempt_state_t items[LIMIT_ATTEMPTS_COUNT];
     size_t count;
 } quorum_t;
 
-/*  Builds the preference list from the partition's filled slots. This node's slot is first; without
- *  one, `turn` picks the first, to spread the load. Slots of unreachable nodes are DOWN, and slots
- *  that are not READY are `unready`. */
+/*  Builds the preference list from the partition's filled slots that are not `ignored`. That, `far`
+ *  and the parts are set before (fence_need). This node's slot is first; without one, `turn` picks
+ *  the first, to spread the load. Slots of unreachable nodes are DOWN, and slots that are not READY
+ *  are `unready`. */
 void quorum_init (quorum_t *self, const ring_t *ring, uint32_t partition, uint64_t turn);
 
-/*  The attempt at a slot's owner (the last, when it had several), or NULL. */
+/*  Whether the slot is outside the local region; whether its owner's answer counts. */
+bool quorum_is_far (const quorum_t *self, uint8_t slot);
+bool quorum_counts (const quorum_t *self, uint8_t slot);
+
+/*  The attempt at a slot's owner (the last, when it had several). NULL: none, or it is ignored. */
 attempt_state_t *quorum_slot (quorum_t *self, uint8_t slot);
 /*  The attempt for a slot at a node, or NULL. */
 attempt_state_t *quorum_find (quorum_t *self, uint8_t slot, uint64_t node);

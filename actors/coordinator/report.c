@@ -9,8 +9,10 @@
 #include "messages/memory.h"
 #include "messages/pack.h"
 #include "reply.h"
+#include "lag.h"
 #include "plan.h"
 #include "core/release.h"
+#include "core/replication.h"
 #include "core/availability.h"
 #include "core/wall_clocks.h"
 
@@ -52,8 +54,9 @@ static const seat_t *s_seat (const seat_t *seats, size_t count, uint64_t node)
     return bsearch (&wanted, seats, count, sizeof *seats, s_by_node);
 }
 
-/*  One entry a partition: the owners of its filled slots, as indexes into `nodes`. */
-static bytes_t s_owners (const ring_t *ring, const seat_t *seats, size_t count)
+/*  One entry a partition: the owners of its local open slots, as indexes into `nodes`. Raises `n`
+ *  to the most of them, because clients refuse a longer entry. */
+static bytes_t s_owners (const ring_t *ring, const seat_t *seats, size_t count, uint8_t *n)
 {
     const identity_t *identity = ring_identity (ring);
     buffer_t buffer;
@@ -63,10 +66,13 @@ static bytes_t s_owners (const ring_t *ring, const seat_t *seats, size_t count)
         size_t indexes[LIMIT_N];
         size_t filled = 0;
         for (uint8_t slot = 0; slot < identity->n; slot++) {
-            const seat_t *seat = s_seat (seats, count, ring_slot (ring, partition, slot)->owner);
-            if (seat != NULL)
+            const slot_t *row = ring_slot (ring, partition, slot);
+            const seat_t *seat = s_seat (seats, count, row->owner);
+            if (seat != NULL && row_stage (row) == STAGE_OPEN &&
+                row->region == ring_local_region (ring, partition))
                 indexes[filled++] = seat->index;
         }
+        *n = filled > *n ? (uint8_t) filled : *n;
         pack_array (&buffer, filled);
         for (size_t i = 0; i < filled; i++)
             pack_uint (&buffer, indexes[i]);
@@ -104,6 +110,8 @@ void report_ring (coordinator_t *self, operation_t *operation, effects_t *effect
         GIVE (ring_node, peer, name, bytes_lend (members[i].name));
         GIVE (ring_node, peer, client, bytes_lend (members[i].client));
         GIVE (ring_node, peer, zone, bytes_lend (members[i].zone));
+        if (ring_has_regions (self->ring))
+            GIVE (ring_node, peer, region, region_shown (members[i].region));
         GIVE (ring_node, peer, weight, members[i].weight);
         GIVE (ring_node, peer, state, bytes_text (member_state_name (members[i].state)));
         if (members[i].public_key.size > 0)
@@ -119,12 +127,15 @@ void report_ring (coordinator_t *self, operation_t *operation, effects_t *effect
     GIVE (ring_reply, &ring, cluster, bytes_text (self->settings.cluster));
     GIVE (ring_reply, &ring, version, ring_version (self->ring));
     GIVE (ring_reply, &ring, partitions, self->settings.partitions);
-    GIVE (ring_reply, &ring, n, self->settings.n);
-    GIVE (ring_reply, &ring, r, self->settings.r);
-    GIVE (ring_reply, &ring, w, self->settings.w);
+    uint8_t n = self->rule.n;
+    GIVE (ring_reply, &ring, owners, s_owners (self->ring, seats, peers.count, &n));
+    GIVE (ring_reply, &ring, n, n);
+    GIVE (ring_reply, &ring, r, quorum_rule_at (&self->settings, n).r);
+    GIVE (ring_reply, &ring, w, quorum_rule_at (&self->settings, n).w);
     GIVE (ring_reply, &ring, hash, bytes_text (HASH_NAME));
-    GIVE (ring_reply, &ring, owners, s_owners (self->ring, seats, peers.count));
     GIVE (ring_reply, &ring, nodes, peers);
+    if (ring_has_regions (self->ring))
+        GIVE (ring_reply, &ring, region, region_shown (ring_identity (self->ring)->region));
     REPLY (self, operation, ring_reply, &ring, STATUS_OK, effects);
     codec_clear (&ring_reply_schema, &ring);
     free (seats);
@@ -158,11 +169,13 @@ static bool s_slots_ready (const ring_t *ring)
         bool vacant = false;
         for (uint8_t slot = 0; slot < identity->n; slot++) {
             const slot_t *row = ring_slot (ring, partition, slot);
+            if (row_stage (row) != STAGE_OPEN || row->region != ring_region (ring))
+                continue;
             vacant = vacant || row->owner == 0;
             if (row->owner == ring_self (ring) && row->phase != SLOT_READY)
                 return false;
         }
-        if (vacant && ring_fillable (ring, partition))
+        if (vacant && ring_fillable (ring, partition, ring_region (ring)))
             return false;
     }
     return true;
@@ -213,7 +226,7 @@ static load_t *s_loads (const ring_t *ring, const member_t *members, size_t coun
             if (seat == NULL)
                 continue;
             loads[seat->index].slots++;
-            loads[seat->index].rebuilding += row->phase != SLOT_READY;
+            loads[seat->index].rebuilding += row->phase != SLOT_READY && !row_changes (row);
         }
     free (seats);
     return loads;
@@ -247,6 +260,8 @@ static member_status_list_t s_member_statuses (const coordinator_t *self, uint8_
         GIVE (member_status, member, state, bytes_text (member_state_name (members[i].state)));
         GIVE (member_status, member, reachable, own || members[i].reachable);
         GIVE (member_status, member, zone, bytes_lend (members[i].zone));
+        if (ring_has_regions (ring))
+            GIVE (member_status, member, region, region_shown (members[i].region));
         GIVE (member_status, member, weight, members[i].weight);
         GIVE (member_status, member, slots, loads[i].slots);
         GIVE (member_status, member, client, bytes_lend (members[i].client));
@@ -279,6 +294,8 @@ static const char *s_phase (const ring_t *ring, slot_id_t id)
     const slot_t *row = ring_slot (ring, id.partition, id.slot);
     if (row->owner == ring_self (ring) && row->phase != SLOT_READY)
         return "rebuild";
+    if (row->owner == ring_self (ring) && !row_serves (row))
+        return "close";
     if (row->pending == 0)
         return NULL;
     if (row->pending == ring_self (ring))
@@ -316,6 +333,10 @@ static bool s_transfer (const coordinator_t *self, slot_id_t id, transfer_t *tra
         return true;
     uint64_t from = row->pending != 0 ? row->owner : progress->from;
     uint64_t to = row->pending != 0 ? row->pending : row->owner;
+    if (strcmp (phase, "close") == 0) {
+        to = from;
+        from = row->owner;
+    }
     GIVE (transfer, transfer, partition, id.partition);
     GIVE (transfer, transfer, slot, id.slot);
     GIVE (transfer, transfer, from, reply_node_name (self, from));
@@ -346,12 +367,17 @@ static void s_serve (const coordinator_t *self, status_reply_t *status, label_t 
 {
     const settings_t *settings = &self->settings;
     availability_t availability =
-        availability_compute (self->ring, settings->partitions, settings->r, settings->w,
-                              ring_refused (&self->store_stats));
+        availability_compute (self->ring, settings, ring_refused (&self->store_stats));
     GIVE (status_reply, status, partitions, settings->partitions);
-    GIVE (status_reply, status, n, settings->n);
-    GIVE (status_reply, status, r, settings->r);
-    GIVE (status_reply, status, w, settings->w);
+    GIVE (status_reply, status, n, self->rule.n);
+    GIVE (status_reply, status, r, self->rule.r);
+    GIVE (status_reply, status, w, self->rule.w);
+    if (self->ring != NULL) {
+        replication_t wanted = replication_of (self->ring);
+        GIVE (status_reply, status, replicas,
+              replication_in (&wanted, ring_local_region (self->ring, 0)));
+        GIVE (status_reply, status, steps, replication_steps (self->ring));
+    }
     GIVE (status_reply, status, unreadable, availability.unreadable);
     GIVE (status_reply, status, unwritable, availability.unwritable);
     GIVE (status_reply, status, spare_reads, availability.spare_reads);
@@ -392,6 +418,8 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
           reply_node_name (self, self->store_stats.expiry_waits));
     if (self->settings.monitor[0])
         GIVE (status_reply, &status, monitor, bytes_text (self->settings.monitor));
+    if (self->ring != NULL && ring_has_regions (self->ring))
+        GIVE (status_reply, &status, regions, lag_regions (self, now_us));
     s_serve (self, &status, memory_new (PAUSABLE, sizeof (label_t)));
     REPLY (self, operation, status_reply, &status, STATUS_OK, effects);
     codec_clear (&status_reply_schema, &status);

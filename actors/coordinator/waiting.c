@@ -4,6 +4,7 @@
 #include "adoption.h"
 #include "attempts.h"
 #include "delegate.h"
+#include "fence.h"
 #include "get.h"
 #include "inspect.h"
 #include "keys.h"
@@ -79,13 +80,30 @@ static const char *s_obstacle (const coordinator_t *self, const operation_t *ope
     if (s_is_starting (self))
         return "this node is starting, and has not checked its data folder yet; nothing was done; "
                "try again, or ask another";
-    if (!s_is_member (self) && op != OP_JOIN && op != OP_LEAVE && op != OP_REMOVE)
+    if (!s_is_member (self) && !op_reconfigures (op))
         return "this node is not a member of a cluster; try again, or ask another";
     bool late = operation->until_ms != 0 && now_us / 1000 > operation->until_ms;
     if (operation->early && (late || now_us >= operation->deadline_us))
         return "this node has just started, and has not reached the key's owners yet; nothing was "
                "done; try again";
     return NULL;
+}
+
+/*  Whether the request's own r or w exceeds n. The client then has its reply. */
+static bool s_refuses_quorum (coordinator_t *self, operation_t *operation, effects_t *effects)
+{
+    if (operation->given <= self->rule.n ||
+        (self->ring == NULL && operation->given <= LIMIT_REPLICAS))
+        return false;
+    quorum_rule_t rule = self->ring != NULL
+                             ? quorum_rule (self->ring, &self->settings, operation->partition)
+                             : self->rule;
+    if (operation->given <= rule.n)
+        return false;
+    reply_failure (self, operation, effects, STATUS_BAD_REQUEST,
+                   "%s: the quorum cannot be larger than the number of replicas, n=%u",
+                   operation_writes (operation) ? "w" : "r", rule.n);
+    return true;
 }
 
 bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us,
@@ -96,6 +114,8 @@ bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us
         attempts_put_off (self, operation, now_us);
         return false;
     }
+    if (s_refuses_quorum (self, operation, effects))
+        return true;
     const char *obstacle = s_obstacle (self, operation, now_us);
     if (obstacle != NULL) {
         reply_failure (self, operation, effects, STATUS_UNAVAILABLE, "%s", obstacle);
@@ -103,6 +123,7 @@ bool waiting_begin (coordinator_t *self, operation_t *operation, uint64_t now_us
     }
     if (!operation_reads (operation) && !operation_writes (operation))
         return s_begin (self, operation, now_us, effects);
+    fence_need (self, operation);
     if (adoption_refuses (self, operation, patient, now_us, effects))
         return true;
     if (attempts_is_early (self, operation, now_us) ||

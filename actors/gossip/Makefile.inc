@@ -6,7 +6,7 @@ libcore_a_SOURCES += \
 	%D%/announce.c %D%/announce.h \
 	%D%/backpressure.c %D%/backpressure.h \
 	%D%/bootstrap.c %D%/bootstrap.h \
-	%D%/cluster_state.c %D%/cluster_state.h \
+	%D%/cluster_digest.c %D%/cluster_state.c %D%/cluster_state.h \
 	%D%/departure.c %D%/departure.h \
 	%D%/failure_detector.c %D%/failure_detector.h \
 	%D%/gossip.c \
@@ -29,6 +29,7 @@ libcore_a_SOURCES += \
 	%D%/removal_conflicts.c %D%/removal_conflicts.h \
 	%D%/removal_drain.c %D%/removal_drain.h \
 	%D%/removal_vote.c %D%/removal_vote.h \
+	%D%/replicas.c %D%/replicas.h \
 	%D%/slot_phase.c %D%/slot_phase.h \
 	%D%/stop_notice.c %D%/stop_notice.h \
 	%D%/timers.c %D%/timers.h \

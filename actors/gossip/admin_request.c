@@ -7,7 +7,9 @@
 #include "messages/endpoint.h"
 #include "messages/memory.h"
 #include "admin_reply.h"
+#include "replicas.h"
 #include "messages/request.h"
+#include "core/capabilities.h"
 #include "core/ring.h"
 
 #define STAY_US 10000000u /* for a later member to announce that it stays */
@@ -98,13 +100,21 @@ static void s_join (gossip_t *self, const admin_t *admin, effects_t *effects)
     bootstrap_seek (self, admin->seed, effects);
 }
 
-/*  Whether another member stays. */
+/*  Whether the member could take this node's place: any can, unless this region has replicas. */
+static bool s_may_succeed (const gossip_t *self, const replication_t *wanted, const member_t *row)
+{
+    return gossip_is_near (self, row) ||
+           replication_in (wanted, region_id (gossip_region (self))) == 0;
+}
+
+/*  Whether such a member stays. */
 static bool s_stays_another (const gossip_t *self)
 {
+    replication_t wanted = cluster_state_replication (&self->table);
     for (size_t i = 0; i < self->table.members_count; i++) {
         const entry_t *entry = &self->table.members[i];
         if (entry->now.node != 0 && entry->now.node != self->node &&
-            entry->newest.state <= MEMBER_UP)
+            entry->newest.state <= MEMBER_UP && s_may_succeed (self, &wanted, &entry->newest))
             return true;
     }
     return false;
@@ -155,7 +165,11 @@ static void s_leave (gossip_t *self, const admin_t *admin, effects_t *effects)
     }
     if (own->newest.state <= MEMBER_UP && !s_stays_another (self)) {
         admin_reply (admin->request, STATUS_BAD_REQUEST,
-                     "the last member cannot leave: stop the node instead", effects);
+                     self->used & CAPABILITY_REGIONS
+                         ? "the last member of a region with replicas cannot leave: run `cartwheel "
+                           "replicas REGION=0` first"
+                         : "the last member cannot leave: stop the node instead",
+                     effects);
         return;
     }
     if (own->newest.state <= MEMBER_UP) {
@@ -180,6 +194,8 @@ void admin_request_take (gossip_t *self, const message_t *message, effects_t *ef
         s_leave (self, admin, effects);
     else if (admin->op == OP_REMOVE)
         removal_vote_ask (self, admin, effects);
+    else if (admin->op == OP_REPLICAS)
+        replicas_ask (self, admin, effects);
     else
         admin_reply (admin->request, STATUS_BAD_REQUEST, "unknown membership operation", effects);
 }

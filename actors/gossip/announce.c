@@ -6,6 +6,7 @@
 #include "gossip_state.h"
 #include "messages/memory.h"
 #include "hello.h"
+#include "core/capabilities.h"
 #include "core/ring.h"
 
 /*  The actors that need the ring. */
@@ -14,11 +15,29 @@ static const role_id_t s_listeners[] = {ROLE_COORDINATOR, ROLE_REPLICA, ROLE_HAN
 #define LISTENERS (sizeof s_listeners / sizeof *s_listeners)
 #define MOMENT_PEERS 64u /* for so many peers, the pause between two `peers` is 1 ms longer */
 
+static bool s_heard_near (const gossip_t *self)
+{
+    bool heard = self->used & CAPABILITY_REGIONS;
+    for (size_t i = 0; heard && self->detector.unheard > 0 && i < self->detector.count; i++) {
+        const watched_peer_t *peer = &self->detector.items[i];
+        const member_t *row = peer->heard ? NULL : cluster_state_member (&self->table, peer->node);
+        heard = row == NULL || !gossip_is_near (self, row);
+    }
+    return heard;
+}
+
+bool announce_is_late (const gossip_t *self)
+{
+    return self->announce.ring_late || self->announce.heard_near != s_heard_near (self) ||
+           self->announce.heard != failure_detector_heard (&self->detector);
+}
+
 void announce_ring (gossip_t *self, effects_t *effects)
 {
     self->announce.sequence++;
     self->announce.ring_late = false;
     self->announce.heard = failure_detector_heard (&self->detector);
+    self->announce.heard_near = s_heard_near (self);
     memset (self->announce.seen, 0, sizeof self->announce.seen);
     announce_again (self, effects);
 }
@@ -45,6 +64,7 @@ static message_t *s_snapshot (const gossip_t *self)
     snapshot->sequence = self->announce.sequence;
     snapshot->settled = self->placement.settled;
     snapshot->heard = self->announce.heard;
+    snapshot->heard_near = self->announce.heard_near;
     for (size_t i = 0; i < snapshot->members.count; i++) {
         member_t *member = &snapshot->members.items[i];
         member->reachable = member->node == self->node ||

@@ -15,6 +15,7 @@ typedef struct {
     bool ring_late;        /* a new one is due */
     bool peers_late;       /* the actors have to get `peers`, ... */
     uint64_t peers_us;     /* ... from this time on */
+    bool heard_near;       /* as in the last snapshot */
 } announce_t;
 
 /*  Sends each actor a snapshot with a new sequence number. */
@@ -35,5 +36,8 @@ void announce_peers_late (gossip_t *self, effects_t *effects);
 void announce_changes (gossip_t *self, effects_t *effects);
 /*  Publishes the members whose state in `rows` differs from that in effect. */
 void announce_members (const gossip_t *self, const member_list_t *rows, effects_t *effects);
+
+/*  Whether the actors need a new ring, although no row has changed. */
+bool announce_is_late (const gossip_t *self);
 
 #endif

@@ -40,7 +40,7 @@ void bootstrap_forget (gossip_t *self)
     free (self->placement.target);
     self->persist.empty_moves = (slot_list_t){0};
     self->placement.target = NULL;
-    claim_destroy (&self->placement.claim);
+    replication_forget (self->placement.claims);
     failure_detector_clear (&self->detector);
     transfers_clear (&self->transfers);
     for (size_t i = 0; i < JOIN_REQUESTS; i++) {
@@ -81,6 +81,7 @@ member_t bootstrap_row (const gossip_t *self, member_state_t state)
         .peer = bytes_text (settings->peer),
         .gossip = bytes_text (settings->gossip),
         .zone = bytes_text (settings->zone),
+        .region = gossip_region (self),
         .weight = settings->weight,
         .state = (uint8_t) state,
         .version = 1,
@@ -133,14 +134,19 @@ static void s_found (gossip_t *self, effects_t *effects)
         .partitions = self->settings.partitions,
         .n = self->settings.n,
         .policy = (uint8_t) self->settings.policy,
+        .used = self->used & CAPABILITY_REGIONS,
+        .first_region = region_id (gossip_region (self)),
+        .region = gossip_region (self),
         .boots = self->boots,
     };
     cluster_state_init (&self->table, &identity);
     const member_t own = bootstrap_row (self, MEMBER_UP);
     cluster_state_offer_member (&self->table, &own);
     for (uint32_t partition = 0; partition < identity.partitions; partition++)
-        cluster_state_offer_slot (
-            &self->table, &(slot_t){.partition = partition, .version = 1, .owner = self->node});
+        cluster_state_offer_slot (&self->table, &(slot_t){.partition = partition,
+                                                          .version = 1,
+                                                          .owner = self->node,
+                                                          .region = identity.first_region});
     effects_log (effects, LEVEL_NOTICE, "founding cluster %s with %u partitions",
                  self->settings.cluster, self->settings.partitions);
     s_say_alone (self, effects);

@@ -13,7 +13,6 @@
 #define END_SHIFT 62u /* above all versions, for a row that is final */
 /* number of fields of a member that its revision covers: those of 0.3.0 */
 #define REVISED_FIELDS 15u
-#define SLOT_BYTES 34u /* size of a row as it is hashed */
 
 static size_t s_places (const cluster_state_t *self)
 {
@@ -25,6 +24,38 @@ static size_t s_place (const cluster_state_t *self, const slot_t *row)
     return (size_t) row->partition * self->identity.n + row->slot;
 }
 
+static void s_allocate (cluster_state_t *self)
+{
+    const identity_t *identity = &self->identity;
+    self->slots = memory_new (s_places (self), sizeof *self->slots);
+    self->newest = memory_new (s_places (self), sizeof *self->newest);
+    self->queued = memory_new (s_places (self), sizeof *self->queued);
+    for (size_t i = 0; i < s_places (self); i++)
+        self->newest[i] = self->slots[i] =
+            row_blank (identity, (uint32_t) (i / identity->n), (uint8_t) (i % identity->n));
+}
+
+void cluster_state_widen (cluster_state_t *self, uint8_t slot)
+{
+    if (slot < self->identity.n)
+        return;
+    size_t count = s_places (self);
+    slot_t *slots = self->slots, *newest = self->newest;
+    bool *queued = self->queued;
+    row_widen (&self->identity, slot);
+    self->identity_queued = true;
+    s_allocate (self);
+    for (size_t i = 0; i < count; i++) {
+        size_t place = s_place (self, &slots[i]);
+        self->slots[place] = slots[i];
+        self->newest[place] = newest[i];
+        self->queued[place] = queued[i];
+    }
+    free (slots);
+    free (newest);
+    free (queued);
+}
+
 void cluster_state_init (cluster_state_t *self, const identity_t *identity)
 {
     assert (identity->partitions > 0 && identity->partitions <= LIMIT_PARTITIONS_COUNT);
@@ -32,14 +63,7 @@ void cluster_state_init (cluster_state_t *self, const identity_t *identity)
     memset (self, 0, sizeof *self);
     codec_copy (&identity_schema, identity, &self->identity);
     self->identity_queued = true;
-    self->slots = memory_new (s_places (self), sizeof *self->slots);
-    self->newest = memory_new (s_places (self), sizeof *self->newest);
-    self->queued = memory_new (s_places (self), sizeof *self->queued);
-    for (size_t i = 0; i < s_places (self); i++) {
-        self->slots[i].partition = (uint32_t) (i / identity->n);
-        self->slots[i].slot = (uint8_t) (i % identity->n);
-        self->newest[i] = self->slots[i];
-    }
+    s_allocate (self);
     memset (self->stale, true, sizeof self->stale);
 }
 
@@ -66,6 +90,7 @@ uint64_t cluster_state_revision (const member_t *row)
     view.reachable = false; /* differs from node to node */
     schema_t revised = member_schema;
     revised.count = REVISED_FIELDS;
+    revised.tail = 0;
     buffer_t buffer;
     buffer_init (&buffer, SIZE_MAX);
     codec_encode (&revised, &view, &buffer);
@@ -410,6 +435,14 @@ member_list_t cluster_state_members (const cluster_state_t *self)
     return list;
 }
 
+replication_t cluster_state_replication (const cluster_state_t *self)
+{
+    replication_t replication = replication_first (&self->identity);
+    for (size_t i = 0; i < self->members_count; i++)
+        replication_merge (&replication, &self->members[i].now);
+    return replication;
+}
+
 /* ---- slots ---- */
 
 const slot_t *cluster_state_slot (const cluster_state_t *self, uint32_t partition, uint8_t slot)
@@ -434,6 +467,7 @@ static bool s_slot_wins (const slot_t *row, const slot_t *over)
 
 void cluster_state_load_slot (cluster_state_t *self, const slot_t *row)
 {
+    cluster_state_widen (self, row->slot);
     self->slots[s_place (self, row)] = *row;
     self->newest[s_place (self, row)] = *row;
     self->stale[cluster_state_group (self, row->partition)] = true;
@@ -441,11 +475,12 @@ void cluster_state_load_slot (cluster_state_t *self, const slot_t *row)
 
 bool cluster_state_takes_slot (const cluster_state_t *self, const slot_t *row)
 {
-    return s_slot_wins (row, &self->newest[s_place (self, row)]);
+    return row->slot >= self->identity.n || s_slot_wins (row, &self->newest[s_place (self, row)]);
 }
 
 bool cluster_state_offer_slot (cluster_state_t *self, const slot_t *row)
 {
+    cluster_state_widen (self, row->slot);
     size_t place = s_place (self, row);
     if (!cluster_state_takes_slot (self, row))
         return false;
@@ -513,7 +548,7 @@ void cluster_state_persisted (cluster_state_t *self, const member_list_t *member
     }
     for (size_t i = 0; i < slots->count; i++) {
         const slot_t *row = &slots->items[i];
-        if (!row_slot_valid (&self->identity, row))
+        if (!row_slot_valid (&self->identity, row) || row->slot >= self->identity.n)
             continue;
         self->slots[s_place (self, row)] = *row;
         if (s_slot_wins (row, &self->newest[s_place (self, row)]))
@@ -534,55 +569,4 @@ void cluster_state_snapshot (const cluster_state_t *self, snapshot_t *snapshot)
         if (self->slots[i].version != 0)
             slots->items[slots->count++] = self->slots[i];
     snapshot->version = ring_sum (snapshot);
-}
-
-/* ---- digests ---- */
-
-size_t cluster_state_groups (const cluster_state_t *self)
-{
-    return self->identity.partitions < LIMIT_GROUPS_COUNT ? self->identity.partitions
-                                                          : LIMIT_GROUPS_COUNT;
-}
-
-size_t cluster_state_group (const cluster_state_t *self, uint32_t partition)
-{
-    return (size_t) ((uint64_t) partition * cluster_state_groups (self) /
-                     self->identity.partitions);
-}
-
-static uint8_t *s_pack (uint8_t *data, uint64_t number, unsigned bytes)
-{
-    bytes_write_number (data, number, bytes);
-    return data + bytes;
-}
-
-static uint64_t s_hash_group (const cluster_state_t *self, size_t group)
-{
-    size_t share =
-        s_places (self) / cluster_state_groups (self); /* both are powers of two, times n */
-    uint8_t *data = memory_new (share, SLOT_BYTES);
-    uint8_t *end = data;
-    for (size_t i = group * share; i < (group + 1) * share; i++) {
-        const slot_t *row = &self->slots[i];
-        if (row->version == 0)
-            continue;
-        end = s_pack (end, row->partition, 4);
-        end = s_pack (end, row->slot, 1);
-        end = s_pack (end, row->version, 8);
-        end = s_pack (end, row->force, 4);
-        end = s_pack (end, row->owner, 8);
-        end = s_pack (end, row->pending, 8);
-        end = s_pack (end, row->phase, 1);
-    }
-    uint64_t hash = hash_bytes (bytes_view (data, (size_t) (end - data)));
-    free (data);
-    return hash;
-}
-
-uint64_t cluster_state_group_hash (cluster_state_t *self, size_t group)
-{
-    if (self->stale[group])
-        self->groups[group] = s_hash_group (self, group);
-    self->stale[group] = false;
-    return self->groups[group];
 }

@@ -12,7 +12,7 @@
 #ifndef CARTWHEEL_CLUSTER_STATE_H
 #define CARTWHEEL_CLUSTER_STATE_H
 
-#include "core/row.h"
+#include "core/replication.h"
 
 /*  A member. */
 typedef struct {
@@ -43,6 +43,9 @@ typedef struct {
  *  identity's `partitions` and `n` must be within their limits. */
 void cluster_state_init (cluster_state_t *self, const identity_t *identity);
 void cluster_state_clear (cluster_state_t *self);
+/*  Makes a place for the slot in each partition, as loading or offering its row does. Pointers to
+ *  rows of slots may be invalid afterwards. */
+void cluster_state_widen (cluster_state_t *self, uint8_t slot);
 
 /*  The revision of a member's row, for digests and to tell which of two rows is newer. It is the
  *  version; rows that are final stand above all versions. Two nodes may remove a member at once
@@ -104,6 +107,9 @@ uint64_t cluster_state_went (const member_t *row);
 void cluster_state_forget (cluster_state_t *self, uint64_t horizon);
 /*  The newest Lamport time at which a member came or went, of all known rows. */
 uint64_t cluster_state_time (const cluster_state_t *self);
+/*  The newest replication factor of the rows in effect. */
+replication_t cluster_state_replication (const cluster_state_t *self);
+
 /*  The slot's row in effect. */
 const slot_t *cluster_state_slot (const cluster_state_t *self, uint32_t partition, uint8_t slot);
 /*  The slot's newest known row; whether the given row would replace it. */

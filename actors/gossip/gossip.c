@@ -11,11 +11,13 @@
 #include "join_reply.h"
 #include "admin_reply.h"
 #include "upgrade.h"
+#include "core/capabilities.h"
 #include "core/release.h"
 #include "push.h"
 #include "horizon.h"
 #include "placement.h"
 #include "removal.h"
+#include "replicas.h"
 #include "core/rate_limit.h"
 #include "core/ring.h"
 
@@ -34,6 +36,7 @@ static void *gossip_create (const setup_t *setup)
     self->rng = setup->rng;
     self->nonce = setup->nonce;
     self->release = release_parse (setup->version);
+    self->used = gossip_region (self).size > 0 ? CAPABILITY_REGIONS : 0;
     self->doubt.unclean = setup->unclean;
     if (setup->former != NULL)
         self->bootstrap.returns =
@@ -148,6 +151,7 @@ static void s_take_effect (gossip_t *self, const persist_rows_t *persist, const 
     if (placement_apply_leaves (self))
         admin_reply_leave (self, STATUS_OK, "", effects);
     removal_vote_tell (self, effects);
+    replicas_follow (self, effects);
     if (!first)
         return;
     self->beat_us = self->now_us;
@@ -237,6 +241,7 @@ static void s_message (gossip_t *self, const message_t *message, effects_t *effe
     case MESSAGE_allowance:
         self->backpressure.slices =
             rate_limit_floor (message->allowance.slices, message->allowance.rate);
+        replicas_unsent (self, message->allowance.unsent);
         self->backpressure.own = message->allowance.withheld;
         transfers_pause (self, message->allowance.transfers_paused, effects);
         break;
@@ -333,9 +338,7 @@ static void s_work (gossip_t *self, effects_t *effects)
         return;
     placement_apply (self, effects);
     s_flush (self, effects);
-    if (gossip_cluster (self) != 0 &&
-        (self->announce.ring_late ||
-         failure_detector_heard (&self->detector) != self->announce.heard))
+    if (gossip_cluster (self) != 0 && announce_is_late (self))
         announce_ring (self, effects);
     stop_notice_tick (self, effects);
     probe_tick (self, effects);

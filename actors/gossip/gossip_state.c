@@ -36,6 +36,16 @@ uint64_t gossip_capabilities (const gossip_t *self)
     return CAPABILITIES_SAY (CAPABILITIES_KNOWN, self->used);
 }
 
+bytes_t gossip_region (const gossip_t *self)
+{
+    return region_stored (bytes_text (self->settings.region));
+}
+
+bool gossip_is_near (const gossip_t *self, const member_t *row)
+{
+    return bytes_equal (row->region, gossip_region (self));
+}
+
 bool gossip_is_own (const gossip_t *self, bytes_t endpoint)
 {
     return bytes_equal (endpoint, bytes_text (self->settings.gossip));

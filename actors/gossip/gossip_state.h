@@ -29,6 +29,7 @@
 #include "placement_apply.h"
 #include "removal_drain.h"
 #include "removal_vote.h"
+#include "replicas.h"
 #include "slot_phase.h"
 #include "stop_notice.h"
 #include "transfers.h"
@@ -102,6 +103,7 @@ struct gossip {
     removal_vote_t vote;
     removal_drain_t drain;
     placement_apply_t placement;
+    replicas_t replicas;
     departure_t departure;
     slot_doubt_t doubt;
     transfers_t transfers;
@@ -120,6 +122,10 @@ bool gossip_own_data (const gossip_t *self);
 bool gossip_has_left (const gossip_t *self);
 /*  This node's capabilities, as probes and hellos report them. */
 uint64_t gossip_capabilities (const gossip_t *self);
+/*  This node's region, as rows hold it. */
+bytes_t gossip_region (const gossip_t *self);
+/*  Whether the member is in that region. */
+bool gossip_is_near (const gossip_t *self, const member_t *row);
 /*  Whether a gossip endpoint is this node's own. */
 bool gossip_is_own (const gossip_t *self, bytes_t endpoint);
 /*  Whether the seed of that index is this node, also under another name (bootstrap_echo). */

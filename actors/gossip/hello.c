@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "messages/memory.h"
+#include "core/capabilities.h"
 #include "gossip_state.h"
 
 bool hello_valid (const hello_t *hello)
@@ -20,9 +21,11 @@ static void s_sentence (const settings_t *settings, const hello_t *hello, const 
     snprintf (why, LIMIT_SENTENCE_BYTES,
               "%s differs: %s (%s) has %s, %.*s (%.*s) has %s; nodes of one cluster must agree, so "
               "change the configuration of the joining node. To change the cluster's setting, "
-              "export its keys and import them into a new one",
+              "%s",
               what, settings->name, settings->gossip, ours, HELLO_TEXT (hello->name),
-              HELLO_TEXT (hello->gossip), theirs);
+              HELLO_TEXT (hello->gossip), theirs,
+              strcmp (what, "cluster/n") == 0 ? "run `cartwheel replicas`"
+                                              : "export its keys and import them into a new one");
 }
 
 static bool s_number_differs (const settings_t *settings, const hello_t *hello, const char *what,
@@ -43,8 +46,10 @@ const char *hello_policy (unsigned policy)
     return policy <= POLICY_LAST_WRITE_WINS ? names[policy] : "another";
 }
 
-bool hello_differs (const settings_t *settings, const hello_t *hello, char *why)
+bool hello_differs (const gossip_t *self, const hello_t *hello, char *why)
 {
+    const settings_t *settings = &self->settings;
+    bool any_n = (self->used | CAPABILITIES_USED (hello->capabilities)) & CAPABILITY_REPLICAS;
     if (s_number_differs (settings, hello, "the protocol's version", GOSSIP_PROTOCOL,
                           hello->protocol, why))
         return true;
@@ -56,7 +61,7 @@ bool hello_differs (const settings_t *settings, const hello_t *hello, char *why)
     }
     if (s_number_differs (settings, hello, "cluster/partitions", settings->partitions,
                           hello->partitions, why) ||
-        s_number_differs (settings, hello, "cluster/n", settings->n, hello->n, why))
+        (!any_n && s_number_differs (settings, hello, "cluster/n", settings->n, hello->n, why)))
         return true;
     if (hello->policy == (unsigned) settings->policy)
         return false;

@@ -16,7 +16,7 @@ bool hello_valid (const hello_t *hello);
 
 /*  Whether the settings of the sender forbid one cluster with this node. `why`
  *  (LIMIT_SENTENCE_BYTES) then gets a sentence for both logs, with both nodes and both values. */
-bool hello_differs (const settings_t *settings, const hello_t *hello, char *why);
+bool hello_differs (const gossip_t *self, const hello_t *hello, char *why);
 
 /*  A policy as conflict/policy names it. */
 const char *hello_policy (unsigned policy);

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "core/capabilities.h"
+#include "core/region.h"
 #include "hello.h"
 
 static bool s_disagree (char *why, const char *what, const char *stored, const char *configured)
@@ -36,6 +37,12 @@ static bool s_disagree_number (char *why, const char *what, uint64_t stored, uin
     return s_disagree_for_good (why, what, stored_text, configured_text);
 }
 
+bool identity_takes_n (const identity_t *identity, uint8_t n)
+{
+    bool changed = (identity->used & CAPABILITY_REPLICAS) || identity->first_n != 0;
+    return identity->n > 0 && identity->first_n <= identity->n && (changed || identity->n == n);
+}
+
 bool identity_agrees (const identity_t *identity, const settings_t *settings, char *why)
 {
     char text[LIMIT_SENTENCE_BYTES];
@@ -49,11 +56,20 @@ bool identity_agrees (const identity_t *identity, const settings_t *settings, ch
     if (!bytes_equal (identity->cluster_name, bytes_text (settings->cluster)))
         return s_disagree (why, "cluster", hello_clean (identity->cluster_name, text),
                            settings->cluster);
+    if (region_id (identity->region) != region_id (bytes_text (settings->region)))
+        return s_disagree (why, "region", hello_clean (region_shown (identity->region), text),
+                           settings->region);
     if (identity->partitions != settings->partitions)
         return s_disagree_number (why, "cluster/partitions", identity->partitions,
                                   settings->partitions);
-    if (identity->n != settings->n)
-        return s_disagree_number (why, "cluster/n", identity->n, settings->n);
+    if (!identity_takes_n (identity, settings->n)) {
+        snprintf (why, LIMIT_SENTENCE_BYTES,
+                  "the data folder belongs to a cluster with cluster/n = %u, and the configuration "
+                  "says %u: use the folder's own configuration. To change n, start the node, and "
+                  "run `cartwheel replicas %u`",
+                  identity->n, settings->n, settings->n);
+        return false;
+    }
     if (identity->policy != settings->policy)
         return s_disagree_for_good (why, "conflict/policy", hello_policy (identity->policy),
                                     hello_policy (settings->policy));

@@ -11,4 +11,7 @@
  *  (LIMIT_SENTENCE_BYTES) says which setting differs, and what to do. */
 bool identity_agrees (const identity_t *identity, const settings_t *settings, char *why);
 
+/*  Whether a configuration may have this n: it is the founder's, or `replicas` has been used. */
+bool identity_takes_n (const identity_t *identity, uint8_t n);
+
 #endif

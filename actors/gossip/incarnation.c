@@ -169,13 +169,21 @@ static void s_put_aside (gossip_t *self, bool outdated, effects_t *effects)
                      "holds); the node moves it aside, and fetches all data from the other nodes");
 }
 
+/*  Whether the cluster keeps more than one replica. The folder may be older than a change of n. */
+static bool s_is_replicated (const gossip_t *self)
+{
+    replication_t stored = cluster_state_replication (&self->table);
+    replication_t shown = self->incarnation.replication;
+    return (shown.time > stored.time ? shown.n : stored.n) > 1;
+}
+
 /*  All answers have come, or their time is over. */
 static void s_conclude (gossip_t *self, effects_t *effects)
 {
     const incarnation_t *incarnation = &self->incarnation;
     bool outdated = incarnation->boots >= self->boots;
     bool old = outdated || incarnation->older;
-    if (old && self->table.identity.n > 1) {
+    if (old && s_is_replicated (self)) {
         s_put_aside (self, outdated, effects);
         return;
     }
@@ -270,6 +278,7 @@ void incarnation_shown (gossip_t *self, const message_t *greeting, effects_t *ef
     if (you->items[0].state <= MEMBER_LEAVING) {
         s_note (self, &you->items[0], FORMER_US);
         s_compare (self, &greeting->greeting);
+        replication_merge (&self->incarnation.replication, &you->items[0]);
     } else if (you->items[0].state == MEMBER_REMOVED) { /* the node enters that, and ends */
         incarnation_clear (self);
         gossip_serve (self);

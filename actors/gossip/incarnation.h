@@ -15,7 +15,7 @@
 #define CARTWHEEL_INCARNATION_H
 
 #include "core/effects.h"
-#include "core/ring.h"
+#include "core/replication.h"
 
 typedef struct gossip gossip_t;
 
@@ -31,6 +31,7 @@ typedef struct {
     uint64_t former;   /* nonce of the folder's last process; 0: none */
     uint64_t found;    /* store_mark, when this process opened the store */
     bool older;        /* a member was told a higher mark by the folder's last process */
+    replication_t replication; /* the newest in this node's rows at other members */
 } incarnation_t;
 
 void incarnation_clear (gossip_t *self);

@@ -116,7 +116,7 @@ void join_greet (gossip_t *self, const hello_t *hello, uint64_t nonce, effects_t
     bootstrap_listen (self, hello);
     if (hello->node == self->node)
         incarnation_meet (self, hello, nonce, true, effects);
-    else if (hello_differs (&self->settings, hello, why))
+    else if (hello_differs (self, hello, why))
         hello_refuse (self, hello, false, why, effects);
     else if (s_meet (self, hello) == MEET_RIVAL) {
         s_advise (self, hello, why);
@@ -137,6 +137,8 @@ static void s_enter (gossip_t *self, const ask_join_t *ask, bool member)
     if (!member) {
         row.state = MEMBER_JOINING;
         row.version = 1;
+        row.replicas_time = 0; /* that of another cluster */
+        row.replicas = (factor_list_t){0};
         row.joined = cluster_state_time (&self->table) + 1;
     }
     if (cluster_state_offer_member (&self->table, &row) &&
@@ -173,7 +175,7 @@ void join_greeting (gossip_t *self, const message_t *message, effects_t *effects
     bootstrap_listen (self, hello);
     if (hello->node == self->node)
         incarnation_meet (self, hello, message->origin.nonce, false, effects);
-    else if (hello_differs (&self->settings, hello, why)) {
+    else if (hello_differs (self, hello, why)) {
         if (gossip_may_complain (self, hello->gossip))
             effects_log (effects, LEVEL_WARNING, "%s", why);
     } else if (s_meet (self, hello) == MEET_YIELD)
@@ -316,6 +318,21 @@ static void s_turn_away (const gossip_t *self, const ask_join_t *ask, effects_t 
     effects_send_endpoint (effects, ask->hello.gossip, &message);
 }
 
+/*  Whether the node would take the place of a member of another region. It is told so. */
+static bool s_refuses_region (gossip_t *self, const ask_join_t *ask, const member_t *row,
+                              effects_t *effects)
+{
+    char why[LIMIT_SENTENCE_BYTES];
+    if (row == NULL || bytes_equal (row->region, ask->member.region))
+        return false;
+    snprintf (
+        why, sizeof why,
+        "the member %.*s is in region %.*s: set node/region to that, or choose another node/name",
+        HELLO_TEXT (row->name), HELLO_TEXT (region_shown (row->region)));
+    hello_refuse (self, &ask->hello, true, why, effects);
+    return true;
+}
+
 static void s_decide (gossip_t *self, const message_t *message, effects_t *effects)
 {
     const ask_join_t *ask = &message->ask_join;
@@ -323,7 +340,7 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
     bool member = ask->hello.cluster == gossip_cluster (self); /* another member has admitted it */
     if (!s_ask_valid (ask) || ask->hello.node == self->node || (ask->hello.cluster != 0 && !member))
         return;
-    if (hello_differs (&self->settings, &ask->hello, why)) {
+    if (hello_differs (self, &ask->hello, why)) {
         hello_refuse (self, &ask->hello, false, why, effects);
         return;
     }
@@ -333,6 +350,8 @@ static void s_decide (gossip_t *self, const message_t *message, effects_t *effec
     if (row == NULL && cluster_state_find (&self->table, ask->hello.node) != NULL)
         return; /* it gets a welcome when its row is on disk */
     const member_t *taken = s_namesake (self, ask->hello.name, ask->hello.node);
+    if (s_refuses_region (self, ask, row != NULL ? row : taken, effects))
+        return;
     const member_t *occupant =
         member ? NULL : s_occupant (self, &ask->hello, bytes_view (NULL, 0), ask->member.peer);
     if (row != NULL)

@@ -171,7 +171,7 @@ bool join_merge_greeting (gossip_t *self, const hello_t *hello, effects_t *effec
     self->merge.heard = true;
     if (self->bootstrap.target.size > 0)
         return true;
-    if (hello_differs (&self->settings, hello, why))
+    if (hello_differs (self, hello, why))
         s_fail (self, why, effects);
     else {
         self->bootstrap.target = bytes_copy (hello->gossip.data, hello->gossip.size);
@@ -188,7 +188,7 @@ bool join_merge_refused (gossip_t *self, const refusal_t *refusal, effects_t *ef
     if (!s_concerns (self, &refusal->hello))
         return false;
     self->merge.heard = true;
-    if (hello_differs (&self->settings, &refusal->hello, why))
+    if (hello_differs (self, &refusal->hello, why))
         s_fail (self, why, effects);
     else if (refusal->final) /* otherwise it refuses this node as a member of its own cluster */
         s_fail (self, hello_clean (refusal->message, why), effects);

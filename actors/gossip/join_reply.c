@@ -5,6 +5,7 @@
 
 #include "admin_reply.h"
 #include "hello.h"
+#include "identity.h"
 
 #define REFUSED_US 5000000u
 /*  Added to the number of starts, to exceed that of the lost folder's processes. */
@@ -66,11 +67,12 @@ static bool s_welcome_valid (const gossip_t *self, const welcome_t *welcome)
         if (!row_member_valid (row))
             return false;
         here |= row->node == identity->node && row->state <= MEMBER_LEAVING &&
-                bytes_equal (row->name, bytes_text (settings->name));
+                gossip_is_near (self, row) && bytes_equal (row->name, bytes_text (settings->name));
     }
     return here && identity->cluster != 0 && identity->cluster == self->bootstrap.cluster &&
            bytes_equal (identity->cluster_name, bytes_text (settings->cluster)) &&
-           identity->partitions == settings->partitions && identity->n == settings->n &&
+           identity->partitions == settings->partitions &&
+           identity_takes_n (identity, settings->n) &&
            identity->policy == (unsigned) settings->policy;
 }
 
@@ -101,6 +103,7 @@ void join_reply_welcome (gossip_t *self, const message_t *message, effects_t *ef
     if (merges)
         join_merge_turn (self, effects);
     identity_t identity = welcome->identity;
+    identity.region = gossip_region (self);
     identity.adopted = identity.node != self->node;
     identity.node_name = bytes_text (self->settings.name);
     if (identity.adopted)

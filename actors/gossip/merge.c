@@ -17,6 +17,7 @@ static size_t s_take_partition (gossip_t *self, const slot_list_t *slots, size_t
         known &= owner == 0 || cluster_state_find (&self->table, owner) != NULL;
     }
     for (size_t i = first; known && i < end; i++) {
+        cluster_state_widen (&self->table, slots->items[i].slot);
         slot_t row = slot_phase_row (self, &slots->items[i]);
         cluster_state_offer_slot (&self->table, &row);
     }

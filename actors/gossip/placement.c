@@ -11,15 +11,38 @@
  *  many. */
 #define FORCED (1u << 20)
 
-/*  One partition, as it is and as it should be. */
+/*  One partition in all regions. */
 typedef struct {
-    slot_t rows[LIMIT_N];      /* owner 0: vacant; with a version: the owner is gone for good */
-    bool changes[LIMIT_N];     /* a newer row waits to be on disk */
+    slot_t rows[LIMIT_N];  /* owner 0: vacant; with a version: the owner is gone for good */
+    bool changes[LIMIT_N]; /* a newer row waits to be on disk */
+    bool late;             /* for some slot */
+    bool served;           /* a slot is open, or opens */
+    uint64_t first;        /* the first owner; 0: none */
+    uint8_t copies;        /* open slots that have an owner */
+    const slot_t *block;   /* the first row of a block whose slots are all closed; NULL: none */
+    const replication_t *wanted;
+    const uint64_t *target;
+    uint32_t regions[LIMIT_REGIONS + LIMIT_N]; /* those of `wanted`, then others that have slots */
+    uint8_t regions_count;
+} survey_t;
+
+/*  One partition in one region, as it is and as it should be. */
+typedef struct {
+    const survey_t *all;
+    slot_t rows[LIMIT_N];  /* the slots that serve */
+    bool changes[LIMIT_N]; /* a newer row waits to be on disk */
+    uint8_t count;
+    slot_t closed; /* the next to open; its number is LIMIT_N if there is none */
+    slot_t orphan; /* a closing slot that is vacant; version 0: none */
+    const uint64_t *target;
+    uint8_t n;                 /* places in `target` */
     uint64_t missing[LIMIT_N]; /* members that should own a slot and own none */
     uint8_t missing_count;
     uint64_t decider; /* the member that assigns vacant slots; 0: none, as there is no owner */
     bool kept;        /* an owner is to stay */
-    bool still;       /* none of its slots moves or is rebuilt */
+    bool still;       /* none of its slots moves, is rebuilt, opens or closes */
+    bool steps;       /* a slot opens or closes */
+    bool owned;       /* the region has an owner; else the decider is of another */
     bool waits;       /* a member that leaves may hold data of a slot that it gave up */
 } share_t;
 
@@ -48,56 +71,126 @@ static bool s_awaits (const slot_t *rows, uint8_t count, uint64_t node)
     return false;
 }
 
-static void s_share (share_t *self, const cluster_state_t *table, uint32_t partition,
-                     const uint64_t *target)
+static void s_note_region (survey_t *self, uint32_t region)
 {
-    uint8_t n = table->identity.n;
-    self->missing_count = 0; /* the arrays are not zeroed: this runs for each partition */
-    self->decider = 0;
-    self->kept = self->waits = false;
-    self->still = true;
-    for (uint8_t i = 0; i < n; i++) {
+    for (uint8_t i = 0; i < self->regions_count; i++)
+        if (self->regions[i] == region)
+            return;
+    self->regions[self->regions_count++] = region;
+}
+
+static void s_survey (survey_t *self, const cluster_state_t *table, uint32_t partition,
+                      const replication_t *wanted, const uint64_t *target)
+{
+    *self = (survey_t){.wanted = wanted, .target = target + (size_t) partition * wanted->n};
+    bool used[LIMIT_REGIONS] = {false};
+    for (uint8_t i = 0; i < wanted->count; i++)
+        s_note_region (self, wanted->regions[i].region);
+    for (uint8_t i = 0; i < LIMIT_N; i++) {
         slot_t *row = &self->rows[i];
-        *row = *cluster_state_slot (table, partition, i);
-        self->changes[i] = cluster_state_newest_slot (table, partition, i)->version != row->version;
+        bool known = i < table->identity.n;
+        *row = known ? *cluster_state_slot (table, partition, i)
+                     : row_blank (&table->identity, partition, i);
+        self->changes[i] =
+            known && cluster_state_newest_slot (table, partition, i)->version != row->version;
+        self->late |= self->changes[i];
+        if (row_stage (row) == STAGE_CLOSED)
+            continue;
         if (cluster_state_gone (table, row->owner))
             row->owner = row->pending = 0;
-        if (self->decider == 0)
-            self->decider = row->owner;
-        self->still &= row->pending == 0 && (row->owner == 0 || row->phase == SLOT_READY);
+        self->first = self->first != 0 ? self->first : row->owner;
+        self->served |= row_serves (row);
+        if (row_stage (row) == STAGE_OPEN && row->owner != 0)
+            self->copies++;
+        used[i / LIMIT_REGION_REPLICAS] = true;
+        s_note_region (self, row->region);
     }
+    for (size_t i = LIMIT_REGIONS; i-- > 0;)
+        if (!used[i])
+            self->block = &self->rows[i * LIMIT_REGION_REPLICAS];
+}
+
+static void s_add_slot (share_t *self, const slot_t *row)
+{
+    if (self->decider == 0)
+        self->decider = row->owner;
+    self->steps |= row_changes (row);
+    self->still &=
+        row->pending == 0 && (row->owner == 0 || row->phase == SLOT_READY) && !self->steps;
+    if (row_serves (row)) {
+        self->changes[self->count] = self->all->changes[row->slot];
+        self->rows[self->count++] = *row;
+    } else if (row->owner == 0)
+        self->orphan = *row;
+}
+
+/*  A region begins in a free block, and stays in it unless it needs more slots than that has. */
+static slot_t s_next_closed (const share_t *self)
+{
+    const survey_t *all = self->all;
+    if (self->count == 0 && all->block != NULL)
+        return *all->block;
+    for (unsigned i = 0; self->count > 0 && i < LIMIT_N; i++) {
+        unsigned first = self->rows[0].slot - self->rows[0].slot % LIMIT_REGION_REPLICAS;
+        if (row_stage (&all->rows[(first + i) % LIMIT_N]) == STAGE_CLOSED)
+            return all->rows[(first + i) % LIMIT_N];
+    }
+    return (slot_t){.slot = LIMIT_N};
+}
+
+/*  The share of the region with that index in the survey. */
+static void s_share (share_t *self, const survey_t *all, uint8_t index)
+{
+    const uint64_t *target = all->target;
+    uint8_t n = replication_in (all->wanted, all->regions[index]);
+    for (uint8_t i = 0; i < index && n > 0; i++)
+        target += all->wanted->regions[i].n;
+    *self = (share_t){.all = all, .still = true, .target = target, .n = n};
+    for (uint8_t i = 0; i < LIMIT_N; i++)
+        if (all->rows[i].region == all->regions[index] && row_stage (&all->rows[i]) != STAGE_CLOSED)
+            s_add_slot (self, &all->rows[i]);
+    self->owned = self->decider != 0;
+    self->decider = self->owned ? self->decider : all->first;
+    self->closed = s_next_closed (self);
+    self->closed.region = all->regions[index];
     for (uint8_t i = 0; i < n; i++) {
-        self->kept |= target[i] != 0 && s_owns (self->rows, n, target[i]);
-        if (target[i] != 0 && !s_owns (self->rows, n, target[i]) &&
-            !s_awaits (self->rows, n, target[i]))
+        self->kept |= target[i] != 0 && s_owns (self->rows, self->count, target[i]);
+        if (target[i] != 0 && !s_owns (self->rows, self->count, target[i]) &&
+            !s_awaits (self->rows, self->count, target[i]))
             self->missing[self->missing_count++] = target[i];
     }
 }
 
-/*  Whether each member of `target` owns a READY slot that does not move. Such a partition needs
- *  no plan. */
-static bool s_is_at_rest (const slot_t *rows, const uint64_t *target, uint8_t n)
+/*  Whether each of the n members of `target` owns an open, READY slot that does not move, and all
+ *  other slots are closed. Such a partition needs no plan. */
+static bool s_is_at_rest (const slot_t *rows, uint8_t width, const uint64_t *target, uint8_t n)
 {
-    for (uint8_t i = 0; i < n; i++)
-        if (rows[i].pending != 0 || rows[i].phase != SLOT_READY || target[i] == 0 ||
-            !s_owns (rows, n, target[i]))
+    uint8_t open = 0;
+    for (uint8_t i = 0; i < width; i++) {
+        if (rows[i].pending != 0 || rows[i].phase != SLOT_READY || row_changes (&rows[i]))
             return false;
-    return true;
+        open += row_serves (&rows[i]);
+    }
+    for (uint8_t i = 0; i < n; i++)
+        if (target[i] == 0 || !s_owns (rows, width, target[i]))
+            return false;
+    return open == n;
 }
 
 /*  Whether a slot was given up while a member without slots is still leaving. That member may have
  *  the slot's only data (cleanup.h), so the slot is assigned when it has left. */
-static bool s_waits (const cluster_state_t *table, uint32_t partition, const share_t *share)
+static bool s_waits (const cluster_state_t *table, uint32_t partition)
 {
     uint8_t n = table->identity.n;
     bool vacated = false;
     for (uint8_t i = 0; i < n; i++) {
         const slot_t *row = cluster_state_slot (table, partition, i);
-        vacated |= row->version != 0 && row->owner == 0;
+        vacated |= row->version != 0 && row->owner == 0 && row_serves (row);
     }
     for (size_t i = 0; vacated && i < table->members_count; i++) {
         const member_t *member = &table->members[i].now;
-        if (member->node != 0 && member_gave_up (member, share->rows, n))
+        if (member->node != 0 &&
+            member_gave_up (member, cluster_state_slot (table, partition, 0), n))
             return true;
     }
     return false;
@@ -130,12 +223,12 @@ static bool s_all_new (const cluster_state_t *table)
 }
 
 /*  Whether the partition had owners, and all of them are gone for good. */
-static bool s_is_lost (const share_t *self, uint8_t n, bool all_new)
+static bool s_is_lost (const survey_t *self, bool all_new)
 {
     bool had = all_new;
-    for (uint8_t i = 0; i < n; i++)
+    for (uint8_t i = 0; i < LIMIT_N; i++)
         had |= self->rows[i].version != 0;
-    return had && self->decider == 0;
+    return had && self->first == 0;
 }
 
 /*  The member that writes the rows of a lost partition: the first one in rendezvous order that
@@ -157,15 +250,15 @@ static uint64_t s_first (const cluster_state_t *table, uint32_t partition)
 }
 
 /*  Whether the slot's owner should not have it, or has another slot of the partition. */
-static bool s_misplaced (const slot_t *rows, const uint64_t *target, uint8_t n, uint8_t slot)
+static bool s_misplaced (const share_t *share, uint8_t slot)
 {
-    uint64_t owner = rows[slot].owner;
+    uint64_t owner = share->rows[slot].owner;
     if (owner == 0)
         return false;
-    if (s_owns (rows, slot, owner))
+    if (s_owns (share->rows, slot, owner))
         return true;
-    for (uint8_t i = 0; i < n; i++)
-        if (target[i] == owner)
+    for (uint8_t i = 0; i < share->n; i++)
+        if (share->target[i] == owner)
             return false;
     return true;
 }
@@ -202,24 +295,32 @@ slot_t placement_force (const slot_t *row, uint64_t owner, uint64_t author, uint
     return forced;
 }
 
-static void s_append_forced (slot_list_t *list, const slot_t *row, uint64_t owner, uint64_t author,
-                             uint8_t phase)
+slot_t placement_stage (const slot_t *row, slot_stage_t stage, uint64_t owner, uint64_t author)
 {
-    s_append (list, row, owner, phase);
-    list->items[list->count - 1] = placement_force (row, owner, author, phase);
+    bool lacks = stage == STAGE_OPENING || (owner != 0 && owner != row->owner);
+    slot_t staged = placement_force (row, owner, author, lacks ? SLOT_REBUILD : SLOT_READY);
+    while (row_stage (&staged) != stage)
+        staged.stage++;
+    return staged;
+}
+
+static void s_push (slot_list_t *list, slot_t row)
+{
+    list->items = memory_grow (list->items, list->count, sizeof row);
+    list->items[list->count++] = row;
 }
 
 /*  Assigns vacant slots to members that lack one, unless the slots have to wait. Returns how many
  *  members are served. */
-static uint8_t s_plan_vacant (placement_t *self, const share_t *share, uint8_t n, uint64_t node,
-                              uint8_t phase)
+static uint8_t s_plan_vacant (placement_t *self, const share_t *share, uint64_t node, uint8_t phase)
 {
     uint8_t next = 0;
     for (uint8_t i = 0; share->waits && i < share->missing_count; i++) {
         self->vacant++;
         self->coming += share->missing[i] == node;
     }
-    for (uint8_t slot = 0; slot < n && next < share->missing_count && !share->waits; slot++) {
+    for (uint8_t slot = 0; slot < share->count && next < share->missing_count && !share->waits;
+         slot++) {
         if (share->rows[slot].owner != 0)
             continue;
         uint64_t to = share->missing[next++];
@@ -228,9 +329,68 @@ static uint8_t s_plan_vacant (placement_t *self, const share_t *share, uint8_t n
         if (share->decider == node && share->rows[slot].version == 0)
             s_append (&self->assigned, &share->rows[slot], to, phase);
         else if (share->decider == node)
-            s_append_forced (&self->assigned, &share->rows[slot], to, node, SLOT_REBUILD);
+            s_push (&self->assigned, placement_force (&share->rows[slot], to, node, SLOT_REBUILD));
     }
     return next;
+}
+
+/*  Has the decider close a vacant slot that is not wanted, or that opens without a member for it.
+ *  A write may have its quorum only with that slot. So the decider takes it beside its own, merges
+ *  from all owners, and hands the result to all. In a region without owners it just closes. */
+static void s_plan_unwanted (placement_t *self, const share_t *share, uint64_t node)
+{
+    const slot_t *vacant = NULL;
+    bool open = false;
+    for (uint8_t i = 0; i < share->count; i++) {
+        const slot_t *row = &share->rows[i];
+        open |= row->owner == node && row_stage (row) == STAGE_OPEN;
+        if (row->owner == 0 && (row_changes (row) || (share->count > share->n && !share->steps)))
+            vacant = row;
+    }
+    if ((!open && share->owned) || share->waits || share->missing_count > 0)
+        vacant = NULL;
+    if (share->orphan.version != 0)
+        vacant = &share->orphan;
+    if (vacant != NULL && share->decider == node && !share->all->late)
+        s_push (&self->assigned, share->owned ? placement_stage (vacant, STAGE_CLOSING, node, node)
+                                              : placement_stage (vacant, STAGE_CLOSED, 0, node));
+}
+
+/*  Whether the region gives a slot up. While replicas move to another region, the partition keeps
+ *  three copies, or as many as it is to have. */
+static bool s_shrinks (const share_t *share)
+{
+    const survey_t *all = share->all;
+    unsigned least =
+        all->wanted->n < LIMIT_REGION_REPLICAS ? all->wanted->n : LIMIT_REGION_REPLICAS;
+    return share->count > share->n && all->copies > (all->block != NULL ? least : 1);
+}
+
+/*  The owner of the region's last slot takes one step toward n, while all its slots are filled and
+ *  still. The first owner opens a region's first slot. Returns whether a step is due or under way:
+ *  moves wait then. */
+static bool s_plan_step (placement_t *self, const share_t *share, uint64_t node)
+{
+    bool opens =
+        share->count < share->n && share->missing_count > 0 && share->closed.slot < LIMIT_N;
+    if (!opens && !s_shrinks (share))
+        return share->steps;
+    uint64_t decider = share->count > 0 ? share->rows[share->count - 1].owner : share->decider;
+    if (decider == node && share->still && !share->all->late &&
+        !s_owns (share->rows, share->count, 0)) {
+        slot_t step = opens ? share->closed : share->rows[share->count - 1];
+        step.pending = opens ? share->missing[0] : node;
+        s_push (&self->steps, step);
+    }
+    return true;
+}
+
+/*  Under rival factors, two regions may each close their last slot. Then the owners open anew. */
+static void s_plan_unserved (placement_t *self, const survey_t *all, uint64_t node)
+{
+    for (uint8_t i = 0; i < LIMIT_N && !all->served && !all->late; i++)
+        if (all->rows[i].owner == node)
+            s_push (&self->assigned, placement_stage (&all->rows[i], STAGE_OPENING, node, node));
 }
 
 /*  An own slot that moves to `to` by transfers.h. */
@@ -243,9 +403,10 @@ static void s_move (placement_t *self, const slot_t *row, uint64_t to)
 }
 
 /*  Gives slots of misplaced owners to the members that lack one, from `next` on. */
-static void s_plan_filled (placement_t *self, const share_t *share, const uint64_t *target,
-                           uint8_t n, const wishes_t *wishes, uint8_t next)
+static void s_plan_filled (placement_t *self, const share_t *share, const wishes_t *wishes,
+                           uint8_t next, bool stepping)
 {
+    uint8_t n = share->count;
     bool filling = next > 0; /* the rebuild there may need this node's data */
     for (uint8_t slot = 0; slot < n; slot++) {
         const slot_t *row = &share->rows[slot];
@@ -255,11 +416,11 @@ static void s_plan_filled (placement_t *self, const share_t *share, const uint64
             continue;
         }
         bool ours = row->owner == wishes->node;
-        bool taken =
-            wishes->empty_moves && next < share->missing_count; /* another owner gives it away */
+        /* another owner gives it away */
+        bool taken = wishes->empty_moves && next < share->missing_count && !stepping;
         if (ours && !taken && s_is_spare (share->rows, n, slot))
             s_append (&self->vacated, row, 0, SLOT_READY);
-        if (!s_misplaced (share->rows, target, n, slot))
+        if (stepping || !s_misplaced (share, slot))
             continue;
         if (next == share->missing_count) {
             if (ours && wishes->leaves && share->still && share->kept && !filling &&
@@ -289,19 +450,42 @@ void placement_make (placement_t *self, const cluster_state_t *table, const uint
                              .phase = phase};
     memset (self, 0, sizeof *self);
     self->whole = true;
-    uint8_t n = table->identity.n;
+    const replication_t wanted = cluster_state_replication (table);
     bool all_new = s_all_new (table);
     for (uint32_t partition = 0; partition < table->identity.partitions; partition++) {
-        const uint64_t *wanted = target + (size_t) partition * n;
-        if (s_is_at_rest (table->slots + (size_t) partition * n, wanted, n))
+        if (s_is_at_rest (cluster_state_slot (table, partition, 0), table->identity.n,
+                          target + (size_t) partition * wanted.n, wanted.n))
             continue;
+        survey_t all;
+        s_survey (&all, table, partition, &wanted, target);
+        self->whole &= all.first != 0;
+        self->lost += s_is_lost (&all, all_new);
+        s_plan_unserved (self, &all, node);
+        for (uint8_t i = 0; i < all.regions_count; i++) {
+            share_t share;
+            s_share (&share, &all, i);
+            share.waits = !empty_moves && s_waits (table, partition);
+            uint8_t next = s_plan_vacant (self, &share, node, phase);
+            s_plan_unwanted (self, &share, node);
+            s_plan_filled (self, &share, &wishes, next, s_plan_step (self, &share, node));
+        }
+    }
+}
+
+/*  Gives a lost partition empty slots in the first region that has members for them. */
+static void s_begin_anew (placement_t *self, const survey_t *all, uint64_t node)
+{
+    size_t before = self->assigned.count;
+    for (uint8_t index = 0; index < all->regions_count && self->assigned.count == before; index++) {
         share_t share;
-        s_share (&share, table, partition, wanted);
-        share.waits = !empty_moves && s_waits (table, partition, &share);
-        self->whole &= share.decider != 0;
-        self->lost += s_is_lost (&share, n, all_new);
-        uint8_t next = s_plan_vacant (self, &share, n, node, phase);
-        s_plan_filled (self, &share, wanted, n, &wishes, next);
+        s_share (&share, all, index);
+        if (share.count == 0 && share.closed.slot < LIMIT_N)
+            share.rows[share.count++] = share.closed;
+        for (uint8_t i = 0; i < share.missing_count && i < share.count; i++) {
+            slot_t row = placement_stage (&share.rows[i], STAGE_OPEN, share.missing[i], node);
+            row.phase = SLOT_READY;
+            s_push (&self->assigned, row);
+        }
     }
 }
 
@@ -309,16 +493,14 @@ size_t placement_give_up (placement_t *self, const cluster_state_t *table, const
                           uint64_t node, uint32_t *partitions)
 {
     size_t count = 0;
-    uint8_t n = table->identity.n;
+    const replication_t wanted = cluster_state_replication (table);
     bool all_new = s_all_new (table);
     for (uint32_t partition = 0; partition < table->identity.partitions; partition++) {
-        const uint64_t *wanted = target + (size_t) partition * n;
-        share_t share;
-        s_share (&share, table, partition, wanted);
-        if (!s_is_lost (&share, n, all_new) || s_first (table, partition) != node)
+        survey_t all;
+        s_survey (&all, table, partition, &wanted, target);
+        if (!s_is_lost (&all, all_new) || s_first (table, partition) != node)
             continue;
-        for (uint8_t i = 0; i < share.missing_count; i++)
-            s_append_forced (&self->assigned, &share.rows[i], share.missing[i], node, SLOT_READY);
+        s_begin_anew (self, &all, node);
         partitions[count++] = partition;
     }
     return count;
@@ -330,5 +512,6 @@ void placement_clear (placement_t *self)
     free (self->empty_moves.items);
     free (self->moves.items);
     free (self->vacated.items);
+    free (self->steps.items);
     memset (self, 0, sizeof *self);
 }

@@ -24,19 +24,27 @@ typedef struct {
     slot_list_t empty_moves; /* new rows of own slots that other members should have */
     slot_list_t moves;       /* own slots to be moved; `pending` is the next owner */
     slot_list_t vacated;     /* own slots that no other member can have, or that are one too many */
-    size_t moving;           /* own slots on their way */
-    size_t vacant;    /* vacant slots that a member could hold, whichever node assigns them */
-    size_t misplaced; /* slots that another member should have, whichever node gives them */
+    slot_list_t steps; /* slots that this node opens or closes; `pending` is their owner then */
+    size_t moving;     /* own slots on their way */
+    size_t vacant;     /* vacant slots that a member could hold, whichever node assigns them */
+    size_t misplaced;  /* slots that another member should have, whichever node gives them */
     /* of `vacant`, of `misplaced` and of slots on their way: those for `node` */
     size_t coming;
     size_t lost; /* partitions whose owners are all gone for good */
     bool whole;  /* each partition has an owner, by this node's table */
 } placement_t;
 
-/*  Compares the slots in effect with `target` (partition * n + slot; 0: no owner). `empty_moves`:
+/*  Compares the slots in effect with `target` (partition * n + slot, with the n of
+ *  cluster_state_replication; 0: no owner). `empty_moves`:
  *  filled slots are given away at once. `leaves`: this node is to have no slot at the end. Vacant
  *  slots are assigned in `phase` (slot_phase_t). The caller frees the lists with
- *  placement_clear. */
+ *  placement_clear.
+ *
+ *  If a partition has another n than the cluster is to have, the owner of its last slot opens the
+ *  lowest closed slot, or closes its own. One slot changes at a time, and moves wait meanwhile.
+ *
+ *  All this holds in each region alone. A region has a block of three slot numbers, so regions need
+ *  no agreement. For a region without an owner, the partition's first owner decides. */
 void placement_make (placement_t *self, const cluster_state_t *table, const uint64_t *target,
                      uint64_t node, bool empty_moves, bool leaves, uint8_t phase);
 /*  Adds new rows, all ready, of the lost partitions that `node` has to give up. `partitions` has
@@ -49,5 +57,9 @@ void placement_clear (placement_t *self);
 /*  A row that replaces the row of an owner that is gone for good. Its version is far above what
  *  that owner may have written last, or what another `author` writes at the same time. */
 slot_t placement_force (const slot_t *row, uint64_t owner, uint64_t author, uint8_t phase);
+
+/*  The row in that stage, in REBUILD if the owner is a new one. It is forced too, so that no row of
+ *  an owner that has lost its disk brings an earlier stage back. */
+slot_t placement_stage (const slot_t *row, slot_stage_t stage, uint64_t owner, uint64_t author);
 
 #endif

@@ -7,6 +7,7 @@
 #include "messages/memory.h"
 #include "placement.h"
 #include "removal.h"
+#include "replicas.h"
 
 #define MANY_PARTITIONS 1024u   /* a ring with more is meant for a large cluster */
 #define STATS_US 10000000u      /* for new members to report whether they hold a record */
@@ -54,21 +55,26 @@ static void s_plan_by (gossip_t *self, uint64_t due_us)
         self->placement.due_us = due_us;
 }
 
+static void s_claim (gossip_t *self)
+{
+    placement_apply_t *placement = &self->placement;
+    replication_t wanted = cluster_state_replication (&self->table);
+    member_list_t members = cluster_state_members (&self->table);
+    if (wanted.time > 0 && replication_compare (&wanted, &placement->claimed) != 0)
+        replication_forget (placement->claims);
+    placement->claimed = wanted;
+    placement->target =
+        replication_target (&wanted, self->table.identity.partitions, &members, placement->claims);
+    free (members.items);
+}
+
 void placement_apply (gossip_t *self, effects_t *effects)
 {
     bool due = self->now_us >= self->placement.due_us && self->persist.flight == NULL;
     if (gossip_cluster (self) == 0 || (!self->placement.replan && !due))
         return;
-    const identity_t *identity = &self->table.identity;
-    if (self->placement.target == NULL) {
-        member_list_t members = cluster_state_members (&self->table);
-        self->placement.target = memory_new ((size_t) identity->partitions * identity->n,
-                                             sizeof *self->placement.target);
-        if (self->placement.claim == NULL)
-            self->placement.claim = claim_new (identity->partitions, identity->n);
-        claim_follow (self->placement.claim, &members, self->placement.target);
-        free (members.items);
-    }
+    if (self->placement.target == NULL)
+        s_claim (self);
     placement_t plan;
     placement_make (&plan, &self->table, self->placement.target, self->node, !gossip_data (self),
                     placement_apply_leaves (self), s_founding (self) ? SLOT_READY : SLOT_REBUILD);
@@ -84,7 +90,7 @@ void placement_apply (gossip_t *self, effects_t *effects)
     transfers_consider (self, &plan.moves, plan.moving, effects);
     if (self->transfers.wanted && self->now_us < self->transfers.offer_us)
         s_plan_by (self, self->transfers.offer_us);
-    if (plan.assigned.count + plan.empty_moves.count + plan.vacated.count > 0) {
+    if (plan.assigned.count + plan.empty_moves.count + plan.vacated.count + plan.steps.count > 0) {
         if (self->now_us < s_quiet_us (self) || self->persist.flight != NULL)
             s_plan_by (self, s_quiet_us (self));
         else {
@@ -92,6 +98,8 @@ void placement_apply (gossip_t *self, effects_t *effects)
                 cluster_state_offer_slot (&self->table, &plan.assigned.items[i]);
             for (size_t i = 0; i < plan.vacated.count; i++)
                 cluster_state_offer_slot (&self->table, &plan.vacated.items[i]);
+            if (!replicas_step (self, &plan.steps))
+                s_plan_by (self, self->now_us + GOSSIP_SECOND_US);
             free (self->persist.empty_moves.items);
             self->persist.empty_moves = plan.empty_moves;
             plan.empty_moves = (slot_list_t){0};

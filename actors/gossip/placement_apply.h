@@ -4,19 +4,20 @@
 #ifndef CARTWHEEL_PLACEMENT_APPLY_H
 #define CARTWHEEL_PLACEMENT_APPLY_H
 
-#include "core/claim.h"
+#include "core/replication.h"
 #include "core/effects.h"
 
 typedef struct gossip gossip_t;
 
 typedef struct {
-    claim_t *claim;    /* NULL: nothing was claimed yet */
-    uint64_t *target;  /* of the claim, at partition * n + slot; NULL: to be made anew */
-    bool replan;       /* slots and target have to be compared again */
-    uint64_t quiet_us; /* when the membership counts as quiet */
-    uint64_t due_us;   /* when moves are to be made; UINT64_MAX: none are due */
-    bool lost;         /* some partitions have lost all owners for good */
-    bool settled;      /* no slot is vacant or misplaced */
+    claim_t *claims[LIMIT_REGIONS];
+    replication_t claimed; /* their factors */
+    uint64_t *target;      /* replication_target; NULL: to be made anew */
+    bool replan;           /* slots and target have to be compared again */
+    uint64_t quiet_us;     /* when the membership counts as quiet */
+    uint64_t due_us;       /* when moves are to be made; UINT64_MAX: none are due */
+    bool lost;             /* some partitions have lost all owners for good */
+    bool settled;          /* no slot is vacant or misplaced */
 } placement_apply_t;
 
 /*  If a change or a timer calls for it, compares slots and target, and begins this node's moves. */

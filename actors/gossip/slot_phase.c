@@ -76,6 +76,8 @@ slot_t slot_phase_row (const gossip_t *self, const slot_t *row)
     const entry_t *own = cluster_state_find (&self->table, self->node);
     if (s_is_robbed (self, known, row)) {
         taken = placement_force (row, self->node, self->node, known->phase);
+        taken.stage = known->stage;
+        taken.region = known->region;
         return row_slot_valid (&self->table.identity, &taken) ? taken : *known;
     }
     if (row->owner == self->node && own != NULL && own->newest.state >= MEMBER_LEFT)
@@ -137,8 +139,16 @@ static const slot_t *s_own_slot (const gossip_t *self, slot_id_t id, uint64_t ve
 void slot_phase_rebuilt (gossip_t *self, const slot_rebuilt_t *rebuilt)
 {
     const slot_t *row = s_own_slot (self, rebuilt->id, rebuilt->version);
-    if (row != NULL && row->phase != SLOT_READY)
+    if (row == NULL ||
+        rebuilt->stages != row_stages (cluster_state_newest_slot (&self->table, row->partition, 0),
+                                       self->table.identity.n))
+        return;
+    if (row_stage (row) == STAGE_OPENING)
+        s_write (self, placement_stage (row, STAGE_OPEN, self->node, self->nonce), SLOT_READY, 0);
+    else if (row->phase != SLOT_READY)
         s_write (self, *row, SLOT_READY, 1);
+    else if (row_stage (row) == STAGE_CLOSING)
+        s_write (self, placement_stage (row, STAGE_CLOSED, 0, self->nonce), SLOT_READY, 0);
 }
 
 /*  Whether another member has a copy of the partition. A copy that is being rebuilt counts: it may

@@ -21,7 +21,8 @@ typedef struct {
 slot_t slot_phase_row (const gossip_t *self, const slot_t *row);
 /*  All own slots get this phase under a new version. */
 void slot_phase_turn (gossip_t *self, slot_phase_t phase);
-/*  Anti-entropy has merged an own slot with all other replicas. */
+/*  Anti-entropy has merged an own slot with all other replicas, or has handed a closing one to
+ *  them. */
 void slot_phase_rebuilt (gossip_t *self, const slot_rebuilt_t *rebuilt);
 /*  The replica found a damaged record in an own slot. */
 void slot_phase_doubt (gossip_t *self, const slot_damaged_t *doubt, effects_t *effects);

@@ -8,7 +8,7 @@
 
 #define ANSWER_US 1000000u /* a member that runs gets so long to say more than its row does */
 
-static void s_use (gossip_t *self, uint32_t capabilities)
+void upgrade_use (gossip_t *self, uint32_t capabilities)
 {
     if ((capabilities & ~self->used) == 0)
         return;
@@ -23,7 +23,7 @@ bool upgrade_hear (gossip_t *self, const heartbeat_t *beat)
                                self->now_us))
         self->announce.peers_late = true;
     cluster_state_know (&self->table, beat->node, beat->nonce, (uint32_t) capabilities);
-    s_use (self, CAPABILITIES_USED (capabilities) & CAPABILITIES_KNOWN);
+    upgrade_use (self, CAPABILITIES_USED (capabilities) & CAPABILITIES_KNOWN);
     return CAPABILITIES_LACKING (capabilities, self->used) == 0;
 }
 
@@ -42,14 +42,23 @@ static const member_t *s_lacking (const gossip_t *self, uint32_t capabilities, u
     return NULL;
 }
 
+const member_t *upgrade_lacking (const gossip_t *self, uint32_t capabilities)
+{
+    return s_lacking (self, capabilities & ~self->used, 0);
+}
+
 void upgrade_adopt (gossip_t *self, uint32_t wanted)
 {
     if (gossip_cluster (self) != 0 && s_lacking (self, wanted, ANSWER_US) == NULL)
-        s_use (self, wanted & CAPABILITIES_KNOWN);
+        upgrade_use (self, wanted & CAPABILITIES_KNOWN);
 }
 
 static const char *s_feature (uint32_t capabilities)
 {
+    if (capabilities & CAPABILITY_REGIONS)
+        return "regions";
+    if (capabilities == CAPABILITY_REPLICAS)
+        return "slots in the format of 0.5.0";
     return capabilities & CAPABILITY_TYPES ? "values that expire" : "keys in the format of 0.5.0";
 }
 

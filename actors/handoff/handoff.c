@@ -121,7 +121,7 @@ static uint64_t s_owner (const handoff_t *self)
     const identity_t *identity = ring_identity (self->ring);
     if (self->partition >= identity->partitions || self->slot >= identity->n)
         return 0;
-    return ring_slot (self->ring, self->partition, self->slot)->owner;
+    return row_server (ring_slot (self->ring, self->partition, self->slot));
 }
 
 /*  This walk's counters for a node. */
@@ -153,19 +153,26 @@ static bool s_leaves (const handoff_t *self)
 static uint64_t s_fallback (handoff_t *self)
 {
     uint64_t nodes[FALLBACKS_COUNT];
-    size_t count = ring_fallbacks (self->ring, self->partition, nodes, FALLBACKS_COUNT);
+    size_t count =
+        ring_fallbacks (self->ring, self->partition,
+                        ring_local_region (self->ring, self->partition), nodes, FALLBACKS_COUNT);
     for (size_t i = 0; i < count; i++)
         if (s_can_receive (self, nodes[i]))
             return nodes[i];
     return 0;
 }
 
-/*  Whether the walk's slot is vacant and stays so: too few members stay, or the slot is filled only
- *  after this node has left (placement.h). */
+/*  Whether the walk's slot is vacant and stays so: it closes, too few members stay, or it is
+ *  filled only after this node has left (placement.h). */
 static bool s_stays_vacant (const handoff_t *self)
 {
+    if (self->slot >= ring_identity (self->ring)->n ||
+        !row_serves (ring_slot (self->ring, self->partition, self->slot)))
+        return true;
     return s_owner (self) == 0 && ring_heard (self->ring) &&
-           (s_leaves (self) || !ring_fillable (self->ring, self->partition));
+           (s_leaves (self) ||
+            !ring_fillable (self->ring, self->partition,
+                            ring_slot (self->ring, self->partition, self->slot)->region));
 }
 
 /*  The receiver of the slot's hints is its owner. If the slot stays vacant, it is another owner of
@@ -174,14 +181,14 @@ static target_t s_target (handoff_t *self)
 {
     const identity_t *identity = ring_identity (self->ring);
     target_t target = {.node = s_owner (self), .slot = self->slot};
-    if (self->partition >= identity->partitions || self->slot >= identity->n)
+    if (self->partition >= identity->partitions)
         return (target_t){0};
     if (s_can_receive (self, target.node))
         return target;
     target.node = 0;
     bool vacant = s_stays_vacant (self);
     for (uint8_t slot = 0; vacant && slot < identity->n; slot++) {
-        uint64_t owner = ring_slot (self->ring, self->partition, slot)->owner;
+        uint64_t owner = row_server (ring_slot (self->ring, self->partition, slot));
         if (s_can_receive (self, owner))
             return (target_t){.node = owner, .slot = slot};
     }

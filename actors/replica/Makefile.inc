@@ -28,6 +28,7 @@ libcore_a_SOURCES += \
 	%D%/recent_replies.c %D%/recent_replies.h \
 	%D%/reclaim.c %D%/reclaim.h \
 	%D%/records.c %D%/records.h \
+	%D%/relay.c %D%/relay.h \
 	%D%/repair_source.c %D%/repair_source.h \
 	%D%/replica.c \
 	%D%/replica_state.c %D%/replica_state.h \

@@ -85,11 +85,12 @@ static message_t *s_replicate (replica_t *self, const forward_t *forward, bytes_
     return message;
 }
 
-/*  Queues a forward for the commit. With n = 1 it waits until the write is durable: if a crash lost
+/*  Queues a forward for the commit. A sole owner waits until the write is durable: if a crash lost
  *  the version here alone, a resent put would make a twin, which a single replica must not have. */
 static void s_send (replica_t *self, const forward_t *forward, message_t **message_p)
 {
-    commit_queue_t *queue = self->settings.n == 1 ? &self->acks : &self->commits;
+    commit_queue_t *queue =
+        ring_owners (self->ring, forward->partition) == 1 ? &self->acks : &self->commits;
     commit_queue_add (queue, (address_t){.node = forward->node, .role = ROLE_REPLICA}, message_p,
                       false);
 }

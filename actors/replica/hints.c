@@ -43,6 +43,12 @@ static bool s_passed (const hints_t *self, bytes_t key)
     return self->counted || bytes_compare (key, self->cursor) <= 0;
 }
 
+/*  The block of a hint's slot; any for a damaged key. */
+static unsigned s_block (bytes_t key)
+{
+    return key.size < SLOT_BYTES ? 0 : key.data[SLOT_BYTES - 1] % LIMIT_N / LIMIT_REGION_REPLICAS;
+}
+
 static void s_note_age (hints_t *self, uint64_t seen_ms)
 {
     if (seen_ms < self->oldest_ms)
@@ -58,6 +64,7 @@ static bool s_walk_one (void *argument, bytes_t key, bytes_t value)
     bool whole = record_decode_header (value, &record, NULL) == 0;
     if (!self->counted) {
         self->count++;
+        self->blocks[s_block (key)]++;
         self->bytes += s_bytes (key, &record);
     }
     if (whole && record.seen_ms < self->found_ms)
@@ -100,6 +107,15 @@ int hints_walk (hints_t *self, uint64_t now_us)
 uint64_t hints_oldest_s (const hints_t *self, uint64_t wall_ms)
 {
     return self->oldest_ms < wall_ms ? (wall_ms - self->oldest_ms) / 1000 : 0;
+}
+
+uint64_t hints_block_ms (const hints_t *self, unsigned block, uint64_t wall_ms)
+{
+    uint64_t since_ms =
+        self->block_ms[block] > self->oldest_ms ? self->block_ms[block] : self->oldest_ms;
+    if (self->counted && (self->blocks[block] == 0 || self->count == 0))
+        return 0;
+    return since_ms < wall_ms ? wall_ms - since_ms : 1;
 }
 
 /* ---- one hint ---- */
@@ -153,6 +169,8 @@ static int s_put (hints_t *self, bytes_t key, const stored_t *record, const stor
         return rc;
     if (s_passed (self, key)) {
         self->count += !existed;
+        if (!existed && self->blocks[s_block (key)]++ == 0 && self->counted)
+            self->block_ms[s_block (key)] = record->seen_ms;
         self->bytes += now - then;
     }
     self->stored += !existed;
@@ -316,6 +334,7 @@ static int s_delete (hints_t *self, bytes_t key, const stored_t *record)
     if (s_passed (self, key)) {
         uint64_t bytes = s_bytes (key, record);
         self->count -= self->count > 0;
+        self->blocks[s_block (key)] -= self->blocks[s_block (key)] > 0;
         self->bytes -= bytes < self->bytes ? bytes : self->bytes;
         self->refused = self->refused && !s_has_room (self);
     }

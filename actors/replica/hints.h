@@ -42,13 +42,15 @@ typedef struct {
     uint64_t most;  /* limits/hints: bytes of keys and values */
     uint64_t count;
     uint64_t bytes;
-    uint64_t oldest_ms;   /* wall clock: no hint was stored earlier; UINT64_MAX: there is none */
-    bool refused;         /* a hint was refused, and little room was freed since */
-    uint64_t refusals;    /* writes that were not kept, since the process started */
-    uint64_t stored;      /* hints that were made since then */
-    uint64_t delivered;   /* hints delivered since then */
-    bytes_t cursor;       /* the last record that the census has passed */
-    bool counted;         /* it has passed all */
+    uint64_t oldest_ms; /* wall clock: no hint was stored earlier; UINT64_MAX: there is none */
+    uint64_t blocks[LIMIT_REGIONS];   /* `count` by blocks of slots, ... */
+    uint64_t block_ms[LIMIT_REGIONS]; /* ... and when each last rose from 0 */
+    bool refused;                     /* a hint was refused, and little room was freed since */
+    uint64_t refusals;                /* writes that were not kept, since the process started */
+    uint64_t stored;                  /* hints that were made since then */
+    uint64_t delivered;               /* hints delivered since then */
+    bytes_t cursor;                   /* the last record that the census has passed */
+    bool counted;                     /* it has passed all */
     bool walking;         /* a walk that looks for the oldest is under way, from `cursor` */
     bool stale;           /* the oldest has gone */
     uint64_t found_ms;    /* the oldest that this walk has seen */
@@ -60,6 +62,9 @@ typedef struct {
 
 void hints_init (hints_t *self, store_t *store, uint64_t most_bytes);
 void hints_clear (hints_t *self);
+
+/*  An upper bound in ms for the age of the hints of a region's block of slots; 0: there is none. */
+uint64_t hints_block_ms (const hints_t *self, unsigned block, uint64_t wall_ms);
 
 /*  Reads a hint; its state is a view until the next call on the store. STORE_OK, STORE_ABSENT
  *  (`record` is then empty), STORE_FAILED or RECORDS_DAMAGED. */

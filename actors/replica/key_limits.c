@@ -54,7 +54,7 @@ static bool s_too_large (const object_t *before, const object_t *after)
     uint64_t bytes = object_value_bytes (after);
     return (after->siblings.count > LIMIT_VERSIONS_COUNT &&
             object_live (after) > object_live (before)) ||
-           (bytes > LIMIT_STATE_BYTES / LIMIT_N && bytes > object_value_bytes (before));
+           (bytes > LIMIT_STATE_BYTES / LIMIT_REPLICAS && bytes > object_value_bytes (before));
 }
 
 /*  Drops the fields that have ended by all clocks. Puts without a context never replace the

@@ -188,6 +188,14 @@ void metadata_persist (replica_t *self, const message_t *message, effects_t *eff
     commit_queue_add (&self->flushes, message->from, &reply, true);
 }
 
+/*  Whether the ring has an older row of the slot, or no place for it yet. */
+static bool s_is_news (const replica_t *self, const slot_t *row)
+{
+    const slot_t *now = s_counterpart (self, row);
+    return row_slot_valid (ring_identity (self->ring), row) &&
+           (now == NULL || now->version < row->version);
+}
+
 /*  A snapshot can be older than the rows persisted here, and must not replace them. */
 void metadata_snapshot (replica_t *self, const message_t *message, effects_t *effects)
 {
@@ -199,8 +207,7 @@ void metadata_snapshot (replica_t *self, const message_t *message, effects_t *ef
     slot_list_t *persisted = &self->persisted;
     size_t kept = 0;
     for (size_t i = 0; i < persisted->count; i++) {
-        const slot_t *shown = s_counterpart (self, &persisted->items[i]);
-        if (shown != NULL && shown->version < persisted->items[i].version)
+        if (s_is_news (self, &persisted->items[i]))
             persisted->items[kept++] = persisted->items[i];
     }
     persisted->count = kept;
@@ -217,9 +224,8 @@ static bool s_fences (const replica_t *self, uint32_t partition, const slot_t *r
 {
     const slot_t *now = s_counterpart (self, row);
     uint64_t here = ring_self (self->ring);
-    return now != NULL && row_slot_valid (ring_identity (self->ring), row) &&
-           row->partition == partition && row->version > now->version && now->owner != here &&
-           row->owner != here;
+    return s_is_news (self, row) && row->partition == partition &&
+           (now == NULL || now->owner != here) && row->owner != here;
 }
 
 /*  Remembers a written row, in place of the older one of its slot. So a peer cannot make the list

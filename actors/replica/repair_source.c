@@ -68,6 +68,15 @@ static void s_fill_branches (const merkle_t *merkle, const branches_t *branches,
                              nodes->items[i].number * LIMIT_TREE_WIDTH + child);
 }
 
+/*  Whether the sender of a fence and this node differ in which slots are open. A rebuild might then
+ *  miss a source, and a hand-over a receiver. */
+static bool s_has_other_stages (const replica_t *self, const branches_t *branches)
+{
+    const slot_list_t *rows = &branches->rows;
+    return rows->count > 0 && row_stages (rows->items, (uint8_t) rows->count) !=
+                                  ring_stages (self->ring, branches->id.partition);
+}
+
 void repair_source_branches (replica_t *self, const message_t *message, effects_t *effects)
 {
     const branches_t *branches = &message->branches;
@@ -83,7 +92,8 @@ void repair_source_branches (replica_t *self, const message_t *message, effects_
         message_destroy (&reply);
         replica_halt (self, effects);
         return;
-    } else if (tombstones_hidden (self, branches->id.partition)) /* by the fence's rows */
+    } else if (tombstones_hidden (self, branches->id.partition) || /* by the fence's rows */
+               s_has_other_stages (self, branches))
         reply->branches_reply.status = STATUS_UNAVAILABLE;
     else {
         reply->branches_reply.result = RESULT_FOUND;

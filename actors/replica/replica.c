@@ -18,6 +18,7 @@
 #include "reads.h"
 #include "reclaim.h"
 #include "disk_space.h"
+#include "relay.h"
 #include "repair_source.h"
 #include "tombstones.h"
 #include "writes.h"
@@ -147,6 +148,9 @@ static void s_store_stats (replica_t *self, const event_t *event, effects_t *eff
     reply->expiry_waits = self->records.ending > 0 ? self->expiry.awaited : 0;
     reply->bytes = self->records.bytes;
     reply->hints = self->hints.count;
+    reply->hinted_0 = hints_block_ms (&self->hints, 0, event->wall_ms);
+    reply->hinted_1 = hints_block_ms (&self->hints, 1, event->wall_ms);
+    reply->hinted_2 = hints_block_ms (&self->hints, 2, event->wall_ms);
     reply->hint_oldest = hints_oldest_s (&self->hints, event->wall_ms);
     reply->read_only = self->read_only;
     reply->hints_stored = self->hints.stored;
@@ -348,8 +352,11 @@ static void s_message (replica_t *self, const event_t *event, effects_t *effects
     switch ((int) message->type) {
     case MESSAGE_read:      s_read (self, message, effects); break;
     case MESSAGE_mint:      writes_mint (self, event, effects); break;
-    case MESSAGE_replicate: writes_replicate (self, event, effects); break;
-    case MESSAGE_replicate_reply: dual_writes_answer (self, message); break;
+    case MESSAGE_replicate: relay_forward (message, effects); writes_replicate (self, event, effects); break;
+    case MESSAGE_replicate_reply:
+        if (!relay_answer (message, effects))
+            dual_writes_answer (self, message);
+        break;
     case MESSAGE_store_stats:    s_store_stats (self, event, effects); break;
     case MESSAGE_hint_drop: s_hint_drop (self, message, effects); break;
     case MESSAGE_load_rows:    metadata_load (self, message, effects); break;

@@ -45,7 +45,7 @@ static bool s_may (const replica_t *self, const purge_t *purge)
         return false;
     if (self->tombstones.marks.walking && self->tombstones.marks.partition == purge->partition)
         return false; /* its marks are being taken away */
-    return purge->versions.count == ring_identity (self->ring)->n &&
+    return purge->versions.count >= row_first_n (ring_identity (self->ring)) &&
            !ring_is_ahead (self->ring, purge->partition, &purge->versions);
 }
 

@@ -539,6 +539,7 @@ void writes_replicate (replica_t *self, const event_t *event, effects_t *effects
     reply->replicate_reply.version =
         replica_version (self, place.partition, replicate->slot, replicate->hint);
     reply->replicate_reply.request = replicate->request;
+    reply->replicate_reply.coordinator = replicate->coordinator;
     reply->replicate_reply.slot = replicate->slot;
     reply->replicate_reply.result = RESULT_STORED;
     reply->replicate_reply.hash = hash_bytes (replicate->state);

@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "actors/replica/metadata_store.h"
-#include "core/ring.h"
+#include "core/quorum_rule.h"
 #include "host.h"
 #include "former_members.h"
 #include "salvage_copy.h"
@@ -157,8 +157,10 @@ static int s_plan (salvage_work_t *self)
     for (size_t i = 0; i < rows.members.count; i++)
         self->others = self->others || (rows.members.items[i].node != rows.identity.node &&
                                         rows.members.items[i].state <= MEMBER_LEAVING);
+    ring_t *ring = ring_new (&(snapshot_t){.identity = rows.identity, .slots = rows.slots});
+    self->shared = self->others && quorum_rule_least (ring, settings).n > 1;
+    ring_destroy (&ring);
     codec_clear (&load_rows_reply_schema, &rows);
-    self->shared = self->others && settings->n > 1;
     bool outdated = self->shared && report->log_lost;
     self->copy.rows = !salvage_lost_rows (report) && !outdated;
     self->copy.records =

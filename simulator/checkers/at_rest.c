@@ -76,7 +76,7 @@ static void s_check_key (sim_t *sim, uint32_t key, const get_reply_t *got)
  *  values of each key. */
 static void s_read_all (sim_t *sim, size_t *live)
 {
-    const settings_t *settings = &sim->plan.settings;
+    uint8_t n = membership_replicas (sim);
     uint32_t nodes = membership_count (sim);
     history_touch (&sim->history);
     for (uint32_t key = 0; key < sim->plan.keys_count && !sim->failed; key++) {
@@ -85,7 +85,7 @@ static void s_read_all (sim_t *sim, size_t *live)
                                .fields = sim->plan.fields || sim->plan.shop,
                                .times = sim->plan.shop,
                                .strict = true};
-        spec.r = settings->n < nodes ? settings->n : (uint8_t) nodes;
+        spec.r = n < nodes ? n : (uint8_t) nodes;
         get_reply_t got;
         live[key] = 1;
         if (!settle_ask (sim, &spec) && !sim->failed)
@@ -199,8 +199,9 @@ void at_rest_check (sim_t *sim)
         stores_await_equal (sim);
     if (!sim->failed)
         stores_check (sim);
-    if (!sim->failed &&
-        sim->plan.settings.r <= membership_count (sim)) /* else there is no listing */
+    uint32_t r =
+        sim->plan.first_n > 0 ? (membership_replicas (sim) + 1u) / 2 : sim->plan.settings.r;
+    if (!sim->failed && r <= membership_count (sim)) /* else there is no listing */
         s_check_listing (sim, live);
     if (!sim->failed && scenario_reconfigures (&sim->plan) && !sim->plan.own) {
         operator_dismiss (sim);

@@ -25,8 +25,9 @@ static bool s_is_behind (const sim_t *sim, const node_t *self, const message_t *
     default: return false;
     }
     uint32_t partition = ring_partition (settings->partitions, hash_bytes (key));
-    for (size_t i = 0; view->cluster != 0 && i < versions->count && i < settings->n; i++)
-        if (view->slots[(size_t) partition * settings->n + i].version > versions->items[i].version)
+    for (size_t i = 0; view->cluster != 0 && versions->count > 0 && i < settings->n; i++)
+        if (view->slots[(size_t) partition * settings->n + i].version >
+            (i < versions->count ? versions->items[i].version : 0))
             return true;
     return false;
 }

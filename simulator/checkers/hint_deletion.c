@@ -79,12 +79,14 @@ static bool s_has (const sim_t *sim, const node_t *node, const hint_id_t *id, by
 }
 
 /*  Whether the slot is being rebuilt from another owner that has the state. That owner got the hint
- *  while the slot was vacant. */
+ *  while the slot was vacant. If the slot has been closed, any owner may have got it. */
 static bool s_comes_back (sim_t *sim, const hint_id_t *id, bytes_t state)
 {
     uint32_t n = sim->plan.settings.n;
     const slot_t *rows = &sim->observed.now[(size_t) id->partition * n];
     bool has = false;
+    for (size_t i = 0; i < sim->plan.nodes_count && rows[id->slot].stage > 0; i++)
+        has = has || s_has (sim, &sim->nodes[i], id, state);
     for (uint32_t slot = 0; slot < n && !has && rows[id->slot].phase == SLOT_REBUILD; slot++) {
         const node_t *owner = slot_table_owner (sim, id->partition, slot);
         has = owner && slot != id->slot && rows[slot].phase == SLOT_READY &&

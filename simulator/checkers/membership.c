@@ -41,6 +41,11 @@ const node_t *membership_first (const sim_t *sim)
     return &sim->nodes[i];
 }
 
+uint8_t membership_replicas (const sim_t *sim)
+{
+    return membership_first (sim)->view.replication.n;
+}
+
 bool membership_vacant (const sim_t *sim, size_t place)
 {
     uint64_t owner = sim->observed.now[place].owner;
@@ -62,7 +67,8 @@ bool membership_complete (const sim_t *sim)
         if (!membership_has (&sim->nodes[i]))
             continue;
         if (!sim->nodes[i].up || view->cluster == 0 || view->cluster != first->cluster ||
-            !view->settled || view->up_count != count || view->known_count != count)
+            view->replication.n != first->replication.n || !view->settled ||
+            view->up_count != count || view->known_count != count)
             return false;
         for (size_t k = 0; k < slot_table_places (sim); k++)
             if (view->slots[k].owner != first->slots[k].owner ||
@@ -109,8 +115,9 @@ bool membership_united (const sim_t *sim)
 static unsigned s_owners (const sim_t *sim, size_t partition, const uint64_t *target)
 {
     unsigned owners = 0;
-    for (size_t i = 0; i < sim->plan.settings.n; i++) {
-        size_t place = partition * sim->plan.settings.n + i;
+    size_t n = target ? membership_replicas (sim) : sim->plan.settings.n;
+    for (size_t i = 0; i < n; i++) {
+        size_t place = partition * n + i;
         uint64_t owner = target ? target[place] : sim->observed.now[place].owner;
         for (size_t k = 0; k < sim->plan.nodes_count; k++)
             if (owner != 0 && sim->observed.nodes[k] == owner && membership_has (&sim->nodes[k]))
@@ -139,7 +146,7 @@ static uint64_t *s_claim (const sim_t *sim)
     uint64_t *target = memory_new (slot_table_places (sim), sizeof *target);
     load_rows_reply_t table = {0};
     metadata_store_load (membership_first (sim)->store, &table);
-    claim_target (settings->partitions, settings->n, &table.members, target);
+    claim_target (settings->partitions, membership_replicas (sim), &table.members, target);
     codec_clear (&load_rows_reply_schema, &table);
     return target;
 }
@@ -147,9 +154,12 @@ static uint64_t *s_claim (const sim_t *sim)
 /*  Whether the partition has the owners that the claim gives it, as many as there can be. */
 static bool s_is_shared (const sim_t *sim, size_t partition, const uint64_t *target)
 {
-    uint8_t n = sim->plan.settings.n;
+    uint8_t n = membership_replicas (sim);
     uint32_t count = membership_count (sim);
     unsigned owners = s_owners (sim, partition, NULL);
+    for (size_t i = 0; i < sim->plan.settings.n; i++)
+        if (row_changes (&sim->observed.now[partition * sim->plan.settings.n + i]))
+            return false;
     return owners == s_owners (sim, partition, target) &&
            (uint32_t) __builtin_popcount (owners) == (n < count ? n : count);
 }
@@ -168,7 +178,7 @@ void membership_check_shares (sim_t *sim)
 {
     const settings_t *settings = &sim->plan.settings;
     uint32_t count = membership_count (sim), loads[SIM_NODES] = {0};
-    uint32_t each = settings->n < count ? settings->n : count;
+    uint32_t each = membership_replicas (sim) < count ? membership_replicas (sim) : count;
     uint64_t *target = s_claim (sim);
     for (size_t p = 0; p < settings->partitions; p++) {
         unsigned owners = s_owners (sim, p, NULL);

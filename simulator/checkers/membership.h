@@ -40,4 +40,7 @@ void membership_found (sim_t *sim);
 /*  Checks owners and shares in a complete cluster. */
 void membership_check_shares (sim_t *sim);
 
+/*  The n that the first member wants. */
+uint8_t membership_replicas (const sim_t *sim);
+
 #endif

@@ -59,7 +59,8 @@ static void s_check_owned (sim_t *sim, const node_t *self)
          * one on. In a complete cluster such slots are rebuilt first. */
         for (size_t k = i - i % n; k < i && sim->observed.founded; k++)
             if (mine->slots[k].owner == mine->node && mine->slots[k].phase != SLOT_REBUILD &&
-                mine->slots[i].phase != SLOT_REBUILD)
+                mine->slots[i].phase != SLOT_REBUILD && row_serves (&mine->slots[i]) &&
+                row_serves (&mine->slots[k]))
                 sim_fail (sim, "one-owner", "node%zu owns two slots of partition %zu",
                           self->index + 1, i / n);
         for (size_t k = 0; k < sim->plan.nodes_count; k++) {
@@ -120,6 +121,7 @@ static void s_take_members (sim_t *sim, node_view_t *view, const member_list_t *
     view->up_count = view->known_count = 0;
     for (size_t i = 0; i < members->count; i++) {
         const member_t *member = &members->items[i];
+        replication_merge (&view->replication, member);
         view->up_count += member->state == MEMBER_UP;
         view->known_count += member->state <= MEMBER_LEAVING;
         for (size_t k = 0; k < sim->plan.nodes_count; k++)
@@ -145,6 +147,7 @@ static void s_take_snapshot (sim_t *sim, node_t *self, const snapshot_t *snapsho
         !scenario_reconfigures (&sim->plan) && view->cluster != sim->observed.cluster)
         sim_fail (sim, "two-clusters", "node%zu is in a second cluster of the name",
                   self->index + 1);
+    view->replication = replication_first (&snapshot->identity);
     s_take_members (sim, view, &snapshot->members);
     if (!same)
         memset (view->slots, 0, slot_table_places (sim) * sizeof *view->slots);
@@ -165,12 +168,14 @@ static void s_take_snapshot (sim_t *sim, node_t *self, const snapshot_t *snapsho
     s_check_owned (sim, self);
 }
 
-/*  Applies a row to the view. Returns whether it has made one of the node's slots ready. */
+/*  Applies a row to the view. Returns whether it has made one of the node's slots ready, or has
+ *  another stage. */
 static bool s_go_by (const sim_t *sim, node_view_t *view, const slot_t *row)
 {
     slot_t *place = &view->slots[slot_table_place (sim, row)];
     bool turned = place->owner == view->node && place->phase != SLOT_READY &&
                   row->owner == view->node && row->phase == SLOT_READY;
+    turned |= place->stage != row->stage;
     *place = *row;
     return turned;
 }

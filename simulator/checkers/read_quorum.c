@@ -23,6 +23,12 @@ static uint32_t s_partition_of (const sim_t *sim, const past_write_t *change)
     return s_partition (sim, names_key (change->key, text, sizeof text));
 }
 
+bool read_quorum_overlaps (const sim_t *sim, const call_t *read, const past_write_t *write)
+{
+    uint32_t nodes = sim->plan.nodes_count, n = sim->plan.settings.n;
+    return sim->plan.first_n > 0 || (uint32_t) write->acked_w + read->r > (n < nodes ? n : nodes);
+}
+
 /* ---- how many slots there are ---- */
 
 static uint8_t s_filled (sim_t *sim, uint32_t partition)
@@ -57,13 +63,21 @@ void read_quorum_filled (sim_t *sim, uint32_t partition)
 
 /* ---- slots that lack a write ---- */
 
+static bool s_is_ahead (const sim_t *sim, const node_t *node, const node_t *of, uint32_t partition)
+{
+    for (uint32_t s = 0; s < sim->plan.settings.n; s++)
+        if (s_row (sim, node, partition, s)->version > s_row (sim, of, partition, s)->version)
+            return true;
+    return false;
+}
+
 /*  Counts the readable slots that lack one write. The limit follows from the most slots that were
  *  filled, because a slot that was vacated since took its copy with it. */
 static void s_check (sim_t *sim, const node_t *self, uint32_t index, uint32_t partition,
                      inventory_t *const *inventories)
 {
     const past_write_t *change = &sim->history.changes[index];
-    uint32_t ready = 0, lack = 0;
+    uint32_t ready = 0, lack = 0, slots = 0;
     for (uint32_t s = 0; s < sim->plan.settings.n; s++) {
         const node_t *owner = slot_table_owner (sim, partition, s);
         /* A node in a cluster of its own has other rows, and answers no read here. */
@@ -73,10 +87,15 @@ static void s_check (sim_t *sim, const node_t *self, uint32_t index, uint32_t pa
             owner->standing != STANDING_DEAD &&
             s_row (sim, owner, partition, s)->phase == SLOT_READY &&
             inventories[owner->index]->damaged == 0;
+        const slot_t *row = s_row (sim, self, partition, s);
+        slots += row->version > 0 ? row_stage (row) != STAGE_CLOSED : s < sim->plan.first_n;
+        /* If n changes, the slot counts if it would answer a read under this node's rows. */
+        answers = answers && (sim->plan.first_n == 0 ||
+                              (row_serves (row) && !s_is_ahead (sim, owner, self, partition)));
         ready += answers;
         lack += answers && !set_has (inventories[owner->index]->owned, index);
     }
-    if (lack + change->acked_w > change->filled)
+    if (sim->plan.first_n > 0 ? 2 * lack >= slots : lack + change->acked_w > change->filled)
         sim_fail (sim, "rebuilt-too-early",
                   "with node%zu's slot of partition %u ready, %u of %u ready slots lack put %u of "
                   "key-%u, which was acknowledged at w=%u with %u slots",
@@ -96,7 +115,8 @@ void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions)
         const past_write_t *change = &sim->history.changes[i];
         uint32_t partition = s_partition_of (sim, change);
         if (partitions[partition] && !change->remove && change->strict && !change->unnoticed &&
-            history_is_promised (change) && !set_has (sim->history.touched, i))
+            change->ttl_s == 0 && history_is_promised (change) &&
+            !set_has (sim->history.touched, i))
             s_check (sim, self, i, partition, inventories);
     }
     for (size_t i = 0; i < sim->plan.nodes_count; i++)

@@ -18,4 +18,7 @@ void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions);
 /*  Whether the replica must refuse the read because the slot is not ready. */
 bool read_quorum_too_early (const sim_t *sim, const node_t *self, const message_t *message);
 
+/*  Whether the quorums of a read and of an acknowledged write must have a slot in common. */
+bool read_quorum_overlaps (const sim_t *sim, const call_t *read, const past_write_t *write);
+
 #endif

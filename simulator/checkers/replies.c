@@ -1,6 +1,7 @@
 /*  replies.c - see replies.h. */
 #include "replies.h"
 #include "counts.h"
+#include "read_quorum.h"
 #include "ttl.h"
 #include "session_time.h"
 #include "shop_replies.h"
@@ -42,7 +43,7 @@ static unsigned s_permitted (const sim_t *sim, op_t op)
         permitted |= BIT (NOT_FOUND) | BIT (TIMEOUT) | BIT (UNAVAILABLE);
     if (op == OP_KEYS || op == OP_STATUS || op == OP_STATS || op == OP_RING)
         permitted |= BIT (TIMEOUT) | BIT (UNAVAILABLE);
-    if (op == OP_JOIN || op == OP_LEAVE || op == OP_REMOVE)
+    if (op_reconfigures (op))
         permitted |= BIT (BAD_REQUEST) | BIT (TIMEOUT) | BIT (UNAVAILABLE);
     if (op == OP_BACKGROUND)
         permitted |= BIT (UNAVAILABLE);
@@ -153,7 +154,10 @@ static void s_judge_status (sim_t *sim, uint32_t index, status_t status)
         BIT (UNKNOWN) | BIT (TIMEOUT) | BIT (UNAVAILABLE) | BIT (OVERLOADED) | BIT (INTERNAL);
     if (settings->in_flight_count < 100)
         failures &= ~BIT (OVERLOADED);
-    if (scenario_calm (&sim->plan) && !scenario_reconfigures (&sim->plan) &&
+    /* A change of n alone fails no request. It may make a ticket void. */
+    bool resizes = sim->plan.first_n > 0 && !sim->healed && !sim->plan.counts && !sim->plan.shop &&
+                   attempt->op != OP_REPLICAS;
+    if (scenario_calm (&sim->plan) && sim->plan.reconfigs_count == resizes &&
         (failures >> status & 1))
         sim_fail (sim, "calm", "attempt %u, a %s, was answered %s, and nothing had gone wrong",
                   index + 1, op, status_name (status));
@@ -199,13 +203,11 @@ static void s_judge_fresh (sim_t *sim, uint32_t index, const uint64_t *values)
 {
     const history_t *history = &sim->history;
     const call_t *attempt = &history->attempts[index];
-    uint32_t nodes = sim->plan.nodes_count, n = sim->plan.settings.n;
-    uint32_t slots = n < nodes ? n : nodes;
     for (uint32_t i = 0; i < history->changes_count; i++) {
         const past_write_t *change = &history->changes[i];
         if (!history_reads (attempt, change) || !history_is_promised (change) ||
             change->unnoticed || change->acked_us >= attempt->sent_us || !change->strict ||
-            (uint32_t) change->acked_w + attempt->r <= slots)
+            !read_quorum_overlaps (sim, attempt, change))
             continue;
         if (!change->remove && !set_has (values, i) && !set_has (history->touched, i) &&
             !ttl_may_lack (sim, attempt, change))
@@ -373,7 +375,7 @@ static void s_judge_write (sim_t *sim, uint32_t index, status_t status, bytes_t 
     if (status == STATUS_OK && (acks < change->w || acks > sim->plan.nodes_count))
         sim_fail (sim, "contract", "attempt %u, a write with w=%u, was answered ok with %u acks",
                   index + 1, change->w, acks);
-    if (status == STATUS_UNKNOWN && acks >= change->w)
+    if (status == STATUS_UNKNOWN && acks >= change->w && sim->plan.first_n == 0)
         sim_fail (sim, "contract",
                   "attempt %u, a write with w=%u, was answered unknown with %u acks", index + 1,
                   change->w, acks);

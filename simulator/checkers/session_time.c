@@ -1,5 +1,6 @@
 /*  session_time.c - see session_time.h. */
 #include "session_time.h"
+#include "read_quorum.h"
 
 #include "simulator/clocks.h"
 
@@ -8,11 +9,9 @@
 static bool s_is_hidden (const sim_t *sim, const call_t *attempt, uint32_t event)
 {
     const past_write_t *change = &sim->history.changes[event];
-    uint32_t nodes = sim->plan.nodes_count, n = sim->plan.settings.n;
-    uint32_t slots = n < nodes ? n : nodes;
     return change->key == attempt->key && change->ttl_s > 0 && change->strict && attempt->strict &&
            history_is_promised (change) && !change->unnoticed &&
-           change->acked_us < attempt->sent_us && (uint32_t) change->acked_w + attempt->r > slots &&
+           change->acked_us < attempt->sent_us && read_quorum_overlaps (sim, attempt, change) &&
            !set_has (sim->history.touched, event) &&
            change->first_end_ms > clocks_passed_ms (sim) &&
            change->last_end_ms <= clocks_now_ms (sim, &sim->nodes[attempt->node]);

@@ -155,6 +155,8 @@ static const char *s_objection (sim_t *sim, const node_t *writer, const slot_t *
     bool gone = owner && owner->standing >= STANDING_LEFT;
     assert (writer);
     bool survivor = s_owns_any (sim, writer, row->partition) || s_is_orphaned (sim, row->partition);
+    if (row->stage > before->stage && owner == writer)
+        return NULL;
     if (row->force > before->force) {
         if (owner && !gone) /* or vacant: a node that was wiped as it joined has a new id */
             return "its owner is neither removed nor dead";

@@ -149,7 +149,7 @@ static void s_start (sim_t *sim, claim_t *claim)
 {
     for (size_t i = 0; i < sim->plan.nodes_count; i++) {
         sim_node_start (sim, &sim->nodes[i]);
-        s_gossip (sim, i)->placement.claim = claim;
+        s_gossip (sim, i)->placement.claims[0] = claim;
         s_pass (sim, SECOND_US / sim->plan.nodes_count);
     }
     s_pass (sim, 2 * SECOND_US);
@@ -279,7 +279,7 @@ census_t census_take (uint32_t nodes, uint32_t repair_s)
     s_ask (sim, OP_GET);
     s_rest (sim, &census);
     for (size_t i = 0; i < nodes; i++)
-        s_gossip (sim, i)->placement.claim = NULL;
+        s_gossip (sim, i)->placement.claims[0] = NULL;
     claim_destroy (&claim);
     sim_destroy (&sim);
     free (harness.rows.members.items);

@@ -249,8 +249,8 @@ static void s_swap_claim (crowd_t *self, face_t *node)
     gossip_t *gossip = node->core;
     if (node->index >= self->first)
         return;
-    claim_t *own = gossip->placement.claim;
-    gossip->placement.claim = self->claim;
+    claim_t *own = gossip->placement.claims[0];
+    gossip->placement.claims[0] = self->claim;
     self->claim = own;
 }
 

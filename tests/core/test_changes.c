@@ -149,7 +149,7 @@ Test (changes, the_largest_states_of_all_homes_merge)
     bytes_t all = {0}, field = bytes_text ("views");
     sibling_t *shares = memory_new (LIMIT_VERSIONS_COUNT, sizeof *shares);
     sibling_t one = share_make (&(addition_t){.field = field, .amount = 1}, (dot_t){0});
-    for (uint64_t actor = 1; actor <= LIMIT_N; actor++) {
+    for (uint64_t actor = 1; actor <= LIMIT_REPLICAS; actor++) {
         dot_t last = {.actor = actor};
         for (size_t i = 0; i < LIMIT_VERSIONS_COUNT; i++) {
             shares[i] = one;
@@ -160,7 +160,7 @@ Test (changes, the_largest_states_of_all_homes_merge)
         s_merge (&all, state);
         bytes_clear (&state);
     }
-    cr_assert_eq (s_count (all, field), LIMIT_N * LIMIT_VERSIONS_COUNT);
+    cr_assert_eq (s_count (all, field), LIMIT_REPLICAS * LIMIT_VERSIONS_COUNT);
     codec_clear (&sibling_schema, &one);
     bytes_clear (&all);
     free (shares);

@@ -411,7 +411,7 @@ Test (claim, any_cluster_is_sound)
 {
     rng_t rng;
     rng_seed (&rng, 6);
-    for (uint8_t n = 1; n <= LIMIT_N; n++)
+    for (uint8_t n = 1; n <= LIMIT_REPLICAS; n++)
         for (uint32_t partitions = 1; partitions <= 1024; partitions *= 2) {
             size_t count = 1 + rng_below (&rng, 12);
             fixture_t cluster = s_cluster (count, partitions, n);

@@ -538,7 +538,7 @@ Test (object, what_all_homes_can_make_fits_when_it_is_merged)
 {
     /* Each takes puts below so many values, and the last may be a whole one above it. */
     uint64_t home = (LIMIT_SIBLINGS_VALUES + 1) * (uint64_t) LIMIT_VALUE_BYTES;
-    cr_assert (s_fits (1, LIMIT_N, LIMIT_N * 100, LIMIT_N * home));
+    cr_assert (s_fits (1, LIMIT_REPLICAS, LIMIT_REPLICAS * 100, LIMIT_REPLICAS * home));
 }
 
 Test (object, what_fits_can_be_stored)

@@ -132,7 +132,7 @@ Test (ring, a_vacant_slot_is_for_who_stays_and_owns_none)
     for (size_t i = 0; i < 4; i++) {
         ring = ring_new (&message->snapshot);
         cr_assert_eq (ring_first (ring, 0), firsts[i]);
-        cr_assert_eq (ring_fillable (ring, 0), i > 0);
+        cr_assert_eq (ring_fillable (ring, 0, 0), i > 0);
         ring_destroy (&ring);
         slots[i < 3 ? i : 0].owner = 0;
     }
@@ -142,7 +142,7 @@ Test (ring, a_vacant_slot_is_for_who_stays_and_owns_none)
     for (member_state_t state = MEMBER_JOINING; state <= MEMBER_REMOVED; state++) {
         members[0].state = (uint8_t) state;
         ring = ring_new (&message->snapshot);
-        cr_assert_eq (ring_fillable (ring, 0), fillable[state], "%u", (unsigned) state);
+        cr_assert_eq (ring_fillable (ring, 0, 0), fillable[state], "%u", (unsigned) state);
         ring_destroy (&ring);
     }
     message_destroy (&message);
@@ -350,14 +350,14 @@ Test (ring, fallbacks_are_the_others_in_an_order_of_the_partitions_own)
     size_t first_of[8] = {0};
     for (uint32_t p = 0; p < 64; p++) {
         uint64_t nodes[7];
-        cr_assert_eq (ring_fallbacks (ring, p, nodes, 7), 4);
+        cr_assert_eq (ring_fallbacks (ring, p, 0, nodes, 7), 4);
         for (size_t i = 0; i < 4; i++) {
             cr_assert_lt (ring_slot_of (ring, p, nodes[i]), 0, "an owner is no fallback");
             for (size_t k = 0; k < i; k++)
                 cr_assert_neq (nodes[i], nodes[k]);
         }
         uint64_t again[2];
-        cr_assert_eq (ring_fallbacks (ring, p, again, 2), 2);
+        cr_assert_eq (ring_fallbacks (ring, p, 0, again, 2), 2);
         cr_assert_eq (again[0], nodes[0]);
         cr_assert_eq (again[1], nodes[1]);
         first_of[nodes[0]]++;

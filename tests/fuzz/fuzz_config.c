@@ -59,7 +59,7 @@ int LLVMFuzzerTestOneInput (const uint8_t *data, size_t size)
     config_t *config = config_load (path, sets, count, &mistakes);
     s_must ((config == NULL) == (mistakes.size > 0) && !mistakes.overflowed);
     if (config != NULL)
-        s_must (config->settings.n >= 1 && config->settings.n <= LIMIT_N &&
+        s_must (config->settings.n >= 1 && config->settings.n <= LIMIT_REPLICAS &&
                 config->settings.partitions >= 1 && config->settings.name[0] != '\0');
     else
         s_must (mistakes.data[mistakes.size - 1] == '\n');

@@ -80,7 +80,7 @@ Test (codec, what_is_no_integer_is_refused)
         REFUSED (dot, texts[i], "an integer of 0 or more is needed");
     REFUSED (dot, "[5 0]", "a number is out of range");
     ACCEPTED (scan, "[1 6 65535 b'' 10000 []]");
-    REFUSED (scan, "[1 7 65535 b'' 10000 []]", "a number is out of range");
+    REFUSED (scan, "[1 9 65535 b'' 10000 []]", "a number is out of range");
     REFUSED (scan, "[1 6 65536 b'' 10000 []]", "a number is out of range");
     REFUSED (scan, "[1 6 65535 b'' 10001 []]", "a number is out of range");
     REFUSED (scan, "[1 256 65535 b'' 1 []]", "a number is out of range");

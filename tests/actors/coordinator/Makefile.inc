@@ -26,6 +26,7 @@ unit_tests += %D%/unit
 	%D%/test_plan.c \
 	%D%/test_put.c \
 	%D%/test_quorum.c \
+	%D%/test_regions.c \
 	%D%/test_read_group.c \
 	%D%/test_report.c \
 	%D%/test_restore.c \

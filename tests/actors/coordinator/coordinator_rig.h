@@ -389,7 +389,7 @@ static inline void rig_fallbacks (const rig_t *rig, size_t members, uint64_t *no
 {
     message_t *snapshot = drive_snapshot (&rig->settings, members);
     ring_t *ring = ring_new (&snapshot->snapshot);
-    cr_assert_eq (ring_fallbacks (ring, 0, nodes, members), members - rig->settings.n);
+    cr_assert_eq (ring_fallbacks (ring, 0, 0, nodes, members), members - rig->settings.n);
     ring_destroy (&ring);
     message_destroy (&snapshot);
 }

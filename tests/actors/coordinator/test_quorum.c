@@ -23,7 +23,7 @@ Test (quorum, this_node_comes_first)
     ring_t *ring = s_ring (3, 3, 0);
     for (uint32_t partition = 0; partition < 4; partition++)
         for (uint64_t turn = 0; turn < 5; turn++) {
-            quorum_t quorum;
+            quorum_t quorum = {0};
             quorum_init (&quorum, ring, partition, turn);
             cr_assert_eq (quorum.count, 3);
             cr_assert_eq (quorum.items[0].node, 1);
@@ -45,7 +45,7 @@ Test (quorum, the_others_turns_go_around)
     /* Partition 1 is with nodes 2, 3 and 4. */
     unsigned firsts = 0;
     for (uint64_t turn = 0; turn < 6; turn++) {
-        quorum_t quorum;
+        quorum_t quorum = {0};
         quorum_init (&quorum, ring, 1, turn);
         cr_assert_eq (quorum.count, 3);
         cr_assert_eq (quorum.items[0].slot, turn % 3);
@@ -63,7 +63,7 @@ Test (quorum, slots_that_are_not_ready_are_noted)
     message->snapshot.slots.items[2].phase = SLOT_DOUBT;
     ring_t *ring = ring_new (&message->snapshot);
     message_destroy (&message);
-    quorum_t quorum;
+    quorum_t quorum = {0};
     quorum_init (&quorum, ring, 0, 0);
     for (size_t i = 0; i < 3; i++) {
         cr_assert_eq (quorum.items[i].unready, quorum.items[i].slot != 0);
@@ -74,7 +74,7 @@ Test (quorum, slots_that_are_not_ready_are_noted)
 
 Test (quorum, vacant_slots_are_left_out_and_unreachable_ones_are_down)
 {
-    quorum_t quorum;
+    quorum_t quorum = {0};
     ring_t *ring = s_ring (3, 2, 1u << 2 | 1u << 1); /* one always reaches oneself */
     quorum_init (&quorum, ring, 0, 0);
     cr_assert_eq (quorum.count, 2);
@@ -90,7 +90,7 @@ Test (quorum, an_owner_that_is_no_member_is_down)
     message_t *message = drive_snapshot (&settings, 2);
     message->snapshot.slots.items[1].owner = 9;
     ring_t *ring = ring_new (&message->snapshot);
-    quorum_t quorum;
+    quorum_t quorum = {0};
     quorum_init (&quorum, ring, 0, 0);
     cr_assert_eq (quorum_slot (&quorum, 1)->result, RESULT_DOWN);
     ring_destroy (&ring);
@@ -141,8 +141,8 @@ Test (quorum, fallbacks_come_in_rendezvous_order_each_for_one_slot)
 {
     ring_t *ring = s_ring (3, 7, 1u << 2 | 1u << 3);
     uint64_t nodes[7];
-    cr_assert_eq (ring_fallbacks (ring, 0, nodes, 7), 4);
-    quorum_t quorum;
+    cr_assert_eq (ring_fallbacks (ring, 0, 0, nodes, 7), 4);
+    quorum_t quorum = {0};
     quorum_init (&quorum, ring, 0, 0);
     for (size_t i = 0; i < 4; i++) {
         const attempt_state_t *attempt = quorum_add_fallback (&quorum, ring, (uint8_t) (1 + i % 2));
@@ -168,7 +168,7 @@ Test (quorum, what_is_available_are_owners_and_who_can_stand_in_for_them)
         for (unsigned down = 0; down < 8; down++) {
             unsigned owners = 3 - (unsigned) __builtin_popcount (down & 6);
             ring_t *ring = s_ring (3, members, (down & 6) << 1); /* this node reaches itself */
-            quorum_t quorum;
+            quorum_t quorum = {0};
             quorum_init (&quorum, ring, 0, 0);
             cr_assert_eq (quorum_available (&quorum, ring, true), owners);
             size_t all = owners + (members - 3 < 3 - owners ? members - 3 : 3 - owners);
@@ -189,7 +189,7 @@ Test (quorum, attempts_have_a_limit)
 Test (quorum, what_was_asked_and_has_not_answered_is_outstanding)
 {
     ring_t *ring = s_ring (3, 3, 0);
-    quorum_t quorum;
+    quorum_t quorum = {0};
     quorum_init (&quorum, ring, 0, 0);
     cr_assert_eq (quorum_outstanding (&quorum), 0);
     quorum.items[0].asked = quorum.items[1].asked = true;

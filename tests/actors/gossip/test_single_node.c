@@ -253,7 +253,8 @@ Test (single_node, each_disagreement_halts_with_a_sentence)
         cr_assert_not_null (halt);
         cr_assert_not_null (strstr (halt->text, named.stored), "%s", halt->text);
         cr_assert_not_null (strstr (halt->text, named.configured), "%s", halt->text);
-        cr_assert_not_null (strstr (halt->text, "empty folder"), "what to do: %s", halt->text);
+        const char *advice = strstr (halt->text, "cluster/n ") ? "replicas 2" : "empty folder";
+        cr_assert_not_null (strstr (halt->text, advice), "what to do: %s", halt->text);
         cr_assert_eq (drive.effects.wake_us, UINT64_MAX);
         drive_tick (&drive, 2 * RETRY_US);
         cr_assert_eq (drive.effects.count, 0, "and nothing more");

@@ -39,10 +39,10 @@ static void s_check (store_t *store, const snapshot_t *table)
 
 Test (metadata_store, a_release_refuses_a_folder_whose_versions_it_does_not_know)
 {
-    settings_t settings = {0};
+    settings_t settings = {.n = 1};
     char why[LIMIT_SENTENCE_BYTES];
     store_t *store = memory_store_new (DURABILITY_BATCH);
-    snapshot_t table = {.identity.node = 1};
+    snapshot_t table = {.identity = {.node = 1, .n = 1}};
     for (size_t i = 0; i < LIMIT_NAME_BYTES; i++) {
         settings.name[i] = 'n';
         table.identity.node_name = bytes_text (settings.name);

@@ -1,0 +1,125 @@
+/*  lag.c - see lag.h. */
+#include "lag.h"
+
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "core/replication.h"
+
+#define UNSENT_US 10000000u /* until the region knows of an unsent write, ... */
+#define START_US 3000000u   /* ... and of this node's start */
+
+/*  The far slots with an owner that have neither acknowledged a write, nor a hint of it. */
+static unsigned s_lacking (const operation_t *operation)
+{
+    const quorum_t *quorum = &operation->quorum;
+    unsigned slots = 0;
+    for (size_t i = 0; operation->minted && quorum->far != 0 && i < quorum->count; i++)
+        if (!quorum_has (quorum, quorum->items[i].slot, QUORUM_STORED))
+            slots |= 1u << quorum->items[i].slot;
+    return slots & quorum->far;
+}
+
+void lag_close (coordinator_t *self, const operation_t *operation)
+{
+    if (s_lacking (operation) == 0)
+        return;
+    if (self->allowance.unsent++ == 0 || self->stepped_us >= self->unsent_us + UNSENT_US)
+        self->unsent_first_us = operation->began_us;
+    self->unsent_us = self->stepped_us;
+}
+
+static void s_raise (region_status_t *status, uint64_t lag_ms)
+{
+    status->lag = lag_ms > status->lag ? lag_ms : status->lag;
+}
+
+static void s_since (region_status_t *status, uint64_t since_us, uint64_t now_us)
+{
+    s_raise (status, since_us < now_us ? (now_us - since_us) / 1000 + 1 : 1);
+}
+
+/*  Counts the region's slots. Returns a bit for each block in which it has a far one. */
+static unsigned s_count_slots (const ring_t *ring, uint32_t region, region_status_t *status)
+{
+    unsigned blocks = 0;
+    GIVE (region_status, status, n, LIMIT_N);
+    GIVE (region_status, status, complete, true);
+    for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++) {
+        uint32_t open = 0;
+        for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
+            const slot_t *row = ring_slot (ring, partition, slot);
+            if (row->region != region || !row_serves (row))
+                continue;
+            blocks |= 1u << slot / LIMIT_REGION_REPLICAS;
+            open += !row_changes (row);
+            status->complete &= row_changes (row) ||
+                                (row->phase == SLOT_READY && ring_reachable (ring, row->owner));
+        }
+        status->n = open < status->n ? open : status->n;
+    }
+    status->complete &= status->n > 0;
+    return region != ring_region (ring) ? blocks : 0;
+}
+
+static void s_measure (const coordinator_t *self, uint32_t region, unsigned blocks, uint64_t now_us,
+                       region_status_t *status)
+{
+    const store_stats_reply_t *stats = &self->store_stats;
+    const uint64_t hinted[LIMIT_REGIONS] = {stats->hinted_0, stats->hinted_1, stats->hinted_2};
+    for (unsigned block = 0; block < LIMIT_REGIONS; block++)
+        s_raise (status, blocks >> block & 1 ? hinted[block] : 0);
+    if (self->stats_came_us != now_us) /* the replica has not answered */
+        s_since (status, self->stats_came_us > 0 ? self->stats_came_us : self->started_us, now_us);
+    if (now_us < self->joined_us + START_US)
+        s_since (status, self->joined_us, now_us);
+    if (self->allowance.unsent > 0 && now_us < self->unsent_us + UNSENT_US)
+        s_since (status, self->unsent_first_us, now_us);
+    for (size_t i = 0; i < self->progress.owed.count; i++)
+        if (self->progress.owed.items[i].region == region)
+            s_since (status, self->progress.owed.items[i].since_us, now_us);
+    for (size_t i = 0; i < self->capacity; i++) {
+        const operation_t *operation = self->table[i];
+        unsigned slots = operation != NULL ? s_lacking (operation) : 0;
+        for (uint8_t slot = 0; slots != 0 && slot < ring_identity (self->ring)->n; slot++)
+            if ((slots >> slot & 1) &&
+                ring_slot (self->ring, operation->partition, slot)->region == region)
+                s_since (status, operation->began_us, now_us);
+    }
+}
+
+static int s_by_name (const void *a, const void *b)
+{
+    return bytes_compare (((const region_status_t *) a)->name, ((const region_status_t *) b)->name);
+}
+
+region_status_list_t lag_regions (const coordinator_t *self, uint64_t now_us)
+{
+    size_t count;
+    const member_t *members = ring_members (self->ring, &count);
+    const replication_t wanted = replication_of (self->ring);
+    region_status_list_t list = {.items = memory_new (count, sizeof *list.items)};
+    for (const member_t *member = members; member < members + count; member++) {
+        uint32_t region = region_id (member->region);
+        bool active = member->state <= MEMBER_LEAVING;
+        if (!active && replication_in (&wanted, region) == 0)
+            continue;
+        region_status_t *status = list.items;
+        while (status < list.items + list.count && region_id (status->name) != region)
+            status++;
+        GIVE (region_status, status, nodes, status->nodes + active);
+        GIVE (region_status, status, reachable,
+              status->reachable + (active && ring_reachable (self->ring, member->node)));
+        if (status < list.items + list.count)
+            continue;
+        list.count++;
+        GIVE (region_status, status, name, region_shown (member->region));
+        GIVE (region_status, status, replicas, replication_in (&wanted, region));
+        GIVE (region_status, status, lag, 0);
+        unsigned blocks = s_count_slots (self->ring, region, status);
+        if (blocks != 0)
+            s_measure (self, region, blocks, now_us, status);
+    }
+    qsort (list.items, list.count, sizeof *list.items, s_by_name);
+    return list;
+}

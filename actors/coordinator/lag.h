@@ -1,0 +1,20 @@
+/*  lag.h - how far the other regions are behind this node, for `status`.
+ *
+ *  A region's lag is the age of the oldest of: a write that it has not acknowledged, a hint for it,
+ *  and a comparison that it is owed (antientropy/schedule.h). A write that ends with neither an
+ *  acknowledgement nor a hint is *unsent*. Gossip then has the region compare its replicas
+ *  (gossip/replicas.h), and the write counts until that is known.
+ */
+#ifndef CARTWHEEL_COORDINATOR_LAG_H
+#define CARTWHEEL_COORDINATOR_LAG_H
+
+#include "coordinator_state.h"
+
+/*  The operation ends. */
+void lag_close (coordinator_t *self, const operation_t *operation);
+
+/*  Each region that has members or is to have replicas, by name. The list owns its items, and
+ *  borrows the names from the ring. */
+region_status_list_t lag_regions (const coordinator_t *self, uint64_t now_us);
+
+#endif

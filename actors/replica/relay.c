@@ -1,0 +1,32 @@
+/*  relay.c - see relay.h. */
+#include "relay.h"
+
+void relay_forward (const message_t *message, effects_t *effects)
+{
+    const relay_list_t *relays = &message->replicate.relays;
+    for (size_t i = 0; i < relays->count && message->from.node != 0; i++) {
+        replicate_t view = message->replicate;
+        view.slot = relays->items[i].slot;
+        view.stamp = relays->items[i].stamp;
+        view.relays = (relay_list_t){0};
+        view.coordinator = message->from.node;
+        message_t *copy = message_new (MESSAGE_replicate);
+        codec_copy (&replicate_schema, &view, &copy->replicate);
+        effects_send (effects, (address_t){.node = relays->items[i].node, .role = ROLE_REPLICA},
+                      &copy);
+    }
+}
+
+bool relay_answer (const message_t *message, effects_t *effects)
+{
+    replicate_reply_t view = message->replicate_reply;
+    address_t to = {.node = view.coordinator, .role = ROLE_COORDINATOR};
+    if (to.node == 0)
+        return false;
+    view.coordinator = 0;
+    view.node = message->from.node;
+    message_t *copy = message_new (MESSAGE_replicate_reply);
+    codec_copy (&replicate_reply_schema, &view, &copy->replicate_reply);
+    effects_send (effects, to, &copy);
+    return true;
+}

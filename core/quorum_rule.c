@@ -1,0 +1,54 @@
+/*  quorum_rule.c - see quorum_rule.h. */
+#include "quorum_rule.h"
+
+static quorum_rule_t s_rule (const settings_t *settings, const uint8_t slots[STAGE_COUNT])
+{
+    uint8_t open = slots[STAGE_OPEN];
+    uint8_t all = (uint8_t) (open + slots[STAGE_OPENING] + slots[STAGE_CLOSING]);
+    if (open == settings->n && all == open)
+        return (quorum_rule_t){.n = open, .r = settings->r, .w = settings->w};
+    return (quorum_rule_t){.n = open,
+                           .r = open > 0 ? all - all / 2 : 0,
+                           .w = open > 0 ? open / 2 + 1 : 0,
+                           .opening = slots[STAGE_OPENING]};
+}
+
+quorum_rule_t quorum_rule_at (const settings_t *settings, uint8_t n)
+{
+    return s_rule (settings, (uint8_t[STAGE_COUNT]){[STAGE_OPEN] = n});
+}
+
+quorum_rule_t quorum_rule_in (const ring_t *ring, const settings_t *settings, uint32_t partition,
+                              uint32_t region)
+{
+    uint8_t slots[STAGE_COUNT] = {0};
+    unsigned serving = 0;
+    const slot_t *rows = ring_slot (ring, partition, 0);
+    for (uint8_t slot = ring_identity (ring)->n; slot-- > 0;)
+        if (rows[slot].region == region) {
+            slots[row_stage (&rows[slot])]++;
+            serving |= (unsigned) row_serves (&rows[slot]) << slot;
+        }
+    quorum_rule_t rule = s_rule (settings, slots);
+    rule.slots = (uint16_t) serving;
+    return rule;
+}
+
+quorum_rule_t quorum_rule (const ring_t *ring, const settings_t *settings, uint32_t partition)
+{
+    quorum_rule_t rule =
+        quorum_rule_in (ring, settings, partition, ring_local_region (ring, partition));
+    if (rule.n == 0)
+        rule.r = rule.w = 1;
+    return rule;
+}
+
+quorum_rule_t quorum_rule_least (const ring_t *ring, const settings_t *settings)
+{
+    uint8_t least = ring != NULL ? LIMIT_N : settings->n;
+    for (uint32_t p = 0; ring != NULL && p < ring_identity (ring)->partitions; p++) {
+        uint8_t n = quorum_rule (ring, settings, p).n;
+        least = n < least ? n : least;
+    }
+    return quorum_rule_at (settings, least);
+}

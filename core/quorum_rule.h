@@ -1,0 +1,36 @@
+/*  quorum_rule.h - how many slots a read and a write of a partition need.
+ *
+ *  The r and w of the settings hold while the partition has the settings' n, and no slot of it
+ *  opens or closes. Otherwise they are majorities: W(n) = n / 2 + 1, and R(n) = n - W(n) + 1. A
+ *  write needs W(open slots), and one more for each slot that opens. A read needs R(slots that are
+ *  not closed). So an acknowledged write is always missing on fewer slots than a read needs. Each
+ *  region has such a rule for its own slots.
+ */
+#ifndef CARTWHEEL_QUORUM_RULE_H
+#define CARTWHEEL_QUORUM_RULE_H
+
+#include "ring.h"
+#include "settings.h"
+
+typedef struct {
+    uint8_t n; /* open slots, also vacant ones */
+    uint8_t r;
+    uint8_t w; /* without `opening` */
+    uint8_t opening;
+    uint16_t slots; /* a bit for each that serves */
+} quorum_rule_t;
+
+/*  The rule of a partition that rests with n slots. */
+quorum_rule_t quorum_rule_at (const settings_t *settings, uint8_t n);
+
+/*  The rule of one region. Without an open slot, its r and w are 0. */
+quorum_rule_t quorum_rule_in (const ring_t *ring, const settings_t *settings, uint32_t partition,
+                              uint32_t region);
+/*  That of ring_local_region; r and w are at least 1. */
+quorum_rule_t quorum_rule (const ring_t *ring, const settings_t *settings, uint32_t partition);
+
+/*  The rule at rest for the fewest local open slots of any partition. Without a ring, the
+ *  settings'. */
+quorum_rule_t quorum_rule_least (const ring_t *ring, const settings_t *settings);
+
+#endif

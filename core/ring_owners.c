@@ -1,0 +1,148 @@
+/*  ring_owners.c - the questions of ring.h about the owners of one partition. */
+#include "ring.h"
+
+#include <stdlib.h>
+
+#include "messages/memory.h"
+#include "hash.h"
+
+typedef struct {
+    uint64_t score;
+    uint64_t node;
+} candidate_node_t;
+
+uint64_t ring_score (uint32_t partition, uint64_t node)
+{
+    uint8_t data[12];
+    bytes_write_number (data, partition, 4);
+    bytes_write_number (data + 4, node, 8);
+    return hash_bytes (bytes_view (data, sizeof data));
+}
+
+static int s_by_score (const void *a, const void *b)
+{
+    const candidate_node_t *one = a, *other = b;
+    if (one->score != other->score)
+        return one->score < other->score ? -1 : 1;
+    return (one->node > other->node) - (one->node < other->node);
+}
+
+size_t ring_fallbacks (const ring_t *self, uint32_t partition, uint32_t region, uint64_t *nodes,
+                       size_t most)
+{
+    size_t known;
+    const member_t *members = ring_members (self, &known);
+    size_t count = 0;
+    candidate_node_t *candidates = memory_new (known, sizeof *candidates);
+    for (size_t i = 0; i < known; i++) {
+        const member_t *member = &members[i];
+        if (member->state > MEMBER_UP || region_id (member->region) != region ||
+            ring_slot_of (self, partition, member->node) >= 0)
+            continue;
+        candidates[count++] =
+            (candidate_node_t){.score = ring_score (partition, member->node), .node = member->node};
+    }
+    qsort (candidates, count, sizeof *candidates, s_by_score);
+    if (count > most)
+        count = most;
+    for (size_t i = 0; i < count; i++)
+        nodes[i] = candidates[i].node;
+    free (candidates);
+    return count;
+}
+
+bool ring_is_ahead (const ring_t *self, uint32_t partition, const slot_version_list_t *versions)
+{
+    for (uint8_t slot = 0; slot < ring_identity (self)->n && versions->count > 0; slot++)
+        if (ring_slot (self, partition, slot)->version >
+            (slot < versions->count ? versions->items[slot].version : 0))
+            return true;
+    return false;
+}
+
+bool ring_fillable (const ring_t *self, uint32_t partition, uint32_t region)
+{
+    size_t known;
+    const member_t *members = ring_members (self, &known);
+    for (size_t i = 0; i < known; i++) {
+        const member_t *member = &members[i];
+        if (member->state <= MEMBER_UP && region_id (member->region) == region &&
+            ring_slot_of (self, partition, member->node) < 0)
+            return true;
+    }
+    return false;
+}
+
+uint64_t ring_first (const ring_t *self, uint32_t partition)
+{
+    for (uint8_t slot = 0; slot < ring_identity (self)->n; slot++)
+        if (ring_slot (self, partition, slot)->owner != 0)
+            return ring_slot (self, partition, slot)->owner;
+    return 0;
+}
+
+int ring_slot_of (const ring_t *self, uint32_t partition, uint64_t node)
+{
+    int closing = -1;
+    const slot_t *rows = ring_slot (self, partition, 0);
+    for (uint8_t slot = 0; slot < ring_identity (self)->n; slot++)
+        if (rows[slot].owner == node && row_serves (&rows[slot]))
+            return slot;
+        else if (rows[slot].owner == node)
+            closing = slot;
+    return closing;
+}
+
+bool ring_vacated (const ring_t *self, uint32_t partition)
+{
+    for (uint8_t slot = 0; slot < ring_identity (self)->n; slot++) {
+        const slot_t *row = ring_slot (self, partition, slot);
+        if (row->version != 0 && row->owner == 0 && row_stage (row) != STAGE_CLOSED)
+            return true;
+    }
+    return false;
+}
+
+bool ring_calm (const ring_t *self, uint32_t partition)
+{
+    if (partition >= ring_identity (self)->partitions)
+        return false;
+    for (uint8_t slot = 0; slot < ring_identity (self)->n; slot++) {
+        const slot_t *row = ring_slot (self, partition, slot);
+        if (row->pending != 0 || row_changes (row))
+            return false;
+        if (row->owner == 0)
+            continue;
+        const member_t *owner = ring_member (self, row->owner);
+        if (row->phase != SLOT_READY || owner == NULL || owner->state > MEMBER_LEAVING)
+            return false;
+    }
+    return true;
+}
+
+uint32_t ring_local_region (const ring_t *self, uint32_t partition)
+{
+    const slot_t *rows = ring_slot (self, partition, 0), *first = NULL;
+    for (uint8_t slot = 0; slot < ring_identity (self)->n; slot++) {
+        if (row_stage (&rows[slot]) != STAGE_OPEN)
+            continue;
+        if (rows[slot].region == ring_region (self))
+            return rows[slot].region;
+        first = first != NULL && first->owner != 0 ? first : &rows[slot];
+    }
+    return first != NULL ? first->region : ring_region (self);
+}
+
+uint32_t ring_stages (const ring_t *self, uint32_t partition)
+{
+    return row_stages (ring_slot (self, partition, 0), ring_identity (self)->n);
+}
+
+uint8_t ring_owners (const ring_t *self, uint32_t partition)
+{
+    uint8_t count = 0;
+    for (uint8_t slot = 0; slot < ring_identity (self)->n; slot++)
+        if (ring_slot (self, partition, slot)->owner != 0)
+            count++;
+    return count;
+}
