@@ -2,6 +2,7 @@
 #include "network.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "core/ring.h"
 
@@ -76,6 +77,11 @@ void network_keep (sim_t *sim, const node_t *to, letter_t **letter_p)
     *letter_p = NULL;
 }
 
+bool network_is_far (const node_t *one, const node_t *other)
+{
+    return strcmp (one->settings.region, other->settings.region) != 0;
+}
+
 static bool s_strikes (sim_t *sim, fault_t fault)
 {
     if (sim->healed || !scenario_chance (&sim->rng_network, sim->plan.rate[fault]))
@@ -97,7 +103,7 @@ static void s_dispatch (sim_t *sim, node_t *from, node_t *to, role_id_t role, by
     uint64_t delay =
         scenario_between (&sim->rng_network, sim->plan.link_delay_us,
                           (uint64_t) sim->plan.link_delay_us + sim->plan.link_jitter_us);
-    uint64_t at = sim->now_us + delay;
+    uint64_t at = sim->now_us + delay + (network_is_far (from, to) ? sim->plan.far_delay_us : 0);
     if (again) /* the second copy may come much later */
         at += rng_below (&sim->rng_network, rng_below (&sim->rng_network, 2) ? 1000
                                             : sim->plan.linger_us            ? sim->plan.linger_us

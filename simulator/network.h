@@ -26,6 +26,9 @@ bool network_admits (sim_t *sim, const actor_t *actor, const letter_t *letter);
  *  process; then this takes the letter. */
 void network_keep (sim_t *sim, const node_t *to, letter_t **letter_p);
 
+/*  Whether the nodes are in different regions. */
+bool network_is_far (const node_t *one, const node_t *other);
+
 /*  Sends a copy of the message. */
 void network_send (sim_t *sim, node_t *from, node_t *to, role_id_t role, const message_t *message);
 

@@ -126,6 +126,7 @@ typedef struct {
     uint32_t value_bytes;    /* the usual size of a value */
     uint32_t link_delay_us;  /* the least delay of a frame between two nodes */
     uint32_t link_jitter_us; /* the most that is added to it */
+    uint32_t far_delay_us;   /* added, each way, if the nodes are in different regions */
     uint32_t flush_us;       /* the usual length of a flush */
     uint32_t cold_share;     /* of 1,024 probes of a store, so many miss (cold_reads.h) */
     uint32_t read_us;        /* the longest read of such a page */
