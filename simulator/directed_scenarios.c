@@ -37,9 +37,8 @@
 #define SHOP_FIRST 3u
 #define FOLDS_FROM 2900000u /* likewise, of those with the shop */
 #define FOLDS_EVERY 4u
-#define REPLICAS_FROM 3000000u /* all seeds of this range change n, and some beyond it */
+#define REPLICAS_FROM 3000000u /* all seeds of this range change n */
 #define REPLICAS_TO 3999999u
-#define REPLICAS_EVERY 7u
 
 /*  Turns off all faults that the seed has drawn. */
 static void s_calm (scenario_t *self)
@@ -355,8 +354,7 @@ static void s_draw_replicas (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x7265706c69636173);
-    if (self->seed < REPLICAS_FROM ||
-        (self->seed > REPLICAS_TO && self->seed % REPLICAS_EVERY != 0) || self->split_brain ||
+    if (self->seed < REPLICAS_FROM || self->seed > REPLICAS_TO || self->split_brain ||
         self->duplicate_name || self->double_removal || self->sluggish_us > 0 || self->homecoming ||
         scenario_expels (self) || scenario_merges (self))
         return;

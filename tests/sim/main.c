@@ -87,6 +87,7 @@ static sim_t *s_new (uint64_t seed, const options_t *options, bool verbose)
 {
     sim_t *sim = sim_new (seed, options->ops, verbose);
     sim->only = options->checker;
+    sim->trace.muted = !options->verbose && !options->hashes && options->twice == 0;
     if (options->schedule > 0) {
         rng_seed (&sim->rng_nodes, rng_next (&sim->rng_nodes) + options->schedule);
         rng_seed (&sim->rng_network, rng_next (&sim->rng_network) + options->schedule);
