@@ -44,9 +44,8 @@ uint64_t rtt_timeout (const rtt_t *self, uint64_t least_us, uint64_t most_us)
     assert (least_us <= most_us);
     if (self->mean_us == 0)
         return most_us;
-    uint64_t timeout_us = self->mean_us + DEVIATIONS * self->deviation_us;
-    if (timeout_us < least_us)
-        return least_us;
+    uint64_t margin_us = DEVIATIONS * self->deviation_us;
+    uint64_t timeout_us = self->mean_us + (margin_us > least_us ? margin_us : least_us);
     return timeout_us < most_us ? timeout_us : most_us;
 }
 

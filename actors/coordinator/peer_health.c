@@ -6,7 +6,7 @@
 
 #include "messages/memory.h"
 
-#define LEAST_US 20000u
+#define LEAST_US 20000u /* on top of the mean */
 #define MOST_US 2000000u
 #define MISSES_MOST 3u
 #define SUSPECT_EVERY_US 250000u

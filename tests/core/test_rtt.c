@@ -38,8 +38,8 @@ Test (rtt, steady_answers_bring_it_down_to_them)
         rtt_answer (&rtt, 50000);
     cr_assert_leq (rtt.mean_us, 50010);
     cr_assert_leq (rtt.deviation_us, 10);
-    cr_assert_eq (rtt_timeout (&rtt, 100000, MOST_US), 100000, "not below the least");
-    cr_assert_leq (rtt_timeout (&rtt, LEAST_US, MOST_US), 50100);
+    cr_assert_eq (rtt_timeout (&rtt, 100000, MOST_US), rtt.mean_us + 100000, "the least margin");
+    cr_assert_leq (rtt_timeout (&rtt, 0, MOST_US), 50100);
 }
 
 Test (rtt, slow_answers_bring_it_up_to_the_most)
@@ -65,7 +65,7 @@ Test (rtt, an_answer_forgives_the_misses)
     rtt_answer (&rtt, 0);
     cr_assert_eq (rtt.misses, 0);
     cr_assert_eq (rtt.mean_us, 1, "an answer at once is one nevertheless");
-    cr_assert_eq (rtt_timeout (&rtt, LEAST_US, MOST_US), LEAST_US);
+    cr_assert_eq (rtt_timeout (&rtt, LEAST_US, MOST_US), LEAST_US + 1);
     rtt.misses = UINT32_MAX;
     rtt_miss (&rtt);
     cr_assert_eq (rtt.misses, UINT32_MAX, "it does not wrap");

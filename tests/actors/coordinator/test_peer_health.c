@@ -45,7 +45,7 @@ Test (peer_health, time_outs_are_learned_within_bounds)
     cr_assert_eq (peer_health_timeout (&health, PEER, PEER_HEALTH_QUICK, 123), 123);
     for (int i = 0; i < 50; i++)
         peer_health_answer (&health, PEER, PEER_HEALTH_QUICK, 300);
-    cr_assert_eq (peer_health_timeout (&health, PEER, PEER_HEALTH_QUICK, 123), 20 * MS);
+    cr_assert_eq (peer_health_timeout (&health, PEER, PEER_HEALTH_QUICK, 123), 20 * MS + 300);
     for (int i = 0; i < 50; i++)
         peer_health_answer (&health, PEER, PEER_HEALTH_QUICK, 100 * MS);
     uint64_t timeout_us = peer_health_timeout (&health, PEER, PEER_HEALTH_QUICK, 123);
@@ -65,8 +65,8 @@ Test (peer_health, a_slow_disk_is_not_measured_by_quick_reads)
             peer_health_answer (&health, PEER, PEER_HEALTH_QUICK, 300);
         peer_health_answer (&health, PEER, PEER_HEALTH_FLUSH, 60 * MS);
     }
-    cr_assert_eq (peer_health_timeout (&health, PEER, PEER_HEALTH_QUICK, 123), 20 * MS);
-    cr_assert_geq (peer_health_timeout (&health, PEER, PEER_HEALTH_FLUSH, 123), 60 * MS);
+    cr_assert_eq (peer_health_timeout (&health, PEER, PEER_HEALTH_QUICK, 123), 20 * MS + 300);
+    cr_assert_geq (peer_health_timeout (&health, PEER, PEER_HEALTH_FLUSH, 123), 80 * MS);
     peer_health_clear (&health);
 }
 
