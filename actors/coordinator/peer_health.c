@@ -13,6 +13,7 @@
 #define CATCH_UP_US 20000000u /* hints and a comparison take seconds */
 #define SLOW_FACTOR 2u
 #define SLOW_MARGIN_US 1000u /* smaller differences do not justify an uneven load */
+#define MEAN_BITS 48u        /* hold any mean of rtt.h */
 
 void peer_health_clear (peer_health_t *self)
 {
@@ -73,7 +74,7 @@ void peer_health_answer (peer_health_t *self, uint64_t node, peer_health_kind_t 
 void peer_health_late (peer_health_t *self, uint64_t node, uint64_t waited_us)
 {
     peer_entry_t *peer = s_find (self, node);
-    if (peer != NULL)
+    if (peer != NULL && waited_us > peer->rtt[PEER_HEALTH_QUICK].mean_us)
         rtt_answer (&peer->rtt[PEER_HEALTH_QUICK], waited_us);
 }
 
@@ -126,7 +127,7 @@ uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, peer_hea
 
 /* ---- order ---- */
 
-enum { RANK_OWN, RANK_FAVOURITE, RANK_HEALTHY, RANK_SLOW, RANK_LACKING, RANK_SUSPECTED, RANKS };
+enum { RANK_OWN, RANK_FAVOURITE, RANK_HEALTHY, RANK_SLOW, RANK_LACKING, RANK_SUSPECTED };
 
 /*  0 if the peer has never answered, so that it is asked once. */
 static uint64_t s_mean (const peer_health_t *self, uint64_t node)
@@ -141,36 +142,44 @@ static bool s_lacks (const peer_health_t *self, uint64_t node, uint64_t now_us)
     return peer != NULL && peer->back_us > 0 && now_us < peer->back_us + CATCH_UP_US;
 }
 
+static bool s_is_slow (uint64_t mean_us, uint64_t fastest_us)
+{
+    return mean_us > fastest_us && (mean_us > fastest_us * SLOW_FACTOR + SLOW_MARGIN_US ||
+                                    rtt_is_farther (mean_us, fastest_us));
+}
+
 void peer_health_order (const peer_health_t *self, uint64_t own, uint64_t favourite,
                         quorum_t *quorum, uint64_t now_us)
 {
-    uint64_t fastest = UINT64_MAX;
-    for (size_t i = 0; i < quorum->count; i++) {
+    uint64_t fastest = UINT64_MAX, means[LIMIT_N], keys[LIMIT_N];
+    size_t count = quorum->count;
+    for (size_t i = 0; i < count; i++) {
         const attempt_state_t *attempt = &quorum->items[i];
-        uint64_t mean = s_mean (self, attempt->node);
-        if (attempt->node != own && attempt->result == RESULT_PENDING && mean != 0 &&
-            mean < fastest)
-            fastest = mean;
+        means[i] = s_mean (self, attempt->node);
+        if (attempt->node != own && attempt->result == RESULT_PENDING && means[i] != 0 &&
+            means[i] < fastest)
+            fastest = means[i];
     }
-    uint64_t slow = fastest < UINT64_MAX / 4 ? fastest * SLOW_FACTOR + SLOW_MARGIN_US : UINT64_MAX;
-    attempt_state_t sorted[LIMIT_N];
-    unsigned ranks[LIMIT_N];
-    size_t count = 0;
-    for (size_t i = 0; i < quorum->count; i++) {
-        uint64_t node = quorum->items[i].node;
-        bool lacks = quorum->items[i].unready || s_lacks (self, node, now_us);
-        ranks[i] = peer_health_suspects (self, node) ? RANK_SUSPECTED
-                   : lacks                           ? RANK_LACKING
-                   : node == own                     ? RANK_OWN
-                   : s_mean (self, node) > slow      ? RANK_SLOW
-                   : node == favourite               ? RANK_FAVOURITE
-                                                     : RANK_HEALTHY;
+    for (size_t i = 0; i < count; i++) {
+        attempt_state_t attempt = quorum->items[i];
+        uint64_t node = attempt.node;
+        bool lacks = attempt.unready || s_lacks (self, node, now_us);
+        bool slow = node != own && s_is_slow (means[i], fastest);
+        uint64_t rank = peer_health_suspects (self, node) ? RANK_SUSPECTED
+                        : lacks                           ? RANK_LACKING
+                        : node == own                     ? RANK_OWN
+                        : slow                            ? RANK_SLOW
+                        : node == favourite               ? RANK_FAVOURITE
+                                                          : RANK_HEALTHY;
+        uint64_t key = rank << MEAN_BITS | (slow ? means[i] : 0);
+        size_t place = i;
+        for (; place > 0 && keys[place - 1] > key; place--) {
+            keys[place] = keys[place - 1];
+            quorum->items[place] = quorum->items[place - 1];
+        }
+        keys[place] = key;
+        quorum->items[place] = attempt;
     }
-    for (unsigned rank = 0; rank < RANKS; rank++)
-        for (size_t i = 0; i < quorum->count; i++)
-            if (ranks[i] == rank)
-                sorted[count++] = quorum->items[i];
-    memcpy (quorum->items, sorted, count * sizeof *sorted);
 }
 
 void peer_health_follow (peer_health_t *self, const ring_t *ring)

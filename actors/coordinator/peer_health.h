@@ -43,7 +43,7 @@ void peer_health_heard (peer_health_t *self, uint64_t node);
 /*  The peer answered a request of this kind after `took_us`. */
 void peer_health_answer (peer_health_t *self, uint64_t node, peer_health_kind_t kind,
                          uint64_t took_us);
-/*  The peer has not given a quick answer for so long. Only its place in the order changes. */
+/*  The peer has not given a quick answer for so long. That can only raise its mean. */
 void peer_health_late (peer_health_t *self, uint64_t node, uint64_t waited_us);
 /*  A request that was sent at `sent_us` has timed out. Returns whether gossip should check the
  *  peer. */
@@ -61,8 +61,9 @@ uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, peer_hea
 
 /*  Orders the slots of a new quorum. Last are suspected peers; before them, peers that may lack
  *  data, because their slot is not READY or they are just back; before them, peers that are much
- *  slower than the fastest. Otherwise the order stays, so `own`, this node, remains first unless
- *  one of these applies to it. `favourite` (0: none) is first of the other healthy peers. */
+ *  slower or farther than the fastest, by their times. Otherwise the order stays, so `own`, this
+ *  node, remains first unless one of these applies to it. `favourite` (0: none) is first of the
+ *  other healthy peers. */
 void peer_health_order (const peer_health_t *self, uint64_t own, uint64_t favourite,
                         quorum_t *quorum, uint64_t now_us);
 

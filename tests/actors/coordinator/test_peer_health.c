@@ -111,13 +111,28 @@ Test (peer_health, suspects_are_last_and_the_slow_before_them)
     peer_health_answer (&health, 3, PEER_HEALTH_QUICK, 1 * MS);
     peer_health_answer (&health, 4, PEER_HEALTH_QUICK, 2 * MS);
     cr_assert_eq (s_order (&health, 1), 1342, "this node is first, however busy it is");
-    cr_assert_eq (s_order (&health, 9), 3412);
+    cr_assert_eq (s_order (&health, 9), 3421);
     for (uint64_t i = 1; i <= 3; i++)
         peer_health_miss (&health, 3, i * MS, i * MS);
     cr_assert_eq (s_order (&health, 1), 1423);
     for (uint64_t i = 1; i <= 3; i++)
         peer_health_miss (&health, 1, i * MS, i * MS);
     cr_assert_eq (s_order (&health, 1), 4213);
+    peer_health_clear (&health);
+}
+
+Test (peer_health, far_peers_are_asked_by_their_distance)
+{
+    peer_health_t health = {0};
+    peer_health_answer (&health, 1, PEER_HEALTH_QUICK, 300);
+    peer_health_answer (&health, 2, PEER_HEALTH_QUICK, 80 * MS);
+    peer_health_answer (&health, 3, PEER_HEALTH_QUICK, 48 * MS);
+    peer_health_answer (&health, 4, PEER_HEALTH_QUICK, 45 * MS);
+    cr_assert_eq (s_order_with (&health, 1, 2), 1342, "3 and 4 share the load");
+    cr_assert_eq (s_order (&health, 9), 1432, "also behind a near owner");
+    for (int i = 0; i < 50; i++)
+        peer_health_late (&health, 2, 4 * MS);
+    cr_assert_eq (s_order (&health, 1), 1342, "an early hedge brings no peer nearer");
     peer_health_clear (&health);
 }
 
