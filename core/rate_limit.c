@@ -15,7 +15,6 @@
 #define BATCH_LEAST 8u          /* ... and at least so many */
 #define PAUSE_MOST_US 10000000u /* or the stamps of waiting states would grow too old */
 #define ANSWER_US 2000000u
-#define ANSWER_KIB_US 1000u /* more time for each KiB on its way: 1 MB/s */
 
 void rate_limit_init (rate_limit_t *self, size_t most)
 {
@@ -96,7 +95,7 @@ void rate_limit_take (rate_limit_t *self, size_t bytes, uint64_t now_us)
 
 uint64_t rate_limit_due_us (const rate_limit_t *self, uint64_t now_us)
 {
-    return now_us + ANSWER_US + self->bytes / 1024 * ANSWER_KIB_US;
+    return now_us + ANSWER_US + self->bytes / 1024 * LIMIT_LINK_KIB_US;
 }
 
 void rate_limit_give_back (rate_limit_t *self, size_t bytes)

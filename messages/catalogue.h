@@ -269,7 +269,9 @@
 #define FIELDS_snapshot_ack(F, L, R) /* an actor -> gossip here: acknowledges a snapshot */ \
     F (U64, sequence, 0, UINT64_MAX)
 
-#define TAIL_peer_status(F, L, R) F (U32, release, 0, UINT32_MAX) F (U64, rtt_us, 0, UINT64_MAX)
+#define TAIL_peer_status(F, L, R)                               \
+    F (U32, release, 0, UINT32_MAX) /* of its last probe */     \
+    F (U64, rtt_us, 0, UINT64_MAX)  /* of our probes; 0: none */
 #define FIELDS_peer_status(F, L, R)       /* a peer, as gossip here sees it now */             \
     F (U64, node, 0, UINT64_MAX)                                                               \
     F (BOOL, reachable, 0, 1)                                                                  \

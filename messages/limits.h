@@ -97,7 +97,9 @@
 #define LIMIT_LEFTOVERS_COUNT 64u   /* partitions in one answer */
 #define LIMIT_DISCARD_RECORDS 64u   /* deleted at once of a partition that was given away */
 #define LIMIT_FORWARDS_COUNT 16384u /* states of slots on the move that wait for the other node */
-#define LIMIT_BACKLOG_COUNT 256u    /* background requests queued at the replica */
+/* The time that a KiB may need on a link whose pace is not known: 1 MB/s. */
+#define LIMIT_LINK_KIB_US 1000u
+#define LIMIT_BACKLOG_COUNT 256u               /* background requests queued at the replica */
 #define LIMIT_BACKLOG_BYTES (4u * 1024 * 1024) /* their bytes; a single one may be larger */
 #define LIMIT_PARKED_COUNT 16384u              /* messages that wait for the disk ... */
 #define LIMIT_PARKED_BYTES (256u << 20)        /* ... their bytes ... */

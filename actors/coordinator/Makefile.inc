@@ -30,5 +30,6 @@ libcore_a_SOURCES += \
 	%D%/report.c %D%/report.h \
 	%D%/restore.c %D%/restore.h \
 	%D%/throttle.c %D%/throttle.h \
+	%D%/transit.c %D%/transit.h \
 	%D%/values.c %D%/values.h \
 	%D%/waiting.c %D%/waiting.h

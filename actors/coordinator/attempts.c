@@ -27,6 +27,7 @@
 /* if a tick is so late, this node was suspended: that says nothing about others */
 #define LAG_US 100000u
 #define LAG_GRACE_US 20000u
+#define LINGER_US 5000000u  /* from the start; the stamp of a hint is still good then */
 #define STAMP_SLACK_MS 500u /* the age of a stamp lacks the time that it was on its way */
 
 /*  Whether this process has had no message from the member yet. */
@@ -160,25 +161,68 @@ static uint64_t s_flush_timeout (const coordinator_t *self, uint64_t node)
     return peer_health_timeout (&self->peer_health, node, PEER_HEALTH_FLUSH, FIRST_WRITE_US);
 }
 
-/*  The time-out of an answer to this message. */
+/*  The time-out of an answer to such a message, if it is small. */
 static uint64_t s_timeout (const coordinator_t *self, uint64_t node, const message_t *message)
 {
     bool mint = message->type == MESSAGE_mint;
-    uint64_t bytes = mint ? message->mint.value.size + message->mint.found.size : 0;
-    if (message->type == MESSAGE_replicate)
-        bytes = message->replicate.state.size;
-    uint64_t more_us = bytes / BYTES_A_US + self->bytes / QUEUED_A_US;
     if (message->type == MESSAGE_replicate || (mint && !message->mint.state_wanted))
-        return s_flush_timeout (self, node) + more_us;
+        return s_flush_timeout (self, node);
     uint64_t timeout_us = peer_health_timeout (&self->peer_health, node, PEER_HEALTH_QUICK,
                                                mint ? FIRST_MINT_US : FIRST_READ_US);
-    return message->type == MESSAGE_scan && timeout_us < SCAN_US ? SCAN_US : timeout_us + more_us;
+    return message->type == MESSAGE_scan && timeout_us < SCAN_US ? SCAN_US : timeout_us;
 }
 
-void attempts_ask (const coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
+/*  The bytes of values and states in a message. */
+static uint64_t s_bytes (const message_t *message)
+{
+    if (message->type == MESSAGE_mint)
+        return message->mint.value.size + message->mint.found.size;
+    return message->type == MESSAGE_replicate ? message->replicate.state.size : 0;
+}
+
+/*  Likewise in its answer, as far as that is known. */
+static uint64_t s_bytes_back (const operation_t *operation, const message_t *message)
+{
+    if (message->type == MESSAGE_mint && message->mint.state_wanted)
+        return s_bytes (message);
+    return message->type == MESSAGE_read ? operation->large_bytes : 0;
+}
+
+/*  The attempt's last message and its answer take so many bytes across the link. */
+static void s_cross (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
+                     uint64_t bytes, uint64_t usual_us)
+{
+    if (attempt->node == ring_self (self->ring))
+        return;
+    peer_entry_t *peer = peer_health_entry (&self->peer_health, attempt->node);
+    if (peer != NULL)
+        attempt->crossed_us =
+            transit_send (&peer->transit, operation->id, bytes, attempt->sent_us, usual_us);
+}
+
+void attempts_expect (coordinator_t *self, operation_t *operation, uint64_t bytes)
+{
+    if (bytes < TRANSIT_LARGE_BYTES || operation->large_bytes > 0)
+        return;
+    operation->large_bytes = bytes;
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        attempt_state_t *attempt = &operation->quorum.items[i];
+        if (attempt->asked && attempt->result == RESULT_PENDING && !attempt->behind)
+            s_cross (self, operation, attempt, bytes,
+                     peer_health_timeout (&self->peer_health, attempt->node, PEER_HEALTH_QUICK,
+                                          FIRST_READ_US));
+    }
+}
+
+void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                    message_t **message_p, uint64_t now_us, effects_t *effects)
 {
-    uint64_t timeout_us = s_timeout (self, attempt->node, *message_p);
+    const message_t *message = *message_p;
+    uint64_t usual_us = s_timeout (self, attempt->node, message), bytes = s_bytes (message);
+    uint64_t timeout_us = usual_us + bytes / BYTES_A_US + self->bytes / QUEUED_A_US;
+    bytes += s_bytes_back (operation, message);
+    bool copy = bytes >= TRANSIT_LARGE_BYTES && now_us < attempt->crossed_us &&
+                attempt->carrier == message->type && attempt->edition == operation->edition;
     if (attempt->tries > BACKOFF_FROM) {
         unsigned more = attempt->tries - BACKOFF_FROM;
         timeout_us <<= more < BACKOFF_MOST ? more : BACKOFF_MOST;
@@ -193,7 +237,11 @@ void attempts_ask (const coordinator_t *self, operation_t *operation, attempt_st
     attempt->sent_us = now_us;
     attempt->due_us = now_us + timeout_us;
     operation_wake (operation, attempt->due_us);
-    if (attempt->relayed)
+    if (!copy) {
+        attempt->carrier = (uint8_t) message->type;
+        s_cross (self, operation, attempt, bytes, usual_us);
+    }
+    if (copy || attempt->relayed)
         message_destroy (message_p);
     else
         attempts_send (self, attempt->node, message_p, effects);
@@ -243,8 +291,44 @@ attempt_state_t *attempts_find (const coordinator_t *self, operation_t *operatio
     return operation_attempt (operation, node, slot, now_us);
 }
 
-bool attempts_overdue (coordinator_t *self, attempt_state_t *attempt, uint64_t now_us,
-                       effects_t *effects)
+void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request, uint64_t now_us)
+{
+    peer_entry_t *peer = peer_health_heard (&self->peer_health, node);
+    if (peer != NULL && peer->transit.count > 0)
+        transit_answer (&peer->transit, request, ring_distance_us (self->ring, node), now_us);
+}
+
+/*  Until when the link to a far node explains that the attempt has no answer. 0 for a near node. */
+static uint64_t s_excused_us (coordinator_t *self, const attempt_state_t *attempt, uint64_t now_us)
+{
+    uint64_t distance_us = ring_distance_us (self->ring, attempt->node);
+    const peer_entry_t *peer = peer_health_entry (&self->peer_health, attempt->node);
+    if (!rtt_is_farther (distance_us, 0) || peer == NULL)
+        return 0;
+    uint64_t back_us = attempt->sent_us + distance_us + PEER_HEALTH_MARGIN_US;
+    bool crosses = attempt->crossed_us > back_us && !transit_is_stuck (&peer->transit, now_us);
+    return crosses ? attempt->crossed_us : back_us;
+}
+
+bool attempts_linger (coordinator_t *self, operation_t *operation, uint64_t now_us)
+{
+    uint64_t end_us = operation->began_us + LINGER_US;
+    if (!operation->answered || now_us >= end_us || self->bytes > LIMIT_IN_FLIGHT_BYTES / 2 ||
+        self->giants > 0 || self->used > self->settings.in_flight_count / 2)
+        return false;
+    for (size_t i = 0; i < operation->quorum.count; i++) {
+        const attempt_state_t *attempt = &operation->quorum.items[i];
+        if (attempt->result == RESULT_PENDING && attempt->asked && !attempt->late &&
+            now_us < s_excused_us (self, attempt, now_us)) {
+            operation_wake (operation, end_us);
+            return true;
+        }
+    }
+    return false;
+}
+
+bool attempts_overdue (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
+                       uint64_t now_us, effects_t *effects)
 {
     if (!attempt->asked || attempt->result != RESULT_PENDING || now_us < attempt->due_us)
         return false;
@@ -255,6 +339,14 @@ bool attempts_overdue (coordinator_t *self, attempt_state_t *attempt, uint64_t n
     }
     if (self->lag_us > LAG_US) { /* answers may be waiting in this node's queues */
         attempt->due_us = now_us + LAG_GRACE_US;
+        return false;
+    }
+    uint64_t excused_us = s_excused_us (self, attempt, now_us);
+    uint64_t half_us = (operation->began_us + operation->deadline_us) / 2;
+    if (!operation->answered && excused_us > half_us)
+        excused_us = half_us; /* another node needs time to stand in */
+    if (now_us < excused_us) {
+        attempt->due_us = excused_us;
         return false;
     }
     attempt->due_us = UINT64_MAX;
@@ -272,7 +364,7 @@ void attempts_note_overdue (coordinator_t *self, operation_t *operation, uint64_
                             effects_t *effects)
 {
     for (size_t i = 0; i < operation->quorum.count; i++)
-        attempts_overdue (self, &operation->quorum.items[i], now_us, effects);
+        attempts_overdue (self, operation, &operation->quorum.items[i], now_us, effects);
 }
 
 /* ---- read repair ---- */

@@ -2,6 +2,10 @@
  *
  *  An attempt is one slot of the operation's quorum and the node that is asked for it (quorum.h).
  *  Times are those of the current event.
+ *
+ *  Two rules serve slow links (transit.h). A large state that may be on its way is not sent again;
+ *  the try counts all the same, so a silent node is passed over no later. And a node that gossip
+ *  finds far away is not late while its link explains the wait, for up to half of a client's time.
  */
 #ifndef CARTWHEEL_ATTEMPTS_H
 #define CARTWHEEL_ATTEMPTS_H
@@ -34,8 +38,10 @@ bool attempts_open (coordinator_t *self, operation_t *operation, effects_t *effe
 void attempts_send (const coordinator_t *self, uint64_t node, message_t **message_p,
                     effects_t *effects);
 /*  Sends a message to the node of an attempt, and starts the attempt's time-out. Takes it. */
-void attempts_ask (const coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
+void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                    message_t **message_p, uint64_t now_us, effects_t *effects);
+/*  A read has found a state of this size. The other replicas probably send the same. */
+void attempts_expect (coordinator_t *self, operation_t *operation, uint64_t bytes);
 /*  Restarts the time-out of an attempt whose node is alive. */
 void attempts_wait (const coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                     uint64_t now_us);
@@ -54,10 +60,16 @@ stamp_t attempts_stamp (const coordinator_t *self, const operation_t *operation,
 attempt_state_t *attempts_find (const coordinator_t *self, operation_t *operation,
                                 const message_t *message, uint8_t slot, uint64_t now_us);
 
+/*  A node has answered a request, whose operation may be over. */
+void attempts_hear (coordinator_t *self, uint64_t node, uint64_t request, uint64_t now_us);
+/*  Whether an answered write should outlast its deadline, because its state is on its way to a far
+ *  node. A hint would cross the link again. False if new requests may need the room. */
+bool attempts_linger (coordinator_t *self, operation_t *operation, uint64_t now_us);
+
 /*  Whether the attempt's time-out has just ended. The attempt is then late, and the miss counts
  *  against its node (peer_health.h). */
-bool attempts_overdue (coordinator_t *self, attempt_state_t *attempt, uint64_t now_us,
-                       effects_t *effects);
+bool attempts_overdue (coordinator_t *self, const operation_t *operation, attempt_state_t *attempt,
+                       uint64_t now_us, effects_t *effects);
 /*  The same for all attempts of an operation. */
 void attempts_note_overdue (coordinator_t *self, operation_t *operation, uint64_t now_us,
                             effects_t *effects);

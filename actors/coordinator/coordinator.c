@@ -396,7 +396,7 @@ static void s_answered (coordinator_t *self, uint64_t id, const event_t *event, 
     if (message->from.node == 0 && self->ring != NULL)
         message->from.node = ring_self (self->ring);
     if (self->ring != NULL)
-        peer_health_heard (&self->peer_health, message->from.node);
+        attempts_hear (self, message->from.node, id, event->now_us);
     if (operation == NULL)
         return; /* late, or from before a restart */
     bool over = false;

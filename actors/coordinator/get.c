@@ -58,6 +58,7 @@ bool get_take (coordinator_t *self, operation_t *operation, message_t *message, 
         attempt->result = RESULT_REFUSED;
     else if (attempt->result == RESULT_FOUND) {
         size_t place = (size_t) (attempt - operation->quorum.items);
+        attempts_expect (self, operation, reply->state.size);
         bytes_t state = message_keep (message, &reply->state);
         memory_budget_keep (self, operation, &operation->states[place], &state);
     }

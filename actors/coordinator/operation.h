@@ -61,7 +61,8 @@ typedef struct {
     size_t room_used;
 
     /* get */
-    uint64_t hedge_us; /* when to hedge; UINT64_MAX: done, or no owner is left */
+    uint64_t hedge_us;    /* when to hedge; UINT64_MAX: done, or no owner is left */
+    uint64_t large_bytes; /* of the first large state that came; 0: none */
     bool has_floor;
     bool whole;  /* the reply is the state, and not its values */
     bool fields; /* it is about all fields */

@@ -6,7 +6,6 @@
 
 #include "messages/memory.h"
 
-#define LEAST_US 20000u /* on top of the mean */
 #define MOST_US 2000000u
 #define MISSES_MOST 3u
 #define SUSPECT_EVERY_US 250000u
@@ -54,11 +53,12 @@ peer_entry_t *peer_health_entry (peer_health_t *self, uint64_t node)
     return peer;
 }
 
-void peer_health_heard (peer_health_t *self, uint64_t node)
+peer_entry_t *peer_health_heard (peer_health_t *self, uint64_t node)
 {
     peer_entry_t *peer = peer_health_entry (self, node);
     if (peer != NULL)
         peer->misses = 0;
+    return peer;
 }
 
 void peer_health_answer (peer_health_t *self, uint64_t node, peer_health_kind_t kind,
@@ -101,6 +101,7 @@ void peer_health_reset (peer_health_t *self, uint64_t node)
         return;
     peer->misses = 0;
     peer->suspected_us = 0;
+    transit_forget (&peer->transit);
 }
 
 void peer_health_back (peer_health_t *self, uint64_t node, uint64_t now_us)
@@ -122,7 +123,7 @@ uint64_t peer_health_timeout (const peer_health_t *self, uint64_t node, peer_hea
     const peer_entry_t *peer = s_find (self, node);
     if (peer == NULL || peer->rtt[kind].mean_us == 0)
         return first_us;
-    return rtt_timeout (&peer->rtt[kind], LEAST_US, MOST_US);
+    return rtt_timeout (&peer->rtt[kind], PEER_HEALTH_MARGIN_US, MOST_US);
 }
 
 /* ---- order ---- */

@@ -13,6 +13,9 @@
 
 #include "core/rtt.h"
 #include "quorum.h"
+#include "transit.h"
+
+#define PEER_HEALTH_MARGIN_US 20000u /* the least that a time-out has on top of the mean */
 
 /*  A peer answers at once, or after a flush of its disk. */
 typedef enum { PEER_HEALTH_QUICK, PEER_HEALTH_FLUSH, PEER_HEALTH_KINDS } peer_health_kind_t;
@@ -25,6 +28,7 @@ typedef struct {
     uint64_t suspected_us; /* when gossip was last asked to check */
     uint64_t back_us;      /* when gossip last reached it again; 0: it was never away */
     uint64_t repaired;     /* keys repaired there since the last `repair` event */
+    transit_t transit;
 } peer_entry_t;
 
 typedef struct {
@@ -38,8 +42,8 @@ void peer_health_clear (peer_health_t *self);
  *  LIMIT_MEMBERS_COUNT entries. */
 peer_entry_t *peer_health_entry (peer_health_t *self, uint64_t node);
 
-/*  A message of the peer came, so it runs. */
-void peer_health_heard (peer_health_t *self, uint64_t node);
+/*  A message of the peer came, so it runs. Returns as peer_health_entry. */
+peer_entry_t *peer_health_heard (peer_health_t *self, uint64_t node);
 /*  The peer answered a request of this kind after `took_us`. */
 void peer_health_answer (peer_health_t *self, uint64_t node, peer_health_kind_t kind,
                          uint64_t took_us);

@@ -507,11 +507,11 @@ static void s_mint_again (coordinator_t *self, operation_t *operation, uint64_t 
     for (size_t i = 0; i < count; i++) {
         attempt_state_t *home = &quorum->items[i];
         if (home->behind)
-            attempts_overdue (self, home, now_us, effects);
+            attempts_overdue (self, operation, home, now_us, effects);
         bool down = home->minting && home->result == RESULT_DOWN && home->due_us != UINT64_MAX;
         if (down)
             home->due_us = UINT64_MAX;
-        else if (!home->minting || !attempts_overdue (self, home, now_us, effects))
+        else if (!home->minting || !attempts_overdue (self, operation, home, now_us, effects))
             continue;
         operation->doubtful = true;
         if (down || home->tries >= MINTS_MOST ||
@@ -544,7 +544,7 @@ bool put_tick (coordinator_t *self, operation_t *operation, uint64_t now_us, eff
         return add_is_lost (self, operation, effects);
     }
     attempts_note_overdue (self, operation, now_us, effects);
-    if (!over) {
+    if (!over || attempts_linger (self, operation, now_us)) {
         fanout_state (self, operation, now_us, effects);
         return s_advance (self, operation, now_us, effects);
     }

@@ -10,6 +10,7 @@
 
 #define AGAIN_US 500000u   /* a forward without an answer is sent again */
 #define REFUSED_US 100000u /* likewise after a refusal: the next owner lacks the row */
+#define LINK_MOST_US 4000000u
 
 /* ---- the table ---- */
 
@@ -17,6 +18,7 @@ static void s_free (forwards_t *self, forward_t *forward)
 {
     bytes_clear (&forward->key);
     message_destroy (&forward->reply);
+    self->kib -= forward->kib;
     *forward = (forward_t){0};
     self->count--;
 }
@@ -65,6 +67,13 @@ bool dual_writes_is_on (const replica_t *self, uint32_t partition, uint8_t slot)
 
 /* ---- sending and replies ---- */
 
+/*  When a forward that goes now counts as lost. It may wait behind all others on a slow link. */
+static uint64_t s_due_us (const replica_t *self)
+{
+    uint64_t link_us = (uint64_t) self->forwards.kib * LIMIT_LINK_KIB_US;
+    return self->now_us + AGAIN_US + (link_us < LINK_MOST_US ? link_us : LINK_MOST_US);
+}
+
 /*  The message, with a state that it takes. */
 static message_t *s_replicate (replica_t *self, const forward_t *forward, bytes_t state)
 {
@@ -110,7 +119,9 @@ void dual_writes_hold (replica_t *self, place_t place, uint8_t slot, bytes_t *st
     forward->partition = place.partition;
     forward->slot = slot;
     forward->key = bytes_copy (place.key.data, place.key.size);
-    forward->due_us = self->now_us + AGAIN_US;
+    forward->kib = state_p->size / 1024;
+    self->forwards.kib += forward->kib;
+    forward->due_us = s_due_us (self);
     forward->to = to;
     forward->reply = *reply_p;
     *reply_p = NULL;
@@ -152,7 +163,7 @@ void dual_writes_follow (replica_t *self)
 /*  Reads the record again and sends it, because a state must not be older than its stamp. */
 static int s_send_again (replica_t *self, forward_t *forward, effects_t *effects)
 {
-    forward->due_us = self->now_us + AGAIN_US;
+    forward->due_us = s_due_us (self);
     if (!ring_reachable (self->ring, forward->node))
         return STORE_OK;
     stored_t record;

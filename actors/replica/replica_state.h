@@ -71,6 +71,7 @@ typedef struct {
     uint32_t partition;
     uint8_t slot;
     bytes_t key; /* owned */
+    size_t kib;  /* of its state */
     uint64_t due_us;
     address_t to;     /* the reply's address */
     message_t *reply; /* owned */
@@ -81,6 +82,7 @@ typedef struct {
     forward_t *places; /* LIMIT_FORWARDS_COUNT of them; NULL: never needed */
     uint64_t request;  /* the last that was used */
     size_t count;
+    size_t kib;      /* of their states */
     uint64_t due_us; /* no forward is overdue before */
 } forwards_t;
 

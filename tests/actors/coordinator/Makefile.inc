@@ -31,6 +31,7 @@ unit_tests += %D%/unit
 	%D%/test_report.c \
 	%D%/test_restore.c \
 	%D%/test_throttle.c \
+	%D%/test_transit.c \
 	%D%/test_unready.c \
 	%D%/test_values.c \
 	%D%/test_waiting.c

@@ -280,6 +280,24 @@ Test (dual_writes, a_forward_that_gets_lost_is_read_and_sent_again)
     rig_close (&rig);
 }
 
+Test (dual_writes, a_large_forward_has_time_for_a_slow_link)
+{
+    static const uint8_t value[1000000];
+    rig_t rig;
+    s_open_dual (&rig);
+    message_t *message = s_replicate (OURS, 7, 5);
+    bytes_clear (&message->replicate.state);
+    message->replicate.state = drive_state ((uint64_t[]){7}, 1, bytes_view (value, sizeof value));
+    rig_ask (&rig, message);
+    drive_kind (&rig.drive, EVENT_DRAINED);
+    for (unsigned ms = 500; ms <= 1500; ms += 500) {
+        drive_tick (&rig.drive, 500 * MS);
+        drive_kind (&rig.drive, EVENT_DRAINED);
+        cr_assert_eq (drive_sent_count (&rig.drive, MESSAGE_replicate), ms == 1500);
+    }
+    rig_close (&rig);
+}
+
 Test (dual_writes, nothing_is_sent_again_to_who_cannot_be_reached)
 {
     rig_t rig;
