@@ -100,7 +100,7 @@ static void s_check_sent (sim_t *sim, node_t *self, role_id_t from, const node_t
     if (from == ROLE_REPLICA)
         slot_acks_said (sim, self, effect->to, message);
     if (message->type == MESSAGE_purge && message->purge.step == PURGE_REMOVE) {
-        slot_acks_purged (sim, self, &message->purge);
+        slot_acks_purged (sim, self, to, &message->purge);
         for (size_t i = 0; i < message->purge.entries.count; i++) {
             sim->score.purges += message->purge.entries.items[i].idle.count == 0;
             sim->score.compactions += message->purge.entries.items[i].idle.count > 0;

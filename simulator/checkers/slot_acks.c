@@ -226,7 +226,7 @@ void slot_acks_said (sim_t *sim, const node_t *self, address_t to, const message
 
 /* ---- purges ---- */
 
-void slot_acks_purged (sim_t *sim, const node_t *self, const purge_t *purge)
+void slot_acks_purged (sim_t *sim, const node_t *self, const node_t *to, const purge_t *purge)
 {
     for (size_t i = 0; i < purge->entries.count; i++) {
         const purge_entry_t *entry = &purge->entries.items[i];
@@ -238,7 +238,9 @@ void slot_acks_purged (sim_t *sim, const node_t *self, const purge_t *purge)
             s_add (&sim->promises.purged[key], &(context_t){.vv = entry->idle});
             continue;
         }
-        s_load (self->store, sim, entry->key, &object);
+        /* The sender's copy may have been damaged since the purge began. */
+        if (!s_load (self->store, sim, entry->key, &object) && to && to->store)
+            s_load (to->store, sim, entry->key, &object);
         s_add (&sim->promises.purged[key], &object.context);
         object_clear (&object);
     }

@@ -21,7 +21,7 @@ void slot_acks_stored (sim_t *sim, const node_t *self, const message_t *message)
 void slot_acks_said (sim_t *sim, const node_t *self, address_t to, const message_t *message);
 /*  Call when the node tells an owner to purge: the dots of those tombstones may be forgotten. Any
  *  seed can purge, because a clock that jumps by a year ends every grace period. */
-void slot_acks_purged (sim_t *sim, const node_t *self, const purge_t *purge);
+void slot_acks_purged (sim_t *sim, const node_t *self, const node_t *to, const purge_t *purge);
 /*  The node's process has ended. */
 void slot_acks_ended (sim_t *sim, const node_t *self);
 /*  The node's disk has lost data. */
