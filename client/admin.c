@@ -133,6 +133,12 @@ static cw_status_t s_ask (cw_client_t *self, call_t *call, const char *op, cw_re
     return status;
 }
 
+cw_status_t admin_ask (cw_client_t *self, const char *op, const request_t *request,
+                       cw_reply_t *reply)
+{
+    return s_ask (self, &(call_t){.request = *request}, op, reply);
+}
+
 cw_status_t cw_ping (cw_client_t *self, cw_reply_t *reply)
 {
     return s_ask (self, &(call_t){0}, "ping", reply);

@@ -1,9 +1,9 @@
-/*  admin.h - the op `keys` with all of its fields, for the programs. */
+/*  admin.h - requests with all of their fields, for the programs. */
 #ifndef CARTWHEEL_ADMIN_LIST_H
 #define CARTWHEEL_ADMIN_LIST_H
 
 #include "cartwheel.h"
-#include "messages/bytes.h"
+#include "messages/codec.h"
 
 /*  As in docs/protocol.md. What is 0 or empty is left out. */
 typedef struct {
@@ -16,5 +16,9 @@ typedef struct {
 
 /*  Like cw_keys_with_prefix. */
 cw_status_t admin_list (cw_client_t *self, const admin_listing_t *listing, cw_page_t *page);
+
+/*  Sends the fields of `request` as that op. The reply is like that of cw_status. */
+cw_status_t admin_ask (cw_client_t *self, const char *op, const request_t *request,
+                       cw_reply_t *reply);
 
 #endif

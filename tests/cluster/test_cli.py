@@ -24,7 +24,7 @@ PROGRAM = os.path.join(os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harn
 RUN_SECONDS = 60
 COMMANDS = "get put add delete keys inspect status ring plan join leave remove pause resume rate monitor " \
            "timeline top bench export import backup compact web http keygen simulate tour ping shell " \
-           "write expire persist ttl".split()
+           "write expire persist ttl replicas".split()
 DONE, ABSENT, USAGE, REFUSED, LATE = range(5)
 
 

@@ -9,6 +9,8 @@ cartwheel_SOURCES += \
 	%D%/cmd_pause.c \
 	%D%/cmd_plan.c \
 	%D%/cmd_remove.c \
+	%D%/cmd_replicas.c \
+	%D%/replicas_request.c %D%/replicas_request.h \
 	%D%/safety_check.c %D%/safety_check.h \
 	%D%/transfer_progress.c %D%/transfer_progress.h \
 	%D%/transfer_wait.c %D%/transfer_wait.h

@@ -9,6 +9,7 @@
 #include "tools/cli/command.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
+#include "replicas_request.h"
 
 /*  A node's slots, now and after the change. */
 typedef struct {
@@ -170,6 +171,13 @@ static cw_status_t s_join (const options_t *options, cw_client_t *client, size_t
     return status;
 }
 
+static cw_status_t s_replicas (const options_t *options, cw_client_t *client, cw_reply_t *reply)
+{
+    request_t request = {0};
+    replicas_request_parse (&request, options->arguments + 1, options->count - 1);
+    return replicas_request_send (client, "plan", &request, reply);
+}
+
 /*  Prints the plan beside the members' current slots. */
 static command_exit_t s_show_beside (const plan_reply_t *planned, cw_client_t *client)
 {
@@ -207,8 +215,9 @@ static const char *s_check (const options_t *options)
     size_t names = options->count - 1;
     size_t zones = options_given (options, "--zone"), weights = options_given (options, "--weight");
     bool join = !strcmp (change, "join");
-    if (!join && strcmp (change, "leave") != 0 && strcmp (change, "lose") != 0)
-        return "the change must be join, leave or lose";
+    bool replicas = !strcmp (change, "replicas");
+    if (!join && !replicas && strcmp (change, "leave") != 0 && strcmp (change, "lose") != 0)
+        return "the change must be join, leave, lose or replicas";
     if (!join && (zones || weights))
         return "--zone and --weight apply only to plan join";
     if ((zones > 1 && zones != names) || (weights > 1 && weights != names))
@@ -216,7 +225,8 @@ static const char *s_check (const options_t *options)
     for (size_t i = 0; (weight = options_nth (options, "--weight", i)); i++)
         if (s_weight (weight) < 0.01 || s_weight (weight) > 100)
             return "--weight must be a number from 0.01 to 100";
-    return NULL;
+    return replicas ? replicas_request_parse (&(request_t){0}, options->arguments + 1, names)
+                    : NULL;
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
@@ -231,8 +241,9 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         plan = (cw_plan_t){.leave = options->arguments + 1, .leave_count = names};
     else
         plan = (cw_plan_t){.lose = options->arguments + 1, .lose_count = names};
-    cw_status_t status =
-        join ? s_join (options, client, names, &reply) : cw_plan (client, &plan, &reply);
+    cw_status_t status = join                           ? s_join (options, client, names, &reply)
+                         : !strcmp (change, "replicas") ? s_replicas (options, client, &reply)
+                                                        : cw_plan (client, &plan, &reply);
     command_exit_t result = s_show (options, client, status, &reply);
     cw_reply_clear (&reply);
     return result;
@@ -246,18 +257,18 @@ static const option_t s_options[] = {
 
 const command_t command_plan = {
     .name = "plan",
-    .synopsis = "join|leave|lose NAME ...",
+    .synopsis = "join|leave|lose NAME ... | replicas N",
     .summary = "Preview the effect of adding or losing nodes",
     .help =
         "The plan shows how much data would move, and whether reads or writes would fail. Nothing "
         "is changed. Use `join` for new nodes, `leave` for members that hand over their data, and "
-        "`lose` for members that fail permanently.\n\n"
+        "`lose` for members that fail permanently. `replicas` tries another number of copies.\n\n"
         "Sizes and times are estimates, based on the data and the setting repair/rate of the node "
         "that answers. Give --zone and --weight once for all nodes, or once for each NAME.",
     .example = "  cartwheel plan join node4 --zone rack-b --weight 2\n"
                "  cartwheel plan lose node1 node2\n",
     .options = s_options,
-    .words = "join leave lose",
+    .words = "join leave lose replicas",
     .least = 2,
     .most = LIMIT_MEMBERS_COUNT + 1,
     .json = true,

@@ -11,9 +11,12 @@
 #include "tools/cli/connect.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
+#include "replicas_request.h"
 
 #define LOOK_MS 200
 #define MEMBER_MS 1000 /* time-out for one member's reply */
+#define AWAY_S 120     /* a change of n is watched so long without the connected node */
+#define SPREAD_S 3     /* a number that no member has reported for so long has lost */
 
 /*  A member to poll. */
 typedef struct {
@@ -27,13 +30,17 @@ typedef struct {
     uint64_t slots; /* of the connected node */
     reading_t reading;
     bool over;
-    char *missing; /* names of members that do not answer, "node2, node3" */
+    char *missing;     /* names of members that do not answer, "node2, node3" */
+    char *obstacle;    /* the first thing that a change of n waits for, or NULL */
+    bool holds;        /* a member aims at the wanted n */
+    uint32_t replicas; /* the aim of the connected node */
 } outlook_t;
 
 typedef struct {
     const options_t *options;
     transfer_progress_t progress;
-    bool own; /* only slots that move to the connected node count */
+    bool own;                /* only slots that move to the connected node count */
+    const request_t *wanted; /* of a change of n; else NULL */
     contact_t *contacts;
     size_t contacts_count;
 } transfer_wait_t;
@@ -64,8 +71,31 @@ static void s_close (transfer_wait_t *self)
     free (self->contacts);
 }
 
+static void s_obstruct (outlook_t *outlook, bytes_t node, const char *why)
+{
+    if (outlook->obstacle == NULL)
+        outlook->obstacle =
+            print_format ("waiting for %.*s, %s", (int) node.size, (const char *) node.data, why);
+}
+
+static void s_add_steps (const request_t *wanted, outlook_t *outlook,
+                         const status_reply_t *condition)
+{
+    bool holds = replicas_request_holds (wanted, condition);
+    outlook->holds |= holds;
+    outlook->over = outlook->over && holds && condition->steps == 0;
+    if (holds && condition->steps > outlook->reading.slots)
+        outlook->reading.slots = condition->steps;
+    for (size_t i = 0; i < condition->paused.count; i++)
+        if (bytes_equal (condition->paused.items[i].name, bytes_text ("transfers")))
+            s_obstruct (outlook, condition->node,
+                        "where transfers are paused: run `cartwheel resume transfers` on it");
+}
+
 static void s_add (transfer_wait_t *self, outlook_t *outlook, const status_reply_t *condition)
 {
+    if (self->wanted != NULL)
+        s_add_steps (self->wanted, outlook, condition);
     outlook->reading.moving += condition->transfers.count;
     outlook->reading.keys += self->own ? 0 : condition->keys;
     outlook->over = outlook->over && condition->ready && condition->transfers.count == 0 &&
@@ -85,8 +115,10 @@ static void s_ask (transfer_wait_t *self, const member_status_t *fellow, outlook
     if (told) {
         s_add (self, outlook, &condition);
         codec_clear (&status_reply_schema, &condition);
-    } else
+    } else {
         outlook->over = false;
+        s_obstruct (outlook, fellow->name, "whose client endpoint does not answer");
+    }
     cw_reply_clear (&reply);
 }
 
@@ -98,6 +130,7 @@ static void s_miss (outlook_t *outlook, bytes_t name)
     free (outlook->missing);
     free (text);
     outlook->missing = longer;
+    s_obstruct (outlook, name, "which is down: start it, or remove it if it will never return");
 }
 
 /*  The slots that the node still lacks according to its weight. Zones may give it fewer. */
@@ -120,17 +153,22 @@ static command_exit_t s_look (transfer_wait_t *self, cw_client_t *client, outloo
     status_reply_t condition;
     cw_reply_t reply = {0};
     cw_status_t status = cw_status (client, &reply);
+    if (self->wanted != NULL && status != CW_OK)
+        return COMMAND_LATE;
     command_exit_t result =
         command_decode (client, status, &reply, &status_reply_schema, &condition);
     if (result == COMMAND_DONE) {
         outlook->reading.version = condition.version;
         outlook->members = condition.members.count;
+        outlook->replicas = condition.replicas;
         outlook->over = true;
         s_add (self, outlook, &condition);
         for (size_t i = 0; i < condition.members.count; i++) {
             const member_status_t *fellow = &condition.members.items[i];
             if (bytes_equal (fellow->name, condition.node))
                 outlook->slots = fellow->slots;
+            if (fellow->disk_full)
+                s_obstruct (outlook, fellow->name, "whose disk is full: free some space");
             if (!fellow->reachable)
                 s_miss (outlook, fellow->name);
             else if (!bytes_equal (fellow->name, condition.node))
@@ -185,6 +223,7 @@ static command_exit_t s_follow (const options_t *options, cw_client_t *client, c
             nanosleep (&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
         }
         free (outlook.missing);
+        free (outlook.obstacle);
     }
     s_close (&self);
     return result;
@@ -200,4 +239,56 @@ command_exit_t transfer_wait_join (const options_t *options, cw_client_t *client
                                    transfer_wait_result_t *followed)
 {
     return s_follow (options, client, "joining", true, followed);
+}
+
+/* ---- a change of n ---- */
+
+/*  Shows the progress, and each new obstacle. `said` keeps the last one. */
+static void s_show_steps (transfer_wait_t *self, outlook_t *outlook, char **said)
+{
+    if (outlook->reading.slots == 0) /* slots move to their final owners */
+        outlook->reading.slots = outlook->reading.moving;
+    if (outlook->members == 0)
+        s_obstruct (outlook, bytes_text (self->options->endpoints), "where no member answers");
+    else if (outlook->holds && transfer_progress_show (&self->progress, outlook->reading) &&
+             !outlook->obstacle)
+        s_explain (self, outlook);
+    if (outlook->obstacle && (!*said || strcmp (*said, outlook->obstacle) != 0))
+        transfer_progress_say (&self->progress, outlook->obstacle);
+    free (*said);
+    *said = outlook->obstacle;
+    outlook->obstacle = NULL;
+}
+
+command_exit_t transfer_wait_replicas (const options_t *options, cw_client_t *client,
+                                       const request_t *wanted)
+{
+    transfer_wait_t self = {.options = options, .wanted = wanted};
+    transfer_progress_begin (&self.progress, "changing n");
+    double answered_s = 0, held_s = 0;
+    char *said = NULL;
+    outlook_t outlook = {0};
+    bool lost = false, away = false;
+    while (!outlook.over && !lost && !away) {
+        nanosleep (&(struct timespec){.tv_nsec = LOOK_MS * 1000000L}, NULL);
+        outlook = (outlook_t){.missing = memory_string ("")};
+        s_look (&self, client, &outlook);
+        double now_s = transfer_progress_seconds (&self.progress);
+        answered_s = outlook.members > 0 ? now_s : answered_s;
+        held_s = outlook.holds || outlook.members == 0 ? now_s : held_s;
+        away = now_s - answered_s > AWAY_S;
+        lost = now_s - held_s > SPREAD_S;
+        if (!outlook.over)
+            s_show_steps (&self, &outlook, &said);
+        free (outlook.missing);
+        free (outlook.obstacle);
+    }
+    free (said);
+    s_close (&self);
+    if (lost)
+        command_say ("the cluster is set to n = %" PRIu32
+                     " instead: another operator's number has won, or the node that took this one "
+                     "has failed; repeat the command to set it again",
+                     outlook.replicas);
+    return lost ? COMMAND_REFUSED : away ? COMMAND_LATE : COMMAND_DONE;
 }

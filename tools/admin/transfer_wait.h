@@ -1,4 +1,4 @@
-/*  transfer_wait.h - watches a membership change until its slots have moved.
+/*  transfer_wait.h - watches a change of the members or of n until its slots have moved.
  *
  *  A node knows only its own transfers, so all reachable members are polled. The change is complete
  *  when all are ready, have no transfers, and have the same ring. If progress stalls, the cause and
@@ -22,5 +22,10 @@ command_exit_t transfer_wait_rebuild (const options_t *options, cw_client_t *cli
                                       transfer_wait_result_t *followed);
 command_exit_t transfer_wait_join (const options_t *options, cw_client_t *client,
                                    transfer_wait_result_t *followed);
+
+/*  Watches the change of n that `wanted` has begun, also across a restart of the connected node.
+ *  Returns COMMAND_REFUSED if another number has won, and COMMAND_LATE if that node stays away. */
+command_exit_t transfer_wait_replicas (const options_t *options, cw_client_t *client,
+                                       const request_t *wanted);
 
 #endif

@@ -93,7 +93,7 @@ static void s_print (status_reply_t *status, const char *health)
  *  The line avoids the word "left", by which scripts see that a node may be stopped. */
 static void s_print_time (const status_reply_t *status, cw_client_t *client)
 {
-    bool moves = status->transfers.count > 0;
+    bool moves = status->transfers.count > 0 || status->steps > 0;
     for (size_t i = 0; i < status->members.count; i++) {
         const member_status_t *member = &status->members.items[i];
         moves = moves || member->rebuilding > 0 ||

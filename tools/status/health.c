@@ -9,6 +9,7 @@
 #include "tools/common/print.h"
 
 #define NAMES_COUNT 5u /* names in one list; further nodes are only counted */
+#define SAFE_N 3u      /* the least n whose majorities survive a failure */
 
 /*  A summary of a reply to `status`. */
 typedef struct {
@@ -217,6 +218,22 @@ static void s_note_clocks (FILE *out, const view_t *view)
                out);
 }
 
+void health_note_replicas (FILE *out, const status_reply_t *status)
+{
+    view_t view = s_view (status);
+    size_t staying = view.members - view.leaving, safer = staying < SAFE_N ? staying : SAFE_N;
+    if (status->steps > 0)
+        fprintf (out, "; n is changing to %" PRIu32 " (%" PRIu64 " slot%s to go)", status->replicas,
+                 status->steps, status->steps == 1 ? "" : "s");
+    else if (view.members < status->n)
+        fprintf (out, "; each key has %zu of %" PRIu32 " replicas until more nodes join",
+                 view.members, status->n);
+    else if (status->replicas > 0 && status->replicas < safer && status->regions.count <= 1)
+        fprintf (out, "; each key has %s; run `cartwheel replicas %zu`",
+                 status->replicas == 1 ? "one copy" : "two copies", safer);
+    free (view.sorted);
+}
+
 /*  Writes the problems other than unreachable members, each after "; ". */
 static void s_note (FILE *out, const view_t *view)
 {
@@ -256,9 +273,7 @@ static void s_note (FILE *out, const view_t *view)
         fputs (i == 0 ? "; paused here until `cartwheel resume`: " : ", ", out);
         print_escaped (out, status->paused.items[i].name, false);
     }
-    if (view->members < status->n)
-        fprintf (out, "; each key has %zu of %" PRIu32 " replicas until more nodes join",
-                 view->members, status->n);
+    health_note_replicas (out, status);
 }
 
 /* ---- the node's own state ---- */
@@ -347,7 +362,7 @@ static health_t s_ready (FILE *out, const view_t *view, const char *node, const 
     } else if (health == HEALTH_DEGRADED || s_is_young (view)) {
         health = HEALTH_DEGRADED;
         s_degraded (out, view, node, cluster);
-    } else if (health == HEALTH_MOVING || status->transfers.count) {
+    } else if (health == HEALTH_MOVING || status->transfers.count || status->steps) {
         health = HEALTH_MOVING;
         s_moving (out, view, cluster);
     } else if (status->hints) {
@@ -439,6 +454,7 @@ char *health_summary (const status_reply_t *status)
     s_trouble (&view, &trouble);
     const char *calm = s_is_young (&view)  ? "The cluster has too few nodes. "
                        : !status->ready    ? "This node is starting. "
+                       : status->steps > 0 ? "The number of replicas is changing. "
                        : view.members == 1 ? "The only node is up. "
                                            : "All nodes are up. ";
     char *summary = print_format ("%s%s", trouble ? trouble : calm, outlook);

@@ -9,6 +9,8 @@
 #ifndef CARTWHEEL_HEALTH_H
 #define CARTWHEEL_HEALTH_H
 
+#include <stdio.h>
+
 #include "messages/codec.h"
 
 /*  Ordered by severity. */
@@ -17,7 +19,7 @@ typedef enum {
     HEALTH_PASSING, /* the node is joining or leaving; other members know more */
     HEALTH_FINE,
     HEALTH_CATCHING_UP, /* hints are to be delivered */
-    HEALTH_MOVING,      /* slots are moving */
+    HEALTH_MOVING,      /* slots are moving, or n changes */
     HEALTH_DEGRADED,    /* all keys are served, but a node, its disk or its clock has a fault */
     HEALTH_NOT_READY,
     HEALTH_UNAVAILABLE /* some keys cannot be read or written */
@@ -28,6 +30,10 @@ health_t health_judge (const status_reply_t *status, char **line);
 
 /*  "node2 is down. One more failure stops reads and writes." The caller frees it. */
 char *health_summary (const status_reply_t *status);
+
+/*  Writes "; " and the line's part about n, if there is one: n changes, members are too few for
+ *  it, or they could keep more copies. */
+void health_note_replicas (FILE *out, const status_reply_t *status);
 
 /*  Whether every key can be read and written, in that node's view. */
 bool health_serves (const status_reply_t *status);

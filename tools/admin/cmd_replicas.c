@@ -1,0 +1,82 @@
+/*  cmd_replicas.c - `cartwheel replicas`: shows n, or changes it and waits for the copies. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "tools/common/print.h"
+#include "tools/status/health.h"
+#include "tools/status/legacy_availability.h"
+#include "replicas_request.h"
+#include "transfer_wait.h"
+
+static void s_print (const options_t *options, const status_reply_t *status)
+{
+    uint32_t wanted = HAS (status_reply, status, replicas) ? status->replicas : status->n;
+    if (options->json) {
+        print_json_line (json_pack ("{s:i,s:i,s:i,s:i,s:I}", "n", (int) status->n, "r",
+                                    (int) status->r, "w", (int) status->w, "replicas", (int) wanted,
+                                    "steps", (json_int_t) status->steps),
+                         stdout, 2);
+        return;
+    }
+    char *summary = health_summary (status);
+    printf ("n = %" PRIu32 ", r = %" PRIu32 ", w = %" PRIu32, status->n, status->r, status->w);
+    health_note_replicas (stdout, status);
+    printf ("\n%s\n", summary);
+    free (summary);
+}
+
+static command_exit_t s_show (const options_t *options, cw_client_t *client)
+{
+    cw_reply_t reply = {0};
+    status_reply_t condition;
+    cw_status_t status = cw_status (client, &reply);
+    command_exit_t result =
+        command_decode (client, status, &reply, &status_reply_schema, &condition);
+    if (result == COMMAND_DONE) {
+        legacy_availability_fetch (&condition, client);
+        s_print (options, &condition);
+        codec_clear (&status_reply_schema, &condition);
+    }
+    cw_reply_clear (&reply);
+    return result;
+}
+
+static const char *s_check (const options_t *options)
+{
+    return options->count > 0
+               ? replicas_request_parse (&(request_t){0}, options->arguments, options->count)
+               : NULL;
+}
+
+static command_exit_t s_run (const options_t *options, cw_client_t *client)
+{
+    if (options->count == 0)
+        return s_show (options, client);
+    request_t request = {0};
+    cw_reply_t reply = {0};
+    replicas_request_parse (&request, options->arguments, options->count);
+    cw_status_t status = replicas_request_send (client, "replicas", &request, &reply);
+    cw_reply_clear (&reply);
+    command_exit_t result = status == CW_OK ? transfer_wait_replicas (options, client, &request)
+                                            : command_fail (client, status);
+    if (result == COMMAND_LATE)
+        command_say ("the change may go on without this command; repeat it to see the progress");
+    return result == COMMAND_DONE ? s_show (options, client) : result;
+}
+
+const command_t command_replicas = {
+    .name = "replicas",
+    .synopsis = "[N]",
+    .summary = "Show or change the number of copies of each key",
+    .help = "With N, from 1 to 7, the cluster adds or drops copies while clients go on. The "
+            "quorums r and w become majorities. The command ends when each key has N copies. It is "
+            "safe to interrupt and to repeat. The change waits while a member is down.\n\n"
+            "The exit status is 3 if there are fewer than N members, a slot is vacant, a member "
+            "runs a release before 0.5.0, or another operator's number has won.",
+    .example = "  cartwheel replicas 3\n",
+    .most = 1,
+    .json = true,
+    .check = s_check,
+    .run = s_run,
+};

@@ -1,0 +1,17 @@
+/*  replicas_request.h - the number of replicas that `replicas` and `plan replicas` ask for. */
+#ifndef CARTWHEEL_REPLICAS_REQUEST_H
+#define CARTWHEEL_REPLICAS_REQUEST_H
+
+#include "tools/cli/command.h"
+
+/*  Sets the request's fields from the command's words. Returns NULL, or a usage error. */
+const char *replicas_request_parse (request_t *self, const char *const *words, size_t count);
+
+/*  Sends it as the op `replicas` or `plan`. If the node is too old for that, cw_error says so. */
+cw_status_t replicas_request_send (cw_client_t *client, const char *op, const request_t *self,
+                                   cw_reply_t *reply);
+
+/*  Whether the node of that status aims at what the request asks for. */
+bool replicas_request_holds (const request_t *self, const status_reply_t *status);
+
+#endif
