@@ -34,7 +34,7 @@ static const place_t PLACES[] = {
     {"one none", "one node, none", NODES (1, 1, "none")},
     {"one curve", "one node, periodic, CURVE", NODES (1, 1, "periodic", .curve = true)},
     {"one http", "one node, periodic, behind `cartwheel http`", NODES (1, 1, "periodic"),
-     .http = true},
+     .gateway = "http"},
     {"one large", "one node, periodic, with many keys",
      NODES (1, 1, "periodic", .cache_mb = CACHE_MB_MANY), .keys = PLACES_MANY},
     {"three", "three nodes, n = 3, r = w = 2, periodic", NODES (3, 3, "periodic"),
@@ -42,6 +42,10 @@ static const place_t PLACES[] = {
                 "alone if asked with r = w = 1; what was written apart is kept as siblings"},
     {"three batch", "three nodes, n = 3, r = w = 2, batch", NODES (3, 3, "batch"),
      .promise = "likewise, and a put is on two disks"},
+    {"three redis", "three nodes, periodic, behind `cartwheel redis`", NODES (3, 3, "periodic"),
+     .gateway = "redis",
+     .promise = "as of three nodes, but the last put wins. Any node may die, and no other one has "
+                "to be named"},
     {"five", "five nodes, n = 3, r = w = 2, periodic", NODES (5, 3, "periodic")},
     {"nine", "nine nodes, n = 3, r = w = 2, periodic; requests go to a home",
      NODES (9, 3, "periodic"), .direct = true},
@@ -86,8 +90,8 @@ void site_open (site_t *self, const place_t *place, const char *program)
         self->store = bare_open ();
     if (place->kind == PLACE_NODES)
         servers_start_nodes (&self->servers, program, &place->shape);
-    if (place->http) {
-        servers_start_http (&self->servers, program);
+    if (place->gateway) {
+        servers_start_gateway (&self->servers, program, place->gateway);
         peers_await (&self->servers);
     }
     if (place->kind == PLACE_PEER)

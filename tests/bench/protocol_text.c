@@ -46,12 +46,11 @@ static void s_close (void *line)
     free (self);
 }
 
+/*  The request leaves before the next read, so those of a pipeline leave together. */
 static void s_send (line_t *self, uint32_t flight, bool waits)
 {
     assert (self->asked - self->heard < FLIGHTS_MOST);
     self->awaited[self->asked++ % FLIGHTS_MOST] = (awaited_t){.flight = flight, .waits = waits};
-    stream_write (&self->stream, self->request.data, self->request.size);
-    self->request.size = 0;
 }
 
 /*  Takes `size` bytes, which are the answer to the next flight. */
@@ -71,6 +70,8 @@ static bool s_hear (line_t *self, bool wait, answer_t *answer,
         size_t size = whole (self, answer);
         if (size > 0)
             return s_land (self, size, answer);
+        stream_write (&self->stream, self->request.data, self->request.size);
+        self->request.size = 0;
         if (!stream_read (&self->stream, wait))
             return false;
     }

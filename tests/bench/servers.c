@@ -266,14 +266,14 @@ void servers_start_nodes (servers_t *self, const char *program, const servers_sh
     servers_launch (self, program, shape->preload);
 }
 
-void servers_start_http (servers_t *self, const char *program)
+void servers_start_gateway (servers_t *self, const char *program, const char *command)
 {
     endpoint_text_t listen = loopback_endpoint ();
-    servers_run (self, "%.*s http --node %s --listen %s", (int) strlen (program) - 1, program,
-                 self->endpoints[0], listen.text + strlen ("tcp://"));
+    servers_run (self, "%.*s %s --node %s --listen %s", (int) strlen (program) - 1, program,
+                 command, self->endpoints[0], listen.text + strlen ("tcp://"));
     memcpy (self->endpoints[0], listen.text, sizeof self->endpoints[0]);
     self->reached = 1;
-    self->protocol = &protocol_http;
+    self->protocol = strcmp (command, "http") == 0 ? &protocol_http : &protocol_redis;
 }
 
 /* ---- the end ---- */

@@ -41,9 +41,9 @@ typedef struct {
 void servers_start_echo (servers_t *self);
 /*  A new cluster, ready when it returns. */
 void servers_start_nodes (servers_t *self, const char *program, const servers_shape_t *shape);
-/*  Starts `cartwheel http`, from the folder of `program`, in front of the first node. Clients then
- *  connect to it. */
-void servers_start_http (servers_t *self, const char *program);
+/*  Starts `cartwheel http` or `cartwheel redis`, from the folder of `program`, in front of the first
+ *  node. Clients then connect to it. */
+void servers_start_gateway (servers_t *self, const char *program, const char *command);
 /*  Starts those nodes that do not run, and returns when the cluster is ready. */
 void servers_launch (servers_t *self, const char *program, const char *preload);
 /*  Sends a request without fields to a node. Returns 0, or -1 if there is no reply. The caller
