@@ -63,7 +63,9 @@ cluster_tests = \
 	%D%/test_python.py \
 	%D%/test_quorum.py \
 	%D%/test_recipes.py \
+	%D%/test_redis_gateway.py \
 	%D%/test_redis_import.py \
+	%D%/test_redis_races.py \
 	%D%/test_remove.py \
 	%D%/test_salvage.py \
 	%D%/test_script.py \

@@ -26,23 +26,24 @@ NGINX = shutil.which("nginx", path=os.environ["PATH"] + ":/usr/sbin")
 BEARER = {"Authorization": "Bearer " + TOKEN}
 
 
+def make_pair(folder, *names):
+    certificate, key = (os.path.join(folder, name) for name in names)
+    subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
+                    "-nodes", "-subj", "/CN=test", "-addext", "subjectAltName=IP:" + address(),
+                    "-out", certificate, "-keyout", key], check=True, capture_output=True)
+    return certificate, key
+
+
 class Tls(harness.Case):
     options = {"engine": "memory", "partitions": 4}
 
     def setUp(self):
         super().setUp()
         self.folder = self.enterContext(tempfile.TemporaryDirectory(prefix="cartwheel-tls-"))
-        self.certificate, self.key = self.make_pair("fullchain.pem", "privkey.pem")
+        self.certificate, self.key = make_pair(self.folder, "fullchain.pem", "privkey.pem")
         self.files = ("--tls-certificate", self.certificate, "--tls-key", self.key)
         self.port = free_port()
         self.listen = "%s:%d" % (address(), self.port)
-
-    def make_pair(self, *names):
-        certificate, key = (os.path.join(self.folder, name) for name in names)
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
-                        "-nodes", "-subj", "/CN=test", "-addext", "subjectAltName=IP:" + address(),
-                        "-out", certificate, "-keyout", key], check=True, capture_output=True)
-        return certificate, key
 
     @contextlib.contextmanager
     def serving(self, command, node, *more):
@@ -98,7 +99,7 @@ class Tls(harness.Case):
             self.assertEqual(self.ask("HEAD", "/ping")[0], 503)
 
     def test_wrong_files(self):
-        _, other = self.make_pair("other.pem", "other.key")
+        _, other = make_pair(self.folder, "other.pem", "other.key")
         for command in ("http", "web"):
             for certificate, key, said in ((self.certificate, None, "together"), (None, self.key, "together"),
                                            (self.certificate, self.key + "x", "No such file"),

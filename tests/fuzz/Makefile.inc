@@ -12,6 +12,7 @@ EXTRA_DIST += %D%/corpus %D%/run \
 	%D%/fuzz_handoff.c \
 	%D%/fuzz_http.c \
 	%D%/fuzz_json_text.c \
+	%D%/fuzz_redis.c \
 	%D%/fuzz_replica.c \
 	%D%/fuzz_shell_line.c \
 	%D%/rings.c %D%/rings.h \
@@ -40,6 +41,15 @@ fuzz_library = \
 	tools/export/timestamp.c \
 	tools/http/input.c \
 	tools/http/tag.c \
+	tools/redis/key_copy.c \
+	tools/redis/layout.c \
+	tools/redis/on_expiry.c \
+	tools/redis/on_fields.c \
+	tools/redis/on_strings.c \
+	tools/redis/pattern.c \
+	tools/redis/resp.c \
+	tools/redis/resp_parser.c \
+	tools/redis/verb.c \
 	%D%/feed.c \
 	%D%/rings.c \
 	%D%/stage.c

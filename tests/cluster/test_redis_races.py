@@ -1,0 +1,137 @@
+#!/usr/bin/python3
+"""test_redis_races.py - `cartwheel redis` on a cluster: hot keys, two gateways, and killed nodes."""
+import collections
+import concurrent.futures
+import itertools
+import threading
+
+import harness
+from cluster import ClusterCase
+from harness import wait_for
+from real_redis import SECONDS, encode, plain
+from redis_gateway import LOOSE, RedisGateway
+
+
+def race(wires, commands):
+    for wire, command in zip(wires, commands):
+        wire.socket.sendall(encode(command))
+    return [wire.receive() for wire in wires]
+
+
+class Races(ClusterCase):
+    shape = {"engine": "memory"}
+
+    def setUp(self):
+        super().setUp()
+        self.gateways = [RedisGateway(self, [node], *LOOSE) for node in self.cluster.nodes[:2]]
+        self.one, self.other = self.both = [gateway.connect() for gateway in self.gateways]
+
+    def test_hot_keys(self):
+        wires = [gateway.connect() for gateway in self.gateways * 150]
+        for command in (["SET", "hot", "%"], ["INCR", "count"], ["HINCRBY", "sold", "a", 2], ["SADD", "seen", "%"]) * 3:
+            replies = race(wires, ([i if word == "%" else word for word in command] for i in itertools.count()))
+            self.assertEqual([text for kind, text in replies if kind == "-"], [])
+        for wire in self.both:
+            self.assertEqual((wire("GET", "count"), wire("HGET", "sold", "a"), wire("SCARD", "seen")), (b"900", b"1800", 300))
+        self.assertEqual(self.one("GET", "hot"), self.other("GET", "hot"))
+
+    def test_one_gateway_has_one_winner(self):
+        wires = [self.gateways[0].connect() for _ in range(20)]
+        self.assertEqual(sorted(map(plain, race(wires, [["INCR", "id"]] * 20))), list(range(1, 21)))
+        self.assertEqual(sum(map(plain, race(wires, [["SETNX", "r0", "v"]] * 20))), 1)
+        for _ in range(10):
+            race(wires, (["RENAME", *self.rng.sample(["r0", "r1", "r2"], 2)] for _ in wires))
+            self.assertEqual(self.one("EXISTS", "r0", "r1", "r2"), 1)
+
+    def test_two_gateways_merge(self):
+        for before, first, second, read, allowed in (
+                ("SET % a EX 900", "EXPIRE % 800", "DEL %", "GET %", [None]),
+                ("SET % a EX 900", "EXPIRE % 800", "SET % b", "GET %", [b"b"]),
+                ("INCRBY % 1000", "INCR %", "DEL %", "GET %", [None, b"1"]),
+                ("INCRBY % 1000", "INCR %", "SET % 5", "GET %", [b"5", b"6"]),
+                ("HSET % a 1", "HSET % b 1", "HDEL % a", "HKEYS %", [[b"b"]]),
+                ("HSET % a 1", "HSET % b 1", "DEL %", "HKEYS %", [[], [b"b"]]),
+                ("DEL %", "HINCRBY % a 1", "SADD % a", "TYPE %", [b"hash", b"set"])):
+            for _ in range(20):
+                key = self.new_key()
+                commands = [[key if word == "%" else word for word in line.split()] for line in (before, first, second, read)]
+                self.one(*commands[0])
+                race(self.both, commands[1:3])
+                self.assertIn(self.one(*commands[3]), allowed, (first, second))
+                self.assertEqual(self.one(*commands[3]), self.other(*commands[3]))
+
+    def test_multi_is_seen_whole(self):
+        for _ in range(30):
+            self.one.socket.sendall(b"MULTI\nHINCRBY pair a 1\nPING\nHINCRBY pair b 1\nEXEC\n")
+            self.assertEqual(*self.other("HMGET", "pair", "a", "b"))
+
+
+class Failures(ClusterCase):
+    def test_killed_nodes_lose_nothing(self):
+        cluster = self.new_cluster(3)
+        cluster.start()
+        gateway = RedisGateway(self, cluster.nodes)
+        stop, stored, adds = threading.Event(), [], []
+
+        def write(wire, name):
+            for i in itertools.takewhile(lambda _: not stop.is_set(), itertools.count()):
+                key = "%s%d" % (name, i)
+                *puts, add = wire.pipeline([["SET", key, 1], ["HSET", key[:-1] + "h", i, 1], ["INCR", "count"]])
+                reads = (["GET", key], ["HGET", key[:-1] + "h", i])
+                stored.extend(read for read, put in zip(reads, puts) if put[0] != "-")
+                adds.append(add[1].split()[0] if add[0] == "-" else b"OK")
+                stop.wait(0.005)
+
+        def progress():
+            goal = adds.count(b"OK") + 100
+            wait_for(lambda: adds.count(b"OK") > goal, "increments", SECONDS)
+
+        with concurrent.futures.ThreadPoolExecutor(4) as pool:
+            writers = [pool.submit(write, gateway.connect(), name) for name in "abcd"]
+            try:
+                for node in cluster.nodes:
+                    progress()
+                    node.kill()
+                    progress()
+                    node.start()
+                    cluster.wait_ready()
+            finally:
+                stop.set()
+        for writer in writers:
+            writer.result()
+        wire, counts = RedisGateway(self, cluster.nodes, "--r", "3").connect(), collections.Counter(adds)
+        print("increments:", dict(counts), "failed puts:", 2 * len(adds) - len(stored))
+        self.assertEqual(set(wire.pipeline(stored)), {("$", b"1")})
+        self.assertIn(int(wire("GET", "count")) - counts[b"OK"], range(counts[b"ERR"] + 1), counts)
+
+    def test_one_owner_is_enough(self):
+        """The connection reads its writes at an owner that has missed them."""
+        cluster = self.new_cluster(3)
+        cluster.start()
+        first, second, third = cluster.nodes
+        wire = RedisGateway(self, [first, third], "--r", "1", "--w", "1").connect()
+        RedisGateway(self, [first], "--w", "3").connect()("MSET", "put", 1, "added", 1, "deleted", 1, "renewed", 1)
+        third.stop()
+        for node in (first, second):
+            self.client_of(node).op("background", work="all", state="pause")
+        for command in ("SET put 2", "INCR added", "DEL deleted", "EXPIRE renewed 900"):
+            wire(*command.split())
+        for key in (b"put", b"added", b"deleted", b"renewed"):
+            wait_for(lambda: len({replica["digest"] for replica in self.client_of(first).op("inspect", key=key)["replicas"]
+                                  if replica["reachable"] and replica["role"] == "owner"}) == 1, "two copies", SECONDS)
+        third.start()
+        self.client_of(third).op("background", work="anti_entropy", state="pause")
+        cluster.wait_ready()
+        first.stop()
+        self.assertEqual(wire("MGET", "put", "added", "deleted"), [b"2", b"2", None])
+        self.assertGreater(wire("TTL", "renewed"), 0)
+        second.stop()
+        for node in (first, second):
+            cluster.wait_down(node, seconds=SECONDS)
+        for command, reply in (("SET k 1", b"OK"), ("INCR k", 2), ("EXPIRE k 900", 1), ("DEL k", 1), ("GET k", None)):
+            self.assertEqual(wire(*command.split()), reply)
+        self.assertRegex(RedisGateway(self, [third]).connect().pipeline([["SET", "k", 1]])[0][1], b"^TRYAGAIN")
+
+
+if __name__ == "__main__":
+    harness.main()
