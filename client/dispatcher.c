@@ -18,6 +18,7 @@
 #include "greeting.h"
 #include "messages/memory.h"
 #include "node_order.h"
+#include "ticket_cache.h"
 #include "value_limit.h"
 
 #define BATCH_COUNT 256u        /* jobs of a batch that are held or in flight */
@@ -400,6 +401,7 @@ static void s_expire (dispatcher_t *self, lane_t *lane, queue_t *queue, bool los
             self->expiry_ms = MIN (self->expiry_ms, expiry_ms);
             continue;
         }
+        ticket_cache_free (self->client); /* an add with a dead node's ticket would be `unknown` */
         bool silent = lane->number != 0 && !lost;
         if (silent)
             self->client->links[job->link].silent = lane->number;
