@@ -66,6 +66,10 @@ class Races(ClusterCase):
             self.assertEqual(*self.other("HMGET", "pair", "a", "b"))
 
 
+class LastWriteWins(Races):
+    shape = {**Races.shape, "settings": {"conflict/policy": "last-write-wins"}}
+
+
 class Failures(ClusterCase):
     def test_killed_nodes_lose_nothing(self):
         cluster = self.new_cluster(3)
@@ -104,6 +108,14 @@ class Failures(ClusterCase):
         self.assertEqual(set(wire.pipeline(stored)), {("$", b"1")})
         self.assertIn(int(wire("GET", "count")) - counts[b"OK"], range(counts[b"ERR"] + 1), counts)
 
+    def test_an_add_after_a_kill_has_a_known_outcome(self):
+        cluster = self.new_cluster(3, engine="memory")
+        cluster.start()
+        wire = RedisGateway(self, cluster.nodes).connect()
+        wire("INCR", "count")
+        cluster[0].kill()
+        self.assertEqual(wire("INCR", "count"), 2)
+
     def test_one_owner_is_enough(self):
         """The connection reads its writes at an owner that has missed them."""
         cluster = self.new_cluster(3)
@@ -130,7 +142,7 @@ class Failures(ClusterCase):
             cluster.wait_down(node, seconds=SECONDS)
         for command, reply in (("SET k 1", b"OK"), ("INCR k", 2), ("EXPIRE k 900", 1), ("DEL k", 1), ("GET k", None)):
             self.assertEqual(wire(*command.split()), reply)
-        self.assertRegex(RedisGateway(self, [third]).connect().pipeline([["SET", "k", 1]])[0][1], b"^TRYAGAIN")
+        self.assertRegex(RedisGateway(self, [third], "--timeout", "1000").connect().pipeline([["SET", "k", 1]])[0][1], b"^TRYAGAIN")
 
 
 if __name__ == "__main__":

@@ -5,13 +5,16 @@
 #include <sys/param.h>
 #include <xxhash.h>
 
+#include "client/value_limit.h"
+#include "core/context.h"
+#include "core/hash.h"
 #include "layout.h"
 #include "messages/memory.h"
 
 #define BUCKETS_COUNT 65536u
-#define UNITS_COUNT 4096u /* of one round */
-#define REPEATS_COUNT 8u  /* of a round whose write another writer has overtaken */
-#define WIDE_MS 1000      /* for a read with a raised quorum */
+#define UNITS_COUNT 4096u        /* of one round */
+#define FLYING_BYTES (16u << 20) /* that all rounds are expected to move; more would time out */
+#define REPEATS_COUNT 8u         /* of a round whose write another writer has overtaken */
 
 /*  A key that has waiting jobs, a holder or a floor. */
 typedef struct round {
@@ -23,10 +26,9 @@ typedef struct round {
     const job_t *holder; /* only the children of this job run */
     size_t units;        /* the most for the next round; fewer after a refusal */
     unsigned repeats;
-    bytes_t floor;   /* the context of the last write; owned */
-    unsigned wide_r; /* if not 0, the quorum that meets a write which no floor covers */
-    size_t users;    /* places in the `floors` of callers */
-    bytes_t key;     /* as stored; it follows the struct */
+    bytes_t floor; /* the context of the last write; owned */
+    size_t users;  /* places in the `floors` of callers */
+    bytes_t key;   /* as stored; it follows the struct */
 } round_t;
 
 /*  A round that is under way. */
@@ -50,6 +52,7 @@ struct rounds {
     multiplexer_t *multiplexer;
     TAILQ_HEAD (, round) due;
     size_t flights;
+    size_t mean_bytes; /* of the recent reads and writes */
     size_t floor_bytes;
     uint64_t seed;                   /* of the table, since strangers may choose keys */
     uint8_t put_id[CW_PUT_ID_BYTES]; /* random; its second half counts */
@@ -87,12 +90,12 @@ static round_t *s_open (const job_t *job, bytes_t name)
     return round;
 }
 
+/*  Consumes the context. */
 static void s_set_floor (round_t *round, bytes_t context)
 {
     round->rounds->floor_bytes += context.size - round->floor.size;
     bytes_clear (&round->floor);
-    if (context.size > 0)
-        round->floor = bytes_copy (context.data, context.size);
+    round->floor = context;
 }
 
 /*  Makes the key due if it has jobs, or frees it if nothing needs it. */
@@ -136,23 +139,33 @@ void rounds_forget (caller_t *caller)
         s_use (&caller->floors[i], NULL);
 }
 
-static uint32_t s_usual_r (const service_t *service)
+/*  A write's context covers only its puts. It lists its adds as exceptions, so those are dropped.
+ *  A delete or a renewal gets a floor that no owner reaches, which makes a get ask all of them. */
+static bytes_t s_raise_floor (const flight_t *self, bytes_t written)
 {
-    return service->options->r ? service->options->r : service->cluster.r;
+    uint64_t hash = hash_bytes (self->round->key);
+    context_t context = {0};
+    seen_times_t seen = {0};
+    bool makes = false;
+    for (size_t i = 0; i < self->request.changes.count; i++)
+        makes |= !bytes_equal (self->request.changes.items[i].op, bytes_text ("delete"));
+    if (context_open (written, hash, &context, &seen) || !makes)
+        context_add (&context, (dot_t){.actor = 1, .counter = 1});
+    bytes_t floor = context_seal (&(context_t){.vv = context.vv}, hash, seen);
+    context_clear (&context);
+    return floor;
 }
 
-/*  A write's context shows only its puts. Other writes are found by a quorum that overlaps. */
 static void s_remember (flight_t *self, const write_reply_t *written)
 {
     round_t *round = self->round;
     const service_t *service = round->rounds->service;
-    uint32_t n = service->cluster.n, acks = MAX (written->acks, 1);
-    bool puts = false, fits = round->rounds->floor_bytes < LIMIT_REDIS_FLOORS_BYTES;
-    for (size_t i = 0; i < self->request.changes.count; i++)
-        puts |= HAS (change, &self->request.changes.items[i], value);
-    round->wide_r = !puts && s_usual_r (service) + acks <= n ? n + 1 - acks : 0;
-    if (written->context.size > 0)
-        s_set_floor (round, written->context);
+    uint32_t r = service->options->r ? service->options->r : service->cluster.r;
+    bool fits = round->rounds->floor_bytes < LIMIT_REDIS_FLOORS_BYTES;
+    if (r + written->acks <= service->cluster.n)
+        s_set_floor (round, s_raise_floor (self, written->context));
+    else if (written->context.size > 0)
+        s_set_floor (round, bytes_copy (written->context.data, written->context.size));
     for (job_t *job = TAILQ_FIRST (&self->taken); job; job = TAILQ_NEXT (job, waiting))
         if (job->changed)
             s_use (&job->caller->floors[job->caller->floors_count++ % LIMIT_REDIS_FLOORS_COUNT],
@@ -275,6 +288,12 @@ static void s_send (flight_t *self, cw_op_t op, int timeout_ms, void (*done) (or
     multiplexer_start (rounds->multiplexer, &self->order);
 }
 
+static void s_note_size (const flight_t *self, size_t bytes)
+{
+    rounds_t *rounds = self->round->rounds;
+    rounds->mean_bytes = (15 * rounds->mean_bytes + bytes) / 16;
+}
+
 /*  Sends the request again if the nodes have shed it. */
 static bool s_insist (flight_t *self)
 {
@@ -323,12 +342,19 @@ static void s_write (flight_t *self)
         s_land (self);
         return;
     }
+    if (self->frame.size >= BYTES_SHARED_LEAST) { /* the write needs only the context of it */
+        bytes_t context = bytes_copy (self->request.context.data, self->request.context.size);
+        bytes_clear (&self->frame);
+        self->frame = context;
+        self->request.context = bytes_lend (context);
+    }
     s_finish (self, writer->root); /* earlier replies do not depend on the write */
     bytes_write_number (rounds->put_id + 8, bytes_read_number (rounds->put_id + 8, 8) + 1, 8);
     memcpy (self->put_id, rounds->put_id, sizeof self->put_id);
     GIVE (request, &self->request, put_id, bytes_view (self->put_id, sizeof self->put_id));
     if (options->w)
         GIVE (request, &self->request, w, options->w);
+    s_note_size (self, value_limit_bytes (&self->request));
     rounds->service->figures.writes++;
     s_send (self, self->request.changes.count > 0 ? CW_WRITE : CW_EXPIRE, options->timeout_ms,
             s_written);
@@ -358,6 +384,7 @@ static void s_got (order_t *order)
 {
     flight_t *self = (flight_t *) order;
     data_request_t *got = order->decoded;
+    s_note_size (self, got ? got->call.frame.size : 0);
     if (got && self->detailed) {
         self->details = key_copy_details (got->reply.got.object, zclock_time ());
         data_conclude (got, NULL, NULL);
@@ -367,13 +394,7 @@ static void s_got (order_t *order)
     }
     if (got)
         s_run (self);
-    else if (s_insist (self))
-        return;
-    else if (self->round->wide_r > 0) { /* an owner is away: ask all others */
-        if (--self->round->wide_r <= s_usual_r (self->round->rounds->service))
-            self->round->wide_r = 0;
-        s_read (self);
-    } else
+    else if (!s_insist (self))
         s_fail (self, job_fate (order->call.status, false), order->why);
 }
 
@@ -392,15 +413,16 @@ static void s_read (flight_t *self)
     }
     if (round->floor.size > 0)
         GIVE (request, request, floor, bytes_lend (round->floor));
-    if (round->wide_r || options->r)
-        GIVE (request, request, r, MAX (round->wide_r, options->r));
-    s_send (self, CW_GET, MIN (options->timeout_ms, round->wide_r ? WIDE_MS : INT_MAX), s_got);
+    if (options->r)
+        GIVE (request, request, r, options->r);
+    s_send (self, CW_GET, options->timeout_ms, s_got);
 }
 
 void rounds_send (rounds_t *self)
 {
     round_t *round;
-    while (self->flights < LIMIT_REDIS_ROUNDS_COUNT && (round = TAILQ_FIRST (&self->due))) {
+    size_t most = MIN (1 + FLYING_BYTES / (1 + self->mean_bytes), LIMIT_REDIS_ROUNDS_COUNT);
+    while (self->flights < most && (round = TAILQ_FIRST (&self->due))) {
         size_t early = 0;
         TAILQ_REMOVE (&self->due, round, due);
         round->busy = false;
@@ -466,6 +488,7 @@ rounds_t *rounds_new (service_t *service, multiplexer_t *multiplexer)
     rounds_t *self = memory_new (1, sizeof *self);
     self->service = service;
     self->multiplexer = multiplexer;
+    self->mean_bytes = FLYING_BYTES / 32;
     TAILQ_INIT (&self->due);
     cw_put_id (self->put_id);
     self->seed = bytes_read_number (self->put_id, 8);
