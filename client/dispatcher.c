@@ -421,6 +421,7 @@ static void s_tend (dispatcher_t *self, lane_t *lane, link_t *link)
         /* The same number of tries could break the next connection too. */
         if (self->options.batch && lane->flying_count > 0)
             self->window = (lane->flying_count + 1) / 2;
+        ticket_cache_free (self->client);
         s_expire (self, lane, &lane->flying, true);
     }
     bool wanted = self->options.connections || !TAILQ_EMPTY (&lane->held);

@@ -64,6 +64,8 @@ class Refusals(Base):
     def test_limits_change_nothing(self):
         wire = self.serve()
         large, full = b"x" * (MIB + 1), b"x" * MIB
+        probe = [["MSET", "probe", large, "probe", 1]]
+        wait_for(lambda: wire.pipeline(probe)[0][0] == "-", "the gateway to learn limits/value", SECONDS, 0.2)
         for limit, *command in (("empty", "MSET", "k", 1, "", 1), ("1024", "SET", "k" * 1025, 1),
                                 ("255", "HSET", "k", "a", 1, "f" * 256, 1), ("255", "SADD", "k", "m" * 254),
                                 ("limits/value", "SET", "k", large), ("limits/value", "MSET", "k", 1, "l", large),

@@ -121,7 +121,7 @@ class Failures(ClusterCase):
         cluster = self.new_cluster(3)
         cluster.start()
         first, second, third = cluster.nodes
-        wire = RedisGateway(self, [first, third], "--r", "1", "--w", "1").connect()
+        wire = RedisGateway(self, [first], "--r", "1", "--w", "1").connect()
         RedisGateway(self, [first], "--w", "3").connect()("MSET", "put", 1, "added", 1, "deleted", 1, "renewed", 1)
         third.stop()
         for node in (first, second):
@@ -131,10 +131,12 @@ class Failures(ClusterCase):
         for key in (b"put", b"added", b"deleted", b"renewed"):
             wait_for(lambda: len({replica["digest"] for replica in self.client_of(first).op("inspect", key=key)["replicas"]
                                   if replica["reachable"] and replica["role"] == "owner"}) == 1, "two copies", SECONDS)
-        third.start()
-        self.client_of(third).op("background", work="anti_entropy", state="pause")
-        cluster.wait_ready()
         first.stop()
+        third.client_endpoint = third.settings["listen/client"] = first.client_endpoint
+        third.start()
+        client = self.client_of(third)
+        client.op("background", work="anti_entropy", state="pause")
+        wait_for(lambda: client.op("get", key=b"other", r=2)["status"] == "not_found", "two owners", SECONDS)
         self.assertEqual(wire("MGET", "put", "added", "deleted"), [b"2", b"2", None])
         self.assertGreater(wire("TTL", "renewed"), 0)
         second.stop()
