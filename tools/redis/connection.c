@@ -302,9 +302,9 @@ void connections_work (connections_t *self)
     service_t *service = self->service;
     if (service->figures.held_bytes > LIMIT_REDIS_HELD_BYTES)
         s_evict (self);
-    for (caller_t *caller; (caller = TAILQ_FIRST (&service->woken));) {
+    for (caller_t *caller; (caller = STAILQ_FIRST (&service->woken));) {
         bool goes_on = s_work ((connection_t *) caller);
-        TAILQ_REMOVE (&service->woken, caller, woken);
+        STAILQ_REMOVE_HEAD (&service->woken, woken);
         caller->is_woken = false;
         if (goes_on)
             s_throttle ((connection_t *) caller); /* with TLS, this may read and wake it again */

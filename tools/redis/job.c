@@ -13,7 +13,7 @@
 void caller_wake (caller_t *self)
 {
     if (!self->is_woken)
-        TAILQ_INSERT_TAIL (&self->service->woken, self, woken);
+        STAILQ_INSERT_TAIL (&self->service->woken, self, woken);
     self->is_woken = true;
 }
 

@@ -27,7 +27,7 @@ typedef struct {
     workers_t *workers;
     size_t listings; /* that the workers have */
     struct rounds *rounds;
-    TAILQ_HEAD (, caller) woken; /* connections that have something to do */
+    STAILQ_HEAD (, caller) woken; /* connections that have something to do */
     struct redis_figures {
         uint64_t connections, accepted, rejected, evicted, malformed, wrong_passwords;
         uint64_t commands, command_us, refused, rounds, writes, unavailable, unknown;
@@ -53,7 +53,7 @@ typedef struct caller {
     struct round *floors[LIMIT_REDIS_FLOORS_COUNT]; /* the keys of its last writes */
     size_t floors_count;                            /* of all its writes */
     bool is_woken;
-    TAILQ_ENTRY (caller) woken;
+    STAILQ_ENTRY (caller) woken;
 } caller_t;
 
 /*  How the store has failed a job, from mild to grave. All but the last have stored nothing. */

@@ -220,7 +220,7 @@ static command_exit_t s_begin (redis_server_t *self, const options_t *options)
     service_t *service = self->connections.service = &self->service;
     *service = (service_t){
         .options = options, .began_ms = clock_now_ms (), .cluster.value_bytes = LIMIT_VALUE_BYTES};
-    TAILQ_INIT (&service->woken);
+    STAILQ_INIT (&service->woken);
     self->survey.facts = &service->cluster;
     command_exit_t result = s_listen (self, options);
     if (result != COMMAND_DONE)
