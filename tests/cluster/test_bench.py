@@ -22,7 +22,7 @@ LOADS = r"^(echo|store|one|one curve|three): (put|mix|get 64 KiB), (1 client|64 
 OPERATIONS = 300
 SOURCE = os.environ.get("CARTWHEEL_SOURCE") or os.path.join(os.path.dirname(os.path.abspath(__file__)), "../..")
 # For the commands of the page: which loads run, and how small everything is.
-FEW = {"BENCH_LOADS": "^(one|three|memcached): put, 64 clients", "BENCH_BUDGETS": "one node, get p50|idle", "BENCH_SIZE": "10 64"}
+FEW = {"BENCH_LOADS": "^(one|three|three redis|memcached): put, 64 clients", "BENCH_BUDGETS": "one node, get p50|idle", "BENCH_SIZE": "10 64"}
 SMALL = {"BENCH_ROUNDS": "1", "BENCH_SECONDS": "0.05", "BENCH_REQUESTS": "1000", "BENCH_KEYS": "1000", "BENCH_OPERATIONS": "1000",
          "KEYS": "1000", "SIZE": "100", "ROUNDS": "1", "SECONDS": "0.3", "DIFFERENT": "100", "TIMES": "1",
          "CLUSTERS": "12", "RING": "64", "BENCH_SPACE_KEYS": "500", "NODES": "1", "REQUESTS": "20",
