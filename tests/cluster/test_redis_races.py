@@ -4,6 +4,9 @@ import collections
 import concurrent.futures
 import itertools
 import threading
+import types
+
+import zmq
 
 import harness
 from cluster import ClusterCase
@@ -116,30 +119,43 @@ class Failures(ClusterCase):
         cluster[0].kill()
         self.assertEqual(wire("INCR", "count"), 2)
 
+    def test_the_floor_tells_a_copy_that_has_missed_the_write(self):
+        """The gateway's requests pass through here. A node of its own has the key as it was before."""
+        cluster = self.new_cluster(2, engine="memory")
+        cluster.start()
+        node, behind = self.client_of(cluster[0]), self.client_of(self.enterContext(harness.Node(engine="memory")))
+        [endpoint], requests = harness.free_endpoints(1), []
+        relay = zmq.Context.instance().socket(zmq.ROUTER)
+        self.addCleanup(relay.close, 0)
+        relay.bind(endpoint)
+        wire = RedisGateway(self, [types.SimpleNamespace(client_endpoint=endpoint)], "--r", "1", "--w", "1").connect()
+
+        def ask(command):
+            wire.socket.sendall(encode(command.split()))
+            while relay in zmq.select([relay, wire.socket], [], [], SECONDS)[0]:
+                *envelope, body = relay.recv_multipart()
+                requests.append(harness.unpack(body))
+                node.send_frames(b"", body)
+                relay.send_multipart([*envelope, node.receive_body(SECONDS)])
+            return plain(wire.receive())
+
+        def is_stale(command):
+            ask("SET k 1")
+            behind.op("restore", key=b"k", object=node.op("get", key=b"k", whole=True)["object"])
+            ask(command)
+            ask("GET k")
+            floor = [request for request in requests if request["op"] == "get"][-1]["floor"]
+            return behind.op("get", key=b"k", floor=floor).get("stale")
+
+        for command in ("SET k 2", "INCR k", "DEL k", "EXPIRE k 900"):
+            wait_for(lambda: is_stale(command), "a floor for " + command, 30)  # if both nodes confirm, none is needed
+
     def test_one_owner_is_enough(self):
-        """The connection reads its writes at an owner that has missed them."""
-        cluster = self.new_cluster(3)
+        cluster = self.new_cluster(3, engine="memory")
         cluster.start()
         first, second, third = cluster.nodes
-        wire = RedisGateway(self, [first], "--r", "1", "--w", "1").connect()
-        RedisGateway(self, [first], "--w", "3").connect()("MSET", "put", 1, "added", 1, "deleted", 1, "renewed", 1)
-        third.stop()
-        for node in (first, second):
-            self.client_of(node).op("background", work="all", state="pause")
-        for command in ("SET put 2", "INCR added", "DEL deleted", "EXPIRE renewed 900"):
-            wire(*command.split())
-        for key in (b"put", b"added", b"deleted", b"renewed"):
-            wait_for(lambda: len({replica["digest"] for replica in self.client_of(first).op("inspect", key=key)["replicas"]
-                                  if replica["reachable"] and replica["role"] == "owner"}) == 1, "two copies", SECONDS)
-        first.stop()
-        third.client_endpoint = third.settings["listen/client"] = first.client_endpoint
-        third.start()
-        client = self.client_of(third)
-        client.op("background", work="anti_entropy", state="pause")
-        wait_for(lambda: client.op("get", key=b"other", r=2)["status"] == "not_found", "two owners", SECONDS)
-        self.assertEqual(wire("MGET", "put", "added", "deleted"), [b"2", b"2", None])
-        self.assertGreater(wire("TTL", "renewed"), 0)
-        second.stop()
+        wire = RedisGateway(self, [third], "--r", "1", "--w", "1").connect()
+        cluster.kill([first, second])
         for node in (first, second):
             cluster.wait_down(node, seconds=SECONDS)
         for command, reply in (("SET k 1", b"OK"), ("INCR k", 2), ("EXPIRE k 900", 1), ("DEL k", 1), ("GET k", None)):

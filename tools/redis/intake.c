@@ -127,12 +127,12 @@ static job_t *s_end_multi (caller_t *caller, job_t *job, bool executes)
     const multi_t *multi = collected ? collected->state : NULL;
     resp_t *reply = &job->action.reply;
     caller->multi = NULL;
-    if (!multi)
+    if (job->action.count > 1)
+        resp_error (reply, "EXECABORT Transaction discarded because EXEC takes no arguments");
+    else if (!multi)
         resp_error (reply, "ERR %s without MULTI", executes ? "EXEC" : "DISCARD");
     else if (!executes)
         resp_status (reply, "OK");
-    else if (job->action.count > 1)
-        resp_error (reply, "EXECABORT Transaction discarded because EXEC takes no arguments");
     else if (multi->spoiled)
         resp_error (reply, "EXECABORT Transaction discarded because of previous errors.");
     else if (multi->several && multi->strict) {
