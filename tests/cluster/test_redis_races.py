@@ -63,6 +63,10 @@ class Races(ClusterCase):
                 self.assertIn(self.one(*commands[3]), allowed, (first, second))
                 self.assertEqual(self.one(*commands[3]), self.other(*commands[3]))
 
+    def test_a_count_outgrows_the_share_of_a_node(self):
+        for _ in range(3):
+            self.assertEqual((self.one("INCRBY", "large", 2 ** 53), self.other("DECRBY", "large", 2 ** 53)), (2 ** 53, 0))
+
     def test_multi_is_seen_whole(self):
         for _ in range(30):
             self.one.socket.sendall(b"MULTI\nHINCRBY pair a 1\nPING\nHINCRBY pair b 1\nEXEC\n")

@@ -217,7 +217,7 @@ void key_copy_add (key_copy_t *self, key_type_t type, bytes_t name, int64_t amou
 {
     s_note_edit (self, type);
     item_t *item = s_insert (self, name);
-    if (!s_count_fits (item->count, amount) || !s_count_fits (item->amount, amount))
+    if (self->folds || !s_count_fits (item->count, amount) || !s_count_fits (item->amount, amount))
         s_rewrite (item, 0);
     item->count += amount;
     item->amount += amount;

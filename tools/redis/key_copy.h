@@ -36,6 +36,7 @@ typedef struct {
     int64_t now_ms;  /* since 1970 */
     int64_t ends_ms; /* later than `now_ms` */
     size_t changes;  /* grows with each change */
+    bool folds;      /* set by the caller: an add first moves the count into the value */
     /* Internal: */
     const get_reply_t *read;
     key_details_t details;

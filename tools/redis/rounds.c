@@ -26,6 +26,7 @@ typedef struct round {
     const job_t *holder; /* only the children of this job run */
     size_t units;        /* the most for the next round; fewer after a refusal */
     unsigned repeats;
+    bool folds;    /* one node's share of a count may be at its limit */
     bytes_t floor; /* the context of the last write; owned */
     size_t users;  /* places in the `floors` of callers */
     bytes_t key;   /* as stored; it follows the struct */
@@ -250,6 +251,7 @@ static void s_land (flight_t *self)
     bytes_clear (&self->frame);
     if (!TAILQ_EMPTY (&self->taken)) {
         round->repeats = 0;
+        round->folds = false;
         round->units = MIN (2 * round->units, UNITS_COUNT);
     }
     s_finish (self, NULL);
@@ -320,6 +322,10 @@ static void s_written (order_t *order)
         round->units = s_put_back (self) / 2;
     else if (overtaken && round->repeats++ < REPEATS_COUNT)
         s_put_back (self);
+    else if (status == CW_TOO_LARGE && !round->folds && counter_needs_ticket (&self->request)) {
+        round->folds = true;
+        s_put_back (self);
+    }
     if (status == CW_OK || TAILQ_EMPTY (&self->taken))
         s_land (self);
     else if (status == CW_TOO_MANY_SIBLINGS)
@@ -369,6 +375,7 @@ static void s_run (flight_t *self)
         s_fail (self, FATE_AGAIN, DATA_STALE);
         return;
     }
+    self->copy.folds = self->round->folds;
     s_take (self, &self->copy);
     if (self->detailed || !key_copy_needs_details (&self->copy)) {
         s_write (self);
