@@ -12,6 +12,14 @@
 
 typedef enum { POLICY_SIBLINGS, POLICY_LAST_WRITE_WINS } policy_t;
 
+/*  A policy as conflict/policy names it. */
+static inline const char *policy_name (unsigned policy)
+{
+    if (policy > POLICY_LAST_WRITE_WINS)
+        return "another";
+    return policy == POLICY_SIBLINGS ? "siblings" : "last-write-wins";
+}
+
 typedef struct {
     char name[LIMIT_NAME_BYTES + 1]; /* node/name */
     char zone[LIMIT_NAME_BYTES + 1];

@@ -212,6 +212,7 @@
     F (TEXT, version, 0, LIMIT_NAME_BYTES) /* as in peer */                               \
     F (I64, clock_offset, 0, INT64_MAX) /* ms ahead of the median clock, if known */      \
     F (BOOL, counting, 0, 1) /* it counts its keys, and is no source of repair yet */ \
+    F (TEXT, gossip, 0, LIMIT_ENDPOINT_BYTES) \
     F (TEXT, region, 0, LIMIT_NAME_BYTES) /* as in ring_node */
 
 #define FIELDS_region_status(F, L, R) /* a region in `status` */                        \
@@ -261,7 +262,12 @@
     F (U64, steps, 0, UINT64_MAX) /* slots that have yet to open or close for that */ \
     L (region_status, regions, LIMIT_MEMBERS_COUNT) /* only in a cluster with regions */ \
     F (U32, counted, 0, 100) /* percent of its keys; only while this node counts them */          \
-    F (U64, sloppy, 0, UINT64_MAX) /* of `unreadable`: fallbacks make up r; only if over 0 */
+    F (U64, sloppy, 0, UINT64_MAX) /* of `unreadable`: fallbacks make up r; only if over 0 */     \
+    F (TEXT, cluster_id, 0, LIMIT_NAME_BYTES) /* 16 hexadecimal digits */                         \
+    F (TEXT, policy, 0, LIMIT_NAME_BYTES)                                                         \
+    F (U64, value_limit, 0, UINT64_MAX) /* bytes */                                               \
+    F (U64, siblings_limit, 0, UINT64_MAX)                                                        \
+    F (U64, grace, 0, UINT64_MAX) /* s */
 
 #define FIELDS_warning(F, L, R) F (TEXT, text, 0, LIMIT_SENTENCE_BYTES)
 

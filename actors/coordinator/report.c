@@ -2,6 +2,7 @@
 #include "report.h"
 #include "attempts.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -265,6 +266,7 @@ static member_status_list_t s_member_statuses (const coordinator_t *self, uint8_
         GIVE (member_status, member, weight, members[i].weight);
         GIVE (member_status, member, slots, loads[i].slots);
         GIVE (member_status, member, client, bytes_lend (members[i].client));
+        GIVE (member_status, member, gossip, bytes_lend (members[i].gossip));
         if (members[i].public_key.size > 0)
             GIVE (member_status, member, key, s_key (&members[i]));
         bytes_t version = s_version (self, members[i].node);
@@ -395,6 +397,20 @@ static void s_serve (const coordinator_t *self, status_reply_t *status, label_t 
     GIVE (status_reply, status, rate, settings->repair_bytes);
 }
 
+/*  What `cartwheeld --join` needs besides. */
+static void s_shared_settings (const coordinator_t *self, status_reply_t *status)
+{
+    GIVE (status_reply, status, policy, bytes_text (policy_name (self->settings.policy)));
+    GIVE (status_reply, status, value_limit, self->settings.value_bytes);
+    GIVE (status_reply, status, siblings_limit, self->settings.siblings_count);
+    GIVE (status_reply, status, grace, self->settings.grace_s);
+    if (!self->ring)
+        return;
+    char id[sizeof "0123456789abcdef"];
+    snprintf (id, sizeof id, "%016llx", (unsigned long long) ring_identity (self->ring)->cluster);
+    GIVE (status_reply, status, cluster_id, bytes_copy (id, strlen (id)));
+}
+
 static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_us,
                       effects_t *effects)
 {
@@ -420,6 +436,7 @@ static void s_status (coordinator_t *self, operation_t *operation, uint64_t now_
         GIVE (status_reply, &status, monitor, bytes_text (self->settings.monitor));
     if (self->ring != NULL && ring_has_regions (self->ring))
         GIVE (status_reply, &status, regions, lag_regions (self, now_us));
+    s_shared_settings (self, &status);
     s_serve (self, &status, memory_new (PAUSABLE, sizeof (label_t)));
     REPLY (self, operation, status_reply, &status, STATUS_OK, effects);
     codec_clear (&status_reply_schema, &status);

@@ -40,12 +40,6 @@ static bool s_number_differs (const settings_t *settings, const hello_t *hello, 
     return true;
 }
 
-const char *hello_policy (unsigned policy)
-{
-    static const char *const names[] = {"siblings", "last-write-wins"};
-    return policy <= POLICY_LAST_WRITE_WINS ? names[policy] : "another";
-}
-
 bool hello_differs (const gossip_t *self, const hello_t *hello, char *why)
 {
     const settings_t *settings = &self->settings;
@@ -65,8 +59,8 @@ bool hello_differs (const gossip_t *self, const hello_t *hello, char *why)
         return true;
     if (hello->policy == (unsigned) settings->policy)
         return false;
-    s_sentence (settings, hello, "conflict/policy", hello_policy (settings->policy),
-                hello_policy (hello->policy), why);
+    s_sentence (settings, hello, "conflict/policy", policy_name (settings->policy),
+                policy_name (hello->policy), why);
     return true;
 }
 

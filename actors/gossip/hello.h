@@ -18,9 +18,6 @@ bool hello_valid (const hello_t *hello);
  *  (LIMIT_SENTENCE_BYTES) then gets a sentence for both logs, with both nodes and both values. */
 bool hello_differs (const gossip_t *self, const hello_t *hello, char *why);
 
-/*  A policy as conflict/policy names it. */
-const char *hello_policy (unsigned policy);
-
 /*  Text of another node on one line, with ? for characters that cannot be shown. `text` takes
  *  LIMIT_SENTENCE_BYTES. */
 const char *hello_clean (bytes_t said, char *text);

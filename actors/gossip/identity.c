@@ -71,7 +71,7 @@ bool identity_agrees (const identity_t *identity, const settings_t *settings, ch
         return false;
     }
     if (identity->policy != settings->policy)
-        return s_disagree_for_good (why, "conflict/policy", hello_policy (identity->policy),
-                                    hello_policy (settings->policy));
+        return s_disagree_for_good (why, "conflict/policy", policy_name (identity->policy),
+                                    policy_name (settings->policy));
     return true;
 }

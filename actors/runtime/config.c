@@ -269,42 +269,55 @@ static ssize_t s_read_all (int descriptor, uint8_t *text)
     return (ssize_t) size;
 }
 
-/*  Reads the whole file into `text`, which the caller owns. False after an error. */
-static bool s_read_file (loader_t *self, const char *file, bytes_t *text)
+int config_file_text (const char *file, bytes_t *text)
 {
     uint8_t *data = memory_new (LIMIT_CONFIG_BYTES + 1, 1);
     int descriptor = open (file, O_RDONLY | O_CLOEXEC);
     ssize_t size = s_read_all (descriptor, data);
-    if (size < 0)
-        s_error (self, s_line (1), "file",
-                 "it cannot be read (%s); give --config a file that exists and is readable",
-                 strerror (errno));
-    else if (size > LIMIT_CONFIG_BYTES)
-        s_error (self, s_line (1), "file", "it has more than 1 MB; name a configuration file");
+    int error = size < 0 ? errno : EFBIG;
     if (descriptor >= 0)
         close (descriptor);
     bool whole = size >= 0 && size <= LIMIT_CONFIG_BYTES;
     *text = text_file_normalize (bytes_view (data, whole ? (size_t) size : 0));
     free (data);
-    return whole;
+    errno = error;
+    return whole ? 0 : -1;
+}
+
+/*  Likewise, but false after an error, which it reports. */
+static bool s_read_file (loader_t *self, const char *file, bytes_t *text)
+{
+    if (config_file_text (file, text) == 0)
+        return true;
+    if (errno == EFBIG)
+        s_error (self, s_line (1), "file", "it has more than 1 MB; name a configuration file");
+    else
+        s_error (self, s_line (1), "file",
+                 "it cannot be read (%s); give --config a file that exists and is readable",
+                 strerror (errno));
+    return false;
 }
 
 /* ---- --set ---- */
 
 /*  Notes for each row the last --set of it; the others are not read. */
-static void s_note_overrides (loader_t *self, char *const *overrides, size_t count)
+static void s_note_overrides (loader_t *self, const config_source_t *source)
 {
-    for (size_t i = 0; i < count; i++) {
+    char *const *overrides = source->overrides;
+    for (size_t i = 0; i < source->count; i++) {
         char name[LIMIT_CONFIG_LINE_BYTES + 1], list[LIMIT_SENTENCE_BYTES / 2];
         config_place_t place = {.line = (unsigned) (i + 1), .override = overrides[i]};
+        place.origin = source->origins ? source->origins[i] : NULL;
         size_t size = strcspn (overrides[i], "=");
         snprintf (name, sizeof name, "%.*s", (int) (size < sizeof name ? size : sizeof name - 1),
                   overrides[i]);
         const char *subject = name[0] ? name : "name";
         char *slash = strchr (name, '/');
         if (overrides[i][size] == '\0' || !slash) {
-            s_error (self, place, subject,
-                     "not of the form section/name=value; an example is --set cluster/n=1");
+            s_error (self, place, subject, "%s",
+                     place.origin
+                         ? "not of the form CARTWHEELD_SECTION_NAME; see cartwheeld(8)"
+                         : "not of the form section/name=value; an example is --set cluster/n=1");
             continue;
         }
         size_t guess = config_table_guess (NULL, name);
@@ -415,7 +428,7 @@ static bool s_endpoint (const loader_t *self, size_t row, endpoint_t *endpoint)
     return self->given[row].good && text[0] && !endpoint_parse (text, endpoint);
 }
 
-static const char *const s_sockets[] = {"client", "peer", "gossip", "monitor"};
+static const char *const s_sockets[] = {"client", "peer", "gossip", "monitor", "local"};
 
 /*  Checks the endpoints to bind. A wildcard needs an advertised endpoint, no port is used twice,
  *  and a public address needs CURVE or security/trusted. */
@@ -424,7 +437,7 @@ static void s_check_listen (loader_t *self)
     const config_t *config = self->config;
     bool sheltered_only = self->given[s_row ("security", "trusted")].good && !config->trusted &&
                           self->given[s_row ("security", "curve")].good && !config->curve;
-    for (size_t i = 0; i < 4; i++) {
+    for (size_t i = 0; i < sizeof s_sockets / sizeof *s_sockets; i++) {
         endpoint_t mine, other;
         char subject[SUBJECT_BYTES];
         size_t row = s_row ("listen", s_sockets[i]);
@@ -434,7 +447,7 @@ static void s_check_listen (loader_t *self)
             continue;
         s_subject (row, subject);
         /* `monitor` has no advertised host, so any advertised socket permits its wildcard. */
-        bool advertised = false;
+        bool advertised = i == 4; /* nobody is told of `local` */
         for (size_t j = 0; j < 3; j++)
             advertised = advertised || ((i == j || i == 3) &&
                                         s_is_given (self, s_row ("advertise", s_sockets[j])));
@@ -509,6 +522,13 @@ static void s_settle_seeds (loader_t *self)
 
 config_t *config_load (const char *file, char *const *overrides, size_t count, buffer_t *mistakes)
 {
+    const config_source_t source = {.file = file, .overrides = overrides, .count = count};
+    return config_read (&source, mistakes);
+}
+
+config_t *config_read (const config_source_t *source, buffer_t *mistakes)
+{
+    const char *file = source->file;
     loader_t *self = memory_new (1, sizeof *self);
     self->config = memory_new (1, sizeof *self->config);
     self->last_line = 1;
@@ -518,9 +538,9 @@ config_t *config_load (const char *file, char *const *overrides, size_t count, b
     if (folder <= LIMIT_PATH_BYTES)
         memcpy (self->folder, file, folder);
 
-    s_note_overrides (self, overrides, count);
-    bytes_t text;
-    bool read = s_read_file (self, file, &text);
+    s_note_overrides (self, source);
+    bytes_t text = bytes_view (source->text.data, source->text.size);
+    bool read = text.size > 0 || s_read_file (self, file, &text);
     if (read)
         s_read_lines (self, text);
     bytes_clear (&text);

@@ -24,6 +24,7 @@ typedef struct {
     char client[LIMIT_ENDPOINT_BYTES + 1];
     char peer[LIMIT_ENDPOINT_BYTES + 1];
     char gossip[LIMIT_ENDPOINT_BYTES + 1];
+    char local[LIMIT_ENDPOINT_BYTES + 1]; /* or empty */
 
     /* Paths: absolute, or relative to the current folder; they need not exist. */
     char data[LIMIT_PATH_BYTES + 1]; /* node/data */
@@ -56,6 +57,20 @@ typedef struct {
  *  place. The caller owns `mistakes`. It needs a maximum of about 300 KB for the
  *  LIMIT_MISTAKES_COUNT errors that are listed at most. */
 config_t *config_load (const char *file, char *const *overrides, size_t count, buffer_t *mistakes);
+
+/*  The arguments of config_load, and two more. All are borrowed. */
+typedef struct {
+    const char *file;
+    bytes_t text; /* unless empty, it is read in place of the file */
+    char *const *overrides;
+    char *const *origins; /* of each override, for its errors; NULL, also for one of them: --set */
+    size_t count;
+} config_source_t;
+
+config_t *config_read (const config_source_t *source, buffer_t *mistakes);
+
+/*  The text of a file in UTF-8, which the caller owns. 0, or -1 with errno. */
+int config_file_text (const char *file, bytes_t *text);
 
 /*  Frees it and sets the pointer to NULL. */
 void config_destroy (config_t **self_p);

@@ -52,7 +52,10 @@ void config_errors_print (config_errors_t *self, const char *file, buffer_t *buf
     for (size_t i = 0; i < self->count; i++) {
         const config_error_t *error = &self->items[i];
         char quoted[CONFIG_ERRORS_QUOTE_BYTES];
-        if (error->place.override)
+        if (error->place.origin)
+            buffer_print (buffer, "%s: %s\n", config_errors_quote (error->place.origin, quoted),
+                          error->text);
+        else if (error->place.override)
             buffer_print (buffer, "--set %s: %s\n",
                           config_errors_quote (error->place.override, quoted), error->text);
         else

@@ -10,6 +10,7 @@
 typedef struct {
     unsigned line;
     const char *override;
+    const char *origin; /* of an override that is no --set, such as a variable; or NULL */
 } config_place_t;
 
 typedef struct {

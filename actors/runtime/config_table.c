@@ -32,6 +32,7 @@ static const config_table_row_t s_rows[] = {
     ROW ("listen", "gossip", LISTEN, gossip, .required = true, .example = "tcp://127.0.0.1:7103"),
     ROW ("listen", "monitor", LISTEN, settings.monitor, .initial = "",
          .example = "tcp://127.0.0.1:7104"),
+    ROW ("listen", "local", LISTEN, local, .initial = "", .example = "tcp://127.0.0.1:7101"),
     ROW ("advertise", "client", ADVERTISE, settings.client, .example = "tcp://10.0.0.1:7101"),
     ROW ("advertise", "peer", ADVERTISE, settings.peer, .example = "tcp://10.0.0.1:7102"),
     ROW ("advertise", "gossip", ADVERTISE, settings.gossip, .example = "tcp://10.0.0.1:7103"),

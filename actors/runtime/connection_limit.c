@@ -27,6 +27,7 @@ struct connection_limit {
     void *watch;                     /* libzmq's notices of connections */
     failed_handshakes_t *handshakes; /* NULL: without CURVE */
     atomic_int listener;             /* the kernel's socket, ZeroMQ's; -1: not bound yet */
+    atomic_int local;                /* likewise, of listen/local */
     rlim_t most;                     /* descriptors that this process may have */
     rlim_t reserve;                  /* of those, the number that must stay free */
     int held[QUEUE_MOST + HELD_MORE];
@@ -92,8 +93,10 @@ static void s_release (connection_limit_t *self)
 
 static void s_notice (connection_limit_t *self, int event, uint32_t value)
 {
-    if (event == ZMQ_EVENT_LISTENING)
+    if (event == ZMQ_EVENT_LISTENING && self->listener < 0)
         self->listener = (int) value;
+    else if (event == ZMQ_EVENT_LISTENING)
+        self->local = (int) value;
     self->stopped = self->stopped || event == ZMQ_EVENT_MONITOR_STOPPED;
     if (self->handshakes)
         failed_handshakes_notice (self->handshakes, event, value);
@@ -118,6 +121,8 @@ static bool s_filter (connection_limit_t *self, bool shut)
     struct sock_filter nothing[] = {BPF_STMT (BPF_RET | BPF_K, 0)};
     const struct sock_fprog program = {.len = 1, .filter = nothing};
     int name = shut ? SO_ATTACH_FILTER : SO_DETACH_FILTER;
+    if (self->local >= 0)
+        (void) setsockopt (self->local, SOL_SOCKET, name, &program, sizeof program);
     return self->listener >= 0 &&
            setsockopt (self->listener, SOL_SOCKET, name, &program, sizeof program) == 0;
 }
@@ -180,6 +185,7 @@ connection_limit_t *connection_limit_new (void *socket, connection_limit_kind_t 
     connection_limit_t *self = memory_new (1, sizeof *self);
     self->socket = socket;
     self->listener = -1;
+    self->local = -1;
     atomic_init (&self->news, 0);
     struct rlimit limit;
     getrlimit (RLIMIT_NOFILE, &limit); /* cannot fail, and the limit is finite */

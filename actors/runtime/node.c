@@ -49,14 +49,15 @@ static listen_t s_listen (node_t *self, listen_id_t id)
     const curve_t *curve = security_curve (self->security);
     connection_limits_t *limits = &self->limits;
     switch (id) {
-    case LISTEN_CLIENT: return (listen_t){"listen/client", config->client, curve, limits};
-    case LISTEN_PEER: return (listen_t){"listen/peer", config->peer, curve, limits};
-    case LISTEN_GOSSIP: return (listen_t){"listen/gossip", config->gossip, curve, limits};
+    case LISTEN_CLIENT:
+        return (listen_t){"listen/client", config->client, curve, limits, config->local};
+    case LISTEN_PEER: return (listen_t){"listen/peer", config->peer, curve, limits, NULL};
+    case LISTEN_GOSSIP: return (listen_t){"listen/gossip", config->gossip, curve, limits, NULL};
     case LISTEN_MONITOR:
-        return (listen_t){"listen/monitor", config->settings.monitor, curve, limits};
+        return (listen_t){"listen/monitor", config->settings.monitor, curve, limits, NULL};
     case LISTEN_NOWHERE: break;
     }
-    return (listen_t){NULL, NULL, NULL, NULL};
+    return (listen_t){.setting = NULL};
 }
 
 /* ---- the data folder ---- */

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "actors/gossip/identity.h"
+#include "actors/replica/metadata_store.h"
 #include "messages/memory.h"
 #include "store/cache.h"
 #include "store/control_file.h"
@@ -21,7 +22,6 @@
 #include "certificates.h"
 #include "host.h"
 #include "socket.h"
-#include "store/identity_row.h"
 
 #define DESCRIPTORS_LEAST 160u /* of a node without peers and clients */
 #define LOOK_CACHE_BYTES (1u << 20)
@@ -93,33 +93,40 @@ static int s_check_folder (const config_t *config, char *why)
     return -1;
 }
 
-/*  Checks that the configuration matches the node in the folder. An unreadable store passes,
- *  because the start may repair it. */
-static int s_check_identity (const config_t *config, char *why)
+int preflight_rows (const char *folder, load_rows_reply_t *rows)
 {
     overlay_t overlay;
-    bytes_t value = {0};
-    identity_t identity;
     char error[LIMIT_SENTENCE_BYTES];
-    int result = 0;
-    if (config->engine == ENGINE_MEMORY || !control_file_exists (config->data) ||
-        folder_locked (config->data))
+    int result = -1;
+    *rows = (load_rows_reply_t){0};
+    if (!control_file_exists (folder))
         return 0;
-    if (overlay_open (&overlay, config->data, error) == 0) {
+    if (folder_locked (folder))
+        return -1;
+    if (overlay_open (&overlay, folder, error) == 0) {
         store_options_t options = {
             .folder = overlay.shadow, .cache_bytes = LOOK_CACHE_BYTES, .overlay = true};
         store_t *store = bdb_open (&options, error);
-        if (store && store_get (store, STORE_MEMBERS, bytes_text ("charter"), &value) == STORE_OK &&
-            identity_row_decode (value, &identity, NULL) == 0) {
-            if (identity.cluster != 0 && !identity_agrees (&identity, &config->settings, why))
-                result = -1;
-            codec_clear (&identity_schema, &identity);
-        }
+        if (store && metadata_store_load (store, rows) == STORE_OK)
+            result = 0;
         if (store)
             store_destroy (&store);
     }
     overlay_close (&overlay);
     return result;
+}
+
+/*  Checks that the configuration matches the node in the folder. An unreadable store passes,
+ *  because the start may repair it. */
+static int s_check_identity (const config_t *config, char *why)
+{
+    load_rows_reply_t rows;
+    if (config->engine == ENGINE_MEMORY)
+        return 0;
+    bool known = preflight_rows (config->data, &rows) == 0 && rows.identity.cluster != 0;
+    bool agrees = !known || identity_agrees (&rows.identity, &config->settings, why);
+    codec_clear (&load_rows_reply_schema, &rows);
+    return agrees ? 0 : -1;
 }
 
 /*  The sockets that the node is to bind. */
@@ -129,7 +136,7 @@ typedef struct {
     char why[LIMIT_SENTENCE_BYTES];
 } port_t;
 
-#define PORTS_COUNT 4
+#define PORTS_COUNT 5
 
 static void s_try_ports (const config_t *config, port_t ports[PORTS_COUNT])
 {
@@ -137,7 +144,8 @@ static void s_try_ports (const config_t *config, port_t ports[PORTS_COUNT])
         {.setting = "listen/client", .endpoint = config->client},
         {.setting = "listen/peer", .endpoint = config->peer},
         {.setting = "listen/gossip", .endpoint = config->gossip},
-        {.setting = "listen/monitor", .endpoint = config->settings.monitor}};
+        {.setting = "listen/monitor", .endpoint = config->settings.monitor},
+        {.setting = "listen/local", .endpoint = config->local}};
     for (size_t i = 0; i < PORTS_COUNT; i++) {
         ports[i] = (port_t){.listen = all[i]};
         if (!*all[i].endpoint)

@@ -12,6 +12,10 @@
  *  True if there is none. */
 bool preflight (const config_t *config, const char *file, buffer_t *faults);
 
+/*  Reads identity, members and slots from a data folder; all are zero if it has no store. Returns
+ *  0, or -1 if the store is in use or unreadable. The caller clears `rows` in both cases. */
+int preflight_rows (const char *folder, load_rows_reply_t *rows);
+
 /*  Checks that the process may open the files and sockets that a node needs; libzmq would abort
  *  otherwise. 0, or -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES). */
 int preflight_descriptors (const config_t *config, char *why);

@@ -75,17 +75,24 @@ static void s_require_curve (void *self, listen_t listen)
     zmq_setsockopt (handle, ZMQ_ZAP_DOMAIN, listen.setting, strlen (listen.setting));
 }
 
-int socket_bind (void *self, listen_t listen, char *why)
+static int s_bind (void *self, const char *setting, const char *endpoint, char *why)
 {
-    zsock_set_ipv6 (self, strchr (listen.endpoint, '[') != NULL);
-    if (listen.curve)
-        s_require_curve (self, listen);
-    if (zmq_bind (zsock_resolve (self), listen.endpoint) == 0)
+    zsock_set_ipv6 (self, strchr (endpoint, '[') != NULL);
+    if (zmq_bind (zsock_resolve (self), endpoint) == 0)
         return 0;
     int error = zmq_errno ();
-    snprintf (why, LIMIT_SENTENCE_BYTES, "%s: cannot bind %s: %s; %s", listen.setting,
-              listen.endpoint, zmq_strerror (error), s_advice (error));
+    snprintf (why, LIMIT_SENTENCE_BYTES, "%s: cannot bind %s: %s; %s", setting, endpoint,
+              zmq_strerror (error), s_advice (error));
     return -1;
+}
+
+int socket_bind (void *self, listen_t listen, char *why)
+{
+    if (listen.curve)
+        s_require_curve (self, listen);
+    if (s_bind (self, listen.setting, listen.endpoint, why) != 0)
+        return -1;
+    return listen.local && *listen.local ? s_bind (self, "listen/local", listen.local, why) : 0;
 }
 
 void socket_expect (void *self, const curve_t *curve, const void *key, size_t size)

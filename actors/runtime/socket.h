@@ -21,6 +21,7 @@ typedef struct {
     const char *endpoint; /* NULL or empty: there is no such socket */
     const curve_t *curve;
     struct connection_limits *limits; /* of the node's sockets; NULL: this is its only one */
+    const char *local;                /* a second endpoint, listen/local; NULL or empty: none */
 } listen_t;
 
 /*  A socket between threads; closing discards its queue. It waits for a file descriptor

@@ -42,6 +42,7 @@ cluster_tests = \
 	%D%/test_import_model.py \
 	%D%/test_install.py \
 	%D%/test_key_end.py \
+	%D%/test_join.py \
 	%D%/test_key_commands.py \
 	%D%/test_kill.py \
 	%D%/test_kill_all.py \

@@ -306,7 +306,7 @@ class Check(harness.Case):
     def test_wrong_usage(self):
         with open(self.file, "w") as file:
             file.write(GOOD)
-        for arguments in (["--check"], ["--config"], ["--config", self.file, "--colour"], ["--set", "cluster/n=3"],
+        for arguments in (["--verbose"], ["--config"], ["--config", self.file, "--colour"],
                           ["--check", "--config", self.file, "more"], ["--check", "--config", self.file, "--set"]):
             with self.subTest(str(arguments)):
                 status, output, errors = harness.run(*arguments)

@@ -15,9 +15,10 @@
 #include "actors/runtime/preflight.h"
 #include "actors/runtime/systemd.h"
 #include "tools/common/descriptors.h"
-#include "messages/memory.h"
 #include "folder_export.h"
 #include "default_config.h"
+#include "join_option.h"
+#include "listen_option.h"
 #include "store/verify.h"
 
 #ifndef PACKAGE_VERSION
@@ -29,10 +30,11 @@
 enum { EXIT_DONE = 0, EXIT_FAILED = 1, EXIT_USAGE = 2, EXIT_DAMAGED = 3 };
 
 typedef struct {
-    const char *file;
-    char *default_file; /* the file, where none was given; owned */
-    char **overrides;   /* NULL follows the last one */
-    size_t override_count;
+    const char *file;          /* NULL: the default one */
+    const char *listen, *join; /* NULL: not given */
+    config_draft_t draft;
+    bool environment; /* it has settings */
+    bool verbose;
     bool check;
     bool salvage;
     const char *verify; /* a folder; NULL: none */
@@ -41,17 +43,22 @@ typedef struct {
 
 static void s_help (void)
 {
-    fputs ("Usage: cartwheeld [--config FILE] [--check] [--set SECTION/NAME=VALUE ...]\n"
-           "       cartwheeld --export ARCHIVE --config FILE\n"
+    fputs ("Usage: cartwheeld [--listen ADDRESS] [--join HOST] [--check] [--set ...]\n"
+           "       cartwheeld --config FILE [--check] [--set ...]\n"
+           "       cartwheeld --export ARCHIVE [--config FILE]\n"
            "       cartwheeld --salvage [--config FILE]\n"
            "       cartwheeld --verify FOLDER\n\n"
            "Run one Cartwheel node in the foreground, until SIGTERM or SIGINT. SIGHUP\n"
-           "reloads the certificates. Without --config, it runs a single local node and\n"
-           "prints where its data and settings are.\n\n"
+           "reloads the certificates. Without --config, the node keeps a file of its own,\n"
+           "which remembers --listen and --join. At first it serves this machine alone.\n\n"
+           "      --listen ADDRESS[:PORT]\n"
+           "                          listen there, on PORT (7101) and the next three\n"
+           "      --join HOST[:PORT]  join the cluster of the node at HOST\n"
            "  -c, --config FILE       read the configuration from FILE\n"
            "  -s, --set SECTION/NAME=VALUE\n"
            "                          override a setting; may be repeated\n"
            "      --check             check the configuration; exit with 1 on errors\n"
+           "      --verbose           with --check: show each value and its source\n"
            "      --export ARCHIVE    write a stopped node's keys to a file for\n"
            "                          `cartwheel import`; exit with 3 if some are damaged\n"
            "      --salvage           rebuild a stopped node's damaged store from its\n"
@@ -60,8 +67,11 @@ static void s_help (void)
            "                          exit with 1 if it is damaged\n"
            "  -h, --help              show this help\n"
            "  -V, --version           show the version\n\n"
-           "See cartwheel.cfg(5) for all settings.\n\n"
-           "Example:\n"
+           "See cartwheel.cfg(5) for all settings. Each can also come from the\n"
+           "environment: node/name from CARTWHEELD_NODE_NAME, and so on.\n\n"
+           "Examples:\n"
+           "  cartwheeld --listen 10.0.0.1    # the first machine\n"
+           "  cartwheeld --join 10.0.0.1      # each other one\n"
            "  cartwheeld --config node.cfg --set log/level=info\n",
            stdout);
 }
@@ -74,43 +84,61 @@ static int s_verify (const char *folder)
     return result == 0 ? EXIT_DONE : EXIT_FAILED;
 }
 
-/*  Takes the configuration of the user's own node. As s_arguments. */
-static int s_begin_alone (arguments_t *arguments)
+/*  Takes the argument of --listen or --join. False, with a message, if it is wrong. */
+static bool s_take_host (const char *option, const char **value)
 {
-    /* The data folder would remember these, and the next plain `cartwheeld` could not start. */
-    for (char **override = arguments->overrides; *override; override++)
-        if (strncmp (*override, "cluster/", strlen ("cluster/")) == 0) {
-            fputs ("cartwheeld: --set cluster/... requires --config FILE\n", stderr);
-            return EXIT_USAGE;
-        }
-    char why[LIMIT_SENTENCE_BYTES];
-    arguments->default_file = default_config_file (why);
-    arguments->file = arguments->default_file;
-    if (arguments->file)
-        return -1;
-    fprintf (stderr, "cartwheeld: %s\n", why);
-    return EXIT_USAGE;
+    endpoint_t endpoint;
+    bool good = !*value && host_address_parse (optarg, &endpoint);
+    if (*value)
+        fprintf (stderr, "cartwheeld: %s is given twice; keep one\n", option);
+    else if (!good)
+        fprintf (stderr,
+                 "cartwheeld: %s: \"%s\" is not HOST[:PORT]; examples are 10.0.0.1, db1:7101 and "
+                 "[fd00::1]:7101\n",
+                 option, optarg);
+    *value = optarg;
+    return good;
+}
+
+/*  Why the options cannot be combined, or NULL. */
+static const char *s_conflict (const arguments_t *arguments)
+{
+    bool hosts = arguments->listen || arguments->join;
+    if (arguments->salvage && (arguments->check || arguments->verify || arguments->save))
+        return "--salvage cannot be combined with --check, --export or --verify";
+    if (arguments->verify && arguments->file)
+        return "--verify cannot be combined with --config";
+    if (hosts && arguments->file)
+        return "--listen and --join cannot be combined with --config; write `listen` and "
+               "cluster/seeds into the file";
+    if (hosts && (arguments->salvage || arguments->verify || arguments->save))
+        return "--listen and --join cannot be combined with --export, --salvage or --verify";
+    return arguments->verbose && !arguments->check ? "--verbose requires --check" : NULL;
 }
 
 /*  -1: go on; else the exit status. */
 static int s_arguments (int argc, char **argv, arguments_t *arguments)
 {
     static const struct option options[] = {
-        {"config", required_argument, NULL, 'c'},
-        {"set", required_argument, NULL, 's'},
-        {"check", no_argument, NULL, 'C'},
-        {"help", no_argument, NULL, 'h'},
-        {"version", no_argument, NULL, 'V'},
-        {"verify", required_argument, NULL, 'v'},
-        {"export", required_argument, NULL, 'e'},
-        {"salvage", no_argument, NULL, 'S'},
-        {NULL, 0, NULL, 0},
+        {"config", required_argument, NULL, 'c'}, {"set", required_argument, NULL, 's'},
+        {"check", no_argument, NULL, 'C'},        {"help", no_argument, NULL, 'h'},
+        {"version", no_argument, NULL, 'V'},      {"verify", required_argument, NULL, 'v'},
+        {"export", required_argument, NULL, 'e'}, {"salvage", no_argument, NULL, 'S'},
+        {"listen", required_argument, NULL, 'l'}, {"join", required_argument, NULL, 'j'},
+        {"verbose", no_argument, NULL, 'b'},      {NULL, 0, NULL, 0},
     };
     int option;
     while ((option = getopt_long (argc, argv, "c:s:hV", options, NULL)) != -1) {
         switch (option) {
         case 'c': arguments->file = optarg; break;
-        case 's': arguments->overrides[arguments->override_count++] = optarg; break;
+        case 's': config_draft_override (&arguments->draft, optarg, NULL); break;
+        case 'l':
+        case 'j':
+            if (!s_take_host (option == 'l' ? "--listen" : "--join",
+                              option == 'l' ? &arguments->listen : &arguments->join))
+                return EXIT_USAGE;
+            break;
+        case 'b': arguments->verbose = true; break;
         case 'C': arguments->check = true; break;
         case 'v': arguments->verify = optarg; break;
         case 'e': arguments->save = optarg; break;
@@ -122,54 +150,79 @@ static int s_arguments (int argc, char **argv, arguments_t *arguments)
             return EXIT_USAGE;
         }
     }
-    if (arguments->salvage && (arguments->check || arguments->verify || arguments->save)) {
-        fputs ("cartwheeld: --salvage cannot be combined with --check, --export or --verify\n",
-               stderr);
-        return EXIT_USAGE;
-    }
-    if (arguments->verify && !arguments->file && optind == argc)
-        return s_verify (arguments->verify);
-    if (!arguments->file && !arguments->check && !arguments->verify && !arguments->save &&
-        optind == argc)
-        return s_begin_alone (arguments);
-    if (arguments->file && !arguments->verify && optind == argc)
-        return -1;
+    const char *conflict = s_conflict (arguments);
     if (optind < argc)
         fprintf (stderr,
                  "cartwheeld: unexpected argument \"%s\"; name the configuration with --config\n",
                  argv[optind]);
+    else if (conflict)
+        fprintf (stderr, "cartwheeld: %s\n", conflict);
     else
-        fputs (arguments->verify ? "cartwheeld: --verify cannot be combined with --config\n"
-                                 : "cartwheeld: no configuration given; use --config FILE, or see "
-                                   "`cartwheeld --help`\n",
-               stderr);
+        return arguments->verify ? s_verify (arguments->verify) : -1;
     return EXIT_USAGE;
 }
 
-/*  Prints the mistakes to `stream`. NULL when there is one. */
-static config_t *s_configure (const arguments_t *arguments, FILE *stream)
+/*  Prints the mistakes. NULL when there is one. */
+static config_t *s_load (const arguments_t *arguments)
 {
     buffer_t mistakes;
     buffer_init (&mistakes, MISTAKES_BYTES);
-    config_t *config =
-        config_load (arguments->file, arguments->overrides, arguments->override_count, &mistakes);
+    config_t *config = config_draft_load (&arguments->draft, &mistakes);
     if (!config)
-        fwrite (mistakes.data, 1, mistakes.size, stream);
+        fwrite (mistakes.data, 1, mistakes.size, arguments->check ? stdout : stderr);
+    if (!config && !arguments->check)
+        fprintf (stderr, "cartwheeld: fix the errors above%s%s, then start again\n",
+                 arguments->file ? " in " : "", arguments->file ? arguments->file : "");
     buffer_clear (&mistakes);
     return config;
+}
+
+/*  Puts the configuration together. -1: go on; else the exit status, perhaps with a sentence in
+ *  `why`. The caller destroys `config` in both cases. */
+static int s_configure (arguments_t *arguments, int signals, config_t **config, char *why)
+{
+    config_draft_t *draft = &arguments->draft;
+    bool starts = !arguments->check && !arguments->save && !arguments->salvage;
+    bool hosts = arguments->listen || arguments->join;
+    if (arguments->file)
+        config_draft_open (draft, arguments->file, NULL);
+    else if (default_config_open (draft, hosts, why) != 0)
+        return EXIT_USAGE;
+    if (arguments->listen && listen_option_apply (draft, arguments->listen, why) != 0)
+        return EXIT_FAILED;
+    *config = s_load (arguments);
+    if (!*config || arguments->file)
+        return *config ? -1 : EXIT_FAILED;
+    if (starts && default_config_in_use (*config, why))
+        return EXIT_FAILED;
+    default_config_remember (draft, *config, hosts);
+    if (arguments->join) {
+        const join_option_t join = {.host = arguments->join,
+                                    .listens = arguments->listen != NULL,
+                                    .waits = starts,
+                                    .signals = signals};
+        if (join_option_apply (&join, draft, *config, why) != 0)
+            return *why ? EXIT_FAILED : EXIT_DONE;
+    }
+    config_destroy (config);
+    *config = s_load (arguments);
+    return !*config || (starts && default_config_save (draft, *config, why) != 0) ? EXIT_FAILED
+                                                                                  : -1;
 }
 
 /*  Prints what would end a start, now that the file itself is right. */
 static int s_check (const arguments_t *arguments, const config_t *config)
 {
+    if (arguments->verbose || arguments->environment || !arguments->file)
+        config_draft_list (&arguments->draft, config);
     buffer_t faults;
     buffer_init (&faults, MISTAKES_BYTES);
-    bool good = preflight (config, arguments->file, &faults);
+    bool good = preflight (config, arguments->draft.file, &faults);
     fwrite (faults.data, 1, faults.size, stdout);
     buffer_clear (&faults);
     char sentence[LIMIT_SENTENCE_BYTES];
     if (!preflight_cache (config, sentence))
-        fprintf (stderr, "%s: warning: %s\n", arguments->file, sentence);
+        fprintf (stderr, "%s: warning: %s\n", arguments->draft.file, sentence);
     return good ? EXIT_DONE : EXIT_FAILED;
 }
 
@@ -216,6 +269,10 @@ static void s_announce (const node_t *node, const config_t *config)
         node_log (node, LEVEL_WARNING,
                   "security/trusted = yes and no CURVE: anyone who can reach these addresses can "
                   "read and write all data");
+    else if (!listen_option_is_local (config))
+        node_log (
+            node, LEVEL_NOTICE,
+            "no CURVE: anyone who can reach these private addresses can read and write all data");
     node_log (node, LEVEL_NOTICE, "serving clients at %s", config->client);
     systemd_tell ("READY=1\nSTATUS=serving clients at %s", config->client);
 }
@@ -270,8 +327,8 @@ static int s_run (const arguments_t *arguments, const config_t *config, int sign
         return EXIT_FAILED;
     }
     s_announce (node, config);
-    if (arguments->default_file)
-        default_config_announce (arguments->default_file, config);
+    if (!arguments->file)
+        default_config_announce (arguments->draft.file, config);
     node_state_t state;
     uint32_t asked = 0; /* SIGINT or SIGTERM, once it came */
     do {
@@ -292,34 +349,39 @@ static int s_run (const arguments_t *arguments, const config_t *config, int sign
     return failed ? EXIT_FAILED : EXIT_DONE;
 }
 
+/*  Does what the arguments ask for; the exit status. */
+static int s_perform (arguments_t *arguments)
+{
+    char why[LIMIT_SENTENCE_BYTES] = "";
+    config_t *config = NULL;
+    bool offline = !arguments->check && (arguments->save || arguments->salvage);
+    int signals = offline || arguments->check ? -1 : s_block_signals ();
+    if (!offline) {
+        zsys_handler_set (NULL); /* CZMQ would take SIGINT and SIGTERM for itself */
+        s_raise_limits ();
+    }
+    int status = s_configure (arguments, signals, &config, why);
+    if (status > 0 && *why)
+        fprintf (stderr, "cartwheeld: %s\n", why);
+    if (status < 0 && offline)
+        status = arguments->save ? s_save (config, arguments->save) : s_salvage (config);
+    else if (status < 0)
+        status =
+            arguments->check ? s_check (arguments, config) : s_run (arguments, config, signals);
+    config_destroy (&config);
+    if (signals >= 0)
+        close (signals);
+    return status;
+}
+
 int main (int argc, char **argv)
 {
     descriptors_fill ();
-    arguments_t arguments = {.overrides = memory_new ((size_t) argc, sizeof (char *))};
+    arguments_t arguments = {0};
+    arguments.environment = config_draft_environment (&arguments.draft, environ);
     int status = s_arguments (argc, argv, &arguments);
-    if (status < 0) {
-        config_t *config = s_configure (&arguments, arguments.check ? stdout : stderr);
-        status = config ? EXIT_DONE : EXIT_FAILED;
-        if (!config && !arguments.check)
-            fprintf (stderr, "cartwheeld: fix the errors above in %s, then start again\n",
-                     arguments.file);
-        if (config && !arguments.check && arguments.save)
-            status = s_save (config, arguments.save);
-        else if (config && arguments.salvage)
-            status = s_salvage (config);
-        else if (config) {
-            int signals = s_block_signals ();
-            zsys_handler_set (NULL); /* CZMQ would take SIGINT and SIGTERM for itself */
-            s_raise_limits ();
-            if (arguments.check)
-                status = s_check (&arguments, config);
-            else
-                status = s_run (&arguments, config, signals);
-            close (signals);
-        }
-        config_destroy (&config);
-    }
-    free (arguments.overrides);
-    free (arguments.default_file);
+    if (status < 0)
+        status = s_perform (&arguments);
+    config_draft_clear (&arguments.draft);
     return status;
 }

@@ -2,21 +2,28 @@
 #include "default_config.h"
 
 #include <errno.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "actors/runtime/certificates.h"
 #include "actors/runtime/host.h"
-#include "messages/limits.h"
-#include "messages/memory.h"
+#include "actors/runtime/preflight.h"
+#include "listen_option.h"
+#include "store/control_file.h"
+#include "store/folder.h"
 #include "tools/common/atomic_file.h"
+
+/*  In a subfolder, because a node moves the files of its data folder aside when it renews them. */
+#define FILE_IN_DATA "/config/node.cfg"
+#define PATH_BYTES (2 * LIMIT_PATH_BYTES)
 
 /*  Uses the names and ports of config/node.cfg, so that a copy of that file opens the same data. */
 static const char s_text[] =
-    "#   One node for this machine alone. `cartwheeld` without arguments runs it; "
-    "cartwheel.cfg(5)\n"
-    "#   explains these settings and all others.\n"
+    "#   `cartwheeld` without --config runs this node. Edit this file as you like;\n"
+    "#   cartwheel.cfg(5) explains these settings and all others.\n"
     "\n"
     "node\n"
     "    name = node1\n"
@@ -30,7 +37,7 @@ static const char s_text[] =
     "\n"
     "cluster\n"
     "    name = demo\n"
-    "    n = 1                           # replicas of each key; fixed once there is data\n"
+    "    n = 1                           # replicas of each key, when the cluster is founded\n"
     "    r = 1\n"
     "    w = 1\n";
 
@@ -46,52 +53,148 @@ static bool s_find_folder (char folder[LIMIT_PATH_BYTES])
     return size > 0 && size < (int) LIMIT_PATH_BYTES;
 }
 
-static int s_write (const char *file, char *why)
+/*  For a node whose node/data is overridden. A relative path starts at `home`, if there is one.
+ *  Returns false if the node uses `home_file`, as it did with releases before 0.5.0. */
+static bool s_open_in_data (config_draft_t *draft, const char *home, const char *home_file,
+                            bool hosts)
 {
-    atomic_file_t output;
-    if (atomic_file_open (&output, file, ATOMIC_FILE_PUBLIC, why) != 0)
-        return -1;
-    fputs (s_text, output.file);
-    int rc = atomic_file_commit (&output, "", true, why);
-    atomic_file_discard (&output);
-    return rc == 0 || access (file, F_OK) == 0 ? 0 : -1; /* another process may have written it */
+    char data[PATH_BYTES], text[PATH_BYTES + sizeof FILE_IN_DATA], current[LIMIT_PATH_BYTES];
+    const char *origin, *given = config_draft_given (draft, "node/data", &origin);
+    const char *base = home ? home : getcwd (current, sizeof current);
+    bool relative = *given != '/' && base;
+    snprintf (data, sizeof data, "%s%s%s", relative ? base : "", relative ? "/" : "", given);
+    snprintf (text, sizeof text, "%s" FILE_IN_DATA, data);
+    if (access (text, F_OK) != 0 && home && access (home_file, F_OK) == 0 &&
+        (!hosts || control_file_exists (data)))
+        return false;
+    config_draft_open (draft, text, s_text);
+    if (draft->fresh)
+        config_draft_set (draft, "node/data", "..", NULL);
+    snprintf (text, sizeof text, "node/data=%s", data);
+    config_draft_override (draft, text, origin);
+    return true;
 }
 
-char *default_config_file (char *why)
+int default_config_open (config_draft_t *draft, bool hosts, char *why)
 {
-    char folder[LIMIT_PATH_BYTES];
-    if (!s_find_folder (folder)) {
+    char folder[LIMIT_PATH_BYTES] = "", file[PATH_BYTES];
+    const char *home = s_find_folder (folder) ? folder : NULL;
+    const char *data = config_draft_given (draft, "node/data", NULL);
+    snprintf (file, sizeof file, "%s/node1.cfg", folder);
+    if (data && *data && s_open_in_data (draft, home, file, hosts))
+        return 0;
+    if (!home) {
         snprintf (why, LIMIT_SENTENCE_BYTES,
-                  "no configuration given; use --config FILE, or see `cartwheeld --help`");
-        return NULL;
+                  "HOME is not set; name a folder for the data with --set node/data=FOLDER, or use "
+                  "--config FILE");
+        return -1;
     }
+    config_draft_open (draft, file, s_text);
+    draft->borrowed = data != NULL;
+    return 0;
+}
+
+bool default_config_in_use (const config_t *config, char *why)
+{
+    if (config->engine == ENGINE_MEMORY || !folder_locked (config->data))
+        return false;
+    snprintf (why, LIMIT_SENTENCE_BYTES,
+              "another node is running on %.512s; stop it, or give this one its own folder with "
+              "--set node/data=FOLDER",
+              config->data);
+    return true;
+}
+
+/*  Whether the folder has not been in a cluster yet. */
+static bool s_is_new (const config_t *config)
+{
+    load_rows_reply_t rows;
+    bool is_new = preflight_rows (config->data, &rows) == 0 && rows.identity.cluster == 0;
+    codec_clear (&load_rows_reply_schema, &rows);
+    return is_new;
+}
+
+static void s_keep (config_draft_t *draft, const char *const *names)
+{
+    for (; *names; names++)
+        if (config_draft_differs (draft, *names))
+            config_draft_set (draft, *names, config_draft_given (draft, *names, NULL), NULL);
+}
+
+void default_config_remember (config_draft_t *draft, const config_t *config, bool hosts)
+{
+    static const char *const permanent[] = {
+        "node/name",       "node/region", "cluster/name", "cluster/partitions", "cluster/n",
+        "conflict/policy", NULL};
+    static const char *const curve[] = {"security/curve",     "security/certificate",
+                                        "security/nodes",     "security/clients",
+                                        "security/operators", NULL};
+    bool differs = false;
+    for (const char *const *name = permanent; *name; name++)
+        differs = differs || config_draft_differs (draft, *name);
+    if (config_draft_differs (draft, "cluster/n"))
+        config_draft_majorities (draft, config->settings.n);
+    if (differs && (draft->fresh || s_is_new (config)))
+        s_keep (draft, permanent);
+    else if (config_draft_differs (draft, "cluster/n"))
+        draft->borrowed = true; /* the file's r and w belong to its own n */
+    if (config->curve && (hosts || !listen_option_is_local (config)))
+        s_keep (draft, curve);
+}
+
+int default_config_save (const config_draft_t *draft, const config_t *config, char *why)
+{
+    atomic_file_t output;
+    certificate_t own;
+    char path[PATH_BYTES];
+    if (draft->borrowed || !(draft->fresh || draft->changed))
+        return 0;
+    if (default_config_in_use (config, why) ||
+        (config->curve && certificates_own (config, &own, why) != 0))
+        return -1;
+    snprintf (path, sizeof path, "%s", draft->file);
+    /* The data folder comes first if the file is in it: as a parent, others could read it. */
+    bool inside = config_draft_given (draft, "node/data", NULL) != NULL;
+    const char *folder =
+        inside && host_make_folder (config->data) != 0 ? config->data : dirname (path);
     if (host_make_folder (folder) != 0) {
         snprintf (
             why, LIMIT_SENTENCE_BYTES,
-            "the folder %.300s cannot be created: %s; give a configuration with --config FILE",
+            "the folder %.300s cannot be created: %s; name another with --set node/data=FOLDER",
             folder, strerror (errno));
-        return NULL;
+        return -1;
     }
-    size_t size = strlen (folder) + sizeof "/node1.cfg";
-    char *file = memory_new (size, 1);
-    snprintf (file, size, "%s/node1.cfg", folder);
-    if (access (file, F_OK) == 0 || s_write (file, why) == 0)
-        return file;
-    free (file);
-    return NULL;
+    if (atomic_file_open (&output, draft->file, ATOMIC_FILE_PUBLIC, why) != 0)
+        return -1;
+    fwrite (draft->text.data, 1, draft->text.size, output.file);
+    int result = atomic_file_commit (&output, "", draft->fresh, why);
+    atomic_file_discard (&output);
+    return result;
 }
 
 void default_config_announce (const char *file, const config_t *config)
 {
+    const settings_t *settings = &config->settings;
+    bool local = listen_option_is_local (config), alone = local && settings->seeds_count == 0;
     fprintf (stderr,
              "\n"
-             "A node for this machine alone serves clients at %s\n"
+             "%s%s serves clients at %s%s%s\n"
              "  its data         %s\n"
              "  its settings     %s\n"
-             "In another terminal, or from a program with `Client()`:\n"
-             "  cartwheel put cart 'milk, bread' && cartwheel get cart\n"
-             "  cartwheel tour   shows what a cluster of three does when a node dies\n"
-             "Ctrl-C ends it; the data stays.\n"
-             "\n",
-             config->client, config->data, file);
+             "  who has access   %s\n",
+             alone ? "A node for this machine alone" : "Node ", alone ? "" : settings->name,
+             settings->client, *config->local ? " and " : "", config->local, config->data, file,
+             config->curve ? "only clients with a certificate"
+             : local       ? "every user of this machine"
+                           : "anyone who reaches that address can read and write all keys");
+    if (alone)
+        fputs ("In another terminal, or from a program with `Client()`:\n"
+               "  cartwheel put cart 'milk, bread' && cartwheel get cart\n"
+               "  cartwheel tour   shows what a cluster of three does when a node dies\n"
+               "For other machines, start it with --listen ADDRESS.\n",
+               stderr);
+    else if (!local)
+        fprintf (stderr, "To add a node, run this on another machine:\n  cartwheeld --join %s\n",
+                 settings->client + strlen ("tcp://"));
+    fputs ("Ctrl-C ends it; the data stays.\n\n", stderr);
 }

@@ -1,17 +1,25 @@
-/*  default_config.h - the default configuration of `cartwheeld`: one local node with n = 1.
+/*  default_config.h - the file that `cartwheeld` keeps for itself if it gets no --config.
  *
- *  The file is written to the user's data folder on the first start, and read on later starts. The
- *  user can then edit it instead of writing one from scratch.
+ *  It begins as one local node with n = 1. The first start writes it, and --listen and --join edit
+ *  it, so a later start needs no option. The user may edit it too.
+ *
+ *  Each `why` has LIMIT_SENTENCE_BYTES, and gets the cause and the remedy of a failure.
  */
 #ifndef CARTWHEEL_DEFAULT_CONFIG_H
 #define CARTWHEEL_DEFAULT_CONFIG_H
 
-#include "actors/runtime/config.h"
+#include "config_draft.h"
 
-/*  Returns the configuration's path, which the caller frees, and writes the file if it is absent.
- *  The path is $XDG_DATA_HOME/cartwheel/node1.cfg or ~/.local/share/cartwheel/node1.cfg. On
- *  failure, returns NULL with the remedy in `why` (LIMIT_SENTENCE_BYTES). */
-char *default_config_file (char *why);
+/*  Finds the file (cartwheeld(8), FILES), and reads it if it exists. `hosts`: --listen or --join is
+ *  given. Returns 0 or -1. */
+int default_config_open (config_draft_t *draft, bool hosts, char *why);
+/*  Whether another process runs on the data folder. */
+bool default_config_in_use (const config_t *config, char *why);
+/*  Copies overrides into the text if a start without them would fail, or would serve the network
+ *  without CURVE. */
+void default_config_remember (config_draft_t *draft, const config_t *config, bool hosts);
+/*  Writes the file if it is new or has changed. Returns 0 or -1. */
+int default_config_save (const config_draft_t *draft, const config_t *config, char *why);
 /*  Prints the node's endpoint, its data folder and the next steps on standard error. */
 void default_config_announce (const char *file, const config_t *config);
 

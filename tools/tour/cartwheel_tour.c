@@ -94,9 +94,20 @@ static tour_exit_t s_run (tour_t *tour)
     return rc ? TOUR_FAILED : TOUR_FINE;
 }
 
+/*  In a container, these variables would lead the tour's nodes to a real node's data. */
+static void s_drop_settings (void)
+{
+    char **kept = environ;
+    for (char **variable = environ; *variable; variable++)
+        if (strncmp (*variable, "CARTWHEELD_", strlen ("CARTWHEELD_")) != 0)
+            *kept++ = *variable;
+    *kept = NULL;
+}
+
 int main (int argc, char *argv[])
 {
     descriptors_fill ();
+    s_drop_settings ();
     tour_t tour = {.clients = TOUR_CLIENTS, .wait_s = TOUR_WAIT_S};
     sigemptyset (&tour.signals);
     sigaddset (&tour.signals, SIGINT);

@@ -25,7 +25,8 @@ static void s_init (rig_t *rig, bool stream)
     rig->setup.setup.settings = &rig->settings;
     folder_make (rig->folder);
     rig->setup.folder = rig->folder;
-    rig->setup.listen = (listen_t){"listen/monitor", stream ? rig->endpoint.text : "", NULL, NULL};
+    rig->setup.listen =
+        (listen_t){"listen/monitor", stream ? rig->endpoint.text : "", NULL, NULL, NULL};
     rig->now_us = 1000000;
     rig->core = monitor_role.create (&rig->setup.setup);
     effects_init (&rig->effects);

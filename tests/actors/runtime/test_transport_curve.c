@@ -139,7 +139,7 @@ static void *s_former_replica (const rig_t *rig)
     void *router = socket_open (&rig->curve, ZMQ_ROUTER);
     const int64_t most = 2 * 1024 * 1024 + FRAGMENTS_HEAD_BYTES;
     zmq_setsockopt (router, ZMQ_MAXMSGSIZE, &most, sizeof most);
-    const listen_t listen = {"listen/peer", rig->endpoints[1].text, &rig->curve, NULL};
+    const listen_t listen = {"listen/peer", rig->endpoints[1].text, &rig->curve, NULL, NULL};
     cr_assert_eq (socket_bind (router, listen, why), 0, "%s", why);
     return router;
 }

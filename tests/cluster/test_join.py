@@ -1,0 +1,283 @@
+#!/usr/bin/python3
+"""test_join.py - `cartwheeld` without a file: --listen, --join, the environment, and no home (docs/man/cartwheeld.8).
+
+Each machine is a host of network.py, so the nodes have their default ports. Skipped with a notice where that cannot be had.
+"""
+import json
+import pathlib
+import shutil
+import subprocess
+import tempfile
+import unittest
+
+import zmq
+
+import harness
+import network
+from harness import wait_for
+from test_cli import PROGRAM
+
+SECONDS = 120
+SMALL = ("--set", "cluster/partitions=8")
+
+no_network = "it was not tried"
+
+
+class Machine:
+    """A host with a home, and at most one node that runs."""
+
+    def __init__(self, case, host):
+        self.host, self.address = host, host.address
+        self.home = pathlib.Path(tempfile.mkdtemp(prefix="cartwheel-"))
+        self.file = self.home / "cartwheel/node1.cfg"
+        self.environment = {"XDG_DATA_HOME": str(self.home)}
+        self.process = None
+        case.addCleanup(shutil.rmtree, self.home)
+        case.addCleanup(self.kill)
+
+    def enter(self):
+        harness._follow_parent()
+        self.host.enter()
+
+    def run(self, *words):
+        return subprocess.run(words, env=self.environment, cwd=self.home, stdin=subprocess.DEVNULL, capture_output=True, text=True,
+                              timeout=SECONDS, preexec_fn=self.enter, check=False)
+
+    def launch(self, *words):
+        with open(self.home / "log", "w") as log:
+            self.process = subprocess.Popen(words, env=self.environment, cwd=self.home, stdin=subprocess.DEVNULL, stderr=log,
+                                            preexec_fn=self.enter)
+
+    def log(self):
+        return (self.home / "log").read_text()
+
+    def says(self, words):
+        wait_for(lambda: self.process.poll() is not None or words in self.log(), words, SECONDS)
+        assert words in self.log(), self.log()
+
+    def start(self, *arguments, until="Ctrl-C ends it"):
+        self.launch(harness.program(), *arguments)
+        self.says(until)
+
+    def stop(self):
+        self.process.terminate()
+        assert self.process.wait(SECONDS) == 0, self.log()
+
+    def kill(self):
+        if self.process:
+            self.process.kill()
+            self.process.wait()
+
+    def command(self, *words):
+        done = self.run(PROGRAM, "--timeout", "60000", *words)
+        assert done.returncode == 0, done.stderr + self.log()
+        return done.stdout
+
+    def healthy(self, count):
+        """Waits for so many members, and returns their client endpoints by name."""
+        def found():
+            line = self.run(PROGRAM, "status").stdout.partition("\n")[0]
+            return line.startswith("healthy") and "%d of %d" % (count, count) in line
+        wait_for(found, "%d healthy members" % count, SECONDS, pause=0.2)
+        return {member["name"]: member["client"] for member in self.status()["members"]}
+
+    def status(self):
+        return json.loads(self.command("status", "--json"))
+
+
+class Machines(harness.Case):
+    options = None
+
+    def machines(self, count):
+        if no_network is not None:
+            raise unittest.SkipTest(no_network)
+        hosts = network.Network(count)
+        self.addCleanup(hosts.close)
+        return [Machine(self, host) for host in hosts.hosts]
+
+    def refused(self, machine, status, words, *arguments):
+        """The start ends, and leaves the file as it was."""
+        before = machine.file.exists() and machine.file.read_text()
+        done = machine.run(harness.program(), *arguments)
+        self.assertEqual(done.returncode, status, done.stderr)
+        self.assertIn(words, done.stdout + done.stderr)
+        self.assertEqual(machine.file.exists() and machine.file.read_text(), before)
+
+
+class Join(Machines):
+    def test_a_default_node_grows_and_all_restart(self):
+        one, two = self.machines(2)
+        one.start(*SMALL)
+        one.command("put", "cart", "milk")
+        two.start("--join", one.address, until="waiting for")
+        two.stop()
+        self.assertFalse(two.file.exists())
+        two.start("--join", one.address, until="started there with --listen")
+        one.stop()
+        one.file.write_text(one.file.read_text() + "limits\n    value = 2MB  # mine")
+        one.start("--listen", one.address)
+        one.says("anyone who reaches that address can read and write")
+        self.assertIn("# mine", one.file.read_text())
+        members = {"node1": "tcp://10.77.0.1:7101", "10.77.0.2-7101": "tcp://10.77.0.2:7101"}
+        self.assertEqual(two.healthy(2), members)
+        self.assertEqual(two.status()["value_limit"], 2 << 20)
+        for first, second in (("--listen", one.address), ("--join", one.address)), ((), ("--join", "10.77.0.2:9")), ((), ()):
+            one.stop()
+            two.stop()
+            two.start(*second)  # while its host is down
+            one.start(*first)
+            self.assertEqual(one.healthy(2), members)
+        self.assertEqual(two.command("get", "cart"), "milk\n")
+
+    def test_lost_disks(self):
+        one, two, three = machines = self.machines(3)
+        one.start("--listen", one.address, *SMALL, "--set", "cluster/n=3", "--set", "conflict/policy=last-write-wins")
+        two.start("--join", one.address, "--listen", two.address + ":8000", "--set", "node/name=a #2")
+        two.environment["CARTWHEEL_NODE"] = "tcp://127.0.0.1:8000"
+        three.start("--join", "tcp://%s:8000" % two.address)
+        members = one.healthy(3)
+        one.command("put", "cart", "milk", "--w", "3")
+        for machine, lost in (one, "cartwheel"), (two, "cartwheel/node1"), (one, "cartwheel/node1.cfg"):
+            machine.kill()
+            (machine.home / lost).rename(machine.home / ("lost-" + lost.replace("/", "-")))
+            machine.start("--join", three.address)
+            for other in machine, *machines:
+                self.assertEqual(other.healthy(3), members)
+            wait_for(lambda: machine.status()["keys"] == 1, "the key", SECONDS, pause=0.2)
+            self.assertEqual([machine.status()[name] for name in "nrw"], [3, 2, 2])
+
+    def test_a_folder_of_another_cluster(self):
+        one, two = self.machines(2)
+        one.start("--listen", one.address, *SMALL)
+        two.start(*SMALL)
+        two.command("put", "cart", "milk")
+        two.stop()
+        self.refused(two, 1, "belongs to another cluster", "--join", one.address)
+        self.assertEqual(two.run(harness.program(), "--export", "keys").returncode, 0)
+        shutil.rmtree(two.home / "cartwheel/node1")
+        two.start("--join", one.address)
+        self.assertEqual(two.healthy(2)["10.77.0.2-7101"], "tcp://10.77.0.2:7101")
+
+    def test_several_on_one_machine_at_once(self):
+        one, = self.machines(1)
+        one.start("--listen", "localhost", *SMALL)
+        self.refused(one, 1, "--set node/data=FOLDER", "--join", "localhost")
+        for name in "node2", "node3":
+            other = Machine(self, one.host)
+            other.environment = one.environment
+            other.launch(harness.program(), "--join", "localhost", "--set", "node/data=" + name)
+        members = one.healthy(3)
+        self.assertEqual(sorted(members.values()), ["tcp://127.0.0.1:7105", "tcp://127.0.0.1:7109", "tcp://localhost:7101"])
+        other.stop()
+        other.start("--set", "node/data=node3")
+        self.assertEqual(one.healthy(3), members)
+
+    def test_ipv6(self):
+        one, two = self.machines(2)
+        try:
+            one.host.ip("addr", "add", "fd77::1/64", "dev", "eth0", "nodad")
+            two.host.ip("addr", "add", "fd77::2/64", "dev", "eth0", "nodad")
+        except OSError as error:
+            self.skipTest("no IPv6: %s" % error)
+        one.start("--listen", "fd77::1", *SMALL)
+        two.start("--join", "[fd77::1]")
+        self.assertEqual(two.healthy(2), {"node1": "tcp://[fd77::1]:7101", "fd77::2-7101": "tcp://[fd77::2]:7101"})
+
+    def test_certificates(self):
+        one, two = self.machines(2)
+        for name, folder in ("one", "nodes"), ("two", "nodes"), ("spare", "nodes"), ("shop", "clients"):
+            one.run(PROGRAM, "keygen", name)
+            (one.home / folder).mkdir(exist_ok=True)
+            shutil.copy(one.home / (name + ".cert"), one.home / folder)
+        (one.home / "cluster").write_text("certificate = shop.cert\nnode = tcp://127.0.0.1:7101\n    key = one.cert\n")
+        one.environment["CARTWHEEL_CLUSTER"] = "cluster"
+
+        def curve(name):
+            paths = {"certificate": name + ".cert", "nodes": "nodes", "clients": "clients"}
+            return ["--set=security/curve=yes", *("--set=security/%s=%s" % (key, one.home / path) for key, path in paths.items())]
+        self.refused(one, 1, "security/certificate", "--listen", one.address, *curve("missing"))
+        one.start("--listen", one.address, *SMALL, *curve("one"))
+        self.refused(two, 1, "each other's certificate", "--check", "--join", one.address, *curve("shop")[:2],
+                     "--set=security/nodes=%s/clients" % one.home)
+        two.start("--join", one.address, *curve("two"))
+        one.healthy(2)
+        done = two.run(PROGRAM, "--server-key", one.home / "two.cert", "--certificate", one.home / "spare.cert", "--timeout", "60000",
+                       "get", "cart")
+        self.assertIn("the certificate of a node", done.stderr)
+        two.stop()
+        two.start(until="only clients with a certificate")
+
+    def test_a_member_of_an_older_release(self):
+        one, = self.machines(1)
+        status = {"status": "ok", "node": "old", "cluster": "shop", "partitions": 8, "n": 3, "r": 2, "w": 2}
+        status["members"] = [{"name": "old", "reachable": True, "client": "tcp://10.77.0.254:7201"}]
+        old = zmq.Context.instance().socket(zmq.REP)
+        self.addCleanup(old.close, 0)
+        old.bind("tcp://10.77.0.254:7201")
+
+        def answered(reply, words):
+            if old.poll(50):
+                old.recv()
+                old.send(harness.pack(reply))
+            return words in one.log()
+        for more, words in ({}, "add --set cluster/seeds"), ({"monitor": "tcp://10.77.0.254:7204"}, "Ctrl-C"):
+            one.kill()
+            one.launch(harness.program(), "--join", "10.77.0.254:7201")
+            wait_for(lambda: answered({**status, **more}, words), words, SECONDS)
+        self.assertIn("seeds = tcp://10.77.0.254:7203\n", one.file.read_text())
+
+    def test_refusals(self):
+        one, = self.machines(1)
+        one.host.ip("addr", "add", "192.0.2.1/32", "dev", "lo")
+        for text in "", "a b", "10.77.0", "10.77.0.1:0", "10.77.0.1:70000", "http://a", "a,b", "a" * 300:
+            self.refused(one, 2, "is not HOST[:PORT]", "--join", text)
+        self.refused(one, 2, "given twice", "--listen", one.address, "--listen", one.address)
+        self.refused(one, 2, "cannot be combined", "--listen", one.address, "--config", "file")
+        self.refused(one, 1, "no such address", "--listen", "10.77.0.9")
+        self.refused(one, 1, "four ports", "--listen", one.address + ":65533")
+        self.refused(one, 1, "wildcard", "--listen", "0.0.0.0")
+        self.refused(one, 1, "that is this node", "--listen", one.address, "--join", one.address)
+        self.refused(one, 1, "neither a loopback nor a private address", "--listen", "192.0.2.1")
+        one.start("--listen", "192.0.2.1", "--set", "security/trusted=yes", *SMALL)
+        one.healthy(1)
+        one.stop()
+        self.refused(one, 1, "neither a loopback nor a private address")
+        self.refused(one, 1, "belongs to node node1", "--set", "security/trusted=yes", "--set", "node/name=other")
+
+
+class Environment(Machines):
+    def test_sources(self):
+        one, = self.machines(1)
+        one.file.parent.mkdir()
+        one.file.write_text("node\n    name = a\n    data = a\n    zone = file\ncluster\n    name = c\n    n = 1")
+        one.environment.update(CARTWHEELD_NODE_ZONE="rack", CARTWHEELD_LIMITS_IN_FLIGHT="7", CARTWHEELD_LOG_LEVEL="info",
+                               CARTWHEELD_SERVICE_HOST="of Kubernetes")
+        done = one.run(harness.program(), "--check", "--listen", one.address, "--set", "log/level=debug")
+        lines = [" ".join(line.split()) for line in done.stdout.splitlines()]
+        for line in ("node/name = a # %s:2" % one.file, "node/zone = rack # CARTWHEELD_NODE_ZONE", "cluster/r = 1 # default",
+                     "limits/in_flight = 7 # CARTWHEELD_LIMITS_IN_FLIGHT", "log/level = debug # --set",
+                     "listen/peer = tcp://10.77.0.1:7102 # --listen"):
+            self.assertIn(line, lines)
+        self.assertEqual((done.returncode, "listen" in one.file.read_text()), (0, False))
+        one.environment.update(CARTWHEELD_NODE_NAM="x", CARTWHEELD_STORE_CACHE="much", CARTWHEELD_JOIN="x")
+        for words in ("CARTWHEELD_NODE_NAM: node/nam: no such name; did you mean", "CARTWHEELD_STORE_CACHE: store/cache: `much`",
+                      "CARTWHEELD_JOIN: join: not of the form CARTWHEELD_SECTION_NAME"):
+            self.refused(one, 1, words, "--config", one.file)
+
+    def test_no_home(self):
+        one, = self.machines(1)
+        one.environment = {}
+        self.refused(one, 2, "--set node/data=FOLDER")
+        one.start("--set", "node/data=volume", "--set", "node/name=mine", *SMALL)
+        one.command("put", "cart", "milk")
+        self.assertEqual((one.home / "volume").stat().st_mode & 0o007, 0)
+        one.stop()
+        (one.home / "volume").rename(one.home / "moved")
+        one.environment = {"HOME": "/dev/null", "CARTWHEELD_NODE_DATA": str(one.home / "moved")}
+        one.start()
+        self.assertEqual((one.command("get", "cart"), one.status()["node"]), ("milk\n", "mine"))
+
+
+if __name__ == "__main__":
+    no_network = network.enter()
+    harness.main()

@@ -1,0 +1,55 @@
+/*  config_draft.h - a configuration while it is put together: a file's text, and its overrides.
+ *
+ *  Edits change single lines of the text, so the user's own lines and comments stay. The
+ *  environment overrides the text, and --set overrides both. A name is "section/name". A draft
+ *  begins as {0}.
+ */
+#ifndef CARTWHEEL_CONFIG_DRAFT_H
+#define CARTWHEEL_CONFIG_DRAFT_H
+
+#include "actors/runtime/config.h"
+
+#define CONFIG_DRAFT_VALUE_BYTES (LIMIT_CONFIG_LINE_BYTES + 1)
+
+typedef struct {
+    char *file;
+    bytes_t text;  /* empty if the file cannot be read, which config_draft_load reports */
+    bool fresh;    /* the file does not exist yet */
+    bool changed;  /* the text was edited */
+    bool borrowed; /* edits hold for this start only */
+    /* As in config_source_t. The first `edits` repeat edits, so that errors name their option. */
+    char **overrides, **origins;
+    size_t count, edits;
+} config_draft_t;
+
+/*  Reads the file. If it does not exist, the text is `initial`, which may be NULL. */
+void config_draft_open (config_draft_t *self, const char *file, const char *initial);
+void config_draft_clear (config_draft_t *self);
+
+/*  Adds "section/name=value", above all earlier ones. If `origin` is NULL, it is --set. */
+void config_draft_override (config_draft_t *self, const char *text, const char *origin);
+/*  Likewise for each CARTWHEELD_SECTION_NAME. Returns whether there is one. */
+bool config_draft_environment (config_draft_t *self, char *const *variables);
+/*  The value from --set or the environment, or NULL. `origin` may be NULL. */
+const char *config_draft_given (const config_draft_t *self, const char *name, const char **origin);
+/*  Whether there is such a value, and the text lacks it. */
+bool config_draft_differs (const config_draft_t *self, const char *name);
+
+/*  The number of the text's line with that name, and its value; or 0 and "". */
+unsigned config_draft_get (const config_draft_t *self, const char *name,
+                           char value[CONFIG_DRAFT_VALUE_BYTES]);
+/*  Writes that line, or deletes it if `value` is NULL. `origin` is an option, or NULL. */
+void config_draft_set (config_draft_t *self, const char *name, const char *value,
+                       const char *origin);
+/*  Sets r and w to the majorities of n. */
+void config_draft_majorities (config_draft_t *self, unsigned n);
+/*  Whether the text has this line, with its newline; and adds it at the top. */
+bool config_draft_has_comment (const config_draft_t *self, const char *line);
+void config_draft_comment (config_draft_t *self, const char *line);
+
+/*  As config_load. */
+config_t *config_draft_load (const config_draft_t *self, buffer_t *mistakes);
+/*  Prints each setting with its value and its source, on standard output. */
+void config_draft_list (const config_draft_t *self, const config_t *config);
+
+#endif

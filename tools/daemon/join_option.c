@@ -1,0 +1,281 @@
+/*  join_option.c - see join_option.h. */
+#include "join_option.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "actors/gossip/hello.h"
+#include "actors/gossip/identity.h"
+#include "actors/runtime/preflight.h"
+#include "listen_option.h"
+#include "member_query.h"
+#include "store/control_file.h"
+
+#define SEEDS_MOST 3u   /* so many endpoints fit a line */
+#define QUIET_TRIES 10u /* between two messages */
+
+typedef struct {
+    const join_option_t *option;
+    config_draft_t *draft;
+    const config_t *config;
+    endpoint_t host;
+    load_rows_reply_t rows;          /* of the data folder */
+    status_reply_t status;           /* of the host */
+    char name[LIMIT_SENTENCE_BYTES]; /* of this node, once it is chosen */
+} joiner_t;
+
+static bool s_parse (bytes_t text, endpoint_t *endpoint)
+{
+    char clean[LIMIT_SENTENCE_BYTES];
+    return !endpoint_parse (hello_clean (text, clean), endpoint);
+}
+
+static bool s_same (bytes_t text, const endpoint_t *endpoint)
+{
+    endpoint_t other;
+    return s_parse (text, &other) && endpoint_same (&other, endpoint);
+}
+
+static const member_status_t *s_named (const joiner_t *self, bytes_t name)
+{
+    for (size_t i = 0; i < self->status.members.count; i++)
+        if (bytes_equal (self->status.members.items[i].name, name))
+            return &self->status.members.items[i];
+    return NULL;
+}
+
+static void s_text (joiner_t *self, const char *name, bytes_t value)
+{
+    char clean[LIMIT_SENTENCE_BYTES];
+    if (value.size > 0)
+        config_draft_set (self->draft, name, hello_clean (value, clean), "--join");
+}
+
+static void s_number (joiner_t *self, const char *name, uint64_t value)
+{
+    char text[sizeof "18446744073709551615"];
+    snprintf (text, sizeof text, "%" PRIu64, value);
+    if (value > 0)
+        s_text (self, name, bytes_text (text));
+}
+
+/* ---- this node ---- */
+
+/*  The client endpoint that this node will advertise. */
+static endpoint_t s_own (const joiner_t *self)
+{
+    static const char *const names[] = {"advertise/client", "listen/client"};
+    char written[CONFIG_DRAFT_VALUE_BYTES];
+    endpoint_t own;
+    for (size_t i = 0; i < 2; i++) {
+        const char *given = config_draft_given (self->draft, names[i], NULL);
+        config_draft_get (self->draft, names[i], written);
+        if (!endpoint_parse (given ? given : written, &own))
+            break;
+    }
+    return own;
+}
+
+/*  The member with that endpoint, or NULL. It is never the host, which is alive. */
+static const member_status_t *s_predecessor (const joiner_t *self)
+{
+    endpoint_t own = s_own (self);
+    for (size_t i = 0; i < self->status.members.count; i++) {
+        const member_status_t *member = &self->status.members.items[i];
+        if (s_same (member->client, &own) && !bytes_equal (member->name, self->status.node))
+            return member;
+    }
+    return NULL;
+}
+
+/*  Chooses endpoints, unless the user has, or the file has those of a member. */
+static int s_place (joiner_t *self, char *why)
+{
+    endpoint_t target;
+    const member_status_t *host = s_named (self, self->status.node), *former = s_predecessor (self);
+    bool keeps = !self->draft->fresh && former &&
+                 bytes_equal (former->name, bytes_text (self->config->settings.name));
+    if (keeps || self->option->listens || config_draft_given (self->draft, "listen/gossip", NULL))
+        return 0;
+    bool known = host && s_parse (host->gossip, &target);
+    return listen_option_choose (self->draft, known ? &target : &self->host, why);
+}
+
+static void s_choose_name (joiner_t *self)
+{
+    const char *given = config_draft_given (self->draft, "node/name", NULL);
+    const member_status_t *former = s_predecessor (self);
+    endpoint_t own = s_own (self);
+    if (given)
+        hello_clean (bytes_text (given), self->name);
+    else if (former) {
+        fprintf (stderr, "cartwheeld: this node has the address of %s, and takes its place\n",
+                 hello_clean (former->name, self->name));
+    } else {
+        snprintf (self->name, sizeof self->name, "%s-%u", own.host, own.port);
+        for (unsigned i = 2; s_named (self, bytes_text (self->name)); i++) /* that one has moved */
+            snprintf (self->name, sizeof self->name, "%s-%u-%u", own.host, own.port, i);
+    }
+}
+
+/* ---- the cluster ---- */
+
+/*  Releases before 0.5.0 report no id. Then both sides must know each other's name. */
+static bool s_same_cluster (const joiner_t *self)
+{
+    char id[LIMIT_SENTENCE_BYTES];
+    const identity_t *identity = &self->rows.identity;
+    if (self->status.cluster_id.size > 0)
+        return strtoull (hello_clean (self->status.cluster_id, id), NULL, 16) == identity->cluster;
+    for (size_t i = 0; i < self->rows.members.count; i++) {
+        const member_t *member = &self->rows.members.items[i];
+        if (member->node != identity->node && bytes_equal (member->name, self->status.node))
+            return s_named (self, identity->node_name) != NULL;
+    }
+    return false;
+}
+
+static void s_take_settings (joiner_t *self)
+{
+    const status_reply_t *status = &self->status;
+    const identity_t *identity = &self->rows.identity;
+    s_text (self, "node/name", bytes_text (self->name));
+    s_text (self, "node/region", identity->region);
+    s_text (self, "cluster/name", status->cluster);
+    s_number (self, "cluster/partitions", status->partitions);
+    s_number (self, "cluster/n", status->n);
+    s_number (self, "cluster/r", status->r);
+    s_number (self, "cluster/w", status->w);
+    s_text (self, "conflict/policy", status->policy);
+    s_number (self, "limits/value", status->value_limit);
+    s_number (self, "limits/siblings", status->siblings_limit);
+    s_number (self, "delete/grace", status->grace);
+    if (identity->cluster != 0 &&
+        !identity_takes_n (identity, (uint8_t) status->n)) { /* an old backup */
+        s_number (self, "cluster/n", identity->n);
+        config_draft_majorities (self->draft, identity->n);
+    }
+}
+
+/*  Releases before 0.5.0 report no gossip endpoint. It is known if the four ports are in a row. */
+static void s_infer_seed (const joiner_t *self, char seed[ENDPOINT_TEXT_BYTES])
+{
+    endpoint_t client, monitor;
+    const member_status_t *host = s_named (self, self->status.node);
+    if (host && s_parse (host->client, &client) && s_parse (self->status.monitor, &monitor) &&
+        monitor.port == client.port + 3)
+        endpoint_write (seed, bytes_text (client.host), (uint16_t) (client.port + 2));
+}
+
+static int s_take_seeds (joiner_t *self, char *why)
+{
+    char seeds[CONFIG_DRAFT_VALUE_BYTES] = "";
+    const char *given = config_draft_given (self->draft, "cluster/seeds", NULL);
+    const member_status_t *former = s_predecessor (self);
+    size_t size = 0, count = 0;
+    for (size_t i = 0; i < self->status.members.count && count < SEEDS_MOST; i++) {
+        const member_status_t *member = &self->status.members.items[i];
+        if (!member->reachable || member == former || member->gossip.size == 0 ||
+            memmem (seeds, size, member->gossip.data, member->gossip.size))
+            continue;
+        size += (size_t) snprintf (seeds + size, sizeof seeds - size, "%s%.*s", count++ ? " " : "",
+                                   HELLO_TEXT (member->gossip));
+    }
+    if (count == 0)
+        s_infer_seed (self, seeds);
+    if (!*(given ? given : seeds)) {
+        snprintf (why, LIMIT_SENTENCE_BYTES, "--join %s: %s", self->option->host,
+                  given ? "cluster/seeds is set to nothing; leave it out"
+                        : "that node runs an older release, which does not report its gossip "
+                          "endpoint; add --set cluster/seeds=ENDPOINT, or upgrade it");
+        return -1;
+    }
+    s_text (self, "cluster/seeds", bytes_text (given ? given : seeds));
+    return 0;
+}
+
+static int s_configure (joiner_t *self, char *why)
+{
+    bool member = self->rows.identity.cluster != 0;
+    if (member && !s_same_cluster (self)) {
+        snprintf (
+            why, LIMIT_SENTENCE_BYTES,
+            "--join %s: the folder %.400s belongs to another cluster. Save its keys with "
+            "`cartwheeld --export FILE` if you need them, move the folder away, and start again",
+            self->option->host, self->config->data);
+        return -1;
+    }
+    if (member && !self->draft->fresh && !self->draft->borrowed)
+        return s_take_seeds (self, why);
+    if (self->status.partitions == 0) {
+        snprintf (why, LIMIT_SENTENCE_BYTES,
+                  "--join %s: that node runs an older release, which does not report its settings; "
+                  "use --config FILE, or upgrade it",
+                  self->option->host);
+        return -1;
+    }
+    if (s_place (self, why) != 0)
+        return -1;
+    if (member)
+        hello_clean (self->rows.identity.node_name, self->name);
+    else
+        s_choose_name (self);
+    s_take_settings (self);
+    return s_take_seeds (self, why);
+}
+
+/*  Asks until the host answers. If the answer is `optional`, the result may be SILENT. */
+static member_query_t s_ask (joiner_t *self, bool optional, char *why)
+{
+    const join_option_t *option = self->option;
+    bool itself =
+        option->listens && (s_same (bytes_text (self->config->client), &self->host) ||
+                            s_same (bytes_text (self->config->settings.client), &self->host));
+    for (unsigned tries = 0;; tries++) {
+        char cause[LIMIT_SENTENCE_BYTES] =
+            "that is this node; name another, or leave out --join on the first node";
+        member_query_t result = itself ? MEMBER_QUERY_SILENT
+                                       : member_query (self->config, &self->host, option->signals,
+                                                       &self->status, cause);
+        if (result == MEMBER_QUERY_ANSWERED || result == MEMBER_QUERY_STOPPED ||
+            (result == MEMBER_QUERY_SILENT && optional))
+            return result;
+        if (result == MEMBER_QUERY_FAILED || itself || !option->waits) {
+            snprintf (why, LIMIT_SENTENCE_BYTES, "--join %s: %.750s", option->host, cause);
+            return MEMBER_QUERY_FAILED;
+        }
+        if (tries % QUIET_TRIES == 0)
+            fprintf (stderr, "cartwheeld: waiting for %s: %s\n", option->host, cause);
+    }
+}
+
+int join_option_apply (const join_option_t *option, config_draft_t *draft, const config_t *config,
+                       char *why)
+{
+    joiner_t self = {.option = option, .draft = draft, .config = config};
+    char comment[CONFIG_DRAFT_VALUE_BYTES];
+    why[0] = '\0';
+    host_address_parse (option->host, &self.host);
+    snprintf (comment, sizeof comment, "#   Joined through %s, port %u.\n", self.host.host,
+              self.host.port);
+    bool joined = !draft->borrowed && config->settings.seeds_count > 0 &&
+                  config_draft_has_comment (draft, comment);
+    if (joined && control_file_exists (config->data))
+        return 0;
+    int result = 0;
+    /* If the store cannot be read, the start repairs it under the file's settings. */
+    if (preflight_rows (config->data, &self.rows) == 0 || draft->fresh) {
+        bool optional = joined || (!draft->fresh && self.rows.members.count > 1);
+        member_query_t answer = s_ask (&self, optional, why);
+        if (answer == MEMBER_QUERY_ANSWERED) {
+            result = s_configure (&self, why);
+            config_draft_comment (draft, comment);
+        } else if (answer != MEMBER_QUERY_SILENT)
+            result = -1;
+    }
+    codec_clear (&load_rows_reply_schema, &self.rows);
+    codec_clear (&status_reply_schema, &self.status);
+    return result;
+}

@@ -1,0 +1,26 @@
+/*  join_option.h - `cartwheeld --join`: takes a node's configuration from a member of the cluster.
+ *
+ *  This only edits the draft. Gossip then joins by cluster/seeds, as with any file. The seeds never
+ *  include this node, so it cannot found a cluster by mistake.
+ *
+ *  A new node waits for the host. A member starts without it, so the option may stay in a service.
+ *  A comment in the file names the host, and spares a restart the question.
+ */
+#ifndef CARTWHEEL_JOIN_OPTION_H
+#define CARTWHEEL_JOIN_OPTION_H
+
+#include "config_draft.h"
+
+typedef struct {
+    const char *host; /* it has passed host_address_parse */
+    bool listens;     /* --listen is given too */
+    bool waits;       /* until the host answers */
+    int signals;      /* a signalfd, or -1 */
+} join_option_t;
+
+/*  `config` is the draft so far. Returns 0, or -1 with a sentence in `why` (LIMIT_SENTENCE_BYTES).
+ *  That is empty if SIGINT or SIGTERM came. */
+int join_option_apply (const join_option_t *option, config_draft_t *draft, const config_t *config,
+                       char *why);
+
+#endif

@@ -1,0 +1,21 @@
+/*  listen_option.h - `cartwheeld --listen`: one address and port become all endpoints of a node.
+ *
+ *  The first two functions edit the draft. They return 0, or -1 with a sentence in `why`
+ *  (LIMIT_SENTENCE_BYTES).
+ */
+#ifndef CARTWHEEL_LISTEN_OPTION_H
+#define CARTWHEEL_LISTEN_OPTION_H
+
+#include "config_draft.h"
+#include "host_address.h"
+
+/*  `text` has passed host_address_parse. For a name, the node binds its address and advertises the
+ *  name. */
+int listen_option_apply (config_draft_t *draft, const char *text, char *why);
+/*  For --join: the first free ports, on the address that reaches `member`. */
+int listen_option_choose (config_draft_t *draft, const endpoint_t *member, char *why);
+
+/*  Whether the node listens on loopback alone. */
+bool listen_option_is_local (const config_t *config);
+
+#endif
