@@ -5,6 +5,10 @@ EXTRA_DIST += \
 	%D%/cartwheel.service.in \
 	%D%/cartwheel.sysusers \
 	%D%/cartwheel.tmpfiles \
+	%D%/containers/Containerfile \
+	%D%/containers/README.md \
+	%D%/containers/compose.yaml \
+	%D%/containers/kubernetes.yaml \
 	%D%/five/README.md \
 	%D%/five/node1.cfg \
 	%D%/five/node2.cfg \

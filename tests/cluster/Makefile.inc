@@ -14,6 +14,7 @@ cluster_tests = \
 	%D%/test_clocks.py \
 	%D%/test_cluster.py \
 	%D%/test_cold.py \
+	%D%/test_containers.py \
 	%D%/test_contract.py \
 	%D%/test_counts.py \
 	%D%/test_curve.py \

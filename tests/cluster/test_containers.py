@@ -1,0 +1,102 @@
+#!/usr/bin/python3
+"""test_containers.py - the commands, names, environment and probes of config/containers/, without a container engine.
+
+A container is a host of network.py with a host name of its own, and its volume is a folder. The name server is that of test_names.py.
+"""
+import json
+import os
+import pathlib
+import re
+import shutil
+import socket
+
+import yaml
+
+import harness
+import network
+import test_join
+import test_names
+from harness import wait_for
+from test_guides import SOURCE
+
+CLONE_NEWUTS = 0x04000000
+FOLDER = pathlib.Path(SOURCE, "config/containers")
+IMAGE = dict(re.findall(r"^(ENV|VOLUME|CMD) (.*)", (FOLDER / "Containerfile").read_text(), re.MULTILINE))
+
+
+class Container(test_join.Machine):
+    def __init__(self, case, host, name, command, environment):
+        super().__init__(case, host)
+        self.name, self.words, self.volume = name, command, self.home / "volume"
+        variable, data = IMAGE["ENV"].split("=")
+        case.assertTrue(data.startswith(IMAGE["VOLUME"] + "/"))
+        self.environment = {"PATH": os.path.dirname(harness.program()) + ":/usr/bin:/bin", "HOME": "/dev/null",
+                            variable: data.replace(IMAGE["VOLUME"], str(self.volume)), **environment}
+
+    def enter(self):
+        super().enter()
+        network._unshare(CLONE_NEWUTS)
+        socket.sethostname(self.name)
+
+
+class Containers(test_join.Machines):
+    @classmethod
+    def setUpClass(cls):
+        test_names.Names.setUpClass()
+
+    def up(self, started, containers, probe):
+        for container in started:
+            test_names.Names.server.names[container.name] = container.host.address
+        for container in started:
+            container.launch(*container.words)
+        for container in started:
+            container.says("serving clients")
+        for container in containers:
+            container.healthy(3)
+            wait_for(lambda: container.run(*probe).returncode == 0, "the probe", test_join.SECONDS, pause=0.2)
+
+    def live(self, containers, probe):
+        one, two, three = containers
+        self.up(containers, containers, probe)
+        self.assertEqual([one.status()[name] for name in "nrw"], [3, 2, 2])
+        one.command("put", "cart", "milk", "--w", "3")
+        for container in containers:
+            container.stop()
+        self.assertNotEqual(one.run(*probe).returncode, 0)
+        one.host, two.host, three.host = two.host, three.host, one.host
+        self.up(containers, containers, probe)
+        one.kill()
+        shutil.rmtree(one.volume)
+        self.up([one], containers, probe)
+        self.assertEqual(one.command("get", "cart"), "milk\n")
+        self.assertIn("# CARTWHEELD_NODE_NAME\n", one.run("cartwheeld", "--check").stdout)
+
+    def test_compose(self):
+        services = yaml.safe_load((FOLDER / "compose.yaml").read_text())["services"]
+        containers = []
+        for machine, (name, service) in zip(self.machines(3), services.items(), strict=True):
+            self.assertEqual((service["hostname"], service["volumes"]), (name, [name + ":" + IMAGE["VOLUME"]]))
+            containers.append(Container(self, machine.host, name, json.loads(IMAGE["CMD"]), service["environment"]))
+        self.live(containers, service["healthcheck"]["test"][1:])
+
+    def test_kubernetes(self):
+        kinds = {one["kind"]: one for one in yaml.safe_load_all((FOLDER / "kubernetes.yaml").read_text())}
+        pods, service = kinds["StatefulSet"], kinds["Service"]["metadata"]["name"]
+        node, = pods["spec"]["template"]["spec"]["containers"]
+        self.assertEqual((pods["spec"]["serviceName"], node["volumeMounts"][0]["mountPath"]), (service, IMAGE["VOLUME"]))
+        containers = []
+        for number, machine in enumerate(self.machines(pods["spec"]["replicas"])):
+            name, environment = "%s-%d" % (pods["metadata"]["name"], number), {}
+            for variable in node["env"]:
+                value = variable.get("value") or {"metadata.name": name}[variable["valueFrom"]["fieldRef"]["fieldPath"]]
+                environment[variable["name"]] = re.sub(r"\$\((\w+)\)", lambda found: environment[found[1]], value)
+            containers.append(Container(self, machine.host, name + "." + service, node["command"], environment))
+        self.live(containers, node["readinessProbe"]["exec"]["command"])
+        for probe in "startupProbe", "livenessProbe":
+            socket.create_connection((machine.address, node[probe]["tcpSocket"]["port"]), test_join.SECONDS).close()
+
+
+if __name__ == "__main__":
+    test_names.SERVER = network.HUB  # each host has a loopback of its own
+    test_join.no_network = test_names.no_names = test_names.enter()
+    harness.main()
