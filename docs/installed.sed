@@ -1,6 +1,6 @@
 #   installed.sed - a guide as it is installed: with the examples where they are then, without the chapter on building, and with no
 #   link to what stays in the sources.
-/^## Build it$/,/^## Three nodes$/{/^## Three nodes$/!d;}
+/^## Build it$/,/^## One node$/{/^## One node$/!d;}
 s/\]\(\.\.\/config\/(node\.cfg|three|five|prometheus)/](examples\/\1/g
 s/(\]\(examples\/[a-z]+\/)README\.md/\1/g
 s/\[([^]]*)\]\(man\/[^)]*\)/\1/g

@@ -27,7 +27,7 @@ class FirstHour(test_guides.Reader):
         os.symlink(os.path.dirname(harness.program()), os.path.join(self.clone, "build"))
 
     def test_getting_started(self):
-        self.follow(os.path.join(self.clone, "docs/getting-started.md"), seconds=SECONDS)
+        self.follow(os.path.join(self.clone, "docs/getting-started.md"), "kill $(jobs -p) 2>/dev/null || true", seconds=SECONDS)
 
 
 if __name__ == "__main__":

@@ -5,6 +5,7 @@ Each machine is a host of network.py, so the nodes have their default ports. Ski
 """
 import json
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
@@ -16,6 +17,7 @@ import harness
 import network
 from harness import wait_for
 from test_cli import PROGRAM
+from test_guides import SOURCE
 
 SECONDS = 120
 SMALL = ("--set", "cluster/partitions=8")
@@ -128,6 +130,28 @@ class Join(Machines):
             one.start(*first)
             self.assertEqual(one.healthy(2), members)
         self.assertEqual(two.command("get", "cart"), "milk\n")
+
+    def test_the_commands_of_the_readme(self):
+        block = re.search(r"```console\n(cartwheeld --listen.*?)```", pathlib.Path(SOURCE, "README.md").read_text(), re.DOTALL)[1]
+        one, two, three = self.machines(3)
+        listen, join, replicas = (line.split("#")[0].split()[1:] for line in block.replace("10.0.0.1", one.address).splitlines())
+        one.start(*listen, *SMALL)
+        one.command("put", "cart", "milk")
+        two.start(*join)
+        three.start(*join)
+        members = three.healthy(3)
+        three.command(*replicas)
+        two.stop()
+        two.start(*join)  # its file has n = 1
+        two.healthy(3)
+        one.kill()
+        self.assertEqual(two.command("get", "cart"), "milk\n")
+        shutil.rmtree(one.file.parent)
+        one.start("--join", two.address)
+        self.assertEqual(one.healthy(3), members)
+        one.stop()
+        one.start()  # its file has n = 3
+        self.assertEqual(one.healthy(3), members)
 
     def test_lost_disks(self):
         one, two, three = machines = self.machines(3)

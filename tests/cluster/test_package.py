@@ -124,7 +124,7 @@ class Package(harness.Case):
         named = subprocess.run(["grep", "-rnIE", sources, self.root + "/usr/share/doc/cartwheel"], stdout=subprocess.PIPE, text=True)
         self.assertEqual(named.stdout, "", "no text names what is not installed")
         self.run_all(os.path.join(self.root, "usr/bin/cartwheel"), "tour", "--", "--help")
-        with open(self.root + "/usr/share/doc/cartwheel/getting-started.md", encoding="utf-8") as guide:
+        with open(self.root + "/usr/share/doc/cartwheel/operations.md", encoding="utf-8") as guide:
             self.assertIn("cp /usr/share/doc/cartwheel/examples/three/", guide.read())
         example = os.path.join(self.root, "usr/share/doc/cartwheel/examples/node.cfg")
         self.run_all(program, "--check", "--config", example)
