@@ -127,6 +127,7 @@ static link_outcome_t s_try (cw_client_t *client, call_t *call, plan_t *plan)
     uint8_t id[LINK_ID_BYTES];
     now_ms = clock_now_ms ();
     envelope_id (client, &call->request, id);
+    envelope_quorum (client, &call->request);
     envelope_limit (&call->request, call->write, link, now_ms, until_ms);
     plan->sent_ms = now_ms;
     plan->until_ms = until_ms;
@@ -176,6 +177,7 @@ cw_status_t call_read (call_t *call, char message[CALL_MESSAGE_CHARS],
     free (name);
     bool known = found != STATUS_COUNT && HAS (error_reply, &head, status);
     call->clock_ms = HAS (error_reply, &head, clock) ? head.clock : 0;
+    call->region = bytes_lend (head.region);
     call->is_void = found == STATUS_UNAVAILABLE && HAS (error_reply, &head, ticket);
     codec_clear (&error_reply_schema, &head);
     if (!known) {
@@ -265,7 +267,7 @@ static bool s_answered (cw_client_t *client, call_t *call, plan_t *plan,
     if (call->clock_ms > 0)
         link_set_clock (&client->links[plan->node], call->clock_ms, plan->sent_ms);
     if (plan->status == CW_OK || plan->status == CW_NOT_FOUND) {
-        node_order_served (client, plan->node);
+        node_order_served (client, plan->node, call->region);
         homes_served (client, plan->node, call->write, plan->took_us);
         return true;
     }

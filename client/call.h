@@ -34,6 +34,7 @@ struct cw_client {
     size_t current;          /* the node of cw_new that replied last */
     struct homes *homes;     /* state of direct routing; NULL: it is off */
     bool greets;             /* also the first write on a connection has `until` (greeting.h) */
+    cw_quorum_t quorum;
     int timeout_ms;
     uint64_t id; /* of the last try; starts at a random number */
     cw_traffic_t traffic;
@@ -51,6 +52,7 @@ typedef struct {
     void *reply;            /* out: points into `frame`; clear it after CW_OK and CW_NOT_FOUND */
     bytes_t frame;          /* out: the caller owns it after CW_OK and CW_NOT_FOUND; else empty */
     uint64_t clock_ms;      /* out: the node's clock in the reply; 0: absent */
+    bytes_t region;         /* out: the node's, a view of `frame`; may be empty */
     bool is_void;           /* out: an add's ticket is void, and no node will count it */
 } call_t;
 

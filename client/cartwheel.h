@@ -139,6 +139,15 @@ cw_client_t *cw_open (int timeout_ms, char *why, size_t size);
  *  requests. */
 void cw_set_direct (cw_client_t *self, bool direct);
 
+/*  In a cluster with regions, the regions in which a request needs its r or w replicas. */
+typedef enum {
+    CW_QUORUM_LOCAL, /* that of the node which serves it; the default */
+    CW_QUORUM_EACH   /* all; fails while one is cut off. Nodes before 0.5.0 refuse it */
+} cw_quorum_t;
+
+/*  Sets the quorum of the following reads, writes and listings. */
+void cw_set_quorum (cw_client_t *self, cw_quorum_t quorum);
+
 /*  Frees the client and sets the pointer to NULL. A node may still execute an unanswered
  *  request. */
 void cw_destroy (cw_client_t **self_p);

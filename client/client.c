@@ -148,6 +148,12 @@ void cw_set_direct (cw_client_t *self, bool direct)
         link_clear (&self->links[--self->count]);
 }
 
+void cw_set_quorum (cw_client_t *self, cw_quorum_t quorum)
+{
+    assert (self);
+    self->quorum = quorum;
+}
+
 const char *cw_error (const cw_client_t *self)
 {
     assert (self);

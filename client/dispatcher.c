@@ -103,20 +103,20 @@ static uint64_t s_node_bit (const dispatcher_t *self, size_t link)
     return UINT64_C (1) << (link % self->nodes % 64);
 }
 
-/*  Prefers a node that the job has not asked, then one without a recent failure, then a connected
- *  one. A write in doubt returns to its node. */
+/*  Prefers a node that the job has not asked, then one without a recent failure, then a near one,
+ *  then a connected one. A write in doubt returns to its node. */
 static uint32_t s_choose (const dispatcher_t *self, const dispatch_t *job, uint64_t now_ms)
 {
     const cw_client_t *client = self->client;
     size_t first = job->asked || self->options.connections ? job->link : client->current;
     size_t chosen = first;
     unsigned best = 0;
-    for (size_t i = 0; i < client->given && best < 7; i++) {
+    for (size_t i = 0; i < client->given && best < 15; i++) {
         size_t link = (first + i) % client->given;
         bool fits = job->repeats ? link % self->nodes == job->link % self->nodes
                                  : !(job->asked & s_node_bit (self, link));
-        unsigned merit = 4u * fits + 2u * !node_order_is_avoided (client, link, now_ms) +
-                         (self->lanes[link].number != 0);
+        unsigned merit = 8u * fits + 4u * !node_order_is_avoided (client, link, now_ms) +
+                         2u * !node_order_is_far (client, link) + (self->lanes[link].number != 0);
         if (merit > best) {
             best = merit;
             chosen = link;
@@ -188,6 +188,7 @@ static bool s_send (dispatcher_t *self, dispatch_t *job, request_t *request, uin
     uint8_t id[LINK_ID_BYTES];
     uint64_t until_ms = MIN (now_ms + job->try_ms, s_deadline (self, job));
     envelope_id (self->client, request, id);
+    envelope_quorum (self->client, request);
     envelope_limit (request, restores ? link->times_restores : job->write, link, now_ms, until_ms);
     buffer_trim (&self->buffer);
     char message[CALL_MESSAGE_CHARS];
@@ -324,7 +325,7 @@ static bool s_answered (dispatcher_t *self, dispatch_t *job, const write_reply_t
     }
     job->status = status;
     if (job->status == CW_OK || job->status == CW_NOT_FOUND) {
-        node_order_served (self->client, job->link);
+        node_order_served (self->client, job->link, head->region);
         if (!job->write)
             self->answer_bytes = (3 * self->answer_bytes + reply.size) / 4;
         self->window += self->window < BATCH_COUNT;

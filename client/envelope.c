@@ -13,6 +13,14 @@ void envelope_id (cw_client_t *client, request_t *request, uint8_t wire[LINK_ID_
     GIVE (request, request, id, bytes_view (wire, LINK_ID_BYTES));
 }
 
+void envelope_quorum (const cw_client_t *client, request_t *request)
+{
+    if (client->quorum == CW_QUORUM_EACH && !HAS (request, request, quorum) &&
+        (HAS (request, request, key) || HAS (request, request, partition)) &&
+        !bytes_equal (request->op, bytes_text ("inspect")))
+        GIVE (request, request, quorum, bytes_text ("each"));
+}
+
 void envelope_limit (request_t *request, bool write, const link_t *link, uint64_t now_ms,
                      uint64_t until_ms)
 {

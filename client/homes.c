@@ -208,7 +208,7 @@ void homes_doubt (cw_client_t *client)
 void homes_ask (cw_client_t *client, size_t node, uint64_t now_ms)
 {
     homes_t *self = client->homes;
-    if (!self)
+    if (!self || !node_order_is_local (client, node)) /* a ring has the homes of one region */
         return;
     if (self->asked && now_ms >= self->asked_ms + HOMES_TIMEOUT_MS) {
         self->asked = false;

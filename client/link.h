@@ -29,9 +29,10 @@ typedef struct {
     uint64_t timed;    /* number of that connection; 0: no reply had a clock */
     uint64_t ahead_ms; /* upper bound of its lead over this machine's clock */
     /* For node_order.c: */
-    uint64_t call;             /* number of the last call that tried this node */
-    uint64_t avoided_until_ms; /* after a failure, the node is tried last until then */
-    unsigned failures;         /* consecutive failures, capped at the longest backoff */
+    uint64_t call;                     /* number of the last call that tried this node */
+    uint64_t avoided_until_ms;         /* after a failure, the node is tried last until then */
+    unsigned failures;                 /* consecutive failures, capped at the longest backoff */
+    char region[LIMIT_NAME_BYTES + 1]; /* from its replies; empty: none, or not known */
     /* For greeting.c: */
     uint64_t greeted;     /* number of the connection that carried the last greeting */
     uint64_t greeted_ms;  /* when it was sent */

@@ -2,6 +2,7 @@
 #include "node_order.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #define NODE_ORDER_AVOID_MS 500u
 #define NODE_ORDER_DOUBLINGS 5u /* 16 s */
@@ -23,14 +24,32 @@ static bool s_home (const cw_client_t *client, size_t node)
     return client->links[node].home == client->traffic.requests;
 }
 
+bool node_order_is_far (const cw_client_t *client, size_t node)
+{
+    const char *region = client->links[node].region;
+    for (size_t i = 0; region[0] && i < client->given; i++)
+        if (client->links[i].region[0])
+            return strcmp (client->links[i].region, region) != 0;
+    return false;
+}
+
+bool node_order_is_local (const cw_client_t *client, size_t node)
+{
+    return strcmp (client->links[0].region, client->links[node].region) == 0;
+}
+
 size_t node_order_first (const cw_client_t *client, uint64_t now_ms)
 {
+    size_t far = SIZE_MAX;
     for (size_t i = 0; i < client->given; i++) {
         size_t node = (client->current + i) % client->given;
-        if (!node_order_is_avoided (client, node, now_ms))
+        if (node_order_is_avoided (client, node, now_ms))
+            continue;
+        if (!node_order_is_far (client, node))
             return node;
+        far = far == SIZE_MAX ? node : far;
     }
-    return client->current;
+    return far == SIZE_MAX ? client->current : far;
 }
 
 size_t node_order_next (const cw_client_t *client, size_t from, uint64_t now_ms)
@@ -39,9 +58,10 @@ size_t node_order_next (const cw_client_t *client, size_t from, uint64_t now_ms)
     unsigned best = 0;
     for (size_t i = 1; i < client->reach; i++) {
         size_t node = (from + i) % client->reach;
-        unsigned merit = 8u * !s_asked (client, node) +
-                         4u * !node_order_is_avoided (client, node, now_ms) +
-                         2u * s_home (client, node) + (unsigned) (node < client->given);
+        unsigned merit = 16u * !s_asked (client, node) +
+                         8u * !node_order_is_avoided (client, node, now_ms) +
+                         4u * !node_order_is_far (client, node) + 2u * s_home (client, node) +
+                         (unsigned) (node < client->given);
         if (merit > best) {
             best = merit;
             next = node;
@@ -82,10 +102,15 @@ void node_order_avoid (cw_client_t *client, size_t node, const char *reason, uin
     client->traffic.failovers++;
 }
 
-void node_order_served (cw_client_t *client, size_t node)
+void node_order_served (cw_client_t *client, size_t node, bytes_t region)
 {
-    client->links[node].avoided_until_ms = 0;
-    client->links[node].failures = 0;
+    link_t *link = &client->links[node];
+    link->avoided_until_ms = 0;
+    link->failures = 0;
+    if (region.size > 0 && region.size < sizeof link->region) {
+        memcpy (link->region, region.data, region.size);
+        link->region[region.size] = 0;
+    }
     if (node < client->given)
-        client->current = node;
+        client->current = node_order_is_local (client, node) ? node : 0;
 }

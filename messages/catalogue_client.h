@@ -88,7 +88,8 @@
     FIELDS_HEAD (F)                                                         \
     L (attempt, explain, 64)                                                \
     F (U64, clock, 0, UINT64_MAX) /* ms since the node's machine started */ \
-    F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* of an add, whose own is void */
+    F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* of an add, whose own is void */ \
+    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* as in get_reply */
 
 #define FIELDS_ping_reply(F, L, R)                  \
     FIELDS_HEAD (F)                                 \
@@ -132,7 +133,8 @@
     L (value_times, times, LIMIT_SIBLINGS_COUNT) /* one for each value */ \
     F (U64, ends, 0, UINT64_MAX) /* of all that was asked for, in ms since 1970 */ \
     F (U64, ttl_ms, 0, UINT64_MAX) \
-    F (BOOL, has_fields, 0, 1)
+    F (BOOL, has_fields, 0, 1) \
+    F (TEXT, region, 0, LIMIT_NAME_BYTES) /* of this node, if there are regions */
 
 #define FIELDS_write_reply(F, L, R) /* all writes but `add` */ \
     FIELDS_HEAD (F)                                      \
@@ -140,14 +142,16 @@
     L (attempt, explain, 64)                             \
     F (U64, clock, 0, UINT64_MAX) \
     L (count, counts, LIMIT_CHANGES_COUNT) /* of a `write` with adds */ \
-    F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* likewise */
+    F (BIN, ticket, 0, LIMIT_TICKET_BYTES) /* likewise */ \
+    F (TEXT, region, 0, LIMIT_NAME_BYTES)
 
 #define FIELDS_add_reply(F, L, R) /* add */ \
     FIELDS_HEAD (F)                         \
     F (I64, count, 0, INT64_MAX)            \
     F (BIN, ticket, 0, LIMIT_TICKET_BYTES)  \
     L (attempt, explain, 64)                \
-    F (U64, clock, 0, UINT64_MAX)
+    F (U64, clock, 0, UINT64_MAX) \
+    F (TEXT, region, 0, LIMIT_NAME_BYTES)
 
 #define FIELDS_keys_reply(F, L, R)       \
     FIELDS_HEAD (F)                      \

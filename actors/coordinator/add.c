@@ -173,7 +173,7 @@ void add_answer (coordinator_t *self, operation_t *operation, size_t acks, uint6
     GIVE (add_reply, &added, acks, (uint32_t) acks);
     if (operation->explain)
         GIVE (add_reply, &added, explain, reply_explain (self, operation, now_us));
-    GIVE (add_reply, &added, clock, now_us / 1000);
+    REPLY_ORIGIN (self, add_reply, &added, now_us);
     REPLY (self, operation, add_reply, &added, STATUS_OK, effects);
     codec_clear (&add_reply_schema, &added);
 }

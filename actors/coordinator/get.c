@@ -190,7 +190,7 @@ static void s_answer (coordinator_t *self, operation_t *operation, const object_
         GIVE (get_reply, &got, stale, true);
     if (operation->explain)
         GIVE (get_reply, &got, explain, reply_explain (self, operation, now_us));
-    GIVE (get_reply, &got, clock, now_us / 1000);
+    REPLY_ORIGIN (self, get_reply, &got, now_us);
     REPLY (self, operation, get_reply, &got, status, effects);
     codec_clear (&get_reply_schema, &got);
     uint64_t took_us = now_us - operation->began_us;

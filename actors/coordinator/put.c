@@ -105,7 +105,7 @@ static void s_answer (coordinator_t *self, operation_t *operation, size_t acks, 
     GIVE (write_reply, &written, acks, (uint32_t) acks);
     if (operation->explain)
         GIVE (write_reply, &written, explain, reply_explain (self, operation, now_us));
-    GIVE (write_reply, &written, clock, now_us / 1000);
+    REPLY_ORIGIN (self, write_reply, &written, now_us);
     REPLY (self, operation, write_reply, &written, STATUS_OK, effects);
     codec_clear (&write_reply_schema, &written);
     if (operation->op == OP_PUT)
@@ -204,7 +204,7 @@ static void s_answer_missing (coordinator_t *self, operation_t *operation, uint6
                               effects_t *effects)
 {
     write_reply_t missing = {0};
-    GIVE (write_reply, &missing, clock, now_us / 1000);
+    REPLY_ORIGIN (self, write_reply, &missing, now_us);
     if (lookup_is_quorum (operation))
         REPLY (self, operation, write_reply, &missing, STATUS_NOT_FOUND, effects);
     else

@@ -5,6 +5,7 @@
 #define CARTWHEEL_REPLY_H
 
 #include "coordinator_state.h"
+#include "core/region.h"
 
 /*  Sends the operation's client a status other than `ok` and `not_found`, with a sentence for
  *  people. For a time-out and for `unknown`, the reply has `acks`. */
@@ -26,6 +27,14 @@ void reply_refusal (coordinator_t *self, bytes_t client, bytes_t id, effects_t *
         if (answer_id_.size > 0)                                                 \
             GIVE (record, reply, id, bytes_lend (answer_id_));                   \
         reply_send (self, operation, outcome, &record##_schema, reply, effects); \
+    } while (0)
+
+/*  Gives the reply to a read or write this node's clock and region. */
+#define REPLY_ORIGIN(self, record, reply, now_us)                                              \
+    do {                                                                                       \
+        GIVE (record, reply, clock, (now_us) / 1000);                                          \
+        if (ring_has_regions ((self)->ring))                                                   \
+            GIVE (record, reply, region, region_shown (ring_identity ((self)->ring)->region)); \
     } while (0)
 
 void reply_send (coordinator_t *self, operation_t *operation, status_t status,

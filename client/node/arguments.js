@@ -20,7 +20,7 @@ export function refuse (name, wanted, given) {
   throw new CartwheelError("bad_request", `${name}: ${wanted}, not ${shown(given)}`);
 }
 
-const COMMON = ["timeout", "strict", "explain"];
+const COMMON = ["timeout", "strict", "quorum", "explain"];
 /*  The options of each call, as in index.d.ts. Those of `ask` are fields, which the node checks. */
 const OPTIONS = {
   Client: ["timeout", "direct", "certificate", "serverKeys", "logger"],
@@ -31,11 +31,11 @@ const OPTIONS = {
   remove: ["field", "putId", "r", "w", ...COMMON],
   exists: ["field", "floor", "r", ...COMMON],
   update: ["field", "fields", "ttl", "keepTtl", "floor", "putId", "r", "w", ...COMMON],
-  add: ["field", "ttl", "bigint", "w", "timeout", "strict"],
+  add: ["field", "ttl", "bigint", "w", "timeout", "strict", "quorum"],
   write: ["context", "ttl", "persist", "keepTtl", "bigint", "putId", "w", ...COMMON],
-  expire: ["w", "timeout", "strict"],
-  persist: ["w", "timeout", "strict"],
-  ttl: ["field", "r", "timeout", "strict"],
+  expire: ["w", "timeout", "strict", "quorum"],
+  persist: ["w", "timeout", "strict", "quorum"],
+  ttl: ["field", "r", "timeout", "strict", "quorum"],
   getFields: ["newest", "floor", "r", ...COMMON],
   setFields: ["ttl", "floor", "r", "w", ...COMMON],
   members: ["floor", "r", ...COMMON],
@@ -163,6 +163,9 @@ function request (op, key, options, named) {
     const [field, check] = FIELDS[name];
     found[field] = check(name, given);
   }
+  const { quorum } = options;
+  if (quorum === "each") found.quorum = quorum; // nodes before 0.5.0 would refuse "local"
+  else if (isGiven(quorum) && quorum !== "local") refuse("quorum", '"local" or "each"', quorum);
   if (named.includes("putId")) found.put_id ??= randomBytes(PUT_ID_BYTES);
   return found;
 }
@@ -198,7 +201,8 @@ export function addRequest (key, amount, options) {
 }
 
 /*  Asks for a ticket for an add or a `write`, and changes nothing. */
-export const ticketRequest = ({ key, field, w, strict }) => addRequest(key, 0, { field, w, strict });
+export const ticketRequest = ({ key, field, w, strict, quorum }) =>
+  addRequest(key, 0, { field, w, strict, quorum });
 
 function changeOf (change) {
   const known = CHANGES.get(change?.op);

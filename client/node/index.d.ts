@@ -77,6 +77,8 @@ export interface Options {
   timeout?: Numeric;
   /** Only owners count towards the quorum, no fallbacks. */
   strict?: boolean;
+  /** With regions, where r and w must be met: in the node's region (the default), or in each. */
+  quorum?: "local" | "each";
   explain?: boolean;
 }
 

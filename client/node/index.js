@@ -71,7 +71,8 @@ const weightOf = ({ value, values, context, fields, changes }) => [
 
 /*  The options for the read of a call that reads and writes. With `times`, the context has the end
  *  for `keepTtl`. */
-const seenBy = ({ r, strict, field, keepTtl }) => ({ r, strict, field, times: keepTtl });
+const seenBy = ({ r, strict, quorum, field, keepTtl }) =>
+  ({ r, strict, quorum, field, times: keepTtl });
 
 /*  One call with its retries and failovers. */
 class Call {
@@ -114,7 +115,8 @@ class Call {
       asked.add(link);
       this.#nodes.traffic.resends += this.#sent;
       const { reply, sent, silent, heldUp } = await link.exchange(this.#request, Math.min(until, time + patience), until);
-      this.#nodes.askRing(link);
+      if (typeof reply?.region === "string") link.region = reply.region;
+      if (reply) this.#nodes.askRing(link);
       this.#sent ||= sent || silent;
       deadline += heldUp;
       // A node that starts holds a request for most of the try. The call then goes on.
@@ -346,8 +348,9 @@ export class Client {
     return deletes.length;
   }
 
-  #drain (key, changes, { w, strict, timeout }, context) {
-    return drain(key, changes, { w, strict, context }, (request) => this.#run(request, timeout));
+  #drain (key, changes, { w, strict, quorum, timeout }, context) {
+    const options = { w, strict, quorum, context };
+    return drain(key, changes, options, (request) => this.#run(request, timeout));
   }
 
   async expire (key, seconds, options = {}, ...surplus) {

@@ -98,6 +98,7 @@ export class Link {
     this.failure = null; // the error that ended the last connection or attempt
     this.silent = false; // the last request timed out
     this.failures = 0; // consecutive
+    this.region = ""; // from its replies; empty: none, or not known
     this.avoidedUntil = 0;
   }
 

@@ -107,7 +107,13 @@ export class Nodes {
     }
     const start = this.given.indexOf(this.#current);
     const turns = [...this.given.slice(start), ...this.given.slice(0, start)];
-    return turns.find((link) => time >= link.avoidedUntil) ?? this.#current;
+    const usable = turns.filter((link) => time >= link.avoidedUntil);
+    return usable.find((link) => !this.#isFar(link)) ?? usable[0] ?? this.#current;
+  }
+
+  /*  The client's region is that of the first given node that has named one. */
+  #isFar (link) {
+    return link.region !== "" && link.region !== this.given.find((one) => one.region)?.region;
   }
 
   /*  The node to try after `link`. Prefers untried nodes, then nodes without a recent failure. */
@@ -115,7 +121,8 @@ export class Nodes {
     const time = now();
     const everyone = this.direct ? this.#all() : this.given;
     const start = everyone.indexOf(link) + 1;
-    const merit = (one) => 8 * !asked.has(one) + 4 * (time >= one.avoidedUntil) + 2 * homes.includes(one) + this.given.includes(one);
+    const merit = (one) => 16 * !asked.has(one) + 8 * (time >= one.avoidedUntil) +
+      4 * !this.#isFar(one) + 2 * homes.includes(one) + this.given.includes(one);
     return [...everyone.slice(start), ...everyone.slice(0, start)].filter((one) => one !== link)
       .reduce((best, one) => (best === link || merit(one) > merit(best) ? one : best), link);
   }
@@ -137,13 +144,15 @@ export class Nodes {
 
   served (link) {
     link.avoidedUntil = link.failures = 0;
-    if (this.given.includes(link)) this.#current = link;
+    if (!this.given.includes(link)) return;
+    this.#current = link.region === this.given[0].region ? link : this.given[0];
   }
 
   // ---- the ring ----
 
   /*  Ends a call: requests the ring in the background if a refresh is due. */
   async askRing (link) {
+    if (link.region !== this.given[0].region) return; // a ring has the homes of one region
     const time = now();
     if (!this.direct || this.closed || this.#asking || (time < this.#due && !(this.#doubted && time >= this.#hurry))) return;
     this.#due = time + RING_AGE_MS;

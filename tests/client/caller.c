@@ -382,6 +382,9 @@ int main (void)
     cw_client_t *client = NULL;
     json_t *request;
     while ((request = json_loadf (stdin, JSON_DISABLE_EOF_CHECK, NULL)) != NULL) {
+        bool each = !strcmp (s_text (request, "quorum"), "each");
+        if (client)
+            cw_set_quorum (client, each ? CW_QUORUM_EACH : CW_QUORUM_LOCAL);
         json_t *answer = s_do (&client, request);
         json_dumpf (answer, stdout, JSON_COMPACT);
         putchar ('\n');

@@ -23,7 +23,7 @@ Test (node_order, begins_with_the_node_that_answered_last)
     fixture_t self;
     s_begin (&self);
     cr_expect_eq (node_order_first (&self.client, NOW_MS), 0);
-    node_order_served (&self.client, 2);
+    node_order_served (&self.client, 2, (bytes_t){0});
     cr_expect_eq (node_order_first (&self.client, NOW_MS), 2);
     node_order_failed (&self.client, 2, NOW_MS);
     cr_expect_eq (node_order_first (&self.client, NOW_MS), 3);
@@ -81,8 +81,24 @@ Test (node_order, who_fails_again_is_avoided_for_longer)
         cr_expect_eq (s_avoided_ms (&self, 0), expected_ms);
         expected_ms = expected_ms < 16000 ? 2 * expected_ms : expected_ms;
     }
-    node_order_served (&self.client, 0);
+    node_order_served (&self.client, 0, (bytes_t){0});
     cr_expect_eq (node_order_first (&self.client, NOW_MS), 0);
     node_order_failed (&self.client, 0, NOW_MS);
     cr_expect_eq (s_avoided_ms (&self, 0), 500);
+}
+
+Test (node_order, leaves_the_region_of_the_first_node_only_while_it_fails)
+{
+    fixture_t self;
+    s_begin (&self);
+    for (size_t i = 0; i < NODES; i++)
+        node_order_served (&self.client, i, bytes_text (i % 2 ? "us" : "eu"));
+    cr_expect_eq (node_order_first (&self.client, NOW_MS), 0);
+    node_order_failed (&self.client, 0, NOW_MS);
+    cr_expect_eq (node_order_next (&self.client, 0, NOW_MS), 2);
+    cr_expect_eq (node_order_first (&self.client, NOW_MS), 2);
+    node_order_failed (&self.client, 2, NOW_MS);
+    cr_expect_eq (node_order_first (&self.client, NOW_MS), 1);
+    node_order_served (&self.client, 1, bytes_text ("us"));
+    cr_expect_eq (node_order_first (&self.client, NOW_MS + 500), 0);
 }

@@ -68,6 +68,7 @@ cluster_tests = \
 	%D%/test_redis_gateway.py \
 	%D%/test_redis_import.py \
 	%D%/test_redis_races.py \
+	%D%/test_region_clients.py \
 	%D%/test_remove.py \
 	%D%/test_salvage.py \
 	%D%/test_script.py \

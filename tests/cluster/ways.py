@@ -87,8 +87,8 @@ class LibraryOfC(Library):
         return self.caller.call(operation, **given)
 
     def call(self, operation, given):
-        need(set(given) <= {"key", *need(self.TAKES.get(operation)).split()})
-        need(all(isinstance(one, (bytes, int, list)) for one in given.values()))
+        need(set(given) <= {"key", "quorum", *need(self.TAKES.get(operation)).split()})
+        need(all(isinstance(given[name], (bytes, int, list)) for name in set(given) - {"quorum"}))
         need(0 < given.get("ttl", 1) < 2 ** 32 and 0 <= given.get("seconds", 0) < 2 ** 32)
         need(given.get("field") != b"" or operation in ("remove", "exists"))
         return super().call(operation, given)
@@ -210,7 +210,7 @@ class HttpBulk(Http):
         if operation == "write":  # the stand-in could not use the ETag
             return super().call(operation, given)
         need(operation != "put" or "context" in given)
-        quorums = {name: given.pop(name) for name in ("r", "w", "strict") if name in given}
+        quorums = {name: given.pop(name) for name in {"r", "w", "strict", "quorum"} & set(given)}
         call = {**need(self.CALLS.get(operation)), "etag": given.pop("context", None), **given}
         code, _, body = self.ask("POST", "/keys", quorums, json.dumps([call], default=to_json), **JSON)
         [shown] = json.loads(body) if code == 200 else [json.loads(body)]

@@ -11,8 +11,10 @@ cw_client_t *connect_cluster (const options_t *options)
             ? cw_new_curve (NULL, options->endpoints, options->timeout_ms, options->certificate,
                             options->server_keys, options->server_keys_count)
             : cw_new (options->endpoints, options->timeout_ms);
-    if (client)
+    if (client) {
         client->greets = true;
+        cw_set_quorum (client, options->quorum);
+    }
     return client;
 }
 

@@ -23,6 +23,8 @@ const option_t options_common[] = {
      .most = 7},
     {"--strict",
      .help = "count only a key's owners toward --r and --w, not nodes that stand in for them"},
+    {"--quorum", "WHERE", "regions in which --r and --w must be met: local or each",
+     .preset = "local"},
     {"--certificate", "FILE", .help = "your certificate, for nodes with security/curve = yes"},
     {"--server-key", "FILE", .help = "public certificate of each --node, in the same order"},
     {"--json", .help = "print the result as JSON"},
@@ -316,8 +318,18 @@ static int s_find_cluster (options_t *self)
     return s_check_curve (self);
 }
 
+int options_parse_quorum (const char *word, cw_quorum_t *quorum)
+{
+    *quorum = strcmp (word, "each") ? CW_QUORUM_LOCAL : CW_QUORUM_EACH;
+    return *quorum == CW_QUORUM_EACH || !strcmp (word, "local") ? 0 : -1;
+}
+
 int options_resolve (options_t *self)
 {
+    if (options_parse_quorum (options_text (self, "--quorum"), &self->quorum)) {
+        command_say ("--quorum must be local or each");
+        return -1;
+    }
     self->timeout_ms = (int) options_number (self, "--timeout");
     self->r = options_number (self, "--r");
     self->w = options_number (self, "--w");

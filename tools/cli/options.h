@@ -53,8 +53,12 @@ typedef struct {
     unsigned r; /* 0: the cluster's */
     unsigned w;
     bool strict;
+    cw_quorum_t quorum;
     bool json;
 } options_t;
+
+/*  Returns 0, or -1 unless the word is `local` or `each`. */
+int options_parse_quorum (const char *word, cw_quorum_t *quorum);
 
 /*  Parses the words after the program's name. Returns 0, or prints the error and returns -1. Always
  *  call options_clear afterwards. */

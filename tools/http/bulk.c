@@ -120,6 +120,6 @@ void bulk_begin (exchange_t *self)
     if (!exchange_has_json (self))
         return;
     exchange_fill_order (self);
-    self->order.task = (task_t){.run = s_run, .done = exchange_show_text};
-    workers_submit (self->gateway->slow_workers, &self->order.task);
+    exchange_submit (self, self->gateway->slow_workers,
+                     (task_t){.run = s_run, .done = exchange_show_text});
 }

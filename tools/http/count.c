@@ -25,6 +25,6 @@ void count_begin (exchange_t *self)
 {
     exchange_fill_order (self);
     self->order.call.op = CW_ADD;
-    self->order.task = (task_t){.run = s_run, .done = exchange_show_text};
-    workers_submit (self->gateway->workers, &self->order.task);
+    exchange_submit (self, self->gateway->workers,
+                     (task_t){.run = s_run, .done = exchange_show_text});
 }

@@ -211,11 +211,27 @@ json_t *exchange_take_array (exchange_t *self, unsigned most, const char *items)
     return NULL;
 }
 
+static cw_quorum_t s_quorum (const exchange_t *self)
+{
+    cw_quorum_t quorum = self->gateway->options->quorum;
+    if (self->input.count > 0 && input_has (&self->input, "quorum"))
+        options_parse_quorum (input_text (&self->input, "quorum"), &quorum);
+    return quorum;
+}
+
+void exchange_submit (exchange_t *self, workers_t *workers, task_t task)
+{
+    self->order.task = task;
+    self->order.task.quorum = s_quorum (self);
+    workers_submit (workers, &self->order.task);
+}
+
 void exchange_fill_order (exchange_t *self)
 {
     const options_t *preset = self->gateway->options;
     const input_t *input = &self->input;
     self->order.with = input_options (input);
+    self->order.quorum = s_quorum (self) != preset->quorum ? input_text (input, "quorum") : NULL;
     self->order.call.key = (cw_bytes_t){self->key.data, self->key.size};
     self->order.call.options =
         (cw_options_t){.r = (unsigned) input_number (input, "r", preset->r),

@@ -113,5 +113,7 @@ json_t *exchange_take_array (exchange_t *self, unsigned most, const char *items)
 
 /*  Fills the order with the key, the options, the quorum and the time-out. */
 void exchange_fill_order (exchange_t *self);
+/*  Has a worker run the task, with the request's quorum. */
+void exchange_submit (exchange_t *self, workers_t *workers, task_t task);
 
 #endif

@@ -47,8 +47,8 @@ static void s_run_ping (task_t *task, cw_client_t *client)
 
 static void s_ping (exchange_t *self)
 {
-    self->order.task = (task_t){.run = s_run_ping, .done = exchange_show_text};
-    workers_submit (self->gateway->workers, &self->order.task);
+    exchange_submit (self, self->gateway->workers,
+                     (task_t){.run = s_run_ping, .done = exchange_show_text});
 }
 
 static const gateway_route_t s_routes[] = {

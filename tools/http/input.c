@@ -64,6 +64,7 @@ static const row_t s_rows[] = {
     {"r", NUMBER, ON_QUORUM | ON_TTL, .least = 1, .most = LIMIT_REPLICAS},
     {"w", NUMBER, ON_QUORUM | ON_END, .least = 1, .most = LIMIT_REPLICAS},
     {"strict", FLAG, ON_QUORUM | ON_TTL | ON_END, .most = 1},
+    {"quorum", BYTES, ON_QUORUM | ON_TTL | ON_END | ON_LIST, .most = INT64_MAX},
     {"timeout", NUMBER, ON_KEY | ON_TTL | ON_END, .least = 1, .most = 60000},
     {"prefix", BYTES, ON_LIST, .most = LIMIT_KEY_BYTES},
     {"after", BYTES, ON_LIST, .most = INT64_MAX},
@@ -237,6 +238,9 @@ static void s_check (input_t *self, const input_value_t *value, bool readable)
 {
     const row_t *row = value->row;
     int64_t measure = row->kind == BYTES ? (int64_t) value->bytes.size : value->number;
+    if (!strcmp (row->name, "quorum") && !bytes_equal (value->bytes, bytes_text ("local")) &&
+        !bytes_equal (value->bytes, bytes_text ("each")))
+        input_refuse (self, "quorum must be local or each");
     if (readable && measure >= row->least && measure <= row->most)
         return;
     if (row->kind == FLAG)

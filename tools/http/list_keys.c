@@ -104,6 +104,6 @@ void listing_begin (exchange_t *self)
                       "after is not valid; send the value of `next` from the previous page");
     if (exchange_is_refused (self))
         return;
-    self->order.task = (task_t){.run = s_run, .done = exchange_show_text};
-    workers_submit (self->gateway->slow_workers, &self->order.task);
+    exchange_submit (self, self->gateway->slow_workers,
+                     (task_t){.run = s_run, .done = exchange_show_text});
 }

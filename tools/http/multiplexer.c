@@ -34,6 +34,8 @@ static void s_prepare (void *argument, dispatch_t *job, data_request_t *prepared
     data_request_init (prepared, &order->call);
     if (order->request)
         prepared->call.request = *order->request;
+    if (order->quorum)
+        GIVE (request, &prepared->call.request, quorum, bytes_text (order->quorum));
     if (reads && order->whole) {
         GIVE (request, &prepared->call.request, whole, true);
         prepared->check = NULL; /* the reply has no values */

@@ -18,7 +18,8 @@ typedef struct order {
     cw_call_options_t with; /* a get before a put ignores the options of the put */
     bool fields;            /* get: the reply has all fields, whatever `field` is */
     bool whole;             /* get: the reply has the key's state instead */
-    /* Sent as it is. Of `call`, only the op and the time-out count then. */
+    const char *quorum;     /* as in a request; NULL: that of --quorum */
+                            /* Sent as it is. Of `call`, only the op and the time-out count then. */
     const request_t *request;
     void (*done) (struct order *self);
     /* Set before `done` is called: */

@@ -103,6 +103,5 @@ void patch_begin (exchange_t *self)
     exchange_fill_order (self);
     self->patch = memory_new (1, sizeof *self->patch);
     self->order.call.op = CW_WRITE;
-    self->order.task = (task_t){.run = s_run, .done = s_done};
-    workers_submit (self->gateway->workers, &self->order.task);
+    exchange_submit (self, self->gateway->workers, (task_t){.run = s_run, .done = s_done});
 }

@@ -137,15 +137,14 @@ static void s_written (order_t *order)
     exchange_t *self = (exchange_t *) order;
     const cw_call_t *call = &order->call;
     if (call->status == CW_TOO_MANY_SIBLINGS && self->write != WRITE_BLIND && !self->named) {
-        order->task = (task_t){.run = s_pause, .done = s_paused};
-        workers_submit (self->gateway->workers, &order->task);
+        exchange_submit (self, self->gateway->workers, (task_t){.run = s_pause, .done = s_paused});
     } else if (call->status != CW_OK)
         exchange_fail (self, call->status, order->why);
     else if (tag_holds (call->result.context.size))
         s_confirm (self, call->result.context);
     else {
-        order->task = (task_t){.run = s_shorten, .done = s_shortened};
-        workers_submit (self->gateway->workers, &order->task);
+        exchange_submit (self, self->gateway->workers,
+                         (task_t){.run = s_shorten, .done = s_shortened});
     }
 }
 
@@ -389,6 +388,5 @@ void object_begin (exchange_t *self)
         return;
     }
     self->order.call.op = self->removes ? CW_DELETE : CW_PUT;
-    self->order.task = (task_t){.run = s_restore, .done = s_restored};
-    workers_submit (self->gateway->workers, &self->order.task);
+    exchange_submit (self, self->gateway->workers, (task_t){.run = s_restore, .done = s_restored});
 }

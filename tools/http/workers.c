@@ -59,6 +59,7 @@ static void *s_work (void *argument)
     worker_t *self = argument;
     task_t *task;
     while ((task = s_read (self->pool->given[0])) != NULL) {
+        cw_set_quorum (self->client, task->quorum);
         task->run (task, self->client);
         s_write (self->pool->done[1], task);
     }

@@ -14,6 +14,7 @@ typedef struct workers workers_t;
 typedef struct task {
     void (*run) (struct task *self, cw_client_t *client); /* in a worker thread */
     void (*done) (struct task *self);                     /* later, in workers_collect */
+    cw_quorum_t quorum;                                   /* of the client in `run` */
 } task_t;
 
 /*  `threads` is at most LIMIT_HTTP_THREADS_COUNT. On failure, prints the error and returns NULL. */

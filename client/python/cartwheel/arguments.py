@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import operator
 from dataclasses import dataclass
-from typing import Any, Iterable, Optional, Union
+from typing import Any, Iterable, Literal, Optional, Union
 
 import msgpack  # type: ignore[import]
 
@@ -14,6 +14,7 @@ from .link import Map
 LEAST, MOST = -(1 << 63), (1 << 64) - 1  # what MessagePack can carry
 
 Bytes = Union[bytes, str]
+Quorum = Literal["local", "each"]
 
 _FLAG_WORDS = {**dict.fromkeys(("true", "yes", "on", "1"), True),
                **dict.fromkeys(("false", "no", "off", "0", ""), False)}
@@ -85,6 +86,13 @@ def _only_bool(value: bool, name: str) -> Optional[bool]:
     return value or None
 
 
+def _quorum(quorum: Quorum) -> Optional[str]:
+    """None for the default, which nodes before 0.5.0 would refuse."""
+    if quorum not in ("local", "each"):
+        raise ValueError('quorum: "local" or "each" is wanted, not %.40r' % (quorum,))
+    return None if quorum == "local" else quorum
+
+
 def checked(fields: Map) -> Map:
     """Checks that MessagePack can encode each field of another op."""
     if "id" in fields:
@@ -119,12 +127,14 @@ class Get:
     fields: bool = False
     times: bool = False
     newest: bool = False
+    quorum: Quorum = "local"
 
     def request(self) -> Map:
         return {"op": "get", "key": to_bytes(self.key, "key"), "floor": _opaque(self.floor, "floor") or None,
                 "r": _number(self.r, "r"), "strict": flag(self.strict, "strict"), "explain": flag(self.explain, "explain"),
                 "field": _name(self.field), "fields": _only_bool(self.fields, "fields"),
-                "times": flag(self.times, "times"), "newest": flag(self.newest, "newest")}
+                "times": flag(self.times, "times"), "newest": flag(self.newest, "newest"),
+                "quorum": _quorum(self.quorum)}
 
 
 @dataclass(frozen=True)
@@ -140,12 +150,14 @@ class Put:
     ttl: Optional[int] = None
     field: Optional[Bytes] = None
     keep_ttl: bool = False
+    quorum: Quorum = "local"
 
     def request(self) -> Map:
         return {"op": "put", "ttl": _number(self.ttl, "ttl"), "key": to_bytes(self.key, "key"), "value": to_bytes(self.value, "value"),
                 "context": _opaque(self.context, "context") or None, "put_id": _opaque(self.put_id, "put_id"),
                 "w": _number(self.w, "w"), "strict": flag(self.strict, "strict"), "explain": flag(self.explain, "explain"),
-                "field": _name(self.field), "keep_ttl": flag(self.keep_ttl, "keep_ttl")}
+                "field": _name(self.field), "keep_ttl": flag(self.keep_ttl, "keep_ttl"),
+                "quorum": _quorum(self.quorum)}
 
 
 @dataclass(frozen=True)
@@ -158,16 +170,18 @@ class Delete:
     explain: bool = False
     put_id: Optional[bytes] = None
     field: Optional[Bytes] = None
+    quorum: Quorum = "local"
 
     def request(self) -> Map:
         return {"op": "delete", "key": to_bytes(self.key, "key"), "context": _opaque(self.context, "context"),
                 "put_id": _opaque(self.put_id, "put_id"), "w": _number(self.w, "w"), "strict": flag(self.strict, "strict"), "explain": flag(self.explain, "explain"),
-                "field": _name(self.field)}
+                "field": _name(self.field),
+                "quorum": _quorum(self.quorum)}
 
 
-def _writing(op: str, key: Bytes, w: Optional[int], strict: bool) -> Map:
+def _writing(op: str, key: Bytes, w: Optional[int], strict: bool, quorum: Quorum) -> Map:
     return {"op": op, "key": to_bytes(key, "key"), "w": _number(w, "w"),
-            "strict": flag(strict, "strict")}
+            "strict": flag(strict, "strict"), "quorum": _quorum(quorum)}
 
 
 @dataclass(frozen=True)
@@ -180,9 +194,11 @@ class Add:
     w: Optional[int] = None
     strict: bool = False
     ttl: Optional[int] = None
+    quorum: Quorum = "local"
 
     def request(self) -> Map:
-        return {**_writing("add", self.key, self.w, self.strict), "field": _name(self.field),
+        return {**_writing("add", self.key, self.w, self.strict, self.quorum),
+                "field": _name(self.field),
                 "amount": _needed(self.amount, "amount"), "ttl": _number(self.ttl, "ttl")}
 
 
@@ -211,7 +227,7 @@ class Change:
 
 def write_request(key: Bytes, changes: Iterable[Change], context: Optional[bytes],
                   ttl: Optional[int], persist: bool, keep_ttl: bool, put_id: Optional[bytes],
-                  w: Optional[int], strict: bool) -> Map:
+                  w: Optional[int], strict: bool, quorum: Quorum) -> Map:
     if not isinstance(changes, Iterable):
         raise TypeError("changes: a list is wanted, not %s" % type(changes).__name__)
     changes = list(changes)
@@ -220,15 +236,16 @@ def write_request(key: Bytes, changes: Iterable[Change], context: Optional[bytes
             raise TypeError("changes: each is a Change, not %s" % type(one).__name__)
         if put_id is not None and one.request["op"] == "add":
             raise ValueError("put_id: a write with an add cannot be repeated")
-    return {**_writing("write", key, w, strict), "changes": [one.request for one in changes],
+    return {**_writing("write", key, w, strict, quorum),
+            "changes": [one.request for one in changes],
             "context": _opaque(context, "context"), "put_id": _opaque(put_id, "put_id"),
             "ttl": _number(ttl, "ttl"), "persist": flag(persist, "persist"),
             "keep_ttl": flag(keep_ttl, "keep_ttl")}
 
 
-def expire_request(key: Bytes, ttl: int, w: Optional[int], strict: bool) -> Map:
-    return {**_writing("expire", key, w, strict), "ttl": _needed(ttl, "seconds")}
+def expire_request(key: Bytes, ttl: int, w: Optional[int], strict: bool, quorum: Quorum) -> Map:
+    return {**_writing("expire", key, w, strict, quorum), "ttl": _needed(ttl, "seconds")}
 
 
-def persist_request(key: Bytes, w: Optional[int], strict: bool) -> Map:
-    return _writing("persist", key, w, strict)
+def persist_request(key: Bytes, w: Optional[int], strict: bool, quorum: Quorum) -> Map:
+    return _writing("persist", key, w, strict, quorum)

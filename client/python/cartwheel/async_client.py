@@ -9,7 +9,7 @@ from typing import Any, AsyncIterator, Dict, Iterable, List, Optional, Sequence,
 import zmq
 
 from . import short
-from .arguments import (Add, Bytes, Change, Delete, Get, Put, Request, expire_request,
+from .arguments import (Add, Bytes, Change, Delete, Get, Put, Quorum, Request, expire_request,
                         persist_request, to_bytes, write_request)
 from .base import TIMEOUT, Base
 from .calls import CartwheelError, Merge, Reply, Steps, T, add, write
@@ -38,68 +38,77 @@ class AsyncClient(Base):
     async def set(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None,
                   r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
                   timeout: Optional[float] = None, field: Optional[Bytes] = None,
-                  keep_ttl: bool = False) -> Reply:
-        put = Put(key, value, None, None, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl)
-        return await self._run(self._set(Get(key, None, r, strict, field=field), put, timeout))
+                  keep_ttl: bool = False, quorum: Quorum = "local") -> Reply:
+        put = Put(key, value, None, None, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl,
+                  quorum=quorum)
+        get = Get(key, None, r, strict, field=field, quorum=quorum)
+        return await self._run(self._set(get, put, timeout))
 
     async def remove(self, key: Bytes, *, r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
-                     timeout: Optional[float] = None, field: Optional[Bytes] = None) -> bool:
-        return await self._run(self._remove(Get(key, None, r, strict, field=field), Delete(key, b"", w, strict, field=field), timeout))
+                     timeout: Optional[float] = None, field: Optional[Bytes] = None,
+                     quorum: Quorum = "local") -> bool:
+        get = Get(key, None, r, strict, field=field, quorum=quorum)
+        delete = Delete(key, b"", w, strict, field=field, quorum=quorum)
+        return await self._run(self._remove(get, delete, timeout))
 
     async def exists(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
-                     field: Optional[Bytes] = None) -> bool:
-        return await self._run(self._exists(Get(key, None, r, strict, field=field), timeout))
+                     field: Optional[Bytes] = None, quorum: Quorum = "local") -> bool:
+        get = Get(key, None, r, strict, field=field, quorum=quorum)
+        return await self._run(self._exists(get, timeout))
 
     async def get_fields(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
                          timeout: Optional[float] = None,
-                         newest: bool = False) -> Dict[bytes, bytes]:
-        get = Get(key, None, r, strict, newest=newest)
+                         newest: bool = False, quorum: Quorum = "local") -> Dict[bytes, bytes]:
+        get = Get(key, None, r, strict, newest=newest, quorum=quorum)
         return await self._run(read_mapping(self._nodes, get, self._seconds(timeout)))
 
     async def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[int] = None,
                          r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
-                         timeout: Optional[float] = None) -> None:
-        get, put = Get(key, None, r, strict), Put(key, b"", w=w, strict=strict, ttl=ttl)
+                         timeout: Optional[float] = None, quorum: Quorum = "local") -> None:
+        get = Get(key, None, r, strict, quorum=quorum)
+        put = Put(key, b"", w=w, strict=strict, ttl=ttl, quorum=quorum)
         steps = write_mapping(self._nodes, get, put, fields, self._seconds(timeout))
         await self._run(steps)
 
     async def members(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
-                      timeout: Optional[float] = None) -> Set[bytes]:
-        steps = read_set(self._nodes, Get(key, None, r, strict), self._seconds(timeout))
+                      timeout: Optional[float] = None, quorum: Quorum = "local") -> Set[bytes]:
+        get = Get(key, None, r, strict, quorum=quorum)
+        steps = read_set(self._nodes, get, self._seconds(timeout))
         return await self._run(steps)
 
     async def add_members(self, key: Bytes, members: Iterable[Bytes], *, ttl: Optional[int] = None,
                           w: Optional[int] = None, strict: bool = False,
-                          timeout: Optional[float] = None) -> None:
-        put = Put(key, b"", w=w, strict=strict, ttl=ttl)
+                          timeout: Optional[float] = None, quorum: Quorum = "local") -> None:
+        put = Put(key, b"", w=w, strict=strict, ttl=ttl, quorum=quorum)
         steps = write_set(self._nodes, put, members, self._seconds(timeout))
         await self._run(steps)
 
     async def remove_fields(self, key: Bytes, fields: Iterable[Bytes], *, r: Optional[int] = None,
                             w: Optional[int] = None, strict: bool = False,
-                            timeout: Optional[float] = None) -> int:
-        steps = self._remove_names(key, names_of(fields, "fields"), r, w, strict, timeout)
+                            timeout: Optional[float] = None, quorum: Quorum = "local") -> int:
+        steps = self._remove_names(key, names_of(fields, "fields"), r, w, strict, quorum, timeout)
         return await self._run(steps)
 
     async def remove_members(self, key: Bytes, members: Iterable[Bytes], *, r: Optional[int] = None,
                              w: Optional[int] = None, strict: bool = False,
-                             timeout: Optional[float] = None) -> int:
-        steps = self._remove_names(key, names_of(members, "members"), r, w, strict, timeout)
+                             timeout: Optional[float] = None, quorum: Quorum = "local") -> int:
+        steps = self._remove_names(key, names_of(members, "members"), r, w, strict, quorum, timeout)
         return await self._run(steps)
 
     async def expire(self, key: Bytes, seconds: int, *, w: Optional[int] = None, strict: bool = False,
-                     timeout: Optional[float] = None) -> bool:
-        request = expire_request(key, seconds, w, strict)
+                     timeout: Optional[float] = None, quorum: Quorum = "local") -> bool:
+        request = expire_request(key, seconds, w, strict, quorum)
         return await self._run(self._begin(short.set_end, request, timeout))
 
     async def persist(self, key: Bytes, *, w: Optional[int] = None, strict: bool = False,
-                      timeout: Optional[float] = None) -> bool:
-        request = persist_request(key, w, strict)
+                      timeout: Optional[float] = None, quorum: Quorum = "local") -> bool:
+        request = persist_request(key, w, strict, quorum)
         return await self._run(self._begin(short.set_end, request, timeout))
 
     async def ttl(self, key: Bytes, *, field: Optional[Bytes] = None, r: Optional[int] = None,
-                  strict: bool = False, timeout: Optional[float] = None) -> Optional[float]:
-        request = Get(key, None, r, strict, field=field).request()
+                  strict: bool = False, timeout: Optional[float] = None,
+                  quorum: Quorum = "local") -> Optional[float]:
+        request = Get(key, None, r, strict, field=field, quorum=quorum).request()
         return await self._run(self._begin(short.time_left, request, timeout))
 
     async def keys(self, prefix: Bytes = b"", *, timeout: Optional[float] = None) -> AsyncIterator[bytes]:
@@ -114,42 +123,46 @@ class AsyncClient(Base):
     async def get(self, key: Bytes, *, floor: Optional[bytes] = None, r: Optional[int] = None,
                   strict: bool = False, explain: bool = False, timeout: Optional[float] = None,
                   field: Optional[Bytes] = None, fields: bool = False, times: bool = False,
-                  newest: bool = False) -> Reply:
-        get = Get(key, floor, r, strict, explain, field, fields, times, newest)
+                  newest: bool = False, quorum: Quorum = "local") -> Reply:
+        get = Get(key, floor, r, strict, explain, field, fields, times, newest, quorum=quorum)
         return await self._run(self._one(get, timeout))
 
     async def put(self, key: Bytes, value: Bytes, context: Optional[bytes] = None, *,
                   put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
                   explain: bool = False, timeout: Optional[float] = None, ttl: Optional[int] = None,
-                  field: Optional[Bytes] = None, keep_ttl: bool = False) -> Reply:
-        put = Put(key, value, context, put_id, w, strict, explain, ttl, field, keep_ttl)
+                  field: Optional[Bytes] = None, keep_ttl: bool = False,
+                  quorum: Quorum = "local") -> Reply:
+        put = Put(key, value, context, put_id, w, strict, explain, ttl, field, keep_ttl, quorum)
         return await self._run(self._one(put, timeout))
 
     async def delete(self, key: Bytes, context: bytes, *, w: Optional[int] = None, strict: bool = False,
                      explain: bool = False, timeout: Optional[float] = None, put_id: Optional[bytes] = None,
-                     field: Optional[Bytes] = None) -> Reply:
-        return await self._run(self._one(Delete(key, context, w, strict, explain, put_id, field), timeout))
+                     field: Optional[Bytes] = None, quorum: Quorum = "local") -> Reply:
+        delete = Delete(key, context, w, strict, explain, put_id, field, quorum=quorum)
+        return await self._run(self._one(delete, timeout))
 
     async def add(self, key: Bytes, amount: int = 1, *, field: Optional[Bytes] = None,
                   w: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
-                  ttl: Optional[int] = None) -> int:
-        request = Add(key, amount, field, w, strict, ttl).request()
+                  ttl: Optional[int] = None, quorum: Quorum = "local") -> int:
+        request = Add(key, amount, field, w, strict, ttl, quorum=quorum).request()
         return await self._run(self._begin(add, request, timeout))
 
     async def write(self, key: Bytes, changes: Iterable[Change], context: Optional[bytes] = None, *,
                     ttl: Optional[int] = None, persist: bool = False, keep_ttl: bool = False,
                     put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
-                    timeout: Optional[float] = None) -> Reply:
-        request = write_request(key, changes, context, ttl, persist, keep_ttl, put_id, w, strict)
+                    timeout: Optional[float] = None, quorum: Quorum = "local") -> Reply:
+        request = write_request(key, changes, context, ttl, persist, keep_ttl, put_id, w, strict,
+                                quorum)
         return await self._run(self._begin(write, request, timeout))
 
     async def update(self, key: Bytes, merge: Merge, *, floor: Optional[bytes] = None,
                      put_id: Optional[bytes] = None, r: Optional[int] = None,
                      w: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
                      ttl: Optional[int] = None, field: Optional[Bytes] = None,
-                     keep_ttl: bool = False) -> Reply:
-        get = Get(key, floor, r, strict, field=field)
-        put = Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl)
+                     keep_ttl: bool = False, quorum: Quorum = "local") -> Reply:
+        get = Get(key, floor, r, strict, field=field, quorum=quorum)
+        put = Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl,
+                  quorum=quorum)
         return await self._run(self._update(get, put, merge, timeout))
 
     async def many(self, requests: Iterable[Request], *, timeout: Optional[float] = None) -> List[Union[Reply, CartwheelError]]:

@@ -8,7 +8,7 @@ from typing import Any, Callable, List, Optional, Sequence, Tuple
 import zmq
 
 from . import cluster, short
-from .arguments import Add, Bytes, Delete, Get, Put, Request, checked, flag, seconds
+from .arguments import Add, Bytes, Delete, Get, Put, Quorum, Request, checked, flag, seconds
 from .calls import Merge, Reply, Steps, T, about_key, ask, update
 from .certificate import read_public, read_secret
 from .engine import Engine
@@ -94,6 +94,7 @@ class Base:
         return short.remove(self._nodes, get.request(), delete.request(), self._seconds(timeout), time.monotonic())
 
     def _remove_names(self, key: Bytes, names: List[bytes], r: Optional[int], w: Optional[int],
-                      strict: bool, timeout: Optional[float]) -> Steps[int]:
-        get, put = Get(key, None, r, strict), Put(key, b"", w=w, strict=strict)
+                      strict: bool, quorum: Quorum, timeout: Optional[float]) -> Steps[int]:
+        get = Get(key, None, r, strict, quorum=quorum)
+        put = Put(key, b"", w=w, strict=strict, quorum=quorum)
         return remove_names(self._nodes, get, put, names, self._seconds(timeout))

@@ -255,7 +255,7 @@ class Call:
         elif status in ("ok", "not_found"):
             if _is_whole(self.request, reply):
                 self.server = link
-                self.nodes.served(link)
+                self.nodes.served(link, reply.get("region"))
                 return True
             status, message = "internal", "the reply lacks what it should have"
         self.status, self.message = status, _sentence(message)
@@ -373,7 +373,8 @@ def add(nodes: Nodes, request: Map, timeout: float, began: float) -> Steps[int]:
 
 def ticket_request(request: Map) -> Map:
     """Asks for a ticket for an add or a `write`, and changes nothing."""
-    same = {name: request[name] for name in ("key", "field", "w", "strict") if name in request}
+    same = {name: request[name] for name in ("key", "field", "w", "strict", "quorum")
+            if name in request}
     return {"op": "add", "amount": 0, **same}
 
 

@@ -13,7 +13,7 @@ from typing import Any, Callable, Dict, Iterable, Iterator, List, Optional, Sequ
 import zmq
 
 from . import short
-from .arguments import (Add, Bytes, Change, Delete, Get, Put, Request, expire_request,
+from .arguments import (Add, Bytes, Change, Delete, Get, Put, Quorum, Request, expire_request,
                         persist_request, to_bytes, write_request)
 from .async_client import AsyncClient
 from .base import TIMEOUT, Base, request_of
@@ -73,103 +73,114 @@ class Client(Base):
 
     def set(self, key: Bytes, value: Bytes, *, ttl: Optional[int] = None, r: Optional[int] = None,
             w: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
-            field: Optional[Bytes] = None, keep_ttl: bool = False) -> Reply:
+            field: Optional[Bytes] = None, keep_ttl: bool = False,
+            quorum: Quorum = "local") -> Reply:
         """Replaces the value of a key or of its `field`: reads it, then puts with that context.
 
         A value that another client writes in between remains as a sibling. Use `update` for keys
         with concurrent writers. `ttl`, `keep_ttl`, `r` and `w` are as in `put` and `get`. After
         `unknown`, call again."""
-        put = Put(key, value, None, None, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl)
-        return self._run(self._set(Get(key, None, r, strict, field=field), put, timeout), timeout)
+        put = Put(key, value, None, None, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl,
+                  quorum=quorum)
+        get = Get(key, None, r, strict, field=field, quorum=quorum)
+        return self._run(self._set(get, put, timeout), timeout)
 
     def remove(self, key: Bytes, *, r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
-               timeout: Optional[float] = None, field: Optional[Bytes] = None) -> bool:
+               timeout: Optional[float] = None, field: Optional[Bytes] = None,
+               quorum: Quorum = "local") -> bool:
         """Removes a key with all its fields, or only `field`. Returns whether there was anything.
 
         It reads first, so a concurrent write survives."""
-        return self._run(self._remove(Get(key, None, r, strict, field=field), Delete(key, b"", w, strict, field=field), timeout), timeout)
+        get = Get(key, None, r, strict, field=field, quorum=quorum)
+        delete = Delete(key, b"", w, strict, field=field, quorum=quorum)
+        return self._run(self._remove(get, delete, timeout), timeout)
 
     def exists(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
-               field: Optional[Bytes] = None) -> bool:
+               field: Optional[Bytes] = None, quorum: Quorum = "local") -> bool:
         """Whether the key has a value, a field or a count. With `field`, checks only that field.
 
         It costs a `get` of the same data."""
-        return self._run(self._exists(Get(key, None, r, strict, field=field), timeout), timeout)
+        get = Get(key, None, r, strict, field=field, quorum=quorum)
+        return self._run(self._exists(get, timeout), timeout)
 
     def get_fields(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
-                   timeout: Optional[float] = None, newest: bool = False) -> Dict[bytes, bytes]:
+                   timeout: Optional[float] = None, newest: bool = False,
+                   quorum: Quorum = "local") -> Dict[bytes, bytes]:
         """Returns the value of each field of a key, by name.
 
         Raises a CartwheelError, `conflict`, if a field has several values, unless `newest` is
         set. Raises `unavailable` if no owner answers. Use `get` with `fields` to read siblings and
         counts."""
-        get = Get(key, None, r, strict, newest=newest)
+        get = Get(key, None, r, strict, newest=newest, quorum=quorum)
         return self._run(read_mapping(self._nodes, get, self._seconds(timeout)), timeout)
 
     def set_fields(self, key: Bytes, fields: FieldMapping, *, ttl: Optional[int] = None,
                    r: Optional[int] = None, w: Optional[int] = None, strict: bool = False,
-                   timeout: Optional[float] = None) -> None:
+                   timeout: Optional[float] = None, quorum: Quorum = "local") -> None:
         """Like `set` for each entry of a mapping; other fields are unchanged.
 
         `ttl` is that of each field. The entries are one write, unless one message cannot hold them
         or a member runs 0.4.0. Then an error may leave some of them stored: call again. `timeout`
         applies to each request."""
-        get, put = Get(key, None, r, strict), Put(key, b"", w=w, strict=strict, ttl=ttl)
+        get = Get(key, None, r, strict, quorum=quorum)
+        put = Put(key, b"", w=w, strict=strict, ttl=ttl, quorum=quorum)
         steps = write_mapping(self._nodes, get, put, fields, self._seconds(timeout))
         self._run(steps, timeout)
 
     def members(self, key: Bytes, *, r: Optional[int] = None, strict: bool = False,
-                timeout: Optional[float] = None) -> Set[bytes]:
+                timeout: Optional[float] = None, quorum: Quorum = "local") -> Set[bytes]:
         """The key as a set: the names of its fields. Raises `unavailable` if no owner answers."""
-        steps = read_set(self._nodes, Get(key, None, r, strict), self._seconds(timeout))
+        get = Get(key, None, r, strict, quorum=quorum)
+        steps = read_set(self._nodes, get, self._seconds(timeout))
         return self._run(steps, timeout)
 
     def add_members(self, key: Bytes, members: Iterable[Bytes], *, ttl: Optional[int] = None,
                     w: Optional[int] = None, strict: bool = False,
-                    timeout: Optional[float] = None) -> None:
+                    timeout: Optional[float] = None, quorum: Quorum = "local") -> None:
         """Adds members to a set without reading it.
 
         They are one write, as in `set_fields`. `remove` and `exists` take a member as `field`."""
-        put = Put(key, b"", w=w, strict=strict, ttl=ttl)
+        put = Put(key, b"", w=w, strict=strict, ttl=ttl, quorum=quorum)
         steps = write_set(self._nodes, put, members, self._seconds(timeout))
         self._run(steps, timeout)
 
     def remove_fields(self, key: Bytes, fields: Iterable[Bytes], *, r: Optional[int] = None,
                       w: Optional[int] = None, strict: bool = False,
-                      timeout: Optional[float] = None) -> int:
+                      timeout: Optional[float] = None, quorum: Quorum = "local") -> int:
         """Like `remove` for each name, and one write as in `set_fields`. Returns how many of the
         fields were there."""
-        steps = self._remove_names(key, names_of(fields, "fields"), r, w, strict, timeout)
+        steps = self._remove_names(key, names_of(fields, "fields"), r, w, strict, quorum, timeout)
         return self._run(steps, timeout)
 
     def remove_members(self, key: Bytes, members: Iterable[Bytes], *, r: Optional[int] = None,
                        w: Optional[int] = None, strict: bool = False,
-                       timeout: Optional[float] = None) -> int:
+                       timeout: Optional[float] = None, quorum: Quorum = "local") -> int:
         """`remove_fields` for a set."""
-        steps = self._remove_names(key, names_of(members, "members"), r, w, strict, timeout)
+        steps = self._remove_names(key, names_of(members, "members"), r, w, strict, quorum, timeout)
         return self._run(steps, timeout)
 
     def expire(self, key: Bytes, seconds: int, *, w: Optional[int] = None, strict: bool = False,
-               timeout: Optional[float] = None) -> bool:
+               timeout: Optional[float] = None, quorum: Quorum = "local") -> bool:
         """Makes the whole key end in `seconds`. Returns whether the key was there.
 
         It writes no value, so it never undoes a `remove`. It replaces the `ttl` of the key's own
         value; fields keep theirs. After `unknown`, call again."""
-        request = expire_request(key, seconds, w, strict)
+        request = expire_request(key, seconds, w, strict, quorum)
         return self._run(self._begin(short.set_end, request, timeout), timeout)
 
     def persist(self, key: Bytes, *, w: Optional[int] = None, strict: bool = False,
-                timeout: Optional[float] = None) -> bool:
+                timeout: Optional[float] = None, quorum: Quorum = "local") -> bool:
         """Like `expire`, but the key never ends."""
-        request = persist_request(key, w, strict)
+        request = persist_request(key, w, strict, quorum)
         return self._run(self._begin(short.set_end, request, timeout), timeout)
 
     def ttl(self, key: Bytes, *, field: Optional[Bytes] = None, r: Optional[int] = None,
-            strict: bool = False, timeout: Optional[float] = None) -> Optional[float]:
+            strict: bool = False, timeout: Optional[float] = None,
+            quorum: Quorum = "local") -> Optional[float]:
         """The seconds until the key or its `field` ends, rounded up.
 
         Returns `math.inf` if it has no end, and None if it is not there."""
-        request = Get(key, None, r, strict, field=field).request()
+        request = Get(key, None, r, strict, field=field, quorum=quorum).request()
         return self._run(self._begin(short.time_left, request, timeout), timeout)
 
     def keys(self, prefix: Bytes = b"", *, timeout: Optional[float] = None) -> Iterator[bytes]:
@@ -187,7 +198,7 @@ class Client(Base):
     def get(self, key: Bytes, *, floor: Optional[bytes] = None, r: Optional[int] = None,
             strict: bool = False, explain: bool = False, timeout: Optional[float] = None,
             field: Optional[Bytes] = None, fields: bool = False, times: bool = False,
-            newest: bool = False) -> Reply:
+            newest: bool = False, quorum: Quorum = "local") -> Reply:
         """Reads all live values of a key or of one `field`. A missing key has no values.
 
         - `fields`: the reply also has all fields, and its context covers them. If no owner
@@ -198,13 +209,14 @@ class Client(Base):
         - `floor`: a context from an earlier reply about this key. A reply that does not cover it
           is `stale`.
         - `r`: replicas that must reply."""
-        get = Get(key, floor, r, strict, explain, field, fields, times, newest)
+        get = Get(key, floor, r, strict, explain, field, fields, times, newest, quorum=quorum)
         return self._run(self._one(get, timeout), timeout)
 
     def put(self, key: Bytes, value: Bytes, context: Optional[bytes] = None, *,
             put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
             explain: bool = False, timeout: Optional[float] = None, ttl: Optional[int] = None,
-            field: Optional[Bytes] = None, keep_ttl: bool = False) -> Reply:
+            field: Optional[Bytes] = None, keep_ttl: bool = False,
+            quorum: Quorum = "local") -> Reply:
         """Stores a value, and replaces exactly the versions that `context` covers.
 
         - `context`: from the reply that the write is based on. Without it, nothing is replaced.
@@ -216,31 +228,33 @@ class Client(Base):
           `times`: the end then holds even if the key has gone meanwhile.
         - `field`: changes only this field. Fields with empty values make the key a set of
           names."""
-        put = Put(key, value, context, put_id, w, strict, explain, ttl, field, keep_ttl)
+        put = Put(key, value, context, put_id, w, strict, explain, ttl, field, keep_ttl, quorum)
         return self._run(self._one(put, timeout), timeout)
 
     def delete(self, key: Bytes, context: bytes, *, w: Optional[int] = None, strict: bool = False, explain: bool = False,
-               timeout: Optional[float] = None, put_id: Optional[bytes] = None, field: Optional[Bytes] = None) -> Reply:
+               timeout: Optional[float] = None, put_id: Optional[bytes] = None,
+               field: Optional[Bytes] = None, quorum: Quorum = "local") -> Reply:
         """Deletes exactly the versions that the context covers; with `field`, only in that field.
 
         A concurrent put survives. `put_id` is as in `put`, and matters with last-write-wins."""
-        return self._run(self._one(Delete(key, context, w, strict, explain, put_id, field), timeout), timeout)
+        delete = Delete(key, context, w, strict, explain, put_id, field, quorum=quorum)
+        return self._run(self._one(delete, timeout), timeout)
 
     def add(self, key: Bytes, amount: int = 1, *, field: Optional[Bytes] = None,
             w: Optional[int] = None, strict: bool = False, timeout: Optional[float] = None,
-            ttl: Optional[int] = None) -> int:
+            ttl: Optional[int] = None, quorum: Quorum = "local") -> int:
         """Adds to the count of a key or of its `field`, once, regardless of retries.
 
         Returns the new count as one node knows it; `get` returns it as `count`. After `unknown`,
         the amount was counted once or not at all: do not add it again. `ttl` sets the end of the whole
         key in the same write, as `expire` does."""
-        request = Add(key, amount, field, w, strict, ttl).request()
+        request = Add(key, amount, field, w, strict, ttl, quorum=quorum).request()
         return self._run(self._begin(add, request, timeout), timeout)
 
     def write(self, key: Bytes, changes: Iterable[Change], context: Optional[bytes] = None, *,
               ttl: Optional[int] = None, persist: bool = False, keep_ttl: bool = False,
               put_id: Optional[bytes] = None, w: Optional[int] = None, strict: bool = False,
-              timeout: Optional[float] = None) -> Reply:
+              timeout: Optional[float] = None, quorum: Quorum = "local") -> Reply:
         """Makes 1 to 4096 changes to one key. A reader sees all of them or none.
 
         Puts and deletes remove what `context` covers; then the values and amounts are added. A
@@ -249,21 +263,24 @@ class Client(Base):
 
         With adds, the reply has their results in `count` and `counts`. Such a write takes no
         `put_id`: do not repeat it after `unknown`."""
-        request = write_request(key, changes, context, ttl, persist, keep_ttl, put_id, w, strict)
+        request = write_request(key, changes, context, ttl, persist, keep_ttl, put_id, w, strict,
+                                quorum)
         return self._run(self._begin(write, request, timeout), timeout)
 
     def update(self, key: Bytes, merge: Merge, *, floor: Optional[bytes] = None,
                put_id: Optional[bytes] = None, r: Optional[int] = None, w: Optional[int] = None,
                strict: bool = False, timeout: Optional[float] = None, ttl: Optional[int] = None,
-               field: Optional[Bytes] = None, keep_ttl: bool = False) -> Reply:
+               field: Optional[Bytes] = None, keep_ttl: bool = False,
+               quorum: Quorum = "local") -> Reply:
         """Reads a key or one `field`, calls `merge`, and puts its result over the versions read.
 
         `merge` combines a list of siblings, which may be empty, and applies the change. It is
         called again after a concurrent write, so the change must be idempotent. If it returns
         None, the key is unchanged. With a `ttl`, even an unchanged value is written. `keep_ttl`
         keeps the present end."""
-        get = Get(key, floor, r, strict, field=field)
-        put = Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl)
+        get = Get(key, floor, r, strict, field=field, quorum=quorum)
+        put = Put(key, b"", None, put_id, w, strict, ttl=ttl, field=field, keep_ttl=keep_ttl,
+                  quorum=quorum)
         return self._run(self._update(get, put, merge, timeout), timeout)
 
     def many(self, requests: Iterable[Request], *, timeout: Optional[float] = None) -> List[Union[Reply, CartwheelError]]:

@@ -147,7 +147,7 @@ class Engine:
                 flight.weight = attempt.weight
             self._begin(attempt)
             return
-        if link is not None and self.nodes.wants_ring(time.monotonic()):
+        if link is not None and self.nodes.wants_ring(link, time.monotonic()):
             self._resume(Flight(self._ask_ring(link), _raise), None)
 
     def _end(self, flight: Flight, result: Any, error: Optional[BaseException]) -> None:

@@ -104,6 +104,7 @@ class Link:
     ipv6: bool = False     # libzmq looks for addresses of one family at a time
     error: int = 0         # the errno of the last attempt to make a socket
     failures: int = 0  # consecutive
+    region: str = ""  # from its replies; empty: none, or not known
     avoided_until: float = 0.0
     waiting: List[Try] = field(default_factory=list)  # for the connection
     sent: Dict[bytes, Try] = field(default_factory=dict)

@@ -80,7 +80,12 @@ class Nodes:
             self._doubted |= not link.connected and now > link.opened + RING_HURRY
         start = self.given.index(self._current)
         turns = self.given[start:] + self.given[:start]
-        return next((link for link in turns if now >= link.avoided_until), self._current)
+        usable = [link for link in turns if now >= link.avoided_until] or [self._current]
+        return min(usable, key=self._is_far) if usable[0].region else usable[0]
+
+    def _is_far(self, link: Link) -> bool:
+        """The client's region is that of the first given node that has named one."""
+        return link.region not in ("", next((one.region for one in self.given if one.region), ""))
 
     def _proven(self, link: Link) -> bool:
         """Whether a home is connected and healthy.
@@ -98,7 +103,8 @@ class Nodes:
         start = everyone.index(link) + 1 if link in everyone else 0
         turns = [one for one in everyone[start:] + everyone[:start] if one is not link]
         return max(turns, default=link, key=lambda one: (
-            one not in asked, now >= one.avoided_until, one in homes, one in self.given))
+            one not in asked, now >= one.avoided_until, not self._is_far(one), one in homes,
+            one in self.given))
 
     def reach(self) -> int:
         """The number of nodes that a call may try."""
@@ -115,15 +121,19 @@ class Nodes:
             link.avoided_until = now + pause
             link.failures = min(link.failures + 1, DOUBLINGS)
 
-    def served(self, link: Link) -> None:
+    def served(self, link: Link, region: object = None) -> None:
         link.avoided_until, link.failures = 0.0, 0
+        if isinstance(region, str):
+            link.region = region
         if link in self.given:
-            self._current = link
+            self._current = link if link.region == self.given[0].region else self.given[0]
 
     # ---- the ring ----
 
-    def wants_ring(self, now: float) -> bool:
+    def wants_ring(self, link: Link, now: float) -> bool:
         """Whether a refresh of the ring is due. Pass the reply to `take_ring`."""
+        if link.region != self.given[0].region:
+            return False  # a ring has the homes of one region
         if not self.direct or self.closed or self._asking or (
                 now < self._due and not (self._doubted and now >= self._hurry)):
             return False

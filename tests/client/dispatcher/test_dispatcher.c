@@ -1,7 +1,7 @@
 /*  test_dispatcher.c - the dispatcher against model nodes, on a virtual clock.
  *
- *  This file replaces zmtp.c and clock.c, so it is a program of its own. It drives the dispatcher as
- *  a foreign event loop does: time jumps to the next message, or to dispatcher_due_ms.
+ *  This file replaces zmtp.c and clock.c, so it is a program of its own. It drives the dispatcher
+ *  as a foreign event loop does: time jumps to the next message, or to dispatcher_due_ms.
  */
 #include <criterion/criterion.h>
 #include <inttypes.h>
@@ -265,6 +265,12 @@ const char *zmtp_failure (const zmtp_t *self)
 void zmtp_process (zmtp_t *self)
 {
     (void) self;
+}
+
+void zmtp_cork (zmtp_t *self, bool corked)
+{
+    (void) self;
+    (void) corked;
 }
 
 void zmtp_resume (zmtp_t *self)
