@@ -196,9 +196,24 @@ static bool s_all_known (const coordinator_t *self, uint64_t now_us)
     return true;
 }
 
+/*  Whether another region has a vacant slot. The ring is not settled then, perhaps until that
+ *  region returns. */
+static bool s_far_is_vacant (const ring_t *ring)
+{
+    for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++)
+        for (uint8_t slot = 0; slot < ring_identity (ring)->n; slot++) {
+            const slot_t *row = ring_slot (ring, partition, slot);
+            if (row->owner == 0 && row_serves (row) &&
+                row->region != ring_local_region (ring, partition))
+                return true;
+        }
+    return false;
+}
+
 static bool s_ready (const coordinator_t *self, uint64_t now_us)
 {
-    if (self->ring == NULL || self->stopping || !ring_settled (self->ring))
+    if (self->ring == NULL || self->stopping ||
+        !(ring_settled (self->ring) || s_far_is_vacant (self->ring)))
         return false;
     const member_t *own = ring_member (self->ring, ring_self (self->ring));
     return own != NULL && own->state == MEMBER_UP && s_slots_ready (self->ring) &&
