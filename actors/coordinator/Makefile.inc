@@ -24,6 +24,7 @@ libcore_a_SOURCES += \
 	%D%/peer_health.c %D%/peer_health.h \
 	%D%/permission.c %D%/permission.h \
 	%D%/plan.c %D%/plan.h \
+	%D%/plan_state.h %D%/plan_warnings.c \
 	%D%/put.c %D%/put.h \
 	%D%/quorum.c %D%/quorum.h \
 	%D%/reply.c %D%/reply.h \

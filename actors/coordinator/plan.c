@@ -3,11 +3,10 @@
  *
  *  A partition is below r (or w) if fewer owners than that would answer a read (take a write),
  *  after the change or before lost slots are rebuilt. Fallbacks do not count, although a sloppy
- *  quorum may use them. */
+ *  quorum may use them. One region that is below is enough, unless no node would serve there. */
 #include "plan.h"
 
 #include <assert.h>
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,49 +15,10 @@
 #include "messages/pack.h"
 #include "core/claim.h"
 #include "core/hash.h"
-#include "core/quorum_rule.h"
 #include "core/rate_limit.h"
-#include "core/replication.h"
+#include "plan_state.h"
 
 #define NOBODY SIZE_MAX
-#define NAMES_COUNT 3u    /* nodes in one sentence */
-#define WEIGHT_SLACK 0.05 /* a share that is so much below its weight gets a warning */
-
-typedef enum { FATE_STAYS, FATE_GONE, FATE_LOST, FATE_LEAVES, FATE_JOINS } fate_t;
-
-/*  The place of a member in the list, by its node. */
-typedef struct {
-    uint64_t node;
-    size_t index;
-} seat_t;
-
-typedef struct {
-    const ring_t *ring;
-    const settings_t *settings;
-    replication_t wanted;
-    quorum_rule_t rule;    /* after the change */
-    member_list_t members; /* after the change; their bytes are lent */
-    fate_t *fates;         /* of each member */
-    uint64_t *load;        /* slots that each would have */
-    uint64_t *fills;       /* slots that each has yet to copy */
-    seat_t *seats;         /* sorted by node */
-    uint64_t *target;      /* partition * n + slot: a node, or 0 */
-    bool loses;
-    uint64_t moves;
-    uint64_t gains;   /* slots that this node would get */
-    uint64_t below_r; /* partitions */
-    uint64_t below_w;
-    uint64_t lost;
-    uint64_t crowded;   /* partitions with two replicas in one named zone */
-    uint64_t unsettled; /* slots that move or are rebuilt at present */
-    plan_reply_t *planned;
-} plan_t;
-
-/*  Names in a sentence: "node1, node2, node3 and 5 more". */
-typedef struct {
-    char text[NAMES_COUNT * (LIMIT_NAME_BYTES + 2) + 32];
-    size_t count;
-} names_t;
 
 /* ---- members after the change ---- */
 
@@ -157,17 +117,11 @@ static bool s_arrive (plan_t *self, const candidate_list_t *candidates, char *wh
     return true;
 }
 
-static bool s_remains (const plan_t *self, size_t index)
-{
-    return self->fates[index] == FATE_STAYS ? self->members.items[index].state <= MEMBER_UP
-                                            : self->fates[index] == FATE_JOINS;
-}
-
 static size_t s_count_remaining (const plan_t *self)
 {
     size_t count = 0;
     for (size_t i = 0; i < self->members.count; i++)
-        count += s_remains (self, i);
+        count += plan_remains (self, i);
     return count;
 }
 
@@ -205,10 +159,50 @@ static bool s_replicas (plan_t *self, const request_t *request, char *why, size_
     if (request->n > 0 || request->regions.count > 0)
         wrong = replication_change (&self->wanted, (uint8_t) request->n, &request->regions,
                                     &self->members);
-    self->rule = quorum_rule_at (self->settings, self->wanted.n);
     if (wrong != NULL)
         snprintf (why, size, "%s", wrong);
     return wrong == NULL;
+}
+
+static bool s_has_region (const plan_t *self, bytes_t name)
+{
+    for (size_t i = 0; i < self->members.count; i++)
+        if (region_id (self->members.items[i].region) == region_id (name))
+            return true;
+    return false;
+}
+
+static bool s_regions (plan_t *self, const request_t *request, char *why, size_t size)
+{
+    bool served = false;
+    for (size_t i = 0; i < request->regions.count; i++)
+        if (!s_has_region (self, request->regions.items[i].name))
+            return s_wrong (why, size, "regions", request->regions.items[i].name,
+                            "has no member; check the name, or start its nodes first");
+    for (uint8_t k = 0; k < self->wanted.count; k++) {
+        plan_region_t *region = &self->regions[k];
+        const member_t *leaver = NULL;
+        *region =
+            (plan_region_t){.id = self->wanted.regions[k].region,
+                            .rule = quorum_rule_at (self->settings, self->wanted.regions[k].n),
+                            .silent = true};
+        for (size_t i = 0; i < self->members.count; i++) {
+            const member_t *member = &self->members.items[i];
+            bool remains = plan_remains_in (self, i, region->id);
+            region->members += remains;
+            region->silent &= !(remains && member->reachable);
+            if (self->fates[i] == FATE_LEAVES && region_id (member->region) == region->id)
+                leaver = member;
+        }
+        if (leaver != NULL && region->members == 0)
+            return s_wrong (why, size, "leave", leaver->name,
+                            "would have no member in its region to hand its data to; run "
+                            "`cartwheel replicas REGION=0` first");
+        served |= !region->silent;
+    }
+    for (uint8_t k = 0; k < self->wanted.count; k++)
+        self->regions[k].silent &= served;
+    return true;
 }
 
 /* ---- owners ---- */
@@ -244,28 +238,33 @@ static void s_target (plan_t *self)
 
 /* ---- the walk ---- */
 
-/*  The replicas of one partition. */
+/*  The replicas of one partition in one region. */
 typedef struct {
-    bool whole;       /* an owner has all of it ... */
-    bool kept;        /* ... and one such owner is not lost */
     uint32_t reading; /* owners that are not lost and would answer a read */
     uint32_t writing; /* owners that are not lost and would take a write */
     uint32_t after;   /* owners that would answer after the change */
 } health_t;
 
-/*  Counts one present slot. */
-static void s_count_present (plan_t *self, const slot_t *slot, health_t *health)
+/*  Counts a partition as lost if an owner has all of it, in any region, and each such is lost. */
+static void s_count_copies (plan_t *self, const slot_t *rows)
+{
+    bool whole = false, kept = false;
+    for (const slot_t *slot = rows; slot < rows + ring_identity (self->ring)->n; slot++) {
+        size_t owner = s_seat (self, slot->owner);
+        if (owner == NOBODY)
+            continue;
+        self->unsettled += slot->phase != SLOT_READY || slot->pending != 0 || row_changes (slot);
+        whole |= slot->phase != SLOT_REBUILD;
+        kept |= slot->phase != SLOT_REBUILD && self->fates[owner] != FATE_LOST;
+    }
+    self->lost += whole && !kept;
+}
+
+/*  Counts one slot that serves at present. */
+static void s_count_present (const plan_t *self, const slot_t *slot, health_t *health)
 {
     size_t owner = s_seat (self, slot->owner);
-    if (owner == NOBODY)
-        return;
-    bool lost = self->fates[owner] == FATE_LOST;
-    self->unsettled += slot->phase != SLOT_READY || slot->pending != 0 || row_changes (slot);
-    if (slot->phase != SLOT_REBUILD) {
-        health->whole = true;
-        health->kept |= !lost;
-    }
-    if (lost || !row_serves (slot) || !self->members.items[owner].reachable)
+    if (owner == NOBODY || self->fates[owner] == FATE_LOST || !self->members.items[owner].reachable)
         return;
     health->writing++;
     health->reading += slot->phase == SLOT_READY;
@@ -304,149 +303,32 @@ static bool s_is_crowded (const plan_t *self, const uint64_t *wanted, uint8_t n)
     return false;
 }
 
-static void s_walk (plan_t *self)
+static void s_count_partition (plan_t *self, uint32_t partition)
 {
-    const identity_t *identity = ring_identity (self->ring);
-    for (uint32_t partition = 0; partition < identity->partitions; partition++) {
-        const uint64_t *wanted = self->target + (size_t) partition * self->rule.n;
+    const uint64_t *wanted = self->target + (size_t) partition * self->wanted.n;
+    const slot_t *rows = ring_slot (self->ring, partition, 0);
+    bool below_r = false, below_w = false;
+    s_count_copies (self, rows);
+    for (uint8_t i = 0; i < self->wanted.count; wanted += self->regions[i++].rule.n) {
+        plan_region_t *region = &self->regions[i];
+        quorum_rule_t now = quorum_rule_in (self->ring, self->settings, partition, region->id);
         health_t health = {0};
-        for (uint8_t slot = 0; slot < identity->n; slot++)
-            s_count_present (self, ring_slot (self->ring, partition, slot), &health);
-        for (uint8_t slot = 0; slot < self->rule.n; slot++)
+        for (uint8_t slot = 0; slot < ring_identity (self->ring)->n; slot++)
+            if (now.slots >> slot & 1)
+                s_count_present (self, &rows[slot], &health);
+        for (uint8_t slot = 0; slot < region->rule.n; slot++)
             s_count_target (self, partition, wanted, slot, &health);
-        quorum_rule_t now = quorum_rule (self->ring, self->settings, partition);
-        self->below_r += health.after < self->rule.r || (self->loses && health.reading < now.r);
-        self->below_w += health.after < self->rule.w || (self->loses && health.writing < now.w);
-        self->lost += health.whole && !health.kept;
-        self->crowded += s_is_crowded (self, wanted, self->rule.n);
-    }
-}
-
-/* ---- sentences ---- */
-
-static void s_warn (plan_t *self, const char *format, ...) __attribute__ ((format (printf, 2, 3)));
-
-static void s_warn (plan_t *self, const char *format, ...)
-{
-    char text[LIMIT_SENTENCE_BYTES + 1];
-    va_list arguments;
-    va_start (arguments, format);
-    int size = vsnprintf (text, sizeof text, format, arguments);
-    va_end (arguments);
-    assert (size > 0);
-    warning_list_t *list = &self->planned->warnings;
-    assert (list->count < LIMIT_WARNINGS_COUNT);
-    list->items = memory_grow (list->items, list->count, sizeof *list->items);
-    list->items[list->count++].text = bytes_copy (text, strlen (text));
-}
-
-static void s_name (names_t *self, bytes_t name)
-{
-    size_t at = strlen (self->text);
-    if (self->count++ < NAMES_COUNT)
-        snprintf (self->text + at, sizeof self->text - at, "%s%.*s", at > 0 ? ", " : "",
-                  (int) name.size, (const char *) name.data);
-}
-
-/*  The names as a sentence has them; ends the list. */
-static const char *s_names (names_t *self)
-{
-    size_t at = strlen (self->text);
-    if (self->count > NAMES_COUNT)
-        snprintf (self->text + at, sizeof self->text - at, " and %zu more",
-                  self->count - NAMES_COUNT);
-    return self->text;
-}
-
-static void s_warn_of_members (plan_t *self)
-{
-    size_t count = s_count_remaining (self);
-    uint8_t n = self->rule.n;
-    if (self->lost > 0)
-        s_warn (self,
-                "partitions that would be lost, because no complete replica would remain: %llu",
-                (unsigned long long) self->lost);
-    if (count < self->rule.r)
-        s_warn (self, "fewer members (%zu) than r = %u: reads would be unavailable", count,
-                self->rule.r);
-    if (count < self->rule.w)
-        s_warn (self, "fewer members (%zu) than w = %u: writes would be unavailable", count,
-                self->rule.w);
-    if (count < n)
-        s_warn (self,
-                "fewer members (%zu) than n = %u: each partition would have fewer than n replicas",
-                count, n);
-}
-
-/*  Zones of the members after the change; 0: none has a name. */
-static size_t s_count_zones (const plan_t *self)
-{
-    size_t count = 0;
-    bool named = false;
-    for (size_t i = 0; i < self->members.count; i++) {
-        if (!s_remains (self, i))
+        if (region->silent)
             continue;
-        bytes_t zone = self->members.items[i].zone;
-        named |= zone.size > 0;
-        size_t first = 0;
-        while (!s_remains (self, first) || !bytes_equal (self->members.items[first].zone, zone))
-            first++;
-        count += first == i;
+        below_r |= health.after < region->rule.r || (self->loses && health.reading < now.r);
+        below_w |= health.after < region->rule.w || (self->loses && health.writing < now.w);
+        region->crowded += s_is_crowded (self, wanted, region->rule.n);
     }
-    return named ? count : 0;
+    self->below_r += below_r;
+    self->below_w += below_w;
 }
 
-static void s_warn_of_zones (plan_t *self)
-{
-    size_t zones = s_count_zones (self);
-    uint8_t n = self->rule.n;
-    if (zones > 0 && zones < n)
-        s_warn (self,
-                "fewer zones (%zu) than n = %u: some replicas of a partition must share a zone",
-                zones, n);
-    if (self->crowded > 0)
-        s_warn (self, "partitions whose replicas would share a zone: %llu",
-                (unsigned long long) self->crowded);
-}
-
-/*  Warns of members that would hold fewer slots than their weight asks for. */
-static void s_warn_of_weights (plan_t *self)
-{
-    double weights = 0, slots = 0;
-    for (size_t i = 0; i < self->members.count; i++)
-        if (s_remains (self, i) && self->members.items[i].weight > 0) {
-            weights += self->members.items[i].weight;
-            slots += (double) self->load[i];
-        }
-    names_t names = {.text = ""};
-    for (size_t i = 0; i < self->members.count; i++) {
-        double fair = slots / weights * self->members.items[i].weight;
-        if (s_remains (self, i) && (double) self->load[i] + 1 < fair * (1 - WEIGHT_SLACK))
-            s_name (&names, self->members.items[i].name);
-    }
-    if (names.count > 0)
-        s_warn (self,
-                "the weight of %s cannot be met: a node holds at most one replica of each key, and "
-                "spreading replicas over zones takes priority",
-                s_names (&names));
-}
-
-static void s_warn_of_present (plan_t *self)
-{
-    names_t names = {.text = ""};
-    for (size_t i = 0; i < self->members.count; i++)
-        if (self->fates[i] != FATE_GONE && self->fates[i] != FATE_LOST &&
-            !self->members.items[i].reachable)
-            s_name (&names, self->members.items[i].name);
-    if (names.count > 0)
-        s_warn (self, "unreachable now, and counted as down in this plan: %s", s_names (&names));
-    if (self->unsettled > 0)
-        s_warn (self,
-                "slots that are moving or being rebuilt now: %llu; plan again when they are done",
-                (unsigned long long) self->unsettled);
-    else if (!ring_settled (self->ring))
-        s_warn (self, "slots are still waiting to move; plan again when `status` is ready");
-}
+/* ---- estimates ---- */
 
 /*  Estimates the bytes from this node's own slots. Warns if this node has no room for its part. */
 static uint64_t s_estimate_bytes (plan_t *self, plan_disk_t disk)
@@ -456,7 +338,7 @@ static uint64_t s_estimate_bytes (plan_t *self, plan_disk_t disk)
     for (uint32_t partition = 0; partition < identity->partitions; partition++)
         own += ring_slot_of (self->ring, partition, ring_self (self->ring)) >= 0;
     if (own == 0 && self->moves > 0)
-        s_warn (
+        plan_warn (
             self,
             "this node holds no data, so it cannot estimate the bytes to move; ask another node");
     double slot_bytes = own > 0 ? (double) disk.bytes / (double) own : 0;
@@ -465,10 +347,11 @@ static uint64_t s_estimate_bytes (plan_t *self, plan_disk_t disk)
                       : 0;
     double need = slot_bytes * (double) self->gains;
     if (disk.disk_free > 0 && need > room)
-        s_warn (self,
-                "disk space is short on this node: %llu slots would need about %.0f MB, and %.0f "
-                "MB are free above the reserve",
-                (unsigned long long) self->gains, need / 1048576, room / 1048576);
+        plan_warn (
+            self,
+            "disk space is short on this node: %llu slots would need about %.0f MB, and %.0f "
+            "MB are free above the reserve",
+            (unsigned long long) self->gains, need / 1048576, room / 1048576);
     double bytes = slot_bytes * (double) self->moves;
     return bytes < 9e18 ? (uint64_t) bytes : (uint64_t) 9e18;
 }
@@ -502,7 +385,7 @@ static bytes_t s_load (const plan_t *self)
     buffer_init (&buffer, SIZE_MAX);
     pack_map (&buffer, s_count_remaining (self));
     for (size_t i = 0; i < self->members.count; i++)
-        if (s_remains (self, i)) {
+        if (plan_remains (self, i)) {
             pack_text (&buffer, self->members.items[i].name);
             pack_uint (&buffer, self->load[i]);
         }
@@ -512,12 +395,10 @@ static bytes_t s_load (const plan_t *self)
 static void s_tell (plan_t *self, plan_disk_t disk)
 {
     plan_reply_t *planned = self->planned;
-    s_warn_of_members (self);
-    s_warn_of_zones (self);
-    s_warn_of_weights (self);
+    plan_warn_of_change (self);
     GIVE (plan_reply, planned, bytes, s_estimate_bytes (self, disk));
     GIVE (plan_reply, planned, seconds, s_estimate_seconds (self, disk));
-    s_warn_of_present (self);
+    plan_warn_of_present (self);
     GIVE (plan_reply, planned, moves, self->moves);
     GIVE (plan_reply, planned, load, s_load (self));
     GIVE (plan_reply, planned, below_r, self->below_r);
@@ -532,10 +413,12 @@ bool plan_make (const ring_t *ring, const request_t *request, const settings_t *
     assert (ring != NULL && size > 0);
     memset (planned, 0, sizeof *planned);
     plan_t self = {.ring = ring, .settings = settings, .planned = planned};
-    bool fits = s_members (&self, request, why, size) && s_replicas (&self, request, why, size);
+    bool fits = s_members (&self, request, why, size) && s_replicas (&self, request, why, size) &&
+                s_regions (&self, request, why, size);
     if (fits) {
         s_target (&self);
-        s_walk (&self);
+        for (uint32_t partition = 0; partition < ring_identity (ring)->partitions; partition++)
+            s_count_partition (&self, partition);
         s_tell (&self, disk);
     }
     free (self.target);

@@ -1,0 +1,64 @@
+/*  plan_state.h - a plan while it is made: plan.c counts, and plan_warnings.c writes sentences. */
+#ifndef CARTWHEEL_PLAN_STATE_H
+#define CARTWHEEL_PLAN_STATE_H
+
+#include "core/quorum_rule.h"
+#include "core/replication.h"
+
+typedef enum { FATE_STAYS, FATE_GONE, FATE_LOST, FATE_LEAVES, FATE_JOINS } fate_t;
+
+/*  The place of a member in the list, by its node. */
+typedef struct {
+    uint64_t node;
+    size_t index;
+} seat_t;
+
+/*  A region that has replicas after the change. */
+typedef struct {
+    uint32_t id;
+    quorum_rule_t rule;
+    size_t members;
+    bool silent;      /* none of them is reachable, but one of another such region is */
+    uint64_t crowded; /* partitions with two replicas in one named zone */
+} plan_region_t;
+
+typedef struct {
+    const ring_t *ring;
+    const settings_t *settings;
+    replication_t wanted;
+    plan_region_t regions[LIMIT_REGIONS]; /* in the order of `wanted` */
+    member_list_t members;                /* after the change; their bytes are lent */
+    fate_t *fates;                        /* of each member */
+    uint64_t *load;                       /* slots that each would have */
+    uint64_t *fills;                      /* slots that each has yet to copy */
+    seat_t *seats;                        /* sorted by node */
+    uint64_t *target;                     /* partition * n + slot: a node, or 0 */
+    bytes_t subject; /* the region that the next warnings are about; may be empty */
+    bool loses;
+    uint64_t moves;
+    uint64_t gains;   /* slots that this node would get */
+    uint64_t below_r; /* partitions */
+    uint64_t below_w;
+    uint64_t lost;
+    uint64_t unsettled; /* slots that move or are rebuilt at present */
+    plan_reply_t *planned;
+} plan_t;
+
+static inline bool plan_remains (const plan_t *self, size_t index)
+{
+    return self->fates[index] == FATE_STAYS ? self->members.items[index].state <= MEMBER_UP
+                                            : self->fates[index] == FATE_JOINS;
+}
+
+/*  Likewise, and the member is in that region. */
+static inline bool plan_remains_in (const plan_t *self, size_t index, uint32_t region)
+{
+    return plan_remains (self, index) && region_id (self->members.items[index].region) == region;
+}
+
+void plan_warn (plan_t *self, const char *format, ...) __attribute__ ((format (printf, 2, 3)));
+/*  The warnings about the cluster after the change, and about its present state. */
+void plan_warn_of_change (plan_t *self);
+void plan_warn_of_present (plan_t *self);
+
+#endif
