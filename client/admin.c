@@ -198,9 +198,11 @@ static int s_plan_names (const char *const *names, size_t count, label_list_t *l
     return 0;
 }
 
-static int s_plan_candidates (const cw_candidate_t *nodes, size_t count, candidate_list_t *list)
+static int s_plan_candidates (const cw_candidate_t *nodes, size_t count, const char *region,
+                              candidate_list_t *list)
 {
-    if (count > LIMIT_CANDIDATES_COUNT)
+    if (count > LIMIT_CANDIDATES_COUNT ||
+        (region && (!*region || strlen (region) > LIMIT_NAME_BYTES)))
         return -1;
     list->items = memory_new (count, sizeof *list->items);
     for (; list->count < count; list->count++) {
@@ -213,6 +215,8 @@ static int s_plan_candidates (const cw_candidate_t *nodes, size_t count, candida
         GIVE (candidate, candidate, name, bytes_view (node->name, size));
         if (node->zone)
             GIVE (candidate, candidate, zone, bytes_text (node->zone));
+        if (region)
+            GIVE (candidate, candidate, region, bytes_text (region));
         if (node->weight != 0)
             GIVE (candidate, candidate, weight, node->weight);
     }
@@ -221,11 +225,17 @@ static int s_plan_candidates (const cw_candidate_t *nodes, size_t count, candida
 
 cw_status_t cw_plan (cw_client_t *self, const cw_plan_t *plan, cw_reply_t *reply)
 {
+    return admin_plan (self, plan, NULL, reply);
+}
+
+cw_status_t admin_plan (cw_client_t *self, const cw_plan_t *plan, const char *region,
+                        cw_reply_t *reply)
+{
     assert (self && plan && reply);
     call_t call = {0};
     request_t *request = &call.request;
     cw_status_t status;
-    if (s_plan_candidates (plan->join, plan->join_count, &request->join) ||
+    if (s_plan_candidates (plan->join, plan->join_count, region, &request->join) ||
         s_plan_names (plan->leave, plan->leave_count, &request->leave) ||
         s_plan_names (plan->lose, plan->lose_count, &request->lose)) {
         cw_reply_clear (reply);

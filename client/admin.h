@@ -21,4 +21,8 @@ cw_status_t admin_list (cw_client_t *self, const admin_listing_t *listing, cw_pa
 cw_status_t admin_ask (cw_client_t *self, const char *op, const request_t *request,
                        cw_reply_t *reply);
 
+/*  Like cw_plan. New nodes are in `region`; NULL: in that of the node that answers. */
+cw_status_t admin_plan (cw_client_t *self, const cw_plan_t *plan, const char *region,
+                        cw_reply_t *reply);
+
 #endif

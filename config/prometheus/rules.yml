@@ -47,7 +47,7 @@ groups:
           summary: "Background work at {{ $labels.node }} has been paused for an hour: was it forgotten?"
 
       - alert: CartwheelQuorumAtRisk
-        expr: count by (job, instance) (cartwheel_node_up == 0) > 1
+        expr: count by (job, instance, region) (cartwheel_node_up == 0) > 1
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -59,6 +59,20 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} does not reach {{ $value }} nodes that do answer: look at the network between them"
+
+      - alert: CartwheelRegionLags
+        expr: cartwheel_region_lag_seconds > 60
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Region {{ $labels.region }} is {{ $value | humanizeDuration }} behind: the loss of another region can lose the writes of that time"
+
+      - alert: CartwheelRegionNeeded
+        expr: cartwheel_region_can_lose == 0 and on (job, instance) count by (job, instance) (cartwheel_region_replicas > 0) > 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster cannot lose region {{ $labels.region }}: no other region has all its replicas ready"
 
       - alert: CartwheelNotReady
         expr: cartwheel_node_ready == 0

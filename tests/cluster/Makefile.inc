@@ -69,6 +69,7 @@ cluster_tests = \
 	%D%/test_redis_import.py \
 	%D%/test_redis_races.py \
 	%D%/test_region_clients.py \
+	%D%/test_region_tools.py \
 	%D%/test_remove.py \
 	%D%/test_salvage.py \
 	%D%/test_script.py \

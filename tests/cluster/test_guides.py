@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""test_guides.py - README.md, those of config/ and config/five/, and operations.md, security.md and disk-format.md in docs/, from top to bottom, as a
+"""test_guides.py - README.md, those of config/ and config/five/, and operations.md, regions.md, security.md and disk-format.md in docs/, from top to bottom, as a
 reader would type them, in one shell.
 
 Blocks marked `sh` are run; a block marked `text` behind one has lines that its output must have, in order, with `...` for
@@ -108,6 +108,9 @@ class Guides(Reader):
         for words in re.findall(r"`(?:sudo )?make ([^`]*)`", page):
             self.assertRegex(words, r"^-C build \S+$")
             self.assertTrue("\n%s:" % words.split()[-1] in rules, words)
+
+    def test_regions(self):
+        self.follow("docs/regions.md")
 
     def test_security(self):
         self.follow("docs/security.md")

@@ -88,3 +88,34 @@ tests:
         exp_samples:
           - {labels: '{alertname="CartwheelClockOff", node="node2"}', value: 1}
           - {labels: '{alertname="CartwheelExpiryBlocked", node="node1"}', value: 1}
+
+  # One node is down in each of two regions, so each keeps its quorum.
+  - interval: 1m
+    input_series:
+      - series: 'cartwheel_node_up{job="cartwheel", instance="web", region="eu", node="eu1"}'
+        values: 0x30
+      - series: 'cartwheel_node_up{job="cartwheel", instance="web", region="us", node="us1"}'
+        values: 0x30
+      - series: 'cartwheel_region_replicas{job="cartwheel", instance="web", region="eu"}'
+        values: 3x30
+      - series: 'cartwheel_region_replicas{job="cartwheel", instance="web", region="us"}'
+        values: 3x30
+      - series: 'cartwheel_region_can_lose{job="cartwheel", instance="web", region="eu"}'
+        values: 0x30
+      - series: 'cartwheel_region_lag_seconds{job="cartwheel", instance="web", region="us"}'
+        values: 90x30
+    alert_rule_test:
+      - eval_time: 20m
+        alertname: CartwheelQuorumAtRisk
+      - eval_time: 20m
+        alertname: CartwheelRegionLags
+        exp_alerts:
+          - exp_labels: {severity: warning, job: cartwheel, instance: web, region: us}
+            exp_annotations:
+              summary: "Region us is 1m 30s behind: the loss of another region can lose the writes of that time"
+      - eval_time: 20m
+        alertname: CartwheelRegionNeeded
+        exp_alerts:
+          - exp_labels: {severity: warning, job: cartwheel, instance: web, region: eu}
+            exp_annotations:
+              summary: "The cluster cannot lose region eu: no other region has all its replicas ready"

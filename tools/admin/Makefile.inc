@@ -10,6 +10,7 @@ cartwheel_SOURCES += \
 	%D%/cmd_plan.c \
 	%D%/cmd_remove.c \
 	%D%/cmd_replicas.c \
+	%D%/plan_region.c %D%/plan_region.h \
 	%D%/replicas_request.c %D%/replicas_request.h \
 	%D%/safety_check.c %D%/safety_check.h \
 	%D%/transfer_progress.c %D%/transfer_progress.h \

@@ -6,9 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/admin.h"
 #include "tools/cli/command.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
+#include "plan_region.h"
 #include "replicas_request.h"
 
 /*  A node's slots, now and after the change. */
@@ -23,6 +25,7 @@ typedef struct {
 typedef struct {
     load_t *items;
     size_t count;
+    bool regions; /* then a member may rightly hold nothing */
 } loads_t;
 
 static load_t *s_load (loads_t *self, bytes_t name)
@@ -89,7 +92,7 @@ static void s_print_loads (const loads_t *loads)
         table_add (&table,
                    load->would_be ? print_format ("%" PRIu64, load->after) : memory_string ("-"));
         total += load->after;
-        nodes += load->would_be;
+        nodes += load->would_be && (load->after > 0 || !loads->regions);
         most = load->after > most ? load->after : most;
     }
     table_print (&table, stdout);
@@ -111,6 +114,7 @@ static void s_print_parts (const plan_reply_t *planned, const loads_t *loads)
     puts (planned->lost      ? "Data would be lost.\n"
           : planned->below_r ? "Some keys would have too few replicas for a read.\n"
           : planned->below_w ? "Some keys would have too few replicas for a write.\n"
+          : loads->regions   ? "No partition is at risk, and local reads and writes continue.\n"
                              : "No data is at risk, and reads and writes continue.\n");
     s_print_loads (loads);
     if (planned->seconds > 0) {
@@ -129,7 +133,7 @@ static void s_print_parts (const plan_reply_t *planned, const loads_t *loads)
 
 static command_exit_t s_print (const plan_reply_t *planned, const status_reply_t *condition)
 {
-    loads_t loads = {0};
+    loads_t loads = {.regions = condition->regions.count > 1};
     msgpack_unpacked unpacked;
     msgpack_unpacked_init (&unpacked);
     s_read_now (&loads, condition);
@@ -166,7 +170,7 @@ static cw_status_t s_join (const options_t *options, cw_client_t *client, size_t
         nodes[i].weight = s_weight (s_value_for (options, "--weight", i));
     }
     cw_plan_t plan = {.join = nodes, .join_count = names};
-    cw_status_t status = cw_plan (client, &plan, reply);
+    cw_status_t status = admin_plan (client, &plan, options_nth (options, "--region", 0), reply);
     free (nodes);
     return status;
 }
@@ -175,7 +179,9 @@ static cw_status_t s_replicas (const options_t *options, cw_client_t *client, cw
 {
     request_t request = {0};
     replicas_request_parse (&request, options->arguments + 1, options->count - 1);
-    return replicas_request_send (client, "plan", &request, reply);
+    cw_status_t status = replicas_request_send (client, "plan", &request, reply);
+    request_clear (&request);
+    return status;
 }
 
 /*  Prints the plan beside the members' current slots. */
@@ -216,8 +222,16 @@ static const char *s_check (const options_t *options)
     size_t zones = options_given (options, "--zone"), weights = options_given (options, "--weight");
     bool join = !strcmp (change, "join");
     bool replicas = !strcmp (change, "replicas");
-    if (!join && !replicas && strcmp (change, "leave") != 0 && strcmp (change, "lose") != 0)
-        return "the change must be join, leave, lose or replicas";
+    bool lose = !strcmp (change, "lose"), cut = !strcmp (change, "cut");
+    size_t regions = options_given (options, "--region");
+    if (!join && !replicas && !lose && !cut && strcmp (change, "leave") != 0)
+        return "the change must be join, leave, lose, cut or replicas";
+    if (cut && (names || !regions))
+        return "plan cut takes --region, and no NAME";
+    if (!lose && !cut && regions > join)
+        return "--region applies only to plan lose and cut, and once to plan join";
+    if (!names && (join || !regions))
+        return replicas ? "N is missing" : "NAME is missing";
     if (!join && (zones || weights))
         return "--zone and --weight apply only to plan join";
     if ((zones > 1 && zones != names) || (weights > 1 && weights != names))
@@ -225,8 +239,7 @@ static const char *s_check (const options_t *options)
     for (size_t i = 0; (weight = options_nth (options, "--weight", i)); i++)
         if (s_weight (weight) < 0.01 || s_weight (weight) > 100)
             return "--weight must be a number from 0.01 to 100";
-    return replicas ? replicas_request_parse (&(request_t){0}, options->arguments + 1, names)
-                    : NULL;
+    return replicas ? replicas_request_check (options->arguments + 1, names) : NULL;
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
@@ -235,6 +248,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     size_t names = options->count - 1;
     bool join = !strcmp (change, "join");
     bool leave = !strcmp (change, "leave");
+    if (!strcmp (change, "cut"))
+        return plan_region_cut (options, client);
     cw_reply_t reply = {0};
     cw_plan_t plan = {0};
     if (leave)
@@ -243,13 +258,18 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         plan = (cw_plan_t){.lose = options->arguments + 1, .lose_count = names};
     cw_status_t status = join                           ? s_join (options, client, names, &reply)
                          : !strcmp (change, "replicas") ? s_replicas (options, client, &reply)
-                                                        : cw_plan (client, &plan, &reply);
+                         : options_given (options, "--region")
+                             ? plan_region_lose (options, client, &reply)
+                             : cw_plan (client, &plan, &reply);
     command_exit_t result = s_show (options, client, status, &reply);
     cw_reply_clear (&reply);
     return result;
 }
 
 static const option_t s_options[] = {
+    {"--region", "REGION",
+     .help =
+         "region of the new nodes; with `lose` or `cut`, a whole region that fails or is cut off"},
     {"--zone", "ZONE", .help = "zone of a new node"},
     {"--weight", "WEIGHT", .help = "a new node's relative share of the data, 0.01 to 100"},
     {0},
@@ -257,7 +277,7 @@ static const option_t s_options[] = {
 
 const command_t command_plan = {
     .name = "plan",
-    .synopsis = "join|leave|lose NAME ... | replicas N",
+    .synopsis = "join|leave|lose NAME ... | replicas N | cut",
     .summary = "Preview the effect of adding or losing nodes",
     .help =
         "The plan shows how much data would move, and whether reads or writes would fail. Nothing "
@@ -268,8 +288,8 @@ const command_t command_plan = {
     .example = "  cartwheel plan join node4 --zone rack-b --weight 2\n"
                "  cartwheel plan lose node1 node2\n",
     .options = s_options,
-    .words = "join leave lose replicas",
-    .least = 2,
+    .words = "join leave lose cut replicas",
+    .least = 1,
     .most = LIMIT_MEMBERS_COUNT + 1,
     .json = true,
     .check = s_check,

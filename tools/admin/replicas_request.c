@@ -1,16 +1,54 @@
 /*  replicas_request.c - see replicas_request.h. */
 #include "replicas_request.h"
 
+#include <string.h>
+
 #include "client/admin.h"
 #include "client/call.h"
+#include "core/region.h"
+#include "messages/memory.h"
+#include "tools/status/regions.h"
+
+/*  The number of replicas in the text, or -1. */
+static int s_number (const char *text)
+{
+    unsigned n = (unsigned) (text[0] - '0');
+    return n <= LIMIT_REPLICAS && text[1] == 0 ? (int) n : -1;
+}
+
+static const char *s_parse_regions (request_t *self, const char *const *words, size_t count)
+{
+    if (count > LIMIT_REGIONS)
+        return "at most 3 regions can be named";
+    region_replicas_list_t list = {.items = memory_new (count, sizeof *list.items), .count = count};
+    GIVE (request, self, regions, list);
+    for (size_t i = 0; i < count; i++) {
+        const char *sign = strrchr (words[i], '=');
+        size_t size = sign ? (size_t) (sign - words[i]) : 0;
+        if (size == 0 || size > LIMIT_NAME_BYTES || s_number (sign + 1) < 0)
+            return "write each region as REGION=N, such as eu=3; N is 0 to 3";
+        GIVE (region_replicas, &list.items[i], name, bytes_view (words[i], size));
+        GIVE (region_replicas, &list.items[i], n, (uint8_t) s_number (sign + 1));
+    }
+    return NULL;
+}
 
 const char *replicas_request_parse (request_t *self, const char *const *words, size_t count)
 {
-    unsigned n = (unsigned) (words[0][0] - '0');
-    if (count != 1 || n < 1 || n > LIMIT_REPLICAS || words[0][1] != 0)
+    if (strchr (words[0], '='))
+        return s_parse_regions (self, words, count);
+    if (count != 1 || s_number (words[0]) < 1)
         return "N must be one number from 1 to 7";
-    GIVE (request, self, n, n);
+    GIVE (request, self, n, (uint32_t) s_number (words[0]));
     return NULL;
+}
+
+const char *replicas_request_check (const char *const *words, size_t count)
+{
+    request_t request = {0};
+    const char *wrong = replicas_request_parse (&request, words, count);
+    request_clear (&request);
+    return wrong;
 }
 
 cw_status_t replicas_request_send (cw_client_t *client, const char *op, const request_t *self,
@@ -33,5 +71,15 @@ cw_status_t replicas_request_send (cw_client_t *client, const char *op, const re
 
 bool replicas_request_holds (const request_t *self, const status_reply_t *status)
 {
-    return status->replicas == self->n;
+    bool holds = self->n == 0 || status->regions.count > 0 || status->replicas == self->n;
+    for (size_t i = 0; i < status->regions.count && self->n > 0; i++)
+        holds &=
+            status->regions.items[i].replicas == 0 || status->regions.items[i].replicas == self->n;
+    for (size_t i = 0; i < self->regions.count; i++) {
+        const region_replicas_t *wanted = &self->regions.items[i];
+        const region_status_t *region = regions_find (status, wanted->name);
+        bool only = status->regions.count == 0 && region_id (wanted->name) == 0;
+        holds &= wanted->n == (region ? region->replicas : only ? status->replicas : 0);
+    }
+    return holds;
 }

@@ -2,10 +2,15 @@
 #ifndef CARTWHEEL_REPLICAS_REQUEST_H
 #define CARTWHEEL_REPLICAS_REQUEST_H
 
+#include "messages/request.h"
 #include "tools/cli/command.h"
 
-/*  Sets the request's fields from the command's words. Returns NULL, or a usage error. */
+/*  Sets the request's fields from the command's words, which it borrows: N, or REGION=N for some
+ *  regions. Returns NULL, or a usage error. Call request_clear in both cases. */
 const char *replicas_request_parse (request_t *self, const char *const *words, size_t count);
+
+/*  Only that error. */
+const char *replicas_request_check (const char *const *words, size_t count);
 
 /*  Sends it as the op `replicas` or `plan`. If the node is too old for that, cw_error says so. */
 cw_status_t replicas_request_send (cw_client_t *client, const char *op, const request_t *self,

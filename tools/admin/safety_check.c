@@ -12,6 +12,8 @@
 #include "tools/cli/connect.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
+#include "tools/status/regions.h"
+#include "tools/status/roll_call.h"
 
 #define LOOK_MS 200
 #define MEMBER_MS 1000 /* time-out for one member's reply */
@@ -26,8 +28,10 @@ typedef struct {
     bool silent;         /* a member does not reply, and the node has not noticed yet */
     bool told;           /* it is already leaving */
     char *down;          /* members that do not answer, "node2, node3" */
-    size_t staying;      /* other members that reply */
-    uint64_t w;          /* the cluster's write quorum */
+    char *region;        /* the departing member's, if there are several; else NULL */
+    bool cut;            /* the node cannot reach it, but it answers this program */
+    size_t staying;      /* other members of its region that reply */
+    uint64_t w;          /* the write quorum there */
     cw_reply_t forecast; /* the worst reply to `plan`; may be empty */
     uint64_t lost;       /* partitions that the forecast loses */
     uint64_t below_r;
@@ -36,6 +40,7 @@ typedef struct {
 static void s_clear (safety_check_t *self)
 {
     free (self->name);
+    free (self->region);
     free (self->down);
     cw_reply_clear (&self->forecast);
     *self = (safety_check_t){.options = self->options, .leaves = self->leaves};
@@ -43,7 +48,32 @@ static void s_clear (safety_check_t *self)
 
 /* ---- the forecast ---- */
 
-static void s_note (safety_check_t *self, const member_status_t *fellow)
+/*  The departing member's region, if there are several. */
+static const region_status_t *s_region (const safety_check_t *self, const status_reply_t *condition)
+{
+    for (size_t i = 0; i < condition->members.count && condition->regions.count > 1; i++)
+        if (bytes_equal (condition->members.items[i].name, bytes_text (self->name)))
+            return regions_find (condition, condition->members.items[i].region);
+    return NULL;
+}
+
+/*  To the nodes, a region that is cut off looks dead. The operator may reach both sides. */
+static void s_note_region (safety_check_t *self, const status_reply_t *condition,
+                           const region_status_t *region)
+{
+    self->region = print_text (region->name, false);
+    self->w = region->n == condition->n ? condition->w : region->n / 2 + 1;
+    if (region->replicas == 0 || regions_is_away (region))
+        self->w = 0; /* no write depends on it */
+    if (!regions_is_away (region))
+        return;
+    json_t *replies = roll_call (self->options, condition);
+    self->cut = json_object_get (replies, self->name) != NULL;
+    json_decref (replies);
+}
+
+static void s_note (safety_check_t *self, const member_status_t *fellow,
+                    const region_status_t *region)
 {
     char *name = print_text (fellow->name, false);
     bool it = !strcmp (name, self->name);
@@ -54,7 +84,8 @@ static void s_note (safety_check_t *self, const member_status_t *fellow)
         self->dead |= !fellow->reachable;
         self->told |= self->leaves && !stays;
     }
-    self->staying += !it && stays && fellow->reachable;
+    self->staying += !it && stays && fellow->reachable &&
+                     (!region || bytes_equal (region->name, fellow->region));
     if (!fellow->reachable) {
         char *longer = print_format ("%s%s%s", self->down, *self->down ? ", " : "", name);
         free (self->down);
@@ -136,12 +167,16 @@ static cw_status_t s_look (safety_check_t *self, cw_client_t *client, const char
         self->name = name ? memory_string (name) : print_text (condition.node, false);
         self->own = bytes_equal (bytes_text (self->name), condition.node);
         self->down = memory_string ("");
+        const region_status_t *region = s_region (self, &condition);
         for (size_t i = 0; i < condition.members.count; i++)
-            s_note (self, &condition.members.items[i]);
+            s_note (self, &condition.members.items[i], region);
         status = s_ask (self, client);
         if (status == CW_OK) {
             s_ask_others (self, &condition);
-            s_read_w (self, client);
+            if (region)
+                s_note_region (self, &condition, region);
+            else
+                s_read_w (self, client);
         } else if (status == CW_BAD_REQUEST || self->leaves)
             status = CW_OK;
         codec_clear (&status_reply_schema, &condition);
@@ -175,7 +210,7 @@ static harm_t s_judge (const safety_check_t *self)
  *  be sent: the member could die in between. */
 static bool s_is_refused (const safety_check_t *self)
 {
-    return self->answers && !self->leaves;
+    return (self->answers || self->cut) && !self->leaves;
 }
 
 /* ---- warnings and confirmation ---- */
@@ -209,6 +244,9 @@ static char *s_danger (const safety_check_t *self, harm_t harm)
     if (harm == HARM_LOSES)
         text = print_format ("without %s the data of %s is lost: no other member has all of it",
                              self->name, partitions);
+    else if (self->region && self->staying < self->w)
+        text = print_format ("without %s %sall writes are refused in region %s", self->name,
+                             self->below_r ? "reads and " : "", self->region);
     else if (!self->below_r)
         text = print_format ("without %s all writes are refused", self->name);
     else
@@ -229,6 +267,10 @@ static char *s_refusal (const safety_check_t *self)
 {
     if (self->own)
         return print_format ("a node cannot remove itself; use `cartwheel leave`");
+    if (self->cut)
+        return print_format ("%s is still running, and may have writes that only region %s has; "
+                             "repair the link, or stop the node first",
+                             self->name, self->region);
     return print_format ("%s is still running; use `cartwheel leave` on it, or stop it first",
                          self->name);
 }
@@ -274,7 +316,7 @@ command_exit_t safety_check_confirm (const options_t *options, cw_client_t *clie
         if (!foretold)
             s_foretell (&self);
         foretold = true;
-        if (harm <= agreed)
+        if (harm <= agreed && !self.cut)
             break;
         result = s_ask_user (&self, harm);
         if (result != COMMAND_DONE)

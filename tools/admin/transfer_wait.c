@@ -12,6 +12,7 @@
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "replicas_request.h"
+#include "tools/status/regions.h"
 
 #define LOOK_MS 200
 #define MEMBER_MS 1000 /* time-out for one member's reply */
@@ -137,8 +138,11 @@ static void s_miss (outlook_t *outlook, bytes_t name)
 static uint64_t s_lacking (const status_reply_t *condition, uint64_t slots)
 {
     double all = 0, weights = 0, own = 0;
+    bytes_t region = regions_own (condition);
     for (size_t i = 0; i < condition->members.count; i++) {
         const member_status_t *fellow = &condition->members.items[i];
+        if (!bytes_equal (fellow->region, region))
+            continue;
         all += (double) fellow->slots;
         weights += fellow->weight;
         if (bytes_equal (fellow->name, condition->node))
@@ -285,7 +289,10 @@ command_exit_t transfer_wait_replicas (const options_t *options, cw_client_t *cl
     }
     free (said);
     s_close (&self);
-    if (lost)
+    if (lost && wanted->regions.count > 0)
+        command_say ("the cluster is set to other numbers, which `cartwheel replicas` shows; "
+                     "repeat the command to set these again");
+    else if (lost)
         command_say ("the cluster is set to n = %" PRIu32
                      " instead: another operator's number has won, or the node that took this one "
                      "has failed; repeat the command to set it again",

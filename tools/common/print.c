@@ -159,6 +159,20 @@ void table_add (table_t *self, char *cell)
     self->cells[self->count++] = cell;
 }
 
+void table_drop (table_t *self, const char *title)
+{
+    size_t column = 0, kept = 0;
+    while (strcmp (self->cells[column], title) != 0)
+        column++;
+    for (size_t i = 0; i < self->count; i++)
+        if (i % self->columns == column)
+            free (self->cells[i]);
+        else
+            self->cells[kept++] = self->cells[i];
+    self->count = kept;
+    self->columns--;
+}
+
 void table_end (table_t *self)
 {
     for (size_t i = 0; i < self->count; i++)

@@ -83,15 +83,23 @@ static bool s_any (const inspect_reply_t *inspected, uint64_t figure)
     return false;
 }
 
-static void s_print (const inspect_reply_t *inspected)
+static char *s_region (const ring_reply_t *ring, bytes_t node)
+{
+    for (size_t i = 0; i < ring->nodes.count; i++)
+        if (bytes_equal (ring->nodes.items[i].name, node))
+            return print_text (ring->nodes.items[i].region, false);
+    return memory_string ("?");
+}
+
+static void s_print (const inspect_reply_t *inspected, const ring_reply_t *ring)
 {
     bool ends = s_any (inspected, CODEC_BIT (replica_status, ends));
     bool key_ends = s_any (inspected, CODEC_BIT (replica_status, key_ends));
     bool counts = s_any (inspected, CODEC_BIT (replica_status, count));
     bool fields = s_any (inspected, CODEC_BIT (replica_status, fields));
-    const char *titles[13] = {">SLOT",  "NODE",    "ROLE",   "REACHABLE",
+    const char *titles[14] = {">SLOT",  "NODE",    "REGION", "ROLE",     "REACHABLE",
                               "DIGEST", ">VALUES", ">BYTES", "TOMBSTONE"};
-    size_t columns = 8;
+    size_t columns = 9;
     if (ends)
         titles[columns++] = "ENDS";
     if (key_ends)
@@ -106,6 +114,7 @@ static void s_print (const inspect_reply_t *inspected)
         const replica_status_t *replica = &inspected->replicas.items[i];
         table_add (&table, print_format ("%" PRIu32, replica->slot));
         table_add (&table, print_text (replica->node, false));
+        table_add (&table, s_region (ring, replica->node));
         table_add (&table, print_text (replica->role, false));
         table_add (&table, memory_string (replica->reachable ? "yes" : "no"));
         table_add (&table, s_said (replica->digest));
@@ -126,9 +135,27 @@ static void s_print (const inspect_reply_t *inspected)
         if (fields)
             table_add (&table, print_format ("%" PRIu32, replica->fields));
     }
+    if (ring->region.size == 0)
+        table_drop (&table, "REGION");
     s_print_summary (inspected);
     table_print (&table, stdout);
     table_end (&table);
+}
+
+/*  Asks for the nodes' regions only if a slot lies beyond those of one region. */
+static void s_show (const inspect_reply_t *inspected, cw_client_t *client)
+{
+    bool wide = false;
+    for (size_t i = 0; i < inspected->replicas.count; i++)
+        wide |= inspected->replicas.items[i].slot >= LIMIT_REGION_REPLICAS;
+    cw_reply_t reply = {0};
+    ring_reply_t ring;
+    if (!wide || cw_ring (client, &reply) != CW_OK ||
+        codec_decode (&ring_reply_schema, bytes_view (reply.data, reply.size), &ring, NULL) != 0)
+        ring = (ring_reply_t){0};
+    s_print (inspected, &ring);
+    codec_clear (&ring_reply_schema, &ring);
+    cw_reply_clear (&reply);
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
@@ -144,7 +171,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         if (options->json)
             print_json_reply (bytes_view (reply.data, reply.size), NULL);
         else
-            s_print (&inspected);
+            s_show (&inspected, client);
         codec_clear (&inspect_reply_schema, &inspected);
     }
     cw_reply_clear (&reply);

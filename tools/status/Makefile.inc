@@ -10,5 +10,7 @@ cartwheel_SOURCES += \
 	%D%/event_text.c %D%/event_text.h \
 	%D%/health.c %D%/health.h \
 	%D%/legacy_availability.c %D%/legacy_availability.h \
+	%D%/regions.c %D%/regions.h \
+	%D%/roll_call.c %D%/roll_call.h \
 	%D%/screen.c %D%/screen.h \
 	%D%/stream.c %D%/stream.h

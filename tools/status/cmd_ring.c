@@ -15,7 +15,8 @@ typedef struct {
     uint64_t total;   /* slots that have an owner */
     uint64_t vacant;  /* slots without an owner */
     uint64_t crowded; /* partitions with two replicas in one named zone */
-    double weight;    /* of all nodes */
+    double weight;    /* of the shown nodes */
+    bool *shown;      /* of each node: the reply has the slots of its region */
 } tally_ring_t;
 
 /*  Whether the node should hold slots. A leaving node hands them over. */
@@ -58,9 +59,6 @@ static int s_count (tally_ring_t *tally)
 {
     const ring_reply_t *rings = tally->rings;
     tally->slots = memory_new (rings->nodes.count, sizeof *tally->slots);
-    for (size_t i = 0; i < rings->nodes.count; i++)
-        if (s_stays (&rings->nodes.items[i]))
-            tally->weight += rings->nodes.items[i].weight;
     msgpack_unpacked unpacked;
     msgpack_unpacked_init (&unpacked);
     int rc = -1;
@@ -73,6 +71,21 @@ static int s_count (tally_ring_t *tally)
     }
     msgpack_unpacked_destroy (&unpacked);
     return rc;
+}
+
+/*  Chooses the nodes to show, and adds up their weights. */
+static void s_choose (tally_ring_t *tally)
+{
+    const ring_node_list_t *nodes = &tally->rings->nodes;
+    tally->shown = memory_new (nodes->count, sizeof *tally->shown);
+    for (size_t i = 0; i < nodes->count; i++) {
+        for (size_t k = 0; k < nodes->count && !tally->shown[i]; k++)
+            tally->shown[i] =
+                tally->total == 0 || (tally->slots[k] > 0 &&
+                                      bytes_equal (nodes->items[k].region, nodes->items[i].region));
+        if (tally->shown[i] && s_stays (&nodes->items[i]))
+            tally->weight += nodes->items[i].weight;
+    }
 }
 
 static double s_fair (const tally_ring_t *tally, size_t node)
@@ -88,14 +101,17 @@ static int s_by_name (const void *left, const void *right)
                           (*(const ring_node_t *const *) right)->name);
 }
 
-/*  Sorts the nodes by name. The caller frees the list. Counts stay at each node's original
- *  index. */
-static const ring_node_t **s_sort (const ring_reply_t *rings)
+/*  Sorts the shown nodes by name. The list ends with NULL, and the caller frees it. Counts stay at
+ *  each node's original index. */
+static const ring_node_t **s_sort (const tally_ring_t *tally)
 {
+    const ring_reply_t *rings = tally->rings;
+    size_t count = 0;
     const ring_node_t **sorted = memory_new (rings->nodes.count + 1, sizeof *sorted);
     for (size_t i = 0; i < rings->nodes.count; i++)
-        sorted[i] = &rings->nodes.items[i];
-    qsort (sorted, rings->nodes.count, sizeof *sorted, s_by_name);
+        if (tally->shown[i])
+            sorted[count++] = &rings->nodes.items[i];
+    qsort (sorted, count, sizeof *sorted, s_by_name);
     return sorted;
 }
 
@@ -108,8 +124,8 @@ static void s_print_nodes (const tally_ring_t *tally)
     double fullest = 0;
     uint64_t most = 0;
     size_t holders = 0;
-    const ring_node_t **sorted = s_sort (tally->rings);
-    for (size_t at = 0; at < tally->rings->nodes.count; at++) {
+    const ring_node_t **sorted = s_sort (tally);
+    for (size_t at = 0; sorted[at]; at++) {
         const ring_node_t *node = sorted[at];
         size_t i = (size_t) (node - tally->rings->nodes.items);
         double fair = s_fair (tally, i);
@@ -139,8 +155,8 @@ static void s_print_nodes (const tally_ring_t *tally)
 static void s_print_zones (const tally_ring_t *tally)
 {
     const ring_reply_t *rings = tally->rings;
-    const ring_node_t **sorted = s_sort (rings);
-    for (size_t i = 0; i < rings->nodes.count; i++) {
+    const ring_node_t **sorted = s_sort (tally);
+    for (size_t i = 0; sorted[i]; i++) {
         bytes_t zone = sorted[i]->zone;
         size_t first = 0;
         while (!bytes_equal (sorted[first]->zone, zone))
@@ -149,7 +165,7 @@ static void s_print_zones (const tally_ring_t *tally)
             continue;
         size_t nodes = 0;
         uint64_t slots = 0;
-        for (size_t j = i; j < rings->nodes.count; j++)
+        for (size_t j = i; sorted[j]; j++)
             if (bytes_equal (sorted[j]->zone, zone)) {
                 nodes++;
                 slots += tally->slots[sorted[j] - rings->nodes.items];
@@ -162,6 +178,28 @@ static void s_print_zones (const tally_ring_t *tally)
     free (sorted);
     if (tally->crowded)
         printf ("%" PRIu64 " partitions have two replicas in one zone\n", tally->crowded);
+}
+
+/*  Each region once. A node reports only the slots that serve its own requests. */
+static void s_print_regions (const tally_ring_t *tally)
+{
+    const ring_node_list_t *nodes = &tally->rings->nodes;
+    for (size_t i = 0; i < nodes->count; i++) {
+        const ring_node_t *node = &nodes->items[i], *first = nodes->items;
+        while (!bytes_equal (first->region, node->region))
+            first++;
+        if (first != node || node->region.size == 0)
+            continue;
+        char *name = print_text (node->region, false), *client = print_text (node->client, false);
+        if (tally->shown[i])
+            printf ("region %s: shown above\n", name);
+        else if (bytes_equal (node->region, tally->rings->region))
+            printf ("region %s: no replicas\n", name);
+        else
+            printf ("region %s: see `cartwheel --node %s ring`\n", name, client);
+        free (name);
+        free (client);
+    }
 }
 
 static command_exit_t s_print (const ring_reply_t *rings)
@@ -177,8 +215,11 @@ static command_exit_t s_print (const ring_reply_t *rings)
             cluster, rings->version, rings->partitions, rings->n, rings->r, rings->w,
             tally.total + tally.vacant, tally.vacant);
     free (cluster);
+    s_choose (&tally);
     s_print_nodes (&tally);
     s_print_zones (&tally);
+    s_print_regions (&tally);
+    free (tally.shown);
     free (tally.slots);
     return COMMAND_DONE;
 }

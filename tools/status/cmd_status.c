@@ -10,6 +10,8 @@
 #include "health.h"
 #include "legacy_availability.h"
 #include "messages/memory.h"
+#include "regions.h"
+#include "roll_call.h"
 #include "tools/common/print.h"
 
 #define AGAIN_MS 200 /* between two requests of --wait */
@@ -23,8 +25,8 @@ static int s_by_name (const void *left, const void *right)
 
 static void s_print_members (const status_reply_t *status)
 {
-    static const char *const titles[] = {"NODE",   "STATE",  "REACHABLE", "ZONE", ">WEIGHT",
-                                         ">SLOTS", "CLIENT", "VERSION",   NULL};
+    static const char *const titles[] = {"NODE",    "STATE",  "REACHABLE", "REGION",  "ZONE",
+                                         ">WEIGHT", ">SLOTS", "CLIENT",    "VERSION", NULL};
     table_t table;
     table_begin (&table, titles);
     for (size_t i = 0; i < status->members.count; i++) {
@@ -32,6 +34,7 @@ static void s_print_members (const status_reply_t *status)
         table_add (&table, print_text (member->name, false));
         table_add (&table, print_text (member->state, false));
         table_add (&table, memory_string (member->reachable ? "yes" : "no"));
+        table_add (&table, print_text (member->region, false));
         table_add (&table,
                    member->zone.size ? print_text (member->zone, false) : memory_string ("-"));
         table_add (&table, print_format ("%.4g", member->weight));
@@ -40,6 +43,8 @@ static void s_print_members (const status_reply_t *status)
         table_add (&table, member->version.size ? print_text (member->version, false)
                                                 : memory_string ("-"));
     }
+    if (status->regions.count == 0)
+        table_drop (&table, "REGION");
     table_print (&table, stdout);
     table_end (&table);
 }
@@ -68,7 +73,7 @@ static void s_print_transfers (const status_reply_t *status)
     table_end (&table);
 }
 
-static void s_print (status_reply_t *status, const char *health)
+static void s_print (status_reply_t *status, const char *health, const json_t *regions)
 {
     if (status->members.count)
         qsort (status->members.items, status->members.count, sizeof (member_status_t), s_by_name);
@@ -84,6 +89,10 @@ static void s_print (status_reply_t *status, const char *health)
     free (keys);
     free (hints);
     free (transfers);
+    if (status->regions.count > 1) {
+        regions_print (regions);
+        putchar ('\n');
+    }
     s_print_members (status);
     if (status->transfers.count)
         s_print_transfers (status);
@@ -115,16 +124,40 @@ static void s_print_time (const status_reply_t *status, cw_client_t *client)
     cw_reply_clear (&reply);
 }
 
+/*  With regions, the lags are those of all members. */
+static void s_show_regions (const options_t *options, status_reply_t *status,
+                            const cw_reply_t *reply, const char *health)
+{
+    json_t *view = print_json (bytes_view (reply->data, reply->size));
+    json_t *replies = status->regions.count > 1 ? roll_call (options, status) : NULL;
+    regions_mark (view, status);
+    json_t *regions = regions_merge (view, replies);
+    char *lags = regions_lags (regions), *line = print_format ("%s%s", health, lags);
+    json_object_del (view, "id");
+    json_object_set_new (view, "regions", regions);
+    json_object_set_new (view, "health", json_string (line));
+    if (options->json)
+        print_json_line (json_incref (view), stdout, 2);
+    else
+        s_print (status, line, regions);
+    free (line);
+    free (lags);
+    json_decref (replies);
+    json_decref (view);
+}
+
 /*  Prints a node's status. Returns whether all keys can be read and written. */
 static bool s_show (const options_t *options, cw_client_t *client, status_reply_t *status,
                     const cw_reply_t *reply)
 {
     char *health;
     health_judge (status, &health);
-    if (options->json)
+    if (status->regions.count > 0)
+        s_show_regions (options, status, reply, health);
+    else if (options->json)
         print_json_reply (bytes_view (reply->data, reply->size), health);
     else
-        s_print (status, health);
+        s_print (status, health, NULL);
     if (!options->json)
         s_print_time (status, client);
     free (health);

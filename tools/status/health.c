@@ -7,6 +7,7 @@
 
 #include "messages/memory.h"
 #include "tools/common/print.h"
+#include "regions.h"
 
 #define NAMES_COUNT 5u /* names in one list; further nodes are only counted */
 #define SAFE_N 3u      /* the least n whose majorities survive a failure */
@@ -19,6 +20,7 @@ typedef struct {
     size_t reached;
     size_t joining;
     size_t leaving;
+    size_t near, near_reached; /* members in the node's region, if that has replicas; else all */
 } view_t;
 
 /* ---- members ---- */
@@ -52,6 +54,9 @@ static view_t s_view (const status_reply_t *status)
         view.joining += s_is (member, "joining");
         view.leaving += s_is (member, "leaving");
     }
+    const region_status_t *own = regions_find (status, regions_own (status));
+    view.near = own && own->n > 0 ? own->nodes : view.members;
+    view.near_reached = own && own->n > 0 ? own->reachable : view.reached;
     qsort (view.sorted, view.members, sizeof *view.sorted, s_by_name);
     return view;
 }
@@ -121,6 +126,16 @@ static const struct {
 static health_t s_trouble (const view_t *view, char **words)
 {
     *words = NULL;
+    for (size_t i = 0; i < view->status_reply->regions.count; i++) {
+        const region_status_t *region = &view->status_reply->regions.items[i];
+        if (region->reachable > 0 || view->reached + region->nodes < view->members)
+            continue;
+        char *name = print_text (region->name, false);
+        *words = print_format ("Region %s %s. ", name,
+                               region->nodes > 0 ? "is down or cut off" : "has no members");
+        free (name);
+        return HEALTH_DEGRADED;
+    }
     for (size_t i = 0; i < sizeof s_troubles / sizeof *s_troubles; i++) {
         size_t count = 0, last = 0;
         for (size_t j = 0; j < view->members; j++)
@@ -222,13 +237,15 @@ void health_note_replicas (FILE *out, const status_reply_t *status)
 {
     view_t view = s_view (status);
     size_t staying = view.members - view.leaving, safer = staying < SAFE_N ? staying : SAFE_N;
-    if (status->steps > 0)
+    if (status->regions.count > 1)
+        regions_note (out, status);
+    else if (status->steps > 0)
         fprintf (out, "; n is changing to %" PRIu32 " (%" PRIu64 " slot%s to go)", status->replicas,
                  status->steps, status->steps == 1 ? "" : "s");
     else if (view.members < status->n)
         fprintf (out, "; each key has %zu of %" PRIu32 " replicas until more nodes join",
                  view.members, status->n);
-    else if (status->replicas > 0 && status->replicas < safer && status->regions.count <= 1)
+    else if (status->replicas > 0 && status->replicas < safer)
         fprintf (out, "; each key has %s; run `cartwheel replicas %zu`",
                  status->replicas == 1 ? "one copy" : "two copies", safer);
     free (view.sorted);
@@ -433,12 +450,12 @@ static char *s_outlook (const view_t *view)
         return memory_string ("");
     reads = status->spare_reads, writes = status->spare_writes;
     uint64_t spare = reads < writes ? reads : writes;
-    const char *more = view->reached < view->members ? "more " : "";
+    const char *more = view->near_reached < view->near ? "more " : "";
     if (spare > 0)
         return print_format ("Reads and writes continue if %" PRIu64 " %s%s.", spare, more,
                              spare == 1 ? "node fails" : "nodes fail");
     return print_format ("One %sfailure %s %s.", more,
-                         view->members > status->n ? "can stop" : "stops",
+                         view->near > status->n ? "can stop" : "stops",
                          writes  ? "reads"
                          : reads ? "writes"
                                  : "reads and writes");

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "client/admin.h"
 #include "client/call.h"
 #include "messages/memory.h"
 #include "tools/admin/safety_check.h"
@@ -25,6 +26,7 @@ typedef struct {
     change_kind_t kind;
     harm_t accepted;
     cw_candidate_t node;
+    const char *region;   /* of a joining node; may be NULL */
     const char *endpoint; /* listen/client of a joining node */
     const char *key;      /* its public key, with CURVE */
     const char *seed;     /* the gossip endpoint to join; NULL: its own seeds */
@@ -116,7 +118,8 @@ static bool s_plan (member_change_t *self, cw_client_t *client)
         [CHANGE_LEAVE] = {.leave = &self->node.name, .leave_count = 1},
         [CHANGE_REMOVE] = {.lose = &self->node.name, .lose_count = 1},
     };
-    return s_went (self, client, cw_plan (client, &plans[self->kind], &self->risk.forecast));
+    return s_went (self, client,
+                   admin_plan (client, &plans[self->kind], self->region, &self->risk.forecast));
 }
 
 /*  Replaces it by the worst plan of all members. Returns whether to send the order. */
@@ -207,10 +210,10 @@ static char *s_read (member_change_t *self, bytes_t body)
     self->body = json_loadb (body.size ? (const char *) body.data : "", body.size,
                              JSON_REJECT_DUPLICATES, &error);
     if (!self->body ||
-        json_unpack_ex (self->body, &error, JSON_STRICT, "{s:s,s:s,s?s,s?s,s?F,s?s,s?s,s?s}",
+        json_unpack_ex (self->body, &error, JSON_STRICT, "{s:s,s:s,s?s,s?s,s?F,s?s,s?s,s?s,s?s}",
                         "change", &change, "node", &self->node.name, "accept", &accept, "zone",
                         &self->node.zone, "weight", &self->node.weight, "endpoint", &self->endpoint,
-                        "key", &self->key, "seed", &self->seed)) {
+                        "key", &self->key, "seed", &self->seed, "region", &self->region)) {
         char *text = print_text (bytes_text (error.text), false);
         char *sentence = print_format ("send a JSON object with `change` and `node`: %s", text);
         free (text);

@@ -122,7 +122,12 @@ static void s_up (FILE *out, const poller_t *poller)
     s_head (out, "node_up", "gauge", "Whether the node answers.");
     for (size_t i = 0; i < poller->count; i++)
         if (poller_shows (poller, poller->targets[i])) {
+            const char *region = report_region (poller, poller->targets[i]->name);
             s_sample (out, "node_up", poller->targets[i]);
+            if (region) {
+                fputs (",region=", out);
+                s_quote (out, region);
+            }
             fprintf (out, "} %d\n", poller_answers (poller->targets[i]));
         }
 }
@@ -171,6 +176,39 @@ static void s_clocks (FILE *out, const poller_t *poller)
         s_sample (out, "clock_offset_seconds", target);
         fprintf (out, "} %.3f\n", (double) json_integer_value (offset) / 1e3);
     }
+}
+
+/*  These have the label `region` in place of `node`. */
+static void s_regions (FILE *out, const poller_t *poller)
+{
+    static const struct {
+        const char *name, *field;
+        double unit; /* 0: whether the field is neither false nor null */
+        const char *help;
+    } metrics[] = {
+        {"region_replicas", "n", 1, "Replicas that each key has in the region."},
+        {"region_nodes", "nodes", 1, "Members in the region."},
+        {"region_reachable", "reachable", 1, "Those that are reachable."},
+        {"region_can_lose", "can_lose", 0, "Whether another region has all its replicas ready."},
+        {"region_lag_seconds", "lag_least", 1e3,
+         "Age of the oldest write that the region may lack."},
+        {"region_lag_known", "lag", 0, "Whether each node of the other regions has reported it."},
+    };
+    json_t *regions = report_regions (poller);
+    for (size_t i = 0; regions && i < sizeof metrics / sizeof *metrics; i++) {
+        s_head (out, metrics[i].name, "gauge", metrics[i].help);
+        for (size_t k = 0; k < json_array_size (regions); k++) {
+            const json_t *region = json_array_get (regions, k);
+            const json_t *value = json_object_get (region, metrics[i].field);
+            const char *name = json_string_value (json_object_get (region, "name"));
+            fprintf (out, "cartwheel_%s{region=", metrics[i].name);
+            s_quote (out, name ? name : "");
+            fprintf (out, "} %.12g\n",
+                     metrics[i].unit > 0 ? json_number_value (value) / metrics[i].unit
+                                         : !json_is_false (value) && !json_is_null (value));
+        }
+    }
+    json_decref (regions);
 }
 
 static void s_errors (FILE *out, const poller_t *poller)
@@ -284,6 +322,7 @@ char *report_metrics (const poller_t *poller)
     for (size_t i = 0; i < sizeof s_metrics / sizeof *s_metrics; i++)
         s_metric (out, poller, &s_metrics[i]);
     s_clocks (out, poller);
+    s_regions (out, poller);
     s_errors (out, poller);
     s_latency (out, poller);
     s_spreads (out, poller);

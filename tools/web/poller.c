@@ -9,6 +9,7 @@
 #include "messages/memory.h"
 #include "tools/status/legacy_availability.h"
 #include "tools/common/print.h"
+#include "tools/status/regions.h"
 #include "tools/status/stream.h"
 
 #define POLLER_ROUND_MS 1000  /* between two requests for a node's status */
@@ -271,6 +272,7 @@ static void s_take_status (poller_t *self, target_t *target, bytes_t frame)
     if (bytes_equal (condition.status, bytes_text ("ok"))) {
         uint64_t now_ms = clock_now_ms ();
         json_t *status = print_json (frame);
+        regions_mark (status, &condition);
         s_rate_transfers (target->status, status, now_ms - target->answered_ms);
         json_decref (target->status);
         target->status = status;

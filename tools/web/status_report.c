@@ -8,6 +8,7 @@
 #include "messages/memory.h"
 #include "tools/common/print.h"
 #include "tools/export/timestamp.h"
+#include "tools/status/regions.h"
 
 static const char *s_health_name (health_t health)
 {
@@ -67,6 +68,30 @@ json_t *report_clock_offset (const poller_t *poller, const char *name)
     return most;
 }
 
+const char *report_region (const poller_t *poller, const char *name)
+{
+    for (size_t i = 0; i < poller->count; i++) {
+        const json_t *member = s_member (poller->targets[i]->status, name);
+        if (member)
+            return json_string_value (json_object_get (member, "region"));
+    }
+    return NULL;
+}
+
+json_t *report_regions (const poller_t *poller)
+{
+    const target_t *source = poller_view_source (poller);
+    if (!source || !json_object_get (source->status, "regions"))
+        return NULL;
+    json_t *replies = json_object ();
+    for (size_t i = 0; i < poller->count; i++)
+        if (poller_answers (poller->targets[i]))
+            json_object_set (replies, poller->targets[i]->name, poller->targets[i]->status);
+    json_t *regions = regions_merge (source->status, replies);
+    json_decref (replies);
+    return regions;
+}
+
 static void s_copy (json_t *to, const json_t *from, const char *const *names)
 {
     for (; *names; names++)
@@ -82,7 +107,8 @@ static json_t *s_rate (double rate)
 /*  Describes one node. Its own figures are included only while it responds, so none are stale. */
 static json_t *s_node (const poller_t *poller, const target_t *target, const json_t *view)
 {
-    static const char *const of_member[] = {"state", "zone", "weight", "slots", "rebuilding", NULL};
+    static const char *const of_member[] = {"state", "region",     "zone", "weight",
+                                            "slots", "rebuilding", NULL};
     static const char *const of_status[] = {
         "ready",      "uptime",      "version",      "hints",  "keys",         "unreadable",
         "unwritable", "spare_reads", "spare_writes", "paused", "expiry_waits", NULL};
@@ -181,6 +207,9 @@ json_t *report_status (const poller_t *poller)
         json_array_append_new (nodes, s_node (poller, shown[i], view));
     free (shown);
     json_object_set_new (json, "nodes", nodes);
+    json_t *regions = report_regions (poller);
+    if (regions)
+        json_object_set_new (json, "regions", regions);
     json_object_set_new (json, "transfers", poller_transfers (poller));
     json_object_set_new (json, "progress",
                          source ? rebalance_json (&poller->progress) : json_null ());

@@ -7,6 +7,7 @@ interface NodeStatus {
     silent: number | null;
     missed_by: string[];
     state?: string;
+    region?: string;
     zone?: string;
     weight?: number;
     slots?: number;
@@ -39,6 +40,17 @@ interface Transfer {
     waits?: string;
 }
 
+interface Region {
+    name: string;
+    n: number;
+    replicas: number;
+    nodes: number;
+    reachable: number;
+    can_lose: boolean;
+    lag: number | null;
+    lag_least: number;
+}
+
 interface Status {
     state: string;
     health: string;
@@ -47,6 +59,7 @@ interface Status {
     cluster: string | null;
     version: number | null;
     nodes: NodeStatus[];
+    regions?: Region[];
     transfers: Transfer[];
     progress: {total: number, left: number, seconds: number, seconds_left: number | null} | null;
 }
@@ -57,7 +70,7 @@ interface Ring {
     n: number;
     r: number;
     w: number;
-    nodes: {name: string}[];
+    nodes: {name: string, region?: string}[];
     owners?: number[][];
 }
 

@@ -2,6 +2,7 @@
  *  Its height is fixed, so that trouble does not move the page under the reader's pointer. */
 import {$, make} from './dom.js';
 import {clock, count} from './format.js';
+import {regionOf} from './ring.js';
 
 /** Other states are bad. @type {Record<string, string>} */
 const TONES = {healthy: 'good', catching_up: 'busy', moving: 'busy', degraded: 'warn'};
@@ -12,8 +13,9 @@ let lastAnswer = 0;
 function facts (status, ring)
 {
     const source = status.view ? `${status.view} reports` : 'This is the last known state of';
+    const where = regionOf(ring) ? ` in region ${regionOf(ring)}` : '';
     return `The cluster has ${count(ring.partitions, 'partition')}, and keeps ` +
-        `${count(Math.min(ring.n, ring.nodes.length), 'replica')} of each. A read needs ` +
+        `${count(Math.min(ring.n, ring.nodes.length), 'replica')} of each${where}. A read needs ` +
         `${count(ring.r, 'node')}, a write ${ring.w}. ${source} the members and the ring.`;
 }
 

@@ -3,7 +3,8 @@ import {$, enable, find, input, make, onSubmit, paint, say, tag} from './dom.js'
 import {size, whole} from './format.js';
 import {refused, send} from './request.js';
 
-/** @typedef {{change: string, node: string, zone?: string, weight?: number}} Change */
+/** @typedef {{change: string, node: string, region?: string | undefined, zone?: string,
+ *      weight?: number}} Change */
 
 /** @type {Record<string, {help: string, order: string, done: string}>} */
 const WORDS = {
@@ -43,6 +44,7 @@ const words = ({change, node}, which) => WORDS[change][which].split('%').join(no
 /** @returns {Change} */
 const typed = () => kinds.value !== 'join' ? {change: kinds.value, node: members.value}
     : {change: 'join', node: input('join-name').value.trim(), zone: input('join-zone').value.trim(),
+        region: input('join-region').value.trim() || undefined,
         weight: input('join-weight').valueAsNumber};
 
 /** A plan holds only for the form as it was sent. */
@@ -127,6 +129,8 @@ async function order ()
 /** @param {NodeStatus[]} all */
 export function showMembers (all)
 {
+    input('join-region').required = all.some(node => node.region);
+    $('of-region').hidden = !input('join-region').required;
     nodes = all.filter(node => ['joining', 'up', 'leaving'].includes(node.state ?? ''));
     const chosen = members.value;
     const options = [new Option('Choose …', ''), ...nodes.map(({name, answers}) =>

@@ -1,4 +1,4 @@
-/*  nodes.js - the tables of nodes, and the buttons that single one out. */
+/*  nodes.js - the tables of nodes and regions, and the buttons that single a node out. */
 import {$, button, make, tag} from './dom.js';
 import {known, latency, size, span, whole} from './format.js';
 
@@ -32,12 +32,12 @@ const nameOf = node => node.name || node.client;
 const row = (node, ...cells) => make('tr', {class: node.answers ? '' : 'silent'},
     make('th', {scope: 'row', title: node.client}, tag(nameOf(node))), ...cells);
 
+/** @param {string[]} state its tone and its words */
+const badgeCell = ([tone, words]) =>
+    make('td', {class: `state ${tone}`}, make('span', {class: 'badge'}, words));
+
 /** @param {NodeStatus} node */
-function stateCell (node)
-{
-    const [tone, state] = stateOf(node);
-    return make('td', {class: `state ${tone}`}, make('span', {class: 'badge'}, state));
-}
+const stateCell = node => badgeCell(stateOf(node));
 
 /** @param {NodeStatus} node */
 const releaseCell = node => make('td', {class: 'release note'}, node.release ?? '');
@@ -92,6 +92,36 @@ export function showNodes (nodes)
         : least === most ? `last ${most} s` : `last ${least} to ${most} s`;
     for (const element of document.querySelectorAll('.interval'))
         element.textContent = text;
+}
+
+/** @param {Region} region */
+function regionState ({nodes, reachable, replicas, can_lose: spare})
+{
+    if (!reachable)
+        return ['bad', nodes ? 'down or cut off' : 'no members'];
+    if (!replicas)
+        return ['warn', 'no replicas'];
+    return spare ? ['good', 'can be lost'] : ['warn', 'cannot be lost'];
+}
+
+/** Rounds up, so that only no lag is 0. @param {Region} region */
+function lagOf ({lag, lag_least: least})
+{
+    const time = span(least < 1e4 ? Math.ceil(least / 100) / 10 : Math.round(least / 1000));
+    return known(lag) ? time : least ? `at least ${time}` : 'unknown';
+}
+
+/** @param {Status} status */
+export function showRegions ({regions = [], nodes})
+{
+    $('regions').hidden = regions.length < 2;
+    $('region-rows').replaceChildren(...regions.map(one => make('tr', {},
+        make('th', {scope: 'row'}, one.name), badgeCell(regionState(one)),
+        make('td', {class: 'whole'},
+            nodes.filter(node => node.region === one.name).map(nameOf).join(', ')),
+        cell('Reachable', `${one.reachable} of ${one.nodes}`),
+        cell('Replicas', one.n === one.replicas ? `${one.n}` : `${one.n} to ${one.replicas}`),
+        cell('Lag', one.n ? lagOf(one) : '–'))));
 }
 
 /**

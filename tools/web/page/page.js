@@ -6,7 +6,7 @@ import {followEvents, showStreams} from './events.js';
 import {showHealth, showLoss} from './health.js';
 import {showKeys} from './keys.js';
 import {showMembers} from './members.js';
-import {showLegend, showNodes} from './nodes.js';
+import {showLegend, showNodes, showRegions} from './nodes.js';
 import './replicas.js';
 import {ask} from './request.js';
 import {showRing, singleInRing} from './ring.js';
@@ -47,6 +47,7 @@ function show (status)
         singleInRing(name);
         singleInCharts(name);
     });
+    showRegions(status);
     showNodes(status.nodes);
     showRing(status, ring);
     showTransfers(status);

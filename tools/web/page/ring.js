@@ -53,12 +53,17 @@ function arcs (all, radius, paths)
     return paths;
 }
 
+/** A ring has the owners in one region. @param {Ring} ring */
+export const regionOf = ring => ring.nodes[ring.owners?.[0]?.[0] ?? -1]?.region;
+
 /** @param {Status} status @param {Ring | null} ring */
 export function showRing (status, ring)
 {
     if (!ring?.owners)
         return;
     owners = ring.owners.map(row => row.map(index => ring.nodes[index].name));
+    const region = regionOf(ring);
+    $('ring-title').textContent = region ? `Ring of region ${region}` : 'Ring';
     const up = new Set(status.nodes.filter(node => node.answers).map(node => node.name));
     const moving = new Set(status.transfers.map(transfer => transfer.partition));
     const troubles = owners.map((names, index) => {

@@ -1,0 +1,114 @@
+#!/usr/bin/python3
+"""test_region_tools.py - what the operator's commands say of regions, also during a cut. test_guides.py runs docs/regions.md.
+
+The cut needs hosts of network.py. Skipped with a notice where that cannot be had.
+"""
+import json
+import pathlib
+import re
+import unittest
+
+import harness
+import network
+from cluster import ClusterCase
+from harness import wait_for
+from test_cli import Ran
+from test_web import SOURCE, Web, parse_metrics
+
+SECONDS = 120
+
+no_network = "it was not tried"
+
+
+class Regions(ClusterCase):
+    shape = None
+
+    def begin(self, names, **options):
+        """A node for each name; its region is the name without the digit."""
+        cluster = self.new_cluster(0, n=2, r=1, w=2, **options)
+        for name in names.split():
+            cluster.add(name=name, settings={"node/region": name[:-1], "node/zone": name[-1]})
+        cluster.set_seeds()
+        cluster.start()
+        self.first = cluster[0]
+        return cluster
+
+    def command(self, line, node=None, status=0):
+        ran = Ran("--node", (node or self.first).client_endpoint, "--timeout", "30000", *line.split())
+        self.assertEqual(ran.status, status, ran.err)
+        return ran.out.decode() + ran.err
+
+    def says(self, pattern, node=None):
+        return wait_for(lambda: re.search(pattern, self.command("status", node)), pattern, SECONDS, pause=0.3).string
+
+    def regions(self, line="status"):
+        return {one["name"]: one for one in json.loads(self.command(line + " --json"))["regions"]}
+
+    def test_a_cluster_without_regions_shows_none(self):
+        self.first = self.new_cluster(1)[0]
+        self.first.start()
+        for line in "status", "ring", "inspect key", "replicas", "plan join node2":
+            self.assertNotIn("region", (self.command(line) + self.command(line + " --json")).lower())
+        with Web(self.first) as web:
+            self.assertNotIn("region", json.dumps(web.wait_state("healthy")) + web.ask("/metrics")[2].decode())
+        for line in "plan lose --region eu", "plan cut --region eu", "plan replicas eu=1", "replicas eu=1":
+            self.assertRegex(self.command(line, status=3), "no member.* eu|eu has no member")
+        for line in ("replicas eu=", "replicas =1", "replicas eu=1 2", "replicas eu=11", "plan cut", "plan cut eu", "plan lose",
+                     "plan leave --region eu", "plan join --region eu", "plan replicas a=1 b=1 c=1 d=1"):
+            self.command(line, status=2)
+
+    def test_plans_and_a_lost_region(self):
+        cluster = self.begin("eu1 eu2 us1 us2 us3")
+        self.says("run `cartwheel replicas us=3`.*cannot lose region eu")
+        self.assertIn("Data would be lost", self.command("plan lose --region eu"))
+        self.assertIs(self.regions("plan cut --region eu")["us"]["serves"], False)
+        self.assertIn("region eu: fewer members (2) than n = 3", self.command("plan replicas eu=3"))
+        self.assertIn("eu=2 us=2", self.command("replicas us=2"))
+        self.says("^healthy.*can lose region eu or us; no region lags")
+        self.assertNotIn("zone", self.command("plan join us4 --region us --zone 4"))
+        self.assertIn("region has no replicas: x", self.command("plan join x --region asia"))
+        self.assertIn("0 below r, 0 below w, 0 lost", self.command("plan lose --region eu"))
+        self.assertIn("16 below w, 0 lost", self.command("plan lose us1 us2"))
+        self.assertIn("16 below r, 16 below w, 16 lost", self.command("plan lose --region eu --region us"))
+        self.assertIn("no member in its region", self.command("plan leave eu1 eu2", status=3))
+        self.assertRegex(self.command("ring"), r"(?s)1\.00 times its fair share.*region us: see")
+        self.assertRegex(self.command("inspect key"), r"us\d +us +owner")
+
+        cluster.kill(cluster[2:])
+        for node in cluster[:2]:
+            self.says("region us is down.*the lag of eu is unknown", node)
+        self.assertIsNone(self.regions()["eu"]["lag"])
+        for node in cluster[2:]:  # the first leaves slots that only a dead member could fill
+            self.assertNotIn("refused", self.command("remove " + node.name))
+        self.command("replicas us=0")
+        self.says("^healthy: [^;]*\n")
+
+    def test_a_cut(self):
+        if no_network is not None:
+            raise unittest.SkipTest(no_network)
+        hosts = network.Network(4)
+        self.addCleanup(hosts.close)
+        cluster = self.begin("eu1 eu2 us1 us2", network=hosts)
+        self.command("replicas us=2")
+        hosts.split(hosts.hosts[:2], hosts.hosts[2:])
+        self.command("put cart milk", cluster[3])
+        self.says("^degraded.*region us is down or cut off; cannot lose region eu; eu lags")  # only a node in us knows that
+        self.command("status --check")
+        self.assertIn("writes that only region us has", self.command("remove us2 --lose-data", status=3))
+        with Web(self.first) as web:
+            wait_for(lambda: web.status().get("regions", [{}])[0].get("lag"), "the lag of eu", SECONDS)
+            samples = parse_metrics(web.ask("/metrics")[2].decode())[0]
+        self.assertGreater(samples["cartwheel_region_lag_seconds"]['region="eu"'], 0)
+        self.assertEqual(samples["cartwheel_region_can_lose"]['region="eu"'], 0)
+        self.assertIn('node="us1",region="us"', samples["cartwheel_node_up"])
+        texts = "".join(pathlib.Path(SOURCE, path).read_text() for path in ("docs/metrics.md", "config/prometheus/rules.yml"))
+        self.assertEqual(set(re.findall(r"cartwheel_region_\w+", texts)), {name for name in samples if "_region_" in name})
+        hosts.heal()
+        self.says("can lose region eu or us; no region lags")
+        cluster.kill(cluster[2:])
+        self.assertIn("milk", self.command("get cart"))
+
+
+if __name__ == "__main__":
+    no_network = network.enter()  # before ZeroMQ makes a thread
+    harness.main()
