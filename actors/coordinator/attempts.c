@@ -5,6 +5,7 @@
 #include "background.h"
 #include "fence.h"
 #include "core/capabilities.h"
+#include "core/replication.h"
 
 #define FIRST_READ_US 50000u   /* the time-out of a peer that has not answered yet */
 #define FIRST_MINT_US 100000u  /* most mints are answered before they are flushed */
@@ -448,7 +449,10 @@ static void s_follow_rule (coordinator_t *self, effects_t *effects)
         return;
     bool configured = self->rule.n == self->settings.n;
     self->rule = quorum_rule_least (self->ring, &self->settings);
-    if (configured && self->rule.n != self->settings.n)
+    replication_t wanted = replication_of (self->ring);
+    /* A new region passes through smaller numbers. */
+    if (configured && self->rule.n != self->settings.n &&
+        replication_in (&wanted, ring_region (self->ring)) != self->settings.n)
         effects_log (
             effects, LEVEL_NOTICE,
             "the cluster has another n than cluster/n = %u, so cluster/r and cluster/w are "
