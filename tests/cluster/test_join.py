@@ -107,6 +107,24 @@ class Machines(harness.Case):
 
 
 class Join(Machines):
+    def test_regions(self):
+        """A node takes the host's region unless it names one. It keeps it, also after a lost disk."""
+        one, two, three = self.machines(3)
+        one.start("--listen", one.address, "--set", "node/region=eu", *SMALL)
+        two.start("--join", one.address, "--set", "node/region=us")
+        two.healthy(2)
+        three.start("--join", two.address)
+        three.healthy(3)
+        one.command("replicas", "us=2")
+        two.stop()
+        self.refused(two, 1, "region", "--check", "--set", "node/region=eu")
+        two.start()
+        three.stop()
+        shutil.rmtree(three.file.parent)
+        three.start("--join", one.address)
+        three.healthy(3)
+        self.assertEqual(sorted(member["region"] for member in three.status()["members"]), ["eu", "us", "us"])
+
     def test_a_default_node_grows_and_all_restart(self):
         one, two = self.machines(2)
         one.start(*SMALL)

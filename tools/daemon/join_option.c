@@ -9,6 +9,7 @@
 #include "actors/gossip/hello.h"
 #include "actors/gossip/identity.h"
 #include "actors/runtime/preflight.h"
+#include "core/region.h"
 #include "listen_option.h"
 #include "member_query.h"
 #include "store/control_file.h"
@@ -137,12 +138,26 @@ static bool s_same_cluster (const joiner_t *self)
     return false;
 }
 
+/*  Unless the user names a region: that of the folder, of the replaced member, or of the host. */
+static void s_take_region (joiner_t *self)
+{
+    char written[CONFIG_DRAFT_VALUE_BYTES];
+    if (config_draft_given (self->draft, "node/region", NULL) ||
+        config_draft_get (self->draft, "node/region", written) != 0)
+        return;
+    const member_status_t *former = s_named (self, bytes_text (self->name));
+    const member_status_t *model = former ? former : s_named (self, self->status.node);
+    if (self->rows.identity.cluster != 0)
+        s_text (self, "node/region", self->rows.identity.region);
+    else if (model)
+        s_text (self, "node/region", region_stored (model->region));
+}
+
 static void s_take_settings (joiner_t *self)
 {
     const status_reply_t *status = &self->status;
     const identity_t *identity = &self->rows.identity;
     s_text (self, "node/name", bytes_text (self->name));
-    s_text (self, "node/region", identity->region);
     s_text (self, "cluster/name", status->cluster);
     s_number (self, "cluster/partitions", status->partitions);
     s_number (self, "cluster/n", status->n);
@@ -222,6 +237,7 @@ static int s_configure (joiner_t *self, char *why)
         hello_clean (self->rows.identity.node_name, self->name);
     else
         s_choose_name (self);
+    s_take_region (self);
     s_take_settings (self);
     return s_take_seeds (self, why);
 }
