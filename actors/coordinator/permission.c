@@ -17,14 +17,7 @@ bool permission_given (coordinator_t *self, op_t op, const request_t *request, c
 {
     if (!self->guarded || key_list_has (&self->allowed_keys.operators, event->key))
         return true;
-    bool client = key_list_has (&self->allowed_keys.clients, event->key);
-    bool node = !client && key_list_has (&self->allowed_keys.nodes, event->key);
-    if (node && op == OP_STATUS) /* of `cartwheeld --join` */
-        return true;
-    if (node)
-        reply_refusal (self, event->client, request->id, effects, STATUS_FORBIDDEN,
-                       "this is the certificate of a node; use one from security/clients");
-    else if (!client)
+    if (!key_list_has (&self->allowed_keys.clients, event->key))
         reply_refusal (self, event->client, request->id, effects, STATUS_FORBIDDEN,
                        "this client's certificate is not in security/clients any more");
     else if (op_guarded (op))

@@ -121,14 +121,13 @@ static void s_keyless (zap_t *self)
 
 /* ---- ZAP ---- */
 
-static bool s_may_enter (const zap_t *self, const char *setting, bytes_t key)
+static bool s_may_enter (const zap_t *self, zap_kind_t kind, bytes_t key)
 {
     const allowed_keys_t *allowed_keys = &self->allowed_keys->allowed_keys;
-    if (zap_kind (setting) == ZAP_NODES)
+    if (kind == ZAP_NODES)
         return key_list_has (&allowed_keys->nodes, key);
     return key_list_has (&allowed_keys->clients, key) ||
-           key_list_has (&allowed_keys->operators, key) ||
-           (streq (setting, "listen/client") && key_list_has (&allowed_keys->nodes, key));
+           key_list_has (&allowed_keys->operators, key);
 }
 
 static void s_text (zframe_t *frame, char *text, size_t size)
@@ -151,7 +150,7 @@ static const char *s_judge (zap_t *self, zmsg_t *request, char key[CERTIFICATE_K
         return REFUSED; /* no socket of ours asks that */
     certificate_encode (zframe_data (frames[6]), key);
     zap_kind_t kind = zap_kind (asker.setting);
-    if (s_may_enter (self, asker.setting, bytes_text (key)))
+    if (s_may_enter (self, kind, bytes_text (key)))
         return "200";
     s_count (self, kind, &asker, key);
     return REFUSED;

@@ -4,7 +4,7 @@
  *  it has the secret key. CZMQ's handler, zauth, has one list for all sockets. This one has a list
  *  for each kind of socket, and tells them apart by the ZAP domain, the socket's name in the
  *  configuration. `nodes` may connect to listen/peer and listen/gossip, `clients` and `operators`
- *  to listen/client and listen/monitor. For `cartwheeld --join`, listen/client takes `nodes` too.
+ *  to listen/client and listen/monitor.
  *
  *  It has a thread of its own. A context has one handler, and while it is busy, libzmq accepts no
  *  connection. Refused connections are logged with their address, one line in 10 s for each kind.

@@ -193,7 +193,7 @@ class Curve(harness.Case):
     def test_nobody_else_gets_a_connection_to_any_socket(self):
         node = self.cluster[0]
         entrants = {"shop": ("client_endpoint", "monitor"), "chief": ("client_endpoint", "monitor"),
-                    "node2": ("client_endpoint", "peer", "gossip"), "stranger": (), None: ()}
+                    "node2": ("peer", "gossip"), "stranger": (), None: ()}
         clients = {(name, socket): self.client_of(name, node, socket=socket) for name in entrants for socket in SOCKETS}
         for (name, socket), client in clients.items():
             if socket in entrants[name]:

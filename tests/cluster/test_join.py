@@ -231,6 +231,7 @@ class Join(Machines):
             one.run(PROGRAM, "keygen", name)
             (one.home / folder).mkdir(exist_ok=True)
             shutil.copy(one.home / (name + ".cert"), one.home / folder)
+        shutil.copy(one.home / "two.cert", one.home / "clients")
         (one.home / "cluster").write_text("certificate = shop.cert\nnode = tcp://127.0.0.1:7101\n    key = one.cert\n")
         one.environment["CARTWHEEL_CLUSTER"] = "cluster"
 
@@ -243,9 +244,6 @@ class Join(Machines):
                      "--set=security/nodes=%s/clients" % one.home)
         two.start("--join", one.address, *curve("two"))
         one.healthy(2)
-        done = two.run(PROGRAM, "--server-key", one.home / "two.cert", "--certificate", one.home / "spare.cert", "--timeout", "60000",
-                       "get", "cart")
-        self.assertIn("the certificate of a node", done.stderr)
         two.stop()
         two.start(until="only clients with a certificate")
 

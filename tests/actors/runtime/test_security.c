@@ -71,7 +71,7 @@ static void s_begin (rig_t *rig)
     const curve_t *curve = security_curve (rig->security);
     rig->endpoint = loopback_endpoint ();
     rig->router = socket_open (curve, ZMQ_ROUTER);
-    const listen_t listen = {"listen/monitor", rig->endpoint.text, curve, NULL, NULL};
+    const listen_t listen = {"listen/client", rig->endpoint.text, curve, NULL, NULL};
     cr_assert_eq (socket_bind (rig->router, listen, rig->why), 0, "%s", rig->why);
 }
 
