@@ -175,6 +175,7 @@ static bool s_has_region (const plan_t *self, bytes_t name)
 static bool s_regions (plan_t *self, const request_t *request, char *why, size_t size)
 {
     bool served = false;
+    assert (self->wanted.count <= LIMIT_REGIONS);
     for (size_t i = 0; i < request->regions.count; i++)
         if (!s_has_region (self, request->regions.items[i].name))
             return s_wrong (why, size, "regions", request->regions.items[i].name,
