@@ -13,6 +13,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from pathlib import Path
 
 import msgpack
 import zmq
@@ -24,7 +25,7 @@ PROGRAM = os.path.join(os.environ.get("CARTWHEEL_BUILD") or os.path.dirname(harn
 RUN_SECONDS = 60
 COMMANDS = "get put add delete keys inspect status ring plan join leave remove pause resume rate monitor " \
            "timeline top bench export import backup compact web http keygen simulate tour ping shell " \
-           "write expire persist ttl replicas".split()
+           "write expire persist ttl replicas redis".split()
 DONE, ABSENT, USAGE, REFUSED, LATE = range(5)
 
 
@@ -508,10 +509,13 @@ class Usage(harness.Case):
         paths = glob.glob(os.path.join(os.environ["CARTWHEEL_SOURCE"], "tools/*/cmd_*.c"))
         self.assertGreater(len(paths), 20)
         for path in paths:
-            with open(path, encoding="utf-8") as file:
-                source = file.read().replace("key_field (", '(options, "--field"')
+            files, shared = [Path(path)], common
+            if files[0].name == "cmd_redis.c":  # the whole folder is this command
+                files, shared = files[0].parent.glob("*.c"), {*common, "--tls-certificate", "--tls-key"}
+            source = "".join(one.read_text(encoding="utf-8") for one in files)
+            source = source.replace("key_field (", '(options, "--field"')
             read = set(re.findall(r'options,\s+"(--[a-z-]+)"', source))
-            self.assertEqual(read - common, set(re.findall(r'^    \{"(--[a-z-]+)"', source, re.M)), path)
+            self.assertEqual(read - shared, set(re.findall(r'^    \{"(--[a-z-]+)"', source, re.M)), path)
 
     def test_help(self):
         ran = Ran("--help")
