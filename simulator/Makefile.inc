@@ -19,6 +19,7 @@ libsimulator_a_SOURCES += \
 	%D%/operator.c %D%/operator.h \
 	%D%/queue.c %D%/queue.h \
 	%D%/random_clients.c %D%/random_clients.h \
+	%D%/regions.c %D%/regions.h \
 	%D%/run.c %D%/run.h \
 	%D%/scenario.c %D%/scenario.h %D%/scenario_print.c \
 	%D%/settle.c %D%/settle.h \

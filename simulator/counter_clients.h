@@ -21,6 +21,8 @@ typedef struct {
     bool forfeit;       /* w of them were: it may be gone (checkers/lost_disks.h) */
     uint64_t acked_us;  /* when a node first answered `ok`; 0: never */
     uint64_t strict_us; /* likewise, for a strict add */
+    locality_t scope;   /* of the first answer */
+    locality_t strict_scope;
 } added_once_t;
 
 typedef struct {

@@ -38,7 +38,9 @@
 #define FOLDS_FROM 2900000u /* likewise, of those with the shop */
 #define FOLDS_EVERY 4u
 #define REPLICAS_FROM 3000000u /* all seeds of this range change n */
-#define REPLICAS_TO 3999999u
+#define REGIONS_FROM 4000000u  /* and those of this one have regions */
+#define REGIONS_TO 4999999u
+#define SHORT_US 15000000u /* the duration of the load in these two ranges */
 
 /*  Turns off all faults that the seed has drawn. */
 static void s_calm (scenario_t *self)
@@ -172,10 +174,11 @@ static void s_draw_expiry (scenario_t *self)
  *  write. */
 static void s_draw_counts (scenario_t *self)
 {
+    bool often = self->seed >= REPLICAS_FROM && self->seed <= REGIONS_TO && self->seed % 7 == 0;
     bool other = self->duplicate_name || self->split_brain || self->double_removal ||
                  self->expires || self->lasting || self->homecoming || self->purges ||
                  scenario_expels (self);
-    if (self->seed % COUNTS_EVERY != COUNTS_FIRST || other)
+    if (!(self->seed % COUNTS_EVERY == COUNTS_FIRST || often) || other)
         return;
     self->counts = true;
     self->reckless = self->lone = self->reads_off = false;
@@ -349,47 +352,128 @@ static void s_draw_cold (scenario_t *self)
     self->read_us = (uint32_t) scenario_between (&rng, 100, rng_below (&rng, 4) ? 2000 : 10000);
 }
 
+/*  Makes the run short, so that many can be tried. Faults leave time for the steps of a change. */
+static void s_shorten (scenario_t *self)
+{
+    self->lone = self->reckless = self->lasting = self->homecoming = false;
+    self->on[FAULT_CLONE] = self->on[FAULT_RESTORE] = self->on[FAULT_DAMAGE] = false;
+    self->early_us = self->split_us = 0;
+    self->start_us = self->start_us / 10 + 1;
+    if (self->settings.partitions > PLAN_PARTITIONS)
+        self->settings.partitions = PLAN_PARTITIONS;
+    uint32_t most = self->purges && !self->folds ? 50 * self->clients_count : 150;
+    self->ops_count = self->ops_count < most ? self->ops_count : most;
+    if (self->purges)
+        return;
+    self->clients_count += self->clients_count < 3 ? 2 : 0;
+    uint32_t each_us = SHORT_US / self->ops_count * self->clients_count;
+    self->mean_think_us = self->mean_think_us < each_us ? self->mean_think_us : each_us;
+    self->rest_us = 16 * each_us;
+    for (int i = 0; i < FAULT_COUNT; i++) {
+        if (self->mean_us[i] > 0)
+            self->mean_us[i] = self->mean_us[i] % (SHORT_US / 2) + SHORT_US / 10;
+        self->length_us[i] = self->length_us[i] < SHORT_US ? self->length_us[i] : SHORT_US / 2;
+    }
+    for (size_t i = 0; i < self->reconfigs_count; i++)
+        self->reconfigs[i].after_us /= LOAD_US / SHORT_US;
+}
+
+/*  Sets the least n and the quorums for the checkers, and adds the operator who changes n. */
+static void s_allow_changes (scenario_t *self)
+{
+    bool loses = scenario_loses (self);
+    for (size_t i = 0; i < self->reconfigs_count; i++)
+        loses |= self->reconfigs[i].kind == RECONFIG_REMOVE;
+    self->settings.r = 1;
+    self->settings.w = self->least_n = loses ? 2 : 1;
+    self->reconfigs[self->reconfigs_count++] =
+        (reconfig_t){.kind = RECONFIG_REPLICAS, .after_us = 1};
+}
+
 /*  Operators change n all the time. The seed keeps its clients, faults and other commands. */
 static void s_draw_replicas (scenario_t *self)
 {
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x7265706c69636173);
-    if (self->seed < REPLICAS_FROM || self->seed > REPLICAS_TO || self->split_brain ||
-        self->duplicate_name || self->double_removal || self->sluggish_us > 0 || self->homecoming ||
-        scenario_expels (self) || scenario_merges (self))
-        return;
-    self->lone = self->reckless = self->lasting = false;
-    self->on[FAULT_CLONE] = self->on[FAULT_RESTORE] = self->on[FAULT_DAMAGE] = false;
+    s_shorten (self);
     for (uint64_t least = scenario_between (&rng, 3, 5);
          self->first_count < least && self->nodes_count < PLAN_NODES; self->first_count++)
         self->nodes_count++;
-    bool loses = scenario_loses (self);
-    for (size_t i = 0; i < self->reconfigs_count; i++)
-        loses |= self->reconfigs[i].kind == RECONFIG_REMOVE;
-    settings_t *settings = &self->settings;
-    settings->n =
+    self->settings.n =
         (uint8_t) scenario_between (&rng, 3, self->first_count < 5 ? self->first_count : 5);
-    settings->partitions = settings->partitions > 4 ? 4 : settings->partitions;
-    settings->r = 1;
-    settings->w = self->least_n = loses ? 2 : 1;
+    s_allow_changes (self);
     self->first_n = (uint8_t) scenario_between (&rng, self->least_n, 3);
-    if (!self->purges && self->ops_count > 300)
-        self->ops_count = 300;
-    if (self->rest_us == 0 && !self->purges)
-        self->rest_us = (uint32_t) (LOAD_US * 8 / self->ops_count * self->clients_count);
     if (!scenario_calm (self) && rng_below (&rng, 2)) /* steps and requests overlap */
         self->link_jitter_us = (uint32_t) scenario_between (&rng, 3000, 30000);
-    self->reconfigs[self->reconfigs_count++] =
-        (reconfig_t){.kind = RECONFIG_REPLICAS, .after_us = 1};
+}
+
+/*  The faults of a story with regions. */
+static void s_draw_story (scenario_t *self, rng_t *rng)
+{
+    self->story = (story_t) (self->seed / COLD_EVERY % STORY_COUNT);
+    if (self->story == STORY_LOSS && self->shop)
+        self->story = STORY_FAULTS;
+    self->story_us = (uint32_t) scenario_between (rng, 1, SHORT_US);
+    if (self->story >= STORY_CUTS) {
+        s_calm (self);
+        self->salvages = self->blackout = self->folds = false;
+        self->cold_share = 0;
+        self->settings.in_flight_count = 48;
+    }
+    s_shorten (self);
+    if (self->story >= STORY_LOSS) {
+        self->reconfigs_count = 0;
+        self->nodes_count = self->first_count;
+    }
+    if (!self->on[FAULT_WIPE] && (self->story == STORY_LOSS || self->story == STORY_REPLACE)) {
+        self->on[FAULT_WIPE] = true;
+        self->mean_us[FAULT_WIPE] = 0;
+        self->length_us[FAULT_WIPE] = SHORT_US / 2;
+    }
+    if (rng_below (rng, 4) == 0)
+        return;
+    self->on[FAULT_PARTITION] = true;
+    uint64_t length_us = scenario_between (rng, SHORT_US / 10, SHORT_US) * (self->purges ? 10 : 1);
+    self->length_us[FAULT_PARTITION] = length_us;
+    self->mean_us[FAULT_PARTITION] = self->story == STORY_REPLACE ? 0 : length_us;
+}
+
+/*  Two or three regions of two to four nodes. The seed keeps its clients. */
+static void s_draw_regions (scenario_t *self)
+{
+    rng_t rng;
+    rng_seed (&rng, self->seed ^ 0x726567696f6e73);
+    s_draw_story (self, &rng);
+    self->regions_count = rng_below (&rng, 4) ? 2 : 3;
+    uint32_t joining = self->nodes_count - self->first_count;
+    self->first_count = 2u * self->regions_count + (uint32_t) rng_below (&rng, 4);
+    self->nodes_count = self->first_count + joining;
+    self->far_delay_us = (uint32_t) scenario_between (&rng, 30000, 100000);
+    self->link_delay_us = self->link_delay_us / 4 + 1;
+    self->link_jitter_us /= 4;
+    self->settings.n = LIMIT_N;
+    self->settings.timeout_ms = 2000;
+    if (!self->folds)
+        self->settings.repair_s = self->settings.repair_s < 10 ? 5 : 15;
+    s_allow_changes (self);
+    self->first_n =
+        (uint8_t) scenario_between (&rng, self->least_n, self->first_count / self->regions_count);
+    if (self->story == STORY_RESIZE) /* a region begins and ends with one replica */
+        self->settings.w = 1;
 }
 
 void directed_scenarios_draw (scenario_t *self)
 {
+    bool resizes = self->seed >= REPLICAS_FROM && self->seed <= REGIONS_TO;
+    for (size_t i = 0; resizes && i < self->reconfigs_count; i++)
+        self->reconfigs[i].alive = self->reconfigs[i].merges = false;
     if (!s_draw_shop (self)) {
-        s_draw_split_brain (self);
-        s_draw_duplicate_name (self);
-        s_draw_double_removal (self);
-        s_draw_sluggish (self);
+        if (!resizes) {
+            s_draw_split_brain (self);
+            s_draw_duplicate_name (self);
+            s_draw_double_removal (self);
+            s_draw_sluggish (self);
+        }
         s_draw_expiry (self);
         s_draw_counts (self);
         s_draw_fields (self);
@@ -398,6 +482,7 @@ void directed_scenarios_draw (scenario_t *self)
     s_draw_folds (self);
     s_draw_large (self);
     s_draw_cold (self);
-    s_draw_replicas (self);
+    if (resizes)
+        self->seed < REGIONS_FROM ? s_draw_replicas (self) : s_draw_regions (self);
     self->aliases = self->seed % ALIASES_EVERY == ALIASES_FIRST;
 }

@@ -6,6 +6,7 @@
 #include "simulator/checkers/lost_disks.h"
 #include "sim_node.h"
 #include "stub_roles.h"
+#include "network.h"
 
 static void s_schedule (sim_t *sim, fault_t fault)
 {
@@ -37,6 +38,14 @@ static void s_cut_off (sim_t *sim, size_t node, uint64_t until_us)
         if (kind == 0 && rng_below (&sim->rng_faults, 2))
             sim->links[i][node].dead_until_us = 0;
     }
+}
+
+void faults_cut_region (sim_t *sim, const node_t *node, uint64_t until_us)
+{
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        for (size_t k = 0; k < sim->plan.nodes_count; k++)
+            if (network_is_far (node, &sim->nodes[i]) != network_is_far (node, &sim->nodes[k]))
+                sim->links[i][k].dead_until_us = until_us;
 }
 
 /*  Neither side reaches the other, or only one direction works. */
@@ -143,7 +152,13 @@ void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch)
         break;
     case FAULT_SLOW_DISK: node->slow_until_us = until_us; break;
     case FAULT_CUT_OFF: s_cut_off (sim, node->index, until_us); break;
-    case FAULT_PARTITION: faults_part (sim, until_us); break;
+    case FAULT_PARTITION:
+        if (sim->plan.regions_count > 0 &&
+            (sim->plan.story == STORY_CUTS || rng_below (&sim->rng_faults, 4)))
+            faults_cut_region (sim, node, until_us);
+        else
+            faults_part (sim, until_us);
+        break;
     case FAULT_CLOCK: s_clock (sim, node); break;
     case FAULT_BROKEN_DISK: s_break_disk (sim, node); break;
     case FAULT_FULL_DISK:

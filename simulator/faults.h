@@ -15,6 +15,8 @@ void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch);
 void faults_acknowledged (sim_t *sim);
 /*  Splits the nodes into two sides, as FAULT_PARTITION does. */
 void faults_part (sim_t *sim, uint64_t until_us);
+/*  Cuts the links between the node's region and the others until then. */
+void faults_cut_region (sim_t *sim, const node_t *node, uint64_t until_us);
 /*  Stops the timed faults until faults_start. Faults of single frames continue. */
 void faults_pause (sim_t *sim);
 /*  When a link or a node last failed or recovered. */

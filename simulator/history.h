@@ -35,6 +35,12 @@ typedef struct {
     uint32_t count;     /* that applies only to the puts with a lower number */
 } elapsed_t;
 
+/*  Where a request has its quorum. */
+typedef struct {
+    uint8_t region; /* of its coordinator */
+    bool each;
+} locality_t;
+
 /*  A put or a delete, with all its attempts. Its index in the history is its event. */
 typedef struct {
     bool remove; /* a delete of the key's own value deletes all fields too */
@@ -51,6 +57,7 @@ typedef struct {
     uint32_t sent;     /* attempts */
     uint32_t refused;  /* attempts that the node refused without storing */
     uint64_t acked_us; /* when a node first answered `ok`; 0: never */
+    locality_t scope;  /* of that attempt */
     uint8_t acked_w;   /* the quorum that this answer promised */
     uint8_t filled;    /* the most slots of its partition with owners at once, since it was sent */
     uint32_t minter;   /* the node that was last asked to mint it, plus one; 0: none yet */
@@ -86,6 +93,8 @@ typedef struct {
     bool late_mistake;   /* only a node with a ring can detect the mistake */
     uint8_t r;
     bool strict;
+    locality_t scope;
+    bool ticket;     /* it has one */
     uint64_t *floor; /* events that the floor's client was shown, or NULL */
     bool explain;
     bool usual; /* it has the default time-out */

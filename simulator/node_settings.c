@@ -76,6 +76,11 @@ static void s_invent (sim_t *sim, node_t *self)
         self->settings.w = sim->plan.first_n / 2 + 1;
         self->settings.r = (uint8_t) ((sim->plan.first_n + 1) / 2);
     }
+    if (sim->plan.regions_count > 0) {
+        static const char *const regions[LIMIT_REGIONS] = {"eu", "us", "default"};
+        self->region = (uint8_t) (index % sim->plan.regions_count);
+        snprintf (self->settings.region, sizeof self->settings.region, "%s", regions[self->region]);
+    }
     snprintf (self->settings.name, sizeof self->settings.name, "node%zu", index + 1);
     snprintf (self->settings.zone, sizeof self->settings.zone, "zone%zu",
               index % sim->plan.zones_count);

@@ -14,6 +14,7 @@
 #include "double_removal.h"
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/slot_table.h"
+#include "regions.h"
 
 #define AGAIN_US 2000000u   /* until a command is repeated */
 #define PARTED_US 10000000u /* the longest partition during a command */
@@ -78,6 +79,8 @@ static bool s_leave (sim_t *sim, operator_command_t *command)
     if (membership_count (sim) <= MEMBERS_LEAST)
         return false;
     node_t *node = membership_draw (sim, &sim->operator.rng);
+    if (membership_near (sim, node) <= MEMBERS_LEAST)
+        return false;
     command->node = node->index;
     node->standing = STANDING_LEAVING;
     return true;
@@ -89,7 +92,7 @@ static bool s_lose_node (sim_t *sim, operator_command_t *command)
     if (sim->plan.double_removal)
         return double_removal_begin (sim);
     node_t *node = membership_draw (sim, &sim->operator.rng);
-    if (membership_count (sim) <= MEMBERS_LEAST || !disk_faults_may_lose (sim, node))
+    if (membership_near (sim, node) <= MEMBERS_LEAST || !disk_faults_may_lose (sim, node))
         return false;
     command->node = node->index;
     sim->operator.dead_folders[node->index] = memory_store_backup (node->store);
@@ -249,7 +252,7 @@ static void s_resize (sim_t *sim, uint32_t reconfig)
     spec.n = (uint8_t) scenario_between (rng, sim->plan.least_n, sim->plan.settings.n);
     random_clients_send (sim, &spec, membership_draw (sim, rng));
     sim->score.reconfigs[RECONFIG_REPLICAS]++;
-    uint64_t mean_us = sim->plan.purges ? 50 * AGAIN_US : AGAIN_US;
+    uint64_t mean_us = sim->plan.purges ? 25 * AGAIN_US : AGAIN_US / 2;
     s_schedule (sim, reconfig, scenario_wait (rng, rng_below (rng, 4) ? mean_us : 1000));
 }
 
@@ -258,6 +261,12 @@ void operator_act (sim_t *sim, uint32_t reconfig, uint64_t turn)
     operator_command_t *command = &sim->operator.commands[reconfig];
     if (command->turn != turn || command->done)
         return;
+    if (command->kind == RECONFIG_REPLICAS && sim->plan.regions_count > 0) {
+        uint64_t delay_us = regions_act (sim, command);
+        if (delay_us > 0)
+            s_schedule (sim, reconfig, delay_us);
+        return;
+    }
     if (command->kind == RECONFIG_REPLICAS) {
         s_resize (sim, reconfig);
         return;

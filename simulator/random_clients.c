@@ -175,6 +175,16 @@ static void s_spoil (sim_t *sim, const request_spec_t *spec, request_t *request,
     }
 }
 
+/*  Whether the request has the quorum `each`. The strict writes of the shop do, so that its
+ *  checkers hold in all regions. */
+static bool s_draw_each (sim_t *sim, const request_spec_t *spec)
+{
+    if (sim->plan.regions_count == 0 ||
+        !(spec->op == OP_GET || spec->op == OP_KEYS || history_is_write (spec->op)))
+        return false;
+    return (spec->shop_write > 0 && spec->strict) || rng_below (&sim->rng_clients, 4) == 0;
+}
+
 static bytes_t s_frame (sim_t *sim, const request_spec_t *spec, const node_t *node, uint64_t number)
 {
     char key[32];
@@ -182,6 +192,8 @@ static bytes_t s_frame (sim_t *sim, const request_spec_t *spec, const node_t *no
     bytes_t scratch = {0};
     request_t request = spec->rest != NULL ? *spec->rest : (request_t){0};
     s_describe (sim, spec, node, key, sizeof key, &request);
+    if (sim->history.attempts[number - 1].scope.each)
+        GIVE (request, &request, quorum, bytes_text ("each"));
     s_spoil (sim, spec, &request, &scratch);
     s_number (id + 2, number);
     id[1] = number % 2 ? 8 : 0xcf; /* bin of 8 bytes, or uint 64 */
@@ -218,6 +230,8 @@ uint32_t random_clients_send (sim_t *sim, const request_spec_t *spec, const node
                       : sim->plan.first_n > 0 ? 1
                                               : settings->r,
                  .strict = spec->strict,
+                 .scope = {.region = node->region, .each = s_draw_each (sim, spec)},
+                 .ticket = (spec->rest ? spec->rest->ticket : spec->ticket).size > 0,
                  .explain = spec->explain,
                  .usual = spec->timeout_ms == 0,
                  .quiet = replies_quiet (sim, sim->now_us),

@@ -23,6 +23,7 @@
 #include "simulator/checkers/slot_acks.h"
 #include "stub_roles.h"
 #include "simulator/checkers/ownership.h"
+#include "regions.h"
 
 #define START_US 1000000000u /* machines have been running for a while */
 #define WALL_MS 1700000000000u
@@ -203,7 +204,8 @@ void sim_conclude (sim_t *self)
 {
     if (!self->failed)
         at_rest_check (self);
-    for (size_t i = 0; i < self->plan.nodes_count && !self->failed; i++)
+    size_t stops = self->plan.first_n > 0 ? 1 : self->plan.nodes_count; /* those runs are short */
+    for (size_t i = 0; i < stops && !self->failed; i++)
         sim_node_stop (self, &self->nodes[i]);
     self->score.us = self->now_us - START_US;
 }
@@ -213,6 +215,8 @@ void sim_run (sim_t *self)
     sim_bring_up (self);
     if (!scenario_compares (&self->plan) && !self->failed)
         settle_pause (self);
+    if (self->plan.regions_count > 0)
+        regions_spread (self);
     random_clients_start (self);
     operator_start (self);
     faults_start (self);

@@ -65,7 +65,8 @@ typedef struct {
 
 #define PLAN_RECONFIGS 6u
 #define PLAN_NODES 9u
-#define TRIAL_NODES 24u /* the most nodes in a trial (trial.h) */
+#define PLAN_PARTITIONS 4u /* the most, if a seed changes n */
+#define TRIAL_NODES 24u    /* the most nodes in a trial (trial.h) */
 
 /*  Which nodes each node has as `seeds`. */
 #define SEEDINGS(SEEDING)                                                          \
@@ -77,6 +78,18 @@ typedef struct {
 #define SEEDING(upper, lower) SEEDING_##upper,
 typedef enum { SEEDINGS (SEEDING) SEEDING_COUNT } seeding_t;
 #undef SEEDING
+
+/*  What happens to a cluster with regions (regions.h). */
+#define STORIES(STORY)                                                                         \
+    STORY (FAULTS, faults)   /* those of the seed, and cuts between regions */                 \
+    STORY (RESIZE, resize)   /* likewise, and regions get and give up replicas all the time */ \
+    STORY (LOSS, loss)       /* likewise, and one region is destroyed */                       \
+    STORY (CUTS, cuts)       /* only cuts, or nothing */                                       \
+    STORY (REPLACE, replace) /* only one disk is lost, mostly while its region is cut off */
+
+#define STORY(upper, lower) STORY_##upper,
+typedef enum { STORIES (STORY) STORY_COUNT } story_t;
+#undef STORY
 
 typedef struct {
     uint64_t seed;
@@ -138,6 +151,9 @@ typedef struct {
      * the least r and w, for the checkers. Clients name no quorum. */
     uint8_t first_n;
     uint8_t least_n;
+    uint8_t regions_count; /* that a seed has drawn, or 0; node i is in region i modulo this */
+    story_t story;
+    uint32_t story_us; /* from the start of the load to the loss of the region or disk */
     reconfig_t reconfigs[PLAN_RECONFIGS + 1]; /* the last place is for REPLICAS */
     size_t reconfigs_count;
     bool on[FAULT_COUNT]; /* whether this seed has the fault at all */

@@ -9,6 +9,9 @@ void scenario_print (const scenario_t *self)
 #define SEEDING(upper, lower) #lower,
     static const char *const seedings[] = {SEEDINGS (SEEDING)};
 #undef SEEDING
+#define STORY(upper, lower) #lower,
+    static const char *const stories[] = {STORIES (STORY)};
+#undef STORY
     static const char *const durabilities[] = {"batch", "periodic", "none"};
     const settings_t *settings = &self->settings;
     printf (
@@ -50,6 +53,9 @@ void scenario_print (const scenario_t *self)
     printf ("%s", scenario_calm (self) ? " none" : "");
     if (self->first_n > 0)
         printf ("; n begins at %u, and is at least %u", self->first_n, self->least_n);
+    if (self->regions_count > 0)
+        printf ("; %u regions, %u ms apart: %s", self->regions_count, self->far_delay_us / 1000,
+                stories[self->story]);
     if (scenario_reconfigures (self))
         printf ("; %u nodes found the cluster", self->first_count);
     for (size_t i = 0; i < self->reconfigs_count; i++)

@@ -20,6 +20,8 @@
 #include "simulator/checkers/slot_acks.h"
 #include "simulator/checkers/ownership.h"
 #include "simulator/checkers/summaries.h"
+#include "simulator/checkers/far_links.h"
+#include "simulator/checkers/stages.h"
 
 static const role_t *const s_roles[] = {&coordinator_role, &replica_role, &gossip_role,
                                         &handoff_role, &antientropy_role};
@@ -97,6 +99,8 @@ static void s_check_sent (sim_t *sim, node_t *self, role_id_t from, const node_t
 {
     const message_t *message = effect->message;
     ownership_said (sim, self, from, to, message);
+    stages_sent (sim, self, message);
+    far_links_sent (sim, self, to, message);
     if (from == ROLE_REPLICA)
         slot_acks_said (sim, self, effect->to, message);
     if (message->type == MESSAGE_purge && message->purge.step == PURGE_REMOVE) {

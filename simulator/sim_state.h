@@ -105,8 +105,16 @@ typedef struct {
     size_t count;
 } parked_messages_t;
 
+/*  The slots of a partition that an actor has asked, as bits (checkers/stages.h). */
+typedef struct {
+    uint32_t stages; /* row_stages */
+    unsigned slots;  /* under these */
+    unsigned before; /* under earlier ones */
+} asked_t;
+
 struct node {
     size_t index;
+    uint8_t region; /* its number, if the seed has drawn regions */
     standing_t standing;
     settings_t settings;
     char seeds[LIMIT_SEEDS_COUNT][LIMIT_ENDPOINT_BYTES + 1];
@@ -146,6 +154,8 @@ struct node {
     size_t reads;              /* that have an ACTION_READ */
     parked_messages_t parked;
     node_view_t view;
+    asked_t read[PLAN_PARTITIONS];
+    asked_t compared[PLAN_PARTITIONS];
 };
 
 typedef struct {
@@ -253,6 +263,16 @@ typedef struct {
     store_t *dead_folders[SIM_NODES]; /* by node: the folder of a dead node, owned */
 } operator_t;
 
+/*  The state of regions.h and its checkers. */
+typedef struct {
+    uint64_t begun_us;                  /* the load; 0: not yet, or there are no regions */
+    uint64_t level_us[SIM_NODES];       /* by node: when it was last asked and had no lag */
+    uint64_t crossed_us[LIMIT_REGIONS]; /* likewise for all nodes of a region at once */
+    uint64_t written_us[LIMIT_REGIONS]; /* its last acknowledged write */
+    uint32_t writes;
+    uint32_t crossings; /* states that their coordinators sent to other regions */
+} sim_regions_t;
+
 /*  A record that cannot be read. */
 typedef struct {
     size_t node;
@@ -344,6 +364,7 @@ struct sim {
     observed_t observed;
     promises_t promises;
     operator_t operator;
+    sim_regions_t regions;
     bytes_t *dropping; /* the states of the hints that a replica is about to delete */
     /* KILL or POWER: strikes all nodes at the next write that is answered `ok`. FAULT_COUNT:
      * none. */

@@ -21,6 +21,7 @@
 #include "stores.h"
 #include "merkle_trees.h"
 #include "simulator/names.h"
+#include "far_links.h"
 
 #define SETTLE_US 6000000 /* longer than the longest time-out and delay together */
 #define ROUNDS 2
@@ -68,7 +69,8 @@ static void s_check_key (sim_t *sim, uint32_t key, const get_reply_t *got)
         last_write_wins_check (sim, key, values);
     else
         s_check_values (sim, key, values);
-    counts_check (sim, key, HAS (get_reply, got, count) ? got->count : 0, COUNTS_AT_REST);
+    counts_check (sim, key, HAS (get_reply, got, count) ? got->count : 0, COUNTS_AT_REST,
+                  (locality_t){0});
     free (values);
 }
 
@@ -85,7 +87,8 @@ static void s_read_all (sim_t *sim, size_t *live)
                                .fields = sim->plan.fields || sim->plan.shop,
                                .times = sim->plan.shop,
                                .strict = true};
-        spec.r = n < nodes ? n : (uint8_t) nodes;
+        if (sim->plan.regions_count == 0) /* else anti-entropy has made the owners equal */
+            spec.r = n < nodes ? n : (uint8_t) nodes;
         get_reply_t got;
         live[key] = 1;
         if (!settle_ask (sim, &spec) && !sim->failed)
@@ -171,6 +174,7 @@ void at_rest_check (sim_t *sim)
         settle_pause (sim);
     settle_await_peace (sim);
     disk_faults_check (sim);
+    far_links_check (sim);
     stores_check_delivered (sim);
     if (scenario_compares (&sim->plan) && !sim->failed)
         stores_await_equal (sim);
@@ -203,7 +207,8 @@ void at_rest_check (sim_t *sim)
         sim->plan.first_n > 0 ? (membership_replicas (sim) + 1u) / 2 : sim->plan.settings.r;
     if (!sim->failed && r <= membership_count (sim)) /* else there is no listing */
         s_check_listing (sim, live);
-    if (!sim->failed && scenario_reconfigures (&sim->plan) && !sim->plan.own) {
+    if (!sim->failed && scenario_reconfigures (&sim->plan) && sim->plan.regions_count == 0 &&
+        !sim->plan.own) {
         operator_dismiss (sim);
         if (!sim->failed)
             s_read_all (sim, live);

@@ -2,6 +2,7 @@
 #include "counts.h"
 
 #include "simulator/counter_clients.h"
+#include "read_quorum.h"
 
 static uint32_t s_adds (const sim_t *sim)
 {
@@ -30,14 +31,18 @@ void counts_answer (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
     if (counted && added.acks < sim->plan.settings.w)
         sim_fail (sim, "contract", "attempt %u, an add, was answered ok with %u acks", index + 1,
                   added.acks);
-    if (counted && add->acked_us == 0)
+    if (counted && add->acked_us == 0) {
         add->acked_us = sim->now_us;
-    if (counted && attempt->strict && add->strict_us == 0)
+        add->scope = attempt->scope;
+    }
+    if (counted && attempt->strict && add->strict_us == 0) {
         add->strict_us = sim->now_us;
+        add->strict_scope = attempt->scope;
+    }
     codec_clear (&add_reply_schema, &added);
 }
 
-void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us)
+void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us, locality_t scope)
 {
     for (uint32_t i = 0; i < s_adds (sim); i++) {
         const added_once_t *add = &sim->counter_clients->adds[i];
@@ -45,7 +50,9 @@ void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us)
         if (add->key != key)
             continue;
         /* Until the cluster is at rest, a copy of a sloppy add may be a hint. */
-        uint64_t due_us = since_us == COUNTS_AT_REST ? add->acked_us : add->strict_us;
+        uint64_t due_us = since_us == COUNTS_AT_REST                          ? add->acked_us
+                          : read_quorum_meets (sim, scope, add->strict_scope) ? add->strict_us
+                                                                              : 0;
         if (times > 1)
             sim_fail (sim, "counted", "add %u of key-%u is counted %u times", i, key, times);
         else if (times > 0 && add->refused >= add->sent)

@@ -12,10 +12,10 @@
 /*  Checks and records the reply to an add. */
 void counts_answer (sim_t *sim, uint32_t attempt, status_t status, bytes_t frame);
 
-/*  Judges a key's count. It must have each strict add that was acknowledged before `since_us`, and
- *  with COUNTS_AT_REST each acknowledged add. */
+/*  Judges a key's count. It must have each strict add that was acknowledged before `since_us` and
+ *  meets the read's scope; with COUNTS_AT_REST, each acknowledged add. */
 #define COUNTS_AT_REST UINT64_MAX
-void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us);
+void counts_check (sim_t *sim, uint32_t key, int64_t count, uint64_t since_us, locality_t scope);
 
 /*  A disk has lost the adds of the key whose digits are set in `adds`. */
 void counts_lose (sim_t *sim, uint32_t key, uint64_t adds);

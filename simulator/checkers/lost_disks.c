@@ -82,10 +82,13 @@ static void s_ask_renewal (sim_t *sim, const node_t *node)
 void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigned how)
 {
     inventory_t *after = inventory_new (sim, node);
+    /* For a whole region, region_loss.h has decided what is forfeit. */
+    bool decided = sim->plan.story == STORY_LOSS && node->standing == STANDING_DEAD;
     history_touch (&sim->history);
     for (uint32_t i = 0; i < sim->history.changes_count; i++) {
         past_write_t *change = &sim->history.changes[i];
-        if (change->sent == 0 || !s_took (sim, i, *before_p, after, how))
+        if (change->sent == 0 || (decided && !change->forfeit) ||
+            !s_took (sim, i, *before_p, after, how))
             continue;
         change->lost++;
         if (change->minter == node->index + 1)
@@ -99,7 +102,7 @@ void lost_disks_count (sim_t *sim, node_t *node, inventory_t **before_p, unsigne
             sim->score.forfeits += change->acked_us > 0;
         }
     }
-    for (uint32_t key = 0; key < sim->plan.keys_count; key++)
+    for (uint32_t key = 0; !decided && key < sim->plan.keys_count; key++)
         counts_lose (sim, key, (*before_p)->adds[key] & ~after->adds[key]);
     for (uint32_t key = 0; sim->plan.shop && key < sim->plan.keys_count; key++)
         if (s_took_key (key, *before_p, after, how))

@@ -24,6 +24,36 @@ uint32_t membership_count (const sim_t *sim)
     return count;
 }
 
+uint32_t membership_region (const node_t *node)
+{
+    return region_id (bytes_text (node->settings.region));
+}
+
+static uint32_t s_count_in (const sim_t *sim, uint32_t region)
+{
+    uint32_t count = 0;
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        count += membership_has (&sim->nodes[i]) && membership_region (&sim->nodes[i]) == region;
+    return count;
+}
+
+uint32_t membership_near (const sim_t *sim, const node_t *node)
+{
+    return s_count_in (sim, membership_region (node));
+}
+
+/*  The owners that each partition can have. */
+static uint32_t s_count_owners (const sim_t *sim)
+{
+    const replication_t *wanted = &membership_first (sim)->view.replication;
+    uint32_t owners = 0;
+    for (uint8_t i = 0; i < wanted->count; i++) {
+        uint32_t count = s_count_in (sim, wanted->regions[i].region);
+        owners += count < wanted->regions[i].n ? count : wanted->regions[i].n;
+    }
+    return owners;
+}
+
 node_t *membership_draw (sim_t *sim, rng_t *rng)
 {
     uint64_t nth = rng_below (rng, membership_count (sim));
@@ -67,7 +97,7 @@ bool membership_complete (const sim_t *sim)
         if (!membership_has (&sim->nodes[i]))
             continue;
         if (!sim->nodes[i].up || view->cluster == 0 || view->cluster != first->cluster ||
-            view->replication.n != first->replication.n || !view->settled ||
+            replication_compare (&view->replication, &first->replication) != 0 || !view->settled ||
             view->up_count != count || view->known_count != count)
             return false;
         for (size_t k = 0; k < slot_table_places (sim); k++)
@@ -143,10 +173,12 @@ static void s_check_loads (sim_t *sim, const uint32_t *loads, uint32_t share)
 static uint64_t *s_claim (const sim_t *sim)
 {
     const settings_t *settings = &sim->plan.settings;
-    uint64_t *target = memory_new (slot_table_places (sim), sizeof *target);
+    claim_t *claims[LIMIT_REGIONS] = {NULL};
     load_rows_reply_t table = {0};
     metadata_store_load (membership_first (sim)->store, &table);
-    claim_target (settings->partitions, membership_replicas (sim), &table.members, target);
+    uint64_t *target = replication_target (&membership_first (sim)->view.replication,
+                                           settings->partitions, &table.members, claims);
+    replication_forget (claims);
     codec_clear (&load_rows_reply_schema, &table);
     return target;
 }
@@ -154,14 +186,12 @@ static uint64_t *s_claim (const sim_t *sim)
 /*  Whether the partition has the owners that the claim gives it, as many as there can be. */
 static bool s_is_shared (const sim_t *sim, size_t partition, const uint64_t *target)
 {
-    uint8_t n = membership_replicas (sim);
-    uint32_t count = membership_count (sim);
     unsigned owners = s_owners (sim, partition, NULL);
     for (size_t i = 0; i < sim->plan.settings.n; i++)
         if (row_changes (&sim->observed.now[partition * sim->plan.settings.n + i]))
             return false;
     return owners == s_owners (sim, partition, target) &&
-           (uint32_t) __builtin_popcount (owners) == (n < count ? n : count);
+           (uint32_t) __builtin_popcount (owners) == s_count_owners (sim);
 }
 
 bool membership_shared (const sim_t *sim)
@@ -178,7 +208,7 @@ void membership_check_shares (sim_t *sim)
 {
     const settings_t *settings = &sim->plan.settings;
     uint32_t count = membership_count (sim), loads[SIM_NODES] = {0};
-    uint32_t each = membership_replicas (sim) < count ? membership_replicas (sim) : count;
+    uint32_t each = s_count_owners (sim);
     uint64_t *target = s_claim (sim);
     for (size_t p = 0; p < settings->partitions; p++) {
         unsigned owners = s_owners (sim, p, NULL);
@@ -188,7 +218,8 @@ void membership_check_shares (sim_t *sim)
         for (uint32_t i = 0; i < sim->plan.nodes_count; i++)
             loads[i] += owners >> i & 1;
     }
-    s_check_loads (sim, loads, settings->partitions * each);
+    if (membership_near (sim, membership_first (sim)) == count)
+        s_check_loads (sim, loads, settings->partitions * each);
     free (target);
 }
 

@@ -13,6 +13,10 @@
 bool membership_has (const node_t *node);
 /*  The number of such nodes. */
 uint32_t membership_count (const sim_t *sim);
+/*  Those in the node's region. */
+uint32_t membership_near (const sim_t *sim, const node_t *node);
+/*  The node's region_id. */
+uint32_t membership_region (const node_t *node);
 /*  A random one of them. */
 node_t *membership_draw (sim_t *sim, rng_t *rng);
 /*  The first of them. */

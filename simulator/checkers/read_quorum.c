@@ -6,6 +6,7 @@
 #include "simulator/names.h"
 #include "slot_table.h"
 #include "inventory.h"
+#include "membership.h"
 
 static uint32_t s_partition (const sim_t *sim, bytes_t key)
 {
@@ -23,10 +24,18 @@ static uint32_t s_partition_of (const sim_t *sim, const past_write_t *change)
     return s_partition (sim, names_key (change->key, text, sizeof text));
 }
 
+bool read_quorum_meets (const sim_t *sim, locality_t read, locality_t write)
+{
+    bool wanders = sim->plan.story == STORY_RESIZE && sim->plan.regions_count > 2;
+    return read.each || write.each || (read.region == write.region && !wanders);
+}
+
 bool read_quorum_overlaps (const sim_t *sim, const call_t *read, const past_write_t *write)
 {
     uint32_t nodes = sim->plan.nodes_count, n = sim->plan.settings.n;
-    return sim->plan.first_n > 0 || (uint32_t) write->acked_w + read->r > (n < nodes ? n : nodes);
+    if (sim->plan.first_n > 0)
+        return read_quorum_meets (sim, read->scope, write->scope);
+    return (uint32_t) write->acked_w + read->r > (n < nodes ? n : nodes);
 }
 
 /* ---- how many slots there are ---- */
@@ -88,6 +97,9 @@ static void s_check (sim_t *sim, const node_t *self, uint32_t index, uint32_t pa
             s_row (sim, owner, partition, s)->phase == SLOT_READY &&
             inventories[owner->index]->damaged == 0;
         const slot_t *row = s_row (sim, self, partition, s);
+        if (sim->plan.regions_count > 0 &&
+            (row->version == 0 || row->region != membership_region (self)))
+            continue;
         slots += row->version > 0 ? row_stage (row) != STAGE_CLOSED : s < sim->plan.first_n;
         /* If n changes, the slot counts if it would answer a read under this node's rows. */
         answers = answers && (sim->plan.first_n == 0 ||
@@ -95,7 +107,8 @@ static void s_check (sim_t *sim, const node_t *self, uint32_t index, uint32_t pa
         ready += answers;
         lack += answers && !set_has (inventories[owner->index]->owned, index);
     }
-    if (sim->plan.first_n > 0 ? 2 * lack >= slots : lack + change->acked_w > change->filled)
+    if (sim->plan.first_n > 0 ? lack > 0 && 2 * lack >= slots
+                              : lack + change->acked_w > change->filled)
         sim_fail (sim, "rebuilt-too-early",
                   "with node%zu's slot of partition %u ready, %u of %u ready slots lack put %u of "
                   "key-%u, which was acknowledged at w=%u with %u slots",
@@ -115,8 +128,9 @@ void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions)
         const past_write_t *change = &sim->history.changes[i];
         uint32_t partition = s_partition_of (sim, change);
         if (partitions[partition] && !change->remove && change->strict && !change->unnoticed &&
-            change->ttl_s == 0 && history_is_promised (change) &&
-            !set_has (sim->history.touched, i))
+            change->ttl_s == 0 &&
+            read_quorum_meets (sim, (locality_t){.region = self->region}, change->scope) &&
+            history_is_promised (change) && !set_has (sim->history.touched, i))
             s_check (sim, self, i, partition, inventories);
     }
     for (size_t i = 0; i < sim->plan.nodes_count; i++)

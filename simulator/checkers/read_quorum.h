@@ -18,6 +18,9 @@ void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions);
 /*  Whether the replica must refuse the read because the slot is not ready. */
 bool read_quorum_too_early (const sim_t *sim, const node_t *self, const message_t *message);
 
+/*  Whether the scopes of a read and a write have a region in common. A region without replicas
+ *  uses another one, and of two others not always the same. */
+bool read_quorum_meets (const sim_t *sim, locality_t read, locality_t write);
 /*  Whether the quorums of a read and of an acknowledged write must have a slot in common. */
 bool read_quorum_overlaps (const sim_t *sim, const call_t *read, const past_write_t *write);
 

@@ -12,6 +12,9 @@
 #include "simulator/faults.h"
 #include "messages/memory.h"
 #include "simulator/names.h"
+#include "far_links.h"
+#include "region_loss.h"
+#include "stages.h"
 
 #define QUIET_US 10000000u /* longer than it takes to detect that a node is gone, or back */
 #define PROMPT_US 300000u  /* some round trips, and a flush */
@@ -321,7 +324,7 @@ static void s_judge_values (sim_t *sim, uint32_t index, status_t status, const g
     /* A node may answer before it notices its lost disk, so such runs require all adds only at
      * rest. */
     counts_check (sim, attempt->key, HAS (get_reply, got, count) ? got->count : 0,
-                  scenario_loses (&sim->plan) ? 0 : attempt->sent_us);
+                  scenario_loses (&sim->plan) ? 0 : attempt->sent_us, attempt->scope);
     free (values);
 }
 
@@ -351,6 +354,7 @@ static void s_judge_get (sim_t *sim, uint32_t index, status_t status, bytes_t fr
     else
         s_judge_values (sim, index, status, &got);
     s_judge_explained (sim, index, status, &got);
+    stages_answered (sim, index, 0);
     codec_clear (&get_reply_schema, &got);
 }
 
@@ -392,6 +396,8 @@ static void s_judge_write (sim_t *sim, uint32_t index, status_t status, bytes_t 
     if (status == STATUS_OK && change->acked_us == 0) {
         change->acked_us = sim->now_us;
         change->acked_w = change->w;
+        change->scope = attempt->scope;
+        stages_answered (sim, index, acks);
     }
     codec_clear (&write_reply_schema, &written);
 }
@@ -419,9 +425,11 @@ static void s_judge_form (sim_t *sim, uint32_t index, bytes_t frame)
     case OP_STATS: schema = &stats_reply_schema; break;
     default: break;
     }
-    if (codec_decode (schema, frame, &reply, &why) == 0)
+    if (codec_decode (schema, frame, &reply, &why) == 0) {
+        if (schema == &status_reply_schema)
+            region_loss_status (sim, &sim->history.attempts[index], &reply.status);
         codec_clear (schema, &reply);
-    else
+    } else
         sim_fail (sim, "contract", "the reply to attempt %u, a %s, is malformed: %s", index + 1,
                   op_name (sim->history.attempts[index].op), why);
 }
@@ -442,6 +450,7 @@ void replies_check (sim_t *sim, uint32_t index, bytes_t frame)
     if (sim->failed || attempt->expects != STATUS_OK)
         return;
     s_judge_available (sim, index, status);
+    far_links_answered (sim, index, status);
     if (attempt->op == OP_GET || attempt->op == OP_TTL)
         s_judge_get (sim, index, status, frame);
     else if (attempt->shop_write > 0)

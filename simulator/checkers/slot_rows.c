@@ -12,6 +12,7 @@
 #include "simulator/transfer_faults.h"
 #include "store/record.h"
 #include "slot_table.h"
+#include "stages.h"
 
 /*  The versions that a node skips after it has lost its rows (actors/gossip/incarnation.c). */
 #define LEAP 1000u
@@ -92,6 +93,7 @@ static void s_settle (sim_t *sim, size_t place)
     sim->score.moves += former.owner != 0 && newest->owner != 0 && former.owner != newest->owner &&
                         former.force == newest->force;
     slot_acks_pass (sim, &former, newest);
+    stages_written (sim, newest);
     transfer_faults_written (sim, &former, newest);
 }
 

@@ -1,0 +1,42 @@
+/*  far_links.c - see far_links.h. */
+#include "far_links.h"
+
+void far_links_sent (sim_t *sim, const node_t *self, const node_t *to, const message_t *message)
+{
+    if (self->region == to->region || sim->regions.begun_us == 0)
+        return;
+    /* Repairs and hints have no versions. */
+    sim->regions.crossings +=
+        message->type == MESSAGE_replicate && message->replicate.versions.count > 0;
+    if (sim->plan.story == STORY_REPLACE && message->type == MESSAGE_branches &&
+        message->branches.rows.count > 0)
+        sim_fail (sim, "near-rebuild", "node%zu rebuilds partition %u from node%zu, which is far",
+                  self->index + 1, message->branches.id.partition, to->index + 1);
+}
+
+void far_links_answered (sim_t *sim, uint32_t index, status_t status)
+{
+    const call_t *attempt = &sim->history.attempts[index];
+    bool writes = history_is_write (attempt->op);
+    uint64_t took_us = sim->now_us - attempt->sent_us;
+    if (writes && status == STATUS_OK) {
+        sim->regions.writes++;
+        sim->regions.written_us[attempt->scope.region] = sim->now_us;
+    }
+    if (sim->plan.story != STORY_CUTS || attempt->scope.each || attempt->floor || attempt->ticket ||
+        !(writes || attempt->op == OP_GET || attempt->op == OP_KEYS))
+        return;
+    if (took_us >= 2ull * sim->plan.far_delay_us ||
+        (status != STATUS_OK && status != STATUS_NOT_FOUND && status != STATUS_TOO_MANY_SIBLINGS))
+        sim_fail (sim, "local", "attempt %u, a local %s, was answered %s after %.3f s", index + 1,
+                  op_name (attempt->op), status_name (status), (double) took_us / 1e6);
+}
+
+void far_links_check (sim_t *sim)
+{
+    uint32_t least = sim->regions.writes * (sim->plan.regions_count - 1u);
+    if (sim->plan.story == STORY_CUTS && scenario_calm (&sim->plan) &&
+        10 * sim->regions.crossings > 13 * least)
+        sim_fail (sim, "crosses-once", "%u states crossed the links, and %u were needed",
+                  sim->regions.crossings, least);
+}

@@ -1,0 +1,18 @@
+/*  far_links.h - what waits for the links between regions, and what crosses them. Checkers:
+ *
+ *  - `local`: if only those links fail, a local request succeeds, and sooner than a frame could
+ *    come back. A floor or a ticket may need another region.
+ *  - `crosses-once`: without faults, a write is sent to each far region at most 1.3 times.
+ *  - `near-rebuild`: a replaced disk is rebuilt without the far owners.
+ */
+#ifndef CARTWHEEL_SIM_FAR_LINKS_H
+#define CARTWHEEL_SIM_FAR_LINKS_H
+
+#include "simulator/sim_state.h"
+
+void far_links_sent (sim_t *sim, const node_t *self, const node_t *to, const message_t *message);
+void far_links_answered (sim_t *sim, uint32_t attempt, status_t status);
+/*  At the end of a run. */
+void far_links_check (sim_t *sim);
+
+#endif
