@@ -378,6 +378,30 @@ static void s_shorten (scenario_t *self)
         self->reconfigs[i].after_us /= LOAD_US / SHORT_US;
 }
 
+static void s_set_fault (scenario_t *self, fault_t fault, uint64_t mean_us, uint64_t length_us)
+{
+    self->on[fault] = true;
+    self->mean_us[fault] = mean_us;
+    self->length_us[fault] = length_us;
+}
+
+/*  In every other run with faults, replicas miss many writes, and few of those are replaced. */
+static void s_draw_gaps (scenario_t *self, rng_t *rng)
+{
+    self->gaps = !scenario_calm (self) && !self->shop && !self->expires && rng_below (rng, 2);
+    if (!self->gaps)
+        return;
+    self->keys_count = 20;
+    if (rng_below (rng, 3) > 0)
+        self->settings.hints_bytes = 1;
+    if (self->purges)
+        return;
+    self->settings.repair_s = 30;
+    s_set_fault (self, FAULT_CUT_OFF, 1500000, 3000000);
+    if (rng_below (rng, 2))
+        s_set_fault (self, rng_below (rng, 2) ? FAULT_KILL : FAULT_WIPE, 3000000, 500000);
+}
+
 /*  Sets the least n and the quorums for the checkers, and adds the operator who changes n. */
 static void s_allow_changes (scenario_t *self)
 {
@@ -396,6 +420,7 @@ static void s_draw_replicas (scenario_t *self)
     rng_t rng;
     rng_seed (&rng, self->seed ^ 0x7265706c69636173);
     s_shorten (self);
+    s_draw_gaps (self, &rng);
     for (uint64_t least = scenario_between (&rng, 3, 5);
          self->first_count < least && self->nodes_count < PLAN_NODES; self->first_count++)
         self->nodes_count++;
@@ -413,29 +438,30 @@ static void s_draw_story (scenario_t *self, rng_t *rng)
     self->story = (story_t) (self->seed / COLD_EVERY % STORY_COUNT);
     if (self->story == STORY_LOSS && self->shop)
         self->story = STORY_FAULTS;
-    self->story_us = (uint32_t) scenario_between (rng, 1, SHORT_US);
+    self->story_us = (uint32_t) scenario_between (rng, 1, SHORT_US / 2);
     if (self->story >= STORY_CUTS) {
         s_calm (self);
         self->salvages = self->blackout = self->folds = false;
         self->cold_share = 0;
-        self->settings.in_flight_count = 48;
     }
     s_shorten (self);
+    if (!self->folds)
+        self->settings.repair_s = self->settings.repair_s < 10 ? 5 : 15;
+    if (self->story < STORY_CUTS)
+        s_draw_gaps (self, rng);
+    else /* writes that wait for the link could fill it */
+        self->settings.in_flight_count = self->clients_count + 3;
     if (self->story >= STORY_LOSS) {
         self->reconfigs_count = 0;
         self->nodes_count = self->first_count;
     }
-    if (!self->on[FAULT_WIPE] && (self->story == STORY_LOSS || self->story == STORY_REPLACE)) {
-        self->on[FAULT_WIPE] = true;
-        self->mean_us[FAULT_WIPE] = 0;
-        self->length_us[FAULT_WIPE] = SHORT_US / 2;
-    }
+    if (!self->on[FAULT_WIPE] && (self->story == STORY_LOSS || self->story == STORY_REPLACE))
+        s_set_fault (self, FAULT_WIPE, 0, SHORT_US / 2);
     if (rng_below (rng, 4) == 0)
         return;
-    self->on[FAULT_PARTITION] = true;
-    uint64_t length_us = scenario_between (rng, SHORT_US / 10, SHORT_US) * (self->purges ? 10 : 1);
-    self->length_us[FAULT_PARTITION] = length_us;
-    self->mean_us[FAULT_PARTITION] = self->story == STORY_REPLACE ? 0 : length_us;
+    uint64_t length_us = scenario_between (rng, SHORT_US / 10, SHORT_US) * (self->purges ? 15 : 1);
+    s_set_fault (self, FAULT_PARTITION, self->story == STORY_REPLACE ? 0 : length_us * 2 / 3,
+                 length_us);
 }
 
 /*  Two or three regions of two to four nodes. The seed keeps its clients. */
@@ -453,8 +479,6 @@ static void s_draw_regions (scenario_t *self)
     self->link_jitter_us /= 4;
     self->settings.n = LIMIT_N;
     self->settings.timeout_ms = 2000;
-    if (!self->folds)
-        self->settings.repair_s = self->settings.repair_s < 10 ? 5 : 15;
     s_allow_changes (self);
     self->first_n =
         (uint8_t) scenario_between (&rng, self->least_n, self->first_count / self->regions_count);

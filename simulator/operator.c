@@ -253,7 +253,10 @@ static void s_resize (sim_t *sim, uint32_t reconfig)
     random_clients_send (sim, &spec, membership_draw (sim, rng));
     sim->score.reconfigs[RECONFIG_REPLICAS]++;
     uint64_t mean_us = sim->plan.purges ? 25 * AGAIN_US : AGAIN_US / 2;
-    s_schedule (sim, reconfig, scenario_wait (rng, rng_below (rng, 4) ? mean_us : 1000));
+    bool rival = rng_below (rng, 3) == 0;
+    if (rival && sim->plan.gaps)
+        faults_part (sim, sim->now_us + AGAIN_US / 4);
+    s_schedule (sim, reconfig, scenario_wait (rng, rival ? 1000 : mean_us));
 }
 
 void operator_act (sim_t *sim, uint32_t reconfig, uint64_t turn)

@@ -8,7 +8,7 @@
 #include "faults.h"
 #include "random_clients.h"
 
-#define STEP_US 500000u
+#define STEP_US 500000ull
 #define SPREAD_US 300000000u
 #define REPLACE_US 40000000u
 
@@ -76,7 +76,10 @@ static uint64_t s_resize (sim_t *sim)
     uint8_t n[LIMIT_REGIONS] = {0};
     s_draw (sim, 3, n);
     s_ask (sim, (unsigned) scenario_between (rng, 1, (1u << sim->plan.regions_count) - 1), n);
-    return scenario_wait (rng, !rng_below (rng, 4) ? 1000 : sim->plan.purges ? 50000000 : 3000000);
+    bool rival = rng_below (rng, 3) == 0;
+    if (rival && sim->plan.gaps)
+        faults_part (sim, sim->now_us + STEP_US);
+    return scenario_wait (rng, rival ? 1000 : sim->plan.purges ? 50000000 : 3000000);
 }
 
 /* ---- a disk is replaced ---- */
@@ -149,8 +152,10 @@ uint64_t regions_act (sim_t *sim, operator_command_t *command)
     for (size_t i = 0; i < sim->plan.nodes_count && !sim->plan.purges; i++)
         if (membership_has (&sim->nodes[i]) && region_loss_is_pending (sim, &sim->nodes[i]))
             s_send (sim, (request_spec_t){.op = OP_STATUS}, &sim->nodes[i]);
-    if (!command->begun)
-        command->node = membership_draw (sim, &sim->operator.rng)->index;
+    command->node = sim->plan.story_us % sim->plan.first_count;
+    if (story == STORY_LOSS && !command->begun && sim->plan.seed % 2 == 0 &&
+        sim->now_us >= sim->regions.begun_us + sim->plan.story_us / 2)
+        faults_cut_region (sim, &sim->nodes[command->node], sim->now_us + 2 * STEP_US);
     if (sim->now_us >= sim->regions.begun_us + sim->plan.story_us)
         command->done = (story == STORY_REPLACE && s_replace (sim, command)) ||
                         (story == STORY_LOSS && s_lose (sim, command));

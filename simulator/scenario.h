@@ -151,6 +151,7 @@ typedef struct {
      * the least r and w, for the checkers. Clients name no quorum. */
     uint8_t first_n;
     uint8_t least_n;
+    bool gaps; /* replicas miss many writes, and rival operators are cut off from each other */
     uint8_t regions_count; /* that a seed has drawn, or 0; node i is in region i modulo this */
     story_t story;
     uint32_t story_us; /* from the start of the load to the loss of the region or disk */

@@ -52,7 +52,8 @@ void scenario_print (const scenario_t *self)
             printf (" %s %u", fault_name ((fault_t) i), self->mailbox_count);
     printf ("%s", scenario_calm (self) ? " none" : "");
     if (self->first_n > 0)
-        printf ("; n begins at %u, and is at least %u", self->first_n, self->least_n);
+        printf ("; n begins at %u, and is at least %u%s", self->first_n, self->least_n,
+                self->gaps ? ", gaps" : "");
     if (self->regions_count > 0)
         printf ("; %u regions, %u ms apart: %s", self->regions_count, self->far_delay_us / 1000,
                 stories[self->story]);

@@ -6,7 +6,6 @@
 #include "simulator/names.h"
 #include "slot_table.h"
 #include "inventory.h"
-#include "membership.h"
 
 static uint32_t s_partition (const sim_t *sim, bytes_t key)
 {
@@ -98,7 +97,7 @@ static void s_check (sim_t *sim, const node_t *self, uint32_t index, uint32_t pa
             inventories[owner->index]->damaged == 0;
         const slot_t *row = s_row (sim, self, partition, s);
         if (sim->plan.regions_count > 0 &&
-            (row->version == 0 || row->region != membership_region (self)))
+            (row->version == 0 || row->region != region_id (bytes_text (self->settings.region))))
             continue;
         slots += row->version > 0 ? row_stage (row) != STAGE_CLOSED : s < sim->plan.first_n;
         /* If n changes, the slot counts if it would answer a read under this node's rows. */
@@ -135,6 +134,15 @@ void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions)
     }
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         inventory_destroy (&inventories[i]);
+}
+
+void read_quorum_acknowledged (sim_t *sim, const node_t *self, const past_write_t *change)
+{
+    bool partitions[PLAN_PARTITIONS] = {false};
+    if (!sim->plan.gaps || !change->strict)
+        return;
+    partitions[s_partition_of (sim, change)] = true;
+    read_quorum_check (sim, self, partitions);
 }
 
 bool read_quorum_too_early (const sim_t *sim, const node_t *self, const message_t *message)

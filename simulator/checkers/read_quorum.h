@@ -15,6 +15,8 @@ void read_quorum_sent (sim_t *sim, uint32_t index);
 void read_quorum_filled (sim_t *sim, uint32_t partition);
 /*  A slot of these partitions (a flag each) has become ready on the node. */
 void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions);
+/*  The node has acknowledged the write. Runs with `gaps` check its partition now too. */
+void read_quorum_acknowledged (sim_t *sim, const node_t *self, const past_write_t *change);
 /*  Whether the replica must refuse the read because the slot is not ready. */
 bool read_quorum_too_early (const sim_t *sim, const node_t *self, const message_t *message);
 

@@ -398,6 +398,7 @@ static void s_judge_write (sim_t *sim, uint32_t index, status_t status, bytes_t 
         change->acked_w = change->w;
         change->scope = attempt->scope;
         stages_answered (sim, index, acks);
+        read_quorum_acknowledged (sim, &sim->nodes[attempt->node], change);
     }
     codec_clear (&write_reply_schema, &written);
 }
