@@ -269,6 +269,7 @@ typedef struct {
     uint64_t level_us[SIM_NODES];       /* by node: when it was last asked and had no lag */
     uint64_t crossed_us[LIMIT_REGIONS]; /* likewise for all nodes of a region at once */
     uint64_t written_us[LIMIT_REGIONS]; /* its last acknowledged write */
+    uint64_t cleared_us[PLAN_PARTITIONS][SIM_NODES]; /* when a purge last asked that node */
     uint32_t writes;
     uint32_t crossings; /* states that their coordinators sent to other regions */
 } sim_regions_t;

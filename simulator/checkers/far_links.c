@@ -1,8 +1,25 @@
 /*  far_links.c - see far_links.h. */
 #include "far_links.h"
 
+#include "membership.h"
+
+#define CLEARED_US 100000000u /* from CLEAR to REMOVE, with repeats and a paused thread */
+
+static void s_check_purge (sim_t *sim, const node_t *self, const node_t *to, const purge_t *purge)
+{
+    uint64_t *cleared_us = sim->regions.cleared_us[purge->partition];
+    if (purge->step == PURGE_CLEAR)
+        cleared_us[to->index] = sim->now_us;
+    for (size_t i = 0; purge->step == PURGE_REMOVE && i < sim->plan.first_count; i++)
+        if (membership_has (&sim->nodes[i]) && cleared_us[i] + CLEARED_US < sim->now_us)
+            sim_fail (sim, "far-purge", "node%zu purges in partition %u, and has not asked node%zu",
+                      self->index + 1, purge->partition, i + 1);
+}
+
 void far_links_sent (sim_t *sim, const node_t *self, const node_t *to, const message_t *message)
 {
+    if (sim->plan.regions_count > 0 && message->type == MESSAGE_purge)
+        s_check_purge (sim, self, to, &message->purge);
     if (self->region == to->region || sim->regions.begun_us == 0)
         return;
     /* Repairs and hints have no versions. */

@@ -4,6 +4,7 @@
  *    come back. A floor or a ticket may need another region.
  *  - `crosses-once`: without faults, a write is sent to each far region at most 1.3 times.
  *  - `near-rebuild`: a replaced disk is rebuilt without the far owners.
+ *  - `far-purge`: a purge has asked each member of each region, so a cut keeps tombstones.
  */
 #ifndef CARTWHEEL_SIM_FAR_LINKS_H
 #define CARTWHEEL_SIM_FAR_LINKS_H
