@@ -19,7 +19,6 @@ libsimulator_a_SOURCES += \
 	%D%/operator.c %D%/operator.h \
 	%D%/queue.c %D%/queue.h \
 	%D%/random_clients.c %D%/random_clients.h \
-	%D%/regions.c %D%/regions.h \
 	%D%/run.c %D%/run.h \
 	%D%/scenario.c %D%/scenario.h %D%/scenario_print.c \
 	%D%/settle.c %D%/settle.h \
@@ -28,6 +27,7 @@ libsimulator_a_SOURCES += \
 	%D%/sim_node.c %D%/sim_node.h \
 	%D%/sim_state.h \
 	%D%/split_brain.c %D%/split_brain.h \
+	%D%/stories.c %D%/stories.h \
 	%D%/stub_roles.c %D%/stub_roles.h \
 	%D%/trace.c %D%/trace.h \
 	%D%/transfer_faults.c %D%/transfer_faults.h \

@@ -23,7 +23,7 @@
 #include "simulator/checkers/slot_acks.h"
 #include "stub_roles.h"
 #include "simulator/checkers/ownership.h"
-#include "regions.h"
+#include "stories.h"
 
 #define START_US 1000000000u /* machines have been running for a while */
 #define WALL_MS 1700000000000u
@@ -216,7 +216,7 @@ void sim_run (sim_t *self)
     if (!scenario_compares (&self->plan) && !self->failed)
         settle_pause (self);
     if (self->plan.regions_count > 0)
-        regions_spread (self);
+        stories_spread (self);
     random_clients_start (self);
     operator_start (self);
     faults_start (self);

@@ -263,7 +263,7 @@ typedef struct {
     store_t *dead_folders[SIM_NODES]; /* by node: the folder of a dead node, owned */
 } operator_t;
 
-/*  The state of regions.h and its checkers. */
+/*  The state of stories.h and its checkers. */
 typedef struct {
     uint64_t begun_us;                  /* the load; 0: not yet, or there are no regions */
     uint64_t level_us[SIM_NODES];       /* by node: when it was last asked and had no lag */

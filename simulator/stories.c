@@ -1,5 +1,5 @@
-/*  regions.c - see regions.h. */
-#include "regions.h"
+/*  stories.c - see stories.h. */
+#include "stories.h"
 
 #include "simulator/checkers/membership.h"
 #include "simulator/checkers/region_loss.h"
@@ -50,7 +50,7 @@ static void s_draw (sim_t *sim, unsigned none_in, uint8_t *n)
     }
 }
 
-void regions_spread (sim_t *sim)
+void stories_spread (sim_t *sim)
 {
     uint8_t n[LIMIT_REGIONS] = {0};
     uint64_t until_us = sim->now_us + SPREAD_US;
@@ -142,7 +142,7 @@ static bool s_lose (sim_t *sim, operator_command_t *command)
     return false;
 }
 
-uint64_t regions_act (sim_t *sim, operator_command_t *command)
+uint64_t stories_act (sim_t *sim, operator_command_t *command)
 {
     story_t story = sim->plan.story;
     if (sim->healed && !command->begun)
