@@ -6,11 +6,13 @@
 #include <string.h>
 
 #include "tools/cli/command.h"
+#include "health.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 
 typedef struct {
     const ring_reply_t *rings;
+    uint32_t n;       /* the fewest slots that a partition has */
     uint64_t *slots;  /* of each node */
     uint64_t total;   /* slots that have an owner */
     uint64_t vacant;  /* slots without an owner */
@@ -48,8 +50,8 @@ static int s_count_partition (tally_ring_t *tally, const msgpack_object *owners)
             crowded |= s_same_zone (tally->rings, list->ptr[i].via.u64, list->ptr[j].via.u64);
     }
     tally->crowded += crowded;
-    if (list->size < tally->rings->n)
-        tally->vacant += tally->rings->n - list->size;
+    if (list->size < tally->n)
+        tally->vacant += tally->n - list->size;
     return 0;
 }
 
@@ -202,18 +204,22 @@ static void s_print_regions (const tally_ring_t *tally)
     }
 }
 
-static command_exit_t s_print (const ring_reply_t *rings)
+/*  While n changes, the ring has the largest n of any partition, and only `status` the least. */
+static command_exit_t s_print (const ring_reply_t *rings, const status_reply_t *status)
 {
-    tally_ring_t tally = {.rings = rings};
+    tally_ring_t tally = {.rings = rings, .n = status->steps > 0 ? status->n : rings->n};
     if (s_count (&tally)) {
         free (tally.slots);
         return command_fail_reply ("`owners` has an invalid index");
     }
     char *cluster = print_text (rings->cluster, false);
     printf ("cluster %s, ring version %" PRIu64 ": %" PRIu32 " partitions, n = %" PRIu32
-            ", r = %" PRIu32 ", w = %" PRIu32 ", %" PRIu64 " slots, %" PRIu64 " of them vacant\n\n",
+            ", r = %" PRIu32 ", w = %" PRIu32 ", %" PRIu64 " slots, %" PRIu64 " of them vacant",
             cluster, rings->version, rings->partitions, rings->n, rings->r, rings->w,
             tally.total + tally.vacant, tally.vacant);
+    if (status->steps > 0)
+        health_note_replicas (stdout, status);
+    puts ("\n");
     free (cluster);
     s_choose (&tally);
     s_print_nodes (&tally);
@@ -222,6 +228,20 @@ static command_exit_t s_print (const ring_reply_t *rings)
     free (tally.shown);
     free (tally.slots);
     return COMMAND_DONE;
+}
+
+static command_exit_t s_show (const ring_reply_t *rings, cw_client_t *client)
+{
+    cw_reply_t reply = {0};
+    status_reply_t status;
+    if (cw_status (client, &reply) != CW_OK ||
+        codec_decode (&status_reply_schema, bytes_view (reply.data, reply.size), &status, NULL) !=
+            0)
+        status = (status_reply_t){0};
+    command_exit_t result = s_print (rings, &status);
+    codec_clear (&status_reply_schema, &status);
+    cw_reply_clear (&reply);
+    return result;
 }
 
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
@@ -234,7 +254,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         if (options->json)
             print_json_reply (bytes_view (reply.data, reply.size), NULL);
         else
-            result = s_print (&rings);
+            result = s_show (&rings, client);
         codec_clear (&ring_reply_schema, &rings);
     }
     cw_reply_clear (&reply);

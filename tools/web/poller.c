@@ -530,8 +530,7 @@ void poller_work (poller_t *self)
     const target_t *source = poller_view_source (self);
     if (now_ms > self->swept_ms + POLLER_ROUND_MS && source) {
         json_t *transfers = poller_transfers (self);
-        rebalance_note (&self->progress, now_ms, self->moves,
-                        json_object_get (source->status, "members"), transfers);
+        rebalance_note (&self->progress, now_ms, self->moves, source->status, transfers);
         json_decref (transfers);
         s_forget (self);
         self->swept_ms = now_ms;

@@ -18,12 +18,14 @@ static double s_copied (const json_t *transfers)
     return slots;
 }
 
-void rebalance_note (rebalance_t *self, uint64_t now_ms, uint64_t moves, const json_t *members,
+void rebalance_note (rebalance_t *self, uint64_t now_ms, uint64_t moves, const json_t *status,
                      const json_t *transfers)
 {
     size_t i;
     json_t *member;
-    uint64_t left = moves;
+    const json_t *members = json_object_get (status, "members");
+    uint64_t steps = (uint64_t) json_integer_value (json_object_get (status, "steps"));
+    uint64_t left = steps > moves ? steps : moves;
     json_array_foreach (members, i, member)
     {
         left += (uint64_t) json_integer_value (json_object_get (member, "rebuilding"));

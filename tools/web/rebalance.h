@@ -25,9 +25,9 @@ typedef struct {
     rebalance_sample_t samples[REBALANCE_SAMPLES_COUNT];
 } rebalance_t;
 
-/*  Adds a sample, about once a second. `moves` comes from an empty `plan`, and the arrays from
- *  `status`. */
-void rebalance_note (rebalance_t *self, uint64_t now_ms, uint64_t moves, const json_t *members,
+/*  Adds a sample, about once a second. `moves` comes from an empty `plan`, `status` from one node,
+ *  and `transfers` from all. */
+void rebalance_note (rebalance_t *self, uint64_t now_ms, uint64_t moves, const json_t *status,
                      const json_t *transfers);
 
 /*  Returns `total` and `left` (slots), `seconds` so far, and `seconds_left`, which is null without

@@ -19,6 +19,8 @@ interface NodeStatus {
     paused?: string[];
     clock_offset?: number;
     expiry_waits?: string;
+    n?: number;
+    steps?: number;
     hints?: number;
     keys?: number;
     reads?: number | null;

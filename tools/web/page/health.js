@@ -14,7 +14,8 @@ function facts (status, ring)
 {
     const source = status.view ? `${status.view} reports` : 'This is the last known state of';
     const where = regionOf(ring) ? ` in region ${regionOf(ring)}` : '';
-    return `The cluster has ${count(ring.partitions, 'partition')}, and keeps ` +
+    const most = status.nodes.some(node => node.steps) ? 'up to ' : '';
+    return `The cluster has ${count(ring.partitions, 'partition')}, and keeps ${most}` +
         `${count(Math.min(ring.n, ring.nodes.length), 'replica')} of each${where}. A read needs ` +
         `${count(ring.r, 'node')}, a write ${ring.w}. ${source} the members and the ring.`;
 }

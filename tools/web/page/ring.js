@@ -66,11 +66,14 @@ export function showRing (status, ring)
     $('ring-title').textContent = region ? `Ring of region ${region}` : 'Ring';
     const up = new Set(status.nodes.filter(node => node.answers).map(node => node.name));
     const moving = new Set(status.transfers.map(transfer => transfer.partition));
+    // While n changes, each partition has an n of its own, and its quorums are majorities.
+    const least = status.nodes.find(node => node.steps)?.n;
     const troubles = owners.map((names, index) => {
         const here = names.filter(name => up.has(name)).length;
-        if (here < Math.max(ring.r, ring.w))
+        const n = least ? Math.max(least, names.length) : ring.n;
+        if (least ? 2 * here <= n : here < Math.max(ring.r, ring.w))
             return 'bad';
-        return here < ring.n ? 'warn' : moving.has(index) ? 'busy' : null;
+        return here < n ? 'warn' : moving.has(index) ? 'busy' : null;
     });
     const now = `${ring.version} ${[...up]} ${troubles}`;
     if (now === drawn)
