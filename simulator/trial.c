@@ -62,6 +62,13 @@ static void s_plan (scenario_t *plan, const trial_order_t *order)
                          .batch_count = 64,
                          .keep_timers = true};
     s_plan_settings (plan);
+    if (order->replicas > 0) {
+        settings_t *all = &plan->settings;
+        plan->first_n = all->n;
+        plan->least_n = order->replicas < all->n ? order->replicas : all->n;
+        all->n = order->replicas > all->n ? order->replicas : all->n;
+        all->r = all->w = 1;
+    }
     /* With lower limits a node may refuse requests even after it has detected all failures. */
     plan->lasting = plan->settings.timeout_ms >= 200 && plan->settings.in_flight_count >= 100 &&
                     plan->settings.hints_bytes >= 1u << 24;
@@ -96,6 +103,7 @@ trial_t *trial_new (const trial_order_t *order)
     scenario_t plan;
     s_plan (&plan, order);
     self->minutes = order->minutes;
+    self->replicas = order->replicas;
     self->forgetful = order->forgetful;
     self->sim = sim_new_planned (&plan, false);
     self->sim->trace.muted = true;
@@ -294,6 +302,11 @@ static bool s_is_well (const trial_t *self)
 static void s_look (trial_t *self)
 {
     bool over = self->begun == self->ended;
+    if (self->resizing && membership_replicas (self->sim) == self->replicas &&
+        membership_whole (self->sim)) {
+        self->resizing = false;
+        s_say (self, "each partition has n = %u", self->replicas);
+    }
     if (!self->noticed && !over && s_is_noticed (self->sim)) {
         self->noticed = true;
         s_say (self,
@@ -337,6 +350,15 @@ static void s_fill (trial_t *self)
     self->began_us = sim->now_us;
 }
 
+static void s_resize (trial_t *self)
+{
+    const request_spec_t spec = {
+        .client = TRIAL_CLIENTS + 1, .op = OP_REPLICAS, .change = NO_CHANGE, .n = self->replicas};
+    random_clients_send (self->sim, &spec, &self->sim->nodes[0]);
+    self->resizing = true;
+    s_say (self, "an operator runs `cartwheel replicas %u`", self->replicas);
+}
+
 void trial_run (trial_t *self)
 {
     sim_t *sim = self->sim;
@@ -347,6 +369,8 @@ void trial_run (trial_t *self)
     if (sim->failed)
         return;
     s_fill (self);
+    if (self->replicas > 0)
+        s_resize (self);
     while (!sim->failed &&
            (s_now_ms (self) < end_ms || (!self->well && s_now_ms (self) < end_ms + WELL_MS))) {
         s_trouble (self);

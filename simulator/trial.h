@@ -52,6 +52,7 @@ typedef struct {
     uint64_t minutes;          /* of load, from 1 */
     const trouble_t *troubles; /* at most TRIAL_TROUBLES */
     size_t troubles_count;     /* 0: the seed draws some, which do not overlap */
+    uint8_t replicas;          /* the n that an operator sets before the troubles; 0: none */
 } trial_order_t;
 
 typedef struct {
@@ -70,6 +71,8 @@ typedef struct {
     size_t ended;      /* likewise */
     bool noticed;      /* each node has detected the current faults */
     bool well;         /* the cluster has recovered */
+    uint8_t replicas;  /* as in the order */
+    bool resizing;     /* the change of n has not ended */
 } trial_t;
 
 /*  The nodes' settings must agree on the values that members share. The caller keeps them until

@@ -104,7 +104,7 @@ static void s_begin_write (sim_t *sim, uint32_t client, status_t status)
     if (index == NO_CHANGE)
         return;
     past_write_t *change = &sim->history.changes[index];
-    change->w = sim->nodes[self->home].settings.w;
+    change->w = sim->plan.first_n > 0 ? sim->plan.settings.w : sim->nodes[self->home].settings.w;
     change->has_put_id = true;
     for (size_t i = 0; i < sizeof change->put_id; i++)
         change->put_id[i] = (uint8_t) rng_next (&self->rng);

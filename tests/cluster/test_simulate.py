@@ -81,6 +81,14 @@ class Simulate(harness.Case):
         self.assertRegex(text, r"\nwrites +during .* unavailable")
         self.assertIn("w = 3 for a write", text)
 
+    def test_a_change_of_n(self):
+        single = self.folder(change=lambda settings, _: settings.update({"cluster/n": 1}))
+        told = self.try_it(single, "--lose", "node2", "--replicas", "3")
+        self.assertIn("each partition has n = 3", [one["event"] for one in told["events"]])
+        told = self.try_it(self.folder(), "--lose", "node2", "--replicas", "1", status=1)
+        self.assertEqual((self.seen(told, "before")[1], told["lost"]), (0, 0))
+        self.refused(single, "--replicas", "4", word="needs 4 nodes")
+
     def test_writes_that_are_lost(self):
         def change(settings, _):
             settings.update({"cluster/n": 1, "store/durability": "periodic", "store/sync": 10000})

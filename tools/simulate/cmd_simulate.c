@@ -69,6 +69,18 @@ static int s_read_troubles (const config_folder_t *folder, const options_t *opti
     return 0;
 }
 
+static int s_read_replicas (const config_folder_t *folder, const options_t *options,
+                            trial_order_t *order)
+{
+    uint8_t first = folder->configs[0]->settings.n;
+    order->replicas = (uint8_t) options_number (options, "--replicas");
+    unsigned most = order->replicas > first ? order->replicas : first;
+    if (order->replicas == 0 || most <= folder->count)
+        return 0;
+    command_say ("--replicas needs %u nodes here, and the folder has %zu", most, folder->count);
+    return -1;
+}
+
 /*  Converts the nodes' settings for the simulator. The caller frees them. */
 static settings_t *s_prepare (const config_folder_t *folder, trial_order_t *order)
 {
@@ -100,6 +112,7 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
     command_exit_t result = COMMAND_USAGE;
     (void) client;
     if (config_folder_load (&folder, options->arguments[0], TRIAL_NODES) == 0 &&
+        s_read_replicas (&folder, options, &order) == 0 &&
         s_read_troubles (&folder, options, &order, troubles) == 0) {
         settings_t *nodes = s_prepare (&folder, &order);
         trial_t *trial = trial_new (&order);
@@ -119,6 +132,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 static const option_t s_options[] = {
     {"--lose", "NODE", .help = "cut the power of this node"},
     {"--cut", "A,B", .help = "cut the network between these two nodes"},
+    {"--replicas", "N", "change n under load, before the failures", .least = 1,
+     .most = LIMIT_REPLICAS},
     {"--minutes", "N", "simulated time", "10", .least = 1, .most = 60},
     {"--seed", "N", "random seed; the same seed repeats a run", "1", .most = 1000000000},
     {0},

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/quorum_rule.h"
 #include "messages/memory.h"
 #include "tools/common/print.h"
 
@@ -161,7 +162,8 @@ static void s_print_clients (const trial_t *trial)
 /*  Prints the notes below the table. */
 static void s_print_notes (const trial_t *trial)
 {
-    const settings_t *settings = &trial->sim->plan.settings;
+    const settings_t *settings = &trial->sim->plan.own[0];
+    quorum_rule_t rule = quorum_rule_at (settings, trial->replicas ? trial->replicas : settings->n);
     uint64_t unavailable = 0, conflicts = 0;
     for (phase_t phase = PHASE_BEFORE; phase < PHASE_COUNT; phase++) {
         unavailable += trial->users.reads[phase].outcomes[STATUS_UNAVAILABLE] +
@@ -173,11 +175,11 @@ static void s_print_notes (const trial_t *trial)
         printf (
             "unavailable: fewer nodes than r = %u for a read, or w = %u for a write, could answer "
             "for the key;\n             not_found needs answers from r of the key's own nodes\n",
-            settings->r, settings->w);
+            rule.r, rule.w);
     if (trial->lost > 0)
         printf ("lost: a power cut loses writes that are not yet on disk (store/durability), and "
                 "with w = %u\n      there may be no other copy\n",
-                settings->w);
+                rule.w);
     if (conflicts > 0)
         printf ("%" PRIu64 " read%s showed more than one value, for the application to merge\n",
                 conflicts, conflicts == 1 ? "" : "s");
@@ -188,7 +190,7 @@ static void s_print_notes (const trial_t *trial)
 void simulate_report_print (const trial_t *trial)
 {
     const scenario_t *plan = &trial->sim->plan;
-    const settings_t *settings = &plan->settings;
+    const settings_t *settings = &plan->own[0];
     char *sentence = s_sentence (trial);
     print_escaped (stdout, bytes_text (sentence), false);
     printf ("\n\ncluster ");
