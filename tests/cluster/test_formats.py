@@ -87,6 +87,15 @@ def described(folder):
         return json.load(file)
 
 
+def extract(folder, cluster):
+    with tarfile.open(os.path.join(folder, "data.tar.xz")) as archive:
+        for node in cluster.nodes:
+            for member in archive.getmembers():
+                if member.name.startswith(node.name + "/"):
+                    member.name = member.name[len(node.name) + 1:]
+                    archive.extract(member, node.data)
+
+
 class Formats(ClusterCase):
     def expect_all(self, held):
         for key, values in held["keys"].items():
@@ -104,12 +113,7 @@ class Formats(ClusterCase):
     def check(self, folder):
         held = described(folder)
         cluster = self.new_cluster(3, **SHAPE)
-        with tarfile.open(os.path.join(folder, "data.tar.xz")) as archive:
-            for node in cluster.nodes:
-                for member in archive.getmembers():
-                    if member.name.startswith(node.name + "/"):
-                        member.name = member.name[len(node.name) + 1:]
-                        archive.extract(member, node.data)
+        extract(folder, cluster)
         cluster.start()
         cluster.wait_drained()
         self.assertEqual(sum(self.client_of(node).op("stats")["hints_delivered"] for node in cluster.nodes), held["hints"])
