@@ -207,12 +207,12 @@ class AnotherN(Founding):
         one.start()
         two.settings["cluster/n"] = 3
         two.launch()
-        self.says(two, "cluster/n differs", "export its keys and import them")
+        self.says(two, "cluster/n differs", "run `cartwheel replicas`")
         one.stop()
         one.settings["cluster/n"] = 3
         one.launch()
         self.assertGreater(one.wait_end(), 0)
-        self.says(one, "cluster/n = 1", "the configuration says 3", "run `cartwheel export`", "empty folders")
+        self.says(one, "cluster/n = 1", "the configuration says 3", "run `cartwheel replicas 3`")
 
 
 class Returns(Founding):
