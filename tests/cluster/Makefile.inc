@@ -68,6 +68,7 @@ cluster_tests = \
 	%D%/test_redis_gateway.py \
 	%D%/test_redis_import.py \
 	%D%/test_redis_races.py \
+	%D%/test_redis_replies.py \
 	%D%/test_region_clients.py \
 	%D%/test_region_tools.py \
 	%D%/test_remove.py \
@@ -106,6 +107,7 @@ EXTRA_DIST += $(cluster_tests) %D%/recipes %D%/words \
 	%D%/network.py \
 	%D%/processors.py \
 	%D%/real_redis.py \
+	%D%/redis_commands.py \
 	%D%/redis_gateway.py \
 	%D%/reference.py \
 	%D%/ways.py \
@@ -135,4 +137,7 @@ soak-clients: all tests/client/shop$(EXEEXT)
 # Random operations through all ways in, with new seeds for as long.
 soak-ways: all tests/client/caller$(EXEEXT)
 	WAYS_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_ways.py
-.PHONY: check-cluster soak-clients soak-load soak-ways
+
+# Random commands to the gateway and to Redis, likewise.
+soak-redis: all
+.PHONY: check-cluster soak-clients soak-load soak-redis soak-ways

@@ -1,0 +1,132 @@
+"""redis_commands.py - random commands of the subset that `cartwheel redis` serves, within its limits.
+
+No reply depends on the moment: an end has passed or is hours away, and no relative end is near another end.
+"""
+import time
+
+KEYS = [b"a", b"b", b"ab", b"a*", b"[", b"\xff", b"\xff\x01a", b"c \r\n\0"]
+NAMES = [b"a", b"b", b"ab", b"1", b"", b"\xff", b"\xffh", b"\xffsa", b"n" * 253]
+NO_INTEGERS = ["", "x", "1.5", " 1", "1 ", "+1", "01", "-0", "-", "1e3", "0x1", 2 ** 63, -2 ** 63 - 1]
+EDGES = [2 ** 63 - 1, 2 ** 63 - 2, -2 ** 63, -2 ** 63 + 1]
+APART_S = 2000
+
+# A word in lower case is a method of Commands. With `+` it comes once or more, with `*` perhaps not at all.
+FORMS = {
+    "strings": """GET key; SET key value; SET key value set_option+; SETEX key seconds value; PSETEX key ms value;
+        GETEX key end_option*; STRLEN key; GETRANGE key index index; SETNX key value; GETSET key value; GETDEL key;
+        APPEND key value; MGET key+; MSET key_value+""",
+    "counts": """INCR key; DECR key; INCRBY key amount; DECRBY key amount; GET key; SET key amount KEEPTTL""",
+    "hashes": """HSET key name_value+; HMSET key name_value+; HSETNX key name_value; HGET key name; HMGET key name+;
+        HGETALL key; HDEL key name+; HEXISTS key name; HLEN key; HKEYS key; HVALS key; HSTRLEN key name;
+        HINCRBY key name amount; HINCRBY key name amount; HSCAN key cursor COUNT 1000 scan_option*""",
+    "sets": """SADD key name+; SREM key name+; SMEMBERS key; SISMEMBER key name; SMISMEMBER key name+; SCARD key;
+        SSCAN key cursor COUNT 1000 scan_option*""",
+    "ends": """EXPIRE key seconds condition*; PEXPIRE key ms condition*; EXPIREAT key at_seconds condition*;
+        PEXPIREAT key at_ms condition*; PERSIST key; TTL key; PTTL key; EXPIRETIME key; PEXPIRETIME key""",
+    "keys": """DEL key+; UNLINK key+; EXISTS key+; TYPE key; RENAME key key; KEYS pattern""",
+    "others": """PING value*; ECHO value; SELECT database; SELECT database; HELLO version; HELLO version SETNAME name;
+        CLIENT SETNAME name; CLIENT GETNAME; CLIENT NONE; AUTH name+; CONFIG GET d?tabases; NONE key; EXEC; DISCARD; MULTI;
+        FLUSHDB flush_option*; FLUSHALL flush_option*; SCAN X; SCAN 0 COUNT 0; SCAN 0 COUNT""",
+}
+
+
+class Commands:
+    """Each instance has its own mix of commands, and its own few keys and names."""
+
+    def __init__(self, draw):
+        self.draw = draw
+        self.keys = draw.sample(KEYS, draw.choice((1, 2, 3, 8)))
+        self.names = draw.sample(NAMES, draw.choice((1, 3, 9)))
+        self.forms = [form.split() for group in draw.choices(list(FORMS), k=5) for form in FORMS[group].split(";")]
+        self.spans = draw.sample(range(10 * APART_S, 3 * 10 ** 8, APART_S), 5000)
+        self.times_ms = [(int(time.time()) + self.spans.pop()) * 1000 + ms for ms in (0, 499, 500)]
+
+    def one_of(self, *usual, odd=()):
+        return [self.draw.choice(odd if odd and self.draw.random() < 0.15 else usual)]
+
+    def key(self):
+        return self.one_of(*self.keys)
+
+    def name(self):
+        return self.one_of(*self.names)
+
+    def value(self):
+        return self.one_of(0, 7, -1, 2 ** 53, *EDGES, "milk", b"\0\r\n\xff", odd=[*NO_INTEGERS, "v" * 9000])
+
+    def key_value(self):
+        return self.key() + self.value()
+
+    def name_value(self):
+        return self.name() + self.value()
+
+    def amount(self):
+        return self.one_of(0, 1, -1, 5, 1000, 2 ** 53, -2 ** 53, 2 ** 52, odd=NO_INTEGERS)
+
+    def index(self):
+        return self.one_of(*range(-6, 7), odd=EDGES + NO_INTEGERS)
+
+    def seconds(self):
+        return self.one_of(self.spans.pop(), odd=[0, -1, "x", "1.5", 2 ** 63 // 1000, *EDGES])
+
+    def ms(self):
+        return self.one_of(self.spans.pop() * 1000, odd=[0, -1, "", *EDGES])
+
+    def at_seconds(self):
+        return self.one_of(*(ms // 1000 for ms in self.times_ms), odd=[0, 1, -1, "x", *EDGES])
+
+    def at_ms(self):
+        return self.one_of(*self.times_ms, odd=[0, 1, -1, "x", -2 ** 63])
+
+    def end_option(self):
+        return self.fill(self.draw.choice(("EX seconds", "PX ms", "EXAT at_seconds", "PXAT at_ms", "KEEPTTL", "PERSIST")).split())
+
+    def set_option(self):
+        return self.end_option() if self.draw.random() < 0.6 else self.one_of("NX", "xx", "Get", odd=["EX"])
+
+    def condition(self):
+        return self.one_of("NX", "xx", "GT", "lt", odd=["GET"])
+
+    def pattern(self):
+        parts = ("*", "*", "*", "?", "a", "b", "[ab]", "[^a]", "[c-a]", "[", "]", "\\", "-", "^")
+        pattern = "".join(self.draw.choices(parts, k=self.draw.randrange(4)))
+        return ["*" if set(pattern) == {"*"} else pattern]  # in Redis, only a single star matches the empty name
+
+    def cursor(self):
+        return self.one_of(0, odd=["x", " 0", 2 ** 64])
+
+    def scan_option(self):
+        return self.one_of(["match", *self.pattern()], odd=[["COUNT", 0], ["COUNT", "x"], ["TYPE", "set"]])[0]
+
+    def database(self):
+        return self.one_of(0, 0, 1, 15, odd=[16, -1, "x", 2 ** 32])
+
+    def version(self):
+        return self.one_of(2, 3, odd=[1, 4, "x"])
+
+    def flush_option(self):
+        return self.one_of("SYNC", "async", "x")
+
+    def fill(self, form):
+        words = []
+        for word in form:
+            method = getattr(self, word.rstrip("+*"), lambda: [word])
+            for _ in range(self.draw.choice({"+": (1, 1, 2, 3), "*": (0, 0, 1, 1, 2)}.get(word[-1], (1,)))):
+                words += method()
+        return words
+
+    def command(self):
+        words = self.fill(self.draw.choice(self.forms))
+        chance = self.draw.random()
+        if chance < 0.03 and "COUNT" not in words:  # without it, Redis may answer in several pages
+            return words[:self.draw.randint(1, len(words))]
+        return words + ["x"] if chance < 0.06 else [words[0].lower(), *words[1:]] if chance < 0.2 else words
+
+    def pipeline(self):
+        """It leaves no transaction open."""
+        commands = []
+        for _ in range(self.draw.choice((1, 1, 1, 2, 5, 20))):
+            if self.draw.random() < 0.1:
+                commands += [["MULTI"], *(self.command() for _ in range(self.draw.randrange(6))), self.one_of("EXEC", odd=["DISCARD"])]
+            else:
+                commands.append(self.command())
+        return commands + [["EXEC"]]
