@@ -33,7 +33,7 @@ EXTRA_DIST = .ci/run .clang-format .clang-tidy .dockerignore .editorconfig ARCHI
 AM_DISTCHECK_CONFIGURE_FLAGS = --enable-werror
 CLEANFILES = coverage.info
 clean-local:
-	-rm -rf fuzz-build web-browser web-pictures
+	-rm -rf frameworks fuzz-build web-browser web-pictures
 	-find . -name '*.gcda' -o -name '*.gcno' | xargs rm -f
 
 include actors/Makefile.inc

@@ -2,6 +2,7 @@
 
 EXTRA_DIST += \
 	%D%/README.md \
+	%D%/cartwheel-redis.service.in \
 	%D%/cartwheel.service.in \
 	%D%/cartwheel.sysusers \
 	%D%/cartwheel.tmpfiles \
@@ -32,10 +33,13 @@ sysusersdir = $(prefix)/lib/sysusers.d
 tmpfilesdir = $(prefix)/lib/tmpfiles.d
 install-service:
 	$(MKDIR_P) '$(DESTDIR)$(unitdir)' '$(DESTDIR)$(sysusersdir)' '$(DESTDIR)$(tmpfilesdir)'
-	$(SED) -e 's|[@]bindir[@]|$(bindir)|g' -e 's|[@]sysconfdir[@]|$(sysconfdir)|g' -e 's|[@]SERVICE_TYPE[@]|$(SERVICE_TYPE)|' \
-	    -e 's|[@]SERVICE_WATCHDOG[@]|$(SERVICE_WATCHDOG)|' '$(srcdir)/%D%/cartwheel.service.in' >'$(DESTDIR)$(unitdir)/cartwheel@.service'
+	for unit in cartwheel cartwheel-redis; do \
+	    $(SED) -e 's|[@]bindir[@]|$(bindir)|g' -e 's|[@]sysconfdir[@]|$(sysconfdir)|g' -e 's|[@]SERVICE_TYPE[@]|$(SERVICE_TYPE)|' \
+	        -e 's|[@]SERVICE_WATCHDOG[@]|$(SERVICE_WATCHDOG)|' "$(srcdir)/%D%/$$unit.service.in" >"$(DESTDIR)$(unitdir)/$$unit@.service" || exit 1; \
+	done
 	$(INSTALL_DATA) '$(srcdir)/%D%/cartwheel.sysusers' '$(DESTDIR)$(sysusersdir)/cartwheel.conf'
 	$(INSTALL_DATA) '$(srcdir)/%D%/cartwheel.tmpfiles' '$(DESTDIR)$(tmpfilesdir)/cartwheel.conf'
 uninstall-service:
-	rm -f '$(DESTDIR)$(unitdir)/cartwheel@.service' '$(DESTDIR)$(sysusersdir)/cartwheel.conf' '$(DESTDIR)$(tmpfilesdir)/cartwheel.conf'
+	rm -f '$(DESTDIR)$(unitdir)/cartwheel@.service' '$(DESTDIR)$(unitdir)/cartwheel-redis@.service' \
+	    '$(DESTDIR)$(sysusersdir)/cartwheel.conf' '$(DESTDIR)$(tmpfilesdir)/cartwheel.conf'
 .PHONY: install-service uninstall-service

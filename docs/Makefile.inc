@@ -19,6 +19,7 @@ EXTRA_DIST += \
 	%D%/protocol.md \
 	%D%/python.md \
 	%D%/regions.md \
+	%D%/redis.md \
 	%D%/security.md \
 	%D%/simulation.md
 dist_man_MANS = \
@@ -29,7 +30,7 @@ dist_man_MANS = \
 	%D%/man/libcartwheel.3
 
 # What a user without the sources reads, and starts from.
-guides = c consistency getting-started http import-export metrics node operations protocol python regions security
+guides = c consistency getting-started http import-export metrics node operations protocol python redis regions security
 EXTRA_DIST += %D%/installed.sed
 install-guides:
 	$(MKDIR_P) '$(DESTDIR)$(docdir)/examples/three' '$(DESTDIR)$(docdir)/examples/five' '$(DESTDIR)$(docdir)/examples/prometheus'

@@ -80,6 +80,7 @@ include %D%/cluster/Makefile.inc
 include %D%/core/Makefile.inc
 include %D%/durability/Makefile.inc
 include %D%/formats/Makefile.inc
+include %D%/frameworks/Makefile.inc
 include %D%/fuzz/Makefile.inc
 include %D%/install/Makefile.inc
 include %D%/lint/Makefile.inc

@@ -45,11 +45,11 @@ class Package(harness.Case):
         self.run_all("cc", "-o", example, self.root + "/usr/share/doc/libcartwheel-dev/examples/cart.c", *flags.stdout.split())
         return example
 
-    def check_unit(self, unit, program):
+    def check_unit(self, unit):
         """By systemd, which need not run for it; it complains of other units of the machine too."""
         path = os.path.join(self.folder, "cartwheel@.service")
         with open(path, "w") as file:
-            file.write(unit.replace("/usr/bin/cartwheeld", program))
+            file.write(unit.replace("/usr/bin/", self.root + "/usr/bin/"))
         self.assertNotIn("cartwheel@", self.run_all("systemd-analyze", "verify", "--man=no", path))
 
     def next_revision(self, package):
@@ -118,7 +118,13 @@ class Package(harness.Case):
             unit = file.read()
         self.assertIn("ExecStart=/usr/bin/cartwheeld --config /etc/cartwheel/%i.cfg", unit)
         self.assertNotIn("@SERVICE", unit)
-        self.check_unit(unit, program)
+        self.check_unit(unit)
+        with open(path.replace("cartwheel@", "cartwheel-redis@")) as file:
+            unit = file.read()
+        self.assertIn("EnvironmentFile=/etc/cartwheel/redis-%i.env\nExecStart=/usr/bin/cartwheel redis $OPTIONS", unit)
+        self.check_unit(unit)
+        for needed in "libevent", "libhiredis":
+            self.assertIn(needed, self.run_all("dpkg-deb", "--field", first, "Depends"))
         self.run_all("bash", "-c", ". '%s/usr/share/bash-completion/completions/cartwheel' && complete -p cartwheel" % self.root)
         sources = r"(^|[^a-z/.-])(config|docs|tests|tools)/[a-z].*"
         named = subprocess.run(["grep", "-rnIE", sources, self.root + "/usr/share/doc/cartwheel"], stdout=subprocess.PIPE, text=True)
