@@ -190,8 +190,12 @@ static bool s_is_shared (const sim_t *sim, size_t partition, const uint64_t *tar
     for (size_t i = 0; i < sim->plan.settings.n; i++)
         if (row_changes (&sim->observed.now[partition * sim->plan.settings.n + i]))
             return false;
-    return owners == s_owners (sim, partition, target) &&
-           (uint32_t) __builtin_popcount (owners) == s_count_owners (sim);
+    unsigned claimed = s_owners (sim, partition, target);
+    /* While a region lacks members for its replicas, another keeps the third copy. */
+    int count = __builtin_popcount (owners);
+    if (sim->plan.story == STORY_RESIZE && count <= 3 && count <= membership_replicas (sim))
+        owners &= claimed;
+    return owners == claimed && (uint32_t) __builtin_popcount (owners) == s_count_owners (sim);
 }
 
 bool membership_shared (const sim_t *sim)

@@ -228,7 +228,10 @@ void slot_rows_told (sim_t *sim, const node_t *self, uint64_t cluster, const slo
         entry->taken |= 1u << self->index;
         if (entry->writer != self->index && !entry->kept) {
             entry->kept = true; /* another node got it from its writer */
-            if (entry->lost && sim->renewed[slot_table_place (sim, row)] <= row->version)
+                                /* A row that gives the slot away leaves nothing to rebuild. */
+            bool own =
+                entry->writer < SIM_NODES && row->owner == sim->observed.nodes[entry->writer];
+            if (entry->lost && own && sim->renewed[slot_table_place (sim, row)] <= row->version)
                 sim->renewed[slot_table_place (sim, row)] = row->version + 1;
             s_settle (sim, slot_table_place (sim, row));
         }
