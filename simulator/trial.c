@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "network.h"
 #include "run.h"
 #include "simulator/checkers/membership.h"
 #include "disk_faults.h"
@@ -19,7 +20,8 @@
 #define AFTERWARDS_S 1200u /* the longest time that the checkers take after the load */
 #define FILL_US 500000u    /* enough to give each key its first value */
 #define FILL_THINK_US 10000u
-#define DRAWN 4u /* random troubles */
+#define SPREAD_US 300000000u /* until each region has its replicas, at most */
+#define DRAWN 4u             /* random troubles */
 #define TEXT_BYTES 1000u
 
 /* ---- the plan ---- */
@@ -44,7 +46,24 @@ static void s_plan_settings (scenario_t *plan)
     }
 }
 
-static void s_plan (scenario_t *plan, const trial_order_t *order)
+size_t trial_regions (const trial_order_t *order, region_replicas_t regions[TRIAL_NODES])
+{
+    size_t count = 0;
+    uint8_t n = order->replicas > 0 ? order->replicas : order->nodes[0].n;
+    for (size_t i = 0; i < order->nodes_count; i++) {
+        bytes_t name = region_shown (bytes_text (order->nodes[i].region));
+        region_replicas_t *region = regions;
+        while (region < regions + count && !bytes_equal (region->name, name))
+            region++;
+        if (region == regions + count)
+            regions[count++] = (region_replicas_t){0};
+        GIVE (region_replicas, region, name, name);
+        GIVE (region_replicas, region, n, region->n < n ? region->n + 1 : n);
+    }
+    return count;
+}
+
+static void s_plan (scenario_t *plan, const trial_order_t *order, bool regions)
 {
     *plan = (scenario_t){.seed = order->seed,
                          .own = order->nodes,
@@ -57,12 +76,17 @@ static void s_plan (scenario_t *plan, const trial_order_t *order)
                          .value_bytes = TRIAL_VALUE_BYTES,
                          .link_delay_us = TRIAL_LINK_LEAST_US,
                          .link_jitter_us = TRIAL_LINK_MOST_US - TRIAL_LINK_LEAST_US,
+                         .far_delay_us = TRIAL_FAR_US,
                          .flush_us = TRIAL_FLUSH_MOST_US,
                          .mailbox_count = 100000,
                          .batch_count = 64,
                          .keep_timers = true};
     s_plan_settings (plan);
-    if (order->replicas > 0) {
+    if (regions) {
+        plan->first_n = plan->settings.n;
+        plan->settings.n = LIMIT_N;
+        plan->least_n = plan->settings.r = plan->settings.w = 1;
+    } else if (order->replicas > 0) {
         settings_t *all = &plan->settings;
         plan->first_n = all->n;
         plan->least_n = order->replicas < all->n ? order->replicas : all->n;
@@ -101,7 +125,9 @@ trial_t *trial_new (const trial_order_t *order)
 {
     trial_t *self = memory_new (1, sizeof *self);
     scenario_t plan;
-    s_plan (&plan, order);
+    region_replicas_t regions[TRIAL_NODES];
+    self->regions = trial_regions (order, regions) > 1;
+    s_plan (&plan, order, self->regions);
     self->minutes = order->minutes;
     self->replicas = order->replicas;
     self->forgetful = order->forgetful;
@@ -194,6 +220,14 @@ static void s_cut (sim_t *sim, size_t a, size_t b, uint64_t until_us)
     *back = *back > until_us ? *back : until_us;
 }
 
+static void s_lose (trial_t *self, node_t *node)
+{
+    if (node->up && (self->forgetful >> node->index & 1))
+        disk_faults_lose_node (self->sim, node);
+    else if (node->up)
+        sim_node_fall (self->sim, node, FAULT_POWER);
+}
+
 static void s_begin (trial_t *self, const trouble_t *trouble)
 {
     sim_t *sim = self->sim;
@@ -203,10 +237,7 @@ static void s_begin (trial_t *self, const trouble_t *trouble)
     sim->changed_us = sim->now_us;
     switch (trouble->kind) {
     case TROUBLE_LOST:
-        if (node->up && (self->forgetful >> trouble->node & 1))
-            disk_faults_lose_node (sim, node);
-        else if (node->up)
-            sim_node_fall (sim, node, FAULT_POWER);
+        s_lose (self, node);
         s_say (self, "%s is lost: its machine loses power", name);
         break;
     case TROUBLE_CUT:
@@ -223,12 +254,26 @@ static void s_begin (trial_t *self, const trouble_t *trouble)
         node->paused_until_us = node->resumed_us = until_us;
         s_say (self, "%s freezes: its process gets no CPU time", name);
         break;
+    case TROUBLE_REGION_LOST:
+        for (size_t i = 0; i < sim->plan.nodes_count; i++)
+            if (!network_is_far (node, &sim->nodes[i]))
+                s_lose (self, &sim->nodes[i]);
+        s_say (self, "region %s is lost: its machines lose power", node->settings.region);
+        break;
+    case TROUBLE_REGION_CUT:
+        for (size_t i = 0; i < sim->plan.nodes_count; i++)
+            for (size_t k = 0; k < sim->plan.nodes_count; k++)
+                if (!network_is_far (node, &sim->nodes[i]) && network_is_far (node, &sim->nodes[k]))
+                    s_cut (sim, i, k, until_us);
+        s_say (self, "region %s is cut off, but clients still reach it", node->settings.region);
+        break;
     }
 }
 
 static void s_end (trial_t *self, const trouble_t *trouble)
 {
     sim_t *sim = self->sim;
+    const node_t *node = &sim->nodes[trouble->node];
     const char *name = s_name (self, trouble->node);
     switch (trouble->kind) {
     case TROUBLE_LOST:
@@ -242,6 +287,15 @@ static void s_end (trial_t *self, const trouble_t *trouble)
         break;
     case TROUBLE_ALONE: s_say (self, "%s reaches the others again", name); break;
     case TROUBLE_STILL: s_say (self, "%s runs again", name); break;
+    case TROUBLE_REGION_LOST:
+        for (uint32_t i = 0; i < sim->plan.nodes_count; i++)
+            if (!network_is_far (node, &sim->nodes[i]))
+                sim_after (sim, 1, (action_t){.kind = ACTION_RESTART, .who = i});
+        s_say (self, "region %s is back", node->settings.region);
+        break;
+    case TROUBLE_REGION_CUT:
+        s_say (self, "region %s reaches the others again", node->settings.region);
+        break;
     }
 }
 
@@ -359,6 +413,32 @@ static void s_resize (trial_t *self)
     s_say (self, "an operator runs `cartwheel replicas %u`", self->replicas);
 }
 
+/*  Gives each region its replicas, as an operator would. */
+static void s_spread (trial_t *self)
+{
+    sim_t *sim = self->sim;
+    const trial_order_t order = {
+        .nodes = sim->plan.own, .nodes_count = sim->plan.nodes_count, .replicas = self->replicas};
+    region_replicas_t items[TRIAL_NODES];
+    region_replicas_list_t list = {.items = items, .count = trial_regions (&order, items)};
+    for (size_t i = 0; i < list.count; i++)
+        s_say (self, "region %.*s has n = %u", (int) items[i].name.size,
+               (const char *) items[i].name.data, items[i].n);
+    request_t request = {0};
+    GIVE (request, &request, regions, list);
+    const request_spec_t spec = {
+        .client = TRIAL_CLIENTS + 1, .op = OP_REPLICAS, .change = NO_CHANGE, .rest = &request};
+    while (!sim->failed) {
+        if (sim->nodes[0].view.replication.time == 0)
+            random_clients_send (sim, &spec, &sim->nodes[0]);
+        else if (membership_whole (sim) && membership_shared (sim))
+            break;
+        if (sim->now_us > self->began_us + SPREAD_US)
+            sim_fail (sim, "stuck", "the regions do not get their replicas");
+        sim_pass (sim, sim->now_us + 10 * LOOK_US, false);
+    }
+}
+
 void trial_run (trial_t *self)
 {
     sim_t *sim = self->sim;
@@ -366,10 +446,12 @@ void trial_run (trial_t *self)
     sim_bring_up (sim);
     self->founded = !sim->failed;
     self->began_us = sim->now_us;
+    if (self->regions && !sim->failed)
+        s_spread (self);
     if (sim->failed)
         return;
     s_fill (self);
-    if (self->replicas > 0)
+    if (self->replicas > 0 && !self->regions)
         s_resize (self);
     while (!sim->failed &&
            (s_now_ms (self) < end_ms || (!self->well && s_now_ms (self) < end_ms + WELL_MS))) {

@@ -17,16 +17,19 @@
 #define TRIAL_REQUESTS 6000u /* approximately, for any duration */
 #define TRIAL_LINK_LEAST_US 100u
 #define TRIAL_LINK_MOST_US 300u
+#define TRIAL_FAR_US 40000u /* between regions, each way */
 #define TRIAL_FLUSH_MOST_US 2000u
 #define TRIAL_TROUBLES 32u
 #define TRIAL_PARTITIONS 1024u /* at most: more take longer and show nothing new */
 
 /*  The faults of a trial. */
 typedef enum {
-    TROUBLE_LOST,  /* a node's machine loses power, and returns with its disk */
-    TROUBLE_CUT,   /* two nodes do not reach each other */
-    TROUBLE_ALONE, /* only clients reach a node */
-    TROUBLE_STILL  /* a node's process is paused */
+    TROUBLE_LOST,        /* a node's machine loses power, and returns with its disk */
+    TROUBLE_CUT,         /* two nodes do not reach each other */
+    TROUBLE_ALONE,       /* only clients reach a node */
+    TROUBLE_STILL,       /* a node's process is paused */
+    TROUBLE_REGION_LOST, /* as LOST, for each node of that node's region */
+    TROUBLE_REGION_CUT   /* that region reaches no other */
 } trouble_kind_t;
 
 typedef struct {
@@ -73,7 +76,12 @@ typedef struct {
     bool well;         /* the cluster has recovered */
     uint8_t replicas;  /* as in the order */
     bool resizing;     /* the change of n has not ended */
+    bool regions;      /* there are several; each gets its replicas before the load */
 } trial_t;
+
+/*  Lists the nodes' regions. Each gets the order's n, but no more replicas than it has nodes.
+ *  Returns their number; a trial takes LIMIT_REGIONS at most. */
+size_t trial_regions (const trial_order_t *order, region_replicas_t regions[TRIAL_NODES]);
 
 /*  The nodes' settings must agree on the values that members share. The caller keeps them until
  *  trial_destroy. */

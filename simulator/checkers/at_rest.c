@@ -87,7 +87,8 @@ static void s_read_all (sim_t *sim, size_t *live)
                                .fields = sim->plan.fields || sim->plan.shop,
                                .times = sim->plan.shop,
                                .strict = true};
-        if (sim->plan.regions_count == 0) /* else anti-entropy has made the owners equal */
+        if (membership_near (sim, membership_first (sim)) == nodes &&
+            sim->plan.regions_count == 0) /* else anti-entropy has made the owners equal */
             spec.r = n < nodes ? n : (uint8_t) nodes;
         get_reply_t got;
         live[key] = 1;

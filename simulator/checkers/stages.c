@@ -46,7 +46,7 @@ static void s_check_rebuilt (sim_t *sim, node_t *self, const slot_rebuilt_t *reb
 
 void stages_sent (sim_t *sim, node_t *self, const message_t *message)
 {
-    if (sim->plan.first_n == 0)
+    if (sim->plan.first_n == 0 || sim->plan.settings.partitions > PLAN_PARTITIONS)
         return;
     if (message->type == MESSAGE_read && message->from.role == ROLE_COORDINATOR) {
         uint32_t partition = s_partition (sim, message->read.key);

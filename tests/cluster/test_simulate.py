@@ -43,6 +43,15 @@ class Simulate(harness.Case):
         self.assertIsNone(told["checker"])
         return told
 
+    def test_regions(self):
+        folder = self.folder(6, lambda settings, number: settings.update({"node/region": "eu" if number < 4 else "us"}))
+        told = self.try_it(folder, "--cut-region", "us")
+        self.assertIn("region us is cut off", str(told["events"]))
+        self.try_it(folder, "--lose-region", "us", "--lose-region", "eu", status=ABSENT)
+        self.assertEqual(Ran("simulate", folder, "--lose-region", "asia").status, USAGE)
+        many = self.folder(4, lambda settings, number: settings.update({"node/region": "r%d" % number}))
+        self.assertEqual(Ran("simulate", many).status, USAGE)
+
     @staticmethod
     def seen(told, when):
         """(requests, failed) of clients."""

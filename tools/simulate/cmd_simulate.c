@@ -41,15 +41,43 @@ static int s_add (const config_folder_t *folder, trial_order_t *order, trouble_t
     return -1;
 }
 
+/*  Parses --lose-region or --cut-region. A trouble names a region by one of its nodes. */
+static int s_add_regions (const config_folder_t *folder, const options_t *options,
+                          trial_order_t *order, trouble_t *troubles, trouble_kind_t kind)
+{
+    const char *name, *option = kind == TROUBLE_REGION_CUT ? "--cut-region" : "--lose-region";
+    for (size_t i = 0; (name = options_nth (options, option, i)); i++) {
+        size_t node = 0;
+        while (node < folder->count && strcmp (folder->configs[node]->settings.region, name) != 0)
+            node++;
+        if (node == folder->count) {
+            command_say (
+                "unknown region \"%s\": no configuration file in the folder sets node/region to it",
+                name);
+            return -1;
+        }
+        trouble_t *trouble = &troubles[order->troubles_count];
+        if (s_add (folder, order, trouble, folder->configs[node]->settings.name, NULL) != 0)
+            return -1;
+        trouble->kind = kind;
+    }
+    return 0;
+}
+
 /*  Parses --lose and --cut. */
 static int s_read_troubles (const config_folder_t *folder, const options_t *options,
                             trial_order_t *order, trouble_t *troubles)
 {
-    if (options_given (options, "--lose") + options_given (options, "--cut") > TRIAL_TROUBLES) {
+    if (options_given (options, "--lose") + options_given (options, "--cut") +
+            options_given (options, "--lose-region") + options_given (options, "--cut-region") >
+        TRIAL_TROUBLES) {
         command_say ("--lose and --cut may be given at most %u times", TRIAL_TROUBLES);
         return -1;
     }
     order->troubles = troubles;
+    if (s_add_regions (folder, options, order, troubles, TROUBLE_REGION_LOST) != 0 ||
+        s_add_regions (folder, options, order, troubles, TROUBLE_REGION_CUT) != 0)
+        return -1;
     const char *value;
     for (size_t i = 0; (value = options_nth (options, "--lose", i)); i++)
         if (strchr (value, ',')) {
@@ -103,6 +131,35 @@ static settings_t *s_prepare (const config_folder_t *folder, trial_order_t *orde
     return nodes;
 }
 
+static bool s_regions_fit (const trial_order_t *order)
+{
+    region_replicas_t regions[TRIAL_NODES];
+    trial_order_t plain = {.nodes = order->nodes, .nodes_count = order->nodes_count};
+    size_t count = trial_regions (&plain, regions);
+    uint8_t n = order->nodes[0].n;
+    bool fit = count <= LIMIT_REGIONS && n <= LIMIT_REGION_REPLICAS &&
+               order->replicas <= LIMIT_REGION_REPLICAS;
+    for (size_t i = 0; i < count; i++)
+        fit &= regions[i].n == n;
+    if (count > 1 && !fit)
+        command_say ("at most 3 regions can be simulated, each with at most 3 replicas and at "
+                     "least cluster/n nodes");
+    return count == 1 || fit;
+}
+
+static command_exit_t s_try (const options_t *options, const trial_order_t *order)
+{
+    trial_t *trial = trial_new (order);
+    trial_run (trial);
+    if (options->json)
+        simulate_report_print_json (trial);
+    else
+        simulate_report_print (trial);
+    command_exit_t result = simulate_report_is_good (trial) ? COMMAND_DONE : TROUBLED;
+    trial_destroy (&trial);
+    return result;
+}
+
 static command_exit_t s_run (const options_t *options, cw_client_t *client)
 {
     trial_order_t order = {.seed = options_number (options, "--seed"),
@@ -115,14 +172,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
         s_read_replicas (&folder, options, &order) == 0 &&
         s_read_troubles (&folder, options, &order, troubles) == 0) {
         settings_t *nodes = s_prepare (&folder, &order);
-        trial_t *trial = trial_new (&order);
-        trial_run (trial);
-        if (options->json)
-            simulate_report_print_json (trial);
-        else
-            simulate_report_print (trial);
-        result = simulate_report_is_good (trial) ? COMMAND_DONE : TROUBLED;
-        trial_destroy (&trial);
+        if (s_regions_fit (&order))
+            result = s_try (options, &order);
         free (nodes);
     }
     config_folder_clear (&folder);
@@ -132,6 +183,8 @@ static command_exit_t s_run (const options_t *options, cw_client_t *client)
 static const option_t s_options[] = {
     {"--lose", "NODE", .help = "cut the power of this node"},
     {"--cut", "A,B", .help = "cut the network between these two nodes"},
+    {"--lose-region", "NAME", .help = "cut the power of this region"},
+    {"--cut-region", "NAME", .help = "cut this region off from the others"},
     {"--replicas", "N", "change n under load, before the failures", .least = 1,
      .most = LIMIT_REPLICAS},
     {"--minutes", "N", "simulated time", "10", .least = 1, .most = 60},
