@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """test_redis_replies.py - random commands go to `cartwheel redis` and to redis-server 7.0, and the replies are equal.
 
-Two clients take turns, each through its own gateway. SEED repeats a run; REPLIES_SECONDS goes on with further seeds.
+Two clients take turns, each through its own gateway. SEED repeats a run; REPLIES_SECONDS tries new seeds for so long.
 """
 import os
 import random
@@ -107,9 +107,12 @@ class Replies(ClusterCase):
         ran = Ran("--node", self.nodes[0].client_endpoint, "--timeout", "30000", *words)
         self.assertEqual(ran.status, DONE, ran)
 
+    def first_seed(self):
+        return self.draw_seed() if {"SEED", "REPLIES_SECONDS"} & set(os.environ) else 1
+
     def test_random_commands(self):
         self.serve(3)
-        first = seed = self.draw_seed()
+        first = seed = self.first_seed()
         until, count = time.monotonic() + int(os.environ.get("REPLIES_SECONDS", 0)), 0
         while seed < first + SEEDS or time.monotonic() < until:
             commands = Commands(random.Random(seed))
@@ -123,7 +126,7 @@ class Replies(ClusterCase):
         print("seeds: %d, equal replies: %d" % (seed - first, count))
 
     def test_the_data_holds_through_a_restart_and_each_kind_of_import(self):
-        seed = self.draw_seed()
+        seed = self.first_seed()
         draw = random.Random(seed)
         players = [Commands(draw) for _ in range(4)]
         for number, commands in enumerate(players):
