@@ -140,4 +140,5 @@ soak-ways: all tests/client/caller$(EXEEXT)
 
 # Random commands to the gateway and to Redis, likewise.
 soak-redis: all
+	REPLIES_SECONDS='$(SOAK_SECONDS)' $(watch) $(PYTHON3) $(srcdir)/%D%/test_redis_replies.py
 .PHONY: check-cluster soak-clients soak-load soak-redis soak-ways
