@@ -9,11 +9,18 @@
 #include <stdatomic.h>
 #include <stdio.h>
 
+#include "hot_records.h"
 #include "messages/limits.h"
+
+/* One in so many gets of a hot record uses its pages too, to keep them in memory for a put. */
+#define TOUCH_HITS 32u
 
 int store_get (store_t *self, store_database_t database, bytes_t key, bytes_t *value)
 {
     assert (database < STORE_DATABASES && key.size > 0);
+    if (self->hot && database == STORE_DATA && hot_records_get (self->hot, key, value) &&
+        *store_error (self) == '\0')
+        return STORE_OK;
     return self->vtable->get (self, database, key, value);
 }
 
@@ -22,12 +29,16 @@ int store_put (store_t *self, store_database_t database, bytes_t key, bytes_t va
     assert (database < STORE_DATABASES && key.size > 0);
     uint64_t written = atomic_load_explicit (&self->written, memory_order_relaxed);
     atomic_store_explicit (&self->written, written + key.size + value.size, memory_order_relaxed);
+    if (self->hot && database == STORE_DATA)
+        hot_records_forget (self->hot, key);
     return self->vtable->put (self, database, key, value);
 }
 
 int store_delete (store_t *self, store_database_t database, bytes_t key)
 {
     assert (database < STORE_DATABASES && key.size > 0);
+    if (self->hot && database == STORE_DATA)
+        hot_records_forget (self->hot, key);
     return self->vtable->delete (self, database, key);
 }
 
@@ -51,6 +62,28 @@ int store_probe_put (store_t *self, store_database_t database, bytes_t key, size
     if (self->insists || !self->vtable->probe)
         return STORE_OK;
     return self->vtable->probe (self, database, key, bytes);
+}
+
+int store_probe_hot (store_t *self, bytes_t key)
+{
+    if (!self->vtable->cache || self->insists)
+        return store_probe (self, STORE_DATA, key);
+    if (!self->hot)
+        self->hot = hot_records_new (store_cache (self).size_bytes);
+    uint64_t hits = hot_records_find (self->hot, key);
+    if (hits > 0) {
+        self->hot_hits++;
+        if (hits % TOUCH_HITS == 0 && self->noted == 0 &&
+            store_probe (self, STORE_DATA, key) == STORE_COLD)
+            store_forget_noted (self);
+        return STORE_OK;
+    }
+    bytes_t value;
+    int rc = store_probe (self, STORE_DATA, key);
+    if (rc == STORE_OK && hot_records_admits (self->hot) &&
+        self->vtable->get (self, STORE_DATA, key, &value) == STORE_OK)
+        hot_records_offer (self->hot, key, value);
+    return rc;
 }
 
 int store_try_scan (store_t *self, store_database_t database, bytes_t first, bytes_t end,
@@ -163,7 +196,9 @@ uint64_t store_size (store_t *self, store_database_t database)
 
 store_cache_t store_cache (store_t *self)
 {
-    return self->vtable->cache ? self->vtable->cache (self) : (store_cache_t){0};
+    store_cache_t cache = self->vtable->cache ? self->vtable->cache (self) : (store_cache_t){0};
+    cache.hits += self->hot_hits;
+    return cache;
 }
 
 int store_compact (store_t *self, store_compaction_t *job)
@@ -216,7 +251,9 @@ void store_hurry (store_t *self)
 
 void store_destroy (store_t **self_p)
 {
-    if (*self_p)
-        (*self_p)->vtable->destroy (self_p);
+    if (!*self_p)
+        return;
+    hot_records_destroy (&(*self_p)->hot);
+    (*self_p)->vtable->destroy (self_p);
     *self_p = NULL;
 }

@@ -107,6 +107,8 @@ struct store {
     size_t noted;              /* store_noted; the engine raises it */
     store_closing_fn *closing; /* store_before_commit */
     void *closing_argument;
+    struct hot_records *hot; /* NULL before store_probe_hot, and for an engine without a cache */
+    uint64_t hot_hits;
 };
 
 /* ---- the replica's thread ---- */
@@ -174,6 +176,9 @@ uint64_t store_mark (const store_t *self);
 int store_probe (store_t *self, store_database_t database, bytes_t key);
 /*  Likewise for a get, and a put of about so many bytes. That put may still wait, but rarely. */
 int store_probe_put (store_t *self, store_database_t database, bytes_t key, size_t bytes);
+/*  Likewise for a client's get in STORE_DATA. A record that is probed so again and again stays in
+ *  memory, whatever else is read (hot_records.h). */
+int store_probe_hot (store_t *self, bytes_t key);
 /*  As store_scan. It visits the records before the missing page. */
 int store_try_scan (store_t *self, store_database_t database, bytes_t first, bytes_t end,
                     size_t prefix, store_visit_fn *visit, void *argument);

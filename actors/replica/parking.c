@@ -36,6 +36,7 @@ typedef struct {
     bool hint;
     bool gathers;     /* it reads all states of the key (gathering.h) */
     size_t put_bytes; /* 0: it writes nothing */
+    bool hot;         /* a client reads the record */
 } need_t;
 
 /*  Returns false for a message that is not about one key. */
@@ -45,13 +46,19 @@ static bool s_need (const message_t *message, need_t *need)
     const mint_t *mint = &message->mint;
     const replicate_t *replicate = &message->replicate;
     if (message->type == MESSAGE_read)
-        *need = (need_t){read->key, read->slot, read->hint, read->whole, 0};
+        *need =
+            (need_t){read->key, read->slot, read->hint, read->whole, 0, !read->hint && !read->bulk};
     else if (message->type == MESSAGE_mint)
-        *need = (need_t){mint->key, mint->slot, mint->hint, true,
-                         mint->value.size + RECORD_VERSIONS_BYTES};
+        *need = (need_t){
+            mint->key, mint->slot, mint->hint, true, mint->value.size + RECORD_VERSIONS_BYTES,
+            false};
     else if (message->type == MESSAGE_replicate)
-        *need = (need_t){replicate->key, replicate->slot, replicate->hint, false,
-                         replicate->state.size + RECORD_HEADER_BYTES};
+        *need = (need_t){replicate->key,
+                         replicate->slot,
+                         replicate->hint,
+                         false,
+                         replicate->state.size + RECORD_HEADER_BYTES,
+                         false};
     else
         return false;
     return true;
@@ -73,6 +80,8 @@ static bool s_is_cold (replica_t *self, const need_t *need, place_t place)
     bytes_t key = need->hint
                       ? record_hint_key (data, place.partition, need->slot, place.hash, place.key)
                       : record_key (data, place.partition, place.hash, place.key);
+    if (need->hot)
+        return store_probe_hot (self->store, key) == STORE_COLD || cold;
     store_database_t database = need->hint ? STORE_HINTS : STORE_DATA;
     return store_probe_put (self->store, database, key, need->put_bytes) == STORE_COLD || cold;
 }

@@ -160,6 +160,57 @@ static void s_gets_never_wait (int refusal)
     cr_assert_eq (s_waits, 0);
 }
 
+/*  A client's get. Returns the number of waits. */
+static unsigned s_check_hot (uint32_t number)
+{
+    uint8_t data[12];
+    bytes_t key = s_key (data, number), value;
+    unsigned rounds = 0;
+    for (; store_probe_hot (s_store, key) == STORE_COLD; rounds++)
+        s_await ();
+    int rc = store_get (s_store, STORE_DATA, key, &value);
+    if (rc != (s_sizes[number] > 0 ? STORE_OK : STORE_ABSENT) ||
+        !bytes_equal (value, s_value (number)) || store_noted (s_store) > 0)
+        cr_assert_fail ("key %u", number);
+    return rounds;
+}
+
+Test (probes, hot_records_outlast_a_transfer_and_give_way_to_newer_ones)
+{
+    uint8_t key[12];
+    bytes_t value;
+    s_open (EOPNOTSUPP, KEYS, 1100);
+    for (uint32_t first = 0; first < 3; first++) { /* two such sets do not fit */
+        for (uint32_t i = 0; i < 12000; i++)
+            s_check_hot (first + i % 40 * 100);
+        for (uint32_t i = 0; i < KEYS; i++)
+            store_get (s_store, STORE_DATA, s_key (key, i), &value);
+        uint64_t before = store_cache (s_store).misses;
+        for (uint32_t i = 0; i < 40; i++)
+            cr_assert_eq (s_check_hot (first + i * 100), 0);
+        cr_assert_lt (store_cache (s_store).misses - before, 20);
+    }
+}
+
+Test (probes, a_hot_record_is_never_outdated)
+{
+    static const uint32_t sizes[] = {0, 1, 60, 200, 1100, 8180, 8181};
+    uint8_t key[12];
+    s_open (EAGAIN, 600, 0);
+    for (uint32_t i = 0; i < 20000; i++) {
+        uint32_t number = (uint32_t) rng_below (&s_rng, i % 2 ? 20 : 600);
+        s_check_hot (number);
+        if (rng_below (&s_rng, 10) > 0)
+            continue;
+        store_probe_hot (s_store, s_key (key, number)); /* and no get follows */
+        if (rng_below (&s_rng, 2) > 0)
+            s_check (number + 1, 0);
+        s_put (number, sizes[rng_below (&s_rng, 7)]);
+        s_check (number, 0);
+    }
+    cr_assert_gt (s_store->hot_hits, 1000);
+}
+
 Test (probes, a_get_after_a_probe_does_not_wait)
 {
     s_gets_never_wait (EAGAIN);
