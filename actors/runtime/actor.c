@@ -256,6 +256,7 @@ static bool s_tick (shell_t *self)
 {
     if (self->wake_us == UINT64_MAX || host_now_us () < self->wake_us)
         return false;
+    transport_flush (self->transport); /* answers wait for no background work */
     self->wake_us = UINT64_MAX;
     s_step_kind (self, EVENT_TICK);
     return true;
@@ -359,7 +360,7 @@ static void s_turn (shell_t *self)
     bool stepped = s_drain_transport (self, items[ITEM_READS].revents != 0);
     size_t requests = asked ? s_drain_clients (self, &items[ITEM_CLIENTS]) : 0;
     stepped = stepped || requests > 0;
-    transport_flush_peers (self->transport); /* answers wait for no commit or background work */
+    transport_flush_peers (self->transport); /* answers wait for no commit */
     stepped = s_tick (self) || stepped;
     if (commanded) {
         s_read_pipe (self);
