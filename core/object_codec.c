@@ -24,6 +24,8 @@ enum {
 /*  The members of an encoded sibling: without its tail, with `ends`, and with `field` too. */
 enum { MEMBERS_PLAIN = 5, MEMBERS_ENDS, MEMBERS_FIELD };
 
+#define FIXARRAY_MOST 15u
+#define MOST_DOT_BYTES 19u
 #define LEAST_ITEM_BYTES 3u    /* of a dot; scopes and siblings have more */
 #define MOST_NUMBERS_BYTES 64u /* of a sibling without the contents of its runs */
 
@@ -102,7 +104,7 @@ static void *s_read_list (reader_t *reader, size_t most, size_t item_size, size_
         reader->at++;
         *count = (size_t) s_read_fixed (reader, 2);
     } else
-        *count = s_read_members (reader, 0, 15);
+        *count = s_read_members (reader, 0, FIXARRAY_MOST);
     if (!s_require (reader, *count <= most) || !s_has (reader, *count * LEAST_ITEM_BYTES))
         *count = 0;
     return *count > 0 ? memory_new (*count, item_size) : NULL;
@@ -212,15 +214,39 @@ static inline uint8_t *s_write_run (uint8_t *at, const bytes_t *run)
     return at + run->size;
 }
 
+static inline uint8_t *s_write_dot (uint8_t *at, dot_t dot)
+{
+    *at++ = FIXARRAY + 2;
+    return s_write_number (s_write_number (at, dot.actor), dot.counter);
+}
+
+/*  Most contexts are a short vector. The generic codec takes all others. */
+static int s_append_context (const context_t *context, buffer_t *buffer)
+{
+    const dot_list_t *vv = &context->vv;
+    bool usual = vv->count <= FIXARRAY_MOST && context->ex.count + context->scopes.count == 0 &&
+                 (vv->count + 1) * MOST_DOT_BYTES < buffer->capacity - buffer->size;
+    for (size_t i = 0; usual && i < vv->count; i++)
+        usual = vv->items[i].counter > 0;
+    if (!usual)
+        return codec_encode (&context_schema, context, buffer);
+    uint8_t *at = buffer->data + buffer->size;
+    *at++ = FIXARRAY + 2;
+    *at++ = (uint8_t) (FIXARRAY + vv->count);
+    for (size_t i = 0; i < vv->count; i++)
+        at = s_write_dot (at, vv->items[i]);
+    *at++ = FIXARRAY;
+    buffer->size = (size_t) (at - buffer->data);
+    return 0;
+}
+
 static uint8_t *s_write_sibling (uint8_t *at, const sibling_t *sibling)
 {
     unsigned members = sibling->field.size > 0 ? MEMBERS_FIELD
                        : sibling->ends > 0     ? MEMBERS_ENDS
                                                : MEMBERS_PLAIN;
     *at++ = (uint8_t) (FIXARRAY + members);
-    *at++ = FIXARRAY + 2;
-    at = s_write_number (at, sibling->dot.actor);
-    at = s_write_number (at, sibling->dot.counter);
+    at = s_write_dot (at, sibling->dot);
     at = s_write_run (at, &sibling->put_id);
     at = s_write_number (at, sibling->hlc);
     at = s_write_number (at, sibling->flags);
@@ -249,7 +275,7 @@ int object_codec_encode (const object_t *object, buffer_t *buffer)
     const sibling_list_t *siblings = &object->siblings;
     size_t before = buffer->size;
     bool failed = siblings->count > LIMIT_SIBLINGS_COUNT || pack_array (buffer, 2) != 0 ||
-                  codec_encode (&context_schema, &object->context, buffer) != 0 ||
+                  s_append_context (&object->context, buffer) != 0 ||
                   pack_array (buffer, siblings->count) != 0;
     for (size_t i = 0; i < siblings->count && !failed; i++)
         failed = s_append_sibling (&siblings->items[i], buffer) != 0;

@@ -13,6 +13,23 @@
 #define PRINT_RUN_BYTES 32u
 #define PRINT_LIST_COUNT 16u
 
+/*  NULL for a number. */
+static inline void s_release_run (bytes_t *run)
+{
+    if (run != NULL && run->owner != NULL) /* most are views, or empty */
+        bytes_clear (run);
+}
+
+static inline void s_release_list (void (*free_item) (void *), void *items, size_t count,
+                                   size_t size)
+{
+    if (items == NULL)
+        return;
+    for (size_t i = 0; i < count; i++)
+        free_item ((uint8_t *) items + i * size);
+    free (items);
+}
+
 /* clang-format off */
 /*  A row does not name its record, so the record's part of the initializer is passed as a prefix of
  *  the row's macro. `->` is then followed by the expansion of CODEC_ROW_F, which starts with the
@@ -31,10 +48,21 @@
     member, CODEC_NAME (member), .kind = KIND_RECORD, .of = &record##_schema \
     }                                                                        \
     ,
-/*  Whether one of the fields is no number. */
-#define CODEC_RICH_F(which, member, low, high) || KIND_##which >= KIND_BIN
-#define CODEC_RICH_L(record, member, high) || true
-#define CODEC_RICH_R(record, member) || true
+/*  Frees all that a record owns, even fields missing from `has`, such as a partly read list. Each
+ *  message passes through these functions, so they are compiled and do not walk the schema. */
+#define CODEC_FREE_F(which, member, low, high) \
+    s_release_run (_Generic (&item->member, bytes_t *: &item->member, default: NULL));
+#define CODEC_FREE_L(record, member, high) \
+    s_release_list (s_free_##record, item->member.items, item->member.count, sizeof (record##_t));
+#define CODEC_FREE_R(record, member) s_free_##record (&item->member);
+#define CODEC_FREE(record, form)                                   \
+    static void s_free_##record (void *memory)                     \
+    {                                                              \
+        record##_t *item = memory;                                 \
+        (void) item;                                               \
+        FIELDS_##record (CODEC_FREE_F, CODEC_FREE_L, CODEC_FREE_R) \
+    }
+RECORDS (CODEC_FREE)
 /*  How many fields the tail has. */
 #define CODEC_ONE_F(which, member, low, high) +1
 #define CODEC_ONE_L(record, member, high) +1
@@ -53,7 +81,7 @@
         .name = #record,                                                       \
         .shape = SHAPE_##form,                                                 \
         .size = sizeof (record##_t),                                           \
-        .plain = !(false FIELDS_##record (CODEC_RICH_F, CODEC_RICH_L, CODEC_RICH_R)), \
+        .free = s_free_##record,                                               \
         .fields = s_fields_##record,                                           \
         .count = sizeof s_fields_##record / sizeof s_fields_##record[0],       \
         .tail = CODEC_TAIL_##form (record),                                    \
@@ -109,7 +137,8 @@ const field_t *codec_field (const schema_t *schema, const char *name, size_t siz
 {
     for (size_t i = 0; i < schema->count; i++) {
         const field_t *field = &schema->fields[i];
-        if (field->name_size != size || memcmp (field->name, name, size) != 0)
+        if (field->name_size != size || field->name[0] != name[0] ||
+            memcmp (field->name, name, size) != 0)
             continue;
         if (index != NULL)
             *index = i;
@@ -120,48 +149,9 @@ const field_t *codec_field (const schema_t *schema, const char *name, size_t siz
 
 /* ---- clear ---- */
 
-static void s_free (const schema_t *schema, void *item);
-
-static void s_free_field (const field_t *field, void *member)
-{
-    switch (field->kind) {
-    case KIND_BIN:
-    case KIND_DATA:
-    case KIND_TEXT:
-    case KIND_RAW:
-        if (((bytes_t *) member)->owner != NULL) /* most are views, or empty */
-            bytes_clear (member);
-        break;
-    case KIND_RECORD: s_free (field->of, member); break;
-    case KIND_LIST: {
-        list_t list = codec_list (member);
-        for (size_t i = 0; i < list.count && !field->of->plain; i++)
-            s_free (field->of, codec_list_item (field->of, list, i));
-        if (list.items != NULL)
-            free (list.items);
-        break;
-    }
-    case KIND_BOOL:
-    case KIND_U8:
-    case KIND_U16:
-    case KIND_U32:
-    case KIND_U64:
-    case KIND_I64:
-    case KIND_F64: break;
-    }
-}
-
-/*  Frees all that the record owns, even fields missing from `has`, such as a partly read list. */
-static void s_free (const schema_t *schema, void *item)
-{
-    for (size_t i = 0; i < schema->count && !schema->plain; i++)
-        if (schema->fields[i].kind >= KIND_BIN)
-            s_free_field (&schema->fields[i], codec_member (&schema->fields[i], item));
-}
-
 void codec_clear (const schema_t *schema, void *item)
 {
-    s_free (schema, item);
+    schema->free (item);
     memset (item, 0, schema->size);
 }
 

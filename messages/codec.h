@@ -77,7 +77,7 @@ struct schema {
     const char *name;
     shape_t shape;
     size_t size; /* of the struct */
-    bool plain;  /* only numbers: it owns nothing */
+    void (*free) (void *item); /* codec_clear without the zeroing */
     const field_t *fields;
     size_t count;
     size_t tail; /* the last fields, written only up to the last non-empty one */

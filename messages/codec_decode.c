@@ -138,7 +138,7 @@ const char *codec_value (const field_t *field, const msgpack_object *value, void
 /*  Takes the next value; of an array or a map only the head. */
 static msgpack_object s_take (reader_t *reader)
 {
-    msgpack_object value;
+    msgpack_object value = {.via.str = {0}};
     reader->offset += token_read (reader->input, reader->offset, &value);
     return value;
 }
@@ -193,12 +193,12 @@ static const char *s_read_list (reader_t *reader, const field_t *field, void *me
     if (head.type != MSGPACK_OBJECT_ARRAY)
         return "an array is needed";
     list_t list = {.count = head.via.array.size};
+    if (list.count == 0)
+        return NULL;
     if (list.count > field->most)
         return "a list is too long";
     if (list.count * s_least_bytes (field->of) > left)
         return "a list is shorter than its declared length";
-    if (list.count == 0)
-        return NULL;
     list.items = memory_new (list.count, field->of->size);
     memcpy (member, &list, sizeof list); /* codec_clear frees it after any failure */
     const char *wrong = NULL;
@@ -207,8 +207,16 @@ static const char *s_read_list (reader_t *reader, const field_t *field, void *me
     return wrong;
 }
 
+/*  Without calls the value stays in registers. */
+__attribute__ ((flatten)) static const char *s_read_single (reader_t *reader, const field_t *field,
+                                                            void *member)
+{
+    const msgpack_object value = s_take (reader);
+    return codec_value (field, &value, member);
+}
+
 /*  Reads one field and moves on to the value behind it. */
-static const char *s_read_field (reader_t *reader, const field_t *field, void *member)
+static inline const char *s_read_field (reader_t *reader, const field_t *field, void *member)
 {
     if (field->kind == KIND_RAW)
         return s_read_raw (reader, field, member);
@@ -216,8 +224,7 @@ static const char *s_read_field (reader_t *reader, const field_t *field, void *m
         return s_read_list (reader, field, member);
     if (field->kind == KIND_RECORD)
         return s_read_record (reader, field->of, member);
-    const msgpack_object value = s_take (reader);
-    return codec_value (field, &value, member);
+    return s_read_single (reader, field, member);
 }
 
 static const char *s_read_array (reader_t *reader, const schema_t *schema, void *item)

@@ -29,4 +29,14 @@ void memory_table_free (void *table, size_t bytes);
 char *memory_string (const char *string);
 char *memory_text (const void *data, size_t size);
 
+#define MEMORY_LINE_BYTES 64u /* of a processor's cache */
+
+/*  Begins to load bytes into the processor's cache, so that their misses overlap. They may reach
+ *  beyond the allocation. */
+static inline void memory_prefetch (const void *memory, size_t size)
+{
+    for (size_t offset = 0; offset < size; offset += MEMORY_LINE_BYTES)
+        __builtin_prefetch ((const char *) memory + offset);
+}
+
 #endif

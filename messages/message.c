@@ -69,7 +69,7 @@ void message_destroy (message_t **self_p)
         return;
     if (message_shared_slots (self).size > 0)
         self->snapshot.slots = (slot_list_t){0};
-    codec_clear (message_schema (self->type), message_record (self));
+    message_schema (self->type)->free (message_record (self));
     bytes_clear (&self->frame);
     free (self);
     *self_p = NULL;
@@ -148,12 +148,16 @@ static int s_read_number (bytes_t frame, size_t *offset, uint64_t *number)
     if (*offset >= frame.size)
         return -1;
     uint8_t type = frame.data[*offset];
-    size_t width = type >= 0xcc && type <= 0xcf ? (size_t) 1 << (type - 0xcc) : 0;
-    if ((width == 0 && type > 0x7f) || frame.size - *offset <= width)
+    if (type <= 0x7f) {
+        *number = type;
+        *offset += 1;
+        return 0;
+    }
+    size_t width = (size_t) 1 << (type & 3u);
+    if (type < 0xcc || type > 0xcf || frame.size - *offset <= width)
         return -1;
-    *number = width == 0 ? type : 0;
-    for (size_t i = 1; i <= width; i++)
-        *number = *number << 8 | frame.data[*offset + i];
+    const uint8_t *digits = frame.data + *offset + 1;
+    *number = width == 8 ? bytes_read_number (digits, 8) : bytes_read_number (digits, width);
     *offset += 1 + width;
     return 0;
 }
@@ -166,10 +170,11 @@ static const char *s_read_head (bytes_t frame, head_t *head, size_t *offset)
     uint64_t numbers[FRAME_RECORD];
     if (frame.size == 0 || frame.data[0] != FRAME_ARRAY)
         return "a frame is not an array of 9 values";
-    *offset = 1;
+    size_t end = 1;
     for (size_t i = 0; i < FRAME_RECORD; i++)
-        if (s_read_number (frame, offset, &numbers[i]) != 0)
+        if (s_read_number (frame, &end, &numbers[i]) != 0)
             return "a field of a frame's head is not a number";
+    *offset = end;
     if (numbers[FRAME_FORMAT] != MESSAGE_FORMAT)
         return s_foreign;
     if (numbers[FRAME_TYPE] >= MESSAGE_COUNT)

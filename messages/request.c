@@ -14,7 +14,6 @@
 #include "codec_parts.h"
 #include "memory.h"
 #include "skim.h"
-#include "token.h"
 
 #define QUOTE_BYTES 40u                        /* of a client's text in a sentence */
 #define QUOTE_TEXT_BYTES (QUOTE_BYTES * 4 + 4) /* each as \xNN, an ellipsis and a NUL */
@@ -221,20 +220,16 @@ static bool s_id_valid (msgpack_object id)
 /*  Keeps the encoded id, when there is exactly one and it is valid. */
 static void s_find_id (reading_t *self)
 {
-    msgpack_object head;
-    size_t offset = token_read (self->input, 0, &head);
-    bytes_t id = {0};
-    size_t count = 0;
-    for (size_t i = 0; i < self->map.size; i++) {
-        const msgpack_object_kv *pair = &self->map.ptr[i];
-        offset += skim_value (self->input, offset);
-        size_t size = skim_value (self->input, offset);
-        if (s_is (pair->key, "id") && ++count == 1 && s_id_valid (pair->val))
-            id = bytes_view (self->input.data + offset, size);
-        offset += size;
-    }
-    if (count == 1 && id.size > 0)
-        GIVE (request, self->request, id, id);
+    size_t count = 0, index = 0;
+    for (size_t i = 0; i < self->map.size; i++)
+        if (s_is (self->map.ptr[i].key, "id") && count++ == 0)
+            index = i;
+    if (count != 1 || !s_id_valid (self->map.ptr[index].val))
+        return;
+    const msgpack_object_str *name = &self->map.ptr[index].key.via.str; /* its value follows it */
+    const uint8_t *id = (const uint8_t *) name->ptr + name->size;
+    size_t size = skim_value (self->input, (size_t) (id - self->input.data));
+    GIVE (request, self->request, id, bytes_view (id, size));
 }
 
 /*  The bit of a field that some op has, or 0. */
@@ -272,7 +267,7 @@ static int s_find_op (reading_t *self)
             continue;
         if (pair->val.type != MSGPACK_OBJECT_STR)
             return s_wrong (self, "op: a str is needed");
-        for (unsigned op = 0; op < OP_COUNT; op++)
+        for (unsigned op = 0; op < OP_COUNT && self->row == NULL; op++)
             if (s_is (pair->val, s_ops[op].name))
                 self->row = &s_ops[op];
         char quoted[QUOTE_TEXT_BYTES];

@@ -77,16 +77,16 @@ static const char *s_head (bytes_t input, size_t offset, head_t *head)
     if (offset >= input.size)
         return s_short;
     uint8_t type = input.data[offset];
-    if (type >= 0x80 && type <= 0x9f) { /* a map or an array of up to 15 */
+    if (type < 0x80 || type > 0xdf) /* a small integer */
+        return s_head_fixed (input, offset, 1, head);
+    if (type <= 0x9f) { /* a map or an array of up to 15 */
         head->container = true;
         head->size = 1;
         head->children = type <= 0x8f ? (type & 15u) * 2u : type & 15u;
         return NULL;
     }
-    if (type >= 0xa0 && type <= 0xbf) /* a str of up to 31 bytes */
+    if (type <= 0xbf) /* a str of up to 31 bytes */
         return s_head_fixed (input, offset, 1 + (type & 31u), head);
-    if (type < 0xc0 || type > 0xdf) /* a small integer */
-        return s_head_fixed (input, offset, 1, head);
     if (type == 0xc1)
         return "it has the byte 0xc1, which MessagePack never uses";
     if (s_layouts[type - 0xc0].width != 0)
@@ -94,21 +94,21 @@ static const char *s_head (bytes_t input, size_t offset, head_t *head)
     return s_head_fixed (input, offset, s_layouts[type - 0xc0].size, head);
 }
 
-const char *skim_check (bytes_t input, size_t depth, size_t items)
+__attribute__ ((flatten)) const char *skim_check (bytes_t input, size_t depth, size_t items)
 {
     assert (depth <= SKIM_DEPTH_MOST);
-    uint64_t wanted[SKIM_DEPTH_MOST + 1] = {1}; /* values still to come, for each open container */
+    uint64_t wanted = 1;             /* values still to come in the innermost container ... */
+    uint64_t outer[SKIM_DEPTH_MOST]; /* ... and in those around it */
     size_t level = 0;
     size_t offset = 0;
     size_t seen = 0;
     if (input.size == 0)
         return "it is empty";
     for (;;) {
-        while (wanted[level] == 0 && level > 0)
-            level--;
-        if (wanted[level] == 0)
+        while (wanted == 0 && level > 0)
+            wanted = outer[--level];
+        if (wanted-- == 0)
             break;
-        wanted[level]--;
         if (seen++ == items)
             return "it has too many values";
         head_t head;
@@ -122,7 +122,8 @@ const char *skim_check (bytes_t input, size_t depth, size_t items)
             return "it is nested too deep";
         if (head.children > input.size - offset)
             return "it declares more values than it has bytes for";
-        wanted[++level] = head.children;
+        outer[level++] = wanted;
+        wanted = head.children;
     }
     return offset == input.size ? NULL : "bytes follow the value";
 }
