@@ -4,6 +4,7 @@
 #include "reply.h"
 #include "background.h"
 #include "fence.h"
+#include "memory_budget.h"
 #include "core/capabilities.h"
 #include "core/replication.h"
 
@@ -215,10 +216,9 @@ void attempts_expect (coordinator_t *self, operation_t *operation, uint64_t byte
     }
 }
 
-void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
-                   message_t **message_p, uint64_t now_us, effects_t *effects)
+bool attempts_begin_try (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
+                         const message_t *message, uint64_t now_us)
 {
-    const message_t *message = *message_p;
     uint64_t usual_us = s_timeout (self, attempt->node, message), bytes = s_bytes (message);
     uint64_t timeout_us = usual_us + bytes / BYTES_A_US + self->bytes / QUEUED_A_US;
     bytes += s_bytes_back (operation, message);
@@ -242,7 +242,13 @@ void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t 
         attempt->carrier = (uint8_t) message->type;
         s_cross (self, operation, attempt, bytes, usual_us);
     }
-    if (copy || attempt->relayed)
+    return !copy;
+}
+
+void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
+                   message_t **message_p, uint64_t now_us, effects_t *effects)
+{
+    if (!attempts_begin_try (self, operation, attempt, *message_p, now_us))
         message_destroy (message_p);
     else
         attempts_send (self, attempt->node, message_p, effects);
@@ -314,8 +320,8 @@ static uint64_t s_excused_us (coordinator_t *self, const attempt_state_t *attemp
 bool attempts_linger (coordinator_t *self, operation_t *operation, uint64_t now_us)
 {
     uint64_t end_us = operation->began_us + LINGER_US;
-    if (!operation->answered || now_us >= end_us || self->bytes > LIMIT_IN_FLIGHT_BYTES / 2 ||
-        self->giants > 0 || self->used > self->settings.in_flight_count / 2)
+    if (!operation->answered || now_us >= end_us || self->giants > 0 ||
+        memory_budget_is_half_full (self))
         return false;
     for (size_t i = 0; i < operation->quorum.count; i++) {
         const attempt_state_t *attempt = &operation->quorum.items[i];

@@ -40,6 +40,9 @@ void attempts_send (const coordinator_t *self, uint64_t node, message_t **messag
 /*  Sends a message to the node of an attempt, and starts the attempt's time-out. Takes it. */
 void attempts_ask (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
                    message_t **message_p, uint64_t now_us, effects_t *effects);
+/*  Likewise, but the caller has the message sent. False: an earlier copy is still on its way. */
+bool attempts_begin_try (coordinator_t *self, operation_t *operation, attempt_state_t *attempt,
+                         const message_t *message, uint64_t now_us);
 /*  A read has found a state of this size. The other replicas probably send the same. */
 void attempts_expect (coordinator_t *self, operation_t *operation, uint64_t bytes);
 /*  Restarts the time-out of an attempt whose node is alive. */

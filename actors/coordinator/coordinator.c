@@ -100,9 +100,10 @@ static bool s_enter (coordinator_t *self, operation_t *operation)
 static operation_t *s_find (const coordinator_t *self, uint64_t id)
 {
     size_t place = id & ((1u << LIMIT_PLACE_BITS) - 1);
-    if (place >= self->capacity || self->table[place] == NULL || self->table[place]->id != id)
+    if (place >= self->capacity || self->table[place] == NULL)
         return NULL;
-    return self->table[place];
+    operation_prefetch (self->table[place]);
+    return self->table[place]->id == id ? self->table[place] : NULL;
 }
 
 static void s_leave (coordinator_t *self, operation_t *operation)

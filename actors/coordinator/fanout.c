@@ -26,8 +26,9 @@ static message_t *s_message (const coordinator_t *self, const operation_t *opera
 
 /*  Has the far owner of `first` pass the state on to the unasked owners of its region. */
 static void s_relay (coordinator_t *self, operation_t *operation, const attempt_state_t *first,
-                     relay_list_t *relays, uint64_t now_us, effects_t *effects)
+                     message_t *message, uint64_t now_us)
 {
+    relay_list_t *relays = &message->replicate.relays;
     const slot_t *rows = ring_slot (self->ring, operation->partition, 0);
     for (size_t i = 0; i < operation->quorum.count && relays->count < LIMIT_REGION_REPLICAS - 1;
          i++) {
@@ -36,13 +37,11 @@ static void s_relay (coordinator_t *self, operation_t *operation, const attempt_
             other->result != RESULT_PENDING || !quorum_is_far (&operation->quorum, other->slot) ||
             rows[other->slot].region != rows[first->slot].region)
             continue;
-        message_t *message = s_message (self, operation, other->slot, other->node, false, now_us);
+        stamp_t stamp = attempts_stamp (self, operation, other->node, now_us, NULL);
         relays->items = memory_grow (relays->items, relays->count, sizeof *relays->items);
         relays->items[relays->count++] =
-            (relay_t){.slot = other->slot, .node = other->node, .stamp = message->replicate.stamp};
-        other->relayed = true;
-        attempts_ask (self, operation, other, &message, now_us, effects);
-        other->relayed = false;
+            (relay_t){.slot = other->slot, .node = other->node, .stamp = stamp};
+        attempts_begin_try (self, operation, other, message, now_us);
     }
 }
 
@@ -52,7 +51,7 @@ static void s_send (coordinator_t *self, operation_t *operation, attempt_state_t
     message_t *message =
         s_message (self, operation, attempt->slot, attempt->node, attempt->hint, now_us);
     if (!attempt->asked && !attempt->hint && quorum_is_far (&operation->quorum, attempt->slot))
-        s_relay (self, operation, attempt, &message->replicate.relays, now_us, effects);
+        s_relay (self, operation, attempt, message, now_us);
     attempts_ask (self, operation, attempt, &message, now_us, effects);
 }
 
@@ -87,22 +86,25 @@ void fanout_state (coordinator_t *self, operation_t *operation, uint64_t now_us,
     if (operation->state.size == 0)
         return;
     fence_add_owners (self, operation);
+    unsigned troubled = 0; /* a bit for each slot that may need a fallback */
     for (size_t i = 0; i < quorum->count; i++) {
         attempt_state_t *attempt = &quorum->items[i];
         if (attempt->result == RESULT_PENDING && attempt->due_us == UINT64_MAX &&
             !quorum_has (quorum, attempt->slot, QUORUM_STORED))
             s_send (self, operation, attempt, now_us, effects);
+        if (attempt->result != RESULT_STORED &&
+            (attempt->result != RESULT_PENDING || attempt->late))
+            troubled |= 1u << attempt->slot;
     }
-    for (uint8_t slot = 0; slot < LIMIT_N; slot++)
-        if (quorum_slot (quorum, slot) != NULL)
+    for (uint8_t slot = 0; troubled >> slot != 0; slot++)
+        if ((troubled >> slot & 1) && quorum_slot (quorum, slot) != NULL)
             s_cover (self, operation, slot, now_us, effects);
 }
 
 void fanout_shed (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects)
 {
     quorum_t *quorum = &operation->quorum;
-    if (self->used <= self->settings.in_flight_count / 2 &&
-        self->bytes <= LIMIT_IN_FLIGHT_BYTES / 2 && !operation->giant)
+    if (!memory_budget_is_half_full (self) && !operation->giant)
         return;
     for (size_t i = 0; i < quorum->count; i++) {
         attempt_state_t *attempt = &quorum->items[i];

@@ -249,8 +249,9 @@ void fence_add_owners (const coordinator_t *self, operation_t *operation)
     quorum_t *quorum = &operation->quorum;
     uint8_t n = ring_identity (self->ring)->n;
     for (uint8_t slot = 0; slot < n; slot++) {
-        uint64_t owner = s_owner (self, operation, slot);
-        if (owner == 0 || quorum_has (quorum, slot, QUORUM_STORED))
+        uint64_t owner =
+            quorum_has (quorum, slot, QUORUM_STORED) ? 0 : s_owner (self, operation, slot);
+        if (owner == 0)
             continue;
         attempt_state_t *attempt = quorum_find (quorum, slot, owner);
         if (attempt != NULL &&

@@ -99,3 +99,9 @@ void memory_budget_drop (coordinator_t *self, operation_t *operation, bytes_t *p
     s_charge (self, operation);
     bytes_clear (place);
 }
+
+bool memory_budget_is_half_full (const coordinator_t *self)
+{
+    return self->bytes > LIMIT_IN_FLIGHT_BYTES / 2 ||
+           self->used > self->settings.in_flight_count / 2;
+}

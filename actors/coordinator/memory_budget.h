@@ -35,4 +35,7 @@ void memory_budget_settle (coordinator_t *self, operation_t *operation);
 /*  The operation has ended. */
 void memory_budget_close (coordinator_t *self, operation_t *operation);
 
+/*  Whether operations take over half of the bytes or places. Answered ones then end early. */
+bool memory_budget_is_half_full (const coordinator_t *self);
+
 #endif

@@ -8,10 +8,20 @@
 #include "messages/memory.h"
 #include "core/context.h"
 
+#define USUAL_ATTEMPTS 3
+
+void operation_prefetch (const operation_t *self)
+{
+    memory_prefetch (self, offsetof (operation_t, states[USUAL_ATTEMPTS]));
+    memory_prefetch (&self->quorum, offsetof (quorum_t, items[USUAL_ATTEMPTS]));
+    memory_prefetch (self->room, sizeof self->room);
+}
+
 operation_t *operation_new (operation_spares_t *spares, op_t op)
 {
     operation_t *self =
         spares->count > 0 ? spares->items[--spares->count] : memory_new (1, sizeof *self);
+    operation_prefetch (self);
     self->op = op;
     return self;
 }

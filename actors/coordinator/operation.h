@@ -128,6 +128,9 @@ operation_t *operation_new (operation_spares_t *spares, op_t op);
 void operation_destroy (operation_spares_t *spares, operation_t **self_p);
 void operation_spares_clear (operation_spares_t *spares);
 
+/*  Loads the parts that a get or a put uses into the processor's cache. */
+void operation_prefetch (const operation_t *self);
+
 /*  A copy that lasts as long as the operation. */
 bytes_t operation_keep (operation_t *self, bytes_t run);
 

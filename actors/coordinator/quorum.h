@@ -14,14 +14,13 @@
 #include "core/ring.h"
 
 typedef struct {
-    uint8_t slot;
     uint64_t node;
+    uint8_t slot;
     bool hint; /* a fallback: its hint for the slot is meant, not the slot itself */
     bool asked;
     bool minting;    /* was asked to mint, and has not answered */
     bool unready;    /* an owner that takes writes and answers no reads (slot_phase_t) */
     bool beyond;     /* its answer includes hints that its own record lacks */
-    bool relayed;    /* another owner passes its next message on (replica/relay.h) */
     bool behind;     /* it knows a newer ring, and is asked again when that arrives here */
     bool late;       /* it has timed out or is suspected, so a fallback may be asked */
     uint8_t carrier; /* the message_type_t that `crossed_us` is about */
@@ -48,10 +47,10 @@ typedef struct {
     uint32_t partition;
     unsigned ignored; /* a bit for each slot that is not asked: it does not serve, or is far */
     unsigned far;     /* likewise for those that serve outside the local region */
-    quorum_part_t parts[LIMIT_N];
+    size_t count;
     size_t parts_count; /* 0: the local region alone counts */
     attempt_state_t items[LIMIT_ATTEMPTS_COUNT];
-    size_t count;
+    quorum_part_t parts[LIMIT_N];
 } quorum_t;
 
 /*  Builds the preference list from the partition's filled slots that are not `ignored`. That, `far`

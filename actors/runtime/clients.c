@@ -12,8 +12,8 @@
 typedef struct entry entry_t;
 struct entry {
     entry_t *next; /* in its chain */
-    bytes_t name;
     client_t client;
+    bytes_t name; /* a view of the bytes behind the entry */
 };
 
 struct clients {
@@ -35,7 +35,6 @@ clients_t *clients_new (void)
 static void s_entry_destroy (entry_t *entry)
 {
     send_window_destroy (&entry->client.window);
-    bytes_clear (&entry->name);
     free (entry);
 }
 
@@ -101,8 +100,8 @@ client_t *clients_get (clients_t *self, bytes_t name)
             return &entry->client;
     if (self->count == self->capacity)
         s_renew (self);
-    entry_t *entry = memory_new (1, sizeof *entry);
-    entry->name = bytes_copy (name.data, name.size);
+    entry_t *entry = memory_new (1, sizeof *entry + name.size);
+    entry->name = bytes_view (memcpy (entry + 1, name.data, name.size), name.size);
     entry->client.window = send_window_new (self->whole, LIMIT_CLIENT_BYTES);
     entry_t **chain = s_chain (self, name);
     entry->next = *chain;

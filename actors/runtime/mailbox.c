@@ -126,6 +126,8 @@ static void s_batch_free (void *data, void *hint)
 
 /* ---- inbox ---- */
 
+#define USUAL_MESSAGE_BYTES 320u
+
 struct inbox {
     void *socket;
     void *handle;
@@ -170,6 +172,8 @@ message_t *inbox_take (inbox_t *self)
         return NULL;
     message_t *message = batch->items[batch->taken];
     batch->items[batch->taken++] = NULL;
+    if (batch->taken < batch->count) /* another processor may have written it */
+        memory_prefetch (batch->items[batch->taken], USUAL_MESSAGE_BYTES);
     return message;
 }
 

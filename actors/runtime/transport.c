@@ -550,7 +550,7 @@ static message_t *s_next_here (transport_t *self)
 /*  The next message of a socket for peers. */
 static message_t *s_next_there (transport_t *self, zmq_pollitem_t *item)
 {
-    bool routed = self->router && item->socket == zsock_resolve (self->router);
+    bool routed = self->cursor < self->first_dealer;
     message_t *message = NULL;
     while (!message && self->taken < LIMIT_DRAIN_MESSAGES) {
         if (!s_receive (self, item->socket, routed, &message)) {
