@@ -15,10 +15,14 @@ cartwheeld, with its `cartwheel` beside it, or their folder.
 - RocksDB has a thread for each request under way, and syncs its writes. "failed": out of memory.
 - Hot keys are 500 keys that get 3,000 gets a second, or 1,000 beside a scan, sent on schedule.
 - A join is an empty second node that copies all keys, beside no gets or 200 a second.
+- The host of a virtual machine can take its processors away (steal time), which then decides all
+  latencies. So `hot`, `scans` and `join` repeat a round with over 2 % of that, up to REPEATS (3)
+  times in all. A figure is the median of the three rounds with the least steal time.
 - A start begins with an empty page cache, and ends when the node is ready and has counted its keys.
 - Expiry: 2,000 values lie among all others, and the node's clock jumps past their end.
 """
 import contextlib
+import functools
 import math
 import os
 import re
@@ -56,6 +60,9 @@ HOT_RATE = 3000
 SCAN_HOT_RATE = 1000
 JOIN_RATE = 200
 ROUNDS = 3
+REPEATS = int(os.environ.get("REPEATS", "3"))
+STOLEN_PERCENT = 2
+CONNECT_SECONDS = 0.1  # the first requests of a load wait for its connection
 EXPIRING = 2000
 TTL_SECONDS = 3600
 BEYOND = 10 ** 11  # the first key that no get asks for
@@ -78,6 +85,24 @@ def seconds_until(condition: Callable[[], object], most: float) -> float:
 def require(condition: Callable[[], object], what: str) -> None:
     if seconds_until(condition, PATIENCE_SECONDS) == math.inf:
         sys.exit(f"waited {PATIENCE_SECONDS} s for {what}")
+
+
+def stolen_seconds() -> float:
+    """The steal time of an average processor so far."""
+    return int(Path("/proc/stat").read_text().split()[8]) / os.sysconf("SC_CLK_TCK") / (os.cpu_count() or 1)
+
+
+def medians(name: str, one_round: Callable[[], Figures]) -> Figures:
+    """With the figure "NAME stolen", in percent."""
+    rounds: list[Figures] = []
+    stolen = f"{name} stolen"
+    while len(rounds) < ROUNDS + REPEATS and sum(one[stolen] <= STOLEN_PERCENT for one in rounds) < ROUNDS:
+        began, before = time.monotonic(), stolen_seconds()
+        rounds.append(one_round())
+        rounds[-1][stolen] = 100 * (stolen_seconds() - before) / (time.monotonic() - began)
+        note(", ".join(f"{figure} {large_table.text(value)}" for figure, value in rounds[-1].items()))
+    rounds.sort(key=lambda one: one[stolen])
+    return {figure: statistics.median(one[figure] for one in rounds[:ROUNDS]) for figure in rounds[0]}
 
 
 class Node:
@@ -151,7 +176,8 @@ class Load:
 
     def ms(self, share: float) -> float:
         """A percentile. A request that failed took for ever."""
-        return pump.percentile(sorted(took / 1e3 if took < pump.FAILED else math.inf for _, took in self.samples), share)
+        return pump.percentile(sorted(took / 1e3 if took < pump.FAILED else math.inf for due, took in self.samples
+                                      if due >= self.samples[0][0] + CONNECT_SECONDS), share)
 
 
 class Bench:
@@ -256,27 +282,30 @@ class Bench:
         self.figures["memory"] = self.node.megabytes()
 
     def hot(self) -> None:
-        alone, beside = [], []
         self.heat()
-        for _ in range(ROUNDS):
-            alone.append(self.hot_keys(HOT_RATE).stop(SECONDS).ms(0.999))
-            cold = Load(self.node, self.keys, HOT_RATE // 10)
-            beside.append(self.hot_keys(HOT_RATE - HOT_RATE // 10).stop(SECONDS).ms(0.999))
-            cold.stop()
-        self.figures["hot alone"] = statistics.median(alone)
-        self.figures["hot beside"] = statistics.median(beside)
+        self.figures.update(medians("hot", self.hot_round))
+
+    def hot_round(self) -> Figures:
+        alone = self.hot_keys(HOT_RATE).stop(SECONDS).ms(0.999)
+        cold = Load(self.node, self.keys, HOT_RATE // 10)
+        beside = self.hot_keys(HOT_RATE - HOT_RATE // 10).stop(SECONDS).ms(0.999)
+        cold.stop()
+        return {"hot alone": alone, "hot beside": beside}
 
     def scans(self) -> None:
-        self.heat()
-        self.figures["hot quiet"] = self.hot_keys(SCAN_HOT_RATE).stop(SECONDS).ms(0.5)
-        for name, *words in ("keys",), ("export", "-"):
-            self.warm_up()
-            self.heat()
-            hot = self.hot_keys(SCAN_HOT_RATE)
-            self.figures[name] = self.keys_a_second(name, *words)
-            self.figures[f"hot {name}"] = hot.stop().ms(0.5)
-            self.settle()
+        for words in ("keys",), ("export", "-"):
+            self.figures.update(medians(words[0], functools.partial(self.scan_round, *words)))
         self.warm_up()
+
+    def scan_round(self, name: str, *words: str) -> Figures:
+        self.warm_up()
+        self.heat()
+        figures = {f"{name} quiet": self.hot_keys(SCAN_HOT_RATE).stop(SECONDS / 2).ms(0.5)}
+        hot = self.hot_keys(SCAN_HOT_RATE)
+        figures[name] = self.keys_a_second(name, *words)
+        figures[f"{name} p50"] = hot.stop().ms(0.5)
+        self.settle()
+        return figures
 
     def keys_a_second(self, *words: str) -> float:
         """That the tool writes, until it ends or the time is over."""
@@ -309,17 +338,23 @@ class Bench:
         for cold, busy in JOINS:
             if cold and not busy:
                 self.restart(self.rig.limit)
-                self.warm_up()
             name = large_table.join_name(cold, busy)
-            if busy:
-                self.hot_keys(0).stop(SECONDS / 4)
-                self.figures[f"{name} quiet"] = self.hot_keys(JOIN_RATE).stop(2 * SECONDS).ms(0.999)
-            with self.joiner(name, self.rig.second_limit if cold else None) as joiner:
-                gets = self.hot_keys(JOIN_RATE) if busy else None
-                self.figures[name] = self.copy_rate(joiner) * SIZE / 1e6
-                if gets is not None:
-                    self.figures[f"{name} p999"] = gets.stop().ms(0.999)
-                    self.figures[f"{name} p50"] = gets.ms(0.5)
+            self.figures.update(medians(name, functools.partial(self.join_round, name, cold, busy)))
+
+    def join_round(self, name: str, cold: bool, busy: bool) -> Figures:
+        figures: Figures = {}
+        if cold:
+            self.warm_up()
+        if busy:
+            self.hot_keys(0).stop(SECONDS / 4)
+            figures[f"{name} quiet"] = self.hot_keys(JOIN_RATE).stop(2 * SECONDS).ms(0.999)
+        with self.joiner(f"joiner-{time.monotonic_ns()}", self.rig.second_limit if cold else None) as joiner:
+            gets = self.hot_keys(JOIN_RATE) if busy else None
+            figures[name] = self.copy_rate(joiner) * SIZE / 1e6
+            if gets is not None:
+                figures[f"{name} p999"] = gets.stop().ms(0.999)
+                figures[f"{name} p50"] = gets.ms(0.5)
+        return figures
 
     @contextlib.contextmanager
     def joiner(self, name: str, limit: Optional[Cgroup]) -> Iterator[Node]:

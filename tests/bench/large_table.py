@@ -56,6 +56,10 @@ def gain(name: str, before: Figures, aim: Optional[Aim]) -> Row:
     return Row("- to before", lambda figures: ratio(figures[name], before[name]), aim)
 
 
+def stolen(name: str) -> Row:
+    return plain("- steal time, %", f"{name} stolen")
+
+
 def rows(fio: Figures, before: Figures) -> Iterator[Row]:
     for depth in DEPTHS:
         yield from get_rows(depth, fio)
@@ -65,11 +69,12 @@ def rows(fio: Figures, before: Figures) -> Iterator[Row]:
     yield plain("hot keys alone: p99.9, ms", "hot alone")
     yield plain("- beside 10 % cold ones", "hot beside")
     yield against("- to alone", "hot beside", "hot alone", Aim(most=2))
-    yield plain("hot keys without a scan: p50, ms", "hot quiet")
+    yield stolen("hot")
     for title, name in ("listing", "keys"), ("export", "export"):
         yield plain(f"{title} of cold data, keys a second", name)
         yield gain(name, before, Aim(least=10))
-        yield against("- p50 of hot keys, to quiet", f"hot {name}", "hot quiet", Aim(most=2))
+        yield against("- p50 of hot keys, to quiet", f"{name} p50", f"{name} quiet", Aim(most=2))
+        yield stolen(name)
     for cold, busy in JOINS:
         name = join_name(cold, busy)
         yield plain(f"join from {'a cold disk' if cold else 'memory'}, {'beside gets' if busy else 'idle'}, MB/s", name)
@@ -78,6 +83,7 @@ def rows(fio: Figures, before: Figures) -> Iterator[Row]:
         yield plain("- p50 of the gets, ms", f"{name} p50")
         yield plain("- p99.9 of the gets, ms", f"{name} p999")
         yield against("- p99.9 of the gets, to quiet", f"{name} p999", f"{name} quiet", Aim(most=3))
+        yield stolen(name)
     yield plain("pages read for each value that expires", "expired", Aim(most=10))
     yield plain("pages read a second without requests", "idle pages")
 
