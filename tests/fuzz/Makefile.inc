@@ -24,6 +24,7 @@ fuzz_library = \
 	actors/runtime/config_table.c \
 	actors/runtime/config_value.c \
 	actors/runtime/zpl.c \
+	store/hot_records.c \
 	store/identity_row.c \
 	store/map.c \
 	store/memory_store.c \
