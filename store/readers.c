@@ -119,26 +119,63 @@ static off_t s_offset (const wanted_t *page)
 
 /* ---- a reader's thread ---- */
 
-/*  Pages on disk may be older than those in the cache, and their links may form a circle. So the
+/*  A page and its sequel. */
+typedef struct {
+    wanted_t page; /* the next one to read */
+    uint32_t first;
+    uint32_t previous; /* 0: none */
+} chain_t;
+
+static chain_t s_chain (wanted_t page)
+{
+    return (chain_t){.page = page, .first = page.number};
+}
+
+/*  Moves on from the page that has this `data`. Returns false at the end of the chain.
+ *
+ *  Pages on disk may be older than those in the cache, and their links may form a circle. So the
  *  pages of a value must also link back, and never to the first one. */
-static void s_read_page (const readers_t *self, wanted_t page)
+static bool s_advance (chain_t *chain, const uint8_t *data)
+{
+    sequel_t *sequel = &chain->page.sequel;
+    page_header_t header = page_header (data);
+    bool linked = chain->previous == 0 || header.previous == chain->previous;
+    if (header.type == PAGE_FREE && sequel->free_pages > 0)
+        sequel->free_pages--;
+    else if (header.type == PAGE_LEAF && chain->previous == 0 &&
+             page_free_bytes (data) < sequel->room)
+        *sequel = (sequel_t){0};
+    else if (header.type != PAGE_OVERFLOW || !sequel->value || !linked)
+        return false;
+    chain->previous = chain->page.number;
+    chain->page.number = header.next;
+    return header.next != 0 && header.next != chain->first;
+}
+
+/*  Waits for the next page. Returns whether the chain has more. Unless it is `alone`, it goes on
+ *  while the kernel has the pages, and RWF_NOWAIT starts the read of the first missing one. */
+static bool s_follow (chain_t *chain, bool alone)
 {
     uint8_t data[PAGE_BYTES_MOST];
-    uint32_t first = page.number, previous = 0;
-    while (pread (page.file, data, page.size, s_offset (&page)) == page.size && !self->ended) {
-        page_header_t header = page_header (data);
-        bool linked = previous == 0 || header.previous == previous;
-        if (header.type == PAGE_FREE && page.sequel.free_pages > 0)
-            page.sequel.free_pages--;
-        else if (header.type == PAGE_LEAF && previous == 0 &&
-                 page_free_bytes (data) < page.sequel.room)
-            page.sequel = (sequel_t){0};
-        else if (header.type != PAGE_OVERFLOW || !page.sequel.value || !linked)
-            return;
-        if (header.next == 0 || header.next == first)
-            return;
-        previous = page.number;
-        page.number = header.next;
+    const wanted_t *page = &chain->page;
+    const struct iovec into = {data, page->size};
+    if (pread (page->file, data, page->size, s_offset (page)) != page->size)
+        return false;
+    while (s_advance (chain, data))
+        if (alone || preadv2 (page->file, &into, 1, s_offset (page), RWF_NOWAIT) != page->size)
+            return true;
+    return false;
+}
+
+/*  Follows the chains in turns, so that their reads overlap. */
+static void s_follow_all (const readers_t *self, chain_t *chains, size_t count)
+{
+    while (count > 0 && !self->ended) {
+        size_t left = 0;
+        for (size_t i = 0; i < count; i++)
+            if (s_follow (&chains[i], count == 1))
+                chains[left++] = chains[i];
+        count = left;
     }
 }
 
@@ -147,8 +184,10 @@ static void s_read_page (const readers_t *self, wanted_t page)
 static void s_read_to_keep (const readers_t *self, const wanted_t *pages, size_t count)
 {
     uint8_t byte;
+    chain_t chains[NARROW_PAGES];
     for (size_t i = 0; i < count; i++)
-        s_read_page (self, pages[i]);
+        chains[i] = s_chain (pages[i]);
+    s_follow_all (self, chains, count);
     (void) !pread (pages[count - 1].file, &byte, 1, 0);
 }
 
@@ -164,7 +203,8 @@ static bool s_has_arrived (const wanted_t *page, uint8_t *map)
 /*  Waits for the pages of a scan, and reads as few of them as it can (readers.h). */
 static void s_await (const readers_t *self, const wanted_t *pages, size_t count)
 {
-    size_t bytes = 0;
+    chain_t chains[READERS_WINDOW_PAGES];
+    size_t bytes = 0, unfinished = 0;
     for (size_t i = 0; i < count; i++)
         if (bytes < (size_t) s_offset (&pages[i]) + pages[i].size)
             bytes = (size_t) s_offset (&pages[i]) + pages[i].size;
@@ -173,11 +213,14 @@ static void s_await (const readers_t *self, const wanted_t *pages, size_t count)
         const wanted_t *page = &pages[count];
         bool goes_on = page->sequel.value || page->sequel.free_pages > 0 || page->sequel.room > 0;
         if (goes_on || map == MAP_FAILED || page->file != pages[0].file ||
-            !s_has_arrived (page, map))
-            s_read_page (self, *page);
+            !s_has_arrived (page, map)) {
+            chains[unfinished] = s_chain (*page);
+            unfinished += s_follow (&chains[unfinished], false);
+        }
     }
     if (map != MAP_FAILED)
         munmap (map, bytes);
+    s_follow_all (self, chains, unfinished);
 }
 
 /*  Reads a window at a time. A job that has waited too long is of no use any more. */

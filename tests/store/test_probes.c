@@ -30,6 +30,9 @@ static int s_refusal;                    /* of RWF_NOWAIT, for a page that is no
 static bool s_arrives;     /* each page that a reader has announced is there when it looks */
 static atomic_uint s_uses; /* pages that readers have read */
 
+static atomic_bool s_started[PAGES_MOST]; /* by RWF_NOWAIT, and not waited for yet */
+static atomic_uint s_depth, s_depth_most; /* of such pages */
+
 static int s_mincore (unsigned char *present)
 {
     *present = s_arrives;
@@ -39,6 +42,7 @@ static int s_mincore (unsigned char *present)
 static ssize_t s_pread (int file, void *data, size_t size, off_t offset)
 {
     s_uses += size == PAGE && gettid () != getpid ();
+    s_depth -= atomic_exchange (&s_started[offset / PAGE % PAGES_MOST], false);
     if (size == PAGE && !atomic_exchange (&s_cached[offset / PAGE % PAGES_MOST], true) &&
         gettid () == getpid ())
         s_waits++;
@@ -56,6 +60,9 @@ static ssize_t s_pread_nowait (int file, void *data, size_t size, off_t offset)
 {
     if (s_refusal == EAGAIN && s_cached[offset / PAGE % PAGES_MOST])
         return syscall (SYS_pread64, file, data, size, offset);
+    s_depth += !atomic_exchange (&s_started[offset / PAGE % PAGES_MOST], true);
+    if (s_depth > s_depth_most)
+        s_depth_most = s_depth;
     errno = s_refusal;
     return -1;
 }
@@ -226,6 +233,20 @@ Test (probes, a_reader_follows_the_pages_of_a_large_value)
     s_open (EOPNOTSUPP, 50, VALUE_MOST);
     s_check (0, 0);
     cr_assert_eq (s_check (1, 0), 1);
+    cr_assert_eq (s_waits, 0);
+}
+
+Test (probes, the_reads_of_large_values_in_one_job_overlap)
+{
+    uint8_t key[12];
+    s_open (EAGAIN, 50, VALUE_MOST);
+    s_check (0, 0);
+    for (uint32_t i = 1; i <= 8; i++)
+        cr_assert_eq (store_probe (s_store, STORE_DATA, s_key (key, i)), STORE_COLD);
+    s_await ();
+    cr_assert_eq (s_depth_most, 8);
+    for (uint32_t i = 1; i <= 8; i++)
+        cr_assert_eq (s_check (i, 0), 0);
     cr_assert_eq (s_waits, 0);
 }
 
