@@ -131,12 +131,12 @@ static void s_queue (parking_t *self, lane_t *lane)
     self->last_queued = lane;
 }
 
-/*  Destroys the open lane. If it was a bulk lane, the next one of the queue is opened. */
+/*  Destroys the open lane. If it was the last bulk lane, the next one of the queue is opened. */
 static void s_close (parking_t *self)
 {
     bool bulk = self->open->bulk;
     s_lane_destroy (self, self->open);
-    self->open = bulk ? self->queued : NULL;
+    self->open = bulk && self->bulk_lanes == 1 ? self->queued : NULL;
     if (self->open != NULL)
         self->queued = self->open->behind;
     else
@@ -185,6 +185,29 @@ void parking_clear (parking_t *self)
 
 /* ---- messages ---- */
 
+/*  Whether a new bulk lane waits for its turn. */
+static bool s_must_queue (const replica_t *replica)
+{
+    const parking_t *self = &replica->parking;
+    return self->queued != NULL || (self->bulk_lanes > 0 && replica_has_clients (replica));
+}
+
+/*  Probes for the lane's first message. */
+static bool s_lane_is_cold (replica_t *replica, const lane_t *lane)
+{
+    need_t need;
+    return replica->ring != NULL && lane->first != NULL && s_need (lane->first->message, &need) &&
+           s_is_cold (replica, &need, place_of (replica->settings.partitions, need.key));
+}
+
+/*  Notes the pages of the next lanes in the queue. */
+static void s_look_ahead (replica_t *replica)
+{
+    const lane_t *lane = replica->parking.queued;
+    for (unsigned i = 1; i < PARKING_BULK_LANES && lane != NULL; i++, lane = lane->behind)
+        s_lane_is_cold (replica, lane);
+}
+
 void parking_put (replica_t *replica, message_t **message_p)
 {
     parking_t *self = &replica->parking;
@@ -196,7 +219,7 @@ void parking_put (replica_t *replica, message_t **message_p)
     lane_t *lane = self->lanes > 0 ? *s_link (self, ticket) : NULL;
     s_prefetch (replica, &need, place.partition);
     bool bulk = (*message_p)->type == MESSAGE_read && (*message_p)->read.bulk;
-    bool queues = bulk && self->bulk_lanes >= PARKING_BULK_LANES && replica_has_clients (replica);
+    bool queues = bulk && s_must_queue (replica);
     if (lane == NULL && !queues && !s_is_cold (replica, &need, place))
         return;
     size_t bytes = (*message_p)->frame.size + ((*message_p)->frame.size == 0) * need.put_bytes;
@@ -233,7 +256,6 @@ void parking_open (parking_t *self, uint64_t ticket)
 message_t *parking_next (replica_t *replica)
 {
     parking_t *self = &replica->parking;
-    need_t need;
     for (; self->open != NULL; s_close (self)) {
         s_drop (self, self->open, s_overdue_us (replica));
         if (self->open->first != NULL)
@@ -244,8 +266,9 @@ message_t *parking_next (replica_t *replica)
         return NULL;
     if (++lane->tries == PARKING_TRIES)
         self->forced++;
-    else if (replica->ring != NULL && s_need (lane->first->message, &need) &&
-             s_is_cold (replica, &need, place_of (replica->settings.partitions, need.key))) {
+    else if (s_lane_is_cold (replica, lane)) {
+        if (lane->bulk && self->bulk_lanes == 1)
+            s_look_ahead (replica);
         self->open = NULL;
         store_read_ahead (replica->store, lane->ticket);
         return NULL;

@@ -10,7 +10,7 @@
  *  would show its age.
  *
  *  An export has so many gets in flight that cold ones would take all processors. Beside clients,
- *  only PARKING_BULK_LANES of them read at once, and the others queue.
+ *  their lanes form a queue. The first one reads the pages of PARKING_BULK_LANES lanes in one job.
  */
 #ifndef CARTWHEEL_PARKING_H
 #define CARTWHEEL_PARKING_H
@@ -20,7 +20,7 @@
 
 /*  After so many misses in a row, work waits for the disk. Its pages do not stay in memory. */
 #define PARKING_TRIES 32u
-#define PARKING_BULK_LANES 12u
+#define PARKING_BULK_LANES 32u
 
 /*  The tickets of the replica's reads. Those of lanes have the top bit, and the backlog has the
  *  rest. */

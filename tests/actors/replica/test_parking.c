@@ -3,6 +3,8 @@
 
 #include <stdio.h>
 
+#include "core/rng.h"
+
 #define ALL_COLD 1024u
 #define MOST_US (LIMIT_PARKED_MS * 1000ull)
 
@@ -135,7 +137,7 @@ Test (parking, so_many_messages_wait_and_warm_keys_are_still_served)
     cr_assert_not (s_parks (rig_read (&s_rig, KEY), false));
 }
 
-Test (parking, beside_clients_few_reads_of_an_export_are_under_way)
+Test (parking, beside_clients_an_export_has_one_job_under_way)
 {
     char key[16];
     for (unsigned round = 0; round < 3; round++) {
@@ -147,7 +149,7 @@ Test (parking, beside_clients_few_reads_of_an_export_are_under_way)
             read->read.bulk = true;
             cr_assert (s_parks (read, true));
         }
-        cr_assert_eq (memory_store_reads (s_rig.store), round > 0 ? PARKING_BULK_LANES : 100);
+        cr_assert_eq (memory_store_reads (s_rig.store), round > 0 ? 1 : 100);
         unsigned answered = 0;
         while (memory_store_reads (s_rig.store) > 0)
             for (memory_store_end_read (s_rig.store, 7); s_next () != 0;)
@@ -155,6 +157,42 @@ Test (parking, beside_clients_few_reads_of_an_export_are_under_way)
         cr_assert_eq (answered, 100);
         cr_assert_eq (s_parking ()->lanes, 0);
     }
+}
+
+/*  Clients come and go, reads end in any order, and pages leave the memory again. */
+Test (parking, exports_and_clients_get_each_answer_in_the_order_of_its_key)
+{
+    enum { KEYS = 80, READS = 20000 };
+    static uint8_t keys[READS + 1];    /* by request */
+    static uint64_t places[READS + 1]; /* likewise: among the reads of that key */
+    uint64_t sent[KEYS] = {0}, answered[KEYS] = {0}, request = 0, queued = 0;
+    rng_t rng;
+    rng_seed (&rng, 1);
+    while (request < READS || memory_store_reads (s_rig.store) > 0) {
+        if (rng_below (&rng, 20) == 0)
+            rig_ask (&s_rig, rig_read (&s_rig, KEY));
+        if (s_parking ()->count == 0)
+            s_rig.drive.now_us += 1000000; /* that client has gone */
+        for (uint64_t i = rng_below (&rng, 100) ? 0 : 50; i > 0 && request < READS; i--) {
+            uint8_t key = keys[++request] = (uint8_t) rng_below (&rng, KEYS);
+            message_t *read = rig_read (&s_rig, (const char[]){(char) ('!' + key), '\0'});
+            read->read.request = request;
+            read->read.bulk = rng_below (&rng, 4) > 0;
+            places[request] = sent[key]++;
+            if (!s_parks (read, rng_below (&rng, 4) > 0))
+                cr_assert_eq (places[request], answered[key]++);
+        }
+        queued += s_parking ()->queued != NULL;
+        memory_store_chill (s_rig.store, ALL_COLD / 3, rng_next (&rng));
+        if (memory_store_reads (s_rig.store) > 0)
+            memory_store_end_read (s_rig.store, rng_next (&rng));
+        for (uint64_t next; (next = s_next ()) != 0;)
+            cr_assert_eq (places[next], answered[keys[next]]++);
+        memory_store_chill (s_rig.store, 0, 0);
+    }
+    cr_assert_arr_eq (answered, sent, sizeof sent);
+    cr_assert_eq (s_parking ()->lanes + s_parking ()->bulk_lanes, 0);
+    cr_assert_gt (queued, 100);
 }
 
 /* ---- the backlog ---- */
