@@ -23,9 +23,10 @@ static bytes_t s_run (rng_t *rng, size_t most)
 
 static dot_list_t s_dots (rng_t *rng)
 {
-    dot_list_t dots = {.items = memory_new (2, sizeof (dot_t)), .count = rng_below (rng, 3)};
+    size_t count = rng_below (rng, 20) ? rng_below (rng, 3) : 15 + rng_below (rng, 2);
+    dot_list_t dots = {.items = memory_new (count, sizeof (dot_t)), .count = count};
     for (size_t i = 0; i < dots.count; i++)
-        dots.items[i] = (dot_t){s_number (rng), s_number (rng)};
+        dots.items[i] = (dot_t){s_number (rng), rng_below (rng, 99) ? s_number (rng) : 0};
     return dots;
 }
 
