@@ -5,7 +5,7 @@
 #include "cartwheel.h"
 #include "messages/codec.h"
 
-/*  As in docs/protocol.md. What is 0 or empty is left out. */
+/*  As in docs/protocol.md. A field that is 0 or empty is left out. */
 typedef struct {
     uint32_t partition;
     bytes_t prefix;

@@ -4,7 +4,7 @@
 
 #include "call.h"
 
-/*  What `stale` means for a get of all fields. */
+/*  The meaning of `stale` for a get of all fields. */
 #define DATA_STALE "no owner of the key has answered, so some of its fields may be missing"
 
 /*  A request and room for its reply. It points into itself, so it must not be moved. */

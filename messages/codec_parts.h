@@ -31,7 +31,7 @@ uint64_t codec_number (const field_t *field, const void *member);
 /*  A RAW value as it is on the wire: nil when it is empty. */
 bytes_t codec_raw (bytes_t raw);
 
-/*  What msgpack-c made of bytes that skim_check has passed. */
+/*  The objects that msgpack-c made of bytes that skim_check has passed. */
 typedef struct {
     msgpack_zone zone;
     msgpack_object root; /* its runs of bytes point into the input */

@@ -39,7 +39,7 @@ typedef enum { MESSAGES (MESSAGE) MESSAGE_COUNT } message_type_t;
 
 #define MESSAGE_FORMAT 2
 
-/*  What the head of a frame says about its sender. All 0 for a message of this node. */
+/*  The sender, as the head of its frame names it. All 0 for a message of this node. */
 typedef struct {
     uint64_t cluster;  /* 0: in none yet */
     uint64_t nonce;    /* random, drawn when the process started */

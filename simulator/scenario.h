@@ -79,7 +79,7 @@ typedef struct {
 typedef enum { SEEDINGS (SEEDING) SEEDING_COUNT } seeding_t;
 #undef SEEDING
 
-/*  What happens to a cluster with regions (stories.h). */
+/*  The events in a cluster with regions (stories.h). */
 #define STORIES(STORY)                                                                         \
     STORY (FAULTS, faults)   /* those of the seed, and cuts between regions */                 \
     STORY (RESIZE, resize)   /* likewise, and regions get and give up replicas all the time */ \

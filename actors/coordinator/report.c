@@ -412,7 +412,7 @@ static void s_serve (const coordinator_t *self, status_reply_t *status, label_t 
     GIVE (status_reply, status, rate, settings->repair_bytes);
 }
 
-/*  What `cartwheeld --join` needs besides. */
+/*  The further settings that `cartwheeld --join` needs. */
 static void s_shared_settings (const coordinator_t *self, status_reply_t *status)
 {
     GIVE (status_reply, status, policy, bytes_text (policy_name (self->settings.policy)));

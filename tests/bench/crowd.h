@@ -37,7 +37,7 @@ typedef struct {
     bool knows; /* it has the row that is waited for in effect */
 } face_t;
 
-/*  What was counted since crowd_count_anew. */
+/*  The counts since crowd_count_anew. */
 typedef struct {
     uint64_t since_us;
     uint64_t frames;

@@ -30,7 +30,7 @@ static const struct {
     uint32_t partitions;
 } s_sizes[] = {{10, 1024}, {100, 1024}, {1000, 1024}, {100, 16384}};
 
-/*  What there is to print of one size. */
+/*  The figures of one size. */
 typedef struct {
     double rest_bytes;  /* that a node sends in a second */
     double rest_frames; /* likewise */
@@ -101,7 +101,7 @@ static void s_wait (crowd_t *crowd, bool (*done) (const crowd_t *self), const ch
     }
 }
 
-/*  What a node sent since the count began, beyond what it sends at rest. */
+/*  The bytes that a node sent since the count began, beyond those at rest. */
 static double s_beyond (const crowd_t *crowd, const row_t *row)
 {
     double rest = row->rest_bytes * s_since_s (crowd, crowd->counts.since_us);

@@ -16,7 +16,7 @@
 
 typedef enum { BY_PPOLL, BY_POLL, BY_EPOLL, BY_POLL_CHK, BY_PPOLL_CHK, BY_COUNT } wait_t;
 
-/*  What _FORTIFY_SOURCE makes of poll and ppoll. */
+/*  The functions that _FORTIFY_SOURCE calls for poll and ppoll. */
 int checked_poll (struct pollfd *items, nfds_t count, int timeout_ms,
                   size_t size) __asm__("__poll_chk");
 int checked_ppoll (struct pollfd *items, nfds_t count, const struct timespec *timeout,

@@ -131,7 +131,7 @@ static bool s_step (connection_t *self)
 
 /* ---- the socket ---- */
 
-/*  A direct write saves two calls of epoll_ctl. What it leaves, or fails at, goes to libevent. */
+/*  A direct write saves two calls of epoll_ctl. libevent handles the rest, and any error. */
 static void s_flush (connection_t *self)
 {
     struct evbuffer *output = self->socket ? bufferevent_get_output (self->socket) : NULL;

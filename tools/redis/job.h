@@ -16,7 +16,7 @@
 typedef struct job job_t;
 typedef TAILQ_HEAD (job_list, job) job_list_t;
 
-/*  What all connections share. */
+/*  The state that all connections share. */
 typedef struct {
     const options_t *options;
     char *password; /* owned; NULL: none is required */

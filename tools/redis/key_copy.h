@@ -23,7 +23,7 @@ typedef struct {
     bool put, added;
 } item_t;
 
-/*  What the reply to a get does not tell, but the key's whole state does. */
+/*  The facts of a key's whole state that the reply to a get lacks. */
 typedef struct {
     key_type_t newest; /* the type of the newest version */
     bool value_ends;   /* the key has no end, so an end in the reply is a value's `ttl` */
@@ -62,7 +62,7 @@ const char *key_copy_type_name (key_type_t type);
 bool key_copy_name_fits (key_type_t type, bytes_t name);
 /*  NULL if there is none. The item is valid until the next change. */
 const item_t *key_copy_find (const key_copy_t *self, bytes_t name);
-/*  What the item shows, as a view of its value or of `room`. Empty for NULL. */
+/*  The item's text, as a view of its value or of `room`. Empty for NULL. */
 bytes_t key_copy_show (const item_t *item, uint8_t room[RESP_DIGITS_BYTES]);
 
 /*  These two create the key and the item. The key has no other type. An owned value is consumed. */
