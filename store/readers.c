@@ -23,7 +23,7 @@
 #define STACK_BYTES (256u << 10)
 #define NOTED_MOST 1024u /* pages of a job */
 #define NARROW_PAGES 4u  /* a job with more is a scan's */
-#define WIDE_JOBS 2u     /* of those at once */
+#define WIDE_JOBS 4u     /* of those at once; half as many if the disk has a queue */
 #define WINDOW_US 20000u /* if a window takes longer, the disk has a queue: the next one is half */
 #define MARKS_COUNT 8192u
 #define MARK_US 500000u /* the kernel is trusted to keep a page for so long */
@@ -110,6 +110,12 @@ static void s_job_destroy (job_t *job)
 static bool s_is_wide (const job_t *job)
 {
     return job->count > NARROW_PAGES;
+}
+
+/*  The caller holds the lock. */
+static bool s_has_room_for_wide (const readers_t *self)
+{
+    return self->busy_wide < (self->window == READERS_WINDOW_PAGES ? WIDE_JOBS : WIDE_JOBS / 2);
 }
 
 static off_t s_offset (const wanted_t *page)
@@ -263,7 +269,7 @@ static void *s_thread (void *argument)
     while (!self->ended) {
         job_t *job = self->busy_wide == 0 ? s_pop (&self->wide) : NULL; /* scans do not starve */
         job = job ? job : s_pop (&self->narrow);
-        if (!job && self->busy_wide < WIDE_JOBS)
+        if (!job && s_has_room_for_wide (self))
             job = s_pop (&self->wide);
         if (!job) {
             pthread_cond_wait (&self->work, &self->lock);
@@ -405,7 +411,7 @@ void readers_start (readers_t *self, uint64_t ticket)
     self->under_way += !s_is_wide (job);
     pthread_mutex_lock (&self->lock);
     unsigned wanted = self->busy + self->narrow.count + 1;
-    if (self->wide.count > 0 && self->busy_wide < WIDE_JOBS)
+    if (self->wide.count > 0 && s_has_room_for_wide (self))
         wanted++;
     if (self->threads_count < wanted && self->threads_count < THREADS_MOST)
         s_add_thread (self);
