@@ -530,6 +530,8 @@ static void replica_step (void *core, const event_t *event, effects_t *effects)
         replica_halt (self, effects);
     disk_space_count (self, event->wall_ms, effects);
     s_walk (self, event, effects);
+    if (!self->halted && summary_split (&self->summary, self->disk_free) != STORE_OK)
+        replica_halt (self, effects);
     if (self->forwards.count > 0)
         effects_wake (effects, self->forwards.due_us);
     if (self->flush_asked > self->flushed)

@@ -12,7 +12,8 @@
 #define ROW_BYTES 48                  /* that a row takes beside its deltas */
 #define PADDED_BYTES 448u             /* of a row that later commits fill up */
 #define FULL_BYTES (PADDED_BYTES - 48u)
-#define TRIMMED_MOST 4u /* rows in one batch, if many are obsolete */
+#define SPLIT_BYTES 800u /* with the deltas of one more step, a row still fits into a leaf */
+#define TRIMMED_MOST 4u  /* rows in one batch, if many are obsolete */
 
 #define PREFIX_BYTES (sizeof STORE_SUMMARY_PREFIX - 1)
 #define NUMBER_BYTES 6u
@@ -309,4 +310,12 @@ int summary_tend (summary_t *self, uint64_t disk_free)
         return STORE_OK;
     int rc = self->credit > 0 ? s_go_round (self) : STORE_OK;
     return rc == STORE_OK && s_is_new_row (self) ? s_trim (self) : rc;
+}
+
+int summary_split (summary_t *self, uint64_t disk_free)
+{
+    if (self->row.bytes.size < SPLIT_BYTES || self->first == 0)
+        return STORE_OK;
+    int rc = summary_tend (self, disk_free);
+    return rc == STORE_OK ? s_commit (self) : rc;
 }

@@ -44,6 +44,9 @@ void summary_close (summary_t *self);
  *  nearly full disk it gives the summary up, since deletes need the space. STORE_OK or
  *  STORE_FAILED. */
 int summary_tend (summary_t *self, uint64_t disk_free);
+/*  Call it between the steps of a batch: it ends a long row. A row of over 1 KB would take a whole
+ *  page, and a start would read twice as much. STORE_OK or STORE_FAILED. */
+int summary_split (summary_t *self, uint64_t disk_free);
 /*  Whether the first round waits for summary_tend. Later ones advance only with writes. */
 bool summary_due (const summary_t *self);
 /*  Call it in the batch that changes the identity or a member. STORE_OK or STORE_FAILED. */

@@ -6,6 +6,7 @@
 #include "actors/replica/census.h"
 #include "actors/replica/summary.h"
 #include "core/rng.h"
+#include "store/leaf.h"
 #include "store/memory_store.h"
 
 #define KEYS 700u
@@ -127,6 +128,36 @@ Test (summary, is_right_after_each_kill_and_stays_small)
         cr_assert_lt (s_bytes (), partitions == 1 ? 60000 : 2000000);
         s_end ();
     }
+}
+
+static bool s_count_overflows (void *argument, bytes_t key, bytes_t value)
+{
+    (void) key;
+    *(unsigned *) argument += leaf_overflows (4096, value.size);
+    return true;
+}
+
+Test (summary, long_batches_have_short_rows_that_a_kill_takes_back_together)
+{
+    s_begin (1);
+    for (unsigned i = 1; i <= 12000; i++) {
+        s_change ();
+        cr_assert_eq (summary_split (&s_summary, ROOMY), STORE_OK);
+        if (rng_below (&s_rng, 150) == 0)
+            s_commit (ROOMY);
+        if (i % 1000 != 0)
+            continue;
+        s_stop ();
+        memory_store_kill (s_store);
+        s_assert_right ();
+        s_start ();
+        unsigned overflows = 0;
+        store_scan (s_store, STORE_MEMBERS, (bytes_t){0}, (bytes_t){0}, 0, s_count_overflows,
+                    &overflows);
+        cr_assert_leq (overflows, 2, "only the rows of two rounds");
+        cr_assert_lt (s_bytes (), 60000);
+    }
+    s_end ();
 }
 
 Test (summary, joins_a_commit_that_the_engine_begins)
