@@ -42,6 +42,9 @@
 #define REGIONS_TO 4999999u
 #define SHORT_US 15000000u /* the duration of the load in these two ranges */
 
+#define LOST_GIVER_FROM 5000000u
+#define LOST_GIVER_TO 5099999u
+
 /*  Turns off all faults that the seed has drawn. */
 static void s_calm (scenario_t *self)
 {
@@ -486,8 +489,31 @@ static void s_draw_regions (scenario_t *self)
         self->settings.w = 1;
 }
 
+/*  Nodes join, and those that give them slots lose their disks (transfer_faults.h). */
+static void s_draw_lost_giver (scenario_t *self)
+{
+    rng_t rng;
+    rng_seed (&rng, self->seed ^ 0x6769766572);
+    s_calm (self);
+    s_keep_three (self);
+    self->lost_giver = true;
+    self->first_count = (uint32_t) scenario_between (&rng, 3, 4);
+    self->nodes_count = self->first_count + 2;
+    self->reconfigs_count = 2;
+    for (size_t i = 0; i < self->reconfigs_count; i++)
+        self->reconfigs[i] = (reconfig_t){.kind = RECONFIG_JOIN,
+                                          .after_us = scenario_between (&rng, 1, LOAD_US / 2)};
+    s_set_fault (self, FAULT_WIPE, 0, 300000);
+    s_set_fault (self, FAULT_CUT_OFF, 0, 6000000);
+    s_shorten (self);
+}
+
 void directed_scenarios_draw (scenario_t *self)
 {
+    if (self->seed >= LOST_GIVER_FROM && self->seed <= LOST_GIVER_TO) {
+        s_draw_lost_giver (self);
+        return;
+    }
     bool resizes = self->seed >= REPLICAS_FROM && self->seed <= REGIONS_TO;
     for (size_t i = 0; resizes && i < self->reconfigs_count; i++)
         self->reconfigs[i].alive = self->reconfigs[i].merges = false;

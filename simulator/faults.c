@@ -176,6 +176,14 @@ void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch)
     }
 }
 
+void faults_wipe (sim_t *sim, node_t *node)
+{
+    if (sim->healed || sim->faults_paused || !node->up)
+        return;
+    lost_disks_settle (sim);
+    disk_faults_strike (sim, node, FAULT_WIPE);
+}
+
 void faults_pause (sim_t *sim)
 {
     sim->faults_paused = true;

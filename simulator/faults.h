@@ -10,6 +10,8 @@
 void faults_start (sim_t *sim);
 /*  Injects the fault and schedules its next occurrence, unless `fault_epoch` is outdated. */
 void faults_strike (sim_t *sim, fault_t fault, uint64_t fault_epoch);
+/*  Strikes this node with WIPE, if it may lose its disk now. */
+void faults_wipe (sim_t *sim, node_t *node);
 /*  Call when a write is answered `ok`. All nodes may be killed at this moment, when the write must
  *  be on disk. */
 void faults_acknowledged (sim_t *sim);

@@ -31,6 +31,7 @@ typedef enum {
     ACTION_DEADLINE, /* attempt `life` must have been answered */
     ACTION_PROOF,    /* the second process of a node must have ended */
     ACTION_RECONFIG, /* the operator continues command `who`, if its turn is still `life` */
+    ACTION_WIPE,     /* node `who` loses its disk */
     ACTION_FAULT     /* fault `what` strikes */
 } action_kind_t;
 

@@ -72,6 +72,7 @@ static void s_act (sim_t *self, action_t *action)
     case ACTION_RECONFIG: operator_act (self, action->who, action->life); break;
     case ACTION_PROOF: disk_faults_end_clone (self, action->life); break;
     case ACTION_FAULT: faults_strike (self, (fault_t) action->what, action->life); break;
+    case ACTION_WIPE: faults_wipe (self, &self->nodes[action->who]); break;
     }
     letter_destroy (&action->letter);
     if (self->score.actions > ACTIONS_MOST && !self->plan.own) /* a trial has a time limit */

@@ -110,10 +110,11 @@ typedef struct {
     bool lone;         /* an isolated wiped node founds a cluster */
     /* The power fails, a founder loses its disk, and the machines boot at different times. */
     bool homecoming;
-    bool blackout;       /* with `counts`: all nodes are killed just before the first add */
-    bool aliases;        /* seeds name the first nodes otherwise than these name themselves */
-    bool salvages;       /* WIPE loses only some records, and the node salvages the others */
-    bool split_brain;    /* split_brain.h */
+    bool blackout;    /* with `counts`: all nodes are killed just before the first add */
+    bool aliases;     /* seeds name the first nodes otherwise than these name themselves */
+    bool lost_giver;  /* WIPE strikes the giver of a slot while only the taker knows of the move */
+    bool salvages;    /* WIPE loses only some records, and the node salvages the others */
+    bool split_brain; /* split_brain.h */
     bool duplicate_name; /* duplicate_name.h */
     bool double_removal; /* double_removal.h */
     /* The longest commit or flush on disks that are always slow; 0: they are not. */

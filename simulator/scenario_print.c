@@ -36,6 +36,7 @@ void scenario_print (const scenario_t *self)
         self->salvages ? ", salvages" : "", self->cold_share > 0 ? ", cold" : "",
         self->lone              ? ", lone"
         : self->homecoming      ? ", homecoming"
+        : self->lost_giver      ? ", lost-giver"
         : self->split_brain     ? ", split-brain"
         : self->duplicate_name  ? ", duplicate-name"
         : self->double_removal  ? ", double-removal"

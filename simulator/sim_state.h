@@ -183,6 +183,7 @@ typedef struct {
     unsigned loaded; /* the nodes that found it at their start, and have not flushed since */
     bool kept;       /* it is on its writer's disk, or on another that got it from there */
     bool lost;       /* the only disk that had it, or was about to, is lost */
+    bool reclaims;   /* its writer had given the slot away, and lost its disk since */
 } row_version_t;
 
 typedef struct {

@@ -6,6 +6,7 @@
 #include "simulator/checkers/slot_table.h"
 
 #define EFFECTS_MOST 12u /* that are carried out before the node dies */
+#define SECRET_US 20000u /* longer than most rows take to the taker */
 
 const char *step_name (step_t step)
 {
@@ -88,11 +89,32 @@ void transfer_faults_taken (sim_t *sim, node_t *self, role_id_t role, const mess
     }
 }
 
+/*  Frames from the node reach only `spared`, which may be NULL, for so long. */
+static void s_mute (sim_t *sim, const node_t *node, const node_t *spared, uint64_t length_us)
+{
+    for (size_t i = 0; i < sim->plan.nodes_count; i++)
+        if (&sim->nodes[i] != spared)
+            sim->links[node->index][i].dead_until_us = sim->now_us + length_us;
+    sim->changed_us = sim->now_us;
+}
+
+static void s_lose_giver (sim_t *sim, const node_t *giver, const node_t *taker)
+{
+    if (!giver || !taker || sim->healed || sim->faults_paused)
+        return;
+    s_mute (sim, giver, taker, SECRET_US);
+    s_mute (sim, taker, NULL,
+            scenario_between (&sim->rng_faults, 1, sim->plan.length_us[FAULT_CUT_OFF]));
+    sim_after (sim, SECRET_US, (action_t){.kind = ACTION_WIPE, .who = (uint32_t) giver->index});
+}
+
 void transfer_faults_written (sim_t *sim, const slot_t *former, const slot_t *now)
 {
+    node_t *giver = slot_table_node (sim, former->owner);
+    if (sim->plan.lost_giver && now->owner == former->pending)
+        s_lose_giver (sim, giver, slot_table_node (sim, now->owner));
     if (!sim->plan.on[FAULT_STEP] || former->force != now->force)
         return;
-    node_t *giver = slot_table_node (sim, former->owner);
     if (now->pending != 0 && now->pending != former->pending)
         s_strike (sim, STEP_DUAL, giver, slot_table_node (sim, now->pending));
     else if (former->owner != 0 && now->owner != former->owner)

@@ -3,6 +3,9 @@
  *
  *  With FAULT_STEP the giver, the taker or both die a few effects after the step is observed. The
  *  cause is a signal or a power cut.
+ *
+ *  With `lost_giver` only the taker gets the row that ends a move. Then the taker is cut off, and
+ *  the giver loses its disk. So the other nodes tell the giver that it still owns the slot.
  */
 #ifndef CARTWHEEL_SIM_TRANSFER_FAULTS_H
 #define CARTWHEEL_SIM_TRANSFER_FAULTS_H

@@ -45,7 +45,8 @@ void ownership_ended (node_t *self)
 /* ---- owners ---- */
 
 /*  Compares this node's current rows with those of the others. Removed nodes are exempt: after a
- *  restart they use their old rows until they learn of their removal. */
+ *  restart they use their old rows until they learn of their removal. So is the owner of a
+ *  reclaimed slot. */
 static void s_check_owned (sim_t *sim, const node_t *self)
 {
     const node_view_t *mine = &self->view;
@@ -66,7 +67,9 @@ static void s_check_owned (sim_t *sim, const node_t *self)
         for (size_t k = 0; k < sim->plan.nodes_count; k++) {
             const node_view_t *other = &sim->nodes[k].view;
             if (&sim->nodes[k] != self && sim->nodes[k].standing != STANDING_REMOVED &&
-                other->cluster == mine->cluster && other->slots[i].owner == other->node)
+                other->cluster == mine->cluster && other->slots[i].owner == other->node &&
+                !slot_table_reclaimed (sim, &mine->slots[i]) &&
+                !slot_table_reclaimed (sim, &other->slots[i]))
                 sim_fail (sim, "one-owner",
                           "node%zu and node%zu both own slot %zu of partition %zu", self->index + 1,
                           k + 1, i % n, i / n);

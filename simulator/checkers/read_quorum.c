@@ -23,6 +23,17 @@ static uint32_t s_partition_of (const sim_t *sim, const past_write_t *change)
     return s_partition (sim, names_key (change->key, text, sizeof text));
 }
 
+/*  Whether the write's only copy may be with the owner of a reclaimed slot, until that hands it
+ *  on. */
+static bool s_is_stranded (const sim_t *sim, const past_write_t *write)
+{
+    for (uint8_t s = 0; write->acked_w == 1 && s < sim->plan.settings.n; s++)
+        if (slot_table_reclaimed (sim,
+                                  &(slot_t){.partition = s_partition_of (sim, write), .slot = s}))
+            return true;
+    return false;
+}
+
 bool read_quorum_meets (const sim_t *sim, locality_t read, locality_t write)
 {
     bool wanders = sim->plan.story == STORY_RESIZE && sim->plan.regions_count > 2;
@@ -32,6 +43,8 @@ bool read_quorum_meets (const sim_t *sim, locality_t read, locality_t write)
 bool read_quorum_overlaps (const sim_t *sim, const call_t *read, const past_write_t *write)
 {
     uint32_t nodes = sim->plan.nodes_count, n = sim->plan.settings.n;
+    if (s_is_stranded (sim, write))
+        return false;
     if (sim->plan.first_n > 0)
         return read_quorum_meets (sim, read->scope, write->scope);
     return (uint32_t) write->acked_w + read->r > (n < nodes ? n : nodes);
@@ -129,7 +142,8 @@ void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions)
         if (partitions[partition] && !change->remove && change->strict && !change->unnoticed &&
             change->ttl_s == 0 &&
             read_quorum_meets (sim, (locality_t){.region = self->region}, change->scope) &&
-            history_is_promised (change) && !set_has (sim->history.touched, i))
+            history_is_promised (change) && !set_has (sim->history.touched, i) &&
+            !s_is_stranded (sim, change))
             s_check (sim, self, i, partition, inventories);
     }
     for (size_t i = 0; i < sim->plan.nodes_count; i++)

@@ -133,7 +133,7 @@ static void s_judge_available (sim_t *sim, uint32_t index, status_t status)
                   QUIET_US / 1000000);
 }
 
-static void s_judge_status (sim_t *sim, uint32_t index, status_t status)
+static void s_judge_status (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
 {
     const call_t *attempt = &sim->history.attempts[index];
     const settings_t *settings = &sim->plan.settings;
@@ -157,6 +157,10 @@ static void s_judge_status (sim_t *sim, uint32_t index, status_t status)
         BIT (UNKNOWN) | BIT (TIMEOUT) | BIT (UNAVAILABLE) | BIT (OVERLOADED) | BIT (INTERNAL);
     if (settings->in_flight_count < 100)
         failures &= ~BIT (OVERLOADED);
+    /* A mint that waits for the disk may be sent again. A refusal then speaks for only one try. */
+    static const char refused[] = "no node confirmed the write";
+    if (sim->plan.cold_share > 0 && memmem (frame.data, frame.size, refused, sizeof refused - 1))
+        failures &= ~BIT (UNKNOWN);
     /* A change of n alone fails no request. It may make a ticket void. */
     bool resizes = sim->plan.first_n > 0 && !sim->healed && !sim->plan.counts && !sim->plan.shop &&
                    attempt->op != OP_REPLICAS;
@@ -447,7 +451,7 @@ void replies_check (sim_t *sim, uint32_t index, bytes_t frame)
                op_name (attempt->op), status_name (status));
     sim->score.statuses[status]++;
     s_judge_head (sim, index, frame, status);
-    s_judge_status (sim, index, status);
+    s_judge_status (sim, index, status, frame);
     if (sim->failed || attempt->expects != STATUS_OK)
         return;
     s_judge_available (sim, index, status);

@@ -14,7 +14,7 @@
 #include "slot_table.h"
 #include "stages.h"
 
-/*  The versions that a node skips after it has lost its rows (actors/gossip/incarnation.c). */
+/*  The versions that a node skips after it has lost its rows (actors/gossip/slot_phase.c). */
 #define LEAP 1000u
 
 void slot_rows_start (sim_t *sim)
@@ -173,15 +173,20 @@ static const char *s_objection (sim_t *sim, const node_t *writer, const slot_t *
     return s_is_empty (writer, row->partition) ? NULL : "the slot was not pending to its new owner";
 }
 
+/*  Whether a wiped node rebuilds the slot. It has only the rows that it received. */
+static bool s_leaps (const node_t *writer, const slot_t *before, const slot_t *row)
+{
+    return writer->lost_us > 0 && row->version >= before->version + LEAP &&
+           row->phase == SLOT_REBUILD;
+}
+
 /*  Checks the writer of a new row. */
 static void s_check_writer (sim_t *sim, const node_t *writer, uint64_t cluster, const slot_t *row)
 {
     const slot_t *before = s_before (sim, cluster, row);
     if (!sim->observed.founded || cluster != sim->observed.cluster || !before)
         return;
-    /* A wiped node has only the rows that it received. */
-    bool leapt = row->version >= before->version + LEAP && row->phase == SLOT_REBUILD;
-    const char *why = leapt && writer->lost_us > 0 ? NULL : s_objection (sim, writer, before, row);
+    const char *why = s_leaps (writer, before, row) ? NULL : s_objection (sim, writer, before, row);
     if (why)
         sim_fail (sim, "row-writer",
                   "node%zu writes version %d of slot %u of partition %u, after version %d, and %s",
@@ -223,7 +228,11 @@ void slot_rows_told (sim_t *sim, const node_t *self, uint64_t cluster, const slo
             s_check_same (sim, self, entry, row);
         else {
             s_check_writer (sim, self, cluster, row);
+            const slot_t *before = s_before (sim, cluster, row);
+            bool reclaims = before && before->force == row->force && before->owner != row->owner &&
+                            s_leaps (self, before, row);
             entry = s_add (sim, cluster, row, self->index);
+            entry->reclaims = reclaims;
         }
         entry->taken |= 1u << self->index;
         if (entry->writer != self->index && !entry->kept) {

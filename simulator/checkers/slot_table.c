@@ -37,3 +37,12 @@ node_t *slot_table_owner (sim_t *sim, uint32_t partition, uint32_t slot)
         owner && (owner->standing == STANDING_LEFT || owner->standing == STANDING_REMOVED);
     return vacant ? NULL : owner;
 }
+
+bool slot_table_reclaimed (const sim_t *sim, const slot_t *row)
+{
+    const row_history_t *versions = &sim->observed.slots[slot_table_place (sim, row)];
+    for (size_t i = 0; i < versions->count; i++)
+        if (versions->items[i].reclaims && slot_table_newer (&versions->items[i].row, row))
+            return true;
+    return false;
+}

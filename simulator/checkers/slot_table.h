@@ -11,6 +11,8 @@ size_t slot_table_places (const sim_t *sim);
 bool slot_table_fit (const sim_t *sim, const slot_t *row);
 /*  Whether a row replaces another. */
 bool slot_table_newer (const slot_t *row, const slot_t *than);
+/*  Whether a node that lost its disk has taken the slot back, in a newer row than this one. */
+bool slot_table_reclaimed (const sim_t *sim, const slot_t *row);
 /*  The node of an id in the cluster, or NULL. */
 node_t *slot_table_node (sim_t *sim, uint64_t id);
 /*  The owner of a slot of the complete cluster, or NULL where it is vacant. */
