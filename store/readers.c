@@ -158,8 +158,13 @@ static bool s_advance (chain_t *chain, const uint8_t *data)
     return header.next != 0 && header.next != chain->first;
 }
 
+static void s_start_read (const wanted_t *page)
+{
+    posix_fadvise (page->file, s_offset (page), page->size, POSIX_FADV_WILLNEED);
+}
+
 /*  Waits for the next page. Returns whether the chain has more. Unless it is `alone`, it goes on
- *  while the kernel has the pages, and RWF_NOWAIT starts the read of the first missing one. */
+ *  while the kernel has the pages, and starts the read of the first missing one. */
 static bool s_follow (chain_t *chain, bool alone)
 {
     uint8_t data[PAGE_BYTES_MOST];
@@ -167,9 +172,13 @@ static bool s_follow (chain_t *chain, bool alone)
     const struct iovec into = {data, page->size};
     if (pread (page->file, data, page->size, s_offset (page)) != page->size)
         return false;
-    while (s_advance (chain, data))
-        if (alone || preadv2 (page->file, &into, 1, s_offset (page), RWF_NOWAIT) != page->size)
+    while (s_advance (chain, data)) {
+        ssize_t got = alone ? 0 : preadv2 (page->file, &into, 1, s_offset (page), RWF_NOWAIT);
+        if (got < 0 && errno != EAGAIN) /* the flag is refused, and has started nothing */
+            s_start_read (page);
+        if (got != page->size)
             return true;
+    }
     return false;
 }
 
@@ -239,8 +248,7 @@ static void s_read_job (readers_t *self, const job_t *job)
             return;
         end = first + window < job->count ? first + window : job->count;
         for (size_t i = first; i < end && job->count > 1; i++)
-            posix_fadvise (job->pages[i].file, s_offset (&job->pages[i]), job->pages[i].size,
-                           POSIX_FADV_WILLNEED);
+            s_start_read (&job->pages[i]);
         if (s_is_wide (job))
             s_await (self, job->pages + first, end - first);
         else
