@@ -131,12 +131,18 @@ static void s_queue (parking_t *self, lane_t *lane)
     self->last_queued = lane;
 }
 
-/*  Destroys the open lane. If it was the last bulk lane, the next one of the queue is opened. */
+/*  Whether the queue waits for this lane alone. */
+static bool s_leads_queue (const parking_t *self, const lane_t *lane)
+{
+    return lane->bulk && self->bulk_lanes == 1;
+}
+
+/*  Destroys the open lane. If it led the queue, the next lane of that is opened. */
 static void s_close (parking_t *self)
 {
-    bool bulk = self->open->bulk;
+    bool bulk = self->open->bulk, led = s_leads_queue (self, self->open);
     s_lane_destroy (self, self->open);
-    self->open = bulk && self->bulk_lanes == 1 ? self->queued : NULL;
+    self->open = led ? self->queued : NULL;
     if (self->open != NULL)
         self->queued = self->open->behind;
     else
@@ -267,7 +273,7 @@ message_t *parking_next (replica_t *replica)
     if (++lane->tries == PARKING_TRIES)
         self->forced++;
     else if (s_lane_is_cold (replica, lane)) {
-        if (lane->bulk && self->bulk_lanes == 1)
+        if (s_leads_queue (self, lane))
             s_look_ahead (replica);
         self->open = NULL;
         store_read_ahead (replica->store, lane->ticket);

@@ -12,8 +12,8 @@
 #define ROW_BYTES 48                  /* that a row takes beside its deltas */
 #define PADDED_BYTES 448u             /* of a row that later commits fill up */
 #define FULL_BYTES (PADDED_BYTES - 48u)
-#define SPLIT_BYTES 800u /* with the deltas of one more step, a row still fits into a leaf */
-#define TRIMMED_MOST 4u  /* rows in one batch, if many are obsolete */
+#define SPLIT_BYTES 800u /* with the deltas of 8 more writes, a row fits into a leaf of 4 KB */
+#define TRIMMED_MOST 4u  /* rows for each new one, if many are obsolete */
 
 #define PREFIX_BYTES (sizeof STORE_SUMMARY_PREFIX - 1)
 #define NUMBER_BYTES 6u
