@@ -42,6 +42,7 @@ typedef struct {
     uint64_t *reads; /* their tickets; those that have ended come first */
     size_t reads_count;
     size_t reads_ended;
+    size_t read_pages;    /* of the last one */
     pthread_mutex_t lock; /* guards all below, which a flush in another thread changes */
     bool fail_flush;
     change_t *changes; /* oldest first */
@@ -182,6 +183,7 @@ static void s_read_ahead (store_t *base, const uint64_t *ticket)
         return;
     self->reads = memory_resize (self->reads, self->reads_count + 1, sizeof *self->reads);
     self->reads[self->reads_count++] = *ticket;
+    self->read_pages = base->noted;
 }
 
 static bool s_next_read (store_t *base, uint64_t *ticket)
@@ -469,6 +471,11 @@ void memory_store_chill (store_t *base, unsigned share, uint64_t seed)
 size_t memory_store_reads (const store_t *base)
 {
     return s_self_const (base)->reads_count - s_self_const (base)->reads_ended;
+}
+
+size_t memory_store_read_pages (const store_t *base)
+{
+    return s_self_const (base)->read_pages;
 }
 
 void memory_store_end_read (store_t *base, uint64_t draw)

@@ -37,6 +37,8 @@ int memory_store_end_flush (store_t *self);
 void memory_store_chill (store_t *self, unsigned share, uint64_t seed);
 /*  The number of reads under way (store_read_ahead). */
 size_t memory_store_reads (const store_t *self);
+/*  The pages of the one that began last. */
+size_t memory_store_read_pages (const store_t *self);
 /*  Ends one of them, chosen by `draw`. */
 void memory_store_end_read (store_t *self, uint64_t draw);
 

@@ -209,8 +209,12 @@ static bool s_lane_is_cold (replica_t *replica, const lane_t *lane)
 /*  Notes the pages of the next lanes in the queue. */
 static void s_look_ahead (replica_t *replica)
 {
+    const records_t *records = &replica->records;
+    uint64_t mean_bytes = records->keys > 0 ? records->bytes / records->keys : 0;
     const lane_t *lane = replica->parking.queued;
-    for (unsigned i = 1; i < PARKING_BULK_LANES && lane != NULL; i++, lane = lane->behind)
+    for (unsigned i = 2;
+         i <= PARKING_BULK_LANES && i * mean_bytes <= PARKING_BULK_BYTES && lane != NULL;
+         i++, lane = lane->behind)
         s_lane_is_cold (replica, lane);
 }
 

@@ -159,6 +159,42 @@ Test (parking, beside_clients_an_export_has_one_job_under_way)
     }
 }
 
+/*  The pages in a job of an export's queue, if the store has one value of this size. */
+static size_t s_bulk_pages (size_t value_bytes)
+{
+    static const uint8_t zeros[PARKING_BULK_BYTES];
+    char key[16];
+    message_t *mint = rig_mint (&s_rig, "", &NOTHING);
+    bytes_clear (&mint->mint.value);
+    mint->mint.value = bytes_copy (zeros, value_bytes);
+    rig_ask (&s_rig, mint);
+    for (unsigned i = 0; i < 100; i++) {
+        snprintf (key, sizeof key, "key %u", i);
+        message_t *read = rig_read (&s_rig, key);
+        read->read.bulk = true;
+        cr_assert (s_parks (read, true));
+    }
+    memory_store_chill (s_rig.store, ALL_COLD, 0);
+    memory_store_end_read (s_rig.store, 0);
+    cr_assert_eq (s_next (), 0);
+    return memory_store_read_pages (s_rig.store);
+}
+
+Test (parking, a_job_of_an_export_reads_many_small_records)
+{
+    cr_assert_eq (s_bulk_pages (1000), PARKING_BULK_LANES);
+}
+
+Test (parking, a_job_of_an_export_reads_few_large_records)
+{
+    cr_assert_eq (s_bulk_pages (20000), 4);
+}
+
+Test (parking, a_job_of_an_export_reads_at_least_one_record)
+{
+    cr_assert_eq (s_bulk_pages (PARKING_BULK_BYTES), 1);
+}
+
 /*  Clients come and go, reads end in any order, and pages leave the memory again. */
 Test (parking, exports_and_clients_get_each_answer_in_the_order_of_its_key)
 {
