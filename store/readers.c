@@ -26,7 +26,7 @@
 #define WIDE_JOBS 4u     /* of those at once; half as many if the disk has a queue */
 #define WINDOW_US 20000u /* if a window takes longer, the disk has a queue: the next one is half */
 #define MARKS_COUNT 8192u
-#define MARK_US 500000u /* the kernel is trusted to keep a page for so long */
+#define MARK_US 500000u /* the kernel probably keeps a page for so long */
 
 typedef struct {
     int file; /* a compaction may close it meanwhile; the read is then useless, and harmless */
@@ -53,6 +53,7 @@ typedef struct {
 typedef struct {
     uint64_t page; /* file and number */
     uint64_t until_us;
+    bool again; /* it was gone once, so the next probe waits for it, and meets any error */
 } mark_t;
 
 typedef enum { ASK_KERNEL, ASK_READERS, ASK_NOBODY } asking_t;
@@ -379,19 +380,22 @@ ssize_t readers_pread (int file, void *page, size_t size, off_t offset)
         return pread (file, page, size, offset);
     uint32_t number = (uint32_t) (offset / (off_t) size);
     uint64_t id = s_page_id (file, number);
-    const mark_t *mark = s_mark (self, id);
-    if (mark->page == id && steady_clock_us () < mark->until_us) {
+    mark_t *mark = s_mark (self, id);
+    bool marked = mark->page == id && steady_clock_us () < mark->until_us;
+    if (marked && (self->asking != ASK_KERNEL || mark->again)) {
         ssize_t got = pread (file, page, size, offset);
         self->trusting = got == (ssize_t) size && self->asking == ASK_READERS &&
                          self->sequel.value && page_header (page).type == PAGE_OVERFLOW;
         return got;
     }
     /* Once a job is needed anyway, its reader starts the other reads. */
-    if (self->asking == ASK_KERNEL && self->noted.count == 0 && self->under_way < THREADS_MOST &&
-        s_ask_kernel (self, file, page, size, offset))
+    bool asks = marked || (self->noted.count == 0 && self->under_way < THREADS_MOST);
+    if (self->asking == ASK_KERNEL && asks && s_ask_kernel (self, file, page, size, offset))
         return (ssize_t) size;
     if (self->asking == ASK_NOBODY)
         return pread (file, page, size, offset);
+    if (marked)
+        *mark = (mark_t){.page = id, .again = true};
     s_note (self, (wanted_t){file, (uint32_t) size, number, self->sequel});
     self->missed = true;
     return -1;
@@ -448,7 +452,8 @@ bool readers_next (readers_t *self, uint64_t *ticket)
     uint64_t now_us = steady_clock_us ();
     for (size_t i = 0; i < job->count && now_us - job->noted_us <= LIMIT_PARKED_MS * 1000ull; i++) {
         uint64_t id = s_page_id (job->pages[i].file, job->pages[i].number);
-        *s_mark (self, id) = (mark_t){id, now_us + MARK_US};
+        mark_t *mark = s_mark (self, id);
+        *mark = (mark_t){id, now_us + MARK_US, mark->page == id && mark->again};
     }
     self->under_way -= !s_is_wide (job);
     *ticket = job->ticket;

@@ -3,7 +3,7 @@
  *  During a probe, a read of a page that is not in memory fails, and the page is noted. The noted
  *  pages become a job. A reader brings them into the kernel's page cache, and reports the job's
  *  ticket. Readers never call Berkeley DB and hand over no bytes, so they need none of its locks,
- *  and what they read may be outdated. The next probe meets any error.
+ *  and what they read may be outdated. A later probe meets any error.
  *
  *  A probe asks the kernel with RWF_NOWAIT, which also starts the read. If the file system lacks
  *  that flag, or the disk has a long queue, each page outside store/cache goes to a reader.

@@ -16,6 +16,16 @@ int clock_gettime (clockid_t clock, struct timespec *now)
                                 : (int) syscall (SYS_clock_gettime, clock, now);
 }
 
+/*  Advice changes no result, so the kernel need not get it. */
+int posix_fadvise (int file, off_t offset, off_t size, int advice)
+{
+    (void) file;
+    (void) size;
+    if (kernel.fadvise && advice == POSIX_FADV_WILLNEED)
+        kernel.fadvise (offset);
+    return 0;
+}
+
 int fdatasync (int file)
 {
     return kernel.fdatasync ? kernel.fdatasync (file) : (int) syscall (SYS_fdatasync, file);

@@ -7,6 +7,7 @@
 
 typedef struct {
     int (*clock_gettime) (clockid_t clock, struct timespec *now);
+    void (*fadvise) (off_t offset);
     int (*fdatasync) (int file);
     int (*fsync) (int file);
     int (*mincore) (unsigned char *present);

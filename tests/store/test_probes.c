@@ -30,8 +30,9 @@ static int s_refusal;                    /* of RWF_NOWAIT, for a page that is no
 static bool s_arrives;     /* each page that a reader has announced is there when it looks */
 static atomic_uint s_uses; /* pages that readers have read */
 
-static atomic_bool s_started[PAGES_MOST]; /* by RWF_NOWAIT, and not waited for yet */
-static atomic_uint s_depth, s_depth_most; /* of such pages */
+static atomic_bool s_started[PAGES_MOST]; /* by RWF_NOWAIT or by advice */
+static atomic_uint s_depth, s_depth_most; /* of such pages that no thread has waited for yet */
+static atomic_uint s_unannounced; /* pages whose read began only when a thread waited for it */
 
 static int s_mincore (unsigned char *present)
 {
@@ -42,6 +43,8 @@ static int s_mincore (unsigned char *present)
 static ssize_t s_pread (int file, void *data, size_t size, off_t offset)
 {
     s_uses += size == PAGE && gettid () != getpid ();
+    s_unannounced += size == PAGE && !s_cached[offset / PAGE % PAGES_MOST] &&
+                     !s_started[offset / PAGE % PAGES_MOST];
     s_depth -= atomic_exchange (&s_started[offset / PAGE % PAGES_MOST], false);
     if (size == PAGE && !atomic_exchange (&s_cached[offset / PAGE % PAGES_MOST], true) &&
         gettid () == getpid ())
@@ -56,13 +59,19 @@ static ssize_t s_pwrite (int file, const void *data, size_t size, off_t offset)
     return syscall (SYS_pwrite64, file, data, size, offset);
 }
 
+static void s_start_read (off_t offset)
+{
+    s_depth += !atomic_exchange (&s_started[offset / PAGE % PAGES_MOST], true);
+    if (s_depth > s_depth_most)
+        s_depth_most = s_depth;
+}
+
 static ssize_t s_pread_nowait (int file, void *data, size_t size, off_t offset)
 {
     if (s_refusal == EAGAIN && s_cached[offset / PAGE % PAGES_MOST])
         return syscall (SYS_pread64, file, data, size, offset);
-    s_depth += !atomic_exchange (&s_started[offset / PAGE % PAGES_MOST], true);
-    if (s_depth > s_depth_most)
-        s_depth_most = s_depth;
+    if (s_refusal == EAGAIN)
+        s_start_read (offset);
     errno = s_refusal;
     return -1;
 }
@@ -91,14 +100,19 @@ static void s_put (uint32_t number, uint32_t size)
                   STORE_OK, "%s", store_error (s_store));
 }
 
+static void s_evict (void)
+{
+    for (size_t i = 0; i < PAGES_MOST; i++)
+        s_cached[i] = false;
+}
+
 /*  Opens the store anew, with nothing in memory. */
 static void s_chill (void)
 {
     cr_assert_eq (store_commit (s_store), STORE_OK);
     store_destroy (&s_store);
     s_store = bdb_rig_open (s_folder);
-    for (size_t i = 0; i < PAGES_MOST; i++)
-        s_cached[i] = false;
+    s_evict ();
     s_waits = 0;
 }
 
@@ -236,18 +250,50 @@ Test (probes, a_reader_follows_the_pages_of_a_large_value)
     cr_assert_eq (s_waits, 0);
 }
 
-Test (probes, the_reads_of_large_values_in_one_job_overlap)
+static void s_large_values_overlap (int refusal)
 {
     uint8_t key[12];
-    s_open (EAGAIN, 50, VALUE_MOST);
+    s_open (refusal, 50, VALUE_MOST);
     s_check (0, 0);
+    kernel.fadvise = s_start_read;
+    s_unannounced = 0;
     for (uint32_t i = 1; i <= 8; i++)
         cr_assert_eq (store_probe (s_store, STORE_DATA, s_key (key, i)), STORE_COLD);
     s_await ();
     cr_assert_eq (s_depth_most, 8);
+    cr_assert_eq (s_unannounced, 0);
     for (uint32_t i = 1; i <= 8; i++)
         cr_assert_eq (s_check (i, 0), 0);
     cr_assert_eq (s_waits, 0);
+}
+
+Test (probes, the_reads_of_large_values_in_one_job_overlap)
+{
+    s_large_values_overlap (EAGAIN);
+}
+
+Test (probes, they_overlap_without_nowait_too)
+{
+    s_large_values_overlap (EOPNOTSUPP);
+}
+
+/*  A page that cannot be read never stays in memory, and only a wait shows its error. */
+Test (probes, a_page_that_is_gone_again_goes_to_a_reader_once_more)
+{
+    uint8_t key[12];
+    s_open (EAGAIN, 100, 300);
+    s_check (0, 0);
+    for (unsigned i = 0; i < 2; i++) {
+        cr_assert_eq (store_probe (s_store, STORE_DATA, s_key (key, 1)), STORE_COLD);
+        cr_assert_eq (s_waits, 0);
+        s_await ();
+        s_evict ();
+    }
+    while (store_probe (s_store, STORE_DATA, s_key (key, 1)) == STORE_COLD) { /* a slow machine */
+        s_await ();
+        s_evict ();
+    }
+    cr_assert_eq (s_waits, 1);
 }
 
 /*  Each row is a file of overflow pages: the previous and the next page of each. */
