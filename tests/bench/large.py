@@ -15,6 +15,7 @@ cartwheeld, with its `cartwheel` beside it, or their folder.
 - RocksDB has a thread for each request under way, and syncs its writes. "failed": out of memory.
 - Hot keys are 500 keys that get 3,000 gets a second, or 1,000 beside a scan, sent on schedule.
 - A join is an empty second node that copies all keys, beside no gets or 200 a second.
+  With CONTROL=1, a node of another cluster gets as many. Its p99.9 is the machine's part of the delay.
 - The host of a virtual machine can take its processors away (steal time), which then decides all
   latencies. So `hot`, `scans` and `join` repeat a round with over 2 % of that, up to REPEATS (3)
   times in all. A figure is the median of the three rounds with the least steal time.
@@ -61,6 +62,7 @@ SCAN_HOT_RATE = 1000
 JOIN_RATE = 200
 ROUNDS = 3
 REPEATS = int(os.environ.get("REPEATS", "3"))
+CONTROL = bool(int(os.environ.get("CONTROL", "0")))
 STOLEN_PERCENT = 2
 CONNECT_SECONDS = 0.1  # the first requests of a load wait for its connection
 EXPIRING = 2000
@@ -186,6 +188,7 @@ class Bench:
     def __init__(self, rig: Rig, program: Path) -> None:
         self.rig = rig
         self.node = Node(rig, program, "node")
+        self.control: Optional[Node] = None
         self.keys = 0  # that gets ask for
         self.others = 0  # from BEYOND on
         self.stored = 0  # of both
@@ -335,11 +338,18 @@ class Bench:
         with (self.node.data / "data.db").open("rb") as file:
             while file.read(1 << 20):
                 pass
+        if CONTROL:
+            self.control = control = Node(self.rig, self.node.program, f"control-{time.monotonic_ns()}")
+            control.start(None)
+            require(lambda: control.has(0), "the control node to start")
+            pump.finish(pump.load([control], 0, HOT_KEYS, SIZE, wait=False))
         for cold, busy in JOINS:
             if cold and not busy:
                 self.restart(self.rig.limit)
             name = large_table.join_name(cold, busy)
             self.figures.update(medians(name, functools.partial(self.join_round, name, cold, busy)))
+        if self.control is not None:
+            self.control.kill()
 
     def join_round(self, name: str, cold: bool, busy: bool) -> Figures:
         figures: Figures = {}
@@ -350,10 +360,13 @@ class Bench:
             figures[f"{name} quiet"] = self.hot_keys(JOIN_RATE).stop(2 * SECONDS).ms(0.999)
         with self.joiner(f"joiner-{time.monotonic_ns()}", self.rig.second_limit if cold else None) as joiner:
             gets = self.hot_keys(JOIN_RATE) if busy else None
+            control = Load(self.control, HOT_KEYS, JOIN_RATE - 1) if busy and self.control else None  # not in step
             figures[name] = self.copy_rate(joiner) * SIZE / 1e6
             if gets is not None:
                 figures[f"{name} p999"] = gets.stop().ms(0.999)
                 figures[f"{name} p50"] = gets.ms(0.5)
+            if control is not None:
+                figures[f"{name} control"] = control.stop().ms(0.999)
         return figures
 
     @contextlib.contextmanager

@@ -81,7 +81,9 @@ def rows(fio: Figures, before: Figures) -> Iterator[Row]:
         if cold or busy:
             yield against("- to idle from memory", name, join_name(False, False), Aim(least=0.5))
         yield plain("- p50 of the gets, ms", f"{name} p50")
+        yield plain("- p99.9 of the gets before it, ms", f"{name} quiet")
         yield plain("- p99.9 of the gets, ms", f"{name} p999")
+        yield plain("- p99.9 at a node of another cluster, ms", f"{name} control")
         yield against("- p99.9 of the gets, to quiet", f"{name} p999", f"{name} quiet", Aim(most=3))
         yield stolen(name)
     yield plain("pages read for each value that expires", "expired", Aim(most=10))
