@@ -22,7 +22,7 @@ read -r -a libs <<<"${LIBS:-$(pkg-config --silence-errors --libs msgpack-c || pk
 work=$(mktemp -d "${TMPDIR:-/tmp}/cartwheel-broken.XXXXXX")
 trap 'rm -rf "$work"' EXIT
 
-sources=("$root"/tests/sim/main.c "$root"/simulator/*.c "$root"/simulator/checkers/*.c "$root"/messages/*.c "$root"/store/{identity_row,map,memory_store,record,store,walk}.c)
+sources=("$root"/tests/sim/main.c "$root"/simulator/*.c "$root"/simulator/checkers/*.c "$root"/messages/*.c "$root"/store/{hot_records,identity_row,map,memory_store,record,store,walk}.c)
 
 #  pure TREE: lists the files that a patch may change, relative to TREE.
 pure () {
