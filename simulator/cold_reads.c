@@ -3,7 +3,8 @@
 
 #include "simulator/checkers/parked_messages.h"
 
-#define STUCK_EVERY 256u /* reads of a slow disk, of which one outlasts the limit of parking */
+#define STUCK_EVERY 16u /* reads of a slow disk, of which one makes it hang */
+#define STUCK_US ((LIMIT_PARKED_MS + 2000) * 1000ull)
 
 void cold_reads_start (sim_t *sim, node_t *self)
 {
@@ -13,17 +14,22 @@ void cold_reads_start (sim_t *sim, node_t *self)
     while (store_next_read (self->store, &ticket))
         continue;
     self->reads = 0;
+    self->stuck_until_us = 0;
     self->parked.count = 0;
     rng_seed (&self->rng_reads, sim->plan.seed ^ self->life << 32 ^ self->index << 56);
     memory_store_chill (self->store, sim->plan.cold_share, rng_next (&self->rng_reads));
 }
 
+/*  An ACTION_READ ends any read, so one waits long only if all later ones do. */
 void cold_reads_watch (sim_t *sim, node_t *self)
 {
     for (; self->reads < memory_store_reads (self->store); self->reads++) {
         uint64_t length_us = scenario_between (&self->rng_reads, 1, sim->plan.read_us);
-        if (self->slow_until_us > sim->now_us && rng_below (&self->rng_reads, STUCK_EVERY) == 0)
-            length_us += LIMIT_PARKED_MS * 1000ull;
+        if (self->slow_until_us > sim->now_us && rng_below (&self->rng_reads, STUCK_EVERY) == 0 &&
+            self->stuck_until_us <= sim->now_us)
+            self->stuck_until_us = sim->now_us + STUCK_US;
+        if (self->stuck_until_us > sim->now_us)
+            length_us += self->stuck_until_us - sim->now_us;
         sim_after (
             sim, length_us,
             (action_t){.kind = ACTION_READ, .who = (uint32_t) self->index, .life = self->life});

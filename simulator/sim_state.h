@@ -152,6 +152,7 @@ struct node {
     uint64_t sent[ROLE_COUNT]; /* messages to other nodes, by the role that sent them */
     rng_t rng_reads;           /* cold_reads.h */
     size_t reads;              /* that have an ACTION_READ */
+    uint64_t stuck_until_us;   /* no new one ends before */
     parked_messages_t parked;
     node_view_t view;
     asked_t read[PLAN_PARTITIONS];
