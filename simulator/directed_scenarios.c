@@ -512,6 +512,7 @@ void directed_scenarios_draw (scenario_t *self)
 {
     if (self->seed >= LOST_GIVER_FROM && self->seed <= LOST_GIVER_TO) {
         s_draw_lost_giver (self);
+        s_draw_cold (self);
         return;
     }
     bool resizes = self->seed >= REPLICAS_FROM && self->seed <= REGIONS_TO;

@@ -67,6 +67,7 @@ typedef struct {
     uint8_t lost;      /* disks that lost it since it was last safe (checkers/lost_disks.h) */
     /* LOSS_UNNOTICED, LOSS_UNCLEAN: a node lost it, and may still answer reads */
     uint8_t unnoticed;
+    uint64_t handed_us;    /* when read_quorum_watch last ended its exemption */
     bool forfeit;          /* it was on so many lost disks that it may be gone */
     instant_t first;       /* under last-write-wins: the oldest version that it made */
     instant_t last;        /* and the newest */

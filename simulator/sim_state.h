@@ -193,6 +193,7 @@ typedef struct {
 } row_history_t;
 
 typedef struct {
+    uint64_t reclaimed_us;     /* of the last row that `reclaims`; 0: none */
     bool founded;              /* the cluster is complete, and the load begins */
     uint64_t cluster;          /* its id */
     row_history_t *slots;      /* partition * n + slot */

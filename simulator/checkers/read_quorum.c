@@ -23,16 +23,50 @@ static uint32_t s_partition_of (const sim_t *sim, const past_write_t *change)
     return s_partition (sim, names_key (change->key, text, sizeof text));
 }
 
-/*  Whether the write's only copy may be with the owner of a reclaimed slot, until that hands it
- *  on. */
-static bool s_is_stranded (const sim_t *sim, const past_write_t *write)
+/* ---- writes whose only copy may be with the other holder of a reclaimed slot ---- */
+
+static bool s_may_strand (const sim_t *sim, const past_write_t *write)
 {
-    for (uint8_t s = 0; write->acked_w == 1 && s < sim->plan.settings.n; s++)
+    for (uint8_t s = 0;
+         sim->observed.reclaimed_us > 0 && write->acked_w == 1 && s < sim->plan.settings.n; s++)
         if (slot_table_reclaimed (sim,
                                   &(slot_t){.partition = s_partition_of (sim, write), .slot = s}))
             return true;
     return false;
 }
+
+/*  Whether the write may have been stranded at this time, or later. */
+static bool s_is_stranded (const sim_t *sim, const past_write_t *write, uint64_t since_us)
+{
+    return s_may_strand (sim, write) &&
+           (write->handed_us <= sim->observed.reclaimed_us || write->handed_us > since_us);
+}
+
+/*  Whether the node has a record of the write's key, and no slot for it. */
+static bool s_holds_stray (sim_t *sim, const node_t *node, const past_write_t *write)
+{
+    for (uint32_t s = 0; s < sim->plan.settings.n; s++)
+        if (slot_table_owner (sim, s_partition_of (sim, write), s) == node)
+            return false;
+    inventory_t *inventory = inventory_new (sim, node);
+    bool holds = inventory->states[write->key] != 0;
+    inventory_destroy (&inventory);
+    return holds;
+}
+
+void read_quorum_watch (sim_t *sim)
+{
+    for (uint32_t i = 0; sim->observed.reclaimed_us > 0 && i < sim->history.changes_count; i++) {
+        past_write_t *write = &sim->history.changes[i];
+        bool handed = s_is_stranded (sim, write, sim->now_us);
+        for (size_t k = 0; handed && k < sim->plan.nodes_count; k++)
+            handed = !s_holds_stray (sim, &sim->nodes[k], write);
+        if (handed)
+            write->handed_us = sim->now_us;
+    }
+}
+
+/* ---- quorums that meet ---- */
 
 bool read_quorum_meets (const sim_t *sim, locality_t read, locality_t write)
 {
@@ -43,7 +77,7 @@ bool read_quorum_meets (const sim_t *sim, locality_t read, locality_t write)
 bool read_quorum_overlaps (const sim_t *sim, const call_t *read, const past_write_t *write)
 {
     uint32_t nodes = sim->plan.nodes_count, n = sim->plan.settings.n;
-    if (s_is_stranded (sim, write))
+    if (s_is_stranded (sim, write, read->sent_us))
         return false;
     if (sim->plan.first_n > 0)
         return read_quorum_meets (sim, read->scope, write->scope);
@@ -136,6 +170,7 @@ void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions)
     for (size_t i = 0; i < sim->plan.nodes_count; i++)
         inventories[i] = inventory_new (sim, &sim->nodes[i]);
     history_touch (&sim->history);
+    read_quorum_watch (sim);
     for (uint32_t i = 0; i < sim->history.changes_count && !sim->failed; i++) {
         const past_write_t *change = &sim->history.changes[i];
         uint32_t partition = s_partition_of (sim, change);
@@ -143,7 +178,7 @@ void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions)
             change->ttl_s == 0 &&
             read_quorum_meets (sim, (locality_t){.region = self->region}, change->scope) &&
             history_is_promised (change) && !set_has (sim->history.touched, i) &&
-            !s_is_stranded (sim, change))
+            !s_is_stranded (sim, change, sim->now_us))
             s_check (sim, self, i, partition, inventories);
     }
     for (size_t i = 0; i < sim->plan.nodes_count; i++)

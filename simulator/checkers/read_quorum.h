@@ -17,6 +17,9 @@ void read_quorum_filled (sim_t *sim, uint32_t partition);
 void read_quorum_check (sim_t *sim, const node_t *self, const bool *partitions);
 /*  The node has acknowledged the write. Runs with `gaps` check its partition now too. */
 void read_quorum_acknowledged (sim_t *sim, const node_t *self, const past_write_t *change);
+/*  A write with w = 1 is exempt after a slot of its partition was reclaimed (slot_table.h). This
+ *  ends the exemption of those whose key only owners hold. */
+void read_quorum_watch (sim_t *sim);
 /*  Whether the replica must refuse the read because the slot is not ready. */
 bool read_quorum_too_early (const sim_t *sim, const node_t *self, const message_t *message);
 

@@ -456,6 +456,7 @@ void replies_check (sim_t *sim, uint32_t index, bytes_t frame)
         return;
     s_judge_available (sim, index, status);
     far_links_answered (sim, index, status);
+    read_quorum_watch (sim);
     if (attempt->op == OP_GET || attempt->op == OP_TTL)
         s_judge_get (sim, index, status, frame);
     else if (attempt->shop_write > 0)

@@ -181,9 +181,9 @@ static bool s_leaps (const node_t *writer, const slot_t *before, const slot_t *r
 }
 
 /*  Checks the writer of a new row. */
-static void s_check_writer (sim_t *sim, const node_t *writer, uint64_t cluster, const slot_t *row)
+static void s_check_writer (sim_t *sim, const node_t *writer, uint64_t cluster,
+                            const slot_t *before, const slot_t *row)
 {
-    const slot_t *before = s_before (sim, cluster, row);
     if (!sim->observed.founded || cluster != sim->observed.cluster || !before)
         return;
     const char *why = s_leaps (writer, before, row) ? NULL : s_objection (sim, writer, before, row);
@@ -227,12 +227,14 @@ void slot_rows_told (sim_t *sim, const node_t *self, uint64_t cluster, const slo
         if (entry)
             s_check_same (sim, self, entry, row);
         else {
-            s_check_writer (sim, self, cluster, row);
             const slot_t *before = s_before (sim, cluster, row);
+            s_check_writer (sim, self, cluster, before, row);
             bool reclaims = before && before->force == row->force && before->owner != row->owner &&
                             s_leaps (self, before, row);
             entry = s_add (sim, cluster, row, self->index);
             entry->reclaims = reclaims;
+            if (reclaims)
+                sim->observed.reclaimed_us = sim->now_us;
         }
         entry->taken |= 1u << self->index;
         if (entry->writer != self->index && !entry->kept) {
@@ -271,7 +273,7 @@ void slot_rows_loaded (sim_t *sim, const node_t *self, uint64_t cluster, const s
         /* An empty move whose replica died before it confirmed it, unless the folder was
          * replaced. */
         if (!entry && slot_table_fit (sim, row) && !self->view.unsure) {
-            s_check_writer (sim, self, cluster, row);
+            s_check_writer (sim, self, cluster, s_before (sim, cluster, row), row);
             entry = s_add (sim, cluster, row, self->index);
             entry->taken = by;
         }
