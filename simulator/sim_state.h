@@ -112,6 +112,15 @@ typedef struct {
     unsigned before; /* under earlier ones */
 } asked_t;
 
+/*  One of a node's last mints (checkers/repeated_mints.h). */
+#define SENT_MINTS_COUNT 128u
+typedef struct {
+    uint64_t request;
+    uint32_t key;
+    bool repeated;
+    uint64_t refused_us; /* after it was repeated; 0: never */
+} sent_mint_t;
+
 struct node {
     size_t index;
     uint8_t region; /* its number, if the seed has drawn regions */
@@ -154,6 +163,8 @@ struct node {
     size_t reads;              /* that have an ACTION_READ */
     uint64_t stuck_until_us;   /* no new one ends before */
     parked_messages_t parked;
+    sent_mint_t mints[SENT_MINTS_COUNT];
+    size_t mints_sent;
     node_view_t view;
     asked_t read[PLAN_PARTITIONS];
     asked_t compared[PLAN_PARTITIONS];

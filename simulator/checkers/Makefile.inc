@@ -17,6 +17,7 @@ libsimulator_a_SOURCES += \
 	%D%/parked_messages.c %D%/parked_messages.h \
 	%D%/read_quorum.c %D%/read_quorum.h \
 	%D%/region_loss.c %D%/region_loss.h \
+	%D%/repeated_mints.c %D%/repeated_mints.h \
 	%D%/replica_reads.c %D%/replica_reads.h \
 	%D%/replies.c %D%/replies.h \
 	%D%/session_time.c %D%/session_time.h \

@@ -6,6 +6,7 @@
 
 #include "core/ring.h"
 #include "actors/gossip/cluster_state.h"
+#include "repeated_mints.h"
 #include "slot_rows.h"
 #include "stamps.h"
 #include "last_write_wins.h"
@@ -408,6 +409,8 @@ static uint64_t s_cluster (const node_t *self, const persist_rows_t *persist)
 void ownership_taken (sim_t *sim, node_t *self, role_id_t role, const message_t *message)
 {
     transfer_faults_taken (sim, self, role, message);
+    if (message->type == MESSAGE_mint_reply)
+        repeated_mints_answered (sim, self, &message->mint_reply);
     if (role != ROLE_REPLICA)
         return;
     if (message->type == MESSAGE_snapshot)
@@ -437,9 +440,10 @@ void ownership_said (sim_t *sim, node_t *self, role_id_t role, const node_t *to,
 {
     if (to != self)
         slot_rows_sent (sim, self, message);
-    if (message->type == MESSAGE_mint)
+    if (message->type == MESSAGE_mint) {
         s_minting (sim, to, &message->mint);
-    else if (role == ROLE_REPLICA && message->type == MESSAGE_persist_rows_reply)
+        repeated_mints_sent (sim, self, &message->mint);
+    } else if (role == ROLE_REPLICA && message->type == MESSAGE_persist_rows_reply)
         s_confirmed (sim, self, &message->persist_rows_reply);
     else if (role == ROLE_REPLICA && message->type == MESSAGE_load_rows_reply)
         s_loaded (sim, self, &message->load_rows_reply);

@@ -14,6 +14,7 @@
 #include "simulator/names.h"
 #include "far_links.h"
 #include "region_loss.h"
+#include "repeated_mints.h"
 #include "stages.h"
 
 #define QUIET_US 10000000u /* longer than it takes to detect that a node is gone, or back */
@@ -133,7 +134,7 @@ static void s_judge_available (sim_t *sim, uint32_t index, status_t status)
                   QUIET_US / 1000000);
 }
 
-static void s_judge_status (sim_t *sim, uint32_t index, status_t status, bytes_t frame)
+static void s_judge_status (sim_t *sim, uint32_t index, status_t status)
 {
     const call_t *attempt = &sim->history.attempts[index];
     const settings_t *settings = &sim->plan.settings;
@@ -157,9 +158,7 @@ static void s_judge_status (sim_t *sim, uint32_t index, status_t status, bytes_t
         BIT (UNKNOWN) | BIT (TIMEOUT) | BIT (UNAVAILABLE) | BIT (OVERLOADED) | BIT (INTERNAL);
     if (settings->in_flight_count < 100)
         failures &= ~BIT (OVERLOADED);
-    /* A mint that waits for the disk may be sent again. A refusal then speaks for only one try. */
-    static const char refused[] = "no node confirmed the write";
-    if (sim->plan.cold_share > 0 && memmem (frame.data, frame.size, refused, sizeof refused - 1))
+    if (status == STATUS_UNKNOWN && repeated_mints_refused (sim, attempt))
         failures &= ~BIT (UNKNOWN);
     /* A change of n alone fails no request. It may make a ticket void. */
     bool resizes = sim->plan.first_n > 0 && !sim->healed && !sim->plan.counts && !sim->plan.shop &&
@@ -451,7 +450,7 @@ void replies_check (sim_t *sim, uint32_t index, bytes_t frame)
                op_name (attempt->op), status_name (status));
     sim->score.statuses[status]++;
     s_judge_head (sim, index, frame, status);
-    s_judge_status (sim, index, status, frame);
+    s_judge_status (sim, index, status);
     if (sim->failed || attempt->expects != STATUS_OK)
         return;
     s_judge_available (sim, index, status);

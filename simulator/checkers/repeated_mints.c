@@ -1,0 +1,38 @@
+/*  repeated_mints.c - see repeated_mints.h. */
+#include "repeated_mints.h"
+
+#include "simulator/names.h"
+
+static sent_mint_t *s_find (node_t *self, uint64_t request)
+{
+    for (size_t i = 0; i < self->mints_sent && i < SENT_MINTS_COUNT; i++)
+        if (self->mints[i].request == request)
+            return &self->mints[i];
+    return NULL;
+}
+
+void repeated_mints_sent (const sim_t *sim, node_t *self, const mint_t *mint)
+{
+    sent_mint_t *sent = s_find (self, mint->request);
+    if (sent)
+        sent->repeated = true;
+    else if (sim->plan.cold_share > 0)
+        self->mints[self->mints_sent++ % SENT_MINTS_COUNT] =
+            (sent_mint_t){.request = mint->request, .key = names_key_number (sim, mint->key)};
+}
+
+void repeated_mints_answered (const sim_t *sim, node_t *self, const mint_reply_t *reply)
+{
+    sent_mint_t *sent = s_find (self, reply->request);
+    if (sent && sent->repeated && reply->status != STATUS_OK)
+        sent->refused_us = sim->now_us;
+}
+
+bool repeated_mints_refused (const sim_t *sim, const call_t *attempt)
+{
+    const sent_mint_t *mints = sim->nodes[attempt->node].mints;
+    for (size_t i = 0; i < SENT_MINTS_COUNT; i++)
+        if (mints[i].key == attempt->key && mints[i].refused_us > attempt->sent_us)
+            return true;
+    return false;
+}
