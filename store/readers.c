@@ -51,9 +51,9 @@ typedef struct {
 
 /*  A page that a reader has just read. */
 typedef struct {
-    uint64_t page; /* file and number */
-    uint64_t until_us;
-    bool again; /* it was gone once, so the next probe waits for it, and meets any error */
+    uint64_t page;     /* file and number */
+    uint64_t until_us; /* 0: a reader reads it again */
+    bool again;        /* it was gone once, so the next probe waits for it, and meets any error */
 } mark_t;
 
 typedef enum { ASK_KERNEL, ASK_READERS, ASK_NOBODY } asking_t;
@@ -453,7 +453,8 @@ bool readers_next (readers_t *self, uint64_t *ticket)
     for (size_t i = 0; i < job->count && now_us - job->noted_us <= LIMIT_PARKED_MS * 1000ull; i++) {
         uint64_t id = s_page_id (job->pages[i].file, job->pages[i].number);
         mark_t *mark = s_mark (self, id);
-        *mark = (mark_t){id, now_us + MARK_US, mark->page == id && mark->again};
+        bool holds = mark->page == id && (mark->until_us == 0 || now_us < mark->until_us);
+        *mark = (mark_t){id, now_us + MARK_US, holds && mark->again};
     }
     self->under_way -= !s_is_wide (job);
     *ticket = job->ticket;

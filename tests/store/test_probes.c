@@ -277,23 +277,32 @@ Test (probes, they_overlap_without_nowait_too)
     s_large_values_overlap (EOPNOTSUPP);
 }
 
+static atomic_int s_now_s;
+
+static int s_clock_gettime (clockid_t clock, struct timespec *now)
+{
+    (void) clock;
+    *now = (struct timespec){.tv_sec = s_now_s};
+    return 0;
+}
+
 /*  A page that cannot be read never stays in memory, and only a wait shows its error. */
 Test (probes, a_page_that_is_gone_again_goes_to_a_reader_once_more)
 {
     uint8_t key[12];
     s_open (EAGAIN, 100, 300);
+    kernel.clock_gettime = s_clock_gettime;
     s_check (0, 0);
-    for (unsigned i = 0; i < 2; i++) {
+    for (unsigned i = 0; i < 4; i++) {
+        s_now_s += i == 2; /* a later request has its own two tries */
         cr_assert_eq (store_probe (s_store, STORE_DATA, s_key (key, 1)), STORE_COLD);
         cr_assert_eq (s_waits, 0);
         s_await ();
         s_evict ();
     }
-    while (store_probe (s_store, STORE_DATA, s_key (key, 1)) == STORE_COLD) { /* a slow machine */
-        s_await ();
-        s_evict ();
-    }
+    cr_assert_eq (store_probe (s_store, STORE_DATA, s_key (key, 1)), STORE_OK);
     cr_assert_eq (s_waits, 1);
+    kernel.clock_gettime = NULL;
 }
 
 /*  Each row is a file of overflow pages: the previous and the next page of each. */
