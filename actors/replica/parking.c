@@ -9,6 +9,7 @@
 
 #define BUCKETS_COUNT 1024u
 #define SWEEP_US 1000000u
+#define MEAN_ANSWERS 16u /* the weight of a new answer in `bulk_bytes` is one in so many */
 
 typedef struct parked {
     struct parked *next;
@@ -209,13 +210,18 @@ static bool s_lane_is_cold (replica_t *replica, const lane_t *lane)
 /*  Notes the pages of the next lanes in the queue. */
 static void s_look_ahead (replica_t *replica)
 {
-    const records_t *records = &replica->records;
-    uint64_t mean_bytes = records->keys > 0 ? records->bytes / records->keys : 0;
+    size_t mean_bytes = replica->parking.bulk_bytes;
     const lane_t *lane = replica->parking.queued;
     for (unsigned i = 2;
          i <= PARKING_BULK_LANES && i * mean_bytes <= PARKING_BULK_BYTES && lane != NULL;
          i++, lane = lane->behind)
         s_lane_is_cold (replica, lane);
+}
+
+void parking_answered_bulk (parking_t *self, size_t bytes)
+{
+    size_t before = self->bulk_bytes > 0 ? self->bulk_bytes : bytes;
+    self->bulk_bytes = (before * (MEAN_ANSWERS - 1) + bytes) / MEAN_ANSWERS;
 }
 
 void parking_put (replica_t *replica, message_t **message_p)

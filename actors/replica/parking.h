@@ -22,7 +22,7 @@
 /*  After so many misses in a row, work waits for the disk. Its pages do not stay in memory. */
 #define PARKING_TRIES 32u
 #define PARKING_BULK_LANES 32u
-#define PARKING_BULK_BYTES (96u << 10) /* of their records, by the mean size of all */
+#define PARKING_BULK_BYTES (96u << 10) /* of their records, estimated by the last answers */
 
 /*  The tickets of the replica's reads. Those of lanes have the top bit, and the backlog has the
  *  rest. */
@@ -38,11 +38,12 @@ typedef struct {
     struct lane *queued;   /* the first bulk lane that waits for its turn; or NULL */
     struct lane *last_queued;
     size_t lanes;
-    size_t bulk_lanes;                /* of those, with a read for a bulk message */
-    size_t count;                     /* of messages that wait now */
-    size_t bytes;                     /* of those */
-    uint64_t sweep_us;                /* the next search for overdue ones */
-    histogram_t waits;                /* that have ended in this monitor/interval */
+    size_t bulk_lanes; /* of those, with a read for a bulk message */
+    size_t bulk_bytes; /* the moving average of the states in answers to such messages */
+    size_t count;      /* of messages that wait now */
+    size_t bytes;      /* of those */
+    uint64_t sweep_us; /* the next search for overdue ones */
+    histogram_t waits; /* that have ended in this monitor/interval */
     uint64_t p50_us, p99_us, p999_us; /* of those in the last one */
     /* Since the process started: */
     uint64_t waited; /* messages that were parked, and then stepped */
@@ -59,6 +60,8 @@ void parking_put (struct replica *replica, message_t **message_p);
 void parking_open (parking_t *self, uint64_t ticket);
 /*  The next message that can be stepped now, which the caller owns; or NULL. */
 message_t *parking_next (struct replica *replica);
+/*  A bulk read was answered with a state of this size. */
+void parking_answered_bulk (parking_t *self, size_t bytes);
 
 /*  Drops overdue messages, logs losses, and sets the timer. */
 void parking_sweep (struct replica *replica, effects_t *effects);

@@ -137,18 +137,28 @@ Test (parking, so_many_messages_wait_and_warm_keys_are_still_served)
     cr_assert_not (s_parks (rig_read (&s_rig, KEY), false));
 }
 
-Test (parking, beside_clients_an_export_has_one_job_under_way)
+static message_t *s_bulk_read (const char *key)
+{
+    message_t *read = rig_read (&s_rig, key);
+    read->read.bulk = true;
+    return read;
+}
+
+static void s_park_export (void)
 {
     char key[16];
+    for (unsigned i = 0; i < 100; i++) {
+        snprintf (key, sizeof key, "key %u", i);
+        cr_assert (s_parks (s_bulk_read (key), true));
+    }
+}
+
+Test (parking, beside_clients_an_export_has_one_job_under_way)
+{
     for (unsigned round = 0; round < 3; round++) {
         if (round > 0)
             rig_ask (&s_rig, rig_read (&s_rig, KEY));
-        for (unsigned i = 0; i < 100; i++) {
-            snprintf (key, sizeof key, "key %u", i);
-            message_t *read = rig_read (&s_rig, key);
-            read->read.bulk = true;
-            cr_assert (s_parks (read, true));
-        }
+        s_park_export ();
         cr_assert_eq (memory_store_reads (s_rig.store), round > 0 ? 1 : 100);
         unsigned answered = 0;
         while (memory_store_reads (s_rig.store) > 0)
@@ -159,21 +169,16 @@ Test (parking, beside_clients_an_export_has_one_job_under_way)
     }
 }
 
-/*  The pages in a job of an export's queue, if the store has one value of this size. */
+/*  The pages in a job of an export's queue, after it has read a value of this size. */
 static size_t s_bulk_pages (size_t value_bytes)
 {
     static const uint8_t zeros[PARKING_BULK_BYTES];
-    char key[16];
     message_t *mint = rig_mint (&s_rig, "", &NOTHING);
     bytes_clear (&mint->mint.value);
     mint->mint.value = bytes_copy (zeros, value_bytes);
     rig_ask (&s_rig, mint);
-    for (unsigned i = 0; i < 100; i++) {
-        snprintf (key, sizeof key, "key %u", i);
-        message_t *read = rig_read (&s_rig, key);
-        read->read.bulk = true;
-        cr_assert (s_parks (read, true));
-    }
+    rig_ask (&s_rig, s_bulk_read (KEY));
+    s_park_export ();
     memory_store_chill (s_rig.store, ALL_COLD, 0);
     memory_store_end_read (s_rig.store, 0);
     cr_assert_eq (s_next (), 0);
@@ -187,6 +192,18 @@ Test (parking, a_job_of_an_export_reads_many_small_records)
 
 Test (parking, a_job_of_an_export_reads_few_large_records)
 {
+    cr_assert_eq (s_bulk_pages (20000), 4);
+}
+
+Test (parking, records_that_an_export_does_not_read_do_not_size_its_job)
+{
+    for (uint8_t i = 0; i < 100; i++) {
+        message_t *mint = rig_mint (&s_rig, "small", &NOTHING);
+        bytes_clear (&mint->mint.key);
+        mint->mint.key = bytes_copy (&i, 1);
+        rig_ask (&s_rig, mint);
+    }
+    cr_assert_gt (s_store_stats (false).keys, 20);
     cr_assert_eq (s_bulk_pages (20000), 4);
 }
 
