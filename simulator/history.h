@@ -68,6 +68,7 @@ typedef struct {
     /* LOSS_UNNOTICED, LOSS_UNCLEAN: a node lost it, and may still answer reads */
     uint8_t unnoticed;
     uint64_t handed_us;    /* when read_quorum_watch last ended its exemption */
+    int parked_copies;     /* that wait for a disk, or were dropped (checkers/parked_messages.c) */
     bool forfeit;          /* it was on so many lost disks that it may be gone */
     instant_t first;       /* under last-write-wins: the oldest version that it made */
     instant_t last;        /* and the newest */

@@ -295,11 +295,11 @@ static bool s_all_hinted (const sim_t *sim)
 }
 
 /*  Whether its coordinator or a hint brings the change to all owners. Only anti-entropy does in
- *  three cases. The minter was leaving, and took no hints. A node died for good with its hints.
- *  The change came from another cluster. */
+ *  four cases. The minter was leaving, and took no hints. A node died for good with its hints.
+ *  The change came from another cluster. A copy waited too long for a disk. */
 static bool s_is_hinted (const sim_t *sim, const past_write_t *change)
 {
-    if (change->minter == 0 || change->lost > 0)
+    if (change->minter == 0 || change->lost > 0 || change->parked_copies > 0)
         return false;
     standing_t standing = sim->nodes[change->minter - 1].standing;
     return standing != STANDING_LEAVING && standing != STANDING_LEFT;
