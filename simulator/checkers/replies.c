@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actors/replica/parking.h"
 #include "simulator/faults.h"
 #include "messages/memory.h"
 #include "simulator/names.h"
@@ -126,8 +127,10 @@ static void s_judge_available (sim_t *sim, uint32_t index, status_t status)
                   "attempt %u, a %s with w=1, was answered unavailable, and this node could have "
                   "stored it",
                   index + 1, op_name (attempt->op));
+    uint64_t prompt_us =
+        PROMPT_US + (sim->plan.cold_share > 0 ? PARKING_TRIES * sim->plan.read_us : 0);
     /* A write of the shop may need a refused mint and a lookup first. */
-    if (sim->now_us - attempt->sent_us > (attempt->shop_write > 0 ? 3 * PROMPT_US : PROMPT_US))
+    if (sim->now_us - attempt->sent_us > (attempt->shop_write > 0 ? 3 * prompt_us : prompt_us))
         sim_fail (sim, "available",
                   "attempt %u, a %s, took %.3f s, and nothing had changed for %u s", index + 1,
                   op_name (attempt->op), (double) (sim->now_us - attempt->sent_us) / 1e6,
