@@ -208,11 +208,11 @@ void fanout_end (coordinator_t *self, operation_t *operation, uint64_t now_us, e
         return;
     for (uint8_t slot = 0; slot < LIMIT_N; slot++) {
         const attempt_state_t *owner = quorum_slot (&operation->quorum, slot);
-        if (owner == NULL || owner->node == own ||
-            quorum_has (&operation->quorum, slot, QUORUM_STORED) ||
-            quorum_find (&operation->quorum, slot, own) != NULL)
+        const attempt_state_t *here = quorum_find (&operation->quorum, slot, own);
+        if (owner == NULL || quorum_has (&operation->quorum, slot, QUORUM_STORED) ||
+            (here != NULL && !here->minting))
             continue;
-        message_t *message = s_message (self, operation, slot, own, true, now_us);
+        message_t *message = s_message (self, operation, slot, own, owner->node != own, now_us);
         attempts_send (self, own, &message, effects);
     }
 }

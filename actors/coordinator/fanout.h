@@ -33,7 +33,8 @@ void fanout_twin (coordinator_t *self, operation_t *operation, bytes_t state, ui
 bool fanout_take (coordinator_t *self, operation_t *operation, const message_t *message,
                   uint64_t now_us, effects_t *effects);
 
-/*  The time is over: this node keeps a hint for each slot without acknowledgement and hint. */
+/*  The time is over: this node keeps a hint for each slot without acknowledgement and hint. Its
+ *  replica also gets the state if it has not answered a mint, which it will refuse as too old. */
 void fanout_end (coordinator_t *self, operation_t *operation, uint64_t now_us, effects_t *effects);
 
 /*  Whether each slot is acknowledged, kept as a hint, or given up. */

@@ -280,6 +280,24 @@ Test (fanout, at_the_deadline_a_slot_with_neither_gets_a_hint_here)
     rig_close (&rig);
 }
 
+Test (fanout, at_the_deadline_this_replica_gets_the_state_if_it_has_not_minted)
+{
+    rig_t rig;
+    rig_open (&rig, 2, 1, 1);
+    put_ask (&rig, 1);
+    while (rig_asked (&rig, MESSAGE_mint) != (NODE (1) | NODE (2))) {
+        cr_assert_not (rig_answered (&rig));
+        rig_tick (&rig);
+    }
+    put_minted (&rig, 2, true);
+    cr_assert_eq (put_spread (&rig), 0, "its answer is not overdue yet");
+    rig_stored (&rig, 2, STATUS_OK);
+    drive_tick (&rig.drive, rig.settings.timeout_ms * MS);
+    cr_assert_eq (put_spread (&rig), NODE (1));
+    cr_assert_eq (rig_hinted (&rig, STATES, 0), 0);
+    rig_close (&rig);
+}
+
 Test (fanout, when_all_is_silent_each_slot_ends_with_a_hint_here)
 {
     rig_t rig;
