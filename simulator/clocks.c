@@ -20,11 +20,14 @@ void clocks_set (node_t *node, int64_t off_ms)
 
 uint64_t clocks_passed_ms (const sim_t *sim)
 {
-    int64_t least = INT64_MAX;
-    for (size_t i = 0; i < sim->plan.nodes_count; i++)
-        if (sim->nodes[i].clock_most_ms < least)
-            least = sim->nodes[i].clock_most_ms;
-    return s_off (sim, least);
+    uint64_t least_ms = clocks_reached_ms (sim);
+    for (size_t i = 0; i < sim->plan.nodes_count; i++) {
+        const node_t *node = &sim->nodes[i];
+        bool gone = node->standing == STANDING_LEFT || node->standing == STANDING_REMOVED;
+        if (!gone && s_off (sim, node->clock_most_ms) < least_ms)
+            least_ms = s_off (sim, node->clock_most_ms);
+    }
+    return least_ms;
 }
 
 uint64_t clocks_reached_ms (const sim_t *sim)

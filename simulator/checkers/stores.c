@@ -73,8 +73,8 @@ static void s_check_twins (sim_t *sim, size_t node, bytes_t state)
     for (size_t i = 0; i < object.siblings.count; i++)
         for (size_t k = 0; k < i; k++) {
             bytes_t a = object.siblings.items[i].put_id, b = object.siblings.items[k].put_id;
-            if (a.size == 0 || !bytes_equal (a, b) ||
-                (object.siblings.items[i].flags & SIBLING_DAMAGED))
+            uint8_t flags = object.siblings.items[i].flags | object.siblings.items[k].flags;
+            if (a.size == 0 || !bytes_equal (a, b) || (flags & (SIBLING_DAMAGED | SIBLING_DELETED)))
                 continue;
             uint32_t put = history_put (&sim->history, object.siblings.items[i].value);
             if (put == NO_CHANGE || !s_may_have_twins (sim, put))
