@@ -1,16 +1,19 @@
 #!/usr/bin/python3
-"""test_shim.py - the shim of libzmq's system calls: its symbols, its switch, and a static link.
+"""test_shim.py - the shim of libzmq's system calls: its symbols, its switch, reset connections, and a static link.
 
 tests/tools/test_syscall_shim.c tests its functions.
 """
 import glob
 import os
+import socket
+import struct
 import subprocess
 import sys
 import tempfile
 
 import harness
 from test_guides import SOURCE
+from test_hostile import GREETING, READY
 
 # Waits for an eventfd as the node does, signals it, and prints the kernel's view of it.
 SIGNAL = """
@@ -34,11 +37,34 @@ class Shim(harness.Case):
         return subprocess.run(command, cwd=self.folder, env={**os.environ, **more}, stdin=subprocess.DEVNULL, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=300)
 
-    def test_libraries_find_the_checked_polls(self):
+    def need_shim(self):
+        """Returns the symbols that the node defines."""
         symbols = self.run_in("nm", "--dynamic", "--defined-only", harness.program()).stdout.split()
         if "epoll_ctl" not in symbols or any("san_" in symbol for symbol in symbols):
             self.skipTest("this build has no shim")
-        self.assertLessEqual({"poll", "ppoll", "__poll_chk", "__ppoll_chk"}, set(symbols))
+        return set(symbols)
+
+    def test_libraries_find_the_checked_polls(self):
+        self.assertLessEqual({"poll", "ppoll", "__poll_chk", "__ppoll_chk"}, self.need_shim())
+
+    def test_node_survives_a_heartbeat_on_a_reset_connection(self):
+        """A client sends more requests than libzmq queues, then a heartbeat, and gives up."""
+        self.need_shim()
+        ping, put = harness.pack({"op": "ping"}), harness.pack({"op": "put", "key": b"last", "value": b"read"})
+        frames = [b"\1\0\0%c%s" % (len(body), body) for body in [ping] * 300 + [put]]
+        frames.insert(200, b"\4\x07\x04PING\0\0")
+        for switch in ("on", "off"):
+            with self.subTest(switch), harness.Node(environment={"CARTWHEEL_SHIM": switch}) as node:
+                with socket.create_connection(harness.host_port(node.client_endpoint), harness.REPLY_SECONDS) as stream:
+                    stream.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
+                    stream.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+                    stream.sendall(GREETING + READY)
+                    with stream.makefile("rb") as answer:
+                        self.assertIn(b"READY", answer.read(len(GREETING + READY)))
+                    node.pause()
+                    stream.sendall(b"".join(frames))
+                node.resume()
+                harness.wait_for(lambda: node.client.op("get", key=b"last")["status"] == "ok", "the last request")
 
     def test_switch_passes_signals_to_the_kernel(self):
         source, = glob.glob(os.path.join(os.path.abspath(SOURCE), "tools/**/syscall_shim.c"), recursive=True)

@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <time.h>
 #include <unistd.h>
@@ -133,6 +134,24 @@ Test (syscall_shim, a_new_eventfd_has_no_signal_of_a_closed_one)
     cr_assert (s_signal (file));
     close (file);
     cr_assert_eq (s_ppoll (s_eventfd (), 0), 0);
+}
+
+Test (syscall_shim, a_dead_connection_is_silent_until_it_is_read)
+{
+    int ends[2], epoll = epoll_create1 (0);
+    struct epoll_event wanted = {0}, got = {0};
+    cr_assert_eq (socketpair (AF_UNIX, SOCK_STREAM, 0, ends), 0);
+    cr_assert_eq (epoll_ctl (epoll, EPOLL_CTL_ADD, ends[0], &wanted), 0);
+    close (ends[1]);
+    epoll_wait (epoll, &got, 1, 0);
+    cr_assert_eq (got.events, 0);
+    cr_assert_eq (epoll_wait (epoll, &got, 1, 0), 0, "the thread would never sleep");
+    wanted.events = EPOLLIN;
+    cr_assert_eq (epoll_ctl (epoll, EPOLL_CTL_MOD, ends[0], &wanted), 0);
+    for (int i = 0; i < 2; i++) {
+        cr_assert_eq (epoll_wait (epoll, &got, 1, 0), 1);
+        cr_assert_eq (got.events, EPOLLIN);
+    }
 }
 
 Test (syscall_shim, a_ppoll_ends_with_its_time_out)

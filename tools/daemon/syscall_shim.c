@@ -342,6 +342,9 @@ static int s_control (int epoll, int operation, int file, struct epoll_event *ev
     NEXT (epoll_ctl);
     if (s_is_known (file))
         s_descriptors[file].reads = operation != EPOLL_CTL_DEL && event->events == EPOLLIN;
+    if (operation != EPOLL_CTL_DEL && event->events == 0) /* a hidden error wakes only once */
+        return next (epoll, operation, file,
+                     &(struct epoll_event){.events = EPOLLET, .data = event->data});
     return next (epoll, operation, file, event);
 }
 
@@ -373,6 +376,16 @@ static int s_guess (struct epoll_event *events, int most)
     return count;
 }
 
+/*  libzmq 4.3 stops reading a connection whose queue is full. If it then learns of an error, and a
+ *  ZMTP PING is still in its buffer, it aborts with "!_io_error". A dead connection is also
+ *  readable and writable, so libzmq finds the error with its next read. CARTWHEEL_SHIM=off keeps
+ *  this. */
+static void s_hide_errors (struct epoll_event *events, int count)
+{
+    for (int i = 0; i < count; i++)
+        events[i].events &= ~(uint32_t) (EPOLLERR | EPOLLHUP);
+}
+
 int epoll_wait (int epoll, struct epoll_event *events, int most, int timeout_ms)
 {
     NEXT (epoll_wait);
@@ -383,5 +396,7 @@ int epoll_wait (int epoll, struct epoll_event *events, int most, int timeout_ms)
     if (count > 0)
         return count;
     s_wake_deferred ();
-    return next (epoll, events, most, timeout_ms);
+    count = next (epoll, events, most, timeout_ms);
+    s_hide_errors (events, count);
+    return count;
 }
