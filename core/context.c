@@ -43,9 +43,15 @@ ptrdiff_t context_find_dot (const dot_list_t *list, dot_t dot)
     return -1;
 }
 
-static void s_insert (dot_list_t *list, size_t at, dot_t dot)
+static void s_make_room (dot_list_t *list, size_t more)
 {
-    list->items = memory_resize (list->items, list->count + 1, sizeof *list->items);
+    list->items = memory_resize (list->items, list->count + more, sizeof *list->items);
+}
+
+/*  The list has room for the dot. */
+static void s_insert (dot_list_t *list, dot_t dot)
+{
+    size_t at = s_position (list, dot);
     memmove (list->items + at + 1, list->items + at, (list->count - at) * sizeof *list->items);
     list->items[at] = dot;
     list->count++;
@@ -290,9 +296,10 @@ void context_add (context_t *self, dot_t dot)
     if (excepted >= 0)
         s_remove (&self->ex, (size_t) excepted);
     dot_t *entry = s_entry (self, dot.actor);
-    if (entry == NULL)
-        s_insert (&self->vv, s_position (&self->vv, dot), dot);
-    else if (entry->counter < dot.counter)
+    if (entry == NULL) {
+        s_make_room (&self->vv, 1);
+        s_insert (&self->vv, dot);
+    } else if (entry->counter < dot.counter)
         entry->counter = dot.counter;
     if (self->scopes.count == 0)
         return;
@@ -306,7 +313,16 @@ void context_add (context_t *self, dot_t dot)
 void context_except (context_t *self, dot_t dot)
 {
     if (context_covers (self, dot))
-        s_insert (&self->ex, s_position (&self->ex, dot), dot);
+        context_except_all (self, &(dot_list_t){.items = &dot, .count = 1});
+}
+
+void context_except_all (context_t *self, const dot_list_t *dots)
+{
+    if (dots->count > 0)
+        s_make_room (&self->ex, dots->count);
+    for (size_t i = 0; i < dots->count; i++)
+        if (context_covers (self, dots->items[i]))
+            s_insert (&self->ex, dots->items[i]);
 }
 
 void context_except_in (context_t *self, bytes_t field, dot_t dot)

@@ -59,6 +59,9 @@ void context_add (context_t *self, dot_t dot);
 /*  Removes a dot from the common part. If the vector reaches the dot, it becomes an exception. */
 void context_except (context_t *self, dot_t dot);
 
+/*  The same for each of these dots, with one allocation. */
+void context_except_all (context_t *self, const dot_list_t *dots);
+
 /*  The same for a dot of that field, also from its scope. */
 void context_except_in (context_t *self, bytes_t field, dot_t dot);
 

@@ -465,12 +465,17 @@ static void s_reply (const object_t *state, const context_t *seen, const dot_t *
 {
     /* A repeated put may carry a context that its first attempt did not have. */
     context_join (&state->context, seen, reply);
+    dot_list_t unseen = {0};
     for (size_t i = 0; i < state->siblings.count; i++) {
         dot_t dot = state->siblings.items[i].dot;
         bool own = made != NULL && context_compare_dots (dot, *made) == 0;
-        if (!own && !context_covers (seen, dot))
-            context_except (reply, dot);
+        if (!own && !context_covers (seen, dot)) {
+            unseen.items = memory_grow (unseen.items, unseen.count, sizeof *unseen.items);
+            unseen.items[unseen.count++] = dot;
+        }
     }
+    context_except_all (reply, &unseen);
+    free (unseen.items);
 }
 
 /*  The same for a put. */
