@@ -3,6 +3,7 @@
 EXTRA_DIST += %D%/plain \
 	%D%/README.md \
 	%D%/fake_names.h \
+	%D%/known-failures \
 	%D%/loopback.h \
 	%D%/lsan.supp \
 	%D%/one \
