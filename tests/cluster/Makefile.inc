@@ -56,6 +56,7 @@ cluster_tests = \
 	%D%/test_moves.py \
 	%D%/test_names.py \
 	%D%/test_node_client.py \
+	%D%/test_outcomes.py \
 	%D%/test_overload.py \
 	%D%/test_package.py \
 	%D%/test_partitions.py \
@@ -105,6 +106,7 @@ EXTRA_DIST += $(cluster_tests) %D%/recipes %D%/words \
 	%D%/hostile.py \
 	%D%/load.py \
 	%D%/network.py \
+	%D%/outcomes.py \
 	%D%/processors.py \
 	%D%/real_redis.py \
 	%D%/redis_commands.py \

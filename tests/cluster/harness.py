@@ -26,6 +26,8 @@ import unittest
 import msgpack
 import zmq
 
+import outcomes
+
 STATUSES = frozenset("""ok not_found bad_request bad_context too_large too_many_siblings unavailable timeout unknown
     overloaded read_only forbidden internal""".split())
 FINE = frozenset(("ok", "not_found"))
@@ -550,10 +552,6 @@ def main():
     program()
     signal.signal(signal.SIGTERM, lambda number, frame: sys.exit(1))  # so that nodes and folders go with us
     began = time.monotonic()
-    result = unittest.main(module="__main__", exit=False).result
-    for test, why in result.skipped:
-        print("skipped: %s: %s" % (test, why))
-    print("%s: %d tests, %d checks, %d skipped, %d failed, %.1f s" % (
-        os.path.basename(sys.argv[0]), result.testsRun, count["checks"], len(result.skipped),
-        len(result.failures) + len(result.errors), time.monotonic() - began))
-    sys.exit(0 if result.wasSuccessful() else 1)
+    fine = outcomes.run()
+    print("%d checks in %.1f s" % (count["checks"], time.monotonic() - began))
+    sys.exit(0 if fine else 1)
